@@ -60,6 +60,12 @@ impl Feature {
         Feature { only_under: plans, ..self }
     }
 
+    /// Reserves the feature for the plans that test it, because it makes runs long.
+    #[must_use]
+    pub fn reserved_for(self, plans: &'static [&'static str]) -> Self {
+        self.only_under(plans).tested_by(plans)
+    }
+
     /// Returns whether the feature keeps its guarantees under a plan. Without a plan, one that needs a plan keeps none.
     pub fn fits(&self, plan: Option<&str>) -> bool {
         let among = |plans: &[&str]| plan.is_some_and(|plan| plans.contains(&plan));

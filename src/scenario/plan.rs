@@ -56,6 +56,7 @@ const TEXTS: &[(&str, &str)] = plans![
     "crash-inside-steps",
     "second-failure",
     "pause-and-restart",
+    "restart-storm",
 ];
 
 /// A named plan, not yet scaled to a protocol.
@@ -173,7 +174,7 @@ mod tests {
             assert!(!plan.about.is_empty() && !plan.source.is_empty(), "{}", plan.name);
             assert!(plan.name.chars().all(|c| c.is_ascii_lowercase() || c == '-'), "{}", plan.name);
         }
-        assert_eq!(plans().len(), 35, "three magnitudes and 32 nemeses");
+        assert_eq!(plans().len(), 36, "three general plans and 33 with a single pattern");
     }
 
     /// The shortest election timeout is 150 ms, so `1.5T` is 225 ms.

@@ -11,6 +11,7 @@ pub(super) fn features() -> Vec<Feature> {
     };
     let (first, last) = (json!(["n1", "n2", "n3", "n4"]), json!(["n4", "n5", "n6", "n7"]));
     vec![
+        back_and_forth(),
         Feature::config("write-back", json!({ "write_back": true })),
         Feature::config("no-read-repair", json!({ "read_repair": false })),
         Feature::config("rare-anti-entropy", json!({ "anti_entropy": "1s" })),
@@ -25,4 +26,13 @@ pub(super) fn features() -> Vec<Feature> {
         changes("changes", 7, first.clone(), json!([first, last, ["n2", "n3", "n6", "n7"]])),
         changes("small-changes", 4, json!(["n1", "n2", "n3"]), json!([["n1", "n2", "n3"], ["n2", "n3", "n4"]])),
     ]
+}
+
+/// Partitions with a single copy return to their earlier owners again and again.
+fn back_and_forth() -> Feature {
+    let administrator = json!({ "every": ["300ms", "600ms"], "sets": [["n1", "n2"], ["n3", "n4"]] });
+    let config =
+        json!({ "copies": 1, "reads": 1, "writes": 1, "members": ["n1", "n2"], "administrator": administrator });
+    let scenario = json!({ "nodes": 4, "config": config, "workload": { "think": "20ms" }, "run": { "for": "20s" } });
+    Feature::of("back-and-forth", scenario).reserved_for(&["duplicate-everything"])
 }

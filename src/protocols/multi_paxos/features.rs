@@ -13,6 +13,7 @@ pub(super) fn features() -> Vec<Feature> {
     };
     let all = json!(["n1", "n2", "n3", "n4", "n5"]);
     vec![
+        busy_elections(),
         // A new leader repeats old proposals one by one, which takes long if it has missed many.
         Feature::config("one-by-one", json!({ "batch": 1 })).not_under(&[
             "duplicate-everything",
@@ -59,4 +60,16 @@ fn reads(name: &'static str, config: serde_json::Value) -> Feature {
     let mix = json!({ "get": 40, "put": 2, "append": 1, "cas": 0, "delete": 0 });
     let workload = json!({ "clients": 8, "keys": 2, "mix": mix, "timeout": "50ms", "think": "0s", "roam": 0.3 });
     Feature::of(name, json!({ "config": config, "workload": workload })).one_of("reads")
+}
+
+/// Leaders change hundreds of times while many slots are open.
+fn busy_elections() -> Feature {
+    let scenario = json!({
+        "nodes": 5,
+        "config": { "reads": "log", "election_timeout": ["40ms", "80ms"], "heartbeat": "10ms" },
+        "network": { "latency": { "uniform": ["1ms", "15ms"] } },
+        "workload": { "clients": 12, "operations": 100_000, "think": "0s", "timeout": "60ms" },
+        "run": { "for": "30s" },
+    });
+    Feature::of("busy-elections", scenario).reserved_for(&["old-copies"])
 }

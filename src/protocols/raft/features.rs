@@ -9,6 +9,7 @@ pub(super) fn features() -> Vec<Feature> {
     let joint = json!([["n1", "n2", "n3"], ["n3", "n4", "n5"], all, ["n2", "n4"]]);
     let single = json!([["n2"], ["n3", "n4", "n5"], all]);
     vec![
+        lease_and_transfer(),
         Feature::config("pre-vote", json!({ "pre_vote": true })).tested_by(&["one-link", "deaf-candidate"]),
         Feature::config("check-quorum", json!({ "check_quorum": true })).tested_by(&["one-link"]),
         Feature::config("rare-heartbeats", json!({ "election_timeout": ["300ms", "350ms"], "heartbeat": "250ms" })),
@@ -67,6 +68,12 @@ fn reads(name: &'static str, config: Value) -> Feature {
     Feature::of(name, json!({ "config": config, "workload": workload })).one_of("reads")
 }
 
+/// A leader hands over its role while it holds a lease.
+fn lease_and_transfer() -> Feature {
+    let config = json!({ "reads": "lease", "check_quorum": true, "transfer": ["200ms", "500ms"] });
+    Feature { group: None, ..reads("lease-and-transfer", config) }.reserved_for(&["deaf-leader"])
+}
+
 /// A lease that is renewed just before it ends. Some clients stay with the old leader.
 fn strained_lease() -> Feature {
     let config = json!({
@@ -77,8 +84,9 @@ fn strained_lease() -> Feature {
         "heartbeat": "350ms",
     });
     let mix = json!({ "get": 3, "put": 1, "append": 0, "cas": 0, "delete": 0 });
-    let workload = json!({ "clients": 6, "bound": 6, "keys": 1, "mix": mix });
-    Feature::of("strained-lease", json!({ "config": config, "workload": workload }))
+    let workload =
+        json!({ "clients": 6, "bound": 6, "operations": 5000, "keys": 1, "mix": mix, "think": ["20ms", "100ms"] });
+    Feature::of("strained-lease", json!({ "config": config, "workload": workload, "run": { "for": "60s" } }))
         .one_of("reads")
         .not_under(&["swarm", "skew-one", "drift", "deaf-candidate"])
         .tested_by(&["bridge-restarts"])

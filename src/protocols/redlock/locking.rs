@@ -95,6 +95,7 @@ impl Locking for Majority {
         "stale-mail",
         "holder-pause",
         "pause-and-restart",
+        "restart-storm",
     ];
 
     type Config = Config;
@@ -181,7 +182,15 @@ impl Locking for Majority {
     }
 
     fn features() -> Vec<Feature> {
+        // Getting the lock can take much of its time, but no message is later than the margin.
+        let late_messages = json!({
+            "config": { "ttl": "3s", "margin": "610ms", "work": "2s", "retry": ["800ms", "1600ms"], "resend": "800ms" },
+            "network": { "straggle": { "chance": 0.2, "for": ["100ms", "600ms"] } },
+            "workload": { "clients": 6, "keys": 1, "think": "0s", "timeout": "20s", "deadline": "100s" },
+            "run": { "for": "400s" },
+        });
         vec![
+            Feature::of("late-messages", late_messages).reserved_for(&["calm"]),
             Feature::config("fencing", json!({ "fencing": true })).one_of("tokens"),
             Feature::config("in-memory", json!({ "persistent": false })).one_of("tokens"),
             Feature::config("three-servers", json!({ "servers": 3 })),

@@ -175,11 +175,20 @@ impl Protocol for ThreePhaseCommit {
         "old-copies",
         "crash-loop",
         "pause-and-restart",
+        "restart-storm",
     ];
 
     /// Everything must take less than `timeout`, so a swarm does not change the network and the disks on its own.
     fn features() -> Vec<Feature> {
+        // Each transaction involves all sites, so that several of them can take over.
+        let all_sites = json!({
+            "nodes": 4,
+            "network": { "latency": { "uniform": ["15ms", "45ms"] } },
+            "workload": { "clients": 1, "operations": 100_000, "keys": 6, "mix": { "audit": 1000 }, "think": "0s" },
+            "run": { "for": "300s" },
+        });
         vec![
+            Feature::of("all-sites", all_sites).reserved_for(&["second-failure"]),
             Feature::of("slow-disks", json!({ "disk": { "sync": ["1ms", "10ms"] } })),
             Feature::of("slow-messages", json!({ "network": { "latency": { "uniform": ["15ms", "45ms"] } } })),
         ]
