@@ -43,12 +43,48 @@ impl Value {
         }
     }
 
+    /// Returns the value of an integer; `None` for other values.
+    pub fn int(&self) -> Option<i64> {
+        if let Value::Int(number) = self { Some(*number) } else { None }
+    }
+
+    /// Returns the text of a keyword or a string; `None` for other values. JSON writes keywords as strings.
+    pub fn word(&self) -> Option<&str> {
+        if let Value::Word(word) | Value::Text(word) = self { Some(word) } else { None }
+    }
+
+    /// Returns the pairs of a map; `None` for other values.
+    pub fn pairs(&self) -> Option<&[(Value, Value)]> {
+        if let Value::Map(pairs) = self { Some(pairs) } else { None }
+    }
+
+    /// Returns the value that a map has for a keyword or a string.
+    pub fn get(&self, name: &str) -> Option<&Value> {
+        self.pairs()?.iter().find(|(key, _)| key.word() == Some(name)).map(|(_, value)| value)
+    }
+
     /// Returns a readable name for a key: a string without quotes, a keyword without its colon.
     pub fn name(&self) -> String {
         match self {
             Value::Text(text) | Value::Word(text) => text.clone(),
             Value::Nil | Value::Bool(_) | Value::Int(_) | Value::List(_) | Value::Map(_) | Value::Other(_) => {
                 self.to_string()
+            }
+        }
+    }
+}
+
+impl From<&serde_json::Value> for Value {
+    fn from(json: &serde_json::Value) -> Self {
+        use serde_json::Value as Json;
+        match json {
+            Json::Null => Value::Nil,
+            Json::Bool(yes) => Value::Bool(*yes),
+            Json::Number(number) => number.as_i64().map_or_else(|| Value::Other(number.to_string()), Value::Int),
+            Json::String(text) => Value::Text(text.clone()),
+            Json::Array(elements) => Value::List(elements.iter().map(Value::from).collect()),
+            Json::Object(map) => {
+                Value::Map(map.iter().map(|(key, one)| (Value::Text(key.clone()), one.into())).collect())
             }
         }
     }
@@ -153,6 +189,21 @@ pub struct Operation {
 }
 
 impl Operation {
+    /// Returns the result of a successful operation.
+    pub fn result(&self) -> Option<&Value> {
+        if let End::Done(result) = &self.end { Some(result) } else { None }
+    }
+
+    /// Returns whether the operation certainly had no effect.
+    pub fn has_failed(&self) -> bool {
+        matches!(self.end, End::Failed(_))
+    }
+
+    /// Returns whether the operation ended before the other one was called.
+    pub fn precedes(&self, other: &Operation) -> bool {
+        self.ret.is_some_and(|ret| ret < other.call)
+    }
+
     /// Returns whether the result could contradict some order of the operations. A successful write observes nothing.
     /// Most failed operations and all operations without an outcome observe nothing either.
     fn observes(&self) -> bool {

@@ -18,3 +18,4 @@ pub mod history;
 pub mod linearizable;
 pub mod transactions;
 pub mod weak;
+pub mod workloads;

@@ -58,7 +58,7 @@ pub const MODELS: [Model; 11] = [
 
 impl Model {
     /// Returns the name on the command line.
-    pub fn name(self) -> &'static str {
+    pub const fn name(self) -> &'static str {
         match self {
             Model::ReadUncommitted => "read-uncommitted",
             Model::ReadCommitted => "read-committed",

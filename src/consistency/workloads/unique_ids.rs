@@ -1,0 +1,16 @@
+//! A generator of IDs: `generate` returns a value of any type, and never the same one twice.
+
+use super::report::{Operations, Report};
+use std::collections::BTreeMap;
+
+pub(super) fn check(all: &Operations, report: &mut Report) {
+    let mut first = BTreeMap::new();
+    for (index, id) in all.iter().filter_map(|(index, operation)| Some((*index, operation.result()?))) {
+        report.checked += u64::from(!first.is_empty());
+        let earlier = *first.entry(id).or_insert(index);
+        if earlier != index {
+            report.note("duplicate", &[earlier, index], || format!("an ID was generated twice: {id}"));
+        }
+    }
+    report.count("distinct IDs", first.len());
+}
