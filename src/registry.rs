@@ -234,6 +234,12 @@ pub fn find<'e>(entries: &'e [Entry], scenario: &Scenario) -> Result<&'e Entry, 
     let name = scenario.file.protocol.as_str();
     entries.iter().find(|entry| entry.name == name).ok_or_else(|| {
         let names: Vec<&str> = entries.iter().map(|entry| entry.name).collect();
-        scenario.error(vec![Problem::at("protocol", unknown("protocol", name, &names))])
+        let why = match name {
+            "maelstrom" | "maelstrom-log" => {
+                "this protocol is in a separate program: use `splitbrain-maelstrom`".into()
+            }
+            _ => unknown("protocol", name, &names),
+        };
+        scenario.error(vec![Problem::at("protocol", why)])
     })
 }

@@ -71,6 +71,13 @@ pub(in crate::cli) enum Command {
     /// Check recorded histories against a consistency model
     #[command(after_help = EXIT_CODES)]
     Check(CheckArgs),
+    /// Run a Maelstrom program in any language under a seed; needs `splitbrain-maelstrom`
+    #[command(disable_help_flag = true)]
+    Maelstrom {
+        /// Options of the program: see `splitbrain maelstrom --help`
+        #[arg(allow_hyphen_values = true, trailing_var_arg = true)]
+        options: Vec<String>,
+    },
     /// Check scenarios and experiments without running them
     #[command(after_help = EXIT_CODES)]
     Validate(ValidateArgs),
@@ -397,6 +404,9 @@ pub(in crate::cli) struct NewArgs {
     /// Protocol of the scenario
     #[arg(default_value = "raft")]
     pub protocol: String,
+    /// Write a scenario for a Maelstrom program. The options of `splitbrain maelstrom` follow
+    #[arg(long, value_name = "OPTION", num_args = 0.., allow_hyphen_values = true, conflicts_with = "protocol")]
+    pub maelstrom: Option<Vec<String>>,
     /// Write to a new file instead of standard output
     #[arg(long, short, value_name = "FILE")]
     pub out: Option<PathBuf>,

@@ -12,6 +12,7 @@ use crate::registry::Entry;
 use crate::report::hunt as text;
 use crate::report::table::number;
 use crate::search::hunt::{Method, hunt};
+use crate::search::shrink::Reason;
 use crate::spec::escape::joined;
 
 pub(in crate::cli) fn run(entries: &[Entry], args: &HuntArgs, quiet: bool) -> Result<u8, Failure> {
@@ -38,7 +39,7 @@ pub(in crate::cli) fn run(entries: &[Entry], args: &HuntArgs, quiet: bool) -> Re
         }
     }
     let found = hunted.found.first().filter(|_| !args.all && !args.no_shrink && !interrupt::is_set());
-    if let Some(found) = found {
+    if let Some(found) = found.filter(|found| found.reason != Reason::nondeterminism()) {
         print(&joined(["", "shrunk", ""]))?;
         let drawn = found.drawn.scenario();
         match pool.install(|| shrink_seed(entry, drawn, found.seed, true, quiet)) {

@@ -3,7 +3,7 @@
 use crate::cli::args::{Cli, Command, Described};
 use crate::cli::output::{Failure, output_failed, print_bytes, print_data, print_error, say};
 use crate::cli::{bugs, cause, chart, check, explain, explore, hunt, lint, list, new, replay, run, shrink, signals};
-use crate::cli::{sweep, trace, validate, view};
+use crate::cli::{maelstrom, sweep, trace, validate, view};
 use crate::engine::cluster::panics::{catch_panic, quiet_panics};
 use crate::experiment;
 use crate::registry::{Entry, built_in, scenario_schema};
@@ -13,6 +13,7 @@ use std::ffi::{OsStr, OsString};
 use std::hint::black_box;
 use std::io::Write;
 use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::path::Path;
 use std::process::ExitCode;
 use std::sync::Mutex;
 
@@ -27,10 +28,15 @@ pub(in crate::cli) fn doing(command: String) {
 ///
 /// A protocol in `own` replaces a built-in one with the same name.
 pub fn main(own: &[Entry]) -> ExitCode {
+    main_with(own, std::env::args_os().collect())
+}
+
+/// Runs the command line like [`main`], but with these arguments. The first one is the name of the program.
+pub fn main_with(own: &[Entry], args: Vec<OsString>) -> ExitCode {
     let mut entries = built_in();
     entries.retain(|entry| own.iter().all(|mine| mine.name != entry.name));
     entries.extend(own.iter().cloned());
-    let cli = match parse(std::env::args_os().collect()) {
+    let cli = match parse(args) {
         Ok(cli) => cli,
         Err(code) => return ExitCode::from(code),
     };
@@ -56,6 +62,11 @@ pub fn main(own: &[Entry]) -> ExitCode {
             ExitCode::from(70)
         }
     }
+}
+
+/// Does what `new` does with a scenario: prints it, or writes it to a file that does not exist yet.
+pub fn write_scenario(entries: &[Entry], text: &str, out: Option<&Path>) -> ExitCode {
+    ExitCode::from(new::write(entries, text, out).unwrap_or_else(|failure| failed(&failure)))
 }
 
 /// Returns whether an arithmetic overflow panics in this build. A user's crate has its own release profile, which may
@@ -110,6 +121,8 @@ fn dispatch(entries: &[Entry], cli: &Cli) -> Result<u8, Failure> {
         Command::Lint(args) => lint::run(entries, args),
         Command::Explore(args) => explore::run(entries, args),
         Command::Validate(args) => validate::run(entries, args),
+        Command::Maelstrom { .. } => maelstrom::forward(),
+        Command::New(args) if args.maelstrom.is_some() => maelstrom::forward(),
         Command::New(args) => new::run(entries, args),
         Command::List(args) => list::run(entries, args),
         Command::Explain(args) => explain::run(entries, args),

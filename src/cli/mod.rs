@@ -16,6 +16,7 @@ mod keys;
 mod lint;
 mod list;
 mod list_json;
+mod maelstrom;
 mod main;
 mod new;
 mod open;
@@ -31,4 +32,4 @@ mod vary;
 mod view;
 mod write;
 
-pub use main::main;
+pub use main::{main, main_with, write_scenario};

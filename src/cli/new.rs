@@ -17,15 +17,19 @@ pub(in crate::cli) fn run(entries: &[Entry], args: &NewArgs) -> Result<u8, Failu
         .iter()
         .find(|entry| entry.name == args.protocol)
         .ok_or_else(|| Failure::Bad(unknown("protocol", &args.protocol, &names)))?;
-    let text = scenario(entry);
-    let Some(path) = &args.out else {
-        print_data(&text)?;
+    write(entries, &scenario(entry), args.out.as_deref())
+}
+
+/// Prints a scenario, or writes it to a new file with the schema next to it.
+pub(in crate::cli) fn write(entries: &[Entry], text: &str, out: Option<&Path>) -> Result<u8, Failure> {
+    let Some(path) = out else {
+        print_data(text)?;
         return Ok(0);
     };
     let Some(name) = path.to_str() else {
         return Err(Failure::Bad(format!("{}: the name of the file must be UTF-8", path.display())));
     };
-    write_new(path, &text)?;
+    write_new(path, text)?;
     let mut lines = vec![format!("written to {}", path.display())];
     lines.extend(write_schema(entries, path)?);
     print(&joined(lines.into_iter().chain([String::new(), format!("{} run {}", program(), quoted_path(name))])))?;

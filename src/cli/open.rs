@@ -109,7 +109,9 @@ pub(in crate::cli) fn candidates<'e>(
         let changes = Changes { only_plan: Some(plan.name.to_owned()), ..changes.clone() };
         let scenario = read(entries, &args.scenario, &changes).map_err(Failure::Scenario)?;
         // Some plans need more nodes than the scenario has. The swarm draws their number anyway.
-        let sizes = [scenario.file.nodes].into_iter().chain(entry.sizes.iter().copied());
+        let sizes = [scenario.file.nodes]
+            .into_iter()
+            .chain(entry.sizes.iter().copied().filter(|_| !opened.ready.is_external()));
         let mut fitting = sizes.filter_map(|nodes| {
             let mut scenario = scenario.clone();
             scenario.file.nodes = nodes;

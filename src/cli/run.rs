@@ -31,7 +31,8 @@ pub(in crate::cli) fn run(entries: &[Entry], args: &RunArgs, quiet: bool) -> Res
     }
     let baseline = args.compare_without_faults.then(|| without_faults(&opened)).transpose()?;
     let several = seeds.count() > 1;
-    let twice = if args.twice { " --twice" } else { "" };
+    let runs_twice = args.twice || opened.ready.may_differ();
+    let twice = if runs_twice { " --twice" } else { "" };
     let (mut begun, mut latest) = (Ok(()), seeds.first);
     let begins = |seed| {
         let command = text::command_with("run", scenario, seed, twice);
@@ -44,7 +45,7 @@ pub(in crate::cli) fn run(entries: &[Entry], args: &RunArgs, quiet: bool) -> Res
     };
     // With `--twice` both runs are recorded, so that the report can show the first difference.
     let seeded = opened.seeded();
-    let run = |seed| if args.twice { seeded.run_twice(seed, true) } else { seeded.run(seed, args.out.is_some()) };
+    let run = |seed| if runs_twice { seeded.run_twice(seed, true) } else { seeded.run(seed, args.out.is_some()) };
     let listening = listen();
     let found = first(&scenario.file.expect, seeds, run, interrupt::flag(), begins);
     begun?;

@@ -112,7 +112,7 @@ fn one(
     let total = u64::try_from(seeds.count()).unwrap_or(u64::MAX);
     let most = if args.until_failure { Some(1) } else { args.max_fail };
     let mut progress = Progress::new(quiet);
-    let repeat = if args.twice { Repeat::All } else { Repeat::Some };
+    let repeat = if args.twice || opened.ready.may_differ() { Repeat::All } else { Repeat::Some };
     let listening = listen();
     let mut printed = match args.per_seed {
         Some(PerSeed::Csv) if is_first => print_data(&measured::csv_head(set)),

@@ -50,6 +50,8 @@ pub enum Effect<N: Node> {
         /// The result.
         answer: u64,
     },
+    /// Adds a line to the trace. This happens only while a trace is recorded.
+    Log(Box<str>),
 }
 
 /// The environment of a node in one step. The engine, the exhaustive search and unit tests create it.
@@ -70,8 +72,10 @@ pub struct StepEnv<'a, N: Node> {
     pub choices: &'a mut Choices,
     /// The list that receives the effects of the step.
     pub effects: &'a mut Vec<Effect<N>>,
-    /// Whether choices are added to the effects.
+    /// Whether choices and log lines are added to the effects.
     pub note_choices: bool,
+    /// Whether a fault has filled the node's disk.
+    pub disk_is_full: bool,
     /// The durable image of the disk. `None` if the caller keeps track of it.
     pub shadow: Option<&'a mut DurableShadow<N::Stable>>,
 }
@@ -310,6 +314,24 @@ impl<'a, N: Node> Context<'a, N> {
         if chance.is_never() {
             return false;
         }
+        self.happens(chance)
+    }
+
+    /// Returns whether a `disk-full` fault is active. A node that never asks waits until its records fit.
+    ///
+    /// Schedules and the exhaustive search have no faults, so the answer is recorded as a choice, with 1 for yes.
+    pub fn disk_is_full(&mut self) -> bool {
+        self.happens(if self.env.disk_is_full { Chance::ALWAYS } else { Chance::NEVER })
+    }
+
+    /// Adds a line to the trace. `text` is called only if the run is recorded. The line is not part of the digest.
+    pub fn log(&mut self, text: impl FnOnce() -> String) {
+        if self.env.note_choices {
+            self.env.ask(Effect::Log(text().into()));
+        }
+    }
+
+    fn happens(&mut self, chance: Chance) -> bool {
         let happens = self.env.choices.sometimes(chance);
         if self.env.note_choices {
             let number = self.env.choices.made();

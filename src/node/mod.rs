@@ -40,7 +40,7 @@ pub use id::{ClientId, NodeId, RequestId};
 pub(crate) use id::{debug_is_display, deserialised_from_text, serialised_as_text};
 pub use part::{Answers, Hosts};
 pub use planted::{BugCount, Bugs, PlantedBug, planted_bugs};
-pub use protocol::{Deadline, Delays, Need, Protocol, StateConstraint, schema_of};
+pub use protocol::{Deadline, Delays, FinalReads, Need, Protocol, StateConstraint, schema_of};
 pub use random::{Chance, Purpose, Stream, below, mix, within};
 pub use replayed::{Replayed, Seen};
 pub use rng::NodeRng;

@@ -59,6 +59,7 @@ impl<N: Node> Context<'_, N> {
             choices: env.choices,
             effects: &mut effects,
             note_choices: env.note_choices,
+            disk_is_full: env.disk_is_full,
             shadow: None,
         }));
         let mut answers = Vec::new();
@@ -73,6 +74,7 @@ impl<N: Node> Context<'_, N> {
                 },
                 Effect::SetTimer { timer, after } => Effect::SetTimer { timer: N::timer(key, timer), after },
                 Effect::CancelTimer { timer } => Effect::CancelTimer { timer: N::timer(key, timer) },
+                Effect::Log(text) => Effect::Log(text),
                 Effect::Chose { number, answer } => Effect::Chose { number, answer },
                 Effect::Reply { request, outcome } => {
                     answers.push((request, outcome));

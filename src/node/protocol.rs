@@ -88,6 +88,15 @@ impl Need {
     }
 }
 
+/// The last phase of a run: after a time without faults and requests, a client reads from each node.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct FinalReads {
+    /// The time that the nodes have to converge.
+    pub after: Nanos,
+    /// The nodes to read from, if they have survived.
+    pub nodes: Vec<NodeId>,
+}
+
 /// A state constraint, as in TLC: it limits the states from which the exhaustive search continues, so that the search
 /// ends.
 pub struct StateConstraint<N: Node> {
@@ -114,6 +123,11 @@ pub trait Protocol: Node<Config: Clone + Serialize + DeserializeOwned + Send + S
     const APPEND: Option<&'static str> = None;
     /// Whether timeouts that are too short can break the safety of the protocol, and not only its progress.
     const SAFE_ONLY_IN_TIME: bool = false;
+
+    /// Whether the node runs a program that was not written for splitbrain. Its steps are slow, so searches use shorter
+    /// and fewer runs. Swarms keep its cluster size and the timeout of its clients. Plans leave out the faults that do
+    /// not fit.
+    const IS_EXTERNAL: bool = false;
 
     /// The cluster sizes that a swarm tries. A scenario that names only the protocol has the first one.
     const SIZES: &'static [u32] = &[3, 5, 4, 1, 2];
@@ -168,6 +182,24 @@ pub trait Protocol: Node<Config: Clone + Serialize + DeserializeOwned + Send + S
     fn not_guaranteed(config: &Self::Config) -> &'static [&'static str] {
         let _ = config;
         &[]
+    }
+
+    /// Returns whether the protocol is meant to survive crashes. If not, plans leave their crashes out.
+    fn survives_crashes(config: &Self::Config) -> bool {
+        let _ = config;
+        true
+    }
+
+    /// Returns whether the nodes can use something that splitbrain does not control. Every seed then runs twice.
+    fn may_differ(config: &Self::Config) -> bool {
+        let _ = config;
+        false
+    }
+
+    /// Returns the reads with which a run ends if the protocol is only eventually consistent.
+    fn final_reads(config: &Self::Config, nodes: u32) -> Option<FinalReads> {
+        let _ = (config, nodes);
+        None
     }
 
     /// Returns the JSON Schema of the configuration. If the type derives `JsonSchema`, use [`schema_of`].

@@ -101,6 +101,7 @@ impl<N: Node<Stable: Eq + Hash>> Replayed<N> {
                 choices: &mut choices,
                 effects: &mut effects,
                 note_choices: false,
+                disk_is_full: false,
                 shadow: None,
             });
             node = input.handle(node, &mut cx);
@@ -139,6 +140,7 @@ impl<N: Node<Stable: Eq + Hash>> Context<'_, Replayed<N>> {
             choices: env.choices,
             effects: &mut effects,
             note_choices: true,
+            disk_is_full: env.disk_is_full,
             shadow: None,
         }));
         let mut choices = Vec::new();
@@ -148,6 +150,7 @@ impl<N: Node<Stable: Eq + Hash>> Context<'_, Replayed<N>> {
                     choices.push(answer);
                     continue;
                 }
+                Effect::Log(_) => continue,
                 Effect::Write { record, barrier } => Effect::Write { record, barrier },
                 Effect::Send { to, message } => Effect::Send { to, message },
                 Effect::Reply { request, outcome } => Effect::Reply { request, outcome },

@@ -32,6 +32,15 @@ pub trait Stable: Default + Clone {
 
     /// Applies a change. The result must depend only on `self` and the record.
     fn apply(&mut self, record: Self::Record);
+
+    /// Changes a record as a corrupted disk would, and returns whether it has done so.
+    ///
+    /// Implement this for raw bytes whose checksums the node verifies on its own. By default, the disk reports a
+    /// corrupted record: see [`Node::recover`].
+    fn damage(record: &mut Self::Record) -> bool {
+        let _ = record;
+        false
+    }
 }
 
 /// A node without a disk. No value of its record type exists, so it cannot call [`Context::write`].

@@ -100,7 +100,7 @@ impl EntryLog {
         let mut entries = self.entries[..upto.min(self.entries.len())].iter().enumerate().rev();
         let in_log = entries.find_map(|(place, entry)| match entry.command {
             Command::Configure(configuration) => Some((Index(self.base + place as u64 + 1), configuration)),
-            Command::Noop | Command::Apply(..) | Command::Reconfigure(..) => None,
+            Command::Noop | Command::Opaque(_) | Command::Apply(..) | Command::Reconfigure(..) => None,
         });
         let in_snapshot = || {
             let snapshot = self.snapshot.as_ref()?;

@@ -62,7 +62,9 @@ impl Machine {
     /// Applies the next committed command.
     pub fn apply(&mut self, command: &Command) -> Answer {
         let (request, op) = match command {
-            Command::Noop | Command::Configure(_) | Command::Reconfigure(..) => return Answer::None,
+            Command::Noop | Command::Opaque(_) | Command::Configure(_) | Command::Reconfigure(..) => {
+                return Answer::None;
+            }
             Command::Apply(request, op) => (*request, op),
         };
         match self.standing(request) {

@@ -5,6 +5,7 @@ use crate::report::run::{command as run_command, command_on, drawn};
 use crate::report::table::{columns, count, number};
 use crate::scenario::{Scenario, SeedRange, VerdictKind};
 use crate::search::hunt::{Candidate, Found, Hunt};
+use crate::search::shrink::Reason;
 use crate::spec::escape::joined;
 
 /// Returns the command that repeats a hunt.
@@ -26,10 +27,12 @@ pub fn verdict(scenario: &Scenario, hunt: &Hunt) -> VerdictKind {
     };
     match hunt.found.iter().find(|found| !expected(found)) {
         Some(found) if found.reason.is_stall() => VerdictKind::Stalled,
+        Some(found) if found.reason == Reason::nondeterminism() => VerdictKind::Nondeterministic,
         Some(_) => VerdictKind::Violated,
         None if hunt.found.is_empty() && (expect.violates.is_some() || expect.stalls.is_some()) => VerdictKind::Unmet,
         None if hunt.tallies.iter().any(|tally| tally.undecided > 0) => VerdictKind::Undecided,
         None if hunt.bugs.iter().any(|(_, seeds)| *seeds == 0) => VerdictKind::Vacuous,
+        None if hunt.found.is_empty() && hunt.sometimes.missed().next().is_some() => VerdictKind::Vacuous,
         None => VerdictKind::Pass,
     }
 }
@@ -46,6 +49,9 @@ pub fn text(entry: &Entry, scenario: &Scenario, candidates: &[Candidate], hunt: 
     for (place, (bug, seeds)) in hunt.bugs.iter().enumerate() {
         let name = if place == 0 { "bugs" } else { "" };
         lines.push(format!("{name:<10} {bug} took effect in {}", count(*seeds, "seed")));
+    }
+    if hunt.found.is_empty() {
+        lines.extend(hunt.sometimes.missed().map(|reason| format!("missing    {reason}")));
     }
     for found in &hunt.found {
         lines.push(String::new());

@@ -14,6 +14,7 @@ pub const ENGINE: &str = concat!("splitbrain ", env!("CARGO_PKG_VERSION"));
 /// Returns the report on one run.
 pub fn run(scenario: &Scenario, seed: u64, finished: &Finished) -> Value {
     let Summary {
+        sometimes: _,
         ending,
         digest,
         steps,

@@ -73,6 +73,7 @@ fn row(line: &Line) -> Value {
         TraceEvent::Replied { request, done, .. } => ("reply", vec![json!(request), json!(done)]),
         TraceEvent::Fact { .. } => ("fact", vec![]),
         TraceEvent::Chose { .. } => ("choose", vec![]),
+        TraceEvent::Logged { .. } => ("log", vec![]),
         TraceEvent::Changed { .. } => ("change", vec![]),
         TraceEvent::Undelivered { from, name, .. } => ("undelivered", vec![json!(number(*from)), json!(name)]),
         TraceEvent::Begun { request, .. } => ("begin", vec![json!(request)]),

@@ -41,6 +41,10 @@ pub fn story(recording: &Recording, nodes: u32) -> Vec<String> {
             // All nodes start before the first step.
             TraceEvent::Started if started < nodes => started += 1,
             TraceEvent::Fact { fact } if step > 0 => effects.push(fact.clone()),
+            TraceEvent::Logged { text } if step > 0 => {
+                lines.extend(below(&mut effects));
+                lines.push(format!("{:10}{text}", ""));
+            }
             TraceEvent::Changed { after, .. } if step > 0 => effects.push(after.clone()),
             what if trace::begins_step(what) => {
                 lines.extend(below(&mut effects));

@@ -149,6 +149,7 @@ fn described(what: &TraceEvent) -> (bool, String) {
         TraceEvent::Replied { request, outcome, .. } => within(format!("answers {request}: {outcome}")),
         TraceEvent::Fact { fact } => within(format!("fact {fact}")),
         TraceEvent::Chose { answer, .. } => within(format!("chooses {answer}")),
+        TraceEvent::Logged { text } => within(text.clone()),
         TraceEvent::Changed { before, after } => within(format!("{before} -> {after}")),
         TraceEvent::Undelivered { from, name, why } => {
             (true, format!("<x {from}  {}#{}: {why}", name.kind, name.number))

@@ -11,13 +11,14 @@ use crate::spec::history_check::{Checked, Failure, HistoryCheck};
 pub(in crate::scenario) fn check<F: FamilySpec>(
     summary: &mut Summary,
     history: &History<F>,
-    except: &[String],
+    (config, except): (Option<&serde_json::Value>, &[String]),
     may_stall: bool,
 ) {
     for check in F::HISTORY_CHECKS {
         let name = check.invariant.name;
         let is_over = matches!(summary.ending, Ending::Violated(_) | Ending::Unplayable(_));
-        if !is_over && !except.iter().any(|left_out| left_out == name) {
+        let has_settled = summary.settled.is_some();
+        if !is_over && F::applies(name, config, has_settled) && !except.iter().any(|left_out| left_out == name) {
             check_one(check, summary, history, may_stall);
         }
     }

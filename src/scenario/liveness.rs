@@ -2,8 +2,9 @@
 
 use crate::engine::network::model::{LinkModel, NetworkModel};
 use crate::engine::observe::liveness::LivenessBounds;
+use crate::engine::observe::summary::{Ending, Summary};
 use crate::node::{Delays, Nanos, Protocol};
-use crate::scenario::ScenarioFile;
+use crate::scenario::{Expect, ScenarioFile};
 use crate::spec::family::FamilySpec;
 
 /// One percent, as a multiple of 2^-32.
@@ -114,5 +115,20 @@ fn of_link(model: &LinkModel) -> Loss {
         lost if lost <= PERCENT * 2 => Loss::Little,
         lost if lost <= PERCENT * 10 => Loss::Some,
         _ => Loss::Much,
+    }
+}
+
+/// Reports a cluster that was too slow, if the run is otherwise correct. If the scenario expects a stall or another
+/// violation, a bug may be active, or too few nodes may be left to serve clients. Slowness proves nothing then.
+pub(in crate::scenario) fn judge_liveness(summary: &mut Summary, expect: &Expect, except: &[String]) {
+    let counts = |name: &str| !except.iter().any(|left_out| left_out == name);
+    summary.checked.retain(|(name, _)| counts(name));
+    if expect.stalls.is_some() || summary.ending != Ending::Completed {
+        return;
+    }
+    // A cluster that exceeds one limit usually exceeds others too, so look for the expected one.
+    let expected = |name: &str| expect.violates.as_ref().is_none_or(|violates| violates == name);
+    if let Some(late) = summary.late.iter().find(|late| counts(late.invariant) && expected(late.invariant)) {
+        summary.ending = Ending::Violated(late.clone());
     }
 }

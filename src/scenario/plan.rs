@@ -106,7 +106,13 @@ pub fn faults_of<N: Protocol<Family: FamilySpec>>(
         fault.check::<N::Family>(nodes, run_for).map_err(|(key, why)| unfit(format!("{key}: {why}")))?;
         Ok(fault)
     };
-    plan.faults.iter().map(fault).collect()
+    let wanted = |written: &&Value| N::survives_crashes(config) || written.get("crash").is_none();
+    let faults: Vec<Result<Fault, String>> = plan.faults.iter().filter(wanted).map(fault).collect();
+    if faults.is_empty() && !plan.faults.is_empty() {
+        return Err(unfit("it has only crashes, and the configuration rules them out".to_owned()));
+    }
+    let skips = N::IS_EXTERNAL && faults.iter().any(Result::is_ok);
+    faults.into_iter().filter(|fault| fault.is_ok() || !skips).collect()
 }
 
 /// The values that replace the placeholders of a plan.

@@ -67,6 +67,10 @@ pub trait Runnable: Seeded {
     fn config(&self) -> serde_json::Value;
     /// Returns the time after which a node considers a silent node dead.
     fn base_timeout(&self) -> Nanos;
+    /// Returns [`Protocol::IS_EXTERNAL`].
+    fn is_external(&self) -> bool;
+    /// Returns [`Protocol::may_differ`].
+    fn may_differ(&self) -> bool;
 }
 
 /// Threads can share a simulation, because a run does not change it.
@@ -125,6 +129,14 @@ where
     fn base_timeout(&self) -> Nanos {
         N::base_timeout(Simulation::config(self))
     }
+
+    fn is_external(&self) -> bool {
+        N::IS_EXTERNAL
+    }
+
+    fn may_differ(&self) -> bool {
+        N::may_differ(Simulation::config(self))
+    }
 }
 
 impl<N: Protocol<Family: FamilySpec>> Simulation<N> {
@@ -147,6 +159,8 @@ impl<N: Protocol<Family: FamilySpec>> Simulation<N> {
     fn named_by_promise(&self, mut lines: Vec<String>) -> Vec<String> {
         const ASSUMED: [&str; 3] = ["linearizable", "strict-serializable", "counts-rise"];
         let names = <N::Family as FamilySpec>::HISTORY_CHECKS.iter().map(|check| check.invariant.name);
+        let config = N::configuration(Simulation::config(self));
+        let names = names.filter(|name| N::Family::applies(name, config.as_ref(), true));
         let counted: Vec<&str> = names.filter(|name| !self.except().iter().any(|except| except == name)).collect();
         if let [weaker] = counted[..]
             && !ASSUMED.contains(&weaker)

@@ -11,14 +11,14 @@ use crate::engine::run::scripted::{Script, play};
 use crate::engine::run::{setup::Setup, timed::Outcome, timed::run};
 use crate::node::{Delays, Nanos, Node, Op, Protocol, within};
 use crate::scenario::history;
-use crate::scenario::liveness::{liveness_bounds, time_after_plan, too_short};
+use crate::scenario::liveness::{judge_liveness, liveness_bounds, time_after_plan, too_short};
 use crate::scenario::load::section;
 use crate::scenario::names::{
     Vocabulary, check_bugs, check_catchers, check_counts, check_names, check_settling, left_out, not_promised,
 };
 use crate::scenario::network::resolve_network;
 use crate::scenario::plan::faults_of;
-use crate::scenario::{Expect, Problem, Scenario, ScenarioError, ScenarioFile, Verdict};
+use crate::scenario::{Problem, Scenario, ScenarioError, ScenarioFile, Verdict};
 use crate::spec::family::FamilySpec;
 use crate::spec::history::History;
 use std::fmt;
@@ -224,7 +224,9 @@ impl<N: Protocol<Family: FamilySpec>> Simulation<N> {
         let of_plan = summary.faults.iter_mut().skip(self.declared.file.faults.len());
         of_plan.for_each(|fault| fault.may_be_missing = true);
         let may_stall = self.scenario.file.expect.stalls.is_some();
-        let judged = catch_panic(|| history::check::<N::Family>(&mut summary, &history, &self.except, may_stall));
+        let described = N::configuration(&self.config);
+        let selection = (described.as_ref(), &self.except[..]);
+        let judged = catch_panic(|| history::check::<N::Family>(&mut summary, &history, selection, may_stall));
         if let Err(panic) = judged {
             summary.ending = outside_of_steps::<N::Family>(panic, summary.steps, summary.time);
         }
@@ -296,6 +298,7 @@ impl<N: Protocol<Family: FamilySpec>> Simulation<N> {
             disk_budget: file.disk.budget.unwrap_or((file.nodes - 1) / 2),
             survivors: file.run.survivors.clone(),
             needs: N::needs(&self.config, file.nodes),
+            final_reads: N::final_reads(&self.config, file.nodes),
             watched: file.expect.watched(),
             blocks: file.expect.blocks.as_ref().and_then(|blocks| {
                 file.faults.iter().position(|fault| fault.timing().name == Some(blocks.fault.as_str()))
@@ -328,21 +331,6 @@ fn healed(network: &NetworkModel) -> NetworkModel {
     network
 }
 
-/// Reports a cluster that was too slow, if the run is otherwise correct. If the scenario expects a stall or another
-/// violation, a bug may be active, or too few nodes may be left to serve clients. Slowness proves nothing then.
-fn judge_liveness(summary: &mut Summary, expect: &Expect, except: &[String]) {
-    let counts = |name: &str| !except.iter().any(|left_out| left_out == name);
-    summary.checked.retain(|(name, _)| counts(name));
-    if expect.stalls.is_some() || summary.ending != Ending::Completed {
-        return;
-    }
-    // A cluster that exceeds one limit usually exceeds others too, so look for the expected one.
-    let expected = |name: &str| expect.violates.as_ref().is_none_or(|violates| violates == name);
-    if let Some(late) = summary.late.iter().find(|late| counts(late.invariant) && expected(late.invariant)) {
-        summary.ending = Ending::Violated(late.clone());
-    }
-}
-
 /// Reports a panic in the protocol's code while the scenario is loaded. A panic in splitbrain itself continues.
 fn panicked(file: &ScenarioFile, key: impl Into<String>, does: &str, panic: Panic) -> Problem {
     let protocol = &file.protocol;
@@ -357,7 +345,8 @@ fn panics_before_a_run<N: Protocol<Family: FamilySpec>>(
     network: &NetworkModel,
 ) -> Option<Problem> {
     let delays = delays(file, network);
-    let asked: [(&str, &dyn Fn()); 6] = [
+    let asked: [(&str, &dyn Fn()); 7] = [
+        ("describes its final reads", &|| _ = N::final_reads(config, file.nodes)),
         ("says its liveness bound", &|| _ = N::liveness_bound(config, file.nodes, &delays)),
         ("lists its deadlines", &|| _ = N::deadlines(config, file.nodes)),
         ("says how quick it is", &|| _ = liveness_bounds::<N>(config, file.nodes, &delays, network)),

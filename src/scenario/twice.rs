@@ -1,7 +1,7 @@
 //! Runs the same seed twice. A run depends only on its scenario and its seed, unless a node uses something else: the
 //! order of a hash map, a clock, a thread, or a counter that outlives the run. Two different runs reveal that.
 
-use crate::engine::observe::trace::Line;
+use crate::engine::observe::trace::{Line, TraceEvent};
 use crate::engine::run::{interrupt, setup::Setup, timed::run};
 use crate::node::Protocol;
 use crate::scenario::{Finished, Run, Simulation, Verdict, VerdictKind};
@@ -96,13 +96,13 @@ impl<N: Protocol<Family: FamilySpec>> Simulation<N> {
 }
 
 fn parts<N: Protocol<Family: FamilySpec>>(first: &Run<N>, second: &Run<N>) -> Vec<&'static str> {
-    let lines = |run: &Run<N>| run.recording.as_ref().map(|recording| recording.lines.clone());
+    let traces = first.recording.as_ref().zip(second.recording.as_ref());
     let counts = |run: &Run<N>| format!("{:?}", run.summary);
     let differ = [
         ("digest", first.summary.digest != second.summary.digest),
         ("verdict", first.verdict != second.verdict),
         ("history", first.history != second.history),
-        ("trace", lines(first) != lines(second)),
+        ("trace", traces.is_some_and(|(first, second)| parting_of(&first.lines, &second.lines).is_some())),
     ];
     let mut parts: Vec<&str> = differ.iter().filter(|(_, differs)| *differs).map(|(name, _)| *name).collect();
     if parts.is_empty() && counts(first) != counts(second) {
@@ -120,7 +120,10 @@ impl Parting {
 
 fn parting_of(first: &[Line], second: &[Line]) -> Option<Parting> {
     let length = first.len().max(second.len());
-    let place = (0..length).find(|place| first.get(*place) != second.get(*place))?;
+    // The log of a native process may contain the real time.
+    let is_log = |line: Option<&Line>| matches!(line, Some(Line { what: TraceEvent::Logged { .. }, .. }));
+    let differ = |one, other| one != other && !(is_log(one) && is_log(other));
+    let place = (0..length).find(|place| differ(first.get(*place), second.get(*place)))?;
     Some(Parting { entry: place + 1, lines: [first.get(place).cloned(), second.get(place).cloned()] })
 }
 
@@ -153,7 +156,6 @@ impl Difference {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::engine::observe::trace::TraceEvent;
     use crate::node::Nanos;
 
     #[test]

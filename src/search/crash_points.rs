@@ -67,6 +67,11 @@ pub fn crash_points(recording: &Recording, end: Nanos, down: Nanos) -> Vec<Crash
                 Some(format!("{} timer", name.split('(').next().unwrap_or(&name)))
             }
             TraceEvent::Requested { op, .. } => Some(format!("{} request", op.split(' ').next().unwrap_or(op))),
+            TraceEvent::Synced { .. } => Some("completed sync".to_owned()),
+            TraceEvent::Started => {
+                close(&mut step);
+                None
+            }
             _ => None,
         };
         match (&line.what, &mut step) {

@@ -12,9 +12,10 @@ use crate::engine::observe::coverage::{Coverage, SITUATIONS};
 use crate::engine::observe::summary::Ending;
 use crate::engine::overrides::Redraw;
 use crate::node::{BugCount, Nanos, Purpose, Stream};
-use crate::scenario::{Runnable, SeedRange};
+use crate::scenario::{Runnable, SeedRange, Twice};
 use crate::search::shrink::Reason;
 use crate::search::swarm::Swarm;
+use crate::spec::sometimes::Sometimes;
 use rayon::prelude::*;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 
@@ -76,6 +77,8 @@ pub struct Hunt {
     pub found: Vec<Found>,
     /// The planted bugs, each with the number of seeds in which it took effect.
     pub bugs: Vec<(String, u64)>,
+    /// The assertions that must be true in some run.
+    pub sometimes: Sometimes,
     /// For each situation, the number of runs that have reached it, and the latest of these runs.
     reached: Vec<(u64, Option<Origin>)>,
 }
@@ -101,6 +104,7 @@ struct Ran {
     covered: Coverage,
     length: Nanos,
     undecided: bool,
+    sometimes: Sometimes,
     bugs: Vec<BugCount>,
     failure: Option<(Reason, String, Box<dyn Runnable>)>,
 }
@@ -120,8 +124,14 @@ pub fn hunt(
     mut progress: impl FnMut(&Hunt),
 ) -> Hunt {
     let tallies = vec![Tally::default(); candidates.len()];
-    let mut hunt =
-        Hunt { tallies, count: 0, found: Vec::new(), bugs: Vec::new(), reached: vec![(0, None); SITUATIONS] };
+    let mut hunt = Hunt {
+        tallies,
+        count: 0,
+        found: Vec::new(),
+        bugs: Vec::new(),
+        sometimes: Sometimes::default(),
+        reached: vec![(0, None); SITUATIONS],
+    };
     let (first, mut all) = (method.first, seeds.all());
     let is_broad = |place: &usize| BROAD.contains(&candidates[*place].plan.as_str());
     let broad: Vec<usize> = (0..candidates.len()).filter(is_broad).collect();
@@ -159,12 +169,17 @@ pub fn hunt(
 
 fn one(swarm: &Swarm, job: &Job) -> Ran {
     let drawn = swarm.draw_again(job.seed, &job.redraw);
-    let summary = drawn.run(job.seed, false).summary;
+    let finished = if drawn.may_differ() { drawn.run_twice(job.seed, false) } else { drawn.run(job.seed, false) };
+    let summary = finished.summary;
     let file = &drawn.scenario().file;
     let undecided = matches!(summary.ending, Ending::Undecided(_));
-    let (length, reason) = (file.run.length.min(summary.time), Reason::of(&summary, &file.expect));
+    let length = file.run.length.min(summary.time);
+    let reason = match finished.twice {
+        Some(Twice::Differs(difference)) => Some((Reason::nondeterminism(), difference.sentence())),
+        Some(Twice::Same | Twice::Interrupted) | None => Reason::of(&summary, &file.expect),
+    };
     let failure = reason.map(|(reason, evidence)| (reason, evidence, drawn));
-    Ran { covered: summary.covered, length, undecided, bugs: summary.bugs, failure }
+    Ran { covered: summary.covered, length, undecided, sometimes: summary.sometimes, bugs: summary.bugs, failure }
 }
 
 /// Returns how rare a situation is that `count` runs have reached, in parts of [`RAREST`].
@@ -178,6 +193,7 @@ const RAREST: u64 = 1 << 20;
 impl Hunt {
     fn add(&mut self, job: Job, ran: Ran) {
         self.count += 1;
+        self.sometimes.merge(&ran.sometimes);
         let (plan, seed) = (job.plan, job.seed);
         let tally = &mut self.tallies[plan];
         tally.seeds += 1;

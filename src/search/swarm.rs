@@ -96,7 +96,9 @@ impl Swarm {
         }
         let mut scenario = serde_json::to_value(&self.scenario.file).ok()?;
         let mut set = |path: &str, value: Value| apply_value(&mut scenario, path, value).ok();
-        set("nodes", json!(draws.pick("nodes", self.choices.sizes)))?;
+        if !self.plain.is_external() {
+            set("nodes", json!(draws.pick("nodes", self.choices.sizes)))?;
+        }
         let pace = self.plain.base_timeout();
         set("run.for", json!(pace * draws.pick("length", &[70, 100])))?;
         if draws.are_ordinary() {
@@ -151,14 +153,18 @@ impl Swarm {
     }
 
     fn workload(&self, pace: Nanos, draws: &Draws, set: &mut impl FnMut(&str, Value) -> Option<()>) -> Option<()> {
-        let clients = draws.pick("clients", &[4, 8, 1, 2, 12]);
+        let is_external = self.plain.is_external();
+        let clients = draws.pick("clients", if is_external { &[3, 5, 1, 2] } else { &[4, 8, 1, 2, 12] });
         set("workload.clients", json!(clients))?;
         set("workload.keys", json!(draws.pick("keys", &[2, 1, 4, 16])))?;
         // The clients must not run out of operations, or most faults would come too late. They can be slow, though.
         set("workload.operations", json!(1_000_000))?;
-        set("workload.timeout", json!(part(pace, 2) * draws.pick("timeout", &[1, 4])))?;
+        if !is_external {
+            set("workload.timeout", json!(part(pace, 2) * draws.pick("timeout", &[1, 4])))?;
+        }
         set("workload.deadline", json!((pace * 100).max(Nanos::from_secs(5))))?;
         let think = draws.pick("think", &[part(pace, 3), pace, Nanos::ZERO, pace * 3, pace * 30]);
+        let think = if is_external { think.max(pace) } else { think };
         set("workload.think", json!(Span::new(Nanos::ZERO, think)))?;
         set("workload.roam", json!(draws.pick("roam", &[Chance::NEVER, Chance::ALWAYS])))?;
         set("workload.bound", json!(draws.pick("bound", &[0, 0, 0, clients])))?;

@@ -6,6 +6,7 @@ use crate::scenario::{Expect, SeedRange, Seeded, Twice, VerdictKind};
 use crate::search::measured::Measured;
 use crate::search::outcomes::{Outcome, Outcomes, Shown};
 pub use crate::search::repeat::{REPEAT_EVERY, Repeat, Repeated};
+use crate::spec::sometimes::Sometimes;
 use rayon::prelude::*;
 use serde::Serialize;
 use std::collections::BTreeMap;
@@ -38,6 +39,7 @@ struct SeedResult {
     /// The expectation that was not met, if there is one.
     unmet: Option<&'static str>,
     shown: Shown,
+    sometimes: Sometimes,
     twice: Option<Twice>,
 }
 
@@ -174,7 +176,9 @@ pub fn sweep(
         let end = start.saturating_add(CHUNK - 1).min(seeds.last);
         // The results are in the order of the seeds, whichever worker ran them. After an interrupt, they are `None`.
         let run = |seed| one(ready, seed, repeat.has(seed), interrupted);
-        let results: Vec<Option<SeedResult>> = pool.install(|| (start..=end).into_par_iter().map(run).collect());
+        let chunk: Vec<u64> = (start..=end).collect();
+        let results: Vec<Option<SeedResult>> =
+            pool.install(|| chunk.into_par_iter().with_max_len(1).map(run).collect());
         let finished = results.into_iter().map_while(|result| result);
         let latest: Vec<Measured> = finished.map(|result| total.add(result, expect)).collect();
         let whole = latest.len() as u64 > end - start;
@@ -227,6 +231,7 @@ fn one(ready: &dyn Seeded, seed: u64, twice: bool, interrupted: &AtomicBool) -> 
         shown,
         reached_at_start: summary.reached_at_start,
         bugs: summary.bugs,
+        sometimes: summary.sometimes,
         kind: finished.verdict.kind,
         cause,
         evidence,
@@ -258,6 +263,7 @@ struct Total {
     faults: Vec<FaultCount>,
     bugs: Vec<BugTotal>,
     reached: Vec<u64>,
+    sometimes: Sometimes,
     /// For each entry in `reaches`, whether a seed had already reached it when its nodes had started.
     reached_at_start: Vec<bool>,
     groups: BTreeMap<(u8, String), Group>,
@@ -280,6 +286,7 @@ impl Total {
             bugs: Vec::new(),
             reached: vec![0; expect.reaches.len()],
             reached_at_start: vec![false; expect.reaches.len()],
+            sometimes: Sometimes::default(),
             groups: BTreeMap::new(),
             twice: Repeated::default(),
             digest: Digest::default(),
@@ -293,6 +300,7 @@ impl Total {
         if let Some(twice) = result.twice.take() {
             self.repeated(result.seed, twice);
         }
+        self.sometimes.merge(&result.sometimes);
         self.steps += result.steps;
         self.operations.begun += result.begun;
         self.operations.done += result.done;

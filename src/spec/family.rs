@@ -5,6 +5,7 @@ use crate::spec::history_check::HistoryCheck;
 use crate::spec::measure::Measure;
 use crate::spec::oracle::Oracle;
 use serde::Serialize;
+use serde_json::{Map, Value};
 use std::fmt::Display;
 
 /// A condition that must hold after every step.
@@ -138,6 +139,9 @@ pub trait FamilySpec: Family<Fact: Serialize, Op: Display, Reply: Serialize + Di
     /// that was decided earlier would prove nothing.
     const PROVING: &'static [&'static str] = Self::OPERATIONS;
 
+    /// Whether clients repeat a request that fails or gets no answer. The nodes must then execute it only once.
+    const RETRIES: bool = true;
+
     /// Whether a node can be a leader. If so, faults can target the leader.
     const HAS_LEADERS: bool;
     /// Whether [`FamilySpec::doubt`] is implemented. If so, scenarios can limit how long a node is in doubt.
@@ -209,6 +213,19 @@ pub trait FamilySpec: Family<Fact: Serialize, Op: Display, Reply: Serialize + Di
         let _ = op;
         false
     }
+    /// Returns whether a history check applies to a run. `config` is the result of
+    /// [`Node::configuration`](crate::node::Node::configuration). `has_settled` is false for schedules and stalled
+    /// runs, in which the nodes may not have had the time to converge.
+    fn applies(check: &str, config: Option<&Value>, has_settled: bool) -> bool {
+        let _ = (check, config, has_settled);
+        true
+    }
+    /// Returns the fields `f`, `value` and perhaps `key` of an event in Jepsen's notation. With `None`, the default,
+    /// exported histories contain the text of the operation.
+    fn exported(op: &Self::Op, reply: Option<&Self::Reply>) -> Option<Map<String, Value>> {
+        let _ = (op, reply);
+        None
+    }
     /// Parses an operation from its `Display` text.
     ///
     /// # Errors
@@ -231,6 +248,10 @@ pub fn kind<F: FamilySpec>(fact: &F::Fact) -> usize {
 pub trait Generator<F: Family> {
     /// Creates the generator. At any time, clients use `keys` different keys.
     fn new(keys: u32) -> Self;
+    /// Receives the result of [`Node::configuration`](crate::node::Node::configuration) before the run.
+    fn configured(&mut self, config: &Value) {
+        let _ = config;
+    }
     /// Draws the next operation of a client. `kind` is an index into [`FamilySpec::OPERATIONS`], and `draws` is the
     /// client's own random stream.
     fn draw(&mut self, kind: usize, client: ClientId, draws: &mut Stream) -> F::Op;
@@ -238,6 +259,12 @@ pub trait Generator<F: Family> {
     /// decisions must not be enough to answer the operation.
     fn draw_fresh(&mut self, kind: usize, client: ClientId, draws: &mut Stream) -> F::Op {
         self.draw(kind, client, draws)
+    }
+    /// Returns the operation for the [final reads](crate::node::FinalReads) at `node`. With `None`, the default, it is
+    /// drawn with [`Generator::draw_fresh`].
+    fn final_read(&mut self, node: NodeId) -> Option<F::Op> {
+        let _ = node;
+        None
     }
     /// Receives the result of an operation, or `None` if the result will never be known.
     fn learn(&mut self, op: &F::Op, reply: Option<&F::Reply>);

@@ -60,6 +60,10 @@ pub fn json_line<F: FamilySpec>(event: &Event<F::Op, F::Reply>) -> String {
     if let Some(value) = value {
         line["value"] = json!(value);
     }
+    if let (Some(exported), Some(fields)) = (F::exported(&event.op, value), line.as_object_mut()) {
+        fields.remove("op");
+        fields.extend(exported);
+    }
     line.to_string()
 }
 

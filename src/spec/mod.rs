@@ -23,4 +23,5 @@ pub mod quorum_core;
 pub mod replicated_log;
 pub mod replicated_store;
 pub mod scoped;
+pub mod sometimes;
 pub mod store;

@@ -2,6 +2,7 @@
 
 use crate::node::{Family, NodeId, Outcome, RequestId};
 use crate::spec::family::Invariant;
+use crate::spec::sometimes::Sometimes;
 use std::hash::Hash;
 
 /// An event that an oracle observes. Facts arrive in the order in which they left their nodes.
@@ -40,6 +41,10 @@ pub trait Oracle<F: Family>: Clone + Eq + Hash {
     }
     /// Observes an event and reports every check to `results`. The cost must not grow with the length of the run.
     fn observe(&mut self, seen: &Observed<F>, results: &mut CheckResults);
+    /// Returns what the nodes have declared must happen in some run, and whether it has happened in this one.
+    fn sometimes(&self) -> Sometimes {
+        Sometimes::default()
+    }
     /// Checks whether the survivors are quiescent after the faults, that is, whether lagging replicas have caught up.
     /// `survivors` is indexed by node.
     ///

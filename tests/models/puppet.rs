@@ -226,6 +226,7 @@ fn shown(what: &TraceEvent) -> Option<String> {
         | TraceEvent::CrashArmed { .. }
         | TraceEvent::Links { .. }
         | TraceEvent::Chose { .. }
+        | TraceEvent::Logged { .. }
         | TraceEvent::Changed { .. }
         | TraceEvent::Undelivered { .. }
         | TraceEvent::Client { .. }

@@ -73,6 +73,7 @@ fn quiet(seed: u64, except: &[&str]) -> Setup {
         seed,
         record: false,
         twins: false,
+        final_reads: None,
     }
 }
 

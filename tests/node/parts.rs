@@ -245,6 +245,7 @@ impl Bench {
             choices: &mut self.choices,
             effects: &mut self.effects,
             note_choices: true,
+            disk_is_full: false,
             shadow: None,
         }))
     }
@@ -300,6 +301,7 @@ fn what_a_part_asks_for_comes_out_wrapped_and_in_order() {
         Effect::Fact(fact) => format!("fact {fact:?}"),
         Effect::SetTimer { timer, after } => format!("set {timer:?} {}", after.max),
         Effect::CancelTimer { timer } => format!("cancel {timer:?}"),
+        Effect::Log(text) => format!("log {text}"),
         Effect::Chose { answer, .. } => format!("chose {answer}"),
         Effect::Reply { .. } => unreachable!("a part's answers are the host's to give"),
     });

@@ -6,7 +6,7 @@
 
 use crate::engine::clients::timeouts::RequestTimeout;
 use crate::engine::config::WorkloadConfig;
-use crate::engine::observe::liveness::{Ended, Wait};
+use crate::engine::observe::liveness::Ended;
 use crate::engine::observe::summary::{Blocked, ClientCount};
 use crate::engine::observe::trace::TraceEvent;
 use crate::engine::overrides::Draws;
@@ -15,6 +15,7 @@ use crate::spec::family::{FamilySpec, Generator};
 use crate::spec::history::{Event, History, Stage};
 
 mod client;
+mod settling;
 
 use client::{Client, Open};
 
@@ -50,6 +51,8 @@ pub(in crate::engine) struct Clients<F: FamilySpec> {
     faults_ended: Option<Nanos>,
     /// The start of the settling phase. Each client must complete one operation that begins after this time.
     settled_from: Option<Nanos>,
+    /// The only operation that is left, during the final reads.
+    final_read: Option<F::Op>,
     last_done: Nanos,
     /// The request timeout of each client.
     pub timeouts: Vec<RequestTimeout>,
@@ -103,6 +106,7 @@ impl<F: FamilySpec> Clients<F> {
             clients: (0..config.clients).map(client).collect(),
             faults_ended: None,
             settled_from: None,
+            final_read: None,
             last_done: Nanos::ZERO,
             timeouts: vec![RequestTimeout::default(); config.clients as usize],
             count: ClientCount { proving: Some(0), ..ClientCount::default() },
@@ -138,10 +142,10 @@ impl<F: FamilySpec> Clients<F> {
         let word = draws.next_word();
         let weights = if self.settled_from.is_none() { &self.weights } else { &self.fresh_weights };
         let kind = pick(weights, word);
-        let op = match self.settled_from {
+        let op = self.final_read.clone().unwrap_or_else(|| match self.settled_from {
             None => self.generator.draw(kind, id, &mut draws),
             Some(_) => self.generator.draw_fresh(kind, id, &mut draws),
-        };
+        });
         let request = RequestId { client: id, sequence: client.sequence };
         let deadline = now + self.config.deadline;
         let event =
@@ -188,24 +192,27 @@ impl<F: FamilySpec> Clients<F> {
             return ClientAction::Rest;
         }
         client.take_turn(nodes);
-        self.ask_again(request.client, now)
+        self.ask_again(request.client, now, F::RETRIES)
     }
 
     /// Retries an operation after a pause.
     pub fn woken(&mut self, request: RequestId, attempt: u32, now: Nanos) -> ClientAction {
         let client = &self.clients[request.client.index()];
         match &client.open {
-            Some(open) if open.request == request && open.attempts == attempt => self.ask_again(request.client, now),
+            Some(open) if open.request == request && open.attempts == attempt => {
+                self.ask_again(request.client, now, F::RETRIES)
+            }
             Some(_) | None => ClientAction::Rest,
         }
     }
 
-    fn ask_again(&mut self, id: ClientId, now: Nanos) -> ClientAction {
+    /// Makes another attempt, or ends the operation if that is too late or not allowed.
+    fn ask_again(&mut self, id: ClientId, now: Nanos, is_allowed: bool) -> ClientAction {
         let client = &mut self.clients[id.index()];
         let Some(open) = &mut client.open else { return ClientAction::Rest };
         // In the end, every client begins something new, so nobody may come to do what this operation waits for.
         let in_vain = self.settled_from.is_some() && F::depends_on_others(&open.op);
-        if now >= open.deadline || in_vain {
+        if now >= open.deadline || in_vain || !is_allowed {
             let refused = open.refused == open.attempts;
             let (request, process) = (open.request, client.process + self.config.clients);
             if let Some(log) = &mut self.log {
@@ -259,7 +266,7 @@ impl<F: FamilySpec> Clients<F> {
                         now + client.wait(request.client, open_attempts, backoff, (now, &mut self.draws)),
                     );
                 }
-                let action = self.ask_again(request.client, now);
+                let action = self.ask_again(request.client, now, true);
                 if let Some(open) = &mut self.clients[request.client.index()].open {
                     open.redirected = true;
                 }
@@ -336,63 +343,6 @@ impl<F: FamilySpec> Clients<F> {
             }
         }
         self.last_done = now;
-    }
-
-    /// Handles the end of the faults. Returns the idle clients, which had reached the limit of the workload.
-    pub fn end_faults(&mut self, now: Nanos) -> Vec<ClientId> {
-        if self.clients.iter().any(|client| client.open.is_some()) {
-            self.note_progress(now);
-        }
-        self.faults_ended = Some(now);
-        // The node of a bound client may be down for good.
-        self.clients.iter_mut().for_each(|client| client.bound = false);
-        let rests = |client: &Client<F>| client.rests && client.open.is_none();
-        self.ids().filter(|id| rests(&self.clients[id.index()])).collect()
-    }
-
-    /// Starts the settling phase: each client must complete one operation that begins from now on.
-    pub fn settle(&mut self, now: Nanos) {
-        self.settled_from = Some(now);
-    }
-
-    /// Returns whether the settling phase has started.
-    #[inline]
-    pub fn are_settling(&self) -> bool {
-        self.settled_from.is_some()
-    }
-
-    /// Returns whether every client has completed its fresh operation.
-    pub fn settled(&self) -> bool {
-        self.clients.iter().all(|client| client.fresh_done)
-    }
-
-    /// Returns the clients that are waiting for an operation to complete, and since when. Leaves out clients for which
-    /// no limit applies.
-    pub fn waits(&self) -> Vec<Wait> {
-        let clients = self.clients.iter().enumerate();
-        let open = clients.filter(|(_, client)| client.open.is_some());
-        open.filter_map(|(place, client)| client.waiting.map(|since| Wait { client: place as u32, since })).collect()
-    }
-
-    /// Returns the number of clients that have not completed their fresh operation. An operation that a client gives up
-    /// does not lower it.
-    pub fn unsettled_count(&self) -> u64 {
-        self.clients.iter().filter(|client| !client.fresh_done).count() as u64
-    }
-
-    /// Describes each client that has not completed its fresh operation.
-    pub fn unsettled(&self) -> Vec<String> {
-        let waiting = self.ids().zip(&self.clients).filter(|(_, client)| !client.fresh_done);
-        let words = |(id, client): (ClientId, &Client<F>)| match &client.open {
-            Some(open) => {
-                format!(
-                    "{id} waits for `{}` ({}, attempt {}, at {})",
-                    open.op, open.request, open.attempts, client.asks
-                )
-            }
-            None => format!("{id} has completed no operation since"),
-        };
-        waiting.map(words).collect()
     }
 }
 

@@ -38,6 +38,8 @@ pub(in crate::engine) struct Disk<N: Node> {
     pub lazy: bool,
     /// Whether the disk reports syncs as complete without performing them.
     pub lies: bool,
+    /// Whether a fault has filled the disk.
+    pub is_full: bool,
     persisted: Option<PersistedLog<N>>,
 }
 
@@ -81,6 +83,7 @@ impl<N: Node> Disk<N> {
             syncing: None,
             lazy: false,
             lies: false,
+            is_full: false,
             persisted: None,
         }
     }
@@ -212,6 +215,20 @@ impl<N: Node> Disk<N> {
             let place = record as usize - 1;
             persisted.corrupted = Some(persisted.corrupted.map_or(place, |other| other.min(place)));
         }
+    }
+
+    /// Lets the node's data damage the corrupted record, or the next one that it can damage, so that a start does not
+    /// notice it. Returns whether a record has changed.
+    pub fn damage_silently(&mut self) -> bool {
+        let Some(persisted) = &mut self.persisted else { return false };
+        let Some(place) = persisted.corrupted else { return false };
+        let (earlier, later) = persisted.records.split_at_mut(place);
+        let is_damaged = later.iter_mut().chain(earlier).any(N::Stable::damage);
+        if is_damaged {
+            persisted.corrupted = None;
+            self.shadow.image = Some(fold::<N>(&persisted.records));
+        }
+        is_damaged
     }
 
     /// Returns the number of records that would survive a crash now.

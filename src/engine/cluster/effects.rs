@@ -20,6 +20,10 @@ impl<N: Node<Family: FamilySpec>> Cluster<N> {
             Effect::Write { record, barrier } => return Some(self.write(id, record, barrier, transport)),
             Effect::SetTimer { timer, after } => transport.set_timer(self.now, id, timer, after),
             Effect::CancelTimer { timer } => transport.cancel_timer(id, timer),
+            Effect::Log(text) => {
+                self.record(id, |_| TraceEvent::Logged { text: text.into() });
+                return None;
+            }
             Effect::Chose { number, answer } => {
                 self.record(id, |_| TraceEvent::Chose { number, answer });
                 return None;
@@ -203,13 +207,13 @@ impl<N: Node<Family: FamilySpec>> Cluster<N> {
     fn emit_up_to_the_next_write(&mut self, id: NodeId, transport: &mut impl Transport<N>) {
         while let Some(effect) = self.effects.pop() {
             match effect {
-                Effect::Fact(_) => _ = self.carry_out(id, effect, transport),
+                Effect::Fact(_) | Effect::Chose { .. } => _ = self.carry_out(id, effect, transport),
                 Effect::Write { .. } => break,
                 Effect::Send { .. }
                 | Effect::Reply { .. }
                 | Effect::SetTimer { .. }
                 | Effect::CancelTimer { .. }
-                | Effect::Chose { .. } => {}
+                | Effect::Log(_) => {}
             }
         }
         self.effects.clear();

@@ -24,6 +24,10 @@ impl<N: Node<Family: FamilySpec>> Cluster<N> {
         if self.slots[id.index()].boot > 0 {
             self.judge.observe(context, &Observed::Restarted(id));
         }
+        if self.slots[id.index()].disk.damage_silently() {
+            self.judge.disk_lost(id, 0, 1);
+            self.replay_facts(id);
+        }
         let corrupt = self.slots[id.index()].disk.find_corruption();
         let started = match corrupt {
             None => {
@@ -75,6 +79,7 @@ impl<N: Node<Family: FamilySpec>> Cluster<N> {
                 choices: &mut slot.choices,
                 effects: &mut self.effects,
                 note_choices,
+                disk_is_full: slot.disk.is_full,
                 shadow: Some(&mut slot.disk.shadow),
             }),
         );

@@ -265,6 +265,7 @@ impl<N: Node<Family: FamilySpec>> Cluster<N> {
                 choices: &mut slot.choices,
                 effects: &mut self.effects,
                 note_choices,
+                disk_is_full: slot.disk.is_full,
                 shadow: Some(&mut slot.disk.shadow),
             }),
         );
@@ -357,6 +358,7 @@ impl<N: Node<Family: FamilySpec>> Cluster<N> {
             choices: &mut slot.choices,
             effects: &mut self.effects,
             note_choices,
+            disk_is_full: slot.disk.is_full,
             shadow: None,
         });
         node.on_synced(durable, &mut cx);

@@ -61,6 +61,7 @@ impl<N: Node<Family: FamilySpec>> Cluster<N> {
             choices: &mut choices,
             effects: &mut effects,
             note_choices,
+            disk_is_full: self.slots[id.index()].disk.is_full,
             shadow: None,
         });
         twins.nodes[id.index()] = input.handle(twin, &mut cx);
@@ -99,6 +100,7 @@ fn text<N: Node>(effect: &Effect<N>) -> String {
         Effect::Fact(fact) => format!("emits {fact:?}"),
         Effect::SetTimer { timer, after } => format!("sets the timer {timer:?} to {} to {}", after.min, after.max),
         Effect::CancelTimer { timer } => format!("cancels the timer {timer:?}"),
+        Effect::Log(text) => format!("logs {text}"),
         Effect::Chose { answer, .. } => format!("chooses {answer}"),
     }
 }

@@ -5,6 +5,7 @@ use crate::engine::observe::checks::Violation;
 use crate::engine::observe::coverage::Coverage;
 use crate::engine::overrides::Draw;
 use crate::node::{BugCount, Nanos, NodeId};
+use crate::spec::sometimes::Sometimes;
 use serde::{Serialize, Serializer};
 use std::fmt;
 
@@ -244,6 +245,8 @@ pub struct Summary {
     pub reached: Vec<(&'static str, u64)>,
     /// The situations that the run has reached.
     pub covered: Coverage,
+    /// The assertions that must be true in some run.
+    pub sometimes: Sometimes,
     /// The changed draws that were never made.
     pub idle_changes: Vec<Draw>,
     /// The enabled checks, and how often each was made.

@@ -171,6 +171,11 @@ pub enum TraceEvent {
         /// The chosen value.
         answer: u64,
     },
+    /// Within a step: the node logged a line.
+    Logged {
+        /// The line.
+        text: String,
+    },
     /// Within a step: the node's view changed.
     Changed {
         /// The text of the view before the step.

@@ -13,6 +13,7 @@ use crate::engine::run::timed::{Outcome, TimedRun};
 use crate::node::{Digest, Nanos, Node, NodeId, RequestId};
 use crate::spec::family::FamilySpec;
 use crate::spec::history::{Event, Stage};
+use crate::spec::oracle::Oracle;
 
 impl<N: Node<Family: FamilySpec>> TimedRun<'_, N> {
     /// Ends the run and returns its outcome. Dropping the nodes and their messages may panic, which is a violation too.
@@ -116,6 +117,7 @@ impl<N: Node<Family: FamilySpec>> Cluster<N> {
             disk_losses: judge.disk_losses.clone(),
             reached: judge.reached(),
             covered: judge.covered.clone(),
+            sometimes: judge.oracle().sometimes(),
             skipped: 0,
             checked: judge.checked(),
             ..Summary::of_nothing(ending)
@@ -162,6 +164,7 @@ impl Summary {
             not_guaranteed: Vec::new(),
             reached: Vec::new(),
             covered: Coverage::default(),
+            sometimes: Default::default(),
             skipped: 0,
             idle_changes: Vec::new(),
             checked: Vec::new(),

@@ -125,11 +125,8 @@ impl<N: Node<Family: FamilySpec>> TimedRun<'_, N> {
             }
             self.transport.active_faults.add(by, *node, node_fault);
             match node_fault {
-                NodeFault::Paused
-                | NodeFault::Slow(_)
-                | NodeFault::Stalled
-                | NodeFault::Full
-                | NodeFault::SlowSync(_) => {}
+                NodeFault::Paused | NodeFault::Slow(_) | NodeFault::Stalled | NodeFault::SlowSync(_) => {}
+                NodeFault::Full => self.cluster.slots[node.index()].disk.is_full = true,
                 NodeFault::Lies => self.cluster.slots[node.index()].disk.lies = true,
                 NodeFault::Offset(amount) | NodeFault::Jumped(amount) | NodeFault::Strobes { by: amount, .. } => {
                     self.touch_clock(*node, by, |wrong, now| wrong.shift(now, amount));
@@ -279,7 +276,11 @@ impl<N: Node<Family: FamilySpec>> TimedRun<'_, N> {
         for ActiveFault { by, node, node_fault } in ended {
             match node_fault {
                 NodeFault::Paused | NodeFault::Slow(_) => self.on_resumed(node),
-                NodeFault::Stalled | NodeFault::Full => self.transport.sync_again(node, self.cluster.now),
+                NodeFault::Stalled | NodeFault::Full => {
+                    let is_full = self.transport.active_faults.of(node).any(|left| left.node_fault == NodeFault::Full);
+                    self.cluster.slots[node.index()].disk.is_full = is_full;
+                    self.transport.sync_again(node, self.cluster.now);
+                }
                 NodeFault::SlowSync(_) | NodeFault::Jumped(_) => {}
                 NodeFault::Lies => {
                     let lies = self.transport.active_faults.lies(node).is_some();

@@ -108,6 +108,7 @@ fn happening(node: Option<NodeId>, what: &TraceEvent, answers: &Answers) -> Opti
         | TraceEvent::Replied { .. }
         | TraceEvent::Fact { .. }
         | TraceEvent::Chose { .. }
+        | TraceEvent::Logged { .. }
         | TraceEvent::Changed { .. }
         | TraceEvent::CorruptionFound { .. }
         | TraceEvent::Fault { .. }

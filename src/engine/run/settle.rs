@@ -49,7 +49,35 @@ impl<N: Node<Family: FamilySpec>> TimedRun<'_, N> {
         for id in self.clients.ids() {
             self.perform(id, ClientAction::BeginAt(began));
         }
-        self.come_to_rest(began)
+        match self.come_to_rest(began) {
+            Ending::Completed => self.read_finally().inspect(|_| self.settled_in = None).unwrap_or(Ending::Completed),
+            ending => ending,
+        }
+    }
+
+    /// Waits until the nodes should have converged, and then reads from each survivor. Returns `None` if all of them
+    /// answer, or if the protocol needs no final reads.
+    fn read_finally(&mut self) -> Option<Ending> {
+        let reads = self.setup.final_reads.clone()?;
+        let client = self.clients.ids().next()?;
+        let converged = self.cluster.now + reads.after;
+        if let Some(ending) = self.run_until(converged, |_| false) {
+            return Some(ending);
+        }
+        self.cluster.now = converged;
+        let survivors = self.survivors.clone()?;
+        for node in reads.nodes.into_iter().filter(|node| survivors[node.index()]) {
+            let now = self.cluster.now;
+            self.clients.read_finally(client, node);
+            self.perform(client, ClientAction::BeginAt(now));
+            if let Some(ending) = self.run_until(now + self.setup.liveness_bound, |run| run.clients.settled()) {
+                return Some(ending);
+            }
+            if !self.clients.settled() {
+                return Some(Ending::Stalled(self.reasons()));
+            }
+        }
+        None
     }
 
     /// Heals the survivors and disconnects all other nodes. Returns the idle clients.

@@ -6,7 +6,7 @@ use crate::engine::faults::survivors::Survivors;
 use crate::engine::network::model::NetworkModel;
 use crate::engine::observe::liveness::LivenessBounds;
 use crate::engine::overrides::{Draw, Draws, Redraw};
-use crate::node::{Choices, Nanos, Need, NodeId, Purpose, SortedMap, Stream};
+use crate::node::{Choices, FinalReads, Nanos, Need, NodeId, Purpose, SortedMap, Stream};
 use crate::spec::pattern::Pattern;
 
 /// All inputs of a timed run except the protocol's configuration.
@@ -49,6 +49,8 @@ pub struct Setup {
     pub survivors: Survivors,
     /// The sets of nodes that must heal so that the cluster can decide anything.
     pub needs: Vec<Need>,
+    /// The reads with which the run ends, if any.
+    pub final_reads: Option<FinalReads>,
     /// The names of disabled checks.
     pub except: Vec<String>,
     /// Patterns of facts whose matches are counted.

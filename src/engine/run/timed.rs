@@ -105,6 +105,7 @@ impl<'s, N: Node<Family: FamilySpec>> TimedRun<'s, N> {
             may_be_missing: fault.timing().may_be_missing(setup.run_for),
             ..FaultCount::default()
         };
+        let described = N::configuration(&config);
         let mut cluster = Cluster::new(config, choices, immediate, &setup.except, setup.record);
         cluster.judge.watches = Watches::new::<N::Family>(setup.watched.clone());
         if setup.twins {
@@ -117,7 +118,8 @@ impl<'s, N: Node<Family: FamilySpec>> TimedRun<'s, N> {
             setup,
             cluster,
             transport: TimedTransport::new(setup),
-            clients: Clients::new(workload.clone(), setup.nodes, setup.seed, setup.draws(Draw::is_of_clients)),
+            clients: Clients::new(workload.clone(), setup.nodes, setup.seed, setup.draws(Draw::is_of_clients))
+                .configured(described),
             faults: setup.faults.iter().enumerate().map(count).collect(),
             inboxes: Inboxes::new(setup.nodes, setup.seed),
             plan,

@@ -104,6 +104,7 @@ fn name_of(entry: &Entry) -> Option<RequestId> {
     match entry.command {
         replicated_log::Command::Apply(name, _) => Some(name),
         replicated_log::Command::Noop
+        | replicated_log::Command::Opaque(_)
         | replicated_log::Command::Configure(_)
         | replicated_log::Command::Reconfigure(..) => None,
     }

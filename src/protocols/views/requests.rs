@@ -67,7 +67,7 @@ impl<L: Layout> Server<L> {
         let open = log.entries_after(self.commit, u32::MAX).iter();
         let writes = |command: &Command| match command {
             Command::Apply(_, op) => key.is_none_or(|key| op.key() == key),
-            Command::Noop | Command::Configure(_) | Command::Reconfigure(..) => false,
+            Command::Noop | Command::Opaque(_) | Command::Configure(_) | Command::Reconfigure(..) => false,
         };
         let is_dirty = open.map(|entry| entry.command).any(|command| writes(&command));
         [L::committer(view)].into_iter().filter(|committer| is_dirty && *committer != me).collect()

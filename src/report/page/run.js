@@ -1,7 +1,7 @@
 "use strict";
 
 /** Events within a step. Every other event begins a new one. */
-const WITHIN = new Set(["write", "send", "reply", "fact", "choose", "change", "found", "violation"]);
+const WITHIN = new Set(["write", "send", "reply", "fact", "choose", "log", "change", "found", "violation"]);
 
 /** Unpacks the compressed JSON inside the page. */
 async function unpack(base64) {

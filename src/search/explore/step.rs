@@ -179,6 +179,7 @@ fn context<'a, N: Explorable>(
         choices,
         effects,
         note_choices: false,
+        disk_is_full: false,
         shadow: None,
     })
 }
@@ -236,7 +237,7 @@ impl<N: Explorable> Stepped<N> {
                 }
             }
             Effect::CancelTimer { timer } => local.timers.retain(|set| *set != timer),
-            Effect::Chose { .. } => {}
+            Effect::Chose { .. } | Effect::Log(_) => {}
         }
     }
 }

@@ -46,6 +46,11 @@ impl Reason {
         }
     }
 
+    /// Returns the reason for two different runs from the same seed.
+    pub fn nondeterminism() -> Self {
+        Reason::new("determinism", "")
+    }
+
     /// Returns whether the cluster stalled.
     pub fn is_stall(&self) -> bool {
         self.check == STALLED

@@ -1,7 +1,6 @@
 //! The first phase: simplifies the scenario.
 
 use crate::engine::config::{DiskConfig, NetworkConfig};
-use crate::engine::observe::summary::Summary;
 use crate::node::{Nanos, Span};
 use crate::scenario::{Runnable, ScenarioFile, Seed};
 use crate::search::shrink::Reason;
@@ -24,14 +23,25 @@ pub struct Failure {
     pub reason: Reason,
     /// What was observed.
     pub evidence: String,
+    /// Whether the nodes run an external program, whose runs are slow.
+    pub is_external: bool,
 }
 
 impl Failure {
-    fn of(file: &ScenarioFile, seed: u64, summary: &Summary) -> Option<Self> {
-        let (reason, evidence) = Reason::of(summary, &file.expect)?;
+    /// Runs the scenario from `seed`. Returns `None` if it does not fail.
+    fn of(file: &ScenarioFile, seed: u64, ready: &dyn Runnable) -> Option<Self> {
+        let summary = ready.run(seed, false).summary;
+        let (reason, evidence) = Reason::of(&summary, &file.expect)?;
         let seed = file.schedule.is_none().then_some(Seed(seed));
         let file = ScenarioFile { seed, seeds: None, ..file.clone() };
-        Some(Failure { file, steps: summary.steps, time: summary.time, reason, evidence })
+        Some(Failure {
+            file,
+            steps: summary.steps,
+            time: summary.time,
+            reason,
+            evidence,
+            is_external: ready.is_external(),
+        })
     }
 
     /// Returns the seed from which the scenario fails.
@@ -42,6 +52,8 @@ impl Failure {
 
 /// The maximum number of other seeds that are tried for each kind of change if the old seed does not fail any more.
 const OTHER_SEEDS: u64 = 300;
+/// The same for external programs.
+const EXTERNAL_SEEDS: u64 = 8;
 /// The maximum number of steps that all these runs together may take. Long runs are tried with fewer seeds.
 const OTHER_STEPS: u64 = 150_000;
 /// The maximum number of failures that are tried as schedules, and the maximum number of their steps.
@@ -54,7 +66,7 @@ const ROUNDS: usize = 4;
 
 /// Runs a scenario from `seed`. Returns the failure, or `None` if there is none.
 pub fn first_failure(load: &Load, file: &ScenarioFile, seed: u64) -> Option<Failure> {
-    Failure::of(file, seed, &load(file)?.run(seed, false).summary)
+    Failure::of(file, seed, load(file)?.as_ref())
 }
 
 /// Simplifies the scenario as long as it fails for the same reason. Calls `progress` after each simplification. After
@@ -112,7 +124,7 @@ pub fn freeze_faults(load: &Load, failure: Failure, interrupted: &AtomicBool) ->
 fn fails(load: &Load, file: &ScenarioFile, before: &Failure, (others, needs_bugs): (u64, bool)) -> Option<Failure> {
     let ready = load(file)?;
     let run = |seed| {
-        let found = Failure::of(file, seed, &ready.run(seed, false).summary);
+        let found = Failure::of(file, seed, ready.as_ref());
         found.filter(|found| found.reason == before.reason && !(needs_bugs && fails_without_bugs(load, found)))
     };
     run(before.seed()).or_else(|| (0..others).into_par_iter().find_map_first(run))
@@ -130,7 +142,7 @@ fn fails_without_bugs(load: &Load, failure: &Failure) -> bool {
 pub(super) fn same_failures(load: &Load, file: &ScenarioFile, before: &Failure, seeds: u64) -> Option<u64> {
     let ready = load(file)?;
     let fails = |seed: &u64| {
-        let found = Failure::of(file, *seed, &ready.run(*seed, false).summary);
+        let found = Failure::of(file, *seed, ready.as_ref());
         found.is_some_and(|found| found.reason == before.reason)
     };
     Some((0..seeds).into_par_iter().filter(fails).count() as u64)
@@ -138,6 +150,9 @@ pub(super) fn same_failures(load: &Load, file: &ScenarioFile, before: &Failure, 
 
 /// Returns how many seeds are tried for a changed scenario: fewer if its runs are long.
 pub(super) fn other_seeds(failure: &Failure) -> u64 {
+    if failure.is_external {
+        return EXTERNAL_SEEDS;
+    }
     (OTHER_STEPS / failure.steps.max(1)).clamp(20, OTHER_SEEDS)
 }
 
@@ -145,9 +160,10 @@ pub(super) fn other_seeds(failure: &Failure) -> u64 {
 /// end up shorter as a schedule. Returns fewer of them if they are long.
 pub fn alternatives(load: &Load, failure: Failure) -> Vec<Failure> {
     let Some(ready) = load(&failure.file) else { return vec![failure] };
-    let run = |seed| Failure::of(&failure.file, seed, &ready.run(seed, false).summary);
+    let run = |seed| Failure::of(&failure.file, seed, ready.as_ref());
     let others = (0..other_seeds(&failure)).into_par_iter().filter(|seed| *seed != failure.seed()).filter_map(run);
     let mut found: Vec<Failure> = others.filter(|found| found.reason == failure.reason).collect();
+    let most = if failure.is_external { 1 } else { ALTERNATIVES };
     found.push(failure);
     found.sort_by_key(|found| (found.steps, found.seed()));
     let mut steps = 0;
@@ -155,7 +171,7 @@ pub fn alternatives(load: &Load, failure: Failure) -> Vec<Failure> {
         steps += found.steps;
         steps <= ALTERNATIVE_STEPS
     };
-    let count = found.iter().take(ALTERNATIVES).map(short).take_while(|short| *short).count();
+    let count = found.iter().take(most).map(short).take_while(|short| *short).count();
     found.truncate(count.max(1));
     found
 }

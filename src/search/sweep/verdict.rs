@@ -66,6 +66,7 @@ impl Total {
         for bug in self.bugs.iter().filter(|bug| bug.acted == 0) {
             worst.add(VerdictKind::Vacuous, format!("the planted bug `{}` never took effect in any seed", bug.bug));
         }
+        self.sometimes.missed().for_each(|reason| worst.add(VerdictKind::Vacuous, reason));
         // Even if every fact, fault and bug appeared with some seed, there may be no single run with everything that it
         // needs.
         let none_shows = if expect.violates.is_some() { found == 0 && hollow > 0 } else { self.vacuous == self.count };

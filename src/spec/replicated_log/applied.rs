@@ -60,7 +60,7 @@ impl Applied {
                 Command::Configure(configuration) | Command::Reconfigure(configuration, _) => {
                     self.configuration = Some(configuration);
                 }
-                Command::Noop => {}
+                Command::Noop | Command::Opaque(_) => {}
             }
             self.executed = index;
         }

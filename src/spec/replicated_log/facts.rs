@@ -58,6 +58,8 @@ pub enum Command {
     /// With 0, the entry ends its configuration, like a stop sign of OmniPaxos. The old members accept nothing after
     /// it, and the new members decide from the next slot on.
     Reconfigure(Configuration, u32),
+    /// The hash of a command of an external program. The checks compare it, but do not execute it.
+    Opaque(u64),
 }
 
 /// A log entry.
@@ -84,6 +86,7 @@ impl fmt::Display for Index {
 impl fmt::Display for Command {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
+            Command::Opaque(hash) => write!(f, "#{:06x}", hash >> 40),
             Command::Noop => f.write_str("noop"),
             Command::Apply(request, op) => write!(f, "{request} {op}"),
             Command::Configure(configuration) => write!(f, "members {configuration}"),

@@ -159,7 +159,7 @@ impl Slots {
         let held = self.nodes.iter().flat_map(|slots| slots.iter().skip(self.chosen_to.0 as usize).flatten());
         let proposed = held.filter_map(|entry| match &entry.command {
             Command::Reconfigure(configuration, _) => Some(configuration),
-            Command::Noop | Command::Apply(..) | Command::Configure(_) => None,
+            Command::Noop | Command::Opaque(_) | Command::Apply(..) | Command::Configure(_) => None,
         });
         self.configuration(index).into_iter().chain(later).chain(proposed).copied().collect()
     }

@@ -3,7 +3,7 @@
 use crate::engine::clients::workload::Clients;
 use crate::engine::overrides::Draws;
 use crate::node::{Chance, ClientId, Nanos, NodeId, RequestId, Span, Stream, within};
-use crate::spec::family::FamilySpec;
+use crate::spec::family::{FamilySpec, Generator};
 
 /// An operation that has not ended.
 pub(super) struct Open<F: FamilySpec> {
@@ -78,6 +78,14 @@ impl<F: FamilySpec> Client<F> {
 }
 
 impl<F: FamilySpec> Clients<F> {
+    /// Passes the configuration of the protocol to the generator of operations.
+    pub fn configured(mut self, config: Option<serde_json::Value>) -> Self {
+        if let Some(config) = config {
+            self.generator.configured(&config);
+        }
+        self
+    }
+
     /// Changes the operations and the waiting times from now on.
     pub fn rekey(&mut self, salt: u64) {
         for client in &mut self.clients {
