@@ -1,0 +1,147 @@
+//! The `config` of a scenario.
+
+use clap::ValueEnum;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use splitbrain::engine::units::Size;
+use splitbrain::node::{Chance, Nanos};
+use std::collections::BTreeMap;
+
+/// A workload of Maelstrom.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema, ValueEnum)]
+#[serde(rename_all = "kebab-case")]
+pub enum Workload {
+    Echo,
+    UniqueIds,
+    Broadcast,
+    GSet,
+    GCounter,
+    PnCounter,
+    Kafka,
+    #[default]
+    LinKv,
+    TxnListAppend,
+    TxnRwRegister,
+}
+
+impl Workload {
+    /// Returns whether nodes need to agree only in the end.
+    pub fn is_eventual(self) -> bool {
+        matches!(self, Workload::Broadcast | Workload::GSet | Workload::GCounter | Workload::PnCounter)
+    }
+}
+
+/// The neighbours that the broadcast workload suggests to the nodes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema, ValueEnum)]
+#[serde(rename_all = "kebab-case")]
+pub enum Topology {
+    Grid,
+    Line,
+    Total,
+    #[value(alias = "tree")]
+    Tree2,
+    Tree3,
+    Tree4,
+}
+
+impl Topology {
+    /// Returns whether two of `count` nodes are neighbours. Nodes are numbered from 0.
+    pub fn connects(self, one: usize, other: usize, count: usize) -> bool {
+        let (low, high) = (one.min(other), one.max(other));
+        let side = (count - 1).isqrt() + 1;
+        match self {
+            _ if low == high => false,
+            Topology::Grid => high - low == side || (high - low == 1 && high % side != 0),
+            Topology::Line => high - low == 1,
+            Topology::Total => true,
+            Topology::Tree2 => (high - 1) / 2 == low,
+            Topology::Tree3 => (high - 1) / 3 == low,
+            Topology::Tree4 => (high - 1) / 4 == low,
+        }
+    }
+}
+
+/// The program, its workload and its limits.
+#[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, default)]
+pub struct Config {
+    /// The path of a WASI module or an executable file, relative to the current directory. Required.
+    pub bin: String,
+    /// The arguments of the program.
+    pub args: Vec<String>,
+    /// The environment variables of the program.
+    pub env: BTreeMap<String, String>,
+    /// The requests of the clients and their checks. Required.
+    pub workload: Option<Workload>,
+    /// The models that transactions must satisfy.
+    pub consistency_models: Vec<String>,
+    /// The neighbours that the broadcast workload suggests.
+    pub topology: Topology,
+    /// The maximum number of steps in a transaction.
+    pub max_txn_length: u32,
+    /// The number of writes after which transactions and logs move on to a new key.
+    pub max_writes_per_key: u32,
+    /// Whether the last node runs the services lin-kv, seq-kv, lww-kv and lin-tso instead of the program.
+    pub services: bool,
+    /// Whether the program keeps its data on disk. If not, plans of faults crash no nodes.
+    pub durable: bool,
+    /// The program's main timeout, such as its election timeout. Plans scale their faults to it.
+    pub timeout: Nanos,
+    /// The time after the faults within which every client must complete an operation.
+    pub recovery: Nanos,
+    /// The time without requests before the final reads of sets, counters and broadcasts.
+    pub convergence: Nanos,
+    /// The amount of output that the program may write before it waits again.
+    pub output: Size,
+    /// WASI: the fuel that the program may use before it waits again. An instruction uses about one unit.
+    pub fuel: u64,
+    /// WASI: the simulated time that a million units of fuel take.
+    pub cost: Nanos,
+    /// WASI: the maximum size of the program's memory.
+    pub memory: Size,
+    /// WASI: the share of syncs that fail. As on Linux, the data stays readable but never reaches the disk.
+    pub sync_failures: Chance,
+    /// WASI: a crash tears a write only at multiples of this number of bytes.
+    pub sector: u32,
+    /// Native: whether the process gets its own namespaces, without a network. This needs `unshare`.
+    pub isolate: bool,
+}
+
+impl Default for Config {
+    fn default() -> Self {
+        Config {
+            bin: String::new(),
+            args: Vec::new(),
+            env: BTreeMap::new(),
+            workload: None,
+            consistency_models: vec!["strict-serializable".to_owned()],
+            topology: Topology::Grid,
+            max_txn_length: 4,
+            max_writes_per_key: 16,
+            services: false,
+            durable: true,
+            timeout: Nanos::from_millis(150),
+            recovery: Nanos::from_secs(30),
+            convergence: Nanos::from_secs(10),
+            output: Size(16 << 20),
+            fuel: 1_000_000_000,
+            cost: Nanos::ZERO,
+            memory: Size(512 << 20),
+            sync_failures: Chance::NEVER,
+            sector: 1,
+            isolate: true,
+        }
+    }
+}
+
+impl Config {
+    /// Returns the workload. A configuration without one is rejected before any run.
+    pub fn workload(&self) -> Workload {
+        self.workload.unwrap_or_default()
+    }
+
+    /// Returns how many of the nodes run the program.
+    pub fn programs(&self, nodes: u32) -> u32 {
+        nodes - u32::from(self.services)
+    }
+}

@@ -1,0 +1,142 @@
+//! Draws the requests of each workload.
+
+use super::{Body, Maelstrom, Request};
+use crate::config::{Config, Workload};
+use serde::Deserialize;
+use serde_json::{Value, json};
+use splitbrain::node::{ClientId, NodeId, Stream};
+use splitbrain::spec::family::Generator;
+
+/// The kinds of operations in `workload.mix`. `other` is compare-and-set, or a request about committed offsets. In the
+/// remaining workloads, it is a write.
+pub const OPERATIONS: &[&str] = &["read", "write", "other"];
+const READ: usize = 0;
+const WRITE: usize = 1;
+
+/// The number of writes with unknown outcome after which a register is replaced. More make it too hard to check.
+const UNKNOWN_MAX: u32 = 8;
+
+/// A key that is in use.
+#[derive(Default)]
+struct Key {
+    number: u64,
+    /// The writes that count towards its replacement.
+    writes: u32,
+    /// The last value that a client has seen in a register.
+    value: u64,
+    /// The offsets of a log that polls have returned, ascending.
+    polled: Vec<i64>,
+}
+
+pub struct Requests {
+    config: Config,
+    keys: Vec<Key>,
+    /// The last written value. Each is written only once.
+    value: u64,
+}
+
+impl Requests {
+    fn fresh(&mut self) -> u64 {
+        self.value += 1;
+        self.value
+    }
+
+    /// Draws a key, and replaces it first if it has had `limit` writes.
+    fn key(&mut self, limit: u32, draws: &mut Stream) -> &mut Key {
+        let count = self.keys.len() as u64;
+        let key = &mut self.keys[draws.below(count) as usize];
+        if key.writes >= limit {
+            *key = Key { number: key.number + count, ..Key::default() };
+        }
+        key
+    }
+
+    fn register(&mut self, kind: usize, draws: &mut Stream) -> Value {
+        let (value, key) = (self.fresh(), self.key(UNKNOWN_MAX, draws));
+        match kind {
+            READ => json!({ "type": "read", "key": key.number }),
+            WRITE => json!({ "type": "write", "key": key.number, "value": value }),
+            _ => json!({ "type": "cas", "key": key.number, "from": key.value, "to": value }),
+        }
+    }
+
+    /// Draws a transaction. Its last step is of the given kind.
+    fn transaction(&mut self, kind: usize, write: &str, draws: &mut Stream) -> Value {
+        let last = draws.below(self.config.max_txn_length.into());
+        let step = |place| {
+            let reads = if place == last { kind == READ } else { draws.below(2) == 0 };
+            let (value, key) = ((!reads).then(|| self.fresh()), self.key(self.config.max_writes_per_key, draws));
+            key.writes += u32::from(!reads);
+            json!([if reads { "r" } else { write }, key.number, value])
+        };
+        json!({ "type": "txn", "txn": (0..=last).map(step).collect::<Vec<_>>() })
+    }
+
+    /// Draws a request for a log. Polls begin at its start or after a polled record, so that they leave no gap.
+    fn log(&mut self, kind: usize, draws: &mut Stream) -> Value {
+        let (value, key) = (self.fresh(), self.key(self.config.max_writes_per_key, draws));
+        let (name, polled) = (key.number.to_string(), key.polled.iter().rev().nth(draws.below(4) as usize));
+        key.writes += u32::from(kind == WRITE);
+        match (kind, polled) {
+            (READ, _) => {
+                json!({ "type": "poll", "offsets": { name: polled.map_or(0, |last| last.saturating_add(1)) } })
+            }
+            (WRITE, _) => json!({ "type": "send", "key": name, "msg": value }),
+            (_, Some(offset)) if draws.below(2) == 0 => {
+                json!({ "type": "commit_offsets", "offsets": { name: offset } })
+            }
+            _ => json!({ "type": "list_committed_offsets", "keys": [name] }),
+        }
+    }
+}
+
+impl<const LOG: bool> Generator<Maelstrom<LOG>> for Requests {
+    fn new(keys: u32) -> Self {
+        let keys = (0..keys.max(1).into()).map(|number| Key { number, ..Key::default() }).collect();
+        Requests { config: Config::default(), keys, value: 0 }
+    }
+
+    fn configured(&mut self, config: &Value) {
+        self.config = Config::deserialize(config).expect("the node has written it");
+    }
+
+    fn draw(&mut self, kind: usize, _: ClientId, draws: &mut Stream) -> Request {
+        Request::new(match self.config.workload() {
+            workload if workload.is_eventual() && kind == READ => json!({ "type": "read" }),
+            Workload::Echo => json!({ "type": "echo", "echo": format!("Please echo {}", self.fresh()) }),
+            Workload::UniqueIds => json!({ "type": "generate" }),
+            Workload::Broadcast => json!({ "type": "broadcast", "message": self.fresh() }),
+            Workload::GSet => json!({ "type": "add", "element": self.fresh() }),
+            Workload::GCounter => json!({ "type": "add", "delta": draws.below(5) + 1 }),
+            Workload::PnCounter => json!({ "type": "add", "delta": draws.below(11) as i64 - 5 }),
+            Workload::Kafka => self.log(kind, draws),
+            Workload::LinKv => self.register(kind, draws),
+            Workload::TxnListAppend => self.transaction(kind, "append", draws),
+            Workload::TxnRwRegister => self.transaction(kind, "w", draws),
+        })
+    }
+
+    fn final_read(&mut self, node: NodeId) -> Option<Request> {
+        Some(Request::final_read(node))
+    }
+
+    fn learn(&mut self, request: &Request, reply: Option<&Body>) {
+        let asked = &request.body.0;
+        for key in &mut self.keys {
+            match reply {
+                Some(reply) if reply.kind() == "poll_ok" => {
+                    let records = reply.0["msgs"][key.number.to_string()].as_array().into_iter().flatten();
+                    let last = key.polled.last().copied();
+                    key.polled.extend(records.filter_map(|one| one[0].as_i64()).filter(|offset| Some(*offset) > last));
+                }
+                _ if asked["key"] != key.number => {}
+                None => key.writes += u32::from(!request.reads_only()),
+                Some(reply) if reply.kind() == "error" => {}
+                Some(reply) => {
+                    let values = [&reply.0["value"], &asked["value"], &asked["to"]];
+                    key.value = values.into_iter().find_map(Value::as_u64).unwrap_or(0);
+                }
+            }
+        }
+    }
+}

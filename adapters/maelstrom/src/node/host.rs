@@ -1,0 +1,180 @@
+//! The start of a node, and the dispatch of its events.
+
+use super::disk::{Disk, Record};
+use super::message::{Message, Timer};
+use super::running::Running;
+use super::services::Call;
+use crate::config::Config;
+use crate::family::{Fact, Maelstrom, Request};
+use crate::process::{Wait, Wake};
+use serde::Serialize;
+use serde_json::{Value, json};
+use splitbrain::node::{Purpose, Stream};
+use splitbrain::prelude::{Context, Nanos, Node, NodeId, NotDurable, Outcome, RequestId, Requires};
+use std::fmt;
+
+pub type Cx<'a, const LOG: bool> = Context<'a, Host<LOG>>;
+
+/// The process starts in a step of its own, so that a crash can interrupt its very first writes.
+const START_DELAY: Nanos = Nanos(1_000);
+
+/// A node that runs a Maelstrom program. With `LOG`, the program also reports the facts of a replicated log.
+pub struct Host<const LOG: bool> {
+    state: State,
+    random: Stream,
+}
+
+enum State {
+    /// The process has not started yet.
+    New,
+    Running(Box<Running>),
+    /// The process has ended. It starts again after a pause, as under a supervisor.
+    Ended,
+    Services,
+}
+
+/// The state of a node in traces.
+#[derive(Serialize)]
+pub struct View {
+    role: &'static str,
+}
+
+impl fmt::Display for View {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(self.role)
+    }
+}
+
+impl<const LOG: bool> Host<LOG> {
+    /// Handles an event with the running process, which is started first if necessary.
+    fn with_process(&mut self, cx: &mut Cx<LOG>, handle: impl FnOnce(&mut Running, &mut Cx<LOG>)) {
+        if matches!(self.state, State::New) {
+            cx.cancel_timer(Timer::Start);
+            let life = self.random.next_word();
+            self.state = State::Running(Box::new(Running::start(self.random.part(life), cx)));
+        }
+        let State::Running(running) = &mut self.state else { return };
+        if !running.has_ended() {
+            handle(running, cx);
+        }
+        if running.has_ended() {
+            self.state = State::Ended;
+            [Timer::Wake, Timer::Sleep, Timer::Resend].into_iter().for_each(|timer| cx.cancel_timer(timer));
+            cx.set_timer(Timer::Start, cx.config().timeout);
+        }
+    }
+
+    fn serve(&mut self, from: NodeId, call: Call, cx: &mut Cx<LOG>) {
+        if cx.stable().services.answer(from, &call).is_none() {
+            cx.write(Record::Call(from, call.clone(), self.random.at(call.id)));
+        }
+        let body = cx.stable().services.answer(from, &call).expect("the call has been executed").clone();
+        cx.send(from, Message::Return(Call { body, ..call }));
+    }
+}
+
+impl<const LOG: bool> Node for Host<LOG> {
+    type Family = Maelstrom<LOG>;
+    type Config = Config;
+    type Stable = Disk;
+    type Message = Message;
+    type Timer = Timer;
+    type View = View;
+
+    const NOTIFY_ON_SYNC: bool = true;
+
+    fn start(cx: &mut Context<Self>) -> Self {
+        // One choice seeds everything, so that a schedule needs only one line for it.
+        let mut random = Stream::new(cx.choose(1 << 48), Purpose::Choices, cx.id().index() as u64);
+        if cx.id().index() as u32 >= cx.config().programs(cx.nodes()) {
+            return Host { state: State::Services, random };
+        }
+        if let Some(fates) = cx.stable().files.draw_fates(&mut random, cx.config().sector as usize) {
+            cx.stable().files.describe(&fates).into_iter().for_each(|sentence| cx.log(|| sentence));
+            cx.write(Record::Crash(fates));
+        }
+        for write in cx.stable().damaged.clone() {
+            cx.log(|| format!("a bit has flipped in the {write}"));
+        }
+        cx.set_timer(Timer::Start, START_DELAY);
+        Host { state: State::New, random }
+    }
+
+    fn on_message(&mut self, from: NodeId, message: Message, cx: &mut Context<Self>) {
+        match message {
+            Message::Program { source, body } => {
+                self.with_process(cx, |running, cx| running.receive(&source, body.0, cx))
+            }
+            Message::Call(call) => self.serve(from, call, cx),
+            Message::Return(call) => self.with_process(cx, |running, cx| {
+                if running.calls.remove(&call.id).is_some() {
+                    running.receive(call.service, call.body.0, cx);
+                }
+            }),
+        }
+    }
+
+    fn on_timer(&mut self, timer: Timer, cx: &mut Context<Self>) {
+        if timer == Timer::Start && matches!(self.state, State::Ended) {
+            self.state = State::New;
+        }
+        self.with_process(cx, |running, cx| match timer {
+            Timer::Start => {}
+            Timer::Wake => running.on_wake(cx),
+            Timer::Sleep => running.end_sleep(cx),
+            Timer::Resend => running.resend(cx),
+        });
+    }
+
+    fn on_request(&mut self, id: RequestId, request: Request, cx: &mut Context<Self>) {
+        if matches!(self.state, State::Services) {
+            return cx.reply(id, Outcome::Redirect(NodeId::new(id.sequence % cx.config().programs(cx.nodes()))));
+        }
+        let mut body = request.body.0;
+        body["msg_id"] = json!(id.sequence);
+        self.with_process(cx, |running, cx| running.receive(&id.client.to_string(), body, cx));
+    }
+
+    fn on_synced(&mut self, durable: &Disk, cx: &mut Context<Self>) {
+        self.with_process(cx, |running, cx| {
+            if let Some(succeeded) = running.syncing.take_if(|_| durable.syncs == cx.stable().syncs) {
+                running.run(Wake::Disk(succeeded), cx);
+            }
+        });
+    }
+
+    fn view(&self, _: &Disk) -> View {
+        let role = match &self.state {
+            State::Running(running) if running.leads => "leader",
+            State::New | State::Running(_) => "running",
+            State::Ended => "ended",
+            State::Services => "services",
+        };
+        View { role }
+    }
+
+    fn waits_for(&self, _: NodeId, _: u32, disk: &Disk) -> Option<String> {
+        let State::Running(running) = &self.state else { return None };
+        let what = match &running.wait {
+            Wait::Input(None) if disk.directory.is_some() => "input; a native program's own timers are not simulated",
+            Wait::Input(None) => "input",
+            Wait::Input(Some(_)) => "input or a timer",
+            Wait::Time(_) => "a timer, and does not read its input",
+            _ => "its disk",
+        };
+        let unanswered = running.unanswered.map_or(String::new(), |kind| format!("has not answered `{kind}` and "));
+        Some(format!("{unanswered}waits for {what}"))
+    }
+
+    fn configuration(config: &Config) -> Option<Value> {
+        serde_json::to_value(config).ok()
+    }
+
+    /// The bytes of a program mean nothing to the node. The program reports its facts on its own.
+    fn facts_of(_: &Record, _: &mut impl FnMut(Fact)) {}
+
+    /// For the same reason, a missing sync shows only after a crash. `not_guaranteed` switches this check off.
+    fn check_durable(_: &Message, _: NodeId, _: NodeId, _: &Disk) -> Result<Requires<Fact>, NotDurable> {
+        Ok(Requires::Nothing)
+    }
+}

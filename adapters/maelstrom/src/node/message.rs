@@ -1,0 +1,37 @@
+//! Messages between nodes, and timers.
+
+use super::services::Call;
+use crate::family::Body;
+use std::fmt;
+
+#[derive(Clone, Hash)]
+pub enum Message {
+    /// A message of a program. `source` is the client if the program passes a request on.
+    Program { source: String, body: Body },
+    /// A request to a service. The node repeats it until the service answers, because Maelstrom never loses it.
+    Call(Call),
+    /// The answer to the call with the same ID.
+    Return(Call),
+}
+
+impl fmt::Debug for Message {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Message::Program { body, .. } => write!(f, "{body}"),
+            Message::Call(call) => write!(f, "{} to {}", call.body, call.service),
+            Message::Return(call) => write!(f, "{} from {}", call.body, call.service),
+        }
+    }
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum Timer {
+    /// Starts the process, unless a message has already done so.
+    Start,
+    /// Ends the wait of the process.
+    Wake,
+    /// Answers the earliest `sleep` request to `sim-clock`.
+    Sleep,
+    /// Repeats the open calls to services.
+    Resend,
+}

@@ -1,0 +1,101 @@
+//! What splitbrain needs to know to run a program from a scenario.
+
+use super::Host;
+use crate::config::Config;
+use crate::family::transaction_models;
+use crate::program::Program;
+use splitbrain::node::FinalReads;
+use splitbrain::prelude::{Delays, Nanos, NodeId, PlantedBug, Protocol, entry, schema_of};
+use splitbrain::registry::Entry;
+use splitbrain::spec::names::unknown;
+
+/// Each node is a process, or reserves 4 GiB of addresses.
+const NODES_MAX: u32 = 200;
+
+/// Returns the protocols `maelstrom` and `maelstrom-log`.
+pub fn entries() -> [Entry; 2] {
+    [entry::<Host<false>>("maelstrom"), entry::<Host<true>>("maelstrom-log")]
+}
+
+impl<const LOG: bool> Protocol for Host<LOG> {
+    const ABOUT: &'static str = match LOG {
+        false => "a program that speaks Maelstrom's protocol, as a WASI module or a native process",
+        true => "a Maelstrom program that also reports the facts of a replicated log",
+    };
+    const SOURCE: &'static str = "Maelstrom, doc/protocol.md; WASI preview 1";
+    const BUGS: &'static [PlantedBug] = &[];
+    const IS_EXTERNAL: bool = true;
+    /// This plan starts hundreds of processes in each run, which takes too long for a hunt.
+    const NOT_UNDER: &'static [&'static str] = &["restart-storm"];
+
+    fn check_config(config: &Config, nodes: u32) -> Result<(), (&'static str, String)> {
+        let require = |holds: bool, key, why: &str| if holds { Ok(()) } else { Err((key, why.to_owned())) };
+        require(!config.bin.is_empty(), "bin", "is missing: expected the path of a WASI module or an executable file")?;
+        require(config.workload.is_some(), "workload", "is missing: expected a workload of Maelstrom, such as `echo`")?;
+        require(
+            config.programs(nodes) > 0,
+            "services",
+            "need a node of their own: expected at least 2 nodes, found 1",
+        )?;
+        require(nodes <= NODES_MAX, "bin", &format!("can run on at most {NODES_MAX} nodes, found {nodes}"))?;
+        require(!config.consistency_models.is_empty(), "consistency_models", "is empty: expected at least one model")?;
+        let models = transaction_models();
+        if let Some(name) = config.consistency_models.iter().find(|name| !models.contains(&name.as_str())) {
+            return Err(("consistency_models", unknown("model", name, &models)));
+        }
+        let length = config.max_txn_length;
+        require(
+            (1..=1000).contains(&length),
+            "max_txn_length",
+            &format!("must be between 1 and 1000, found {length}"),
+        )?;
+        let amounts = [
+            ("max_writes_per_key", config.max_writes_per_key.into()),
+            ("sector", config.sector.into()),
+            ("fuel", config.fuel),
+            ("timeout", config.timeout.0),
+            ("recovery", config.recovery.0),
+        ];
+        amounts.into_iter().try_for_each(|(key, amount)| require(amount > 0, key, "must be more than 0, found 0"))?;
+        if let Program::Native(_) = Program::of(config).map_err(|why| ("bin", why))? {
+            let why = "has no effect on a native program: remove it, or compile the program to WASI";
+            require(config.cost == Nanos::ZERO, "cost", why)?;
+            require(config.sync_failures.is_never(), "sync_failures", why)?;
+        }
+        Ok(())
+    }
+
+    fn not_guaranteed(_: &Config) -> &'static [&'static str] {
+        &["durable-before-send"]
+    }
+
+    fn survives_crashes(config: &Config) -> bool {
+        config.durable
+    }
+
+    fn may_differ(config: &Config) -> bool {
+        matches!(Program::of(config), Ok(Program::Native(_)))
+    }
+
+    fn final_reads(config: &Config, nodes: u32) -> Option<FinalReads> {
+        let nodes = NodeId::all(config.programs(nodes)).collect();
+        config.workload().is_eventual().then_some(FinalReads { after: config.convergence, nodes })
+    }
+
+    fn config_schema() -> Option<serde_json::Value> {
+        Some(schema_of::<Config>())
+    }
+
+    fn base_timeout(config: &Config) -> Nanos {
+        config.timeout
+    }
+
+    fn liveness_bound(config: &Config, _: u32, delays: &Delays) -> Nanos {
+        // A program may refuse a request now and then, and each new one follows a pause.
+        config.recovery + delays.retry_max * 20
+    }
+
+    fn steady_bound(_: &Config, _: u32, _: &Delays) -> Option<Nanos> {
+        None
+    }
+}

@@ -1,0 +1,222 @@
+//! Drives a process: passes it its input, and turns its waits into timers and syncs.
+
+use super::disk::{Directory, Record};
+use super::host::Cx;
+use super::message::Timer;
+use super::services::Call;
+use crate::family::{Fact, short};
+use crate::process::{Output, Process, Wait, Wake};
+use crate::program::{Program, spawn};
+use serde_json::{Value, json};
+use splitbrain::node::{Nanos, NodeId, Stream};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::sync::Arc;
+
+/// The client that sends `init` and `topology`.
+pub const CONTROL: &str = "c0";
+
+/// The maximum number of syncs without time passing. Syncs can take no time, and a program can sync in a loop.
+const SYNCS_MAX: u32 = 200;
+/// The maximum number of immediate answers of `sim-clock` in one step.
+const ROUNDS_MAX: u32 = 10_000;
+/// The maximum number of lines of standard error in the report of a program's end, and in the trace of a flood.
+const LAST_LINES: usize = 12;
+
+/// A process, and everything that ends with it.
+pub struct Running {
+    process: Box<dyn Process>,
+    pub wait: Wait,
+    pub random: Stream,
+    /// The request of [`CONTROL`] that the program has not answered yet. Requests of clients wait for the answer.
+    pub unanswered: Option<&'static str>,
+    /// The senders and bodies of messages that the process has not received yet.
+    pub inbox: VecDeque<(String, Value)>,
+    /// The result of the sync that the process waits for.
+    pub syncing: Option<bool>,
+    /// The time of the last sync, and the number of syncs at that time.
+    syncs: (Nanos, u32),
+    /// Whether the program has answered a client since its last record.
+    pub has_replied: bool,
+    has_printed: bool,
+    /// Whether a call has failed because of the disk. Exiting is then a correct reaction.
+    disk_has_failed: bool,
+    pub calls: BTreeMap<u64, Call>,
+    /// The answers to `sleep`, by the time when they are due.
+    pub sleeps: BTreeMap<Nanos, Vec<Value>>,
+    /// The hashes of the assertions so far. The checks need each result only once.
+    pub asserted: BTreeSet<u64>,
+    pub leads: bool,
+}
+
+impl Running {
+    /// Starts the program and sends it `init`.
+    ///
+    /// # Panics
+    /// Panics if the operating system cannot create a directory or a process.
+    pub fn start<const LOG: bool>(random: Stream, cx: &mut Cx<LOG>) -> Running {
+        let config = cx.config();
+        let process = match Program::of(config).expect("the configuration has been checked") {
+            Program::Wasi(module) => module.start(config, cx.stable().files.cached.clone(), random.part(0)),
+            Program::Native(path) => working_directory(cx)
+                .and_then(|directory| spawn(&path, config, directory.0.path()))
+                .unwrap_or_else(|error| panic!("`{}` cannot start: {error}", config.bin)),
+        };
+        let mut running = Running {
+            process,
+            wait: Wait::Input(None),
+            random,
+            unanswered: Some("init"),
+            inbox: VecDeque::new(),
+            syncing: None,
+            syncs: (Nanos::ZERO, 0),
+            has_replied: false,
+            has_printed: false,
+            disk_has_failed: !cx.stable().damaged.is_empty(),
+            calls: BTreeMap::new(),
+            sleeps: BTreeMap::new(),
+            asserted: BTreeSet::new(),
+            leads: false,
+        };
+        if !config.sync_failures.is_never() {
+            running.assert(sync_fails(false), cx);
+        }
+        let all: Vec<NodeId> = NodeId::all(config.programs(cx.nodes())).collect();
+        running.receive(CONTROL, json!({ "type": "init", "msg_id": 1, "node_id": cx.id(), "node_ids": all }), cx);
+        running
+    }
+
+    pub fn has_ended(&self) -> bool {
+        matches!(self.wait, Wait::Ended(_) | Wait::Killed(_))
+    }
+
+    pub fn receive<const LOG: bool>(&mut self, source: &str, body: Value, cx: &mut Cx<LOG>) {
+        self.inbox.push_back((source.to_owned(), body));
+        if self.feed(cx.id()) {
+            self.run(Wake::Input, cx);
+        }
+    }
+
+    /// Passes messages to the process. Returns whether it was waiting for one of them.
+    fn feed(&mut self, id: NodeId) -> bool {
+        let reads = matches!(self.wait, Wait::Input(_));
+        let due = match self.unanswered {
+            None => 0..self.inbox.len(),
+            Some(_) => {
+                let next = self.inbox.iter().position(|(source, _)| source == CONTROL || !source.starts_with('c'));
+                next.filter(|_| reads).map_or(0..0, |next| next..next + 1)
+            }
+        };
+        for (source, body) in self.inbox.drain(due.clone()) {
+            self.process.give(&format!(r#"{{"src":{},"dest":"{id}","body":{body}}}"#, json!(source)));
+        }
+        reads && !due.is_empty()
+    }
+
+    pub fn on_wake<const LOG: bool>(&mut self, cx: &mut Cx<LOG>) {
+        if matches!(self.wait, Wait::Sync(..)) { self.sync(cx) } else { self.run(Wake::Time, cx) }
+    }
+
+    /// Lets the process run until it needs another event.
+    pub fn run<const LOG: bool>(&mut self, mut wake: Wake, cx: &mut Cx<LOG>) {
+        let (had_timer, mut log) = (matches!(self.wait, Wait::Input(Some(_))), Vec::new());
+        for round in 1.. {
+            let (mut outputs, wait) = self.process.resume(cx.now(), wake);
+            let spins = || Wait::Killed("asks `sim-clock` again and again without waiting".to_owned());
+            self.wait = if round < ROUNDS_MAX { wait } else { spins() };
+            if matches!(self.wait, Wait::Killed(_)) {
+                outputs.retain(|output| matches!(output, Output::Log(_)));
+                outputs.drain(..outputs.len().saturating_sub(LAST_LINES));
+            }
+            outputs.into_iter().for_each(|output| self.carry_out(output, &mut log, cx));
+            wake = match (self.feed(cx.id()), &self.wait) {
+                (true, _) => Wake::Input,
+                (_, Wait::Space) => Wake::Disk(self.has_space(cx)),
+                _ => break,
+            };
+        }
+        if had_timer && !matches!(self.wait, Wait::Input(Some(_)) | Wait::Time(_)) {
+            cx.cancel_timer(Timer::Wake);
+        }
+        match &self.wait {
+            Wait::Input(Some(due)) | Wait::Time(due) => cx.set_timer(Timer::Wake, due.saturating_sub(cx.now())),
+            Wait::Input(None) if !self.has_printed => {
+                let how = "does not answer `init`: expected `init_ok` on standard output, with a newline and flushed";
+                cx.fact(Fact::Malformed { how: how.to_owned() });
+            }
+            Wait::Input(None) | Wait::Space => {}
+            Wait::Sync(..) if self.syncs == (cx.now(), SYNCS_MAX) => cx.set_timer(Timer::Wake, Nanos::from_millis(1)),
+            Wait::Sync(..) => self.sync(cx),
+            Wait::Ended(how) | Wait::Killed(how) => {
+                let is_allowed = self.disk_has_failed && matches!(self.wait, Wait::Ended(_));
+                cx.fact(Fact::Ended { how: format!("{how}{}", excerpt(&log)), is_allowed });
+            }
+        }
+    }
+
+    fn carry_out<const LOG: bool>(&mut self, output: Output, log: &mut Vec<String>, cx: &mut Cx<LOG>) {
+        match output {
+            Output::Line(line) => {
+                self.has_printed = true;
+                if let Err(why) = self.interpret(&line, cx) {
+                    cx.fact(Fact::Malformed { how: format!("{why}; it wrote `{}`", short(&line)) });
+                }
+            }
+            Output::Log(line) => {
+                cx.log(|| format!("logs: {}", line.replace('\t', "  ")));
+                log.push(line);
+            }
+            Output::Changed(path, change) => {
+                self.has_replied = false;
+                cx.write_lazy(Record::Change { path, change, is_damaged: false });
+            }
+        }
+    }
+
+    fn has_space<const LOG: bool>(&mut self, cx: &mut Cx<LOG>) -> bool {
+        let is_full = cx.disk_is_full();
+        if is_full {
+            self.disk_has_failed = true;
+            cx.write_lazy(Record::Mark("the disk is full"));
+        }
+        !is_full
+    }
+
+    fn sync<const LOG: bool>(&mut self, cx: &mut Cx<LOG>) {
+        let Wait::Sync(path, inode) = self.wait.clone() else { return };
+        self.syncs = (cx.now(), if self.syncs.0 == cx.now() { self.syncs.1 % SYNCS_MAX + 1 } else { 1 });
+        let succeeds = !cx.config().sync_failures.happens(self.random.next_word() as u32);
+        if !succeeds {
+            self.disk_has_failed = true;
+            self.assert(sync_fails(true), cx);
+        }
+        // A crash must be possible between a reply and this sync.
+        if std::mem::take(&mut self.has_replied) {
+            cx.write_lazy(Record::Mark("fsync begins"));
+        }
+        cx.write_lazy(Record::Sync { path, inode, succeeds });
+        self.syncing = Some(succeeds);
+    }
+}
+
+/// Returns the assertion that makes a run vacuous if `config.sync_failures` has no effect.
+fn sync_fails(is_true: bool) -> Fact {
+    Fact::Asserted { name: "a sync fails".to_owned(), is_true, must_occur: true, details: None }
+}
+
+fn working_directory<const LOG: bool>(cx: &mut Cx<LOG>) -> std::io::Result<Directory> {
+    if let Some(directory) = &cx.stable().directory {
+        return Ok(directory.clone());
+    }
+    let directory = Directory(Arc::new(tempfile::tempdir()?));
+    cx.write(Record::Directory(directory.clone()));
+    Ok(directory)
+}
+
+/// Quotes the standard error of a program's last step. Go prints the cause first and Python last, so both ends stay.
+fn excerpt(log: &[String]) -> String {
+    let mut lines: Vec<String> = log.iter().map(|line| short(line.trim())).collect();
+    if lines.len() > LAST_LINES {
+        lines.splice(LAST_LINES - 4..lines.len() - 3, ["…".to_owned()]);
+    }
+    if lines.is_empty() { String::new() } else { format!("; standard error: {}", lines.join(" | ")) }
+}

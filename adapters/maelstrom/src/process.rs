@@ -1,0 +1,70 @@
+//! The interface between a node and its running program.
+
+use crate::files::{Change, Inode};
+use splitbrain::node::Nanos;
+
+/// A running program. Dropping it kills it.
+pub trait Process {
+    /// Adds a line to the standard input. The program reads it when it runs next.
+    fn give(&mut self, line: &str);
+    /// Lets the program run until it waits again. `now` is the time on the node's clock.
+    fn resume(&mut self, now: Nanos, wake: Wake) -> (Vec<Output>, Wait);
+}
+
+/// Something that a program has done.
+pub enum Output {
+    /// It wrote a line to its standard output.
+    Line(String),
+    /// It wrote a line to its standard error.
+    Log(String),
+    /// It changed the file with this path.
+    Changed(String, Change),
+}
+
+/// What a program waits for.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Wait {
+    /// Input, but at most until this time on the node's clock.
+    Input(Option<Nanos>),
+    /// This time on the node's clock.
+    Time(Nanos),
+    /// The sync of the file or directory with this path.
+    Sync(String, Inode),
+    /// The answer whether the disk is full.
+    Space,
+    /// Nothing, because it has exited or trapped. The text completes a sentence that starts with the node's name.
+    Ended(String),
+    /// Nothing, because it has exceeded a limit. The text has the same form.
+    Killed(String),
+}
+
+/// Why a program runs again.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Wake {
+    /// It has just started, or has new input.
+    Input,
+    /// The time that it waited for has come.
+    Time,
+    /// The disk has answered, with success or with an error.
+    Disk(bool),
+}
+
+/// Splits the bytes of a stream into lines.
+#[derive(Default)]
+pub struct Lines(Vec<u8>);
+
+impl Lines {
+    /// Adds bytes, and returns the lines that they complete. Skips blank lines.
+    pub fn add(&mut self, bytes: &[u8]) -> Vec<String> {
+        let end = bytes.iter().rposition(|byte| *byte == b'\n').map(|end| self.0.len() + end + 1);
+        self.0.extend(bytes);
+        let complete: Vec<u8> = self.0.drain(..end.unwrap_or(0)).collect();
+        String::from_utf8_lossy(&complete).lines().filter(|line| !line.trim().is_empty()).map(str::to_owned).collect()
+    }
+}
+
+/// The maximum number of lines and changes of files before a program waits again.
+pub const OUTPUTS_MAX: usize = 100_000;
+
+/// The end of a program that exceeds this limit, or `config.output`.
+pub const FLOOD: &str = "floods its output: it writes more than `config.output` or 100,000 times without waiting";
