@@ -2,6 +2,7 @@
 
 use crate::convert::conf_state;
 use crate::disk::Disk;
+use protobuf::Message as _;
 use raft::eraftpb::{ConfState, Entry, HardState, Snapshot};
 use raft::{GetEntriesContext, RaftState, StorageError};
 use std::cell::Cell;
@@ -36,8 +37,16 @@ impl raft::Storage for Storage {
             return Err(raft::Error::Store(StorageError::Compacted));
         }
         let place = |index: u64| (index - self.disk.base.0 - 1) as usize;
-        let mut entries = self.disk.log[place(low)..place(high)].iter().map(|entry| (*entry.0.0).clone()).collect();
-        raft::util::limit_size(&mut entries, max_size.into());
+        let limit = max_size.into().unwrap_or(u64::MAX);
+        let (mut entries, mut size) = (Vec::new(), 0);
+        for logged in &self.disk.log[place(low)..place(high)] {
+            size += u64::from(logged.0.0.compute_size());
+            // The library expects at least one entry, even if it exceeds the limit.
+            if size > limit && !entries.is_empty() {
+                break;
+            }
+            entries.push((*logged.0.0).clone());
+        }
         Ok(entries)
     }
 
