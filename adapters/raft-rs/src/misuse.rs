@@ -1,4 +1,4 @@
-//! Planted bugs: wrong uses of the library, each against a sentence in its documentation.
+//! Planted bugs: wrong uses of the library. Most contradict its documentation; the others are pitfalls.
 
 use splitbrain::node::planted_bugs;
 
@@ -13,6 +13,11 @@ planted_bugs! {
         caught_by: "durable-before-send",
         source: "raft-rs, Ready::hs: the current state of a Node to be saved to stable storage",
     }
+    CommitNotSaved = "commit-not-saved" {
+        about: "the commit index is not saved, so a restarted node uses outdated members",
+        caught_by: "committed-is-durable",
+        source: "raft-rs, Processing the Ready State: persisting commit index with or before applying entries",
+    }
     NotSynced = "not-synced" {
         about: "the node writes everything, but never waits for its disk",
         caught_by: "durable-before-send",
@@ -21,7 +26,7 @@ planted_bugs! {
     OnlyVoterSendsEarly = "only-voter-sends-early" {
         about: "the only voter sends messages as a leader before its term is saved, as the library suggests",
         caught_by: "durable-before-send",
-        source: "raft-rs, Ready::messages: outbound messages to be sent; compare etcd-io/raft issue 14370",
+        source: "raft-rs, Ready::messages: outbound messages to be sent; compare etcd-io/etcd issue 14370",
     }
     SnapshotLacksMembers = "snapshot-lacks-members" {
         about: "a snapshot contains the first configuration instead of the current one",

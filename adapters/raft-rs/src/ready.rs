@@ -137,8 +137,11 @@ impl RaftRs {
             if is_new && !cx.config().bugs.makes(Bug::HardStateNotSaved) {
                 (batch.new_term, batch.vote) = (new_term, vote);
             }
-            batch.commit = (state.commit > disk.commit).then_some(state.commit);
         }
+        // `Ready::hs` omits a commit index that a `LightReady` has reported. But the commit index decides which members
+        // a restarted node uses, so it must reach the disk no later than the next change of members.
+        let commit = raft.raft_log.committed;
+        batch.commit = (commit > disk.commit && !cx.config().bugs.makes(Bug::CommitNotSaved)).then_some(commit);
         if !ready.snapshot().is_empty() {
             let metadata = ready.snapshot().get_metadata();
             let machine = Machine::from_bytes(&ready.snapshot().data).expect("another node has encoded it");
