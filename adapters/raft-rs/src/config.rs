@@ -37,6 +37,9 @@ pub struct Config {
     /// The number of applied entries after which a node takes a snapshot. Without a value, it takes one only if a
     /// follower needs it.
     pub snapshot_every: Option<u64>,
+    /// The time without a message after which the leader calls `report_unreachable` for a follower. Without a value, it
+    /// never does.
+    pub unreachable_after: Option<Nanos>,
     /// How nodes answer reads.
     pub reads: Reads,
     /// Followers answer reads too.
@@ -77,6 +80,7 @@ impl Default for Config {
             skip_bcast_commit: false,
             async_ready: false,
             snapshot_every: None,
+            unreachable_after: None,
             reads: Reads::Log,
             follower_reads: false,
             voters: None,
@@ -163,18 +167,18 @@ pub(crate) fn features() -> Vec<Feature> {
         Feature::config("pre-vote", json!({ "pre_vote": true })),
         Feature::config("check-quorum", json!({ "check_quorum": true })),
         Feature::config("rare-heartbeats", json!({ "election_timeout": ["300ms", "350ms"], "heartbeat": "250ms" })),
+        // Figure 8 needs a follower that acknowledges an old entry without the first entry of the new leader.
         // After an old rejection, the leader may send the whole log again, which takes long with one entry at a time.
-        Feature::config("one-by-one", json!({ "message_bytes": 0 })).not_under(&[
-            "duplicate-everything",
-            "old-copies",
-            "swarm",
-        ]),
+        Feature::config("one-by-one", json!({ "message_bytes": 0 }))
+            .not_under(&["duplicate-everything", "old-copies", "swarm"])
+            .tested_by(&["cut-off-leaders"]),
         Feature::config("small-messages", json!({ "message_bytes": 100 })),
         Feature::config("few-in-flight", json!({ "max_inflight": 2 })),
         Feature::config("batch-append", json!({ "batch_append": true })),
         Feature::config("skip-commit", json!({ "skip_bcast_commit": true })),
         Feature::config("async-ready", json!({ "async_ready": true })),
         Feature::config("snapshots", json!({ "snapshot_every": 15 })),
+        Feature::config("report-unreachable", json!({ "unreachable_after": "80ms" })),
         Feature::config("transfer", json!({ "transfer": ["200ms", "600ms"] })),
         reads("read-index", json!({ "reads": "read-index" })),
         reads("follower-reads", json!({ "reads": "read-index", "follower_reads": true })),
@@ -182,6 +186,9 @@ pub(crate) fn features() -> Vec<Feature> {
         members("single-changes", &["n1", "n2", "n3"], json!(["300ms", "1s"]), single, true),
         // Often only one node votes, and the others learn from it.
         members("only-voter", &["n1"], json!(["100ms", "300ms"]), json!([["n1"], ["n1", "n2"]]), true),
+        // The two halves of a joint configuration differ most here: one half fits into the minority of a partition.
+        members("one-or-all", &["n1", "n2", "n3"], json!(["10ms", "40ms"]), json!([all, ["n1"]]), false)
+            .tested_by(&["split-then-swap"]),
         members("hasty-changes", &["n1", "n2", "n3", "n4"], json!(["30ms", "100ms"]), hasty, true)
             .tested_by(&["cut-off-leaders"]),
         members("swift-changes", &["n1", "n2", "n3"], json!(["30ms", "100ms"]), swift, false)

@@ -1,8 +1,8 @@
 //! tikv's [raft-rs](https://docs.rs/raft/0.7.0) as a node of splitbrain.
 //!
-//! raft-rs contains only the algorithm. The application stores the log, sends the messages and applies the entries. This
-//! crate is such an application, written as the documentation of raft-rs demands, with a key-value store. It belongs to
-//! the family of replicated logs, so it passes the same checks as our own Raft, under the same scenarios and plans.
+//! raft-rs contains only the algorithm. The application stores the log, sends the messages and applies the entries.
+//! This crate is such an application with a key-value store. It belongs to the family of replicated logs, so it passes
+//! the same checks as our own Raft, under the same scenarios and plans.
 //!
 //! | file | content |
 //! |---|---|
@@ -16,11 +16,7 @@
 //! **Random timeouts.** raft-rs draws its election timeouts from the generator of the thread. After every call, this
 //! crate replaces the timeout with one that the simulator has drawn (`RaftRs::draw_timeout`).
 //!
-//! **What the documentation does not say.**
-//!
-//! - A leader that is removed continues to lead, and panics when it commits something. The application must stop it.
-//! - A follower ignores a snapshot whose configuration does not contain it, and the leader sends it again and again. The
-//!   application must take a new snapshot first.
+//! `docs/library-under-test.md` lists the bugs and pitfalls of the library that this crate has found.
 
 mod config;
 mod convert;

@@ -14,6 +14,8 @@ pub enum Timer {
     Tick,
     /// A snapshot was sent to this node, and no answer has arrived.
     Snapshot(NodeId),
+    /// This follower has been silent for `unreachable_after`.
+    Unreachable(NodeId),
     /// Changes the members.
     Administrator,
     /// Transfers the leadership.

@@ -137,7 +137,10 @@ impl Node for RaftRs {
         node
     }
 
-    fn on_message(&mut self, _: NodeId, message: Wrapped<Sent>, cx: Cx) {
+    fn on_message(&mut self, from: NodeId, message: Wrapped<Sent>, cx: Cx) {
+        if let Some(limit) = cx.config().unreachable_after.filter(|_| self.is_leader()) {
+            cx.set_timer(Timer::Unreachable(from), limit);
+        }
         // An error only says that the library has ignored the message.
         let _ = self.raw.step(message.0.0);
         self.work(cx);
@@ -152,6 +155,7 @@ impl Node for RaftRs {
                 }
             }
             Timer::Snapshot(to) => self.raw.report_snapshot(peer(to), SnapshotStatus::Failure),
+            Timer::Unreachable(to) => self.raw.report_unreachable(peer(to)),
             Timer::Administrator => self.change_members(cx),
             Timer::Transfer => self.transfer(cx),
         }
@@ -277,8 +281,8 @@ impl Protocol for RaftRs {
         config.timeouts().deadlines()
     }
 
-    /// A leader notices only after up to two election timeouts that it has lost its majority, but the others wait for one.
-    /// So a lease does not even prevent stale reads if all clocks are perfect.
+    /// A leader notices only after up to two election timeouts that it has lost its majority, but the others wait for
+    /// one. So a lease does not even prevent stale reads if all clocks are perfect.
     fn not_guaranteed(config: &Config) -> &'static [&'static str] {
         if config.reads == Reads::Lease { &["replies-match-model", "linearizable"] } else { &[] }
     }
