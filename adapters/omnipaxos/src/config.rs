@@ -1,6 +1,6 @@
 //! The settings: those of OmniPaxos, and how the application uses it.
 
-use crate::Bug;
+use crate::{Bug, Workarounds};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -30,8 +30,11 @@ pub struct Config {
     pub snapshot_every: Option<u64>,
     /// Whether all nodes take a snapshot together with the first one.
     pub shared_snapshots: bool,
-    /// Whether the application avoids the known bugs of the library.
-    pub workaround: bool,
+    /// Followers redirect clients, and the leader appends a request only once per ballot. By default, any node appends
+    /// every attempt, and the library forwards it to the leader.
+    pub append_once: bool,
+    /// The known problems of the library that the application avoids; by default all.
+    pub workarounds: Workarounds,
     /// The first members; by default all nodes.
     pub voters: Option<Vec<NodeId>>,
     /// The membership changes of the run.
@@ -53,7 +56,8 @@ impl Default for Config {
             give_up: ms(500),
             snapshot_every: None,
             shared_snapshots: false,
-            workaround: true,
+            append_once: false,
+            workarounds: Workarounds::default(),
             voters: None,
             membership: None,
             bugs: Bugs::default(),
@@ -117,6 +121,8 @@ pub(crate) fn features() -> Vec<Feature> {
         Feature::config("batches", json!({ "batch": 5 })),
         Feature::config("snapshots", json!({ "snapshot_every": 15 })),
         Feature::config("shared-snapshots", json!({ "snapshot_every": 15, "shared_snapshots": true })),
+        // Repeated appends hide lost messages, because each new entry shows a follower the gap.
+        Feature::config("append-once", json!({ "append_once": true })),
         Feature::config("impatient", json!({ "repeat": "20ms", "give_up": "100ms" })),
         changes("changes", ["300ms", "1s"], json!([["n1", "n2", "n3"], ["n3", "n4", "n5"], all, ["n2", "n4"]])),
         changes("disjoint-changes", ["300ms", "1s"], json!([["n1", "n2"], ["n3", "n4", "n5"]])),

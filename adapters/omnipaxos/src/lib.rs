@@ -12,7 +12,7 @@
 //! | `disk`, `storage` | what is durable, and how the library reads and writes it |
 //! | `message`, `convert` | messages and what they rely on; names and ballots |
 //! | `misuse` | planted bugs: wrong uses of the library |
-//! | `workarounds` | bugs of the library itself |
+//! | `workarounds` | two bugs and a limitation of the library itself |
 
 mod config;
 mod convert;
@@ -30,3 +30,4 @@ pub use disk::{Batch, Change, Disk, Request, Saved, Start};
 pub use message::{Message, Packet};
 pub use misuse::Bug;
 pub use node::{OmniNode, Timer, View};
+pub use workarounds::Workarounds;

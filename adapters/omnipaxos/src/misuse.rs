@@ -1,4 +1,4 @@
-//! Planted bugs: wrong uses of the library, each against a sentence in its documentation.
+//! Planted bugs: wrong uses of the library. Each breaks an assumption of its documentation or its paper.
 
 use splitbrain::node::planted_bugs;
 
@@ -21,7 +21,12 @@ planted_bugs! {
     NotFifo = "not-fifo" {
         about: "messages can overtake each other and get lost",
         caught_by: "equal-state",
-        source: "OmniPaxos, guide to communication: the network must deliver messages in the order they were sent",
+        source: "Ng, Haridi & Carbone 2023: the protocol assumes session-based FIFO links, such as TCP",
+    }
+    ReconnectedNotCalled = "reconnected-not-called" {
+        about: "the node does not tell the library that a broken connection works again",
+        caught_by: "stalls",
+        source: "OmniPaxos, OmniPaxos::reconnected: handles re-establishing a connection to a disconnected peer",
     }
     SnapshotLacksSessions = "snapshot-lacks-sessions" {
         about: "a snapshot contains the values, but not the replies to the last request of each client",

@@ -82,7 +82,7 @@ impl OmniNode {
                     self.informed = self.informed.with(from);
                 }
                 if let Some(library) = self.library.as_mut().filter(|_| configuration == current) {
-                    if cx.config().workaround {
+                    if cx.config().workarounds.stop_sign {
                         correct_start(&mut message, cx.stable().last());
                     }
                     library.handle_incoming(message);
@@ -131,7 +131,11 @@ impl Node for OmniNode {
             informed: NodeSet::default(),
             ticks: 0,
             waiting: Waiting::default(),
-            shared: Rc::new(RefCell::new(Shared { disk, written: Vec::new(), workaround: config.workaround })),
+            shared: Rc::new(RefCell::new(Shared {
+                disk,
+                written: Vec::new(),
+                workaround: config.workarounds.delta_snapshot,
+            })),
         };
         cx.set_timer(Timer::Tick, Span::new(Nanos(1), cx.config().tick));
         node.join(cx);
@@ -149,7 +153,9 @@ impl Node for OmniNode {
             match event {
                 Event::Message(packet) => self.on_packet(peer_node, packet.0, cx),
                 Event::Reconnected => {
-                    if let Some(library) = &mut self.library {
+                    if let Some(library) = &mut self.library
+                        && !cx.config().bugs.makes(Bug::ReconnectedNotCalled)
+                    {
                         library.reconnected(peer(peer_node));
                     }
                 }
@@ -169,7 +175,7 @@ impl Node for OmniNode {
                 if let Some(library) = &mut self.library {
                     library.tick();
                     let limit = cx.config().ticks(cx.config().election_timeout) * 10;
-                    if cx.config().workaround && self.waiting.is_too_long(library, limit) {
+                    if cx.config().workarounds.abandoned_ballot && self.waiting.is_too_long(library, limit) {
                         library.try_become_leader();
                     }
                 }
@@ -195,8 +201,19 @@ impl Node for OmniNode {
             let member = cx.stable().start.as_ref().and_then(|start| start.members.nodes().next());
             return cx.reply(request, member.map_or(Outcome::Refused("it is not a member yet"), Outcome::Redirect));
         };
-        if library.get_current_leader().is_none() {
+        let Some((leader, _)) = library.get_current_leader() else {
             return cx.reply(request, Outcome::Refused("no leader is known"));
+        };
+        if cx.config().append_once {
+            if node(leader) != cx.id() {
+                return cx.reply(request, Outcome::Redirect(node(leader)));
+            }
+            if self.leads.is_none() {
+                return cx.reply(request, Outcome::Refused("it does not lead yet"));
+            }
+            if self.asked.contains(&request) {
+                return;
+            }
         }
         match library.append(Request { id: request, op }) {
             Ok(()) => _ = self.asked.insert(request),

@@ -18,7 +18,7 @@ pub(crate) struct Shared {
     pub disk: Disk,
     /// The changes that the node has not passed on to its disk yet.
     pub written: Vec<Change>,
-    /// The setting `workaround`.
+    /// The setting `workarounds.delta_snapshot`.
     pub workaround: bool,
 }
 

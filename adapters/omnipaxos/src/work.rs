@@ -61,6 +61,12 @@ impl OmniNode {
         if leads == mem::replace(&mut self.leads, leads) {
             return;
         }
+        if cx.config().append_once {
+            // The entries of an earlier ballot may be lost, so the next attempt must append them again.
+            for request in mem::take(&mut self.asked) {
+                cx.reply(request, Outcome::Unknown);
+            }
+        }
         if let Some(term) = leads {
             cx.fact(LogFact::Elected { term });
             if let Some(membership) = &cx.config().membership {

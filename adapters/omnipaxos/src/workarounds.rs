@@ -1,20 +1,20 @@
-//! Bugs of OmniPaxos 0.2.4 that this crate has found, and how it avoids them. The setting `workaround` switches them on.
+//! Two bugs and a limitation of OmniPaxos 0.2.4, and how this crate avoids them. Each has a file in `scenarios/`.
 //!
-//! **Lost changes.** A leader can send a follower only the changes since its last decided entry. The follower must add
-//! them to its own snapshot up to that entry. But `InternalStorage::sync_log` has already replaced the index of the last
-//! decided entry by the new one then, and asks the storage for entries that the follower does not have. As the
-//! documentation demands, it gets none. The new snapshot therefore lacks what the follower has decided since its
-//! previous one. With the workaround, the storage returns the entries that are decided.
+//! **Bug: a delta snapshot loses decided entries** (`delta-snapshot.json`). The guide to compaction says that snapshots
+//! discard no data. A leader can send a follower only the changes since the follower's last decided entry. The follower
+//! must merge them into its own snapshot up to that entry. But `InternalStorage::sync_log` raises the decided index
+//! first, and so asks the storage for entries that it does not have. `Storage::get_entries` returns nothing then, as
+//! its documentation demands. With the workaround, the storage returns the entries that are decided.
 //!
-//! **A stop sign that counts twice.** The accepted index of a node counts the stop sign. If a new leader finds that a
-//! follower already has the stop sign, `SequencePaxos::send_accsync` names the place after it as the start of the
-//! changes, and sends the stop sign again. The follower then acknowledges an entry more than its log contains. With the
-//! workaround, the changes start at the end of the log.
+//! **Bug: a stop sign counts twice** (`stop-sign.json`). The accepted index of a node includes the stop sign. If a
+//! follower already has the stop sign, `SequencePaxos::send_accsync` starts the changes after it and sends it again.
+//! The follower then acknowledges one entry too many. The leader's `get_decided_idx` can return an index that no log
+//! contains. With the workaround, the changes start at the end of the log.
 //!
-//! **A promise to nobody.** A node that wants to lead promises its own ballot first. If it crashes then, or only a few
-//! nodes receive its `Prepare`, the others continue with their leader, whose ballot is lower. They ignore its requests,
-//! and as long as this leader works, the node never learns another entry. With the workaround, a node that has waited for
-//! ten rounds of heartbeats tries to become the leader with a higher ballot.
+//! **Limitation: an abandoned ballot leaves a node behind** (`abandoned-ballot.json`). A candidate promises its own
+//! ballot first. If it crashes then, the others can continue with a lower ballot. Their leader ignores the restarted
+//! node, which learns no entry until the next election. The majority makes progress, and the library promises no more.
+//! With the workaround, a node that has waited for ten rounds of heartbeats tries to lead with a higher ballot.
 
 use crate::disk::Request;
 use crate::storage::Store;
@@ -22,6 +22,26 @@ use omnipaxos::OmniPaxos;
 use omnipaxos::ballot_leader_election::Ballot;
 use omnipaxos::messages::Message;
 use omnipaxos::messages::sequence_paxos::PaxosMsg;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+/// One switch per workaround, so that a scenario can show a single problem of the library.
+#[derive(Clone, Copy, Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, default)]
+pub struct Workarounds {
+    /// The storage returns only decided entries when the library builds a snapshot.
+    pub delta_snapshot: bool,
+    /// The node corrects messages that count the stop sign twice.
+    pub stop_sign: bool,
+    /// The node tries to lead if the leader of its promised ballot does not answer.
+    pub abandoned_ballot: bool,
+}
+
+impl Default for Workarounds {
+    fn default() -> Self {
+        Workarounds { delta_snapshot: true, stop_sign: true, abandoned_ballot: true }
+    }
+}
 
 /// Returns the end of a range of entries that the library asks for.
 pub(crate) fn end_of_range(to: u64, decided: u64) -> u64 {
