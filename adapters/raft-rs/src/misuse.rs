@@ -6,7 +6,7 @@ planted_bugs! {
     SendsBeforePersist = "sends-before-persist" {
         about: "the messages that must wait for the disk are sent at once",
         caught_by: "durable-before-send",
-        source: "raft-rs, Ready::persisted_messages: to be sent AFTER the HardState, Entries and Snapshot are persisted",
+        source: "raft-rs, Ready::persisted_messages: sent AFTER the HardState, Entries and Snapshot are persisted",
     }
     HardStateNotSaved = "hard-state-not-saved" {
         about: "the term and the vote are not saved",
