@@ -1,4 +1,4 @@
-//! Planted bugs: wrong uses of the library, each against a sentence in its documentation.
+//! Planted bugs: wrong uses of the library. Most contradict its documentation; the others are pitfalls.
 
 use splitbrain::node::planted_bugs;
 
@@ -6,12 +6,17 @@ planted_bugs! {
     SendsBeforePersist = "sends-before-persist" {
         about: "the messages that must wait for the disk are sent at once",
         caught_by: "durable-before-send",
-        source: "raft-rs, Ready::persisted_messages: to be sent AFTER the HardState, Entries and Snapshot are persisted",
+        source: "raft-rs, Ready::persisted_messages: sent AFTER the HardState, Entries and Snapshot are persisted",
     }
     HardStateNotSaved = "hard-state-not-saved" {
         about: "the term and the vote are not saved",
         caught_by: "durable-before-send",
         source: "raft-rs, Ready::hs: the current state of a Node to be saved to stable storage",
+    }
+    CommitNotSaved = "commit-not-saved" {
+        about: "the commit index is not saved, so a restarted node uses outdated members",
+        caught_by: "committed-is-durable",
+        source: "raft-rs, Processing the Ready State: persisting commit index with or before applying entries",
     }
     NotSynced = "not-synced" {
         about: "the node writes everything, but never waits for its disk",
@@ -21,7 +26,7 @@ planted_bugs! {
     OnlyVoterSendsEarly = "only-voter-sends-early" {
         about: "the only voter sends messages as a leader before its term is saved, as the library suggests",
         caught_by: "durable-before-send",
-        source: "raft-rs, Ready::messages: outbound messages to be sent; compare etcd-io/raft issue 14370",
+        source: "raft-rs, Ready::messages: outbound messages to be sent; compare etcd-io/etcd issue 14370",
     }
     SnapshotLacksMembers = "snapshot-lacks-members" {
         about: "a snapshot contains the first configuration instead of the current one",
