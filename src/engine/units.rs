@@ -48,7 +48,7 @@ fn text(bytes: u64) -> String {
     if bytes == 0 { "0B".to_owned() } else { format!("{}{unit}", bytes / size) }
 }
 
-/// Additional units on the command line, where users write the units that they are used to.
+/// Additional units on the command line, where users write what they are used to. Files allow the binary ones.
 const WRITTEN: [(&str, u64); 7] = [
     ("KiB", 1 << 10),
     ("MiB", 1 << 20),
@@ -99,7 +99,8 @@ impl Serialize for Rate {
 impl<'de> Deserialize<'de> for Size {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         let found = String::deserialize(deserializer)?;
-        parse(&found, "", "64kB").map(Size).map_err(de::Error::custom)
+        let size = if found.ends_with("iB") { found.parse() } else { parse(&found, "", "64kB").map(Size) };
+        size.map_err(de::Error::custom)
     }
 }
 

@@ -1,7 +1,7 @@
 //! Nodes that the exhaustive search can use although they cannot be cloned, compared or hashed.
 //!
 //! The state of a node depends only on the data with which it started and on everything that it has handled since. A
-//! [`Replayed`] node therefore keeps this history instead of the state. Before it handles an event, it creates the inner
+//! [`Replayed`] node keeps this history instead of the state. Before it handles an event, it creates the inner
 //! node and repeats the history. This takes longer with every event, so it is only useful for the first few.
 //!
 //! Two nodes are equal if their histories are. Different histories often lead to the same state, but nobody can know

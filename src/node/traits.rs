@@ -225,7 +225,7 @@ pub trait Node: Sized + 'static {
     ///
     /// The engine calls this function when the message leaves `from`. `durable` contains the records that are on disk
     /// at that moment. Some can be newer than the message, because one sync writes the records of several steps. An
-    /// acknowledgement of an earlier term, for example, is still valid. A node without a disk needs this function only if
+    /// acknowledgement of an earlier term, for example, is still valid. A node without a disk needs this only if
     /// its messages rely on facts. Without it, a node with a disk does not compile.
     ///
     /// # Errors

@@ -43,6 +43,7 @@ impl Change {
     /// Describes the change as a noun phrase.
     pub fn describe(&self, path: &str) -> String {
         match self {
+            Change::Write { offset, bytes, .. } if bytes.len() == 1 => format!("1 byte at offset {offset} of {path}"),
             Change::Write { offset, bytes, .. } => format!("{} bytes at offset {offset} of {path}", bytes.len()),
             Change::Resize { size, .. } => format!("the new size {size} of {path}"),
             Change::Link { from: None, .. } => format!("the creation of {path}"),

@@ -1,7 +1,7 @@
 //! Programs in any language as nodes of splitbrain.
 //!
 //! A program speaks [Maelstrom's protocol](https://github.com/jepsen-io/maelstrom/blob/main/doc/protocol.md): one JSON
-//! message per line on standard input and output. If it is compiled to WASI, its clock, its random numbers and its files
+//! message per line on standard input and output. If it is compiled to WASI, its clock, random numbers and files
 //! are simulated, and every run is deterministic. A native process is deterministic only if it just reacts to messages.
 //!
 //! | module | content |

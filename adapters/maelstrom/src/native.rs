@@ -1,6 +1,6 @@
 //! A native process on Linux.
 //!
-//! The process gets one line at a time. It has finished with the line when its input is empty and all threads of all its
+//! The process gets one line at a time. It has handled the line when its input is empty and all threads of all its
 //! descendants sleep. `/proc` cannot show them all at once, so it is read twice. If no thread has run in between, there
 //! was a moment at which all of them slept, and only new input or a real timer can wake one.
 #![expect(clippy::disallowed_types, reason = "the real time limits how long a native process may compute")]

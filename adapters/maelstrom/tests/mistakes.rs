@@ -6,11 +6,11 @@ mod common;
 use common::Folder;
 
 /// Writes the scenario `s.json`, and checks that seeds pass with the same digests for any number of threads.
-fn correct(program: &str, options: &str, seeds: u32) -> Folder {
+fn correct(program: &str, options: &str, plan: &str, seeds: u32) -> Folder {
     let folder = Folder::with(program);
     folder.expect(&format!("new --maelstrom --bin node {options} --out s.json"), 0, "written");
     let sweep =
-        |jobs| folder.expect(&format!("sweep s.json --only-plan default --seeds 1..={seeds} -j {jobs}"), 0, "digest");
+        |jobs| folder.expect(&format!("sweep s.json --only-plan {plan} --seeds 1..={seeds} -j {jobs}"), 0, "digest");
     assert_eq!(sweep(1), sweep(3));
     folder
 }
@@ -28,7 +28,7 @@ fn shrunk(folder: &Folder, bug: &str, finds: &str, cause: &str) {
 
 #[test]
 fn raft_in_go() {
-    let folder = correct("raft.go", "", 4);
+    let folder = correct("raft.go", "", "default", 4);
     folder.expect("hunt s.json --seeds 0..35", 0, "program-with-log");
     shrunk(&folder, "vote-not-synced", "has forgotten its vote", "Recovered");
     shrunk(&folder, "directory-not-synced", "violated", "the crash lost the renaming of raft.new to raft.log");
@@ -38,7 +38,7 @@ fn raft_in_go() {
 
 #[test]
 fn write_ahead_log_in_c() {
-    let folder = correct("wal.c", "--node-count 1", 20);
+    let folder = correct("wal.c", "--node-count 1", "crash-loop", 20);
     folder.expect("hunt s.json --seeds 0..200 --set config.sync_failures=0.01", 0, "pass");
     shrunk(&folder, "no-checksum", "violated linearizable", "but the file has its full length");
     shrunk(&folder, "acknowledged-before-fsync", "violated linearizable", "fsync begins");
@@ -51,7 +51,7 @@ fn write_ahead_log_in_c() {
 
 #[test]
 fn broadcast_in_python() {
-    let folder = correct("broadcast.py", "--workload broadcast", 2);
+    let folder = correct("broadcast.py", "--workload broadcast", "default", 2);
     shrunk(&folder, "no-retry", "a final read lacks it", "logs: starting with 0 messages");
     for bug in ["gossip-lost-on-restart", "gossip-not-saved"] {
         hunt(&folder, bug, "--no-shrink -j 1", "a final read lacks it");
@@ -60,7 +60,7 @@ fn broadcast_in_python() {
 
 #[test]
 fn counter_in_javascript() {
-    let folder = correct("counter.js", "--workload pn-counter", 2);
+    let folder = correct("counter.js", "--workload pn-counter", "default", 2);
     for bug in ["not-saved", "version-not-saved", "merged-by-maximum"] {
         hunt(&folder, bug, "--no-shrink -j 1", "violated eventual-counter");
     }

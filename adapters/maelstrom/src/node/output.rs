@@ -57,6 +57,9 @@ impl Running {
             ("checker", _) => self.report(&body, cx),
             (_, Ok(node)) if node.index() < programs as usize => {
                 let source = message.get("src").and_then(Value::as_str).map_or(cx.id().to_string(), str::to_owned);
+                if source == CONTROL {
+                    return Err("repeats its input: expected a reply with its own ID in `src`".to_owned());
+                }
                 cx.send(node, Message::Program { source, body });
                 Ok(())
             }

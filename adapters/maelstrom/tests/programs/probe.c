@@ -57,6 +57,13 @@ static void assertion(const char *type, const char *hit, const char *must_hit, c
     printf("\"must_hit\":%s,\"condition\":%s,\"details\":{\"x\":1}}}\n", must_hit, condition);
 }
 
+// It has no variables, so it fills the call stack and not the stack in the module's memory.
+static void act_again(void) {
+    void act_forever(void);
+    act_forever();
+}
+void act_forever(void) { act_again(); }
+
 static void act(char **arguments) {
     const char *what = arguments[0];
     if (!strcmp(what, "files")) files();
@@ -66,7 +73,7 @@ static void act(char **arguments) {
     if (!strcmp(what, "print")) puts(arguments[1]);
     if (!strcmp(what, "trap")) __builtin_trap();
     if (!strcmp(what, "exit")) fputs("giving up", stderr), exit(3);
-    if (!strcmp(what, "recurse")) act(arguments);
+    if (!strcmp(what, "recurse")) act_forever();
     while (!strcmp(what, "loop")) {}
     while (!strcmp(what, "flood")) fprintf(stderr, "%999s\n", "flood");
     while (!strcmp(what, "silent")) getchar();
