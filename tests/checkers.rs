@@ -15,3 +15,5 @@ mod recorded;
 mod separating;
 #[path = "checkers/smallest.rs"]
 mod smallest;
+#[path = "checkers/windows.rs"]
+mod windows;

@@ -10,6 +10,8 @@ mod escaping;
 mod exports;
 #[path = "cli/files.rs"]
 mod files;
+#[path = "cli/histories.rs"]
+mod histories;
 #[path = "cli/hunting.rs"]
 mod hunting;
 #[path = "cli/many.rs"]

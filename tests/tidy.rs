@@ -263,7 +263,7 @@ fn modules_say_what_they_are_and_hold_no_logic() {
         }
         for (number, line) in code(&text) {
             let plain = line.is_empty()
-                || ["mod ", "pub mod ", "pub(crate) ", "pub use ", "#[cfg(feature", "}", "    "]
+                || ["mod ", "pub mod ", "pub(crate) ", "pub(super) use ", "pub use ", "#[cfg(feature", "}", "    "]
                     .iter()
                     .any(|start| line.starts_with(start));
             assert!(plain, "{file}:{number}: a mod.rs only names its modules: {line}");

@@ -3,6 +3,8 @@
 
 #[path = "transactions/brute.rs"]
 mod brute;
+#[path = "transactions/every_model.rs"]
+mod every_model;
 #[path = "transactions/formats.rs"]
 mod formats;
 #[path = "transactions/mutations.rs"]

@@ -1,16 +1,14 @@
 //! The command-line arguments. Doc comments on commands and options are the text of `--help`.
 
-use crate::consistency::format::Format;
-use crate::consistency::linearizable::translate::Model;
-use crate::consistency::{transactions, weak};
 use crate::report::selection::Place;
-use crate::spec::names::unknown;
+pub(in crate::cli) use check::{CheckArgs, Consistency, Converted, DataType};
 use clap::{Args, Parser, Subcommand, ValueEnum};
 pub(in crate::cli) use search::{
     BugsArgs, CauseArgs, ExploreArgs, HuntArgs, LintArgs, PerSeed, ReplayArgs, ShrinkArgs, SweepArgs, ViewArgs, Which,
 };
 use std::path::PathBuf;
 
+mod check;
 mod search;
 
 /// Appears below the help of every command.
@@ -274,82 +272,6 @@ pub(in crate::cli) struct TraceArgs {
     #[arg(long, value_name = "SEED|PATH=VALUE|FILE")]
     #[arg(conflicts_with_all = ["format", "node", "about", "facts", "causes", "why", "from", "until", "last"])]
     pub diff: Option<String>,
-}
-
-/// The consistency model for a check.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(in crate::cli) enum Consistency {
-    /// There is an order of all operations that respects their calls and returns.
-    Linearizable,
-    /// A model weaker than linearizability.
-    Weak(weak::Model),
-    /// A model for transactions.
-    Transactions(transactions::Model),
-    /// Each read returns the last write before it, or a concurrent one.
-    Regular,
-    /// All models, to find out which of them hold.
-    All,
-}
-
-impl std::str::FromStr for Consistency {
-    type Err = String;
-    fn from_str(word: &str) -> Result<Self, String> {
-        if word == "all" {
-            return Ok(Consistency::All);
-        }
-        if word == "regular" {
-            return Ok(Consistency::Regular);
-        }
-        if let Some(model) = transactions::Model::named(word) {
-            return Ok(Consistency::Transactions(model));
-        }
-        let weak = weak::Model::all(crate::node::Nanos::ZERO, 0);
-        let names = weak.iter().map(|model| model.name()).chain(transactions::MODELS.map(transactions::Model::name));
-        let mut names: Vec<&str> = names.chain(["regular", "all"]).collect();
-        names.dedup();
-        let name = word.split('=').next().unwrap_or_default();
-        if !names.contains(&name) {
-            return Err(unknown("consistency model", name, &names));
-        }
-        Ok(match weak::Model::parse(word)? {
-            weak::Model::Linearizable => Consistency::Linearizable,
-            model => Consistency::Weak(model),
-        })
-    }
-}
-
-#[derive(Debug, Args)]
-pub(in crate::cli) struct CheckArgs {
-    /// History files, or - for standard input
-    #[arg(required = true, value_name = "FILE")]
-    pub files: Vec<PathBuf>,
-    /// File format: jepsen-log, edn or jsonl [default: detected]
-    #[arg(long, value_parser = |word: &str| named("format", word, Format::ALL))]
-    pub format: Option<Format>,
-    /// Type of the objects: register, key-value, queue, lock or consensus [default: the first that supports every
-    /// operation]
-    #[arg(long, value_name = "TYPE", value_parser = |word: &str| named("model", word, Model::ALL))]
-    pub model: Option<Model>,
-    /// Consistency model, or `all` to test each. For operations: linearizable, sequential, causal-convergence,
-    /// causal-memory, causal, pram, read-your-writes, monotonic-reads, monotonic-writes, writes-follow-reads,
-    /// bounded-staleness=10ms (time), bounded-staleness=2 (versions), eventual=1s, regular. For transactions:
-    /// strict-serializable, serializable, snapshot-isolation, repeatable-read, read-atomic, read-committed,
-    /// read-uncommitted, and more [default: linearizable or strict-serializable]
-    #[arg(long, value_name = "MODEL")]
-    pub consistency: Option<Consistency>,
-    /// Print JSON instead of text
-    #[arg(long)]
-    pub json: bool,
-    /// Also write the history as a web page, with the operations that violate the model
-    #[arg(long, value_name = "FILE")]
-    pub html: Option<PathBuf>,
-}
-
-/// Finds the value with this name. The error suggests the nearest name.
-fn named<T: Copy>(what: &str, word: &str, all: &[(&str, T)]) -> Result<T, String> {
-    let names: Vec<&str> = all.iter().map(|(name, _)| *name).collect();
-    let found = all.iter().find(|(name, _)| *name == word);
-    found.map(|(_, named)| *named).ok_or_else(|| unknown(what, word, &names))
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]

@@ -116,7 +116,7 @@ fn dispatch(entries: &[Entry], cli: &Cli) -> Result<u8, Failure> {
         Command::Chart(args) => chart::run(entries, args, cli.quiet),
         Command::Trace(args) => trace::run(entries, args),
         Command::View(args) => view::run(entries, args),
-        Command::Check(args) => check::run(args),
+        Command::Check(args) => check::run(args, cli.quiet),
         Command::Shrink(args) => shrink::run(entries, args, cli.quiet),
         Command::Lint(args) => lint::run(entries, args),
         Command::Explore(args) => explore::run(entries, args),

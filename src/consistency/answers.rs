@@ -23,8 +23,11 @@ pub struct Answers {
 }
 
 /// The supported families with their operations.
-const FAMILIES: [(&str, &[&str]); 3] =
-    [("echo", &["say"]), ("mutual-exclusion", &["increment"]), ("placement", &["lookup", "survey", "join", "leave"])];
+const FAMILIES: [(&str, &[&str]); 3] = [
+    ("echo", &["say", "echo"]),
+    ("mutual-exclusion", &["increment"]),
+    ("placement", &["lookup", "survey", "join", "leave"]),
+];
 
 /// Checks the answers of a history. Returns `None` if no supported family has all its operations.
 ///
@@ -50,7 +53,9 @@ pub fn answers(history: &History) -> Result<Option<Answers>, BadLine> {
 }
 
 fn unfaithful(done: &[(&Operation, &Value)]) -> Option<String> {
-    let (operation, answer) = done.iter().find(|(operation, answer)| operation.asked != **answer)?;
+    // Maelstrom records the whole reply.
+    let differs = |asked: &Value, answer: &Value| asked != answer && Some(asked) != answer.get("echo");
+    let (operation, answer) = done.iter().find(|(operation, answer)| differs(&operation.asked, answer))?;
     Some(format!("`say {}` on line {} returned {answer}", operation.asked, operation.line))
 }
 

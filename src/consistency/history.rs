@@ -4,7 +4,7 @@
 //! operation that ended with [`Kind::Info`], or never ended, may have taken effect at any time after its call. It may
 //! also take effect after the end of the history, or never.
 
-use std::collections::BTreeMap;
+use crate::consistency::pairing::Pairing;
 use std::fmt;
 
 /// A value without the notation of a particular format.
@@ -61,6 +61,17 @@ impl Value {
     /// Returns the value that a map has for a keyword or a string.
     pub fn get(&self, name: &str) -> Option<&Value> {
         self.pairs()?.iter().find(|(key, _)| key.word() == Some(name)).map(|(_, value)| value)
+    }
+
+    /// Returns the approximate number of bytes that the value takes on the heap.
+    pub fn bytes(&self) -> u64 {
+        let inner = |value: &Value| size_of::<Value>() as u64 + value.bytes();
+        match self {
+            Value::Nil | Value::Bool(_) | Value::Int(_) => 0,
+            Value::Text(text) | Value::Word(text) | Value::Other(text) => 32 + text.len() as u64,
+            Value::List(elements) => 16 + elements.iter().map(inner).sum::<u64>(),
+            Value::Map(pairs) => 16 + pairs.iter().map(|(key, value)| inner(key) + inner(value)).sum::<u64>(),
+        }
     }
 
     /// Returns a readable name for a key: a string without quotes, a keyword without its colon.
@@ -123,6 +134,18 @@ pub enum Kind {
     Fail,
     /// The outcome is unknown: the operation may or may not have taken effect.
     Info,
+}
+
+impl Kind {
+    /// Returns the name in Jepsen's histories.
+    pub fn word(self) -> &'static str {
+        match self {
+            Kind::Invoke => "invoke",
+            Kind::Ok => "ok",
+            Kind::Fail => "fail",
+            Kind::Info => "info",
+        }
+    }
 }
 
 /// The error of a compare-and-set that had no effect because it found another value. Unlike most failures, it is an
@@ -208,23 +231,10 @@ impl Operation {
     /// Most failed operations and all operations without an outcome observe nothing either.
     fn observes(&self) -> bool {
         const LEARNED_BY_FAILING: [&str; 3] = [MISMATCH, "empty", "exhausted"];
-        let is_word = |value: &Value, words: &[&str]| match value {
-            Value::Word(word) | Value::Text(word) => words.contains(&word.as_str()),
-            _ => false,
-        };
-        let starts_with = |step: &Value, words: &[&str]| {
-            step.list().and_then(<[Value]>::first).is_some_and(|first| is_word(first, words))
-        };
         match &self.end {
             End::Unknown | End::Failed(None) => false,
-            End::Failed(Some(why)) => is_word(why, &LEARNED_BY_FAILING),
-            End::Done(_) if WRITES.contains(&self.f.as_str()) || self.f == "delete" => false,
-            End::Done(returned) => match self.asked.list() {
-                Some(steps) if steps.iter().all(|step| starts_with(step, &["r", "w", "append"])) => {
-                    returned.list().is_some_and(|steps| steps.iter().any(|step| starts_with(step, &["r"])))
-                }
-                _ => true,
-            },
+            End::Failed(Some(why)) => why.word().is_some_and(|why| LEARNED_BY_FAILING.contains(&why)),
+            End::Done(_) => !WRITES.contains(&self.f.as_str()) && self.f != "delete",
         }
     }
 }
@@ -236,6 +246,8 @@ pub struct History {
     pub events: Vec<Event>,
     /// The operations that these events describe, in the order of their calls.
     pub operations: Vec<Operation>,
+    /// Whether the file has only returns, so that the calls had to be added.
+    pub lacks_calls: bool,
 }
 
 /// An error in a line of a history.
@@ -267,80 +279,32 @@ impl History {
     /// called. Also returns an error if an operation ends under another name, before its call, or as a write of another
     /// value.
     pub fn of_events(events: Vec<Event>) -> Result<Self, BadLine> {
-        let mut operations: Vec<Operation> = Vec::with_capacity(events.len() / 2);
-        let mut open: BTreeMap<u64, usize> = BTreeMap::new();
-        for (place, event) in events.iter().enumerate() {
-            let place = place as u32;
-            let bad = |message: String| BadLine { line: event.line, message };
-            if event.kind == Kind::Invoke {
-                if let Some(before) = open.insert(event.process, operations.len()) {
-                    let before = operations[before].line;
-                    let process = event.process;
-                    return Err(bad(format!(
-                        "process {process} asks, but what it asked on line {before} is still open: \
-                         expected its ok, fail or info first"
-                    )));
-                }
-                operations.push(asked(event, place));
-                continue;
-            }
-            let Some(asked) = open.remove(&event.process) else {
-                let process = event.process;
-                return Err(bad(format!("process {process} has no operation open that could end: expected an invoke")));
-            };
-            end(&mut operations[asked], event, place)?;
+        let (mut operations, mut pairing) = (Vec::with_capacity(events.len() / 2), Pairing::default());
+        for event in &events {
+            operations.extend(pairing.add(event)?);
         }
-        Ok(History { events, operations })
+        operations.extend(pairing.unfinished());
+        operations.sort_unstable_by_key(|operation| operation.call);
+        Ok(History { events, operations, lacks_calls: false })
     }
-}
 
-fn asked(event: &Event, place: u32) -> Operation {
-    Operation {
-        process: event.process,
-        f: event.f.clone(),
-        key: event.key.clone(),
-        asked: event.value.clone(),
-        end: End::Unknown,
-        call: place,
-        ret: None,
-        line: event.line,
-        end_line: None,
-        time: event.time,
-        end_time: None,
+    /// Exchanges a value and nil in all reads and writes. The checkers of registers begin with nil, so they then check
+    /// registers that begin with this value. A second call restores the history.
+    pub fn exchange_with_nil(&mut self, initial: &Value) {
+        let exchange = |value: &mut Value| match value {
+            Value::Nil => *value = initial.clone(),
+            _ if value == initial => *value = Value::Nil,
+            _ => {}
+        };
+        for operation in &mut self.operations {
+            match (operation.f.as_str(), &mut operation.asked, &mut operation.end) {
+                ("read" | "get", _, End::Done(value)) | ("write" | "put" | "set", value, _) => exchange(value),
+                ("cas", Value::List(both), _) => both.iter_mut().for_each(exchange),
+                _ => {}
+            }
+        }
     }
-}
-
-fn end(operation: &mut Operation, event: &Event, place: u32) -> Result<(), BadLine> {
-    if event.f != operation.f {
-        let (process, line) = (event.process, operation.line);
-        let message = format!("process {process} ends `{}`, but asked `{}` on line {line}", event.f, operation.f);
-        return Err(BadLine { line: event.line, message });
-    }
-    if let (Some(from), Some(to)) = (operation.time, event.time)
-        && to < from
-    {
-        let message = format!("it ends at {to}, but was asked at {from}, on line {}", operation.line);
-        return Err(BadLine { line: event.line, message });
-    }
-    if event.kind == Kind::Ok && WRITES.contains(&event.f.as_str()) && !confirms(&event.value, &operation.asked) {
-        let (f, line, asked, returned) = (&event.f, operation.line, &operation.asked, &event.value);
-        let message = format!("`{f}` of {asked} on line {line} ends as one of {returned}: expected {asked} or nil");
-        return Err(BadLine { line: event.line, message });
-    }
-    operation.end_line = Some(event.line);
-    operation.end_time = event.time;
-    match event.kind {
-        Kind::Ok => (operation.end, operation.ret) = (End::Done(event.value.clone()), Some(place)),
-        Kind::Fail => (operation.end, operation.ret) = (End::Failed(event.error.clone()), Some(place)),
-        Kind::Info | Kind::Invoke => {}
-    }
-    Ok(())
 }
 
 /// Operations that write a value and return only a confirmation.
-const WRITES: [&str; 5] = ["write", "put", "set", "append", "enqueue"];
-
-/// Returns whether the result of a write repeats the written value or only confirms the write.
-fn confirms(returned: &Value, asked: &Value) -> bool {
-    returned == asked || matches!(returned, Value::Nil | Value::Bool(_) | Value::Word(_))
-}
+pub(super) const WRITES: [&str; 5] = ["write", "put", "set", "append", "enqueue"];

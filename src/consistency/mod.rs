@@ -16,6 +16,8 @@ pub mod counts;
 pub mod format;
 pub mod history;
 pub mod linearizable;
+pub mod order;
+pub mod pairing;
 pub mod transactions;
 pub mod weak;
 pub mod workloads;

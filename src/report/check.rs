@@ -4,7 +4,9 @@
 use crate::consistency::history::{End, History, Operation, Value};
 use crate::consistency::linearizable::evidence::Evidence;
 use crate::consistency::linearizable::turns::{CheckedHistory, Verdict};
-use crate::report::table::count;
+use crate::consistency::workloads::{Report, Workload};
+use crate::node::Nanos;
+use crate::report::table::{count, number};
 use crate::scenario::VerdictKind;
 use crate::spec::escape;
 use serde_json::{Value as Json, json};
@@ -23,6 +25,8 @@ pub struct Checked {
 
 /// The maximum width of a drawing, in characters. A wider one is left out.
 const WIDTH_MAX: usize = 160;
+/// The maximum length of the description of an operation, in characters.
+const WORDS_MAX: usize = 300;
 
 /// Reports the check for linearizability.
 pub fn linearizable(history: &History, model: &str, objects: usize, judged: &CheckedHistory) -> Checked {
@@ -47,16 +51,55 @@ pub fn linearizable(history: &History, model: &str, objects: usize, judged: &Che
     Checked { kind, lines, json }
 }
 
-fn evidence_json(history: &History, evidence: &Evidence) -> Json {
-    let operation = |place: &u32| {
-        let operation = &history.operations[*place as usize];
-        json!({
-            "process": operation.process,
-            "operation": words(operation),
-            "line": operation.line,
-            "end_line": operation.end_line,
-        })
+/// Reports the check of a workload.
+pub fn workload(history: &History, workload: Workload, report: &Report) -> Checked {
+    let (kind, verdict) = match &report.undecided {
+        _ if !report.findings.is_empty() => (VerdictKind::Violated, "violated".to_owned()),
+        Some(why) => (VerdictKind::Undecided, format!("undecided: {why}")),
+        None if report.checked == 0 => {
+            (VerdictKind::Vacuous, "holds, but is vacuous: no result could have been wrong".to_owned())
+        }
+        None => (VerdictKind::Pass, "holds".to_owned()),
     };
+    let mut lines = vec![format!("{} ({}): {verdict}", workload.word(), count(report.checked, "result"))];
+    let counts: Vec<String> = report.counts.iter().map(|(name, count)| format!("{name}: {}", number(*count))).collect();
+    lines.extend((!counts.is_empty()).then(|| format!("  {}", counts.join(", "))));
+    let times = &report.visible_after;
+    let visible = times.last().map(|longest| [times[times.len() / 2], *longest]);
+    if let Some([median, longest]) = visible.map(|times| times.map(|time| Nanos(time).rounded())) {
+        lines.push(format!("  time until visible: median {median}, longest {longest}"));
+    }
+    let mut anomalies = Vec::new();
+    for finding in &report.findings {
+        let more = if finding.more > 0 { format!(" (and {} more)", number(finding.more)) } else { String::new() };
+        let blamed: Vec<&Operation> = finding.operations.iter().map(|index| &history.operations[*index]).collect();
+        lines.extend([String::new(), format!("{}: {}{more}", finding.anomaly, finding.sentence)]);
+        lines.extend(shown(&blamed));
+        anomalies.push(json!({
+            "anomaly": finding.anomaly,
+            "count": finding.more + 1,
+            "sentences": [finding.sentence],
+            "operations": blamed.into_iter().map(operation_json).collect::<Vec<_>>(),
+        }));
+    }
+    let json = json!({
+        "consistency": workload.word(),
+        "verdict": kind,
+        "counts": report.counts.iter().copied().collect::<BTreeMap<_, _>>(),
+        "visible_after_ns": visible.map(|[median, longest]| json!({ "median": median, "longest": longest })),
+        "anomalies": anomalies,
+        "doubts": report.undecided.as_slice(),
+    });
+    Checked { kind, lines, json }
+}
+
+fn operation_json(operation: &Operation) -> Json {
+    let Operation { process, line, end_line, .. } = operation;
+    json!({ "process": process, "operation": words(operation), "line": line, "end_line": end_line })
+}
+
+fn evidence_json(history: &History, evidence: &Evidence) -> Json {
+    let operation = |place: &u32| operation_json(&history.operations[*place as usize]);
     json!({
         "key": evidence.key,
         "prefix_ends_on_line": history.operations[evidence.last as usize].end_line,
@@ -83,7 +126,14 @@ fn why(history: &History, evidence: &Evidence) -> Vec<String> {
         format!("  minimal conflict, regardless of all other operations: {these}"),
         String::new(),
     ];
-    let drawn = draw(&blamed);
+    lines.extend(shown(&blamed));
+    lines
+}
+
+/// Draws some operations, and lists them with their lines.
+fn shown(blamed: &[&Operation]) -> Vec<String> {
+    let mut lines = Vec::new();
+    let drawn = draw(blamed);
     if drawn.iter().all(|line| line.chars().count() <= WIDTH_MAX) {
         lines.extend(drawn);
         lines.push(String::new());
@@ -109,6 +159,10 @@ pub(in crate::report) fn words(operation: &Operation) -> String {
         End::Done(Value::Nil) if reads(operation) => text.push_str(": nil"),
         End::Failed(_) => text.push_str(": failed"),
         End::Done(_) | End::Unknown => {}
+    }
+    // A read of a set can return millions of elements.
+    if let Some((end, _)) = text.char_indices().nth(WORDS_MAX) {
+        text.replace_range(end.., "…");
     }
     // Escape here, because later escaping would shift the columns of the drawing.
     escape::line(&text).into_owned()
@@ -142,7 +196,7 @@ fn draw(operations: &[&Operation]) -> Vec<String> {
         let least = from[number] + label.chars().count() + 3;
         let end = column.max(least);
         let row = rows.entry(operations[number].process).or_default();
-        row.push_str(&" ".repeat(from[number] - row.chars().count()));
+        row.push_str(&" ".repeat(from[number].saturating_sub(row.chars().count())));
         let dashes = end - from[number] - label.chars().count() - 1;
         row.push_str(&format!("|{}{label}{}|", "-".repeat(dashes / 2), "-".repeat(dashes - dashes / 2)));
         column = end + 2;

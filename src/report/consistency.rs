@@ -3,8 +3,10 @@
 
 use crate::consistency::answers::Answers;
 use crate::consistency::weak::{Judgement, Model, Verdict, strongest_of};
+use crate::node::Nanos;
 use crate::report::check::Checked;
-use crate::report::table::count;
+use crate::report::table::{count, definitions};
+use crate::report::transactions::hierarchy;
 use crate::scenario::VerdictKind;
 use crate::spec::history_check::Failure;
 use crate::spec::store::regular::Regularity;
@@ -143,4 +145,16 @@ pub fn json(judgement: &Judgement) -> Json {
         json["follows_from"] = json!(from.to_string());
     }
     json
+}
+
+/// Lists all consistency models with their hierarchy.
+pub fn models() -> Vec<String> {
+    let mut rows: Vec<Vec<String>> = Model::all(Nanos::from_millis(10), 2)
+        .iter()
+        .map(|model| vec![model.to_string(), model.meaning().into()])
+        .collect();
+    rows.push(vec!["regular".into(), "each read returns the last write before it, or a concurrent one".into()]);
+    let title = |text: &str| vec![text.to_owned(), String::new()];
+    let single = title("Models of single operations, from strong to weak");
+    [title("Models of transactions"), hierarchy(), vec![String::new()], single, definitions(&rows)].concat()
 }

@@ -29,6 +29,12 @@ pub fn columns(rows: &[Vec<String>]) -> Vec<String> {
     rows.iter().map(line).collect()
 }
 
+/// Aligns terms and their descriptions in two columns, both on the left.
+pub fn definitions(rows: &[Vec<String>]) -> Vec<String> {
+    let width = rows.iter().map(|row| row[0].chars().count()).max().unwrap_or(0);
+    rows.iter().map(|row| format!("{:<width$}  {}", row[0], row[1])).collect()
+}
+
 /// Formats a number with a noun in the singular or plural: `1 node`, `5 nodes`.
 pub fn count(count: u64, what: &str) -> String {
     format!("{} {what}{}", number(count), if count == 1 { "" } else { "s" })

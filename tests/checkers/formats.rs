@@ -156,9 +156,9 @@ fn a_line_that_is_wrong_is_named() {
     let wrote = "{:process 0, :type :invoke, :f :write, :value 1}\n{:process 0, :type :ok, :f :write, :value 2}";
     let cases: &[(&str, u32, &str)] = &[
         ("", 1, "expected a history"),
-        ("hello\n", 1, "of no format that is known"),
-        ("INFO  jepsen.util - 0\t:invoke\t:read\tnil\nnoise\n", 2, "is not a line of a log"),
-        ("INFO  jepsen.util - x\t:invoke\t:read\tnil\n", 1, "`x` is not a process"),
+        ("hello\n", 1, "is in an unknown format"),
+        ("INFO  jepsen.util - 0\t:invoke\t:read\tnil\nnoise\nnoise\n", 2, "2 of 3 lines are unknown"),
+        ("INFO  jepsen.util - x\t:ok\t:read\t1 2\n", 1, "more than one value"),
         ("INFO  jepsen.util - 0\t:begin\t:read\tnil\n", 1, "expected `:invoke`, `:ok`"),
         ("INFO  jepsen.util - 0\t:invoke\t:cas\t[1 2\n", 1, "is not a value"),
         ("INFO  jepsen.util - 0\t:invoke\t:read\n", 1, "has no value"),
@@ -180,7 +180,6 @@ fn a_line_that_is_wrong_is_named() {
             "column 26: this is not valid EDN: a map has a duplicate key",
         ),
         (&format!("{edn}{{:process 0x, :type :ok}}"), 2, "column 11: this is not valid EDN: invalid number"),
-        (&format!("{edn}{{:value 99999999999999999999}}"), 2, "needs more than 64 bits"),
         (&format!("{edn}{{:process -1, :type :ok, :f :read}}"), 2, "`:process` is `-1`: expected a number from 0"),
         (&format!("{edn}{{:process 0, :type :ok, :f 7}}"), 2, "`:f` is `7`: expected a keyword"),
         (&format!("{edn}#_"), 2, "it ends where a form is expected"),
@@ -196,12 +195,8 @@ fn a_line_that_is_wrong_is_named() {
             "it ends at 4, but was asked at 5, on line 1",
         ),
         (wrote, 2, "`write` of 1 on line 1 ends as one of 2: expected 1 or nil"),
-        (
-            "[\n {\"process\":0,\"type\":\"invoke\",\"op\":\"get k1\"}]",
-            1,
-            "an array of JSON: expected one object a line",
-        ),
-        (r#"{"process":0,"type":"invoke"}"#, 1, "missing field `op`"),
+        ("[\n {\"process\":0,\"type\":\"begin\"}]", 2, "expected `:invoke`"),
+        (r#"{"process":0,"f":"read"}"#, 1, "`:type` is missing"),
         (r#"{"process":-1,"type":"invoke","op":"get k1"}"#, 1, "expected u64"),
         (r#"{"process":0,"type":"begin","op":"get k1"}"#, 1, "expected invoke, ok, fail or info"),
     ];

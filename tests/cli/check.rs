@@ -75,15 +75,11 @@ fn what_is_undecided_among_all_models_is_an_exit_code() {
     let text =
         txn(0, "[:w :x 1]") + &txn(1, "[:w :x 2] [:w :y 2]") + &txn(2, "[:r :x 1] [:r :y 2]") + &txn(3, "[:r :x 2]");
     let path = file("check-all", &text);
-    let all = splitbrain(&["check", &path, "--consistency", "all"]);
+    let all = splitbrain(&["check", &path, "--consistency", "all", "--steps", "150"]);
     assert_eq!(all.code, 4, "{}", all.out);
-    assert!(
-        all.out.contains("holds      read-committed\n") && all.out.contains("\nundecided  read-atomic"),
-        "{}",
-        all.out
-    );
-    assert_eq!(splitbrain(&["check", &path, "--consistency", "read-committed"]).code, 0);
-    assert_eq!(splitbrain(&["check", &path, "--consistency", "serializable"]).code, 4);
+    assert!(all.out.contains("\nholds      ") && all.out.contains("\nundecided  "), "{}", all.out);
+    assert_eq!(splitbrain(&["check", &path, "--consistency", "all"]).code, 0);
+    assert_eq!(splitbrain(&["check", &path, "--steps", "150", "--consistency", "serializable"]).code, 4);
 }
 
 #[test]

@@ -97,9 +97,9 @@ fn what_cannot_be_decided_is_said() {
     let (edn, own, text) = exported("reads", &reads, &[]);
     assert_eq!((edn, own), (0, 0), "{text}");
     // A model for single operations cannot check transactions.
-    let (edn, own, text) = exported("causal", &reads, &["--consistency", "causal"]);
+    let (edn, own, text) = exported("pram", &reads, &["--consistency", "pram"]);
     assert_eq!((edn, own), (2, 2), "{text}");
-    assert!(text.contains("causal is a model of single operations"), "{text}");
+    assert!(text.contains("pram is a model of single operations"), "{text}");
 }
 
 /// Transactions on accounts and rings are exported and checked too. A changed value must be noticed.

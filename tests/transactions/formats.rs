@@ -1,13 +1,13 @@
 //! Tests histories of transactions in the format of Jepsen and Elle, and the reports on them.
 
-use splitbrain::consistency::format::edn;
+use splitbrain::consistency::format::Format;
 use splitbrain::consistency::history::{BadLine, History};
 use splitbrain::consistency::transactions::{self, Assume, Ending, Model, Standing, is_transactional, judge};
 use splitbrain::report;
 use splitbrain::scenario::VerdictKind;
 
 fn read(text: &str) -> Result<transactions::History, BadLine> {
-    let history = History::of_events(edn::events(text)?)?;
+    let history = History::of_events(Format::Edn.events(text)?)?;
     assert!(is_transactional(&history));
     transactions::transactions(&history)
 }
@@ -48,9 +48,8 @@ G2-item: a cycle in which transactions missed each other's writes (write skew)
   - T2 read :x as [1] (line 6), without the 3 that T3 appended (line 7): T2 came before T3
   - so T3 came before itself: a cycle
 
-holds      read-atomic
-violated   parallel-snapshot-isolation, repeatable-read, snapshot-isolation, serializable, \
-strong-session-snapshot-isolation, strong-snapshot-isolation, strong-session-serializable, strict-serializable
+holds      strong-read-committed, monotonic-view, strong-session-prefix
+violated   cursor-stability, and all stronger models
 verdict    serializable: violated
 ";
     // The report may start the cycle with either transaction.
@@ -104,11 +103,21 @@ fn all_models_are_undecided_where_one_is() {
 {:process 3, :type :ok, :f :txn, :value [[:r :x 2]]}
 ";
     let history = read(text).unwrap();
-    let judged = judge(&history, Assume::default());
-    assert_eq!(judged.strongest(), [Model::ReadCommitted]);
+    assert_eq!(judge(&history, Assume::default()).strongest(), [Model::StrictSerializable]);
+    let budget = splitbrain::consistency::order::Budget { steps: 150, ..Default::default() };
+    let judged = transactions::judge_models(&history, Assume::default(), &transactions::MODELS, budget);
     assert_eq!(judged.standing(Model::Serializable), Standing::Undecided);
     let kind = |asked| report::transactions::checked(&history, &judged, asked).kind;
     assert_eq!(kind(None), VerdictKind::Undecided);
-    assert_eq!(kind(Some(Model::ReadCommitted)), VerdictKind::Pass);
+    assert_eq!(kind(Some(Model::ReadUncommitted)), VerdictKind::Pass);
     assert_eq!(kind(Some(Model::Serializable)), VerdictKind::Undecided);
+}
+
+#[test]
+fn the_documentation_shows_the_hierarchy() {
+    for model in transactions::MODELS {
+        let weaker: Vec<String> = model.weaker().iter().map(|weaker| format!("`{weaker}`")).collect();
+        let row = format!("| `{model}` | {} | {} |", model.meaning(), weaker.join(", "));
+        assert!(include_str!("../../docs/histories.md").contains(&row), "{row}");
+    }
 }

@@ -3,7 +3,7 @@
 
 use crate::brute::{Op, Plain, Txn};
 use crate::stores::{Store, play};
-use splitbrain::consistency::transactions::{Assume, Ending, MODELS, Model, Report, Standing, judge};
+use splitbrain::consistency::transactions::{Assume, Ending, Model, Report, Standing, judge};
 use std::collections::BTreeMap;
 
 const SEEDS: std::ops::Range<u64> = 500_000..500_300;
@@ -391,11 +391,7 @@ fn every_circle_is_named_and_costs_no_more_than_it_must() {
             add(&mut plain, txns);
             let report = report(&plain);
             assert!(names(&report).iter().any(|found| found == name), "seed {seed}: {name}: {report:#?}");
-            let stands = |model: &Model| report.standing(*model) != Standing::Violated;
-            let below = |model: &Model| MODELS.iter().any(|m| m != model && stands(m) && m.implies(*model));
-            let left = MODELS.into_iter().filter(|model| stands(model) && !below(model));
-            let left: Vec<&str> = left.map(Model::name).collect();
-            assert_eq!(left.join(" "), *strongest, "seed {seed}: {name}: {report:#?}");
+            assert_eq!(crate::named::told(&report).1, *strongest, "seed {seed}: {name}: {report:#?}");
         }
     }
 }

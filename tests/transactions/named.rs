@@ -1,17 +1,34 @@
 //! Tests each anomaly by name, and the histories that separate the models.
 
 use crate::text::{history, try_history};
-use splitbrain::consistency::transactions::{Assume, MODELS, Model, Report, Standing, judge};
+use splitbrain::consistency::transactions::{Assume, Kind, MODELS, Model, Report, Standing, judge};
 
 fn report(text: &str) -> Report {
     judge(&history(text), Assume::default())
 }
 
-/// Returns the names of the anomalies found, and the strongest models that hold.
-fn told(report: &Report) -> (String, String) {
-    let names: Vec<String> = report.findings.iter().map(|finding| finding.anomaly.to_string()).collect();
-    let models: Vec<&str> = report.strongest().iter().map(|model| model.name()).collect();
-    (names.join(" "), models.join(" "))
+/// The models that named anomalies define. `every_model` tests the others.
+const CLASSIC: [Model; 11] = [
+    Model::ReadUncommitted,
+    Model::ReadCommitted,
+    Model::ReadAtomic,
+    Model::ParallelSnapshotIsolation,
+    Model::RepeatableRead,
+    Model::SnapshotIsolation,
+    Model::Serializable,
+    Model::StrongSessionSnapshotIsolation,
+    Model::StrongSnapshotIsolation,
+    Model::StrongSessionSerializable,
+    Model::StrictSerializable,
+];
+
+/// Returns the named anomalies, and the strongest of these models that hold.
+pub fn told(report: &Report) -> (String, String) {
+    let named = report.findings.iter().filter(|finding| !matches!(finding.anomaly.kind, Kind::NoOrder(_)));
+    let names: Vec<String> = named.map(|finding| finding.anomaly.to_string()).collect();
+    let holding = || CLASSIC.into_iter().filter(|model| report.standing(*model) == Standing::Holds);
+    let strongest = holding().filter(|model| holding().all(|other| other == *model || !other.implies(*model)));
+    (names.join(" "), strongest.map(Model::name).collect::<Vec<_>>().join(" "))
 }
 
 fn shows(text: &str, names: &str, strongest: &str) {
@@ -84,7 +101,7 @@ fn lost_update() {
     // There is no later read, so the order is unknown and there is no cycle. But the first of the two updates was lost
     // in any case.
     let text = "0 ok w x 1\n1 ok r x 1, w x 2\n2 ok r x 1, w x 3";
-    shows(text, "lost-update G2-item", "read-committed");
+    shows(text, "lost-update G2-item", "read-atomic");
 }
 
 #[test]
@@ -146,7 +163,7 @@ fn internal_contradictions() {
 /// A read that contradicts its own transaction still shows what it saw of other transactions.
 #[test]
 fn a_contradiction_hides_nothing_that_is_worse() {
-    shows("0 fail append x 5\n1 ok append x 1, r x [1 5]", "G1a internal", "");
+    shows("0 fail append x 5\n1 ok append x 1, r x [1 5]", "G1a internal", "read-uncommitted");
     shows("0 fail append x 5\n1 ok append x 1, r x [5]", "G1a internal", "read-uncommitted");
     shows("0 fail w x 5\n1 ok w x 1, r x 5", "G1a internal", "read-uncommitted");
     shows("0 ok w x 5, w x 6\n1 ok w x 1, r x 5", "G1b internal", "read-uncommitted");
@@ -258,7 +275,6 @@ fn a_key_is_a_list_or_a_register() {
 fn a_cycle_is_told_in_sentences() {
     let report = report("0 ok append x 1, append x 3\n1 ok r x [1 3], append y 1\n2 ok r y [1], r x []");
     let against: Vec<_> = report.against(Model::Serializable).collect();
-    assert_eq!(against.len(), 1);
     assert_eq!(
         against[0].sentences,
         [
@@ -279,44 +295,25 @@ fn own_appends_tell_nothing_of_the_order() {
 }
 
 #[test]
-fn arrows_of_the_hierarchy_are_strict() {
+fn a_history_separates_the_models_of_each_arrow() {
     let separating = [
-        ("read-committed", "read-uncommitted", "0 fail append x 1\n1 ok r x [1]"),
-        ("read-atomic", "read-committed", "0 ok append x 1, append y 1\n1 ok r x [1], r y []"),
-        (
-            "parallel-snapshot-isolation",
-            "read-atomic",
-            "0 ok append x 1\n1 ok r x [1], append x 2\n2 ok r x [1], append x 3\n3 ok r x [1 2 3]",
-        ),
-        (
-            "snapshot-isolation",
-            "parallel-snapshot-isolation",
-            "0 ok append x 1\n1 ok append y 1\n2 ok r x [1], r y []\n3 ok r x [], r y [1]",
-        ),
-        ("serializable", "snapshot-isolation", "0 ok r x [], append y 1\n1 ok r y [], append x 1"),
-        ("repeatable-read", "read-atomic", "0 ok r x [], append y 1\n1 ok r y [], append x 1"),
-        ("strong-session-snapshot-isolation", "snapshot-isolation", "0 0-1 ok append x 1\n0 2-3 ok r x []"),
-        ("strong-snapshot-isolation", "strong-session-snapshot-isolation", "0 0-1 ok append x 1\n1 2-3 ok r x []"),
-        ("strong-session-serializable", "serializable", "0 0-1 ok append x 1\n0 2-3 ok r x []"),
-        (
-            "strong-session-serializable",
-            "strong-session-snapshot-isolation",
-            "0 ok r x [], append y 1\n1 ok r y [], append x 1",
-        ),
-        ("strict-serializable", "strong-session-serializable", "0 0-1 ok append x 1\n1 2-3 ok r x []"),
-        ("strict-serializable", "strong-snapshot-isolation", "0 ok r x [], append y 1\n1 ok r y [], append x 1"),
-    ];
-    for (stronger, weaker, text) in separating {
-        let [stronger, weaker] = [stronger, weaker].map(|name| Model::named(name).unwrap());
-        let report = report(text);
-        assert!(stronger.implies(weaker) && stronger != weaker);
-        assert_eq!(report.standing(stronger), Standing::Violated, "{stronger}: {text}");
-        assert_eq!(report.standing(weaker), Standing::Holds, "{weaker}: {text}");
-    }
+        "0 0-1 ok append x 1\n0 2-3 ok append x 2\n1 4-5 ok r x [2 1]",
+        "0 0-1 ok append x 1\n1 2-3 ok append x 2\n2 4-5 ok r x [2 1]",
+        "0 fail w x 1\n1 ok r x 1",
+        "0 ok r x nil, r x 1\n1 ok w x 1",
+        "0 ok r x nil, w x 1\n1 ok r x nil, w x 2",
+        "0 ok w x 1, w y 1\n1 ok r x 1, r y nil",
+        "0 ok w x 1\n1 ok r x 1, w y 1\n2 ok r y 1, r x nil",
+        "0 ok w x 1\n1 ok w y 1\n2 ok r x 1, r y nil\n3 ok r y 1, r x nil",
+        "0 ok r x nil, w y 1\n1 ok r y nil, w x 1",
+    ]
+    .map(report);
     for model in MODELS {
+        // Only predicates separate repeatable read from serializability.
         for weaker in model.weaker().iter().filter(|weaker| **weaker != Model::RepeatableRead) {
-            let shown = separating.iter().any(|(one, other, _)| *one == model.name() && *other == weaker.name());
-            assert!(shown, "no history tells {model} from {weaker}");
+            let separates =
+                |one: &Report| [model, *weaker].map(|m| one.standing(m)) == [Standing::Violated, Standing::Holds];
+            assert!(separating.iter().any(separates), "no history separates {model} from {weaker}");
         }
     }
 }

@@ -262,7 +262,7 @@ fn lists_are_judged_exactly_as_by_all_orders() {
 }
 
 #[test]
-fn registers_are_judged_as_by_all_orders_or_not_at_all() {
+fn registers_are_judged_exactly_as_by_all_orders() {
     let mut counts: BTreeMap<&str, Count> = BTreeMap::new();
     for seed in 100_000..130_000 {
         let store = STORES[seed as usize % STORES.len()];
@@ -279,7 +279,7 @@ fn registers_are_judged_as_by_all_orders_or_not_at_all() {
     }
     println!("{counts:#?}");
     for count in counts.values() {
-        assert!(count.holds > 5_000 && count.violated > 2_000, "{count:?}");
+        assert!(count.holds > 5_000 && count.violated > 2_000 && count.undecided == 0, "{count:?}");
     }
 }
 
@@ -305,7 +305,7 @@ fn weaker_models_are_judged_as_by_their_axioms() {
     }
     println!("{counts:#?}");
     for (about, count) in &counts {
-        assert!(count.holds > 500 && count.violated > 100, "{about}: {count:?}");
+        assert!(count.holds > 500 && count.violated > 100 && count.undecided == 0, "{about}: {count:?}");
     }
 }
 

@@ -1,25 +1,60 @@
 //! EDN maps, one per event, as Jepsen and Elle store them.
 //!
 //! An example is `{:index 0, :time 12, :process 0, :type :invoke, :f :txn, :value [[:append 3 1] [:r 3 nil]]}`. The
-//! maps follow each other or are inside one vector, with or without a tag (`#jepsen.history.Op{…}`). Events are skipped
-//! if their process is not a number: they belong to the nemesis, not to a client.
+//! maps follow each other or are inside one vector, with or without a tag (`#jepsen.history.Op{…}`). Knossos also
+//! writes tuples: `[0 :invoke :write 4]`.
 
 use crate::consistency::format::brackets::look;
-use crate::consistency::history::{BadLine, Event, Kind, Value};
+use crate::consistency::format::fields::{Fields, Notes, quoted};
+use crate::consistency::history::{BadLine, Event, Value};
 use clojure_reader::edn::{Edn, read};
 use clojure_reader::error::Code;
 
 /// The maximum depth of nested values.
 const DEPTH_MAX: usize = 32;
 
-/// Returns the events of a text.
-///
-/// # Errors
-/// Returns the first form that is not an event.
-pub fn events(text: &str) -> Result<Vec<Event>, BadLine> {
+/// Returns whether a text begins with brackets around all its events, and not with a tuple.
+pub(super) fn is_enclosed(text: &str) -> bool {
+    text.strip_prefix(['[', '('])
+        .is_some_and(|inner| !inner.trim_start().starts_with(|c: char| c.is_alphanumeric() || c == ':' || c == '"'))
+}
+
+pub(super) fn events(text: &str, notes: &mut Notes) -> Result<Vec<Event>, BadLine> {
+    let before = notes.clone();
+    strict_events(text, notes).or_else(|_| {
+        *notes = before;
+        strict_events(&without_clojure(text), notes)
+    })
+}
+
+/// Replaces what Clojure prints, mostly in exceptions, but what is not EDN: `##NaN`, `#'var`, `#"regex"` and escapes.
+fn without_clojure(text: &str) -> String {
+    let (mut plain, mut chars) = (String::with_capacity(text.len()), text.chars().peekable());
+    let (mut until, mut is_regex) = (None, false);
+    while let Some(next) = chars.next() {
+        match (until, next, chars.peek().copied()) {
+            (Some('"'), '\\', Some(c)) if "ufb".contains(c) || (is_regex && c != '"' && c != '\\') => plain += "\\\\",
+            (None | Some('"'), '\\', _) => plain.extend([next].into_iter().chain(chars.next())),
+            (None, '#', Some('#' | '\'')) => plain.extend(chars.next().map(|_| ':')),
+            (None, '#', Some('"')) => is_regex = true,
+            _ => {
+                plain.push(next);
+                until = match (until, next) {
+                    (None, '"') => Some('"'),
+                    (None, ';') => Some('\n'),
+                    _ => until.filter(|end| *end != next),
+                };
+                is_regex &= until.is_some();
+            }
+        }
+    }
+    plain
+}
+
+fn strict_events(text: &str, notes: &mut Notes) -> Result<Vec<Event>, BadLine> {
     look(text).map_err(|wrong| at(text, wrong.at, &wrong.message))?;
     let mut forms = Forms { text, rest: text, line: 1 };
-    let closing = match forms.next()? {
+    let closing = match forms.next()?.filter(|_| is_enclosed(forms.rest)) {
         Some('[') => Some(']'),
         Some('(') => Some(')'),
         Some(_) | None => None,
@@ -37,7 +72,7 @@ pub fn events(text: &str) -> Result<Vec<Event>, BadLine> {
             break;
         }
         let line = forms.line;
-        events.extend(event(&forms.form()?, line)?);
+        events.extend(event(&forms.form()?, line, notes)?);
     }
     Ok(events)
 }
@@ -102,13 +137,14 @@ impl<'a> Forms<'a> {
 fn said(code: &Code) -> String {
     let words = match code {
         Code::UnexpectedEOF => "it ends where a form is expected",
-        Code::InvalidNumber | Code::InvalidRadix(_) => "invalid number, or needs more than 64 bits",
+        Code::InvalidNumber | Code::InvalidRadix(_) => "invalid number",
         Code::InvalidChar => "invalid character, expected one such as `\\a` or `\\newline`",
-        Code::InvalidEscape => "an escape in a string is none: expected `\\t`, `\\r`, `\\n`, `\\\\` or `\\\"`",
+        Code::InvalidEscape => "invalid escape in a string: expected `\\t`, `\\r`, `\\n`, `\\\\` or `\\\"`",
         Code::InvalidKeyword => "invalid keyword, expected one such as `:read`",
         Code::InvalidTag => "invalid tag, expected one such as `#inst`",
         other => match format!("{other:?}") {
             name if name.ends_with("DuplicateKey") => "a map has a duplicate key, or a set has a duplicate element",
+            name if name.starts_with("UnmatchedDelimiter") => "a value is missing before this bracket",
             name => return name,
         },
     };
@@ -116,71 +152,28 @@ fn said(code: &Code) -> String {
 }
 
 /// Converts a form to an event. Returns `None` if the event does not belong to a client.
-fn event(form: &Edn<'_>, line: u32) -> Result<Option<Event>, BadLine> {
-    let map = match form {
-        Edn::Map(map) => map,
-        Edn::Tagged(_, inner) if matches!(**inner, Edn::Map(_)) => return event(inner, line),
-        other => return Err(bad(line, format!("{} is not an event: expected a map", short(other)))),
-    };
-    let get = |name: &'static str| map.get(&Edn::key(name));
-    let process = match get("process") {
-        Some(Edn::Int(process)) if *process >= 0 => *process as u64,
-        Some(Edn::Key(_) | Edn::Symbol(_) | Edn::Str(_)) => return Ok(None),
-        Some(other) => return Err(bad(line, format!("`:process` is {}: expected a number from 0", short(other)))),
-        None => return Err(bad(line, format!("{} has no `:process`", short(form)))),
-    };
-    let kind = match get("type") {
-        Some(Edn::Key(word) | Edn::Symbol(word) | Edn::Str(word)) => kind(word),
-        Some(_) | None => None,
-    };
-    let Some(kind) = kind else {
-        let found = get("type").map_or("nothing".to_owned(), short);
-        return Err(bad(line, format!("`:type` is {found}: expected `:invoke`, `:ok`, `:fail` or `:info`")));
-    };
-    let f = match get("f") {
-        Some(Edn::Key(word) | Edn::Symbol(word) | Edn::Str(word)) => word.to_string(),
-        Some(other) => return Err(bad(line, format!("`:f` is {}: expected a keyword such as `:read`", short(other)))),
-        None => return Err(bad(line, format!("{} has no `:f`", short(form)))),
-    };
-    let inner = |name: &'static str| get(name).map(|inner| value(inner, line, 0)).transpose();
-    Ok(Some(Event {
-        line,
-        process,
-        kind,
-        f,
-        key: inner("key")?,
-        value: inner("value")?.unwrap_or(Value::Nil),
-        error: inner("error")?,
-        time: match get("time") {
-            Some(Edn::Int(time)) => Some(*time),
-            Some(_) | None => None,
-        },
-    }))
-}
-
-/// Parses the type of an event.
-pub(in crate::consistency) fn kind(word: &str) -> Option<Kind> {
-    match word {
-        "invoke" => Some(Kind::Invoke),
-        "ok" => Some(Kind::Ok),
-        "fail" => Some(Kind::Fail),
-        "info" => Some(Kind::Info),
-        _ => None,
+fn event(form: &Edn<'_>, line: u32, notes: &mut Notes) -> Result<Option<Event>, BadLine> {
+    let mut fields = Fields::default();
+    match form {
+        Edn::Tagged(_, inner) if matches!(**inner, Edn::Map(_)) => return event(inner, line, notes),
+        Edn::Map(map) => {
+            for (name, inner) in map {
+                if let Edn::Key(name) = name
+                    && let Some(field) = fields.named(name)
+                {
+                    *field = Some(value(inner, line, 0)?);
+                }
+            }
+        }
+        Edn::Vector(tuple) if matches!(tuple.len(), 4 | 5) => {
+            fields = Fields::of_tuple(tuple.iter().map(|inner| value(inner, line, 0)).collect::<Result<Vec<_>, _>>()?);
+        }
+        other => {
+            let found = quoted(&other.to_string());
+            return Err(bad(line, format!("{found} is not an event: expected a map, or `[process type f value]`")));
+        }
     }
-}
-
-/// Quotes the first 60 characters of a form.
-fn short(form: &Edn<'_>) -> String {
-    cut(&form.to_string())
-}
-
-fn cut(text: &str) -> String {
-    const SHOWN: usize = 60;
-    let mut shown: String = text.chars().take(SHOWN).collect();
-    if shown.len() < text.len() {
-        shown.push('…');
-    }
-    format!("`{shown}`")
+    fields.event(line, notes)
 }
 
 /// Reads one value. The reader of Jepsen's log lines uses this function, too.
@@ -188,11 +181,11 @@ fn cut(text: &str) -> String {
 /// # Errors
 /// Returns an error if the text is not exactly one EDN value, or if the value is nested too deeply.
 pub fn parse_value(text: &str, line: u32) -> Result<Value, BadLine> {
-    let no_value = |why: &str| bad(line, format!("{} is not a value: {why}", cut(text)));
+    let no_value = |why: &str| bad(line, format!("{} is not a value: {why}", quoted(text)));
     look(text).map_err(|wrong| no_value(&wrong.message))?;
     let (form, behind) = read(text).map_err(|error| no_value(&said(&error.code)))?;
     if !behind.trim().is_empty() {
-        return Err(bad(line, format!("{} is more than one value", cut(text))));
+        return Err(bad(line, format!("{} is more than one value", quoted(text))));
     }
     value(&form, line, 0)
 }
@@ -208,6 +201,7 @@ fn value(form: &Edn<'_>, line: u32, depth: usize) -> Result<Value, BadLine> {
         Edn::Nil => Value::Nil,
         Edn::Bool(yes) => Value::Bool(*yes),
         Edn::Int(number) => Value::Int(*number),
+        Edn::BigInt(number) => i64::try_from(number).map_or_else(|_| Value::Other(number.to_string()), Value::Int),
         Edn::Str(text) => Value::Text(text.to_string()),
         Edn::Key(word) | Edn::Symbol(word) => Value::Word(word.to_string()),
         Edn::Vector(forms) | Edn::List(forms) => all(&mut forms.iter())?,
@@ -217,6 +211,12 @@ fn value(form: &Edn<'_>, line: u32, depth: usize) -> Result<Value, BadLine> {
             Value::Map(map.iter().map(pair).collect::<Result<_, _>>()?)
         }
         Edn::Tagged(_, inner) => value(inner, line, depth + 1)?,
-        other => Value::Other(other.to_string()),
+        // Drivers of SQL databases return integers as decimals.
+        other => {
+            let text = other.to_string();
+            let (whole, fraction) = text.split_once(['.', 'M']).unwrap_or((&text, ""));
+            let number = whole.parse().ok().filter(|_| fraction.trim_matches(['0', 'M']).is_empty());
+            number.map_or(Value::Other(text), Value::Int)
+        }
     })
 }

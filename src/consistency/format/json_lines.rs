@@ -7,7 +7,7 @@
 //! becomes a number. So `put k1 5` matches both a read of `"value":5` and a read of `"value":"5"`. The module
 //! `own_transactions` reads transactions.
 
-use crate::consistency::format::edn::kind;
+use crate::consistency::format::fields::kind;
 use crate::consistency::format::own_transactions;
 use crate::consistency::history::{BadLine, Event, Kind, Value};
 use serde::Deserialize;

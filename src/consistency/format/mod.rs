@@ -1,19 +1,26 @@
-//! Formats of recorded histories: Jepsen's log lines, EDN maps and our own JSON lines.
+//! Formats of recorded histories: those of Jepsen, Knossos, Elle, Plume, PolySI and dbcop, and our own JSON lines.
 //!
 //! All formats are converted to the same events. An error names the line that cannot be understood. Events that do not
 //! belong to clients, such as those of Jepsen's nemesis, are skipped.
 
 mod brackets;
+mod chunks;
+mod convert;
 pub mod edn;
+mod fields;
 mod independent;
-pub mod jepsen_log;
+mod jepsen_log;
+mod json;
 pub mod json_lines;
 mod own_transactions;
 mod promise;
 mod read;
+mod sessions;
 mod write;
 
+pub use convert::converted;
+pub use fields::Notes;
 pub use own_transactions::only_lists;
 pub use promise::promised;
-pub use read::{Format, read};
+pub use read::{Format, Reader, read};
 pub use write::edn as write_edn;

@@ -3,7 +3,7 @@
 //! They are converted to Elle's format: `:txn` with `[:append "k1" 5]` and `[:r "k2" [1 2]]`. Steps on accounts (`a1`)
 //! and rings (`r1/8`) become `[:add "a1" -5]` and `[:relink "r1/8" 2 3]`, which Elle does not know.
 
-use crate::consistency::format::edn::kind;
+use crate::consistency::format::fields::kind;
 use crate::consistency::format::json_lines::Line;
 use crate::consistency::history::{BadLine, Event, Kind, Value};
 use serde_json::{Value as Json, json};

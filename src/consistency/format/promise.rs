@@ -2,6 +2,7 @@
 //! of its exported history, as `"consistency":"regular"` or `:consistency :regular`. Jepsen and Elle ignore this key.
 
 use crate::consistency::format::Format;
+use crate::consistency::format::brackets::look;
 use clojure_reader::edn::{Edn, read};
 
 /// Returns the name of the declared model, if the first event contains one.
@@ -13,6 +14,7 @@ pub fn promised(text: &str, format: Format) -> Option<String> {
             event.get("consistency")?.as_str().map(str::to_owned)
         }
         Format::Edn => {
+            look(first).ok()?;
             let (event, _) = read(first).ok()?;
             let Edn::Map(event) = &event else { return None };
             match event.get(&Edn::key("consistency"))? {
@@ -20,6 +22,6 @@ pub fn promised(text: &str, format: Format) -> Option<String> {
                 _ => None,
             }
         }
-        Format::JepsenLog => None,
+        Format::JepsenLog | Format::Json | Format::Plume | Format::Dbcop => None,
     }
 }

@@ -30,12 +30,7 @@ pub fn edn(events: &[Event], promised: Option<&str>) -> String {
             (Kind::Ok, value) => (Kind::Ok, shape.result(event, value), event.error.as_ref()),
             (Kind::Invoke | Kind::Fail | Kind::Info, _) => (event.kind, asked, event.error.as_ref()),
         };
-        let word = match kind {
-            Kind::Invoke => "invoke",
-            Kind::Ok => "ok",
-            Kind::Fail => "fail",
-            Kind::Info => "info",
-        };
+        let word = kind.word();
         let _ = write!(text, "{{:index {index}");
         if let Some(time) = event.time {
             let _ = write!(text, ", :time {time}");
@@ -79,7 +74,7 @@ impl Shape {
             Shape::Registers
         } else if all(&["get", "put", "delete", "cas", "append"]) {
             Shape::Lists
-        } else if all(&["propose", "learn"]) {
+        } else if all(&["propose", "learn"]) || all(&["read", "write", "cas"]) {
             Shape::Keyed
         } else {
             Shape::Other

@@ -13,6 +13,8 @@ use std::ops::Bound;
 pub struct Symbols {
     numbers: BTreeMap<Value, u64>,
     strings: Strings,
+    /// Whether every value except nil is one symbol, even a list.
+    are_whole: bool,
 }
 
 /// How strings are split into symbols.
@@ -36,7 +38,12 @@ impl Symbols {
         } else {
             Strings::Whole
         };
-        Symbols { numbers: BTreeMap::new(), strings }
+        Symbols { numbers: BTreeMap::new(), strings, are_whole: false }
+    }
+
+    /// Creates the symbols of a register, which never splits a value: `2` differs from `[2]`.
+    pub fn whole() -> Self {
+        Symbols { numbers: BTreeMap::new(), strings: Strings::Whole, are_whole: true }
     }
 
     /// Converts a value to a list. No value, an empty string and an empty list all become the empty list.
@@ -46,6 +53,7 @@ impl Symbols {
     pub fn of(&mut self, value: &Value) -> Vec<u64> {
         match value {
             Value::Nil => Vec::new(),
+            _ if self.are_whole => vec![self.one(value)],
             Value::List(elements) => elements.iter().map(|element| self.one(element)).collect(),
             Value::Text(text) => match &self.strings {
                 _ if text.is_empty() => Vec::new(),

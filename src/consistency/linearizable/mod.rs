@@ -25,3 +25,4 @@ pub mod smallest;
 pub mod suppliers;
 pub mod translate;
 pub mod turns;
+pub mod windows;

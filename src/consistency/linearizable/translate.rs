@@ -18,6 +18,8 @@ pub enum Model {
     Queue,
     /// A lock, with or without fencing tokens.
     Lock,
+    /// A lock that any process may release, as in Knossos.
+    Mutex,
     /// Consensus: a value that is decided once, among the proposed ones.
     Consensus,
 }
@@ -28,6 +30,7 @@ impl Model {
         ("register", Model::Register),
         ("key-value", Model::KeyValue),
         ("queue", Model::Queue),
+        ("mutex", Model::Mutex),
         ("lock", Model::Lock),
         ("consensus", Model::Consensus),
     ];
@@ -39,6 +42,7 @@ impl Model {
             Model::KeyValue => &["read", "get", "write", "put", "set", "append", "delete", "cas"],
             Model::Queue => &["enqueue", "dequeue"],
             Model::Consensus => &["propose", "learn"],
+            Model::Mutex => &["acquire", "release"],
             Model::Lock => &["acquire", "lock", "try-acquire", "try-lock", "release", "unlock", "expire"],
         }
     }
@@ -50,6 +54,7 @@ impl Model {
             Model::KeyValue => "key-value",
             Model::Queue => "queue",
             Model::Lock => "lock",
+            Model::Mutex => "mutex",
             Model::Consensus => "consensus",
         }
     }
@@ -59,7 +64,11 @@ impl Model {
         let fits = |model: Model| {
             history.operations.iter().all(|operation| model.operations().contains(&operation.f.as_str()))
         };
-        Model::ALL.iter().map(|(_, model)| *model).find(|model| fits(*model))
+        let has_results = || history.operations.iter().filter_map(Operation::result).any(|one| *one != Value::Nil);
+        Model::ALL
+            .iter()
+            .map(|(_, model)| *model)
+            .find(|model| fits(*model) && !(*model == Model::Mutex && has_results()))
     }
 }
 
@@ -80,14 +89,15 @@ pub fn translate(history: &History, model: Model) -> Result<Vec<Part>, BadLine> 
     let mut parts = Vec::with_capacity(groups.len());
     for (key, places) in groups {
         let operations = places.iter().map(|place| &history.operations[*place]);
-        let mut symbols = Symbols::new(operations.clone());
+        let mut symbols = if model == Model::Register { Symbols::whole() } else { Symbols::new(operations.clone()) };
         let mut part =
             Part { key: key.map(Value::name), operations: Vec::with_capacity(places.len()), ranks: Vec::new() };
         for (place, operation) in places.iter().zip(operations) {
             let action = match model {
                 Model::Register | Model::KeyValue => store(operation, &mut symbols)?.map(Action::Cell),
                 Model::Queue => on_queue(operation, &mut symbols)?.map(Action::Queue),
-                Model::Lock => on_lock(operation)?.map(Action::Lock),
+                Model::Lock => on_lock(operation, operation.process)?.map(Action::Lock),
+                Model::Mutex => on_lock(operation, 0)?.map(Action::Lock),
                 Model::Consensus => decided(operation, &mut symbols)?.map(Action::Cell),
             };
             let Some(action) = action else { continue };
@@ -126,7 +136,7 @@ fn store(operation: &Operation, symbols: &mut Symbols) -> Result<Option<cell::Ac
             let swapped = match &operation.end {
                 End::Done(Value::Bool(swapped)) => Some(*swapped),
                 End::Done(_) => Some(true),
-                End::Failed(Some(Value::Word(why))) if why == MISMATCH => Some(false),
+                End::Failed(Some(why)) if why.word() == Some(MISMATCH) => Some(false),
                 End::Failed(_) => return Ok(None),
                 End::Unknown => None,
             };
@@ -155,7 +165,7 @@ fn decided(operation: &Operation, symbols: &mut Symbols) -> Result<Option<cell::
 
 /// Converts an operation on a queue; `None` if it neither observed nor changed anything.
 fn on_queue(operation: &Operation, symbols: &mut Symbols) -> Result<Option<queue::Action>, BadLine> {
-    let empty = |why: &Value| matches!(why, Value::Word(why) if why == "empty" || why == "exhausted");
+    let empty = |why: &Value| matches!(why.word(), Some("empty" | "exhausted"));
     Ok(match (operation.f.as_str(), &operation.end) {
         ("enqueue", End::Failed(_)) => None,
         ("enqueue", End::Done(_) | End::Unknown) => Some(queue::Action::Enqueue(symbols.one(&operation.asked))),
@@ -169,8 +179,7 @@ fn on_queue(operation: &Operation, symbols: &mut Symbols) -> Result<Option<queue
 }
 
 /// Converts an operation on a lock; `None` if it neither observed nor changed anything.
-fn on_lock(operation: &Operation) -> Result<Option<lock::Action>, BadLine> {
-    let process = operation.process;
+fn on_lock(operation: &Operation, process: u64) -> Result<Option<lock::Action>, BadLine> {
     let token = |value: &Value, line: Option<u32>| match value {
         Value::Int(token) if *token >= 0 => Ok(Some(*token as u64)),
         Value::Nil | Value::Bool(true) => Ok(None),

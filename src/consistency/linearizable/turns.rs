@@ -4,6 +4,7 @@
 use crate::consistency::linearizable::evidence::{Evidence, blame};
 use crate::consistency::linearizable::part::{Part, Thing};
 use crate::consistency::linearizable::search::{Found, Preference, Search};
+use crate::consistency::linearizable::windows;
 
 /// The limits of a check.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -43,6 +44,8 @@ pub struct CheckedHistory {
 
 const FIRST_TURN: u64 = 1000;
 const GROWTH: u64 = 4;
+/// The number of operations from which short windows of an object are checked first.
+const LONG: usize = 20_000;
 
 /// Checks all objects of a history.
 ///
@@ -58,6 +61,11 @@ pub fn judge_and(parts: &[Part], limits: Limits, mut found_order: impl FnMut(&Pa
     let mut open: Vec<(usize, Vec<Search<Thing>>)> = (0..parts.len()).map(|place| (place, Vec::new())).collect();
     let mut given_up: Vec<usize> = Vec::new();
     let (mut steps, mut turn) = (0, FIRST_TURN);
+    for part in parts.iter().filter(|part| part.operations.len() >= LONG && part.ranks.is_empty()) {
+        if let Some(evidence) = windows::violation(part, windows::SIZE, &mut steps, limits.steps / 4) {
+            return CheckedHistory { verdict: Verdict::Violated(Box::new(evidence)), steps };
+        }
+    }
     while !open.is_empty() {
         let mut still_open = Vec::new();
         let mut size: usize = open.iter().flat_map(|(_, searches)| searches).map(Search::size).sum();

@@ -1,5 +1,6 @@
 //! Anomalies in histories of transactions, named as in Adya (1999) and Elle.
 
+use super::model::Model;
 use std::fmt;
 
 /// A type of anomaly. A transaction has a *dependency* on another if it overwrites (ww) or reads (wr) a write of the
@@ -41,6 +42,8 @@ pub enum Kind {
     GNonadjacent,
     /// A cycle with two adjacent anti-dependencies, such as write skew (Adya: G2-item).
     G2Item,
+    /// Every order of the versions has an anomaly that this model forbids.
+    NoOrder(Model),
 }
 
 impl Kind {
@@ -64,6 +67,7 @@ impl Kind {
             Kind::GSingle => "G-single",
             Kind::GNonadjacent => "G-nonadjacent",
             Kind::G2Item => "G2-item",
+            Kind::NoOrder(_) => "no-order",
         }
     }
 
@@ -87,6 +91,7 @@ impl Kind {
             Kind::GSingle => "a cycle in which one transaction missed a write that it should have seen",
             Kind::GNonadjacent => "a cycle in which transactions missed writes, never two in a row",
             Kind::G2Item => "a cycle in which transactions missed each other's writes (write skew)",
+            Kind::NoOrder(_) => "no order of the writes explains the reads",
         }
     }
 }
@@ -117,6 +122,9 @@ pub struct Anomaly {
 
 impl fmt::Display for Anomaly {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if let Kind::NoOrder(model) = self.kind {
+            return write!(f, "not-{model}");
+        }
         let suffix = match self.scope {
             Scope::Data => "",
             Scope::Process => "-process",

@@ -22,26 +22,6 @@ pub(super) struct Cycles {
     pub unsure: BTreeSet<Scope>,
 }
 
-/// The types of cycles that exist in a scope.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Existence {
-    pub writes: bool,
-    pub dependencies: bool,
-    pub alternating: bool,
-    pub any: bool,
-}
-
-/// Determines which types of cycles exist.
-pub(super) fn existence(graph: &Graph, scope: Scope) -> Existence {
-    let any = graph.components(Walk::all(scope)).any();
-    Existence {
-        writes: any && graph.components(Walk::writes(scope)).any(),
-        dependencies: any && graph.components(Walk::dependencies(scope)).any(),
-        alternating: any && graph.alternating(Walk::all(scope)).any(),
-        any,
-    }
-}
-
 /// Finds a short cycle of each type. Skips types that a narrower scope already has.
 pub(super) fn cycles(graph: &Graph, transactions: u32) -> Cycles {
     let mut cycles = Cycles::default();

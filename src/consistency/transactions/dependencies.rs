@@ -17,7 +17,9 @@ pub(super) fn graph(index: &Index, orders: &[Order], shown: &[Shown]) -> Graph {
         edges.versions(order);
     }
     edges.processes(index.history, &index.committed);
-    edges.realtime(index.history, &index.committed);
+    if index.history.has_real_time() {
+        edges.realtime(index.history, &index.committed);
+    }
     edges.draft.finish(edges.nodes)
 }
 

@@ -1,7 +1,7 @@
 //! Explains a cycle in sentences.
 
 use super::anomaly::Anomaly;
-use super::finding::Finding;
+use super::finding::{Edge, Finding};
 use super::graph::{PROCESS, REALTIME, WR, WW};
 use super::index::{Index, NONE, Read, Source, Write};
 use super::orders::Order;
@@ -14,7 +14,11 @@ pub(super) fn explain(index: &Index, orders: &[Order], anomaly: Anomaly, hops: &
     let mut sentences: Vec<String> = hops.iter().map(|hop| explainer.hop(*hop)).collect();
     let first = hops[0].from + 1;
     sentences.push(format!("so T{first} came before itself: a cycle"));
-    Finding { anomaly, transactions: hops.iter().map(|hop| hop.from).collect(), sentences, more: 0 }
+    let labels = [(WW, "ww"), (WR, "wr"), (PROCESS, "process"), (REALTIME, "realtime")];
+    let label = |hop: &Hop| labels.iter().find(|(label, _)| *label == hop.label).map_or("rw", |(_, name)| name);
+    let edges =
+        hops.iter().map(|hop| Edge { from: hop.from, to: hop.to, label: label(hop), is_certain: true }).collect();
+    Finding { anomaly, edges, transactions: hops.iter().map(|hop| hop.from).collect(), sentences, more: 0 }
 }
 
 struct Explainer<'i, 'a> {

@@ -13,8 +13,23 @@ pub struct Finding {
     pub transactions: Vec<u32>,
     /// The explanation, with one sentence per step.
     pub sentences: Vec<String>,
+    /// The dependencies that the explanation uses. Empty if the anomaly is not about an order.
+    pub edges: Vec<Edge>,
     /// The number of further anomalies of this type. It is 0 for cycles, because the search reports one of each type.
     pub more: usize,
+}
+
+/// A reason why one transaction came before another.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Edge {
+    /// The index of the earlier transaction.
+    pub from: u32,
+    /// The index of the later transaction.
+    pub to: u32,
+    /// `ww`, `wr`, `rw`, `process`, `realtime` or `visible`.
+    pub label: &'static str,
+    /// Whether it must hold. Otherwise it is one of several alternatives.
+    pub is_certain: bool,
 }
 
 /// The first finding of each anomaly, with the number of further ones.
@@ -31,7 +46,10 @@ impl CheckResults {
             Some(finding) => finding.more += 1,
             None => {
                 let transactions = transactions.to_vec();
-                self.list.insert(anomaly, Finding { anomaly, transactions, sentences: sentences(), more: 0 });
+                self.list.insert(
+                    anomaly,
+                    Finding { anomaly, transactions, sentences: sentences(), edges: Vec::new(), more: 0 },
+                );
             }
         }
     }

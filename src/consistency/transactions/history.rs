@@ -85,6 +85,17 @@ pub(super) struct Transaction {
     pub actions: Vec<Action>,
 }
 
+impl Transaction {
+    /// Returns a key that it has read twice with different results, without writing it in between.
+    pub fn unrepeatable(&self) -> Option<u32> {
+        let mut last = BTreeMap::new();
+        self.actions.iter().find_map(|Action { key, deed }| match (last.insert(key, deed), deed) {
+            (Some(Deed::Read(Some(one))), Deed::Read(Some(other))) if one != other => Some(*key),
+            _ => None,
+        })
+    }
+}
+
 /// All transactions, in the order in which they began.
 #[derive(Clone, Debug, Default)]
 pub struct History {
@@ -92,9 +103,22 @@ pub struct History {
     pub(super) keys: Vec<String>,
     pub(super) shapes: Vec<Shape>,
     pub(super) values: Vec<String>,
+    /// The initial value of all registers, if it is known. Reads of nil then return a value like any other.
+    pub(super) initial: Option<u32>,
+    lacks_real_time: bool,
 }
 
 impl History {
+    /// Returns whether the order of events shows which transactions ended before others began.
+    pub fn has_real_time(&self) -> bool {
+        !self.lacks_real_time
+    }
+
+    /// Returns whether any read has a result. If none has, every model holds.
+    pub fn observes(&self) -> bool {
+        self.transactions.iter().flat_map(|one| &one.actions).any(|action| matches!(action.deed, Deed::Read(Some(_))))
+    }
+
     /// Returns the number of transactions with this outcome.
     pub fn count(&self, ending: Ending) -> usize {
         self.transactions.iter().filter(|one| one.ending == ending).count()
@@ -131,6 +155,11 @@ impl History {
 /// Builds a history from single transactions.
 #[derive(Default)]
 pub struct Builder {
+    /// The initial value of all registers, such as `0` or `nil`. By default, a register begins with nil, or with the
+    /// only value that is read but never written.
+    pub initial: Option<String>,
+    /// Whether the order of events says nothing about real time.
+    pub lacks_real_time: bool,
     transactions: Vec<Transaction>,
     keys: BTreeMap<String, u32>,
     /// For each key, its type and the line that showed it.
@@ -172,6 +201,17 @@ impl Builder {
     /// Returns the history, with the transactions in the order in which they began.
     pub fn finish(mut self) -> History {
         self.transactions.sort_by_key(|transaction| transaction.span.begin);
+        // A written nil must not be mistaken for the initial one.
+        let initial = self.initial.take().map(|initial| self.value(&initial)).or(self.values.get("nil").copied());
+        if initial.is_some() {
+            let nil = self.value("nil");
+            for Action { key, deed } in self.transactions.iter_mut().flat_map(|one| &mut one.actions) {
+                let is_list = matches!(self.shapes[*key as usize], Some((Shape::List, _)));
+                if !is_list && *deed == Deed::Read(Some(Vec::new())) {
+                    *deed = Deed::Read(Some(vec![nil]));
+                }
+            }
+        }
         let names = |map: BTreeMap<String, u32>| {
             let mut names = vec![String::new(); map.len()];
             map.into_iter().for_each(|(name, id)| names[id as usize] = name);
@@ -183,6 +223,8 @@ impl Builder {
             // If a key was only ever read as nil, its type makes no difference.
             shapes: self.shapes.into_iter().map(|shape| shape.map_or(Shape::Register, |(shape, _)| shape)).collect(),
             values: names(self.values),
+            initial,
+            lacks_real_time: self.lacks_real_time,
         }
     }
 

@@ -11,6 +11,8 @@ pub(super) struct Write {
     pub transaction: u32,
     pub key: u32,
     pub value: u32,
+    /// The position among the steps of its transaction.
+    pub place: u32,
     /// Whether this is the transaction's last write to the key.
     pub last: bool,
 }
@@ -20,6 +22,8 @@ pub(super) struct Write {
 pub(super) struct Read<'a> {
     pub transaction: u32,
     pub key: u32,
+    /// The position among the steps of its transaction.
+    pub place: u32,
     /// The result, without the transaction's own appends at the end.
     pub seen: &'a [u32],
     /// Whether this is the transaction's first read of the key and agrees with its earlier writes.
@@ -134,6 +138,19 @@ impl<'a> Index<'a> {
         }
     }
 
+    /// Returns the initial value of a key; `None` for nil or an empty list.
+    pub fn initial(&self, key: u32) -> Option<u32> {
+        self.initial.get(&key).copied()
+    }
+
+    /// Returns a result up to the last element that another transaction has appended. Even if the read contradicts its
+    /// own transaction, this part shows a version of the list.
+    pub fn of_others(&self, read: &Read<'a>) -> &'a [u32] {
+        let own = if read.mixed { self.writes_by(read.transaction) } else { &[] };
+        let is_own = |value: &u32| own.iter().any(|write| (write.key, write.value) == (read.key, *value));
+        &read.seen[..read.seen.iter().rposition(|value| !is_own(value)).map_or(0, |last| last + 1)]
+    }
+
     /// Returns the outcome of the transaction that made a write.
     pub fn ending(&self, write: u32) -> Ending {
         self.history.transactions[self.writes[write as usize].transaction as usize].ending
@@ -171,6 +188,12 @@ impl<'a> Index<'a> {
     fn find_initial_values(&mut self) {
         for key in 0..self.keys() {
             if self.shape(key) == Shape::List {
+                continue;
+            }
+            if let Some(value) = self.history.initial {
+                self.initial.insert(key, value);
+                let writer = self.write_of(key, value).map(|write| self.writes[write as usize].transaction);
+                self.ambiguous.extend(writer.map(|writer| (key, Ambiguity { value, writers: [writer; 2] })));
                 continue;
             }
             let foreign = |read: &Read| read.seen.last().is_none_or(|value| self.write_of(key, *value).is_none());
@@ -231,7 +254,7 @@ fn deeds(history: &History) -> (Vec<Write>, Vec<Read<'_>>, Vec<usize>) {
     for (id, transaction) in history.transactions.iter().enumerate() {
         touched.clear();
         let id = id as u32;
-        for action in &transaction.actions {
+        for (action, place) in transaction.actions.iter().zip(0..) {
             let known = touched.entry(action.key).or_default();
             match &action.deed {
                 Deed::Write(value) => {
@@ -239,7 +262,7 @@ fn deeds(history: &History) -> (Vec<Write>, Vec<Read<'_>>, Vec<usize>) {
                         writes[*before as usize].last = false;
                     }
                     known.writes.push(writes.len() as u32);
-                    writes.push(Write { transaction: id, key: action.key, value: *value, last: true });
+                    writes.push(Write { transaction: id, key: action.key, value: *value, place, last: true });
                 }
                 Deed::Read(seen) => {
                     let first = !std::mem::replace(&mut known.read, true);
@@ -249,6 +272,7 @@ fn deeds(history: &History) -> (Vec<Write>, Vec<Read<'_>>, Vec<usize>) {
                     reads.extend(found(seen, list, &own).map(|(seen, sound, mixed)| Read {
                         transaction: id,
                         key: action.key,
+                        place,
                         seen,
                         external: first && sound,
                         mixed,

@@ -121,17 +121,13 @@ fn internal(index: &Index, findings: &mut CheckResults, id: u32, key: u32, known
 /// Checks each read against the writes that it shows: *G1a*, *G1b* and *thin air*. For a list, it is enough to look at
 /// the elements of the reads in `whole`, because the other reads are prefixes of them.
 pub(super) fn reads(index: &Index, key: u32, whole: &[Read], findings: &mut CheckResults) {
-    if index.ambiguous.contains_key(&key) {
-        return;
-    }
     let history = index.history;
     for read in whole {
-        for (place, value) in read.seen.iter().enumerate() {
+        for value in read.seen.iter().filter(|value| index.initial(key) != Some(**value)) {
             let (reader, line) = (read.transaction, history.line(read.transaction));
             let about =
                 || format!("T{} read {} in {} (line {line})", reader + 1, history.value(*value), history.key(key));
             match index.write_of(key, *value) {
-                None if index.source(key, &read.seen[..=place]) == Source::Initial => {}
                 None => {
                     findings.note(Kind::ThinAirRead, &[reader], || vec![format!("{}, which nobody wrote", about())])
                 }

@@ -1,14 +1,15 @@
 //! Checks a history of transactions against the consistency models.
 
-use super::anomaly::SCOPES;
-use super::cycles::{self, Existence};
+use super::anomaly::Scope;
+use super::complete::{Outcome, Problem, decide, refutation};
 use super::explain::explain;
 use super::finding::{CheckResults, Finding};
 use super::history::History;
 use super::index::Index;
 use super::model::{MODELS, Model};
 use super::orders::{self, Assume, Doubt, Order};
-use super::{dependencies, inside, pairs, proof};
+use super::{cycles, dependencies, inside, pairs};
+use crate::consistency::order::Budget;
 use std::collections::BTreeMap;
 
 /// Whether a history satisfies a model.
@@ -60,135 +61,133 @@ impl Report {
 /// The maximum number of undecided keys to name.
 const DOUBTS_MAX: usize = 3;
 
+/// Every model first gets this fraction of the budget. A quick result often decides the hard models too.
+const FIRST_SHARE: u64 = 20;
+
 /// Checks a history against all models.
 pub fn judge(history: &History, assume: Assume) -> Report {
+    judge_models(history, assume, &MODELS, Budget::default())
+}
+
+/// Checks a history against the `wanted` models, with a budget for each. Other models are decided only if that needs no
+/// search.
+pub fn judge_models(history: &History, assume: Assume, wanted: &[Model], budget: Budget) -> Report {
     let index = Index::new(history);
     let mut findings = CheckResults::default();
     inside::transactions(&index, &mut findings);
     let orders = orders::orders(&index, assume, &mut findings);
     pairs::lost_updates(&index, &orders, &mut findings);
     pairs::fractured_reads(&index, &orders, &mut findings);
-    let shown = orders::shown(&index);
-    let graph = dependencies::graph(&index, &orders, &shown);
-    let cycles = cycles::cycles(&graph, history.len() as u32);
+    let cycles = cycles::cycles(&dependencies::graph(&index, &orders, &orders::shown(&index)), history.len() as u32);
     for (anomaly, hops) in &cycles.found {
         findings.list.insert(*anomaly, explain(&index, &orders, *anomaly, hops));
     }
-
-    let doubtful = orders.iter().any(|order| !order.is_sound());
-    let mut verdict = Verdict { findings: &findings, orders: &orders, unsure: !cycles.unsure.is_empty(), proved: None };
-    let mut standings: BTreeMap<Model, Standing> = MODELS.into_iter().map(|model| (model, verdict.of(model))).collect();
-    if !doubtful && standings.values().any(|standing| *standing == Standing::Undecided) {
-        let guessed = proof::guess(&index, &orders, &graph);
-        let graph = dependencies::graph(&index, &guessed, &shown);
-        verdict.proved = Some(SCOPES.map(|scope| cycles::existence(&graph, scope)));
-        standings = MODELS.into_iter().map(|model| (model, verdict.of(model))).collect();
+    let standings = MODELS.into_iter().map(|model| (model, Standing::Undecided)).collect();
+    let mut report = Report { findings: findings.list.into_values().collect(), doubts: Vec::new(), standings };
+    let can_hold = |model: &Model| history.has_real_time() || model.scope() != Scope::Realtime;
+    for model in MODELS {
+        if report.against(model).next().is_some() {
+            report.note(model, Standing::Violated);
+        } else if can_hold(&model) && is_proved_by_cycles(model, &orders, cycles.unsure.is_empty()) {
+            report.note(model, Standing::Holds);
+        }
     }
-    let undecided = standings.values().any(|standing| *standing == Standing::Undecided);
-    let doubts = if undecided { doubts(&index, &orders) } else { Vec::new() };
-    Report { findings: findings.list.into_values().collect(), doubts, standings }
+    // Without real time, a model is still violated if its variant for sessions is.
+    let possible = |model: &Model| if can_hold(model) { *model } else { model.weaker()[0] };
+    let searched: Vec<Model> = wanted.iter().map(possible).collect();
+    if !report.open(&searched).is_empty() {
+        report.search(history, &Problem::new(&index, &orders), &searched, budget);
+    }
+    if !report.open(&searched).is_empty() {
+        report.doubts.extend(doubts(&index, &orders));
+    } else if !report.open(wanted).is_empty() {
+        report.doubts.push("the history does not say when transactions began, so real time is unknown".to_owned());
+    }
+    report
 }
 
-struct Verdict<'a> {
-    findings: &'a CheckResults,
-    orders: &'a [Order],
-    /// Whether the search for *G-single* ran out of budget.
-    unsure: bool,
-    /// For each scope, the types of cycles that exist if the unknown order of versions is guessed.
-    proved: Option<[Existence; 3]>,
-}
+impl Report {
+    /// Records the result for a model, and for those that it decides too.
+    fn note(&mut self, model: Model, standing: Standing) {
+        let follows =
+            |other: &Model| if standing == Standing::Holds { model.implies(*other) } else { other.implies(model) };
+        self.standings.extend(MODELS.into_iter().filter(follows).map(|other| (other, standing)));
+    }
 
-impl Verdict<'_> {
-    fn of(&self, model: Model) -> Standing {
-        if self.violated(model) {
-            Standing::Violated
-        } else if self.complete(model)
-            || MODELS
-                .iter()
-                .any(|stronger| stronger.implies(model) && !self.violated(*stronger) && self.proves(*stronger))
+    fn open(&self, models: &[Model]) -> Vec<Model> {
+        models.iter().copied().filter(|model| self.standing(*model) == Standing::Undecided).collect()
+    }
+
+    /// Searches for an order for each model, the strongest first. Sessions and real time narrow the search, so stronger
+    /// models are tried briefly even if they are not wanted.
+    fn search(&mut self, history: &History, problem: &Problem, wanted: &[Model], budget: Budget) {
+        let (mut violated, mut finished) = (BTreeMap::new(), Vec::new());
+        let passes = [(budget.steps / FIRST_SHARE, true), (budget.steps, false)];
+        for ((steps, is_brief), model) in
+            passes.into_iter().flat_map(|pass| MODELS.into_iter().rev().map(move |m| (pass, m)))
         {
-            Standing::Holds
-        } else {
-            Standing::Undecided
+            let helps = |open: &Model| {
+                *open == model || (is_brief && model.implies(*open)) || model.weaker().first() == Some(open)
+            };
+            let is_open = self.standing(model) == Standing::Undecided && !finished.contains(&model);
+            let lacks_time = model.scope() == Scope::Realtime && !history.has_real_time();
+            if !is_open || lacks_time || !self.open(wanted).iter().any(helps) {
+                continue;
+            }
+            match decide(problem, model, Budget { steps, ..budget }) {
+                Outcome::Holds if problem.is_exact => self.note(model, Standing::Holds),
+                Outcome::Holds => finished.extend(MODELS.into_iter().filter(|other| model.implies(*other))),
+                Outcome::Violated(involved) => {
+                    self.note(model, Standing::Violated);
+                    violated.retain(|other: &Model, _| !other.implies(model));
+                    violated.insert(model, involved);
+                }
+                Outcome::GaveUp => {}
+            }
         }
-    }
-
-    fn violated(&self, model: Model) -> bool {
-        self.findings.list.keys().any(|anomaly| model.forbids(*anomaly))
-    }
-
-    /// Returns whether the absence of anomalies proves a model.
-    ///
-    /// It does if the order of all versions is known. For lists, it also proves most models if several appends were
-    /// never read. These appends can follow any order in which the transactions can be sorted. They close no cycle,
-    /// because nobody read the list between them. Snapshot isolation depends on more than such an order, so for its
-    /// variants this proves nothing.
-    fn complete(&self, model: Model) -> bool {
-        let sure = !(self.unsure && model == Model::ParallelSnapshotIsolation);
-        let sorts = match model {
-            Model::ParallelSnapshotIsolation
-            | Model::SnapshotIsolation
-            | Model::StrongSessionSnapshotIsolation
-            | Model::StrongSnapshotIsolation => false,
-            Model::ReadUncommitted
-            | Model::ReadCommitted
-            | Model::ReadAtomic
-            | Model::RepeatableRead
-            | Model::Serializable
-            | Model::StrongSessionSerializable
-            | Model::StrictSerializable => true,
-        };
-        let known = |order: &Order| order.is_total() || (sorts && !order.register && order.is_sound());
-        sure && self.orders.iter().all(known)
-    }
-
-    /// Returns whether the guessed order of versions proves a model.
-    fn proves(&self, model: Model) -> bool {
-        let Some([data, process, realtime]) = self.proved else { return false };
-        match model {
-            Model::ReadUncommitted => !data.writes,
-            Model::ReadCommitted => !data.dependencies,
-            Model::ReadAtomic | Model::ParallelSnapshotIsolation => false,
-            Model::SnapshotIsolation => !data.alternating,
-            Model::StrongSessionSnapshotIsolation => !process.alternating,
-            Model::StrongSnapshotIsolation => !realtime.alternating,
-            Model::RepeatableRead | Model::Serializable => !data.any,
-            Model::StrongSessionSerializable => !process.any,
-            Model::StrictSerializable => !realtime.any,
+        let explained =
+            violated.iter().map(|(model, involved)| refutation(history, (problem, involved), *model, budget));
+        self.findings.extend(explained);
+        if self.open(wanted).iter().any(|model| !finished.contains(model)) {
+            self.doubts.push("the search for an order has used up its steps or its memory".to_owned());
         }
     }
 }
 
-/// Returns the reasons why some models are undecided.
+/// Returns whether the absence of the anomalies that a model forbids proves it. `is_sure` says whether the search for
+/// *G-single* was complete.
+///
+/// For models that are defined by these anomalies, it does if the order of all versions is known. Appends that were
+/// never read can follow any order in which the transactions can be sorted, because nobody read the list between them.
+/// Snapshot isolation depends on more than such an order.
+fn is_proved_by_cycles(model: Model, orders: &[Order], is_sure: bool) -> bool {
+    let sorts = match model {
+        Model::ParallelSnapshotIsolation if is_sure => false,
+        Model::SnapshotIsolation | Model::StrongSessionSnapshotIsolation | Model::StrongSnapshotIsolation => false,
+        Model::ReadUncommitted | Model::ReadCommitted | Model::ReadAtomic => true,
+        _ if model.implies(Model::RepeatableRead) => true,
+        _ => return false,
+    };
+    orders.iter().all(|order| order.is_total() || (sorts && !order.register && order.is_sound()))
+}
+
+/// Describes the lists whose reads cannot prove a model.
 fn doubts(index: &Index, orders: &[Order]) -> Vec<String> {
     let history = index.history;
-    let open: Vec<&Order> = orders.iter().filter(|order| !order.is_total()).collect();
-    let mut doubts: Vec<String> = Vec::new();
-    for order in open.iter().take(DOUBTS_MAX) {
+    let open: Vec<&Order> = orders.iter().filter(|order| !order.register && !order.is_sound()).collect();
+    let doubt = |order: &&Order| {
         let key = history.key(order.key);
-        doubts.push(match order.doubt {
+        match order.doubt {
             Some(Doubt::Ambiguous) => {
                 let ambiguity = &index.ambiguous[&order.key];
-                let [one, other] = ambiguity.writers;
+                let [one, other] = ambiguity.writers.map(|id| format!("T{} (line {})", id + 1, history.line(id)));
                 let value = history.value(ambiguity.value);
-                format!(
-                    "T{} (line {}) and T{} (line {}) both wrote {value} to {key}: \
-                     which of them was read cannot be told",
-                    one + 1,
-                    history.line(one),
-                    other + 1,
-                    history.line(other)
-                )
+                format!("{one} and {other} both wrote {value} to {key}, so reads do not show the order of its versions")
             }
-            Some(Doubt::Broken) => format!("what was read of {key} contradicts itself, so its versions have no order"),
-            None if order.is_contradicted => {
-                format!("a read of {key} contradicts its own transaction and fits no version that others read")
-            }
-            None => format!("nothing that was read tells the order of {} writes to {key}", order.tail.len()),
-        });
-    }
-    if open.len() > DOUBTS_MAX {
-        doubts.push(format!("and so for {} more keys", open.len() - DOUBTS_MAX));
-    }
-    doubts
+            Some(Doubt::Broken) => format!("the reads of {key} contradict each other, so its versions have no order"),
+            None => format!("a read of {key} contradicts its own transaction and fits no version that others read"),
+        }
+    };
+    let more = (open.len() > DOUBTS_MAX).then(|| format!("the same applies to {} more keys", open.len() - DOUBTS_MAX));
+    open.iter().take(DOUBTS_MAX).map(doubt).chain(more).collect()
 }

@@ -12,19 +12,25 @@ use std::collections::{BTreeMap, BTreeSet};
 pub(super) fn order(index: &Index, key: u32, findings: &mut CheckResults) -> Order {
     let mut order = Order { key, ..Order::default() };
     if index.ambiguous.contains_key(&key) {
+        inside::reads(index, key, index.reads_of(key), findings);
         order.doubt = Some(Doubt::Ambiguous);
         return order;
     }
     let versions = || index.reads_of(key).iter().filter(|read| !read.mixed);
-    let longest = versions().max_by_key(|read| read.seen.len());
-    let mut whole: Vec<Read> = longest.copied().into_iter().collect();
+    let mixed = || index.reads_of(key).iter().filter(|read| read.mixed);
+    let longest = versions().max_by_key(|read| read.seen.len()).copied();
+    // A read that contradicts its own transaction can still continue what the others show.
+    let known = longest.map_or(&[][..], |read| read.seen);
+    let further = mixed().map(|read| Read { seen: index.of_others(read), mixed: false, ..*read });
+    let longest = further.filter(|read| read.seen.starts_with(known)).chain(longest).max_by_key(|read| read.seen.len());
+    let mut whole: Vec<Read> = longest.into_iter().collect();
     let longest: &[u32] = longest.map_or(&[], |read| read.seen);
     for read in versions().filter(|read| !longest.starts_with(read.seen)) {
         incompatible(index, &whole[0], read, findings);
         order.doubt = Some(Doubt::Broken);
         whole.push(*read);
     }
-    for read in index.reads_of(key).iter().filter(|read| read.mixed) {
+    for read in mixed() {
         order.is_contradicted |= !longest.starts_with(read.seen);
         whole.push(*read);
     }

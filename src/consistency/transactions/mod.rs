@@ -7,25 +7,22 @@
 //! of its cycles is an anomaly with a name.
 //!
 //! **Input.** The checker supports lists that transactions append to (`[:append k v]`, `[:r k [..]]`) and registers
-//! (`[:w k v]`, `[:r k v]`). Each value is written to a key only once. A transaction is committed, aborted or of
-//! unknown outcome. One of unknown outcome is treated as committed if a committed transaction has read its writes; its
-//! own reads are ignored.
+//! (`[:w k v]`, `[:r k v]`). A transaction is committed, aborted or of unknown outcome. One of unknown outcome is
+//! treated as committed if a committed transaction has read its writes; its own reads are ignored.
 //!
 //! **Steps.** `read` extracts transactions from a history of any format, and `history` stores them. `index` finds the
 //! writer and the readers of each value. `inside` checks each transaction and each read separately. `lists` takes the
 //! order of versions from the longest read; all others must be prefixes of it. `registers` finds the little that is
 //! known about the order of their versions. `dependencies` builds the graph, with the order of each process and real
 //! time. `cycles` finds its cycles, `explain` describes them in sentences, and `model` says which model forbids which
-//! anomaly. [`judge()`] returns the result. If the order of versions must be guessed, `proof` can show that a model
-//! holds. The running time is almost linear in the length of the history.
+//! anomaly. This takes almost linear time. For the models that it leaves open, `complete` searches all orders of the
+//! versions within a budget. [`judge()`] returns the result.
 //!
-//! **Limitations.** Registers hide the order of their versions. A cycle through writes that nobody read may be missed,
-//! and the result is *undecided* unless a guessed order proves that there is none. Cycles of overwrites among registers
-//! (G0) are found only if the caller makes an assumption about each register ([`Assume`]). If two transactions wrote
-//! the same value to a key, the key is ignored. Predicates are not supported. Reads of transactions that did not commit
-//! are ignored. A read that contradicts its own transaction shows the writes of others, but no order of versions.
+//! **Limitations.** If an element is appended to a list twice, or if reads of a list contradict each other, violations
+//! are still found, but no model is proved. Predicates are not supported.
 
 mod anomaly;
+mod complete;
 mod cycles;
 mod dependencies;
 mod explain;
@@ -39,16 +36,14 @@ mod lists;
 mod model;
 mod orders;
 mod pairs;
-mod proof;
 mod read;
 mod registers;
-mod replay;
 mod search;
 
 pub use anomaly::{Anomaly, Kind, SCOPES, Scope};
-pub use finding::Finding;
+pub use finding::{Edge, Finding};
 pub use history::{Builder, Ending, History, Seen, Shape, Span, Step};
-pub use judge::{Report, Standing, judge};
-pub use model::{MODELS, Model};
+pub use judge::{Report, Standing, judge, judge_models};
+pub use model::{ALIASES, MODELS, Model};
 pub use orders::Assume;
-pub use read::{is_transactional, transactions};
+pub use read::{are_steps, is_transactional, transactions};

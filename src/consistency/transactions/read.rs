@@ -5,9 +5,18 @@ use crate::consistency::history::{self, BadLine, End, Operation, Value};
 
 /// Returns whether a history appears to consist of transactions.
 pub fn is_transactional(history: &history::History) -> bool {
-    let words = |words: &[Value]| !words.is_empty() && words.iter().all(|word| step(word, false).is_some());
-    let list = |one: &Operation| one.asked.list().is_some_and(words);
-    !history.operations.is_empty() && history.operations.iter().all(|one| one.f == "txn" || list(one))
+    let mut others = history.operations.iter().filter(|one| !reads_all(one)).peekable();
+    others.peek().is_some() && others.all(|one| one.f == "txn" || are_steps(&one.asked))
+}
+
+/// Returns whether an operation is a read that does not name its keys in advance.
+fn reads_all(operation: &Operation) -> bool {
+    operation.f == "read" && operation.asked == Value::Nil
+}
+
+/// Returns whether a value is a list of steps.
+pub fn are_steps(value: &Value) -> bool {
+    value.list().is_some_and(|words| !words.is_empty() && words.iter().all(|word| step(word, None, false).is_some()))
 }
 
 /// Returns the transactions of a history. A transaction that failed had no effect.
@@ -19,8 +28,18 @@ pub fn is_transactional(history: &history::History) -> bool {
 /// register.
 pub fn transactions(history: &history::History) -> Result<History, BadLine> {
     let mut builder = Builder::default();
-    for operation in &history.operations {
-        let asked = steps(&operation.asked, false, operation.line)?;
+    builder.lacks_real_time = history.lacks_calls;
+    history.operations.iter().try_for_each(|operation| builder.add_operation(operation))?;
+    Ok(builder.finish())
+}
+
+impl Builder {
+    /// Adds an operation as a transaction.
+    ///
+    /// # Errors
+    /// Returns the same errors as [`transactions`].
+    pub fn add_operation(&mut self, operation: &Operation) -> Result<(), BadLine> {
+        let asked = steps(&operation.asked, operation, false, operation.line)?;
         let ending = match &operation.end {
             End::Done(_) => Ending::Committed,
             End::Failed(_) => Ending::Aborted,
@@ -28,27 +47,37 @@ pub fn transactions(history: &history::History) -> Result<History, BadLine> {
         };
         let end_line = operation.end_line.unwrap_or(operation.line);
         let done = match &operation.end {
-            End::Done(value) => steps(value, true, end_line)?,
+            End::Done(value) => steps(value, operation, true, end_line)?,
             End::Failed(_) | End::Unknown => asked.clone(),
         };
         let same = |(one, other): (&Step, &Step)| match (one, other) {
             (Step::Read(key, _), Step::Read(other, _)) => key == other,
             (one, other) => one == other,
         };
-        if done.len() != asked.len() || !asked.iter().zip(&done).all(same) {
+        // A transaction that only reads may return its keys in any order.
+        let is_asked = |step| reads_all(operation) || asked.iter().any(|one| same((one, step)));
+        let only_reads = asked.iter().chain(&done).all(|step| matches!(step, Step::Read(..)));
+        let fits = || (done.len() == asked.len() || reads_all(operation)) && only_reads && done.iter().all(is_asked);
+        if (done.len() != asked.len() || !asked.iter().zip(&done).all(same)) && !fits() {
             let message = format!("the transaction ends as another one than it began in line {}", operation.line);
             return Err(BadLine { line: end_line, message });
         }
         let (begin, end) = (operation.call, operation.ret);
         let span = Span { begin, end, begin_line: operation.line, end_line: operation.end_line };
-        builder.add(operation.process, span, ending, &done)?;
+        self.add(operation.process, span, ending, &done)
     }
-    Ok(builder.finish())
 }
 
-fn steps(value: &Value, done: bool, line: u32) -> Result<Vec<Step>, BadLine> {
-    let Some(words) = value.list() else { return Err(no_transaction(value, line)) };
-    words.iter().map(|word| step(word, done).ok_or_else(|| no_transaction(word, line))).collect()
+/// Reads a list of steps, or the map from keys to values of a `read` or a `write`.
+fn steps(value: &Value, of: &Operation, done: bool, line: u32) -> Result<Vec<Step>, BadLine> {
+    let read = |word: &Value| step(word, of.key.as_ref(), done).ok_or_else(|| no_transaction(word, line));
+    let word = |(key, value): &(Value, Value)| Value::List(vec![Value::Word(of.f.clone()), key.clone(), value.clone()]);
+    match value {
+        Value::List(words) => words.iter().map(read).collect(),
+        Value::Map(pairs) if of.f != "txn" => pairs.iter().map(|pair| read(&word(pair))).collect(),
+        Value::Nil if reads_all(of) && !done => Ok(Vec::new()),
+        _ => Err(no_transaction(value, line)),
+    }
 }
 
 fn no_transaction(value: &Value, line: u32) -> BadLine {
@@ -58,10 +87,16 @@ fn no_transaction(value: &Value, line: u32) -> BadLine {
     BadLine { line, message }
 }
 
-fn step(word: &Value, done: bool) -> Option<Step> {
+/// Reads a step. Independent objects have separate keys.
+fn step(word: &Value, object: Option<&Value>, done: bool) -> Option<Step> {
     let [Value::Word(f) | Value::Text(f), key, rest @ ..] = word.list()? else { return None };
-    let key = key.to_string();
-    match (f.as_str(), rest) {
+    let key = object.map_or_else(|| key.to_string(), |object| format!("{object}/{key}"));
+    let f = match f.as_str() {
+        "read" => "r",
+        "write" => "w",
+        other => other,
+    };
+    match (f, rest) {
         ("append", [value]) => Some(Step::Append(key, value.to_string())),
         ("w", [value]) => Some(Step::Write(key, value.to_string())),
         ("r", []) => Some(Step::Read(key, Seen::Unknown)),

@@ -31,11 +31,11 @@ struct Touch {
 /// Finds the known order of a register's versions, and records contradictions.
 pub(super) fn order(index: &Index, key: u32, assume: Assume, findings: &mut CheckResults) -> Order {
     let mut order = Order { key, register: true, ..Order::default() };
+    inside::reads(index, key, index.reads_of(key), findings);
     if index.ambiguous.contains_key(&key) {
         order.doubt = Some(Doubt::Ambiguous);
         return order;
     }
-    inside::reads(index, key, index.reads_of(key), findings);
     let writers = index.writes_to(key).iter().map(|write| &index.writes[*write as usize]);
     order.tail = writers
         .filter(|write| write.last && index.committed[write.transaction as usize])

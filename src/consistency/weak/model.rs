@@ -85,18 +85,18 @@ impl Model {
             Model::Linearizable => "each operation takes effect at one moment between its call and its return",
             Model::Sequential => "all operations have one order, which keeps each session's",
             Model::CausalMemory => "each process sees all writes in one order of its own, which keeps the causal order",
-            Model::CausalConvergence => "causal, and all order concurrent writes alike (causal+)",
+            Model::CausalConvergence => "causal, with one order of concurrent writes (causal+)",
             Model::Causal => {
                 "each read is explained by the writes that causally precede it: all four session guarantees"
             }
             Model::Pram => "each process sees all writes in one order of its own, which keeps each session's order",
             Model::ReadYourWrites => "a session reads what it wrote itself, or something newer",
-            Model::MonotonicReads => "a session that has read a write never reads as if it had not been",
-            Model::MonotonicWrites => "who reads on never sees a session's write without its earlier ones",
-            Model::WritesFollowReads => "who reads on never sees a write without what its session had read before it",
-            Model::BoundedStaleness(Bound::Time(_)) => "each read returns what was current so long ago at most",
-            Model::BoundedStaleness(Bound::Versions(_)) => "each read returns one of so many newest versions",
-            Model::Eventual(_) => "so long after the last write to a key, all reads of it agree",
+            Model::MonotonicReads => "after seeing a write, a session never reads an older state",
+            Model::MonotonicWrites => "after seeing a write, a session sees the writer's earlier writes",
+            Model::WritesFollowReads => "after seeing a write, a session sees what the writer had read",
+            Model::BoundedStaleness(Bound::Time(_)) => "each read is out of date by at most this time",
+            Model::BoundedStaleness(Bound::Versions(_)) => "each read returns one of this many newest versions",
+            Model::Eventual(_) => "this long after the last write to a key, all reads of it agree",
         }
     }
 

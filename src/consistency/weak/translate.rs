@@ -36,6 +36,9 @@ fn name(key: Option<&Value>) -> String {
 }
 
 fn record(operation: &Operation) -> Result<Option<Record>, String> {
+    // Only a store (`get`, `put`) returns a value as a list of one element.
+    let is_register = matches!(operation.f.as_str(), "read" | "write");
+    let text = |value: &Value| if is_register && *value != Value::Nil { Some(value.to_string()) } else { text(value) };
     let action = match (operation.f.as_str(), &operation.end) {
         ("read" | "get", End::Done(seen)) => Action::Read(text(seen)),
         // The read returned nothing, whatever it asked for.
@@ -68,7 +71,7 @@ fn record(operation: &Operation) -> Result<Option<Record>, String> {
 
 /// Returns whether an operation failed because it observed another value.
 fn is_observation(why: Option<&Value>) -> bool {
-    matches!(why, Some(Value::Word(why)) if why == MISMATCH)
+    why.and_then(Value::word) == Some(MISMATCH)
 }
 
 /// Returns a value as text; `None` is the initial value.

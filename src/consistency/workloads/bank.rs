@@ -17,7 +17,7 @@ pub(super) fn check(all: &Operations, options: Options, report: &mut Report) -> 
             Some(Value::List(balances)) => (0..).map(Value::Int).zip(balances).collect(),
             Some(other) => return Err(expected(read, other, "the balances, such as {0 10, 1 5}")),
         };
-        report.checked += 1;
+        report.checked += u64::from(!balances.is_empty());
         for (account, balance) in &balances {
             match balance {
                 Value::Nil => report.note("nil-balance", &[index], || format!("account {account} has no balance")),
@@ -35,6 +35,9 @@ pub(super) fn check(all: &Operations, options: Options, report: &mut Report) -> 
     }
     let usual = totals.iter().max_by_key(|(_, reads)| (reads.len(), Reverse(reads[0]))).map(|(total, _)| *total);
     let Some(right) = options.initial.map(i128::from).or(usual) else { return Ok(()) };
+    if let Ok(total) = usize::try_from(right) {
+        report.count(if options.initial.is_some() { "total" } else { "most frequent total" }, total);
+    }
     let example = totals.remove(&right).filter(|_| options.initial.is_none()).map(|reads| reads[0]);
     let wrong = totals.iter().flat_map(|(total, reads)| reads.iter().map(move |read| (*read, total)));
     for (read, total) in wrong.collect::<BTreeMap<_, _>>() {

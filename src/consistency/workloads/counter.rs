@@ -1,4 +1,4 @@
-//! A counter: `add 3`, `add -2`, and `read`.
+//! A counter: `add 3`, `add -2`, `inc`, and `read`.
 //!
 //! A read must include the additions that were acknowledged before its call, and may include all others that were
 //! called before its return. This gives a lower and an upper bound. If the counter is only eventually consistent, a
@@ -23,7 +23,7 @@ pub(super) fn check(all: &Operations, is_eventual: bool, options: Options, repor
         let (index, operation) = all[place];
         let is_final = operation.f == FINAL_READ;
         if !is_read(operation) {
-            let delta = integer(operation, &operation.asked)?;
+            let delta = delta(operation)?;
             let sums = if is_return { &mut acknowledged } else { &mut called };
             sums.negative += delta.min(0);
             sums.positive += delta.max(0);
@@ -50,6 +50,10 @@ pub(super) fn check(all: &Operations, is_eventual: bool, options: Options, repor
     Ok(())
 }
 
+fn delta(add: &Operation) -> Result<i128, BadLine> {
+    if add.f == "inc" && add.asked == Value::Nil { Ok(1) } else { integer(add, &add.asked) }
+}
+
 fn integer(operation: &Operation, value: &Value) -> Result<i128, BadLine> {
     value.int().map(i128::from).ok_or_else(|| expected(operation, value, "an integer"))
 }
@@ -62,8 +66,8 @@ fn check_sum(all: &Operations, (index, read): (usize, &Operation), excess: i128,
     let is_optional =
         |add: &&Operation| !is_read(add) && !add.has_failed() && !add.precedes(read) && !read.precedes(add);
     let mut sums = vec![(0, 0)];
-    for delta in all.iter().map(|(_, add)| *add).filter(is_optional).filter_map(|add| add.asked.int()) {
-        let step = i128::from(delta).abs();
+    for delta in all.iter().map(|(_, add)| *add).filter(is_optional).filter_map(|add| delta(add).ok()) {
+        let step = delta.abs();
         sums.extend(sums.clone().into_iter().map(|(low, high)| (low + step, high + step)));
         sums.sort_unstable();
         sums.dedup_by(|next, range| {

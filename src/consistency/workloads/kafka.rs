@@ -67,7 +67,6 @@ struct Log<'h> {
 
 impl<'h> Log<'h> {
     fn see(&mut self, key: &str, (offset, value): (i64, &'h Value), index: usize, report: &mut Report) {
-        report.checked += 1;
         let (other, by) = *self.values.entry(offset).or_insert((value, index));
         if other != value {
             let sentence = || format!("offset {offset} of log {key} contains both {other} and {value}");
@@ -81,6 +80,7 @@ impl<'h> Log<'h> {
     }
 
     fn poll(&mut self, key: &str, record: (i64, &'h Value), (index, poll): (usize, &Operation), report: &mut Report) {
+        report.checked += 1;
         self.see(key, record, index, report);
         let (offset, value) = record;
         self.polled.entry(offset).or_insert(index);
@@ -140,7 +140,11 @@ fn check_order(all: &Operations, parsed: &[Vec<(String, Step)>], logs: &BTreeMap
     let mut next: BTreeMap<u64, BTreeMap<&str, (i64, usize)>> = BTreeMap::new();
     // A rebalance of a consumer group can move a subscriber between any two polls.
     let subscribes = all.iter().any(|(_, operation)| operation.f == "subscribe");
+    let mut has_assigned = BTreeMap::new();
     for (&(index, operation), steps) in all.iter().zip(parsed) {
+        if matches!(operation.f.as_str(), "assign" | "subscribe") {
+            has_assigned.insert(operation.process, operation.f == "assign" && operation.result().is_some());
+        }
         let next = next.entry(operation.process).or_default();
         if operation.result().is_none() || matches!(operation.f.as_str(), "assign" | "crash") {
             next.clear();
@@ -157,7 +161,7 @@ fn check_order(all: &Operations, parsed: &[Vec<(String, Step)>], logs: &BTreeMap
                     }
                 }
                 Step::Poll { from, records } => {
-                    if subscribes {
+                    if subscribes && has_assigned.get(&operation.process) != Some(&true) {
                         next.clear();
                     }
                     next.extend(from.map(|from| (key.as_str(), (from, index))));

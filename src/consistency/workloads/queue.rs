@@ -11,6 +11,7 @@ use std::collections::BTreeMap;
 #[derive(Default)]
 struct Element {
     attempts: usize,
+    acknowledged: usize,
     /// The enqueues that were acknowledged before the queue was found empty for the last time.
     due: Vec<usize>,
     dequeues: Vec<usize>,
@@ -36,7 +37,8 @@ pub(super) fn check(all: &Operations, report: &mut Report) -> Result<(), BadLine
             ("enqueue", _) => {
                 let element = elements.entry(&operation.asked).or_default();
                 element.attempts += 1;
-                let is_due = last.map_or(operation.ret.is_some(), |(_, last)| operation.precedes(last));
+                element.acknowledged += usize::from(operation.ret.is_some());
+                let is_due = last.is_some_and(|(_, last)| operation.precedes(last));
                 element.due.extend(is_due.then_some(index));
             }
             ("drain", End::Unknown) => unknown = usize::MAX,
@@ -57,14 +59,14 @@ pub(super) fn check(all: &Operations, report: &mut Report) -> Result<(), BadLine
         if element.attempts == 0 {
             report.note("unexpected", &element.dequeues[..1], || format!("{value} came out, but it never went in"));
         }
-        let Some(enqueue) = element.due.get(element.dequeues.len()) else { continue };
-        match last {
-            None => report.undecided = Some(format!("{value} never came out, but the queue was never drained")),
+        match element.due.get(element.dequeues.len()).zip(last) {
+            None if element.acknowledged <= element.dequeues.len() => {}
+            None => report.undecided = Some(format!("{value} never came out, but the queue was not drained after it")),
             Some(_) if missing <= unknown => {
                 report.undecided =
                     Some(format!("{value} never came out, but an operation without a result may have it"));
             }
-            Some((drain, _)) => {
+            Some((enqueue, (drain, _))) => {
                 report.note("lost", &[*enqueue, *drain], || format!("{value} was acknowledged, but it never came out"));
             }
         }

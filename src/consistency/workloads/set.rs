@@ -36,7 +36,7 @@ impl<'h> Element<'h> {
 
 pub(super) fn check(all: &Operations, is_full: bool, options: Options, report: &mut Report) -> Result<(), BadLine> {
     let reads: Vec<Indexed> = all.iter().copied().filter(|(_, one)| is_read(one) && one.result().is_some()).collect();
-    let elements = elements(all, &reads, is_full, report)?;
+    let elements = elements(all, &reads, is_full || options.linearizable, report)?;
     report.checked += reads.len() as u64;
     let mut finals: Vec<usize> = (0..reads.len()).filter(|read| reads[*read].1.f == FINAL_READ).collect();
     if !all.iter().any(|(_, operation)| operation.f == FINAL_READ) {
@@ -63,6 +63,9 @@ pub(super) fn check(all: &Operations, is_full: bool, options: Options, report: &
         } else {
             report.visible_after.extend(known.end_time.map(|_| 0));
         }
+    }
+    if never_read > 0 && never_read == elements.values().filter(|element| element.known.is_some()).count() {
+        report.undecided.get_or_insert_with(|| "a set was never read after an addition".to_owned());
     }
     for (name, count) in [("elements", elements.len()), ("lost", lost), ("stale", stale), ("never read", never_read)] {
         report.count(name, count);

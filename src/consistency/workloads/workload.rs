@@ -66,7 +66,7 @@ impl Workload {
         match self {
             Workload::Bank => &["transfer", "read", FINAL_READ],
             Workload::Set | Workload::SetFull => &["add", "broadcast", "read", FINAL_READ],
-            Workload::Counter | Workload::EventualCounter => &["add", "read", FINAL_READ],
+            Workload::Counter | Workload::EventualCounter => &["add", "inc", "read", FINAL_READ],
             Workload::TotalQueue => &["enqueue", "dequeue", "drain"],
             Workload::UniqueIds => &["generate"],
             Workload::Kafka => kafka::OPERATIONS,
@@ -79,12 +79,18 @@ impl Workload {
         let all = || history.operations.iter();
         let has = |f: &str| all().any(|operation| operation.f == f);
         let reads = |form: fn(&Value) -> bool| all().filter(|one| is_read(one)).filter_map(Operation::result).any(form);
-        let counts = || has("add") && reads(|value| value.int().is_some());
+        // Tests of sets add each element once, and tests of counters often add only 1.
+        let adds_ones = || all().nth(1).is_some() && all().all(|one| one.asked.int() == Some(1));
+        // In the monotonic workload, an increment returns the new value instead of its request.
+        let repeats = |one: &Operation| is_read(one) || one.result().is_none_or(|result| *result == one.asked);
+        let adds = || has("add") || (has("inc") && all().all(repeats));
+        let counts = || adds() && (reads(|value| value.int().is_some()) || adds_ones());
         let is_typical = |workload| match workload {
             Workload::Bank => has("transfer") || reads(|value| value.pairs().is_some()),
             Workload::Counter => counts() && !has(FINAL_READ),
             Workload::EventualCounter => counts(),
-            Workload::Set | Workload::SetFull => has("add") || has("broadcast"),
+            Workload::Set => has("broadcast") || (has("add") && all().filter(|one| one.f == "read").count() < 2),
+            Workload::SetFull => has("add"),
             Workload::TotalQueue => has("drain"),
             Workload::UniqueIds => true,
             Workload::Kafka => all().any(kafka::sends_or_polls),

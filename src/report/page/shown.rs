@@ -71,10 +71,7 @@ fn order(history: &History, model: Model, request: impl Fn(u32) -> Option<String
 pub fn of_history(about: &Value, history: &History, model: Option<Model>, violation: Option<&Value>) -> Value {
     let lines = violation.map(lines_in).unwrap_or_default();
     let is_timed = history.events.iter().all(|event| event.time.is_some());
-    let names = names(history);
-    let calls: BTreeMap<u32, usize> = history.operations.iter().map(|each| each.line).zip(0..).collect();
-    let ends: BTreeMap<u32, usize> =
-        history.operations.iter().zip(0..).filter_map(|(each, place)| Some((each.end_line?, place))).collect();
+    let (names, has_lines) = (names(history), history.events.is_sorted_by(|one, next| one.line < next.line));
     let wrong = |operation: &Operation| {
         lines.contains(&operation.line) || operation.end_line.is_some_and(|line| lines.contains(&line))
     };
@@ -82,11 +79,16 @@ pub fn of_history(about: &Value, history: &History, model: Option<Model>, violat
     let prefix = violation.and_then(|report| report["evidence"]["prefix_ends_on_line"].as_u64());
     let ends_of_wrong =
         history.operations.iter().filter(|each| wrong(each)).map(|each| each.end_line.unwrap_or(each.line));
-    let last_wrong = prefix.map(|line| line as u32).or_else(|| ends_of_wrong.max());
+    let mut last_wrong = prefix.map(|line| line as u32).or_else(|| ends_of_wrong.max());
     let (mut rows, mut why) = (Vec::new(), Vec::new());
-    for event in &history.events {
-        let place = if event.kind == Kind::Invoke { calls.get(&event.line) } else { ends.get(&event.line) };
-        let Some(place) = place.copied() else { continue };
+    let (mut open, mut called) = (BTreeMap::new(), 0..);
+    for (event, number) in history.events.iter().zip(1..) {
+        if event.kind == Kind::Invoke {
+            open.insert(event.process, called.next().unwrap_or_default());
+        }
+        let place: usize = open[&event.process];
+        // A step of the page is a line, unless the events share lines or come in another order.
+        let step = if has_lines { event.line } else { number };
         let operation = &history.operations[place];
         let (kind, text) = match (event.kind, &operation.end) {
             (Kind::Invoke, _) => ("begin", words(operation)),
@@ -97,13 +99,14 @@ pub fn of_history(about: &Value, history: &History, model: Option<Model>, violat
         if event.kind == Kind::Invoke && wrong(operation) {
             why.push(rows.len());
         }
-        let time = if is_timed { event.time.unwrap_or_default() } else { i64::from(event.line) * 1_000_000_000 };
-        rows.push(json!([kind, time, event.line, 0, text, names[place]]));
-        if last_wrong == Some(event.line) {
+        let time = if is_timed { event.time.unwrap_or_default() } else { i64::from(step) * 1_000_000_000 };
+        rows.push(json!([kind, time, step, 0, text, names[place]]));
+        let is_last = event.kind != Kind::Invoke || operation.end_line.is_none();
+        if last_wrong.take_if(|line| *line == event.line && is_last).is_some() {
             rows.push(json!([
                 "violation",
                 time,
-                event.line,
+                step,
                 0,
                 format!("VIOLATED {}", about["reasons"][0].as_str().unwrap_or_default())
             ]));
@@ -115,6 +118,7 @@ pub fn of_history(about: &Value, history: &History, model: Option<Model>, violat
     let conflicting: Vec<&String> =
         history.operations.iter().zip(&names).filter(|(each, _)| wrong(each)).map(|(_, name)| name).collect();
     let mut about = about.clone();
+    about["step"] = json!(if has_lines { "line" } else { "event" });
     about["isTimed"] = json!(is_timed);
     json!({
         "run": about,

@@ -3,7 +3,10 @@
 //! It covers only lists, because the value of a list shows everything that was done to it. Other checks of the family
 //! cover accounts and rings.
 
-use crate::consistency::transactions::{Assume, Builder, Ending, History, Model, Seen, Span, Standing, Step, judge};
+use crate::consistency::order::Budget;
+use crate::consistency::transactions::{
+    Assume, Builder, Ending, History, Model, Seen, Span, Standing, Step, judge_models,
+};
 use crate::node::SortedMap;
 use crate::spec::atomic_commit::{self, AtomicCommit, Key, Op, Reply, Value};
 use crate::spec::family::Invariant;
@@ -39,7 +42,7 @@ pub struct OfTransactions {
 pub fn strict_serializable(history: &[Transacted]) -> OfTransactions {
     let transactions = transactions(history);
     let count = transactions.len() as u64;
-    let report = judge(&transactions, Assume::default());
+    let report = judge_models(&transactions, Assume::default(), &[Model::StrictSerializable], Budget::default());
     let verdict = match report.standing(Model::StrictSerializable) {
         Standing::Holds => Ok(()),
         Standing::Undecided => {

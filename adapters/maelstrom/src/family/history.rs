@@ -6,7 +6,8 @@ use serde::Deserialize;
 use splitbrain::consistency::history::{self, BadLine, History, Kind};
 use splitbrain::consistency::linearizable::translate::{self, translate};
 use splitbrain::consistency::linearizable::turns::{Limits, Verdict, judge};
-use splitbrain::consistency::transactions::{self, Assume, Model, Standing};
+use splitbrain::consistency::order::Budget;
+use splitbrain::consistency::transactions::{Assume, Builder, Model, Standing, judge_models};
 use splitbrain::consistency::workloads::{Options, Workload as Checker};
 use splitbrain::spec::family::invariant;
 use splitbrain::spec::history::{Event, Stage};
@@ -17,7 +18,7 @@ type Events = [Event<Request, Body>];
 /// The number of checks before those of transactions.
 const WORKLOADS: usize = 6;
 
-pub const fn checks<const LOG: bool>() -> [HistoryCheck<Maelstrom<LOG>>; WORKLOADS + 10] {
+pub const fn checks<const LOG: bool>() -> [HistoryCheck<Maelstrom<LOG>>; WORKLOADS + 13] {
     macro_rules! check {
         ($name:expr, $meaning:expr, $check:expr) => {
             HistoryCheck {
@@ -27,7 +28,7 @@ pub const fn checks<const LOG: bool>() -> [HistoryCheck<Maelstrom<LOG>>; WORKLOA
             }
         };
         ($model:ident) => {
-            check!(Model::$model.name(), "transactions satisfy this model", |history| isolation(history, Model::$model))
+            check!(Model::$model.name(), Model::$model.meaning(), |history| isolation(history, Model::$model))
         };
     }
     [
@@ -39,7 +40,10 @@ pub const fn checks<const LOG: bool>() -> [HistoryCheck<Maelstrom<LOG>>; WORKLOA
         check!("linearizable", "each operation takes effect between its call and its return", linearizable),
         check!(ReadUncommitted),
         check!(ReadCommitted),
+        check!(CursorStability),
+        check!(MonotonicAtomicView),
         check!(ReadAtomic),
+        check!(Causal),
         check!(RepeatableRead),
         check!(SnapshotIsolation),
         check!(StrongSessionSnapshotIsolation),
@@ -159,7 +163,10 @@ fn linearizable(history: &History) -> Result<Found, BadLine> {
 }
 
 fn isolation(history: &History, model: Model) -> Result<Found, BadLine> {
-    let report = transactions::judge(&transactions::transactions(history)?, Assume::default());
+    let mut builder = Builder::default();
+    builder.initial = Some("nil".to_owned());
+    history.operations.iter().try_for_each(|operation| builder.add_operation(operation))?;
+    let report = judge_models(&builder.finish(), Assume::default(), &[model], Budget::default());
     Ok(match report.against(model).next() {
         Some(finding) => Found::Anomaly(
             format!("{} ({})", finding.anomaly.kind.meaning(), finding.anomaly),
