@@ -284,3 +284,16 @@ fn the_page_can_be_photographed() {
         std::fs::write(root().join("docs/view.png"), bytes).unwrap();
     }
 }
+
+#[test]
+#[ignore = "needs Chromium"]
+fn a_proof_is_shown_in_steps_with_the_names_of_its_transactions() {
+    let folder = Path::new(env!("CARGO_TARGET_TMPDIR"));
+    let (history, page) = (folder.join("stale.hist"), folder.join("stale.html"));
+    std::fs::write(&history, "[x:=1] [x:=2] [x==1]").unwrap();
+    let arguments = ["check", history.to_str().unwrap(), "--html", page.to_str().unwrap()];
+    assert_eq!(Command::new(env!("CARGO_BIN_EXE_splitbrain")).args(arguments).output().unwrap().status.code(), Some(1));
+    let found = evaluate(&page, r##"return { proof: texts("#proof li"), story: texts("#story li") };"##);
+    assert!(found["proof"][1].as_str().unwrap().ends_with("T2 came before T1"), "{found:#}");
+    assert!(found["story"][2].as_str().unwrap().contains("T3 txn"), "{found:#}");
+}

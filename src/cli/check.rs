@@ -93,13 +93,15 @@ fn write_page(
     history: &History,
     checked: &Checked,
 ) -> Result<(), Failure> {
+    let (reason, proof) = reasons(checked);
     let about = json!({
         "scenario": name,
         "about": count(history.operations.len() as u64, "operation"),
         "nodes": 0,
         "seed": null,
         "verdict": checked.kind.to_string(),
-        "reasons": reasons(checked),
+        "reasons": [reason],
+        "proof": proof,
         "client": "p",
     });
     let is_violated = checked.kind == VerdictKind::Violated;
@@ -108,8 +110,9 @@ fn write_page(
     write_files(&[NewFile::bytes(path.to_owned(), page.as_bytes())])
 }
 
-/// Says in short what was found: the consistency model, and why the history violates it.
-fn reasons(checked: &Checked) -> Vec<String> {
+/// Says in short what was found: the consistency model, and why the history violates it. An explanation of
+/// several sentences is returned separately.
+fn reasons(checked: &Checked) -> (String, Vec<String>) {
     let json = &checked.json;
     let model = json["consistency"].as_str().unwrap_or_default();
     let texts = |found: &serde_json::Value| -> Vec<String> {
@@ -119,5 +122,9 @@ fn reasons(checked: &Checked) -> Vec<String> {
         true => checked.lines.iter().skip(1).take(1).map(|line| line.trim().to_owned()).collect(),
         false => [texts(&json["anomalies"][0]["sentences"]), texts(&json["story"])].concat(),
     };
-    vec![[vec![model.to_owned()], why].concat().join(": ")]
+    let (short, proof) = match &why[..] {
+        [only] => (Some(only.as_str()), Vec::new()),
+        _ => (json["anomalies"][0]["anomaly"].as_str(), why.clone()),
+    };
+    (short.map_or(model.to_owned(), |short| format!("{model}: {short}")), proof)
 }

@@ -38,7 +38,7 @@ fn raft_in_go() {
 
 #[test]
 fn write_ahead_log_in_c() {
-    let folder = correct("wal.c", "--node-count 1", "crash-loop", 20);
+    let folder = correct("wal.c", "--node-count 1", "rolling-restart", 20);
     folder.expect("hunt s.json --seeds 0..200 --set config.sync_failures=0.01", 0, "pass");
     shrunk(&folder, "no-checksum", "violated linearizable", "but the file has its full length");
     shrunk(&folder, "acknowledged-before-fsync", "violated linearizable", "fsync begins");

@@ -65,6 +65,7 @@ function showStory(run, select) {
   byId("why").hidden = !run.violation;
   if (!run.violation) return;
   byId("evidence").textContent = run.violation.text.replace(/^VIOLATED /, "");
+  byId("proof").replaceChildren(...(run.about.proof ?? []).map((sentence) => element("li", sentence)));
   const line = (at) => {
     const [begin, ...rest] = run.rowsOf(at);
     const item = element("li", "", begin.kind === "crash" ? "violation" : "");

@@ -80,6 +80,7 @@ pub fn of_history(about: &Value, history: &History, model: Option<Model>, violat
     let ends_of_wrong =
         history.operations.iter().filter(|each| wrong(each)).map(|each| each.end_line.unwrap_or(each.line));
     let mut last_wrong = prefix.map(|line| line as u32).or_else(|| ends_of_wrong.max());
+    let transactional = model.is_none() && is_transactional(history);
     let (mut rows, mut why) = (Vec::new(), Vec::new());
     let (mut open, mut called) = (BTreeMap::new(), 0..);
     for (event, number) in history.events.iter().zip(1..) {
@@ -91,6 +92,7 @@ pub fn of_history(about: &Value, history: &History, model: Option<Model>, violat
         let step = if has_lines { event.line } else { number };
         let operation = &history.operations[place];
         let (kind, text) = match (event.kind, &operation.end) {
+            (Kind::Invoke, _) if transactional => ("begin", format!("T{} {}", place + 1, words(operation))),
             (Kind::Invoke, _) => ("begin", words(operation)),
             (Kind::Ok, End::Done(result)) => ("answer", format!("returns {result}")),
             (Kind::Fail, _) => ("refuse", "fails".to_owned()),
@@ -112,7 +114,6 @@ pub fn of_history(about: &Value, history: &History, model: Option<Model>, violat
             ]));
         }
     }
-    let transactional = model.is_none() && is_transactional(history);
     let model = model.or_else(|| Model::of(history)).filter(|_| !transactional);
     let order = model.and_then(|model| order(history, model, |place| names.get(place as usize).cloned()));
     let conflicting: Vec<&String> =
