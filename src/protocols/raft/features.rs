@@ -10,6 +10,8 @@ pub(super) fn features() -> Vec<Feature> {
     let single = json!([["n2"], ["n3", "n4", "n5"], all]);
     vec![
         lease_and_transfer(),
+        stable_leader("check-quorum-alone", false),
+        stable_leader("check-quorum-and-pre-vote", true),
         Feature::config("pre-vote", json!({ "pre_vote": true })).tested_by(&["one-link", "deaf-candidate"]),
         Feature::config("check-quorum", json!({ "check_quorum": true })).tested_by(&["one-link"]),
         Feature::config("rare-heartbeats", json!({ "election_timeout": ["300ms", "350ms"], "heartbeat": "250ms" })),
@@ -66,6 +68,13 @@ fn reads(name: &'static str, config: Value) -> Feature {
     let mix = json!({ "get": 40, "put": 2, "append": 1, "cas": 0, "delete": 0 });
     let workload = json!({ "clients": 8, "keys": 2, "mix": mix, "timeout": "50ms", "think": "0s", "roam": 0.3 });
     Feature::of(name, json!({ "config": config, "workload": workload })).one_of("reads")
+}
+
+/// Only a cluster with check-quorum must withstand a deaf candidate. Votes and pre-votes have separate handlers.
+fn stable_leader(name: &'static str, pre_vote: bool) -> Feature {
+    let config = json!({ "check_quorum": true, "pre_vote": pre_vote });
+    let scenario = json!({ "nodes": 5, "config": config, "network": { "loss": 0 } });
+    Feature::of(name, scenario).one_of("elections").reserved_for(&["deaf-candidate"])
 }
 
 /// A leader hands over its role while it holds a lease.
