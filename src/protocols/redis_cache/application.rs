@@ -61,7 +61,7 @@ impl Application {
         match &next {
             Next::Lookup | Next::LookAgain => cx.send(self.cache.master, Message::Lookup { request, key }),
             Next::Wait => {}
-            Next::Load(_) => cx.send(database, Message::Load { request, key }),
+            Next::Load(lease) => cx.send(database, Message::Load { request, key, lease: *lease }),
             Next::Store => cx.send(database, Message::Store { request, op }),
             Next::Invalidate(_, version) => {
                 cx.send(self.cache.master, Message::Invalidate { request, key, version: *version });
@@ -98,7 +98,7 @@ impl Application {
             Message::Known(configuration) => return self.on_known(configuration),
             Message::Found { request, value } => (request, Answer::Found(value)),
             Message::Missed { request, lease } => (request, Answer::Missed(lease)),
-            Message::Loaded { request, value, version } => (request, Answer::Loaded(value, version)),
+            Message::Loaded { request, value, version, lease } => (request, Answer::Loaded(value, version, lease)),
             Message::Stored { request, reply, version } => (request, Answer::Stored(reply, version)),
             Message::Invalidated { request } => (request, Answer::Invalidated),
             Message::Outdated { request } => return self.end(request, cx),
@@ -120,7 +120,7 @@ impl Application {
             }
             (Next::Lookup, Answer::Missed(None)) => self.go_on(request, op, Next::Wait, cx),
             (Next::LookAgain, Answer::Missed(None)) => self.go_on(request, op, Next::Load(None), cx),
-            (Next::Load(lease), Answer::Loaded(value, version)) => {
+            (Next::Load(lease), Answer::Loaded(value, version, loaded_with)) if loaded_with == lease => {
                 if let Some(lease) = lease {
                     let (key, value) = (op.key(), value.clone());
                     cx.send(self.cache.master, Message::Fill { key, value, version, lease });
@@ -148,7 +148,7 @@ impl Application {
 enum Answer {
     Found(Vec<Element>),
     Missed(Option<Lease>),
-    Loaded(Vec<Element>, u64),
+    Loaded(Vec<Element>, u64, Option<Lease>),
     Stored(Reply, u64),
     Invalidated,
 }

@@ -3,22 +3,22 @@
 use crate::node::{NodeId, RequestId};
 use crate::parts::session::Standing;
 use crate::protocols::redis_cache::node::Cx;
-use crate::protocols::redis_cache::{Change, Message};
+use crate::protocols::redis_cache::{Change, Lease, Message};
 use crate::spec::asynchronous_replication::ReplicationFact;
 use crate::spec::store::{Key, Op};
 
 pub(super) fn on_message(from: NodeId, message: Message, cx: Cx<'_, '_>) {
     match message {
-        Message::Load { request, key } => load(from, request, key, cx),
+        Message::Load { request, key, lease } => load(from, request, key, lease, cx),
         Message::Store { request, op } => store(from, request, op, cx),
         message => panic!("{message:?} from {from} is not for the database"),
     }
 }
 
-fn load(from: NodeId, request: RequestId, key: Key, cx: Cx<'_, '_>) {
+fn load(from: NodeId, request: RequestId, key: Key, lease: Option<Lease>, cx: Cx<'_, '_>) {
     let (value, version) = (cx.stable().database.value(key), cx.stable().version);
     cx.fact(ReplicationFact::Loaded { key, version });
-    cx.send(from, Message::Loaded { request, value, version });
+    cx.send(from, Message::Loaded { request, value, version, lease });
 }
 
 /// Executes a write once. If it was executed before, the answer is the same.

@@ -144,6 +144,8 @@ pub enum Message {
         request: RequestId,
         /// The key.
         key: Key,
+        /// The lease that the application holds. The database only returns it.
+        lease: Option<Lease>,
     },
     /// Database to application: the answer to `Load`.
     Loaded {
@@ -153,6 +155,8 @@ pub enum Message {
         value: Vec<Element>,
         /// The number of writes that the database has executed.
         version: u64,
+        /// The lease in `Load`. The value may be too old for a lease that the application has received since.
+        lease: Option<Lease>,
     },
     /// Application to database: executes a write.
     Store {
