@@ -174,3 +174,12 @@ fn a_sweep_stops_early_and_writes_what_ci_servers_read() {
     let cells: Vec<&str> = row.split_whitespace().collect();
     assert_eq!((cells[1], cells[2], cells[6]), ("100", "100", "pass"), "{}", two.out);
 }
+
+/// A restarted application once filled the cache with an old value under a new lease, and a writer once starved.
+#[test]
+fn seeds_that_have_exposed_our_own_mistakes_pass() {
+    for (protocol, plan, seed) in [("redis-cache", "restart-storm", "43"), ("three-phase-commit", "calm", "240")] {
+        let ran = splitbrain(&["run", protocol, "--swarm", "--only-plan", plan, "--seed", seed]);
+        assert_eq!(ran.code, 0, "{}", ran.out);
+    }
+}

@@ -187,10 +187,15 @@ impl Protocol for ThreePhaseCommit {
             "workload": { "clients": 1, "operations": 100_000, "keys": 6, "mix": { "audit": 1000 }, "think": "0s" },
             "run": { "for": "300s" },
         });
+        // A site may wait for a lock before it votes. If the coordinator gives up earlier, a writer can starve.
+        let slow = json!({
+            "network": { "latency": { "uniform": ["15ms", "45ms"] } },
+            "config": { "vote_timeout": "400ms" },
+        });
         vec![
             Feature::of("all-sites", all_sites).reserved_for(&["second-failure"]),
             Feature::of("slow-disks", json!({ "disk": { "sync": ["1ms", "10ms"] } })),
-            Feature::of("slow-messages", json!({ "network": { "latency": { "uniform": ["15ms", "45ms"] } } })),
+            Feature::of("slow-messages", slow),
         ]
     }
 
