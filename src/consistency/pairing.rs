@@ -77,7 +77,7 @@ fn end(operation: &mut Operation, event: &Event, place: u32) -> Result<(), BadLi
     }
     operation.end_line = Some(event.line);
     operation.end_time = event.time;
-    // Some clients report the reason for a failure in place of the value.
+    // Some clients put the error in `:value` instead of `:error`.
     let reason = || (event.value.word().is_some() && event.value != operation.asked).then(|| event.value.clone());
     match event.kind {
         Kind::Ok => (operation.end, operation.ret) = (End::Done(event.value.clone()), Some(place)),
