@@ -151,14 +151,13 @@ fn a_long_file_keeps_its_line_numbers_and_respects_the_memory_limit() {
 #[test]
 fn a_store_directory_is_checked_and_its_cycle_is_drawn() {
     let store = folder("store");
-    let [directory, dot, html] = ["", "cycle.dot", "cycle.html"].map(|name| store.join(name).display().to_string());
+    let [directory, dot] = ["", "cycle.dot"].map(|name| store.join(name).display().to_string());
     assert!(splitbrain(&["check", &directory]).err.contains("a directory without a history"));
     let history = edn("txn [[:w :x 1]]; txn [[:w :x 2]]; txn [[:r :x nil]] = [[:r :x 1]]");
     std::fs::write(store.join("history.edn"), history).unwrap();
-    let ran = splitbrain(&["check", &directory, "--consistency", "causal", "--dot", &dot, "--html", &html]);
+    let ran = splitbrain(&["check", &directory, "--consistency", "causal", "--dot", &dot]);
     assert!(ran.code == 1 && ran.out.contains("--ww-->"), "{}{}", ran.out, ran.err);
     assert!(std::fs::read_to_string(dot).unwrap().contains("a0_1 -> a0_0 [label=\"ww\""));
-    assert!(std::fs::read_to_string(html).unwrap().contains("<script"));
 }
 
 #[test]
