@@ -55,10 +55,7 @@ impl FamilySpec for Echo {
     type Generator = Words;
 
     fn fact_kind(fact: &EchoFact) -> usize {
-        match fact {
-            EchoFact::Asked { .. } => 0,
-            EchoFact::Noted { .. } => 1,
-        }
+        fact.kind()
     }
     fn can_be_required(fact: &EchoFact) -> bool {
         match fact {

@@ -57,6 +57,15 @@ macro_rules! facts {
         }
 
         impl $facts {
+            /// Returns the position of the variant.
+            #[inline]
+            pub(crate) fn kind(&self) -> usize {
+                enum Kind { $( $name, )+ }
+                match self {
+                    $( $facts::$name { .. } => Kind::$name as usize, )+
+                }
+            }
+
             /// The kinds of facts, in the order of the variants.
             const SHAPES: &'static [$crate::spec::family::FactShape] = &[$(
                 $crate::spec::family::FactShape {

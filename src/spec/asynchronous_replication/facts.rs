@@ -191,19 +191,7 @@ impl FamilySpec for AsynchronousReplication {
     type Generator = Load;
 
     fn fact_kind(fact: &ReplicationFact) -> usize {
-        match fact {
-            ReplicationFact::Began { .. } => 0,
-            ReplicationFact::Changed { .. } => 1,
-            ReplicationFact::Replicated { .. } => 2,
-            ReplicationFact::Copied { .. } => 3,
-            ReplicationFact::Restored { .. } => 4,
-            ReplicationFact::Demoted { .. } => 5,
-            ReplicationFact::Voted { .. } => 6,
-            ReplicationFact::Suspected { .. } => 7,
-            ReplicationFact::Chosen { .. } => 8,
-            ReplicationFact::Stored { .. } => 9,
-            ReplicationFact::Loaded { .. } => 10,
-        }
+        fact.kind()
     }
     fn can_be_required(_: &ReplicationFact) -> bool {
         false

@@ -278,20 +278,7 @@ impl FamilySpec for AtomicCommit {
     type Generator = Transactions;
 
     fn fact_kind(fact: &CommitFact) -> usize {
-        match fact {
-            CommitFact::Configured { .. } => 0,
-            CommitFact::Began { .. } => 1,
-            CommitFact::Prepared { .. } => 2,
-            CommitFact::VotedNo { .. } => 3,
-            CommitFact::Precommitted { .. } => 4,
-            CommitFact::TimedOut { .. } => 5,
-            CommitFact::InDoubt { .. } => 6,
-            CommitFact::Decided { .. } => 7,
-            CommitFact::Finished { .. } => 8,
-            CommitFact::Forgotten { .. } => 9,
-            CommitFact::Promised { .. } => 10,
-            CommitFact::Accepted { .. } => 11,
-        }
+        fact.kind()
     }
 
     fn can_be_required(fact: &CommitFact) -> bool {

@@ -155,15 +155,7 @@ impl FamilySpec for Consensus {
     type Generator = Proposals;
 
     fn fact_kind(fact: &ConsensusFact) -> usize {
-        match fact {
-            ConsensusFact::Configured { .. } => 0,
-            ConsensusFact::Asked { .. } => 1,
-            ConsensusFact::Began { .. } => 2,
-            ConsensusFact::Promised { .. } => 3,
-            ConsensusFact::Issued { .. } => 4,
-            ConsensusFact::Accepted { .. } => 5,
-            ConsensusFact::Learned { .. } => 6,
-        }
+        fact.kind()
     }
 
     fn can_be_required(fact: &ConsensusFact) -> bool {

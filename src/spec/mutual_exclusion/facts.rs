@@ -215,20 +215,7 @@ impl FamilySpec for MutualExclusion {
     type Generator = Sections;
 
     fn fact_kind(fact: &LockFact) -> usize {
-        match fact {
-            LockFact::Queued { .. } => 0,
-            LockFact::Dequeued { .. } => 1,
-            LockFact::Woken { .. } => 2,
-            LockFact::Granted { .. } => 3,
-            LockFact::Expired { .. } => 4,
-            LockFact::Dropped { .. } => 5,
-            LockFact::Released { .. } => 6,
-            LockFact::Acquired { .. } => 7,
-            LockFact::Left { .. } => 8,
-            LockFact::Entered { .. } => 9,
-            LockFact::Counted { .. } => 10,
-            LockFact::Fenced { .. } => 11,
-        }
+        fact.kind()
     }
     fn can_be_required(_: &LockFact) -> bool {
         false

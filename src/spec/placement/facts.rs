@@ -140,12 +140,7 @@ impl FamilySpec for Placement {
     type Generator = Lookups;
 
     fn fact_kind(fact: &PlacementFact) -> usize {
-        match fact {
-            PlacementFact::Configured { .. } => 0,
-            PlacementFact::Ordered { .. } => 1,
-            PlacementFact::Noted { .. } => 2,
-            PlacementFact::Suspected { .. } => 3,
-        }
+        fact.kind()
     }
 
     fn can_be_required(_: &PlacementFact) -> bool {

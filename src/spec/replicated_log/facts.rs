@@ -248,21 +248,7 @@ impl FamilySpec for ReplicatedLog {
     type Generator = Load;
 
     fn fact_kind(fact: &LogFact) -> usize {
-        match fact {
-            LogFact::Elected { .. } => 0,
-            LogFact::TermAdopted { .. } => 1,
-            LogFact::Voted { .. } => 2,
-            LogFact::Appended { .. } => 3,
-            LogFact::Truncated { .. } => 4,
-            LogFact::Committed { .. } => 5,
-            LogFact::Applied { .. } => 6,
-            LogFact::Accepted { .. } => 7,
-            LogFact::Decided { .. } => 8,
-            LogFact::Compacted { .. } => 9,
-            LogFact::Installed { .. } => 10,
-            LogFact::Reconfigured { .. } => 11,
-            LogFact::HandedOver { .. } => 12,
-        }
+        fact.kind()
     }
 
     fn can_be_required(fact: &LogFact) -> bool {

@@ -164,16 +164,7 @@ impl FamilySpec for ReplicatedStore {
     type Generator = Requests;
 
     fn fact_kind(fact: &StoreFact) -> usize {
-        match fact {
-            StoreFact::Configured { .. } => 0,
-            StoreFact::Adopted { .. } => 1,
-            StoreFact::Served { .. } => 2,
-            StoreFact::Stored { .. } => 3,
-            StoreFact::Transferred { .. } => 4,
-            StoreFact::Dropped { .. } => 5,
-            StoreFact::Suspected { .. } => 6,
-            StoreFact::Acknowledged { .. } => 7,
-        }
+        fact.kind()
     }
 
     fn can_be_required(fact: &StoreFact) -> bool {
