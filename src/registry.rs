@@ -18,12 +18,16 @@ use std::path::Path;
 #[cfg(not(test))]
 pub fn built_in() -> Vec<Entry> {
     vec![
+        explorable_entry::<protocols::ap_store::ApStore>("ap-store"),
         explorable_entry::<protocols::chain_replication::ChainReplication>("chain-replication"),
         explorable_entry::<protocols::compare_and_swap_lock::CompareAndSwapLock>("compare-and-swap-lock"),
+        entry::<protocols::cp_store::CpStore>("cp-store"),
+        entry::<protocols::dynamo::Dynamo>("dynamo"),
         explorable_entry::<protocols::echo::Echo>("echo"),
         entry::<protocols::hash_ring::HashRing>("hash-ring"),
         entry::<protocols::hash_table::HashTable>("hash-table"),
         explorable_entry::<protocols::lock_service::LockService>("lock-service"),
+        entry::<protocols::model_store::ModelStore>("model-store"),
         explorable_entry::<protocols::multi_paxos::MultiPaxos>("multi-paxos"),
         explorable_entry::<protocols::paxos::Paxos>("paxos"),
         explorable_entry::<protocols::primary_backup::PrimaryBackup>("primary-backup"),
@@ -95,6 +99,8 @@ pub struct Entry {
     pub not_under: &'static [&'static str],
     /// Whether the protocol is safe only if messages and syncs arrive in time.
     pub safe_only_in_time: bool,
+    /// The reason why the protocol has no exhaustive search, if it gives one.
+    pub not_explored: Option<&'static str>,
     /// Returns the JSON Schema of the configuration, if it has one.
     pub config_schema: fn() -> Option<serde_json::Value>,
     load: Load,
@@ -118,6 +124,7 @@ where
         name,
         about: N::ABOUT,
         source: N::SOURCE,
+        not_explored: N::NOT_EXPLORED,
         family: FamilyInfo {
             name: N::Family::NAME,
             about: N::Family::ABOUT,

@@ -153,7 +153,11 @@ fn one(experiment: &Experiment, kept: &mut Checkpoint, jobs: usize, quiet: bool)
     let numbers = drawn(experiment, &measured);
     let files = of_measured(experiment, &measured, &numbers).map_err(Unmeasured::Failed)?;
     let is_measured = measured.samples.iter().flatten().any(|sample| *sample != Sample::Nothing);
-    Ok(Found { is_measured, files, findings: judge(experiment, &numbers), bounds: bounds(experiment, &measured) })
+    let mut findings = judge(experiment, &numbers);
+    if let Some((below, measured)) = experiment.below.as_ref().zip(measured.below.as_ref()) {
+        findings.extend(judge(below, &drawn(below, measured)));
+    }
+    Ok(Found { is_measured, files, findings, bounds: bounds(experiment, &measured) })
 }
 
 /// Estimates the remaining time of a measurement.

@@ -44,7 +44,8 @@ pub(in crate::cli) fn run(entries: &[Entry], args: &ExploreArgs) -> Result<u8, F
 
 fn cannot(entries: &[Entry], entry: &Entry) -> Failure {
     let able: Vec<&str> = entries.iter().filter(|entry| entry.is_explorable()).map(|entry| entry.name).collect();
-    Failure::Bad(format!("explore does not support {} (supported: {})", entry.name, able.join(", ")))
+    let why = entry.not_explored.map_or_else(String::new, |why| format!(": {why}"));
+    Failure::Bad(format!("explore does not support {}{why} (supported: {})", entry.name, able.join(", ")))
 }
 
 /// Returns the exit code and the reason for it. The code is never 0 if a part of the search was skipped.

@@ -55,6 +55,24 @@ pub struct ExperimentFile {
     /// Laws that theory predicts, and claims to test.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub laws: Vec<LawLine>,
+    /// A second plot below the first one, with the same series and the same x axis.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub below: Option<Plot>,
+}
+
+/// The keys in which the second plot of a chart differs from the first one.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct Plot {
+    /// The value to measure in each run.
+    #[serde(deserialize_with = "metric::deserialize")]
+    pub metric: Metric,
+    /// The title of the measured value.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub measured: Option<String>,
+    /// The laws and claims about this value.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub laws: Vec<LawLine>,
 }
 
 /// A series of points that are drawn alike.

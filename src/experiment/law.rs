@@ -1,8 +1,11 @@
 //! Laws: what theory predicts, and what is often claimed. A law computes a number for each position on a chart from the
 //! position alone. It cannot see the measurement.
 
+use crate::spec::names::unknown;
+use exmex::Express;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 
 /// A position on a chart, with everything that a law may know.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -94,6 +97,14 @@ pub enum Law {
         /// The value for x = 1.
         factor: f64,
     },
+    /// A formula, such as `n / (n - x)` or `exp(-x / T) / 2`. It can use `x`, `y`, `n` and its own constants.
+    Formula {
+        /// The formula, with `+`, `-`, `*`, `/`, `^` and functions such as `exp`, `ln`, `floor` and `abs`.
+        is: String,
+        /// The values of the constants.
+        #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+        with: BTreeMap<String, f64>,
+    },
     /// A vertical line. Something happens on one side of this position, and never on the other.
     Cliff {
         /// The position on the x axis.
@@ -170,9 +181,16 @@ impl Law {
                 (0..spot.x as u32).map(f64::from).map(|i| ((missed - i) / (n - i)).max(0.0)).product()
             }
             Law::Ramp { from, to } if from < to => ((spot.x - from) / (to - from)).clamp(0.0, 1.0),
+            Law::Formula { is, with } => evaluate(is, with, spot).ok().filter(|value| value.is_finite())?,
             Law::Proportional { factor } => spot.x * factor,
             Law::Ramp { .. } | Law::Cliff { .. } => return None,
         })
+    }
+
+    /// Returns what is wrong with a formula, if anything.
+    pub fn mistake(&self) -> Option<String> {
+        let Law::Formula { is, with } = self else { return None };
+        evaluate(is, with, ChartPoint { x: 1.0, y: 1.0, nodes: 1 }).err()
     }
 
     /// Returns the position of the vertical line; `None` if the law is not a vertical line.
@@ -189,6 +207,22 @@ impl Law {
             _ => None,
         }
     }
+}
+
+/// The longest formula. The parser is recursive, so a much longer one could overflow the stack.
+const FORMULA_BYTES_MAX: usize = 500;
+
+fn evaluate(formula: &str, constants: &BTreeMap<String, f64>, spot: ChartPoint) -> Result<f64, String> {
+    if !formula.is_ascii() || formula.len() > FORMULA_BYTES_MAX {
+        return Err(format!("expected a formula of at most {FORMULA_BYTES_MAX} ASCII characters"));
+    }
+    let invalid = |_| format!("`{formula}` is not a valid formula: expected one such as `exp(-x / 10) * n`");
+    let parsed = exmex::parse::<f64>(formula).map_err(invalid)?;
+    let mut known = BTreeMap::from([("x", spot.x), ("y", spot.y), ("n", f64::from(spot.nodes))]);
+    known.extend(constants.iter().map(|(name, value)| (name.as_str(), *value)));
+    let names: Vec<&str> = known.keys().copied().collect();
+    let value = |name: &String| known.get(name.as_str()).copied().ok_or_else(|| unknown("variable", name, &names));
+    parsed.eval(&parsed.var_names().iter().map(value).collect::<Result<Vec<_>, _>>()?).map_err(invalid)
 }
 
 /// Returns the probability that at least `needed` of `nodes` are up, if each is down with probability `down`.

@@ -1,6 +1,6 @@
 //! Loads experiments. The scenarios of all points are checked against their protocols before the first run.
 
-use crate::experiment::file::{Axis, ChartKind, DrawnNodes, ExperimentFile, Series};
+use crate::experiment::file::{Axis, ChartKind, DrawnNodes, ExperimentFile, Plot, Series};
 use crate::experiment::metric::Metric;
 use crate::experiment::vary::{Place, places};
 use crate::experiment::{measurable, testable};
@@ -27,6 +27,8 @@ pub struct Experiment {
     pub ys: Vec<(f64, String)>,
     /// All points, sorted by series, then by x, then by y.
     pub points: Vec<Point>,
+    /// The experiment of the second plot.
+    pub below: Option<Box<Experiment>>,
     entries: Vec<Entry>,
 }
 
@@ -106,6 +108,7 @@ impl Experiment {
         let shown = |places: Vec<Place>| places.into_iter().map(|place| (place.at, place.label)).collect();
         let (id, origin) = (id_of(Path::new(&strict.origin)), strict.origin.clone());
         Ok(Experiment {
+            below: below(entries, &strict)?,
             id,
             origin,
             file: strict.file,
@@ -131,6 +134,19 @@ impl Experiment {
     pub fn nodes(&self, point: &Point) -> u32 {
         point.ready.scenario().file.nodes
     }
+}
+
+/// Creates the experiment of the second plot, if the file has one.
+fn below(entries: &[Entry], strict: &Strict<ExperimentFile>) -> Result<Option<Box<Experiment>>, ScenarioError> {
+    let Some(Plot { metric, measured, laws }) = strict.file.below.clone() else { return Ok(None) };
+    if !matches!(strict.file.chart, ChartKind::Line | ChartKind::Step | ChartKind::Bars) {
+        return Err(strict.error(vec![Problem::at("below", "a second plot needs a chart of lines, steps or bars")]));
+    }
+    let file = ExperimentFile { metric, measured, laws, below: None, ..strict.file.clone() };
+    let moved = |found| Problem { at: None, ..found }.under("below");
+    Experiment::of(entries, Strict { file, ..strict.clone() }, None)
+        .map(|experiment| Some(Box::new(experiment)))
+        .map_err(|error| strict.error(error.problems.into_iter().map(moved).collect()))
 }
 
 /// Creates the points of an experiment.

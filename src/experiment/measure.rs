@@ -15,6 +15,8 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 pub struct Measured {
     /// For each point, one sample per seed.
     pub samples: Vec<Vec<Sample>>,
+    /// The measurements of the second plot.
+    pub below: Option<Box<Measured>>,
 }
 
 /// The reason why an experiment ended without a result.
@@ -58,7 +60,9 @@ pub fn measure(
         samples.push(found);
     }
     progress(all, all);
-    Ok(Measured { samples })
+    let progress: &mut dyn FnMut(u64, u64) = &mut progress;
+    let below = experiment.below.as_ref().map(|below| measure(below, kept, jobs, interrupted, progress));
+    Ok(Measured { samples, below: below.transpose()?.map(Box::new) })
 }
 
 /// Returns the samples of a point in the order of the seeds; `None` after an interrupt. Of several failures, returns

@@ -80,6 +80,14 @@ pub enum Metric {
         /// The name of the fact.
         fact: String,
     },
+    /// A number that the report of a run lists under `counted`.
+    Counted {
+        /// The name of the number.
+        name: String,
+        /// The name of another number. The result is then a share of it.
+        #[serde(default)]
+        of: Option<String>,
+    },
     /// The share of runs that violate no invariant and complete all operations.
     Flawless {},
     /// The share of runs that violate an invariant.
@@ -157,6 +165,7 @@ const GENERAL: &[&str] = &[
     "leader-changes",
     "messages",
     "facts",
+    "counted",
     "flawless",
     "violations",
 ];
@@ -186,6 +195,7 @@ impl Metric {
             | Metric::AllDone { .. }
             | Metric::Windows { .. }
             | Metric::Flawless {}
+            | Metric::Counted { of: Some(_), .. }
             | Metric::Violations { .. } => Unit::Share,
             Metric::Latency { .. }
             | Metric::Unavailable {}
@@ -197,6 +207,7 @@ impl Metric {
             | Metric::TermBumps {}
             | Metric::LeaderChanges {}
             | Metric::Messages {}
+            | Metric::Counted { of: None, .. }
             | Metric::Facts { .. } => Unit::Number,
         }
     }
@@ -219,6 +230,7 @@ impl Metric {
             Metric::LeaderChanges {} => "changes of the leader".to_owned(),
             Metric::Messages {} => "messages per operation".to_owned(),
             Metric::Facts { fact } => format!("occurrences of {fact}"),
+            Metric::Counted { name, .. } => name.clone(),
             Metric::Flawless {} => "correct runs".to_owned(),
             Metric::OfFamily(family) => family.info().title.to_owned(),
             Metric::Violations { invariant: Some(name) } => format!("runs that violate {name}"),
@@ -270,6 +282,7 @@ impl Metric {
             Metric::Messages {} if summary.clients.done == 0 => Sample::Nothing,
             Metric::Messages {} => Sample::Ratio(summary.traffic.sent, summary.clients.done),
             Metric::Facts { fact } => facts(summary, fact),
+            Metric::Counted { name, of } => counted(summary, name, of.as_deref()).unwrap_or(Sample::Nothing),
             Metric::Flawless {} => Sample::Outcome(summary.ending == Ending::Completed),
             Metric::OfFamily(_) => run.measured.unwrap_or(Sample::Nothing),
             Metric::Violations { invariant } => Sample::Outcome(violates(summary, invariant.as_deref())),
@@ -279,6 +292,13 @@ impl Metric {
 
 fn time(found: Option<Nanos>) -> Sample {
     found.map_or(Sample::Nothing, |time| Sample::Amount(time.0))
+}
+
+fn counted(summary: &Summary, name: &str, of: Option<&str>) -> Option<Sample> {
+    let count = |name: &str| summary.counted.iter().find(|(other, _)| *other == name).map(|(_, count)| *count);
+    let Some(of) = of else { return count(name).map(Sample::Amount) };
+    let (part, whole) = (count(name)?, count(of)?);
+    (whole > 0 && part <= whole).then_some(Sample::Share(part, whole))
 }
 
 fn facts(summary: &Summary, fact: &str) -> Sample {

@@ -11,6 +11,9 @@ use crate::spec::measure::Unit;
 /// Returns the errors in the laws of an experiment.
 pub(super) fn problems(file: &ExperimentFile, xs: &[Place], ys: &[Place], points: &[Point]) -> Vec<Problem> {
     let wrong = |(place, line): (usize, &LawLine)| {
+        if let Some(why) = line.law.mistake() {
+            return Some(Problem::at(format!("laws[{place}].law.formula.is"), why));
+        }
         let (key, why) = wrong_with(file, line)
             .or_else(|| untested(file, line, xs, ys, points).map(|why| ("law", why)))
             .filter(|_| line.holds != Expectation::Reference)?;

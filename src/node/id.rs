@@ -108,6 +108,20 @@ macro_rules! debug_is_display {
 }
 pub(crate) use debug_is_display;
 
+/// Implements `Debug` for an enum that wraps the messages, timers or records of parts. Traces then show their names.
+macro_rules! debug_is_inner {
+    ($name:ty: $($variant:ident),+) => {
+        impl std::fmt::Debug for $name {
+            fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                match self {
+                    $(Self::$variant(inner) => std::fmt::Debug::fmt(inner, f),)+
+                }
+            }
+        }
+    };
+}
+pub(crate) use debug_is_inner;
+
 /// Implements `Serialize` with the text of `Display`.
 macro_rules! serialised_as_text {
     ($($name:ty),*) => { $(

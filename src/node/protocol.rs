@@ -49,6 +49,11 @@ impl Deadline {
 }
 
 impl Delays {
+    /// Returns the longest time for a message and its answer, if each just misses a sync and waits for the next one.
+    pub fn round_trip(&self) -> Nanos {
+        self.message_max * 2 + self.sync_max * 4
+    }
+
     /// Returns how many other clients are served before a client on average if all of them want the same thing; at
     /// least 1.
     pub fn clients_ahead(&self) -> u64 {
@@ -138,6 +143,9 @@ pub trait Protocol: Node<Config: Clone + Serialize + DeserializeOwned + Send + S
     /// search covers all states.
     const STATE_CONSTRAINTS: &'static [StateConstraint<Self>] = &[];
 
+    /// The reason why the protocol has no exhaustive search, if it has none.
+    const NOT_EXPLORED: Option<&'static str> = None;
+
     /// Returns the optional parts of the protocol, which `--swarm` and `hunt` combine at random.
     fn features() -> Vec<Feature> {
         Vec::new()
@@ -179,9 +187,16 @@ pub trait Protocol: Node<Config: Clone + Serialize + DeserializeOwned + Send + S
 
     /// Returns the names of checks that the protocol does not promise to pass with this configuration. An example is
     /// `linearizable` for asynchronous replication. They count only if a scenario names them.
-    fn not_guaranteed(config: &Self::Config) -> &'static [&'static str] {
+    fn not_guaranteed(config: &Self::Config) -> Vec<&'static str> {
         let _ = config;
-        &[]
+        Vec::new()
+    }
+
+    /// Returns the name of a history check that every run should violate, because the protocol is meant to show the
+    /// difference between two consistency models. A run that passes this check is vacuous.
+    fn stronger_model(config: &Self::Config) -> Option<&'static str> {
+        let _ = config;
+        None
     }
 
     /// Returns whether the protocol is meant to survive crashes. If not, plans leave their crashes out.

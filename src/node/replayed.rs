@@ -261,8 +261,12 @@ impl<N: Protocol<Stable: Eq + Hash>> Protocol for Replayed<N> {
         N::needs(config, nodes)
     }
 
-    fn not_guaranteed(config: &N::Config) -> &'static [&'static str] {
+    fn not_guaranteed(config: &N::Config) -> Vec<&'static str> {
         N::not_guaranteed(config)
+    }
+
+    fn stronger_model(config: &N::Config) -> Option<&'static str> {
+        N::stronger_model(config)
     }
 
     fn base_timeout(config: &N::Config) -> Nanos {

@@ -4,6 +4,8 @@
 pub mod attempts;
 pub mod connections;
 pub mod critical_section;
+pub mod dotted;
+pub mod gossip;
 pub mod leader_timeouts;
 pub mod locks;
 pub mod log;
@@ -19,4 +21,6 @@ pub mod session;
 pub mod settings;
 pub mod snapshot;
 pub mod sometimes;
+pub mod status;
 pub mod transaction_requests;
+pub mod waiting;

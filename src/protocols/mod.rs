@@ -1,11 +1,15 @@
 //! The protocols, one folder each (layer 3). They use `node/`, `spec/` and `parts/`, but never the engine.
 
+pub mod ap_store;
 pub mod chain_replication;
 pub mod compare_and_swap_lock;
+pub mod cp_store;
+pub mod dynamo;
 pub mod echo;
 pub mod hash_ring;
 pub mod hash_table;
 pub mod lock_service;
+pub mod model_store;
 pub mod multi_paxos;
 pub mod paxos;
 pub mod primary_backup;

@@ -30,6 +30,8 @@ pub fn run(scenario: &Scenario, seed: u64, finished: &Finished) -> Value {
         reached,
         checked,
         not_guaranteed,
+        stronger,
+        counted,
         watched,
         reached_at_start: _,
         covered: _,
@@ -78,6 +80,8 @@ pub fn run(scenario: &Scenario, seed: u64, finished: &Finished) -> Value {
         "in_doubt": doubts.as_ref().map(doubts_of),
         "checked": pairs(checked),
         "not_guaranteed": not_guaranteed,
+        "stronger": stronger.as_ref().map(|(model, evidence)| json!({ "model": model, "violation": evidence })),
+        "counted": pairs(counted),
         "twice": twice::json(finished.twice.as_ref()),
         "repeat": repeat(scenario, seed, finished),
     })

@@ -124,6 +124,16 @@ pub fn text(
     section(&mut lines, "in doubt", doubts(summary));
     section(&mut lines, "reached", reached(scenario, summary, verbose));
     section(&mut lines, "checked", checked(summary, verbose));
+    let counted = summary.counted.iter().map(|(name, count)| format!("{name}: {}", number(*count)));
+    section(&mut lines, "counted", counted.collect());
+    if let Some((model, Some(evidence))) = &summary.stronger {
+        let steps = evidence.split("; ").map(|step| format!("  {step}"));
+        section(
+            &mut lines,
+            "stronger",
+            [format!("{model} is violated, as expected:")].into_iter().chain(steps).collect(),
+        );
+    }
     if !summary.not_guaranteed.is_empty() {
         let left_out = summary.not_guaranteed.join(", ");
         section(&mut lines, "unchecked", vec![format!("{left_out}: not guaranteed with this `config`")]);

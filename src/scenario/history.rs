@@ -24,6 +24,25 @@ pub(in crate::scenario) fn check<F: FamilySpec>(
     }
 }
 
+/// Checks a complete run against a model that it should violate, unless the scenario has already asked for this check.
+pub(in crate::scenario) fn check_stronger<F: FamilySpec>(
+    summary: &mut Summary,
+    history: &History<F>,
+    model: Option<&str>,
+) {
+    let Some(check) = F::HISTORY_CHECKS.iter().find(|check| Some(check.invariant.name) == model) else { return };
+    let name = check.invariant.name;
+    if summary.ending != Ending::Completed || summary.settled.is_none() || !summary.not_guaranteed.contains(&name) {
+        return;
+    }
+    let evidence = match (check.check)(history).verdict {
+        Err(Failure::Violated(evidence, _)) => Some(evidence),
+        Ok(()) | Err(Failure::Undecided(_)) => None,
+    };
+    summary.not_guaranteed.retain(|other| *other != name);
+    summary.stronger = Some((name, evidence));
+}
+
 fn check_one<F: FamilySpec>(check: &HistoryCheck<F>, summary: &mut Summary, history: &History<F>, may_stall: bool) {
     let invariant = check.invariant.name;
     let Checked { count, verdict } = (check.check)(history);

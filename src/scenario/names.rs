@@ -65,7 +65,7 @@ pub(in crate::scenario) fn not_promised<'e, N: Protocol>(
     config: &N::Config,
     expect: &'e Expect,
 ) -> impl Iterator<Item = &'static str> + use<'e, N> {
-    N::not_guaranteed(config).iter().copied().filter(|name| !expect.names(name))
+    N::not_guaranteed(config).into_iter().filter(|name| !expect.names(name))
 }
 
 /// Checks that every planted bug names an existing check or expectation that catches it.

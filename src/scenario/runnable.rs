@@ -162,9 +162,8 @@ impl<N: Protocol<Family: FamilySpec>> Simulation<N> {
         let config = N::configuration(Simulation::config(self));
         let names = names.filter(|name| N::Family::applies(name, config.as_ref(), true));
         let counted: Vec<&str> = names.filter(|name| !self.except().iter().any(|except| except == name)).collect();
-        if let [weaker] = counted[..]
-            && !ASSUMED.contains(&weaker)
-        {
+        let only = counted.first().copied().filter(|name| counted.len() == 1 && !ASSUMED.contains(name));
+        if let Some(weaker) = N::Family::exported_model(config.as_ref()).or(only) {
             lines.iter_mut().take(1).for_each(|line| *line = promising(line, weaker));
         }
         lines

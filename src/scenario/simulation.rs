@@ -226,7 +226,10 @@ impl<N: Protocol<Family: FamilySpec>> Simulation<N> {
         let may_stall = self.scenario.file.expect.stalls.is_some();
         let described = N::configuration(&self.config);
         let selection = (described.as_ref(), &self.except[..]);
-        let judged = catch_panic(|| history::check::<N::Family>(&mut summary, &history, selection, may_stall));
+        let judged = catch_panic(|| {
+            history::check::<N::Family>(&mut summary, &history, selection, may_stall);
+            history::check_stronger::<N::Family>(&mut summary, &history, N::stronger_model(&self.config));
+        });
         if let Err(panic) = judged {
             summary.ending = outside_of_steps::<N::Family>(panic, summary.steps, summary.time);
         }

@@ -26,6 +26,9 @@ pub(in crate::scenario) fn reasons(summary: &Summary, expect: &Expect) -> Vec<St
     }));
     reasons.extend(unchecked(summary, expect));
     reasons.extend(not_blocked(summary));
+    if let Some((model, None)) = summary.stronger {
+        reasons.push(format!("no violation of `{model}` was found, so the run does not show that the store is weaker"));
+    }
     if expect.in_doubt_at_most.is_some() && summary.doubts.is_none() {
         reasons.push("`in-doubt-at-most` was not tested: no node was in doubt".to_owned());
     }

@@ -235,6 +235,13 @@ pub trait FamilySpec: Family<Fact: Serialize, Op: Display, Reply: Serialize + Di
         let _ = (op, reply);
         None
     }
+    /// Returns the model against which `check` must test an exported history. With `None`, the default, it follows
+    /// from the history checks.
+    fn exported_model(config: Option<&Value>) -> Option<&'static str> {
+        let _ = config;
+        None
+    }
+
     /// Parses an operation from its `Display` text.
     ///
     /// # Errors
@@ -276,5 +283,12 @@ pub trait Generator<F: Family> {
         None
     }
     /// Receives the result of an operation, or `None` if the result will never be known.
-    fn learn(&mut self, op: &F::Op, reply: Option<&F::Reply>);
+    fn learn(&mut self, op: &F::Op, reply: Option<&F::Reply>) {
+        let _ = (op, reply);
+    }
+    /// Receives the same with the client. Implement this if clients remember something, such as a session token.
+    fn learn_for(&mut self, client: ClientId, op: &F::Op, reply: Option<&F::Reply>) {
+        let _ = client;
+        self.learn(op, reply);
+    }
 }

@@ -23,5 +23,8 @@ pub mod quorum_core;
 pub mod replicated_log;
 pub mod replicated_store;
 pub mod scoped;
+pub mod shared_objects;
 pub mod sometimes;
 pub mod store;
+pub mod version_vector;
+pub mod versioned_store;

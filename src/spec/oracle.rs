@@ -45,6 +45,11 @@ pub trait Oracle<F: Family>: Clone + Eq + Hash {
     fn sometimes(&self) -> Sometimes {
         Sometimes::default()
     }
+    /// Returns named numbers for the report and for charts, such as that of discarded writes.
+    fn counted(&self) -> Vec<(&'static str, u64)> {
+        Vec::new()
+    }
+
     /// Checks whether the survivors are quiescent after the faults, that is, whether lagging replicas have caught up.
     /// `survivors` is indexed by node.
     ///
@@ -81,6 +86,15 @@ pub trait Oracle<F: Family>: Clone + Eq + Hash {
         let _ = survivors;
         Backlog::default()
     }
+}
+
+/// Turns a condition into the result of a check.
+///
+/// # Errors
+/// Returns the evidence if the condition is false.
+#[inline]
+pub fn ensure(condition: bool, evidence: impl FnOnce() -> String) -> Result<(), String> {
+    if condition { Ok(()) } else { Err(evidence()) }
 }
 
 /// The work that remains until some nodes are quiescent.
@@ -132,6 +146,12 @@ impl CheckResults {
         {
             self.violated = Some((place, evidence));
         }
+    }
+
+    /// Reports a check that consists of one condition. Calls `evidence` only if it is false.
+    #[inline]
+    pub fn require(&mut self, place: usize, condition: bool, evidence: impl FnOnce() -> String) {
+        self.check(place, ensure(condition, evidence));
     }
 
     /// Adds successful checks of the invariant at index `place` that were counted elsewhere.

@@ -44,12 +44,16 @@ macro_rules! tables {
 /// Returns all tables.
 pub fn tables() -> Vec<Table> {
     let texts = tables![
+        "ap-store",
         "chain-replication",
         "compare-and-swap-lock",
+        "cp-store",
+        "dynamo",
         "echo",
         "hash-ring",
         "hash-table",
         "lock-service",
+        "model-store",
         "multi-paxos",
         "paxos",
         "primary-backup",

@@ -283,8 +283,8 @@ impl Protocol for RaftRs {
 
     /// A leader notices only after up to two election timeouts that it has lost its majority, but the others wait for
     /// one. So a lease does not even prevent stale reads if all clocks are perfect.
-    fn not_guaranteed(config: &Config) -> &'static [&'static str] {
-        if config.reads == Reads::Lease { &["replies-match-model", "linearizable"] } else { &[] }
+    fn not_guaranteed(config: &Config) -> Vec<&'static str> {
+        if config.reads == Reads::Lease { vec!["replies-match-model", "linearizable"] } else { Vec::new() }
     }
 
     fn config_schema() -> Option<serde_json::Value> {

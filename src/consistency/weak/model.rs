@@ -62,7 +62,7 @@ impl Model {
     }
 
     /// Returns the name without the bound.
-    pub fn name(self) -> &'static str {
+    pub const fn name(self) -> &'static str {
         match self {
             Model::Linearizable => "linearizable",
             Model::Sequential => "sequential",
@@ -80,7 +80,7 @@ impl Model {
     }
 
     /// Returns the meaning in one sentence.
-    pub fn meaning(self) -> &'static str {
+    pub const fn meaning(self) -> &'static str {
         match self {
             Model::Linearizable => "each operation takes effect at one moment between its call and its return",
             Model::Sequential => "all operations have one order, which keeps each session's",
@@ -101,7 +101,7 @@ impl Model {
     }
 
     /// Returns the publications that define the model.
-    pub fn source(self) -> &'static str {
+    pub const fn source(self) -> &'static str {
         match self {
             Model::Linearizable => "Herlihy & Wing 1990; decided as in Gibbons & Korach 1997",
             Model::Sequential => "Lamport 1979",

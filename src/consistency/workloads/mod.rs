@@ -4,6 +4,7 @@
 //! `final-read` comes after the faults have healed and the system has had time to converge.
 
 mod bank;
+mod convergent;
 mod counter;
 mod kafka;
 mod monotonic;

@@ -1,7 +1,7 @@
 //! The list of workloads, and the detection of a history's workload.
 
 use super::report::Report;
-use super::{bank, counter, kafka, monotonic, queue, set, unique_ids};
+use super::{bank, convergent, counter, kafka, monotonic, queue, set, unique_ids};
 use crate::consistency::history::{BadLine, History, Operation, Value};
 use std::collections::BTreeMap;
 
@@ -29,6 +29,8 @@ pub enum Workload {
     Kafka,
     /// Numbers that only grow.
     Monotonic,
+    /// Replicas that return only written values, and agree in the end.
+    Convergent,
 }
 
 /// Settings of the checkers.
@@ -54,6 +56,7 @@ impl Workload {
         ("unique-ids", Workload::UniqueIds),
         ("kafka", Workload::Kafka),
         ("monotonic", Workload::Monotonic),
+        ("convergent", Workload::Convergent),
     ];
 
     /// Returns the name on the command line.
@@ -70,6 +73,7 @@ impl Workload {
             Workload::TotalQueue => &["enqueue", "dequeue", "drain"],
             Workload::UniqueIds => &["generate"],
             Workload::Kafka => kafka::OPERATIONS,
+            Workload::Convergent => convergent::OPERATIONS,
             Workload::Monotonic => &["inc", "read", FINAL_READ],
         }
     }
@@ -95,6 +99,7 @@ impl Workload {
             Workload::UniqueIds => true,
             Workload::Kafka => all().any(kafka::sends_or_polls),
             Workload::Monotonic => has("inc"),
+            Workload::Convergent => has(FINAL_READ) && has("put"),
         };
         let mut workloads = Workload::ALL.iter().map(|(_, workload)| *workload);
         workloads
@@ -128,6 +133,7 @@ impl Workload {
                 Workload::TotalQueue => queue::check(operations, &mut report)?,
                 Workload::UniqueIds => unique_ids::check(operations, &mut report),
                 Workload::Kafka => kafka::check(operations, &mut report)?,
+                Workload::Convergent => convergent::check(operations, history, &mut report)?,
                 Workload::Monotonic => monotonic::check(operations, &mut report)?,
             }
         }

@@ -299,7 +299,7 @@ impl<F: FamilySpec> Clients<F> {
         self.ended = counts.then_some((ended, waiting));
         match &stage {
             Stage::Ok(reply) => {
-                self.generator.learn(&open.op, Some(reply));
+                self.generator.learn_for(id, &open.op, Some(reply));
                 self.count.done += 1;
                 self.blocked.done += u64::from(is_blocked);
                 self.count.latencies.push(now - open.begun);
@@ -317,7 +317,7 @@ impl<F: FamilySpec> Clients<F> {
             }
             Stage::Fail => self.count.refused += 1,
             Stage::Info => {
-                self.generator.learn(&open.op, None);
+                self.generator.learn_for(id, &open.op, None);
                 self.count.unknown += 1;
                 client.process += clients;
             }

@@ -253,4 +253,8 @@ pub struct Summary {
     pub checked: Vec<(&'static str, u64)>,
     /// The checks that were left out because the protocol does not promise to pass them with its configuration.
     pub not_guaranteed: Vec<&'static str>,
+    /// The consistency model that the run should violate, with the evidence if it does.
+    pub stronger: Option<(&'static str, Option<String>)>,
+    /// The numbers that the oracle has counted.
+    pub counted: Vec<(&'static str, u64)>,
 }

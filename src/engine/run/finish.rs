@@ -118,6 +118,7 @@ impl<N: Node<Family: FamilySpec>> Cluster<N> {
             reached: judge.reached(),
             covered: judge.covered.clone(),
             sometimes: judge.oracle().sometimes(),
+            counted: judge.oracle().counted(),
             skipped: 0,
             checked: judge.checked(),
             ..Summary::of_nothing(ending)
@@ -162,6 +163,8 @@ impl Summary {
             leader_changes: None,
             doubts: None,
             not_guaranteed: Vec::new(),
+            stronger: None,
+            counted: Vec::new(),
             reached: Vec::new(),
             covered: Coverage::default(),
             sometimes: Default::default(),

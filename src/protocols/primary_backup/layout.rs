@@ -48,8 +48,8 @@ impl Layout for PrimaryToBackups {
     }
 
     /// A failover can lose writes that were answered early.
-    fn not_guaranteed(config: &Config) -> &'static [&'static str] {
-        if config.replication == Replication::Sync { &[] } else { &["linearizable", "replies-match-model"] }
+    fn not_guaranteed(config: &Config) -> Vec<&'static str> {
+        if config.replication == Replication::Sync { Vec::new() } else { vec!["linearizable", "replies-match-model"] }
     }
 
     fn check(config: &Config, servers: u32) -> Result<(), (&'static str, String)> {

@@ -6,6 +6,7 @@ use crate::parts::quorum::Tally;
 use crate::parts::reads::PendingReads;
 use crate::protocols::raft::Disk;
 use crate::spec::replicated_log::{Configuration, Index, NodeSet, Term};
+use crate::spec::store::{Element, Key};
 use serde::Serialize;
 use std::fmt;
 
@@ -134,6 +135,11 @@ impl Raft {
     /// Returns the index of the last applied entry. Protocols that run on top of Raft use it to execute new entries.
     pub fn applied(&self) -> Index {
         self.applied
+    }
+
+    /// Returns the value of a key after the applied entries. It may be outdated.
+    pub fn value(&self, key: Key) -> Vec<Element> {
+        self.machine.value(key)
     }
 
     /// Returns the leader of the current term, if known. It may be this node.

@@ -155,8 +155,8 @@ impl Protocol for RedisCache {
     }
 
     /// Without leases, an old value can enter the cache.
-    fn not_guaranteed(config: &Config) -> &'static [&'static str] {
-        if config.leases { &[] } else { &["no-late-fill"] }
+    fn not_guaranteed(config: &Config) -> Vec<&'static str> {
+        if config.leases { Vec::new() } else { vec!["no-late-fill"] }
     }
 
     fn needs(config: &Config, nodes: u32) -> Vec<Need> {

@@ -118,9 +118,9 @@ pub trait Layout: Copy + Debug + Eq + Hash + 'static {
     /// See [`Protocol::features`](crate::node::Protocol::features).
     fn features() -> Vec<Feature>;
     /// See [`Protocol::not_guaranteed`](crate::node::Protocol::not_guaranteed).
-    fn not_guaranteed(config: &Self::Config) -> &'static [&'static str] {
+    fn not_guaranteed(config: &Self::Config) -> Vec<&'static str> {
         let _ = config;
-        &[]
+        Vec::new()
     }
     /// Checks the settings that only this protocol has, for a number of servers with a copy.
     ///

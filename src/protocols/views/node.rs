@@ -172,7 +172,7 @@ impl<L: Layout> Protocol for ViewNode<L> {
         check_hosted(L::raft(config), shared.view_servers)
     }
 
-    fn not_guaranteed(config: &L::Config) -> &'static [&'static str] {
+    fn not_guaranteed(config: &L::Config) -> Vec<&'static str> {
         L::not_guaranteed(config)
     }
 

@@ -1,6 +1,6 @@
 //! Creates the files of a chart.
 
-use crate::experiment::{ChartKind, Drawn, Experiment, Measured};
+use crate::experiment::{ChartKind, Drawn, Experiment, Measured, drawn};
 use crate::report::chart::{compose, csv, distribution, paint, picture::Picture, timeline};
 use crate::report::json::ENGINE;
 use crate::scenario::Finished;
@@ -31,8 +31,17 @@ pub fn of_measured(experiment: &Experiment, measured: &Measured, numbers: &[Draw
         (true, _) | (_, ChartKind::Heat | ChartKind::Step) => "no interval",
         _ => "95 % intervals",
     };
-    let picture = compose::compose(experiment, numbers, caption(experiment, interval));
-    painted(&picture, csv::of_points(experiment, numbers))
+    let mut picture = compose::compose(experiment, numbers, caption(experiment, interval));
+    let mut csv = csv::of_points(experiment, numbers);
+    if let Some((below, measured)) = experiment.below.as_ref().zip(measured.below.as_ref()) {
+        let numbers = drawn(below, measured);
+        let mut second = compose::compose(below, &numbers, Vec::new());
+        second.legend.retain(|entry| !picture.legend.contains(entry));
+        picture.legend.extend(second.legend);
+        picture.panels.extend(second.panels);
+        csv.extend(csv::of_points(below, &numbers).lines().skip(1).map(|line| format!("below-{line}\n")));
+    }
+    painted(&picture, csv)
 }
 
 /// Creates the chart of a single run.

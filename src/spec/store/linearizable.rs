@@ -11,15 +11,18 @@ use crate::spec::history_check::{Checked, Failure, HistoryCheck};
 use crate::spec::store::{Element, Key, Op, Reply};
 type StoreEvent = Event<Op, Reply>;
 
+/// The description of the check.
+pub const LINEARIZABLE: Invariant = Invariant {
+    name: "linearizable",
+    meaning: "one order of all operations explains all results, with each operation between its call and its \
+              return",
+    source: "Herlihy & Wing 1990, section 2; checked for each key, at the end of the run",
+};
+
 /// Creates the check `linearizable` for a family whose clients use a store.
 pub const fn linearizable_check<F: Family<Op = Op, Reply = Reply>>(guaranteed: bool) -> HistoryCheck<F> {
     HistoryCheck {
-        invariant: Invariant {
-            name: "linearizable",
-            meaning: "one order of all operations explains all results, with each operation between its call and its \
-                      return",
-            source: "Herlihy & Wing 1990, section 2; checked for each key, at the end of the run",
-        },
+        invariant: LINEARIZABLE,
         guaranteed,
         check: |history| {
             let OnStore { verdict, keys, .. } = linearizable(history);

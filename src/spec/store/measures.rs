@@ -5,20 +5,20 @@ use crate::spec::history::{Event, Stage};
 use crate::spec::measure::{Measure, MeasureInfo, Sample, Unit};
 use crate::spec::store::regular::regular;
 use crate::spec::store::{Element, Key, Op, Reply};
+/// The description of [`stale_reads`].
+pub const STALE_READS: MeasureInfo = MeasureInfo {
+    name: "stale-reads",
+    about: "The share of the reads that missed a write that was complete before they began. With \
+            `written_before`, only reads that begin after that time count, of keys last written before it",
+    title: "stale reads",
+    unit: Unit::Share,
+    is_root: false,
+    times: &["written_before"],
+};
+
 /// Creates the measure `stale-reads` for a family whose clients use a store.
 pub const fn stale_reads_measure<F: Family<Op = Op, Reply = Reply>>() -> Measure<F> {
-    Measure {
-        info: MeasureInfo {
-            name: "stale-reads",
-            about: "The share of the reads that missed a write that was complete before they began. With \
-                    `written_before`, only reads that begin after that time count, of keys last written before it",
-            title: "stale reads",
-            unit: Unit::Share,
-            is_root: false,
-            times: &["written_before"],
-        },
-        sample: |history, arguments| stale_reads(history, arguments.time("written_before")),
-    }
+    Measure { info: STALE_READS, sample: |history, arguments| stale_reads(history, arguments.time("written_before")) }
 }
 
 /// Creates the measure `lost-writes` for a family whose clients use a store.
@@ -65,7 +65,7 @@ fn is_plain(history: &[StoreEvent]) -> bool {
 ///
 /// With `written_before`, a read counts only if it began after that time, and if the last write to its key was complete
 /// before it.
-fn stale_reads(history: &[StoreEvent], written_before: Option<Nanos>) -> Sample {
+pub fn stale_reads(history: &[StoreEvent], written_before: Option<Nanos>) -> Sample {
     if !is_plain(history) {
         return Sample::Nothing;
     }

@@ -6,5 +6,6 @@ pub mod measures;
 mod operations;
 pub mod recorded;
 pub mod regular;
+pub mod sessions;
 
 pub use operations::{Element, Key, Load, Model, OPERATIONS, Op, Reply, UNKNOWN_WRITES_MAX, parse_op};

@@ -244,23 +244,40 @@ struct Slot {
     last_seen: Element,
 }
 
+impl<F: Family<Op = Op, Reply = Reply>> Generator<F> for Load {
+    fn new(keys: u32) -> Self {
+        Load::on(keys)
+    }
+
+    fn draw(&mut self, kind: usize, _: ClientId, draws: &mut Stream) -> Op {
+        self.next(OPERATIONS[kind], draws)
+    }
+
+    fn learn(&mut self, op: &Op, reply: Option<&Reply>) {
+        self.ended(op, reply);
+    }
+}
+
 impl Load {
     fn slot_of(&mut self, key: Key) -> Option<&mut Slot> {
         self.slots.iter_mut().find(|slot| slot.key == key)
     }
-}
 
-impl<F: Family<Op = Op, Reply = Reply>> Generator<F> for Load {
-    fn new(keys: u32) -> Self {
+    /// Creates a workload on this number of keys.
+    pub fn on(keys: u32) -> Self {
         let slots = (0..keys).map(|k| Slot { key: Key(k), unknown_writes: 0, last_seen: Element(0) }).collect();
         Load { slots, next_element: 1, next_key: keys }
     }
 
-    fn draw(&mut self, kind: usize, _client: ClientId, draws: &mut Stream) -> Op {
+    /// Draws an operation.
+    ///
+    /// # Panics
+    /// Panics if the name is not one of [`OPERATIONS`].
+    pub fn next(&mut self, name: &str, draws: &mut Stream) -> Op {
         let slot = &self.slots[draws.below(self.slots.len() as u64) as usize];
         let (key, expected, element) = (slot.key, slot.last_seen, Element(self.next_element));
         self.next_element += 1;
-        match OPERATIONS[kind] {
+        match name {
             "get" => Op::Get(key),
             "put" => Op::Put(key, element),
             "delete" => Op::Delete(key),
@@ -270,7 +287,8 @@ impl<F: Family<Op = Op, Reply = Reply>> Generator<F> for Load {
         }
     }
 
-    fn learn(&mut self, op: &Op, reply: Option<&Reply>) {
+    /// Receives the result of an operation, or `None` if it is unknown.
+    pub fn ended(&mut self, op: &Op, reply: Option<&Reply>) {
         let fresh = Key(self.next_key);
         let Some(slot) = self.slot_of(op.key()) else { return };
         match (op, reply) {

@@ -65,8 +65,8 @@ impl<const LOG: bool> Protocol for Host<LOG> {
         Ok(())
     }
 
-    fn not_guaranteed(_: &Config) -> &'static [&'static str] {
-        &["durable-before-send"]
+    fn not_guaranteed(_: &Config) -> Vec<&'static str> {
+        vec!["durable-before-send"]
     }
 
     fn survives_crashes(config: &Config) -> bool {

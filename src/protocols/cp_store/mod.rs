@@ -1,0 +1,20 @@
+//! A store that stays linearizable during partitions: only the side with a majority answers.
+//!
+//! **The problem.** A node that cannot reach a majority does not know whether its values are current. This store then
+//! refuses or stays silent. [`ap_store`](super::ap_store) makes the other choice, and has the same clients.
+//!
+//! **The papers.** Gilbert & Lynch 2002, section 3. Ongaro & Ousterhout 2014, section 8. The registers are the state
+//! machine of [`raft`](super::raft), which runs inside each node with all its options.
+//!
+//! **Messages.** Clients can use any node. A follower sends the request to its leader (`Forward`), which answers with
+//! `Result`. A client therefore gets an answer only if its own node is connected to a leader with a majority.
+//!
+//! **What is durable.** The term, vote, log and snapshot of Raft.
+//!
+//! **What is left out.** Changes of the members. The checks of replicated logs run in the protocol `raft`.
+
+mod bugs;
+mod node;
+
+pub use bugs::Bug;
+pub use node::{Config, CpStore};
