@@ -36,6 +36,7 @@ pub fn built_in() -> Vec<Entry> {
         explorable_entry::<protocols::redis_lock::RedisLock>("redis-lock"),
         entry::<protocols::redlock::Redlock>("redlock"),
         explorable_entry::<protocols::replicated_commit::ReplicatedCommit>("replicated-commit"),
+        entry::<protocols::sharded_log::ShardedLog>("sharded-log"),
         explorable_entry::<protocols::three_phase_commit::ThreePhaseCommit>("three-phase-commit"),
         explorable_entry::<protocols::two_phase_commit::TwoPhaseCommit>("two-phase-commit"),
     ]

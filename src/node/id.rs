@@ -8,6 +8,18 @@ use std::fmt;
 pub struct NodeId(u32);
 
 impl NodeId {
+    /// Returns the position of this node in a group that begins at `first`. After the last of all `nodes` comes n1.
+    #[must_use]
+    pub const fn counted_from(self, first: NodeId, nodes: u32) -> NodeId {
+        NodeId((self.0 + nodes - first.0) % nodes)
+    }
+
+    /// Returns the node at this position of such a group.
+    #[must_use]
+    pub const fn after(self, first: NodeId, nodes: u32) -> NodeId {
+        NodeId((self.0 + first.0) % nodes)
+    }
+
     /// Creates the id of the node at `index`, counted from 0.
     pub const fn new(index: u32) -> Self {
         NodeId(index)
@@ -138,7 +150,7 @@ debug_is_display!(NodeId, ClientId, RequestId);
 serialised_as_text!(NodeId, ClientId, RequestId);
 
 /// Parses a name such as `n3` or `c3`: the letter and a number from 1.
-fn parse_numbered(text: &str, letter: char, what: &str) -> Result<u32, String> {
+pub(crate) fn parse_numbered(text: &str, letter: char, what: &str) -> Result<u32, String> {
     let wrong =
         || format!("`{text}` is not a valid {what}: expected `{letter}` and a number from 1, such as `{letter}3`");
     let number: u32 = text.strip_prefix(letter).ok_or_else(wrong)?.parse().map_err(|_| wrong())?;

@@ -37,7 +37,7 @@ pub use digest::Digest;
 pub use feature::Feature;
 pub use foreign::{Foreign, Wrapped};
 pub use id::{ClientId, NodeId, RequestId};
-pub(crate) use id::{debug_is_display, debug_is_inner, deserialised_from_text, serialised_as_text};
+pub(crate) use id::{debug_is_display, debug_is_inner, deserialised_from_text, parse_numbered, serialised_as_text};
 pub use part::{Answers, Hosts};
 pub use planted::{BugCount, Bugs, PlantedBug, planted_bugs};
 pub use protocol::{Deadline, Delays, FinalReads, Need, Protocol, StateConstraint, schema_of};

@@ -4,7 +4,7 @@
 //! facts of its parts in its own types. It lends its context to a part for one handler call, and gets the replies of
 //! the part back. They go to the host and not to a client, because the host itself can make requests to its parts.
 
-use crate::node::{Context, Effect, Fact, Node, Outcome, Record, Reply, RequestId, StepEnv};
+use crate::node::{Context, Effect, Fact, Node, NodeId, Outcome, Record, Reply, RequestId, StepEnv};
 
 /// The replies of a part in one step, in order. The host passes them on or acts on them.
 pub type Answers<P> = Vec<(RequestId, Outcome<Reply<P>>)>;
@@ -19,10 +19,15 @@ pub trait Hosts<P: Node>: Node {
 
     /// Returns the configuration of a part from that of the host.
     fn part_config(key: Self::Key, config: &Self::Config) -> &P::Config;
-    /// Returns the number of nodes that run a part, out of the `nodes` nodes of the cluster. They are the first ones.
+    /// Returns the number of nodes that run a part, out of the `nodes` nodes of the cluster.
     fn part_nodes(key: Self::Key, config: &Self::Config, nodes: u32) -> u32 {
         let _ = (key, config);
         nodes
+    }
+    /// Returns the first node that runs a part. The others follow it, and the part calls them n1, n2, and so on.
+    fn first_node(key: Self::Key, config: &Self::Config, nodes: u32) -> NodeId {
+        let _ = (key, config, nodes);
+        NodeId::new(0)
     }
     /// Returns the data of a part from that of the host.
     fn part_stable(key: Self::Key, stable: &mut Self::Stable) -> &mut P::Stable;
@@ -48,9 +53,9 @@ impl<N: Node> Context<'_, N> {
         N: Hosts<P>,
     {
         let env = self.env();
-        let mut effects = Vec::new();
+        let (mut effects, first) = (Vec::new(), N::first_node(key, env.config, env.nodes));
         let value = step(&mut Context::new(StepEnv {
-            id: env.id,
+            id: env.id.counted_from(first, env.nodes),
             nodes: N::part_nodes(key, env.config, env.nodes),
             now: env.now,
             now_read: env.now_read,
@@ -67,7 +72,9 @@ impl<N: Node> Context<'_, N> {
             let effect = match effect {
                 // The data of the part is inside the host's, so it has changed already.
                 Effect::Write { record, barrier } => Effect::Write { record: N::record(key, record), barrier },
-                Effect::Send { to, message } => Effect::Send { to, message: N::message(key, message, env.stable) },
+                Effect::Send { to, message } => {
+                    Effect::Send { to: to.after(first, env.nodes), message: N::message(key, message, env.stable) }
+                }
                 Effect::Fact(fact) => match N::fact(key, fact) {
                     Some(fact) => Effect::Fact(fact),
                     None => continue,

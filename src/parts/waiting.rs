@@ -37,6 +37,11 @@ impl<T> Waiting<T> {
         self.0.remove(&client)
     }
 
+    /// Iterates over the states of the requests, to change them.
+    pub fn states_mut(&mut self) -> impl Iterator<Item = &mut T> {
+        self.0.values_mut().map(|(_, state)| state)
+    }
+
     /// Iterates over the requests.
     pub fn iter(&self) -> impl ExactSizeIterator<Item = &(RequestId, T)> {
         self.0.values()

@@ -18,6 +18,7 @@ pub mod redis_cache;
 pub mod redis_lock;
 pub mod redlock;
 pub mod replicated_commit;
+pub mod sharded_log;
 pub mod three_phase_commit;
 pub mod two_phase_commit;
 pub mod views;

@@ -108,6 +108,7 @@ impl JsonSchema for Target {
         let words = Target::words();
         let mut any: Vec<Value> = words.map(|(word, about)| json!({ "const": word, "description": about })).collect();
         any.push(json!({ "type": "string", "pattern": "^n[1-9][0-9]*$", "description": "This node." }));
+        any.push(json!({ "type": "string", "pattern": "^leader of g[0-9]+$", "description": "A group's leader." }));
         json_schema!({ "description": "The nodes that a fault affects.", "anyOf": any })
     }
 }

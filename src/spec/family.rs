@@ -153,6 +153,8 @@ pub trait FamilySpec: Family<Fact: Serialize, Op: Display, Reply: Serialize + Di
 
     /// Whether a node can be a leader. If so, faults can target the leader.
     const HAS_LEADERS: bool;
+    /// Whether [`FamilySpec::leads_group`] is implemented. If so, faults can target the leader of a group.
+    const HAS_GROUPS: bool = false;
     /// Whether [`FamilySpec::doubt`] is implemented. If so, scenarios can limit how long a node is in doubt.
     const HAS_DOUBTS: bool = false;
     /// The facts that named plans of faults react to. A plan that needs a missing one does not support the family.
@@ -175,6 +177,11 @@ pub trait FamilySpec: Family<Fact: Serialize, Op: Display, Reply: Serialize + Di
     fn can_be_required(fact: &Self::Fact) -> bool;
     /// Returns what the fact says about the leadership of its node. Always `None` in families without leaders.
     fn leads(fact: &Self::Fact) -> Option<Leadership>;
+    /// Returns the same for a cluster with several groups, with the number of the group.
+    fn leads_group(fact: &Self::Fact) -> Option<(u32, Leadership)> {
+        let _ = fact;
+        None
+    }
     /// Returns what the fact says about a wait for the decision of others.
     fn doubt(fact: &Self::Fact) -> Option<Doubt> {
         let _ = fact;

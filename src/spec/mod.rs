@@ -23,6 +23,7 @@ pub mod quorum_core;
 pub mod replicated_log;
 pub mod replicated_store;
 pub mod scoped;
+pub mod sharded_store;
 pub mod shared_objects;
 pub mod sometimes;
 pub mod store;

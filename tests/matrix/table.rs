@@ -63,6 +63,7 @@ pub fn tables() -> Vec<Table> {
         "redlock",
         "replicated-commit",
         "replicated-commit-via-raft",
+        "sharded-log",
         "three-phase-commit",
         "two-phase-commit",
     ];

@@ -4,6 +4,7 @@ pub(crate) mod active;
 pub mod crash_point;
 pub mod declared;
 pub(crate) mod frozen;
+pub(crate) mod group_leaders;
 pub mod plan;
 pub mod survivors;
 pub(crate) mod triggers;

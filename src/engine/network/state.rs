@@ -2,7 +2,7 @@
 
 use crate::engine::network::links::{Fate, Gone, Links};
 use crate::engine::network::model::{LinkModel, NetworkModel};
-use crate::engine::observe::trace::Sent;
+use crate::engine::observe::trace::{Sent, kind_of_value};
 use crate::engine::overrides::{Draws, End};
 use crate::node::{Nanos, NodeId, Purpose};
 
@@ -50,6 +50,10 @@ struct Changed {
     fault: usize,
     /// The affected directed links, or `None` for all links.
     sides: Option<Vec<(Vec<NodeId>, Vec<NodeId>)>>,
+    /// The affected kinds of messages. Empty for all kinds.
+    kinds: Vec<String>,
+    /// Whether the message that is being sent has one of these kinds.
+    is_selected: bool,
     /// Whether the change has affected a message so far.
     effective: bool,
 }
@@ -59,7 +63,7 @@ impl Changed {
         let within = |sides: &Vec<(Vec<NodeId>, Vec<NodeId>)>| {
             sides.iter().any(|(senders, receivers)| senders.contains(&from) && receivers.contains(&to))
         };
-        self.sides.as_ref().is_none_or(within)
+        self.is_selected && self.sides.as_ref().is_none_or(within)
     }
 }
 
@@ -122,6 +126,15 @@ impl Network {
         let (number, arrives) = self.links.fate_fast(from.index(), to.index(), now, model);
         self.traffic.lost += u64::from(arrives.is_none());
         (number, arrives)
+    }
+
+    /// Determines which changes affect the kind of the next message.
+    pub fn select(&mut self, message: &dyn std::fmt::Debug) {
+        for changed in self.changed.iter_mut().filter(|changed| !changed.kinds.is_empty()) {
+            let kind = kind_of_value(&message);
+            changed.is_selected =
+                changed.kinds.iter().any(|name| *name == kind || kind.split(':').any(|part| part == name));
+        }
     }
 
     /// Sends a message of `size` bytes. Returns its fate, and the summary of its fate for the trace.
@@ -276,8 +289,14 @@ impl Network {
     }
 
     /// Changes the properties of some directed links, or of all links.
-    pub fn change(&mut self, by: usize, fault: usize, sides: Option<Vec<(Vec<NodeId>, Vec<NodeId>)>>) {
-        self.changed.push(Changed { by, fault, sides, effective: false });
+    pub fn change(
+        &mut self,
+        by: usize,
+        fault: usize,
+        sides: Option<Vec<(Vec<NodeId>, Vec<NodeId>)>>,
+        kinds: Vec<String>,
+    ) {
+        self.changed.push(Changed { by, fault, sides, kinds, is_selected: true, effective: false });
         self.look_whether_quiet();
     }
 

@@ -66,6 +66,7 @@ impl<N: Node<Family: FamilySpec>> TimedRun<'_, N> {
         match whom {
             Whom::Nodes(nodes) => Some(nodes.clone()),
             Whom::Leader => self.transport.leader().map(|leader| vec![leader]),
+            Whom::LeaderOf(group) => self.transport.group_leaders.of(*group).map(|leader| vec![leader]),
             Whom::Emitter => Some(emitter.into_iter().collect()),
             Whom::Follower(order) => {
                 let leader = self.transport.leader()?;
@@ -223,7 +224,10 @@ impl<N: Node<Family: FamilySpec>> TimedRun<'_, N> {
 
     fn degrade(&mut self, by: usize, links: Option<Links>, nodes: &[NodeId]) {
         let sides = links.map(|links| links.ends(self.setup.nodes, nodes));
-        self.transport.network.change(by, self.plan[by].fault, sides);
+        let fault = self.plan[by].fault;
+        let kinds =
+            if let Fault::Degrade(degrade) = &self.setup.faults[fault] { degrade.messages.clone() } else { Vec::new() };
+        self.transport.network.change(by, fault, sides, kinds);
     }
 
     fn swizzle(&mut self, planned: usize, windows: &[(NodeId, Nanos, Nanos)]) {

@@ -5,6 +5,7 @@ use crate::engine::cluster::disk::Loss;
 use crate::engine::cluster::nodes::Transport;
 use crate::engine::cluster::timers::{Popped, Timers};
 use crate::engine::faults::active::ActiveFaults;
+use crate::engine::faults::group_leaders::GroupLeaders;
 use crate::engine::faults::plan::{NodeFault, Window};
 use crate::engine::faults::triggers::Triggers;
 use crate::engine::network::held::Holds;
@@ -56,6 +57,7 @@ pub(in crate::engine) struct TimedTransport<N: Node> {
     triggers: Triggers,
     /// Planned faults that wait for a leader.
     pub awaiting_leader: Vec<usize>,
+    pub group_leaders: GroupLeaders,
     /// The crash that each node is about to suffer.
     pub pending_crashes: Vec<Option<PendingCrash>>,
     /// Occurrences that had an effect and have not been counted yet.
@@ -107,6 +109,7 @@ impl<N: Node<Family: FamilySpec>> TimedTransport<N> {
             doubts: Doubts::default(),
             triggers,
             awaiting_leader: Vec::new(),
+            group_leaders: GroupLeaders::default(),
             pending_crashes: vec![None; count],
             effective: Vec::new(),
             crashed_nodes: Vec::new(),
@@ -130,6 +133,13 @@ impl<N: Node<Family: FamilySpec>> TimedTransport<N> {
     /// Returns the leader and the time since which it has led.
     pub fn led(&self) -> Option<(NodeId, Nanos)> {
         self.leader().zip(self.led_since)
+    }
+
+    /// Tries the faults again that wait for a leader.
+    fn retry_faults(&mut self, now: Nanos) {
+        for planned in std::mem::take(&mut self.awaiting_leader) {
+            self.queue.push(now, Event::Fault { planned });
+        }
     }
 
     fn leads_no_more(&mut self, node: NodeId, now: Nanos) {
@@ -165,6 +175,7 @@ impl<N: Node<Family: FamilySpec>> TimedTransport<N> {
     #[inline(never)]
     fn send_slow(&mut self, now: Nanos, from: NodeId, to: NodeId, message: N::Message) -> (Sent, u64) {
         let size = if self.network.sizes_count { size_of(&message) } else { 0 };
+        self.network.select(&message);
         let (fate, sent) = self.network.send(now, from, to, size);
         let number = fate.number;
         for at in [fate.copy_arrives, fate.replayed].into_iter().flatten() {
@@ -294,6 +305,9 @@ impl<N: Node<Family: FamilySpec>> Transport<N> for TimedTransport<N> {
             let moment = Moment { now, step: 0, led: self.led() };
             self.liveness.obligation(node, obligation, moment);
         }
+        if N::Family::leads_group(fact).is_some_and(|change| self.group_leaders.see(node, change)) {
+            self.retry_faults(now);
+        }
         let term = match N::Family::leads(fact) {
             None => return,
             Some(Leadership::Ends(term)) => {
@@ -314,9 +328,7 @@ impl<N: Node<Family: FamilySpec>> Transport<N> for TimedTransport<N> {
             self.measures.elected(node);
         }
         self.liveness.note_leader(Moment { now, step: 0, led: self.led() });
-        for planned in std::mem::take(&mut self.awaiting_leader) {
-            self.queue.push(now, Event::Fault { planned });
-        }
+        self.retry_faults(now);
     }
 
     #[inline]
@@ -346,6 +358,7 @@ impl<N: Node<Family: FamilySpec>> Transport<N> for TimedTransport<N> {
         self.timers[node.index()].cancel_all();
         self.disturbed = true;
         self.leads_no_more(node, now);
+        self.group_leaders.crashed(node);
         self.blocked[node.index()] = None;
         self.crashed_nodes.push(node);
         if let Some(crash) = self.pending_crashes[node.index()].take() {

@@ -58,7 +58,7 @@ impl HostsLog for CompareAndSwapLock {
     type Group = ();
     type Command = Swap;
 
-    fn raft_config(config: &Config) -> &raft::Config {
+    fn log_config(config: &Config) -> &raft::Config {
         &config.raft
     }
     fn replicas(config: &Config, _: u32) -> u32 {

@@ -78,7 +78,7 @@ impl HostsLog for LockService {
     type Group = ();
     type Command = Command;
 
-    fn raft_config(config: &Config) -> &raft::Config {
+    fn log_config(config: &Config) -> &raft::Config {
         &config.raft
     }
     fn replicas(config: &Config, _: u32) -> u32 {

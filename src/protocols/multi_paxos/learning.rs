@@ -98,7 +98,9 @@ impl MultiPaxos {
             self.apply_next(cx);
         }
         self.answer_reads(cx);
-        self.compact(cx);
+        if !self.is_hosted {
+            self.compact(cx);
+        }
         self.proceed(cx);
     }
 

@@ -57,6 +57,7 @@ mod config;
 mod configurations;
 mod election;
 mod features;
+mod hosted;
 mod learning;
 mod message;
 mod node;

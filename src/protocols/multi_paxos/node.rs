@@ -14,17 +14,8 @@ use crate::protocols::multi_paxos::{
 use crate::spec::replicated_log::{Command, Configuration, Entry, Index, LogFact, ReplicatedLog, Term};
 use crate::spec::store::Op;
 
-impl Node for MultiPaxos {
-    type Family = ReplicatedLog;
-    type Config = Config;
-    type Stable = Disk;
-    type Message = Message;
-    type Timer = Timer;
-    type View = View;
-
-    /// A node starts as a follower and applies the log up to the commit index on its disk. If the members can change,
-    /// the log of each first member starts with the first configuration, as a chosen entry of term t0.
-    fn start(cx: &mut Context<Self>) -> Self {
+impl MultiPaxos {
+    pub(super) fn start_as(is_hosted: bool, cx: &mut Context<Self>) -> Self {
         let first = cx.config().first_members(cx.nodes());
         let pristine = cx.stable().promised == Term(0) && cx.stable().last_index() == Index(0);
         if let (true, Some(members)) = (pristine, first)
@@ -34,6 +25,7 @@ impl Node for MultiPaxos {
             cx.write(Change::Decide { index: Index(1), entry: Entry { term: Term(0), command } });
         }
         let mut node = MultiPaxos {
+            is_hosted,
             role: Role::Follower,
             leader: None,
             heard: Term(0),
@@ -55,6 +47,21 @@ impl Node for MultiPaxos {
             node.lead(Phase1::default(), cx);
         }
         node
+    }
+}
+
+impl Node for MultiPaxos {
+    type Family = ReplicatedLog;
+    type Config = Config;
+    type Stable = Disk;
+    type Message = Message;
+    type Timer = Timer;
+    type View = View;
+
+    /// A node starts as a follower and applies the log up to the commit index on its disk. If the members can change,
+    /// the log of each first member starts with the first configuration, as a chosen entry of term t0.
+    fn start(cx: &mut Context<Self>) -> Self {
+        Self::start_as(false, cx)
     }
 
     fn on_message(&mut self, from: NodeId, message: Message, cx: &mut Context<Self>) {

@@ -198,6 +198,8 @@ pub struct MultiPaxos {
     /// The last slot that the store has applied.
     pub(super) applied: Index,
     pub(super) machine: Machine,
+    /// Whether a host must execute the entries before a snapshot may replace them.
+    pub(super) is_hosted: bool,
     /// The members of the slots after `commit`. `None` if all nodes are permanent members.
     pub(super) members: Option<Configurations>,
 }

@@ -41,7 +41,7 @@ impl Raft {
         }
         if self.applied > cx.stable().snapshot_index() && cx.sometimes(cx.config().sometimes.snapshot_now) {
             self.compact_if_due(1, cx);
-        } else if let Some(every) = cx.config().snapshot_every {
+        } else if let Some(every) = cx.config().snapshot_every.filter(|_| !self.is_hosted) {
             self.compact_if_due(every, cx);
         }
         self.answer_reads(cx);

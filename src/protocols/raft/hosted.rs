@@ -1,117 +1,105 @@
-//! Raft inside other protocols: a replicated log of their own commands.
+//! Raft, or another [`Consensus`], inside other protocols: a replicated log of their own commands.
 //!
-//! An entry of Raft's log refers to its command by a unique request id. The command travels with the entry and is
+//! An entry of the log refers to its command by a unique request id. The command travels with the entry and is
 //! written to disk before it. The operation on Raft's own store is only a placeholder.
 //!
 //! **How to use it.** A node that contains logs implements [`HostsLog`] and has a [`Replica`] for each of them. After
 //! each message and timer, it executes everything that [`Replica::next`] returns. Its state is then the same on every
-//! node, and it comes back after a restart, because the log is executed again from the start.
+//! node, and it comes back after a restart, because the log is executed again. A snapshot is one more command, which
+//! replaces the whole state: see [`Replica::compact`].
 //!
-//! **What is left out.** The logs have no snapshots, and all commands are kept, even if their entry was truncated.
-//! There are no membership changes, leadership transfers or lazy appends.
+//! **What is left out.** Membership changes, leadership transfers and lazy appends.
 
-use crate::node::{
-    Context, Deadline, Fact, Hosts, Node, NodeId, NotDurable, Outcome, Record, RequestId, Requires, SortedMap, Stable,
-};
-use crate::protocols::raft::{Change, Config, Disk, Message, Raft, Timer};
-use crate::spec::replicated_log::{self, Entry, Index, LogFact};
-use crate::spec::store::{Key, Op};
+use super::hosted_log::{Log, LogChange, LogMessage, PLACEHOLDER, names_in, snapshot_name};
+use super::{Config, Consensus, Raft};
+use crate::node::{Context, Deadline, Hosts, Node, NodeId, Outcome, RequestId};
+use crate::node::{Fact, Record};
+use crate::spec::replicated_log::{Index, LogFact};
+use crate::spec::store::Key;
 use std::collections::VecDeque;
 use std::fmt;
 use std::hash::Hash;
 use std::sync::Arc;
 
-/// The durable state of a log: that of Raft, and the commands that its entries refer to.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct Log<C> {
-    raft: Disk,
-    commands: SortedMap<RequestId, Arc<C>>,
-}
-
-/// A record of the disk: one change of a log.
-#[derive(Clone, PartialEq, Eq, Hash)]
-pub enum LogChange<C> {
-    /// Stores a command that an entry will refer to.
-    Command(RequestId, Arc<C>),
-    /// Changes Raft's own state.
-    Raft(Change),
-}
-
-/// A message between replicas.
-#[derive(Clone, PartialEq, Eq, Hash)]
-pub struct LogMessage<C> {
-    /// The message of Raft.
-    pub message: Message,
-    /// The commands of its entries.
-    pub commands: Vec<(RequestId, Arc<C>)>,
-}
-
-/// A node with replicated logs.
-pub trait HostsLog: Node {
+/// A node with replicated logs of the protocol `P`.
+pub trait HostsLog<P: Consensus = Raft>: Node {
     /// The number of a log, or `()` if there is only one.
     type Group: Copy;
+
     /// What the entries of the logs contain.
     type Command: Clone + fmt::Debug + Eq + Hash;
 
-    /// Returns the configuration of Raft.
-    fn raft_config(config: &Self::Config) -> &Config;
-    /// Returns the number of replicas in a cluster of `nodes` nodes. They are on the first nodes.
+    /// Returns the configuration of the protocol.
+    fn log_config(config: &Self::Config) -> &P::Config;
+
+    /// Returns the number of replicas in a cluster of `nodes` nodes.
     fn replicas(config: &Self::Config, nodes: u32) -> u32;
+
+    /// Returns the node with the first replica of a log. The other replicas follow it.
+    fn first_replica(group: Self::Group, config: &Self::Config, nodes: u32) -> NodeId {
+        let _ = (group, config, nodes);
+        NodeId::new(0)
+    }
+
     /// Returns the durable state of a log.
-    fn log(group: Self::Group, disk: &Self::Stable) -> &Log<Self::Command>;
+    fn log(group: Self::Group, disk: &Self::Stable) -> &Log<Self::Command, P>;
+
     /// Returns the durable state of a log for a change.
-    fn log_mut(group: Self::Group, disk: &mut Self::Stable) -> &mut Log<Self::Command>;
+    fn log_mut(group: Self::Group, disk: &mut Self::Stable) -> &mut Log<Self::Command, P>;
+
     /// Wraps a message between replicas.
-    fn log_message(group: Self::Group, message: LogMessage<Self::Command>) -> Self::Message;
-    /// Wraps a timer of Raft.
-    fn log_timer(group: Self::Group, timer: Timer) -> Self::Timer;
+    fn log_message(group: Self::Group, message: LogMessage<Self::Command, P>) -> Self::Message;
+
+    /// Wraps a timer of the protocol.
+    fn log_timer(group: Self::Group, timer: P::Timer) -> Self::Timer;
+
     /// Wraps a record of a log.
-    fn log_record(group: Self::Group, change: LogChange<Self::Command>) -> Record<Self>;
-}
+    fn log_record(group: Self::Group, change: LogChange<Self::Command, Record<P>>) -> Record<Self>;
 
-impl<N: HostsLog> Hosts<Raft> for N {
-    type Key = N::Group;
-
-    fn part_config(_: N::Group, config: &N::Config) -> &Config {
-        N::raft_config(config)
-    }
-    fn part_nodes(_: N::Group, config: &N::Config, nodes: u32) -> u32 {
-        N::replicas(config, nodes)
-    }
-    fn part_stable(group: N::Group, disk: &mut N::Stable) -> &mut Disk {
-        &mut N::log_mut(group, disk).raft
-    }
-    fn message(group: N::Group, message: Message, disk: &N::Stable) -> N::Message {
-        let log = N::log(group, disk);
-        let names = message.entries().iter().filter_map(name_of);
-        let commands = names.filter_map(|name| Some((name, log.commands.get(&name)?.clone()))).collect();
-        N::log_message(group, LogMessage { message, commands })
-    }
-    fn timer(group: N::Group, timer: Timer) -> N::Timer {
-        N::log_timer(group, timer)
-    }
-    fn record(group: N::Group, change: Change) -> Record<N> {
-        N::log_record(group, LogChange::Raft(change))
-    }
-    /// The host's family has no logs. Raft itself is checked separately.
-    fn fact(_: N::Group, _: LogFact) -> Option<Fact<N>> {
+    /// Wraps a fact of a log, if the host's family checks logs.
+    fn log_fact(group: Self::Group, fact: LogFact) -> Option<Fact<Self>> {
+        let _ = (group, fact);
         None
     }
 }
 
-/// Returns the name of an entry's command, or `None` if the entry is Raft's own.
-fn name_of(entry: &Entry) -> Option<RequestId> {
-    match entry.command {
-        replicated_log::Command::Apply(name, _) => Some(name),
-        replicated_log::Command::Noop
-        | replicated_log::Command::Opaque(_)
-        | replicated_log::Command::Configure(_)
-        | replicated_log::Command::Reconfigure(..) => None,
+impl<P: Consensus, N: HostsLog<P>> Hosts<P> for N {
+    type Key = N::Group;
+
+    fn part_config(_: N::Group, config: &N::Config) -> &P::Config {
+        N::log_config(config)
+    }
+
+    fn part_nodes(_: N::Group, config: &N::Config, nodes: u32) -> u32 {
+        N::replicas(config, nodes)
+    }
+
+    fn first_node(group: N::Group, config: &N::Config, nodes: u32) -> NodeId {
+        N::first_replica(group, config, nodes)
+    }
+
+    fn part_stable(group: N::Group, disk: &mut N::Stable) -> &mut P::Stable {
+        &mut N::log_mut(group, disk).entries
+    }
+
+    fn message(group: N::Group, message: P::Message, disk: &N::Stable) -> N::Message {
+        let (log, mut commands) = (N::log(group, disk), Vec::new());
+        names_in::<P>(&message, |name| commands.extend(log.commands.get(&name).map(|command| (name, command.clone()))));
+        N::log_message(group, LogMessage { message, commands })
+    }
+
+    fn timer(group: N::Group, timer: P::Timer) -> N::Timer {
+        N::log_timer(group, timer)
+    }
+
+    fn record(group: N::Group, change: Record<P>) -> Record<N> {
+        N::log_record(group, LogChange::Entries(change))
+    }
+
+    fn fact(group: N::Group, fact: LogFact) -> Option<Fact<N>> {
+        N::log_fact(group, fact)
     }
 }
-
-/// The operation on Raft's own store in every entry that refers to a command.
-const PLACEHOLDER: Op = Op::Delete(Key(0));
 
 /// What a host must do next.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -125,29 +113,29 @@ pub enum Next<C> {
 
 /// A node's replica of a log.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct Replica {
-    raft: Raft,
+pub struct Replica<P = Raft> {
+    protocol: P,
     /// The last entry that the host has executed.
     executed: Index,
     /// The reads that are confirmed.
     confirmed: VecDeque<RequestId>,
-    /// The number of requests to Raft since the node's last start.
+    /// The number of requests to the protocol since the node's last start.
     requests: u32,
 }
 
-impl Replica {
-    /// Starts Raft for a log.
-    pub fn start<N: HostsLog>(group: N::Group, cx: &mut Context<N>) -> Self {
-        let raft = cx.lend(group, Raft::start).0;
-        Replica { raft, executed: Index(0), confirmed: VecDeque::new(), requests: 0 }
+impl<P: Consensus> Replica<P> {
+    /// Starts the protocol for a log.
+    pub fn start<N: HostsLog<P>>(group: N::Group, cx: &mut Context<N>) -> Self {
+        let protocol = cx.lend(group, P::start_hosted).0;
+        Replica { protocol, executed: Index(0), confirmed: VecDeque::new(), requests: 0 }
     }
 
     /// Handles a message of another replica.
-    pub fn on_message<N: HostsLog>(
+    pub fn on_message<N: HostsLog<P>>(
         &mut self,
         group: N::Group,
         from: NodeId,
-        message: LogMessage<N::Command>,
+        message: LogMessage<N::Command, P>,
         cx: &mut Context<N>,
     ) {
         let LogMessage { message, commands } = message;
@@ -156,44 +144,53 @@ impl Replica {
                 cx.write(N::log_record(group, LogChange::Command(name, command)));
             }
         }
-        self.step(group, cx, |raft, cx| raft.on_message(from, message, cx));
+        let from = from.counted_from(N::first_replica(group, cx.config(), cx.nodes()), cx.nodes());
+        self.step(group, cx, |protocol, cx| protocol.on_message(from, message, cx));
     }
 
-    /// Handles a timer of Raft.
-    pub fn on_timer<N: HostsLog>(&mut self, group: N::Group, timer: Timer, cx: &mut Context<N>) {
-        self.step(group, cx, |raft, cx| raft.on_timer(timer, cx));
+    /// Handles a timer of the protocol.
+    pub fn on_timer<N: HostsLog<P>>(&mut self, group: N::Group, timer: P::Timer, cx: &mut Context<N>) {
+        self.step(group, cx, |protocol, cx| protocol.on_timer(timer, cx));
     }
 
     /// Appends a command if this node is the leader. `life` is how many times the node has started.
-    pub fn append<N: HostsLog>(&mut self, group: N::Group, life: u32, command: N::Command, cx: &mut Context<N>) {
+    pub fn append<N: HostsLog<P>>(&mut self, group: N::Group, life: u32, command: N::Command, cx: &mut Context<N>) {
         if self.leads() {
             let name = self.name(life, cx);
             cx.write(N::log_record(group, LogChange::Command(name, Arc::new(command))));
-            self.step(group, cx, |raft, cx| raft.on_request(name, PLACEHOLDER, cx));
+            self.step(group, cx, |protocol, cx| protocol.on_request(name, PLACEHOLDER, cx));
         }
     }
 
-    /// Asks the other replicas whether this node is still the leader. [`Next::Confirmed`] is the answer. If the node
-    /// no longer leads, there is none.
-    pub fn confirm<N: HostsLog>(&mut self, group: N::Group, life: u32, cx: &mut Context<N>) -> RequestId {
-        let name = self.name(life, cx);
-        self.step(group, cx, |raft, cx| raft.on_read(name, Key(0), cx));
-        name
+    /// Takes a snapshot if one is due. `restore` returns a command that recreates the current state of the host.
+    pub fn compact<N: HostsLog<P>>(
+        &mut self,
+        group: N::Group,
+        cx: &mut Context<N>,
+        restore: impl FnOnce() -> N::Command,
+    ) {
+        let Some(every) = self.protocol.snapshot_every(N::log_config(cx.config())) else { return };
+        let (snapshot, _) = P::extent(&N::log(group, cx.stable()).entries);
+        if self.executed == self.protocol.last_applied() && self.executed.0 - snapshot.0 >= every {
+            cx.write(N::log_record(group, LogChange::Command(snapshot_name(self.executed), Arc::new(restore()))));
+            self.step(group, cx, P::take_snapshot);
+            cx.write(N::log_record(group, LogChange::Prune));
+        }
     }
 
     /// Returns a new name. No other node and no other life of this node uses it.
-    fn name<N: HostsLog>(&mut self, life: u32, cx: &Context<N>) -> RequestId {
+    fn name<N: Node>(&mut self, life: u32, cx: &Context<N>) -> RequestId {
         self.requests += 1;
         RequestId::of_host((life - 1) * cx.nodes() + cx.id().index() as u32, self.requests)
     }
 
-    fn step<N: HostsLog>(
+    fn step<N: HostsLog<P>>(
         &mut self,
         group: N::Group,
         cx: &mut Context<N>,
-        step: impl FnOnce(&mut Raft, &mut Context<Raft>),
+        step: impl FnOnce(&mut P, &mut Context<P>),
     ) {
-        let ((), answers) = cx.lend(group, |cx| step(&mut self.raft, cx));
+        let ((), answers) = cx.lend(group, |cx| step(&mut self.protocol, cx));
         // The host learns from the log itself that a command is committed.
         let is_read = |name: &RequestId| N::log(group, cx.stable()).commands.get(name).is_none();
         let done = answers.into_iter().filter(|(_, outcome)| matches!(outcome, Outcome::Done(_)));
@@ -201,17 +198,34 @@ impl Replica {
     }
 
     /// Returns what the host must do next, until there is nothing left.
-    pub fn next<N: HostsLog>(&mut self, group: N::Group, cx: &Context<N>) -> Option<Next<N::Command>> {
+    pub fn next<N: HostsLog<P>>(&mut self, group: N::Group, cx: &Context<N>) -> Option<Next<N::Command>> {
         let log = N::log(group, cx.stable());
-        while self.executed < self.raft.applied() {
-            self.executed = self.executed.next();
-            let entry = log.raft.entry(self.executed).expect("what is applied is in the log");
-            if let Some(name) = name_of(entry) {
+        let (snapshot, _) = P::extent(&log.entries);
+        while self.executed < self.protocol.last_applied() {
+            self.executed = self.executed.next().max(snapshot);
+            let name =
+                if self.executed == snapshot { Some(snapshot_name(snapshot)) } else { log.name_at(self.executed) };
+            if let Some(name) = name {
                 let command = log.commands.get(&name).expect("a command is on the disk before its entry");
                 return Some(Next::Execute(command.clone()));
             }
         }
         self.confirmed.pop_front().map(Next::Confirmed)
+    }
+
+    /// Whether this node is the leader.
+    pub fn leads(&self) -> bool {
+        self.protocol.is_leader()
+    }
+}
+
+impl Replica {
+    /// Asks the other replicas whether this node is still the leader. [`Next::Confirmed`] is the answer. If the node
+    /// no longer leads, there is none.
+    pub fn confirm<N: HostsLog>(&mut self, group: N::Group, life: u32, cx: &mut Context<N>) -> RequestId {
+        let name = self.name(life, cx);
+        self.step(group, cx, |raft, cx| raft.on_read(name, Key(0), cx));
+        name
     }
 
     /// Returns the leader if a message from `from` must be passed on to it. Replicas pass on what comes from clients,
@@ -221,73 +235,34 @@ impl Replica {
         self.leader().filter(|leader| is_from_client && *leader != cx.id())
     }
 
-    /// Returns the leader, if known. It may be this node.
+    /// Returns the position of the leader in its group, if known. It may be this node.
     pub fn leader(&self) -> Option<NodeId> {
-        self.raft.leader()
-    }
-
-    /// Whether this node is the leader.
-    pub fn leads(&self) -> bool {
-        self.raft.leads()
+        self.protocol.leader()
     }
 
     /// Whether this node is the leader and has executed all commands that were committed under earlier leaders.
     pub fn leads_up_to_date(&self) -> bool {
-        self.raft.leads_up_to_date() && self.executed == self.raft.applied()
+        self.protocol.leads_up_to_date() && self.executed == self.protocol.applied()
     }
 }
 
-impl<C> Default for Log<C> {
-    fn default() -> Self {
-        Log { raft: Disk::default(), commands: SortedMap::new() }
-    }
-}
-
-impl<C: Clone + fmt::Debug + Hash> Stable for Log<C> {
-    type Record = LogChange<C>;
-
-    fn apply(&mut self, change: LogChange<C>) {
-        match change {
-            LogChange::Command(name, command) => drop(self.commands.insert(name, command)),
-            LogChange::Raft(change) => self.raft.apply(change),
-        }
-    }
-}
-
-impl<C> Log<C> {
-    /// Returns Raft's own state.
-    pub fn raft(&self) -> &Disk {
-        &self.raft
-    }
-
-    /// Checks that the sender's disk contains what a message claims. These are the rules of Raft, and every entry
-    /// must come with its command.
-    ///
-    /// # Errors
-    /// Returns what is missing.
-    pub fn check_durable(&self, message: &LogMessage<C>, from: NodeId, to: NodeId) -> Result<(), NotDurable> {
-        let LogMessage { message, commands } = message;
-        match Raft::check_durable(message, from, to, &self.raft)? {
-            // The host's family has no elections to check.
-            Requires::Nothing | Requires::FactOfSender(_) | Requires::FactOfAnyNode(_) => {}
-        }
-        let travels = |name| commands.iter().any(|(other, _)| *other == name);
-        let mut complete = message.entries().iter().filter_map(name_of).all(travels);
-        if let Message::AppendResponse { success: true, index, .. } = message {
-            let acknowledged = self.raft.entry(*index).and_then(name_of);
-            complete = acknowledged.is_none_or(|name| self.commands.get(&name).is_some());
-        }
-        if complete { Ok(()) } else { Err("a command of an entry is not on its disk") }
-    }
-}
-
-/// Checks the configuration of a hosted Raft with `nodes` replicas.
+/// Checks the configuration of a hosted Raft with `nodes` replicas, for a host that takes no snapshots.
 ///
 /// # Errors
 /// Returns the wrong key, and a sentence with the value found and the values allowed.
 pub fn check_config(config: &Config, nodes: u32) -> Result<(), (&'static str, String)> {
+    if config.snapshot_every.is_some() {
+        return Err(("raft", "`snapshot_every` is not supported when Raft runs inside this protocol".to_owned()));
+    }
+    check_with_snapshots(config, nodes)
+}
+
+/// Checks the same for a host that calls [`Replica::compact`].
+///
+/// # Errors
+/// Returns the wrong key, and a sentence with the value found and the values allowed.
+pub fn check_with_snapshots(config: &Config, nodes: u32) -> Result<(), (&'static str, String)> {
     let unsupported = [
-        ("snapshot_every", config.snapshot_every.is_some()),
         ("sometimes", !config.sometimes.snapshot_now.is_never()),
         ("lazy_append", config.lazy_append),
         ("voters", config.voters.is_some()),
@@ -304,25 +279,4 @@ pub fn check_config(config: &Config, nodes: u32) -> Result<(), (&'static str, St
 pub fn deadlines(config: &Config) -> Vec<Deadline> {
     let of_host = |deadline| Deadline { key: "raft.election_timeout", ..deadline };
     config.timeouts().deadlines().into_iter().map(of_host).collect()
-}
-
-// Traces name messages and records by their first word, which comes from Raft. They show each command in place of the
-// entry that refers to it.
-impl<C: fmt::Debug> fmt::Debug for LogMessage<C> {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let text = format!("{:?}", self.message);
-        let insert = |text: String, (name, command): &(RequestId, Arc<C>)| {
-            text.replace(&format!("{name} {PLACEHOLDER}"), &format!("{command:?}"))
-        };
-        f.write_str(&self.commands.iter().fold(text, insert))
-    }
-}
-
-impl<C: fmt::Debug> fmt::Debug for LogChange<C> {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            LogChange::Command(name, command) => write!(f, "Command({name}, {command:?})"),
-            LogChange::Raft(change) => f.write_str(&format!("{change:?}").replace(&format!(" {PLACEHOLDER}"), "")),
-        }
-    }
 }

@@ -35,6 +35,7 @@ impl Node for Raft {
             voted_for: cx.stable().voted_for,
             leader: None,
             recent: false,
+            is_hosted: false,
             commit: Index(0),
             applied: Index(0),
             machine: Machine::default(),

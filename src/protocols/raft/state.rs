@@ -97,6 +97,8 @@ pub struct Raft {
     /// `lastApplied`: the index of the last entry that the store has applied.
     pub(super) applied: Index,
     pub(super) machine: Machine,
+    /// Whether a host must execute the entries before a snapshot may replace them.
+    pub(super) is_hosted: bool,
     /// The latest configuration in the log, committed or not, with its index. `None` if all nodes are permanent
     /// members.
     pub(super) members: Option<(Index, Configuration)>,

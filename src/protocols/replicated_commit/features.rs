@@ -17,6 +17,7 @@ pub(super) fn features() -> Vec<Feature> {
         raft("pre-vote", json!({ "pre_vote": true })),
         raft("check-quorum", json!({ "check_quorum": true })),
         raft("fast-backtracking", json!({ "fast_backtracking": true })),
+        raft("snapshots", json!({ "snapshot_every": 8 })),
         raft("pipelining", json!({ "batch": 3, "max_inflight": 2 })),
     ]
 }

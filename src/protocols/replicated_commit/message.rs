@@ -62,7 +62,7 @@ impl Why {
 }
 
 /// The messages between nodes. Each concerns one transaction, except `Log`.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, PartialEq, Eq, Hash)]
 pub enum Message {
     /// Leader to site: asks the site to prepare its part.
     Prepare {
@@ -180,4 +180,34 @@ pub enum Message {
         /// The transaction.
         txn: Txn,
     },
+}
+
+/// Prints what the derived implementation would. But a message of Raft has its own kind, such as `g1:AppendEntries`.
+impl std::fmt::Debug for Message {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        macro_rules! with_fields {
+            ($($kind:ident { $($field:ident),+ })+) => {
+                match self {
+                    Message::Log { group, message } => write!(f, "g{group}:{message:?}"),
+                    $(Message::$kind { $($field),+ } => {
+                        f.debug_struct(stringify!($kind))$(.field(stringify!($field), $field))+.finish()
+                    })+
+                }
+            };
+        }
+        with_fields! {
+            Prepare { txn, request, sites, age, steps }
+            Phase2a { txn, sites, ballot, votes }
+            Phase2b { txn, ballot, votes }
+            Phase1a { txn, ballot }
+            Phase1b { txn, ballot, accepted }
+            Preempted { txn, ballot, promised }
+            Decision { txn, decision }
+            Inquire { txn, sites }
+            AskSite { site, txn, request, work }
+            SiteVote { site, txn, vote }
+            SiteDecision { site, txn, decision }
+            SiteInquiry { site, txn }
+        }
+    }
 }

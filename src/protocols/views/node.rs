@@ -122,7 +122,7 @@ impl<L: Layout> HostsLog for ViewNode<L> {
     type Group = ();
     type Command = View;
 
-    fn raft_config(config: &L::Config) -> &raft::Config {
+    fn log_config(config: &L::Config) -> &raft::Config {
         L::raft(config)
     }
     fn replicas(config: &L::Config, _: u32) -> u32 {

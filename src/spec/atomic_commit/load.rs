@@ -36,7 +36,7 @@ impl Transactions {
     }
 
     /// Draws a transaction with appends and reads, and at least one append.
-    fn update(&mut self, draws: &mut Stream) -> Op {
+    pub(crate) fn update(&mut self, draws: &mut Stream) -> Op {
         let count = 1 + draws.below(STEPS_MAX);
         let appends = draws.below(count);
         let step = |number: u64| {
@@ -56,7 +56,7 @@ impl Transactions {
         Op { steps: (0..count).map(step).collect() }
     }
 
-    fn read(&self, draws: &mut Stream) -> Op {
+    pub(crate) fn read(&self, draws: &mut Stream) -> Op {
         let count = 1 + draws.below(STEPS_MAX);
         Op { steps: (0..count).map(|_| Step::Read(Key::List(self.lists[self.list(draws)].0))).collect() }
     }

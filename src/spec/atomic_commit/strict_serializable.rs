@@ -15,7 +15,7 @@ use crate::spec::history_check::{Checked, Failure, HistoryCheck};
 type Transacted = Event<Op, Reply>;
 
 /// The check `strict-serializable`.
-pub(super) const STRICT_SERIALIZABLE: HistoryCheck<AtomicCommit> = HistoryCheck {
+pub(crate) const STRICT_SERIALIZABLE: HistoryCheck<AtomicCommit> = HistoryCheck {
     invariant: Invariant {
         name: "strict-serializable",
         meaning: "one order of all transactions explains all results, with each transaction between its call and its \

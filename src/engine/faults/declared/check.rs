@@ -74,7 +74,12 @@ impl Fault {
         let wrong = |why: String| Err((key, why));
         match target {
             Target::Leader | Target::Follower if !F::HAS_LEADERS => {
-                wrong("this family has no leaders: expected a node or `random`".to_owned())
+                let other =
+                    if F::HAS_GROUPS { " of the whole cluster: expected `leader of g1`," } else { ": expected" };
+                wrong(format!("this family has no leaders{other} a node or `random`"))
+            }
+            Target::LeaderOf(_) if !F::HAS_GROUPS => {
+                wrong("this family has no groups: expected a node or `random`".to_owned())
             }
             Target::Emitter if self.timing().reacts_to().is_none() => {
                 wrong("`emitter` is the node that emitted the fact of `when` or `whenever`: add one of them".into())
@@ -88,6 +93,7 @@ impl Fault {
                 wrong(format!("unknown node {node}, expected n1 to n{nodes}"))
             }
             Target::Leader
+            | Target::LeaderOf(_)
             | Target::Follower
             | Target::Random
             | Target::Minority

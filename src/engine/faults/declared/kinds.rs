@@ -142,6 +142,9 @@ fault_kinds! {
         shape: Option<Shape>,
         /// The properties that change.
         network: LinkChange,
+        /// The kinds of messages that the change affects, such as `Vote`, `g2:Vote` or `g2`. Default: all.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        messages: Vec<String>,
     }
     /// No sync of a node's disk completes while the fault lasts.
     DiskStall "disk-stall" {

@@ -26,6 +26,8 @@ pub enum Target {
     Emitter,
     /// This node.
     Node(NodeId),
+    /// The leader of the group with this number: `leader of g2`.
+    LeaderOf(u32),
 }
 
 /// The keyword of each target in a scenario, the target, and its description.
@@ -50,6 +52,7 @@ impl fmt::Display for Target {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match (self, WORDS.iter().find(|(_, target, _)| target == self)) {
             (Target::Node(node), _) => write!(f, "{node}"),
+            (Target::LeaderOf(group), _) => write!(f, "leader of g{group}"),
             (_, Some((word, ..))) => f.write_str(word),
             (_, None) => unreachable!("every target but a node has a word"),
         }
@@ -70,9 +73,14 @@ impl<'de> Deserialize<'de> for Target {
         if let Some((_, target, _)) = WORDS.iter().find(|(known, ..)| *known == word) {
             return Ok(*target);
         }
+        if let Some(Ok(group)) = text.strip_prefix("leader of g").map(str::parse) {
+            return Ok(Target::LeaderOf(group));
+        }
         text.parse().map(Target::Node).map_err(|_| {
             let words = WORDS.map(|(word, ..)| format!("`{word}`")).join(", ");
-            de::Error::custom(format!("`{text}` is not a target: expected {words} or a node such as `n3`"))
+            de::Error::custom(format!(
+                "`{text}` is not a target: expected {words}, `leader of g2` or a node such as `n3`"
+            ))
         })
     }
 }

@@ -223,6 +223,7 @@ impl Cluster {
         let nodes = self.nodes;
         match target {
             Target::Leader => Whom::Leader,
+            Target::LeaderOf(group) => Whom::LeaderOf(group),
             Target::Emitter => Whom::Emitter,
             Target::Follower => Whom::Follower(shapes::shuffled(nodes, stream)),
             Target::Node(node) => Whom::Nodes(vec![node]),

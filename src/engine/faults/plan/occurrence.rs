@@ -128,6 +128,8 @@ pub enum Whom {
     Nodes(Vec<NodeId>),
     /// The leader at the time of the occurrence.
     Leader,
+    /// The leader of this group at that time.
+    LeaderOf(u32),
     /// The first node in this order that is not the leader at the time of the occurrence.
     Follower(Vec<NodeId>),
     /// The node that emitted the fact to which the fault reacts.

@@ -186,9 +186,14 @@ impl Member {
             match (site_of(group), &*command) {
                 (Some(site), command) => self.apply_at_site(site, command, cx),
                 (None, Command::Decide { txn, decision }) => self.apply_decision(*txn, *decision, cx),
+                (None, Command::RestoreDecisions(decided)) => self.coordinator.decided.clone_from(decided),
                 (None, other) => panic!("{other:?} in the coordinator's log"),
             }
         }
+        self.seats[group as usize].log.compact(group, cx, || match site_of(group) {
+            Some(site) => Command::RestoreSite(Box::new(self.sites[site.0 as usize].state.clone())),
+            None => Command::RestoreDecisions(self.coordinator.decided.clone()),
+        });
     }
 
     /// Returns the view of the node.
@@ -232,7 +237,7 @@ pub(crate) fn check_config(config: &Config, nodes: u32) -> Result<(), (&'static 
     if !(1..=SITES_MAX).contains(&config.sites) {
         return Err(("sites", format!("found {}, expected 1 to {SITES_MAX}", config.sites)));
     }
-    raft::check_hosted(&config.raft, nodes)
+    raft::check_with_snapshots(&config.raft, nodes)
 }
 
 /// Every group has the deadlines of Raft.

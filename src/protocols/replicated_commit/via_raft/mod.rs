@@ -41,7 +41,7 @@
 //! entries, they would emit contradictory facts. Raft's own facts are not emitted, because this family has no logs. The
 //! protocol `raft` is checked separately.
 //!
-//! **What is left out.** The logs have no snapshots, and all commands are kept, even if their entry was truncated.
+//! **What is left out.** Snapshots shorten the logs, but they keep every decision.
 //! Groups always include all nodes. There are no membership changes, leadership transfers or lazy appends. A read-only
 //! transaction is committed like any other.
 

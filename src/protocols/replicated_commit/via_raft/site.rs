@@ -114,7 +114,8 @@ impl Member {
                 (*txn, change.is_some().then_some(Vote::Aborted { why: *why }), change)
             }
             Command::Finish { txn, decision } => (*txn, None, replica.state.finish(site, *txn, *decision)),
-            Command::Decide { .. } => panic!("a decision in the log of {site}"),
+            Command::RestoreSite(state) => return replica.state.clone_from(state),
+            Command::Decide { .. } | Command::RestoreDecisions(_) => panic!("a decision in the log of {site}"),
         };
         if let Some(change) = &change {
             change.facts(&mut |fact| cx.fact(fact));

@@ -1,6 +1,6 @@
 //! The durable state of the groups: a replicated log for each, and the commands in it.
 
-use crate::node::{NodeId, NotDurable, RequestId, Stable};
+use crate::node::{NodeId, NotDurable, RequestId, SortedMap, Stable};
 use crate::parts::resource::Work;
 use crate::protocols::raft::{self, HostsLog, Log, LogChange, LogMessage};
 use crate::protocols::replicated_commit::{Change, Config, Disk, Message, ReplicatedCommit, Timer, Why};
@@ -55,6 +55,10 @@ pub enum Command {
         /// Commit or abort.
         decision: Decision,
     },
+    /// Coordinator: a snapshot of all decisions.
+    RestoreDecisions(SortedMap<Txn, Decision>),
+    /// Site: a snapshot of its state.
+    RestoreSite(Box<super::site::State>),
 }
 
 /// The durable state of all groups on a node.
@@ -94,7 +98,7 @@ impl HostsLog for ReplicatedCommit {
     type Group = Group;
     type Command = Command;
 
-    fn raft_config(config: &Config) -> &raft::Config {
+    fn log_config(config: &Config) -> &raft::Config {
         &config.raft
     }
     fn replicas(_: &Config, nodes: u32) -> u32 {
