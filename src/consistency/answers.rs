@@ -3,6 +3,8 @@
 //!
 //! | family | operations | check |
 //! |---|---|---|
+//! | batch jobs | `word-count`, `sort`, … | each program always has the same output |
+//! | chunked files | `file-read`, `file-write`, … | a read returns only blocks that were sent before it ended |
 //! | echo | `say` | the answer repeats the request |
 //! | mutual exclusion | `increment l1` | the counts of each lock rise |
 //! | placement | `lookup`, `survey`, `join`, `leave` | equal requests to the same members have equal answers |
@@ -23,7 +25,12 @@ pub struct Answers {
 }
 
 /// The supported families with their operations.
-const FAMILIES: [(&str, &[&str]); 3] = [
+const FAMILIES: [(&str, &[&str]); 5] = [
+    ("batch-jobs", &["word-count", "inverted-index", "sort", "join"]),
+    (
+        "chunked-files",
+        &["file-read", "file-append", "file-write", "file-create", "file-delete", "file-rename", "file-snapshot"],
+    ),
     ("echo", &["say", "echo"]),
     ("mutual-exclusion", &["increment"]),
     ("placement", &["lookup", "survey", "join", "leave"]),
@@ -35,13 +42,19 @@ const FAMILIES: [(&str, &[&str]); 3] = [
 /// Returns the first answer that does not name the members that it refers to.
 pub fn answers(history: &History) -> Result<Option<Answers>, BadLine> {
     let has_all = |known: &[&str]| history.operations.iter().all(|operation| known.contains(&operation.f.as_str()));
-    let Some((family, _)) = FAMILIES.into_iter().find(|(_, known)| has_all(known)) else { return Ok(None) };
+    // Placement has a `join` too, which names a node.
+    let fits = |family: &str| family != "batch-jobs" || history.operations.iter().all(|one| one.key.is_none());
+    let Some((family, _)) = FAMILIES.into_iter().find(|(family, known)| has_all(known) && fits(family)) else {
+        return Ok(None);
+    };
     let done = history.operations.iter().filter_map(|operation| match &operation.end {
         End::Done(answer) => Some((operation, answer)),
         End::Failed(_) | End::Unknown => None,
     });
     let done: Vec<(&Operation, &Value)> = done.collect();
     let wrong = match family {
+        "batch-jobs" => differing_output(&done),
+        "chunked-files" => unwritten_block(history, &done),
         "echo" => unfaithful(&done),
         "mutual-exclusion" => match falling(history) {
             Some(wrong) => wrong,
@@ -50,6 +63,29 @@ pub fn answers(history: &History) -> Result<Option<Answers>, BadLine> {
         _ => contradiction(&done)?,
     };
     Ok(Some(Answers { family, count: done.len(), wrong }))
+}
+
+fn differing_output(done: &[(&Operation, &Value)]) -> Option<String> {
+    let mut first = BTreeMap::new();
+    done.iter().find_map(|(job, output)| {
+        let (line, other) = *first.entry(&job.f).or_insert((job.line, output));
+        (other != output).then(|| format!("`{}` has different output on lines {line} and {}", job.f, job.line))
+    })
+}
+
+/// A read returns a text such as `h1 v2: 5a,5b`.
+fn unwritten_block(history: &History, done: &[(&Operation, &Value)]) -> Option<String> {
+    let mut sent = BTreeMap::new();
+    for operation in &history.operations {
+        for block in operation.asked.list().unwrap_or(std::slice::from_ref(&operation.asked)) {
+            sent.entry(block.name()).or_insert(operation.call);
+        }
+    }
+    done.iter().find_map(|(read, answer)| {
+        let mut blocks = answer.word()?.split_once(": ")?.1.split(',').filter(|block| !block.is_empty());
+        let block = blocks.find(|block| sent.get(*block).is_none_or(|call| Some(*call) > read.ret))?;
+        Some(format!("the read on line {} returned `{block}`, which nobody had written", read.line))
+    })
 }
 
 fn unfaithful(done: &[(&Operation, &Value)]) -> Option<String> {

@@ -6,6 +6,8 @@
 
 pub mod asynchronous_replication;
 pub mod atomic_commit;
+pub mod batch_jobs;
+pub mod chunked_files;
 pub mod consensus;
 pub mod echo;
 pub mod escape;
