@@ -20,6 +20,8 @@ pub type Sources = Arc<[(NodeId, Attempt)]>;
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Assignment {
     pub attempt: Attempt,
+    /// The number of the worker's starts. After a restart, a late copy must not create an empty file for this attempt.
+    pub life: u32,
     pub job: u32,
     pub program: Program,
     pub task: Task,

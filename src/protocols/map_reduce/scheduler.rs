@@ -53,6 +53,7 @@ impl Master {
         let skip = self.state.failures.iter().filter(|(_, failures)| **failures > 1).map(|(line, _)| *line).collect();
         let assignment = Assignment {
             attempt: Attempt(cx.stable().life, self.attempts),
+            life: self.state.lives[&worker],
             job: self.state.job,
             program,
             task,

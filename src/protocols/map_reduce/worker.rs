@@ -115,7 +115,7 @@ impl Worker {
     fn begin(&mut self, assignment: Assignment, files: &mut Files, cx: Cx) {
         let (Assignment { attempt, job, task, .. }, config) = (assignment.clone(), cx.config());
         let slot = slot_of(task);
-        if self.latest[slot] >= Some(attempt) {
+        if self.latest[slot] >= Some(attempt) || assignment.life != cx.stable().life {
             return;
         }
         self.clear(slot, files, cx);

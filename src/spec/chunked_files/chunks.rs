@@ -41,6 +41,8 @@ pub(super) struct KnownChunk {
     pub shared: SortedSet<u32>,
     /// The number of files that contain the chunk.
     pub files: u32,
+    /// The chunk that this one is a copy of. It answers reads until the copy has a version.
+    pub parent: Option<super::Chunk>,
 }
 
 impl KnownChunk {

@@ -49,7 +49,8 @@ impl FileOracle {
     }
 
     fn link(&mut self, path: Path, position: u32, chunk: Chunk) -> Option<Chunk> {
-        self.places.insert((chunk, path, position));
+        let stand_in = self.chunk(chunk).parent.filter(|_| self.chunk(chunk).version() == 0);
+        self.places.extend([chunk].into_iter().chain(stand_in).map(|chunk| (chunk, path, position)));
         let known = self.chunk(chunk);
         known.files += 1;
         if known.files > 1 {
@@ -99,6 +100,7 @@ impl FileOracle {
             }
             FileFact::Allocated { path, position, chunk, .. } => {
                 if let Some(parent) = self.link(path, position, chunk) {
+                    self.chunk(chunk).parent = Some(parent);
                     self.chunk(chunk).mutations = self.chunk(parent).mutations.clone();
                 }
             }
