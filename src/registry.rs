@@ -27,6 +27,7 @@ pub fn built_in() -> Vec<Entry> {
         entry::<protocols::file_system::FileSystem>("file-system"),
         entry::<protocols::hash_ring::HashRing>("hash-ring"),
         entry::<protocols::hash_table::HashTable>("hash-table"),
+        entry::<protocols::load_balancer::LoadBalancer>("load-balancer"),
         explorable_entry::<protocols::lock_service::LockService>("lock-service"),
         entry::<protocols::map_reduce::MapReduce>("map-reduce"),
         entry::<protocols::model_store::ModelStore>("model-store"),

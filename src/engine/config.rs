@@ -183,7 +183,7 @@ impl Default for DiskConfig {
     }
 }
 
-/// The behavior of the clients. Each client has one open operation at a time (a closed loop).
+/// The behavior of the clients. Each client has one open operation at a time.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct WorkloadConfig {
@@ -212,6 +212,24 @@ pub struct WorkloadConfig {
     /// client asks n1, the second asks n2, and so on.
     #[serde(skip_serializing_if = "none")]
     pub bound: u32,
+    /// Makes the workload open: operations arrive on their own, and an idle client takes each. `think` is not used.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub arrivals: Option<Arrivals>,
+}
+
+/// A Poisson process of operations, or of bursts of them.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct Arrivals {
+    /// The mean time between two bursts.
+    pub every: Nanos,
+    /// The number of operations that arrive together.
+    #[serde(default = "one")]
+    pub burst: u32,
+}
+
+fn one() -> u32 {
+    1
 }
 
 fn none(clients: &u32) -> bool {
@@ -231,6 +249,7 @@ impl Default for WorkloadConfig {
             think: Nanos::ZERO.into(),
             roam: Chance::NEVER,
             bound: 0,
+            arrivals: None,
         }
     }
 }

@@ -26,7 +26,7 @@ pub(super) fn problems(file: &ExperimentFile, points: &[Point], entries: &[Entry
         Metric::Availability { from, grace } | Metric::AllDone { from, grace } | Metric::Tolerated { from, grace } => {
             too_late(*from + *grace)
         }
-        Metric::Leaderless { from } => too_late(*from),
+        Metric::Leaderless { from } | Metric::MeanLatency { from } => too_late(*from),
         Metric::OfFamily(family) => family.arguments(0).times.values().max().and_then(|time| too_late(*time)),
         Metric::Windows { length } if *length == Nanos::ZERO || *length > longest => {
             Some((".length", format!("found {length}, expected more than 0s and at most {longest}")))

@@ -55,6 +55,12 @@ pub enum Metric {
         /// The percentile, from 1 to 100.
         percentile: u64,
     },
+    /// The mean time of the completed operations that began at `from` or later, and before the faults ended.
+    MeanLatency {
+        /// The time from which operations count, after queues have filled.
+        #[serde(default)]
+        from: Nanos,
+    },
     /// The number of completed operations per second.
     Throughput {},
     /// The longest time during which operations were open but none was completed.
@@ -156,6 +162,7 @@ const GENERAL: &[&str] = &[
     "tolerated",
     "windows",
     "latency",
+    "mean-latency",
     "throughput",
     "unavailable",
     "leaderless",
@@ -198,6 +205,7 @@ impl Metric {
             | Metric::Counted { of: Some(_), .. }
             | Metric::Violations { .. } => Unit::Share,
             Metric::Latency { .. }
+            | Metric::MeanLatency { .. }
             | Metric::Unavailable {}
             | Metric::Leaderless { .. }
             | Metric::InDoubt {}
@@ -220,7 +228,8 @@ impl Metric {
             Metric::Tolerated { .. } => "highest tolerated value".to_owned(),
             Metric::Windows { length } => format!("windows of {length} with a completed operation"),
             Metric::Latency { percentile: 50 } => "latency, median".to_owned(),
-            Metric::Latency { percentile } => format!("latency, {percentile} % of operations"),
+            Metric::Latency { percentile } => format!("latency, percentile {percentile}"),
+            Metric::MeanLatency { .. } => "mean latency".to_owned(),
             Metric::Throughput {} => "operations per second".to_owned(),
             Metric::Unavailable {} => "longest outage".to_owned(),
             Metric::Leaderless { .. } => "time without a leader".to_owned(),
@@ -266,6 +275,11 @@ impl Metric {
             }
             Metric::Windows { length: window } => windows(&run.operations, *window, length),
             Metric::Latency { percentile } => time(summary.clients.percentile(*percentile)),
+            Metric::MeanLatency { from } => {
+                let within = run.operations.iter().filter(|operation| (*from..length).contains(&operation.begun));
+                let took = within.filter_map(|operation| Some(u128::from((operation.done? - operation.begun).0)));
+                time(took.clone().sum::<u128>().checked_div(took.count() as u128).map(|mean| Nanos(mean as u64)))
+            }
             Metric::Throughput {} => {
                 let done = run.operations.iter().filter(|operation| done_before(operation, length)).count() as u64;
                 Sample::Ratio(done * 1_000_000_000, length.0)

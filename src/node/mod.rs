@@ -41,7 +41,7 @@ pub(crate) use id::{debug_is_display, debug_is_inner, deserialised_from_text, pa
 pub use part::{Answers, Hosts};
 pub use planted::{BugCount, Bugs, PlantedBug, planted_bugs};
 pub use protocol::{Deadline, Delays, FinalReads, Need, Protocol, StateConstraint, schema_of};
-pub use random::{Chance, Purpose, Stream, below, mix, within};
+pub use random::{Chance, Purpose, Stream, below, exponential, mix, within};
 pub use replayed::{Replayed, Seen};
 pub use rng::NodeRng;
 pub use sorted::{Entry, SortedMap, SortedSet};

@@ -155,6 +155,21 @@ pub fn within(word: u64, span: Span) -> Nanos {
     Nanos(span.min.0.wrapping_add(below(word, length.0.saturating_add(1))))
 }
 
+/// Maps the upper half of a random word to an exponentially distributed time. Uses only integers.
+pub fn exponential(word: u64, mean: Nanos) -> Nanos {
+    /// The natural logarithm of 2, in units of 2^-32.
+    const LN_2: u128 = 2_977_044_472;
+    let uniform = (word >> 32).max(1);
+    // Each squaring of the mantissa gives one more binary digit of the logarithm.
+    let (mut log, mut mantissa) = (u64::from(uniform.ilog2()), uniform << (31 - uniform.ilog2()));
+    for _ in 0..20 {
+        mantissa = (mantissa * mantissa) >> 31;
+        log = log * 2 + (mantissa >> 32);
+        mantissa >>= mantissa >> 32;
+    }
+    Nanos(u64::try_from((u128::from((32 << 20) - log) * LN_2 * u128::from(mean.0)) >> 52).unwrap_or(u64::MAX))
+}
+
 /// A probability in units of 2^-32, from 0 (never) to 2^32 (always).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
 pub struct Chance(u64);

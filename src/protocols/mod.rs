@@ -9,6 +9,7 @@ pub mod echo;
 pub mod file_system;
 pub mod hash_ring;
 pub mod hash_table;
+pub mod load_balancer;
 pub mod lock_service;
 pub mod map_reduce;
 pub mod model_store;

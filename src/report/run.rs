@@ -260,6 +260,9 @@ fn clients(summary: &Summary) -> Vec<String> {
         if clients.retries == 1 { "1 retry".to_owned() } else { format!("{} retries", number(clients.retries)) };
     let redirects = count(clients.redirects, "redirect");
     let mut lines = vec![format!("{}{ends}; {retries}, {redirects}", count(clients.begun, "operation"))];
+    if clients.dropped > 0 {
+        lines.push(format!("{} dropped, because all clients were busy", count(clients.dropped, "arrival")));
+    }
     let at = |percent| clients.percentile(percent).map_or_else(|| "-".to_owned(), Nanos::rounded);
     if clients.done > 0 && summary.settled.is_some() {
         let (p50, p90, p99, max) = (at(50), at(90), at(99), at(100));

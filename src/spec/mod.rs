@@ -15,6 +15,7 @@ pub mod family;
 pub mod field;
 pub mod history;
 pub mod history_check;
+pub mod load_balancing;
 pub mod measure;
 pub mod mutual_exclusion;
 pub mod names;

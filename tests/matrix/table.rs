@@ -53,6 +53,7 @@ pub fn tables() -> Vec<Table> {
         "file-system",
         "hash-ring",
         "hash-table",
+        "load-balancer",
         "lock-service",
         "map-reduce",
         "model-store",

@@ -13,7 +13,9 @@ use crate::engine::overrides::Draws;
 use crate::node::{Chance, ClientId, Nanos, NodeId, Outcome, Purpose, RequestId, Stream, below};
 use crate::spec::family::{FamilySpec, Generator};
 use crate::spec::history::{Event, History, Stage};
+use std::collections::VecDeque;
 
+mod arrivals;
 mod client;
 mod settling;
 
@@ -54,6 +56,10 @@ pub(in crate::engine) struct Clients<F: FamilySpec> {
     /// The only operation that is left, during the final reads.
     final_read: Option<F::Op>,
     last_done: Nanos,
+    /// In an open workload: the clients without an operation, the number of arrivals, and their random stream.
+    idle: VecDeque<ClientId>,
+    arrived: u64,
+    arrival_times: Stream,
     /// The request timeout of each client.
     pub timeouts: Vec<RequestTimeout>,
     pub count: ClientCount,
@@ -108,6 +114,9 @@ impl<F: FamilySpec> Clients<F> {
             settled_from: None,
             final_read: None,
             last_done: Nanos::ZERO,
+            idle: VecDeque::new(),
+            arrived: 0,
+            arrival_times: Stream::new(seed, Purpose::Client, u32::MAX.into()),
             timeouts: vec![RequestTimeout::default(); config.clients as usize],
             count: ClientCount { proving: Some(0), ..ClientCount::default() },
             blockade: None,
@@ -157,8 +166,8 @@ impl<F: FamilySpec> Clients<F> {
         self.count.begun += 1;
         self.blocked.begun += u64::from(self.blockade.is_some());
         // No limit applies if the client asks only one node, which may redirect every request, or if the operation
-        // needs another client to change something first.
-        let is_limited = !client.bound && !F::depends_on_others(&op);
+        // needs another client to change something first. An open workload can overload any cluster.
+        let is_limited = !client.bound && !F::depends_on_others(&op) && self.config.arrivals.is_none();
         client.waiting = if is_limited { client.waiting.or(Some(now)) } else { None };
         client.open = Some(Open {
             request,
@@ -323,6 +332,11 @@ impl<F: FamilySpec> Clients<F> {
             }
             Stage::Invoke => unreachable!("an operation does not end by beginning"),
         }
+        self.leave(id, process, open, stage, now)
+    }
+
+    /// Records the end of an operation, and returns what its client does next.
+    fn leave(&mut self, id: ClientId, process: u32, open: Open<F>, stage: Stage<F::Reply>, now: Nanos) -> ClientAction {
         // A read with an unknown outcome proves nothing about the store, so it is removed from the history.
         if stage == Stage::Info && F::reads_only(&open.op) {
             let invoked = self.history.iter().rposition(|event| event.request == open.request);
@@ -330,6 +344,9 @@ impl<F: FamilySpec> Clients<F> {
             self.count.unknown_reads.push(open.begun);
         } else {
             self.history.push(Event { time: now, process, request: open.request, op: open.op, stage, rank: None });
+        }
+        if self.put_back(id) {
+            return ClientAction::Rest;
         }
         let think = self.clients[id.index()].wait(id, 0, self.config.think, (now, &mut self.draws));
         ClientAction::BeginAt(now + think)

@@ -6,7 +6,8 @@
 
 use crate::engine::cluster::clocks::{Clock, NEVER};
 use crate::engine::run::queue::Key;
-use crate::node::{Digest, Nanos, NodeId, Purpose, SortedMap, Span, Stream};
+use crate::node::{Digest, Nanos, NodeId, Purpose, Span, Stream};
+use std::collections::BTreeMap;
 use std::fmt::Debug;
 use std::hash::Hasher;
 
@@ -15,7 +16,7 @@ use std::hash::Hasher;
 pub struct Timers<T> {
     named: Vec<Named<T>>,
     /// The index of each timer in `named`.
-    places: SortedMap<T, usize>,
+    places: BTreeMap<T, usize>,
 }
 
 /// Up to this number of timers, a linear search is faster than the map. A protocol with one timer per transaction can
@@ -24,7 +25,7 @@ const FEW: usize = 16;
 
 impl<T> Default for Timers<T> {
     fn default() -> Self {
-        Timers { named: Vec::new(), places: SortedMap::new() }
+        Timers { named: Vec::new(), places: BTreeMap::new() }
     }
 }
 

@@ -135,6 +135,9 @@ pub struct ClientCount {
     /// Completed operations that began after the faults, in the time that `run.after_faults` adds to the workload.
     #[serde(skip)]
     pub after_faults: u64,
+    /// Operations of an open workload that never began, because all clients were busy.
+    #[serde(skip)]
+    pub dropped: u64,
     /// Operations for which every attempt was refused.
     pub refused: u64,
     /// Operations with an unknown outcome.

@@ -6,7 +6,7 @@ use crate::engine::cluster::panics::Running;
 use crate::engine::run::event::Event;
 use crate::engine::run::queue::Key;
 use crate::engine::run::timed::TimedRun;
-use crate::node::{ClientId, Node};
+use crate::node::{ClientId, Nanos, Node};
 use crate::spec::family::FamilySpec;
 
 impl<N: Node<Family: FamilySpec>> TimedRun<'_, N> {
@@ -16,6 +16,30 @@ impl<N: Node<Family: FamilySpec>> TimedRun<'_, N> {
         let answer = ask(&mut self.clients);
         self.cluster.running = Running::Engine;
         answer
+    }
+
+    /// Lets every client begin, or wait for the arrivals of an open workload.
+    pub fn start_clients(&mut self) {
+        for id in self.clients.ids() {
+            if !self.clients.put_back(id) {
+                self.perform(id, ClientAction::BeginAt(Nanos::ZERO));
+            }
+        }
+        self.await_arrival();
+    }
+
+    fn await_arrival(&mut self) {
+        if let Some(gap) = self.clients.next_arrival() {
+            self.transport.queue.push(self.cluster.now + gap, Event::Arrival);
+        }
+    }
+
+    pub fn on_arrival(&mut self) {
+        if let (Some(id), now) = (self.clients.take_idle(), self.cluster.now) {
+            let action = self.of_clients(|clients| clients.begin(id, now));
+            self.perform(id, action);
+        }
+        self.await_arrival();
     }
 
     /// Performs an action for a client.

@@ -43,6 +43,7 @@ impl<N: Node<Family: FamilySpec>> TimedRun<'_, N> {
             | Event::RequestTimeout { .. }
             | Event::Wake { .. }
             | Event::Begin { .. }
+            | Event::Arrival
             | Event::PollInbox { .. } => {}
         }
     }

@@ -48,6 +48,8 @@ pub(in crate::engine) enum Event<N: Node> {
     Begin {
         client: ClientId,
     },
+    /// An operation of an open workload arrives.
+    Arrival,
     /// The next fault that was planned before the run starts. `planned` is its index in the plan.
     Ahead {
         planned: usize,

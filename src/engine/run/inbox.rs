@@ -109,6 +109,7 @@ impl<N: Node<Family: FamilySpec>> TimedRun<'_, N> {
             | Event::RequestTimeout { .. }
             | Event::Wake { .. }
             | Event::Begin { .. }
+            | Event::Arrival
             | Event::Ahead { .. }
             | Event::Fault { .. }
             | Event::Swizzle { .. }

@@ -98,7 +98,8 @@ fn kind_of<N: Node>(event: &Event<N>) -> Option<(Busy, String)> {
         | Event::Answer { .. }
         | Event::RequestTimeout { .. }
         | Event::Wake { .. }
-        | Event::Begin { .. } => (Busy::Client, String::new()),
+        | Event::Begin { .. }
+        | Event::Arrival => (Busy::Client, String::new()),
         Event::PollInbox { .. }
         | Event::Ahead { .. }
         | Event::Fault { .. }

@@ -2,7 +2,7 @@
 //!
 //! The faults last for exactly `run_for`. `settle` handles the time after that.
 
-use crate::engine::clients::workload::{ClientAction, Clients};
+use crate::engine::clients::workload::Clients;
 use crate::engine::cluster::nodes::Cluster;
 use crate::engine::cluster::panics::catch_panic;
 use crate::engine::cluster::twins::Twins;
@@ -143,9 +143,7 @@ impl<'s, N: Node<Family: FamilySpec>> TimedRun<'s, N> {
         }
         self.cluster.judge.watches.all_started();
         self.plan_ahead();
-        for id in self.clients.ids() {
-            self.perform(id, ClientAction::BeginAt(Nanos::ZERO));
-        }
+        self.start_clients();
         self.review_stability();
         for redraw in self.setup.redraw.iter().filter(|redraw| redraw.from < self.setup.run_for) {
             if let Some(ending) = self.run_until(redraw.from, |_| false) {
@@ -308,6 +306,7 @@ impl<'s, N: Node<Family: FamilySpec>> TimedRun<'s, N> {
                 let action = self.of_clients(|clients| clients.begin(client, now));
                 self.perform(client, action);
             }
+            Event::Arrival => self.on_arrival(),
             Event::PollInbox { node } => self.poll_inbox(node),
             Event::Ahead { .. }
             | Event::Fault { .. }

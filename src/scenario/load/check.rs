@@ -150,6 +150,12 @@ fn check_workload(workload: &WorkloadConfig, found: &mut Vec<Problem>) {
     if workload.clients == 0 || workload.clients > CLIENTS_MAX {
         bad("clients", format!("found {}, expected 1 to {CLIENTS_MAX} clients", workload.clients));
     }
+    if workload
+        .arrivals
+        .is_some_and(|arrivals| arrivals.every == Nanos::ZERO || !(1..=CLIENTS_MAX).contains(&arrivals.burst))
+    {
+        bad("arrivals", format!("expected an `every` of more than 0s, and a `burst` of 1 to {CLIENTS_MAX}"));
+    }
     if workload.keys == 0 {
         bad("keys", "found 0, expected at least 1".to_owned());
     }

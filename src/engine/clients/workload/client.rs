@@ -88,6 +88,7 @@ impl<F: FamilySpec> Clients<F> {
 
     /// Changes the operations and the waiting times from now on.
     pub fn rekey(&mut self, salt: u64) {
+        self.arrival_times.rekey(salt);
         for client in &mut self.clients {
             client.operations.rekey(salt);
             client.waits.rekey(salt);

@@ -12,6 +12,9 @@ impl<F: FamilySpec> Clients<F> {
             self.note_progress(now);
         }
         self.faults_ended = Some(now);
+        for id in std::mem::take(&mut self.idle) {
+            self.put_back(id);
+        }
         // The node of a bound client may be down for good.
         self.clients.iter_mut().for_each(|client| client.bound = false);
         let rests = |client: &Client<F>| client.rests && client.open.is_none();
