@@ -45,7 +45,7 @@ pub(super) fn check(loaded: &mut Loaded, args: &CheckArgs) -> Result<Checked, Fa
         args,
         name: &loaded.name,
         format: loaded.format,
-        model: args.model.or(promised.parse().ok()),
+        model: args.model.or(promised.parse().ok().filter(|_| args.consistency.is_none() || promised != "convergent")),
         consistency: args.consistency.or(promised.parse().ok()),
         bytes: args.memory.map(|limit| limit.0.saturating_sub(loaded.bytes)),
     };
@@ -85,6 +85,11 @@ impl Check<'_> {
 
     fn operations(&self, history: &mut History) -> Result<Checked, Failure> {
         let args = self.args;
+        if self.consistency.is_some() && self.model.is_none() && Workload::of(history) == Some(Workload::Convergent) {
+            // A final read looks into a replica. It is not an operation that a consistency model could order.
+            let events = std::mem::take(&mut history.events).into_iter().filter(|event| event.f != "final-read");
+            *history = self.at(History::of_events(events.collect()))?;
+        }
         let detected = || match (Workload::of(history), self.consistency) {
             (Some(workload), _) => Some(DataType::Workload(workload)),
             (None, Some(Consistency::Transactions(_))) => Some(DataType::Transactions(None)),

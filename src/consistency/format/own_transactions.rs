@@ -21,7 +21,7 @@ pub fn are_transactions<'a>(mut lines: impl Iterator<Item = &'a Line>) -> bool {
             ("append" | "read", Json::String(word)) => word == ABORTED,
             _ => false,
         };
-        line.op.contains(';') || matches!(f, "add" | "relink") || answers
+        line.op.contains(';') || f == "relink" || (f == "add" && !is_list(key)) || answers
     })
 }
 

@@ -176,8 +176,11 @@ impl<R: Read> Reader<R> {
         if self.format == Format::Edn {
             events = own_transactions::uncut(&events)?.unwrap_or(events);
         }
-        // Only sets and counters treat final reads differently.
-        if !events.iter().any(|event| matches!(event.f.as_str(), "add" | "broadcast")) {
+        // Only sets, counters and reads of a whole store treat final reads differently.
+        let reads_all = |event: &Event| event.f == FINAL_READ && event.value.pairs().is_some();
+        let is_store =
+            events.iter().any(reads_all) && events.iter().any(|event| matches!(event.f.as_str(), "put" | "get"));
+        if !is_store && !events.iter().any(|event| matches!(event.f.as_str(), "add" | "broadcast")) {
             events.iter_mut().filter(|event| event.f == FINAL_READ).for_each(|event| event.f = "read".to_owned());
         }
         let lacks_calls = events.iter().all(|event| event.kind != Kind::Invoke);
