@@ -50,4 +50,9 @@ planted_bugs! {
         caught_by: "distinct-replicas",
         source: "DeCandia et al. 2007, section 4.6: the preference list is spread across several data centers",
     }
+    HashComparedWithItself = "hash-compared-with-itself" {
+        about: "the lookup compares the key's hash with itself, finds no point, and returns the first node",
+        caught_by: "one-owner",
+        source: "sample code in overviews; Karger et al. 1997, section 4",
+    }
 }

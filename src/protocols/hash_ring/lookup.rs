@@ -95,6 +95,7 @@ fn replicas(placed: &Placed, key: Key, count: u32, config: &Config) -> Vec<NodeI
             config.bugs.makes_if(bug, differs).then(wrong)
         };
         let wrong = mistaken(Bug::ToyLookup, &|| mistakes::toy_lookup(ring, position))
+            .or_else(|| mistaken(Bug::HashComparedWithItself, &|| mistakes::first_node(ring)))
             .or_else(|| mistaken(Bug::NoWraparound, &|| mistakes::without_wraparound(ring, position, count)))
             .or_else(|| mistaken(Bug::PointsCounted, &|| mistakes::points_counted(ring, position, count)));
         if let Some(wrong) = wrong {

@@ -9,6 +9,11 @@ pub(super) fn toy_lookup(ring: &Ring, position: u64) -> Vec<NodeId> {
     point.map(|point| point.node).into_iter().collect()
 }
 
+/// `hash-compared-with-itself`: no hash is less than itself, so the search always ends with its default.
+pub(super) fn first_node(ring: &Ring) -> Vec<NodeId> {
+    ring.points().iter().map(|point| point.node).min().into_iter().collect()
+}
+
 /// `no-wraparound`: stops at the last point instead of continuing at the first.
 pub(super) fn without_wraparound(ring: &Ring, position: u64, count: u32) -> Vec<NodeId> {
     let points = ring.clockwise(position).take_while(|point| point.token >= position);

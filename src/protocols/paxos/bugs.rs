@@ -77,4 +77,14 @@ planted_bugs! {
         caught_by: "learned-is-chosen",
         source: "Lamport 2001, section 2.1: a majority of the agents; the most common arithmetic mistake with quorums",
     }
+    NoPreparePhase = "no-prepare-phase" {
+        about: "a proposer skips phase 1 and asks the acceptors to accept its own value at once",
+        caught_by: "votes-safe",
+        source: "the one-phase Paxos of many overviews; Lamport 2001, section 2.2, condition P2c",
+    }
+    LearnersVote = "learners-vote" {
+        about: "a learner decides the value that leads among the votes it has seen, so the first vote wins",
+        caught_by: "learned-is-chosen",
+        source: "sample code in overviews that takes the maximum without a quorum; Lamport 2001, section 2.3",
+    }
 }

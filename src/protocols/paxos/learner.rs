@@ -48,7 +48,10 @@ impl Paxos {
         *last = (*last).max(vote);
         let (all, in_one) = (votes.len() as u32, votes.values().filter(|other| other.ballot == vote.ballot).count());
         let suffices = |count: u32| cx.config().suffices(count, cx.config().phase2(cx.nodes()), cx.nodes());
-        if suffices(in_one as u32) || cx.config().bugs.makes_if(Bug::BallotsMixed, || suffices(all)) {
+        if suffices(in_one as u32)
+            || cx.config().bugs.makes_if(Bug::BallotsMixed, || suffices(all))
+            || cx.config().bugs.makes(Bug::LearnersVote)
+        {
             self.learn(decree, vote.value, cx);
         }
     }

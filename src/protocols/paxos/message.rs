@@ -61,4 +61,6 @@ pub enum Message {
         /// The later decrees whose value the sender knows, in ascending order.
         beyond: Vec<Decree>,
     },
+    /// Only with `leader_by_first_head`: all earlier nodes have tossed tails.
+    Toss,
 }

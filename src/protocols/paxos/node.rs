@@ -23,13 +23,16 @@ impl Node for Paxos {
             phase2: config.phase2(nodes),
         });
         let mut node = Paxos {
-            leads: !config.leaders_by_coin || cx.choose(2) == 1,
+            leads: !config.leader_by_first_head && (!config.leaders_by_coin || cx.choose(2) == 1),
             proposals: SortedMap::new(),
             asked: SortedMap::new(),
             acceptors: cx.stable().all_promises().clone(),
             votes: SortedMap::new(),
             first_unknown: Default::default(),
         };
+        if config.leader_by_first_head && cx.id() == NodeId::default() {
+            node.toss(cx);
+        }
         node.start_catching_up(cx);
         node
     }
@@ -43,6 +46,7 @@ impl Node for Paxos {
             Message::Nack { decree, ballot, promised } => self.on_nack(decree, ballot, promised, cx),
             Message::Decided { decree, value } => self.learn(decree, value, cx),
             Message::CatchUp { first, beyond } => self.on_catch_up(from, first, &beyond, cx),
+            Message::Toss => self.toss(cx),
         }
     }
 
@@ -115,6 +119,7 @@ impl Node for Paxos {
             | Message::Accepted { .. }
             | Message::Nack { .. }
             | Message::Decided { .. }
+            | Message::Toss
             | Message::CatchUp { .. } => Ok(Requires::Nothing),
         }
     }
@@ -226,7 +231,7 @@ impl Config {
     /// Returns the time that a proposer needs if it backs off three times. Returns `None` if there is no such time:
     /// without back-off, proposers may duel forever, and after a coin toss there may be no leader.
     fn attempt(&self, delays: &Delays) -> Option<Nanos> {
-        let backoff = self.backoff.filter(|_| !self.leaders_by_coin)?;
+        let backoff = self.backoff.filter(|_| !self.leaders_by_coin && !self.leader_by_first_head)?;
         Some(self.patience + (delays.message_max + delays.sync_max) * 4 + backoff * 8)
     }
 }

@@ -45,7 +45,20 @@ impl Paxos {
         proposal.ballot = ballot;
         proposal.phase = Phase::Preparing { promises: Tally::default(), reported: None };
         cx.set_timer(Timer::Retry(decree), cx.config().patience);
+        if proposal.own.is_some() && cx.config().bugs.makes(Bug::NoPreparePhase) {
+            return self.issue(decree, cx);
+        }
         self.tell_acceptors(Message::Prepare { decree, ballot }, cx);
+    }
+
+    /// Tosses this node's coin for `leader_by_first_head`. On tails, it is the turn of the next node.
+    pub(super) fn toss(&mut self, cx: &mut Context<Self>) {
+        self.leads = cx.choose(2) == 1;
+        if !self.leads
+            && let Some(next) = NodeId::all(cx.nodes()).find(|node| *node > cx.id())
+        {
+            cx.send(next, Message::Toss);
+        }
     }
 
     /// Counts a promise for the current ballot. Promises for earlier ballots are ignored.

@@ -30,6 +30,9 @@ pub struct Config {
     /// Each node tosses a coin when it starts, and only nodes with heads propose. This is the weakest possible
     /// election: there may be no leader or several.
     pub leaders_by_coin: bool,
+    /// The nodes toss in order until the first head, and only that node proposes, as in the sample code of some
+    /// overviews. Node k leads with probability 2^-k, and none of n nodes with 2^-n.
+    pub leader_by_first_head: bool,
     /// The planted bugs that are switched on.
     pub bugs: Bugs<Bug>,
 }
@@ -45,6 +48,7 @@ impl Default for Config {
             backoff: Some(Nanos::from_millis(20)),
             catch_up: Some(Nanos::from_millis(100)),
             leaders_by_coin: false,
+            leader_by_first_head: false,
             bugs: Bugs::default(),
         }
     }
