@@ -85,6 +85,13 @@ impl Protocol for Dynamo {
         check_count("copies", config.copies, 1..=nodes - config.proxies, "each copy needs its own node on the ring")?;
         check_count("reads", config.reads, 1..=config.copies, "a quorum consists of copies")?;
         check_count("writes", config.writes, 1..=config.copies, "a quorum consists of copies")?;
+        let quorums = |config: &Config| (config.reads, config.writes);
+        let majority = crate::parts::quorum::majority(config.copies);
+        if config.versioning == Versioning::Paxos
+            && ![quorums(&Config::default()), (majority, majority)].contains(&quorums(config))
+        {
+            return Err(("versioning", "`reads` and `writes` have no effect: `paxos` uses majorities".to_owned()));
+        }
         if config.grace.is_some() && config.versioning != Versioning::LastWriteWins {
             return Err(("grace", "tombstones expire only with `\"versioning\": \"last-write-wins\"`".to_owned()));
         }

@@ -109,16 +109,17 @@ impl Protocol for FileSystem {
 
     fn check_config(config: &Config, nodes: u32) -> Result<(), (&'static str, String)> {
         let others = config.masters.saturating_add(config.shadows);
-        if config.masters == 0 || others >= nodes {
+        check_count("masters", config.masters, 1..=nodes, "a shadow cannot replace a master")?;
+        if others >= nodes {
             return Err((
                 "masters",
-                format!("{others} of {nodes} nodes are masters: expected at least one, and a chunk server"),
+                format!("{others} of {nodes} nodes are masters or shadows: expected at least one chunk server"),
             ));
         }
         let servers = config.servers.unwrap_or(nodes - others);
         check_count("servers", servers, 1..=nodes - others, "masters store no chunks")?;
         check_count("copies", config.copies, 1..=servers, "each replica needs its own chunk server")?;
-        check_count("min_copies", config.min_copies, 1..=config.copies, "it is a part of `copies`")?;
+        check_count("min_copies", config.min_copies, 1..=config.copies, "it cannot exceed `copies`")?;
         check_count("chunk_size", config.chunk_size, 1..=10_000, "each mutation rewrites a chunk")?;
         check_count("files", config.files, 0..=100_000, "every checkpoint lists them")?;
         check_count("clones", config.clones, 1..=100_000, "lost replicas must be replaced")?;

@@ -9,7 +9,7 @@
 //!
 //! - A client asks the master for a chunk (`Locate`, `Location`) and reads any replica (`Read`, `Data`).
 //! - To write, it sends the data along a chain of the replicas (`Push`, `Pushed`), and then asks the primary
-//!   (`Mutate`). The primary picks a serial number, and answers when all replicas have it (`Apply`, `Applied`, `Mutated`).
+//!   (`Mutate`). The primary picks a serial number, and answers when all have it (`Apply`, `Applied`, `Mutated`).
 //! - Before each lease, clone and snapshot, the master gives the chunk a new version; see `versions`.
 //! - Servers report their chunks (`Heartbeat`). The master answers with `Delete` for stale and orphaned ones.
 //!

@@ -89,9 +89,15 @@ impl Default for Config {
 }
 
 impl Config {
+    /// Returns the mean time for one request.
     fn work(&self) -> Nanos {
-        let (Service::Constant(time) | Service::Exponential(time) | Service::Bimodal { fast: time, .. }) = self.service;
-        time
+        match self.service {
+            Service::Constant(time) | Service::Exponential(time) => time,
+            Service::Bimodal { fast, slow, chance } => {
+                let extra = (u128::from(slow.saturating_sub(fast).0) * u128::from(chance.parts())) >> 32;
+                fast + Nanos(extra as u64)
+            }
+        }
     }
 }
 
@@ -160,9 +166,13 @@ impl Protocol for LoadBalancer {
         ]
     }
 
-    fn deadlines(config: &Config, _: u32) -> Vec<Deadline> {
+    fn deadlines(config: &Config, nodes: u32) -> Vec<Deadline> {
+        let parts_per_backend = config.fan_out.div_ceil(nodes.saturating_sub(config.balancers).max(1));
         vec![
-            Deadline { delay: config.work(), ..Deadline::of("timeout", config.timeout, 2, 0) },
+            Deadline {
+                delay: config.work() * u64::from(parts_per_backend),
+                ..Deadline::of("timeout", config.timeout, 2, 0)
+            },
             Deadline::of("probe_every", config.probe_every, 2, 0),
         ]
     }

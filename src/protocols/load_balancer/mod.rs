@@ -15,7 +15,7 @@
 //!
 //! **What is durable.** Nothing.
 //!
-//! **What is left out.** Cancellation of hedged requests. A retry is an ordinary choice, so it can meet the same backend.
+//! **What is left out.** Cancellation of hedged requests. A retry is an ordinary choice and can meet the same backend.
 
 mod backend;
 mod balancer;

@@ -118,7 +118,7 @@ impl Protocol for MapReduce {
     fn needs(config: &Config, nodes: u32) -> Vec<Need> {
         FileSystem::needs(&config.file_system, nodes)
             .into_iter()
-            .chain([Need::all("masters", NodeId::all(1))])
+            .chain([Need::all("job masters", NodeId::all(1))])
             .collect()
     }
 

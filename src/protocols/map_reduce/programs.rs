@@ -38,7 +38,8 @@ pub fn combine(program: Program, pairs: Vec<Pair>, config: &Config) -> Vec<Pair>
 /// Returns the reduce task of a key. `sort` divides the alphabet into ranges, so its output files are in order.
 pub fn partition(program: Program, key: &str, reduces: u32, seed: u32) -> u32 {
     if program == Program::Sort {
-        return key.bytes().next().map_or(0, |letter| u32::from(letter.clamp(b'a', b'z') - b'a') * reduces / 26);
+        const LETTERS: u32 = 26;
+        return key.bytes().next().map_or(0, |letter| u32::from(letter.clamp(b'a', b'z') - b'a') * reduces / LETTERS);
     }
     (Digest::fingerprint(&(seed, key)) % u64::from(reduces)) as u32
 }

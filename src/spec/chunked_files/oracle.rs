@@ -364,6 +364,11 @@ impl Oracle<ChunkedFiles> for FileOracle {
 
     fn is_quiescent(&self, survivors: &[bool]) -> Result<(), String> {
         self.unsettled(survivors).try_for_each(|(chunk, current, garbage, goal)| {
+            if current == 0 && goal > 0 {
+                return Err(format!(
+                    "{chunk} cannot be restored: each of its replicas is damaged, stale or unreachable"
+                ));
+            }
             Err(format!("{chunk} has {current} of {goal} replicas, and {garbage} that should be deleted"))
         })
     }

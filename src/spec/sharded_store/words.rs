@@ -22,7 +22,7 @@ impl Group {
     /// The configuration service.
     pub const SERVICE: Group = Group(0);
 
-    /// Returns the node with the first replica. The groups follow each other, and begin again at n1 after the last node.
+    /// Returns the node with the first replica. The groups follow each other, and begin again at n1 after the last.
     pub fn first_node(self, replicas: u32, nodes: u32) -> NodeId {
         NodeId::new(self.0 * replicas % nodes)
     }
