@@ -164,8 +164,9 @@ pub fn exponential(word: u64, mean: Nanos) -> Nanos {
     let (mut log, mut mantissa) = (u64::from(uniform.ilog2()), uniform << (31 - uniform.ilog2()));
     for _ in 0..20 {
         mantissa = (mantissa * mantissa) >> 31;
-        log = log * 2 + (mantissa >> 32);
-        mantissa >>= mantissa >> 32;
+        let digit = mantissa >> 32;
+        log = log * 2 + digit;
+        mantissa >>= digit;
     }
     Nanos(u64::try_from((u128::from((32 << 20) - log) * LN_2 * u128::from(mean.0)) >> 52).unwrap_or(u64::MAX))
 }

@@ -14,7 +14,6 @@ pub const ENGINE: &str = concat!("splitbrain ", env!("CARGO_PKG_VERSION"));
 /// Returns the report on one run.
 pub fn run(scenario: &Scenario, seed: u64, finished: &Finished) -> Value {
     let Summary {
-        sometimes: _,
         ending,
         digest,
         steps,
@@ -33,22 +32,14 @@ pub fn run(scenario: &Scenario, seed: u64, finished: &Finished) -> Value {
         stronger,
         counted,
         watched,
-        reached_at_start: _,
-        covered: _,
-        idle_changes: _,
         bugs,
         blocked,
         leaderless,
-        leaderless_spells: _,
         term_bumps,
-        leader_changes: _,
         doubts,
         longest_wait_when_stable,
-        late: _,
+        ..
     } = &finished.summary;
-    let patterns = scenario.file.expect.watched();
-    let watch: serde_json::Map<String, Value> =
-        patterns.iter().zip(watched).map(|(pattern, seen)| (pattern.one().to_string(), json!(seen))).collect();
     json!({
         "engine": ENGINE,
         "scenario": scenario.id,
@@ -70,7 +61,7 @@ pub fn run(scenario: &Scenario, seed: u64, finished: &Finished) -> Value {
         "bugs": bugs,
         "clients": clients_of(clients),
         "reached": pairs(reached),
-        "watched": watch,
+        "watched": watched_of(scenario, watched),
         "blocked": blocked,
         "longest_leaderless_ns": leaderless.map(|(long, _)| long.0),
         "longest_leaderless_from_ns": leaderless.map(|(_, from)| from.0),
@@ -90,6 +81,11 @@ pub fn run(scenario: &Scenario, seed: u64, finished: &Finished) -> Value {
 /// Returns counts as an object with their names as keys.
 fn pairs(pairs: &[(&'static str, u64)]) -> Value {
     pairs.iter().map(|(name, times)| ((*name).to_owned(), json!(times))).collect::<serde_json::Map<_, _>>().into()
+}
+
+fn watched_of(scenario: &Scenario, counts: &[u64]) -> Value {
+    let patterns = scenario.file.expect.watched();
+    patterns.iter().zip(counts).map(|(pattern, seen)| (pattern.one().to_string(), json!(seen))).collect()
 }
 
 /// Returns the operations of the clients with their latencies.
