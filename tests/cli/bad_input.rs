@@ -255,7 +255,7 @@ fn a_file_that_is_no_scenario_is_told_so() {
             "long",
             good.replace("raft", &"r".repeat(100_000)).into_bytes(),
             ":2:29: `protocol`: ",
-            "expected one of chain-replication, compare-and-swap-lock",
+            "expected one of ap-store, chain-replication, compare-and-swap-lock",
         ),
         ("nodes", good.replace('3', "1000000000000000000").into_bytes(), ":2:46: `nodes`: ", "below 2^32"),
         ("no-node", good.replace('3', "0").into_bytes(), ":2:46: `nodes`: ", "expected 1 to 10000 nodes"),

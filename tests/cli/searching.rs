@@ -169,7 +169,9 @@ fn what_cannot_be_searched_names_what_can() {
     let ran = splitbrain(&["explore", "scenarios/hash-table/happy-path.json"]);
     assert_eq!(ran.code, 2);
     assert!(
-        ran.err.contains("explore does not support hash-table (supported: chain-replication, compare-and-swap-lock"),
+        ran.err.contains(
+            "explore does not support hash-table (supported: ap-store, chain-replication, compare-and-swap-lock"
+        ),
         "{}",
         ran.err
     );
