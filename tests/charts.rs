@@ -1,6 +1,8 @@
 //! Tests experiments and charts: every file loads, a chart always has the same bytes, and its statement is true. Runs
 //! provide the measurements, and laws depend only on the position on the axis. So a wrong law must fail here.
 
+#[path = "charts/gallery.rs"]
+mod gallery;
 #[path = "charts/promises.rs"]
 mod promises;
 #[path = "charts/redis.rs"]
@@ -11,7 +13,7 @@ use splitbrain::experiment::{
     drawn, judge, measure,
 };
 use splitbrain::registry::built_in;
-use splitbrain::report::chart::{Files, of_measured, of_run};
+use splitbrain::report::chart::{Files, Style, of_measured, of_run};
 use splitbrain::scenario::{SeedRange, Strict};
 use splitbrain::spec::measure::Sample;
 use std::path::{Path, PathBuf};
@@ -39,7 +41,7 @@ fn findings(experiment: &Experiment) -> Vec<Finding> {
 
 fn files(experiment: &Experiment) -> Files {
     let measured = measured(experiment);
-    of_measured(experiment, &measured, &drawn(experiment, &measured)).expect("it is drawn")
+    of_measured(experiment, &measured, &drawn(experiment, &measured), Style::default()).expect("it is drawn")
 }
 
 #[test]
@@ -54,7 +56,7 @@ fn every_experiment_is_in_order() {
         assert!(!experiment.points.is_empty(), "{}", experiment.id);
         count += 1;
     }
-    assert_eq!(count, 25, "an experiment is missing, or new: tell its statement in a test");
+    assert_eq!(count, 51, "an experiment is missing, or new: tell its statement in a test");
 }
 
 #[test]
@@ -92,7 +94,7 @@ fn a_chart_is_the_same_bytes_twice() {
 #[test]
 fn a_timeline_shows_what_is_at_fault_and_who_leads() {
     let one = experiment("leader-crash-timeline", "42..43", |_| ());
-    let files = of_run(&one, &one.points[0].ready.measure(42, true, None)).unwrap();
+    let files = of_run(&one, &one.points[0].ready.measure(42, true, None), Style::default()).unwrap();
     let rows = |kind: &str| files.csv.lines().filter(|line| line.starts_with(kind)).count();
     assert_eq!((rows("interval"), rows("fault"), rows("elected")), (100, 2, 3), "{}", files.csv);
     assert!(files.svg.contains("elected") && files.svg.contains("simulated time"));
@@ -337,8 +339,8 @@ fn placements_without_points_are_even_and_the_ring_of_tutorials_is_not() {
 #[cfg_attr(debug_assertions, ignore = "takes minutes in a debug build")]
 fn a_newcomer_takes_its_share_and_modulo_moves_the_rest_too() {
     for series in ["ring", "rendezvous", "jump"] {
-        let one = experiment("keys-moved", "0..30", |file| only(file, series));
-        assert!(farthest(&one, |_| 1.0 / 11.0) < 0.4, "{series}: {}", farthest(&one, |_| 1.0 / 11.0));
+        let one = experiment("keys-moved", "0..5", |file| only(file, series));
+        assert!(farthest(&one, |n| 1.0 / (n + 1.0)) < 0.15, "{series}");
         assert!(findings(&one)[0].kept, "{series}: {:?}", findings(&one));
         let wrong = experiment("keys-moved", "0..5", |file| {
             only(file, series);
@@ -347,7 +349,7 @@ fn a_newcomer_takes_its_share_and_modulo_moves_the_rest_too() {
         assert!(!findings(&wrong)[0].kept, "{series} moves ten of eleven");
     }
     let modulo = experiment("keys-moved", "0..10", |file| only(file, "modulo"));
-    assert!(farthest(&modulo, |_| 10.0 / 11.0) < 0.03 && findings(&modulo)[0].kept);
+    assert!(farthest(&modulo, |n| n / (n + 1.0)) < 0.03 && findings(&modulo)[0].kept);
 }
 
 /// To save time, this test uses only one point and fewer nodes than the chart. With 100 nodes, few of them own a key.

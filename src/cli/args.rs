@@ -1,6 +1,7 @@
 //! The command-line arguments. Doc comments on commands and options are the text of `--help`.
 
 use crate::report::selection::Place;
+pub(in crate::cli) use chart::{ChartArgs, ClaimsArgs};
 pub(in crate::cli) use check::{CheckArgs, Consistency, Converted, DataType};
 use clap::{Args, Parser, Subcommand, ValueEnum};
 pub(in crate::cli) use search::{
@@ -8,6 +9,7 @@ pub(in crate::cli) use search::{
 };
 use std::path::PathBuf;
 
+mod chart;
 mod check;
 mod search;
 
@@ -39,6 +41,9 @@ pub(in crate::cli) enum Command {
     /// Measure an experiment and draw a chart as SVG, PNG and CSV
     #[command(after_help = EXIT_CODES)]
     Chart(ChartArgs),
+    /// Test what textbooks and blog posts claim
+    #[command(after_help = EXIT_CODES)]
+    Claims(ClaimsArgs),
     /// Print a run with one line per event
     #[command(after_help = EXIT_CODES)]
     Trace(TraceArgs),
@@ -112,7 +117,7 @@ pub(in crate::cli) struct OneRun {
 }
 
 /// Changes of a scenario before it runs.
-#[derive(Clone, Debug, Args)]
+#[derive(Clone, Debug, Default, Args)]
 pub(in crate::cli) struct Changes {
     /// Override a value of the scenario with JSON or a plain string, such as `network.loss=0.2` or `config.bugs=[]`.
     /// `plan=NAME` adds a plan to the faults of the scenario
@@ -189,28 +194,6 @@ pub(in crate::cli) struct SchemaArgs {
     /// Type of file that the schema describes
     #[arg(value_name = "KIND", value_enum, default_value = "scenarios")]
     pub of: Described,
-}
-
-#[derive(Debug, Args)]
-pub(in crate::cli) struct ChartArgs {
-    /// Experiment files, or - for standard input
-    #[arg(required_unless_present = "all", value_name = "EXPERIMENT")]
-    pub experiments: Vec<PathBuf>,
-    /// Draw every experiment in ./scenarios/charts
-    #[arg(long, conflicts_with = "experiments")]
-    pub all: bool,
-    /// Output directory [default: output/charts; output/gallery with --all]
-    #[arg(long, value_name = "DIR")]
-    pub out: Option<PathBuf>,
-    /// Seeds of each point, instead of those in the experiment: A to B-1; A..=B includes B
-    #[arg(long, value_name = "A..B")]
-    pub seeds: Option<crate::scenario::SeedRange>,
-    /// Number of worker threads [default: one per core]
-    #[arg(long, short, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=1024))]
-    pub jobs: Option<u32>,
-    /// Print JSON instead of text
-    #[arg(long)]
-    pub json: bool,
 }
 
 #[derive(Clone, Copy, Debug, ValueEnum)]
@@ -326,6 +309,9 @@ pub(in crate::cli) struct NewArgs {
     /// Protocol of the scenario
     #[arg(default_value = "raft")]
     pub protocol: String,
+    /// Write an experiment for `chart` instead of a scenario
+    #[arg(long, conflicts_with = "maelstrom")]
+    pub experiment: bool,
     /// Write a scenario for a Maelstrom program. The options of `splitbrain maelstrom` follow
     #[arg(long, value_name = "OPTION", num_args = 0.., allow_hyphen_values = true, conflicts_with = "protocol")]
     pub maelstrom: Option<Vec<String>>,

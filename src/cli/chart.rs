@@ -1,18 +1,20 @@
 //! `chart`: measures experiments and draws charts.
 
-use crate::cli::args::ChartArgs;
+use crate::cli::args::{Changes, ChartArgs, ScenarioArgs};
 use crate::cli::output::{Failure, Progress, instead, print, print_data, say};
 use crate::cli::signals::{EXIT_CODE, listen};
 use crate::cli::write::{NewFile, make_folder, write_files};
+use crate::cli::{experiment, open::open};
 use crate::engine::run::interrupt;
 use crate::experiment::{
     Bound, ChartKind, Checkpoint, Expectation, Experiment, Finding, Identity, Measured, Sample, Unmeasured, bounds,
-    drawn, judge, measure, timeline,
+    drawn, findings, judge, measure, timeline,
 };
 use crate::registry::Entry;
-use crate::report::chart::{Files, of_measured, of_run};
+use crate::report::chart::{Files, Gallery, Style, of_measured, of_run};
+use crate::report::run::{program, quoted, quoted_path};
 use crate::report::{charted as text, table::number};
-use crate::scenario::VerdictKind;
+use crate::scenario::{SeedRange, Strict, VerdictKind};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
@@ -26,28 +28,18 @@ pub(in crate::cli) fn run(entries: &[Entry], args: &ChartArgs, quiet: bool) -> R
         args.out.clone().unwrap_or_else(|| PathBuf::from(if args.all { "output/gallery" } else { "output/charts" }));
     // Read all experiments before the first measurement. Otherwise an error in the last one could appear only after an
     // hour.
-    let read = |path: &PathBuf| {
-        let found = Experiment::read(entries, path, args.seeds);
-        found.map_err(|error| {
-            instead(&error, ("protocol", "question"), "a scenario", "run").unwrap_or(Failure::Scenario(error))
-        })
-    };
-    let experiments = paths.iter().map(read).collect::<Result<Vec<_>, _>>()?;
+    let experiments = paths.iter().map(|path| read(entries, path, args)).collect::<Result<Vec<_>, _>>()?;
     check_stems(&experiments, &folder)?;
     // Create the folder first, because a measurement is useless if its chart cannot be written.
     make_folder(&folder)?;
     // An interrupt may come between two measurements, too.
     let _listening = listen();
-    let mut worst = VerdictKind::Pass;
-    let mut worsen = |kind: VerdictKind| {
-        if kind.badness() > worst.badness() {
-            worst = kind;
-        }
-    };
+    let style = Style { scale: args.scale, dark: args.dark };
+    let (mut verdicts, mut missing, mut gallery) = (Vec::new(), Vec::new(), Gallery::default());
     for (place, experiment) in experiments.iter().enumerate() {
         let file = folder.join(format!(".{}.partial", stem(experiment)));
         let mut kept = Checkpoint::in_file(&file, Identity::of_this_program()).map_err(Failure::Bad)?;
-        let found = match one(experiment, &mut kept, jobs, quiet) {
+        let found = match one(experiment, &mut kept, jobs, style, quiet) {
             Ok(found) => found,
             Err(Unmeasured::Interrupted(done, all)) => {
                 say(&interrupted(experiment, done, all, &kept));
@@ -56,7 +48,8 @@ pub(in crate::cli) fn run(entries: &[Entry], args: &ChartArgs, quiet: bool) -> R
             Err(Unmeasured::Failed(why)) => return Err(Failure::Bad(why)),
             Err(Unmeasured::Wrong(why)) => {
                 say(&format!("error: {}: {why}", experiment.origin));
-                worsen(VerdictKind::Violated);
+                verdicts.push(VerdictKind::Violated);
+                missing.push(stem(experiment));
                 continue;
             }
         };
@@ -65,6 +58,7 @@ pub(in crate::cli) fn run(entries: &[Entry], args: &ChartArgs, quiet: bool) -> R
         kept.done();
         let gap = if place > 0 && !args.json { "\n" } else { "" };
         let (findings, bounds) = (&found.findings, &found.bounds);
+        gallery.add(experiment, stem(experiment), &repeat(experiment, args), findings);
         if args.json {
             print_data(&text::json(experiment, findings, bounds, &written))?;
         } else {
@@ -72,17 +66,58 @@ pub(in crate::cli) fn run(entries: &[Entry], args: &ChartArgs, quiet: bool) -> R
         }
         if !found.is_measured {
             say(&format!("{}: vacuous: no run had anything to measure, and the chart is empty", experiment.id));
-            worsen(VerdictKind::Vacuous);
+            verdicts.push(VerdictKind::Vacuous);
         }
         for finding in findings {
             match (finding.expectation, finding.tested, finding.kept) {
                 (Expectation::Reference, ..) | (_, true, true) => {}
-                (_, false, _) => worsen(VerdictKind::Vacuous),
-                (_, true, false) => worsen(VerdictKind::Unmet),
+                (_, false, _) => verdicts.push(VerdictKind::Vacuous),
+                (_, true, false) => verdicts.push(VerdictKind::Unmet),
             }
         }
     }
-    Ok(worst.exit_code())
+    if !missing.is_empty() {
+        say(&format!("not drawn: {}", missing.join(", ")));
+    }
+    if args.html {
+        write_page(&gallery, &folder, args.json)?;
+    }
+    Ok(verdicts.into_iter().max_by_key(|kind| kind.badness()).map_or(0, VerdictKind::exit_code))
+}
+
+fn write_page(gallery: &Gallery, folder: &Path, silent: bool) -> Result<(), Failure> {
+    let page = folder.join("index.html");
+    write_files(&[NewFile::text(page.clone(), &gallery.html())])?;
+    if silent { Ok(()) } else { print(&format!("\nwritten    {}\n", page.display())) }
+}
+
+/// Reads an experiment, or creates one from a scenario and `--vary`.
+fn read(entries: &[Entry], path: &Path, args: &ChartArgs) -> Result<Experiment, Failure> {
+    let Some((vary, metric)) = args.vary.as_ref().zip(args.measure.as_ref()) else {
+        return Experiment::read(entries, path, args.seeds).map_err(|error| {
+            instead(&error, ("protocol", "question"), "a scenario", "run").unwrap_or(Failure::Scenario(error))
+        });
+    };
+    let scenario = open(entries, &ScenarioArgs { scenario: path.to_owned(), changes: Changes::default() })?.scenario;
+    let text = experiment::text(serde_json::json!(scenario.file), &scenario.origin, vary, metric)?;
+    // The user never sees this text, so errors name the option instead of a line.
+    Strict::parse(&text, &scenario.origin).and_then(|file| Experiment::of(entries, file, args.seeds)).map_err(|error| {
+        let problem = &error.problems[0];
+        let (option, value) = if problem.key.starts_with("metric") { ("measure", metric) } else { ("vary", vary) };
+        Failure::Bad(format!("--{option}: `{value}`: {}", problem.message))
+    })
+}
+
+/// Returns the command that draws an experiment file.
+pub(in crate::cli) fn command(experiment: &Experiment, seeds: Option<SeedRange>) -> String {
+    let seeds = seeds.map(|seeds| format!(" --seeds {seeds}")).unwrap_or_default();
+    format!("{} chart {}{seeds}", program(), quoted_path(&experiment.origin))
+}
+
+fn repeat(experiment: &Experiment, args: &ChartArgs) -> String {
+    let varied = args.vary.as_ref().zip(args.measure.as_ref());
+    let options = varied.map(|(vary, metric)| format!(" --vary {} --measure {}", quoted(vary), quoted(metric)));
+    command(experiment, args.seeds) + &options.unwrap_or_default()
 }
 
 /// Reports the progress of an interrupted measurement, and where its samples are saved.
@@ -138,10 +173,16 @@ struct Found {
     bounds: Vec<Bound>,
 }
 
-fn one(experiment: &Experiment, kept: &mut Checkpoint, jobs: usize, quiet: bool) -> Result<Found, Unmeasured> {
+fn one(
+    experiment: &Experiment,
+    kept: &mut Checkpoint,
+    jobs: usize,
+    style: Style,
+    quiet: bool,
+) -> Result<Found, Unmeasured> {
     let _listening = listen();
     if experiment.file.chart == ChartKind::Timeline {
-        let files = of_run(experiment, &timeline(experiment)?).map_err(Unmeasured::Failed)?;
+        let files = of_run(experiment, &timeline(experiment)?, style).map_err(Unmeasured::Failed)?;
         return Ok(Found { is_measured: true, files, findings: judge(experiment, &[]), bounds: Vec::new() });
     }
     let mut progress = Progress::new(quiet);
@@ -151,13 +192,9 @@ fn one(experiment: &Experiment, kept: &mut Checkpoint, jobs: usize, quiet: bool)
     progress.clear();
     let measured: Measured = measured?;
     let numbers = drawn(experiment, &measured);
-    let files = of_measured(experiment, &measured, &numbers).map_err(Unmeasured::Failed)?;
+    let files = of_measured(experiment, &measured, &numbers, style).map_err(Unmeasured::Failed)?;
     let is_measured = measured.samples.iter().flatten().any(|sample| *sample != Sample::Nothing);
-    let mut findings = judge(experiment, &numbers);
-    if let Some((below, measured)) = experiment.below.as_ref().zip(measured.below.as_ref()) {
-        findings.extend(judge(below, &drawn(below, measured)));
-    }
-    Ok(Found { is_measured, files, findings, bounds: bounds(experiment, &measured) })
+    Ok(Found { is_measured, files, findings: findings(experiment, &measured), bounds: bounds(experiment, &measured) })
 }
 
 /// Estimates the remaining time of a measurement.

@@ -24,9 +24,10 @@ pub(in crate::cli) fn json_files(entries: &[Entry], paths: &[PathBuf]) -> Result
     Ok(files)
 }
 
-/// Does the same, and leaves out experiments. They are in folders called `charts`.
+/// Does the same, and leaves out the folders `charts` and `claims`.
 pub(in crate::cli) fn scenarios_in(entries: &[Entry], paths: &[PathBuf]) -> Result<Vec<PathBuf>, Failure> {
-    let is_experiment = |file: &PathBuf| file.parent().is_some_and(|folder| folder.ends_with("charts"));
+    let is_experiment =
+        |file: &PathBuf| file.parent().is_some_and(|folder| folder.ends_with("charts") || folder.ends_with("claims"));
     Ok(json_files(entries, paths)?.into_iter().filter(|file| paths.contains(file) || !is_experiment(file)).collect())
 }
 

@@ -160,7 +160,7 @@ pub(in crate::cli) fn described(of: Option<&[&str]>) -> Result<[Vec<(PathBuf, St
     let files = in_folder(Path::new("scenarios"));
     let files = files.map_err(|error| Failure::Bad(format!("./scenarios cannot be read: {}", plain(&error))))?;
     let mut found = [Vec::new(), Vec::new()];
-    for file in files {
+    for file in files.into_iter().filter(|file| !file.starts_with("scenarios/claims")) {
         if file.parent().is_some_and(|folder| folder.ends_with("charts")) {
             let about = match Strict::<ExperimentFile>::read(&file) {
                 Ok(experiment) => experiment.file.question,

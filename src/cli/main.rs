@@ -3,7 +3,7 @@
 use crate::cli::args::{Cli, Command, Described};
 use crate::cli::output::{Failure, output_failed, print_bytes, print_data, print_error, say};
 use crate::cli::{bugs, cause, chart, check, explain, explore, hunt, lint, list, new, replay, run, shrink, signals};
-use crate::cli::{maelstrom, sweep, trace, validate, view};
+use crate::cli::{claims, maelstrom, sweep, trace, validate, view};
 use crate::engine::cluster::panics::{catch_panic, quiet_panics};
 use crate::experiment;
 use crate::registry::{Entry, built_in, scenario_schema};
@@ -114,6 +114,7 @@ fn dispatch(entries: &[Entry], cli: &Cli) -> Result<u8, Failure> {
         Command::Hunt(args) => hunt::run(entries, args, cli.quiet),
         Command::Bugs(args) => bugs::run(entries, args, cli.quiet),
         Command::Chart(args) => chart::run(entries, args, cli.quiet),
+        Command::Claims(args) => claims::run(entries, args, cli.quiet),
         Command::Trace(args) => trace::run(entries, args),
         Command::View(args) => view::run(entries, args),
         Command::Check(args) => check::run(args, cli.quiet),

@@ -1,6 +1,7 @@
 //! `new`: writes a scenario to start from.
 
 use crate::cli::args::NewArgs;
+use crate::cli::experiment;
 use crate::cli::output::{Failure, print, print_data};
 use crate::cli::write::write_new;
 use crate::engine::observe::summary::Summary;
@@ -17,7 +18,16 @@ pub(in crate::cli) fn run(entries: &[Entry], args: &NewArgs) -> Result<u8, Failu
         .iter()
         .find(|entry| entry.name == args.protocol)
         .ok_or_else(|| Failure::Bad(unknown("protocol", &args.protocol, &names)))?;
-    write(entries, &scenario(entry), args.out.as_deref())
+    if !args.experiment {
+        return write(entries, &scenario(entry), args.out.as_deref());
+    }
+    let scenario = serde_json::from_str(&text(entry, "")).map_err(|error| Failure::Internal(error.to_string()))?;
+    let text = experiment::text(scenario, "Own measurement", "network.loss=0:0.1:0.02", "latency-p90")?;
+    let Some(path) = &args.out else { return write(entries, &text, None) };
+    write_new(path, &text)?;
+    let next = format!("{} chart {}", program(), quoted_path(&path.to_string_lossy()));
+    print(&joined([format!("written to {}", path.display()), String::new(), next]))?;
+    Ok(0)
 }
 
 /// Prints a scenario, or writes it to a new file with the schema next to it.

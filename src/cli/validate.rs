@@ -1,6 +1,7 @@
 //! `validate`: checks scenarios and experiments, or prints scenarios with every default filled in.
 
 use crate::cli::args::{ScenarioArgs, ValidateArgs};
+use crate::cli::claims;
 use crate::cli::files::json_files;
 use crate::cli::open::{Opened, open};
 use crate::cli::output::{Failure, print, print_data, print_error};
@@ -14,30 +15,24 @@ pub(in crate::cli) fn run(entries: &[Entry], args: &ValidateArgs) -> Result<u8, 
     let mut code = 0;
     let unchanged = args.changes.overrides().is_empty() && !args.changes.swarm;
     for path in &json_files(entries, &args.scenarios)? {
-        if is_experiment(path) && unchanged && !args.resolved {
-            match Experiment::read(entries, path, None) {
-                Ok(experiment) => {
-                    let points = experiment.points.len();
-                    let name = path.display();
-                    print(&joined([format!("{name}: valid: an experiment of {points} points")]))?;
-                }
-                Err(error) => {
-                    print_error(&error);
-                    code = 2;
-                }
-            }
-            continue;
-        }
         let scenario = ScenarioArgs { scenario: path.clone(), changes: args.changes.clone() };
-        match open(entries, &scenario) {
-            Ok(opened) if args.resolved => {
-                let Seed(seed) = args.seed.unwrap_or(Seed(0));
-                print_data(&resolved(opened.drawn(seed).ready.as_ref()))?;
-            }
-            Ok(Opened { entry, scenario, .. }) => {
-                let (name, nodes) = (path.display(), scenario.file.nodes);
-                print(&joined([format!("{name}: valid: {}, {nodes} nodes", entry.name)]))?
-            }
+        let valid = |what: String| print(&joined([format!("{}: valid: {what}", path.display())]));
+        let has = |key| unchanged && !args.resolved && has_key(path, key);
+        let checked = if has("question") {
+            let read = Experiment::read(entries, path, None).map_err(Failure::Scenario);
+            read.and_then(|experiment| valid(format!("an experiment of {} points", experiment.points.len())))
+        } else if has("sentence") {
+            claims::read(entries, path).and_then(|_| valid("a claim".to_owned()))
+        } else if args.resolved {
+            let Seed(seed) = args.seed.unwrap_or(Seed(0));
+            open(entries, &scenario).and_then(|opened| print_data(&resolved(opened.drawn(seed).ready.as_ref())))
+        } else {
+            open(entries, &scenario).and_then(|Opened { entry, scenario, .. }| {
+                valid(format!("{}, {} nodes", entry.name, scenario.file.nodes))
+            })
+        };
+        match checked {
+            Ok(()) => {}
             // Continue with the other files after an error.
             Err(Failure::Scenario(error)) => {
                 print_error(&error);
@@ -49,12 +44,12 @@ pub(in crate::cli) fn run(entries: &[Entry], args: &ValidateArgs) -> Result<u8, 
     Ok(code)
 }
 
-/// Returns whether a file has the key `question`, as only experiments do. A file that cannot be read is treated as a
+/// Returns whether a file has a key that only experiments or claims have. A file that cannot be read is treated as a
 /// scenario, which reports the error.
-fn is_experiment(path: &Path) -> bool {
+fn has_key(path: &Path, key: &str) -> bool {
     let read = bytes_of(path).ok();
     let value: Option<serde_json::Value> = read.and_then(|bytes| serde_json::from_slice(&bytes).ok());
-    value.is_some_and(|value| value.get("question").is_some())
+    value.is_some_and(|value| value.get(key).is_some())
 }
 
 /// Returns the scenario with every default filled in, including the configuration of the protocol, and with the faults

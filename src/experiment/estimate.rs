@@ -9,10 +9,8 @@ use crate::spec::measure::Sample;
 pub struct Estimate {
     /// The value.
     pub value: f64,
-    /// The ends of the 95 % confidence interval.
+    /// The ends of the 99.9 % confidence interval. At 95 %, a chart of 20 points would often contradict a true law.
     pub interval: (f64, f64),
-    /// The ends of the 99.9 % confidence interval.
-    pub wide: (f64, f64),
     /// The number of samples.
     pub samples: usize,
     /// Whether the intervals are meaningful. If all samples are equal and have no largest possible value, they do not
@@ -24,8 +22,6 @@ pub struct Estimate {
 const SPREADS: [f64; 2] = [1.959_963_984_540_054, 3.290_526_731_491_925];
 /// The number of times that the samples are drawn again for an interval.
 const RESAMPLES: usize = 2000;
-/// The indices of the interval ends among the sorted results: 2.5 % and 97.5 %, and the first and last of 2,000.
-const ENDS: [(usize, usize); 2] = [(49, 1950), (0, 1999)];
 
 /// Returns the value for these samples; `None` if no run had anything to measure.
 ///
@@ -37,16 +33,17 @@ pub fn estimate(samples: &[Sample], statistic: Statistic) -> Option<Estimate> {
     let found: Vec<Sample> = samples.iter().copied().filter(|sample| *sample != Sample::Nothing).collect();
     let value = of_all(found.iter().copied(), statistic)?;
     let count = found.len();
-    let intervals = if found.iter().all(|sample| matches!(sample, Sample::Outcome(_))) {
-        Some(SPREADS.map(|spread| wilson(value, count as f64, spread)))
+    let known = if found.iter().all(|sample| matches!(sample, Sample::Outcome(_))) {
+        Some(wilson(value, count as f64, SPREADS[1]))
     } else if are_equal(&found) {
         of_equals(found[0], value, count, statistic)
     } else {
         let again = drawn_again(&found, statistic);
-        Some(ENDS.map(|(low, high)| (again[low], again[high])))
+        // The first and the last of 2,000 results enclose 99.9 %.
+        Some((again[0], again[RESAMPLES - 1]))
     };
-    let [interval, wide] = intervals.unwrap_or([(value, value); 2]);
-    Some(Estimate { value, interval, wide, samples: count, sure: intervals.is_some() })
+    let interval = known.unwrap_or((value, value));
+    Some(Estimate { value, interval, samples: count, sure: known.is_some() })
 }
 
 /// Returns whether all samples have the same value.
@@ -76,14 +73,14 @@ pub fn cannot_disagree(share: f64, count: usize) -> bool {
     (1.0 - most..=most).contains(&share)
 }
 
-/// Returns the intervals for equal samples, if they are known. At most a share u of all runs differs ([`may_differ`]).
+/// Returns the intervals for equal samples, if they are known. At most a share u of all runs differs.
 /// A mean of shares, which lie between 0 and 1, is then between v - u·v and v + u·(1 - v). A median does not change
 /// while u is below one half.
-fn of_equals(sample: Sample, value: f64, count: usize, statistic: Statistic) -> Option<[(f64, f64); 2]> {
-    let most = SPREADS.map(|spread| wilson(0.0, count as f64, spread).1);
+fn of_equals(sample: Sample, value: f64, count: usize, statistic: Statistic) -> Option<(f64, f64)> {
+    let most = wilson(0.0, count as f64, SPREADS[1]).1;
     match (sample, statistic) {
-        (Sample::Share(..), _) => Some(most.map(|most| (value - most * value, value + most * (1.0 - value)))),
-        (Sample::Amount(_), Statistic::Median) if most.iter().all(|most| *most < 0.5) => Some([(value, value); 2]),
+        (Sample::Share(..), _) => Some((value - most * value, value + most * (1.0 - value))),
+        (Sample::Amount(_), Statistic::Median) if most < 0.5 => Some((value, value)),
         (Sample::Outcome(_) | Sample::Ratio(..) | Sample::Amount(_) | Sample::Nothing, _) => None,
     }
 }
@@ -178,8 +175,7 @@ mod tests {
         let samples: Vec<Sample> = (0..20).map(|k| Sample::Outcome(k < 5)).collect();
         let found = estimate(&samples, Statistic::Median).unwrap();
         assert_eq!((found.value, found.samples), (0.25, 20));
-        assert!(found.interval.0 > 0.1 && found.interval.1 < 0.5, "{found:?}");
-        assert!(found.wide.0 < found.interval.0 && found.wide.1 > found.interval.1, "{found:?}");
+        assert!((found.interval.0 - 0.0666).abs() < 1e-3 && (found.interval.1 - 0.609).abs() < 1e-3, "{found:?}");
     }
 
     #[test]
@@ -188,7 +184,7 @@ mod tests {
         let mean = estimate(&samples, Statistic::Mean).unwrap();
         assert_eq!(mean.value, 50.5);
         // The standard error of the mean is 2.9.
-        assert!((44.0..46.0).contains(&mean.interval.0) && (55.0..57.0).contains(&mean.interval.1), "{mean:?}");
+        assert!((38.0..43.0).contains(&mean.interval.0) && (58.0..63.0).contains(&mean.interval.1), "{mean:?}");
         let median = estimate(&samples, Statistic::Median).unwrap();
         assert_eq!(median.value, 50.0);
         assert!(estimate(&[Sample::Nothing], Statistic::Mean).is_none());
@@ -217,7 +213,7 @@ mod tests {
     fn equal_samples_are_no_proof_that_others_are_equal() {
         let of = |samples: Vec<Sample>, statistic| estimate(&samples, statistic).unwrap();
         let none = of(vec![Sample::Share(0, 7); 30], Statistic::Median);
-        assert!(none.interval.0 == 0.0 && (none.interval.1 - 0.1135).abs() < 1e-4, "{none:?}");
+        assert!(none.interval.0 == 0.0 && (none.interval.1 - 0.2652).abs() < 1e-4, "{none:?}");
         let all = of(vec![Sample::Share(7, 7); 30], Statistic::Median);
         assert!((1.0 - all.interval.0 - none.interval.1).abs() < 1e-12 && all.interval.1 == 1.0, "{all:?}");
         // Equal values, written differently.

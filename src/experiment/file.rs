@@ -49,7 +49,7 @@ pub struct ExperimentFile {
     pub times: Option<Multiple>,
     /// The type of the chart.
     pub chart: ChartKind,
-    /// Whether the axis of the measured value is logarithmic, in line charts.
+    /// Whether the axis of the measured value is logarithmic, in charts of lines, steps and bars.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub log: bool,
     /// Laws that theory predicts, and claims to test.

@@ -55,7 +55,7 @@ pub fn drawn(experiment: &Experiment, measured: &Measured) -> Vec<Drawn> {
 
 fn shown(file: &ExperimentFile, found: Estimate) -> Estimate {
     let both = |(low, high): (f64, f64)| (file.shown(low), file.shown(high));
-    Estimate { value: file.shown(found.value), interval: both(found.interval), wide: both(found.wide), ..found }
+    Estimate { value: file.shown(found.value), interval: both(found.interval), ..found }
 }
 
 /// Returns for each series and each x the largest y up to which all operations were completed in every run.
@@ -71,7 +71,7 @@ fn climbed(experiment: &Experiment, points: &[(&Point, &Vec<Sample>)]) -> Vec<Dr
             let highest = column.iter().take_while(holds).last();
             let value = highest.map(|(point, _)| experiment.ys[point.y].0);
             let samples = column.iter().map(|(_, samples)| samples.len()).sum();
-            let sure = |value| Estimate { value, interval: (value, value), wide: (value, value), samples, sure: true };
+            let sure = |value| Estimate { value, interval: (value, value), samples, sure: true };
             drawn.push(Drawn { series, x, y: 0, nodes: experiment.nodes(first), estimate: value.map(sure) });
         }
     }
@@ -82,6 +82,12 @@ fn climbed(experiment: &Experiment, points: &[(&Point, &Vec<Sample>)]) -> Vec<Dr
 pub fn law_at(experiment: &Experiment, line: &LawLine, drawn: &Drawn) -> Option<f64> {
     let (x, y) = (experiment.xs[drawn.x].0, experiment.ys[drawn.y].0);
     line.law.at(ChartPoint { x, y, nodes: drawn.nodes })
+}
+
+/// Compares the laws of both plots with the samples.
+pub fn findings(experiment: &Experiment, measured: &Measured) -> Vec<Finding> {
+    let plots = [(experiment, measured)].into_iter().chain(experiment.below.as_deref().zip(measured.below.as_deref()));
+    plots.flat_map(|(plot, measured)| judge(plot, &drawn(plot, measured))).collect()
 }
 
 /// Compares all laws with the values.
@@ -109,7 +115,7 @@ fn one(experiment: &Experiment, line: &LawLine, numbers: &[Drawn]) -> Finding {
         }
         return finding(match (wrong, expectation) {
             (Some((at, value)), _) => {
-                let evidence = format!("{} at {at}; the law predicts 0 {other}", shown(value));
+                let evidence = format!("{} at {at}; it predicts 0 {other}", shown(value));
                 (expectation == Expectation::Refuted, true, evidence)
             }
             (None, Expectation::Refuted) => (false, true, format!("0 {other}, as the law predicts")),
@@ -149,12 +155,12 @@ fn curve<'a>(
         if !agrees(line.holds, found, law) {
             let (series, x) = (&experiment.file.series[number.series].name, &experiment.xs[number.x].1);
             let (found, law) = (amount(&experiment.file, found.value), amount(&experiment.file, law));
-            off.push(format!("{found} for {series} at {x}; the law predicts {law}"));
+            off.push(format!("{found} for {series} at {x}; it predicts {law}"));
         }
     }
     let mut evidence = match off.first() {
         None if compared == 0 => "no point could be compared".to_owned(),
-        None => format!("all of {compared} points agree"),
+        None => format!("all {compared} points agree"),
         Some(first) => format!("{} of {compared} points disagree: {first}", off.len()),
     };
     if unsure > 0 {
@@ -198,7 +204,7 @@ fn agrees(expectation: Expectation, found: Estimate, law: f64) -> bool {
         | Expectation::Refuted
         | Expectation::Falls
         | Expectation::Rises
-        | Expectation::Reference => within(found.wide),
+        | Expectation::Reference => within(found.interval),
     }
 }
 

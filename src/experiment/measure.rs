@@ -141,6 +141,10 @@ fn check(experiment: &Experiment, finished: &Finished, spot: &str) -> Result<(),
             let why = "is violated first, which ends the run: leave it out with `except`";
             Err(Unmeasured::Wrong(format!("{spot}: {invariant} {why}: {evidence}")))
         }
+        Ending::Completed if finished.summary.clients.dropped > 0 => {
+            let why = "arrivals were dropped, so the load was lower than stated: raise `workload.clients`";
+            Err(Unmeasured::Wrong(format!("{spot}: {why}")))
+        }
         Ending::Undecided(why) => Err(Unmeasured::Wrong(format!("{spot}: {why}"))),
         Ending::Unplayable(why) => Err(Unmeasured::Wrong(format!("{spot}: {why}"))),
         Ending::Violated(_) | Ending::Completed | Ending::Stalled(_) => Ok(()),

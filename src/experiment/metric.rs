@@ -188,7 +188,10 @@ pub(super) fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<
         return Err(D::Error::custom(format!("found {} keys, expected the name of one metric", map.len())));
     };
     if GENERAL.contains(&name.as_str()) {
-        return Metric::deserialize(Value::Object(map)).map_err(D::Error::custom);
+        let why = format!("an argument of `{name}` is missing or wrong: `schema experiments` lists them");
+        // With wrong arguments, serde falls back to the untagged variant.
+        let found = Metric::deserialize(Value::Object(map)).ok();
+        return found.filter(|metric| !matches!(metric, Metric::OfFamily(_))).ok_or_else(|| D::Error::custom(why));
     }
     serde_json::from_value(Value::Object(map)).map(Metric::OfFamily).map_err(D::Error::custom)
 }

@@ -10,6 +10,7 @@
 //! multiplications, divisions and square roots, which give the same bits on every platform.
 
 mod bounds;
+mod claim;
 mod estimate;
 mod file;
 mod judge;
@@ -25,9 +26,10 @@ mod vary;
 
 pub use crate::spec::measure::{Sample, Unit};
 pub use bounds::{Bound, bounds};
+pub use claim::{Claim, Evidence, Truth};
 pub use estimate::{Estimate, estimate, may_differ, quantile};
 pub use file::{Axis, ChartKind, DrawnNodes, ExperimentFile, LawLine, Multiple, PointAt, Series, Statistic};
-pub use judge::{Drawn, Finding, drawn, judge, law_at};
+pub use judge::{Drawn, Finding, drawn, findings, judge, law_at};
 pub use law::{ChartPoint, Direction, Expectation, Law};
 pub use load::{Experiment, Point};
 pub use measure::{Measured, Unmeasured, measure, timeline};

@@ -18,7 +18,8 @@ pub fn text(experiment: &Experiment, findings: &[Finding], bounds: &[Bound], wri
     joined(lines)
 }
 
-fn of_law(Finding { law, expectation, kept, tested, evidence }: &Finding) -> String {
+/// Describes the test of a law in one line.
+pub fn of_law(Finding { law, expectation, kept, tested, evidence }: &Finding) -> String {
     match (expectation, kept, tested) {
         (Expectation::Reference, ..) => format!("{law}: {evidence}"),
         (_, _, false) => format!("{law}: NOT TESTED: {evidence}"),

@@ -28,7 +28,7 @@ pub fn text(sweeps: &[(String, SweepReport)]) -> String {
 }
 
 /// Escapes a text for XML. Control characters are not allowed there.
-fn escaped(text: &str) -> String {
+pub(in crate::report) fn escaped(text: &str) -> String {
     let mut escaped = String::new();
     for character in text.chars() {
         match character {

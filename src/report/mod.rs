@@ -6,6 +6,7 @@ pub mod causes;
 pub mod chart;
 pub mod charted;
 pub mod check;
+pub mod claims;
 pub mod compare;
 pub mod consistency;
 pub mod crash_points;

@@ -82,10 +82,7 @@ fn exactly_none_of_some_runs_is_told_with_its_bound() {
     assert!((none.most - 0.1611).abs() < 5e-5 && none.runs == 20, "{none:?}");
     let text = charted::text(&one, &judge(&one, &drawn(&one, &measured)), &bounds, &[]);
     assert!(text.contains("exactly 0 of 20 runs at each of ") && text.contains("at most 16.11 % (95 %"), "{text}");
-    assert!(
-        text.contains("claim: ⌈n/3⌉ = 2: REFUTED (as expected): ") && text.contains("the law predicts 0"),
-        "{text}"
-    );
+    assert!(text.contains("claim: ⌈n/3⌉ = 2: REFUTED (as expected): ") && text.contains("it predicts 0"), "{text}");
     let reference = experiment("two-decisions", "0..1", |_| ());
     let text = charted::text(&reference, &judge(&reference, &[]), &[], &[]);
     assert!(text.contains("shortest timeout (100 ms): shown for reference, not tested\n"), "{text}");
@@ -143,7 +140,7 @@ fn points_without_samples_agree_with_nothing() {
         file.laws[0].law = Law::Cliff { place: 3.0, direction: None };
         file.laws[0].holds = Expectation::Falls;
     });
-    let something = Estimate { value: 1.0, interval: (1.0, 1.0), wide: (1.0, 1.0), samples: 1, sure: true };
+    let something = Estimate { value: 1.0, interval: (1.0, 1.0), samples: 1, sure: true };
     let numbers = |beyond: Option<Estimate>| -> Vec<Drawn> {
         let series = one.file.series.iter().position(|series| one.file.laws[0].is_about(&series.name)).unwrap();
         let places = one.xs.iter().enumerate();
@@ -153,7 +150,7 @@ fn points_without_samples_agree_with_nothing() {
         };
         places.map(number).collect()
     };
-    let nothing = Estimate { value: 0.0, interval: (0.0, 0.0), wide: (0.0, 0.0), ..something };
+    let nothing = Estimate { value: 0.0, interval: (0.0, 0.0), ..something };
     let (measured, unmeasured) = (judge(&one, &numbers(Some(nothing))), judge(&one, &numbers(None)));
     assert!(measured[0].kept && measured[0].tested, "{measured:?}");
     assert!(!unmeasured[0].kept && !unmeasured[0].tested, "{unmeasured:?}");

@@ -9,7 +9,7 @@ fn scenarios() -> Vec<String> {
     fn collect(folder: &Path, files: &mut Vec<PathBuf>) {
         for entry in std::fs::read_dir(folder).expect("the scenarios are there") {
             let path = entry.expect("a readable folder").path();
-            if path.ends_with("charts") {
+            if path.ends_with("charts") || path.ends_with("claims") {
                 // This folder contains experiments.
             } else if path.is_dir() {
                 collect(&path, files)

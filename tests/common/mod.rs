@@ -9,7 +9,7 @@ pub fn scenario_files() -> Vec<PathBuf> {
     fn collect(folder: &Path, files: &mut Vec<PathBuf>) {
         for entry in std::fs::read_dir(folder).unwrap() {
             let path = entry.unwrap().path();
-            if path.ends_with("charts") {
+            if path.ends_with("charts") || path.ends_with("claims") {
                 // This folder contains experiments.
             } else if path.is_dir() {
                 collect(&path, files);

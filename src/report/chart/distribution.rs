@@ -1,9 +1,9 @@
 //! Pictures of the distribution of samples: cumulative curves and histograms.
 
 use crate::experiment::{ChartKind, Experiment, Measured};
-use crate::report::chart::compose::look_of;
+use crate::report::chart::compose::{around, look_of};
 use crate::report::chart::picture::{Entry, Layer, Look, Panel, Picture, Ruler, Stroke};
-use crate::report::chart::scale::{linear, logarithm, logarithmic, percent, short};
+use crate::report::chart::scale::{linear, logarithm, percent, short};
 use crate::spec::measure::Sample;
 
 /// The number of bars in a histogram.
@@ -32,23 +32,23 @@ pub fn runs(experiment: &Experiment, measured: &Measured, series: usize) -> usiz
 }
 
 /// Returns the picture of a histogram or of cumulative curves.
-pub fn distribution(experiment: &Experiment, measured: &Measured, caption: Vec<String>) -> Picture {
+pub fn distribution(experiment: &Experiment, measured: &Measured) -> Picture {
     let by_series: Vec<Vec<f64>> =
         (0..experiment.file.series.len()).map(|series| sorted(experiment, measured, series)).collect();
     match experiment.file.chart {
-        ChartKind::Histogram => histogram(experiment, &by_series, caption),
-        _ => cumulative(experiment, measured, &by_series, caption),
+        ChartKind::Histogram => histogram(experiment, &by_series),
+        _ => cumulative(experiment, measured, &by_series),
     }
 }
 
-fn cumulative(experiment: &Experiment, measured: &Measured, by_series: &[Vec<f64>], caption: Vec<String>) -> Picture {
+fn cumulative(experiment: &Experiment, measured: &Measured, by_series: &[Vec<f64>]) -> Picture {
     let all = || by_series.iter().flatten().copied();
     let (lowest, highest) = (all().fold(f64::MAX, f64::min), all().fold(0.0, f64::max));
     // Times that span more than an order of magnitude need a logarithmic axis.
     let log = lowest > 0.0 && lowest < f64::MAX && highest > 10.0 * lowest;
     let on_axis = |value: f64| if log { logarithm(value) } else { value };
     let x = if log {
-        logarithmic(experiment.file.measured_title(), lowest, highest, short)
+        around(experiment.file.measured_title(), lowest, highest, short)
     } else {
         linear(experiment.file.measured_title(), highest, short)
     };
@@ -61,9 +61,13 @@ fn cumulative(experiment: &Experiment, measured: &Measured, by_series: &[Vec<f64
         let mut line = Vec::new();
         let mut share = 0.0;
         for (place, value) in values.iter().enumerate() {
-            line.push((on_axis(*value), share));
+            // Steps that are smaller than the line is wide would only fray it.
+            let is_wide = line.last().is_none_or(|(before, _)| on_axis(*value) - before > 0.01 * (x.high - x.low));
+            line.extend(is_wide.then_some((on_axis(*value), share)));
             share = (place + 1) as f64 / count;
-            line.push((on_axis(*value), share));
+            if is_wide || place + 1 == values.len() || line.last().is_some_and(|(_, below)| share - below >= 0.01) {
+                line.push((on_axis(*value), share));
+            }
         }
         line.push((x.high, share));
         if values.is_empty() {
@@ -76,14 +80,26 @@ fn cumulative(experiment: &Experiment, measured: &Measured, by_series: &[Vec<f64
         };
         layers.push(Layer::Line(line, colour, Stroke::Solid));
         layers.push(Layer::Marks([25, 50, 75].into_iter().filter_map(at).collect(), colour, mark));
-        let name = experiment.file.series[series].name.clone();
+        let mut name = experiment.file.series[series].name.clone();
+        if let Some(median) = values.get((count as usize).saturating_sub(1) / 2) {
+            name += &format!(": median {}", short(*median));
+        }
+        if share < 1.0 {
+            name += &format!(" (no value in {} of the runs)", percent(1.0 - share));
+        }
         legend.push(Entry { name, colour, sample: Look::Line(Stroke::Solid, Some(mark)) });
     }
     let y = linear("share of the runs".to_owned(), 1.0, percent);
-    Picture { title: experiment.file.question.clone(), x, panels: vec![Panel { y, layers }], legend, caption }
+    Picture {
+        title: experiment.file.question.clone(),
+        x,
+        panels: vec![Panel { y, layers }],
+        legend,
+        caption: Vec::new(),
+    }
 }
 
-fn histogram(experiment: &Experiment, by_series: &[Vec<f64>], caption: Vec<String>) -> Picture {
+fn histogram(experiment: &Experiment, by_series: &[Vec<f64>]) -> Picture {
     let highest = by_series.iter().flatten().copied().fold(0.0, f64::max);
     let x = linear(experiment.file.measured_title(), highest, short);
     let width = (x.high - x.low) / BARS as f64;
@@ -105,5 +121,11 @@ fn histogram(experiment: &Experiment, by_series: &[Vec<f64>], caption: Vec<Strin
         legend.push(Entry { name, colour, sample: Look::Field(50) });
     }
     let y: Ruler = linear("runs".to_owned(), most, short);
-    Picture { title: experiment.file.question.clone(), x, panels: vec![Panel { y, layers }], legend, caption }
+    Picture {
+        title: experiment.file.question.clone(),
+        x,
+        panels: vec![Panel { y, layers }],
+        legend,
+        caption: Vec::new(),
+    }
 }

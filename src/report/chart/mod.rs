@@ -4,13 +4,18 @@
 //! built-in fonts. `csv.rs` writes the numbers. The same numbers always give the same CSV. The pictures are also
 //! identical on the same platform.
 
+mod canvas;
+mod caption;
 mod compose;
 mod csv;
 mod distribution;
 mod files;
+mod gallery;
 mod paint;
 mod picture;
 mod scale;
 mod timeline;
 
+pub use canvas::Style;
 pub use files::{Files, of_measured, of_run};
+pub use gallery::Gallery;

@@ -4,14 +4,27 @@
 /// A colour as red, green and blue, each from 0 to 255.
 pub type Colour = (u8, u8, u8);
 
-/// Colours that people with any type of colour vision can distinguish (Okabe & Ito 2008). Their yellow is missing,
-/// because it is too light for lines on white.
+/// The colours of the series. They differ in lightness and between blue and yellow, which people with deuteranopia see.
 pub const PALETTE: [Colour; 7] =
-    [(0, 114, 178), (213, 94, 0), (0, 158, 115), (204, 121, 167), (230, 159, 0), (86, 180, 233), (90, 90, 90)];
-/// The colour of laws.
+    [(0, 100, 220), (235, 160, 0), (0, 85, 70), (120, 195, 255), (215, 130, 150), (70, 0, 120), (150, 100, 0)];
+/// The colour of texts, and of laws that several series share.
 pub const LAW: Colour = (20, 20, 20);
 /// The colour of claims that must be refuted. No series has this red.
-pub const CLAIM: Colour = (170, 0, 30);
+pub const CLAIM: Colour = (200, 0, 30);
+pub const PAPER: Colour = (255, 255, 255);
+pub const FAINT: Colour = (100, 100, 100);
+pub const GRID: Colour = (222, 222, 222);
+/// The colours that change on dark paper, each with its replacement.
+pub const IN_THE_DARK: [(Colour, Colour); 8] = [
+    (PAPER, (18, 18, 18)),
+    (LAW, (235, 235, 235)),
+    (FAINT, (165, 165, 165)),
+    (GRID, (60, 60, 60)),
+    (CLAIM, (255, 90, 90)),
+    (PALETTE[0], (40, 120, 255)),
+    (PALETTE[2], (190, 250, 200)),
+    (PALETTE[5], (135, 85, 155)),
+];
 
 /// The shape of a point. Each series has its own, so the chart is readable without colours.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -119,8 +132,8 @@ pub struct Picture {
     pub panels: Vec<Panel>,
     /// The entries of the legend, in order.
     pub legend: Vec<Entry>,
-    /// The lines below the chart. They describe the source of the numbers.
-    pub caption: Vec<String>,
+    /// The paragraphs below the chart, with their colours.
+    pub caption: Vec<(String, Colour)>,
 }
 
 impl Picture {
@@ -134,7 +147,7 @@ impl Picture {
             x: x.with_texts(change),
             panels: panels.iter().map(|panel| panel.with_texts(change)).collect(),
             legend: legend.iter().map(entry).collect(),
-            caption: caption.iter().map(|line| change(line)).collect(),
+            caption: caption.iter().map(|(line, colour)| (change(line), *colour)).collect(),
         }
     }
 }

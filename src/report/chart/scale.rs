@@ -20,7 +20,7 @@ pub fn short(value: f64) -> String {
     let text = if text.contains('.') { text.trim_end_matches('0').trim_end_matches('.') } else { &text };
     let whole = text.trim_start_matches('-');
     // Add commas between groups of three digits.
-    if whole.len() > 4 && whole.bytes().all(|byte| byte.is_ascii_digit()) {
+    if whole.len() > 3 && whole.bytes().all(|byte| byte.is_ascii_digit()) {
         let mut grouped = String::new();
         for (place, digit) in whole.chars().enumerate() {
             if place > 0 && (whole.len() - place).is_multiple_of(3) {
@@ -81,7 +81,7 @@ pub fn logarithm(value: f64) -> f64 {
 pub fn logarithmic(title: String, lowest: f64, highest: f64, show: impl Fn(f64) -> String) -> Ruler {
     let (low, high) = (logarithm(lowest).floor(), logarithm(highest).ceil());
     let high = if high <= low { low + 1.0 } else { high };
-    let factors: &[f64] = if high - low <= 2.0 { &[1.0, 2.0, 5.0] } else { &[1.0] };
+    let factors: &[f64] = if highest <= 1000.0 * lowest { &[1.0, 2.0, 5.0] } else { &[1.0] };
     let mut ticks = Vec::new();
     let mut power = low;
     while power <= high {
@@ -116,7 +116,7 @@ mod tests {
         let ruler = logarithmic(String::new(), 3.0, 4000.0, short);
         let ticks: Vec<_> = ruler.ticks.iter().map(|(_, text)| text.as_str()).collect();
         assert_eq!((ruler.low, ruler.high), (0.0, 4.0));
-        assert_eq!(ticks, ["1", "10", "100", "1000", "10,000"]);
+        assert_eq!(ticks, ["1", "10", "100", "1,000", "10,000"]);
     }
 
     #[test]

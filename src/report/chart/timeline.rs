@@ -19,6 +19,8 @@ const TOOK: Colour = PALETTE[2];
 pub struct Events {
     /// The start and end of each fault, ordered by start.
     pub faults: Vec<(Nanos, Nanos)>,
+    /// The time of each crash, and the node.
+    pub crashed: Vec<(Nanos, NodeId)>,
     /// The time of each election, and the new leader.
     pub elected: Vec<(Nanos, NodeId)>,
 }
@@ -75,6 +77,7 @@ pub fn events(recording: &Recording, length: Nanos) -> Events {
         match (&line.what, line.node) {
             (TraceEvent::Started, Some(node)) => ends(node.to_string(), &mut events),
             (TraceEvent::Crashed { .. }, Some(node)) => {
+                events.crashed.push((line.time, node));
                 open.entry(node.to_string()).or_insert(line.time);
             }
             (TraceEvent::Links { healed: true, from, to }, _) => ends(format!("{from:?} {to:?}"), &mut events),
@@ -102,7 +105,7 @@ pub fn events(recording: &Recording, length: Nanos) -> Events {
 }
 
 /// Returns the picture: throughput in the upper panel, latency in the lower one.
-pub fn timeline(experiment: &Experiment, run: &Finished, length: Nanos, caption: Vec<String>) -> Picture {
+pub fn timeline(experiment: &Experiment, run: &Finished, length: Nanos) -> Picture {
     let seconds = |time: Nanos| time.0 as f64 / 1e9;
     let workload = experiment.points[0].ready.scenario().file.workload.operations;
     let counted = intervals(run, workload, length);
@@ -116,7 +119,7 @@ pub fn timeline(experiment: &Experiment, run: &Finished, length: Nanos, caption:
 
     // Leaves room for the names of the leaders above the line.
     let throughput = linear("operations / s".to_owned(), most * 1.25, short);
-    let latency = linear("median latency [ms]".to_owned(), longest, short);
+    let latency = linear("median latency [ms]".to_owned(), longest * 1.15, short);
     let shade = |ruler: &Ruler| {
         let fields = events
             .faults
@@ -141,6 +144,10 @@ pub fn timeline(experiment: &Experiment, run: &Finished, length: Nanos, caption:
         upper.push(Layer::Label((beside, throughput.high * 0.8), "all operations used".to_owned(), LAW));
     }
     let mut lower = shade(&latency);
+    for (at, node) in &events.crashed {
+        let beside = (seconds(*at) + seconds(length) * 0.06, latency.high * 0.95);
+        lower.push(Layer::Label(beside, format!("{node} crashes"), LAW));
+    }
     let places = counted.iter().filter_map(|interval| Some((middle(interval), took(interval)?)));
     lower.push(Layer::Marks(places.collect(), TOOK, Mark::Diamond));
 
@@ -155,5 +162,5 @@ pub fn timeline(experiment: &Experiment, run: &Finished, length: Nanos, caption:
         line("elected", LAW, Stroke::Dotted, None),
     ];
     let panels = vec![Panel { y: throughput, layers: upper }, Panel { y: latency, layers: lower }];
-    Picture { title: experiment.file.question.clone(), x, panels, legend, caption }
+    Picture { title: experiment.file.question.clone(), x, panels, legend, caption: Vec::new() }
 }

@@ -1,0 +1,89 @@
+//! `claims`, and charts without an experiment file.
+
+use super::{file, folder, splitbrain};
+use std::fs::{read, read_to_string};
+
+const THIRD: &str = include_str!("../../scenarios/claims/58-a-third-is-a-quorum.json");
+
+#[test]
+fn the_runs_confirm_the_verdict_of_every_claim() {
+    let ran = splitbrain(&["claims"]);
+    assert_eq!(ran.code, 0, "{}{}", ran.out, ran.err);
+    assert!(ran.out.contains("\n72 claims: ") && ran.out.ends_with(" 0 not confirmed\n"), "{}", ran.out);
+}
+
+#[test]
+fn a_claim_has_a_chart_or_a_page() {
+    let out = folder("claim-pictures");
+    for (claim, picture) in [("replication-is-faster", "replication-cost.png"), ("2", "02-paxos-in-five-steps.html")] {
+        let ran = splitbrain(&["claims", claim, "--out", out.to_str().unwrap()]);
+        assert!(ran.code == 0 && ran.out.contains("if true") && out.join(picture).exists(), "{}", ran.err);
+    }
+    let svg = read_to_string(out.join("replication-cost.svg")).unwrap();
+    for text in ["<title>Does replication", "<desc>", "(refuted)", "1 to 5 nodes", "12 seeds", "99.9"] {
+        assert!(svg.contains(text), "{text}");
+    }
+}
+
+#[test]
+fn a_counterexample_that_shows_nothing_confirms_nothing() {
+    let harmless = r#"{ "about": "x", "protocol": "paxos", "nodes": 3, "expect": { "violates": "agreement" } }"#;
+    let claim = THIRD.replace("scenarios/paxos/bugs/third-is-quorum-two-values.json", &file("harmless", harmless));
+    let ran = splitbrain(&["claims", &file("unconfirmed", claim), "--json"]);
+    assert_eq!((ran.code, ran.json()["confirmed"].as_bool()), (1, Some(false)));
+}
+
+#[test]
+fn mistakes_in_a_claim_are_named() {
+    for (from, to, message) in [
+        ("\"false\"", "\"true\"", "must have `examples`"),
+        ("claim: ", "clam: ", "unknown law"),
+        ("accept-quorum", "nothing", "there is no file"),
+    ] {
+        let ran = splitbrain(&["validate", &file("wrong-claim", THIRD.replace(from, to))]);
+        assert!(ran.code == 2 && ran.err.contains(message), "{}", ran.err);
+    }
+    assert!(splitbrain(&["claims", "casandra"]).err.contains("did you mean `cassandra`?"));
+}
+
+#[test]
+fn a_chart_needs_no_file() {
+    let out = folder("varied-chart");
+    let common = ["chart", "echo", "--seeds", "0..2", "--html", "--scale", "3", "--out", out.to_str().unwrap()];
+    let chart = |vary, metric| splitbrain(&[&common[..], &["--vary", vary, "--measure", metric]].concat());
+    assert_eq!(chart("network.loss=0:0.3:0.1", "latency-p99").code, 0);
+    assert!(read_to_string(out.join("echo.csv")).unwrap().contains("measured,echo,0.3,"));
+    assert_eq!(read(out.join("echo.png")).unwrap()[16..20], 2880_u32.to_be_bytes());
+    let page = read_to_string(out.join("index.html")).unwrap();
+    assert!(page.contains("src=\"echo.svg\"") && page.contains("--measure latency-p99") && !page.contains("http"));
+    assert!(chart("network.los=0,0.1", "throughput").err.contains("--vary"));
+    assert!(chart("network.loss=0,0.1", "thruput").err.contains("--measure"));
+    assert!(chart("nodes=3,5", "windows").err.contains("an argument of `windows` is missing"));
+    let new = file("new-experiment", splitbrain(&["new", "--experiment"]).out);
+    assert!(splitbrain(&["validate", &new]).out.contains("an experiment of 6 points"));
+}
+
+/// Final reads of a whole store were once mistaken for reads of a register, and sets for transactions.
+#[test]
+fn exported_histories_of_weak_stores_hold() {
+    for name in ["model-store/causal", "model-store/pram", "model-store/eventual", "ap-store/set", "ap-store/counter"] {
+        let history = splitbrain(&["trace", &format!("scenarios/{name}.json"), "--format", "jepsen"]).out;
+        let ran = splitbrain(&["check", &file("weak-history", history)]);
+        assert_eq!(ran.code, 0, "{name}: {}{}", ran.out, ran.err);
+    }
+}
+
+#[test]
+fn the_chinese_readme_follows_the_english_one() {
+    // Code, the levels of headings, the protocols, links and numbers are the same in both languages.
+    let outline = |text: &'static str| {
+        let code: Vec<&str> = text.split("```").skip(1).step_by(2).collect();
+        let headings: Vec<_> = text.lines().filter(|line| line.starts_with('#')).map(|line| line.find(' ')).collect();
+        let rows: Vec<_> = text.lines().filter_map(|line| line.strip_prefix("| `")?.rsplit_once(" | ")).collect();
+        let links = text.split("](").skip(1).filter_map(|rest| rest.split(')').next());
+        let links: Vec<&str> = links.filter(|link| !link.starts_with("README")).collect();
+        let numbers: std::collections::BTreeSet<&str> = text.split(|c: char| !c.is_ascii_digit()).collect();
+        (code, headings, rows.iter().map(|row| row.0).collect::<Vec<_>>(), links, numbers)
+    };
+    assert_eq!(outline(include_str!("../../README.md")), outline(include_str!("../../README.zh-CN.md")));
+}
