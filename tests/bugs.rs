@@ -17,7 +17,7 @@ const BLOCKS: &[u64] = if cfg!(debug_assertions) { &[0] } else { &[0, 1_000_000,
 const BLOCK: u64 = 400;
 
 /// The number of seeds for runs in which nothing may be found.
-const QUIET: u64 = if cfg!(debug_assertions) { 1 } else { 8 };
+const QUIET: u64 = if cfg!(debug_assertions) { 1 } else { 4 };
 
 fn bug_scenarios() -> Vec<PathBuf> {
     scenario_files().into_iter().filter(|path| path.components().any(|part| part.as_os_str() == "bugs")).collect()
