@@ -1,0 +1,161 @@
+//! A protocol of your own for a problem that splitbrain knows: a word travels to a neighbour and back.
+//!
+//! ```console
+//! $ cargo run --example echo -- new relay --out relay.json
+//! $ cargo run --example echo -- run relay.json
+//! $ cargo run --example echo -- sweep relay.json --seeds 0..100 --set plan=rolling-restart
+//! ```
+//!
+//! The node that a client asks sends the word to the next node in a ring, which sends it back. Nothing is durable: a
+//! crashed node forgets its open requests, and the client asks another node.
+
+use serde::{Deserialize, Serialize};
+use splitbrain::node::{
+    Context, Delays, Nanos, Node, NodeId, NotDurable, Outcome, PlantedBug, Protocol, RequestId, Requires,
+};
+use splitbrain::registry::entry;
+use splitbrain::spec::echo::{Echo, EchoFact};
+use std::collections::BTreeMap;
+use std::fmt;
+use std::process::ExitCode;
+
+/// The options of the protocol: `config` in a scenario.
+#[derive(Clone, Serialize, Deserialize)]
+#[serde(deny_unknown_fields, default)]
+struct Config {
+    /// How long a node waits for its neighbour before it sends the word again.
+    repeat: Nanos,
+}
+
+impl Default for Config {
+    fn default() -> Self {
+        Config { repeat: Nanos::from_millis(50) }
+    }
+}
+
+#[derive(Clone, Debug, Hash)]
+enum Message {
+    Say { request: RequestId, word: u64 },
+    Back { request: RequestId },
+}
+
+/// A node with its open requests and their words.
+struct Relay {
+    open: BTreeMap<RequestId, u64>,
+}
+
+#[derive(Serialize)]
+struct View {
+    open: usize,
+}
+
+impl fmt::Display for View {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{} open", self.open)
+    }
+}
+
+impl Relay {
+    fn pass_on(&self, request: RequestId, cx: &mut Context<Self>) {
+        let Some(word) = self.open.get(&request) else { return };
+        let next = NodeId::new((cx.id().index() as u32 + 1) % cx.nodes());
+        cx.send(next, Message::Say { request, word: *word });
+        cx.set_timer(request, cx.config().repeat);
+    }
+}
+
+impl Node for Relay {
+    type Family = Echo;
+    type Config = Config;
+    type Stable = ();
+    type Message = Message;
+    type Timer = RequestId;
+    type View = View;
+
+    fn start(_: &mut Context<Self>) -> Self {
+        Relay { open: BTreeMap::new() }
+    }
+
+    fn on_request(&mut self, request: RequestId, word: u64, cx: &mut Context<Self>) {
+        cx.fact(EchoFact::Asked { request, word });
+        self.open.insert(request, word);
+        self.pass_on(request, cx);
+    }
+
+    fn on_message(&mut self, from: NodeId, message: Message, cx: &mut Context<Self>) {
+        match message {
+            Message::Say { request, .. } => cx.send(from, Message::Back { request }),
+            Message::Back { request } => {
+                if let Some(word) = self.open.remove(&request) {
+                    cx.cancel_timer(request);
+                    cx.reply(request, Outcome::Done(word));
+                }
+            }
+        }
+    }
+
+    fn on_timer(&mut self, request: RequestId, cx: &mut Context<Self>) {
+        self.pass_on(request, cx);
+    }
+
+    fn view(&self, (): &()) -> View {
+        View { open: self.open.len() }
+    }
+
+    fn check_durable(message: &Message, _: NodeId, _: NodeId, (): &()) -> Result<Requires<EchoFact>, NotDurable> {
+        Ok(match message {
+            Message::Say { request, word } => {
+                Requires::FactOfSender(EchoFact::Asked { request: *request, word: *word })
+            }
+            Message::Back { .. } => Requires::Nothing,
+        })
+    }
+}
+
+impl Protocol for Relay {
+    const ABOUT: &'static str = "a word comes back by way of the next node";
+    const SOURCE: &'static str = "an example";
+    const BUGS: &'static [PlantedBug] = &[];
+
+    fn check_config(config: &Config, _: u32) -> Result<(), (&'static str, String)> {
+        match config.repeat {
+            Nanos::ZERO => Err(("repeat", "0s would repeat without end: expected more than 0s".to_owned())),
+            _ => Ok(()),
+        }
+    }
+
+    fn base_timeout(config: &Config) -> Nanos {
+        config.repeat
+    }
+
+    /// A word takes a few messages. The client may first have asked a node that did not answer.
+    fn liveness_bound(config: &Config, _: u32, delays: &Delays) -> Nanos {
+        (delays.retry_max + delays.message_max * 4 + config.repeat) * 4
+    }
+}
+
+/// Offers every command of splitbrain for this protocol too.
+fn main() -> ExitCode {
+    splitbrain::main(&[entry::<Relay>("relay")])
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use splitbrain::scenario::{Simulation, VerdictKind};
+
+    #[test]
+    fn words_come_back_whatever_goes_wrong() {
+        let scenario = r#"{
+            "about": "Five nodes in a ring, and light faults of many kinds",
+            "protocol": "relay", "nodes": 5, "plan": "default",
+            "network": { "latency": { "uniform": ["1ms", "10ms"] }, "loss": 0.05 },
+            "run": { "for": "5s" }, "expect": { "reaches": ["Asked x10"] }
+        }"#;
+        let simulation = Simulation::<Relay>::from_text(scenario).expect("the scenario is in order");
+        for seed in 0..20 {
+            let run = simulation.run_from(seed, false);
+            assert_eq!(run.verdict.kind, VerdictKind::Pass, "seed {seed}: {:?}", run.verdict.reasons);
+        }
+    }
+}

@@ -1,0 +1,83 @@
+//! Runs the programs, commands and files of earlier releases against the current library.
+
+#![warn(clippy::all, unused_imports)]
+
+mod interrupts;
+mod json;
+mod options;
+mod release;
+mod transcript;
+
+mod release_1638fea {
+    use crate::release::Release;
+    use crate::{interrupts, options, transcript};
+
+    const RELEASE: Release = Release {
+        name: "1638fea",
+        programs: &[
+            ("splitbrain", env!("CARGO_BIN_EXE_main-1638fea")),
+            ("echo", env!("CARGO_BIN_EXE_echo-1638fea")),
+            ("mirror", env!("CARGO_BIN_EXE_mirror-1638fea")),
+            ("misbehaving", env!("CARGO_BIN_EXE_misbehaving-1638fea")),
+            ("own_family", env!("CARGO_BIN_EXE_own-family-1638fea")),
+            ("internal-error", env!("CARGO_BIN_EXE_internal-error")),
+        ],
+    };
+
+    #[test]
+    fn every_option_is_accepted() {
+        options::check(&RELEASE, "options.txt");
+    }
+
+    #[test]
+    #[ignore = "needs splitbrain-maelstrom: run with --workspace"]
+    fn every_maelstrom_option_is_accepted() {
+        options::check(&RELEASE, "maelstrom-options.txt");
+    }
+
+    #[test]
+    fn examples_give_the_same_results() {
+        transcript::check(&RELEASE, "examples");
+    }
+
+    #[test]
+    fn exit_codes_are_the_same() {
+        transcript::check(&RELEASE, "exit-codes");
+    }
+
+    #[test]
+    fn json_output_keeps_its_keys() {
+        transcript::check(&RELEASE, "json");
+    }
+
+    #[test]
+    fn scenarios_give_the_same_runs() {
+        transcript::check(&RELEASE, "scenarios");
+    }
+
+    #[test]
+    fn schedules_and_failures_replay() {
+        transcript::check(&RELEASE, "replays");
+    }
+
+    #[test]
+    fn experiments_and_claims_give_the_same_results() {
+        transcript::check(&RELEASE, "experiments");
+    }
+
+    #[test]
+    fn histories_get_the_same_verdicts() {
+        transcript::check(&RELEASE, "histories");
+    }
+
+    #[test]
+    fn a_stored_checkpoint_resumes() {
+        interrupts::check_stored_checkpoint(&RELEASE);
+    }
+
+    #[test]
+    #[cfg(unix)]
+    fn an_interrupted_chart_exits_with_130() {
+        interrupts::check_exit_code(&RELEASE);
+    }
+}

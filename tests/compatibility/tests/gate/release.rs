@@ -1,0 +1,73 @@
+//! Finds the frozen programs and files of a release.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+pub struct Release {
+    /// The name of the release's folder.
+    pub name: &'static str,
+    /// The name of each program in transcripts, and the path of its executable.
+    pub programs: &'static [(&'static str, &'static str)],
+}
+
+impl Release {
+    pub fn folder(&self) -> PathBuf {
+        Path::new(env!("CARGO_MANIFEST_DIR")).join(self.name)
+    }
+
+    /// Returns a fresh copy of the stored files, so that a test cannot change the originals.
+    pub fn copy_files(&self, test: &str) -> PathBuf {
+        let copy = Path::new(env!("CARGO_TARGET_TMPDIR")).join("compatibility").join(self.name).join(test);
+        if copy.exists() {
+            fs::remove_dir_all(&copy).unwrap();
+        }
+
+        copy_folder(&self.folder().join("files"), &copy);
+        copy
+    }
+
+    /// Prepares a command line to run in `folder`. Spaces separate the arguments, and quotes have no special meaning.
+    pub fn command(&self, line: &str, folder: &Path) -> Command {
+        let mut words = line.split_whitespace();
+        let program = words.next().expect("a command starts with a program");
+        let Some((_, executable)) = self.programs.iter().find(|(name, _)| *name == program) else {
+            panic!("`{program}` is not a program of {}", self.name);
+        };
+
+        let mut command = Command::new(executable);
+        command.args(words).current_dir(folder).env("RUST_BACKTRACE", "0");
+        command
+    }
+}
+
+pub fn read(path: &Path) -> String {
+    fs::read_to_string(path).unwrap_or_else(|error| panic!("{}: {error}", path.display()))
+}
+
+/// Returns the lines of a file with their numbers. Skips comments and empty lines.
+pub fn read_lines(path: &Path) -> Vec<(usize, String)> {
+    let mut lines = Vec::new();
+    for (index, line) in read(path).lines().enumerate() {
+        if !line.is_empty() && !line.starts_with('#') {
+            lines.push((index + 1, line.to_owned()));
+        }
+    }
+
+    assert!(!lines.is_empty(), "{} checks nothing", path.display());
+    lines
+}
+
+fn copy_folder(from: &Path, to: &Path) {
+    fs::create_dir_all(to).unwrap();
+
+    for entry in fs::read_dir(from).unwrap() {
+        let entry = entry.unwrap();
+        let target = to.join(entry.file_name());
+        if entry.path().is_dir() {
+            copy_folder(&entry.path(), &target);
+        } else {
+            fs::copy(entry.path(), target).unwrap();
+        }
+    }
+}
