@@ -60,29 +60,15 @@
 
 #[cfg(feature = "cli")]
 pub mod cli;
-pub mod consistency;
-pub mod engine;
-pub mod experiment;
-pub mod node;
 pub mod parts;
 pub mod protocols;
 pub mod registry;
-#[cfg(feature = "cli")]
-pub mod report;
-pub mod scenario;
-pub mod search;
 pub mod spec;
 
 #[cfg(feature = "cli")]
 pub use cli::main;
-
-/// Everything that a crate with its own protocol needs: `use splitbrain::prelude::*;`.
-pub mod prelude {
-    pub use crate::node::{
-        BugCount, Bugs, Chance, ClientId, Context, Deadline, Delays, Fact, Family, Feature, Hosts, Nanos, Need, Node,
-        NodeId, NotDurable, Op, Outcome, PlantedBug, Protocol, Record, Reply, RequestId, Requires, SortedMap,
-        SortedSet, Span, Stable, schema_of,
-    };
-    pub use crate::registry::{entry, explorable_entry, replayed_entry};
-    pub use crate::scenario::{Scenario, Simulation, VerdictKind};
-}
+#[cfg(feature = "cli")]
+#[doc(inline)]
+pub use splitbrain_base::report;
+#[doc(inline)]
+pub use splitbrain_base::{consistency, engine, experiment, node, planted_bugs, prelude, scenario, search};

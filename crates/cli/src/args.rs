@@ -1,0 +1,334 @@
+//! The command-line arguments. Doc comments on commands and options are the text of `--help`.
+
+pub(crate) use chart::{ChartArgs, ClaimsArgs};
+pub(crate) use check::{CheckArgs, Consistency, Converted, DataType};
+use clap::{Args, Parser, Subcommand, ValueEnum};
+pub(crate) use search::{
+    BugsArgs, CauseArgs, ExploreArgs, HuntArgs, LintArgs, PerSeed, ReplayArgs, ShrinkArgs, SweepArgs, ViewArgs, Which,
+};
+use splitbrain_report::selection::Place;
+use std::path::PathBuf;
+
+mod chart;
+mod check;
+mod search;
+
+/// Appears below the help of every command.
+const EXIT_CODES: &str = "Exit codes: 0 as expected, 1 violation or expectation not met, 2 invalid arguments, \
+    scenario or file, 3 stalled (the cluster did not recover), 4 undecided (a limit was reached), 5 vacuous (the run \
+    proves nothing), 6 two runs with the same seed differ, 70 internal error, 130 interrupted.";
+
+/// Simulate a distributed system in one process, inject faults, and check it after every step
+#[derive(Debug, Parser)]
+#[command(name = "splitbrain", version, arg_required_else_help = true, propagate_version = true)]
+#[command(after_help = EXIT_CODES)]
+pub(crate) struct Cli {
+    #[command(subcommand)]
+    pub command: Command,
+    /// Hide progress messages
+    #[arg(long, short, global = true, display_order = 900)]
+    pub quiet: bool,
+}
+
+#[derive(Debug, Subcommand)]
+pub(crate) enum Command {
+    /// Run a scenario once, or from several seeds until the first failure
+    #[command(after_help = EXIT_CODES)]
+    Run(RunArgs),
+    /// Run many seeds in parallel and group the failures
+    #[command(after_help = EXIT_CODES)]
+    Sweep(SweepArgs),
+    /// Measure an experiment and draw a chart as SVG, PNG and CSV
+    #[command(after_help = EXIT_CODES)]
+    Chart(ChartArgs),
+    /// Test what textbooks and blog posts claim
+    #[command(after_help = EXIT_CODES)]
+    Claims(ClaimsArgs),
+    /// Print a run with one line per event
+    #[command(after_help = EXIT_CODES)]
+    Trace(TraceArgs),
+    /// Write a run as a web page, to see it step by step
+    #[command(after_help = EXIT_CODES)]
+    View(ViewArgs),
+    /// Reduce a failing run to the few steps that it needs
+    #[command(after_help = EXIT_CODES)]
+    Shrink(ShrinkArgs),
+    /// Find the steps after which a failure became likely
+    #[command(after_help = EXIT_CODES)]
+    Cause(CauseArgs),
+    /// Repeat recorded failures and see which still occur
+    #[command(after_help = EXIT_CODES)]
+    Replay(ReplayArgs),
+    /// Hunt for a failure with many faults and settings, and shrink it
+    #[command(after_help = EXIT_CODES)]
+    Hunt(HuntArgs),
+    /// Hunt the planted bugs, to measure how many seeds each needs
+    #[command(after_help = EXIT_CODES)]
+    Bugs(BugsArgs),
+    /// Find nodes that use something hidden, such as a global variable or the system clock
+    #[command(after_help = EXIT_CODES)]
+    Lint(LintArgs),
+    /// Search every order of events in a small cluster
+    #[command(after_help = EXIT_CODES)]
+    Explore(ExploreArgs),
+    /// Check recorded histories against a consistency model
+    #[command(after_help = EXIT_CODES)]
+    Check(CheckArgs),
+    /// Run a Maelstrom program in any language under a seed; needs `splitbrain-maelstrom`
+    #[command(disable_help_flag = true)]
+    Maelstrom {
+        /// Options of the program: see `splitbrain maelstrom --help`
+        #[arg(allow_hyphen_values = true, trailing_var_arg = true)]
+        options: Vec<String>,
+    },
+    /// Check scenarios and experiments without running them
+    #[command(after_help = EXIT_CODES)]
+    Validate(ValidateArgs),
+    /// Write a scenario to start from
+    New(NewArgs),
+    /// List protocols, faults, plans, facts, checks, bugs or scenarios
+    #[command(after_help = EXIT_CODES)]
+    List(ListArgs),
+    /// Explain a name in scenarios and reports, or a general term such as `quorum`
+    Explain(ExplainArgs),
+    /// Print a JSON Schema, so that an editor can complete and check files
+    Schema(SchemaArgs),
+    /// Print a completion script for a shell
+    Completions(CompletionsArgs),
+}
+
+/// The scenario of a command, with overrides.
+#[derive(Clone, Debug, Args)]
+pub(crate) struct ScenarioArgs {
+    /// Scenario file, name of a protocol, or - for standard input
+    pub scenario: PathBuf,
+    #[command(flatten)]
+    pub changes: Changes,
+}
+
+/// A scenario and the seed of a single run.
+#[derive(Clone, Debug, Args)]
+pub(crate) struct OneRun {
+    #[command(flatten)]
+    pub scenario: ScenarioArgs,
+    /// Seed, decimal or 0x hexadecimal [default: the same seed as `run`]
+    #[arg(long, allow_negative_numbers = true)]
+    pub seed: Option<splitbrain_scenario::Seed>,
+}
+
+/// Changes of a scenario before it runs.
+#[derive(Clone, Debug, Default, Args)]
+pub(crate) struct Changes {
+    /// Override a value of the scenario with JSON or a plain string, such as `network.loss=0.2` or `config.bugs=[]`.
+    /// `plan=NAME` adds a plan to the faults of the scenario
+    #[arg(long = "set", value_name = "PATH=VALUE")]
+    pub set: Vec<String>,
+    /// Replace the faults of the scenario with a plan, such as `swarm`
+    #[arg(long, value_name = "PLAN")]
+    pub only_plan: Option<String>,
+    /// Change the scenario at random for each seed: features of the protocol, number of nodes, clients, network and
+    /// disks. Faults stay the same, and so does everything set with --set
+    #[arg(long)]
+    pub swarm: bool,
+}
+
+impl Changes {
+    /// Returns all changes as overrides, `path=value`.
+    pub fn overrides(&self) -> Vec<String> {
+        let plan = self.only_plan.iter().flat_map(|plan| ["faults=[]".to_owned(), format!("plan={plan}")]);
+        plan.chain(self.set.iter().cloned()).collect()
+    }
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct RunArgs {
+    #[command(flatten)]
+    pub scenario: ScenarioArgs,
+    /// Seed, decimal or 0x hexadecimal [default: the scenario's `seed`; or each of its `seeds` until one fails or shows
+    /// the expected violation; or 0]
+    #[arg(long, conflicts_with = "seeds", allow_negative_numbers = true)]
+    pub seed: Option<splitbrain_scenario::Seed>,
+    /// Run seeds A to B-1 until one fails; A..=B includes B
+    #[arg(long, value_name = "A..B")]
+    pub seeds: Option<splitbrain_scenario::SeedRange>,
+    /// Run each seed twice, compare the runs, and show the first difference
+    #[arg(long)]
+    pub twice: bool,
+    /// Print JSON instead of text
+    #[arg(long)]
+    pub json: bool,
+    /// Show every check and every counter, even those that are 0
+    #[arg(long, short)]
+    pub verbose: bool,
+    /// Also run the same seed without faults, and compare the results
+    #[arg(long)]
+    pub compare_without_faults: bool,
+    /// Skip the lines of a schedule that are impossible, for example after a change of the protocol
+    #[arg(long, conflicts_with_all = ["seed", "seeds"])]
+    pub lenient: bool,
+    /// Change a random draw and show the first effect: `drop n1->n2 Vote#17`, `delay` or `repeat` with a time at the
+    /// end, or a changed line of `trace --format draws`
+    #[arg(long, value_name = "CHANGE")]
+    #[arg(conflicts_with_all = ["seeds", "twice", "json", "compare_without_faults", "out"])]
+    pub what_if: Vec<String>,
+    /// Draw everything anew from this time on, except for planned faults, and show the first effect
+    #[arg(long, value_name = "TIME", alias = "reseed-at")]
+    #[arg(conflicts_with_all = ["seeds", "twice", "json", "compare_without_faults", "out"])]
+    pub redraw_from: Option<splitbrain_core::node::Nanos>,
+    /// Write verdict.json, trace.txt, history.jsonl and schedule.json to DIR/SCENARIO/SEED/
+    #[arg(long, value_name = "DIR")]
+    pub out: Option<PathBuf>,
+}
+
+/// The kind of file that a schema describes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+pub(crate) enum Described {
+    /// Scenario files, for `run` and `sweep`
+    Scenarios,
+    /// Experiment files, for `chart`
+    Experiments,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct SchemaArgs {
+    /// Type of file that the schema describes
+    #[arg(value_name = "KIND", value_enum, default_value = "scenarios")]
+    pub of: Described,
+}
+
+#[derive(Clone, Copy, Debug, ValueEnum)]
+pub(crate) enum TraceFormat {
+    /// One line per event
+    Text,
+    /// One JSON object per event
+    Json,
+    /// A scenario that replays this run exactly
+    Schedule,
+    /// All random draws, in the form that `run --what-if` and `run.draws` in a scenario take
+    Draws,
+    /// The history of the clients as EDN, for Jepsen's checkers and for `check`
+    Jepsen,
+    /// A sequence diagram of a short run, which GitHub draws inside issues
+    Mermaid,
+    /// Chrome's trace events as JSON, for ui.perfetto.dev
+    Perfetto,
+    /// Events with vector clocks, for ShiViz
+    Shiviz,
+}
+
+#[derive(Clone, Debug, Args)]
+pub(crate) struct TraceArgs {
+    #[command(flatten)]
+    pub run: OneRun,
+    /// Output format
+    #[arg(long, value_enum, default_value = "text")]
+    pub format: TraceFormat,
+    /// Show only these nodes, such as `n1,n3`, and their messages
+    #[arg(long, value_name = "NODES", value_delimiter = ',')]
+    pub node: Vec<splitbrain_core::node::NodeId>,
+    /// Show only lines that mention this name: a request (`c2#17`), a client, a key (`k3`), a type of message or a
+    /// fact. If repeated, a line must mention all names
+    #[arg(long, value_name = "NAME", aliases = ["request", "key", "kind"])]
+    pub about: Vec<String>,
+    /// Show only facts, that is, what the protocol reports to the checks
+    #[arg(long)]
+    pub facts: bool,
+    /// Show only the steps that explain the violation: those that mention what its evidence names, and the crashes,
+    /// partitions and elections between them
+    #[arg(long, conflicts_with = "causes")]
+    pub why: bool,
+    /// Show only steps that could have caused the violation: earlier steps of the same nodes, and those that sent them
+    /// messages
+    #[arg(long)]
+    pub causes: bool,
+    /// Start with this step (`120`) or time (`3.2s`)
+    #[arg(long, value_name = "STEP|TIME")]
+    pub from: Option<Place>,
+    /// Stop after this step or time
+    #[arg(long, value_name = "STEP|TIME")]
+    pub until: Option<Place>,
+    /// Show only the last steps. A violation ends the run, so these are the steps that led to it
+    #[arg(long, value_name = "N", alias = "around-violation")]
+    pub last: Option<u64>,
+    /// Show only the first difference from another run: another seed, the same seed with an override such as
+    /// `config.bugs=[]`, or another scenario file
+    #[arg(long, value_name = "SEED|PATH=VALUE|FILE")]
+    #[arg(conflicts_with_all = ["format", "node", "about", "facts", "causes", "why", "from", "until", "last"])]
+    pub diff: Option<String>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+pub(crate) enum Listed {
+    /// Protocols, by family
+    Protocols,
+    /// Faults that a scenario can declare
+    Faults,
+    /// Plans: ready-made sets of faults
+    Plans,
+    /// Facts, by family
+    Facts,
+    /// Checks, by family
+    #[value(alias = "invariants")]
+    Checks,
+    /// Planted bugs, by protocol
+    Bugs,
+    /// Scenarios and experiments in ./scenarios
+    Scenarios,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct ListArgs {
+    /// What to list [default: everything except scenarios]
+    #[arg(value_name = "KIND", value_enum)]
+    pub what: Option<Listed>,
+    /// Protocol or family to which the list is limited
+    #[arg(value_name = "PROTOCOL")]
+    pub of: Option<String>,
+    /// Print JSON instead of text
+    #[arg(long)]
+    pub json: bool,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct ValidateArgs {
+    /// Scenario and experiment files, folders with them, or - for standard input
+    #[arg(required = true)]
+    pub scenarios: Vec<PathBuf>,
+    #[command(flatten)]
+    pub changes: Changes,
+    /// Print the scenario with every default filled in. Its runs have the same digests
+    #[arg(long)]
+    pub resolved: bool,
+    /// Seed whose variant `--resolved` prints with `--swarm` [default: 0]
+    #[arg(long, requires_all = ["resolved", "swarm"])]
+    pub seed: Option<splitbrain_scenario::Seed>,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct NewArgs {
+    /// Protocol of the scenario
+    #[arg(default_value = "raft")]
+    pub protocol: String,
+    /// Write an experiment for `chart` instead of a scenario
+    #[arg(long, conflicts_with = "maelstrom")]
+    pub experiment: bool,
+    /// Write a scenario for a Maelstrom program. The options of `splitbrain maelstrom` follow
+    #[arg(long, value_name = "OPTION", num_args = 0.., allow_hyphen_values = true, conflicts_with = "protocol")]
+    pub maelstrom: Option<Vec<String>>,
+    /// Write to a new file instead of standard output
+    #[arg(long, short, value_name = "FILE")]
+    pub out: Option<PathBuf>,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct ExplainArgs {
+    /// Name to explain
+    pub name: String,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct CompletionsArgs {
+    /// Shell that will run the script
+    #[arg(value_enum)]
+    pub shell: clap_complete::Shell,
+}

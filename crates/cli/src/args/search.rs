@@ -1,0 +1,228 @@
+//! The arguments of the commands that search for failures.
+
+use crate::args::{Changes, OneRun, ScenarioArgs};
+use clap::{Args, ValueEnum};
+use splitbrain_scenario::SeedRange;
+use std::path::PathBuf;
+
+/// The failures to shrink.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+pub(crate) enum Which {
+    /// The shortest failure
+    First,
+    /// The shortest failure of each kind
+    All,
+}
+
+/// The format of the line that is printed for each seed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+pub(crate) enum PerSeed {
+    /// CSV, with a line of column names at the start
+    Csv,
+    /// A JSON object on each line
+    Json,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct SweepArgs {
+    /// Scenario files, folders with scenarios, or - for standard input
+    #[arg(required = true)]
+    pub scenarios: Vec<PathBuf>,
+    #[command(flatten)]
+    pub changes: Changes,
+    /// Run seeds A to B-1; A..=B includes B [default: the scenario's `seeds`; or 1,000 seeds starting with its `seed`;
+    /// or 0..1000]
+    #[arg(long, value_name = "A..B")]
+    pub seeds: Option<SeedRange>,
+    /// Repeat the sweep for each of these values, such as `network.loss=0,0.01,0.1`. If given several times, every
+    /// combination runs
+    #[arg(long, value_name = "PATH=VALUES")]
+    pub vary: Vec<String>,
+    /// Instead of a report, print the result and the measurements of each seed. Times are in nanoseconds
+    #[arg(long, value_name = "FORMAT", value_enum, conflicts_with_all = ["json", "shrink", "compare_without_faults"])]
+    pub per_seed: Option<PerSeed>,
+    /// Run one seed again and again, each time with a crash at another point: after each write and each message of
+    /// every kind of step
+    #[arg(long, conflicts_with_all = ["json", "shrink", "compare_without_faults", "per_seed", "junit", "failures"])]
+    #[arg(conflicts_with_all = ["swarm", "time", "max_fail", "until_failure", "twice"])]
+    pub crash_points: bool,
+    /// Stop after this time, such as 90s
+    #[arg(long, value_name = "TIME")]
+    pub time: Option<splitbrain_core::node::Nanos>,
+    /// Stop soon after this number of failures
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..))]
+    pub max_fail: Option<u64>,
+    /// Stop soon after the first failure
+    #[arg(long, conflicts_with = "max_fail")]
+    pub until_failure: bool,
+    /// Shrink the first failure, or one of each kind
+    #[arg(long, value_name = "WHICH", value_enum, conflicts_with = "json")]
+    pub shrink: Option<Which>,
+    /// Write a file about each kind of failure to this folder, for `replay`. Failures that are already there run first
+    #[arg(long, value_name = "DIR")]
+    pub failures: Option<PathBuf>,
+    /// Write the results as JUnit XML, for CI servers
+    #[arg(long, value_name = "FILE")]
+    pub junit: Option<PathBuf>,
+    /// Also run the same seeds without faults, and compare the results
+    #[arg(long)]
+    pub compare_without_faults: bool,
+    /// Number of worker threads [default: one per core]
+    #[arg(long, short, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=1024))]
+    pub jobs: Option<u32>,
+    /// Run every seed twice and compare the runs [default: only multiples of 64]
+    #[arg(long)]
+    pub twice: bool,
+    /// Print JSON instead of text
+    #[arg(long)]
+    pub json: bool,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct HuntArgs {
+    #[command(flatten)]
+    pub scenario: ScenarioArgs,
+    /// Run seeds A to B-1; A..=B includes B
+    #[arg(long, value_name = "A..B", default_value = "0..1000")]
+    pub seeds: SeedRange,
+    /// Run all seeds and list the different failures. By default, the hunt ends at the first one and shrinks it
+    #[arg(long)]
+    pub all: bool,
+    /// Return to runs that have reached rare situations, and continue them in other ways
+    #[arg(long)]
+    pub guide: bool,
+    /// Write the shrunk failure as a scenario
+    #[arg(long, short, value_name = "FILE", conflicts_with = "all")]
+    pub out: Option<PathBuf>,
+    /// Do not shrink the failure
+    #[arg(long, conflicts_with = "out")]
+    pub no_shrink: bool,
+    /// Write a file about each failure to this folder, for `replay`
+    #[arg(long, value_name = "DIR")]
+    pub failures: Option<PathBuf>,
+    /// Number of worker threads [default: one per core]
+    #[arg(long, short, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=1024))]
+    pub jobs: Option<u32>,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct LintArgs {
+    #[command(flatten)]
+    pub scenario: ScenarioArgs,
+    /// Run seeds A to B-1; A..=B includes B
+    #[arg(long, value_name = "A..B", default_value = "0..10")]
+    pub seeds: SeedRange,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct CauseArgs {
+    #[command(flatten)]
+    pub run: OneRun,
+    /// Number of futures to try after each step
+    #[arg(long, value_name = "N", default_value_t = 24, value_parser = clap::value_parser!(u64).range(2..=10_000))]
+    pub futures: u64,
+    /// Number of worker threads [default: one per core]
+    #[arg(long, short, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=1024))]
+    pub jobs: Option<u32>,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct ReplayArgs {
+    /// Failure files, or folders with them
+    #[arg(required = true, value_name = "FILE")]
+    pub failures: Vec<PathBuf>,
+    /// Note in each file whether it still fails, so that a fixed failure is recognised if it comes back
+    #[arg(long)]
+    pub update: bool,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct BugsArgs {
+    /// Protocol whose bugs are hunted [default: all protocols]
+    pub protocol: Option<String>,
+    /// Hunt only this bug
+    #[arg(long, value_name = "BUG", requires = "protocol")]
+    pub bug: Option<String>,
+    /// Number of hunts for each bug. Each uses different seeds, and the table shows the median
+    #[arg(long, value_name = "N", default_value_t = 5, value_parser = clap::value_parser!(u64).range(1..=1000))]
+    pub starts: u64,
+    /// Maximum number of seeds of a hunt
+    #[arg(long, value_name = "N", default_value_t = 1000, value_parser = clap::value_parser!(u64).range(1..=1_000_000))]
+    pub most: u64,
+    /// Use only this plan of faults, to compare it with the default hunt
+    #[arg(long, value_name = "PLAN")]
+    pub only_plan: Option<String>,
+    /// Use guided hunts: see `hunt --guide`
+    #[arg(long)]
+    pub guide: bool,
+    /// Do not shrink the failures, which takes most of the time
+    #[arg(long)]
+    pub no_shrink: bool,
+    /// Print CSV instead of text
+    #[arg(long)]
+    pub csv: bool,
+    /// Number of worker threads [default: one per core]
+    #[arg(long, short, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=1024))]
+    pub jobs: Option<u32>,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct ShrinkArgs {
+    #[command(flatten)]
+    pub run: OneRun,
+    /// Write the result as a scenario
+    #[arg(long, short, value_name = "FILE")]
+    pub out: Option<PathBuf>,
+    /// Simplify only the scenario, and keep its time and its seed. By default, the result is a schedule
+    #[arg(long)]
+    pub no_schedule: bool,
+    /// Number of worker threads [default: one per core]
+    #[arg(long, short, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=1024))]
+    pub jobs: Option<u32>,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct ExploreArgs {
+    /// Scenario file, or - for standard input. Its faults, workload and times are ignored
+    pub scenario: PathBuf,
+    /// Override a value of the scenario with JSON or a plain string, such as `nodes=2` or `config.bugs=[]`
+    #[arg(long, value_name = "PATH=VALUE")]
+    pub set: Vec<String>,
+    /// Maximum number of steps in a schedule
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..))]
+    pub depth: Option<u32>,
+    /// Maximum number of distinct states
+    #[arg(long, value_name = "N", default_value_t = 2_000_000, value_parser = clap::value_parser!(u64).range(1..))]
+    pub states: u64,
+    /// Maximum amount of memory, such as 512MB or 4GiB [default: half of the free memory, or 1GB if that is unknown]
+    #[arg(long, value_name = "SIZE")]
+    pub memory: Option<splitbrain_engine::units::Size>,
+    /// Maximum number of crashes
+    #[arg(long, value_name = "N", default_value_t = 1, value_parser = clap::value_parser!(u32).range(..=1000))]
+    pub crashes: u32,
+    /// Number of client requests
+    #[arg(long, value_name = "N", default_value_t = 0, value_parser = clap::value_parser!(u32).range(..=1000))]
+    pub requests: u32,
+    /// Named state constraint, which limits the search [default: the protocol's first]
+    #[arg(long, alias = "horizon", value_name = "NAME")]
+    pub constraint: Option<String>,
+    /// Deliver each message at most once instead of any number of times
+    #[arg(long = "at-most-once", alias = "bag")]
+    pub bag: bool,
+    /// Write a scenario that replays the violation
+    #[arg(long, value_name = "FILE")]
+    pub out: Option<PathBuf>,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct ViewArgs {
+    #[command(flatten)]
+    pub run: OneRun,
+    /// Show a second run below the first one, from their first difference on: another seed, the same seed with an
+    /// override such as `config.bugs=[]`, or another scenario file
+    #[arg(long, value_name = "SEED|PATH=VALUE|FILE")]
+    pub diff: Option<String>,
+    /// Path of the page [default: the name of the scenario with the seed, such as `leader-crash-42.html`]
+    #[arg(long, short, value_name = "FILE")]
+    pub out: Option<PathBuf>,
+}

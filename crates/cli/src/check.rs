@@ -1,0 +1,130 @@
+//! `check`: checks recorded histories against a consistency model.
+
+use crate::args::{CheckArgs, Converted, DataType};
+use crate::output::{Failure, Progress, print, print_data, say};
+use crate::signals::{EXIT_CODE, unless_interrupted};
+use crate::write::{NewFile, write_files};
+use load::{Content, Loaded, load};
+use serde_json::json;
+use splitbrain_consistency::format::{Notes, converted};
+use splitbrain_consistency::history::History;
+use splitbrain_consistency::linearizable::translate::Model;
+use splitbrain_core::spec::escape::joined;
+use splitbrain_report::check::Checked;
+use splitbrain_report::table::count;
+use splitbrain_report::{consistency, page};
+use splitbrain_scenario::VerdictKind;
+use std::path::Path;
+
+mod load;
+mod verdict;
+
+pub(crate) fn run(args: &CheckArgs, quiet: bool) -> Result<u8, Failure> {
+    if args.models {
+        return print(&joined(consistency::models())).map(|()| 0);
+    }
+    let single =
+        [("--html", args.html.is_some()), ("--dot", args.dot.is_some()), ("--convert", args.convert.is_some())];
+    if let Some((option, _)) = single.iter().find(|(_, is_given)| *is_given && args.files.len() > 1) {
+        return Err(Failure::Bad(format!("{option} shows one history, so name only one file")));
+    }
+    let (mut worst, mut all, mut code) = (VerdictKind::Pass, Vec::new(), None);
+    for path in &args.files {
+        let (file, options) = (path.clone(), CheckArgs { files: Vec::new(), ..args.clone() });
+        let Some(result) = unless_interrupted(move || one(&file, &options, quiet)) else {
+            // The results of earlier files remain valid.
+            say(&format!("interrupted: {} is undecided", path.display()));
+            code = Some(EXIT_CODE);
+            break;
+        };
+        let Some(Checked { kind, lines, json }) = result? else { continue };
+        worst = if kind.badness() > worst.badness() { kind } else { worst };
+        if args.json { all.push(json) } else { print(&joined(lines))? }
+    }
+    if args.json {
+        print_data(&format!("{:#}\n", json!(all)))?;
+    }
+    Ok(code.unwrap_or(worst.exit_code()))
+}
+
+/// Checks one history and writes its files. Returns `None` after converting it instead.
+fn one(path: &Path, args: &CheckArgs, quiet: bool) -> Result<Option<Checked>, Failure> {
+    let mut progress = Progress::new(quiet);
+    let loaded = load(path, args, &mut progress);
+    progress.clear();
+    let mut loaded = loaded?;
+    if let (Some(format), Content::Operations(history)) = (args.convert, &loaded.content) {
+        remarks(&loaded.notes).iter().for_each(|line| say(line));
+        let lines = converted(history, format == Converted::Jsonl, loaded.notes.promised.as_deref());
+        return print_data(&lines.map(|line| line + "\n").collect::<String>()).map(|()| None);
+    }
+    let operations = count(loaded.operations, "operation");
+    progress.say(&format!("{}: checking {operations}", loaded.name));
+    let checked = verdict::check(&mut loaded, args);
+    progress.clear();
+    let (mut checked, Loaded { name, format, notes, content, .. }) = (checked?, &loaded);
+    if let (Some(page), Content::Operations(history)) = (&args.html, content) {
+        let model = if let Some(DataType::Object(model)) = args.model { Some(model) } else { None };
+        write_page(page, (name, model), history, &checked)?;
+    }
+    checked.lines.splice(..0, [format!("{name}: {}, {operations}", format.word())].into_iter().chain(remarks(notes)));
+    checked.json["file"] = json!(name);
+    checked.json["format"] = json!(format.word());
+    checked.json["operations"] = json!(loaded.operations);
+    checked.json["unknown_lines"] = json!(notes.unknown);
+    checked.json["process_names"] = json!(notes.names);
+    Ok(Some(checked))
+}
+
+/// Reports the lines that were skipped, and the numbers of named processes.
+fn remarks(notes: &Notes) -> Vec<String> {
+    const NAMES_MAX: usize = 20;
+    let unknown = count(notes.unknown, "unknown line");
+    let skipped = notes.first_unknown.map(|first| format!("skipped    {unknown}; the first is line {first}"));
+    let names: Vec<String> = notes.names.iter().take(NAMES_MAX).map(|(name, id)| format!("{id} is {name}")).collect();
+    let more = if notes.names.len() > NAMES_MAX { "; --json lists the others" } else { "" };
+    skipped.into_iter().chain((!names.is_empty()).then(|| format!("processes  {}{more}", names.join(", ")))).collect()
+}
+
+/// Writes a checked history as a web page.
+fn write_page(
+    path: &Path,
+    (name, model): (&str, Option<Model>),
+    history: &History,
+    checked: &Checked,
+) -> Result<(), Failure> {
+    let (reason, proof) = reasons(checked);
+    let about = json!({
+        "scenario": name,
+        "about": count(history.operations.len() as u64, "operation"),
+        "nodes": 0,
+        "seed": null,
+        "verdict": checked.kind.to_string(),
+        "reasons": [reason],
+        "proof": proof,
+        "client": "p",
+    });
+    let is_violated = checked.kind == VerdictKind::Violated;
+    let shown = page::of_history(&about, history, model, is_violated.then_some(&checked.json));
+    let page = page::html(&[shown], None).map_err(|error| Failure::Internal(error.to_string()))?;
+    write_files(&[NewFile::bytes(path.to_owned(), page.as_bytes())])
+}
+
+/// Says in short what was found: the consistency model, and why the history violates it. An explanation of
+/// several sentences is returned separately.
+fn reasons(checked: &Checked) -> (String, Vec<String>) {
+    let json = &checked.json;
+    let model = json["consistency"].as_str().unwrap_or_default();
+    let texts = |found: &serde_json::Value| -> Vec<String> {
+        found.as_array().into_iter().flatten().filter_map(|text| text.as_str().map(str::to_owned)).collect()
+    };
+    let why = match json["evidence"].is_object() {
+        true => checked.lines.iter().skip(1).take(1).map(|line| line.trim().to_owned()).collect(),
+        false => [texts(&json["anomalies"][0]["sentences"]), texts(&json["story"])].concat(),
+    };
+    let (short, proof) = match &why[..] {
+        [only] => (Some(only.as_str()), Vec::new()),
+        _ => (json["anomalies"][0]["anomaly"].as_str(), why.clone()),
+    };
+    (short.map_or(model.to_owned(), |short| format!("{model}: {short}")), proof)
+}

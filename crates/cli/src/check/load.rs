@@ -1,0 +1,113 @@
+//! Reads the history for `check` from a file, a store directory or standard input.
+
+use crate::args::{CheckArgs, DataType};
+use crate::output::{Failure, Progress};
+use crate::write::plain;
+use splitbrain_consistency::format::{Format, Notes, Reader};
+use splitbrain_consistency::history::{BadLine, Event, History, Kind};
+use splitbrain_consistency::pairing::Pairing;
+use splitbrain_consistency::transactions::{Builder, are_steps};
+use splitbrain_report::table::count;
+use std::fs::File;
+use std::io::{self, Read};
+use std::path::{Path, PathBuf};
+
+pub(super) struct Loaded {
+    pub name: String,
+    pub format: Format,
+    pub notes: Notes,
+    pub content: Content,
+    pub operations: u64,
+    /// The approximate memory that the history takes during its check.
+    pub bytes: u64,
+}
+
+pub(super) enum Content {
+    Operations(History),
+    /// A long history of transactions, whose events were dropped as they were read.
+    Transactions(Builder),
+    /// The history does not fit into `--memory`.
+    TooLarge,
+}
+
+/// The files that can contain the history of a store directory, the most precise first.
+const STORED: [&str; 6] =
+    ["history.edn", "history.jsonl", "history.json", "history.bincode", "history.txt", "jepsen.log"];
+
+/// The approximate memory for an event and its share of an operation and of the checker's tables, without its value.
+const EVENT_BYTES: u64 = 400;
+
+pub(super) fn in_file(name: &str, bad: &BadLine) -> Failure {
+    Failure::Bad(format!("{name}:{}: {}", bad.line, bad.message))
+}
+
+fn find(path: &Path) -> Result<PathBuf, Failure> {
+    if !path.is_dir() {
+        return Ok(path.to_owned());
+    }
+    let mut files =
+        ["", "latest", "current"].into_iter().flat_map(|test| STORED.map(|file| path.join(test).join(file)));
+    if let Some(file) = files.find(|file| file.is_file()) {
+        return Ok(file);
+    }
+    // `run --out` and Jepsen nest directories for the test and the run.
+    let entries = path.read_dir().into_iter().flatten().flatten();
+    let inner: Vec<_> = entries.filter(|entry| entry.file_type().is_ok_and(|kind| kind.is_dir())).collect();
+    if let [only] = &inner[..] {
+        return find(&only.path());
+    }
+    let (path, names) = (path.display(), STORED.join(", "));
+    Err(Failure::Bad(format!("{path} is a directory without a history: expected {names}, or a single subdirectory")))
+}
+
+pub(super) fn load(path: &Path, args: &CheckArgs, progress: &mut Progress) -> Result<Loaded, Failure> {
+    let path = find(path)?;
+    let name = path.display().to_string();
+    let unreadable = |why| Failure::Bad(format!("{name} cannot be read: {}", plain(&why)));
+    let input: Box<dyn Read> =
+        if name == "-" { Box::new(io::stdin().lock()) } else { Box::new(File::open(&path).map_err(unreadable)?) };
+    read(input, &name, args, progress).map_err(|bad| in_file(&name, &bad))
+}
+
+fn read(input: impl Read, name: &str, args: &CheckArgs, progress: &mut Progress) -> Result<Loaded, BadLine> {
+    let mut reader = Reader::new(input, args.format)?;
+    let needs_events = args.html.is_some() || args.convert.is_some();
+    let mut may_stream = !needs_events && matches!(args.model, None | Some(DataType::Transactions(_)));
+    let (mut events, mut streamed) = (Vec::new(), None::<(Pairing, Builder)>);
+    let (mut operations, mut bytes) = (0, 0);
+    let fits = |bytes| args.memory.is_none_or(|limit| bytes <= limit.0);
+    while let Some(batch) = reader.batch()?.filter(|_| fits(bytes)) {
+        if !events.is_empty() && std::mem::take(&mut may_stream) && are_transactions(&events) {
+            streamed = Some(Default::default());
+        }
+        let values: u64 = batch.iter().map(|event| event.value.bytes()).sum();
+        bytes += batch.len() as u64 * EVENT_BYTES + if streamed.is_some() { values / 8 } else { values * 2 };
+        operations += batch.iter().filter(|event| event.kind == Kind::Invoke).count() as u64;
+        events.extend(batch);
+        if let Some((pairing, builder)) = &mut streamed {
+            for event in events.drain(..) {
+                pairing.add(&event)?.map_or(Ok(()), |operation| builder.add_operation(&operation))?;
+            }
+        }
+        progress.say(&format!("{name}: {} read", count(operations, "operation")));
+    }
+    let content = match streamed {
+        _ if !fits(bytes) => Content::TooLarge,
+        Some((pairing, mut builder)) => {
+            pairing.unfinished().try_for_each(|operation| builder.add_operation(&operation))?;
+            Content::Transactions(builder)
+        }
+        None => {
+            let history = reader.history(events)?;
+            operations = history.operations.len() as u64;
+            Content::Operations(history)
+        }
+    };
+    Ok(Loaded { name: name.to_owned(), format: reader.format, notes: reader.notes, content, operations, bytes })
+}
+
+/// Returns whether the first events are plain transactions, so that the rest can be converted one by one.
+fn are_transactions(events: &[Event]) -> bool {
+    let mut calls = events.iter().filter(|event| event.kind == Kind::Invoke).peekable();
+    calls.peek().is_some() && calls.all(|call| call.key.is_none() && are_steps(&call.value))
+}

@@ -1,0 +1,266 @@
+//! Selects the checker for a history, and rejects options that it would ignore.
+
+use super::load::{Content, Loaded, in_file};
+use crate::args::{CheckArgs, Consistency, DataType};
+use crate::output::Failure;
+use crate::write::{NewFile, write_files};
+use serde_json::json;
+use splitbrain_consistency::format::{Format, only_lists};
+use splitbrain_consistency::history::{BadLine, History, Value};
+use splitbrain_consistency::linearizable::translate::{Model, translate};
+use splitbrain_consistency::linearizable::turns::{Limits, Verdict, judge};
+use splitbrain_consistency::order::Budget;
+use splitbrain_consistency::transactions::{self, Assume, Builder, is_transactional, judge_models};
+use splitbrain_consistency::workloads::{Options, Workload};
+use splitbrain_consistency::{answers, weak};
+use splitbrain_families::atomic_commit::recorded::RecordedTransactions;
+use splitbrain_families::store::recorded::regular_history;
+use splitbrain_report as report;
+use splitbrain_report::check::{Checked, linearizable};
+use splitbrain_scenario::VerdictKind;
+use std::collections::BTreeSet;
+
+const STRICT: transactions::Model = transactions::Model::StrictSerializable;
+
+/// Up to this number of transactions, all models are decided even if the user asks for one.
+const FEW_TRANSACTIONS: usize = 30;
+
+/// The approximate memory for one visited state of the search for linearizability.
+const STATE_BYTES: u64 = 80;
+
+struct Check<'c> {
+    args: &'c CheckArgs,
+    name: &'c str,
+    format: Format,
+    model: Option<DataType>,
+    consistency: Option<Consistency>,
+    /// The memory that is left for a search.
+    bytes: Option<u64>,
+}
+
+pub(super) fn check(loaded: &mut Loaded, args: &CheckArgs) -> Result<Checked, Failure> {
+    // If the user chose no model, use the one that the history names.
+    let promised = loaded.notes.promised.as_deref().filter(|_| args.model.is_none()).unwrap_or_default();
+    let check = Check {
+        args,
+        name: &loaded.name,
+        format: loaded.format,
+        model: args.model.or(promised.parse().ok().filter(|_| args.consistency.is_none() || promised != "convergent")),
+        consistency: args.consistency.or(promised.parse().ok()),
+        bytes: args.memory.map(|limit| limit.0.saturating_sub(loaded.bytes)),
+    };
+    match &mut loaded.content {
+        Content::Operations(history) => check.operations(history),
+        Content::Transactions(builder) => check.transactions(std::mem::take(builder)),
+        Content::TooLarge => {
+            let (kind, why) = (VerdictKind::Undecided, "the history does not fit into --memory");
+            Ok(Checked {
+                kind,
+                lines: vec![format!("undecided: {why}")],
+                json: json!({ "verdict": kind, "doubts": [why] }),
+            })
+        }
+    }
+}
+
+/// Turns a pass into a vacuous result if no operation has observed anything.
+fn unless_vacuous(mut checked: Checked, observes: bool) -> Checked {
+    if checked.kind == VerdictKind::Pass && !observes {
+        checked.kind = VerdictKind::Vacuous;
+        checked.json["verdict"] = json!(checked.kind);
+        let why = "vacuous: every model holds, because no operation that ended returned anything that could be wrong";
+        checked.lines.push(why.to_owned());
+    }
+    checked
+}
+
+impl Check<'_> {
+    fn at<T>(&self, result: Result<T, BadLine>) -> Result<T, Failure> {
+        result.map_err(|bad| in_file(self.name, &bad))
+    }
+
+    fn require(&self, holds: bool, why: &str) -> Result<(), Failure> {
+        if holds { Ok(()) } else { Err(Failure::Bad(format!("{}: {why}", self.name))) }
+    }
+
+    fn operations(&self, history: &mut History) -> Result<Checked, Failure> {
+        let args = self.args;
+        if self.consistency.is_some() && self.model.is_none() && Workload::of(history) == Some(Workload::Convergent) {
+            // A final read looks into a replica. It is not an operation that a consistency model could order.
+            let events = std::mem::take(&mut history.events).into_iter().filter(|event| event.f != "final-read");
+            *history = self.at(History::of_events(events.collect()))?;
+        }
+        let detected = || match (Workload::of(history), self.consistency) {
+            (Some(workload), _) => Some(DataType::Workload(workload)),
+            (None, Some(Consistency::Transactions(_))) => Some(DataType::Transactions(None)),
+            (None, _) if is_transactional(history) => Some(DataType::Transactions(None)),
+            (None, _) => Model::of(history).map(DataType::Object),
+        };
+        let model = self.model.or_else(detected);
+        let is_bank = model == Some(DataType::Workload(Workload::Bank));
+        self.require(is_bank || !args.negative_balances, "--negative-balances needs the history of a bank")?;
+        let needs_transactions = args.dot.is_some() || args.sequential_keys || args.linearizable_keys;
+        let why = "--dot, --sequential-keys and --linearizable-keys need a history of transactions";
+        self.require(!needs_transactions || matches!(model, Some(DataType::Transactions(_))), why)?;
+        let checked = match model {
+            Some(DataType::Workload(workload)) => return self.workload(history, workload),
+            Some(DataType::Transactions(_)) => match RecordedTransactions::of(history) {
+                Some(recorded) => self.accounts(history, &recorded)?,
+                None => return self.transactions(self.builder(history)?),
+            },
+            Some(DataType::Object(model)) => self.objects(history, model)?,
+            None => {
+                let answers =
+                    self.at(answers::answers(history).and_then(|found| found.ok_or_else(|| no_model(history))))?;
+                let why =
+                    format!("the {} workload has only its own check: omit --consistency and --initial", answers.family);
+                self.require(args.consistency.is_none() && args.initial.is_none(), &why)?;
+                report::consistency::answers(&answers)
+            }
+        };
+        Ok(unless_vacuous(checked, history.observes()))
+    }
+
+    fn workload(&self, history: &History, workload: Workload) -> Result<Checked, Failure> {
+        let is_set = matches!(workload, Workload::Set | Workload::SetFull);
+        let linearizable = is_set && self.consistency == Some(Consistency::Linearizable);
+        let why = format!("the {} workload does not support this model: omit --consistency", workload.word());
+        self.require(self.consistency.is_none() || linearizable, &why)?;
+        let has_total = matches!(workload, Workload::Bank | Workload::Counter | Workload::EventualCounter);
+        let initial = self.args.initial.as_ref().and_then(Value::int).filter(|_| has_total);
+        let why = "--initial needs registers, or an integer for a bank or a counter";
+        self.require(initial.is_some() == self.args.initial.is_some(), why)?;
+        let options = Options { initial, negative_balances: self.args.negative_balances, linearizable };
+        Ok(report::check::workload(history, workload, &self.at(workload.check(history, options))?))
+    }
+
+    fn objects(&self, history: &mut History, model: Model) -> Result<Checked, Failure> {
+        const OF_REGISTERS: [&str; 6] = ["read", "get", "write", "put", "set", "cas"];
+        let initial = self.args.initial.clone().unwrap_or(Value::Nil);
+        let are_registers = history.operations.iter().all(|one| OF_REGISTERS.contains(&one.f.as_str()));
+        self.require(are_registers || initial == Value::Nil, "--initial needs registers: only reads, writes and cas")?;
+        if self.args.html.is_none() {
+            history.events = Vec::new();
+        }
+        let size = self.bytes.map_or(Limits::PATIENT.size, |bytes| (bytes / STATE_BYTES) as usize);
+        let limits = Limits { steps: self.args.steps.unwrap_or(Limits::PATIENT.steps), size };
+        let mut budget = weak::Budget::default();
+        budget.frontiers = self.args.steps.map_or(budget.frontiers, |steps| steps as usize);
+        budget.frontier_words = self.bytes.map_or(budget.frontier_words, |bytes| bytes as usize / 8);
+        history.exchange_with_nil(&initial);
+        let checked = match self.consistency.unwrap_or(Consistency::Linearizable) {
+            Consistency::Linearizable => {
+                let parts = self.at(translate(history, model))?;
+                history.exchange_with_nil(&initial);
+                return Ok(linearizable(history, model.word(), parts.len(), &judge(&parts, limits)));
+            }
+            Consistency::Transactions(asked) => {
+                return Err(Failure::Bad(format!(
+                    "{asked} is a model of transactions, but --model is {}",
+                    model.word()
+                )));
+            }
+            Consistency::Regular => report::consistency::regular(self.at(regular_history(history))?),
+            Consistency::Weak(model) => {
+                let verdict = weak::registers(history).map(|all| weak::check(model, &all, &budget));
+                report::consistency::one(model, verdict.unwrap_or_else(weak::Verdict::Undecided))
+            }
+            Consistency::All => {
+                let known = known_linearizable(history, judge(&self.at(translate(history, model))?, limits).verdict);
+                let registers = weak::registers(history);
+                let registers = registers.as_ref().map_err(String::as_str);
+                report::consistency::all(&weak::survey(registers, known.as_slice(), &budget))
+            }
+        };
+        history.exchange_with_nil(&initial);
+        Ok(checked)
+    }
+
+    /// Checks transactions that use accounts or rings. If some of them use lists too, the lists are checked first,
+    /// because that check shows which transactions conflict.
+    fn accounts(&self, history: &History, recorded: &RecordedTransactions) -> Result<Checked, Failure> {
+        let is_strict = matches!(self.consistency, None | Some(Consistency::Transactions(STRICT) | Consistency::All));
+        self.require(is_strict, "transactions on accounts and rings can only be checked for strict-serializable")?;
+        self.require(self.args.initial.is_none(), "--initial does not apply to transactions on accounts and rings")?;
+        let lists = only_lists(&history.events);
+        if lists != history.events {
+            let lists = self.builder(&self.at(History::of_events(lists))?)?;
+            let checked = Check { consistency: None, ..*self }.transactions(lists)?;
+            if checked.kind == VerdictKind::Violated {
+                return Ok(checked);
+            }
+        }
+        Ok(report::consistency::strict_serializable(recorded.count() as u64, recorded.check()))
+    }
+
+    fn builder(&self, history: &History) -> Result<Builder, Failure> {
+        let mut builder = Builder::default();
+        builder.lacks_real_time = history.lacks_calls;
+        self.at(history.operations.iter().try_for_each(|operation| builder.add_operation(operation)))?;
+        Ok(builder)
+    }
+
+    fn transactions(&self, mut builder: Builder) -> Result<Checked, Failure> {
+        let args = self.args;
+        let usual = (self.format == Format::Plume).then_some(&Value::Int(0));
+        builder.initial = args.initial.as_ref().or(usual).map(Value::to_string);
+        let history = builder.finish();
+        let all = report::transactions::applicable(&history);
+        let asked = match (self.consistency, self.model) {
+            (None, Some(DataType::Transactions(Some(model)))) | (Some(Consistency::Transactions(model)), _) => {
+                Some(model)
+            }
+            (None, _) => all.last().copied(),
+            (Some(Consistency::All), _) => None,
+            (Some(Consistency::Linearizable), _) => Some(STRICT),
+            (Some(Consistency::Weak(model)), _) => Some(self.namesake(model.name())?),
+            (Some(Consistency::Regular), _) => Some(self.namesake("regular")?),
+        };
+        let others = all.into_iter().filter(|_| asked.is_none() || history.len() <= FEW_TRANSACTIONS);
+        let default = Budget::default();
+        let budget = Budget { steps: args.steps.unwrap_or(default.steps), bytes: self.bytes.unwrap_or(default.bytes) };
+        let assume = Assume { sequential_keys: args.sequential_keys, linearizable_keys: args.linearizable_keys };
+        let judged = judge_models(&history, assume, &others.chain(asked).collect::<Vec<_>>(), budget);
+        if let Some(path) = &args.dot {
+            write_files(&[NewFile::text(path.clone(), &report::transactions::dot(&history, &judged, asked))])?;
+        }
+        Ok(unless_vacuous(report::transactions::checked(&history, &judged, asked), history.observes()))
+    }
+
+    /// Returns the model of transactions that has the same name as a model of single operations.
+    fn namesake(&self, name: &str) -> Result<transactions::Model, Failure> {
+        transactions::Model::named(name).ok_or_else(|| {
+            let why = "is a model of single operations, and this is a history of transactions: see `check --models`";
+            Failure::Bad(format!("{}: {name} {why}", self.name))
+        })
+    }
+}
+
+/// Converts the verdict on linearizability. That check supports types of objects that the weaker models do not, and if
+/// a history is linearizable, all of them hold too.
+fn known_linearizable(history: &History, verdict: Verdict) -> Option<weak::Judgement> {
+    let verdict = match verdict {
+        Verdict::Holds => weak::Verdict::Holds,
+        Verdict::Undecided(_) => return None,
+        Verdict::Violated(evidence) => {
+            let lines = evidence.conflicting.iter().map(|place| history.operations[*place as usize].line).collect();
+            let story = vec!["no order of all operations agrees with their calls and returns".to_owned()];
+            weak::Verdict::Violated(weak::Violation { pattern: weak::Pattern::NoOrder, story, lines })
+        }
+    };
+    Some(weak::Judgement { model: weak::Model::Linearizable, verdict, follows_from: None })
+}
+
+/// Describes a history that fits no model. The line is that of the first unknown operation, if there is one.
+fn no_model(history: &History) -> BadLine {
+    let objects = Model::ALL.iter().map(|(word, model)| (word, model.operations()));
+    let models = objects.chain(Workload::ALL.iter().map(|(word, workload)| (word, workload.operations())));
+    let unknown =
+        history.operations.iter().find(|one| models.clone().all(|(_, known)| !known.contains(&one.f.as_str())));
+    let what = unknown.map_or("all operations of this history".to_owned(), |one| format!("an operation `{}`", one.f));
+    let found: BTreeSet<&str> = history.operations.iter().map(|operation| operation.f.as_str()).collect();
+    let found = found.into_iter().take(20).collect::<Vec<_>>().join(", ");
+    let models: Vec<String> = models.map(|(word, known)| format!("{word} ({})", known.join(", "))).collect();
+    let message = format!("no model has {what}: found {found}; expected transactions, or one of {}", models.join(", "));
+    BadLine { line: unknown.unwrap_or(&history.operations[0]).line, message }
+}

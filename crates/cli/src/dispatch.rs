@@ -1,0 +1,149 @@
+//! Parses the arguments, runs the command, and returns its exit code.
+
+use crate::args::{Cli, Command, Described};
+use crate::output::{Failure, output_failed, print_bytes, print_data, print_error, say};
+use crate::{bugs, cause, chart, check, explain, explore, hunt, lint, list, new, replay, run, shrink, signals};
+use crate::{claims, maelstrom, sweep, trace, validate, view};
+use clap::{CommandFactory, Parser};
+use splitbrain_core::spec::escape;
+use splitbrain_engine::cluster::panics::{catch_panic, quiet_panics};
+use splitbrain_experiment as experiment;
+use splitbrain_registry::{Entry, scenario_schema};
+use std::ffi::{OsStr, OsString};
+use std::hint::black_box;
+use std::io::Write;
+use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::path::Path;
+use std::process::ExitCode;
+use std::sync::Mutex;
+
+static DOING: Mutex<Option<String>> = Mutex::new(None);
+
+/// Remembers the current command. After an internal error, the user learns how to repeat it.
+pub(crate) fn doing(command: String) {
+    *DOING.lock().expect("nobody panics who holds this") = Some(command);
+}
+
+/// Runs the command line for these protocols.
+pub fn main(entries: &[Entry]) -> ExitCode {
+    main_with(entries, std::env::args_os().collect())
+}
+
+/// Runs the command line like [`main`], but with these arguments. The first one is the name of the program.
+pub fn main_with(entries: &[Entry], args: Vec<OsString>) -> ExitCode {
+    let cli = match parse(args) {
+        Ok(cli) => cli,
+        Err(code) => return ExitCode::from(code),
+    };
+    quiet_panics();
+    if cfg!(panic = "abort") {
+        say("error: this program cannot report a panic of a node: remove `panic = \"abort\"` from its Cargo.toml");
+        return ExitCode::from(2);
+    }
+    if !cli.quiet && !checks_overflows() {
+        say(
+            "warning: this build ignores arithmetic overflows in nodes: set `overflow-checks = true` in its Cargo.toml",
+        );
+    }
+    signals::install();
+    match catch_unwind(AssertUnwindSafe(|| dispatch(entries, &cli))) {
+        Ok(Ok(code)) => ExitCode::from(code),
+        Ok(Err(failure)) => ExitCode::from(failed(&failure)),
+        Err(_) => {
+            say("error: splitbrain itself failed; please report it, with the command and the lines above");
+            if let Some(command) = DOING.lock().ok().and_then(|mut doing| doing.take()) {
+                say(&format!("repeat: {command}"));
+            }
+            ExitCode::from(70)
+        }
+    }
+}
+
+/// Does what `new` does with a scenario: prints it, or writes it to a file that does not exist yet.
+pub fn write_scenario(entries: &[Entry], text: &str, out: Option<&Path>) -> ExitCode {
+    ExitCode::from(new::write(entries, text, out).unwrap_or_else(|failure| failed(&failure)))
+}
+
+/// Returns whether an arithmetic overflow panics in this build. A user's crate has its own release profile, which may
+/// disable that.
+fn checks_overflows() -> bool {
+    catch_panic(|| black_box(black_box(u8::MAX) + black_box(1))).is_err()
+}
+
+/// Prints why a command ended without a verdict, and returns its exit code.
+fn failed(failure: &Failure) -> u8 {
+    match failure {
+        Failure::Scenario(error) => print_error(error),
+        Failure::Bad(_) | Failure::Internal(_) => say(&format!("error: {failure}")),
+    }
+    if matches!(failure, Failure::Internal(_)) { 70 } else { 2 }
+}
+
+/// Parses the arguments. Otherwise prints the requested help or an error, and returns the exit code.
+fn parse(args: Vec<OsString>) -> Result<Cli, u8> {
+    let error = match Cli::try_parse_from(&args) {
+        Ok(cli) => return Ok(cli),
+        Err(error) => error,
+    };
+    // clap repeats arguments unchanged. If one contains control characters, parse an escaped copy to get a safe
+    // message.
+    let safe: Vec<String> = args.iter().map(|arg| escape::line(&arg.to_string_lossy()).into_owned()).collect();
+    let is_safe = args.iter().zip(&safe).all(|(arg, safe)| arg == OsStr::new(safe));
+    let error = if is_safe { error } else { Cli::try_parse_from(&safe).err().unwrap_or(error) };
+    let code = u8::try_from(error.exit_code()).unwrap_or(2);
+    // If standard error fails, there is no way to report it. On standard output the help is the result, so a failure
+    // matters.
+    let printed = error.print().and_then(|()| std::io::stdout().flush());
+    match if error.use_stderr() { Ok(()) } else { printed.or_else(output_failed) } {
+        Ok(()) => Err(code),
+        Err(failure) => Err(failed(&failure)),
+    }
+}
+
+fn dispatch(entries: &[Entry], cli: &Cli) -> Result<u8, Failure> {
+    match &cli.command {
+        Command::Run(args) => run::run(entries, args, cli.quiet),
+        Command::Sweep(args) => sweep::run(entries, args, cli.quiet),
+        Command::Cause(args) => cause::run(entries, args, cli.quiet),
+        Command::Replay(args) => replay::run(entries, args),
+        Command::Hunt(args) => hunt::run(entries, args, cli.quiet),
+        Command::Bugs(args) => bugs::run(entries, args, cli.quiet),
+        Command::Chart(args) => chart::run(entries, args, cli.quiet),
+        Command::Claims(args) => claims::run(entries, args, cli.quiet),
+        Command::Trace(args) => trace::run(entries, args),
+        Command::View(args) => view::run(entries, args),
+        Command::Check(args) => check::run(args, cli.quiet),
+        Command::Shrink(args) => shrink::run(entries, args, cli.quiet),
+        Command::Lint(args) => lint::run(entries, args),
+        Command::Explore(args) => explore::run(entries, args),
+        Command::Validate(args) => validate::run(entries, args),
+        Command::Maelstrom { .. } => maelstrom::forward(),
+        Command::New(args) if args.maelstrom.is_some() => maelstrom::forward(),
+        Command::New(args) => new::run(entries, args),
+        Command::List(args) => list::run(entries, args),
+        Command::Explain(args) => explain::run(entries, args),
+        Command::Schema(args) => {
+            let scenarios = scenario_schema(entries);
+            let schema = match args.of {
+                Described::Scenarios => scenarios,
+                Described::Experiments => experiment::schema(scenarios),
+            };
+            print_data(&format!("{schema:#}\n"))?;
+            Ok(0)
+        }
+        Command::Completions(args) => {
+            let mut script = Vec::new();
+            clap_complete::generate(args.shell, &mut Cli::command(), "splitbrain", &mut script);
+            print_bytes(&script)?;
+            Ok(0)
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn this_build_checks_overflows() {
+        assert!(super::checks_overflows());
+    }
+}

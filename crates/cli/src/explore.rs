@@ -1,0 +1,113 @@
+//! `explore`: searches every order of events in a small cluster.
+
+use crate::args::ExploreArgs;
+use crate::output::{Failure, print, say};
+use crate::signals::{EXIT_CODE, listen};
+use crate::write::{NewFile, write_files};
+use splitbrain_core::spec::escape::joined;
+use splitbrain_engine::units::Size;
+use splitbrain_registry::{Entry, find};
+use splitbrain_report::explored::{counterexample, text};
+use splitbrain_report::scenario;
+use splitbrain_scenario::Scenario;
+use splitbrain_search::explore::{Ended, Exploration, Limits};
+use sysinfo::{MemoryRefreshKind, System};
+
+pub(crate) fn run(entries: &[Entry], args: &ExploreArgs) -> Result<u8, Failure> {
+    let scenario = Scenario::read_so_far(&args.scenario, &args.set)?;
+    let entry = find(entries, &scenario)?;
+    let memory = args.memory.unwrap_or_else(half_of_free);
+    let limits = Limits {
+        depth: args.depth,
+        states: usize::try_from(args.states).unwrap_or(usize::MAX),
+        memory: usize::try_from(memory.0).unwrap_or(usize::MAX),
+        crashes: args.crashes,
+        requests: args.requests,
+        constraint: args.constraint.clone(),
+        bag: args.bag,
+    };
+    let listening = listen();
+    let exploration = entry.explore(scenario.clone(), &limits).ok_or_else(|| cannot(entries, entry))?;
+    drop(listening);
+    let exploration = exploration?;
+    print(&text(&scenario, &exploration))?;
+    if let Some(path) = &args.out {
+        match counterexample(&scenario, &exploration) {
+            Some(found) => write_files(&[NewFile::data(path.clone(), &scenario::text(&found))])?,
+            None => say(&format!("{} was not written, because there is no violation to replay", path.display())),
+        }
+    }
+    let (code, verdict) = verdict(&exploration, &limits);
+    print(&joined(["".to_owned(), format!("verdict    {verdict}")]))?;
+    Ok(code)
+}
+
+fn cannot(entries: &[Entry], entry: &Entry) -> Failure {
+    let able: Vec<&str> = entries.iter().filter(|entry| entry.is_explorable()).map(|entry| entry.name).collect();
+    let why = entry.not_explored.map_or_else(String::new, |why| format!(": {why}"));
+    Failure::Bad(format!("explore does not support {}{why} (supported: {})", entry.name, able.join(", ")))
+}
+
+/// Returns the exit code and the reason for it. The code is never 0 if a part of the search was skipped.
+fn verdict(exploration: &Exploration, limits: &Limits) -> (u8, String) {
+    let report = &exploration.report;
+    match (&report.violation, &exploration.expects) {
+        (Some(found), Some(expected)) if found.invariant == *expected => {
+            return (0, format!("pass: {expected} is violated, as expected"));
+        }
+        (Some(found), _) => return (1, format!("violated: {}", found.invariant)),
+        (None, _) => {}
+    }
+    if let Some(fact) = &exploration.ruled_out {
+        return (1, format!("expectation not met: `{fact}` was reached, and `at-most` rules it out"));
+    }
+    let undecided = |what: &str| (4, format!("undecided: {what}; no violation was found before"));
+    match report.ended {
+        Ended::Interrupted => (EXIT_CODE, "undecided: interrupted; no violation was found before".to_owned()),
+        Ended::Depth => undecided("the search stopped at the --depth limit"),
+        Ended::States => undecided("the search stopped at the --states limit"),
+        Ended::Memory => undecided("the search stopped at the --memory limit"),
+        Ended::Choices => undecided("a step can choose in too many ways"),
+        Ended::Violation | Ended::Exhausted if !report.beyond_start => (5, vacuous(exploration, limits)),
+        Ended::Violation | Ended::Exhausted => match &exploration.expects {
+            Some(expected) => {
+                (1, format!("expectation not met: no violation of {expected} exists within the state constraint"))
+            }
+            None if exploration.vacuous.is_empty() => (0, "pass: no violation within the state constraint".to_owned()),
+            None => (5, format!("vacuous: {}", exploration.vacuous.join("; "))),
+        },
+    }
+}
+
+/// Explains why the search proves nothing.
+fn vacuous(exploration: &Exploration, limits: &Limits) -> String {
+    let advice = match limits.requests {
+        0 => "no client asked for anything; use `--requests 1`".to_owned(),
+        requests => format!("use more than `--requests {requests}`, or another `--constraint`"),
+    };
+    let expected =
+        exploration.expects.as_ref().map_or(String::new(), |name| format!("; a violation of {name} is expected"));
+    format!("vacuous: nothing happened after the start: {advice}{expected}")
+}
+
+/// Returns half of the free memory of the machine, or of the container if that has less. Returns 1 GB if the system
+/// does not report it. The result is in whole megabytes.
+fn half_of_free() -> Size {
+    const MEGABYTE: u64 = 1_000_000;
+    const UNKNOWN: u64 = 2_000 * MEGABYTE;
+    let available = System::new().ok().and_then(|mut system| {
+        system.refresh_memory_specifics(MemoryRefreshKind::nothing().with_ram());
+        let free = Some(system.available_memory()).filter(|free| *free > 0)?;
+        Some(system.cgroup_limits().map_or(free, |limits| free.min(limits.free_memory.max(MEGABYTE))))
+    });
+    let free = available.unwrap_or(UNKNOWN);
+    let free = address_space().map_or(free, |space| free.min(space));
+    Size((free / 2 / MEGABYTE).max(1) * MEGABYTE)
+}
+
+/// Returns the limit for the address space of this process (`ulimit -v`), if there is one and the system reports it.
+fn address_space() -> Option<u64> {
+    let limits = std::fs::read_to_string("/proc/self/limits").ok()?;
+    let line = limits.lines().find_map(|line| line.strip_prefix("Max address space"))?;
+    line.split_whitespace().next()?.parse().ok()
+}

@@ -1,0 +1,46 @@
+//! `lint`: finds nodes that use more than their own state.
+
+use crate::args::LintArgs;
+use crate::dispatch::doing;
+use crate::open::{nothing_to_draw, open};
+use crate::output::{Failure, print, print_report};
+use crate::signals::{EXIT_CODE, listen};
+use splitbrain_core::spec::escape::joined;
+use splitbrain_engine::observe::summary::Ending;
+use splitbrain_engine::run::interrupt;
+use splitbrain_registry::Entry;
+use splitbrain_report::run::{command_on, text};
+use splitbrain_scenario::VerdictKind;
+
+/// The check that reports mistakes in the code of a node.
+const ACCUSED: &str = "no-panic";
+
+pub(crate) fn run(entries: &[Entry], args: &LintArgs) -> Result<u8, Failure> {
+    let opened = open(entries, &args.scenario)?;
+    let scenario = &opened.scenario;
+    if scenario.file.schedule.is_some() {
+        return Err(nothing_to_draw(scenario));
+    }
+    let command = command_on("lint", scenario, &format!(" --seeds {}", args.seeds));
+    doing(command.clone());
+    print(&joined([&command, ""]))?;
+    let listening = listen();
+    let seeded = opened.seeded();
+    let (mut steps, mut count) = (0, 0_u64);
+    for seed in args.seeds.all() {
+        let finished = seeded.lint(seed);
+        if interrupt::is_set() {
+            return Ok(EXIT_CODE);
+        }
+        if matches!(&finished.summary.ending, Ending::Violated(found) if found.invariant == ACCUSED) {
+            print_report(&text(opened.entry, scenario, seed, &finished, None, false))?;
+            return Ok(VerdictKind::Violated.exit_code());
+        }
+        steps += finished.summary.steps;
+        count += 1;
+    }
+    drop(listening);
+    let found = format!("{count} seeds with {steps} steps: every handler did the same a second time");
+    print(&joined([format!("verdict    pass: {found}")]))?;
+    Ok(0)
+}

@@ -1,0 +1,109 @@
+//! `new`: writes a scenario to start from.
+
+use crate::args::NewArgs;
+use crate::experiment;
+use crate::output::{Failure, print, print_data};
+use crate::write::write_new;
+use splitbrain_core::spec::escape::joined;
+use splitbrain_core::spec::names::unknown;
+use splitbrain_engine::observe::summary::Summary;
+use splitbrain_registry::{Entry, scenario_schema};
+use splitbrain_report::run::{program, quoted_path};
+use splitbrain_scenario::Scenario;
+use std::path::Path;
+
+pub(crate) fn run(entries: &[Entry], args: &NewArgs) -> Result<u8, Failure> {
+    let names: Vec<&str> = entries.iter().map(|entry| entry.name).collect();
+    let entry = entries
+        .iter()
+        .find(|entry| entry.name == args.protocol)
+        .ok_or_else(|| Failure::Bad(unknown("protocol", &args.protocol, &names)))?;
+    if !args.experiment {
+        return write(entries, &scenario(entry), args.out.as_deref());
+    }
+    let scenario = serde_json::from_str(&text(entry, "")).map_err(|error| Failure::Internal(error.to_string()))?;
+    let text = experiment::text(scenario, "Own measurement", "network.loss=0:0.1:0.02", "latency-p90")?;
+    let Some(path) = &args.out else { return write(entries, &text, None) };
+    write_new(path, &text)?;
+    let next = format!("{} chart {}", program(), quoted_path(&path.to_string_lossy()));
+    print(&joined([format!("written to {}", path.display()), String::new(), next]))?;
+    Ok(0)
+}
+
+/// Prints a scenario, or writes it to a new file with the schema next to it.
+pub(crate) fn write(entries: &[Entry], text: &str, out: Option<&Path>) -> Result<u8, Failure> {
+    let Some(path) = out else {
+        print_data(text)?;
+        return Ok(0);
+    };
+    let Some(name) = path.to_str() else {
+        return Err(Failure::Bad(format!("{}: the name of the file must be UTF-8", path.display())));
+    };
+    write_new(path, text)?;
+    let mut lines = vec![format!("written to {}", path.display())];
+    lines.extend(write_schema(entries, path)?);
+    print(&joined(lines.into_iter().chain([String::new(), format!("{} run {}", program(), quoted_path(name))])))?;
+    Ok(0)
+}
+
+/// The name of the JSON Schema that a new scenario refers to, in the same folder.
+const SCHEMA: &str = "scenario.schema.json";
+
+/// Writes the JSON Schema next to a new scenario, if there is none yet. Returns a line that says so.
+fn write_schema(entries: &[Entry], scenario: &Path) -> Result<Option<String>, Failure> {
+    let path = scenario.with_file_name(SCHEMA);
+    if !scenario.is_file() || path.symlink_metadata().is_ok() {
+        return Ok(None);
+    }
+    write_new(&path, &format!("{:#}\n", scenario_schema(entries)))?;
+    Ok(Some(format!("written to {}: editors use it to complete and check the keys", path.display())))
+}
+
+/// The number of seeds in which a fact must occur before a new scenario expects it.
+const SEEDS: u64 = 5;
+
+/// Creates a scenario with a small cluster, a few lost messages and occasional crashes.
+///
+/// The scenario expects a fact that shows real progress: it occurs with each of several seeds, but not already at the
+/// start. If there are several, the last one in the table of the family is used.
+fn scenario(entry: &Entry) -> String {
+    let facts: Vec<&str> = entry.family.facts.iter().map(|fact| fact.name).collect();
+    let reaching = |facts: &[&str]| {
+        let quoted: Vec<String> = facts.iter().map(|name| format!("\"{name}\"")).collect();
+        text(entry, &quoted.join(", "))
+    };
+    let loaded = Scenario::parse(&reaching(&facts), entry.name, &[]).and_then(|scenario| entry.load(scenario));
+    let Ok(ready) = loaded else { return text(entry, "") };
+    let runs: Vec<Summary> = (0..SEEDS).map(|seed| ready.run(seed, false).summary).collect();
+    let achieved = |place: &usize| runs.iter().all(|run| run.watched[*place] > 0 && !run.reached_at_start[*place]);
+    match (0..facts.len()).rev().find(achieved) {
+        Some(place) => reaching(&facts[place..=place]),
+        None => text(entry, ""),
+    }
+}
+
+fn text(entry: &Entry, reached: &str) -> String {
+    let mix: Vec<String> = entry.family.operations.iter().map(|name| format!("\"{name}\": 1")).collect();
+    let reached = if reached.is_empty() { String::new() } else { format!(", \"reaches\": [{reached}]") };
+    format!(
+        r#"{{
+  "$schema": "./{SCHEMA}",
+  "about": "A cluster of {nodes} nodes runs {name}; some messages are lost, and one node crashes every few seconds",
+  "protocol": "{name}",
+  "nodes": {nodes},
+  "config": {{}},
+  "network": {{ "latency": {{ "uniform": ["1ms", "10ms"] }}, "loss": 0.01 }},
+  "disk": {{ "sync": "1ms" }},
+  "faults": [
+    {{ "crash": {{ "every": ["1s", "3s"], "target": "random", "for": ["100ms", "1s"] }} }}
+  ],
+  "workload": {{ "clients": 4, "operations": 500, "keys": 4, "mix": {{ {mix} }} }},
+  "run": {{ "for": "10s" }},
+  "expect": {{ "holds": ["all"]{reached} }}
+}}
+"#,
+        name = entry.name,
+        nodes = entry.sizes[0],
+        mix = mix.join(", "),
+    )
+}

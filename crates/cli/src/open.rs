@@ -1,0 +1,123 @@
+//! Opens the scenario of a command.
+
+use crate::args::{Changes, ScenarioArgs};
+use crate::output::{Failure, instead};
+use serde_json::json;
+use splitbrain_core::spec::names::nearest;
+use splitbrain_registry::{Entry, find};
+use splitbrain_scenario::{Plan, Runnable, Scenario, ScenarioError, Seeded, plans};
+use splitbrain_search::hunt::Candidate;
+use splitbrain_search::swarm::Swarm;
+use std::path::Path;
+
+/// A scenario that is ready to run.
+pub(crate) struct Opened<'e> {
+    pub entry: &'e Entry,
+    pub scenario: Scenario,
+    pub ready: Box<dyn Runnable>,
+    /// Draws a different scenario for each seed, if the user wants that.
+    pub swarm: Option<Swarm>,
+}
+
+impl Opened<'_> {
+    /// Returns what runs from each seed: the scenario, or the one that is drawn for the seed.
+    pub fn seeded(&self) -> &dyn Seeded {
+        match &self.swarm {
+            Some(swarm) => swarm,
+            None => self.ready.as_ref(),
+        }
+    }
+
+    /// Replaces the scenario with the one that is drawn for this seed, if any is.
+    pub fn drawn(mut self, seed: u64) -> Self {
+        if let Some(swarm) = self.swarm.take() {
+            self.ready = swarm.draw(seed);
+            self.scenario = self.ready.scenario().clone();
+        }
+        self
+    }
+}
+
+/// Reads a scenario and prepares it for its protocol.
+pub(crate) fn open<'e>(entries: &'e [Entry], args: &ScenarioArgs) -> Result<Opened<'e>, Failure> {
+    let open = || {
+        let scenario = read(entries, &args.scenario, &args.changes)?;
+        let entry = find(entries, &scenario)?;
+        let ready = entry.load(scenario.clone())?;
+        let swarm = args.changes.swarm.then(|| entry.swarm(scenario)).transpose()?;
+        let mut scenario = ready.scenario().clone();
+        if swarm.is_some() {
+            scenario.drawn = Some(Vec::new());
+            scenario.file.expect = scenario.file.expect.of_variants();
+        }
+        Ok(Opened { entry, scenario, ready, swarm })
+    };
+    let opened = open().map_err(|error| {
+        instead(&error, ("question", "protocol"), "an experiment", "chart").unwrap_or(Failure::Scenario(error))
+    })?;
+    match (&opened.swarm, &opened.scenario.file.schedule) {
+        (Some(_), Some(_)) => Err(nothing_to_draw(&opened.scenario)),
+        _ => Ok(opened),
+    }
+}
+
+pub(crate) fn nothing_to_draw(scenario: &Scenario) -> Failure {
+    Failure::Bad(format!("{} is a schedule, which leaves nothing to draw", scenario.origin))
+}
+
+/// Reads a scenario as far as possible. The name of a protocol stands for a cluster with its default settings.
+fn read(entries: &[Entry], path: &Path, changes: &Changes) -> Result<Scenario, ScenarioError> {
+    let named = entries.iter().find(|entry| entry.is_named(path));
+    let Some(entry) = named else {
+        return Scenario::read_so_far(path, &changes.overrides()).map_err(|error| or_protocol(entries, path, error));
+    };
+    let nodes = entry.sizes.first().copied().unwrap_or(3);
+    let about = format!("A cluster runs {} with its default settings", entry.name);
+    let text = json!({ "about": about, "protocol": entry.name, "nodes": nodes });
+    Scenario::parse_so_far(&text.to_string(), entry.name, &changes.overrides())
+}
+
+/// Suggests a protocol if a file does not exist and its name is similar to that of the protocol.
+fn or_protocol(entries: &[Entry], path: &Path, mut error: ScenarioError) -> ScenarioError {
+    let names: Vec<&str> = entries.iter().map(|entry| entry.name).collect();
+    let similar = path.to_str().filter(|_| !path.exists()).and_then(|name| nearest(name, &names));
+    if let (Some(name), Some(problem)) = (similar, error.problems.first_mut()) {
+        problem.message.push_str(&format!("; did you mean the protocol `{name}`?"));
+    }
+    error
+}
+
+/// The name of the faults that the scenario itself declares, in the list of plans.
+const OWN: &str = "own faults";
+
+/// Opens a scenario for a hunt: once with its own faults, and once with each plan. If the user has chosen a plan,
+/// returns only that.
+pub(crate) fn candidates<'e>(
+    entries: &'e [Entry],
+    args: &ScenarioArgs,
+) -> Result<(Opened<'e>, Vec<Candidate>), Failure> {
+    let changes = Changes { swarm: true, ..args.changes.clone() };
+    let mut opened = open(entries, &ScenarioArgs { scenario: args.scenario.clone(), changes: changes.clone() })?;
+    let chosen = changes.only_plan.clone();
+    let has_faults = !opened.scenario.file.faults.is_empty() || chosen.is_some();
+    let own = opened.swarm.take().filter(|_| has_faults);
+    let plan = chosen.clone().unwrap_or_else(|| OWN.to_owned());
+    let mut candidates: Vec<Candidate> = own.into_iter().map(|swarm| Candidate { plan: plan.clone(), swarm }).collect();
+    let entry = opened.entry;
+    let fit = |plan: &Plan| chosen.is_none() && !entry.not_under.contains(&plan.name);
+    for plan in plans().iter().filter(|plan| fit(plan)) {
+        let changes = Changes { only_plan: Some(plan.name.to_owned()), ..changes.clone() };
+        let scenario = read(entries, &args.scenario, &changes).map_err(Failure::Scenario)?;
+        // Some plans need more nodes than the scenario has. The swarm draws their number anyway.
+        let sizes = [scenario.file.nodes]
+            .into_iter()
+            .chain(entry.sizes.iter().copied().filter(|_| !opened.ready.is_external()));
+        let mut fitting = sizes.filter_map(|nodes| {
+            let mut scenario = scenario.clone();
+            scenario.file.nodes = nodes;
+            entry.swarm(scenario).ok()
+        });
+        candidates.extend(fitting.next().map(|swarm| Candidate { plan: plan.name.to_owned(), swarm }));
+    }
+    Ok((opened, candidates))
+}

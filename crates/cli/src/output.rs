@@ -1,0 +1,148 @@
+//! Writes to standard output and standard error. All output goes through this file, which escapes control characters.
+//! So text from a file can never control the terminal.
+
+use crate::write::plain;
+use splitbrain_core::spec::escape;
+use splitbrain_report::problems;
+use splitbrain_scenario::ScenarioError;
+use std::fmt;
+use std::io::{self, ErrorKind, IsTerminal, Write};
+use std::sync::atomic::{AtomicBool, Ordering};
+
+/// The reason why a command ended without a verdict.
+#[derive(Debug)]
+pub(crate) enum Failure {
+    /// A usage error, or a file that cannot be read or written. Exit code 2.
+    Bad(String),
+    /// An error in a scenario. Exit code 2.
+    Scenario(ScenarioError),
+    /// An internal error. Exit code 70.
+    Internal(String),
+}
+
+impl fmt::Display for Failure {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Failure::Bad(why) | Failure::Internal(why) => f.write_str(why),
+            Failure::Scenario(error) => write!(f, "{error}"),
+        }
+    }
+}
+
+impl From<ScenarioError> for Failure {
+    fn from(error: ScenarioError) -> Self {
+        Failure::Scenario(error)
+    }
+}
+
+/// Explains that a file belongs to a different command. A file is of the other kind if it has a key that only that kind
+/// has, and lacks one that this kind requires.
+pub(crate) fn instead(error: &ScenarioError, (has, lacks): (&str, &str), kind: &str, command: &str) -> Option<Failure> {
+    let value: serde_json::Value = serde_json::from_str(error.text.as_deref()?).ok()?;
+    let is_it = value.get(has).is_some() && value.get(lacks).is_none();
+    is_it.then(|| Failure::Bad(format!("{}: this is {kind}: `{command}` takes it", error.origin)))
+}
+
+/// Whether the reader of standard output has closed it, as `head` does. That is not an error: the rest is not printed,
+/// and the exit code does not change.
+static READER_GONE: AtomicBool = AtomicBool::new(false);
+
+/// Returns whether the reader of the results has closed them, so that the command can skip further work.
+pub(crate) fn reader_has_gone() -> bool {
+    READER_GONE.load(Ordering::Relaxed)
+}
+
+/// Prints a text for people.
+pub(crate) fn print(text: &str) -> Result<(), Failure> {
+    print_bytes(escape::lines(text).as_bytes())
+}
+
+/// Prints a report. On a terminal, the verdict has a colour.
+pub(crate) fn print_report(text: &str) -> Result<(), Failure> {
+    let text = escape::lines(text);
+    if !wants_colours() || !io::stdout().is_terminal() {
+        return print_bytes(text.as_bytes());
+    }
+    // The text is already escaped. Escaping the result would destroy the colours.
+    let coloured: Vec<String> = text.split('\n').map(coloured).collect();
+    print_bytes(coloured.join("\n").as_bytes())
+}
+
+/// Colours the line with the verdict: green if all is as expected, yellow if nothing is proved, otherwise red.
+fn coloured(line: &str) -> String {
+    let Some(verdict) = line.strip_prefix("verdict    ") else { return line.to_owned() };
+    let colour = match verdict {
+        _ if verdict.starts_with("pass") || verdict.starts_with("as expected") => 32,
+        _ if verdict.starts_with("vacuous") || verdict.starts_with("undecided") => 33,
+        _ => 31,
+    };
+    format!("verdict    \x1b[1;{colour}m{verdict}\x1b[0m")
+}
+
+/// Returns whether the user accepts colours: see <https://no-color.org>.
+fn wants_colours() -> bool {
+    std::env::var_os("NO_COLOR").is_none_or(|no| no.is_empty())
+}
+
+/// Prints data for programs: JSON or EDN.
+pub(crate) fn print_data(text: &str) -> Result<(), Failure> {
+    print_bytes(escape::data(text).as_bytes())
+}
+
+/// Prints bytes without escaping them.
+pub(crate) fn print_bytes(bytes: &[u8]) -> Result<(), Failure> {
+    if reader_has_gone() {
+        return Ok(());
+    }
+    let mut out = io::stdout().lock();
+    out.write_all(bytes).and_then(|()| out.flush()).or_else(output_failed)
+}
+
+/// Converts an error of standard output. If the reader has closed it, this is not a failure.
+pub(crate) fn output_failed(error: io::Error) -> Result<(), Failure> {
+    if error.kind() == ErrorKind::BrokenPipe {
+        READER_GONE.store(true, Ordering::Relaxed);
+        return Ok(());
+    }
+    Err(Failure::Bad(format!("standard output cannot be written: {}", plain(&error))))
+}
+
+/// Prints a line to standard error. Ignores errors, because there is no other way to report them.
+pub(crate) fn say(line: &str) {
+    let _ = writeln!(io::stderr(), "{}", escape::line(line));
+}
+
+/// Prints the errors of a scenario to standard error.
+pub(crate) fn print_error(error: &ScenarioError) {
+    let styled = wants_colours() && io::stderr().is_terminal();
+    // The text from the file is already escaped. Escaping the result would destroy the colours.
+    let text = problems::text(error, styled);
+    let _ = if styled { writeln!(io::stderr(), "{text}") } else { writeln!(io::stderr(), "{}", escape::lines(&text)) };
+}
+
+/// Shows progress on standard error if that is a terminal.
+pub(crate) struct Progress {
+    shown: bool,
+    enabled: bool,
+}
+
+impl Progress {
+    pub fn new(quiet: bool) -> Self {
+        Progress { shown: false, enabled: !quiet && io::stderr().is_terminal() }
+    }
+
+    pub fn say(&mut self, text: &str) {
+        if self.enabled {
+            self.shown = true;
+            // A command need not stop because its progress cannot be shown.
+            let _ = write!(io::stderr(), "\r\x1b[K{}", escape::line(text));
+        }
+    }
+
+    pub fn clear(&mut self) {
+        if self.shown {
+            self.shown = false;
+            let _ = write!(io::stderr(), "\r\x1b[K");
+        }
+    }
+}

@@ -1,0 +1,214 @@
+//! `run`: runs one seed, or several until the first failure.
+
+use crate::args::{RunArgs, ScenarioArgs};
+use crate::compare::what_if;
+use crate::dispatch::doing;
+use crate::open::{Opened, open};
+use crate::output::{Failure, print, print_data, print_report, say};
+use crate::signals::{EXIT_CODE, listen};
+use crate::write::{NewFile, write_files};
+use serde_json::json;
+use splitbrain_core::spec::escape::joined;
+use splitbrain_engine::observe::summary::{Ending, Summary};
+use splitbrain_engine::run::{interrupt, schedule};
+use splitbrain_registry::Entry;
+use splitbrain_report::{compare, json, run as text, scenario, trace};
+use splitbrain_scenario::{Finished, Runnable, Scenario, ScenarioFile, Seed, SeedRange, VerdictKind};
+use splitbrain_search::first::first;
+use std::path::{Path, PathBuf};
+
+pub(crate) fn run(entries: &[Entry], args: &RunArgs, quiet: bool) -> Result<u8, Failure> {
+    let opened = open(entries, &as_given(args))?;
+    let (entry, scenario) = (opened.entry, &opened.scenario);
+    no_seed_for_a_schedule(scenario, args.seed.is_some() || args.seeds.is_some())?;
+    let seeds = seeds(args, &scenario.file);
+    if let Some(folder) = &args.out {
+        check_id(scenario, folder)?;
+    }
+    if !args.what_if.is_empty() || args.redraw_from.is_some() {
+        let seed = args.seed.map_or(seeds.first, |Seed(seed)| seed);
+        return what_if(entries, &args.scenario, (&opened.drawn(seed), seed), &args.what_if, args.redraw_from);
+    }
+    let baseline = args.compare_without_faults.then(|| without_faults(&opened)).transpose()?;
+    let several = seeds.count() > 1;
+    let runs_twice = args.twice || opened.ready.may_differ();
+    let twice = if runs_twice { " --twice" } else { "" };
+    let (mut begun, mut latest) = (Ok(()), seeds.first);
+    let begins = |seed| {
+        let command = text::command_with("run", scenario, seed, twice);
+        // Print the command first, so that the user can repeat it even after an internal error.
+        if !args.json && !several && begun.is_ok() {
+            begun = print(&joined([&command, ""]));
+        }
+        doing(command);
+        latest = seed;
+    };
+    // With `--twice` both runs are recorded, so that the report can show the first difference.
+    let seeded = opened.seeded();
+    let run = |seed| if runs_twice { seeded.run_twice(seed, true) } else { seeded.run(seed, args.out.is_some()) };
+    let listening = listen();
+    let found = first(&scenario.file.expect, seeds, run, interrupt::flag(), begins);
+    begun?;
+    let (seed, mut finished) = match found {
+        Ok(found) => found,
+        Err(seed) => {
+            // Use standard error, because standard output may contain only JSON.
+            say(&format!("interrupted: none of the seeds {}..{seed} showed what is looked for", seeds.first));
+            return Ok(EXIT_CODE);
+        }
+    };
+    let Opened { scenario, ready, .. } = opened.drawn(seed);
+    let is_whole = !interrupt::is_set();
+    // The report refers to earlier steps, which only a recording contains.
+    if matches!(finished.summary.ending, Ending::Violated(_)) && finished.recording.is_none() && !args.json {
+        // A node that is not deterministic may behave differently this time.
+        let again = ready.run(seed, true);
+        finished.recording = again.recording.filter(|_| again.summary.digest == finished.summary.digest);
+    }
+    // An interrupted run cannot be compared.
+    let compared = baseline.filter(|_| is_whole).map(|ready| ready.run(seed, false));
+    let compared = compared.filter(|_| !interrupt::is_set());
+    // The rest takes little time. But writing a file may block, so from here on an interrupt ends the program.
+    drop(listening);
+    if several && !args.json {
+        print(&joined([&text::command_with("run", &scenario, seed, twice), ""]))?;
+    }
+    // Print the report before writing files. It must not be lost if the disk is full.
+    let shown = several.then_some((seeds, latest));
+    let summary = compared.as_ref().map(|compared| &compared.summary);
+    let code = show(entry, &scenario, seed, &finished, args, (shown, summary))?;
+    let worse = |compared: Finished| with_baseline(finished.verdict.kind, compared.verdict.kind, &scenario).exit_code();
+    let code = compared.map_or(code, worse);
+    if let Some(folder) = args.out.as_ref().filter(|_| is_whole) {
+        let folder = write_all(folder, &scenario, seed, &finished)?;
+        if !quiet {
+            say(&format!("written to {}", folder.display()));
+        }
+    }
+    Ok(if interrupt::is_set() { EXIT_CODE } else { code })
+}
+
+/// Returns the scenario with all overrides.
+fn as_given(args: &RunArgs) -> ScenarioArgs {
+    let mut given = args.scenario.clone();
+    given.changes.set.extend(args.lenient.then(|| "lenient=true".to_owned()));
+    given
+}
+
+/// Checks that the id of a scenario can name the folder of its results. Rejects ids that are empty or hidden, or that
+/// lead out of the output folder.
+fn check_id(scenario: &Scenario, folder: &Path) -> Result<(), Failure> {
+    match scenario.id.split('/').find(|part| part.is_empty() || part.starts_with('.')) {
+        None => Ok(()),
+        Some(part) => Err(Failure::Bad(format!(
+            "{}: results in {} would lie in a folder called `{part}`: give the file a name that does not begin with \
+             a dot",
+            scenario.origin,
+            folder.display()
+        ))),
+    }
+}
+
+/// Returns the worse verdict of the runs with and without faults. If the scenario expects a violation or a stall, only
+/// the run with faults counts.
+pub(crate) fn with_baseline(with: VerdictKind, without: VerdictKind, scenario: &Scenario) -> VerdictKind {
+    let expect = &scenario.file.expect;
+    let counts = expect.violates.is_none() && expect.stalls.is_none() && without != VerdictKind::Vacuous;
+    if counts && without.badness() > with.badness() { without } else { with }
+}
+
+/// Prepares the same scenario without faults. Fails for a schedule, because its faults are separate steps.
+pub(crate) fn without_faults(opened: &Opened) -> Result<Box<dyn Runnable>, Failure> {
+    let Opened { entry, scenario, swarm, .. } = opened;
+    if swarm.is_some() {
+        let why = "--compare-without-faults needs a fixed scenario: omit --swarm";
+        return Err(Failure::Bad(why.to_owned()));
+    }
+    if scenario.file.schedule.is_some() {
+        let why =
+            format!("{} is a schedule: its faults cannot be left out, so there is nothing to compare", scenario.origin);
+        return Err(Failure::Bad(why));
+    }
+    if scenario.file.faults.is_empty() {
+        let why = format!("{} has no faults, so there is nothing to compare", scenario.origin);
+        return Err(Failure::Bad(why));
+    }
+    let mut bare = scenario.without_faults();
+    // Clients must continue for the same time as in the run with faults.
+    bare.file.run.after_faults =
+        entry.load(scenario.clone()).map_err(Failure::Scenario)?.scenario().file.run.after_faults;
+    entry.load(bare).map_err(Failure::Scenario)
+}
+
+/// Rejects a seed for a schedule, because a schedule leaves nothing to chance.
+pub(crate) fn no_seed_for_a_schedule(scenario: &Scenario, given: bool) -> Result<(), Failure> {
+    if given && scenario.file.schedule.is_some() {
+        return Err(Failure::Bad(format!("{} is a schedule: it takes no seed", scenario.origin)));
+    }
+    Ok(())
+}
+
+/// Returns the seeds to run.
+fn seeds(args: &RunArgs, file: &ScenarioFile) -> SeedRange {
+    match (&args.seed, &args.seeds) {
+        _ if file.schedule.is_some() => SeedRange::only(0),
+        (Some(Seed(seed)), _) => SeedRange::only(*seed),
+        (None, Some(seeds)) => *seeds,
+        (None, None) => file.seeds_to_run(),
+    }
+}
+
+fn show(
+    entry: &Entry,
+    scenario: &Scenario,
+    seed: u64,
+    finished: &Finished,
+    args: &RunArgs,
+    (seeds, compared): (Option<(SeedRange, u64)>, Option<&Summary>),
+) -> Result<u8, Failure> {
+    if args.json {
+        let mut report = json::run(scenario, seed, finished);
+        if let Some(without) = compared {
+            report["without_faults"] = compare::as_json(without);
+        }
+        print_data(&format!("{report:#}\n"))?;
+    } else {
+        print_report(&text::text(entry, scenario, seed, finished, seeds, args.verbose))?;
+        if let Some(without) = compared {
+            print(&format!("\n{}", compare::of_runs(&finished.summary, without)))?;
+        }
+    }
+    Ok(finished.verdict.kind.exit_code())
+}
+
+/// Writes all files about a run, and returns their folder.
+fn write_all(folder: &Path, scenario: &Scenario, seed: u64, finished: &Finished) -> Result<PathBuf, Failure> {
+    let folder = folder.join(&scenario.id).join(seed.to_string());
+    let history: String = finished.history.iter().map(|line| format!("{line}\n")).collect();
+    let mut files = vec![
+        NewFile::data(folder.join("verdict.json"), &format!("{:#}\n", json::run(scenario, seed, finished))),
+        NewFile::data(folder.join("history.jsonl"), &history),
+    ];
+    if let Some(recording) = &finished.recording {
+        files.push(NewFile::text(folder.join("trace.txt"), &trace::text(recording)));
+        files.push(NewFile::data(folder.join("schedule.json"), &as_schedule(scenario, seed, finished)));
+    }
+    write_files(&files)?;
+    Ok(folder)
+}
+
+/// Returns a scenario whose schedule replays this run. The replay has the same digest.
+pub(crate) fn as_schedule(scenario: &Scenario, seed: u64, finished: &Finished) -> String {
+    let recording = finished.recording.as_ref().expect("the run was recorded");
+    let file = scenario.file.clone().played(schedule::of_recording(recording, scenario.file.nodes));
+    let played = json!({
+        "about": format!("The run of {} from seed {seed}, step by step. {}", scenario.id, file.about),
+        "protocol": file.protocol,
+        "nodes": file.nodes,
+        "config": file.config,
+        "disk": file.disk,
+        "schedule": file.schedule,
+        "expect": file.expect,
+    });
+    scenario::text(&played)
+}

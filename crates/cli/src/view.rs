@@ -1,0 +1,78 @@
+//! `view`: writes a run as a web page.
+
+use crate::args::ViewArgs;
+use crate::compare::other_run;
+use crate::dispatch::doing;
+use crate::open::open;
+use crate::output::{Failure, print};
+use crate::run::no_seed_for_a_schedule;
+use crate::shrink::failing_seed;
+use crate::signals::{EXIT_CODE, listen};
+use crate::write::{NewFile, write_files};
+use serde_json::{Value, json};
+use splitbrain_core::spec::escape::joined;
+use splitbrain_engine::observe::trace::TraceEvent;
+use splitbrain_engine::run::interrupt;
+use splitbrain_registry::Entry;
+use splitbrain_report::page;
+use splitbrain_report::run::{command, quoted_path};
+use splitbrain_report::table::number;
+use splitbrain_scenario::{Finished, Parting, Scenario};
+use std::path::PathBuf;
+
+pub(crate) fn run(entries: &[Entry], args: &ViewArgs) -> Result<u8, Failure> {
+    let opened = open(entries, &args.run.scenario)?;
+    no_seed_for_a_schedule(&opened.scenario, args.run.seed.is_some())?;
+    let listening = listen();
+    let Some(seed) = failing_seed(&opened, args.run.seed) else { return Ok(EXIT_CODE) };
+    let first = opened.drawn(seed);
+    let scenario = &first.scenario;
+    let command = command("view", scenario, seed);
+    doing(command.clone());
+    let finished = first.ready.run(seed, true);
+    let recording = finished.recording.as_ref().expect("the run was recorded");
+    let mut shown = vec![page::of_run(&about(scenario, seed, &finished), recording, &finished.history)];
+    let mut parting = None;
+    if let Some(with) = &args.diff {
+        let (second, seed) = other_run(entries, &args.run.scenario, seed, with)?;
+        let other = second.ready.run(seed, true);
+        let recorded = other.recording.as_ref().expect("the run was recorded");
+        let Some(found) = Parting::of(&recording.lines, &recorded.lines) else {
+            return Err(Failure::Bad(format!("--diff: `{with}` changes nothing: the two runs are the same")));
+        };
+        parting = Some(found);
+        shown.push(page::of_run(&about(&second.scenario, seed, &other), recorded, &other.history));
+    }
+    drop(listening);
+    let page = page::html(&shown, parting.as_ref().map(|parting| parting.entry - 1));
+    let page = page.map_err(|error| Failure::Internal(error.to_string()))?;
+    let name = scenario.id.rsplit('/').next().unwrap_or(&scenario.id);
+    let seeded = if scenario.file.schedule.is_some() { String::new() } else { format!("-{seed}") };
+    let path = args.out.clone().unwrap_or_else(|| PathBuf::from(format!("{name}{seeded}.html")));
+    write_files(&[NewFile::bytes(path.clone(), page.as_bytes())])?;
+    let path = path.display().to_string();
+    let steps = number(finished.summary.steps);
+    let mut lines = vec![command, String::new(), format!("written    {}: {steps} steps", quoted_path(&path))];
+    if let Some(parting) = &parting {
+        lines.push(format!("difference from step {} on, where the page opens", number(parting.step())));
+    } else if let Some(line) = recording.lines.iter().rfind(|line| matches!(line.what, TraceEvent::Violated { .. })) {
+        lines.push(format!("violation  in step {}, where the page opens", line.step));
+    }
+    lines.push("           open the file in a browser; it needs no server and no network".to_owned());
+    print(&joined(lines))?;
+    Ok(if interrupt::is_set() { EXIT_CODE } else { 0 })
+}
+
+/// Describes a run for the heading of the page.
+fn about(scenario: &Scenario, seed: u64, finished: &Finished) -> Value {
+    json!({
+        "scenario": scenario.id,
+        "about": scenario.file.about,
+        "nodes": scenario.file.nodes,
+        // JavaScript would round a large number.
+        "seed": scenario.file.schedule.is_none().then(|| seed.to_string()),
+        "changes": scenario.overrides,
+        "verdict": finished.verdict.kind.to_string(),
+        "reasons": finished.verdict.reasons,
+    })
+}

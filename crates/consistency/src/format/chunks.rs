@@ -1,0 +1,109 @@
+//! Splits a stream into chunks that can be parsed on their own, so that a large file is never in memory as a whole.
+
+use crate::history::BadLine;
+use std::io::Read;
+
+/// The number of bytes that are read at a time.
+const BLOCK: u64 = 1 << 20;
+/// The maximum size of a chunk. Reading stops there, because a device may never end.
+const CHUNK_MAX: usize = 1 << 30;
+
+/// Where a chunk may end.
+#[derive(Clone, Copy)]
+pub(super) enum Cut {
+    /// After a line.
+    Lines,
+    /// After an event in brackets. The flag says whether another pair of brackets encloses all events.
+    Brackets(bool),
+    /// Only at the end.
+    Never,
+}
+
+pub(super) struct Chunks<R> {
+    input: R,
+    pub buffer: Vec<u8>,
+    is_finished: bool,
+    /// The number of lines before the buffer.
+    lines: u32,
+}
+
+impl<R: Read> Chunks<R> {
+    /// Reads the first block, without the byte order mark that some editors write.
+    pub fn new(input: R) -> Result<Self, BadLine> {
+        let mut chunks = Chunks { input, buffer: Vec::new(), is_finished: false, lines: 0 };
+        chunks.fill()?;
+        if chunks.buffer.starts_with("\u{feff}".as_bytes()) {
+            chunks.buffer.drain(..3);
+        }
+        Ok(chunks)
+    }
+
+    fn fill(&mut self) -> Result<(), BadLine> {
+        let bad = |message| BadLine { line: self.lines + 1, message };
+        if self.buffer.len() >= CHUNK_MAX {
+            return Err(bad(format!("an event, or a file that is read as a whole, has at most {CHUNK_MAX} bytes")));
+        }
+        let wanted = BLOCK.max(self.buffer.len() as u64);
+        let count = self.input.by_ref().take(wanted).read_to_end(&mut self.buffer);
+        self.is_finished = (count.map_err(|error| bad(format!("the file cannot be read: {error}")))? as u64) < wanted;
+        Ok(())
+    }
+
+    /// Returns all remaining bytes.
+    pub fn rest(&mut self) -> Result<Vec<u8>, BadLine> {
+        while !self.is_finished {
+            self.fill()?;
+        }
+        Ok(std::mem::take(&mut self.buffer))
+    }
+
+    /// Returns the next chunk and the number of lines before it. Enclosing brackets are repeated in each chunk.
+    pub fn next(&mut self, cut: Cut) -> Result<Option<(String, u32)>, BadLine> {
+        let chunk = loop {
+            let end = match cut {
+                _ if self.is_finished => break self.rest()?,
+                Cut::Lines => self.buffer.iter().rposition(|byte| *byte == b'\n').map(|end| (end + 1, None)),
+                Cut::Brackets(is_enclosed) => last_event(&self.buffer, is_enclosed),
+                Cut::Never => None,
+            };
+            if let Some((end, opening)) = end {
+                let closing = opening.map(|opening| if opening == b'(' { b')' } else { b']' });
+                break self.buffer.splice(..end, opening).chain(closing).collect();
+            }
+            self.fill()?;
+        };
+        let count = |bytes: &[u8]| bytes.iter().filter(|byte| **byte == b'\n').count() as u32;
+        let before = self.lines;
+        let too_long = || BadLine { line: before, message: "a history has at most 2,000,000,000 lines".to_owned() };
+        self.lines = Some(before + count(&chunk)).filter(|lines| *lines <= 2_000_000_000).ok_or_else(too_long)?;
+        let text = String::from_utf8(chunk).map_err(|error| BadLine {
+            line: before + count(&error.as_bytes()[..error.utf8_error().valid_up_to()]) + 1,
+            message: "this line is not UTF-8".to_owned(),
+        })?;
+        Ok((!text.is_empty()).then_some((text, before)))
+    }
+}
+
+/// Returns the end of the last complete event in EDN or JSON, and the bracket that encloses it, if any does.
+fn last_event(bytes: &[u8], is_enclosed: bool) -> Option<(usize, Option<u8>)> {
+    let (mut depth, mut last, mut outermost, mut skips_to) = (0_usize, None, None, None);
+    let mut bytes = bytes.iter().zip(1..);
+    while let Some((&byte, end)) = bytes.next() {
+        match (skips_to, byte) {
+            (None | Some(b'"'), b'\\') => _ = bytes.next(),
+            (Some(wanted), _) => skips_to = (byte != wanted).then_some(wanted),
+            (None, b'"') => skips_to = Some(b'"'),
+            (None, b';') => skips_to = Some(b'\n'),
+            (None, b'[' | b'{' | b'(') => {
+                outermost.get_or_insert(byte);
+                depth += 1;
+            }
+            (None, b']' | b'}' | b')') => {
+                depth = depth.saturating_sub(1);
+                last = if depth == usize::from(is_enclosed) { Some(end) } else { last };
+            }
+            _ => {}
+        }
+    }
+    Some((last?, outermost.filter(|_| is_enclosed)))
+}

@@ -1,0 +1,65 @@
+//! Jepsen's events as JSON, as elle-cli reads them: `{"process":0,"type":"ok","f":"read","value":3}`. The objects
+//! follow each other, or are inside one array.
+
+use crate::format::fields::{Fields, Notes};
+use crate::history::{BadLine, Event, Value};
+use serde_json::value::RawValue;
+use std::borrow::Cow;
+use std::collections::BTreeMap;
+
+type Object<'t> = BTreeMap<Cow<'t, str>, &'t RawValue>;
+
+pub(super) fn events(text: &str, notes: &mut Notes) -> Result<Vec<Event>, BadLine> {
+    let newlines = |text: &str| text.bytes().filter(|byte| *byte == b'\n').count() as u32;
+    let (mut events, mut line, mut rest) = (Vec::new(), 1, text);
+    if let Some(inner) = text.trim().strip_prefix('[') {
+        line += newlines(&text[..text.len() - text.trim_start().len()]);
+        let open = || BadLine { line, message: "this `[` is never closed: expected `]` at the end".to_owned() };
+        rest = inner.strip_suffix(']').ok_or_else(open)?;
+    }
+    loop {
+        let next = rest.trim_start_matches(|c: char| c.is_whitespace() || c == ',');
+        line += newlines(&rest[..rest.len() - next.len()]);
+        let mut objects = serde_json::Deserializer::from_str(next).into_iter::<Object>();
+        let Some(object) = objects.next() else { return Ok(events) };
+        let wrong = |error| invalid(&error, line, r#"an event such as {"process":0,"type":"invoke","f":"read"}"#);
+        let mut fields = Fields::default();
+        for (name, raw) in object.map_err(wrong)? {
+            if name == "op" {
+                return Err(BadLine { line, message: "events with `op` must be one object per line".to_owned() });
+            }
+            if let Some(field) = fields.named(&name) {
+                *field = Some(value(raw).map_err(wrong)?);
+            }
+        }
+        events.extend(fields.event(line, notes)?);
+        line += newlines(&next[..objects.byte_offset()]);
+        rest = &next[objects.byte_offset()..];
+    }
+}
+
+/// Describes an error in JSON that begins on this line.
+pub(super) fn invalid(error: &serde_json::Error, line: u32, expected: &str) -> BadLine {
+    let what = error.to_string();
+    let what = what.split(" at line ").next().unwrap_or_default();
+    BadLine { line: line + error.line().saturating_sub(1) as u32, message: format!("{what}: expected {expected}") }
+}
+
+/// Converts a value. Integers keep all their digits, although serde_json would round those beyond 64 bits.
+fn value(raw: &RawValue) -> serde_json::Result<Value> {
+    let text = raw.get();
+    // This also limits the depth.
+    let rounded: serde_json::Value = serde_json::from_str(text)?;
+    let is_exact = text.as_bytes().split(|byte| !byte.is_ascii_digit()).all(|digits| digits.len() < 19);
+    Ok(match &rounded {
+        _ if is_exact || rounded.is_i64() || rounded.is_string() => Value::from(&rounded),
+        serde_json::Value::Array(_) => {
+            Value::List(serde_json::from_str::<Vec<&RawValue>>(text)?.into_iter().map(value).collect::<Result<_, _>>()?)
+        }
+        serde_json::Value::Object(_) => {
+            let pairs = serde_json::from_str::<Object>(text)?.into_iter();
+            Value::Map(pairs.map(|(key, raw)| Ok((Value::Text(key.into()), value(raw)?))).collect::<Result<_, _>>()?)
+        }
+        _ => Value::Other(text.to_owned()),
+    })
+}

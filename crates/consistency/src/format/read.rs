@@ -1,0 +1,216 @@
+//! Detects the format of a history and reads it.
+
+use crate::format::chunks::{Chunks, Cut};
+use crate::format::fields::{Notes, quoted};
+use crate::format::{edn, independent, jepsen_log, json, json_lines, own_transactions, promised, sessions};
+use crate::history::{BadLine, Event, History, Kind, Value};
+use crate::workloads::FINAL_READ;
+use std::collections::BTreeMap;
+use std::io::Read;
+
+/// A format of recorded histories.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Format {
+    /// Jepsen's `jepsen.log` or `history.txt`: `0 :invoke :read nil`.
+    JepsenLog,
+    /// EDN maps or tuples, as Jepsen, Knossos and Elle store them: `{:process 0, :type :invoke, :f :read}`.
+    Edn,
+    /// One JSON object per line, with Jepsen's fields or with those of `run --out`.
+    JsonLines,
+    /// A JSON array of objects with Jepsen's fields.
+    Json,
+    /// The text of Plume and PolySI: `w(1,2,0,0)`.
+    Plume,
+    /// dbcop's text, JSON or bincode.
+    Dbcop,
+}
+
+impl Format {
+    /// All formats with their names on the command line.
+    pub const ALL: &'static [(&'static str, Format)] = &[
+        ("jepsen-log", Format::JepsenLog),
+        ("edn", Format::Edn),
+        ("jsonl", Format::JsonLines),
+        ("json", Format::Json),
+        ("plume", Format::Plume),
+        ("polysi", Format::Plume),
+        ("dbcop", Format::Dbcop),
+    ];
+
+    /// Returns the name on the command line.
+    pub fn word(self) -> &'static str {
+        Format::ALL.iter().find(|(_, format)| *format == self).map_or("", |(word, _)| word)
+    }
+
+    /// Detects the format of a text by its beginning.
+    ///
+    /// # Errors
+    /// Returns an error if the text is empty or matches none of the formats.
+    pub fn of(text: &str) -> Result<Format, BadLine> {
+        let text = text.strip_prefix('\u{feff}').unwrap_or(text);
+        let Some((first, line)) = content(text).next() else {
+            return Err(BadLine { line: 1, message: "the file is empty: expected a history".to_owned() });
+        };
+        let start = squeezed(text);
+        let begins = |all: &[&str]| all.iter().any(|one| start.starts_with(one));
+        let name = start.trim_start_matches('-').strip_prefix('[').unwrap_or_default();
+        let operator = name.trim_start_matches(|c: char| c.is_alphanumeric() || c == '_').get(..2);
+        Ok(match operator {
+            Some(":=" | "==") => Format::Dbcop,
+            _ if begins(&["[[{\"", "[[]", "{\"params\"", "{\"data\":[["]) => Format::Dbcop,
+            _ if begins(&["[{\""]) => Format::Json,
+            _ if begins(&["{\""]) => Format::JsonLines,
+            _ if begins(&["r(", "w("]) => Format::Plume,
+            _ if begins(&["{", "[", "(", "#"]) && !first.contains(" jepsen.") => Format::Edn,
+            _ if text.lines().any(jepsen_log::is_known) => Format::JepsenLog,
+            _ => {
+                let message = format!(
+                    "{} is in an unknown format: expected EDN such as `{{:process 0, :type :invoke, :f :read}}`, the \
+                     same in JSON, Jepsen's log or history.txt, or a history of Plume, PolySI or dbcop",
+                    quoted(first)
+                );
+                return Err(BadLine { line, message });
+            }
+        })
+    }
+
+    /// Returns the events of a text in this format.
+    ///
+    /// # Errors
+    /// Returns the first line that cannot be understood.
+    pub fn events(self, text: &str) -> Result<Vec<Event>, BadLine> {
+        Reader::new(text.as_bytes(), Some(self))?.all()
+    }
+}
+
+/// Returns the lines that are neither blank nor comments, with their numbers.
+fn content(text: &str) -> impl Iterator<Item = (&str, u32)> {
+    let is_content = |line: &str| !line.is_empty() && !line.starts_with(';') && !line.starts_with("//");
+    text.lines().map(str::trim).zip(1..).filter(move |(line, _)| is_content(line))
+}
+
+/// Returns the beginning of a text without whitespace and comments.
+fn squeezed(text: &str) -> String {
+    content(text).flat_map(|(line, _)| line.chars()).filter(|c| !c.is_whitespace()).take(100).collect()
+}
+
+type Parse = fn(&str, &mut Notes) -> Result<Vec<Event>, BadLine>;
+
+/// Reads the events of a stream in batches.
+pub struct Reader<R> {
+    /// The format of the stream.
+    pub format: Format,
+    /// What the reader has noticed so far.
+    pub notes: Notes,
+    chunks: Chunks<R>,
+    /// The parser for a chunk of text, and where chunks may end. `None` for bincode.
+    parser: Option<(Parse, Cut)>,
+}
+
+impl<R: Read> Reader<R> {
+    /// Reads the beginning, and detects the format if none is given.
+    ///
+    /// # Errors
+    /// Returns an error if the stream cannot be read or has an unknown format.
+    pub fn new(input: R, format: Option<Format>) -> Result<Self, BadLine> {
+        let chunks = Chunks::new(input)?;
+        if format.is_none_or(|format| format == Format::Dbcop) && sessions::is_bincode(&chunks.buffer) {
+            return Ok(Reader { format: Format::Dbcop, notes: Notes::default(), chunks, parser: None });
+        }
+        let head = String::from_utf8_lossy(&chunks.buffer);
+        let (format, start) = (format.map_or_else(|| Format::of(&head), Ok)?, squeezed(&head));
+        let first = content(&head).next().and_then(|(line, _)| serde_json::from_str::<serde_json::Value>(line).ok());
+        let parser: (Parse, Cut) = match format {
+            Format::JepsenLog => (jepsen_log::events, Cut::Lines),
+            Format::Edn => (edn::events, Cut::Brackets(edn::is_enclosed(&start))),
+            Format::JsonLines if first.is_some_and(|first| first.get("op").is_some()) => {
+                (|text, _| json_lines::events(text), Cut::Never)
+            }
+            Format::JsonLines | Format::Json => (json::events, Cut::Brackets(start.starts_with('['))),
+            Format::Plume => (|text, _| sessions::plume(text), Cut::Never),
+            Format::Dbcop if start.contains('{') => (|text, _| sessions::dbcop_json(text), Cut::Never),
+            Format::Dbcop => (|text, _| sessions::dbcop_text(text), Cut::Never),
+        };
+        let notes = Notes { promised: promised(&head, format), ..Notes::default() };
+        Ok(Reader { format, notes, chunks, parser: Some(parser) })
+    }
+
+    /// Returns the next events, or `None` at the end.
+    ///
+    /// # Errors
+    /// Returns the first line that cannot be understood, or the first unknown line of a log in which most are unknown.
+    pub fn batch(&mut self) -> Result<Option<Vec<Event>>, BadLine> {
+        let Some((parse, cut)) = self.parser else {
+            let bytes = self.chunks.rest()?;
+            return (!bytes.is_empty()).then(|| sessions::dbcop_bincode(&bytes)).transpose();
+        };
+        let Notes { known, unknown, first_unknown, .. } = self.notes;
+        let Some((text, before)) = self.chunks.next(cut)? else {
+            let message = format!("{unknown} of {} lines are unknown, like this one: expected a log", known + unknown);
+            return first_unknown.filter(|_| unknown > known).map_or(Ok(None), |line| Err(BadLine { line, message }));
+        };
+        let mut events = parse(&text, &mut self.notes).map_err(|bad| BadLine { line: bad.line + before, ..bad })?;
+        events.iter_mut().for_each(|event| event.line += before);
+        self.notes.first_unknown = first_unknown.or(self.notes.first_unknown.map(|line| line + before));
+        Ok(Some(events))
+    }
+
+    fn all(&mut self) -> Result<Vec<Event>, BadLine> {
+        let mut events = Vec::new();
+        while let Some(batch) = self.batch()? {
+            events.extend(batch);
+        }
+        Ok(events)
+    }
+
+    /// Creates the history from all events.
+    ///
+    /// # Errors
+    /// Returns an error if there are no events, or if calls and returns do not fit together.
+    pub fn history(&self, mut events: Vec<Event>) -> Result<History, BadLine> {
+        if events.is_empty() {
+            return Err(BadLine { line: 1, message: "the file has no operation of a client".to_owned() });
+        }
+        if self.format == Format::Edn {
+            events = own_transactions::uncut(&events)?.unwrap_or(events);
+        }
+        // Only sets, counters and reads of a whole store treat final reads differently.
+        let reads_all = |event: &Event| event.f == FINAL_READ && event.value.pairs().is_some();
+        let is_store =
+            events.iter().any(reads_all) && events.iter().any(|event| matches!(event.f.as_str(), "put" | "get"));
+        if !is_store && !events.iter().any(|event| matches!(event.f.as_str(), "add" | "broadcast")) {
+            events.iter_mut().filter(|event| event.f == FINAL_READ).for_each(|event| event.f = "read".to_owned());
+        }
+        let lacks_calls = events.iter().all(|event| event.kind != Kind::Invoke);
+        if lacks_calls {
+            events = with_calls(events);
+        }
+        independent::take_apart(&mut events);
+        Ok(History { lacks_calls, ..History::of_events(events)? })
+    }
+}
+
+/// Adds a call for each return. An operation can have begun as soon as the previous one of its process had ended.
+/// Transactions keep their order instead, because their checker then ignores real time.
+fn with_calls(returns: Vec<Event>) -> Vec<Event> {
+    let (mut placed, mut previous) = (Vec::with_capacity(returns.len() * 2), BTreeMap::new());
+    for (event, place) in returns.into_iter().zip(1_u64..) {
+        let earliest = previous.insert(event.process, place).unwrap_or(0);
+        let after = if event.f == "txn" { place - 1 } else { earliest };
+        let value = if matches!(event.f.as_str(), "read" | "get") { Value::Nil } else { event.value.clone() };
+        placed.push((2 * after + 1, Event { kind: Kind::Invoke, value, error: None, time: None, ..event.clone() }));
+        placed.push((2 * place, event));
+    }
+    placed.sort_by_key(|(place, _)| *place);
+    placed.into_iter().map(|(_, event)| event).collect()
+}
+
+/// Reads a history in the given format. Detects the format if none is given.
+///
+/// # Errors
+/// Returns the first wrong line, with a description of what was found and what is allowed.
+pub fn read(text: &str, format: Option<Format>) -> Result<History, BadLine> {
+    let mut reader = Reader::new(text.as_bytes(), format)?;
+    let events = reader.all()?;
+    reader.history(events)
+}

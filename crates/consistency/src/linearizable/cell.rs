@@ -1,0 +1,185 @@
+//! One key of a store: a list of symbols with operations to read, replace, append, and compare and set.
+//!
+//! A register is a cell whose lists have at most one symbol. If only one operation adds an element and some read has
+//! seen it, the read shows which list the element was appended to. The append is then illegal in every other state.
+
+use crate::linearizable::model::{Object, Span, Traits};
+use crate::linearizable::sequences::{EMPTY, Sequences};
+use std::collections::BTreeMap;
+
+/// An operation on a cell, with its outcome if it is known.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Action {
+    /// Read this list.
+    Read(Vec<u64>),
+    /// Replaces the content by this list. An empty list deletes the key.
+    Put(Vec<u64>),
+    /// Appends these symbols.
+    Append(Vec<u64>),
+    /// Replaces the first list by the second, if the cell contains the first. The flag says whether it did, if that is
+    /// known.
+    Cas(Vec<u64>, Vec<u64>, Option<bool>),
+    /// Proposes this list, which is accepted if the cell is empty. The second list is the content afterwards, if it is
+    /// known.
+    Propose(Vec<u64>, Option<Vec<u64>>),
+}
+
+/// An [`Action`] in which the number of each list replaces the list.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Code {
+    Read(u32),
+    Put(u32),
+    /// The symbols to append, and the only list that they can be appended to, if there is only one.
+    Append(Vec<u64>, Option<u32>),
+    Swapped(u32, u32),
+    /// It did not find the first list, and would have replaced it by the second.
+    NotSwapped(u32, u32),
+    /// It is unknown whether it replaced the first list by the second.
+    MaySwap(u32, u32),
+    /// It proposed this list, which is now the content. The cell was empty or already contained the list.
+    Decided(u32),
+    /// It found the first list, and had proposed the second.
+    DecidedOther(u32, u32),
+    /// It proposed this list, and the decision is unknown.
+    MayDecide(u32),
+}
+
+/// A cell with the operations of one history.
+#[derive(Clone, Debug)]
+pub struct Cell {
+    lists: Sequences,
+    codes: Vec<Code>,
+    traits: Vec<Traits>,
+}
+
+impl Cell {
+    /// Creates a cell with these operations. The caller must leave out reads of unknown outcome.
+    pub fn new<'a>(operations: impl Iterator<Item = (&'a Action, Span)> + Clone) -> Self {
+        let mut lists = Sequences::default();
+        let behind = behind_what(operations.clone(), &mut lists);
+        let mut known = |symbols: &[u64]| lists.extend(EMPTY, symbols);
+        let code = |(action, span): (&Action, Span)| match action {
+            Action::Read(seen) => Code::Read(known(seen)),
+            Action::Put(new) => Code::Put(known(new)),
+            Action::Append(new) => {
+                let only = if let [symbol] = new.as_slice() { behind.get(symbol) } else { None };
+                Code::Append(new.clone(), only.copied().flatten())
+            }
+            Action::Cas(expected, new, swapped) => {
+                let (expected, new) = (known(expected), known(new));
+                match (swapped, span.ret) {
+                    (Some(true), Some(_)) => Code::Swapped(expected, new),
+                    (Some(false), Some(_)) => Code::NotSwapped(expected, new),
+                    (None, _) | (_, None) => Code::MaySwap(expected, new),
+                }
+            }
+            Action::Propose(own, decided) => {
+                let own = known(own);
+                match (decided, span.ret) {
+                    (Some(decided), Some(_)) => match known(decided) {
+                        decided if decided == own => Code::Decided(own),
+                        decided => Code::DecidedOther(decided, own),
+                    },
+                    (None, _) | (_, None) => Code::MayDecide(own),
+                }
+            }
+        };
+        let codes: Vec<Code> = operations.map(code).collect();
+        let mut classes: BTreeMap<&Code, u32> = BTreeMap::new();
+        let mut traits = Vec::with_capacity(codes.len());
+        for code in &codes {
+            let fresh = classes.len() as u32;
+            let class = *classes.entry(code).or_insert(fresh);
+            traits.push(Traits { class, ..traits_of(code, &behind, &mut lists) });
+        }
+        Cell { lists, codes, traits }
+    }
+}
+
+/// Maps each element that exactly one operation adds to the list before it. The list is `None` if no completed
+/// operation has seen the element.
+fn behind_what<'a>(
+    operations: impl Iterator<Item = (&'a Action, Span)> + Clone,
+    lists: &mut Sequences,
+) -> BTreeMap<u64, Option<u32>> {
+    let mut adders: BTreeMap<u64, u32> = BTreeMap::new();
+    for (action, _) in operations.clone() {
+        let added: &[u64] = match action {
+            Action::Read(_) => &[],
+            Action::Put(new) | Action::Append(new) | Action::Cas(_, new, _) | Action::Propose(new, _) => new,
+        };
+        added.iter().for_each(|symbol| *adders.entry(*symbol).or_default() += 1);
+    }
+    let mut behind: BTreeMap<u64, Option<u32>> =
+        adders.into_iter().filter(|(_, count)| *count == 1).map(|(symbol, _)| (symbol, None)).collect();
+    for (action, span) in operations {
+        let seen = match (action, span.ret) {
+            (Action::Read(seen), _) | (Action::Cas(seen, _, Some(true)) | Action::Propose(_, Some(seen)), Some(_)) => {
+                seen
+            }
+            (Action::Put(_) | Action::Append(_) | Action::Cas(..) | Action::Propose(..), _) => continue,
+        };
+        let mut list = EMPTY;
+        for symbol in seen {
+            if let Some(place) = behind.get_mut(symbol) {
+                place.get_or_insert(list);
+            }
+            list = lists.push(list, *symbol);
+        }
+    }
+    behind
+}
+
+fn traits_of(code: &Code, behind: &BTreeMap<u64, Option<u32>>, lists: &mut Sequences) -> Traits {
+    match code {
+        Code::Read(seen) => Traits { pure: true, needs: Some(*seen), ..Traits::default() },
+        Code::Put(new) => Traits { blind: true, makes: Some(*new), ..Traits::default() },
+        // Replacing a list by itself requires a state but does not lead to it.
+        Code::Swapped(expected, new) if expected == new => {
+            Traits { pure: true, needs: Some(*expected), ..Traits::default() }
+        }
+        Code::Swapped(expected, new) => Traits { needs: Some(*expected), makes: Some(*new), ..Traits::default() },
+        Code::NotSwapped(_, new) => Traits { pure: true, could_make: Some(*new), ..Traits::default() },
+        Code::DecidedOther(other, own) => {
+            Traits { pure: true, needs: Some(*other), could_make: Some(*own), ..Traits::default() }
+        }
+        Code::MaySwap(expected, new) => Traits { tries: Some(*expected), makes: Some(*new), ..Traits::default() },
+        Code::Decided(own) => Traits { makes: Some(*own), ..Traits::default() },
+        Code::MayDecide(own) => Traits { tries: Some(EMPTY), makes: Some(*own), ..Traits::default() },
+        Code::Append(new, Some(list)) => {
+            let made = lists.extend(*list, new);
+            Traits { needs: Some(*list), makes: Some(made), ..Traits::default() }
+        }
+        // If only this operation adds the element and nobody has seen it, no operation needs the resulting list.
+        Code::Append(new, None) => {
+            let unseen = matches!(new.as_slice(), [symbol] if behind.contains_key(symbol));
+            Traits { makes_any: !unseen, ..Traits::default() }
+        }
+    }
+}
+
+impl Object for Cell {
+    fn traits(&self) -> &[Traits] {
+        &self.traits
+    }
+
+    #[inline]
+    fn step(&mut self, state: u32, operation: u32) -> Option<u32> {
+        match &self.codes[operation as usize] {
+            Code::Read(seen) => (state == *seen).then_some(state),
+            Code::Put(new) => Some(*new),
+            Code::Append(new, None) => Some(self.lists.extend(state, new)),
+            Code::Append(new, Some(list)) => (state == *list).then(|| self.lists.extend(state, new)),
+            Code::Swapped(expected, new) => (state == *expected).then_some(*new),
+            Code::NotSwapped(expected, _) => (state != *expected).then_some(state),
+            Code::DecidedOther(other, _) => (state == *other).then_some(state),
+            Code::Decided(own) => (state == EMPTY || state == *own).then_some(*own),
+            Code::MayDecide(own) => (state == EMPTY && *own != EMPTY).then_some(*own),
+            Code::MaySwap(expected, new) => (state == *expected && expected != new).then_some(*new),
+        }
+    }
+
+    fn size(&self) -> usize {
+        self.lists.count()
+    }
+}

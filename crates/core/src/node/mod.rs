@@ -1,0 +1,55 @@
+//! The interface for authors of protocols.
+//!
+//! A protocol is a type that implements [`Node`]: a state machine that reacts to messages, timers and client requests.
+//! The problem that it solves is its [`Family`]. Protocols of one family share clients and checks. [`Protocol`] adds
+//! what splitbrain needs to run the node from a scenario file.
+//!
+//! | item | purpose |
+//! |---|---|
+//! | [`Context`] | everything a handler can do: read the disk and the clock, write, send, reply, set timers |
+//! | [`Stable`] | the data on disk, the only state that survives a crash |
+//! | [`Family::Fact`] | an event that the checks need to know about, such as an election |
+//! | [`Bugs`] | planted bugs, which show that the checks work |
+//! | [`Hosts`] | nodes that contain other nodes |
+//!
+//! The smallest complete protocol is `echo`.
+
+mod choices;
+mod context;
+mod digest;
+mod feature;
+mod foreign;
+mod hosting;
+mod id;
+#[doc(hidden)]
+pub mod input;
+mod part;
+mod planted;
+mod protocol;
+mod random;
+mod replayed;
+mod rng;
+mod schema;
+mod sorted;
+mod time;
+mod traits;
+
+pub use choices::Choices;
+pub use context::{Context, DurableShadow, Effect, StepEnv};
+pub use digest::Digest;
+pub use feature::Feature;
+pub use foreign::{Foreign, Wrapped};
+#[doc(hidden)]
+pub use hosting::{HostedBy, Hosting};
+pub use id::{ClientId, NodeId, RequestId};
+#[doc(hidden)]
+pub use id::{debug_is_display, debug_is_inner, deserialised_from_text, parse_numbered, serialised_as_text};
+pub use part::{Answers, Hosts};
+pub use planted::{BugCount, Bugs, PlantedBug, planted_bugs};
+pub use protocol::{Deadline, Delays, FinalReads, Need, Protocol, StateConstraint, schema_of};
+pub use random::{Chance, Purpose, Stream, below, exponential, mix, within};
+pub use replayed::{Replayed, Seen};
+pub use rng::NodeRng;
+pub use sorted::{Entry, SortedMap, SortedSet};
+pub use time::{LONGEST, Nanos, Span};
+pub use traits::{Fact, Family, Node, NotDurable, Op, Outcome, Record, Reply, Requires, Stable};

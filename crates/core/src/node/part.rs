@@ -1,0 +1,106 @@
+//! Nodes that contain other nodes, such as a server with several Raft groups.
+//!
+//! The outer node is the *host*, and the inner nodes are its *parts*. The host wraps the messages, timers, records and
+//! facts of its parts in its own types. It lends its context to a part for one handler call, and gets the replies of
+//! the part back. They go to the host and not to a client, because the host itself can make requests to its parts.
+
+use crate::node::hosting::{Direct, Hosting};
+use crate::node::{Context, Effect, Fact, Node, NodeId, Outcome, Record, Reply, RequestId, StepEnv};
+
+/// The replies of a part in one step, in order. The host passes them on or acts on them.
+pub type Answers<P> = Vec<(RequestId, Outcome<Reply<P>>)>;
+
+/// Describes how a node contains parts of type `P`, which are distinguished by a key.
+///
+/// Applying `record(key, r)` to the host's data must have the same effect as applying `r` to `part_stable(key, …)`. The
+/// running node uses the second way, and after a restart the data comes from the first.
+pub trait Hosts<P: Node>: Node {
+    /// Identifies a part, such as the number of a Raft group.
+    type Key: Copy;
+
+    /// Returns the configuration of a part from that of the host.
+    fn part_config(key: Self::Key, config: &Self::Config) -> &P::Config;
+    /// Returns the number of nodes that run a part, out of the `nodes` nodes of the cluster.
+    fn part_nodes(key: Self::Key, config: &Self::Config, nodes: u32) -> u32 {
+        let _ = (key, config);
+        nodes
+    }
+    /// Returns the first node that runs a part. The others follow it, and the part calls them n1, n2, and so on.
+    fn first_node(key: Self::Key, config: &Self::Config, nodes: u32) -> NodeId {
+        let _ = (key, config, nodes);
+        NodeId::new(0)
+    }
+    /// Returns the data of a part from that of the host.
+    fn part_stable(key: Self::Key, stable: &mut Self::Stable) -> &mut P::Stable;
+    /// Wraps a message of a part when it is sent. `stable` is the data of the host, in case the message must include
+    /// some of it. For example, the log of a part may contain only names of things that the host stores.
+    fn message(key: Self::Key, message: P::Message, stable: &Self::Stable) -> Self::Message;
+    /// Wraps a timer of a part.
+    fn timer(key: Self::Key, timer: P::Timer) -> Self::Timer;
+    /// Wraps a record of a part.
+    fn record(key: Self::Key, record: Record<P>) -> Record<Self>;
+    /// Wraps a fact of a part. Add the key as the scope of the fact, so that each part is checked separately. `None`
+    /// drops a fact that has no meaning in the host's family.
+    fn fact(key: Self::Key, fact: Fact<P>) -> Option<Fact<Self>>;
+}
+
+impl<N: Node> Context<'_, N> {
+    /// Runs a handler of the part `key` with this context.
+    ///
+    /// Everything the part asks for is wrapped and becomes an effect of this node, in the same order. Returns the
+    /// result of `step` and the replies of the part. What the host does with them comes after the effects of the part.
+    pub fn lend<P: Node, T>(&mut self, key: N::Key, step: impl FnOnce(&mut Context<P>) -> T) -> (T, Answers<P>)
+    where
+        N: Hosts<P>,
+    {
+        self.lend_through::<Direct, P, T>(key, step)
+    }
+
+    /// Does the same as [`Context::lend`] for a part that `H` describes.
+    #[doc(hidden)]
+    pub fn lend_through<H: Hosting<N, P>, P: Node, T>(
+        &mut self,
+        key: H::Key,
+        step: impl FnOnce(&mut Context<P>) -> T,
+    ) -> (T, Answers<P>) {
+        let env = self.env();
+        let (mut effects, first) = (Vec::new(), H::first_node(key, env.config, env.nodes));
+        let value = step(&mut Context::new(StepEnv {
+            id: env.id.counted_from(first, env.nodes),
+            nodes: H::part_nodes(key, env.config, env.nodes),
+            now: env.now,
+            now_read: env.now_read,
+            config: H::part_config(key, env.config),
+            stable: H::part_stable(key, env.stable),
+            choices: env.choices,
+            effects: &mut effects,
+            note_choices: env.note_choices,
+            disk_is_full: env.disk_is_full,
+            shadow: None,
+        }));
+        let mut answers = Vec::new();
+        for effect in effects {
+            let effect = match effect {
+                // The data of the part is inside the host's, so it has changed already.
+                Effect::Write { record, barrier } => Effect::Write { record: H::record(key, record), barrier },
+                Effect::Send { to, message } => {
+                    Effect::Send { to: to.after(first, env.nodes), message: H::message(key, message, env.stable) }
+                }
+                Effect::Fact(fact) => match H::fact(key, fact) {
+                    Some(fact) => Effect::Fact(fact),
+                    None => continue,
+                },
+                Effect::SetTimer { timer, after } => Effect::SetTimer { timer: H::timer(key, timer), after },
+                Effect::CancelTimer { timer } => Effect::CancelTimer { timer: H::timer(key, timer) },
+                Effect::Log(text) => Effect::Log(text),
+                Effect::Chose { number, answer } => Effect::Chose { number, answer },
+                Effect::Reply { request, outcome } => {
+                    answers.push((request, outcome));
+                    continue;
+                }
+            };
+            env.ask(effect);
+        }
+        (value, answers)
+    }
+}

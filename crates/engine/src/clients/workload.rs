@@ -1,0 +1,380 @@
+//! Simulated clients: they send operations, retry, follow redirects, and record the history.
+//!
+//! Each client has one open operation at a time. It retries this operation under the same request ID until the
+//! operation completes or its deadline passes. The operation is *refused* only if every attempt was refused. Otherwise
+//! it is *unknown*, because an attempt without a reply may have taken effect.
+
+use crate::clients::timeouts::RequestTimeout;
+use crate::config::WorkloadConfig;
+use crate::observe::liveness::Ended;
+use crate::observe::summary::{Blocked, ClientCount};
+use crate::observe::trace::TraceEvent;
+use crate::overrides::Draws;
+use splitbrain_core::node::{Chance, ClientId, Nanos, NodeId, Outcome, Purpose, RequestId, Stream, below};
+use splitbrain_core::spec::family::{FamilySpec, Generator};
+use splitbrain_core::spec::history::{Event, History, Stage};
+use std::collections::VecDeque;
+
+mod arrivals;
+mod client;
+mod settling;
+
+use client::{Client, Open};
+
+/// What the engine must do next for a client.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum ClientAction {
+    /// Send the open operation to this node now, and start the timeout.
+    Ask(NodeId),
+    /// Retry at this time, unless the operation ends first.
+    AskAt(Nanos),
+    /// Begin the next operation at this time.
+    BeginAt(Nanos),
+    /// Nothing.
+    Rest,
+}
+
+/// All clients of a run.
+pub(crate) struct Clients<F: FamilySpec> {
+    config: WorkloadConfig,
+    nodes: u32,
+    /// The weight of each operation, in the order of the family's table.
+    weights: Vec<u64>,
+    /// The weights for the fresh operations that must complete after the faults.
+    fresh_weights: Vec<u64>,
+    /// For each operation in the family's table, whether it needs more than one node to complete.
+    proving: Vec<bool>,
+    /// Whether the workload contains operations that measure progress. If it contains none, all operations do.
+    has_progress: bool,
+    generator: F::Generator,
+    clients: Vec<Client<F>>,
+    /// Whether the faults have ended. Clients may then exceed the configured number of operations, and gaps in progress
+    /// are no longer measured.
+    faults_ended: Option<Nanos>,
+    /// The start of the settling phase. Each client must complete one operation that begins after this time.
+    settled_from: Option<Nanos>,
+    /// The only operation that is left, during the final reads.
+    final_read: Option<F::Op>,
+    last_done: Nanos,
+    /// In an open workload: the clients without an operation, the number of arrivals, and their random stream.
+    idle: VecDeque<ClientId>,
+    arrived: u64,
+    arrival_times: Stream,
+    /// The request timeout of each client.
+    pub timeouts: Vec<RequestTimeout>,
+    pub count: ClientCount,
+    /// The number of the current blockade, counted from 1. A blockade is a period under a fault in which the scenario
+    /// expects no operation to complete.
+    blockade: Option<u64>,
+    blockades: u64,
+    pub blocked: Blocked,
+    /// The operation that ended last, until the caller takes it. For a completed operation, the second value is the
+    /// time since which the client had been waiting for one to complete.
+    pub ended: Option<(Ended, Option<Nanos>)>,
+    pub history: History<F>,
+    /// Operations that began or ended and are not in the trace yet. `None` if the run is not recorded.
+    pub log: Option<Vec<TraceEvent>>,
+    /// The draws about operations and pauses.
+    pub draws: Draws,
+}
+
+impl<F: FamilySpec> Clients<F> {
+    pub fn new(config: WorkloadConfig, nodes: u32, seed: u64, draws: Draws) -> Self {
+        let client = |c: u32| {
+            let operations = Stream::new(seed, Purpose::Operation, u64::from(c));
+            let waits = Stream::new(seed, Purpose::Client, u64::from(c));
+            let bound = c < config.bound;
+            let drawn = below(waits.at(0), u64::from(nodes)) as u32;
+            let asks = NodeId::new(if bound { c % nodes } else { drawn });
+            let (sequence, process, turn) = (0, c, asks);
+            let (open, waiting, fresh_done, rests) = (None, None, false, false);
+            Client { operations, waits, sequence, process, asks, turn, open, waiting, fresh_done, bound, rests }
+        };
+        let weight = |name: &&str| match config.mix.get(*name) {
+            Some(weight) => u64::from(*weight),
+            None => u64::from(config.mix.is_empty()),
+        };
+        let proves = |name: &&str| F::PROVING.contains(name);
+        let weights: Vec<u64> = F::OPERATIONS.iter().map(weight).collect();
+        let mut fresh_weights: Vec<u64> =
+            F::OPERATIONS.iter().map(|name| weight(name) * u64::from(proves(name))).collect();
+        let has_progress = fresh_weights.iter().any(|weight| *weight > 0);
+        if !has_progress {
+            fresh_weights = F::OPERATIONS.iter().map(|name| u64::from(proves(name))).collect();
+        }
+        Clients {
+            nodes,
+            weights,
+            fresh_weights,
+            proving: F::OPERATIONS.iter().map(proves).collect(),
+            has_progress,
+            generator: F::Generator::new(config.keys),
+            clients: (0..config.clients).map(client).collect(),
+            faults_ended: None,
+            settled_from: None,
+            final_read: None,
+            last_done: Nanos::ZERO,
+            idle: VecDeque::new(),
+            arrived: 0,
+            arrival_times: Stream::new(seed, Purpose::Client, u32::MAX.into()),
+            timeouts: vec![RequestTimeout::default(); config.clients as usize],
+            count: ClientCount { proving: Some(0), ..ClientCount::default() },
+            blockade: None,
+            blockades: 0,
+            blocked: Blocked::default(),
+            ended: None,
+            history: Vec::new(),
+            log: draws.are_recorded().then(Vec::new),
+            draws,
+            config,
+        }
+    }
+
+    pub fn ids(&self) -> impl Iterator<Item = ClientId> + use<F> {
+        (0..self.clients.len() as u32).map(ClientId::new)
+    }
+
+    /// Begins the client's next operation, if the workload has one left.
+    pub fn begin(&mut self, id: ClientId, now: Nanos) -> ClientAction {
+        let client = &mut self.clients[id.index()];
+        client.rests = self.faults_ended.is_none() && self.count.begun >= self.config.operations;
+        if client.open.is_some() || client.fresh_done || client.rests {
+            return ClientAction::Rest;
+        }
+        client.sequence += 1;
+        if self.config.roam > Chance::NEVER && !client.bound {
+            client.roam(self.config.roam, self.nodes);
+        }
+        // Each operation has its own part of the stream, so draws for earlier operations do not affect it.
+        let like = self.draws.operation(now, RequestId { client: id, sequence: client.sequence });
+        let mut draws = client.operations.part(u64::from(like));
+        let word = draws.next_word();
+        let weights = if self.settled_from.is_none() { &self.weights } else { &self.fresh_weights };
+        let kind = pick(weights, word);
+        let op = self.final_read.clone().unwrap_or_else(|| match self.settled_from {
+            None => self.generator.draw(kind, id, &mut draws),
+            Some(_) => self.generator.draw_fresh(kind, id, &mut draws),
+        });
+        let request = RequestId { client: id, sequence: client.sequence };
+        let deadline = now + self.config.deadline;
+        let event =
+            Event { time: now, process: client.process, request, op: op.clone(), stage: Stage::Invoke, rank: None };
+        self.history.push(event);
+        if let Some(log) = &mut self.log {
+            log.push(TraceEvent::Begun { request, op: op.to_string() });
+        }
+        self.count.begun += 1;
+        self.blocked.begun += u64::from(self.blockade.is_some());
+        // No limit applies if the client asks only one node, which may redirect every request, or if the operation
+        // needs another client to change something first. An open workload can overload any cluster.
+        let is_limited = !client.bound && !F::depends_on_others(&op) && self.config.arrivals.is_none();
+        client.waiting = if is_limited { client.waiting.or(Some(now)) } else { None };
+        client.open = Some(Open {
+            request,
+            op,
+            kind,
+            begun: now,
+            deadline,
+            attempts: 1,
+            refused: 0,
+            redirected: false,
+            blockade: self.blockade,
+        });
+        ClientAction::Ask(client.asks)
+    }
+
+    /// Returns the client's open operation and the number of its latest attempt.
+    pub fn attempt(&self, id: ClientId) -> Option<(RequestId, F::Op, u32)> {
+        self.clients[id.index()].open.as_ref().map(|open| (open.request, open.op.clone(), open.attempts))
+    }
+
+    pub fn timeout(&self) -> Nanos {
+        self.config.timeout
+    }
+
+    /// Handles the timeout of an attempt by asking the next node.
+    pub fn timed_out(&mut self, request: RequestId, attempt: u32, now: Nanos) -> ClientAction {
+        let nodes = self.nodes;
+        let client = &mut self.clients[request.client.index()];
+        let current = client.open.as_ref().is_some_and(|open| open.request == request && open.attempts == attempt);
+        if !current {
+            return ClientAction::Rest;
+        }
+        client.take_turn(nodes);
+        self.ask_again(request.client, now, F::RETRIES)
+    }
+
+    /// Retries an operation after a pause.
+    pub fn woken(&mut self, request: RequestId, attempt: u32, now: Nanos) -> ClientAction {
+        let client = &self.clients[request.client.index()];
+        match &client.open {
+            Some(open) if open.request == request && open.attempts == attempt => {
+                self.ask_again(request.client, now, F::RETRIES)
+            }
+            Some(_) | None => ClientAction::Rest,
+        }
+    }
+
+    /// Makes another attempt, or ends the operation if that is too late or not allowed.
+    fn ask_again(&mut self, id: ClientId, now: Nanos, is_allowed: bool) -> ClientAction {
+        let client = &mut self.clients[id.index()];
+        let Some(open) = &mut client.open else { return ClientAction::Rest };
+        // In the end, every client begins something new, so nobody may come to do what this operation waits for.
+        let in_vain = self.settled_from.is_some() && F::depends_on_others(&open.op);
+        if now >= open.deadline || in_vain || !is_allowed {
+            let refused = open.refused == open.attempts;
+            let (request, process) = (open.request, client.process + self.config.clients);
+            if let Some(log) = &mut self.log {
+                log.push(if refused {
+                    TraceEvent::Refused { request }
+                } else {
+                    TraceEvent::GaveUp { request, process }
+                });
+            }
+            return self.end(id, if refused { Stage::Fail } else { Stage::Info }, now);
+        }
+        open.attempts += 1;
+        open.redirected = false;
+        self.count.retries += 1;
+        ClientAction::Ask(client.asks)
+    }
+
+    /// Handles a reply. `number` is its position among all replies from the node `from` to this client.
+    pub fn answered(
+        &mut self,
+        request: RequestId,
+        (from, number): (NodeId, u64),
+        outcome: Outcome<F::Reply>,
+        now: Nanos,
+    ) -> ClientAction {
+        let (nodes, backoff) = (self.nodes, self.config.backoff);
+        let client = &mut self.clients[request.client.index()];
+        let Some(open) = client.open.as_mut().filter(|open| open.request == request) else { return ClientAction::Rest };
+        let open_attempts = open.attempts;
+        match outcome {
+            Outcome::Done(reply) => {
+                if let Some(log) = &mut self.log {
+                    log.push(TraceEvent::Answered { request, from, number, reply: reply.to_string() });
+                }
+                self.end(request.client, Stage::Ok(reply), now)
+            }
+            Outcome::Redirect(leader) => {
+                open.refused = (open.refused + 1).min(open.attempts);
+                self.count.redirects += 1;
+                // Follow a redirect only if the client is still asking this node. Ignore late redirects.
+                if from != client.asks {
+                    return ClientAction::Rest;
+                }
+                if !client.bound {
+                    client.asks = leader;
+                }
+                // Follow the first redirect immediately and pause before the next one. Otherwise two nodes that
+                // redirect to each other would keep the client busy without time passing.
+                if open.redirected || leader == from || client.bound {
+                    return ClientAction::AskAt(
+                        now + client.wait(request.client, open_attempts, backoff, (now, &mut self.draws)),
+                    );
+                }
+                let action = self.ask_again(request.client, now, true);
+                if let Some(open) = &mut self.clients[request.client.index()].open {
+                    open.redirected = true;
+                }
+                action
+            }
+            Outcome::Refused(_) | Outcome::Unknown => {
+                open.refused = (open.refused + u32::from(matches!(outcome, Outcome::Refused(_)))).min(open.attempts);
+                if from != client.asks {
+                    return ClientAction::Rest;
+                }
+                client.take_turn(nodes);
+                ClientAction::AskAt(now + client.wait(request.client, open_attempts, backoff, (now, &mut self.draws)))
+            }
+        }
+    }
+
+    fn end(&mut self, id: ClientId, stage: Stage<F::Reply>, now: Nanos) -> ClientAction {
+        let clients = self.clients.len() as u32;
+        let client = &mut self.clients[id.index()];
+        let open = client.open.take().expect("only an open operation ends");
+        let process = client.process;
+        let done = matches!(stage, Stage::Ok(_));
+        let is_blocked = open.blockade.is_some() && open.blockade == self.blockade;
+        if is_blocked {
+            self.blocked.longest = self.blocked.longest.max(now - open.begun);
+        }
+        let counts = done || client.waiting.is_some();
+        let waiting = if done { client.waiting.take() } else { None };
+        let ended = Ended { client: id.index() as u32, kind: open.kind, begun: open.begun, done };
+        self.ended = counts.then_some((ended, waiting));
+        match &stage {
+            Stage::Ok(reply) => {
+                self.generator.learn_for(id, &open.op, Some(reply));
+                self.count.done += 1;
+                self.blocked.done += u64::from(is_blocked);
+                self.count.latencies.push(now - open.begun);
+                // An operation that began before the faults ended does not prove that the cluster is available again.
+                client.fresh_done = self.settled_from.is_some_and(|from| open.begun >= from) && F::serves(reply);
+                if self.faults_ended.is_none() && self.proving[open.kind] && F::serves(reply) {
+                    *self.count.proving.get_or_insert(0) += 1;
+                }
+                let is_extra = self.faults_ended.is_some_and(|ended| open.begun >= ended)
+                    && self.settled_from.is_none_or(|from| open.begun < from);
+                self.count.after_faults += u64::from(is_extra);
+                if !self.has_progress || F::is_progress(&open.op) {
+                    self.note_progress(now);
+                }
+            }
+            Stage::Fail => self.count.refused += 1,
+            Stage::Info => {
+                self.generator.learn_for(id, &open.op, None);
+                self.count.unknown += 1;
+                client.process += clients;
+            }
+            Stage::Invoke => unreachable!("an operation does not end by beginning"),
+        }
+        self.leave(id, process, open, stage, now)
+    }
+
+    /// Records the end of an operation, and returns what its client does next.
+    fn leave(&mut self, id: ClientId, process: u32, open: Open<F>, stage: Stage<F::Reply>, now: Nanos) -> ClientAction {
+        // A read with an unknown outcome proves nothing about the store, so it is removed from the history.
+        if stage == Stage::Info && F::reads_only(&open.op) {
+            let invoked = self.history.iter().rposition(|event| event.request == open.request);
+            self.history.remove(invoked.expect("an open operation was invoked"));
+            self.count.unknown_reads.push(open.begun);
+        } else {
+            self.history.push(Event { time: now, process, request: open.request, op: open.op, stage, rank: None });
+        }
+        if self.put_back(id) {
+            return ClientAction::Rest;
+        }
+        let think = self.clients[id.index()].wait(id, 0, self.config.think, (now, &mut self.draws));
+        ClientAction::BeginAt(now + think)
+    }
+
+    fn note_progress(&mut self, now: Nanos) {
+        if self.faults_ended.is_none() {
+            let gap = now - self.last_done;
+            if gap > self.count.longest_gap.0 {
+                self.count.longest_gap = (gap, self.last_done);
+            }
+        }
+        self.last_done = now;
+    }
+}
+
+/// Maps a random word to an index. The probability of each index is proportional to its weight.
+fn pick(weights: &[u64], word: u64) -> usize {
+    let mut rest = below(word, weights.iter().sum());
+    weights
+        .iter()
+        .position(|weight| {
+            let here = rest < *weight;
+            rest = rest.wrapping_sub(*weight);
+            here
+        })
+        .expect("a number below the sum of the weights")
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,110 @@
+//! The state of one client: its open operation, the node that it asks, and its pauses.
+
+use crate::clients::workload::Clients;
+use crate::overrides::Draws;
+use splitbrain_core::node::{Chance, ClientId, Nanos, NodeId, RequestId, Span, Stream, within};
+use splitbrain_core::spec::family::{FamilySpec, Generator};
+
+/// An operation that has not ended.
+pub(super) struct Open<F: FamilySpec> {
+    pub(super) request: RequestId,
+    pub(super) op: F::Op,
+    /// The index of the operation in the family's table.
+    pub(super) kind: usize,
+    pub(super) begun: Nanos,
+    pub(super) deadline: Nanos,
+    /// The number of attempts so far. Timeouts and retries carry this number, so outdated ones can be recognized.
+    pub(super) attempts: u32,
+    /// The number of attempts that were definitely refused.
+    pub(super) refused: u32,
+    /// Whether the current attempt follows a redirect.
+    pub(super) redirected: bool,
+    /// The blockade during which the operation began.
+    pub(super) blockade: Option<u64>,
+}
+
+/// A client of a run.
+pub(super) struct Client<F: FamilySpec> {
+    pub(super) operations: Stream,
+    pub(super) waits: Stream,
+    pub(super) sequence: u32,
+    pub(super) process: u32,
+    /// The node that the client asks: the next one in turn, or the target of a redirect.
+    pub(super) asks: NodeId,
+    /// The current node in the rotation through all nodes. The client returns to this rotation when the target of a
+    /// redirect does not help.
+    pub(super) turn: NodeId,
+    pub(super) open: Option<Open<F>>,
+    /// The time since which the client has been waiting for an operation to complete, including operations that it gave
+    /// up. `None` also while no limit applies to its open operation.
+    pub(super) waiting: Option<Nanos>,
+    /// Whether the client has completed the fresh operation that the settling phase requires.
+    pub(super) fresh_done: bool,
+    /// Whether the client asks only one node. Its waiting times then say nothing about the cluster.
+    pub(super) bound: bool,
+    /// Whether the workload has no more operations for this client.
+    pub(super) rests: bool,
+}
+
+impl<F: FamilySpec> Client<F> {
+    /// Moves on to the next node in the rotation. Redirects do not change the rotation, so two unresponsive nodes
+    /// cannot trap a client between them.
+    pub(super) fn take_turn(&mut self, nodes: u32) {
+        if self.bound {
+            return;
+        }
+        self.turn = NodeId::new((self.turn.index() as u32 + 1) % nodes);
+        self.asks = self.turn;
+    }
+
+    /// With probability `chance`, draws a new node for the latest operation.
+    pub(super) fn roam(&mut self, chance: Chance, nodes: u32) {
+        let mut draws = self.waits.part(u64::from(self.sequence)).part(0);
+        if chance.happens(draws.next_word() as u32) {
+            self.turn = NodeId::new(draws.below(u64::from(nodes)) as u32);
+            self.asks = self.turn;
+        }
+    }
+
+    /// Returns the pause after an attempt of the latest operation. For attempt 0, returns the pause before the next
+    /// operation.
+    pub(super) fn wait(&self, id: ClientId, attempt: u32, span: Span, (now, draws): (Nanos, &mut Draws)) -> Nanos {
+        let pause = within(self.waits.part(u64::from(self.sequence)).at(u64::from(attempt)), span);
+        if draws.are_plain() {
+            return pause;
+        }
+        draws.pause(now, RequestId { client: id, sequence: self.sequence }, attempt, pause)
+    }
+}
+
+impl<F: FamilySpec> Clients<F> {
+    /// Passes the configuration of the protocol to the generator of operations.
+    pub fn configured(mut self, config: Option<serde_json::Value>) -> Self {
+        if let Some(config) = config {
+            self.generator.configured(&config);
+        }
+        self
+    }
+
+    /// Changes the operations and the waiting times from now on.
+    pub fn rekey(&mut self, salt: u64) {
+        self.arrival_times.rekey(salt);
+        for client in &mut self.clients {
+            client.operations.rekey(salt);
+            client.waits.rekey(salt);
+        }
+    }
+
+    /// Starts or ends a blockade, a period in which no operation should complete.
+    pub fn block(&mut self, in_force: bool, now: Nanos) {
+        if in_force && self.blockade.is_none() {
+            self.blockades += 1;
+            self.blockade = Some(self.blockades);
+        } else if !in_force && self.blockade.is_some() {
+            let open = self.clients.iter().filter_map(|client| client.open.as_ref());
+            let waited = open.filter(|open| open.blockade == self.blockade).map(|open| now - open.begun).max();
+            self.blocked.longest = self.blocked.longest.max(waited.unwrap_or(Nanos::ZERO));
+            self.blockade = None;
+        }
+    }
+}

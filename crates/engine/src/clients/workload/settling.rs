@@ -1,0 +1,75 @@
+//! The clients after the faults: their last operations, and what they still wait for.
+
+use crate::clients::workload::{Client, Clients};
+use crate::observe::liveness::Wait;
+use splitbrain_core::node::{ClientId, Nanos, NodeId};
+use splitbrain_core::spec::family::{FamilySpec, Generator};
+
+impl<F: FamilySpec> Clients<F> {
+    /// Handles the end of the faults. Returns the idle clients, which had reached the limit of the workload.
+    pub fn end_faults(&mut self, now: Nanos) -> Vec<ClientId> {
+        if self.clients.iter().any(|client| client.open.is_some()) {
+            self.note_progress(now);
+        }
+        self.faults_ended = Some(now);
+        for id in std::mem::take(&mut self.idle) {
+            self.put_back(id);
+        }
+        // The node of a bound client may be down for good.
+        self.clients.iter_mut().for_each(|client| client.bound = false);
+        let rests = |client: &Client<F>| client.rests && client.open.is_none();
+        self.ids().filter(|id| rests(&self.clients[id.index()])).collect()
+    }
+
+    /// Starts the settling phase: each client must complete one operation that begins from now on.
+    pub fn settle(&mut self, now: Nanos) {
+        self.settled_from = Some(now);
+    }
+
+    /// Returns whether the settling phase has started.
+    #[inline]
+    pub fn are_settling(&self) -> bool {
+        self.settled_from.is_some()
+    }
+
+    /// Returns whether every client has completed its fresh operation.
+    pub fn settled(&self) -> bool {
+        self.clients.iter().all(|client| client.fresh_done)
+    }
+
+    /// Returns the clients that are waiting for an operation to complete, and since when. Leaves out clients for which
+    /// no limit applies.
+    pub fn waits(&self) -> Vec<Wait> {
+        let clients = self.clients.iter().enumerate();
+        let open = clients.filter(|(_, client)| client.open.is_some());
+        open.filter_map(|(place, client)| client.waiting.map(|since| Wait { client: place as u32, since })).collect()
+    }
+
+    /// Returns the number of clients that have not completed their fresh operation. An operation that a client gives up
+    /// does not lower it.
+    pub fn unsettled_count(&self) -> u64 {
+        self.clients.iter().filter(|client| !client.fresh_done).count() as u64
+    }
+
+    /// Describes each client that has not completed its fresh operation.
+    pub fn unsettled(&self) -> Vec<String> {
+        let waiting = self.ids().zip(&self.clients).filter(|(_, client)| !client.fresh_done);
+        let words = |(id, client): (ClientId, &Client<F>)| match &client.open {
+            Some(open) => {
+                format!(
+                    "{id} waits for `{}` ({}, attempt {}, at {})",
+                    open.op, open.request, open.attempts, client.asks
+                )
+            }
+            None => format!("{id} has completed no operation since"),
+        };
+        waiting.map(words).collect()
+    }
+
+    /// Makes a client read from one node until it succeeds.
+    pub fn read_finally(&mut self, id: ClientId, node: NodeId) {
+        self.final_read = self.generator.final_read(node);
+        let client = &mut self.clients[id.index()];
+        (client.fresh_done, client.bound, client.asks) = (false, true, node);
+    }
+}

@@ -1,0 +1,255 @@
+//! Properties of the network, the disks and the clients in the absence of faults. Scenario files, the library and the
+//! command-line options use the same types.
+
+use crate::network::latency::Latency;
+use crate::units::{Rate, Size};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use splitbrain_core::node::{Chance, Nanos, NodeId, Span};
+use std::collections::BTreeMap;
+
+/// Whether a message can overtake another one on the same directed link.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum Order {
+    /// A message with a shorter latency overtakes earlier ones, as with UDP.
+    Reordering,
+    /// Messages arrive in the order in which they were sent, as on a TCP connection.
+    Fifo,
+}
+
+/// A much longer delay for some messages.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct Straggle {
+    /// The share of messages with the longer delay, from 0 to 1.
+    pub chance: Chance,
+    /// The additional delay.
+    #[serde(rename = "for")]
+    pub length: Span,
+}
+
+/// A late second delivery of some messages.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct Replay {
+    /// The share of messages that are delivered again, from 0 to 1.
+    pub chance: Chance,
+    /// The time between the first and the second delivery.
+    pub after: Span,
+}
+
+/// The network between the nodes, and between clients and nodes.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, default)]
+pub struct NetworkConfig {
+    /// The one-way delay of a message.
+    pub latency: Latency,
+    /// The share of messages that are lost, from 0 to 1.
+    pub loss: Chance,
+    /// The share of messages that arrive twice, from 0 to 1. Requests from clients are never duplicated.
+    pub duplication: Chance,
+    /// The share of messages that arrive damaged, from 0 to 1. The receiver detects them by their checksum and drops
+    /// them.
+    pub corruption: Chance,
+    /// Whether messages can overtake each other.
+    pub order: Order,
+    /// The capacity of each link per second. Default: unlimited.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub bandwidth: Option<Rate>,
+    /// The amount of data that can wait on a link with limited bandwidth. Messages that do not fit are dropped.
+    pub queue: Size,
+    /// A much longer delay for some messages.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub straggle: Option<Straggle>,
+    /// A late second delivery of some messages.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub replay: Option<Replay>,
+    /// Named groups of nodes, for use in `overrides`.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub zones: BTreeMap<String, Vec<NodeId>>,
+    /// Links with different properties. If several entries set the same property of a link, the last one applies.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub overrides: Vec<Override>,
+}
+
+impl Default for NetworkConfig {
+    fn default() -> Self {
+        NetworkConfig {
+            latency: Latency::Uniform(Span::new(Nanos::from_millis(1), Nanos::from_millis(10))),
+            loss: Chance::NEVER,
+            duplication: Chance::NEVER,
+            corruption: Chance::NEVER,
+            order: Order::Reordering,
+            bandwidth: None,
+            queue: Size::DEFAULT_QUEUE,
+            straggle: None,
+            replay: None,
+            zones: BTreeMap::new(),
+            overrides: Vec::new(),
+        }
+    }
+}
+
+/// Different properties for some links: in both directions `between` two sides, or in one direction `from` one side
+/// `to` the other. A side is a zone, a node or `all`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct Override {
+    /// Two sides, for both directions.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub between: Option<[String; 2]>,
+    /// The sending side, for one direction.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub from: Option<String>,
+    /// The receiving side, for one direction.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub to: Option<String>,
+    /// The properties that differ.
+    pub network: LinkChange,
+}
+
+/// Changes to the properties of a link. Properties without a value keep their current value.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, default)]
+pub struct LinkChange {
+    /// The one-way delay of a message.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub latency: Option<Latency>,
+    /// The share of messages that are lost, from 0 to 1.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub loss: Option<Chance>,
+    /// The share of messages that arrive twice, from 0 to 1.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub duplication: Option<Chance>,
+    /// The share of messages that arrive damaged and are dropped, from 0 to 1.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub corruption: Option<Chance>,
+    /// Whether messages can overtake each other.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub order: Option<Order>,
+    /// The capacity of the link per second.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub bandwidth: Option<Rate>,
+    /// The amount of data that can wait on a link with limited bandwidth.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub queue: Option<Size>,
+    /// A much longer delay for some messages.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub straggle: Option<Straggle>,
+    /// A late second delivery of some messages.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub replay: Option<Replay>,
+}
+
+impl LinkChange {
+    /// Returns whether no property changes.
+    pub fn is_empty(&self) -> bool {
+        self.changes().is_empty()
+    }
+
+    /// Returns the keys of the properties that change.
+    pub fn changes(&self) -> Vec<&'static str> {
+        let keys = [
+            ("latency", self.latency.is_some()),
+            ("loss", self.loss.is_some()),
+            ("duplication", self.duplication.is_some()),
+            ("corruption", self.corruption.is_some()),
+            ("order", self.order.is_some()),
+            ("bandwidth", self.bandwidth.is_some()),
+            ("queue", self.queue.is_some()),
+            ("straggle", self.straggle.is_some()),
+            ("replay", self.replay.is_some()),
+        ];
+        keys.iter().filter(|(_, changed)| *changed).map(|(key, _)| *key).collect()
+    }
+}
+
+/// The disk of every node.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, default)]
+pub struct DiskConfig {
+    /// The duration of a sync. With `0s`, a record is durable as soon as it is written.
+    pub sync: Span,
+    /// The maximum number of nodes whose disks may lose synced data because of `disk-lie` and `disk-corrupt`. Default
+    /// for n nodes: floor((n-1)/2). A protocol that uses majorities should tolerate this number.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub budget: Option<u32>,
+}
+
+impl Default for DiskConfig {
+    fn default() -> Self {
+        DiskConfig { sync: Nanos::ZERO.into(), budget: None }
+    }
+}
+
+/// The behavior of the clients. Each client has one open operation at a time.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, default)]
+pub struct WorkloadConfig {
+    /// The number of clients.
+    pub clients: u32,
+    /// The maximum number of operations that all clients together start before the faults end.
+    pub operations: u64,
+    /// The number of keys in use at a time.
+    pub keys: u32,
+    /// The relative weight of each operation. Default: the same weight for every operation of the family.
+    pub mix: BTreeMap<String, u32>,
+    /// The time that a client waits for a reply before it asks another node, with the same request ID.
+    pub timeout: Nanos,
+    /// The pause after a refusal.
+    pub backoff: Span,
+    /// The time after which a client gives up on an operation. The operation is refused if every attempt was refused.
+    /// Otherwise its outcome is unknown.
+    pub deadline: Nanos,
+    /// The pause between two operations of a client.
+    pub think: Span,
+    /// The probability that a client begins an operation at a random node. Otherwise the client stays with the node
+    /// that answered last, so it rarely reaches a node that other clients avoid.
+    #[serde(skip_serializing_if = "Chance::is_never")]
+    pub roam: Chance,
+    /// The number of clients that ask only one node until the faults end, even if that node redirects them. The first
+    /// client asks n1, the second asks n2, and so on.
+    #[serde(skip_serializing_if = "none")]
+    pub bound: u32,
+    /// Makes the workload open: operations arrive on their own, and an idle client takes each. `think` is not used.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub arrivals: Option<Arrivals>,
+}
+
+/// A Poisson process of operations, or of bursts of them.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct Arrivals {
+    /// The mean time between two bursts.
+    pub every: Nanos,
+    /// The number of operations that arrive together.
+    #[serde(default = "one")]
+    pub burst: u32,
+}
+
+fn one() -> u32 {
+    1
+}
+
+fn none(clients: &u32) -> bool {
+    *clients == 0
+}
+
+impl Default for WorkloadConfig {
+    fn default() -> Self {
+        WorkloadConfig {
+            clients: 4,
+            operations: 1000,
+            keys: 8,
+            mix: BTreeMap::new(),
+            timeout: Nanos::from_millis(500),
+            backoff: Span::new(Nanos::from_millis(10), Nanos::from_millis(50)),
+            deadline: Nanos::from_secs(5),
+            think: Nanos::ZERO.into(),
+            roam: Chance::NEVER,
+            bound: 0,
+            arrivals: None,
+        }
+    }
+}

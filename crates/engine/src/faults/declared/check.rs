@@ -1,0 +1,155 @@
+//! Validation of declared faults.
+
+use crate::faults::declared::{ClockChange, Fault, Length, Target};
+use splitbrain_core::node::{Chance, Nanos};
+use splitbrain_core::spec::family::FamilySpec;
+
+/// The maximum number of occurrences of a repeated fault in one run.
+const OCCURRENCES_MAX: u64 = 1_000_000;
+
+/// A key within the fault, and a sentence with the value found and the values allowed.
+type Wrong = (String, String);
+
+impl Fault {
+    /// Checks the fault for a cluster of `nodes` nodes with the family `F`. `run_for` is the time at which the faults
+    /// end.
+    ///
+    /// # Errors
+    /// Returns the invalid key within the fault, and a sentence with the value found and the values allowed.
+    pub fn check<F: FamilySpec>(&self, nodes: u32, run_for: Nanos) -> Result<(), Wrong> {
+        let at = |key: &str| format!("{}.{key}", self.kind());
+        self.check_trigger(run_for)
+            .map_err(|(key, why)| if key.is_empty() { (self.kind().to_owned(), why) } else { (at(key), why) })?;
+        if let Some((pattern, again)) = self.timing().reacts_to() {
+            let key = if again { "whenever" } else { "when" };
+            pattern.check::<F>(nodes).map_err(|why| (at(key), why))?;
+        }
+        self.check_target::<F>(nodes).map_err(|(key, why)| (at(key), why))?;
+        if let Some(shape) = self.shape() {
+            shape.check(nodes).map_err(|(key, why)| (at(key), why))?;
+        }
+        self.check_own(run_for).map_err(|(key, why)| (at(key), why))
+    }
+
+    fn check_trigger(&self, run_for: Nanos) -> Result<(), (&'static str, String)> {
+        let timing = self.timing();
+        let given = [
+            ("at", timing.at.is_some()),
+            ("every", timing.every.is_some()),
+            ("when", timing.when.is_some()),
+            ("whenever", timing.whenever.is_some()),
+        ];
+        let mut given = given.iter().filter(|(_, given)| *given).map(|(key, _)| *key);
+        match (given.next(), given.next()) {
+            (None, _) => {
+                let why = "does not say when: it needs one of `at`, `every`, `when` and `whenever`";
+                return Err(("", why.to_owned()));
+            }
+            (Some(first), Some(second)) => {
+                return Err((second, format!("cannot be combined with `{first}`")));
+            }
+            (Some(_), None) => {}
+        }
+        if let Some(once) = timing.at
+            && once.max >= run_for
+        {
+            return Err(("at", format!("{} is not before the faults end, at {run_for}", once.max)));
+        }
+        if let Some(every) = timing.every {
+            check_interval(every.min, run_for).map_err(|why| ("every", why))?;
+        }
+        for (key, chance) in [("chance", timing.chance), ("seeds", timing.seeds)] {
+            if chance == Some(Chance::NEVER) {
+                return Err((key, "found 0, expected at least 1".to_owned()));
+            }
+        }
+        if timing.after.is_some() && timing.reacts_to().is_none() {
+            return Err(("after", "only a fault with `when` or `whenever` has an `after`".to_owned()));
+        }
+        Ok(())
+    }
+
+    fn check_target<F: FamilySpec>(&self, nodes: u32) -> Result<(), (&'static str, String)> {
+        let Some((target, key)) = self.target() else { return Ok(()) };
+        let wrong = |why: String| Err((key, why));
+        match target {
+            Target::Leader | Target::Follower if !F::HAS_LEADERS => {
+                let other =
+                    if F::HAS_GROUPS { " of the whole cluster: expected `leader of g1`," } else { ": expected" };
+                wrong(format!("this family has no leaders{other} a node or `random`"))
+            }
+            Target::LeaderOf(_) if !F::HAS_GROUPS => {
+                wrong("this family has no groups: expected a node or `random`".to_owned())
+            }
+            Target::Emitter if self.timing().reacts_to().is_none() => {
+                wrong("`emitter` is the node that emitted the fact of `when` or `whenever`: add one of them".into())
+            }
+            Target::Follower if nodes < 2 => wrong("a cluster with one node has no followers".to_owned()),
+            Target::Minority if nodes < 3 => wrong(format!("a minority needs at least 3 nodes, found {nodes}")),
+            Target::All if self.shape().is_some() => {
+                wrong("`all` leaves no other nodes to cut the target off from".to_owned())
+            }
+            Target::Node(node) if node.index() >= nodes as usize => {
+                wrong(format!("unknown node {node}, expected n1 to n{nodes}"))
+            }
+            Target::Leader
+            | Target::LeaderOf(_)
+            | Target::Follower
+            | Target::Random
+            | Target::Minority
+            | Target::All
+            | Target::Next
+            | Target::Emitter
+            | Target::Node(_) => Ok(()),
+        }
+    }
+
+    /// Checks the keys that only this kind of fault has.
+    fn check_own(&self, run_for: Nanos) -> Result<(), (&'static str, String)> {
+        let length = self.timing().length;
+        let no_length = |why: &str| if length.is_some() { Err(("for", why.to_owned())) } else { Ok(()) };
+        match self {
+            Fault::Slow(slow) if slow.takes.max == Nanos::ZERO => {
+                Err(("takes", "0s is not allowed: expected more than 0s".to_owned()))
+            }
+            Fault::Degrade(degrade) if degrade.network.is_empty() => {
+                Err(("network", "the object is empty: expected at least one key".to_owned()))
+            }
+            Fault::DiskCorrupt(_) => no_length("a corrupted record stays corrupted: leave `for` out"),
+            Fault::Clock(clock) => match &clock.change {
+                ClockChange::Jump(_) => no_length("a jump is never reversed: leave `for` out, or use `offset`"),
+                ClockChange::Strobe(strobe) => {
+                    let lasts = match length {
+                        Some(Length::For(span)) => span.max.min(run_for),
+                        Some(Length::Forever) | None => run_for,
+                    };
+                    check_interval(strobe.period, lasts).map_err(|why| ("change.strobe.period", why))
+                }
+                ClockChange::Offset(_) | ClockChange::Drift(_) | ClockChange::Freeze => Ok(()),
+            },
+            Fault::Partition(_) | Fault::Hold(_) | Fault::Degrade(_) if length == Some(Length::Forever) => {
+                Err(("for", "links always heal at the end: only the fault of a node can last forever".to_owned()))
+            }
+            Fault::Crash(_)
+            | Fault::Pause(_)
+            | Fault::Slow(_)
+            | Fault::Partition(_)
+            | Fault::Hold(_)
+            | Fault::Degrade(_)
+            | Fault::DiskStall(_)
+            | Fault::DiskSlow(_)
+            | Fault::DiskFull(_)
+            | Fault::DiskLie(_) => Ok(()),
+        }
+    }
+}
+
+fn check_interval(interval: Nanos, run_for: Nanos) -> Result<(), String> {
+    if interval == Nanos::ZERO {
+        return Err("0s is not allowed: expected more than 0s".to_owned());
+    }
+    if run_for.0 / interval.0 > OCCURRENCES_MAX {
+        return Err(format!("would occur more than {OCCURRENCES_MAX} times in {run_for}"));
+    }
+    Ok(())
+}

@@ -1,0 +1,300 @@
+//! The kinds of faults that a scenario can declare under `faults`.
+
+use crate::config::LinkChange;
+use crate::faults::declared::{ClockChange, Inside, Length, Shape, Target, Timing};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use splitbrain_core::node::{Chance, Nanos, Span};
+use splitbrain_core::spec::pattern::Pattern;
+
+/// Declares the kinds of faults. The macro adds the common fields to every struct, because `serde` can reject unknown
+/// keys only if every key is a field of the struct itself.
+///
+/// The comment of each kind also appears in `splitbrain list` and `splitbrain explain`. `list` prints its first
+/// sentence.
+macro_rules! fault_kinds {
+    ($( $(#[doc = $about:literal])* $kind:ident $word:literal {
+        $( $(#[doc = $doc:literal])* $(#[serde($($serde:tt)*)])* $field:ident: $type:ty, )*
+    } )*) => {
+        $(
+            $(#[doc = $about])*
+            #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+            #[serde(deny_unknown_fields)]
+            pub struct $kind {
+                /// The name by which expectations refer to the fault.
+                #[serde(default, skip_serializing_if = "Option::is_none")]
+                pub name: Option<String>,
+                /// Occurs once, at this time.
+                #[serde(default, skip_serializing_if = "Option::is_none")]
+                pub at: Option<Span>,
+                /// Occurs repeatedly. The time until the next occurrence is drawn from this interval.
+                #[serde(default, skip_serializing_if = "Option::is_none")]
+                pub every: Option<Span>,
+                /// Occurs once, when this fact is emitted for the k-th time: `Elected x2`.
+                #[serde(default, skip_serializing_if = "Option::is_none")]
+                pub when: Option<Pattern>,
+                /// Occurs each time this fact is emitted. With `x3`, it occurs every third time.
+                #[serde(default, skip_serializing_if = "Option::is_none")]
+                pub whenever: Option<Pattern>,
+                /// The delay after the fact of `when` or `whenever`.
+                #[serde(default, skip_serializing_if = "Option::is_none")]
+                pub after: Option<Span>,
+                /// The share of seeds in which the fault exists, from 0 to 1. Default: all seeds.
+                #[serde(default, skip_serializing_if = "Option::is_none")]
+                pub seeds: Option<Chance>,
+                /// The probability of each occurrence. Default: 1.
+                #[serde(default, skip_serializing_if = "Option::is_none")]
+                pub chance: Option<Chance>,
+                $( $(#[doc = $doc])* $(#[serde($($serde)*)])* pub $field: $type, )*
+                /// The duration. Default: until the faults end.
+                #[serde(default, rename = "for", skip_serializing_if = "Option::is_none")]
+                pub length: Option<Length>,
+            }
+        )*
+
+        /// A fault declared in a scenario.
+        #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+        #[serde(rename_all = "kebab-case")]
+        #[expect(clippy::large_enum_variant, reason = "a scenario has few faults, and no step copies them")]
+        pub enum Fault {
+            $( $(#[doc = $about])* $kind($kind), )*
+        }
+
+        impl Fault {
+            /// All kinds of faults: the keyword, the description and the keys that only this kind has.
+            pub const KINDS: &'static [(&'static str, &'static str, &'static [&'static str])] =
+                &[$( ($word, concat!($($about),*), &[$(stringify!($field)),*]), )*];
+
+            /// Returns the keyword of the kind in a scenario, such as `disk-stall`.
+            pub fn kind(&self) -> &'static str {
+                match self { $( Fault::$kind(_) => $word, )* }
+            }
+
+            /// Returns the same fault without a name, so that it occurs exactly once, at this time.
+            #[must_use]
+            pub fn once(self, at: Nanos, length: Option<Length>) -> Fault {
+                let at = Some(Span::from(at));
+                match self { $( Fault::$kind(fault) => Fault::$kind($kind {
+                    name: None, at, every: None, when: None, whenever: None, after: None, seeds: None, chance: None,
+                    length, ..fault
+                }), )* }
+            }
+
+            /// Returns when the fault occurs and how long it lasts.
+            pub fn timing(&self) -> Timing<'_> {
+                match self { $( Fault::$kind(fault) => Timing {
+                    name: fault.name.as_deref(),
+                    at: fault.at,
+                    every: fault.every,
+                    when: fault.when.as_ref(),
+                    whenever: fault.whenever.as_ref(),
+                    after: fault.after,
+                    seeds: fault.seeds,
+                    chance: fault.chance,
+                    length: fault.length,
+                }, )* }
+            }
+        }
+    };
+}
+
+fault_kinds! {
+    /// A node crashes and restarts with nothing but the data on its disk.
+    Crash "crash" {
+        /// The affected node or nodes.
+        target: Target,
+        /// Crashes inside a step instead of between two steps.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        inside: Option<Inside>,
+        /// Crashes a second time, at this point after the restart.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        again: Option<Inside>,
+        /// The fate of records that were not synced.
+        #[serde(default, skip_serializing_if = "Unsynced::is_lost")]
+        unsynced: Unsynced,
+    }
+    /// A node freezes and resumes later without noticing (SIGSTOP, a long GC pause). Incoming events wait, and the
+    /// node's clock continues to run.
+    Pause "pause" {
+        /// The affected node or nodes.
+        target: Target,
+    }
+    /// Each step of a node takes longer, and incoming events wait for the previous step.
+    Slow "slow" {
+        /// The affected node or nodes.
+        target: Target,
+        /// The duration of a step.
+        takes: Span,
+    }
+    /// Links are cut: messages in transit and new messages are lost.
+    Partition "partition" {
+        /// The links.
+        shape: Shape,
+    }
+    /// Links hold their messages back and deliver all of them at once when the fault ends.
+    Hold "hold" {
+        /// The links that a partition of this shape would cut.
+        shape: Shape,
+    }
+    /// Links temporarily get other properties, such as more loss, delay or duplication.
+    Degrade "degrade" {
+        /// The links that a partition of this shape would cut. Default: all links.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        shape: Option<Shape>,
+        /// The properties that change.
+        network: LinkChange,
+        /// The kinds of messages that the change affects, such as `Vote`, `g2:Vote` or `g2`. Default: all.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        messages: Vec<String>,
+    }
+    /// No sync of a node's disk completes while the fault lasts.
+    DiskStall "disk-stall" {
+        /// The affected node or nodes.
+        target: Target,
+    }
+    /// Syncs of a node's disk take longer.
+    DiskSlow "disk-slow" {
+        /// The affected node or nodes.
+        target: Target,
+        /// The duration of a sync.
+        sync: Span,
+    }
+    /// A node's disk has no room for new records. Records written earlier still reach the disk. New ones wait until
+    /// there is room again.
+    DiskFull "disk-full" {
+        /// The affected node or nodes.
+        target: Target,
+    }
+    /// A node's disk reports syncs as complete without performing them. A crash loses the affected records, unless an
+    /// honest sync has completed before it.
+    DiskLie "disk-lie" {
+        /// The affected node or nodes.
+        target: Target,
+    }
+    /// A synced record on a node's disk becomes corrupted. The node finds it at its next start and stays down, unless
+    /// its protocol can recover.
+    DiskCorrupt "disk-corrupt" {
+        /// The affected node or nodes.
+        target: Target,
+    }
+    /// A node's clock is wrong, and its timers follow it.
+    Clock "clock" {
+        /// The affected node or nodes.
+        target: Target,
+        /// The error of the clock.
+        change: ClockChange,
+    }
+}
+
+/// The fate of records that were not synced before a crash.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum Unsynced {
+    /// All of them are lost.
+    #[default]
+    Lost,
+    /// The first few reached the disk. Their number is random, from none to all.
+    Partly,
+    /// The first few reached the disk, and the next one only in part. The node detects the torn record at its start and
+    /// discards it.
+    Torn,
+    /// One of the three above, with equal probability.
+    Any,
+}
+
+impl Unsynced {
+    fn is_lost(&self) -> bool {
+        *self == Unsynced::Lost
+    }
+}
+
+impl Fault {
+    /// Summarizes the fault for reports: `crash leader`, `partition majority-minority`.
+    pub fn headline(&self) -> String {
+        let kind = self.kind();
+        let what = match self {
+            Fault::Crash(crash) => match (crash.inside, crash.again) {
+                (None, None) => format!("{kind} {}", crash.target),
+                (Some(_), None) => format!("{kind} {} inside a step", crash.target),
+                (None, Some(_)) => format!("{kind} {} twice", crash.target),
+                (Some(_), Some(_)) => format!("{kind} {} inside a step, twice", crash.target),
+            },
+            Fault::Pause(pause) => format!("{kind} {}", pause.target),
+            Fault::Slow(slow) => format!("{kind} {}", slow.target),
+            Fault::Partition(partition) => format!("{kind} {}", partition.shape),
+            Fault::Hold(hold) => format!("{kind} {}", hold.shape),
+            Fault::Degrade(degrade) => {
+                let changes = degrade.network.changes().join(", ");
+                match &degrade.shape {
+                    Some(shape) => format!("{kind} {shape}: {changes}"),
+                    None => format!("{kind} all links: {changes}"),
+                }
+            }
+            Fault::DiskStall(disk) => format!("{kind} {}", disk.target),
+            Fault::DiskSlow(disk) => format!("{kind} {}", disk.target),
+            Fault::DiskFull(disk) => format!("{kind} {}", disk.target),
+            Fault::DiskLie(disk) => format!("{kind} {}", disk.target),
+            Fault::DiskCorrupt(disk) => format!("{kind} {}", disk.target),
+            Fault::Clock(clock) => format!("{kind} {} {}", clock.target, clock.change),
+        };
+        match self.timing().name {
+            Some(name) => format!("{name}: {what}"),
+            None => what,
+        }
+    }
+
+    /// Returns the target and the key that defines it. Returns `None` if the fault affects links and its shape has no
+    /// target.
+    pub fn target(&self) -> Option<(Target, &'static str)> {
+        match self {
+            Fault::Crash(fault) => Some((fault.target, "target")),
+            Fault::Pause(fault) => Some((fault.target, "target")),
+            Fault::Slow(fault) => Some((fault.target, "target")),
+            Fault::Partition(fault) => fault.shape.target(),
+            Fault::Hold(fault) => fault.shape.target(),
+            Fault::Degrade(fault) => fault.shape.as_ref().and_then(Shape::target),
+            Fault::DiskStall(fault) => Some((fault.target, "target")),
+            Fault::DiskSlow(fault) => Some((fault.target, "target")),
+            Fault::DiskFull(fault) => Some((fault.target, "target")),
+            Fault::DiskLie(fault) => Some((fault.target, "target")),
+            Fault::DiskCorrupt(fault) => Some((fault.target, "target")),
+            Fault::Clock(fault) => Some((fault.target, "target")),
+        }
+    }
+
+    /// Returns whether the fault affects disks. If so, the engine runs each sync separately and keeps all records.
+    pub fn is_on_disks(&self) -> bool {
+        match self {
+            Fault::DiskStall(_)
+            | Fault::DiskSlow(_)
+            | Fault::DiskFull(_)
+            | Fault::DiskLie(_)
+            | Fault::DiskCorrupt(_) => true,
+            Fault::Crash(_)
+            | Fault::Pause(_)
+            | Fault::Slow(_)
+            | Fault::Partition(_)
+            | Fault::Hold(_)
+            | Fault::Degrade(_)
+            | Fault::Clock(_) => false,
+        }
+    }
+
+    /// Returns the affected links, if the fault affects links.
+    pub fn shape(&self) -> Option<&Shape> {
+        match self {
+            Fault::Partition(fault) => Some(&fault.shape),
+            Fault::Hold(fault) => Some(&fault.shape),
+            Fault::Degrade(fault) => fault.shape.as_ref(),
+            Fault::Crash(_)
+            | Fault::Pause(_)
+            | Fault::Slow(_)
+            | Fault::DiskStall(_)
+            | Fault::DiskSlow(_)
+            | Fault::DiskFull(_)
+            | Fault::DiskLie(_)
+            | Fault::DiskCorrupt(_)
+            | Fault::Clock(_) => None,
+        }
+    }
+}

@@ -1,0 +1,397 @@
+//! Draws the occurrences of faults: time, target, links and duration.
+
+use crate::faults::declared::{ClockChange, Crash, Fault, Length, Shape, Target, Unsynced};
+use crate::faults::plan::{Action, Links, NodeFault, Planned, Remains, Whom, Window, shapes};
+use splitbrain_core::node::{Chance, Digest, Nanos, NodeId, Purpose, SortedMap, Stream};
+use std::hash::Hasher;
+
+/// The duration of a swizzle that declares none.
+const SWIZZLE: Nanos = Nanos::from_secs(1);
+
+/// Draws the occurrences of all declared faults.
+///
+/// Each fault has its own random stream. Its key is the fault's name or, without a name, the fault's content and the
+/// number of equal faults before it. You can therefore remove, insert or move a fault, or add a plan, without changing
+/// the draws of other faults.
+///
+/// Each occurrence has its own part of the stream, and each drawn property has its own part of that. A cluster with one
+/// more node therefore draws other targets, and everything else stays the same.
+#[derive(Clone, Debug)]
+pub struct Draws {
+    nodes: u32,
+    has_leaders: bool,
+    run_for: Nanos,
+    /// The key and the random stream of each fault.
+    streams: Vec<(u64, Stream)>,
+    /// The number of occurrences drawn so far for each fault.
+    drawn: Vec<u64>,
+    /// Whether each fault is left out for this seed.
+    absent: Vec<bool>,
+}
+
+/// The parts of an occurrence's stream: one per drawn property.
+mod part {
+    pub const TIME: u64 = 0;
+    pub const CHANCE: u64 = 1;
+    pub const LENGTH: u64 = 2;
+    pub const TARGET: u64 = 3;
+    pub const INSIDE: u64 = 4;
+    pub const AGAIN: u64 = 5;
+    pub const REMAINS: u64 = 6;
+    pub const AMOUNT: u64 = 7;
+    /// Belongs to the fault as a whole: whether it is left out for this seed.
+    pub const ABSENT: u64 = u64::MAX;
+}
+
+/// Returns the key of each fault's stream.
+fn keys(faults: &[Fault]) -> Vec<u64> {
+    let mut seen: SortedMap<String, u64> = SortedMap::new();
+    let key = |fault: &Fault| {
+        let identity = match fault.timing().name {
+            Some(name) => format!("name {name}"),
+            // `emitter` was called `teller` at first. The key keeps the old word, so that old runs can be repeated.
+            None => {
+                let content = serde_json::to_string(fault).expect("a fault is plain data");
+                format!("content {}", content.replace(r#""emitter""#, r#""teller""#))
+            }
+        };
+        let mut key = Digest::default();
+        key.write(identity.as_bytes());
+        let ordinal = seen.entry(identity).or_default();
+        key.write_u64(*ordinal);
+        *ordinal += 1;
+        key.finish() >> 2
+    };
+    faults.iter().map(key).collect()
+}
+
+impl Draws {
+    /// Creates the streams. No occurrence is drawn yet.
+    pub fn new(faults: &[Fault], nodes: u32, has_leaders: bool, run_for: Nanos, seed: u64) -> Self {
+        let stream = |key| (key, Stream::new(seed, Purpose::Fault, key));
+        let streams: Vec<(u64, Stream)> = keys(faults).into_iter().map(stream).collect();
+        let absent = |(fault, (_, stream)): (&Fault, &(u64, Stream))| {
+            fault.timing().seeds.is_some_and(|share| !happens(share, &mut stream.part(part::ABSENT)))
+        };
+        let absent = faults.iter().zip(&streams).map(absent).collect();
+        Draws { nodes, has_leaders, run_for, streams, drawn: vec![0; faults.len()], absent }
+    }
+
+    /// Draws all occurrences that are known before the run, in chronological order. Occurrences at the same time are
+    /// ordered by the keys of their faults, so the order of the faults in the file does not matter.
+    pub fn ahead(&mut self, faults: &[Fault]) -> Vec<Planned> {
+        let mut planned = Vec::new();
+        for (place, fault) in faults.iter().enumerate() {
+            if self.absent[place] {
+                continue;
+            }
+            let timing = fault.timing();
+            if let Some(once) = timing.at {
+                planned.extend(self.occurrence(place, fault, |time| time.within(once)));
+            }
+            if let Some(every) = timing.every {
+                let mut at = Nanos::ZERO;
+                while at < self.run_for {
+                    let earlier = at;
+                    at += self.next(place).part(part::TIME).within(every);
+                    planned.extend(self.occurrence(place, fault, |time| earlier + time.within(every)));
+                }
+            }
+        }
+        planned.retain(|planned| planned.at < self.run_for);
+        planned.sort_by_key(|planned| (planned.at, self.key(planned.fault)));
+        planned
+    }
+
+    /// Returns the key of a fault's stream.
+    pub fn key(&self, place: usize) -> u64 {
+        self.streams[place].0
+    }
+
+    /// Puts reactions of faults into an order that does not depend on the order of the faults in the file. The sort is
+    /// stable, so a fault that reacts twice does so in the order of its facts.
+    pub fn sort_reactions(&self, reactions: &mut [(usize, NodeId)]) {
+        reactions.sort_by_key(|(fault, _)| self.key(*fault));
+    }
+
+    /// Changes the draws of the faults that react to facts from now on.
+    pub fn rekey(&mut self, salt: u64) {
+        self.streams.iter_mut().for_each(|(_, stream)| stream.rekey(salt));
+    }
+
+    /// Returns whether a declared fault is left out for this seed.
+    pub fn is_absent(&self, place: usize) -> bool {
+        self.absent[place]
+    }
+
+    /// Draws an occurrence that reacts to a fact emitted now. Returns `None` if chance or the end of the faults
+    /// prevents it.
+    pub fn reacting(&mut self, place: usize, fault: &Fault, now: Nanos, emitter: NodeId) -> Option<Planned> {
+        if self.absent[place] {
+            return None;
+        }
+        let after = fault.timing().after;
+        let planned = self.occurrence(place, fault, |time| now + after.map_or(Nanos::ZERO, |after| time.within(after)));
+        let planned = planned.filter(|planned| planned.at < self.run_for)?;
+        Some(Planned { emitter: Some(emitter), ..planned })
+    }
+
+    /// Returns the part of a fault's stream that belongs to its next occurrence.
+    fn next(&self, place: usize) -> Stream {
+        self.streams[place].1.part(self.drawn[place])
+    }
+
+    fn occurrence(&mut self, place: usize, fault: &Fault, at: impl FnOnce(&mut Stream) -> Nanos) -> Option<Planned> {
+        let stream = self.next(place);
+        let number = self.drawn[place];
+        self.drawn[place] += 1;
+        let part = |part| stream.part(part);
+        let at = at(&mut part(part::TIME));
+        let takes_place = fault.timing().chance.is_none_or(|chance| happens(chance, &mut part(part::CHANCE)));
+        let length = match fault.timing().length {
+            None => Window::UntilSettling,
+            Some(Length::Forever) => Window::Forever,
+            Some(Length::For(span)) => Window::For(part(part::LENGTH).within(span)),
+        };
+        let mut cluster = Cluster { nodes: self.nodes, has_leaders: self.has_leaders, number, length };
+        let action = cluster.action(fault, stream);
+        let length = cluster.length;
+        takes_place.then_some(Planned { fault: place, at, length, action, emitter: None, effective: false })
+    }
+}
+
+fn happens(chance: Chance, stream: &mut Stream) -> bool {
+    chance.happens((stream.next_word() >> 32) as u32)
+}
+
+/// The context in which an occurrence is drawn.
+struct Cluster {
+    nodes: u32,
+    has_leaders: bool,
+    /// The number of earlier occurrences of the fault.
+    number: u64,
+    length: Window,
+}
+
+impl Cluster {
+    fn action(&mut self, fault: &Fault, stream: Stream) -> Action {
+        let mut target = stream.part(part::TARGET);
+        let mut amount = stream.part(part::AMOUNT);
+        let node = |whom, node_fault| Action::Node(self.whom(whom, &mut stream.part(part::TARGET)), node_fault);
+        match fault {
+            Fault::Crash(crash) => self.crash(crash, stream),
+            Fault::Pause(pause) => node(pause.target, NodeFault::Paused),
+            Fault::Slow(slow) => node(slow.target, NodeFault::Slow(slow.takes)),
+            Fault::Partition(partition) => Action::Cut(self.links(&partition.shape, &mut target)),
+            Fault::Hold(hold) => Action::Hold(self.links(&hold.shape, &mut target)),
+            Fault::Degrade(degrade) => {
+                Action::Degrade(degrade.shape.as_ref().map(|shape| self.links(shape, &mut target)))
+            }
+            Fault::DiskStall(stall) => node(stall.target, NodeFault::Stalled),
+            Fault::DiskSlow(slow) => node(slow.target, NodeFault::SlowSync(slow.sync)),
+            Fault::DiskFull(full) => node(full.target, NodeFault::Full),
+            Fault::DiskLie(lie) => node(lie.target, NodeFault::Lies),
+            Fault::DiskCorrupt(corrupt) => Action::Corrupt(self.whom(corrupt.target, &mut target), amount.next_word()),
+            Fault::Clock(clock) => {
+                let change = match &clock.change {
+                    ClockChange::Offset(shift) => NodeFault::Offset(shift.draw(&mut amount)),
+                    ClockChange::Jump(shift) => NodeFault::Jumped(shift.draw(&mut amount)),
+                    ClockChange::Drift(ppm) => NodeFault::Drifts(ppm.draw(&mut amount)),
+                    ClockChange::Strobe(strobe) => NodeFault::Strobes { by: strobe.by.draw(&mut amount), off: true },
+                    ClockChange::Freeze => NodeFault::Frozen,
+                };
+                node(clock.target, change)
+            }
+        }
+    }
+
+    fn crash(&self, crash: &Crash, stream: Stream) -> Action {
+        let whom = self.whom(crash.target, &mut stream.part(part::TARGET));
+        let inside = crash.inside.map(|inside| inside.draw(&mut stream.part(part::INSIDE)));
+        let again = crash.again.map(|again| again.draw(&mut stream.part(part::AGAIN)));
+        let mut remains = stream.part(part::REMAINS);
+        let (which, word) = (remains.below(3), remains.next_word());
+        let remains = match (crash.unsynced, which) {
+            (Unsynced::Lost, _) | (Unsynced::Any, 0) => Remains::Nothing,
+            (Unsynced::Partly, _) | (Unsynced::Any, 1) => Remains::First(word),
+            (Unsynced::Torn, _) | (Unsynced::Any, _) => Remains::Torn(word),
+        };
+        Action::Crash { whom, inside, again, remains }
+    }
+
+    fn whom(&self, target: Target, stream: &mut Stream) -> Whom {
+        let nodes = self.nodes;
+        match target {
+            Target::Leader => Whom::Leader,
+            Target::LeaderOf(group) => Whom::LeaderOf(group),
+            Target::Emitter => Whom::Emitter,
+            Target::Follower => Whom::Follower(shapes::shuffled(nodes, stream)),
+            Target::Node(node) => Whom::Nodes(vec![node]),
+            Target::Random => Whom::Nodes(vec![NodeId::new(stream.below(u64::from(nodes)) as u32)]),
+            Target::Next => Whom::Nodes(vec![NodeId::new((self.number % u64::from(nodes)) as u32)]),
+            Target::All => Whom::Nodes(NodeId::all(nodes).collect()),
+            Target::Minority => {
+                Whom::Nodes(shapes::group_and_rest(nodes, (nodes as usize - 1) / 2, stream).swap_remove(0))
+            }
+        }
+    }
+
+    fn links(&mut self, shape: &Shape, stream: &mut Stream) -> Links {
+        let nodes = self.nodes;
+        let of = |target, inbound, outbound, stream: &mut Stream| {
+            let whom = self.whom(target, stream);
+            Links::Of { whom, inbound, outbound }
+        };
+        match shape {
+            Shape::Isolate(target) => of(*target, true, true, stream),
+            Shape::OneWayIn(target) => of(*target, true, false, stream),
+            Shape::OneWayOut(target) => of(*target, false, true, stream),
+            Shape::Groups(groups) => Links::Between(groups.clone()),
+            Shape::Links(links) => {
+                Links::OneWay(links.iter().map(|link| (link.from.clone(), link.to.clone())).collect())
+            }
+            Shape::MajorityMinority => Links::Between(shapes::group_and_rest(nodes, (nodes as usize - 1) / 2, stream)),
+            Shape::Split => Links::Between(shapes::group_and_rest(nodes, nodes as usize / 2, stream)),
+            Shape::MinorityThird => {
+                let size = ((nodes as usize - 1) / 3).max(1);
+                Links::Between(shapes::group_and_rest(nodes, size, stream))
+            }
+            Shape::Bridge => Links::Between(shapes::bridge(&shapes::shuffled(nodes, stream))),
+            Shape::MajoritiesRing => Links::OneWay(shapes::majorities_ring(&shapes::shuffled(nodes, stream))),
+            Shape::Chained => Links::OneWay(shapes::chained(&shapes::shuffled(nodes, stream))),
+            Shape::QuorumLoss => Links::Between(shapes::all_but_hub(&shapes::shuffled(nodes, stream))),
+            Shape::Swizzle => {
+                // The nodes must return before the faults end, so a swizzle always has a duration.
+                let Window::For(length) = self.length else {
+                    self.length = Window::For(SWIZZLE);
+                    return Links::Swizzled(shapes::swizzle(nodes, SWIZZLE, stream));
+                };
+                Links::Swizzled(shapes::swizzle(nodes, length, stream))
+            }
+            Shape::Any => {
+                let shape = shapes::any(nodes, self.has_leaders, stream);
+                self.links(&shape, stream)
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::faults::declared::{Crash, Partition};
+    use splitbrain_core::node::Span;
+
+    fn draw(faults: &[Fault]) -> Vec<Planned> {
+        Draws::new(faults, 5, true, Nanos(10_000), 3).ahead(faults)
+    }
+
+    fn crash(target: Target) -> Fault {
+        let every = Some(Span::new(Nanos(1), Nanos(50)));
+        Fault::Crash(Crash { every, target, length: Some(Length::For(Nanos(5).into())), ..Crash::default() })
+    }
+
+    /// Returns two equal faults, a named one, two with many random draws per occurrence, and one that most seeds leave
+    /// out.
+    fn some() -> Vec<Fault> {
+        let every = Some(Span::new(Nanos(100), Nanos(200)));
+        let length = Some(Length::For(Span::new(Nanos(1), Nanos(90))));
+        let partition = |shape| Fault::Partition(Partition { every, length, shape, ..Partition::default() });
+        let named = Fault::Crash(Crash { name: Some("named".to_owned()), every, length, ..Crash::default() });
+        let seeds = Some(Chance::from_decimal("0.4").unwrap());
+        let seldom = Fault::Crash(Crash { every, length, seeds, ..Crash::default() });
+        vec![
+            crash(Target::Random),
+            partition(Shape::Any),
+            crash(Target::Random),
+            named,
+            partition(Shape::Swizzle),
+            seldom,
+        ]
+    }
+
+    /// Returns each fault with its occurrences, independent of the fault's position in the file.
+    fn drawn(faults: &[Fault], nodes: u32, seed: u64) -> Vec<(String, Vec<Planned>)> {
+        let planned = Draws::new(faults, nodes, true, Nanos(10_000), seed).ahead(faults);
+        let of = |(place, fault): (usize, &Fault)| {
+            let own = planned.iter().filter(|planned| planned.fault == place);
+            (format!("{fault:?}"), own.map(|planned| Planned { fault: 0, ..planned.clone() }).collect())
+        };
+        let mut drawn: Vec<(String, Vec<Planned>)> = faults.iter().enumerate().map(of).collect();
+        drawn.sort_by_key(|(fault, occurrences)| (fault.clone(), format!("{occurrences:?}")));
+        drawn
+    }
+
+    #[test]
+    fn a_fault_draws_the_same_whatever_faults_are_around_it() {
+        let all = some();
+        for seed in 0..20 {
+            let whole = drawn(&all, 5, seed);
+            for place in 0..all.len() {
+                let mut fewer = all.clone();
+                fewer.remove(place);
+                let fewer = drawn(&fewer, 5, seed);
+                let kept = fewer.iter().filter(|fault| whole.contains(fault)).count();
+                assert_eq!(kept, all.len() - 1, "without fault {place}, from seed {seed}");
+                // The check above also covers the insertion of a fault. The next one covers moved faults.
+                let mut moved = all.clone();
+                moved.rotate_left(place);
+                assert_eq!(whole, drawn(&moved, 5, seed), "turned by {place}, from seed {seed}");
+            }
+        }
+        let occurrences: usize = drawn(&all, 5, 3).iter().map(|(_, planned)| planned.len()).sum();
+        assert!(occurrences > 400, "{occurrences}");
+    }
+
+    #[test]
+    fn equal_faults_draw_apart_and_a_name_keeps_the_draws() {
+        let pair = [crash(Target::Random), crash(Target::Random)];
+        let drawn_apart = drawn(&pair, 5, 3);
+        assert_ne!(drawn_apart[0].1, drawn_apart[1].1);
+        let named = |takes| {
+            let every = Some(Span::new(Nanos(100), Nanos(200)));
+            let length = Some(Length::For(Nanos(takes).into()));
+            let fault = Fault::Crash(Crash { name: Some("it".to_owned()), every, length, ..Crash::default() });
+            let of = |planned: Planned| (planned.at, planned.action);
+            draw(&[fault]).into_iter().map(of).collect::<Vec<_>>()
+        };
+        assert_eq!(named(5), named(6), "a named fault may be edited");
+    }
+
+    #[test]
+    fn another_node_draws_other_targets_and_all_else_as_before() {
+        let times = |nodes| {
+            let planned = drawn(&some(), nodes, 3).into_iter().flat_map(|(_, planned)| planned);
+            planned.map(|planned| (planned.at, planned.length)).collect::<Vec<_>>()
+        };
+        assert_eq!(times(5), times(6));
+    }
+
+    #[test]
+    fn the_order_of_the_faults_in_the_file_decides_nothing() {
+        let once = |target| Fault::Crash(Crash { at: Some(Nanos(10).into()), target, ..Crash::default() });
+        let order = |faults: [Fault; 3]| {
+            let planned = draw(&faults);
+            planned.into_iter().map(|planned| planned.action).collect::<Vec<_>>()
+        };
+        let [one, two, all] =
+            [once(Target::Node(NodeId::new(0))), once(Target::Node(NodeId::new(1))), once(Target::All)];
+        let forth = order([one.clone(), two.clone(), all.clone()]);
+        assert_eq!(forth, order([all, two, one]), "three faults of one moment");
+    }
+
+    #[test]
+    fn targets_go_around_and_minorities_are_small() {
+        let nodes_of = |target| {
+            let hit = |planned: Planned| match planned.action {
+                Action::Crash { whom: Whom::Nodes(nodes), .. } => nodes,
+                other => panic!("{other:?} names no nodes"),
+            };
+            draw(&[crash(target)]).into_iter().map(hit).collect::<Vec<_>>()
+        };
+        let next = nodes_of(Target::Next);
+        assert!(next.len() > 100 && next.iter().enumerate().all(|(place, hit)| hit[0].index() == place % 5));
+        assert!(nodes_of(Target::Minority).iter().all(|hit| hit.len() == 2));
+        assert!(nodes_of(Target::All).iter().all(|hit| hit.len() == 5));
+    }
+}

@@ -1,0 +1,194 @@
+//! An occurrence of a fault: its time, its targets or links, and its duration.
+
+use crate::faults::crash_point::CrashPoint;
+use splitbrain_core::node::{Nanos, NodeId, Span};
+
+/// One occurrence of a declared fault.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Planned {
+    /// The index of the declared fault in the scenario.
+    pub fault: usize,
+    /// The time of the occurrence.
+    pub at: Nanos,
+    /// The duration.
+    pub length: Window,
+    /// The effect.
+    pub action: Action,
+    /// The node that emitted the fact to which the fault reacts.
+    pub emitter: Option<NodeId>,
+    /// Whether the occurrence has changed anything in the run so far.
+    pub effective: bool,
+}
+
+/// The duration of an occurrence.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Window {
+    /// This length of time, or until the faults end if that is earlier.
+    For(Nanos),
+    /// Until the faults end.
+    UntilSettling,
+    /// Beyond the end of the faults.
+    Forever,
+}
+
+/// The effect of an occurrence.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Action {
+    /// Crashes nodes.
+    Crash {
+        /// The nodes.
+        whom: Whom,
+        /// The point inside a step, or `None` for a crash between two steps.
+        inside: Option<CrashPoint>,
+        /// The point after the restart at which the node crashes again.
+        again: Option<CrashPoint>,
+        /// The unsynced records that survive.
+        remains: Remains,
+    },
+    /// Makes nodes slow, or affects their disks or clocks, until the occurrence ends.
+    Node(Whom, NodeFault),
+    /// Corrupts a record on the disks of nodes. The random word selects it.
+    Corrupt(Whom, u64),
+    /// Cuts links.
+    Cut(Links),
+    /// Holds back the messages on links.
+    Hold(Links),
+    /// Changes the properties of links. `None` means all links.
+    Degrade(Option<Links>),
+}
+
+/// A fault of a node that is up.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum NodeFault {
+    /// The node does not run.
+    Paused,
+    /// Each step of the node takes this long.
+    Slow(Span),
+    /// The disk completes no sync.
+    Stalled,
+    /// The disk has no room for new records.
+    Full,
+    /// Each sync of the disk takes this long.
+    SlowSync(Span),
+    /// The disk reports syncs as complete without performing them.
+    Lies,
+    /// The clock is off by this number of nanoseconds. The end of the fault reverts it.
+    Offset(i64),
+    /// The clock was moved once, by this number of nanoseconds. The end of the fault does not revert it.
+    Jumped(i64),
+    /// The clock jumps back and forth.
+    Strobes {
+        /// The distance in nanoseconds.
+        by: i64,
+        /// Whether the clock is currently off.
+        off: bool,
+    },
+    /// The clock runs too fast by this number of parts per million.
+    Drifts(i64),
+    /// The clock stands still.
+    Frozen,
+}
+
+impl NodeFault {
+    /// Returns whether the fault affects the clock of the node.
+    pub fn is_of_clock(self) -> bool {
+        match self {
+            NodeFault::Offset(_)
+            | NodeFault::Jumped(_)
+            | NodeFault::Strobes { .. }
+            | NodeFault::Drifts(_)
+            | NodeFault::Frozen => true,
+            NodeFault::Paused
+            | NodeFault::Slow(_)
+            | NodeFault::Stalled
+            | NodeFault::Full
+            | NodeFault::SlowSync(_)
+            | NodeFault::Lies => false,
+        }
+    }
+}
+
+/// The unsynced records that survive a crash. Random words determine their number when the node crashes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Remains {
+    /// None.
+    Nothing,
+    /// The first ones, exactly this number.
+    Exactly(u64),
+    /// The first few, from none to all.
+    First(u64),
+    /// The first few, but not all, and a part of the next one.
+    Torn(u64),
+}
+
+/// The target of an occurrence, as far as it is known before the run.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Whom {
+    /// These nodes.
+    Nodes(Vec<NodeId>),
+    /// The leader at the time of the occurrence.
+    Leader,
+    /// The leader of this group at that time.
+    LeaderOf(u32),
+    /// The first node in this order that is not the leader at the time of the occurrence.
+    Follower(Vec<NodeId>),
+    /// The node that emitted the fact to which the fault reacts.
+    Emitter,
+}
+
+/// The links that an occurrence affects.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Links {
+    /// The links between any two of these groups.
+    Between(Vec<Vec<NodeId>>),
+    /// Directed links: from each node of a pair's first list to each node of its second list.
+    OneWay(Vec<(Vec<NodeId>, Vec<NodeId>)>),
+    /// All links of single nodes, each from the first to the second time. Both are relative to the start of the
+    /// occurrence.
+    Swizzled(Vec<(NodeId, Nanos, Nanos)>),
+    /// The links between some nodes and all others.
+    Of {
+        /// The nodes.
+        whom: Whom,
+        /// Whether links to these nodes are affected.
+        inbound: bool,
+        /// Whether links from these nodes are affected.
+        outbound: bool,
+    },
+}
+
+/// Directed links: from each node of the first list to each node of the second list.
+pub type Ends = (Vec<NodeId>, Vec<NodeId>);
+
+impl Links {
+    /// Returns the directed links that an occurrence on these `targets` affects, in a cluster of `nodes` nodes.
+    pub fn ends(self, nodes: u32, targets: &[NodeId]) -> Vec<Ends> {
+        match self {
+            Links::Between(groups) => {
+                let others = |place| {
+                    let others = groups.iter().enumerate().filter(move |(other, _)| *other != place);
+                    others.flat_map(|(_, group)| group.iter().copied()).collect::<Vec<_>>()
+                };
+                groups.iter().enumerate().map(|(place, group)| (group.clone(), others(place))).collect()
+            }
+            Links::OneWay(links) => links,
+            Links::Of { inbound, outbound, .. } => links_around(nodes, targets, inbound, outbound),
+            Links::Swizzled(windows) => {
+                windows.iter().flat_map(|(node, ..)| links_around(nodes, &[*node], true, true)).collect()
+            }
+        }
+    }
+}
+
+/// Returns the links between some nodes and all others, in a cluster of `nodes` nodes.
+pub fn links_around(nodes: u32, targets: &[NodeId], inbound: bool, outbound: bool) -> Vec<Ends> {
+    let others: Vec<NodeId> = NodeId::all(nodes).filter(|other| !targets.contains(other)).collect();
+    let mut ends = Vec::new();
+    if inbound {
+        ends.push((others.clone(), targets.to_vec()));
+    }
+    if outbound {
+        ends.push((targets.to_vec(), others));
+    }
+    ends
+}

@@ -1,0 +1,318 @@
+//! The state of the network between the nodes: its properties, cut and changed links, and message counters.
+
+use crate::network::links::{Fate, Gone, Links};
+use crate::network::model::{LinkModel, NetworkModel};
+use crate::observe::trace::{Sent, kind_of_value};
+use crate::overrides::{Draws, End};
+use splitbrain_core::node::{Nanos, NodeId, Purpose};
+
+/// Counters for all messages between nodes.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, serde::Serialize)]
+pub struct Traffic {
+    /// Messages passed to the network.
+    pub sent: u64,
+    /// Messages handled by a node, including duplicates.
+    pub delivered: u64,
+    /// Messages lost on a link.
+    pub lost: u64,
+    /// Messages damaged on a link and dropped.
+    pub corrupted: u64,
+    /// Messages dropped because the queue of a link was full.
+    pub overflowed: u64,
+    /// Messages duplicated by a link.
+    pub duplicated: u64,
+    /// Messages with a much longer delay than others.
+    pub straggled: u64,
+    /// Messages scheduled for a late second delivery.
+    pub replayed: u64,
+    /// Messages lost because of a partition.
+    pub cut: u64,
+    /// Messages that arrived at a node that was down.
+    pub at_down_node: u64,
+}
+
+/// Links that are cut, from each node in `from` to each node in `to`.
+#[derive(Clone, Debug)]
+pub(crate) struct Cut {
+    /// The occurrence of the fault that cut the links.
+    pub by: usize,
+    pub from: Vec<NodeId>,
+    pub to: Vec<NodeId>,
+    /// Whether the cut has cost a message so far.
+    pub effective: bool,
+}
+
+/// Links whose properties a fault has changed.
+struct Changed {
+    /// The occurrence that changed the links.
+    by: usize,
+    /// The index of the declared fault, which defines the change.
+    fault: usize,
+    /// The affected directed links, or `None` for all links.
+    sides: Option<Vec<(Vec<NodeId>, Vec<NodeId>)>>,
+    /// The affected kinds of messages. Empty for all kinds.
+    kinds: Vec<String>,
+    /// Whether the message that is being sent has one of these kinds.
+    is_selected: bool,
+    /// Whether the change has affected a message so far.
+    effective: bool,
+}
+
+impl Changed {
+    fn concerns(&self, from: NodeId, to: NodeId) -> bool {
+        let within = |sides: &Vec<(Vec<NodeId>, Vec<NodeId>)>| {
+            sides.iter().any(|(senders, receivers)| senders.contains(&from) && receivers.contains(&to))
+        };
+        self.is_selected && self.sides.as_ref().is_none_or(within)
+    }
+}
+
+pub(crate) struct Network {
+    pub model: NetworkModel,
+    links: Links,
+    cuts: Vec<Cut>,
+    changed: Vec<Changed>,
+    /// The draws about messages between nodes.
+    pub draws: Draws,
+    /// Whether any link has limited bandwidth, so that the sizes of messages matter.
+    pub sizes_count: bool,
+    /// Whether all links are plain and none is cut or changed. This is the usual state and allows a faster path.
+    quiet: bool,
+    /// Occurrences that have lost or changed a message. The caller marks them as effective.
+    pub effective: Vec<usize>,
+    pub traffic: Traffic,
+}
+
+impl Network {
+    pub fn new(model: NetworkModel, nodes: u32, seed: u64, draws: Draws) -> Self {
+        let links = Links::new(seed, Purpose::Link, nodes as usize, nodes as usize);
+        let narrow = model.models.iter().any(|model| model.bandwidth.is_some());
+        let sizes_count = narrow || model.changes.iter().any(|change| change.bandwidth.is_some());
+        let (cuts, changed, effective, traffic) = (Vec::new(), Vec::new(), Vec::new(), Traffic::default());
+        let mut network = Network { model, links, cuts, changed, draws, sizes_count, quiet: false, effective, traffic };
+        network.look_whether_quiet();
+        network
+    }
+
+    /// Returns whether a fault has changed the properties of any link.
+    pub fn is_changed(&self) -> bool {
+        !self.changed.is_empty()
+    }
+
+    /// Changes the fates of all later messages.
+    pub fn rekey(&mut self, salt: u64) {
+        self.links.rekey(salt);
+    }
+
+    /// Updates `quiet`. Must be called whenever links are cut, changed or healed.
+    fn look_whether_quiet(&mut self) {
+        let plain = self.model.models.iter().all(LinkModel::is_plain) && !self.sizes_count;
+        self.quiet = plain && self.cuts.is_empty() && self.changed.is_empty() && self.draws.are_plain();
+    }
+
+    /// Returns whether a message on this link can only be lost or arrive once. If so, the caller can use
+    /// [`Network::send_quietly`], which is faster than [`Network::send`].
+    #[inline]
+    pub fn is_quiet(&self, from: NodeId, to: NodeId) -> bool {
+        self.quiet && from != to
+    }
+
+    /// Sends a message on a link for which [`Network::is_quiet`] returns `true`. Returns its number on the link and its
+    /// time of arrival, or `None` if it is lost.
+    #[inline(always)]
+    pub fn send_quietly(&mut self, now: Nanos, from: NodeId, to: NodeId) -> (u64, Option<Nanos>) {
+        self.traffic.sent += 1;
+        let model = self.model.link(from, to);
+        let (number, arrives) = self.links.fate_fast(from.index(), to.index(), now, model);
+        self.traffic.lost += u64::from(arrives.is_none());
+        (number, arrives)
+    }
+
+    /// Determines which changes affect the kind of the next message.
+    pub fn select(&mut self, message: &dyn std::fmt::Debug) {
+        for changed in self.changed.iter_mut().filter(|changed| !changed.kinds.is_empty()) {
+            let kind = kind_of_value(&message);
+            changed.is_selected =
+                changed.kinds.iter().any(|name| *name == kind || kind.split(':').any(|part| part == name));
+        }
+    }
+
+    /// Sends a message of `size` bytes. Returns its fate, and the summary of its fate for the trace.
+    #[inline(never)]
+    pub fn send(&mut self, now: Nanos, from: NodeId, to: NodeId, size: u64) -> (Fate, Sent) {
+        self.traffic.sent += 1;
+        if from == to {
+            // A message to the sender itself does not use the network.
+            let fate = self.links.fate(from.index(), to.index(), now, self.model.link(from, to), 0);
+            return (
+                Fate { arrives: Ok(now), copy_arrives: None, replayed: None, straggles: false, ..fate },
+                Sent::OnItsWay,
+            );
+        }
+        let cut = self.is_cut(from, to);
+        // On a cut link, other changes make no difference, so they are not marked as effective.
+        let mut fate = if cut || self.changed.is_empty() {
+            self.links.fate(from.index(), to.index(), now, self.model.link(from, to), size)
+        } else {
+            self.changed_fate(now, from, to, size)
+        };
+        if cut {
+            self.traffic.cut += 1;
+            return (Fate { arrives: Err(Gone::Lost), copy_arrives: None, replayed: None, ..fate }, Sent::Cut);
+        }
+        if !self.draws.are_plain() {
+            self.draws.fate(now, End::Node(from), End::Node(to), &mut fate);
+            self.look_whether_quiet();
+        }
+        let sent = self.count(&fate);
+        (fate, sent)
+    }
+
+    #[inline]
+    fn count(&mut self, fate: &Fate) -> Sent {
+        let traffic = &mut self.traffic;
+        match fate.arrives {
+            Err(Gone::Lost) => {
+                traffic.lost += 1;
+                Sent::Lost
+            }
+            Err(Gone::Corrupted) => {
+                traffic.corrupted += 1;
+                Sent::Corrupted
+            }
+            Err(Gone::Overflowed) => {
+                traffic.overflowed += 1;
+                Sent::Overflowed
+            }
+            Ok(_) if fate.copy_arrives.is_none() && fate.replayed.is_none() && !fate.straggles => Sent::OnItsWay,
+            Ok(_) => {
+                traffic.straggled += u64::from(fate.straggles);
+                traffic.replayed += u64::from(fate.replayed.is_some());
+                traffic.duplicated += u64::from(fate.copy_arrives.is_some());
+                match (fate.copy_arrives, fate.replayed) {
+                    (Some(_), _) => Sent::Twice,
+                    (None, Some(_)) => Sent::Again,
+                    (None, None) => Sent::HeldBack,
+                }
+            }
+        }
+    }
+
+    /// Determines the fate of a message on a link whose properties have changed. Marks a change as effective if the
+    /// message would have had a different fate without it.
+    #[cold]
+    fn changed_fate(&mut self, now: Nanos, from: NodeId, to: NodeId, size: u64) -> Fate {
+        let ends = (from.index(), to.index());
+        let base = self.model.link(from, to).clone();
+        let mut active = base.clone();
+        for changed in self.changed.iter().filter(|changed| changed.concerns(from, to)) {
+            active = active.with(&self.model.changes[changed.fault]);
+        }
+        for place in 0..self.changed.len() {
+            let changed = &self.changed[place];
+            if changed.effective || !changed.concerns(from, to) {
+                continue;
+            }
+            let mut without = base.clone();
+            for other in self.changed.iter().filter(|other| other.by != changed.by && other.concerns(from, to)) {
+                without = without.with(&self.model.changes[other.fault]);
+            }
+            if self.links.differs(ends, now, [&active, &without], size) {
+                self.effective.push(changed.by);
+                self.changed[place].effective = true;
+            }
+        }
+        self.links.fate(ends.0, ends.1, now, &active, size)
+    }
+
+    /// Returns whether a message cannot pass because the link is cut. Marks the partitions that cut it as effective.
+    #[inline]
+    pub fn is_cut(&mut self, from: NodeId, to: NodeId) -> bool {
+        if self.cuts.is_empty() { false } else { self.is_cut_by_any(from, to) }
+    }
+
+    #[cold]
+    fn is_cut_by_any(&mut self, from: NodeId, to: NodeId) -> bool {
+        let mut cut = false;
+        for place in 0..self.cuts.len() {
+            let active = &self.cuts[place];
+            if active.from.contains(&from) && active.to.contains(&to) {
+                cut = true;
+                if !active.effective {
+                    self.mark_effective(active.by);
+                }
+            }
+        }
+        cut
+    }
+
+    /// Marks an occurrence as effective. An occurrence is counted once, even if it consists of several cuts.
+    fn mark_effective(&mut self, by: usize) {
+        self.effective.push(by);
+        self.cuts.iter_mut().filter(|cut| cut.by == by).for_each(|cut| cut.effective = true);
+    }
+
+    pub fn cut(&mut self, cut: Cut) {
+        self.cuts.push(cut);
+        self.look_whether_quiet();
+    }
+
+    /// Returns whether the link is cut. Marks no fault as effective.
+    pub fn would_cut(&self, from: NodeId, to: NodeId) -> bool {
+        self.cuts.iter().any(|cut| cut.from.contains(&from) && cut.to.contains(&to))
+    }
+
+    /// Returns whether any link is cut.
+    #[inline]
+    pub fn cuts_any(&self) -> bool {
+        !self.cuts.is_empty()
+    }
+
+    /// Returns whether any link of this node is cut.
+    pub fn touches(&self, node: NodeId) -> bool {
+        self.cuts.iter().any(|cut| cut.from.contains(&node) || cut.to.contains(&node))
+    }
+
+    /// Heals links that occurrence `by` has cut with exactly these two sides. Returns the healed cuts.
+    pub fn heal_links(&mut self, by: usize, from: &[NodeId], to: &[NodeId]) -> Vec<Cut> {
+        let healed = self.cuts.extract_if(.., |cut| cut.by == by && cut.from == from && cut.to == to).collect();
+        self.look_whether_quiet();
+        healed
+    }
+
+    /// Heals all links that occurrence `by` has cut and returns the healed cuts. A link that another occurrence has
+    /// also cut stays cut.
+    pub fn heal(&mut self, by: usize) -> Vec<Cut> {
+        let healed = self.cuts.extract_if(.., |cut| cut.by == by).collect();
+        self.look_whether_quiet();
+        healed
+    }
+
+    /// Changes the properties of some directed links, or of all links.
+    pub fn change(
+        &mut self,
+        by: usize,
+        fault: usize,
+        sides: Option<Vec<(Vec<NodeId>, Vec<NodeId>)>>,
+        kinds: Vec<String>,
+    ) {
+        self.changed.push(Changed { by, fault, sides, kinds, is_selected: true, effective: false });
+        self.look_whether_quiet();
+    }
+
+    /// Reverts the changes that occurrence `by` has made.
+    pub fn unchange(&mut self, by: usize) {
+        self.changed.retain(|changed| changed.by != by);
+        self.look_whether_quiet();
+    }
+
+    /// Heals all links and stops all message loss. This is the global stabilization time of partial synchrony (Dwork,
+    /// Lynch & Stockmeyer 1988).
+    pub fn heal_all(&mut self) -> Vec<Cut> {
+        self.model.heal();
+        self.changed.clear();
+        let healed = std::mem::take(&mut self.cuts);
+        self.look_whether_quiet();
+        healed
+    }
+}

@@ -1,0 +1,50 @@
+//! Obligations: actions that nodes have started and must complete in time.
+
+use super::{IN_DUE_TIME, LivenessMonitor, Moment, StablePeriod};
+use splitbrain_core::node::{Nanos, NodeId};
+use splitbrain_core::spec::family::Obligation;
+
+impl LivenessMonitor {
+    /// Registers a new obligation, or that earlier obligations have been met.
+    pub fn obligation(&mut self, node: NodeId, obligation: Obligation, moment: Moment) {
+        match obligation {
+            Obligation::Made { number, what } => {
+                let known = self.obligations.iter().any(|(known, ..)| *known == number);
+                // The obligation may depend on any node, so all nodes must be free of faults. For example, the
+                // designated successor of a leader may have crashed.
+                let all = self.period.as_ref().is_some_and(StablePeriod::is_whole) && self.is_calm(moment);
+                // An obsolete obligation cannot be met any more, because another node has already moved on.
+                if all && !known && number >= self.met_before {
+                    self.obligations.push((number, format!("{node} {what}"), moment.now));
+                }
+            }
+            Obligation::MetBefore(number) => {
+                self.check_obligations(moment);
+                self.met_before = self.met_before.max(number);
+                self.obligations.retain(|(made, ..)| *made >= number);
+            }
+        }
+    }
+
+    /// Returns whether the disturbance has passed. Before that, another node may already be ahead of the leader, which
+    /// makes its obligations obsolete.
+    fn is_calm(&self, moment: Moment) -> bool {
+        let (Some(bounds), Some(period)) = (&self.bounds, &self.period) else { return false };
+        let calm_for = moment.now.saturating_sub(period.calm.max(self.leads_since));
+        self.leads.is_some() && calm_for.0 / 4 > bounds.due.0
+    }
+
+    /// Checks whether an obligation is overdue.
+    pub fn check_obligations(&mut self, moment: Moment) {
+        let Some(bounds) = self.bounds else { return };
+        let after_faults = self.period.as_ref().map_or(Nanos::ZERO, |period| moment.now.saturating_sub(period.since));
+        self.checked[IN_DUE_TIME] += if after_faults > bounds.due { self.obligations.len() as u64 } else { 0 };
+        let late = self.obligations.iter().find(|(.., made)| moment.now.saturating_sub(*made) > bounds.due);
+        if let (Some((_, what, made)), None) = (late, &self.found[IN_DUE_TIME]) {
+            let (made, now, due) = (made.rounded(), moment.now.rounded(), bounds.due.rounded());
+            let env = self.circumstances(moment);
+            let evidence = format!("{what} at {made}, but this was not complete at {now}, {env}; the limit is {due}");
+            self.find(IN_DUE_TIME, evidence, moment);
+        }
+    }
+}

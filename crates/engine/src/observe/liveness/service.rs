@@ -1,0 +1,118 @@
+//! The service for clients in a stable period: the waiting time of each client, the average waiting time, and whether
+//! any kind of operation never completes.
+
+use super::{
+    EVERY_KIND_SERVED, Ended, LivenessBounds, LivenessMonitor, Moment, PROGRESS, StablePeriod, THROUGHPUT, Unserved,
+    Wait,
+};
+use splitbrain_core::node::Nanos;
+
+/// A tolerance for the average waiting time: the limit includes this number of additional operations per client.
+const OPERATIONS_FREE: u64 = 4;
+
+impl LivenessBounds {
+    /// Returns the time that a client may lose on nodes that do not reply. It may have asked one of them before the
+    /// stable period, and it may ask each of them once more.
+    fn search(&self, period: &StablePeriod) -> Nanos {
+        self.attempt * (period.silent() + 1)
+    }
+}
+
+impl LivenessMonitor {
+    /// Returns the maximum waiting time of a client. If all nodes reply, a client that has completed an operation does
+    /// not need to search for a node again.
+    fn longest_allowed(&self, client: u32, bounds: &LivenessBounds, period: &StablePeriod) -> Nanos {
+        let searches = !self.served[client as usize] || !period.is_whole();
+        if searches { bounds.steady + bounds.search(period) } else { bounds.steady }
+    }
+
+    /// Returns the waiting time that came closest to its limit, and this limit. Returns `None` if no limit applied.
+    pub fn longest(&self) -> Option<(Nanos, Nanos)> {
+        Some(self.longest_wait).filter(|_| self.checked[PROGRESS] > 0)
+    }
+
+    /// Checks the time that a client has waited so far, or until its operation completed.
+    pub fn waits(&mut self, wait: Wait, moment: Moment) {
+        let (Some(bounds), Some(period), Some(serves)) = (&self.bounds, &self.period, self.serves_since(moment)) else {
+            return;
+        };
+        let (allowed, since) = (self.longest_allowed(wait.client, bounds, period), wait.since.max(serves));
+        let waits = moment.now.saturating_sub(since);
+        self.checked[PROGRESS] += u64::from(moment.now.saturating_sub(serves) > allowed);
+        let (longest, its_bound) = self.longest_wait;
+        let is_closer = u128::from(waits.0) * u128::from(its_bound.0) > u128::from(longest.0) * u128::from(allowed.0);
+        if is_closer || its_bound == Nanos::ZERO {
+            self.longest_wait = (waits, allowed);
+        }
+        if waits > allowed && self.found[PROGRESS].is_none() {
+            let client = wait.client + 1;
+            let (from, now) = (since.rounded(), moment.now.rounded());
+            let env = self.circumstances(moment);
+            let evidence = format!(
+                "c{client} completed no operation from {from} to {now}, {env}; the limit is {}",
+                allowed.rounded()
+            );
+            self.find(PROGRESS, evidence, moment);
+        }
+    }
+
+    /// Registers the end of an operation. For a completed operation, `since` is the start of the client's waiting time.
+    pub fn ended(&mut self, ended: Ended, since: Option<Nanos>, moment: Moment) {
+        let Some(serves) = self.serves_since(moment) else { return };
+        if let Some(since) = since {
+            self.waits(Wait { client: ended.client, since }, moment);
+            self.served[ended.client as usize] = true;
+            if since >= serves {
+                self.done += 1;
+                self.waited += moment.now.saturating_sub(since);
+                self.look_at_throughput(moment);
+            }
+        }
+        self.look_at_kind(ended, serves, moment);
+    }
+
+    fn look_at_throughput(&mut self, moment: Moment) {
+        let (Some(LivenessBounds { average: Some(average), .. }), Some(period)) = (self.bounds, &self.period) else {
+            return;
+        };
+        let clients = self.served.len() as u64;
+        let free = OPERATIONS_FREE * clients;
+        let search = self.bounds.map_or(Nanos::ZERO, |bounds| bounds.search(period)) * clients;
+        self.checked[THROUGHPUT] += u64::from(self.done > free);
+        if self.waited > average * (self.done + free) + search && self.found[THROUGHPUT].is_none() {
+            let (done, mean) = (self.done, Nanos(self.waited.0 / self.done).rounded());
+            let env = self.circumstances(moment);
+            let evidence = format!(
+                "the first {done} operations, until {}, took {mean} on average, {env}; the limit is {}",
+                moment.now.rounded(),
+                average.rounded()
+            );
+            self.find(THROUGHPUT, evidence, moment);
+        }
+    }
+
+    fn look_at_kind(&mut self, ended: Ended, serves: Nanos, moment: Moment) {
+        let (Some(bounds), Some(period)) = (&self.bounds, &self.period) else { return };
+        let each = bounds.steady + bounds.search(period) + self.deadline;
+        self.checked[EVERY_KIND_SERVED] += u64::from(moment.now.saturating_sub(serves) > each);
+        let unserved = &mut self.unserved[ended.kind];
+        if ended.done {
+            *unserved = Unserved::default();
+            return;
+        }
+        unserved.given_up += 1;
+        unserved.waited += moment.now.saturating_sub(ended.begun.max(serves));
+        let unserved = *unserved;
+        // All clients wait in parallel, and each operation can start a new waiting time.
+        if unserved.waited > each * self.served.len() as u64 && self.found[EVERY_KIND_SERVED].is_none() {
+            let evidence = format!(
+                "clients gave up {} operations `{}` and completed none until {}, {}",
+                unserved.given_up,
+                self.names[ended.kind],
+                moment.now.rounded(),
+                self.circumstances(moment)
+            );
+            self.find(EVERY_KIND_SERVED, evidence, moment);
+        }
+    }
+}

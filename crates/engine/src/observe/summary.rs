@@ -1,0 +1,263 @@
+//! The summary of a run. It has no type parameters, so reports, sweeps and expectations can read it for every protocol.
+
+use crate::network::state::Traffic;
+use crate::observe::checks::Violation;
+use crate::observe::coverage::Coverage;
+use crate::overrides::Draw;
+use serde::{Serialize, Serializer};
+use splitbrain_core::node::{BugCount, Nanos, NodeId};
+use splitbrain_core::spec::sometimes::Sometimes;
+use std::fmt;
+
+/// The ending of a run, before the scenario's expectations are checked.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Ending {
+    /// All checks passed, and the cluster settled in time after the faults.
+    Completed,
+    /// A check failed.
+    Violated(Violation),
+    /// The cluster did not settle in time. Contains the pending work and the state of each node.
+    Stalled(Vec<String>),
+    /// The run was aborted before its end. Contains the reason.
+    Undecided(String),
+    /// A line of the schedule was impossible. Contains the line and the reason.
+    Unplayable(Unplayable),
+}
+
+/// An impossible line of a schedule.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Unplayable {
+    /// The index of the line in the schedule, from 0.
+    pub place: usize,
+    /// The text of the line, and the reason why it was impossible.
+    pub why: String,
+}
+
+impl fmt::Display for Unplayable {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "line {} of the schedule, {}", self.place + 1, self.why)
+    }
+}
+
+impl Serialize for Unplayable {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.collect_str(self)
+    }
+}
+
+/// Counters for one declared fault.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+pub struct FaultCount {
+    /// The summary of the fault, as in reports.
+    pub fault: String,
+    /// The number of planned occurrences.
+    pub scheduled: u64,
+    /// The number of occurrences that took place.
+    pub applied: u64,
+    /// The number of occurrences that changed a delivery or a state.
+    pub effective: u64,
+    /// The number of occurrences that had to wait for a leader.
+    pub deferred: u64,
+    /// The number of runs that left the fault out, if only a share of the seeds has it.
+    pub absent: u64,
+    /// The number of disks that were not damaged because the maximum number of damaged disks had been reached.
+    pub withheld: u64,
+    /// Whether a run may pass without an occurrence, because the fault depends on chance or is one of many faults in a
+    /// plan.
+    #[serde(skip)]
+    pub may_be_missing: bool,
+}
+
+/// Records lost in crashes.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
+pub struct RecordsLost {
+    /// Records that were not synced yet.
+    pub unsynced: u64,
+    /// Records among these that were partly written.
+    pub torn: u64,
+    /// Records that the disk had falsely reported as synced.
+    pub claimed: u64,
+}
+
+/// Records that a node's disk lost after it had reported them as durable. No protocol can detect such a loss, so it may
+/// be the cause of any later violation.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+pub struct DiskLoss {
+    /// The node.
+    pub node: NodeId,
+    /// Records that never reached the disk, because its syncs were false.
+    pub claimed: u64,
+    /// Records that were unreadable when the node started, and all records after them.
+    pub corrupt: u64,
+}
+
+impl DiskLoss {
+    /// Describes the disks that lost records, as a part of the evidence. Returns `None` if no disk lost any.
+    pub fn sentence(losses: &[DiskLoss]) -> Option<String> {
+        let records = |n: u64| if n == 1 { "1 record".to_owned() } else { format!("{n} records") };
+        let claimed = losses.iter().filter(|loss| loss.claimed > 0).map(|loss| {
+            let (node, lost) = (loss.node, records(loss.claimed));
+            format!("the disk of {node} lost {lost} that it had reported as durable")
+        });
+        let corrupt = losses.iter().filter(|loss| loss.corrupt > 0).map(|loss| {
+            let (node, lost) = (loss.node, records(loss.corrupt));
+            format!("the disk of {node} lost {lost} to corruption")
+        });
+        let all: Vec<String> = claimed.chain(corrupt).collect();
+        (!all.is_empty()).then(|| format!("before that, {}", all.join(", and ")))
+    }
+}
+
+/// Operations during a fault under which none should complete.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
+pub struct Blocked {
+    /// Operations that began while the fault was active.
+    pub begun: u64,
+    /// Operations among these that completed while the fault was still active.
+    pub done: u64,
+    /// The longest time that one of these operations was open while the fault was active.
+    #[serde(skip)]
+    pub longest: Nanos,
+}
+
+/// Counters and times of the clients' operations.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+pub struct ClientCount {
+    /// Operations that began.
+    pub begun: u64,
+    /// Operations that completed.
+    pub done: u64,
+    /// Operations that completed before the faults ended and that need more than one node (`FamilySpec::PROVING`,
+    /// `FamilySpec::serves`). `None` in schedules, where the end of the faults is not defined.
+    #[serde(skip)]
+    pub proving: Option<u64>,
+    /// Completed operations that began after the faults, in the time that `run.after_faults` adds to the workload.
+    #[serde(skip)]
+    pub after_faults: u64,
+    /// Operations of an open workload that never began, because all clients were busy.
+    #[serde(skip)]
+    pub dropped: u64,
+    /// Operations for which every attempt was refused.
+    pub refused: u64,
+    /// Operations with an unknown outcome.
+    pub unknown: u64,
+    /// Attempts after the first one of each operation.
+    pub retries: u64,
+    /// Attempts that were redirected.
+    pub redirects: u64,
+    /// The durations of the completed operations, in ascending order.
+    #[serde(skip)]
+    pub latencies: Vec<Nanos>,
+    /// The start of each read with an unknown outcome. The history does not contain these reads.
+    #[serde(skip)]
+    pub unknown_reads: Vec<Nanos>,
+    /// The longest time in which operations were open but none completed, and its start. Covers only the time before
+    /// the faults ended.
+    #[serde(skip)]
+    pub longest_gap: (Nanos, Nanos),
+}
+
+impl ClientCount {
+    /// Returns a percentile of the durations of completed operations, by the nearest-rank method.
+    pub fn percentile(&self, percent: u64) -> Option<Nanos> {
+        let rank = (self.latencies.len() as u64 * percent).div_ceil(100).max(1);
+        self.latencies.get(rank as usize - 1).copied()
+    }
+}
+
+/// The times for which sites were in doubt, that is, had to wait for a decision by others.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct DoubtTimes {
+    /// The number of doubts that lasted until the end of the run.
+    pub lasting: u64,
+    /// The duration of each doubt, in ascending order. Unresolved doubts last until the end of the run.
+    pub times: Vec<Nanos>,
+}
+
+impl DoubtTimes {
+    /// Returns the shortest duration.
+    pub fn shortest(&self) -> Option<Nanos> {
+        self.times.first().copied()
+    }
+
+    /// Returns the median. For an even number of doubts, this is the lower of the two middle values.
+    pub fn median(&self) -> Option<Nanos> {
+        self.times.get(self.times.len().saturating_sub(1) / 2).copied()
+    }
+
+    /// Returns the longest duration.
+    pub fn longest(&self) -> Option<Nanos> {
+        self.times.last().copied()
+    }
+}
+
+/// The results of a run.
+#[derive(Clone, Debug)]
+pub struct Summary {
+    /// The ending of the run.
+    pub ending: Ending,
+    /// The digest: `d4:` and 32 hexadecimal digits.
+    pub digest: String,
+    /// The number of handler calls and applied faults.
+    pub steps: u64,
+    /// The number of impossible lines that a lenient run of a schedule has skipped.
+    pub skipped: u64,
+    /// The time of the last step.
+    pub time: Nanos,
+    /// The time that the cluster took to settle after the faults, and the limit for it. `None` if the run ended
+    /// earlier.
+    pub settled: Option<(Nanos, Nanos)>,
+    /// Counters for the messages between nodes.
+    pub traffic: Traffic,
+    /// The nodes that did not heal when the faults ended, with their faults.
+    pub outside: Vec<String>,
+    /// The records lost in crashes.
+    pub records_lost: RecordsLost,
+    /// The disks that lost records which they had reported as durable, ordered by node.
+    pub disk_losses: Vec<DiskLoss>,
+    /// The counters of each declared fault, in the scenario's order.
+    pub faults: Vec<FaultCount>,
+    /// The counters and times of the clients' operations.
+    pub clients: ClientCount,
+    /// The number of matches of each pattern that expectations refer to, in their order.
+    pub watched: Vec<u64>,
+    /// Whether each of these patterns was reached as soon as all nodes had started.
+    pub reached_at_start: Vec<bool>,
+    /// The planted bugs, and how often each one made a difference.
+    pub bugs: Vec<BugCount>,
+    /// Operations during a fault under which none should complete. `None` if the scenario declares no such fault.
+    pub blocked: Option<Blocked>,
+    /// The longest time without a leader before the faults ended, and its start. `None` in families without leaders.
+    pub leaderless: Option<(Nanos, Nanos)>,
+    /// The start and end of each time without a leader that ended before the faults did.
+    pub leaderless_spells: Vec<(Nanos, Nanos)>,
+    /// The number of times that the highest term rose between the first election and the end of the faults. `None` in
+    /// families without leaders.
+    pub term_bumps: Option<u64>,
+    /// The number of elections won by a different node than the one before, until the faults ended. `None` in families
+    /// without leaders.
+    pub leader_changes: Option<u64>,
+    /// The times for which sites were in doubt. `None` if there were none.
+    pub doubts: Option<DoubtTimes>,
+    /// The longest time that a client waited in a stable period, and the limit for it. `None` if no limit applied.
+    pub longest_wait_when_stable: Option<(Nanos, Nanos)>,
+    /// The first failure of each liveness check during the run. The scenario determines whether these are violations.
+    pub late: Vec<Violation>,
+    /// The kinds of facts in the family's order, and how often each was emitted.
+    pub reached: Vec<(&'static str, u64)>,
+    /// The situations that the run has reached.
+    pub covered: Coverage,
+    /// The assertions that must be true in some run.
+    pub sometimes: Sometimes,
+    /// The changed draws that were never made.
+    pub idle_changes: Vec<Draw>,
+    /// The enabled checks, and how often each was made.
+    pub checked: Vec<(&'static str, u64)>,
+    /// The checks that were left out because the protocol does not promise to pass them with its configuration.
+    pub not_guaranteed: Vec<&'static str>,
+    /// The consistency model that the run should violate, with the evidence if it does.
+    pub stronger: Option<(&'static str, Option<String>)>,
+    /// The numbers that the oracle has counted.
+    pub counted: Vec<(&'static str, u64)>,
+}

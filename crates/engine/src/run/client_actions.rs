@@ -1,0 +1,89 @@
+//! The actions of clients: sending requests now or later, starting operations, and timeouts.
+
+use crate::clients::timeouts::Expiry;
+use crate::clients::workload::{ClientAction, Clients};
+use crate::cluster::panics::Running;
+use crate::run::event::Event;
+use crate::run::queue::Key;
+use crate::run::timed::TimedRun;
+use splitbrain_core::node::{ClientId, Nanos, Node};
+use splitbrain_core::spec::family::FamilySpec;
+
+impl<N: Node<Family: FamilySpec>> TimedRun<'_, N> {
+    /// Calls a method of the clients. It may run code of the family, which draws operations and learns from replies.
+    pub fn of_clients<T>(&mut self, ask: impl FnOnce(&mut Clients<N::Family>) -> T) -> T {
+        self.cluster.running = Running::Family;
+        let answer = ask(&mut self.clients);
+        self.cluster.running = Running::Engine;
+        answer
+    }
+
+    /// Lets every client begin, or wait for the arrivals of an open workload.
+    pub fn start_clients(&mut self) {
+        for id in self.clients.ids() {
+            if !self.clients.put_back(id) {
+                self.perform(id, ClientAction::BeginAt(Nanos::ZERO));
+            }
+        }
+        self.await_arrival();
+    }
+
+    fn await_arrival(&mut self) {
+        if let Some(gap) = self.clients.next_arrival() {
+            self.transport.queue.push(self.cluster.now + gap, Event::Arrival);
+        }
+    }
+
+    pub fn on_arrival(&mut self) {
+        if let (Some(id), now) = (self.clients.take_idle(), self.cluster.now) {
+            let action = self.of_clients(|clients| clients.begin(id, now));
+            self.perform(id, action);
+        }
+        self.await_arrival();
+    }
+
+    /// Performs an action for a client.
+    pub fn perform(&mut self, id: ClientId, action: ClientAction) {
+        if let (Some(log), Some(recording)) = (&mut self.clients.log, &mut self.cluster.recording) {
+            for what in log.drain(..) {
+                recording.add(self.cluster.now, self.cluster.steps, None, what);
+            }
+        }
+        match action {
+            ClientAction::Rest => {}
+            ClientAction::BeginAt(at) => {
+                self.transport.queue.push(at, Event::Begin { client: id });
+            }
+            ClientAction::AskAt(at) => {
+                if let Some((request, _, attempt)) = self.clients.attempt(id) {
+                    self.transport.queue.push(at, Event::Wake { request, attempt });
+                }
+            }
+            ClientAction::Ask(node) => {
+                let now = self.cluster.now;
+                let Some((request, op, attempt)) = self.clients.attempt(id) else { return };
+                if !self.transport.ask(now, node, request, op) {
+                    self.note(|| format!("attempt {attempt} of {request} is lost on its way to {node}"));
+                }
+                let (at, sequence) = (now + self.clients.timeout(), self.transport.queue.next_sequence());
+                if self.clients.timeouts[id.index()].set(request, attempt, at, sequence) {
+                    self.transport.queue.push_as(at, sequence, Event::RequestTimeout { client: id });
+                }
+            }
+        }
+    }
+
+    /// Handles the timeout event of a client, unless the timeout was set again in the meantime.
+    pub fn on_timeout_event(&mut self, client: ClientId, key: Key) {
+        match self.clients.timeouts[client.index()].due(key.time(), key.sequence()) {
+            Expiry::Later(at, sequence) => {
+                self.transport.queue.push_as(at, sequence, Event::RequestTimeout { client });
+            }
+            Expiry::For(request, attempt) => {
+                let action = self.of_clients(|clients| clients.timed_out(request, attempt, key.time()));
+                self.note_ended();
+                self.perform(client, action);
+            }
+        }
+    }
+}

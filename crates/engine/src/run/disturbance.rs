@@ -1,0 +1,186 @@
+//! Detection of stable periods: times in which no fault disturbs a sufficient part of the cluster.
+
+use crate::network::state::Network;
+use crate::observe::liveness::{Moment, StablePeriod};
+use crate::run::event::Event;
+use crate::run::timed::TimedRun;
+use splitbrain_core::node::{Node, NodeId};
+use splitbrain_core::spec::family::FamilySpec;
+
+/// The maximum number of nodes for which stable periods are detected while links are cut. The search would take too
+/// long in larger clusters.
+const NODES_MAX: usize = 64;
+
+impl<N: Node<Family: FamilySpec>> TimedRun<'_, N> {
+    /// Returns the time and the circumstances for a liveness check.
+    pub fn moment(&self) -> Moment {
+        Moment { now: self.cluster.now, step: self.cluster.steps, led: self.transport.led() }
+    }
+
+    /// Handles an event that starts, changes or ends a fault.
+    pub fn disturb(&mut self, event: Event<N>) {
+        self.transport.disturbed = true;
+        match event {
+            Event::Ahead { planned } => {
+                self.queue_next_fault();
+                self.inject(planned);
+            }
+            Event::Fault { planned } => self.inject(planned),
+            Event::Strobe { planned } => self.strobe(planned),
+            Event::Swizzle { planned, node, gone } if !self.is_settling() => self.swizzled(planned, node, gone),
+            Event::End { planned } if !self.is_settling() => self.end(planned),
+            Event::Restart { node, boot, crash } if !self.is_settling() && boot == self.cluster.boot(node) => {
+                self.restart(node, crash.map(|crash| *crash));
+            }
+            // After the end of the faults, the remaining faults belong to nodes that do not heal.
+            Event::Swizzle { .. } | Event::End { .. } | Event::Restart { .. } => {}
+            // Not a fault.
+            Event::Deliver { .. }
+            | Event::Timer { .. }
+            | Event::Synced { .. }
+            | Event::Request { .. }
+            | Event::Answer { .. }
+            | Event::RequestTimeout { .. }
+            | Event::Wake { .. }
+            | Event::Begin { .. }
+            | Event::Arrival
+            | Event::PollInbox { .. } => {}
+        }
+    }
+
+    /// Ends the current stable period after a change of a fault, and starts a new one if possible.
+    #[cold]
+    pub fn review_stability(&mut self) {
+        self.transport.disturbed = false;
+        if !self.is_held_to_bounds() {
+            return;
+        }
+        self.end_stable_period();
+        let now = self.cluster.now;
+        let suffice = |nodes: &Vec<bool>| N::Family::suffice(self.cluster.judge.oracle(), nodes);
+        let conditions = if self.transport.network.is_changed() { Vec::new() } else { self.conditions() };
+        let network = &self.transport.network;
+        let undisturbed = undisturbed_group(&conditions, network, self.setup.deaf_are_harmless).filter(suffice);
+        let around = || self.moment().led.filter(|_| self.setup.keeps_connected_leaders).map(|(leader, _)| leader);
+        let (liveness, only_leader) = match undisturbed {
+            None => (around().and_then(|leader| group_around(leader, &conditions, network)).filter(suffice), true),
+            group => (group, false),
+        };
+        let period = liveness.map(|nodes| {
+            let backlog = self.cluster.judge.backlog(&nodes);
+            let calm = now.max(self.transport.delays_until);
+            let ready = self.transport.liveness.ready(calm, backlog.missing, backlog.unseen);
+            StablePeriod { since: now, calm, ready, nodes, only_leader }
+        });
+        self.transport.liveness.begin(period, self.moment());
+    }
+
+    /// Returns whether the liveness limits apply. They do until the clients receive their last operation.
+    #[inline]
+    fn is_held_to_bounds(&self) -> bool {
+        self.transport.liveness.is_on() && !self.clients.are_settling()
+    }
+
+    /// Makes the pending checks at the end of a stable period. If the membership has changed so that the fault-free
+    /// nodes are no longer sufficient, it makes none.
+    pub fn end_stable_period(&mut self) {
+        let moment = self.moment();
+        if !self.still_suffices() {
+            return self.transport.liveness.begin(None, moment);
+        }
+        self.transport.liveness.end(self.clients.waits(), moment);
+    }
+
+    fn still_suffices(&self) -> bool {
+        let suffice = |nodes: &Vec<bool>| N::Family::suffice(self.cluster.judge.oracle(), nodes);
+        self.transport.liveness.nodes().is_some_and(suffice)
+    }
+
+    /// Passes the end of a client's operation to the liveness checks.
+    #[inline]
+    pub fn note_ended(&mut self) {
+        let Some((ended, since)) = self.clients.ended.take() else { return };
+        if !self.is_held_to_bounds() {
+            return;
+        }
+        let (moment, finds) = (self.moment(), self.transport.liveness.finds());
+        self.transport.liveness.ended(ended, since, moment);
+        // This check is expensive, so it runs only after a failure.
+        if self.transport.liveness.finds() > finds && !self.still_suffices() {
+            self.transport.liveness.take_back(finds);
+            self.transport.liveness.begin(None, moment);
+        }
+    }
+
+    /// Returns the condition of each node.
+    fn conditions(&self) -> Vec<Condition> {
+        let well = |id: NodeId| {
+            let held = self.transport.holds.touches(id);
+            let clock = self.transport.clocks[id.index()].clock;
+            // After the faults, a clock may still be ahead or behind, but it runs at the true speed.
+            let is_right = clock.is_true() || (self.survivors.is_some() && clock.ppm() == 0);
+            let sound = self.transport.active_faults.of(id).next().is_none() && is_right;
+            self.cluster.is_up(id) && self.cluster.slots[id.index()].crash_point.is_none() && !held && sound
+        };
+        NodeId::all(self.setup.nodes).map(|id| Condition { up: self.cluster.is_up(id), well: well(id) }).collect()
+    }
+
+    /// Makes the pending checks when the faults end, or at the end of the stable period after them.
+    pub fn close_stable_period(&mut self) {
+        self.end_stable_period();
+        self.transport.liveness.begin(None, self.moment());
+    }
+}
+
+/// The condition of a node, apart from its links.
+struct Condition {
+    up: bool,
+    /// Whether it is up and no fault affects it.
+    well: bool,
+}
+
+/// Returns the largest group of connected nodes that are well and cut off from every other node that is up. If deaf
+/// nodes are harmless, the others may still send messages to the group.
+///
+/// Returns `None` if there is no such group. `nodes` is empty if links are changed, which may affect any node.
+fn undisturbed_group(nodes: &[Condition], network: &Network, deaf_are_harmless: bool) -> Option<Vec<bool>> {
+    if nodes.is_empty() {
+        return None;
+    }
+    let well: Vec<bool> = nodes.iter().map(|node| node.well).collect();
+    if !network.cuts_any() {
+        let silent = nodes.iter().all(|node| node.well || !node.up);
+        return silent.then_some(well);
+    }
+    if well.len() > NODES_MAX {
+        return None;
+    }
+    let all = || NodeId::all(nodes.len() as u32);
+    let cut = |from: NodeId, to: NodeId| network.would_cut(from, to);
+    let connected = |id: NodeId| -> Vec<bool> {
+        all().map(|other| well[other.index()] && !cut(id, other) && !cut(other, id)).collect()
+    };
+    let closed = |group: &Vec<bool>| {
+        let is_in = |id: &NodeId| group[id.index()];
+        let met = all().filter(is_in).all(|one| all().filter(is_in).all(|other| !cut(one, other)));
+        let mut outside = all().filter(|id| !is_in(id) && nodes[id.index()].up);
+        met && outside.all(|out| all().filter(is_in).all(|one| (deaf_are_harmless || cut(out, one)) && cut(one, out)))
+    };
+    let groups = all().filter(|id| well[id.index()]).map(connected);
+    groups.filter(closed).max_by_key(|group| group.iter().filter(|is_in| **is_in).count())
+}
+
+/// Returns nodes that are well and all connected to each other and to the leader. The other nodes may have any links.
+fn group_around(leader: NodeId, nodes: &[Condition], network: &Network) -> Option<Vec<bool>> {
+    let is_well = |id: NodeId| nodes.get(id.index()).is_some_and(|node| node.well);
+    if !is_well(leader) || nodes.len() > NODES_MAX {
+        return None;
+    }
+    let mut group = vec![leader];
+    for id in NodeId::all(nodes.len() as u32).filter(|id| *id != leader && is_well(*id)) {
+        if group.iter().all(|member| !network.would_cut(id, *member) && !network.would_cut(*member, id)) {
+            group.push(id);
+        }
+    }
+    Some(NodeId::all(nodes.len() as u32).map(|id| group.contains(&id)).collect())
+}

@@ -1,0 +1,98 @@
+//! The events of a timed run.
+
+use crate::faults::crash_point::CrashPoint;
+use crate::faults::plan::{Remains, Window};
+use splitbrain_core::node::{ClientId, Node, NodeId, Op, Outcome, Reply, RequestId};
+
+/// An event in the queue.
+pub(crate) enum Event<N: Node> {
+    Deliver {
+        from: NodeId,
+        to: NodeId,
+        number: u64,
+        message: N::Message,
+    },
+    Timer {
+        node: NodeId,
+        timer: N::Timer,
+    },
+    Synced {
+        node: NodeId,
+        upto: u64,
+        boot: u32,
+    },
+    /// A client's request arrives at a node.
+    Request {
+        node: NodeId,
+        request: RequestId,
+        op: Op<N>,
+    },
+    /// A reply arrives at its client.
+    Answer {
+        from: NodeId,
+        request: RequestId,
+        /// The number of the reply among all replies from this node to this client, from 1.
+        number: u64,
+        outcome: Outcome<Reply<N>>,
+    },
+    /// A client's request times out, unless the timeout was set again in the meantime.
+    RequestTimeout {
+        client: ClientId,
+    },
+    /// A client retries its operation after a pause.
+    Wake {
+        request: RequestId,
+        attempt: u32,
+    },
+    /// A client begins its next operation.
+    Begin {
+        client: ClientId,
+    },
+    /// An operation of an open workload arrives.
+    Arrival,
+    /// The next fault that was planned before the run starts. `planned` is its index in the plan.
+    Ahead {
+        planned: usize,
+    },
+    /// A planned fault starts.
+    Fault {
+        planned: usize,
+    },
+    /// A node of a swizzle is isolated or reconnected.
+    Swizzle {
+        planned: usize,
+        node: NodeId,
+        gone: bool,
+    },
+    /// A clock that jumps back and forth makes its next jump.
+    Strobe {
+        planned: usize,
+    },
+    /// A fault ends.
+    End {
+        planned: usize,
+    },
+    /// A node that was paused, or is slow, handles the next event in its inbox.
+    PollInbox {
+        node: NodeId,
+    },
+    /// A crashed node starts again.
+    Restart {
+        node: NodeId,
+        boot: u32,
+        /// The crash that the node has suffered, if a second one follows. Boxed, because it is rare and large.
+        crash: Option<Box<PendingCrash>>,
+    },
+}
+
+/// A crash that a node will suffer or has suffered.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct PendingCrash {
+    /// The index of the occurrence.
+    pub by: usize,
+    pub length: Window,
+    pub inside: Option<CrashPoint>,
+    /// The point after the restart at which the node crashes again.
+    pub again: Option<CrashPoint>,
+    pub remains: Remains,
+}

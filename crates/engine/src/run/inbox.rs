@@ -1,0 +1,165 @@
+//! Inboxes of paused and slow nodes, in which events wait.
+//!
+//! A paused node handles nothing until it resumes. A slow node handles one event at a time, and each takes a while. In
+//! both cases, the node sees the same events in the same order, only later.
+
+use crate::run::event::Event;
+use crate::run::queue::Key;
+use crate::run::timed::TimedRun;
+use splitbrain_core::node::{Nanos, Node, NodeId, Purpose, Stream};
+use splitbrain_core::spec::family::FamilySpec;
+use std::collections::VecDeque;
+
+/// The inboxes of all nodes.
+pub(crate) struct Inboxes<N: Node> {
+    nodes: Vec<Inbox<N>>,
+    /// The number of nodes that have waiting events or are still busy.
+    occupied: usize,
+}
+
+struct Inbox<N: Node> {
+    waiting: VecDeque<(Key, Event<N>)>,
+    /// The time until which a slow node is busy.
+    busy_until: Nanos,
+    /// Whether an event is queued that makes the node handle its inbox.
+    poll_scheduled: bool,
+    step_times: Stream,
+}
+
+impl<N: Node> Inbox<N> {
+    fn is_occupied(&self, now: Nanos) -> bool {
+        !self.waiting.is_empty() || self.busy_until > now
+    }
+}
+
+impl<N: Node> Inboxes<N> {
+    pub fn new(nodes: u32, seed: u64) -> Self {
+        let inbox = |node| Inbox {
+            waiting: VecDeque::new(),
+            busy_until: Nanos::ZERO,
+            poll_scheduled: false,
+            step_times: Stream::new(seed, Purpose::Pace, u64::from(node)),
+        };
+        Inboxes { nodes: (0..nodes).map(inbox).collect(), occupied: 0 }
+    }
+
+    /// Changes the times that slow nodes take from now on.
+    pub fn rekey(&mut self, salt: u64) {
+        self.nodes.iter_mut().for_each(|inbox| inbox.step_times.rekey(salt));
+    }
+
+    /// Returns the number of waiting events.
+    pub fn waiting(&self) -> usize {
+        if self.occupied == 0 { 0 } else { self.nodes.iter().map(|inbox| inbox.waiting.len()).sum() }
+    }
+
+    /// Removes and returns all waiting events.
+    pub fn take_all(&mut self) -> impl Iterator<Item = Event<N>> + use<N> {
+        std::mem::take(&mut self.nodes).into_iter().flat_map(|inbox| inbox.waiting).map(|(_, event)| event)
+    }
+
+    fn count_occupied(&mut self, now: Nanos) {
+        self.occupied = self.nodes.iter().filter(|inbox| inbox.is_occupied(now)).count();
+    }
+}
+
+impl<N: Node<Family: FamilySpec>> TimedRun<'_, N> {
+    /// Returns whether no node has an active fault or is busy, so that events can be handled immediately.
+    #[inline]
+    pub fn all_idle(&self) -> bool {
+        self.inboxes.occupied == 0 && self.transport.active_faults.is_empty()
+    }
+
+    /// Handles an event, or puts it into the inbox of a paused or busy node.
+    #[cold]
+    pub fn handle_or_enqueue(&mut self, key: Key, event: Event<N>) {
+        let Some(node) = self.receiver(&event) else { return self.take_place(key, event) };
+        let now = self.cluster.now;
+        if let Event::Timer { timer, .. } = &event
+            && !self.transport.is_due(node, *timer, key, now)
+        {
+            // The node has set the timer to a later time, so its event must not take this place in the inbox.
+            return self.take_place(key, event);
+        }
+        let paused = self.transport.active_faults.paused(node);
+        let inbox = &mut self.inboxes.nodes[node.index()];
+        if paused.is_none() && !inbox.is_occupied(now) {
+            self.take_place(key, event);
+            return self.work(node);
+        }
+        inbox.waiting.push_back((key, event));
+        if let Some(by) = paused.or(self.transport.active_faults.slow(node).map(|(by, _)| by)) {
+            self.transport.effective.push(by);
+        }
+        self.schedule_poll(node);
+        self.inboxes.count_occupied(now);
+    }
+
+    /// Returns the node that must handle an event. Returns `None` if the event does not need a running node.
+    fn receiver(&self, event: &Event<N>) -> Option<NodeId> {
+        let node = match event {
+            Event::Deliver { from, to, .. } => {
+                // A message on a cut or held link cannot arrive, so it does not wait in the inbox.
+                let lost =
+                    self.transport.network.would_cut(*from, *to) || self.transport.holds.holder(*from, *to).is_some();
+                (!lost).then_some(*to)?
+            }
+            Event::Timer { node, .. } | Event::Request { node, .. } | Event::Synced { node, .. } => *node,
+            Event::Answer { .. }
+            | Event::RequestTimeout { .. }
+            | Event::Wake { .. }
+            | Event::Begin { .. }
+            | Event::Arrival
+            | Event::Ahead { .. }
+            | Event::Fault { .. }
+            | Event::Swizzle { .. }
+            | Event::Strobe { .. }
+            | Event::End { .. }
+            | Event::PollInbox { .. }
+            | Event::Restart { .. } => return None,
+        };
+        self.cluster.is_up(node).then_some(node)
+    }
+
+    /// Marks a slow node as busy after it has handled an event.
+    fn work(&mut self, node: NodeId) {
+        let now = self.cluster.now;
+        if let Some((_, takes)) = self.transport.active_faults.slow(node) {
+            let inbox = &mut self.inboxes.nodes[node.index()];
+            inbox.busy_until = now + inbox.step_times.within(takes);
+        }
+        self.inboxes.count_occupied(now);
+    }
+
+    /// Queues an event that makes a running node handle its inbox as soon as it is free.
+    fn schedule_poll(&mut self, node: NodeId) {
+        let paused = self.transport.active_faults.paused(node).is_some() && self.cluster.is_up(node);
+        let inbox = &mut self.inboxes.nodes[node.index()];
+        if !paused && !inbox.poll_scheduled && !inbox.waiting.is_empty() {
+            inbox.poll_scheduled = true;
+            self.transport.queue.push(self.cluster.now.max(inbox.busy_until), Event::PollInbox { node });
+        }
+    }
+
+    /// Handles the event that has waited longest.
+    pub fn poll_inbox(&mut self, node: NodeId) {
+        self.inboxes.nodes[node.index()].poll_scheduled = false;
+        if self.transport.active_faults.paused(node).is_none() || !self.cluster.is_up(node) {
+            if let Some((key, event)) = self.inboxes.nodes[node.index()].waiting.pop_front() {
+                self.take_place(key, event);
+            }
+            self.work(node);
+            self.schedule_poll(node);
+        }
+        self.inboxes.count_occupied(self.cluster.now);
+    }
+
+    /// Continues with the inbox of a node that has resumed or crashed. Events for a crashed node are lost.
+    pub fn on_resumed(&mut self, node: NodeId) {
+        if !self.cluster.is_up(node) {
+            self.inboxes.nodes[node.index()].busy_until = self.cluster.now;
+        }
+        self.schedule_poll(node);
+        self.inboxes.count_occupied(self.cluster.now);
+    }
+}

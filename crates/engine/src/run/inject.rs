@@ -1,0 +1,357 @@
+//! Injects planned faults, ends them, and counts which of them had an effect.
+
+use crate::cluster::clocks::Wrong;
+use crate::faults::active::ActiveFault;
+use crate::faults::declared::{Clock, ClockChange, Fault};
+use crate::faults::frozen::frozen;
+use crate::faults::plan::{Action, Links, NodeFault, Planned, Whom, Window, links_around};
+use crate::network::state::Cut;
+use crate::observe::summary::FaultCount;
+use crate::run::event::{Event, PendingCrash};
+use crate::run::timed::TimedRun;
+use splitbrain_core::node::{Nanos, Node, NodeId, below};
+use splitbrain_core::spec::family::FamilySpec;
+
+impl<N: Node<Family: FamilySpec>> TimedRun<'_, N> {
+    /// Injects a planned fault, or defers it until there is a leader.
+    #[cold]
+    pub fn inject(&mut self, planned: usize) {
+        let Planned { fault, length, action, emitter, .. } = self.plan[planned].clone();
+        let nodes = match self.resolve(&action, emitter) {
+            Some(nodes) => nodes,
+            None => {
+                self.faults[fault].deferred += 1;
+                return self.transport.awaiting_leader.push(planned);
+            }
+        };
+        self.faults[fault].applied += 1;
+        if let Some(recording) = &mut self.cluster.recording {
+            let (planned, count) = (&self.plan[planned], self.setup.nodes);
+            recording.faults.extend(frozen(&self.setup.faults[fault], planned, &nodes, self.cluster.now, count));
+        }
+        if length == Window::Forever {
+            nodes.iter().for_each(|node| self.gone[node.index()] = true);
+        }
+        self.note_injection(fault, &action, &nodes, true);
+        self.blocks_from_now(planned, &nodes);
+        match action {
+            Action::Crash { inside, again, remains, .. } => {
+                for node in nodes {
+                    self.crash_target(node, PendingCrash { by: planned, length, inside, again, remains });
+                }
+                return;
+            }
+            Action::Node(_, node_fault) => self.begin_node_faults(planned, &nodes, node_fault),
+            Action::Corrupt(_, word) => self.corrupt_disks(planned, &nodes, word),
+            Action::Cut(links) => self.cut(planned, links, &nodes),
+            Action::Hold(links) => self.hold(planned, links, &nodes),
+            Action::Degrade(links) => self.degrade(planned, links, &nodes),
+        }
+        if let Window::For(length) = length {
+            self.transport.queue.push(self.cluster.now + length, Event::End { planned });
+        }
+    }
+
+    /// Returns the nodes that an occurrence affects, or `None` if it must wait for a leader.
+    fn resolve(&self, action: &Action, emitter: Option<NodeId>) -> Option<Vec<NodeId>> {
+        let whom = match action {
+            Action::Crash { whom, .. }
+            | Action::Node(whom, _)
+            | Action::Corrupt(whom, _)
+            | Action::Cut(Links::Of { whom, .. })
+            | Action::Hold(Links::Of { whom, .. })
+            | Action::Degrade(Some(Links::Of { whom, .. })) => whom,
+            Action::Cut(_) | Action::Hold(_) | Action::Degrade(_) => return Some(Vec::new()),
+        };
+        match whom {
+            Whom::Nodes(nodes) => Some(nodes.clone()),
+            Whom::Leader => self.transport.leader().map(|leader| vec![leader]),
+            Whom::LeaderOf(group) => self.transport.group_leaders.of(*group).map(|leader| vec![leader]),
+            Whom::Emitter => Some(emitter.into_iter().collect()),
+            Whom::Follower(order) => {
+                let leader = self.transport.leader()?;
+                Some(order.iter().copied().find(|node| *node != leader).into_iter().collect())
+            }
+        }
+    }
+
+    fn crash_target(&mut self, node: NodeId, crash: PendingCrash) {
+        // A node that is down or already about to crash is left alone.
+        if !self.cluster.is_up(node) || self.transport.pending_crashes[node.index()].is_some() {
+            return;
+        }
+        self.transport.pending_crashes[node.index()] = Some(crash);
+        match crash.inside {
+            Some(crash_point) => self.cluster.crash_point(node, crash_point, crash.remains),
+            None => {
+                self.cluster.crash(node, crash.remains, &mut self.transport);
+            }
+        }
+    }
+
+    /// Restarts a crashed node, and arms the second crash if the fault declares one.
+    pub fn restart(&mut self, node: NodeId, crash: Option<PendingCrash>) {
+        if self.cluster.is_up(node) || self.cluster.slots[node.index()].halted {
+            return;
+        }
+        if let Some(PendingCrash { again: Some(crash_point), remains, .. }) = crash {
+            self.transport.pending_crashes[node.index()] = crash.map(|crash| PendingCrash { again: None, ..crash });
+            self.cluster.crash_point(node, crash_point, remains);
+        }
+        self.start(node);
+    }
+
+    /// Starts a node. If it finds a corrupted record, the faults that caused it had an effect.
+    pub fn start(&mut self, node: NodeId) {
+        let corrupted = self.cluster.slots[node.index()].disk.find_corruption().is_some();
+        self.cluster.start(node, &mut self.transport);
+        self.blocks_until_started(node);
+        if corrupted {
+            self.transport.effective.append(&mut self.corrupted[node.index()]);
+        }
+    }
+
+    /// Handles the crash of a node. It ends the node's pauses, and events in its inbox are lost.
+    pub fn on_node_crashed(&mut self, node: NodeId) {
+        self.transport.active_faults.wake(node);
+        self.on_resumed(node);
+        self.review_blockade();
+    }
+
+    /// Begins a fault at each of the nodes.
+    fn begin_node_faults(&mut self, by: usize, nodes: &[NodeId], node_fault: NodeFault) {
+        for node in nodes {
+            if node_fault == NodeFault::Lies && !self.may_lose(self.plan[by].fault, *node) {
+                continue;
+            }
+            self.transport.active_faults.add(by, *node, node_fault);
+            match node_fault {
+                NodeFault::Paused | NodeFault::Slow(_) | NodeFault::Stalled | NodeFault::SlowSync(_) => {}
+                NodeFault::Full => self.cluster.slots[node.index()].disk.is_full = true,
+                NodeFault::Lies => self.cluster.slots[node.index()].disk.lies = true,
+                NodeFault::Offset(amount) | NodeFault::Jumped(amount) | NodeFault::Strobes { by: amount, .. } => {
+                    self.touch_clock(*node, by, |wrong, now| wrong.shift(now, amount));
+                }
+                NodeFault::Drifts(ppm) => self.touch_clock(*node, by, |wrong, now| wrong.drift(now, ppm)),
+                NodeFault::Frozen => self.touch_clock(*node, by, |wrong, now| wrong.freeze(now, true)),
+            }
+        }
+        if let Some(period) = self.strobe_period(by) {
+            self.transport.queue.push(self.cluster.now + period, Event::Strobe { planned: by });
+        }
+    }
+
+    /// Corrupts a record on each of the disks.
+    fn corrupt_disks(&mut self, by: usize, nodes: &[NodeId], word: u64) {
+        for node in nodes {
+            if !self.may_lose(self.plan[by].fault, *node) {
+                continue;
+            }
+            let records = self.cluster.slots[node.index()].disk.records();
+            if records > 0 {
+                self.cluster.corrupt(*node, below(word, records) + 1);
+                self.corrupted[node.index()].push(by);
+            }
+        }
+    }
+
+    /// Returns whether another disk may lose synced records. The disk budget limits the number of such disks.
+    fn may_lose(&mut self, fault: usize, node: NodeId) -> bool {
+        let hit = self.lossy_disks.iter().filter(|hit| **hit).count() as u32;
+        let allowed = self.lossy_disks[node.index()] || hit < self.setup.disk_budget;
+        if allowed {
+            self.lossy_disks[node.index()] = true;
+        } else {
+            self.faults[fault].withheld += 1;
+            self.cluster.note_fault(Some(node), || "skipped: the limit of damaged disks is reached".to_owned());
+        }
+        allowed
+    }
+
+    /// Returns the time between two jumps of a clock that jumps back and forth. Returns `None` for other faults.
+    fn strobe_period(&self, by: usize) -> Option<Nanos> {
+        match &self.setup.faults[self.plan[by].fault] {
+            Fault::Clock(Clock { change: ClockChange::Strobe(strobe), .. }) => Some(strobe.period),
+            _ => None,
+        }
+    }
+
+    /// Makes clocks that jump back and forth jump once.
+    pub fn strobe(&mut self, by: usize) {
+        let Some(period) = self.strobe_period(by) else { return };
+        let mut goes_on = false;
+        for node in NodeId::all(self.setup.nodes) {
+            if let Some(amount) = self.transport.active_faults.turn(by, node) {
+                goes_on = true;
+                self.touch_clock(node, by, |wrong, now| wrong.shift(now, amount));
+            }
+        }
+        if goes_on {
+            self.transport.queue.push(self.cluster.now + period, Event::Strobe { planned: by });
+        }
+    }
+
+    fn touch_clock(&mut self, node: NodeId, by: usize, touch: impl FnOnce(&mut Wrong, Nanos)) {
+        let now = self.cluster.now;
+        let read_before = self.transport.clocks[node.index()].clock.read(now);
+        touch(&mut self.transport.clocks[node.index()], now);
+        let reads = self.transport.clocks[node.index()].clock.read(now);
+        self.transport.note_clock_change(now, read_before, reads);
+        self.cluster.clock_put(node, self.transport.clocks[node.index()].clock);
+        if self.transport.retime(node, now) {
+            self.transport.effective.push(by);
+        }
+    }
+
+    fn cut(&mut self, by: usize, links: Links, nodes: &[NodeId]) {
+        if let Links::Swizzled(windows) = &links {
+            return self.swizzle(by, windows);
+        }
+        for (from, to) in links.ends(self.setup.nodes, nodes) {
+            self.cluster.links(false, &from, &to);
+            self.transport.network.cut(Cut { by, from, to, effective: false });
+        }
+    }
+
+    fn hold(&mut self, by: usize, links: Links, nodes: &[NodeId]) {
+        if let Links::Swizzled(windows) = &links {
+            return self.swizzle(by, windows);
+        }
+        for (from, to) in links.ends(self.setup.nodes, nodes) {
+            self.transport.holds.hold(Cut { by, from, to, effective: false });
+        }
+    }
+
+    fn degrade(&mut self, by: usize, links: Option<Links>, nodes: &[NodeId]) {
+        let sides = links.map(|links| links.ends(self.setup.nodes, nodes));
+        let fault = self.plan[by].fault;
+        let kinds =
+            if let Fault::Degrade(degrade) = &self.setup.faults[fault] { degrade.messages.clone() } else { Vec::new() };
+        self.transport.network.change(by, fault, sides, kinds);
+    }
+
+    fn swizzle(&mut self, planned: usize, windows: &[(NodeId, Nanos, Nanos)]) {
+        for (node, gone, back) in windows {
+            let now = self.cluster.now;
+            self.transport.queue.push(now + *gone, Event::Swizzle { planned, node: *node, gone: true });
+            self.transport.queue.push(now + *back, Event::Swizzle { planned, node: *node, gone: false });
+        }
+    }
+
+    /// Isolates or reconnects one node of a swizzle.
+    pub fn swizzled(&mut self, by: usize, node: NodeId, gone: bool) {
+        let cuts = matches!(self.plan[by].action, Action::Cut(_));
+        for (from, to) in links_around(self.setup.nodes, &[node], true, true) {
+            match (cuts, gone) {
+                (true, true) => {
+                    self.cluster.links(false, &from, &to);
+                    self.transport.network.cut(Cut { by, from, to, effective: false });
+                }
+                (true, false) => {
+                    let healed = self.transport.network.heal_links(by, &from, &to);
+                    self.on_healed_links(healed);
+                }
+                (false, true) => self.transport.holds.hold(Cut { by, from, to, effective: false }),
+                (false, false) => {
+                    let released = self.transport.holds.release(by, |link| link.from == from && link.to == to);
+                    self.transport.redeliver(self.cluster.now, released);
+                }
+            }
+        }
+    }
+
+    /// Ends an occurrence.
+    pub fn end(&mut self, planned: usize) {
+        let Planned { fault, action, .. } = self.plan[planned].clone();
+        self.blocks_no_more(planned);
+        let healed = self.transport.network.heal(planned);
+        self.on_healed_links(healed);
+        let released = self.transport.holds.release(planned, |_| true);
+        self.transport.redeliver(self.cluster.now, released);
+        self.transport.network.unchange(planned);
+        let ended = self.transport.active_faults.end(planned, |_| true);
+        let nodes: Vec<NodeId> = ended.iter().map(|active| active.node).collect();
+        self.note_injection(fault, &action, &nodes, false);
+        self.on_healed_nodes(ended);
+    }
+
+    /// Restores nodes whose faults have ended.
+    pub fn on_healed_nodes(&mut self, ended: Vec<ActiveFault>) {
+        for ActiveFault { by, node, node_fault } in ended {
+            match node_fault {
+                NodeFault::Paused | NodeFault::Slow(_) => self.on_resumed(node),
+                NodeFault::Stalled | NodeFault::Full => {
+                    let is_full = self.transport.active_faults.of(node).any(|left| left.node_fault == NodeFault::Full);
+                    self.cluster.slots[node.index()].disk.is_full = is_full;
+                    self.transport.sync_again(node, self.cluster.now);
+                }
+                NodeFault::SlowSync(_) | NodeFault::Jumped(_) => {}
+                NodeFault::Lies => {
+                    let lies = self.transport.active_faults.lies(node).is_some();
+                    self.cluster.slots[node.index()].disk.lies = lies;
+                }
+                NodeFault::Offset(amount) | NodeFault::Strobes { by: amount, off: true } => {
+                    self.touch_clock(node, by, |wrong, now| wrong.shift(now, -amount));
+                }
+                NodeFault::Strobes { off: false, .. } => {}
+                NodeFault::Drifts(ppm) => self.touch_clock(node, by, |wrong, now| wrong.drift(now, -ppm)),
+                NodeFault::Frozen => self.touch_clock(node, by, |wrong, now| wrong.freeze(now, false)),
+            }
+        }
+    }
+
+    pub fn on_healed_links(&mut self, cuts: Vec<Cut>) {
+        for cut in cuts {
+            self.cluster.links(true, &cut.from, &cut.to);
+        }
+    }
+
+    /// Adds a fault to the trace if no step would show it.
+    fn note_injection(&mut self, fault: usize, action: &Action, nodes: &[NodeId], begins: bool) {
+        let silent = match action {
+            Action::Crash { .. } | Action::Cut(_) | Action::Corrupt(..) => true,
+            Action::Node(_, node_fault) => node_fault.is_of_clock(),
+            Action::Hold(_) | Action::Degrade(_) => false,
+        };
+        if self.cluster.recording.is_none() || silent {
+            return;
+        }
+        let kind = self.setup.faults[fault].headline();
+        let what = if begins { "begins" } else { "ends" };
+        match nodes {
+            [node] => self.cluster.note_fault(Some(*node), || format!("{kind} {what}")),
+            _ => self.cluster.note_fault(None, || format!("{kind} {what}")),
+        }
+    }
+
+    /// Draws faults that react to facts emitted in this step. Then counts the faults that had an effect. Each
+    /// occurrence is counted once.
+    #[cold]
+    pub fn react(&mut self) {
+        let mut tripped = std::mem::take(&mut self.transport.tripped);
+        self.draws.sort_reactions(&mut tripped);
+        for (fault, emitter) in tripped {
+            let (now, declared) = (self.cluster.now, &self.setup.faults[fault]);
+            if self.is_settling() {
+                continue;
+            }
+            if let Some(planned) = self.draws.reacting(fault, declared, now, emitter) {
+                self.faults[fault].scheduled += 1;
+                self.transport.queue.push(planned.at, Event::Fault { planned: self.plan.len() });
+                self.plan.push(planned);
+            }
+        }
+        self.transport.effective.append(&mut self.transport.network.effective);
+        count_effective(&mut self.transport.effective, &mut self.plan, &mut self.faults);
+    }
+}
+
+/// Counts the faults whose occurrences have had an effect, each occurrence once.
+fn count_effective(effective: &mut Vec<usize>, plan: &mut [Planned], faults: &mut [FaultCount]) {
+    for planned in effective.drain(..) {
+        let known = std::mem::replace(&mut plan[planned].effective, true);
+        if !known {
+            faults[plan[planned].fault].effective += 1;
+        }
+    }
+}

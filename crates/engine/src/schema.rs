@@ -1,0 +1,69 @@
+//! The JSON Schemas of the values in faults and settings that parse their own text.
+
+use crate::faults::declared::{Count, Length, Ppm, Shift, Target};
+use crate::faults::survivors::Survivors;
+use crate::overrides::End;
+use crate::units::{Rate, Size};
+use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
+use serde_json::{Value, json};
+use splitbrain_core::schemas;
+use std::borrow::Cow;
+
+schemas! {
+    Length, "Length", {
+        "description": "How long: a length of time, an interval, or `forever`.",
+        "anyOf": [
+            { "type": "string", "pattern": "^([0-9]+(ns|us|ms|s|m)|forever)$" },
+            { "type": "array", "minItems": 2, "maxItems": 2,
+              "items": { "type": "string", "pattern": "^[0-9]+(ns|us|ms|s|m)$" } }
+        ]
+    };
+    Shift, "Shift", {
+        "description": "A length of time with a sign, or an interval of such: `-200ms`.",
+        "anyOf": [
+            { "type": "string", "pattern": "^[+-]?[0-9]+(ns|us|ms|s|m)$" },
+            { "type": "array", "minItems": 2, "maxItems": 2,
+              "items": { "type": "string", "pattern": "^[+-]?[0-9]+(ns|us|ms|s|m)$" } }
+        ]
+    };
+    Ppm, "Ppm", {
+        "description": "Parts per million, or an interval of such: `200ppm`.",
+        "anyOf": [
+            { "type": "string", "pattern": "^[+-]?[0-9]+ppm$" },
+            { "type": "array", "minItems": 2, "maxItems": 2,
+              "items": { "type": "string", "pattern": "^[+-]?[0-9]+ppm$" } }
+        ]
+    };
+    Count, "Count", {
+        "description": "A number from 1, or an interval: `[1, 8]`.",
+        "anyOf": [
+            { "type": "integer", "minimum": 1 },
+            { "type": "array", "minItems": 2, "maxItems": 2, "items": { "type": "integer", "minimum": 1 } }
+        ]
+    };
+    Size, "Size", { "description": "An amount of data with its unit: `64kB`.", "type": "string" };
+    Rate, "Rate", { "description": "An amount of data per second, with its unit: `1MB/s`.", "type": "string" };
+    End, "End", {
+        "description": "A node or a client: `n1`, `c1`.", "type": "string", "pattern": "^[nc][1-9][0-9]*$"
+    };
+    Survivors, "Core", {
+        "description": "Which nodes heal when the faults end.",
+        "anyOf": [
+            { "enum": ["drawn", "all"] },
+            { "type": "array", "items": { "type": "string", "pattern": "^n[1-9][0-9]*$" } }
+        ]
+    };
+}
+
+impl JsonSchema for Target {
+    fn schema_name() -> Cow<'static, str> {
+        "Target".into()
+    }
+    fn json_schema(_: &mut SchemaGenerator) -> Schema {
+        let words = Target::words();
+        let mut any: Vec<Value> = words.map(|(word, about)| json!({ "const": word, "description": about })).collect();
+        any.push(json!({ "type": "string", "pattern": "^n[1-9][0-9]*$", "description": "This node." }));
+        any.push(json!({ "type": "string", "pattern": "^leader of g[0-9]+$", "description": "A group's leader." }));
+        json_schema!({ "description": "The nodes that a fault affects.", "anyOf": any })
+    }
+}

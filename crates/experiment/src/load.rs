@@ -1,0 +1,291 @@
+//! Loads experiments. The scenarios of all points are checked against their protocols before the first run.
+
+use crate::file::{Axis, ChartKind, DrawnNodes, ExperimentFile, Plot, Series};
+use crate::metric::Metric;
+use crate::vary::{Place, places};
+use crate::{measurable, testable};
+use serde_json::{Map, Value};
+use splitbrain_core::node::{NodeId, Purpose, Stream};
+use splitbrain_core::spec::measure::MeasureInfo;
+use splitbrain_core::spec::names::unknown;
+use splitbrain_registry::{Entry, find};
+use splitbrain_scenario::{Problem, Runnable, Scenario, ScenarioError, SeedRange, Strict, apply_value, id_of};
+use std::collections::BTreeSet;
+use std::path::Path;
+
+/// An experiment that is ready to run.
+pub struct Experiment {
+    /// The path under `scenarios/`, without `.json`.
+    pub id: String,
+    /// The path as the user gave it, for the command that repeats the experiment.
+    pub origin: String,
+    /// The content of the file.
+    pub file: ExperimentFile,
+    /// The positions on the x axis, with their labels.
+    pub xs: Vec<(f64, String)>,
+    /// The positions on the y axis, with their labels.
+    pub ys: Vec<(f64, String)>,
+    /// All points, sorted by series, then by x, then by y.
+    pub points: Vec<Point>,
+    /// The experiment of the second plot.
+    pub below: Option<Box<Experiment>>,
+    entries: Vec<Entry>,
+}
+
+/// A point of the chart: a scenario that is run from every seed.
+pub struct Point {
+    /// The index of the series.
+    pub series: usize,
+    /// The index of the position on the x axis.
+    pub x: usize,
+    /// The index of the position on the y axis.
+    pub y: usize,
+    /// The scenario, ready to run.
+    pub ready: Box<dyn Runnable>,
+    /// The scenario as JSON. Two points with the same text are equal.
+    pub text: String,
+}
+
+/// The maximum number of points in an experiment.
+const POINTS_MAX: usize = 10_000;
+
+impl Experiment {
+    /// Reads an experiment file. `seeds` replaces the seeds in the file.
+    ///
+    /// # Errors
+    /// Returns an error if the file or the scenario of one of its points is invalid.
+    pub fn read(entries: &[Entry], path: &Path, seeds: Option<SeedRange>) -> Result<Self, ScenarioError> {
+        Self::of(entries, Strict::read(path)?, seeds)
+    }
+
+    /// Creates an experiment from a file that was already parsed.
+    ///
+    /// # Errors
+    /// Returns an error if the file or the scenario of one of its points is invalid.
+    pub fn of(
+        entries: &[Entry],
+        mut strict: Strict<ExperimentFile>,
+        seeds: Option<SeedRange>,
+    ) -> Result<Self, ScenarioError> {
+        let mut problems = check(&strict.file);
+        if let Metric::OfFamily(family) = &strict.file.metric {
+            let offered: Vec<MeasureInfo> = entries.iter().flat_map(|entry| entry.family.measures.clone()).collect();
+            if let Err(why) = family.clone().resolve(&offered) {
+                problems = vec![Problem::at("metric", why)];
+            }
+        }
+        if !problems.is_empty() {
+            return Err(strict.error(problems));
+        }
+        // The scenario is checked on its own first, so that its errors refer to the right keys.
+        let base = Value::Object(strict.file.scenario.clone()).to_string();
+        ready(entries, &base, &strict.origin).map_err(|error| {
+            strict.error(
+                error.problems.into_iter().map(|found| Problem { at: None, ..found }.under("scenario")).collect(),
+            )
+        })?;
+        let axis = |key: &str, axis: &Option<Axis>| match axis {
+            Some(axis) => places(key, axis),
+            None => Ok(vec![Place::only()]),
+        };
+        let xs = axis("x", &strict.file.x).map_err(|problem| strict.error(vec![problem]))?;
+        let ys = axis("y", &strict.file.y).map_err(|problem| strict.error(vec![problem]))?;
+        let points = points(entries, &strict, &xs, &ys)?;
+        if let Metric::OfFamily(family) = &mut strict.file.metric {
+            let unresolved = points.iter().find_map(|point: &Point| family.resolve(&point.ready.measures()).err());
+            if let Some(why) = unresolved {
+                return Err(strict.error(vec![Problem::at("metric", why)]));
+            }
+        }
+        let mut problems = measurable::problems(&strict.file, &points, entries);
+        problems.extend(testable::problems(&strict.file, &xs, &ys, &points));
+        if !problems.is_empty() {
+            return Err(strict.error(problems));
+        }
+        if let Some(seeds) = seeds {
+            strict.file.seeds = seeds;
+        }
+        let shown = |places: Vec<Place>| places.into_iter().map(|place| (place.at, place.label)).collect();
+        let (id, origin) = (id_of(Path::new(&strict.origin)), strict.origin.clone());
+        Ok(Experiment {
+            below: below(entries, &strict)?,
+            id,
+            origin,
+            file: strict.file,
+            xs: shown(xs),
+            ys: shown(ys),
+            points,
+            entries: entries.to_vec(),
+        })
+    }
+
+    /// Returns the scenario of a point with the nodes that a seed chooses; `None` if the series does not choose nodes.
+    ///
+    /// # Errors
+    /// Returns an error if the scenario is invalid with these nodes, although it was valid with those of the first
+    /// seed.
+    pub fn with_drawn(&self, point: &Point, seed: u64) -> Result<Option<Box<dyn Runnable>>, String> {
+        let Some(draw) = &self.file.series[point.series].draw else { return Ok(None) };
+        let text = drawn(&point.text, draw, seed)?;
+        ready(&self.entries, &text, &self.origin).map(Some).map_err(|error| error.to_string())
+    }
+
+    /// Returns the number of nodes in the scenario of a point.
+    pub fn nodes(&self, point: &Point) -> u32 {
+        point.ready.scenario().file.nodes
+    }
+}
+
+/// Creates the experiment of the second plot, if the file has one.
+fn below(entries: &[Entry], strict: &Strict<ExperimentFile>) -> Result<Option<Box<Experiment>>, ScenarioError> {
+    let Some(Plot { metric, measured, laws }) = strict.file.below.clone() else { return Ok(None) };
+    if !matches!(strict.file.chart, ChartKind::Line | ChartKind::Step | ChartKind::Bars) {
+        return Err(strict.error(vec![Problem::at("below", "a second plot needs a chart of lines, steps or bars")]));
+    }
+    let file = ExperimentFile { metric, measured, laws, below: None, ..strict.file.clone() };
+    let moved = |found| Problem { at: None, ..found }.under("below");
+    Experiment::of(entries, Strict { file, ..strict.clone() }, None)
+        .map(|experiment| Some(Box::new(experiment)))
+        .map_err(|error| strict.error(error.problems.into_iter().map(moved).collect()))
+}
+
+/// Creates the points of an experiment.
+fn points(
+    entries: &[Entry],
+    strict: &Strict<ExperimentFile>,
+    xs: &[Place],
+    ys: &[Place],
+) -> Result<Vec<Point>, ScenarioError> {
+    let series = strict.file.series.len();
+    if series.saturating_mul(xs.len()).saturating_mul(ys.len()) > POINTS_MAX {
+        let why = format!("more than {POINTS_MAX} points");
+        return Err(strict.error(vec![Problem::at("x", why)]));
+    }
+    let mut points = Vec::new();
+    for (series, each) in strict.file.series.iter().enumerate() {
+        for (x, x_place) in xs.iter().enumerate() {
+            for (y, y_place) in ys.iter().enumerate() {
+                let where_it_is = || format!("series `{}`{}{}", each.name, spot("x", x_place), spot("y", y_place));
+                let made = scenario_of(&strict.file.scenario, each, [x_place, y_place]);
+                let made = made.map_err(|problem| strict.error(vec![at_point(&problem, series, &where_it_is())]))?;
+                let Some(text) = made else { continue };
+                let first = strict.file.seeds.first;
+                let checked = each.draw.as_ref().map_or(Ok(text.clone()), |draw| drawn(&text, draw, first));
+                let checked =
+                    checked.map_err(|why| strict.error(vec![Problem::at(format!("series[{series}].draw"), why)]))?;
+                let ready = ready(entries, &checked, &strict.origin)
+                    .map_err(|error| strict.error(at_points(&error, series, &where_it_is())))?;
+                points.push(Point { series, x, y, ready, text });
+            }
+        }
+        if let Some(from) = each.from.filter(|from| xs.iter().all(|place| place.at < *from)) {
+            let why = format!("no value on the x axis is {from} or more, so nothing would be drawn");
+            return Err(strict.error(vec![Problem::at(format!("series[{series}].from"), why)]));
+        }
+    }
+    Ok(points)
+}
+
+fn spot(axis: &str, place: &Place) -> String {
+    if place.label.is_empty() { String::new() } else { format!(", {axis} = {}", place.label) }
+}
+
+fn ready(entries: &[Entry], text: &str, origin: &str) -> Result<Box<dyn Runnable>, ScenarioError> {
+    let scenario = Scenario::parse(text, origin, &[])?;
+    find(entries, &scenario)?.load(scenario)
+}
+
+/// Returns the scenario of a point as JSON; `None` if the series has no such point.
+fn scenario_of(base: &Map<String, Value>, series: &Series, places: [&Place; 2]) -> Result<Option<String>, Problem> {
+    if series.from.is_some_and(|from| places[0].at < from) {
+        return Ok(None);
+    }
+    let mut scenario = Value::Object(base.clone());
+    for (path, value) in &series.set {
+        apply_value(&mut scenario, path, value.clone()).map_err(|why| Problem::at("", why))?;
+    }
+    for place in places {
+        if !place.apply(&mut scenario, &series.name)? {
+            return Ok(None);
+        }
+    }
+    Ok(Some(scenario.to_string()))
+}
+
+/// Returns the scenario with the nodes that a seed chooses.
+fn drawn(text: &str, draw: &DrawnNodes, seed: u64) -> Result<String, String> {
+    let mut scenario: Value = serde_json::from_str(text).map_err(|error| error.to_string())?;
+    let nodes = scenario["nodes"].as_u64().unwrap_or(0) as u32;
+    let count = draw.nodes;
+    if count > nodes {
+        return Err(format!("found {count}, expected at most {nodes}, the number of nodes"));
+    }
+    let mut draws = Stream::new(seed, Purpose::Members, 0);
+    let mut chosen = BTreeSet::new();
+    while (chosen.len() as u32) < count {
+        chosen.insert(NodeId::new(draws.below(u64::from(nodes)) as u32));
+    }
+    let names: Vec<Value> = chosen.into_iter().map(|node| Value::from(node.to_string())).collect();
+    apply_value(&mut scenario, &draw.path, Value::from(names))?;
+    Ok(scenario.to_string())
+}
+
+/// Converts an error in a point's scenario to an error in the scenario or in the series, depending on which one sets
+/// the value.
+fn at_point(problem: &Problem, series: usize, where_it_is: &str) -> Problem {
+    let key = if problem.key.is_empty() { format!("series[{series}]") } else { format!("scenario.{}", problem.key) };
+    Problem::at(key, format!("{} ({where_it_is})", problem.message))
+}
+
+fn at_points(error: &ScenarioError, series: usize, where_it_is: &str) -> Vec<Problem> {
+    let mut problems: Vec<Problem> =
+        error.problems.iter().map(|problem| at_point(problem, series, where_it_is)).collect();
+    problems.iter_mut().filter(|problem| problem.key.starts_with("series")).for_each(|problem| {
+        problem.key = "scenario".to_owned();
+    });
+    problems
+}
+
+/// Finds errors that the types cannot prevent.
+fn check(file: &ExperimentFile) -> Vec<Problem> {
+    let mut problems = Vec::new();
+    let mut wrong = |key: String, why: String| problems.push(Problem::at(key, why));
+    if file.series.is_empty() {
+        wrong("series".to_owned(), "found none, expected at least one".to_owned());
+    }
+    let distribution = matches!(file.chart, ChartKind::Cumulative | ChartKind::Histogram | ChartKind::Timeline);
+    match (&file.x, distribution) {
+        (Some(_), true) => wrong("x".to_owned(), "a chart of a distribution, or of one run, has no x axis".to_owned()),
+        (None, false) => wrong(String::new(), "missing key `x`: only distributions have no x axis".to_owned()),
+        (Some(_), false) | (None, true) => {}
+    }
+    let climbs = file.metric.finds_maximum();
+    match (&file.y, file.chart == ChartKind::Heat || climbs) {
+        (Some(_), false) => wrong("y".to_owned(), "only heat maps and `tolerated` have a second axis".to_owned()),
+        (None, true) => wrong(String::new(), "missing key `y`: heat maps and `tolerated` need it".to_owned()),
+        (Some(_), true) | (None, false) => {}
+    }
+    if file.chart == ChartKind::Timeline && file.series.len() > 1 {
+        wrong("series".to_owned(), "a timeline shows one run: expected one series".to_owned());
+    }
+    for (place, series) in file.series.iter().enumerate() {
+        if file.series[..place].iter().any(|other| other.name == series.name) {
+            wrong(format!("series[{place}].name"), format!("`{}` is listed twice", series.name));
+        }
+    }
+    let names: Vec<&str> = file.series.iter().map(|series| series.name.as_str()).collect();
+    let of_laws = file.laws.iter().enumerate().flat_map(|(place, law)| {
+        let named = law.series.iter().enumerate();
+        named.map(move |(which, name)| (format!("laws[{place}].series[{which}]"), name.as_str()))
+    });
+    let of_points = [("x", &file.x), ("y", &file.y)].into_iter().flat_map(|(axis, found)| {
+        let points = found.iter().flat_map(|axis| axis.points.iter().enumerate());
+        points.flat_map(move |(place, point)| {
+            point.only.keys().map(move |name| (format!("{axis}.points[{place}].only"), name.as_str()))
+        })
+    });
+    for (key, name) in of_laws.chain(of_points).filter(|(_, name)| !names.contains(name)) {
+        wrong(key, unknown("series", name, &names));
+    }
+    problems
+}

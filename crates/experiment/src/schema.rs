@@ -1,0 +1,22 @@
+//! The JSON Schema of experiments, generated from the types that read them.
+
+use crate::ExperimentFile;
+use serde_json::{Value, json};
+use splitbrain_core::node::schema_of;
+
+/// Returns the schema of experiments. `scenarios` is the schema of scenarios, which it includes.
+pub fn schema(mut scenarios: Value) -> Value {
+    let mut schema = schema_of::<ExperimentFile>();
+    schema["title"] = json!("A splitbrain experiment");
+    if let Some(Value::Object(parts)) = scenarios.as_object_mut().and_then(|schema| schema.remove("$defs")) {
+        for (name, part) in parts {
+            schema["$defs"][name] = part;
+        }
+    }
+    if let Some(keys) = scenarios.as_object_mut() {
+        keys.remove("$schema");
+    }
+    schema["$defs"]["Scenario"] = scenarios;
+    schema["properties"]["scenario"] = json!({ "$ref": "#/$defs/Scenario" });
+    schema
+}

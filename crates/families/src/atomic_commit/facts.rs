@@ -1,0 +1,369 @@
+//! The facts and checks of the family.
+
+use crate::atomic_commit::load::OPERATIONS;
+use crate::atomic_commit::strict_serializable::STRICT_SERIALIZABLE;
+use crate::atomic_commit::words::parse_op;
+use crate::atomic_commit::{CommitOracle, Decision, Op, Reply, Site, Step, Transactions, Txn, Value};
+use crate::consensus::Ballot;
+use serde::Serialize;
+use splitbrain_core::node::{Family, NodeId, RequestId, Stream, debug_is_display, serialised_as_text};
+use splitbrain_core::spec::family::{Doubt, FactRoles, FactShape, FamilySpec, Invariant, Leadership, facts, invariant};
+use splitbrain_core::spec::field::field_values;
+use splitbrain_core::spec::history_check::HistoryCheck;
+use std::fmt;
+
+/// The role of a node. A node can have several.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum Part {
+    /// Coordinates transactions and receives the requests of clients.
+    Coordinator,
+    /// Belongs to a site.
+    Site(Site),
+    /// Belongs to a group of nodes that coordinates. The decisions are in the log of the group, not with acceptors.
+    CoordinatorGroup,
+}
+
+impl fmt::Display for Part {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Part::Coordinator => f.write_str("coordinator"),
+            Part::CoordinatorGroup => f.write_str("coordinator group"),
+            Part::Site(site) => fmt::Display::fmt(site, f),
+        }
+    }
+}
+
+debug_is_display!(Part);
+serialised_as_text!(Part);
+field_values! {
+    Part: ["coordinator", "coordinator group", "s1"];
+}
+
+facts! {
+    /// An event at a node. A fact about a site concerns the site as a whole: if the site is a group, the fact is
+    /// durable for the group. Each node of the group can emit it, when it learns of it.
+    #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+    pub enum CommitFact {
+        /// The node has started and states its role. Handlers emit this fact directly, at every start.
+        Configured {
+            /// The role of the node.
+            part: Part,
+            /// The number of sites.
+            sites: u32,
+        },
+        /// A transaction begins. Handlers emit this fact directly, before any site learns of the transaction.
+        Began {
+            /// The transaction.
+            txn: Txn,
+            /// The request that the transaction serves.
+            request: RequestId,
+            /// The steps of the transaction.
+            op: Op,
+        },
+        /// The site has prepared its part durably. This is its vote for a commit: it can execute its part, and will if
+        /// the decision is to commit.
+        Prepared {
+            /// The site.
+            site: Site,
+            /// The transaction.
+            txn: Txn,
+            /// The site's part of the transaction.
+            steps: Vec<Step>,
+            /// The results of the reads in this part, in order.
+            reads: Vec<Value>,
+        },
+        /// The site votes against a commit and will not execute its part.
+        VotedNo {
+            /// The site.
+            site: Site,
+            /// The transaction.
+            txn: Txn,
+            /// The reason.
+            why: &'static str,
+        },
+        /// The site has prepared, and it knows that all other sites have prepared too. Both are durable. This fact
+        /// exists only in protocols with a third phase.
+        Precommitted {
+            /// The site.
+            site: Site,
+            /// The transaction.
+            txn: Txn,
+        },
+        /// The coordinator has given up waiting for a site. Handlers emit this fact directly.
+        TimedOut {
+            /// The transaction.
+            txn: Txn,
+        },
+        /// The site has given up waiting for the decision and starts to ask other nodes. Handlers emit this fact
+        /// directly.
+        InDoubt {
+            /// The site.
+            site: Site,
+            /// The transaction.
+            txn: Txn,
+        },
+        /// The transaction was decided. A decision to commit is durable.
+        Decided {
+            /// The transaction.
+            txn: Txn,
+            /// The decision.
+            decision: Decision,
+        },
+        /// The site has executed the decision durably and released its locks.
+        Finished {
+            /// The site.
+            site: Site,
+            /// The transaction.
+            txn: Txn,
+            /// The decision.
+            decision: Decision,
+        },
+        /// The coordinator has durably forgotten the transaction.
+        Forgotten {
+            /// The transaction.
+            txn: Txn,
+        },
+        /// An acceptor has durably promised to ignore lower ballots for a transaction. This fact exists only if
+        /// acceptors store the votes.
+        Promised {
+            /// The transaction.
+            txn: Txn,
+            /// The promised ballot.
+            ballot: Ballot,
+        },
+        /// An acceptor has durably accepted the vote of a site. This fact exists only if acceptors store the votes.
+        Accepted {
+            /// The transaction.
+            txn: Txn,
+            /// The site that votes.
+            site: Site,
+            /// The ballot. The lowest ballot belongs to the site itself.
+            ballot: Ballot,
+            /// `Commit` if the site has prepared, and `Abort` if it has aborted.
+            vote: Decision,
+        },
+    }
+}
+
+/// The family of atomic commitment.
+#[derive(Clone, Copy, Debug)]
+pub struct AtomicCommit;
+
+impl Family for AtomicCommit {
+    type Op = Op;
+    type Reply = Reply;
+    type Fact = CommitFact;
+}
+
+/// Indexes into [`FamilySpec::INVARIANTS`].
+pub(super) mod place {
+    pub const AGREEMENT: usize = 0;
+    pub const IRREVOCABILITY: usize = 1;
+    pub const COMMIT_VALIDITY: usize = 2;
+    pub const ABORT_NON_TRIVIALITY: usize = 3;
+    pub const NO_COMMIT_WHILE_UNCERTAIN: usize = 4;
+    pub const IN_DOUBT_HOLDS_LOCKS: usize = 5;
+    pub const READS_CURRENT: usize = 6;
+    pub const FORGET_SAFE: usize = 7;
+    pub const EXACTLY_ONCE: usize = 8;
+    pub const FAITHFUL_REPLY: usize = 9;
+    pub const BANK_TOTAL: usize = 10;
+    pub const ONE_CYCLE: usize = 11;
+    pub const VOTE_DURABLE: usize = 12;
+    pub const BALLOT_FENCE: usize = 13;
+    pub const VOTES_SAFE: usize = 14;
+    pub const DECISION_CHOSEN: usize = 15;
+}
+
+impl FamilySpec for AtomicCommit {
+    const NAME: &'static str = "atomic-commit";
+    const ABOUT: &'static str = "all sites of a transaction commit it, or none does";
+    const INVARIANTS: &'static [Invariant] = &[
+        invariant(
+            "agreement",
+            "all sites and coordinators reach the same decision on a transaction",
+            "Bernstein, Hadzilacos & Goodman 1987, section 7.3: all processes that reach a decision reach the same one",
+        ),
+        invariant(
+            "irrevocability",
+            "a site never reverses a decision that it has executed, even across restarts",
+            "Bernstein, Hadzilacos & Goodman 1987, section 7.3: a process cannot reverse its decision",
+        ),
+        invariant(
+            "commit-validity",
+            "a transaction commits only after every site that it touches has durably prepared its part",
+            "Bernstein, Hadzilacos & Goodman 1987, section 7.3: commit only if all processes voted yes",
+        ),
+        invariant(
+            "abort-non-triviality",
+            "a transaction aborts only after a no vote, a failure or a timeout",
+            "Bernstein, Hadzilacos & Goodman 1987, section 7.3; Babaoglu & Toueg 1993",
+        ),
+        invariant(
+            "no-commit-while-uncertain",
+            "in protocols with a pre-commit, no transaction commits while a site that is up lacks the pre-commit",
+            "Skeen 1981; Bernstein, Hadzilacos & Goodman 1987, section 7.5: property NB",
+        ),
+        invariant(
+            "in-doubt-holds-locks",
+            "no site prepares a transaction that conflicts with one in doubt there, even across restarts",
+            "Bernstein, Hadzilacos & Goodman 1987, chapter 3: strict two-phase locking",
+        ),
+        invariant(
+            "reads-current",
+            "a prepared transaction has read exactly the committed data of the site, and the site can execute its part",
+            "Bernstein, Hadzilacos & Goodman 1987, chapter 3: strict executions",
+        ),
+        invariant(
+            "forget-safe",
+            "the coordinator forgets a commit only after every site has durably executed it",
+            "Mohan, Lindsay & Obermarck 1986, section 3; Bernstein, Hadzilacos & Goodman 1987, section 7.4",
+        ),
+        invariant(
+            "exactly-once",
+            "at most one transaction commits for each request, and none after the client was told that it was aborted",
+            "the clients' contract; Gray 1978: a transaction happens once or not at all",
+        ),
+        invariant(
+            "faithful-reply",
+            "a reply reports the actual decision, with the values that the sites have read",
+            "the clients' contract",
+        ),
+        invariant(
+            "bank-total",
+            "a transaction that reads all accounts finds the initial total",
+            "the bank workload of Jepsen",
+        ),
+        invariant(
+            "one-cycle",
+            "a transaction that reads a whole ring finds a single circle through all places",
+            "the Cycle workload of FoundationDB; Zhou et al. 2021, section 4",
+        ),
+        invariant(
+            "vote-durable",
+            "if acceptors store the votes, they accept a yes vote only after the site has durably prepared",
+            "Gray & Lamport 2006, section 4: a prepared resource manager is an input of its instance",
+        ),
+        invariant(
+            "ballot-fence",
+            "an acceptor ignores all ballots lower than its promise, even across restarts",
+            "Gray & Lamport 2006, section 4; Lamport 2001, section 2.2, condition P1a",
+        ),
+        invariant(
+            "votes-safe",
+            "a vote is accepted in a ballot only if no other vote can be chosen in a lower ballot, and each ballot has \
+             only one value",
+            "Gray & Lamport 2006, section 4; Voting.tla: ShowsSafeAt, OneValuePerBallot",
+        ),
+        invariant(
+            "decision-chosen",
+            "if acceptors store the votes, a commit needs a yes vote of every site, accepted by a majority in one \
+             ballot",
+            "Gray & Lamport 2006, section 4: committed if every instance chooses prepared",
+        ),
+    ];
+    const FACTS: &'static [FactShape] = CommitFact::SHAPES;
+    const OPERATIONS: &'static [&'static str] = OPERATIONS;
+    const HAS_LEADERS: bool = false;
+    const HAS_DOUBTS: bool = true;
+    const FACT_ROLES: FactRoles = FactRoles {
+        append: Some("Prepared"),
+        promise: Some("Prepared"),
+        lead: Some("Decided"),
+        suspect: Some("InDoubt"),
+    };
+    const HISTORY_CHECKS: &'static [HistoryCheck<Self>] = &[STRICT_SERIALIZABLE];
+
+    type Oracle = CommitOracle;
+    type Generator = Transactions;
+
+    fn fact_kind(fact: &CommitFact) -> usize {
+        fact.kind()
+    }
+
+    fn can_be_required(fact: &CommitFact) -> bool {
+        matches!(fact, CommitFact::Decided { .. })
+    }
+
+    fn leads(_: &CommitFact) -> Option<Leadership> {
+        None
+    }
+
+    fn doubt(fact: &CommitFact) -> Option<Doubt> {
+        let key = |site: Site, txn: Txn| [u64::from(site.0), u64::from(txn.epoch) << 32 | u64::from(txn.number)];
+        match fact {
+            CommitFact::Prepared { site, txn, .. } => Some(Doubt::Begins(key(*site, *txn))),
+            CommitFact::Finished { site, txn, .. } => Some(Doubt::Ends(key(*site, *txn))),
+            CommitFact::Configured { .. }
+            | CommitFact::Began { .. }
+            | CommitFact::VotedNo { .. }
+            | CommitFact::Precommitted { .. }
+            | CommitFact::TimedOut { .. }
+            | CommitFact::InDoubt { .. }
+            | CommitFact::Decided { .. }
+            | CommitFact::Forgotten { .. }
+            | CommitFact::Promised { .. }
+            | CommitFact::Accepted { .. } => None,
+        }
+    }
+
+    /// A majority of the coordinator's nodes and of each site's nodes.
+    fn suffice(oracle: &CommitOracle, nodes: &[bool]) -> bool {
+        oracle.suffice(nodes)
+    }
+
+    /// Clients use all keys, so every site is needed, and the coordinator too. Draws a majority or more of the nodes of
+    /// each.
+    fn survivors(oracle: &CommitOracle, nodes: u32, lost: &[bool], draws: &mut Stream) -> Vec<NodeId> {
+        oracle.survivors(nodes, lost, draws)
+    }
+
+    /// A coordinator can abort alone, but a commit needs every site of the transaction.
+    fn serves(reply: &Reply) -> bool {
+        matches!(reply, Reply::Committed(_))
+    }
+
+    fn reads_only(op: &Op) -> bool {
+        op.steps.iter().all(|step| step.only_reads())
+    }
+
+    fn parse_op(text: &str) -> Result<Op, String> {
+        parse_op(text)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use splitbrain_core::node::ClientId;
+
+    /// Patterns rely on this table, so it must agree with the serialised facts.
+    #[test]
+    fn the_table_of_facts_is_right() {
+        let (txn, site, decision) = (Txn { epoch: 1, number: 1 }, Site(0), Decision::Commit);
+        let request = RequestId { client: ClientId::new(0), sequence: 1 };
+        let one_of_each = [
+            CommitFact::Configured { part: Part::Coordinator, sites: 2 },
+            CommitFact::Began { txn, request, op: Op { steps: Vec::new() } },
+            CommitFact::Prepared { site, txn, steps: Vec::new(), reads: Vec::new() },
+            CommitFact::VotedNo { site, txn, why: "" },
+            CommitFact::Precommitted { site, txn },
+            CommitFact::TimedOut { txn },
+            CommitFact::InDoubt { site, txn },
+            CommitFact::Decided { txn, decision },
+            CommitFact::Finished { site, txn, decision },
+            CommitFact::Forgotten { txn },
+            CommitFact::Promised { txn, ballot: Ballot::default() },
+            CommitFact::Accepted { txn, site, ballot: Ballot::default(), vote: decision },
+        ];
+        assert_eq!(one_of_each.len(), AtomicCommit::FACTS.len());
+        for fact in one_of_each {
+            let shape = &AtomicCommit::FACTS[AtomicCommit::fact_kind(&fact)];
+            let written = serde_json::to_value(fact).unwrap();
+            let fields: Vec<&str> = written[shape.name].as_object().unwrap().keys().map(String::as_str).collect();
+            let mut listed = shape.fields.to_vec();
+            listed.sort_unstable();
+            assert_eq!(fields, listed, "{}", shape.name);
+        }
+    }
+}

@@ -1,0 +1,380 @@
+//! The oracle of the family: it passes each fact to the checks that need it.
+
+use crate::atomic_commit::audits::{account, bank_total, one_cycle};
+use crate::atomic_commit::facts::place;
+use crate::atomic_commit::model::Model;
+use crate::atomic_commit::progress::Progress;
+use crate::atomic_commit::votes::Votes;
+use crate::atomic_commit::{AtomicCommit, CommitFact, Decision, Part, Reply, Site, Step, Txn, Value};
+use splitbrain_core::node::{NodeId, Outcome, RequestId, SortedMap, SortedSet, Stream};
+use splitbrain_core::spec::oracle::{Backlog, CheckResults, Observed, Oracle};
+
+/// The memory of all checks of the family.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct CommitOracle {
+    /// The nodes with each role, as they state at their start.
+    members: SortedMap<Part, SortedSet<NodeId>>,
+    /// The number of sites.
+    sites: u32,
+    transactions: SortedMap<Txn, Progress>,
+    stores: SortedMap<Site, Model>,
+    /// Committed transactions that some site has not executed yet.
+    unfinished: SortedSet<Txn>,
+    /// The committed transaction of each request.
+    committed: SortedMap<RequestId, Txn>,
+    /// Requests whose clients were told that they had no effect and never will.
+    told_aborted: SortedSet<RequestId>,
+    /// The number of crashes so far.
+    crashes: u64,
+    /// The number of accounts, as far as transactions have used them.
+    accounts: u32,
+    /// The votes that acceptors store.
+    votes: Votes,
+}
+
+impl Oracle<AtomicCommit> for CommitOracle {
+    fn new(nodes: u32) -> Self {
+        CommitOracle {
+            members: SortedMap::new(),
+            sites: 1,
+            transactions: SortedMap::new(),
+            stores: SortedMap::new(),
+            unfinished: SortedSet::new(),
+            committed: SortedMap::new(),
+            told_aborted: SortedSet::new(),
+            crashes: 0,
+            accounts: 0,
+            votes: Votes::new(nodes),
+        }
+    }
+
+    fn observe(&mut self, seen: &Observed<AtomicCommit>, results: &mut CheckResults) {
+        match *seen {
+            Observed::Fact(node, fact) => self.fact(node, fact, results),
+            Observed::Answered(node, request, Outcome::Done(reply)) => self.answered(node, request, reply, results),
+            // A refused attempt says nothing about the other attempts. The operation arrives with the fact that its
+            // transaction begins.
+            Observed::Answered(_, _, Outcome::Refused(_) | Outcome::Unknown | Outcome::Redirect(_))
+            | Observed::Asked(..)
+            | Observed::Restarted(_) => {}
+            Observed::Crashed(node) => self.crashed(node),
+            Observed::Lost(node) => {
+                for site in self.sites_of_alone(node) {
+                    self.stores.entry(site).or_default().clear();
+                }
+            }
+            Observed::Holds(_, CommitFact::Prepared { site, txn, steps, .. }) => {
+                self.stores.entry(*site).or_default().prepare(*txn, steps.clone());
+            }
+            Observed::Holds(_, CommitFact::Finished { site, txn, decision }) => {
+                self.stores.entry(*site).or_default().finish(*txn, *decision);
+            }
+            Observed::Holds(
+                _,
+                CommitFact::Configured { .. }
+                | CommitFact::Began { .. }
+                | CommitFact::VotedNo { .. }
+                | CommitFact::Precommitted { .. }
+                | CommitFact::TimedOut { .. }
+                | CommitFact::InDoubt { .. }
+                | CommitFact::Decided { .. }
+                | CommitFact::Forgotten { .. }
+                // An acceptor remains bound by its promises and votes, whatever its disk has lost.
+                | CommitFact::Promised { .. }
+                | CommitFact::Accepted { .. },
+            ) => {}
+        }
+    }
+
+    /// Checks that no surviving site is in doubt, and that each has executed all commits that concern it.
+    fn is_quiescent(&self, survivors: &[bool]) -> Result<(), String> {
+        for (site, store) in self.stores.iter().filter(|(site, _)| self.serves(**site, survivors)) {
+            if let Some(txn) = store.in_doubt().next() {
+                return Err(format!("{site} is in doubt about {txn}"));
+            }
+        }
+        for txn in &self.unfinished {
+            let progress = &self.transactions[txn];
+            let lags = |site: &Site| {
+                self.serves(*site, survivors) && progress.shares.get(site).is_none_or(|share| share.finished.is_none())
+            };
+            if let Some(site) = progress.sites(self.sites).into_iter().find(lags) {
+                return Err(format!("{site} has not executed the commit of {txn}"));
+            }
+        }
+        Ok(())
+    }
+
+    /// Counts the doubts of the surviving sites and the commits that they have not executed.
+    fn backlog(&self, survivors: &[bool]) -> Backlog {
+        let serving = self.stores.iter().filter(|(site, _)| self.serves(**site, survivors));
+        let in_doubt: usize = serving.map(|(_, store)| store.in_doubt().count()).sum();
+        let lacking = |txn: &Txn| {
+            let progress = &self.transactions[txn];
+            let lacks = |site: &Site| {
+                self.serves(*site, survivors) && progress.shares.get(site).is_none_or(|share| share.finished.is_none())
+            };
+            progress.sites(self.sites).iter().filter(|site| lacks(site)).count()
+        };
+        let unfinished: usize = self.unfinished.iter().map(lacking).sum();
+        Backlog { missing: (in_doubt + unfinished) as u64, unseen: 0 }
+    }
+}
+
+impl CommitOracle {
+    /// Draws a majority or more of the nodes of each site, and of the coordinator.
+    pub(super) fn survivors(&self, nodes: u32, lost: &[bool], draws: &mut Stream) -> Vec<NodeId> {
+        let mut chosen = SortedSet::new();
+        for members in self.members.values() {
+            let needed = members.len() / 2 + 1;
+            let size = needed + draws.below((members.len() - needed) as u64 + 1) as usize;
+            let mut left: Vec<NodeId> = members.iter().copied().collect();
+            for place in 0..left.len() {
+                let other = place + draws.below((left.len() - place) as u64) as usize;
+                left.swap(place, other);
+            }
+            chosen.extend(left.into_iter().filter(|node| !lost[node.index()]).take(size));
+        }
+        NodeId::all(nodes).filter(|node| chosen.contains(node)).collect()
+    }
+
+    /// Returns whether these nodes include a majority of the coordinator's nodes and of each site's nodes.
+    pub(super) fn suffice(&self, nodes: &[bool]) -> bool {
+        let well = |members: &SortedSet<NodeId>| members.iter().filter(|node| nodes[node.index()]).count();
+        !self.members.is_empty() && self.members.values().all(|members| well(members) * 2 > members.len())
+    }
+
+    /// Returns whether a majority of the site's nodes survives.
+    fn serves(&self, site: Site, survivors: &[bool]) -> bool {
+        let members = self.members.get(&Part::Site(site));
+        members.is_some_and(|members| {
+            let within = members.iter().filter(|node| survivors[node.index()]).count();
+            within * 2 > members.len()
+        })
+    }
+
+    /// Returns the sites that consist of this node alone.
+    fn sites_of_alone(&self, node: NodeId) -> Vec<Site> {
+        let alone = |(part, members): (&Part, &SortedSet<NodeId>)| match part {
+            Part::Site(site) if members.len() == 1 && members.contains(&node) => Some(*site),
+            Part::Site(_) | Part::Coordinator | Part::CoordinatorGroup => None,
+        };
+        self.members.iter().filter_map(alone).collect()
+    }
+
+    fn crashed(&mut self, node: NodeId) {
+        self.crashes += 1;
+        for site in self.sites_of_alone(node) {
+            let Some(store) = self.stores.get(&site) else { continue };
+            for txn in store.in_doubt() {
+                let progress = self.transactions.entry(txn).or_default();
+                progress.shares.entry(site).or_default().failed = true;
+            }
+        }
+    }
+
+    fn of(&mut self, txn: Txn) -> &mut Progress {
+        self.transactions.entry(txn).or_default()
+    }
+
+    fn fact(&mut self, node: NodeId, fact: &CommitFact, results: &mut CheckResults) {
+        match fact {
+            CommitFact::Configured { part, sites } => {
+                self.sites = *sites;
+                self.members.entry(*part).or_default().insert(node);
+                if *part == Part::Coordinator {
+                    self.votes.configured(node);
+                }
+            }
+            CommitFact::Began { txn, request, op } => {
+                let accounts = op.steps.iter().filter_map(|step| account(step.key()));
+                self.accounts = accounts.fold(self.accounts, |most, account| most.max(account + 1));
+                let crashes = self.crashes;
+                let progress = self.of(*txn);
+                if progress.begun.is_none() {
+                    (progress.begun, progress.crashes_before) = (Some((*request, op.clone())), crashes);
+                }
+            }
+            CommitFact::Prepared { site, txn, steps, reads } => self.prepared(*site, *txn, steps, reads, results),
+            CommitFact::VotedNo { txn, .. } | CommitFact::TimedOut { txn } | CommitFact::InDoubt { txn, .. } => {
+                self.of(*txn).excused = true;
+            }
+            CommitFact::Precommitted { site, txn } => {
+                self.of(*txn).shares.entry(*site).or_default().precommitted = true;
+            }
+            CommitFact::Decided { txn, decision } => self.decided(node, *txn, *decision, results),
+            CommitFact::Finished { site, txn, decision } => self.finished(*site, *txn, *decision, results),
+            CommitFact::Forgotten { txn } => {
+                let sites = self.sites;
+                results.check(place::FORGET_SAFE, self.of(*txn).may_forget(*txn, sites));
+            }
+            CommitFact::Promised { txn, ballot } => self.votes.promised(node, *txn, *ballot, results),
+            CommitFact::Accepted { txn, site, ballot, vote } => {
+                let prepared = self.of(*txn).shares.get(site).is_some_and(|share| share.prepared.is_some());
+                self.votes.accepted(node, (*txn, *site), (*ballot, *vote), prepared, results);
+            }
+        }
+    }
+
+    fn prepared(&mut self, site: Site, txn: Txn, steps: &[Step], reads: &[Value], results: &mut CheckResults) {
+        let share = self.of(txn).shares.entry(site).or_default();
+        if share.prepared.is_some() {
+            // This comes from another node of the site, or from a site whose disk had lost the record.
+            if share.finished.is_none() {
+                self.stores.entry(site).or_default().prepare(txn, steps.to_vec());
+            }
+            return;
+        }
+        share.prepared = Some((steps.to_vec(), reads.to_vec()));
+        if share.finished.is_some() {
+            return;
+        }
+        let store = self.stores.entry(site).or_default();
+        let free = store.in_the_way(txn, steps).map_or(Ok(()), |(other, key)| {
+            Err(format!("{site} prepared {txn}, but {key} is locked by {other}, which is in doubt"))
+        });
+        results.check(place::IN_DOUBT_HOLDS_LOCKS, free);
+        let current = match store.reads(steps) {
+            Ok(expected) if expected == reads => Ok(()),
+            Ok(expected) => Err(format!("{site} prepared {txn} and read {reads:?} instead of {expected:?}")),
+            Err(why) => Err(format!("{site} prepared {txn}, but {why}")),
+        };
+        results.check(place::READS_CURRENT, current);
+        store.prepare(txn, steps.to_vec());
+    }
+
+    fn decided(&mut self, node: NodeId, txn: Txn, decision: Decision, results: &mut CheckResults) {
+        if decision == Decision::Commit {
+            let touched = self.transactions.get(&txn).map_or(Vec::new(), |progress| progress.sites(self.sites));
+            self.votes.chosen(node, txn, &touched, results);
+        }
+        let progress = self.of(txn);
+        // The coordinator may repeat a decision, after a restart or from another of its nodes.
+        if progress.decided == Some(decision) {
+            return;
+        }
+        let reversed = progress.decided.map_or(Ok(()), |before| {
+            Err(format!("the coordinator decided to {decision} {txn}, after it had decided to {before} it"))
+        });
+        let agrees = progress.agrees(txn, None, decision);
+        progress.decided = Some(decision);
+        self.comes_to(txn, decision, results);
+        results.check(place::IRREVOCABILITY, reversed);
+        results.check(place::AGREEMENT, agrees);
+        if decision == Decision::Commit {
+            self.has_committed(txn, results);
+        }
+    }
+
+    fn finished(&mut self, site: Site, txn: Txn, decision: Decision, results: &mut CheckResults) {
+        let progress = self.of(txn);
+        let before = progress.shares.entry(site).or_default().finished;
+        if before == Some(decision) {
+            // A site whose disk has lost the record is in doubt again and finishes a second time.
+            self.stores.entry(site).or_default().finish(txn, decision);
+            return;
+        }
+        let reversed = before.map_or(Ok(()), |before| {
+            Err(format!(
+                "{site} executed the decision to {decision} {txn}, after it had executed the decision to {before} it"
+            ))
+        });
+        let agrees = progress.agrees(txn, Some(site), decision);
+        self.comes_to(txn, decision, results);
+        results.check(place::IRREVOCABILITY, reversed);
+        results.check(place::AGREEMENT, agrees);
+        self.of(txn).shares.entry(site).or_default().finished = Some(decision);
+        if decision == Decision::Commit {
+            self.has_committed(txn, results);
+        }
+        self.stores.entry(site).or_default().finish(txn, decision);
+        self.note_unfinished(txn);
+    }
+
+    /// Checks whether this decision is allowed at all. This comes before the check for agreement, because a decision
+    /// without the necessary votes is wrong whatever the others decide.
+    fn comes_to(&mut self, txn: Txn, decision: Decision, results: &mut CheckResults) {
+        let (sites, crashes) = (self.sites, self.crashes);
+        let progress = self.of(txn);
+        match decision {
+            Decision::Abort => results.check(place::ABORT_NON_TRIVIALITY, progress.may_abort(txn, crashes)),
+            Decision::Commit => {
+                results.check(place::COMMIT_VALIDITY, progress.may_commit(txn, sites));
+                if let Some(all_know) = progress.all_know(txn, sites) {
+                    results.check(place::NO_COMMIT_WHILE_UNCERTAIN, all_know);
+                }
+            }
+        }
+    }
+
+    /// Handles the first sign that a transaction has committed, at a site or at the coordinator.
+    fn has_committed(&mut self, txn: Txn, results: &mut CheckResults) {
+        if let Some((request, _)) = self.of(txn).begun {
+            results.check(place::EXACTLY_ONCE, self.once(txn, request));
+            self.committed.entry(request).or_insert(txn);
+        }
+        self.note_unfinished(txn);
+    }
+
+    fn note_unfinished(&mut self, txn: Txn) {
+        let progress = &self.transactions[&txn];
+        let done = |site: &Site| progress.shares.get(site).is_some_and(|share| share.finished.is_some());
+        let committed = progress.decided == Some(Decision::Commit)
+            || progress.shares.values().any(|share| share.finished == Some(Decision::Commit));
+        if committed && !progress.sites(self.sites).iter().all(done) {
+            self.unfinished.insert(txn);
+        } else {
+            self.unfinished.remove(&txn);
+        }
+    }
+
+    fn once(&self, txn: Txn, request: RequestId) -> Result<(), String> {
+        if self.told_aborted.contains(&request) {
+            return Err(format!(
+                "{txn} commits for {request}, but the client was told that the request was aborted for good"
+            ));
+        }
+        match self.committed.get(&request) {
+            Some(other) if *other != txn => Err(format!("both {other} and {txn} commit for {request}")),
+            Some(_) | None => Ok(()),
+        }
+    }
+
+    fn answered(&mut self, node: NodeId, request: RequestId, reply: &Reply, results: &mut CheckResults) {
+        let committed = self.committed.get(&request).copied();
+        let faithful = match (reply, committed) {
+            (Reply::Aborted, None) => {
+                self.told_aborted.insert(request);
+                Ok(())
+            }
+            (Reply::Aborted, Some(txn)) => {
+                Err(format!("{node} answered {request} with `aborted`, but {txn} has committed for it"))
+            }
+            (Reply::Committed(_), None) => {
+                Err(format!("{node} answered {request} with `committed`, but no transaction has committed for it"))
+            }
+            (Reply::Committed(returned), Some(txn)) => {
+                let read = self.transactions[&txn].reads(self.sites);
+                if *returned == read {
+                    Ok(())
+                } else {
+                    Err(format!("{node} answered {request} with the reads {returned:?}, but {txn} has read {read:?}"))
+                }
+            }
+        };
+        results.check(place::FAITHFUL_REPLY, faithful);
+        let begun = committed.and_then(|txn| self.transactions[&txn].begun.as_ref());
+        if let (Reply::Committed(returned), Some((_, op))) = (reply, begun) {
+            let to_client = |why: String| format!("{node} answered {request}, but {why}");
+            if let Some(total) = bank_total(self.accounts, op, returned) {
+                results.check(place::BANK_TOTAL, total.map_err(to_client));
+            }
+            if let Some(cycle) = one_cycle(op, returned) {
+                results.check(place::ONE_CYCLE, cycle.map_err(to_client));
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,126 @@
+//! The state of a single transaction, and the steps that it allows next.
+
+use crate::atomic_commit::{Decision, Op, Site, Step, Txn, Value};
+use splitbrain_core::node::{RequestId, SortedMap};
+/// The state of a transaction at one site.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub(super) struct Share {
+    /// The steps that the site has durably prepared, and the results of their reads.
+    pub prepared: Option<(Vec<Step>, Vec<Value>)>,
+    /// Whether the site durably knows that all others have prepared.
+    pub precommitted: bool,
+    /// Whether the site has crashed since it prepared. It then counts as failed, and must ask others before it decides.
+    pub failed: bool,
+    /// The decision that the site has executed.
+    pub finished: Option<Decision>,
+}
+
+/// The state of a transaction.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub(super) struct Progress {
+    /// The request that the transaction serves, and its steps. `None` if it has not begun.
+    pub begun: Option<(RequestId, Op)>,
+    /// The number of crashes in the run before the transaction began.
+    pub crashes_before: u64,
+    /// The state at each site.
+    pub shares: SortedMap<Site, Share>,
+    /// The decision of the coordinator.
+    pub decided: Option<Decision>,
+    /// Whether a site has voted against a commit, or a node has given up waiting.
+    pub excused: bool,
+}
+
+impl Progress {
+    /// Returns the sites that the transaction touches. The cluster has `sites` sites.
+    pub fn sites(&self, sites: u32) -> Vec<Site> {
+        self.begun.iter().flat_map(|(_, op)| op.sites(sites)).collect()
+    }
+
+    /// Checks that a decision agrees with all earlier ones. `site` is the site that decides now, or `None` for the
+    /// coordinator.
+    pub fn agrees(&self, txn: Txn, site: Option<Site>, decision: Decision) -> Result<(), String> {
+        let who = site.map_or_else(|| "the coordinator".to_owned(), |site| site.to_string());
+        if let Some(before) = self.decided.filter(|before| site.is_some() && *before != decision) {
+            return Err(format!("{who} decided to {decision} {txn}, but the coordinator had decided to {before} it"));
+        }
+        let differs = |(other, share): &(&Site, &Share)| {
+            Some(**other) != site && share.finished.is_some_and(|before| before != decision)
+        };
+        match self.shares.iter().find(differs) {
+            Some((other, share)) => {
+                let before = share.finished.expect("a decision that differs");
+                Err(format!("{who} decided to {decision} {txn}, but {other} has executed the decision to {before} it"))
+            }
+            None => Ok(()),
+        }
+    }
+
+    /// Checks that every site has prepared its part, so the transaction may commit.
+    pub fn may_commit(&self, txn: Txn, sites: u32) -> Result<(), String> {
+        let Some((_, op)) = &self.begun else {
+            return Err(format!("{txn} commits, but no coordinator has started it"));
+        };
+        for site in op.sites(sites) {
+            match self.shares.get(&site).and_then(|share| share.prepared.as_ref()) {
+                None => return Err(format!("{txn} commits, but {site} has not prepared its part")),
+                Some((steps, _)) if *steps != op.part(site, sites) => {
+                    return Err(format!("{txn} commits, but {site} has prepared {steps:?} instead of its part"));
+                }
+                Some(_) => {}
+            }
+        }
+        Ok(())
+    }
+
+    /// Checks that there is a reason to abort. `crashes` is the number of crashes in the run so far.
+    pub fn may_abort(&self, txn: Txn, crashes: u64) -> Result<(), String> {
+        let failure = self.begun.is_some() && crashes > self.crashes_before;
+        if self.excused || failure {
+            Ok(())
+        } else {
+            Err(format!("{txn} aborts without a cause: no site has voted no, and there was no crash or timeout"))
+        }
+    }
+
+    /// Checks that every site that is up knows that all have prepared. Returns `None` in protocols without a third
+    /// phase.
+    pub fn all_know(&self, txn: Txn, sites: u32) -> Option<Result<(), String>> {
+        self.shares.values().any(|share| share.precommitted).then(|| {
+            let uncertain = |site: &Site| {
+                let share = self.shares.get(site);
+                share.is_some_and(|share| !share.failed && !share.precommitted && share.finished.is_none())
+            };
+            match self.sites(sites).into_iter().find(uncertain) {
+                Some(site) => {
+                    Err(format!("{txn} commits, but {site} is up and does not know yet that all sites have prepared"))
+                }
+                None => Ok(()),
+            }
+        })
+    }
+
+    /// Checks that every site has executed the commit, so the coordinator may forget the transaction.
+    pub fn may_forget(&self, txn: Txn, sites: u32) -> Result<(), String> {
+        let committed = self.decided == Some(Decision::Commit)
+            || self.shares.values().any(|share| share.finished == Some(Decision::Commit));
+        let unfinished =
+            |site: &Site| self.shares.get(site).is_none_or(|share| share.finished != Some(Decision::Commit));
+        match self.sites(sites).into_iter().find(unfinished) {
+            Some(site) if committed => {
+                Err(format!("the coordinator forgets {txn}, but {site} has not executed the commit"))
+            }
+            Some(_) | None => Ok(()),
+        }
+    }
+
+    /// Returns the results of the transaction's reads, in the order of its steps.
+    pub fn reads(&self, sites: u32) -> Vec<Value> {
+        let Some((_, op)) = &self.begun else { return Vec::new() };
+        let mut left: SortedMap<Site, std::slice::Iter<Value>> = SortedMap::new();
+        for (site, share) in &self.shares {
+            left.extend(share.prepared.as_ref().map(|(_, reads)| (*site, reads.iter())));
+        }
+        let reading = op.steps.iter().filter(|step| step.only_reads());
+        reading.filter_map(|step| left.get_mut(&step.key().site(sites))?.next().cloned()).collect()
+    }
+}

@@ -1,0 +1,217 @@
+//! The state of a single decree: promises, votes, chosen values, and the nodes that have learned them.
+
+use crate::consensus::oracle::Rules;
+use crate::consensus::{Ballot, Value, Vote};
+use splitbrain_core::node::{NodeId, SortedMap, SortedSet};
+/// The promises and votes of an acceptor. They stay here even if the acceptor forgets them, because other nodes rely on
+/// them.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+struct Acceptor {
+    promised: Ballot,
+    /// The votes, ordered by ballot.
+    votes: Vec<Vote>,
+}
+
+impl Acceptor {
+    fn vote_in(&self, ballot: Ballot) -> Option<Value> {
+        let place = self.votes.binary_search_by_key(&ballot, |vote| vote.ballot).ok()?;
+        Some(self.votes[place].value)
+    }
+
+    /// Returns the last vote in a lower ballot. It can no longer change once the acceptor has promised `ballot`.
+    fn last_vote_below(&self, ballot: Ballot) -> Option<Vote> {
+        let below = self.votes.partition_point(|vote| vote.ballot < ballot);
+        self.votes[..below].last().copied()
+    }
+}
+
+/// The state of a decree.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub(crate) struct Progress {
+    /// The values that clients have proposed.
+    proposed: SortedSet<Value>,
+    /// The value of each ballot that has reached phase 2.
+    ballots: SortedMap<Ballot, Value>,
+    acceptors: Vec<Acceptor>,
+    /// The chosen values. Two of them are a violation.
+    chosen: Vec<Value>,
+    /// The first value that a node has learned, and that node.
+    first: Option<(NodeId, Value)>,
+    /// The value that each node has learned.
+    learnt: Vec<Option<Value>>,
+}
+
+impl Progress {
+    pub fn new(nodes: usize) -> Self {
+        Progress {
+            proposed: SortedSet::new(),
+            ballots: SortedMap::new(),
+            acceptors: vec![Acceptor::default(); nodes],
+            chosen: Vec::new(),
+            first: None,
+            learnt: vec![None; nodes],
+        }
+    }
+
+    pub fn proposed(&mut self, value: Value) {
+        self.proposed.insert(value);
+    }
+
+    /// Checks that a client has proposed the value. Nothing else may be issued or learned.
+    pub fn valid(&self, node: NodeId, value: Value) -> Result<(), String> {
+        if self.proposed.contains(&value) {
+            return Ok(());
+        }
+        Err(format!("{node} uses the value {value}, but no client has proposed it"))
+    }
+
+    /// Checks that an acceptor's promise is higher than its earlier ones.
+    pub fn promised(&mut self, node: NodeId, ballot: Ballot) -> Result<(), String> {
+        let acceptor = &mut self.acceptors[node.index()];
+        let before = acceptor.promised;
+        acceptor.promised = before.max(ballot);
+        if ballot > before {
+            return Ok(());
+        }
+        Err(format!("{node} promised {ballot}, but had promised {before}"))
+    }
+
+    /// Checks that an acceptor does not vote below its promise. Its promise must also include the ballot of the vote.
+    pub fn keeps_promise(&self, node: NodeId, vote: Vote) -> Result<(), String> {
+        let promised = self.acceptors[node.index()].promised;
+        if vote.ballot == promised {
+            return Ok(());
+        }
+        let ballot = vote.ballot;
+        Err(if ballot < promised {
+            format!("{node} voted in {ballot}, but had promised {promised}")
+        } else {
+            format!(
+                "{node} voted in {ballot}, but its promise is still {promised}, so it could vote in a lower ballot \
+                 later"
+            )
+        })
+    }
+
+    /// Checks that all votes in a ballot are for the same value.
+    pub fn one_value(&mut self, node: NodeId, Vote { ballot, value }: Vote) -> Result<(), String> {
+        let known = *self.ballots.entry(ballot).or_insert(value);
+        if known == value { Ok(()) } else { Err(format!("the value of {ballot} is {known}, but {node} uses {value}")) }
+    }
+
+    /// Returns `None` if the acceptor has not voted in this ballot yet. Otherwise, checks that it votes for the same
+    /// value.
+    pub fn voted_before(&self, node: NodeId, Vote { ballot, value }: Vote) -> Option<Result<(), String>> {
+        let before = self.acceptors[node.index()].vote_in(ballot)?;
+        let twice = || format!("{node} voted for two values in {ballot}: {before} and {value}");
+        Some(if before == value { Ok(()) } else { Err(twice()) })
+    }
+
+    /// Returns whether this would be the first vote in the ballot. If the first vote is safe, all later ones are safe
+    /// too.
+    pub fn is_first(&self, ballot: Ballot) -> bool {
+        self.acceptors.iter().all(|acceptor| acceptor.vote_in(ballot).is_none())
+    }
+
+    /// Checks that a vote is safe: `ShowsSafeAt(Q, b, v)` of Voting.tla for some phase 1 quorum Q.
+    ///
+    /// All acceptors in Q must have promised b. Either none of them has voted below b, or their highest vote below b,
+    /// in some ballot c, was for v.
+    ///
+    /// Only the last vote of an acceptor below b matters, and it can no longer change after the promise. It is
+    /// therefore enough to try the ballot of each such vote for v as c. The largest possible Q consists of all
+    /// acceptors whose last vote is not later than c.
+    pub fn safe_at(&self, node: NodeId, Vote { ballot, value }: Vote, rules: &Rules) -> Result<(), String> {
+        let promised = self
+            .acceptors
+            .iter()
+            .enumerate()
+            .filter(|(place, acceptor)| rules.is_acceptor(*place) && acceptor.promised >= ballot);
+        let last: Vec<Option<Vote>> = promised.map(|(_, acceptor)| acceptor.last_vote_below(ballot)).collect();
+        let shows = |c: Option<Ballot>| {
+            let quorum = last.iter().filter(|vote| vote.map(|vote| vote.ballot) <= c).count();
+            quorum >= rules.phase1 as usize
+        };
+        let for_value = last.iter().flatten().filter(|vote| vote.value == value);
+        if shows(None) || for_value.map(|vote| vote.ballot).any(|c| shows(Some(c))) {
+            return Ok(());
+        }
+        let others: Vec<String> = self
+            .acceptors
+            .iter()
+            .zip(NodeId::all(self.acceptors.len() as u32))
+            .filter_map(|(acceptor, other)| Some((other, acceptor.last_vote_below(ballot)?)))
+            .map(|(other, vote)| format!("{other} voted for {} in {}", vote.value, vote.ballot))
+            .collect();
+        let others =
+            if others.is_empty() { "no acceptor has voted in a lower ballot".to_owned() } else { others.join(", ") };
+        let (have, need) = (last.len(), rules.phase1);
+        Err(format!(
+            "{node} voted for {value} in {ballot}, but no quorum shows that this is safe: {ballot} has {have} of \
+             the {need} promises that it needs; {others}"
+        ))
+    }
+
+    /// Records a vote, and checks that at most one value is chosen.
+    pub fn voted(&mut self, node: NodeId, vote: Vote, rules: &Rules) -> Result<(), String> {
+        let acceptor = &mut self.acceptors[node.index()];
+        acceptor.promised = acceptor.promised.max(vote.ballot);
+        let place = acceptor.votes.partition_point(|other| other.ballot < vote.ballot);
+        acceptor.votes.insert(place, vote);
+        let voters =
+            self.acceptors.iter().enumerate().filter(|(place, acceptor)| {
+                rules.is_acceptor(*place) && acceptor.vote_in(vote.ballot) == Some(vote.value)
+            });
+        if voters.count() < rules.phase2 as usize || self.chosen.contains(&vote.value) {
+            return Ok(());
+        }
+        self.chosen.push(vote.value);
+        match self.chosen.as_slice() {
+            [_] => Ok(()),
+            chosen => Err(format!("{} is chosen in {}, but {} was already chosen", vote.value, vote.ballot, chosen[0])),
+        }
+    }
+
+    /// Checks that a learned value is chosen.
+    pub fn is_chosen(&self, node: NodeId, value: Value, rules: &Rules) -> Result<(), String> {
+        if self.chosen.contains(&value) {
+            return Ok(());
+        }
+        let most =
+            |ballot: Ballot| self.acceptors.iter().filter(|acceptor| acceptor.vote_in(ballot) == Some(value)).count();
+        let most = self.ballots.keys().map(|ballot| most(*ballot)).max().unwrap_or(0);
+        let need = rules.phase2;
+        Err(format!(
+            "{node} learned {value}, which is not chosen: it has {most} of the {need} votes that it needs in one ballot"
+        ))
+    }
+
+    /// Checks that all nodes learn the same value.
+    pub fn agrees(&mut self, node: NodeId, value: Value) -> Result<(), String> {
+        let (first, learnt) = *self.first.get_or_insert((node, value));
+        if learnt == value { Ok(()) } else { Err(format!("{first} learned {learnt}, but {node} learned {value}")) }
+    }
+
+    /// Checks that a node learns only once.
+    pub fn learnt(&mut self, node: NodeId, value: Value) -> Result<(), String> {
+        match self.learnt[node.index()].replace(value) {
+            None => Ok(()),
+            Some(before) => Err(format!("{node} learned {value}, but it had already learned {before}")),
+        }
+    }
+
+    /// Returns the value that the node has learned.
+    pub fn known_to(&self, node: NodeId) -> Option<Value> {
+        self.learnt[node.index()]
+    }
+
+    /// Forgets what the node has learned, because its disk has lost records.
+    pub fn lost(&mut self, node: NodeId) {
+        self.learnt[node.index()] = None;
+    }
+
+    /// Restores what the node has learned, because its disk still contains it.
+    pub fn holds(&mut self, node: NodeId, value: Value) {
+        self.learnt[node.index()] = Some(value);
+    }
+}

@@ -1,0 +1,338 @@
+//! Terms, indexes, entries and facts of the family.
+
+use crate::quorum_core::majority_and_rest;
+use crate::replicated_log::invariants::INVARIANTS;
+use crate::replicated_log::{Configuration, LogOracle};
+use crate::store::linearizable::linearizable_check;
+use crate::store::measures::{lost_appends_measure, lost_writes_measure, stale_reads_measure};
+use crate::store::{self, Load, Op, Reply};
+use serde::Serialize;
+use splitbrain_core::node::{Family, NodeId, RequestId, Stream, debug_is_display, serialised_as_text};
+use splitbrain_core::spec::family::{FactRoles, FactShape, FamilySpec, Invariant, Leadership, Obligation, facts};
+use splitbrain_core::spec::field::field_values;
+use splitbrain_core::spec::history_check::HistoryCheck;
+use splitbrain_core::spec::measure::Measure;
+use std::fmt;
+
+/// A period with at most one leader. Terms start at 1, and 0 is the time before the first election.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Serialize)]
+pub struct Term(pub u64);
+
+/// The position of an entry in the log. Indexes start at 1, and 0 is the position before the first entry.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Serialize)]
+pub struct Index(pub u64);
+
+impl Term {
+    /// Returns the next term.
+    pub fn next(self) -> Term {
+        Term(self.0 + 1)
+    }
+}
+
+impl Index {
+    /// Returns the next index.
+    pub fn next(self) -> Index {
+        Index(self.0 + 1)
+    }
+
+    /// Returns the previous index. The one before 0 is 0 again.
+    pub fn previous(self) -> Index {
+        Index(self.0.saturating_sub(1))
+    }
+}
+
+/// The command in a log entry.
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+pub enum Command {
+    /// Does nothing. Leaders use it for their first entry in a term and to fill gaps.
+    Noop,
+    /// Executes the operation of a client.
+    Apply(RequestId, Op),
+    /// Changes the members of the cluster, starting with this entry. It does not change the store.
+    Configure(Configuration),
+    /// Changes the members of the cluster in logs with independent slots. It does not change the store.
+    ///
+    /// The number is Lamport's α: the new members decide from that many slots after this one. It is the same in the
+    /// whole log. If a log begins with such an entry (in t0), the members decide immediately.
+    ///
+    /// With 0, the entry ends its configuration, like a stop sign of OmniPaxos. The old members accept nothing after
+    /// it, and the new members decide from the next slot on.
+    Reconfigure(Configuration, u32),
+    /// The hash of a command of an external program. The checks compare it, but do not execute it.
+    Opaque(u64),
+}
+
+/// A log entry.
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+pub struct Entry {
+    /// The term of the leader that first appended it.
+    pub term: Term,
+    /// The command.
+    pub command: Command,
+}
+
+impl fmt::Display for Term {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "t{}", self.0)
+    }
+}
+
+impl fmt::Display for Index {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "i{}", self.0)
+    }
+}
+
+impl fmt::Display for Command {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Command::Opaque(hash) => write!(f, "#{:06x}", hash >> 40),
+            Command::Noop => f.write_str("noop"),
+            Command::Apply(request, op) => write!(f, "{request} {op}"),
+            Command::Configure(configuration) => write!(f, "members {configuration}"),
+            Command::Reconfigure(configuration, after) => write!(f, "members {configuration} after {after}"),
+        }
+    }
+}
+
+impl fmt::Display for Entry {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "[{} {}]", self.term, self.command)
+    }
+}
+
+debug_is_display!(Term, Index, Command, Entry);
+serialised_as_text!(Entry);
+field_values! {
+    Term: ["3", "t3"];
+    Index: ["5", "i5"];
+    Entry: [];
+    LogFact: [];
+}
+
+facts! {
+    /// An event at a node.
+    #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+    pub enum LogFact {
+        /// The node has become the leader of the term. Handlers emit this fact directly.
+        Elected {
+            /// The term.
+            term: Term,
+        },
+        /// The node has durably entered the term.
+        TermAdopted {
+            /// The term.
+            term: Term,
+        },
+        /// The node has durably voted.
+        Voted {
+            /// The term of the vote.
+            term: Term,
+            /// The node that receives the vote.
+            candidate: NodeId,
+        },
+        /// The entry is durably in the node's log at this index.
+        Appended {
+            /// The position in the log.
+            index: Index,
+            /// The entry.
+            entry: Entry,
+        },
+        /// The node has durably truncated its log.
+        Truncated {
+            /// The last entry that remains.
+            last: Index,
+        },
+        /// The node knows that the log is committed up to `index`. Handlers emit this fact directly, each time that the
+        /// commit index advances.
+        Committed {
+            /// The last committed entry.
+            index: Index,
+            /// The term of that entry. Index and term together identify the entry and all entries before it.
+            entry_term: Term,
+            /// The current term of the node, in which it learned that the entry is committed.
+            term: Term,
+        },
+        /// The node has applied the log up to `index` to its store. Handlers emit this fact directly, for every entry.
+        Applied {
+            /// The last applied entry.
+            index: Index,
+            /// A hash of the store after the entry, including its session table.
+            state: u64,
+        },
+        /// The node has durably accepted an entry in this slot and replaced the previous one. This fact exists only in
+        /// logs with independent slots, where an entry says nothing about other slots.
+        Accepted {
+            /// The slot.
+            index: Index,
+            /// The entry. Its term is that of the leader that proposed it.
+            entry: Entry,
+        },
+        /// The node has durably learned which entry is chosen in this slot. This fact exists only in logs with
+        /// independent slots.
+        Decided {
+            /// The slot.
+            index: Index,
+            /// The entry, with a term in which a majority accepted it.
+            entry: Entry,
+        },
+        /// The node has durably replaced its log up to `index` with its own snapshot.
+        Compacted {
+            /// The last entry in the snapshot.
+            index: Index,
+            /// The term of that entry.
+            entry_term: Term,
+            /// A hash of the store in the snapshot.
+            state: u64,
+            /// The latest configuration in the snapshot. `None` if all nodes are members.
+            #[serde(skip_serializing_if = "Option::is_none")]
+            members: Option<Configuration>,
+        },
+        /// The node has durably installed a snapshot from another node.
+        Installed {
+            /// The last entry in the snapshot.
+            index: Index,
+            /// The term of that entry.
+            entry_term: Term,
+            /// A hash of the store in the snapshot.
+            state: u64,
+            /// The latest configuration in the snapshot. `None` if all nodes are members.
+            #[serde(skip_serializing_if = "Option::is_none")]
+            members: Option<Configuration>,
+            /// Whether the node kept the entries after the snapshot. If not, its log now ends there.
+            kept: bool,
+        },
+        /// The node knows that other members decide from this slot on. Handlers emit this fact directly, when they
+        /// apply the corresponding command. It exists only in logs with independent slots.
+        Reconfigured {
+            /// The first slot of the new members.
+            from: Index,
+        },
+        /// The leader has asked another node with an up-to-date log to take over. Handlers emit this fact directly.
+        HandedOver {
+            /// The term of the leader.
+            term: Term,
+        },
+    }
+}
+
+/// The family of replicated logs. The commands in the log are operations on a [`store`].
+#[derive(Clone, Copy, Debug)]
+pub struct ReplicatedLog;
+
+impl Family for ReplicatedLog {
+    type Op = Op;
+    type Reply = Reply;
+    type Fact = LogFact;
+}
+
+impl FamilySpec for ReplicatedLog {
+    const NAME: &'static str = "replicated-log";
+    const ABOUT: &'static str = "nodes agree on a log of commands and apply it to a store";
+    const INVARIANTS: &'static [Invariant] = INVARIANTS;
+    const FACTS: &'static [FactShape] = LogFact::SHAPES;
+    const OPERATIONS: &'static [&'static str] = store::OPERATIONS;
+    /// A leader with a lease can answer `get` alone, so it is missing here.
+    const PROVING: &'static [&'static str] = &["put", "delete", "append", "cas"];
+    const HAS_LEADERS: bool = true;
+    const FACT_ROLES: FactRoles = FactRoles {
+        append: Some("Appended"),
+        promise: Some("Voted"),
+        lead: Some("Elected"),
+        suspect: Some("TermAdopted"),
+    };
+
+    const HISTORY_CHECKS: &'static [HistoryCheck<Self>] = &[linearizable_check(true)];
+    const MEASURES: &'static [Measure<Self>] = &[stale_reads_measure(), lost_writes_measure(), lost_appends_measure()];
+
+    type Oracle = LogOracle;
+    type Generator = Load;
+
+    fn fact_kind(fact: &LogFact) -> usize {
+        fact.kind()
+    }
+
+    fn can_be_required(fact: &LogFact) -> bool {
+        matches!(fact, LogFact::Elected { .. })
+    }
+
+    fn leads(fact: &LogFact) -> Option<Leadership> {
+        match fact {
+            LogFact::Elected { term } => Some(Leadership::Begins(term.0)),
+            LogFact::TermAdopted { term } => Some(Leadership::Ends(term.0)),
+            LogFact::Voted { .. }
+            | LogFact::Appended { .. }
+            | LogFact::Truncated { .. }
+            | LogFact::Committed { .. }
+            | LogFact::Applied { .. }
+            | LogFact::Accepted { .. }
+            | LogFact::Decided { .. }
+            | LogFact::Compacted { .. }
+            | LogFact::Installed { .. }
+            | LogFact::Reconfigured { .. }
+            | LogFact::HandedOver { .. } => None,
+        }
+    }
+
+    /// A majority of all nodes. If members change, all members of every configuration that may be needed. If a service
+    /// outside of the log decides on the members, all nodes.
+    fn suffice(oracle: &LogOracle, nodes: &[bool]) -> bool {
+        if oracle.needs_all() {
+            return nodes.iter().all(|node| *node);
+        }
+        let all: Vec<NodeId> = NodeId::all(nodes.len() as u32).collect();
+        let configurations = oracle.configurations(&all);
+        let majority = nodes.iter().filter(|node| **node).count() > nodes.len() / 2;
+        let has_all = |configuration: &Configuration| configuration.members().nodes().all(|node| nodes[node.index()]);
+        if configurations.is_empty() { majority } else { configurations.iter().all(has_all) }
+    }
+
+    fn obligation(fact: &LogFact) -> Option<Obligation> {
+        match fact {
+            LogFact::HandedOver { term } => {
+                Some(Obligation::Made { number: term.0, what: "handed its leadership over" })
+            }
+            LogFact::Elected { term } => Some(Obligation::MetBefore(term.0)),
+            LogFact::TermAdopted { .. }
+            | LogFact::Voted { .. }
+            | LogFact::Appended { .. }
+            | LogFact::Truncated { .. }
+            | LogFact::Committed { .. }
+            | LogFact::Applied { .. }
+            | LogFact::Accepted { .. }
+            | LogFact::Decided { .. }
+            | LogFact::Compacted { .. }
+            | LogFact::Installed { .. }
+            | LogFact::Reconfigured { .. } => None,
+        }
+    }
+
+    /// Draws a majority or more, and adds the nodes that are needed for a quorum of every current configuration.
+    ///
+    /// If the members change during the run, all nodes survive. Further changes may follow after the faults, and a
+    /// leader may already use a configuration that is not on any disk yet, so any node may be needed.
+    fn survivors(oracle: &LogOracle, nodes: u32, lost: &[bool], draws: &mut Stream) -> Vec<NodeId> {
+        let (mut all, rest) = majority_and_rest(nodes, lost, draws);
+        if oracle.members_change() {
+            all.extend(rest);
+            return all;
+        }
+        for configuration in oracle.configurations(&all) {
+            let needed = rest.iter().filter(|node| configuration.votes(**node));
+            for node in needed {
+                if !configuration.is_quorum(|member| all.contains(&member)) && !all.contains(node) {
+                    all.push(*node);
+                }
+            }
+        }
+        all
+    }
+
+    fn reads_only(op: &Op) -> bool {
+        matches!(op, Op::Get(_))
+    }
+
+    fn parse_op(text: &str) -> Result<Op, String> {
+        store::parse_op(text)
+    }
+}

@@ -1,0 +1,364 @@
+//! The oracle of the family: it passes each fact to the checks that need it.
+
+use crate::replicated_log::applied::Applied;
+use crate::replicated_log::committed::{Claim, Committed};
+use crate::replicated_log::elections::Elections;
+use crate::replicated_log::invariants::place;
+use crate::replicated_log::logs::Logs;
+use crate::replicated_log::slots::Slots;
+use crate::replicated_log::{Command, Configuration, Entry, Index, LogFact, ReplicatedLog, Term};
+use splitbrain_core::node::{NodeId, Outcome, SortedSet};
+use splitbrain_core::spec::oracle::{Backlog, CheckResults, Observed, Oracle};
+/// The memory of all checks of the family.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct LogOracle {
+    logs: Logs,
+    slots: Slots,
+    elections: Elections,
+    committed: Committed,
+    applied: Applied,
+    /// Nodes whose disks have lost synced records. A leader may still believe that they have them.
+    lost: SortedSet<NodeId>,
+    /// Whether the configuration of the scenario permits membership changes.
+    may_change: bool,
+    /// The last committed index when the current time limit began, after the faults.
+    due: Index,
+    /// The last index in any log when the first of these time limits began.
+    end: Option<Index>,
+}
+
+impl Oracle<ReplicatedLog> for LogOracle {
+    fn new(nodes: u32) -> Self {
+        LogOracle {
+            logs: Logs::new(nodes),
+            slots: Slots::new(nodes),
+            elections: Elections::new(nodes),
+            committed: Committed::new(nodes),
+            applied: Applied::new(),
+            lost: SortedSet::new(),
+            may_change: false,
+            due: Index(0),
+            end: None,
+        }
+    }
+
+    fn configured(&mut self, config: &serde_json::Value) {
+        self.may_change = config.get("membership").is_some_and(|membership| !membership.is_null());
+        if config.get("quorums").is_some_and(|quorums| quorums == "all") {
+            self.committed.need_all();
+        }
+    }
+
+    fn observe(&mut self, seen: &Observed<ReplicatedLog>, results: &mut CheckResults) {
+        match *seen {
+            Observed::Fact(node, fact) => self.fact(node, *fact, results),
+            Observed::Asked(request, op) => self.applied.asked(request, op),
+            Observed::Answered(node, request, Outcome::Done(reply)) => {
+                let answered = self.applied.answered(node, request, reply, &self.committed, &self.logs);
+                results.check(place::REPLIES_MATCH_MODEL, answered);
+            }
+            Observed::Answered(_, _, Outcome::Refused(_) | Outcome::Unknown | Outcome::Redirect(_)) => {}
+            Observed::Crashed(node) => {
+                self.elections.crashed(node);
+                self.committed.crashed(node);
+            }
+            Observed::Restarted(_) => {}
+            // The lost entries are no longer durable. But other nodes already rely on the node's terms, votes and
+            // commits, so a node that forgets them and breaks them is reported.
+            Observed::Lost(node) => {
+                self.logs.truncate(node, Index(0));
+                self.slots.lost(node);
+                self.lost.insert(node);
+            }
+            Observed::Holds(node, LogFact::Appended { index, entry }) => self.logs.hold(node, *index, *entry),
+            Observed::Holds(node, LogFact::Truncated { last }) => self.logs.truncate(node, *last),
+            Observed::Holds(node, LogFact::Accepted { index, entry } | LogFact::Decided { index, entry }) => {
+                self.slots.holds(node, *index, *entry);
+            }
+            Observed::Holds(node, LogFact::Installed { index, kept, .. }) => {
+                self.logs.install(node, *index, *kept, &self.committed);
+                self.slots.install(node, *index);
+            }
+            Observed::Holds(
+                _,
+                LogFact::Elected { .. }
+                | LogFact::TermAdopted { .. }
+                | LogFact::Voted { .. }
+                | LogFact::Committed { .. }
+                | LogFact::Applied { .. }
+                | LogFact::Compacted { .. }
+                | LogFact::Reconfigured { .. }
+                | LogFact::HandedOver { .. },
+            ) => {}
+        }
+    }
+
+    fn is_quiescent(&self, survivors: &[bool]) -> Result<(), String> {
+        self.known_to(survivors, self.committed.last())
+    }
+
+    fn begin_bound(&mut self) {
+        self.due = self.committed.last();
+        let logs = NodeId::all(self.committed.nodes()).map(|node| self.logs.last(node));
+        self.end = self.end.or_else(|| logs.chain([self.due]).max());
+    }
+
+    fn known(&self, survivors: &[bool]) -> u64 {
+        let nodes = NodeId::all(survivors.len() as u32).filter(|node| survivors[node.index()]);
+        nodes.map(|node| self.committed.reached(node).0.min(self.end.unwrap_or_default()).0).sum()
+    }
+
+    fn keeps_up(&self, survivors: &[bool]) -> bool {
+        self.known_to(survivors, self.due).is_ok()
+    }
+
+    /// Counts the committed entries that each member does not know to be committed. A leader may first have to search
+    /// through the uncommitted entries at the end of a member's log.
+    fn backlog(&self, survivors: &[bool]) -> Backlog {
+        let members = self.applied.configuration().map(|configuration| configuration.members());
+        let counts = |node: &NodeId| survivors[node.index()] && members.is_none_or(|members| members.has(*node));
+        let lag = |node: NodeId| Backlog {
+            missing: self.committed.last().0.saturating_sub(self.committed.reached(node).0.0),
+            unseen: self.committed.departs(node, &self.logs),
+        };
+        NodeId::all(survivors.len() as u32).filter(counts).map(lag).fold(Backlog::default(), |sum, one| Backlog {
+            missing: sum.missing + one.missing,
+            unseen: sum.unseen.max(one.unseen),
+        })
+    }
+}
+
+impl LogOracle {
+    /// Checks that every surviving member knows that the log is committed up to `index`.
+    fn known_to(&self, survivors: &[bool], index: Index) -> Result<(), String> {
+        let members = self.applied.configuration().map(|configuration| configuration.members());
+        self.committed.known_to(survivors, members, index)
+    }
+
+    /// Returns the configurations that may still be needed: the last committed one, and later ones in any log. For logs
+    /// with independent slots, these are the configurations of all slots after the highest commit index among the given
+    /// nodes.
+    pub(super) fn configurations(&self, among: &[NodeId]) -> Vec<Configuration> {
+        if self.slots.are_used() {
+            let known = among.iter().map(|node| self.committed.reached(*node).0).max();
+            return self.slots.configurations_from(known.unwrap_or_default().next());
+        }
+        let nodes = self.committed.nodes();
+        let open = NodeId::all(nodes).flat_map(|node| self.logs.configurations(node));
+        let open = open.filter(|(at, _)| *at > self.committed.last()).map(|(_, configuration)| *configuration);
+        self.applied.configuration().into_iter().chain(open).collect()
+    }
+
+    /// Whether an entry must be on all voters before it is committed.
+    pub(super) fn needs_all(&self) -> bool {
+        self.committed.needs_all()
+    }
+
+    /// Returns whether the members have changed or may change. If so, nobody knows which nodes will be needed after the
+    /// faults.
+    pub(super) fn members_change(&self) -> bool {
+        self.may_change || self.logs.members_change() || self.slots.members_change()
+    }
+
+    fn fact(&mut self, node: NodeId, fact: LogFact, results: &mut CheckResults) {
+        match fact {
+            LogFact::Elected { term } => {
+                results.check(place::ELECTION_SAFETY, self.elections.elected(node, term));
+                // With independent slots, a leader has been told what may be chosen, but does not have to store it yet.
+                if !self.slots.are_used() {
+                    results.check(place::LEADER_COMPLETENESS, self.committed.complete(node, term, &self.logs));
+                }
+            }
+            LogFact::TermAdopted { term } => {
+                results.check(place::TERM_MONOTONE, self.elections.adopted(node, term));
+            }
+            LogFact::Voted { term, candidate } => {
+                results.check(place::ONE_VOTE_PER_TERM, self.elections.voted(node, term, candidate));
+            }
+            LogFact::Appended { index, entry } => self.appended(node, index, entry, results),
+            LogFact::Truncated { last } => {
+                self.kept(node, last, results);
+                self.logs.truncate(node, last);
+            }
+            LogFact::Accepted { index, entry } => self.accepted(node, index, entry, results),
+            LogFact::Decided { index, entry } => {
+                results.check(place::LOG_MATCHING, self.logs.know(node, index, entry));
+                results.check(place::STATE_MACHINE_SAFETY, self.slots.decided(node, index, entry));
+            }
+            LogFact::Committed { index, entry_term, term } if self.slots.are_used() => {
+                self.commit_slots(Claim { node, index, entry_term, term }, results);
+            }
+            LogFact::Committed { index, entry_term, term } => {
+                self.commit(Claim { node, index, entry_term, term }, results);
+            }
+            LogFact::Applied { index, state } => {
+                results.check(place::EQUAL_STATE, self.applied.equal_state(node, index, state, &self.logs));
+            }
+            LogFact::Compacted { index, entry_term, state, members } => {
+                self.snapshot(node, (index, entry_term), (state, members), results);
+            }
+            LogFact::Installed { index, entry_term, state, members, kept } => {
+                self.installed(node, (index, entry_term), kept, results);
+                self.snapshot(node, (index, entry_term), (state, members), results);
+            }
+            // The oracle reads the members from the log itself, and it does not measure time.
+            LogFact::Reconfigured { .. } | LogFact::HandedOver { .. } => {}
+        }
+    }
+
+    fn snapshot(
+        &mut self,
+        node: NodeId,
+        (index, entry_term): (Index, Term),
+        (state, members): (u64, Option<Configuration>),
+        results: &mut CheckResults,
+    ) {
+        let (covers, committed) = if self.slots.are_used() {
+            (self.slots.covers(node, index, self.committed.last()), self.slots.configured_by(index))
+        } else {
+            (self.committed.covers(node, index, entry_term), self.logs.configured_by(node, index))
+        };
+        let covers = covers.and_then(|()| match members {
+            Some(members) if Some(members) != committed => {
+                let committed = committed.map_or_else(|| "none".to_owned(), |committed| committed.to_string());
+                Err(format!(
+                    "the snapshot of {node} up to {index} holds the members {members}; the last configuration \
+                     committed by then is {committed}"
+                ))
+            }
+            Some(_) | None => Ok(()),
+        });
+        results.check(place::SNAPSHOT_IS_COMMITTED, covers);
+        results.check(place::EQUAL_STATE, self.applied.equal_state(node, index, state, &self.logs));
+    }
+
+    /// Checks that installing a snapshot deletes no committed entries that are missing from it, and that the entries
+    /// kept after the snapshot fit to it.
+    fn installed(&mut self, node: NodeId, (index, entry_term): (Index, Term), kept: bool, results: &mut CheckResults) {
+        if self.slots.are_used() {
+            return self.slots.install(node, index);
+        }
+        let before = self.logs.last(node);
+        if kept {
+            let matching = match self.logs.term_at(node, index) {
+                Some(term) if term != entry_term && before > index => Err(format!(
+                    "{node} kept its log behind {index}, where it had an entry of {term}, and the snapshot has one of \
+                     {entry_term}"
+                )),
+                Some(_) | None => Ok(()),
+            };
+            results.check(place::LOG_MATCHING, matching);
+        } else {
+            self.kept(node, index, results);
+        }
+        self.logs.install(node, index, kept, &self.committed);
+    }
+
+    /// Checks that a node may delete the entries after `last`.
+    fn kept(&mut self, node: NodeId, last: Index, results: &mut CheckResults) {
+        let before = self.logs.last(node);
+        results.check(place::COMMITTED_NEVER_TRUNCATED, self.committed.kept(node, last, before));
+        results.check(place::LEADER_APPEND_ONLY, self.elections.rewrote(node, last, before));
+    }
+
+    fn appended(&mut self, node: NodeId, index: Index, entry: Entry, results: &mut CheckResults) {
+        if self.logs.repeats(node, index, &entry) {
+            results.met(place::COMMITTED_NEVER_TRUNCATED, 1);
+            results.met(place::LEADER_APPEND_ONLY, 1);
+            results.met(place::LOG_TERMS_MONOTONE, 1);
+            return results.met(place::LOG_MATCHING, 1);
+        }
+        if let Command::Configure(configuration) = entry.command
+            && self.elections.leads(node) == Some(entry.term)
+        {
+            results.check(place::NEWCOMERS_CAUGHT_UP, self.caught_up(node, index, configuration));
+        }
+        // Overwriting an entry with a different one deletes it. Writing the same entry again changes nothing.
+        let overwrites = self.logs.overwrites(node, index, entry);
+        self.kept(node, if overwrites { index.previous() } else { self.logs.last(node) }, results);
+        let (monotone, matching) = self.logs.append(node, index, entry);
+        results.check(place::LOG_TERMS_MONOTONE, monotone);
+        results.check(place::LOG_MATCHING, matching);
+        // If a service outside of the log decides on the members, it also puts their changes in order.
+        if let (Command::Configure(_), false) = (entry.command, self.committed.needs_all()) {
+            results.check(place::ONE_CHANGE_AT_A_TIME, self.committed.one_change(node, &self.logs));
+        }
+    }
+
+    /// Checks a configuration that a leader writes: the logs of new voters must contain the previous configuration.
+    fn caught_up(&self, leader: NodeId, at: Index, configuration: Configuration) -> Result<(), String> {
+        let earlier = self.logs.configurations(leader).iter().rev().find(|(before, _)| *before < at);
+        let Some((before, _)) = earlier else { return Ok(()) };
+        let newcomers = configuration.joining.without(configuration.voters);
+        let lags = |node: &NodeId| self.logs.last(*node) < *before && !self.lost.contains(node);
+        match newcomers.nodes().find(lags) {
+            None => Ok(()),
+            Some(node) => {
+                let last = self.logs.last(node);
+                Err(format!(
+                    "{leader} makes {node} a voter at {at}, but the log of {node} ends at {last}, before the previous \
+                     configuration at {before}"
+                ))
+            }
+        }
+    }
+
+    fn commit(&mut self, claim: Claim, results: &mut CheckResults) {
+        if self.elections.leads(claim.node) == Some(claim.term)
+            && let Some(resigned) = self.committed.resigned(claim, &self.logs)
+        {
+            results.check(place::REMOVED_LEADER_RESIGNS, resigned);
+        }
+        let newest = self.elections.newest();
+        if newest.is_none_or(|(_, leads)| leads <= claim.term) && self.committed.repeats(claim, &self.logs) {
+            results.met(place::COMMIT_MONOTONE, 1);
+            results.met(place::COMMIT_WITHIN_LOG, 1);
+            results.met(place::STATE_MACHINE_SAFETY, 1);
+            return results.met(place::LEADER_COMPLETENESS, u64::from(newest.is_some()));
+        }
+        results.check(place::COMMIT_MONOTONE, self.committed.advanced(claim));
+        let leads = self.elections.leads(claim.node);
+        results.check(place::COMMIT_WITHIN_LOG, self.committed.within(claim, &self.logs, leads));
+        results.check(place::STATE_MACHINE_SAFETY, self.committed.agrees(claim, &self.logs));
+        if let Some(durable) = self.committed.durable(claim, &self.logs) {
+            results.check(place::COMMITTED_IS_DURABLE, durable);
+        }
+        if let Some(newest) = newest {
+            results.check(place::LEADER_COMPLETENESS, Committed::complete_already(claim, newest, &self.logs));
+        }
+        self.committed.extend(claim, &self.logs);
+        self.applied.catch_up(&self.committed, &self.logs);
+    }
+    /// Checks an entry that a node has accepted in a slot.
+    fn accepted(&mut self, node: NodeId, index: Index, entry: Entry, results: &mut CheckResults) {
+        let (_, ever) = self.committed.reached(node);
+        results.check(place::COMMITTED_NEVER_TRUNCATED, self.slots.kept(node, index, entry, ever));
+        results.check(place::TERM_MONOTONE, self.elections.accepts(node, entry.term));
+        results.check(place::LOG_MATCHING, self.logs.know(node, index, entry));
+        if let Some(settled) = self.slots.settled(node, index, entry) {
+            results.check(place::SETTLED_CONFIGURATION, settled);
+        }
+        let verdicts = self.slots.accepted(node, index, entry);
+        results.check(place::LOG_TERMS_MONOTONE, verdicts.monotone);
+        results.check(place::LEADER_COMPLETENESS, verdicts.complete);
+    }
+
+    /// Checks each slot that a node considers committed.
+    fn commit_slots(&mut self, claim: Claim, results: &mut CheckResults) {
+        let (before, _) = self.committed.reached(claim.node);
+        results.check(place::COMMIT_MONOTONE, self.committed.advanced(claim));
+        // One slot after the end of every log is enough to find the mistake.
+        let last = claim.index.min(self.logs.furthest().next());
+        for index in (before.0 + 1..=last.0).map(Index) {
+            let [within, agrees, durable] = self.slots.committed(claim.node, index);
+            results.check(place::COMMIT_WITHIN_LOG, within);
+            results.check(place::STATE_MACHINE_SAFETY, agrees);
+            results.check(place::COMMITTED_IS_DURABLE, durable);
+            let entry = self.slots.chosen(index).or_else(|| self.slots.held(claim.node, index));
+            if let (Some(entry), true) = (entry, index > self.committed.last()) {
+                self.committed.extend_by(claim, entry.term);
+            }
+        }
+        self.applied.catch_up(&self.committed, &self.logs);
+    }
+}

@@ -1,0 +1,139 @@
+//! The check `linearizable` for the clients of a store.
+
+use crate::store::{Element, Key, Op, Reply};
+use splitbrain_consistency::linearizable::cell;
+use splitbrain_consistency::linearizable::model::Span;
+use splitbrain_consistency::linearizable::part::{Action, Part, Placed};
+use splitbrain_consistency::linearizable::turns::{CheckedHistory, Limits, Verdict, judge};
+use splitbrain_core::node::{Family, SortedMap};
+use splitbrain_core::spec::family::Invariant;
+use splitbrain_core::spec::history::{Event, Stage};
+use splitbrain_core::spec::history_check::{Checked, Failure, HistoryCheck};
+type StoreEvent = Event<Op, Reply>;
+
+/// The description of the check.
+pub const LINEARIZABLE: Invariant = Invariant {
+    name: "linearizable",
+    meaning: "one order of all operations explains all results, with each operation between its call and its \
+              return",
+    source: "Herlihy & Wing 1990, section 2; checked for each key, at the end of the run",
+};
+
+/// Creates the check `linearizable` for a family whose clients use a store.
+pub const fn linearizable_check<F: Family<Op = Op, Reply = Reply>>(guaranteed: bool) -> HistoryCheck<F> {
+    HistoryCheck {
+        invariant: LINEARIZABLE,
+        guaranteed,
+        check: |history| {
+            let OnStore { verdict, keys, .. } = linearizable(history);
+            Checked { count: keys, verdict }
+        },
+    }
+}
+
+/// The result of the check.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct OnStore {
+    /// Whether the history is linearizable, or why not.
+    pub verdict: Result<(), Failure>,
+    /// The number of keys checked.
+    pub keys: u64,
+    /// The number of operations that the search has tried.
+    pub steps: u64,
+}
+
+fn symbols(elements: &[Element]) -> Vec<u64> {
+    elements.iter().map(|element| element.0).collect()
+}
+
+/// Converts an operation without a result. Returns `None` for a read, because it shows nothing.
+fn asked(op: &Op) -> Option<cell::Action> {
+    match op {
+        Op::Get(_) => None,
+        Op::Put(_, element) => Some(cell::Action::Put(vec![element.0])),
+        Op::Delete(_) => Some(cell::Action::Put(Vec::new())),
+        Op::Append(_, element) => Some(cell::Action::Append(vec![element.0])),
+        Op::Cas(_, expected, new) => Some(cell::Action::Cas(vec![expected.0], vec![new.0], None)),
+    }
+}
+
+/// Converts an operation with its result.
+fn answered(op: &Op, reply: &Reply) -> Option<cell::Action> {
+    match (op, reply) {
+        (Op::Get(_), Reply::Value(seen)) => Some(cell::Action::Read(symbols(seen))),
+        (Op::Cas(_, expected, new), Reply::Swapped(swapped)) => {
+            Some(cell::Action::Cas(vec![expected.0], vec![new.0], Some(*swapped)))
+        }
+        (Op::Get(_), Reply::Written | Reply::Swapped(_))
+        | (Op::Put(..) | Op::Delete(_) | Op::Append(..), _)
+        | (Op::Cas(..), Reply::Value(_) | Reply::Written) => asked(op),
+    }
+}
+
+/// Groups the operations by key. The index of an operation is that of the event in which it was requested.
+fn parts(history: &[StoreEvent]) -> Vec<Part> {
+    let mut ends: SortedMap<usize, usize> = SortedMap::new();
+    let mut open: SortedMap<u32, usize> = SortedMap::new();
+    for (place, event) in history.iter().enumerate() {
+        match event.stage {
+            Stage::Invoke => drop(open.insert(event.process, place)),
+            Stage::Ok(_) | Stage::Fail | Stage::Info => {
+                ends.extend(open.remove(&event.process).map(|invoked| (invoked, place)));
+            }
+        }
+    }
+    let mut parts: SortedMap<Key, Part> = SortedMap::new();
+    for (place, event) in history.iter().enumerate().filter(|(_, event)| event.stage == Stage::Invoke) {
+        let end = ends.get(&place).map(|end| (*end as u32, &history[*end].stage));
+        let (action, ret) = match end {
+            Some((end, Stage::Ok(reply))) => (answered(&event.op, reply), Some(end)),
+            Some((_, Stage::Fail)) => continue,
+            Some((_, Stage::Info | Stage::Invoke)) | None => (asked(&event.op), None),
+        };
+        let Some(action) = action else { continue };
+        let span = Span { call: place as u32, ret };
+        let placed = Placed { action: Action::Cell(action), span, operation: place as u32 };
+        let part = parts.entry(event.op.key()).or_default();
+        part.operations.push(placed);
+        part.ranks.push(ends.get(&place).and_then(|end| history[*end].rank).unwrap_or(u32::MAX));
+    }
+    parts.into_iter().map(|(key, part)| Part { key: Some(key.to_string()), ..part }).collect()
+}
+
+/// Checks whether the history of a store's clients is linearizable.
+pub fn linearizable(history: &[StoreEvent]) -> OnStore {
+    let parts = parts(history);
+    let CheckedHistory { verdict, steps } = judge(&parts, Limits::BRIEF);
+    let verdict = match verdict {
+        Verdict::Holds => Ok(()),
+        Verdict::Undecided(keys) => {
+            let keys = keys.join(", ");
+            Err(Failure::Undecided(format!("the checker could not decide whether the history is linearizable: {keys}")))
+        }
+        Verdict::Violated(evidence) => {
+            let by: Vec<String> = evidence.conflicting.iter().map(|place| words(history, *place as usize)).collect();
+            let key = evidence.key.unwrap_or_default();
+            let sentence = format!("{key}: no order of these operations agrees with their results: {}", by.join("; "));
+            let last = end_of(history, evidence.last as usize).unwrap_or(history.len() - 1);
+            Err(Failure::Violated(sentence, last))
+        }
+    };
+    OnStore { verdict, keys: parts.len() as u64, steps }
+}
+
+pub(super) fn end_of(history: &[StoreEvent], invoked: usize) -> Option<usize> {
+    let process = history[invoked].process;
+    (invoked + 1..history.len()).find(|place| history[*place].process == process)
+}
+
+/// Describes an operation, as in `c1#4 get k2: [5] (1.25s to 1.26s)`.
+pub(super) fn words(history: &[StoreEvent], invoked: usize) -> String {
+    let event = &history[invoked];
+    let end = end_of(history, invoked).map(|place| &history[place]);
+    let (result, until) = match end {
+        Some(Event { stage: Stage::Ok(Reply::Written), time, .. }) => (String::new(), time.rounded().to_string()),
+        Some(Event { stage: Stage::Ok(reply), time, .. }) => (format!(": {reply}"), time.rounded().to_string()),
+        Some(_) | None => (String::new(), "nobody knows when".to_owned()),
+    };
+    format!("{} {}{result} ({} to {until})", event.request, event.op, event.time.rounded())
+}

@@ -1,0 +1,22 @@
+//! Periodic exchanges with each peer in turn.
+
+use splitbrain_core::node::{Context, Nanos, Node, NodeId, Span};
+
+/// The peer of the latest exchange.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct Rounds(NodeId);
+
+impl Rounds {
+    /// Sets the timer to a random part of the period, so that the nodes do not all gossip at the same time.
+    pub fn start<N: Node>(timer: N::Timer, period: Nanos, cx: &mut Context<N>) -> Self {
+        cx.set_timer(timer, Span::new(Nanos::ZERO, period));
+        Rounds(cx.id())
+    }
+
+    /// Sets the timer again and returns the next peer, unless the node is alone.
+    pub fn next<N: Node>(&mut self, timer: N::Timer, period: Nanos, cx: &mut Context<N>) -> Option<NodeId> {
+        cx.set_timer(timer, period);
+        self.0 = cx.peers().find(|peer| *peer > self.0).or(cx.peers().next())?;
+        Some(self.0)
+    }
+}

@@ -1,0 +1,230 @@
+//! The facts and checks of the family.
+
+use super::load::{Clients, MEASURES, PER_KEY};
+use super::oracle::ShardOracle;
+use super::{Assignment, Group, Shard};
+use serde::Serialize;
+use splitbrain_core::node::{Family, NodeId, Stream};
+use splitbrain_core::spec::family::{FactRoles, FactShape, FamilySpec, Invariant, Leadership, facts, invariant};
+use splitbrain_core::spec::history_check::HistoryCheck;
+use splitbrain_core::spec::measure::Measure;
+use splitbrain_families::atomic_commit::strict_serializable::STRICT_SERIALIZABLE;
+use splitbrain_families::atomic_commit::{AtomicCommit, Key, Op, Reply};
+use splitbrain_families::replicated_log::{LogFact, ReplicatedLog, Term};
+
+facts! {
+    /// An event at a node.
+    #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+    pub enum ShardFact {
+        /// Something has happened in the log of a group.
+        Logged {
+            /// The group.
+            group: Group,
+            /// The fact of the log. It counts nodes from the first one of the group.
+            fact: LogFact,
+        },
+        /// The node has become the leader of a group.
+        Elected {
+            /// The group.
+            group: Group,
+            /// The term.
+            term: Term,
+        },
+        /// The configuration service has created a configuration.
+        Published {
+            /// The group.
+            group: Group,
+            /// The number of the event in the group.
+            event: u64,
+            /// The configuration.
+            assignment: Assignment,
+            /// The reason: `join`, `leave`, `balance`, `move` or `split`.
+            change: &'static str,
+        },
+        /// A group has switched to a configuration.
+        Adopted {
+            /// The group.
+            group: Group,
+            /// The number of the event in the group.
+            event: u64,
+            /// The number of the configuration.
+            config: u32,
+        },
+        /// A group has stopped serving a shard.
+        Frozen {
+            /// The group.
+            group: Group,
+            /// The number of the event in the group.
+            event: u64,
+            /// The shard.
+            shard: Shard,
+            /// A hash of its values and sessions.
+            digest: u64,
+        },
+        /// A group has started to serve a shard.
+        Received {
+            /// The group.
+            group: Group,
+            /// The number of the event in the group.
+            event: u64,
+            /// The shard.
+            shard: Shard,
+            /// A hash of its values and sessions.
+            digest: u64,
+        },
+        /// A group has deleted its old copy of a shard.
+        Deleted {
+            /// The group.
+            group: Group,
+            /// The number of the event in the group.
+            event: u64,
+            /// The shard.
+            shard: Shard,
+        },
+        /// A group has decided a transaction that it coordinates.
+        Decided {
+            /// The group.
+            group: Group,
+            /// The number of the event in the group.
+            event: u64,
+            /// Whether the transaction commits.
+            commit: bool,
+        },
+        /// A group has used a key for an operation.
+        Served {
+            /// The group.
+            group: Group,
+            /// The number of the event in the group.
+            event: u64,
+            /// The key.
+            key: Key,
+            /// The configuration in which the operation began.
+            config: u32,
+        },
+    }
+}
+
+impl ShardFact {
+    /// Wraps a fact of a group's log.
+    pub fn of_log(group: Group, fact: LogFact) -> Self {
+        if let LogFact::Elected { term } = fact {
+            ShardFact::Elected { group, term }
+        } else {
+            ShardFact::Logged { group, fact }
+        }
+    }
+
+    pub(super) fn in_log(&self) -> Option<(Group, LogFact)> {
+        match *self {
+            ShardFact::Logged { group, fact } => Some((group, fact)),
+            ShardFact::Elected { group, term } => Some((group, LogFact::Elected { term })),
+            _ => None,
+        }
+    }
+}
+
+/// The checks of the family. They follow those of replicated logs.
+#[derive(Clone, Copy)]
+pub(super) enum Check {
+    Deterministic = OF_LOGS.len() as isize,
+    MinimalMoves,
+    InOrder,
+    OneOwner,
+    Frozen,
+    HandOff,
+    Deletion,
+    OneConfiguration,
+}
+
+const OF_LOGS: &[Invariant] = ReplicatedLog::INVARIANTS;
+const LAB: &str = "MIT 6.5840, lab on a sharded key/value service";
+const OWN: [Invariant; 8] = [
+    invariant(
+        "deterministic-groups",
+        "all replicas of a group derive the same events from their log",
+        "Schneider 1990",
+    ),
+    invariant("minimal-moves", "balancing leaves groups at most one shard apart, with as few moves as possible", LAB),
+    invariant(
+        "configurations-in-order",
+        "a group adopts configurations one at a time, each after its earlier moves",
+        LAB,
+    ),
+    invariant("one-serving-owner", "only one group serves a shard, and its configuration assigns the shard to it", LAB),
+    invariant("nothing-after-freeze", "a group serves no key of a shard that it has frozen", LAB),
+    invariant("exact-hand-off", "a frozen shard is installed once, with the same values and sessions", LAB),
+    invariant("deleted-after-install", "a group deletes a shard only after the new owner has committed its copy", LAB),
+    invariant(
+        "one-configuration",
+        "all parts of an operation run in the same configuration",
+        "Michael et al. 2019 (DSLabs), lab 4",
+    ),
+];
+
+/// The family of sharded stores.
+#[derive(Clone, Copy, Debug)]
+pub struct ShardedStore;
+
+impl Family for ShardedStore {
+    type Op = Op;
+    type Reply = Reply;
+    type Fact = ShardFact;
+}
+
+impl FamilySpec for ShardedStore {
+    const NAME: &'static str = "sharded-store";
+    const ABOUT: &'static str = "replicated groups divide the keys among them, and shards move while clients use them";
+    const INVARIANTS: &'static [Invariant] = &{
+        let mut all = [OWN[0]; OF_LOGS.len() + OWN.len()];
+        let (of_logs, own) = all.split_at_mut(OF_LOGS.len());
+        of_logs.copy_from_slice(OF_LOGS);
+        own.copy_from_slice(&OWN);
+        all
+    };
+    const FACTS: &'static [FactShape] = ShardFact::SHAPES;
+    const OPERATIONS: &'static [&'static str] = &["read", "append", "transaction"];
+    const HAS_LEADERS: bool = false;
+    const HAS_GROUPS: bool = true;
+    const FACT_ROLES: FactRoles =
+        FactRoles { append: Some("Frozen"), promise: Some("Received"), lead: Some("Elected"), suspect: Some("Frozen") };
+    const HISTORY_CHECKS: &'static [HistoryCheck<Self>] = &[
+        PER_KEY,
+        HistoryCheck { invariant: STRICT_SERIALIZABLE.invariant, guaranteed: true, check: STRICT_SERIALIZABLE.check },
+    ];
+    const MEASURES: &'static [Measure<Self>] = MEASURES;
+    type Oracle = ShardOracle;
+    type Generator = Clients;
+
+    fn fact_kind(fact: &ShardFact) -> usize {
+        fact.kind()
+    }
+
+    fn can_be_required(_: &ShardFact) -> bool {
+        false
+    }
+
+    fn leads(_: &ShardFact) -> Option<Leadership> {
+        None
+    }
+
+    fn leads_group(fact: &ShardFact) -> Option<(u32, Leadership)> {
+        let (group, fact) = fact.in_log()?;
+        Some((group.0, ReplicatedLog::leads(&fact)?))
+    }
+
+    /// The protocol adds nodes until every group has a majority.
+    fn survivors(_: &ShardOracle, nodes: u32, lost: &[bool], draws: &mut Stream) -> Vec<NodeId> {
+        splitbrain_families::quorum_core::majority_and_rest(nodes, lost, draws).0
+    }
+
+    fn reads_only(op: &Op) -> bool {
+        op.steps.iter().all(|step| step.only_reads())
+    }
+
+    fn parse_op(text: &str) -> Result<Op, String> {
+        let op = AtomicCommit::parse_op(text)
+            .ok()
+            .filter(|op| op.steps.iter().all(|step| matches!(step.key(), Key::List(_))));
+        op.ok_or_else(|| format!("`{text}` is not an operation: expected `read k1` or `append k1 5`, joined by `; `"))
+    }
+}

@@ -1,0 +1,105 @@
+//! The clients, and what is checked and measured in their history.
+
+use super::ShardedStore;
+use splitbrain_core::node::{ClientId, Stream};
+use splitbrain_core::spec::family::{FamilySpec, Generator};
+use splitbrain_core::spec::history::{Event, History, Stage};
+use splitbrain_core::spec::history_check::{Checked, Failure, HistoryCheck};
+use splitbrain_core::spec::measure::Arguments;
+use splitbrain_core::spec::measure::{Measure, MeasureInfo, Sample, Unit};
+use splitbrain_families::atomic_commit::{Key, Op, Reply, Step, Transactions, Value};
+use splitbrain_families::store;
+use splitbrain_families::store::linearizable::{LINEARIZABLE, linearizable};
+
+/// Draws reads of lists, appends, and transactions that consist of both.
+pub struct Clients(Transactions);
+
+impl Generator<ShardedStore> for Clients {
+    fn new(keys: u32) -> Self {
+        Clients(Transactions::new(keys))
+    }
+
+    fn draw(&mut self, kind: usize, _: ClientId, draws: &mut Stream) -> Op {
+        let name = ShardedStore::OPERATIONS[kind];
+        let mut op = if name == "read" { self.0.read(draws) } else { self.0.update(draws) };
+        if name != "transaction" {
+            op.steps.retain(|step| step.only_reads() == (name == "read"));
+            op.steps.truncate(1);
+        }
+        op
+    }
+}
+
+/// Treats each step of a transaction as an operation of its own, with the same call and return.
+pub(super) const PER_KEY: HistoryCheck<ShardedStore> = HistoryCheck {
+    invariant: LINEARIZABLE,
+    guaranteed: true,
+    check: |history| {
+        let longest = history.iter().map(|event| event.op.steps.len() as u32).max().unwrap_or(0);
+        let (origins, steps): (Vec<usize>, Vec<_>) = history
+            .iter()
+            .enumerate()
+            .flat_map(|(place, event)| steps(event, longest).map(move |step| (place, step)))
+            .unzip();
+        let mut checked = linearizable(&steps);
+        if let Err(Failure::Violated(_, last)) = &mut checked.verdict {
+            *last = origins[*last];
+        }
+        Checked { count: checked.keys, verdict: checked.verdict }
+    },
+};
+
+fn steps(event: &Event<Op, Reply>, longest: u32) -> impl Iterator<Item = Event<store::Op, store::Reply>> {
+    let mut reads = if let Stage::Ok(Reply::Committed(reads)) = &event.stage { reads.iter() } else { [].iter() };
+    event.op.steps.iter().zip(0..).filter_map(move |(step, place)| {
+        let (op, reply) = match *step {
+            Step::Append(Key::List(key), element) => {
+                (store::Op::Append(store::Key(key), element), store::Reply::Written)
+            }
+            Step::Read(Key::List(key)) => {
+                let list = if let Some(Value::List(list)) = reads.next() { list.clone() } else { Vec::new() };
+                (store::Op::Get(store::Key(key)), store::Reply::Value(list))
+            }
+            _ => return None,
+        };
+        let stage = match event.stage {
+            Stage::Invoke => Stage::Invoke,
+            Stage::Ok(Reply::Committed(_)) => Stage::Ok(reply),
+            Stage::Ok(Reply::Aborted) | Stage::Fail => Stage::Fail,
+            Stage::Info => Stage::Info,
+        };
+        Some(Event {
+            time: event.time,
+            process: event.process * longest + place,
+            request: event.request,
+            op,
+            stage,
+            rank: event.rank,
+        })
+    })
+}
+
+const fn slowest_info(name: &'static str, about: &'static str) -> MeasureInfo {
+    MeasureInfo { name, about, title: "longest latency", unit: Unit::Time, is_root: false, times: &["from"] }
+}
+
+pub(super) const MEASURES: &[Measure<ShardedStore>] = &[
+    Measure {
+        info: slowest_info("slowest-on-k1", "The longest latency of an operation on k1 that begins after `from`"),
+        sample: |history, arguments| slowest(history, arguments, true),
+    },
+    Measure {
+        info: slowest_info("slowest-elsewhere", "The same for operations that do not use k1"),
+        sample: |history, arguments| slowest(history, arguments, false),
+    },
+];
+
+fn slowest(history: &History<ShardedStore>, arguments: &Arguments, on_first: bool) -> Sample {
+    let counts = |event: &&Event<Op, Reply>| {
+        Some(event.time) >= arguments.time("from")
+            && event.op.steps.iter().any(|step| step.key() == Key::List(0)) == on_first
+    };
+    let operations =
+        splitbrain_core::spec::history::operations(&history.iter().filter(counts).cloned().collect::<Vec<_>>(), &[]);
+    operations.iter().filter_map(|one| Some((one.done? - one.begun).0)).max().map_or(Sample::Nothing, Sample::Amount)
+}

@@ -1,0 +1,7 @@
+//! Building blocks of the protocols in this crate.
+
+pub mod attempts;
+pub mod locks;
+pub mod participant;
+pub mod resource;
+pub mod transaction_requests;

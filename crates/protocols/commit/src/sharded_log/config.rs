@@ -1,0 +1,205 @@
+//! The configuration of the protocol, and its time limits.
+
+use super::{Bug, ShardedLog, bugs};
+use crate::families::sharded_store::{Assignment, Group, Placement, Shard};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+use splitbrain_consensus::multi_paxos::{self, MultiPaxos};
+use splitbrain_consensus::raft::{self, Raft};
+use splitbrain_core::node::{
+    BugCount, Bugs, Deadline, Delays, Feature, Nanos, Need, PlantedBug, Protocol, Span, schema_of,
+};
+use splitbrain_families::atomic_commit::Key;
+use splitbrain_parts::quorum::majority;
+use splitbrain_parts::settings::{check_count, check_times};
+
+/// The protocol that replicates each group.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum Via {
+    /// Raft, with the options in `raft`.
+    Raft,
+    /// Multi-Paxos, with the options in `multi_paxos`.
+    MultiPaxos,
+}
+
+/// A request to the configuration service.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum Edit {
+    /// Adds a group, and balances.
+    Join(Group),
+    /// Removes a group, and balances.
+    Leave(Group),
+    /// Gives a shard to a group.
+    Move(Shard, Group),
+    /// Divides a range, so that this shard exists.
+    Split(Shard),
+    /// Gives all groups the same number of shards.
+    Balance,
+}
+
+/// The configuration, which is the same for all nodes.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, default)]
+pub struct Config {
+    /// The number of groups that can serve shards.
+    pub groups: u32,
+    /// How many of them have not joined at the start. They are the last ones.
+    pub spare_groups: u32,
+    /// The number of nodes in each group. `g0` has the first nodes, `g1` the next ones, and so on around the cluster.
+    pub replicas: u32,
+    /// The number of shards at the start.
+    pub shards: u32,
+    /// How keys are divided into shards.
+    pub placement: Placement,
+    /// A range with more keys than this is split in the middle. Default: never.
+    pub split_above: Option<u32>,
+    /// The requests of the administrator, such as `{"join": "g3"}`, `{"move": ["s1", "g2"]}` or `"balance"`.
+    pub changes: Vec<Edit>,
+    /// The number of random requests that follow them.
+    pub random_changes: u32,
+    /// The time between two requests of the administrator.
+    pub change_every: Span,
+    /// The time after which nodes repeat messages and ask for new configurations.
+    pub retry: Nanos,
+    /// The protocol that replicates each group.
+    pub via: Via,
+    /// The options of Raft.
+    pub raft: raft::Config,
+    /// The options of Multi-Paxos.
+    pub multi_paxos: multi_paxos::Config,
+    /// The planted bugs that are switched on.
+    pub bugs: Bugs<Bug>,
+}
+
+impl Default for Config {
+    fn default() -> Self {
+        Config {
+            groups: 3,
+            spare_groups: 0,
+            replicas: 3,
+            shards: 8,
+            placement: Placement::Hash,
+            split_above: None,
+            changes: Vec::new(),
+            random_changes: 12,
+            change_every: Span::new(Nanos::from_millis(200), Nanos::from_secs(1)),
+            retry: Nanos::from_millis(100),
+            via: Via::Raft,
+            raft: raft::Config::default(),
+            multi_paxos: multi_paxos::Config::default(),
+            bugs: Bugs::default(),
+        }
+    }
+}
+
+impl Config {
+    pub(super) fn first(&self) -> Assignment {
+        Assignment::first(self.shards, self.groups - self.spare_groups)
+    }
+
+    pub(super) fn position(&self, key: Key) -> Shard {
+        self.placement.position(key, self.shards)
+    }
+
+    fn check_changes(&self) -> Result<(), (&'static str, String)> {
+        let mut assignment = self.first();
+        for (edit, number) in self.changes.iter().zip(1..) {
+            assignment = super::service::edited(&assignment, *edit, self)
+                .map_err(|why| ("changes", format!("change {number}, {}: {why}", json!(edit))))?;
+        }
+        Ok(())
+    }
+}
+
+impl Protocol for ShardedLog {
+    const ABOUT: &'static str =
+        "many Raft or Paxos groups: a configuration service, moving shards, transactions across them";
+    const SOURCE: &'static str =
+        "Corbett et al. 2012 (Spanner), section 2; the labs on sharding of MIT 6.5840 and DSLabs";
+    const BUGS: &'static [PlantedBug] = bugs::BUGS;
+    const SIZES: &'static [u32] = &[5, 3, 7, 12];
+    const NOT_EXPLORED: Option<&'static str> =
+        Some("repeated messages make its logs grow without a limit; explore `raft` or `multi-paxos` instead");
+
+    fn features() -> Vec<Feature> {
+        let snapshots = json!({ "snapshot_every": 8 });
+        vec![
+            Feature::config("multi-paxos", json!({ "via": "multi-paxos" })),
+            Feature::config("snapshots", json!({ "raft": snapshots, "multi_paxos": snapshots })),
+            Feature::config("ranges", json!({ "placement": "range", "shards": 2, "split_above": 3 })),
+            Feature::config("spare-group", json!({ "spare_groups": 1 })),
+            Feature::config("two-groups", json!({ "groups": 2 })),
+            Feature::config("quick-changes", json!({ "random_changes": 40, "change_every": ["20ms", "300ms"] })),
+        ]
+    }
+
+    fn bugs(config: &Config) -> Vec<BugCount> {
+        let raft = Raft::bugs(&config.raft).into_iter().map(|bug| bug.of_part("raft"));
+        let paxos = MultiPaxos::bugs(&config.multi_paxos).into_iter().map(|bug| bug.of_part("multi_paxos"));
+        config.bugs.counts().into_iter().chain(raft).chain(paxos).collect()
+    }
+
+    fn check_config(config: &Config, nodes: u32) -> Result<(), (&'static str, String)> {
+        check_count("groups", config.groups, 1..=2000, "every group has a log")?;
+        check_count("spare_groups", config.spare_groups, 0..=config.groups - 1, "one group must serve the shards")?;
+        check_count("replicas", config.replicas, 1..=nodes, "each replica of a group needs its own node")?;
+        check_count("shards", config.shards, 1..=10_000, "every configuration lists all shards")?;
+        check_count("split_above", config.split_above.unwrap_or(1), 1..=1_000_000, "a split needs two keys")?;
+        check_times(&[("retry", config.retry), ("change_every", config.change_every.min)])?;
+        if config.split_above.is_some() && config.placement != Placement::Range {
+            return Err(("split_above", "splits need `\"placement\": \"range\"`".to_owned()));
+        }
+        config.check_changes()?;
+        let paxos = &config.multi_paxos;
+        if paxos.voters.is_some() || paxos.membership.is_some() || paxos.alpha.is_some() || !paxos.sometimes.is_never()
+        {
+            return Err((
+                "multi_paxos",
+                "groups do not support `voters`, `membership`, `alpha` and `sometimes`".to_owned(),
+            ));
+        }
+        MultiPaxos::check_config(paxos, config.replicas)
+            .map_err(|(key, why)| ("multi_paxos", format!("`{key}`: {why}")))?;
+        raft::check_with_snapshots(&config.raft, config.replicas)
+    }
+
+    fn needs(config: &Config, nodes: u32) -> Vec<Need> {
+        (0..=config.groups)
+            .map(|group| Need::of("replicas", Group(group).members(config.replicas, nodes), majority(config.replicas)))
+            .collect()
+    }
+
+    fn deadlines(config: &Config, _: u32) -> Vec<Deadline> {
+        let of_paxos = MultiPaxos::deadlines(&config.multi_paxos, config.replicas).into_iter();
+        match config.via {
+            Via::Raft => raft::hosted_deadlines(&config.raft),
+            Via::MultiPaxos => {
+                of_paxos.map(|deadline| Deadline { key: "multi_paxos.election_timeout", ..deadline }).collect()
+            }
+        }
+    }
+
+    fn config_schema() -> Option<serde_json::Value> {
+        Some(schema_of::<Config>())
+    }
+
+    fn base_timeout(config: &Config) -> Nanos {
+        match config.via {
+            Via::Raft => config.raft.election_timeout.min,
+            Via::MultiPaxos => config.multi_paxos.election_timeout.min,
+        }
+    }
+
+    /// The groups elect leaders and catch up with every configuration. Then the transactions take turns.
+    fn liveness_bound(config: &Config, nodes: u32, delays: &Delays) -> Nanos {
+        let elections = match config.via {
+            Via::Raft => Raft::liveness_bound(&config.raft, nodes, delays),
+            Via::MultiPaxos => MultiPaxos::liveness_bound(&config.multi_paxos, nodes, delays),
+        };
+        let steps = config.changes.len() as u64 + u64::from(config.random_changes) + u64::from(delays.clients) * 2;
+        elections + (config.retry * 3 + delays.round_trip() * 8) * steps
+    }
+}

@@ -1,0 +1,104 @@
+//! The configuration service: a list of configurations, each derived from the one before.
+
+use super::message::{Command, Output};
+use super::{Bug, Config, Edit, ShardedLog};
+use crate::families::sharded_store::{Assignment, Group, Placement, Shard, ShardFact};
+use splitbrain_core::node::{Context, Digest, NodeId};
+use std::cmp::Reverse;
+use std::sync::Arc;
+
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct Service {
+    pub configurations: Vec<Arc<Assignment>>,
+    /// The number of requests from the administrator so far.
+    pub requests: usize,
+}
+
+/// Returns the next configuration, or the reason why the request is impossible.
+pub fn edited(old: &Assignment, edit: Edit, config: &Config) -> Result<Assignment, String> {
+    let mut new = Assignment { number: old.number + 1, ..old.clone() };
+    match edit {
+        Edit::Join(group) if group.0 > config.groups => return Err(format!("expected g1 to g{}", config.groups)),
+        Edit::Join(group) if old.groups.contains(&group) => return Err(format!("{group} has joined already")),
+        Edit::Leave(group) | Edit::Move(_, group) if !old.groups.contains(&group) => {
+            return Err(format!("{group} has not joined"));
+        }
+        Edit::Leave(_) if old.groups.len() == 1 => return Err("the last group cannot leave".to_owned()),
+        Edit::Move(shard, _) if !old.owners.contains_key(&shard) => return Err(format!("{shard} does not exist")),
+        Edit::Split(_) if config.placement != Placement::Range => return Err("only ranges can be split".to_owned()),
+        Edit::Split(shard) if old.owners.contains_key(&shard) => return Err(format!("{shard} exists already")),
+        Edit::Join(group) => new.groups.push(group),
+        Edit::Leave(group) => new.groups.retain(|other| *other != group),
+        Edit::Move(shard, group) => drop(new.owners.insert(shard, group)),
+        Edit::Split(shard) => drop(new.owners.insert(shard, old.find(shard).1)),
+        Edit::Balance => {}
+    }
+    if !matches!(edit, Edit::Move(..) | Edit::Split(_)) {
+        balance(&mut new, config);
+    }
+    new.groups.sort_unstable();
+    Ok(new)
+}
+
+/// Gives each group its share. The largest groups get the remainder, so that as few shards as possible move.
+fn balance(assignment: &mut Assignment, config: &Config) {
+    let (mut groups, shards) = (assignment.groups.clone(), assignment.owners.len());
+    groups.sort_by_cached_key(|group| Reverse(assignment.shards_of(*group).count()));
+    let mut places: Vec<Group> = groups.into_iter().cycle().take(shards).collect();
+    let mut moving = Vec::new();
+    for owner in assignment.owners.values_mut() {
+        match places.iter().position(|group| group == owner).filter(|_| !config.bugs.makes(Bug::BalanceStartsAfresh)) {
+            Some(place) => drop(places.remove(place)),
+            None => moving.push(owner),
+        }
+    }
+    moving.into_iter().zip(places).for_each(|(owner, group)| *owner = group);
+}
+
+impl Service {
+    fn latest(&self) -> &Assignment {
+        self.configurations.last().expect("there is a first configuration")
+    }
+
+    pub fn apply(&mut self, edit: Edit, number: Option<usize>, node: NodeId, out: &mut Output) {
+        if number.is_some_and(|number| number != self.requests) {
+            return;
+        }
+        self.requests += usize::from(number.is_some());
+        let mut old = self.latest().clone();
+        if out.config.bugs.makes(Bug::BalanceUsesHashOrder) {
+            old.groups.sort_by_key(|group| Digest::fingerprint(&(node, group)));
+        }
+        let Ok(assignment) = edited(&old, edit, out.config) else { return };
+        let change = match edit {
+            Edit::Join(_) => "join",
+            Edit::Leave(_) => "leave",
+            Edit::Move(..) => "move",
+            Edit::Split(_) => "split",
+            Edit::Balance => "balance",
+        };
+        self.configurations.push(Arc::new(assignment.clone()));
+        out.facts.push(ShardFact::Published {
+            group: Group::SERVICE,
+            event: assignment.number.into(),
+            assignment,
+            change,
+        });
+    }
+
+    /// Returns the next request of the administrator, if it has one left.
+    pub fn next_request(&self, cx: &mut Context<ShardedLog>) -> Option<Command> {
+        let (config, latest) = (cx.config(), self.latest());
+        if self.requests >= config.changes.len() + config.random_changes as usize {
+            return None;
+        }
+        let edit = config.changes.get(self.requests).copied().unwrap_or_else(|| {
+            let group = Group(cx.choose(config.groups.into()) as u32 + 1);
+            let shard =
+                latest.owners.keys().nth(cx.choose(latest.owners.len() as u64) as usize).copied().unwrap_or(Shard(0));
+            let edits = [Edit::Leave(group), Edit::Leave(group), Edit::Move(shard, group), Edit::Balance];
+            if latest.groups.contains(&group) { edits[cx.choose(4) as usize] } else { Edit::Join(group) }
+        });
+        Some(Command::Edit(edit, Some(self.requests)))
+    }
+}

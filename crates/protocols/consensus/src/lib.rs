@@ -1,0 +1,16 @@
+//! Paxos, Multi-Paxos and Raft.
+
+pub mod multi_paxos;
+pub mod paxos;
+pub mod raft;
+
+use splitbrain_registry::{Entry, explorable_entry};
+
+/// Returns the protocols of this crate.
+pub fn entries() -> Vec<Entry> {
+    vec![
+        explorable_entry::<multi_paxos::MultiPaxos>("multi-paxos"),
+        explorable_entry::<paxos::Paxos>("paxos"),
+        explorable_entry::<raft::Raft>("raft"),
+    ]
+}

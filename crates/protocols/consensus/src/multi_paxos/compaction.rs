@@ -1,0 +1,64 @@
+//! Compaction: snapshots replace applied slots (Chandra, Griesemer & Redstone 2007, section 5.5).
+//!
+//! A node may delete a slot after it has applied the slot's command and written a snapshot to disk. If another node
+//! asks for a deleted slot, it gets the snapshot. Candidates need special care. A slot that no acceptor reports looks
+//! free, but a command may have been chosen there and compacted since. Every promise therefore contains the last
+//! compacted slot, and a candidate must catch up to it before it leads.
+
+use crate::multi_paxos::{Change, Message, MultiPaxos, Role, Snapshot};
+use splitbrain_core::node::{Context, NodeId};
+use splitbrain_families::replicated_log::LogFact;
+
+impl MultiPaxos {
+    /// Takes a snapshot if `snapshot_every` slots were applied since the last one.
+    pub(super) fn compact(&mut self, cx: &mut Context<Self>) {
+        let now = self.applied > cx.stable().compacted() && cx.sometimes(cx.config().sometimes.snapshot_now);
+        let Some(every) = (if now { Some(1) } else { cx.config().snapshot_every }) else { return };
+        let (index, disk) = (self.applied, cx.stable());
+        if index.0 < disk.compacted().0 + every {
+            return;
+        }
+        let Some(entry) = disk.entry(index) else { return };
+        let members = self.members.clone().map(|mut members| {
+            members.forget_before(index.next());
+            members
+        });
+        let snapshot = Snapshot { index, term: entry.term, configuration: members, machine: self.machine.clone() };
+        cx.write(Change::Compact { snapshot });
+    }
+
+    /// Sends this node's snapshot to a node that needs slots covered by it.
+    pub(super) fn send_snapshot(&self, to: NodeId, cx: &mut Context<Self>) {
+        if let Some(snapshot) = cx.stable().snapshot.clone() {
+            cx.send(to, Message::Snapshot { snapshot });
+        }
+    }
+
+    /// Installs a snapshot if it is newer than this node's state. All slots that it covers are chosen.
+    pub(super) fn on_snapshot(&mut self, snapshot: Snapshot, cx: &mut Context<Self>) {
+        let (index, entry_term) = (snapshot.index, snapshot.term);
+        // A leader has proposed every slot that may be chosen, so it learns the result on its own. With changing
+        // members this is not certain, because some slots may still be in phase 1.
+        if index <= self.commit || self.members.is_none() && matches!(self.role, Role::Leader { .. }) {
+            return;
+        }
+        self.heed(entry_term, cx);
+        self.machine = snapshot.machine.clone();
+        self.members = snapshot.configuration.clone();
+        cx.write(Change::Install { snapshot });
+        (self.commit, self.applied) = (index, index);
+        cx.fact(LogFact::Committed { index, entry_term, term: cx.stable().promised });
+        self.lead_if_promised(cx);
+        self.proceed(cx);
+    }
+
+    /// Loads the snapshot after a restart.
+    pub(super) fn restore(&mut self, cx: &mut Context<Self>) {
+        let Some(snapshot) = &cx.stable().snapshot else { return };
+        let (index, entry_term) = (snapshot.index, snapshot.term);
+        self.machine = snapshot.machine.clone();
+        self.members = snapshot.configuration.clone();
+        (self.commit, self.applied) = (index, index);
+        cx.fact(LogFact::Committed { index, entry_term, term: cx.stable().promised });
+    }
+}

@@ -1,0 +1,75 @@
+//! The optional parts of Multi-Paxos that a swarm combines.
+
+use serde_json::json;
+use splitbrain_core::node::Feature;
+
+/// Returns all features. Those with members name nodes, so they fix the size of the cluster.
+pub(super) fn features() -> Vec<Feature> {
+    let changes = |name, sets: serde_json::Value, single: bool| {
+        let membership = json!({ "every": ["300ms", "1s"], "sets": sets, "single": single });
+        let config = json!({ "reads": "log", "voters": ["n1", "n2", "n3"], "membership": membership });
+        let feature = Feature::of(name, json!({ "nodes": 5, "config": config })).one_of("members");
+        feature.tested_by(&["duplicate-everything"])
+    };
+    let all = json!(["n1", "n2", "n3", "n4", "n5"]);
+    vec![
+        busy_elections(),
+        // A new leader repeats old proposals one by one, which takes long if it has missed many.
+        Feature::config("one-by-one", json!({ "batch": 1 })).not_under(&[
+            "duplicate-everything",
+            "old-copies",
+            "swarm",
+        ]),
+        Feature::config("small-batches", json!({ "batch": 2 })),
+        Feature::config("snapshots", json!({ "snapshot_every": 15 })),
+        Feature::config("sudden-snapshots", json!({ "sometimes": { "snapshot_now": 0.1 } })),
+        Feature::config("single-entries", json!({ "sometimes": { "single_entry": 0.2 } })),
+        reads("quorum-reads", json!({ "reads": "quorum" })),
+        // A lease relies on clocks that run at about the same speed.
+        reads("lease", json!({ "reads": "lease" }))
+            .not_under(&["swarm", "skew-one", "drift", "deaf-candidate"])
+            .tested_by(&["bridge-restarts"]),
+        Feature::config("window", json!({ "alpha": 3 })),
+        Feature::of("some-voters", json!({ "nodes": 5, "config": { "reads": "log", "voters": ["n1", "n2", "n3"] } })),
+        Feature::config("rare-heartbeats", json!({ "election_timeout": ["150ms", "200ms"], "heartbeat": "100ms" })),
+        Feature::config("quick-elections", json!({ "election_timeout": ["40ms", "80ms"], "heartbeat": "10ms" })),
+        changes("changes", json!([["n1", "n2", "n3"], ["n3", "n4", "n5"], all, ["n2", "n4"]]), false),
+        changes("disjoint-changes", json!([["n1", "n2", "n3"], ["n3", "n4", "n5"]]), false),
+        hasty_changes(),
+        changes("single-changes", json!([["n2"], ["n3", "n4", "n5"], all]), true),
+    ]
+}
+
+/// The members change again and again while few slots are open.
+fn hasty_changes() -> Feature {
+    let sets = json!([["n1", "n2", "n3"], ["n3", "n4", "n5"], ["n1", "n4", "n5"], ["n1", "n2", "n3", "n4", "n5"]]);
+    let config = json!({
+        "reads": "log",
+        "voters": ["n1", "n2", "n3"],
+        "membership": { "every": ["50ms", "150ms"], "sets": sets },
+        "alpha": 2,
+        "election_timeout": ["40ms", "80ms"],
+        "heartbeat": "10ms",
+    });
+    let feature = Feature::of("hasty-changes", json!({ "nodes": 5, "config": config })).one_of("members");
+    feature.tested_by(&["duplicate-everything", "old-copies"])
+}
+
+/// Only clients that read much notice a stale read, and only if others write the same keys.
+fn reads(name: &'static str, config: serde_json::Value) -> Feature {
+    let mix = json!({ "get": 40, "put": 2, "append": 1, "cas": 0, "delete": 0 });
+    let workload = json!({ "clients": 8, "keys": 2, "mix": mix, "timeout": "50ms", "think": "0s", "roam": 0.3 });
+    Feature::of(name, json!({ "config": config, "workload": workload })).one_of("reads")
+}
+
+/// Leaders change hundreds of times while many slots are open.
+fn busy_elections() -> Feature {
+    let scenario = json!({
+        "nodes": 5,
+        "config": { "reads": "log", "election_timeout": ["40ms", "80ms"], "heartbeat": "10ms" },
+        "network": { "latency": { "uniform": ["1ms", "15ms"] } },
+        "workload": { "clients": 12, "operations": 100_000, "think": "0s", "timeout": "60ms" },
+        "run": { "for": "30s" },
+    });
+    Feature::of("busy-elections", scenario).reserved_for(&["old-copies"])
+}

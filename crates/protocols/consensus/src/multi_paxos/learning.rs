@@ -1,0 +1,125 @@
+//! Chosen slots: how leaders and followers learn of them, and the state machine (PMMC, section 2.3, replicas).
+
+use crate::multi_paxos::{Change, Message, MultiPaxos, Role};
+use splitbrain_core::node::{Context, NodeId, Outcome};
+use splitbrain_families::replicated_log::{Command, Entry, Index, LogFact, Term};
+use splitbrain_parts::machine::Answer;
+
+impl MultiPaxos {
+    /// Advances the commit index over all slots that a majority has accepted. A leader has filled every slot after its
+    /// commit index, so it has votes for each of them.
+    pub(super) fn advance_commit(&mut self, cx: &mut Context<Self>) {
+        let Role::Leader { next, votes, .. } = &self.role else { return };
+        let mut commit = self.commit;
+        let is_chosen = |slot: Index| votes.get(&slot).is_none_or(|tally| self.is_quorum(slot, tally, cx.nodes()));
+        while commit.next() < *next && is_chosen(commit.next()) {
+            commit = commit.next();
+        }
+        let Role::Leader { votes, .. } = &mut self.role else { return };
+        for slot in (self.commit.0 + 1..=commit.0).map(Index) {
+            votes.remove(&slot);
+        }
+        self.commit_to(commit, cx);
+    }
+
+    /// Handles the leader's commit index. A leader proposes only one command per slot and term. So if this node has
+    /// accepted an entry in the leader's term, that entry is the chosen one. Entries of other terms may differ, and the
+    /// node asks for those slots.
+    pub(super) fn hear_of_commit(&mut self, leader: NodeId, term: Term, commit: Index, cx: &mut Context<Self>) {
+        let mut known = self.commit;
+        while known < commit && cx.stable().entry(known.next()).is_some_and(|entry| entry.term == term) {
+            known = known.next();
+        }
+        self.commit_to(known, cx);
+        if known < commit {
+            cx.send(leader, Message::CatchUp { first: known.next() });
+        }
+    }
+
+    pub(super) fn on_catch_up(&self, from: NodeId, first: Index, cx: &mut Context<Self>) {
+        if first <= cx.stable().compacted() {
+            return self.send_snapshot(from, cx);
+        }
+        let commit = self.commit;
+        let chosen = cx.stable().accepted_from(first).take_while(|(index, _)| *index <= commit);
+        let slots: Vec<(Index, Entry)> = chosen.take(cx.config().batch as usize).collect();
+        if !slots.is_empty() {
+            cx.send(from, Message::Decision { slots, commit });
+        }
+    }
+
+    /// Writes chosen entries to their slots, replacing what was accepted there, and asks for more until the node is up
+    /// to date.
+    pub(super) fn on_decision(
+        &mut self,
+        from: NodeId,
+        slots: Vec<(Index, Entry)>,
+        commit: Index,
+        cx: &mut Context<Self>,
+    ) {
+        let mut known = self.commit;
+        for (index, entry) in slots {
+            if index == known.next() {
+                self.heed(entry.term, cx);
+                cx.write(Change::Decide { index, entry });
+                known = index;
+            }
+        }
+        let advanced = known > self.commit;
+        self.commit_to(known, cx);
+        if advanced && known < commit {
+            cx.send(from, Message::CatchUp { first: known.next() });
+        }
+    }
+
+    /// Stops leading when a command of a higher term was chosen. With changing members, a new leader can be elected by
+    /// nodes that this one has never asked.
+    pub(super) fn heed(&mut self, term: Term, cx: &mut Context<Self>) {
+        if let (true, true, Role::Leader { .. }) = (self.members.is_some(), term > cx.stable().promised, &self.role) {
+            self.heard = self.heard.max(term);
+            self.follow(cx);
+        }
+    }
+
+    /// Advances the commit index to `index` and applies the chosen commands in the order of slots. Does nothing if
+    /// `index` is not higher.
+    pub(super) fn commit_to(&mut self, index: Index, cx: &mut Context<Self>) {
+        if index <= self.commit {
+            return;
+        }
+        self.commit = index;
+        if cx.stable().commit < index {
+            // No message depends on this record: a node that loses it learns the commit index again.
+            cx.write_lazy(Change::Commit { index });
+        }
+        let (term, entry) = (cx.stable().promised, cx.stable().entry(index));
+        cx.fact(LogFact::Committed { index, entry_term: entry.map_or(Term(0), |entry| entry.term), term });
+        while self.applied < self.commit {
+            self.apply_next(cx);
+        }
+        self.answer_reads(cx);
+        if !self.is_hosted {
+            self.compact(cx);
+        }
+        self.proceed(cx);
+    }
+
+    /// "A replica … performs the command on its state, and responds to the client." (PMMC, 2.3)
+    fn apply_next(&mut self, cx: &mut Context<Self>) {
+        self.applied = self.applied.next();
+        // A chosen slot without an entry is a bug. The checks report it, so the node does not panic here.
+        let none = Entry { term: cx.stable().promised, command: Command::Noop };
+        let entry = cx.stable().entry(self.applied).unwrap_or(none);
+        self.reconfigure(self.applied, entry, cx);
+        let command = entry.command;
+        let answer = self.machine.apply(&command);
+        cx.fact(LogFact::Applied { index: self.applied, state: self.machine.hash() });
+        let Role::Leader { asked, .. } = &mut self.role else { return };
+        match answer {
+            Answer::Reply(request, reply) if asked.remove(&request) => cx.reply(request, Outcome::Done(reply)),
+            // The client has moved on to a later request, so nobody waits for the exact result.
+            Answer::Stale(request) if asked.remove(&request) => cx.reply(request, Outcome::Unknown),
+            Answer::Reply(..) | Answer::Stale(_) | Answer::None => {}
+        }
+    }
+}

@@ -1,0 +1,45 @@
+//! Describes what a node waits for. Reports show it when a cluster makes no progress.
+
+use crate::multi_paxos::{Disk, MultiPaxos, Role};
+use splitbrain_core::node::NodeId;
+use splitbrain_families::replicated_log::Index;
+use splitbrain_parts::quorum::Tally;
+
+impl MultiPaxos {
+    /// Returns a text such as `candidate in t9, waits for promises from n1, n4`.
+    pub(super) fn waits(&self, id: NodeId, nodes: u32, disk: &Disk) -> String {
+        let term = disk.promised;
+        let silent = |slot: Index, tally: &Tally| {
+            let decides = |node: &NodeId| match &self.members {
+                Some(members) => members.at(slot).is_some_and(|members| members.votes(*node)),
+                None => true,
+            };
+            let silent =
+                NodeId::all(nodes).filter(decides).filter(|node| !tally.has(*node)).map(|node| node.to_string());
+            silent.collect::<Vec<_>>().join(", ")
+        };
+        match &self.role {
+            Role::Follower if !self.belongs(id) => {
+                format!("not a member in {term}, knows the log up to {} and does not vote after it", self.commit)
+            }
+            Role::Follower => match self.leader {
+                None => format!("follower in {term}, knows no leader"),
+                Some(leader) => format!("follower in {term} of {leader}, knows the log up to {}", self.commit),
+            },
+            Role::Candidate { phase1 } => {
+                let silent = silent(self.commit.next(), &phase1.promises);
+                format!("candidate in {term}, waits for promises from {silent}")
+            }
+            Role::Leader { votes, phase1, next, waiting, .. } => match votes.first_key_value() {
+                Some((index, tally)) => {
+                    format!("leader in {term}, waits for {} to accept {index}", silent(*index, tally))
+                }
+                None if !waiting.is_empty() || !phase1.reported.is_empty() => {
+                    let silent = silent(*next, &phase1.promises);
+                    format!("leader in {term}, cannot fill {next} yet, waits for promises from {silent}")
+                }
+                None => format!("leader in {term}, has nothing to propose, knows the log up to {}", self.commit),
+            },
+        }
+    }
+}

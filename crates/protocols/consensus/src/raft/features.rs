@@ -1,0 +1,129 @@
+//! The optional parts of Raft that a swarm combines.
+
+use serde_json::{Value, json};
+use splitbrain_core::node::Feature;
+
+/// Returns all features. Those with members name nodes, so they fix the size of the cluster.
+pub(super) fn features() -> Vec<Feature> {
+    let all = json!(["n1", "n2", "n3", "n4", "n5"]);
+    let joint = json!([["n1", "n2", "n3"], ["n3", "n4", "n5"], all, ["n2", "n4"]]);
+    let single = json!([["n2"], ["n3", "n4", "n5"], all]);
+    vec![
+        lease_and_transfer(),
+        stable_leader("check-quorum-alone", false),
+        stable_leader("check-quorum-and-pre-vote", true),
+        Feature::config("pre-vote", json!({ "pre_vote": true })).tested_by(&["one-link", "deaf-candidate"]),
+        Feature::config("check-quorum", json!({ "check_quorum": true })).tested_by(&["one-link"]),
+        Feature::config("rare-heartbeats", json!({ "election_timeout": ["300ms", "350ms"], "heartbeat": "250ms" })),
+        Feature::config("fast-backtracking", json!({ "fast_backtracking": true })),
+        // After an old rejection, the leader may send the whole log again, which takes long with one entry at a time.
+        Feature::config("one-by-one", json!({ "batch": 1 })).not_under(&[
+            "duplicate-everything",
+            "old-copies",
+            "swarm",
+        ]),
+        Feature::config("pipelining", json!({ "batch": 3, "max_inflight": 2 })),
+        Feature::config("lazy-append", json!({ "lazy_append": true })),
+        Feature::config("snapshots", json!({ "snapshot_every": 15 })),
+        Feature::config("frequent-snapshots", json!({ "snapshot_every": 4 })),
+        Feature::config("sudden-snapshots", json!({ "sometimes": { "snapshot_now": 0.1 } })),
+        Feature::config("single-entries", json!({ "sometimes": { "single_entry": 0.2 } })),
+        reads("read-index", json!({ "reads": "read-index" })),
+        // A lease relies on clocks that drift by no more than `clock_drift`.
+        reads("lease", json!({ "reads": "lease", "check_quorum": true, "clock_drift": 1000 })).not_under(&[
+            "swarm",
+            "skew-one",
+            "drift",
+            "deaf-candidate",
+        ]),
+        reads("cautious-lease", json!({ "reads": "lease", "check_quorum": true, "clock_drift": 300_000 }))
+            .not_under(&["swarm", "skew-one", "deaf-candidate"])
+            .tested_by(&["drift"]),
+        strained_lease(),
+        Feature::config("transfer", json!({ "transfer": ["200ms", "600ms"] })),
+        Feature::of("some-voters", json!({ "nodes": 5, "config": { "voters": ["n1", "n2", "n3"] } })).one_of("members"),
+        changes("joint-changes", &["n1", "n2", "n3"], json!(["300ms", "1s"]), joint, false),
+        changes("single-changes", &["n1", "n2", "n3"], json!(["300ms", "1s"]), single, true),
+        changes(
+            "hasty-changes",
+            &["n1", "n2", "n3", "n4"],
+            json!(["30ms", "100ms"]),
+            json!([all, ["n2", "n3", "n4"]]),
+            true,
+        )
+        .tested_by(&["cut-off-leaders"]),
+        changes(
+            "swift-changes",
+            &["n1", "n2", "n3"],
+            json!(["50ms", "200ms"]),
+            json!([["n3", "n4", "n5"], ["n1", "n2", "n3"]]),
+            false,
+        ),
+        moves(),
+    ]
+}
+
+/// Only clients that read much notice a stale read, and only if others write the same keys.
+fn reads(name: &'static str, config: Value) -> Feature {
+    let mix = json!({ "get": 40, "put": 2, "append": 1, "cas": 0, "delete": 0 });
+    let workload = json!({ "clients": 8, "keys": 2, "mix": mix, "timeout": "50ms", "think": "0s", "roam": 0.3 });
+    Feature::of(name, json!({ "config": config, "workload": workload })).one_of("reads")
+}
+
+/// Only a cluster with check-quorum must withstand a deaf candidate. Votes and pre-votes have separate handlers.
+fn stable_leader(name: &'static str, pre_vote: bool) -> Feature {
+    let config = json!({ "check_quorum": true, "pre_vote": pre_vote });
+    let scenario = json!({ "nodes": 5, "config": config, "network": { "loss": 0 } });
+    Feature::of(name, scenario).one_of("elections").reserved_for(&["deaf-candidate"])
+}
+
+/// A leader hands over its role while it holds a lease.
+fn lease_and_transfer() -> Feature {
+    let config = json!({ "reads": "lease", "check_quorum": true, "transfer": ["200ms", "500ms"] });
+    Feature { group: None, ..reads("lease-and-transfer", config) }.reserved_for(&["deaf-leader"])
+}
+
+/// A lease that is renewed just before it ends. Some clients stay with the old leader.
+fn strained_lease() -> Feature {
+    let config = json!({
+        "reads": "lease",
+        "check_quorum": true,
+        "pre_vote": true,
+        "election_timeout": ["400ms", "450ms"],
+        "heartbeat": "350ms",
+    });
+    let mix = json!({ "get": 3, "put": 1, "append": 0, "cas": 0, "delete": 0 });
+    let workload =
+        json!({ "clients": 6, "bound": 6, "operations": 5000, "keys": 1, "mix": mix, "think": ["20ms", "100ms"] });
+    Feature::of("strained-lease", json!({ "config": config, "workload": workload, "run": { "for": "60s" } }))
+        .one_of("reads")
+        .not_under(&["swarm", "skew-one", "drift", "deaf-candidate"])
+        .tested_by(&["bridge-restarts"])
+}
+
+/// Removed servers can depose every leader, unless voters that hear from a leader ignore them (6 and thesis, 4.2.3).
+/// The timeouts vary enough to end the competition between a removed server and the remaining ones.
+fn changes(name: &'static str, voters: &[&str], every: Value, sets: Value, single: bool) -> Feature {
+    let config = json!({
+        "voters": voters,
+        "membership": { "every": every, "sets": sets, "single": single },
+        "check_quorum": true,
+        "election_timeout": ["150ms", "300ms"],
+    });
+    Feature::of(name, json!({ "nodes": 5, "config": config })).one_of("members")
+}
+
+/// The cluster moves to another data centre and back.
+fn moves() -> Feature {
+    let (old, new) = (["n1", "n2", "n3"], ["n4", "n5", "n6"]);
+    let config = json!({
+        "voters": old,
+        "membership": { "every": ["200ms", "400ms"], "sets": [old, new] },
+        "check_quorum": true,
+        "election_timeout": ["300ms", "600ms"],
+        "heartbeat": "50ms",
+    });
+    let far = json!([{ "between": ["old", "new"], "network": { "latency": { "uniform": ["30ms", "90ms"] } } }]);
+    let network = json!({ "zones": { "old": old, "new": new }, "overrides": far });
+    Feature::of("moves", json!({ "nodes": 6, "config": config, "network": network })).one_of("members")
+}

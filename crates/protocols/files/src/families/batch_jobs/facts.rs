@@ -1,0 +1,230 @@
+//! The operations, facts and checks of the family.
+
+use super::oracle::JobOracle;
+use crate::families::chunked_files::Block;
+use serde::Serialize;
+use splitbrain_core::node::{ClientId, Family, Nanos, NodeId, Stream, debug_is_display, serialised_as_text};
+use splitbrain_core::spec::family::{
+    FactRoles, FactShape, FamilySpec, Generator, Invariant, Leadership, facts, invariant,
+};
+use splitbrain_core::spec::field::field_values;
+use splitbrain_core::spec::names::unknown;
+use std::fmt;
+
+/// A job that a client can request.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum Program {
+    /// Counts how often each word occurs.
+    WordCount,
+    /// Lists the records that contain each word.
+    InvertedIndex,
+    /// Sorts the records by their words.
+    Sort,
+    /// Pairs the records of two tables that have the same key.
+    Join,
+}
+
+const PROGRAMS: [Program; 4] = [Program::WordCount, Program::InvertedIndex, Program::Sort, Program::Join];
+
+/// A part of a job. All tasks of one kind must be complete before the next kind starts.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum Task {
+    /// Writes an input file. Only the first job has such tasks.
+    Load(u32),
+    /// Maps a part of the input.
+    Map(u32),
+    /// Reduces one partition of the keys.
+    Reduce(u32),
+}
+
+/// Lines of output, each in the form `key=value`.
+#[derive(Clone, Default, PartialEq, Eq, Hash)]
+pub struct Output(pub Vec<Block>);
+
+impl fmt::Display for Program {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(BatchJobs::OPERATIONS[*self as usize])
+    }
+}
+
+impl fmt::Display for Task {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Task::Load(number) => write!(f, "load{number}"),
+            Task::Map(number) => write!(f, "map{number}"),
+            Task::Reduce(number) => write!(f, "reduce{number}"),
+        }
+    }
+}
+
+impl fmt::Display for Output {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "[{}]", self.0.join(", "))
+    }
+}
+
+debug_is_display!(Program, Task, Output);
+serialised_as_text!(Program, Task, Output);
+field_values! {
+    Program: ["word-count", "inverted-index", "sort", "join"];
+    Task: ["load1", "map1", "reduce1"];
+    Output: [];
+}
+
+facts! {
+    /// An event at a node.
+    #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+    pub enum JobFact {
+        /// The master has begun a job, or has resumed it from a checkpoint.
+        Began {
+            /// The number of the job.
+            job: u32,
+            /// Its program.
+            program: Program,
+            /// Whether the master has restarted.
+            resumed: bool,
+        },
+        /// The master has given a task to a worker.
+        Started {
+            /// The task.
+            task: Task,
+            /// The worker.
+            worker: NodeId,
+            /// Whether another worker is already running it.
+            backup: bool,
+            /// Whether the worker stores the input.
+            local: bool,
+        },
+        /// The master no longer waits for an attempt at a task.
+        Stopped {
+            /// The task.
+            task: Task,
+            /// The worker.
+            worker: NodeId,
+        },
+        /// The master considers a task complete.
+        Completed {
+            /// The task.
+            task: Task,
+        },
+        /// The master must run a completed task again, because its output is lost.
+        Reopened {
+            /// The task.
+            task: Task,
+        },
+        /// The master has decided to skip a record on which tasks have failed.
+        Skipped {
+            /// The number of the record.
+            line: u32,
+        },
+        /// A worker has made the output of a reduce task visible.
+        Committed {
+            /// The job.
+            job: u32,
+            /// The task.
+            task: Task,
+            /// The map tasks whose output it has used.
+            maps: Vec<u32>,
+            /// The output.
+            output: Output,
+        },
+        /// The master has read the whole output of a job.
+        Finished {
+            /// The time since the input was complete, by its clock.
+            took: Nanos,
+        },
+    }
+}
+
+/// The checks, in the order of [`FamilySpec::INVARIANTS`].
+#[derive(Clone, Copy)]
+pub(super) enum Check {
+    Reference,
+    ExactlyOnce,
+    CommitOnce,
+    Sorted,
+    TaskStates,
+}
+
+/// The family of batch jobs. It is also its own workload.
+#[derive(Clone, Copy, Debug)]
+pub struct BatchJobs;
+
+impl Family for BatchJobs {
+    type Op = Program;
+    type Reply = Output;
+    type Fact = JobFact;
+}
+
+impl Generator<BatchJobs> for BatchJobs {
+    fn new(_: u32) -> Self {
+        BatchJobs
+    }
+
+    fn draw(&mut self, kind: usize, _: ClientId, _: &mut Stream) -> Program {
+        PROGRAMS[kind]
+    }
+}
+
+impl FamilySpec for BatchJobs {
+    const NAME: &'static str = "batch-jobs";
+    const ABOUT: &'static str =
+        "workers execute the tasks of a job, and the output equals that of a sequential program";
+    const INVARIANTS: &'static [Invariant] = &[
+        invariant(
+            "output-equals-reference",
+            "a job has the same keys and values as a sequential run, each key once",
+            "Dean & Ghemawat 2004, section 3.3",
+        ),
+        invariant(
+            "each-map-once",
+            "a reduce task uses the output of each map task exactly once",
+            "Dean & Ghemawat 2004, section 3.3",
+        ),
+        invariant(
+            "commit-once",
+            "only one attempt at a reduce task makes its output visible",
+            "Dean & Ghemawat 2004, section 3.3",
+        ),
+        invariant(
+            "sorted-output",
+            "each output file is sorted by key, and so is the whole output of `sort`",
+            "Dean & Ghemawat 2004, section 4.2",
+        ),
+        invariant(
+            "task-states",
+            "reduce tasks start after all maps, a task has at most one backup, and only completed maps run again",
+            "Dean & Ghemawat 2004, section 3.2",
+        ),
+    ];
+    const FACTS: &'static [FactShape] = JobFact::SHAPES;
+    const OPERATIONS: &'static [&'static str] = &["word-count", "inverted-index", "sort", "join"];
+    const HAS_LEADERS: bool = false;
+    const FACT_ROLES: FactRoles =
+        FactRoles { append: Some("Committed"), promise: Some("Committed"), lead: None, suspect: Some("Reopened") };
+    type Oracle = JobOracle;
+    type Generator = Self;
+
+    fn fact_kind(fact: &JobFact) -> usize {
+        fact.kind()
+    }
+
+    fn can_be_required(_: &JobFact) -> bool {
+        false
+    }
+
+    fn leads(_: &JobFact) -> Option<Leadership> {
+        None
+    }
+
+    fn reads_only(_: &Program) -> bool {
+        false
+    }
+
+    fn parse_op(text: &str) -> Result<Program, String> {
+        PROGRAMS
+            .into_iter()
+            .find(|program| program.to_string() == text)
+            .ok_or_else(|| unknown("program", text, Self::OPERATIONS))
+    }
+}

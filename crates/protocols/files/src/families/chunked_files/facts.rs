@@ -1,0 +1,251 @@
+//! The facts and checks of the family.
+
+use super::oracle::FileOracle;
+use super::words::{Block, Chunk, Clients, Op, Path, Reply, parse};
+use serde::Serialize;
+use serde_json::{Map, Value};
+use splitbrain_core::node::{Family, Nanos, NodeId, RequestId};
+use splitbrain_core::spec::family::{FactRoles, FactShape, FamilySpec, Invariant, Leadership, facts, invariant};
+
+facts! {
+    /// An event at a node.
+    #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+    pub enum FileFact {
+        /// A master has started to act.
+        TookOver {
+            /// Its position in the log.
+            index: u64,
+            /// The time on its clock.
+            at: Nanos,
+        },
+        /// A master has applied a change of the namespace from its log.
+        Executed {
+            /// The position in the log.
+            index: u64,
+            /// The request.
+            request: RequestId,
+        },
+        /// A master has added a chunk to a file.
+        Allocated {
+            /// The position in the log.
+            index: u64,
+            /// The file.
+            path: Path,
+            /// The index of the chunk in the file.
+            position: u32,
+            /// The chunk.
+            chunk: Chunk,
+        },
+        /// A master has logged a new version of a chunk.
+        Versioned {
+            /// The position in the log.
+            index: u64,
+            /// The chunk.
+            chunk: Chunk,
+            /// The version.
+            version: u32,
+            /// The servers that have it.
+            replicas: Vec<NodeId>,
+        },
+        /// A master has granted or extended a lease.
+        Granted {
+            /// The chunk.
+            chunk: Chunk,
+            /// Its version.
+            version: u32,
+            /// The time on the master's clock.
+            at: Nanos,
+            /// The time on the primary's clock when it asked.
+            since: Nanos,
+        },
+        /// A master considers the lease on a chunk over, and prepares a new version.
+        Reclaimed {
+            /// The chunk.
+            chunk: Chunk,
+            /// The time on its clock.
+            at: Nanos,
+        },
+        /// A primary has durably given up its lease.
+        Released {
+            /// The chunk.
+            chunk: Chunk,
+            /// Its version.
+            version: u32,
+        },
+        /// A master or a shadow master has told a client where a chunk is.
+        Located {
+            /// The chunk.
+            chunk: Chunk,
+            /// Its version.
+            version: u32,
+            /// The servers.
+            replicas: Vec<NodeId>,
+            /// Whether the node is a shadow master.
+            shadow: bool,
+        },
+        /// A client has used locations from its cache.
+        CacheUsed {
+            /// Their age.
+            age: Nanos,
+        },
+        /// A server has copied a chunk from another one.
+        Cloned {
+            /// The chunk.
+            chunk: Chunk,
+        },
+        /// A server has durably deleted a replica.
+        Dropped {
+            /// The chunk.
+            chunk: Chunk,
+            /// Whether its checksum was wrong.
+            corrupt: bool,
+        },
+        /// A server has durably changed a replica.
+        Stored {
+            /// The chunk.
+            chunk: Chunk,
+            /// Its version.
+            version: u32,
+            /// The number of mutations in this version.
+            serial: u32,
+            /// All blocks, unless only the version has changed.
+            blocks: Option<Vec<Block>>,
+        },
+        /// A primary has durably given a mutation its serial number.
+        Ordered {
+            /// The chunk.
+            chunk: Chunk,
+            /// Its version.
+            version: u32,
+            /// The serial number.
+            serial: u32,
+            /// The first block to change.
+            offset: u32,
+            /// The new blocks.
+            blocks: Vec<Block>,
+            /// The time on the primary's clock.
+            at: Nanos,
+        },
+    }
+}
+
+/// The checks, in the order of [`FamilySpec::INVARIANTS`].
+#[derive(Clone, Copy)]
+pub(super) enum Check {
+    Namespace,
+    OneLease,
+    NoStaleReplica,
+    SerialOrder,
+    Everywhere,
+    AtomicAppend,
+    Regions,
+    CopyOnWrite,
+    Garbage,
+    FreshLocations,
+}
+
+/// The family of file systems with chunks.
+#[derive(Clone, Copy, Debug)]
+pub struct ChunkedFiles;
+
+impl Family for ChunkedFiles {
+    type Op = Op;
+    type Reply = Reply;
+    type Fact = FileFact;
+}
+
+impl FamilySpec for ChunkedFiles {
+    const NAME: &'static str = "chunked-files";
+    const ABOUT: &'static str = "a master keeps the names of files, and servers keep replicas of their chunks";
+    const INVARIANTS: &'static [Invariant] = &[
+        invariant(
+            "linearizable-namespace",
+            "each change of a name is logged once before its reply, with the result of a sequential model",
+            "Ghemawat et al. 2003 (GFS), section 2.7.1",
+        ),
+        invariant(
+            "one-lease",
+            "a master grants a lease only after the last one has ended, and no primary uses one for longer",
+            "Ghemawat et al. 2003 (GFS), section 3.1",
+        ),
+        invariant(
+            "no-stale-replica",
+            "each lease has a new, logged version, and masters name only replicas that have reached it",
+            "Ghemawat et al. 2003 (GFS), section 4.5",
+        ),
+        invariant(
+            "serial-order",
+            "each replica applies the primary's mutations in the order of their serial numbers",
+            "Ghemawat et al. 2003 (GFS), section 3.1",
+        ),
+        invariant(
+            "acknowledged-everywhere",
+            "every replica of the lease has an acknowledged mutation, at the returned offset",
+            "Ghemawat et al. 2003 (GFS), section 3.1",
+        ),
+        invariant(
+            "atomic-append",
+            "an appended record lies in one chunk, and replaces no acknowledged data",
+            "Ghemawat et al. 2003 (GFS), section 3.3",
+        ),
+        invariant(
+            "defined-regions",
+            "reads and current replicas have the last acknowledged mutation of each block, or a later one",
+            "Ghemawat et al. 2003 (GFS), section 2.7",
+        ),
+        invariant(
+            "copy-on-write",
+            "no mutation of a chunk succeeds after a snapshot has shared it",
+            "Ghemawat et al. 2003 (GFS), section 3.4",
+        ),
+        invariant(
+            "only-garbage-collected",
+            "a server deletes a replica only if it is stale, corrupt or in no file",
+            "Ghemawat et al. 2003 (GFS), section 4.4",
+        ),
+        invariant(
+            "fresh-locations",
+            "a client uses cached locations only until their timeout",
+            "Ghemawat et al. 2003 (GFS), section 2.7.1",
+        ),
+    ];
+    const FACTS: &'static [FactShape] = FileFact::SHAPES;
+    const OPERATIONS: &'static [&'static str] = &["read", "append", "write", "create", "delete", "rename", "snapshot"];
+    const RETRIES: bool = false;
+    const HAS_LEADERS: bool = false;
+    const FACT_ROLES: FactRoles = FactRoles {
+        append: Some("Ordered"),
+        promise: Some("Granted"),
+        lead: Some("TookOver"),
+        suspect: Some("Cloned"),
+    };
+    type Oracle = FileOracle;
+    type Generator = Clients;
+
+    fn fact_kind(fact: &FileFact) -> usize {
+        fact.kind()
+    }
+
+    fn can_be_required(_: &FileFact) -> bool {
+        false
+    }
+
+    fn leads(_: &FileFact) -> Option<Leadership> {
+        None
+    }
+
+    fn reads_only(op: &Op) -> bool {
+        matches!(op, Op::Read(..))
+    }
+
+    /// The prefix keeps `check` from treating files as registers.
+    fn exported(op: &Op, _: Option<&Reply>) -> Option<Map<String, Value>> {
+        Some(Map::from_iter([("op".to_owned(), format!("file-{op}").into())]))
+    }
+
+    fn parse_op(text: &str) -> Result<Op, String> {
+        const NAMES: &str = "`create f1`, `delete f1`, `rename f1 f2`, `snapshot f1 f2`";
+        const DATA: &str = "`write f1 0 a b`, `append f1 a b` or `read f1 0`";
+        parse(text).ok_or_else(|| format!("`{text}` is not an operation: expected {NAMES}, {DATA}"))
+    }
+}

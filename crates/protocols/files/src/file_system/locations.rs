@@ -1,0 +1,73 @@
+//! Which servers are alive and what they store (section 2.6.2). Masters learn this only from the servers.
+
+use super::config::PATIENCE;
+use super::message::{Stamp, Versioned};
+use crate::families::chunked_files::Chunk;
+use splitbrain_core::node::{NodeId, SortedMap};
+use std::collections::BTreeMap;
+
+#[derive(Clone, Debug, Default)]
+struct Report {
+    stamp: Stamp,
+    heard: u64,
+    chunks: Vec<Versioned>,
+}
+
+#[derive(Clone, Debug, Default)]
+pub struct Locations {
+    /// The number of heartbeat intervals since this node's start.
+    pub ticks: u64,
+    servers: SortedMap<NodeId, Report>,
+    replicas: BTreeMap<(Chunk, NodeId), u32>,
+    /// The server that has received the last new replica.
+    last_chosen: NodeId,
+}
+
+impl Locations {
+    /// Takes in a report. If it is complete, the server has no other replicas.
+    pub fn report(&mut self, server: NodeId, stamp: Stamp, chunks: &[Versioned], is_complete: bool) {
+        let known = self.servers.entry(server).or_default();
+        if is_complete && stamp <= known.stamp {
+            return;
+        }
+        (known.stamp, known.heard) = (stamp.max(known.stamp), self.ticks);
+        if known.chunks == chunks {
+            return;
+        }
+        if is_complete {
+            for (chunk, _) in known.chunks.drain(..) {
+                self.replicas.remove(&(chunk, server));
+            }
+        }
+        for (chunk, version) in chunks {
+            known.chunks.push((*chunk, *version));
+            let highest = self.replicas.entry((*chunk, server)).or_default();
+            *highest = (*version).max(*highest);
+        }
+    }
+
+    fn is_alive(&self, server: NodeId) -> bool {
+        self.servers.get(&server).is_some_and(|known| known.heard + PATIENCE > self.ticks)
+    }
+
+    pub fn alive(&self) -> impl Iterator<Item = NodeId> {
+        self.servers.keys().copied().filter(|server| self.is_alive(*server))
+    }
+
+    /// Iterates over the live servers that have at least this version.
+    pub fn of(&self, (chunk, version): Versioned) -> impl Iterator<Item = NodeId> {
+        let replicas = self.replicas.range((chunk, NodeId::new(0))..=(chunk, NodeId::new(u32::MAX)));
+        replicas
+            .filter(move |((_, server), has)| **has >= version && self.is_alive(*server))
+            .map(|((_, server), _)| *server)
+    }
+
+    /// Chooses a server for a new replica. The servers take turns, so that their disks fill evenly.
+    pub fn choose(&mut self, except: &[NodeId]) -> Option<NodeId> {
+        self.last_chosen = self
+            .alive()
+            .filter(|server| !except.contains(server))
+            .min_by_key(|server| (*server <= self.last_chosen, *server))?;
+        Some(self.last_chosen)
+    }
+}

@@ -1,0 +1,151 @@
+//! The configuration, and the time limits.
+
+use super::{Bug, MapReduce, bugs};
+use crate::file_system::{self, FileSystem};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+use splitbrain_core::node::{
+    BugCount, Bugs, Deadline, Delays, Feature, Nanos, Need, NodeId, PlantedBug, Protocol, Span, schema_of,
+};
+use splitbrain_parts::settings::{check_count, check_times};
+
+/// The configuration, which is the same for all nodes.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, default)]
+pub struct Config {
+    /// M, the number of map tasks in a job.
+    pub maps: u32,
+    /// R, the number of reduce tasks in a job.
+    pub reduces: u32,
+    /// The number of input records for each map task. Each record is one block of a file.
+    pub records_per_map: u32,
+    /// The numbers of the records, from 0, on which the map function crashes.
+    pub bad_records: Vec<u32>,
+    /// The time that a map or reduce task computes.
+    pub work: Span,
+    /// How many times longer the last worker computes.
+    pub slowdown: u32,
+    /// Whether idle workers run second attempts at the last tasks.
+    pub backups: bool,
+    /// Whether map tasks add up the counts of each word before they are sent.
+    pub combiner: bool,
+    /// The time between two heartbeats. The master gives up on a worker after five.
+    pub heartbeat: Nanos,
+    /// The time between two checkpoints of the master.
+    pub checkpoint: Nanos,
+    /// The options of the file system.
+    pub file_system: file_system::Config,
+    /// The planted bugs that are switched on.
+    pub bugs: Bugs<Bug>,
+}
+
+impl Default for Config {
+    fn default() -> Self {
+        let millis = Nanos::from_millis;
+        Config {
+            maps: 6,
+            reduces: 2,
+            records_per_map: 4,
+            bad_records: Vec::new(),
+            work: Span::new(millis(20), millis(100)),
+            slowdown: 1,
+            backups: true,
+            combiner: true,
+            heartbeat: millis(100),
+            checkpoint: millis(200),
+            file_system: file_system::Config::default(),
+            bugs: Bugs::default(),
+        }
+    }
+}
+
+impl Config {
+    /// Each input file is one chunk.
+    pub(super) fn maps_per_file(&self) -> u32 {
+        self.file_system.chunk_size / self.records_per_map
+    }
+}
+
+impl Protocol for MapReduce {
+    const ABOUT: &'static str =
+        "MapReduce on the file system: locality, repeated tasks, backup tasks, commit by rename";
+    const SOURCE: &'static str = "Dean & Ghemawat 2004, sections 3 and 4";
+    const BUGS: &'static [PlantedBug] = bugs::BUGS;
+    const SIZES: &'static [u32] = &[5, 4, 7];
+    const NOT_EXPLORED: Option<&'static str> =
+        Some("the leases of its file system need clocks, and the search has none");
+
+    fn features() -> Vec<Feature> {
+        vec![
+            Feature::config("no-backups", json!({ "backups": false })),
+            Feature::config("no-combiner", json!({ "combiner": false })),
+            Feature::config("straggler", json!({ "slowdown": 8 })),
+            Feature::config("bad-records", json!({ "bad_records": [1, 9] })),
+            Feature::config("many-reduces", json!({ "reduces": 5 })),
+            Feature::config("three-masters", json!({ "file_system": { "masters": 3 } })),
+        ]
+    }
+
+    fn bugs(config: &Config) -> Vec<BugCount> {
+        let of_files = FileSystem::bugs(&config.file_system).into_iter().map(|bug| bug.of_part("file_system"));
+        config.bugs.counts().into_iter().chain(of_files).collect()
+    }
+
+    fn check_config(config: &Config, nodes: u32) -> Result<(), (&'static str, String)> {
+        FileSystem::check_config(&config.file_system, nodes)
+            .map_err(|(key, why)| ("file_system", format!("`{key}`: {why}")))?;
+        check_count(
+            "records_per_map",
+            config.records_per_map,
+            1..=config.file_system.chunk_size,
+            "they must fit into `file_system.chunk_size`",
+        )?;
+        check_count("maps", config.maps, 1..=10_000_000 / config.records_per_map, "the input must fit into memory")?;
+        check_count("reduces", config.reduces, 1..=10_000, "each one writes a file")?;
+        check_count("slowdown", config.slowdown, 1..=10_000, "it multiplies `work`")?;
+        for line in &config.bad_records {
+            check_count(
+                "bad_records",
+                *line,
+                0..=config.maps * config.records_per_map - 1,
+                "the input has no other records",
+            )?;
+        }
+        check_times(&[("heartbeat", config.heartbeat), ("checkpoint", config.checkpoint)])
+    }
+
+    fn needs(config: &Config, nodes: u32) -> Vec<Need> {
+        FileSystem::needs(&config.file_system, nodes)
+            .into_iter()
+            .chain([Need::all("job masters", NodeId::all(1))])
+            .collect()
+    }
+
+    fn deadlines(config: &Config, nodes: u32) -> Vec<Deadline> {
+        let of_files = FileSystem::deadlines(&config.file_system, nodes)
+            .into_iter()
+            .map(|deadline| Deadline { key: "file_system", ..deadline });
+        of_files.chain([Deadline::of("heartbeat", config.heartbeat, 1, 2)]).collect()
+    }
+
+    fn config_schema() -> Option<serde_json::Value> {
+        Some(schema_of::<Config>())
+    }
+
+    fn base_timeout(config: &Config) -> Nanos {
+        config.heartbeat * 3
+    }
+
+    /// The file system recovers. Then the running job and one for each program take their turns.
+    fn liveness_bound(config: &Config, nodes: u32, delays: &Delays) -> Nanos {
+        let waves = config.maps.div_ceil(nodes - 1)
+            + config.reduces.div_ceil(nodes - 1)
+            + 2 * config.bad_records.len() as u32
+            + 1;
+        let chunks = config.maps.div_ceil(config.maps_per_file()) + config.reduces;
+        let task = config.work.max * config.slowdown.into() + config.heartbeat + delays.round_trip() * 4;
+        FileSystem::liveness_bound(&config.file_system, nodes, delays)
+            + (task * waves.into() + delays.round_trip() * 10 * chunks.into()) * 5
+    }
+}

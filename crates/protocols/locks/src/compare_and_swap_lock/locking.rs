@@ -1,0 +1,227 @@
+//! The lock protocol as [`Locking`]: the dispatch of events, and its limits of time.
+
+use crate::compare_and_swap_lock::client::Attempt;
+use crate::compare_and_swap_lock::server::Server;
+use crate::compare_and_swap_lock::{Config, Message, Register, Swap, bugs};
+use crate::families::mutual_exclusion::{Lock, LockFact, Owner};
+use crate::parts::critical_section::{
+    Change, Cx, Disk, Event, LockUser, Locking, Message as Sent, ResourceBug, Shared, Timer as At, unfenced,
+};
+use serde_json::json;
+use splitbrain_consensus::raft::{self, HostsLog, Log, LogChange, LogMessage, Raft};
+use splitbrain_core::node::{
+    BugCount, Deadline, Delays, Feature, Nanos, Need, NodeId, NotDurable, PlantedBug, Protocol, Record, SortedMap,
+};
+use splitbrain_parts::quorum::majority;
+use splitbrain_parts::settings::check_times;
+
+/// The state of a lock server, or of the clients on a node.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct CompareAndSwap {
+    /// A lock server.
+    server: Option<Server>,
+    /// Clients: the index of the server that they ask.
+    pub(super) asks: u32,
+    /// Clients: the attempts by their numbers.
+    pub(super) attempts: SortedMap<u32, Attempt>,
+}
+
+/// A node of this protocol.
+pub type CompareAndSwapLock = LockUser<CompareAndSwap>;
+
+/// A timer of a lock server or of a client.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum Timer {
+    /// Server: a timer of Raft.
+    Raft(raft::Timer),
+    /// Client: renews its lock, or tries again to get it.
+    Retry(u32),
+    /// Client: it could not renew its lock in time.
+    Lease(u32),
+    /// Client: the holder has not renewed the lock in time.
+    Outdated(u32),
+}
+
+impl Timer {
+    pub(super) fn retry(number: u32) -> At<Timer> {
+        At::Lock(Timer::Retry(number))
+    }
+    pub(super) fn lease(number: u32) -> At<Timer> {
+        At::Lock(Timer::Lease(number))
+    }
+    pub(super) fn outdated(number: u32) -> At<Timer> {
+        At::Lock(Timer::Outdated(number))
+    }
+}
+
+impl HostsLog for CompareAndSwapLock {
+    type Group = ();
+    type Command = Swap;
+
+    fn log_config(config: &Config) -> &raft::Config {
+        &config.raft
+    }
+    fn replicas(config: &Config, _: u32) -> u32 {
+        config.servers
+    }
+    fn log((): (), disk: &Disk<Log<Swap>>) -> &Log<Swap> {
+        &disk.lock
+    }
+    fn log_mut((): (), disk: &mut Disk<Log<Swap>>) -> &mut Log<Swap> {
+        &mut disk.lock
+    }
+    fn log_message((): (), message: LogMessage<Swap>) -> Sent<Message> {
+        Sent::Lock(Message::Log(message))
+    }
+    fn log_timer((): (), timer: raft::Timer) -> At<Timer> {
+        At::Lock(Timer::Raft(timer))
+    }
+    fn log_record((): (), change: LogChange<Swap>) -> Record<Self> {
+        Change::Lock(change)
+    }
+}
+
+impl Locking for CompareAndSwap {
+    const ABOUT: &'static str = "a lock in a versioned register that Raft replicates, as in the leader election of \
+                                 Kubernetes";
+    const SOURCE: &'static str = "Kubernetes, client-go, package leaderelection; Gray & Cheriton 1989, Leases";
+    const BUGS: &'static [PlantedBug] = bugs::BUGS;
+    const SIZES: &'static [u32] = &[6, 5, 8];
+    const REPLICATED: bool = true;
+    const SERVERS_EXPIRE_LOCKS: bool = false;
+    const SMALL: &'static str = "one attempt at each node, term t1, and logs of up to 3 entries";
+
+    type Config = Config;
+    type Disk = Log<Swap>;
+    type Message = Message;
+    type Timer = Timer;
+
+    fn takes_over_within(config: &Config, delays: &Delays) -> Nanos {
+        Raft::liveness_bound(&config.raft, config.servers, delays)
+    }
+    fn shared(config: &Config) -> Shared {
+        let Config { work, resend, fencing, .. } = *config;
+        Shared { servers: config.servers, work, resend, fencing }
+    }
+    fn makes(_: &Config, _: ResourceBug) -> bool {
+        false
+    }
+
+    fn start(cx: Cx<'_, '_, Self>) -> Self {
+        let is_server = Self::shared(cx.config()).is_server(cx.id());
+        let server = is_server.then(|| Server::start(cx));
+        CompareAndSwap { server, asks: 0, attempts: SortedMap::new() }
+    }
+
+    fn on_message(&mut self, from: NodeId, message: Message, cx: Cx<'_, '_, Self>) -> Option<Event> {
+        match (message, &mut self.server) {
+            (Message::Register { owner, version, holder, .. }, _) => {
+                return self.on_register(from, owner, Register { version, holder }, cx);
+            }
+            (Message::Log(message), Some(server)) => server.on_log(from, message, cx),
+            (message @ (Message::Read { .. } | Message::Swap(_)), Some(server)) => server.on_request(from, message, cx),
+            (Message::Log(_) | Message::Read { .. } | Message::Swap(_), None) => {}
+        }
+        None
+    }
+
+    fn on_timer(&mut self, timer: Timer, cx: Cx<'_, '_, Self>) -> Option<Event> {
+        match timer {
+            Timer::Raft(timer) => {
+                if let Some(server) = &mut self.server {
+                    server.on_timer(timer, cx);
+                }
+            }
+            Timer::Retry(number) => self.on_retry(number, cx),
+            Timer::Lease(number) => return self.on_lease_end(number),
+            Timer::Outdated(number) => self.on_outdated(number, cx),
+        }
+        None
+    }
+
+    fn acquire(&mut self, owner: Owner, lock: Lock, cx: Cx<'_, '_, Self>) {
+        self.begin(owner, lock, cx);
+    }
+    fn release(&mut self, owner: Owner, _: Lock, cx: Cx<'_, '_, Self>) {
+        self.end(owner, cx);
+    }
+    fn abandon(&mut self, owner: Owner, cx: Cx<'_, '_, Self>) {
+        self.forget(owner, cx);
+    }
+
+    /// A swap has no effect before it is committed. The servers emit its facts when they execute it.
+    fn facts_of(_: &LogChange<Swap>, _: &mut impl FnMut(LockFact)) {}
+
+    fn check_durable(message: &Message, from: NodeId, to: NodeId, disk: &Log<Swap>) -> Result<(), NotDurable> {
+        match message {
+            Message::Log(message) => disk.check_durable(message, from, to),
+            Message::Read { .. } | Message::Swap(_) | Message::Register { .. } => Ok(()),
+        }
+    }
+
+    fn is_small(&self, disk: &Log<Swap>) -> bool {
+        disk.raft().term.0 <= 1 && disk.raft().last_index().0 <= 3
+    }
+
+    fn held(&self, _: &Log<Swap>) -> Vec<String> {
+        self.server.iter().flat_map(|server| server.registers().held()).collect()
+    }
+
+    fn features() -> Vec<Feature> {
+        let raft = |name, raft: serde_json::Value| Feature::config(name, json!({ "raft": raft }));
+        vec![
+            raft("pre-vote", json!({ "pre_vote": true })),
+            raft("check-quorum", json!({ "check_quorum": true })),
+            Feature::config("one-server", json!({ "servers": 1 })),
+            Feature::config("long-sections", json!({ "work": "500ms" })),
+            unfenced("no-fencing", json!({ "work": "1s" })),
+        ]
+    }
+
+    fn bugs(config: &Config) -> Vec<BugCount> {
+        config.bugs.counts()
+    }
+
+    fn check_config(config: &Config, nodes: u32) -> Result<(), (&'static str, String)> {
+        let times = [("ttl", config.ttl), ("retry", config.retry.min), ("resend", config.resend)];
+        check_times(&times)?;
+        if config.renew_deadline >= config.ttl {
+            let why = format!("{} is not shorter than `ttl`, {}", config.renew_deadline, config.ttl);
+            return Err(("renew_deadline", why));
+        }
+        if config.retry.max * 2 >= config.renew_deadline {
+            let why = format!(
+                "{} is too long: a holder must be able to try twice within `renew_deadline`, {}",
+                config.retry.max, config.renew_deadline
+            );
+            return Err(("retry", why));
+        }
+        Self::shared(config).check_servers(nodes)?;
+        raft::check_hosted(&config.raft, config.servers)
+    }
+
+    fn needs(config: &Config) -> Need {
+        let servers = Self::shared(config);
+        Need::of("lock servers:", servers.servers(), majority(servers.servers))
+    }
+
+    /// The answer to a swap must arrive before the next one.
+    fn deadlines(config: &Config) -> Vec<Deadline> {
+        let mut deadlines = raft::hosted_deadlines(&config.raft);
+        deadlines.push(Deadline::of("retry", config.retry.min, 5, 4));
+        deadlines.push(Deadline {
+            delay: config.retry.max * 2,
+            ..Deadline::of("renew_deadline", config.renew_deadline, 5, 4)
+        });
+        deadlines
+    }
+
+    fn time_to_live(config: &Config) -> Nanos {
+        config.ttl
+    }
+
+    /// A client reads the register at the latest after `retry`, and then changes it.
+    fn acquires_within(config: &Config, delays: &Delays) -> Nanos {
+        config.retry.max + (delays.message_max * 5 + delays.sync_max * 4) * 2
+    }
+}

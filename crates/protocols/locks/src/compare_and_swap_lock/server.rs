@@ -1,0 +1,115 @@
+//! The lock servers: replicas of the registers.
+
+use crate::compare_and_swap_lock::{Bug, CompareAndSwap, Message, Swap};
+use crate::families::mutual_exclusion::{Fence, Lock, LockFact, Owner};
+use crate::parts::critical_section::{Cx, Locking};
+use splitbrain_consensus::raft::{LogMessage, Next, Replica, Timer};
+use splitbrain_core::node::{NodeId, SortedMap};
+
+/// The content of a register.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+pub struct Register {
+    /// The number of changes so far.
+    pub version: u64,
+    /// The holder of the lock.
+    pub holder: Option<Owner>,
+}
+
+/// The registers, which the log determines.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub struct Registers(SortedMap<Lock, Register>);
+
+/// A node's replica of the registers.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub(super) struct Server {
+    replica: Replica,
+    registers: Registers,
+}
+
+impl Registers {
+    /// Returns the register of a lock.
+    pub fn register(&self, lock: Lock) -> Register {
+        self.0.get(&lock).copied().unwrap_or_default()
+    }
+
+    /// Iterates over the locks that are held.
+    pub fn held(&self) -> impl Iterator<Item = String> {
+        self.0.iter().filter_map(|(lock, register)| register.holder.map(|holder| format!("{lock} to {holder}")))
+    }
+
+    /// Changes a register and emits what this means for the lock.
+    fn change(&mut self, swap: &Swap, emit: &mut impl FnMut(LockFact)) {
+        let Swap { lock, by, holder, outdated, .. } = *swap;
+        let register = self.0.entry(lock).or_default();
+        register.version += 1;
+        let (before, fence) = (register.holder, Fence(register.version));
+        register.holder = holder;
+        match (before, holder) {
+            (Some(owner), None) => emit(LockFact::Released { lock, owner, by }),
+            (Some(owner), Some(new)) if owner != new && outdated => emit(LockFact::Expired { lock, owner }),
+            (Some(_) | None, _) => {}
+        }
+        if let Some(owner) = holder.filter(|_| before != holder) {
+            emit(LockFact::Granted { lock, owner, fence, expires: true });
+        }
+    }
+}
+
+impl Server {
+    pub(super) fn start(cx: Cx<'_, '_, CompareAndSwap>) -> Self {
+        Server { replica: Replica::start((), cx), registers: Registers::default() }
+    }
+
+    pub(super) fn registers(&self) -> &Registers {
+        &self.registers
+    }
+
+    pub(super) fn on_log(&mut self, from: NodeId, message: LogMessage<Swap>, cx: Cx<'_, '_, CompareAndSwap>) {
+        self.replica.on_message((), from, message, cx);
+        self.execute(cx);
+    }
+
+    pub(super) fn on_timer(&mut self, timer: Timer, cx: Cx<'_, '_, CompareAndSwap>) {
+        self.replica.on_timer((), timer, cx);
+        self.execute(cx);
+    }
+
+    /// Handles a message of a client. A server that does not lead passes it on to the leader.
+    pub(super) fn on_request(&mut self, from: NodeId, message: Message, cx: Cx<'_, '_, CompareAndSwap>) {
+        if !self.replica.leads_up_to_date() {
+            if let Some(leader) = self.replica.passes_on(from, cx) {
+                CompareAndSwap::tell(leader, message, cx);
+            }
+            return;
+        }
+        match message {
+            // The leader may be a former one, and its register old. Then the swap that follows will fail.
+            Message::Read { lock, owner } => self.answer(lock, owner, cx),
+            Message::Swap(swap) => {
+                let life = cx.stable().life;
+                self.replica.append((), life, swap, cx);
+                self.execute(cx);
+            }
+            Message::Log(_) | Message::Register { .. } => {}
+        }
+    }
+
+    /// Executes the committed swaps. The leader answers their clients.
+    fn execute(&mut self, cx: Cx<'_, '_, CompareAndSwap>) {
+        while let Some(next) = self.replica.next((), cx) {
+            let Next::Execute(swap) = next else { continue };
+            let version = self.registers.register(swap.lock).version;
+            if version == swap.expected || cx.config().bugs.makes(Bug::VersionNotChecked) {
+                self.registers.change(&swap, &mut |fact| cx.fact(fact));
+            }
+            if self.replica.leads() {
+                self.answer(swap.lock, swap.by, cx);
+            }
+        }
+    }
+
+    fn answer(&self, lock: Lock, owner: Owner, cx: Cx<'_, '_, CompareAndSwap>) {
+        let Register { version, holder } = self.registers.register(lock);
+        CompareAndSwap::tell(owner.node, Message::Register { lock, owner, version, holder }, cx);
+    }
+}

@@ -1,0 +1,3 @@
+//! The problems that the protocols of this crate solve, with their operations, facts and checks.
+
+pub mod mutual_exclusion;

@@ -1,0 +1,193 @@
+//! The locks as their servers have given them.
+
+use crate::families::mutual_exclusion::facts::place;
+use crate::families::mutual_exclusion::{Fence, Lock, LockFact, Owner};
+use serde::Deserialize;
+use splitbrain_core::node::{NodeId, SortedMap, SortedSet};
+use splitbrain_core::spec::oracle::CheckResults;
+
+/// What the checks know about the lock servers.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub(super) struct Servers {
+    pub(super) kind: Kind,
+    /// Each lock at each server.
+    locks: SortedMap<(NodeId, Lock), Served>,
+    /// Replicas: the last grant of each lock at any of them.
+    latest: SortedMap<Lock, (Fence, Owner)>,
+    /// The clients that have been given a lock, until they leave it.
+    entitled: SortedSet<Owner>,
+    /// For each lock, the last client that has gone, and the one that was woken.
+    woken: SortedMap<Lock, (Owner, Owner)>,
+}
+
+/// What kind of servers a protocol has.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Deserialize)]
+pub(super) struct Kind {
+    /// Whether the servers are replicas of one service. Each of them repeats its history after a restart.
+    replicated: bool,
+    /// Whether a server ends a lock whose time has run out. Otherwise, the next client does.
+    servers_expire_locks: bool,
+}
+
+/// What the checks know about a lock at one server.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+struct Served {
+    held: Option<Owner>,
+    /// The clients that wait for the lock, in the order in which they came.
+    queue: Vec<Owner>,
+    /// The highest fencing token so far.
+    fence: Fence,
+}
+
+impl Served {
+    /// Removes a client from the queue, once.
+    fn leave_queue(&mut self, owner: Owner) {
+        if let Some(place) = self.queue.iter().position(|waiter| *waiter == owner) {
+            self.queue.remove(place);
+        }
+    }
+}
+
+impl Servers {
+    /// Checks a fact of a lock server.
+    pub(super) fn check(&mut self, node: NodeId, fact: &LockFact, results: &mut CheckResults) {
+        match *fact {
+            LockFact::Queued { lock, owner } => self.served(node, lock).queue.push(owner),
+            LockFact::Dequeued { lock, owner } => self.served(node, lock).leave_queue(owner),
+            LockFact::Woken { lock, owner, gone } => self.wake(lock, owner, gone, results),
+            LockFact::Granted { lock, owner, fence, expires } => {
+                let lasting = || format!("{node} gave {lock} to {owner} forever: it has no expiry time");
+                results.check(place::LOCKS_EXPIRE, expires.then_some(()).ok_or_else(lasting));
+                self.grant(node, lock, (fence, owner), results);
+            }
+            LockFact::Released { lock, owner, by } => {
+                self.served(node, lock).held = None;
+                let foreign = || format!("{node} released {lock}, which {owner} held, at the request of {by}");
+                results.check(place::OWNER_ONLY_RELEASE, (owner == by).then_some(()).ok_or_else(foreign));
+            }
+            LockFact::Expired { lock, .. } | LockFact::Dropped { lock, .. } => self.served(node, lock).held = None,
+            LockFact::Acquired { lock, owner, .. } => {
+                let unfounded = || format!("{owner} uses {lock}, but no server has given it to {owner}");
+                let is_entitled = self.entitled.contains(&owner);
+                results.check(place::GRANTED_BEFORE_USE, is_entitled.then_some(()).ok_or_else(unfounded));
+            }
+            LockFact::Left { owner, .. } => drop(self.entitled.remove(&owner)),
+            LockFact::Entered { .. } | LockFact::Counted { .. } | LockFact::Fenced { .. } => {}
+        }
+    }
+
+    fn served(&mut self, server: NodeId, lock: Lock) -> &mut Served {
+        self.locks.entry((server, lock)).or_default()
+    }
+
+    fn grant(&mut self, node: NodeId, lock: Lock, (fence, owner): (Fence, Owner), results: &mut CheckResults) {
+        let served = self.served(node, lock);
+        results.check(place::NO_GRANT_WHILE_HELD, vacant(node, lock, owner, served.held.replace(owner)));
+        if let Some(first) = served.queue.first().copied() {
+            let unfair = || format!("{node} gave {lock} to {owner}, but {first} has waited longer");
+            results.check(place::FIRST_COME_FIRST_SERVED, (first == owner).then_some(()).ok_or_else(unfair));
+            served.leave_queue(owner);
+        }
+        let before = served.fence;
+        served.fence = fence.max(before);
+        let low = || format!("{node} gave {lock} to {owner} with the token {fence}, but {before} came before");
+        results.check(place::FENCES_INCREASE, (fence > before).then_some(()).ok_or_else(low));
+        if self.kind.replicated {
+            let (last, other) = self.latest.get(&lock).copied().unwrap_or((Fence::default(), owner));
+            let twice = || format!("{node} gave {lock} to {owner} with the token {fence}, but {other} has it");
+            let is_unique = fence != last || owner == other;
+            results.check(place::FENCES_INCREASE, is_unique.then_some(()).ok_or_else(twice));
+            if fence <= last {
+                // Another replica has executed this grant before.
+                return;
+            }
+            self.latest.insert(lock, (fence, owner));
+        }
+        self.entitled.insert(owner);
+    }
+
+    fn wake(&mut self, lock: Lock, owner: Owner, gone: Owner, results: &mut CheckResults) {
+        let before = self.woken.insert(lock, (gone, owner));
+        let result = match before {
+            Some((last, other)) if last == gone && other != owner => {
+                Err(format!("{gone} has left the queue of {lock}, and this woke both {other} and {owner}"))
+            }
+            Some(_) | None => Ok(()),
+        };
+        results.check(place::ONE_WAKE_UP, result);
+    }
+
+    /// Forgets what a server knows. A replica starts again from an empty state.
+    pub(super) fn restart(&mut self, node: NodeId) {
+        if self.kind.replicated {
+            self.lose(node);
+        }
+    }
+
+    /// Forgets what a server's disk may have lost.
+    pub(super) fn lose(&mut self, node: NodeId) {
+        self.locks.retain(|(server, _), _| *server != node);
+    }
+
+    /// Every lock must be released or expire, and nobody may be left in a queue.
+    pub(super) fn is_quiescent(&self, survivors: &[bool]) -> Result<(), String> {
+        for ((server, lock), served) in self.locks.iter().filter(|((server, _), _)| survivors[server.index()]) {
+            if let Some(owner) = served.queue.first() {
+                return Err(format!("{owner} still waits for {lock} at {server}"));
+            }
+            if let Some(owner) = served.held.filter(|_| self.kind.servers_expire_locks) {
+                return Err(format!("{owner} still holds {lock} at {server}"));
+            }
+        }
+        Ok(())
+    }
+}
+
+/// Checks that a lock had no owner.
+fn vacant(server: NodeId, lock: Lock, owner: Owner, held: Option<Owner>) -> Result<(), String> {
+    match held {
+        Some(other) if other != owner => Err(format!("{server} gave {lock} to {owner} while {other} held it")),
+        Some(_) | None => Ok(()),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::families::mutual_exclusion::MutualExclusion;
+    use splitbrain_core::spec::family::FamilySpec;
+
+    const LOCK: Lock = Lock(0);
+
+    fn owner(number: u32) -> Owner {
+        Owner { node: NodeId::new(3), life: 1, number }
+    }
+
+    /// Lets each node give the lock with a fencing token, and returns the evidence of a violation.
+    fn grants(steps: &[(u32, u32, u64)], restart: Option<u32>) -> Option<String> {
+        let kind = Kind { replicated: true, servers_expire_locks: true };
+        let mut servers = Servers { kind, ..Servers::default() };
+        let mut results = CheckResults::new(MutualExclusion::INVARIANTS, &[]);
+        for (node, to, fence) in steps {
+            let (lock, node, owner) = (LOCK, NodeId::new(*node), owner(*to));
+            servers.check(node, &LockFact::Granted { lock, owner, fence: Fence(*fence), expires: true }, &mut results);
+            servers.check(node, &LockFact::Released { lock, owner, by: owner }, &mut results);
+            restart.into_iter().for_each(|node| servers.restart(NodeId::new(node)));
+        }
+        results.violated.map(|(_, evidence)| evidence)
+    }
+
+    #[test]
+    fn replicas_must_agree_on_every_grant() {
+        assert_eq!(grants(&[(0, 1, 1), (0, 2, 2), (1, 1, 1), (1, 2, 2)], None), None);
+        let split = grants(&[(0, 1, 1), (1, 2, 1)], None).unwrap();
+        assert_eq!(split, "n2 gave l1 to o4.1.2 with the token f1, but o4.1.1 has it");
+    }
+
+    #[test]
+    fn a_replica_repeats_its_history_after_a_restart() {
+        let again = [(0, 1, 1), (0, 2, 2), (0, 1, 1)];
+        assert_eq!(grants(&again, Some(0)), None);
+        assert!(grants(&again, None).unwrap().contains("f2 came before"));
+    }
+}

@@ -1,0 +1,266 @@
+//! The lock protocol as [`Locking`]: the dispatch of events, and its limits of time.
+
+use crate::families::mutual_exclusion::{Lock, LockFact, Owner};
+use crate::lock_service::client::Attempt;
+use crate::lock_service::server::Server;
+use crate::lock_service::session::Connection;
+use crate::lock_service::{Command, Config, Message, Session, bugs};
+use crate::parts::critical_section::{
+    Change, Cx, Disk, Event, LockUser, Locking, Message as Sent, ResourceBug, Shared, Timer as At, unfenced,
+};
+use serde_json::json;
+use splitbrain_consensus::raft::{self, HostsLog, Log, LogChange, LogMessage, Raft};
+use splitbrain_core::node::{
+    BugCount, Deadline, Delays, Feature, Nanos, Need, NodeId, NotDurable, PlantedBug, Protocol, Record, SortedMap,
+};
+use splitbrain_parts::quorum::majority;
+use splitbrain_parts::settings::check_times;
+
+/// The state of a lock server, or of the clients on a node.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct Sessions {
+    /// A lock server.
+    server: Option<Server>,
+    /// Clients: the index of the server that they ask.
+    pub(super) asks: u32,
+    /// Clients: the number of sessions since the node has started.
+    pub(super) opened: u32,
+    /// Clients: their sessions by number.
+    pub(super) connections: SortedMap<u32, Connection>,
+    /// Clients: the attempts by their numbers.
+    pub(super) attempts: SortedMap<u32, Attempt>,
+}
+
+/// A node of this protocol.
+pub type LockService = LockUser<Sessions>;
+
+/// A timer of a lock server or of a client.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum Timer {
+    /// Server: a timer of Raft.
+    Raft(raft::Timer),
+    /// Leader: it has not heard from a session for its timeout.
+    Session(Session),
+    /// Leader: the lock delay is over.
+    Delay(Lock, u64),
+    /// Client: sends the next keep-alive of a session.
+    KeepAlive(u32),
+    /// Client: the service may have ended the session.
+    Lease(u32),
+    /// Client: it could not save the session.
+    Grace(u32),
+    /// Client: asks again.
+    Retry(u32),
+}
+
+impl Timer {
+    pub(super) fn session(session: Session) -> At<Timer> {
+        At::Lock(Timer::Session(session))
+    }
+    pub(super) fn delay(lock: Lock, place: u64) -> At<Timer> {
+        At::Lock(Timer::Delay(lock, place))
+    }
+    pub(super) fn keep_alive(number: u32) -> At<Timer> {
+        At::Lock(Timer::KeepAlive(number))
+    }
+    pub(super) fn lease(number: u32) -> At<Timer> {
+        At::Lock(Timer::Lease(number))
+    }
+    pub(super) fn grace(number: u32) -> At<Timer> {
+        At::Lock(Timer::Grace(number))
+    }
+    pub(super) fn retry(number: u32) -> At<Timer> {
+        At::Lock(Timer::Retry(number))
+    }
+}
+
+impl HostsLog for LockService {
+    type Group = ();
+    type Command = Command;
+
+    fn log_config(config: &Config) -> &raft::Config {
+        &config.raft
+    }
+    fn replicas(config: &Config, _: u32) -> u32 {
+        config.servers
+    }
+    fn log((): (), disk: &Disk<Log<Command>>) -> &Log<Command> {
+        &disk.lock
+    }
+    fn log_mut((): (), disk: &mut Disk<Log<Command>>) -> &mut Log<Command> {
+        &mut disk.lock
+    }
+    fn log_message((): (), message: LogMessage<Command>) -> Sent<Message> {
+        Sent::Lock(Message::Log(message))
+    }
+    fn log_timer((): (), timer: raft::Timer) -> At<Timer> {
+        At::Lock(Timer::Raft(timer))
+    }
+    fn log_record((): (), change: LogChange<Command>) -> Record<Self> {
+        Change::Lock(change)
+    }
+}
+
+impl Locking for Sessions {
+    const ABOUT: &'static str = "a lock service with sessions, queues and fencing tokens, as in Chubby and ZooKeeper";
+    const SOURCE: &'static str = "Burrows 2006, The Chubby Lock Service; Hunt et al. 2010, ZooKeeper, section 2.4";
+    const BUGS: &'static [PlantedBug] = bugs::BUGS;
+    const SIZES: &'static [u32] = &[6, 5, 8];
+    const REPLICATED: bool = true;
+    const IS_FAIR: bool = true;
+    const SMALL: &'static str = "one attempt and one keep-alive at each node, term t1, and logs of up to 4 entries";
+
+    type Config = Config;
+    type Disk = Log<Command>;
+    type Message = Message;
+    type Timer = Timer;
+
+    fn takes_over_within(config: &Config, delays: &Delays) -> Nanos {
+        Raft::liveness_bound(&config.raft, config.servers, delays)
+    }
+    fn shared(config: &Config) -> Shared {
+        let Config { work, resend, fencing, .. } = *config;
+        Shared { servers: config.servers, work, resend, fencing }
+    }
+    fn makes(_: &Config, _: ResourceBug) -> bool {
+        false
+    }
+
+    fn start(cx: Cx<'_, '_, Self>) -> Self {
+        let is_server = Self::shared(cx.config()).is_server(cx.id());
+        let server = is_server.then(|| Server::start(cx));
+        Sessions { server, asks: 0, opened: 0, connections: SortedMap::new(), attempts: SortedMap::new() }
+    }
+
+    fn on_message(&mut self, from: NodeId, message: Message, cx: Cx<'_, '_, Self>) -> Option<Event> {
+        if let Some(server) = &mut self.server {
+            match message {
+                Message::Log(message) => server.on_log(from, message, cx),
+                message => server.on_request(from, message, cx),
+            }
+            return None;
+        }
+        // Only the leader answers.
+        self.asks = from.index() as u32;
+        match message {
+            Message::Alive { session, number } => self.on_alive(session, number, cx),
+            Message::Expired { session } if session.life == cx.stable().life => {
+                return self.on_session_end(session.number, cx);
+            }
+            Message::Created { owner, place } => return self.on_created(owner, place, cx),
+            Message::Nodes { owner, places } => return self.on_nodes(owner, &places, cx),
+            Message::Gone { owner, place } => return self.on_gone(owner, place, cx),
+            Message::Deleted { owner } => self.on_deleted(owner, cx),
+            Message::Expired { .. }
+            | Message::Log(_)
+            | Message::Ask(_)
+            | Message::KeepAlive { .. }
+            | Message::List { .. }
+            | Message::Exists { .. } => {}
+        }
+        None
+    }
+
+    fn on_timer(&mut self, timer: Timer, cx: Cx<'_, '_, Self>) -> Option<Event> {
+        match (timer, &mut self.server) {
+            (Timer::Raft(timer), Some(server)) => server.on_raft_timer(timer, cx),
+            (Timer::Session(session), Some(server)) => server.on_silence(session, cx),
+            (Timer::Delay(lock, place), Some(server)) => server.on_delay_end(lock, place, cx),
+            (Timer::Raft(_) | Timer::Session(_) | Timer::Delay(..), None) => {}
+            (Timer::KeepAlive(number), _) => self.keep_alive(number, cx),
+            (Timer::Lease(number), _) => self.on_lease_end(number, cx),
+            (Timer::Grace(number), _) => return self.on_session_end(number, cx),
+            (Timer::Retry(number), _) => self.on_retry(number, cx),
+        }
+        None
+    }
+
+    fn acquire(&mut self, owner: Owner, lock: Lock, cx: Cx<'_, '_, Self>) {
+        self.begin(owner, lock, cx);
+    }
+    fn release(&mut self, owner: Owner, _: Lock, cx: Cx<'_, '_, Self>) {
+        self.end(owner, cx);
+    }
+    fn abandon(&mut self, owner: Owner, cx: Cx<'_, '_, Self>) {
+        self.leave_to_expire(owner, cx);
+    }
+    fn may_use(&self, owner: Owner) -> bool {
+        self.is_safe(owner)
+    }
+
+    /// A command has no effect before it is committed. The servers emit its facts when they execute it.
+    fn facts_of(_: &LogChange<Command>, _: &mut impl FnMut(LockFact)) {}
+
+    fn check_durable(message: &Message, from: NodeId, to: NodeId, disk: &Log<Command>) -> Result<(), NotDurable> {
+        match message {
+            Message::Log(message) => disk.check_durable(message, from, to),
+            Message::Ask(_)
+            | Message::KeepAlive { .. }
+            | Message::Alive { .. }
+            | Message::Expired { .. }
+            | Message::Created { .. }
+            | Message::List { .. }
+            | Message::Nodes { .. }
+            | Message::Exists { .. }
+            | Message::Gone { .. }
+            | Message::Deleted { .. } => Ok(()),
+        }
+    }
+
+    fn is_small(&self, disk: &Log<Command>) -> bool {
+        let is_silent = self.connections.values().all(|session| session.keep_alives() <= 1);
+        is_silent && self.opened <= 1 && disk.raft().term.0 <= 1 && disk.raft().last_index().0 <= 4
+    }
+
+    fn held(&self, _: &Log<Command>) -> Vec<String> {
+        self.server.iter().flat_map(|server| server.tree().held()).collect()
+    }
+
+    fn features() -> Vec<Feature> {
+        let raft = |name, raft: serde_json::Value| Feature::config(name, json!({ "raft": raft }));
+        vec![
+            raft("pre-vote", json!({ "pre_vote": true })),
+            raft("check-quorum", json!({ "check_quorum": true })),
+            Feature::config("one-server", json!({ "servers": 1 })),
+            Feature::config("long-sections", json!({ "work": "500ms" })),
+            unfenced("no-fencing", json!({ "work": "2s" })),
+            unfenced("long-sessions", json!({ "session_timeout": "3s", "lock_delay": "0s", "work": "500ms" })),
+        ]
+    }
+
+    fn bugs(config: &Config) -> Vec<BugCount> {
+        config.bugs.counts()
+    }
+
+    fn check_config(config: &Config, nodes: u32) -> Result<(), (&'static str, String)> {
+        let times = [("session_timeout", config.session_timeout), ("retry", config.retry), ("resend", config.resend)];
+        check_times(&times)?;
+        if config.keep_alive() == Nanos::ZERO {
+            return Err(("session_timeout", format!("{} is too short: expected at least 3ns", config.session_timeout)));
+        }
+        Self::shared(config).check_servers(nodes)?;
+        raft::check_hosted(&config.raft, config.servers)
+    }
+
+    fn needs(config: &Config) -> Need {
+        let servers = Self::shared(config);
+        Need::of("lock servers:", servers.servers(), majority(servers.servers))
+    }
+
+    /// The answer to a keep-alive must arrive before the next one.
+    fn deadlines(config: &Config) -> Vec<Deadline> {
+        let mut deadlines = raft::hosted_deadlines(&config.raft);
+        deadlines.push(Deadline::of("session_timeout", config.keep_alive(), 5, 4));
+        deadlines
+    }
+
+    /// A session ends after its timeout, and its lock is free after the lock delay.
+    fn time_to_live(config: &Config) -> Nanos {
+        config.session_timeout + config.lock_delay
+    }
+
+    /// A client opens a session, creates its node and lists all nodes. If it has to wait, it also needs to be woken.
+    fn acquires_within(_: &Config, delays: &Delays) -> Nanos {
+        (delays.message_max * 5 + delays.sync_max * 4) * 5
+    }
+}

@@ -1,0 +1,192 @@
+//! A node of any lock protocol: the dispatch of events, what must be on disk, and the limits of time.
+
+use crate::families::mutual_exclusion::{LockFact, MutualExclusion, Op};
+use crate::parts::critical_section::locking::Locking;
+use crate::parts::critical_section::resource::fact_of;
+use crate::parts::critical_section::{Change, Disk, LockUser, Message, ResourceMessage, Role, Stage, Timer, View};
+use serde_json::json;
+use splitbrain_core::node::{
+    BugCount, Context, Deadline, Delays, Fact, Feature, Nanos, Need, Node, NodeId, NotDurable, Outcome, PlantedBug,
+    Protocol, Record, RequestId, Requires, SortedMap, SortedSet, StateConstraint, schema_of,
+};
+use std::cmp::Ordering;
+
+impl<L: Locking> Node for LockUser<L> {
+    type Family = MutualExclusion;
+    type Config = L::Config;
+    type Stable = Disk<L::Disk>;
+    type Message = Message<L::Message>;
+    type Timer = Timer<L::Timer>;
+    type View = View;
+
+    fn start(cx: &mut Context<Self>) -> Self {
+        cx.write(Change::Life(cx.stable().life + 1));
+        let locking = L::start(cx);
+        let role = match cx.id().cmp(&L::shared(cx.config()).resource()) {
+            Ordering::Less => Role::Server,
+            Ordering::Equal => Role::Resource,
+            Ordering::Greater => Role::Clients,
+        };
+        LockUser { role, locking, sections: SortedMap::new(), attempts: 0, accessed: SortedSet::new() }
+    }
+
+    fn on_message(&mut self, from: NodeId, message: Self::Message, cx: &mut Context<Self>) {
+        match message {
+            Message::Lock(message) => {
+                if let Some(event) = self.locking.on_message(from, message, cx) {
+                    self.on_event(event, cx);
+                }
+            }
+            Message::Resource(message) => match message {
+                ResourceMessage::Enter { .. } | ResourceMessage::Write { .. } => self.on_access(from, &message, cx),
+                ResourceMessage::Counter { .. }
+                | ResourceMessage::Written { .. }
+                | ResourceMessage::Rejected { .. }
+                | ResourceMessage::Outdated { .. } => self.on_answer(&message, cx),
+            },
+        }
+    }
+
+    fn on_timer(&mut self, timer: Self::Timer, cx: &mut Context<Self>) {
+        match timer {
+            Timer::Lock(timer) => {
+                if let Some(event) = self.locking.on_timer(timer, cx) {
+                    self.on_event(event, cx);
+                }
+            }
+            Timer::Work(number) => self.on_worked(number, cx),
+            Timer::Answer(number) => self.on_no_answer(number, cx),
+        }
+    }
+
+    fn on_request(&mut self, request: RequestId, op: Op, cx: &mut Context<Self>) {
+        let roles = L::shared(cx.config());
+        if cx.id() <= roles.resource() {
+            let workers: Vec<NodeId> = roles.workers(cx.nodes()).collect();
+            let chosen = cx.choose(workers.len() as u64) as usize;
+            return cx.reply(request, Outcome::Redirect(workers[chosen]));
+        }
+        self.on_client_request(request, op.0, cx);
+    }
+
+    fn view(&self, disk: &Disk<L::Disk>) -> View {
+        let owners = |inside: bool| {
+            let is_inside = |stage| !matches!(stage, Stage::Acquiring | Stage::Rejected);
+            let chosen = self.sections.values().filter(|section| is_inside(section.stage) == inside);
+            chosen.map(|section| section.owner).collect()
+        };
+        View { role: self.role, held: self.locking.held(&disk.lock), waiting: owners(false), inside: owners(true) }
+    }
+
+    fn configuration(_: &L::Config) -> Option<serde_json::Value> {
+        Some(json!({ "replicated": L::REPLICATED, "servers_expire_locks": L::SERVERS_EXPIRE_LOCKS }))
+    }
+
+    fn waits_for(&self, _: NodeId, _: u32, disk: &Disk<L::Disk>) -> Option<String> {
+        let Some(section) = self.sections.values().next() else { return Some(self.view(disk).to_string()) };
+        let what = match section.stage {
+            Stage::Acquiring => "waits for",
+            Stage::Entering { .. } | Stage::Writing { .. } => "waits for the resource, and holds",
+            Stage::Working { .. } => "works, and holds",
+            Stage::Rejected => "was rejected, and will try again to get",
+        };
+        Some(format!("{} {what} {}", section.owner, section.lock))
+    }
+
+    fn facts_of(record: &Record<Self>, emit: &mut impl FnMut(Fact<Self>)) {
+        match record {
+            Change::Life(_) => {}
+            Change::Lock(change) => L::facts_of(change, emit),
+            Change::Resource(change) => emit(fact_of(change)),
+        }
+    }
+
+    fn check_durable(
+        message: &Self::Message,
+        from: NodeId,
+        to: NodeId,
+        disk: &Disk<L::Disk>,
+    ) -> Result<Requires<LockFact>, NotDurable> {
+        match message {
+            Message::Lock(message) => L::check_durable(message, from, to, &disk.lock)?,
+            Message::Resource(ResourceMessage::Enter { owner, .. }) if owner.life != disk.life => {
+                return Err("its number of starts is not on its disk");
+            }
+            Message::Resource(message) => disk.resource.check_durable(message)?,
+        }
+        Ok(Requires::Nothing)
+    }
+}
+
+impl<L: Locking> Protocol for LockUser<L> {
+    const ABOUT: &'static str = L::ABOUT;
+    const SOURCE: &'static str = L::SOURCE;
+    const BUGS: &'static [PlantedBug] = L::BUGS;
+    const SIZES: &'static [u32] = L::SIZES;
+    const NOT_UNDER: &'static [&'static str] = L::NOT_UNDER;
+    const SAFE_ONLY_IN_TIME: bool = L::SAFE_ONLY_IN_TIME;
+    const STATE_CONSTRAINTS: &'static [StateConstraint<Self>] = &[StateConstraint {
+        name: "one-attempt",
+        text: L::SMALL,
+        within: |node, disk| node.attempts <= 1 && node.locking.is_small(&disk.lock),
+    }];
+
+    fn features() -> Vec<Feature> {
+        L::features()
+    }
+
+    fn bugs(config: &L::Config) -> Vec<BugCount> {
+        L::bugs(config)
+    }
+
+    fn check_config(config: &L::Config, nodes: u32) -> Result<(), (&'static str, String)> {
+        L::check_config(config, nodes)
+    }
+
+    /// The lock servers, the resource, and a node with clients.
+    fn needs(config: &L::Config, nodes: u32) -> Vec<Need> {
+        let roles = L::shared(config);
+        vec![
+            L::needs(config),
+            Need::all("nodes with the guarded resource:", [roles.resource()]),
+            Need::of("nodes with clients:", roles.workers(nodes), 1),
+        ]
+    }
+
+    fn deadlines(config: &L::Config, _: u32) -> Vec<Deadline> {
+        L::deadlines(config)
+    }
+
+    fn config_schema() -> Option<serde_json::Value> {
+        Some(schema_of::<L::Config>())
+    }
+
+    fn base_timeout(config: &L::Config) -> Nanos {
+        L::time_to_live(config)
+    }
+
+    /// Abandoned locks expire. Then the clients enter their critical sections one after the other. A client that
+    /// tries at random may be overtaken by others many times.
+    fn liveness_bound(config: &L::Config, _: u32, delays: &Delays) -> Nanos {
+        let lost = L::time_to_live(config) + L::takes_over_within(config, delays);
+        lost * 3 + delays.retry_max * 3 + turns::<L>(config, delays)
+    }
+
+    /// Abandoned locks expire.
+    fn recovery_bound(config: &L::Config, _: u32, delays: &Delays) -> Nanos {
+        (L::time_to_live(config) + L::takes_over_within(config, delays)) * 2 + delays.retry_max
+    }
+
+    /// If others can overtake a client again and again, it needs luck: about one in a thousand waits longer than its
+    /// turns would take.
+    fn steady_bound(config: &L::Config, _: u32, delays: &Delays) -> Option<Nanos> {
+        let bad_luck = if L::IS_FAIR { 1 } else { 3 };
+        Some(turns::<L>(config, delays) * bad_luck + delays.refusal_max)
+    }
+}
+
+/// Returns the time in which every client gets its turn, even if others are lucky many times in a row.
+fn turns<L: Locking>(config: &L::Config, delays: &Delays) -> Nanos {
+    let section = L::shared(config).work + delays.message_max * 5 + delays.sync_max * 4;
+    (L::acquires_within(config, delays) + section) * u64::from(delays.clients + 2) * 4
+}

@@ -1,0 +1,152 @@
+//! Remembers the answers for each set of members. They must be the same at all nodes, and similar for similar sets.
+
+use crate::families::placement::{Rules, Scheme};
+use splitbrain_core::node::{NodeId, SortedMap};
+use splitbrain_families::store::Key;
+/// A set of members, and the answers for it.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+struct Seen {
+    /// The members, in ascending order.
+    members: Vec<NodeId>,
+    /// The owner of each key, from surveys.
+    survey: Vec<NodeId>,
+    /// The nodes that store each key, with the owner first, from lookups.
+    replicas: SortedMap<u32, Vec<NodeId>>,
+    /// The sets that differ from this one by one node: their indexes, and that node.
+    near: Vec<(usize, NodeId)>,
+}
+
+impl Seen {
+    fn owner(&self, key: u32) -> Option<NodeId> {
+        let looked_up = self.replicas.get(&key).and_then(|replicas| replicas.first());
+        looked_up.or_else(|| self.survey.get(key as usize)).copied()
+    }
+}
+
+/// All answers so far, by set of members.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub(super) struct Answers {
+    places: SortedMap<Vec<NodeId>, usize>,
+    seen: Vec<Seen>,
+}
+
+/// Returns the node that `larger` has in addition to `smaller`, or `None` if there are other differences.
+fn one_more(larger: &[NodeId], smaller: &[NodeId]) -> Option<NodeId> {
+    if larger.len() != smaller.len() + 1 {
+        return None;
+    }
+    let place = smaller.iter().zip(larger).take_while(|(one, other)| one == other).count();
+    (larger[place + 1..] == smaller[place..]).then_some(larger[place])
+}
+
+/// Returns whether the scheme guarantees that keys move only to or from `node` when it joins or leaves. `members`
+/// includes the node. The buckets of jump hashing are the members in ascending order, and it guarantees this only for
+/// the last bucket.
+fn promised(rules: &Rules, members: &[NodeId], node: NodeId) -> bool {
+    match rules.scheme {
+        Scheme::Ring | Scheme::Rendezvous => true,
+        Scheme::Jump => members.last() == Some(&node),
+        Scheme::BoundedLoad | Scheme::Modulo => false,
+    }
+}
+
+impl Answers {
+    /// Returns the index of a set of members. A new set is first compared with all others.
+    pub fn place(&mut self, members: Vec<NodeId>) -> usize {
+        if let Some(place) = self.places.get(&members) {
+            return *place;
+        }
+        let place = self.seen.len();
+        let mut near = Vec::new();
+        for (other, seen) in self.seen.iter_mut().enumerate() {
+            let by = one_more(&members, &seen.members).or_else(|| one_more(&seen.members, &members));
+            if let Some(node) = by {
+                near.push((other, node));
+                seen.near.push((place, node));
+            }
+        }
+        self.places.insert(members.clone(), place);
+        self.seen.push(Seen { members, near, ..Seen::default() });
+        place
+    }
+
+    /// Checks that earlier answers named the same nodes for the key, in the same order.
+    pub fn same_list(&mut self, place: usize, key: u32, replicas: &[NodeId]) -> Result<(), String> {
+        self.same_owner(place, key, replicas[0])?;
+        let before = self.seen[place].replicas.entry(key).or_insert_with(|| replicas.to_vec());
+        if before == replicas {
+            return Ok(());
+        }
+        Err(format!(
+            "an answer names the replicas {replicas:?} for {}, but an earlier one named {before:?} for the same \
+             members",
+            Key(key)
+        ))
+    }
+
+    /// Checks that earlier answers named the same owner.
+    pub fn same_owner(&self, place: usize, key: u32, owner: NodeId) -> Result<(), String> {
+        match self.seen[place].owner(key) {
+            Some(before) if before != owner => Err(format!(
+                "an answer names {owner} as the owner of {}, but an earlier one named {before} for the same members",
+                Key(key)
+            )),
+            Some(_) | None => Ok(()),
+        }
+    }
+
+    /// Checks that a survey agrees with all earlier answers for the same members. The first survey is kept for later
+    /// comparisons.
+    pub fn same_survey(&mut self, place: usize, owners: &[NodeId]) -> Result<(), String> {
+        for (key, owner) in (0..).zip(owners) {
+            self.same_owner(place, key, *owner)?;
+        }
+        let seen = &mut self.seen[place];
+        if seen.survey.is_empty() {
+            seen.survey = owners.to_vec();
+        }
+        Ok(())
+    }
+
+    /// Compares the owner of a key with its owner in each similar set for which the scheme guarantees something.
+    pub fn monotone(
+        &self,
+        rules: &Rules,
+        place: usize,
+        key: u32,
+        owner: NodeId,
+    ) -> impl Iterator<Item = Result<(), String>> {
+        let seen = &self.seen[place];
+        seen.near.iter().filter_map(move |(other, node)| {
+            let there = &self.seen[*other];
+            let larger = if there.members.len() > seen.members.len() { there } else { seen };
+            let other_owner = there.owner(key).filter(|_| promised(rules, &larger.members, *node))?;
+            let with = if larger.members.len() == seen.members.len() { owner } else { other_owner };
+            let moved = owner != other_owner && with != *node;
+            let both = || {
+                format!(
+                    "{} moves between {owner} and {other_owner}, although the two sets of members differ only by \
+                     {node}",
+                    Key(key)
+                )
+            };
+            Some(if moved { Err(both()) } else { Ok(()) })
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn sets_that_differ_by_one_node() {
+        let set = |nodes: &[u32]| nodes.iter().map(|node| NodeId::new(*node)).collect::<Vec<_>>();
+        let by = |larger: &[u32], smaller: &[u32]| one_more(&set(larger), &set(smaller));
+        assert_eq!(by(&[1, 2, 3], &[1, 3]), Some(NodeId::new(2)));
+        assert_eq!(by(&[1, 2, 3], &[2, 3]), Some(NodeId::new(1)));
+        assert_eq!(by(&[1, 2, 3], &[1, 2]), Some(NodeId::new(3)));
+        assert_eq!(by(&[1], &[]), Some(NodeId::new(1)));
+        assert_eq!((by(&[1, 2, 3], &[1, 4]), by(&[1, 2], &[1, 2]), by(&[1, 2, 3], &[1])), (None, None, None));
+    }
+}

@@ -1,0 +1,257 @@
+//! The oracle of the family: it passes each fact and answer to the checks that need it.
+
+use crate::families::placement::answers::Answers;
+use crate::families::placement::balance::balanced;
+use crate::families::placement::configured::Configured;
+use crate::families::placement::expected::{ExpectedOwners, Traits};
+use crate::families::placement::facts::place;
+use crate::families::placement::views::Views;
+use crate::families::placement::{Answer, Op, Placement, PlacementFact, Rules, Said, Standing, Status};
+use splitbrain_core::node::{NodeId, Outcome, RequestId, SortedMap, SortedSet};
+use splitbrain_core::spec::oracle::{Backlog, CheckResults, Observed, Oracle};
+use splitbrain_families::store::Key;
+/// The reference implementation checks one of this many keys in a survey. The other checks cover all keys.
+const SAMPLE: usize = 64;
+
+/// The memory of all checks of the family.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct PlacementOracle {
+    views: Views,
+    /// The configuration from the scenario. If it exists, the oracle ignores what nodes claim.
+    configured: Option<Configured>,
+    rules: Option<Rules>,
+    traits: Vec<Traits>,
+    /// Created for the first answer. By then, every node has stated its properties.
+    expected: Option<ExpectedOwners>,
+    answers: Answers,
+    /// The requested operations, to check the answers.
+    asked: SortedMap<RequestId, Op>,
+}
+
+impl Oracle<Placement> for PlacementOracle {
+    fn new(nodes: u32) -> Self {
+        PlacementOracle {
+            views: Views::new(nodes),
+            configured: None,
+            rules: None,
+            traits: vec![Traits { weight: 1, zone: 0 }; nodes as usize],
+            expected: None,
+            answers: Answers::default(),
+            asked: SortedMap::new(),
+        }
+    }
+
+    fn configured(&mut self, config: &serde_json::Value) {
+        self.configured = Configured::read(config, self.traits.len() as u32);
+        if let Some(configured) = &self.configured {
+            (self.rules, self.traits) = (Some(configured.rules), configured.traits.clone());
+        }
+    }
+
+    fn observe(&mut self, seen: &Observed<Placement>, results: &mut CheckResults) {
+        match *seen {
+            Observed::Fact(node, fact) => self.fact(node, *fact, results),
+            Observed::Asked(request, op) => {
+                self.asked.insert(request, *op);
+                self.views.asked(op);
+            }
+            Observed::Answered(node, request, outcome) => {
+                let Some(op) = self.asked.get(&request).copied() else { return };
+                match outcome {
+                    Outcome::Done(answer) => self.answered(node, op, answer, results),
+                    Outcome::Refused(_) | Outcome::Unknown | Outcome::Redirect(_) => self.refused(node, op, results),
+                }
+            }
+            Observed::Crashed(_) | Observed::Restarted(_) => {}
+            Observed::Lost(node) => self.views.lost(node),
+            Observed::Holds(
+                node,
+                PlacementFact::Ordered { about, standing } | PlacementFact::Noted { about, standing },
+            ) => self.views.holds(node, *about, *standing),
+            Observed::Holds(_, PlacementFact::Configured { .. } | PlacementFact::Suspected { .. }) => {}
+        }
+    }
+
+    fn is_quiescent(&self, survivors: &[bool]) -> Result<(), String> {
+        self.views.is_quiescent(survivors)
+    }
+
+    fn backlog(&self, survivors: &[bool]) -> Backlog {
+        Backlog { missing: self.views.missing(survivors), unseen: 0 }
+    }
+}
+
+impl PlacementOracle {
+    fn fact(&mut self, node: NodeId, fact: PlacementFact, results: &mut CheckResults) {
+        match fact {
+            PlacementFact::Configured { .. } if self.configured.is_some() => {
+                let Some(Configured { members, rules, .. }) = &self.configured else { return };
+                self.views.begins(node, members[node.index()], rules.evicts);
+            }
+            PlacementFact::Configured { rules, member, weight, zone } => {
+                let traits = Traits { weight, zone };
+                if self.rules != Some(rules) || self.traits[node.index()] != traits {
+                    (self.rules, self.expected) = (Some(rules), None);
+                    self.traits[node.index()] = traits;
+                }
+                self.views.begins(node, member, rules.evicts);
+            }
+            PlacementFact::Ordered { about, standing } => {
+                results.check(place::ORDERED_CHANGES, self.views.ordered(node, about, standing));
+                self.grows(node, about, standing, results);
+            }
+            PlacementFact::Noted { about, standing } => {
+                results.check(place::ORDERED_CHANGES, self.views.heard(node, about, standing));
+                self.grows(node, about, standing, results);
+            }
+            // A crash may delete this fact and keep the resulting order, so no check can rely on it.
+            PlacementFact::Suspected { .. } => {}
+        }
+    }
+
+    fn grows(&mut self, node: NodeId, about: NodeId, standing: Standing, results: &mut CheckResults) {
+        results.check(place::VIEWS_GROW, self.views.grows(node, about, standing));
+    }
+
+    /// Checks that a node refuses a lookup only if its view has no members.
+    fn refused(&self, node: NodeId, op: Op, results: &mut CheckResults) {
+        let (Op::Lookup(_) | Op::Survey) = op else { return };
+        let view = self.views.of(node);
+        let found = || format!("{node} found no owner for `{op}`, although its view {view} has members");
+        results.check(place::TOTAL, if self.views.has_members(view) { Err(found()) } else { Ok(()) });
+    }
+
+    fn answered(&mut self, node: NodeId, op: Op, answer: &Answer, results: &mut CheckResults) {
+        results.check(place::OWN_VIEW, self.own_view(node, op, answer));
+        let members = self.views.members(&answer.view);
+        let Some(rules) = self.rules else { return };
+        if self.expected.is_none() {
+            self.expected = Some(ExpectedOwners::new(rules, self.traits.clone()));
+        }
+        match (op, &answer.said) {
+            (Op::Lookup(key), Said::Replicas(replicas)) => {
+                results.check(place::TOTAL, found(node, replicas, &members));
+                if !replicas.is_empty() && !members.is_empty() {
+                    self.lookup(members, key.0, replicas, results);
+                }
+            }
+            (Op::Survey, Said::Owners { owners, .. }) => {
+                results.check(place::TOTAL, all_found(node, owners, &members));
+                let all: Option<Vec<NodeId>> = owners.iter().copied().collect();
+                if let Some(owners) = all.filter(|all| !all.is_empty() && !members.is_empty()) {
+                    self.survey(members, &owners, results);
+                }
+            }
+            (Op::Join(_) | Op::Leave(_), Said::Changed) => {}
+            (Op::Lookup(_) | Op::Survey | Op::Join(_) | Op::Leave(_), said) => {
+                results.check(place::OWN_VIEW, Err(format!("{node} answered `{op}` by {said:?}")));
+            }
+        }
+    }
+
+    /// Checks that an answer names the view on the node's disk, and that this view includes a requested change.
+    fn own_view(&self, node: NodeId, op: Op, answer: &Answer) -> Result<(), String> {
+        let view = self.views.of(node);
+        if *view != answer.view {
+            return Err(format!("{node} answered `{op}` from the view {}, but its disk has {view}", answer.view));
+        }
+        let evicted = |about| view.standing(about).is_some_and(|standing| standing.status == Status::Evicted);
+        let member = |about| self.views.members(view).contains(&about);
+        let so = match op {
+            Op::Lookup(_) | Op::Survey => true,
+            Op::Join(about) => member(about),
+            // A node that was removed because it was silent could return on its own, so this does not complete the
+            // request.
+            Op::Leave(about) => !member(about) && !evicted(about),
+        };
+        if so {
+            return Ok(());
+        }
+        Err(format!("{node} confirmed `{op}` with the view {view}, which does not include that change"))
+    }
+
+    fn lookup(&mut self, members: Vec<NodeId>, key: u32, replicas: &[NodeId], results: &mut CheckResults) {
+        let PlacementOracle { expected: Some(expected), answers, .. } = self else { return };
+        let distinct = distinct(expected, &members, key, replicas);
+        let right = expected.replicas(&members, key);
+        // If the owner is wrong or appears twice, another check reports it already.
+        let like = distinct.is_ok() && replicas[0] == right[0];
+        results.check(place::DISTINCT_REPLICAS, distinct);
+        results.check(place::ONE_OWNER, same_owner(key, replicas[0], right[0], &members));
+        if like {
+            let list = || format!("an answer names the replicas {replicas:?} for {} instead of {right:?}", Key(key));
+            results.check(place::PREFERENCE_LIST, if replicas == right { Ok(()) } else { Err(list()) });
+        }
+        let place = answers.place(members);
+        results.check(place::ORDER_INDEPENDENT, answers.same_list(place, key, replicas));
+        for moved in answers.monotone(expected.rules(), place, key, replicas[0]) {
+            results.check(place::MONOTONE, moved);
+        }
+    }
+
+    fn survey(&mut self, members: Vec<NodeId>, owners: &[NodeId], results: &mut CheckResults) {
+        let PlacementOracle { expected: Some(expected), answers, .. } = self else { return };
+        let even = balanced(expected, &members, owners);
+        for (key, owner) in (0..).zip(owners).step_by(SAMPLE) {
+            let right = expected.owner(&members, key);
+            results.check(place::ONE_OWNER, same_owner(key, *owner, right, &members));
+        }
+        let place = answers.place(members);
+        results.check(place::ORDER_INDEPENDENT, answers.same_survey(place, owners));
+        for (key, owner) in (0..).zip(owners) {
+            for moved in answers.monotone(expected.rules(), place, key, *owner) {
+                results.check(place::MONOTONE, moved);
+            }
+        }
+        results.check(place::BALANCED, even);
+    }
+}
+
+fn found(node: NodeId, owners: &[NodeId], members: &[NodeId]) -> Result<(), String> {
+    match (owners.is_empty(), members.is_empty()) {
+        (true, false) => Err(format!("{node} names no owner, although there are members: {members:?}")),
+        (false, true) => Err(format!("{node} names {owners:?}, although there are no members")),
+        (true, true) | (false, false) => Ok(()),
+    }
+}
+
+/// Checks that every key in a survey has an owner, unless there are no members.
+fn all_found(node: NodeId, owners: &[Option<NodeId>], members: &[NodeId]) -> Result<(), String> {
+    let named: Vec<NodeId> = owners.iter().flatten().copied().collect();
+    found(node, &named, members)?;
+    match (0..).zip(owners).find(|(_, owner)| owner.is_none() && !members.is_empty()) {
+        Some((key, _)) => {
+            Err(format!("{node} names no owner for {}, although there are members: {members:?}", Key(key)))
+        }
+        None => Ok(()),
+    }
+}
+
+fn same_owner(key: u32, said: NodeId, right: NodeId, members: &[NodeId]) -> Result<(), String> {
+    if said == right {
+        return Ok(());
+    }
+    Err(format!("an answer names {said} as the owner of {}, but of the members {members:?}, {right} owns it", Key(key)))
+}
+
+/// Checks that the nodes that store a key are distinct members, and that there are enough of them in enough zones.
+fn distinct(expected: &ExpectedOwners, members: &[NodeId], key: u32, replicas: &[NodeId]) -> Result<(), String> {
+    let zones = |nodes: &[NodeId]| nodes.iter().map(|node| expected.of(*node).zone).collect::<SortedSet<_>>().len();
+    let different = replicas.iter().collect::<SortedSet<_>>().len();
+    let due = members.len().min(expected.rules().replicas as usize);
+    if let Some(stranger) = replicas.iter().find(|node| !members.contains(node)) {
+        return Err(format!(
+            "an answer names the replicas {replicas:?} for {}, but {stranger} is not a member",
+            Key(key)
+        ));
+    }
+    if different != replicas.len() || different != due {
+        return Err(format!("an answer names the replicas {replicas:?} for {}, but there should be {due}", Key(key)));
+    }
+    let (met, due) = (zones(replicas), zones(members).min(due));
+    if met == due {
+        Ok(())
+    } else {
+        Err(format!("the replicas {replicas:?} of {} are in {met} zones instead of {due}", Key(key)))
+    }
+}

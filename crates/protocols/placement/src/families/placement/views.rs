@@ -1,0 +1,161 @@
+//! The view of every node, built from its records on disk, and the reasons for membership changes.
+
+use crate::families::placement::{Op, Standing, Status, View};
+use splitbrain_core::node::{Digest, NodeId, SortedMap, SortedSet};
+/// The view of a node.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+struct Known {
+    view: View,
+    /// The sum of the fingerprints of all entries. Two views with different sums are different.
+    print: u64,
+}
+
+/// The views of all nodes, and the changes that were requested and ordered.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub(super) struct Views {
+    /// The view of each node.
+    known: Vec<Known>,
+    /// Whether each node is a member at the start of the run.
+    initially: Vec<bool>,
+    /// All changes that were ordered for each node.
+    ordered: SortedMap<NodeId, SortedSet<Standing>>,
+    /// The changes that administrators have requested.
+    wanted: SortedSet<(NodeId, Status)>,
+    /// Whether members that are silent for too long are removed.
+    evicts: bool,
+}
+
+fn print(about: NodeId, standing: Standing) -> u64 {
+    Digest::fingerprint(&(about, standing))
+}
+
+impl Views {
+    pub fn new(nodes: u32) -> Self {
+        Views {
+            known: vec![Known::default(); nodes as usize],
+            initially: vec![true; nodes as usize],
+            ordered: SortedMap::new(),
+            wanted: SortedSet::new(),
+            evicts: false,
+        }
+    }
+
+    pub fn begins(&mut self, node: NodeId, member: bool, evicts: bool) {
+        self.evicts = evicts;
+        self.initially[node.index()] = member;
+    }
+
+    pub fn asked(&mut self, op: &Op) {
+        match op {
+            Op::Join(node) => self.wanted.insert((*node, Status::In)),
+            Op::Leave(node) => self.wanted.insert((*node, Status::Left)),
+            Op::Lookup(_) | Op::Survey => false,
+        };
+    }
+
+    /// Returns the view on the node's disk.
+    pub fn of(&self, node: NodeId) -> &View {
+        &self.known[node.index()].view
+    }
+
+    /// Returns the members in a view.
+    pub fn members(&self, view: &View) -> Vec<NodeId> {
+        let all = NodeId::all(self.initially.len() as u32);
+        all.filter(|node| view.has(*node, self.initially[node.index()])).collect()
+    }
+
+    /// Returns whether a view has any members.
+    pub fn has_members(&self, view: &View) -> bool {
+        NodeId::all(self.initially.len() as u32).any(|node| view.has(node, self.initially[node.index()]))
+    }
+
+    /// Checks a change that a node orders. It must be the next one that the node can know of, and there must be a
+    /// reason for it.
+    pub fn ordered(&mut self, node: NodeId, about: NodeId, standing: Standing) -> Result<(), String> {
+        self.ordered.entry(about).or_default().insert(standing);
+        let before = self.of(node).standing(about);
+        let next = before.map_or(0, |before| before.incarnation) + 1;
+        if standing.incarnation != next {
+            return Err(format!(
+                "{node} changed {about} to `{standing}`, but the next change of that node has the number {next}"
+            ));
+        }
+        let comes_back = node == about && before.is_some_and(|before| before.status == Status::Evicted);
+        let cause = match standing.status {
+            Status::In => comes_back || self.wanted.contains(&(about, Status::In)),
+            Status::Left => self.wanted.contains(&(about, Status::Left)),
+            Status::Evicted => self.evicts && node != about,
+        };
+        if cause {
+            Ok(())
+        } else {
+            Err(format!("{node} changed {about} to `{standing}` without a request or another cause"))
+        }
+    }
+
+    /// Checks that a change which a node has learned of was ordered by some node.
+    pub fn heard(&self, node: NodeId, about: NodeId, standing: Standing) -> Result<(), String> {
+        if self.ordered.get(&about).is_some_and(|ordered| ordered.contains(&standing)) {
+            return Ok(());
+        }
+        Err(format!("{node} stored that {about} is `{standing}`, but no node has made that change"))
+    }
+
+    /// Adds a change to a node's view, and checks that it is newer than what the node knew.
+    pub fn grows(&mut self, node: NodeId, about: NodeId, standing: Standing) -> Result<(), String> {
+        let before = self.of(node).standing(about);
+        if before.is_some_and(|before| before >= standing) {
+            let before = before.expect("there is one");
+            return Err(format!(
+                "{node} stored that {about} is `{standing}`, but it already knew the later change `{before}`"
+            ));
+        }
+        self.holds(node, about, standing);
+        Ok(())
+    }
+
+    /// Clears a node's view, because its disk has lost records.
+    pub fn lost(&mut self, node: NodeId) {
+        self.known[node.index()] = Known::default();
+    }
+
+    /// Adds an entry to a node's view without checking it.
+    pub fn holds(&mut self, node: NodeId, about: NodeId, standing: Standing) {
+        let known = &mut self.known[node.index()];
+        let before = known.view.0.insert(about, standing);
+        let gone = before.map_or(0, |before| print(about, before));
+        known.print = known.print.wrapping_sub(gone).wrapping_add(print(about, standing));
+    }
+
+    /// Counts the entries in the survivors' views that are older than the newest entry of any survivor.
+    pub fn missing(&self, survivors: &[bool]) -> u64 {
+        let within = || NodeId::all(survivors.len() as u32).filter(|node| survivors[node.index()]);
+        let mut newest: SortedMap<NodeId, Standing> = SortedMap::new();
+        for (about, standing) in within().flat_map(|node| &self.known[node.index()].view.0) {
+            let most = newest.entry(*about).or_insert(*standing);
+            *most = (*most).max(*standing);
+        }
+        let lacks = |node: NodeId| {
+            let view = &self.known[node.index()].view.0;
+            newest.iter().filter(|(about, standing)| view.get(about) != Some(standing)).count() as u64
+        };
+        within().map(lacks).sum()
+    }
+
+    /// Checks that all survivors have the same view and that none of them is considered dead.
+    pub fn is_quiescent(&self, survivors: &[bool]) -> Result<(), String> {
+        let mut within = NodeId::all(survivors.len() as u32).filter(|node| survivors[node.index()]);
+        let Some(first) = within.next() else { return Ok(()) };
+        let known = |node: NodeId| &self.known[node.index()];
+        let differ = |node: &NodeId| known(*node).print != known(first).print;
+        if let Some(other) = within.find(differ) {
+            return Err(format!("{first} has the view {}, but {other} has {}", known(first).view, known(other).view));
+        }
+        let evicted =
+            |(node, standing): (&NodeId, &Standing)| survivors[node.index()] && standing.status == Status::Evicted;
+        match known(first).view.0.iter().find(|entry| evicted(*entry)) {
+            Some((node, _)) => Err(format!("all nodes consider {node} dead, although it is up")),
+            None => Ok(()),
+        }
+    }
+}

@@ -1,0 +1,168 @@
+//! The copies on the disks of all nodes, and the writes that clients know to be complete.
+
+use crate::families::replicated_store::Partition;
+use splitbrain_core::node::{NodeId, RequestId, SortedMap, SortedSet};
+use splitbrain_families::store::{Key, Op};
+/// A node's copy of a key: the last write of each client that it includes.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+struct Copy(Vec<RequestId>);
+
+impl Copy {
+    /// Returns whether the copy includes the write, or a later one of the same client, which replaces it.
+    fn has(&self, write: RequestId) -> bool {
+        self.0.iter().any(|other| other.client == write.client && other.sequence >= write.sequence)
+    }
+}
+
+/// The state of a key.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+struct OfKey {
+    partition: Partition,
+    copies: SortedMap<NodeId, Copy>,
+    /// Acknowledged writes that no later acknowledged write has replaced, with the time of their acknowledgement.
+    acknowledged: Vec<(RequestId, u64)>,
+}
+
+/// The state of all keys, and all requests.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub(super) struct Copies {
+    keys: SortedMap<Key, OfKey>,
+    by_partition: SortedMap<Partition, SortedSet<Key>>,
+    /// All requests, with the time at which each first arrived.
+    asked: SortedMap<RequestId, (Op, u64)>,
+    /// A logical clock that advances with every request and acknowledgement.
+    moment: u64,
+}
+
+impl Copies {
+    /// Handles the arrival of a request. The same request can arrive several times.
+    pub fn asked(&mut self, request: RequestId, op: Op) {
+        self.moment += 1;
+        self.asked.entry(request).or_insert((op, self.moment));
+    }
+
+    /// Returns the key that a request writes, or `None` for a read.
+    pub fn written_by(&self, request: RequestId) -> Option<Key> {
+        match self.asked.get(&request) {
+            Some((Op::Put(key, _) | Op::Delete(key), _)) => Some(*key),
+            Some((Op::Get(_) | Op::Append(..) | Op::Cas(..), _)) | None => None,
+        }
+    }
+
+    /// Checks that a copy contains only writes to its key.
+    pub fn valid(&self, node: NodeId, key: Key, requests: &[RequestId]) -> Result<(), String> {
+        match requests.iter().find(|request| self.written_by(**request) != Some(key)) {
+            None => Ok(()),
+            Some(request) => {
+                Err(format!("the copy of {key} on {node} contains {request}, which is not a write to that key"))
+            }
+        }
+    }
+
+    /// Replaces a node's copy of a key.
+    pub fn stored(&mut self, node: NodeId, key: Key, partition: Partition, writes: &[RequestId]) {
+        let fresh = || OfKey { partition, copies: SortedMap::new(), acknowledged: Vec::new() };
+        let copy = Copy(writes.to_vec());
+        self.keys.entry(key).or_insert_with(fresh).copies.insert(node, copy);
+        self.by_partition.entry(partition).or_default().insert(key);
+    }
+
+    /// Removes a node's copy of a key.
+    pub fn dropped(&mut self, node: NodeId, key: Key) {
+        if let Some(of_key) = self.keys.get_mut(&key) {
+            of_key.copies.remove(&node);
+        }
+    }
+
+    /// Removes all copies of a node, because its disk has lost records.
+    pub fn lost(&mut self, node: NodeId) {
+        self.keys.values_mut().for_each(|of_key| drop(of_key.copies.remove(&node)));
+    }
+
+    /// Records that a client knows its write to be complete. The write replaces all writes that were acknowledged
+    /// before the client requested it. If a read still returns one of those, the check of the client history reports
+    /// it.
+    pub fn acknowledged(&mut self, request: RequestId, key: Key) {
+        self.moment += 1;
+        let (_, asked) = self.asked[&request];
+        let Some(of_key) = self.keys.get_mut(&key) else { return };
+        of_key.acknowledged.retain(|(before, at)| *at > asked && *before != request);
+        of_key.acknowledged.push((request, self.moment));
+    }
+
+    /// Returns the partition of a key.
+    pub fn partition_of(&self, key: Key) -> Option<Partition> {
+        self.keys.get(&key).map(|of_key| of_key.partition)
+    }
+
+    /// Checks that at least `least` of the nodes have the write.
+    pub fn is_held(&self, key: Key, write: RequestId, nodes: &[NodeId], least: u32) -> Result<(), String> {
+        let copies = self.keys.get(&key).map(|of_key| &of_key.copies);
+        let has = |node: &&NodeId| copies.and_then(|copies| copies.get(*node)).is_some_and(|copy| copy.has(write));
+        let holders: Vec<String> = nodes.iter().filter(has).map(NodeId::to_string).collect();
+        if holders.len() >= least as usize {
+            return Ok(());
+        }
+        let owners: Vec<String> = nodes.iter().map(NodeId::to_string).collect();
+        let holders = if holders.is_empty() { "no node".to_owned() } else { holders.join(", ") };
+        let owners = owners.join(", ");
+        Err(format!(
+            "{least} of the owners of {key} ({owners}) must have the acknowledged write {write}, but only these have \
+             it: {holders}"
+        ))
+    }
+
+    /// Checks that at least `least` of the nodes have every acknowledged write to the key.
+    pub fn all_held(&self, key: Key, nodes: &[NodeId], least: u32) -> Result<(), String> {
+        let acknowledged = self.keys.get(&key).map_or(&[][..], |of_key| &of_key.acknowledged);
+        acknowledged.iter().try_for_each(|(write, _)| self.is_held(key, *write, nodes, least))
+    }
+
+    /// Returns the keys of a partition.
+    pub fn keys_of(&self, partition: Partition) -> impl Iterator<Item = Key> + '_ {
+        self.by_partition.get(&partition).into_iter().flatten().copied()
+    }
+
+    /// Counts what the survivors still have to repair: copies on nodes that do not own them, owners without a copy, and
+    /// copies that differ from the others.
+    pub fn astray<'a>(&self, survivors: &[bool], owners: impl Fn(Partition) -> &'a [NodeId]) -> u64 {
+        let of_one = |of_key: &OfKey| {
+            let within: Vec<(&NodeId, &Copy)> =
+                of_key.copies.iter().filter(|(node, _)| survivors[node.index()]).collect();
+            if within.is_empty() {
+                return 0;
+            }
+            let owners = owners(of_key.partition);
+            let misplaced = within.iter().filter(|(node, _)| !owners.contains(node)).count();
+            let lacking = owners.iter().filter(|node| !of_key.copies.contains_key(node)).count();
+            let apart = within.iter().enumerate();
+            let apart = apart.filter(|(at, (_, copy))| within[..*at].iter().all(|(_, other)| other != copy)).count();
+            (misplaced + lacking + apart - 1) as u64
+        };
+        self.keys.values().map(of_one).sum()
+    }
+
+    /// Checks that every key with a surviving copy has identical copies on all of its owners and on no other node.
+    pub fn is_quiescent<'a>(
+        &self,
+        survivors: &[bool],
+        owners: impl Fn(Partition) -> &'a [NodeId],
+    ) -> Result<(), String> {
+        for (key, of_key) in &self.keys {
+            let within: Vec<(&NodeId, &Copy)> =
+                of_key.copies.iter().filter(|(node, _)| survivors[node.index()]).collect();
+            let Some((first, copy)) = within.first() else { continue };
+            let owners = owners(of_key.partition);
+            if let Some((node, _)) = within.iter().find(|(node, _)| !owners.contains(node)) {
+                return Err(format!("{node} keeps a copy of {key}, but its owners are {owners:?}"));
+            }
+            if let Some(node) = owners.iter().find(|node| !of_key.copies.contains_key(node)) {
+                return Err(format!("{node} owns {key} but has no copy, although {first} has one"));
+            }
+            if let Some((node, _)) = within.iter().find(|(_, other)| other != copy) {
+                return Err(format!("{first} and {node} have different copies of {key}"));
+            }
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,197 @@
+//! The facts and checks of the family.
+
+use crate::families::replicated_store::load::{OPERATIONS, parse_op};
+use crate::families::replicated_store::{Partition, Requests, RingVersion, StoreOracle, Table};
+use serde::Serialize;
+use splitbrain_core::node::{Family, NodeId, RequestId, Stream};
+use splitbrain_core::spec::family::{FactRoles, FactShape, FamilySpec, Invariant, Leadership, facts, invariant};
+use splitbrain_core::spec::history_check::HistoryCheck;
+use splitbrain_core::spec::measure::Measure;
+use splitbrain_families::store::linearizable::linearizable_check;
+use splitbrain_families::store::measures::{lost_writes_measure, stale_reads_measure};
+use splitbrain_families::store::regular::regular_check;
+use splitbrain_families::store::{Key, Op, Reply};
+
+facts! {
+    /// An event at a node.
+    #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+    pub enum StoreFact {
+        /// The node has started and states the configuration of its cluster. Handlers emit this fact directly, at every
+        /// start.
+        Configured {
+            /// The number of copies of each key.
+            copies: u32,
+            /// The number of copies that a read needs.
+            reads: u32,
+            /// The number of copies that must include a write before it is complete.
+            writes: u32,
+            /// The node that creates new versions of the ring.
+            master: NodeId,
+        },
+        /// The node has durably switched to this version of the ring.
+        Adopted {
+            /// The version.
+            ring: RingVersion,
+            /// The owners of all partitions in this version.
+            table: Table,
+        },
+        /// The node has answered a request for a key. Handlers emit this fact directly.
+        Served {
+            /// The key.
+            key: Key,
+            /// The partition of the key.
+            partition: Partition,
+            /// The version of the ring that the node used.
+            ring: RingVersion,
+        },
+        /// The node has durably stored a copy of a key, which replaces its previous copy.
+        Stored {
+            /// The key.
+            key: Key,
+            /// The partition of the key.
+            partition: Partition,
+            /// The last write of each client that the copy includes.
+            writes: Vec<RequestId>,
+        },
+        /// The node durably has its copies of all partitions that it gains in this version of the ring.
+        Transferred {
+            /// The version.
+            ring: RingVersion,
+        },
+        /// The node has durably deleted its copy of a key.
+        Dropped {
+            /// The key.
+            key: Key,
+            /// The partition of the key.
+            partition: Partition,
+        },
+        /// The master considers a node dead, or alive again. Handlers emit this fact directly.
+        Suspected {
+            /// The node.
+            node: NodeId,
+            /// Whether the node is considered dead.
+            dead: bool,
+        },
+        /// The node is about to acknowledge a write to its client. Handlers emit this fact directly.
+        Acknowledged {
+            /// The request.
+            request: RequestId,
+            /// The key that it writes.
+            key: Key,
+        },
+    }
+}
+
+/// The family of replicated stores.
+#[derive(Clone, Copy, Debug)]
+pub struct ReplicatedStore;
+
+impl Family for ReplicatedStore {
+    type Op = Op;
+    type Reply = Reply;
+    type Fact = StoreFact;
+}
+
+/// Indexes into [`FamilySpec::INVARIANTS`].
+pub(super) mod place {
+    pub const ONE_TABLE_PER_VERSION: usize = 0;
+    pub const VERSION_MONOTONE: usize = 1;
+    pub const DISTINCT_OWNERS: usize = 2;
+    pub const OWNERS_SERVE: usize = 3;
+    pub const VALIDITY: usize = 4;
+    pub const ACKNOWLEDGED_IS_DURABLE: usize = 5;
+    pub const HANDED_OVER_WHOLE: usize = 6;
+    pub const NO_LOST_KEY: usize = 7;
+}
+
+impl FamilySpec for ReplicatedStore {
+    const NAME: &'static str = "replicated-store";
+    const ABOUT: &'static str =
+        "every key has copies on several nodes, which may change, and no acknowledged write is lost";
+    const INVARIANTS: &'static [Invariant] = &[
+        invariant(
+            "one-table-per-version",
+            "each version of the ring is the same at all nodes",
+            "Lynch & Shvartsman 2002 (RAMBO), section 4: one configuration for each index",
+        ),
+        invariant(
+            "version-monotone",
+            "a node never returns to an earlier version of the ring, even across restarts",
+            "Lamport, Malkhi & Zhou 2009 (Vertical Paxos), section 3",
+        ),
+        invariant(
+            "distinct-owners",
+            "each partition has the configured number of distinct owners, before and after a move",
+            "DeCandia et al. 2007 (Dynamo), section 4.3: a preference list of distinct physical nodes",
+        ),
+        invariant(
+            "owners-serve",
+            "a node serves a key only under its current version of the ring, and only if it owns the key there",
+            "DeCandia et al. 2007 (Dynamo), section 4.2; Lynch & Shvartsman 2002 (RAMBO), section 6",
+        ),
+        invariant(
+            "validity",
+            "a copy contains only values that clients have written to its key",
+            "Lamport 1986, part II, section 2: a read returns a value that was written",
+        ),
+        invariant(
+            "acknowledged-is-durable",
+            "when a write is acknowledged, the configured number of owners have it on disk",
+            "DeCandia et al. 2007 (Dynamo), section 4.5: W is the minimum number of nodes of a successful write",
+        ),
+        invariant(
+            "handed-over-whole",
+            "when a partition moves, every acknowledged write is on the configured number of new owners",
+            "Lamport, Malkhi & Zhou 2009 (Vertical Paxos), section 4: state is transferred before activation",
+        ),
+        invariant(
+            "no-lost-key",
+            "when a node drops a copy, every acknowledged write to it is on the configured number of owners",
+            "DeCandia et al. 2007 (Dynamo), section 4.9: transferred and confirmed, then removed",
+        ),
+    ];
+    const FACTS: &'static [FactShape] = StoreFact::SHAPES;
+    const OPERATIONS: &'static [&'static str] = OPERATIONS;
+    /// If a read needs only one copy, an owner can answer `get` alone, so it is missing here.
+    const PROVING: &'static [&'static str] = &["put", "delete"];
+    const HAS_LEADERS: bool = false;
+    const FACT_ROLES: FactRoles =
+        FactRoles { append: Some("Stored"), promise: Some("Transferred"), lead: None, suspect: None };
+    const HISTORY_CHECKS: &'static [HistoryCheck<Self>] = &[regular_check(true), linearizable_check(false)];
+    const MEASURES: &'static [Measure<Self>] = &[stale_reads_measure(), lost_writes_measure()];
+
+    type Oracle = StoreOracle;
+    type Generator = Requests;
+
+    fn fact_kind(fact: &StoreFact) -> usize {
+        fact.kind()
+    }
+
+    fn can_be_required(fact: &StoreFact) -> bool {
+        matches!(fact, StoreFact::Transferred { .. })
+    }
+
+    fn leads(_: &StoreFact) -> Option<Leadership> {
+        None
+    }
+
+    fn suffice(oracle: &StoreOracle, nodes: &[bool]) -> bool {
+        oracle.suffices(nodes)
+    }
+
+    fn survivors(oracle: &StoreOracle, nodes: u32, lost: &[bool], draws: &mut Stream) -> Vec<NodeId> {
+        oracle.survivors(nodes, lost, draws)
+    }
+
+    fn is_progress(op: &Op) -> bool {
+        !matches!(op, Op::Get(_))
+    }
+
+    fn reads_only(op: &Op) -> bool {
+        matches!(op, Op::Get(_))
+    }
+
+    fn parse_op(text: &str) -> Result<Op, String> {
+        parse_op(text)
+    }
+}

@@ -1,0 +1,51 @@
+//! Gossip: views spread from node to node.
+//!
+//! "Each node contacts a peer chosen at random every second and the two nodes efficiently reconcile their persisted
+//! membership change histories" (DeCandia et al. 2007, 4.8.1). Each node contacts its peers in random order, and every
+//! peer once per round. This ensures "time-bounded completeness" (Das, Gupta & Motivala 2002, 4.3).
+
+use crate::families::placement::View;
+use crate::hash_ring::{Beat, HashRing, Message, Timer};
+use splitbrain_core::node::{Context, Nanos, NodeId, SortedMap, Span};
+impl HashRing {
+    /// Starts the timer with a random delay, so that nodes that start together do not gossip at the same time.
+    pub(super) fn start_gossiping(&self, cx: &mut Context<Self>) {
+        cx.set_timer(Timer::Gossip, Span::new(Nanos(1), cx.config().gossip));
+    }
+
+    /// Sends the view to the next peer.
+    pub(super) fn on_gossip_timer(&mut self, cx: &mut Context<Self>) {
+        cx.set_timer(Timer::Gossip, cx.config().gossip);
+        self.beat(cx);
+        if self.turns.is_empty() {
+            self.turns.extend(cx.peers());
+        }
+        if self.turns.is_empty() {
+            return;
+        }
+        let turn = cx.choose(self.turns.len() as u64) as usize;
+        let peer = self.turns.swap_remove(turn);
+        cx.send(peer, Message::Push { view: self.view.clone(), beats: self.beats.clone() });
+    }
+
+    /// Merges the view of a peer, and answers if this node knows more.
+    pub(super) fn on_push(
+        &mut self,
+        from: NodeId,
+        view: &View,
+        beats: &SortedMap<NodeId, Beat>,
+        cx: &mut Context<Self>,
+    ) {
+        self.hear(view, cx);
+        self.hear_beats(beats, cx);
+        if self.view != *view || self.beats != *beats {
+            cx.send(from, Message::Pull { view: self.view.clone(), beats: self.beats.clone() });
+        }
+    }
+
+    /// Merges the answer to a push.
+    pub(super) fn on_pull(&mut self, view: &View, beats: &SortedMap<NodeId, Beat>, cx: &mut Context<Self>) {
+        self.hear(view, cx);
+        self.hear_beats(beats, cx);
+    }
+}

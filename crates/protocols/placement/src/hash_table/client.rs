@@ -1,0 +1,190 @@
+//! The coordinator: reads and writes on behalf of clients (Dynamo, section 4.5; Attiya, Bar-Noy & Dolev 1995).
+//!
+//! "Any storage node is eligible to receive client get and put operations for any key." The coordinator asks all owners
+//! and waits for R or W answers. While a partition moves, it needs that many answers from the old and from the new
+//! owners.
+
+use crate::families::replicated_store::{Partition, Placement, RingVersion, StoreFact};
+use crate::hash_table::{Bug, Config, HashTable, Message, Pending, Phase, Timer, Value};
+use crate::parts::placement::hash_key;
+use crate::parts::register::Register;
+use splitbrain_core::node::{Context, Node, NodeId, Outcome, RequestId, SortedMap};
+use splitbrain_families::store::{Key, Op, Reply};
+use splitbrain_parts::quorum::Tally;
+impl Config {
+    /// Returns the partition of a key.
+    pub(super) fn partition_of(&self, key: Key) -> Partition {
+        Partition((hash_key(u64::from(key.0)) % u64::from(self.partitions)) as u32)
+    }
+
+    /// Returns the lists of owners that must answer. While a partition moves, both lists count. So two coordinators
+    /// with consecutive versions of the ring always have a list in common.
+    fn lists<'a>(&self, placement: &'a Placement) -> [&'a [NodeId]; 2] {
+        let joint = placement.moves() && !self.bugs.makes(Bug::OldOwnersOnly);
+        [&placement.owners, if joint { &placement.next } else { &placement.owners }]
+    }
+
+    /// Returns the value that an operation writes, or `None` if it only reads.
+    fn written(op: &Op) -> Option<Value> {
+        match op {
+            Op::Put(_, element) => Some(Some(*element)),
+            Op::Delete(_) => Some(None),
+            Op::Get(_) | Op::Append(..) | Op::Cas(..) => None,
+        }
+    }
+}
+
+impl HashTable {
+    /// Returns the owners of a key in this node's ring.
+    pub(super) fn placement_of(&self, key: Key, config: &Config) -> &Placement {
+        let partition = config.partition_of(key);
+        self.view.table.get(partition).expect("a ring has all partitions")
+    }
+
+    /// Starts a request, unless it is already in progress. A write first collects copies, like a read. Its version will
+    /// be higher than those of all completed writes.
+    pub(super) fn on_client_request(&mut self, request: RequestId, op: Op, cx: &mut Context<Self>) {
+        if matches!(op, Op::Append(..) | Op::Cas(..)) {
+            return cx.reply(request, Outcome::Refused("a quorum of copies cannot decide what depends on the value"));
+        }
+        if self.pending.contains_key(&request) {
+            return;
+        }
+        let (copy, found) = (Register::default(), SortedMap::new());
+        let mut pending = Pending { op, phase: Phase::Read, copy, answers: Tally::default(), found };
+        let blind = Config::written(&op).filter(|_| cx.config().bugs.makes(Bug::VersionFromClock));
+        if let Some(value) = blind {
+            pending.copy.write(request, cx.now().0, value);
+            pending.phase = Phase::Write;
+        }
+        self.pending.insert(request, pending);
+        cx.set_timer(Timer::Patience(request), cx.config().patience);
+        self.ask_owners(request, cx);
+    }
+
+    /// Asks all owners, according to the phase of the request. This node comes last.
+    pub(super) fn ask_owners(&mut self, request: RequestId, cx: &mut Context<Self>) {
+        let Some(pending) = self.pending.get_mut(&request) else { return };
+        pending.answers = Tally::default();
+        pending.found.clear();
+        let (ring, key) = (self.view.ring, pending.op.key());
+        let message = match pending.phase {
+            Phase::Read => Message::Read { request, ring, key },
+            Phase::Write => Message::Write { request, ring, key, copy: pending.copy.clone() },
+        };
+        let [owners, next] = cx.config().lists(self.placement_of(key, cx.config())).map(<[NodeId]>::to_vec);
+        let newcomers = next.iter().filter(|node| !owners.contains(node));
+        let me = cx.id();
+        let mut own = false;
+        for to in owners.iter().chain(newcomers).copied() {
+            if to == me { own = true } else { cx.send(to, message.clone()) }
+        }
+        if own {
+            self.on_message(me, message, cx);
+        }
+    }
+
+    /// Whether at least `least` nodes of each list have answered.
+    fn is_quorum(&self, pending: &Pending, least: u32, config: &Config) -> bool {
+        let lists = config.lists(self.placement_of(pending.op.key(), config));
+        lists.iter().all(|list| pending.answers.count_among(list) >= least)
+    }
+
+    pub(super) fn on_read_reply(
+        &mut self,
+        from: NodeId,
+        request: RequestId,
+        ring: RingVersion,
+        copy: Register<Value>,
+        cx: &mut Context<Self>,
+    ) {
+        let is_current = |pending: &&mut Pending| pending.phase == Phase::Read && ring == self.view.ring;
+        let Some(pending) = self.pending.get_mut(&request).filter(is_current) else { return };
+        let newer = || pending.copy.merged(&copy) != pending.copy;
+        if pending.answers.count() == 0 || !cx.config().bugs.makes_if(Bug::FirstAnswerTaken, newer) {
+            pending.copy.merge(&copy);
+        }
+        pending.answers.add(from);
+        pending.found.insert(from, copy);
+        let pending = &self.pending[&request];
+        if self.is_quorum(pending, cx.config().reads, cx.config()) {
+            self.collected(request, cx);
+        }
+    }
+
+    /// Continues after R copies are collected and merged. A read is complete. A write takes a version above all of
+    /// them.
+    fn collected(&mut self, request: RequestId, cx: &mut Context<Self>) {
+        let pending = self.pending.get_mut(&request).expect("it has just been answered");
+        match Config::written(&pending.op) {
+            None if cx.config().write_back && !pending.copy.is_empty() => {}
+            None => return self.answer_read(request, cx),
+            // The client has given up this write and moved on, so the write need not take effect.
+            Some(_) if pending.copy.has_later(request) => return self.give_up(request, Outcome::Unknown, cx),
+            // This node or another one has already started the write. It keeps its version and goes to more owners.
+            Some(_) if pending.copy.has(request) => {}
+            Some(value) => pending.copy.write(request, pending.copy.next_version(), value),
+        }
+        pending.phase = Phase::Write;
+        self.ask_owners(request, cx);
+    }
+
+    fn answer_read(&mut self, request: RequestId, cx: &mut Context<Self>) {
+        let pending = self.pending.remove(&request).expect("it has just been answered");
+        cx.cancel_timer(Timer::Patience(request));
+        let value = pending.copy.value().flatten();
+        cx.reply(request, Outcome::Done(Reply::Value(value.into_iter().collect())));
+        if cx.config().read_repair {
+            self.repair(&pending, cx);
+        }
+    }
+
+    /// Sends the merged copy to owners whose copy is outdated (Dynamo, section 5: read repair).
+    fn repair(&mut self, pending: &Pending, cx: &mut Context<Self>) {
+        let (ring, key) = (self.view.ring, pending.op.key());
+        for (to, copy) in &pending.found {
+            if *copy == pending.copy {
+                continue;
+            }
+            let copy = pending.copy.clone();
+            if *to == cx.id() { self.absorb(key, &copy, cx) } else { cx.send(*to, Message::Repair { ring, key, copy }) }
+        }
+    }
+
+    /// Counts an owner that has the write on disk.
+    pub(super) fn on_written(&mut self, from: NodeId, request: RequestId, ring: RingVersion, cx: &mut Context<Self>) {
+        let is_current = |pending: &&mut Pending| pending.phase == Phase::Write && ring == self.view.ring;
+        let Some(pending) = self.pending.get_mut(&request).filter(is_current) else { return };
+        pending.answers.add(from);
+        let pending = &self.pending[&request];
+        if !self.is_quorum(pending, cx.config().writes, cx.config()) {
+            return;
+        }
+        if Config::written(&pending.op).is_none() {
+            return self.answer_read(request, cx);
+        }
+        cx.fact(StoreFact::Acknowledged { request, key: pending.op.key() });
+        self.give_up(request, Outcome::Done(Reply::Written), cx);
+    }
+
+    /// Ends a request because too few owners have answered. If it has written nothing, it is refused, and the client
+    /// may ask another node. Otherwise the outcome is unknown.
+    pub(super) fn out_of_patience(&mut self, request: RequestId, cx: &mut Context<Self>) {
+        let Some(pending) = self.pending.get(&request) else { return };
+        let harmless = pending.phase == Phase::Read || Config::written(&pending.op).is_none();
+        let outcome = if harmless { Outcome::Refused("too few owners answer") } else { Outcome::Unknown };
+        self.give_up(request, outcome, cx);
+    }
+
+    fn give_up(&mut self, request: RequestId, outcome: Outcome<Reply>, cx: &mut Context<Self>) {
+        self.pending.remove(&request);
+        cx.cancel_timer(Timer::Patience(request));
+        cx.reply(request, outcome);
+    }
+
+    /// Repeats the current phase of all requests after the ring has changed. Answers under the old ring do not count.
+    pub(super) fn ask_again(&mut self, cx: &mut Context<Self>) {
+        let requests: Vec<RequestId> = self.pending.keys().copied().collect();
+        requests.into_iter().for_each(|request| self.ask_owners(request, cx));
+    }
+}

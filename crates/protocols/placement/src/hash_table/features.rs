@@ -1,0 +1,38 @@
+//! The optional parts of the hash table that a swarm combines.
+
+use serde_json::json;
+use splitbrain_core::node::Feature;
+
+/// Returns all features. Those with members name nodes, so they fix the size of the cluster.
+pub(super) fn features() -> Vec<Feature> {
+    let changes = |name, nodes: u32, members: serde_json::Value, sets: serde_json::Value| {
+        let administrator = json!({ "every": ["500ms", "2s"], "sets": sets });
+        Feature::of(name, json!({ "nodes": nodes, "config": { "members": members, "administrator": administrator } }))
+    };
+    let (first, last) = (json!(["n1", "n2", "n3", "n4"]), json!(["n4", "n5", "n6", "n7"]));
+    vec![
+        back_and_forth(),
+        Feature::config("write-back", json!({ "write_back": true })),
+        Feature::config("no-read-repair", json!({ "read_repair": false })),
+        Feature::config("rare-anti-entropy", json!({ "anti_entropy": "1s" })),
+        Feature::config("read-one", json!({ "reads": 1, "writes": 3 })),
+        Feature::config("write-one", json!({ "reads": 3, "writes": 1 })),
+        Feature::config("one-copy", json!({ "copies": 1, "reads": 1, "writes": 1 })),
+        Feature::config("two-copies", json!({ "copies": 2, "reads": 1, "writes": 2 })),
+        Feature::config("coarse", json!({ "partitions": 2, "virtual_nodes": 2 })),
+        Feature::of("zones", json!({ "nodes": 5, "config": { "zones": [["n1", "n2"], ["n3"], ["n4", "n5"]] } })),
+        Feature::config("other-master", json!({ "master": "n2" })),
+        Feature::of("some-members", json!({ "nodes": 5, "config": { "members": first } })),
+        changes("changes", 7, first.clone(), json!([first, last, ["n2", "n3", "n6", "n7"]])),
+        changes("small-changes", 4, json!(["n1", "n2", "n3"]), json!([["n1", "n2", "n3"], ["n2", "n3", "n4"]])),
+    ]
+}
+
+/// Partitions with a single copy return to their earlier owners again and again.
+fn back_and_forth() -> Feature {
+    let administrator = json!({ "every": ["300ms", "600ms"], "sets": [["n1", "n2"], ["n3", "n4"]] });
+    let config =
+        json!({ "copies": 1, "reads": 1, "writes": 1, "members": ["n1", "n2"], "administrator": administrator });
+    let scenario = json!({ "nodes": 4, "config": config, "workload": { "think": "20ms" }, "run": { "for": "20s" } });
+    Feature::of("back-and-forth", scenario).reserved_for(&["duplicate-everything"])
+}

@@ -1,0 +1,144 @@
+//! The master, which alone decides about the ring and numbers its versions.
+//!
+//! "An auxiliary configuration master" keeps the configurations in one order (Lamport, Malkhi & Zhou 2009, section 3).
+//! It takes no part in reads and writes, so they continue while it is down. As in Riak, the ring is a table of
+//! partitions with their owners. While it changes, the table also contains the next owners.
+//!
+//! A change takes two versions. In the first one, both lists of owners count for each partition that moves. After all
+//! new owners have their data, the second version contains only the new lists. If new owners crash in the meantime, the
+//! master replaces the change by another one.
+
+use crate::families::replicated_store::{Partition, Placement, RingVersion, StoreFact, Table};
+use crate::hash_table::{Change, Config, HashTable, RingView, Timer};
+use splitbrain_core::node::{Context, NodeId, SortedSet};
+use splitbrain_parts::quorum::Tally;
+use std::sync::Arc;
+
+impl RingView {
+    /// Returns the ring at the start.
+    pub(super) fn first(config: &Config, nodes: u32) -> Self {
+        let members = config.first_members(nodes);
+        let ring = config.ring(&members);
+        let owners = |partition: u32| ring.preference_list(u64::from(partition), config.copies);
+        let placements = (0..config.partitions).map(|p| Placement { owners: owners(p), next: Vec::new() });
+        let table = Table::new(placements.collect());
+        RingView { ring: RingVersion::FIRST, members, joining: None, table }
+    }
+
+    /// Returns the next version on the way to the given members. If no partition moves, the change is complete at once.
+    fn towards(&self, target: SortedSet<NodeId>, config: &Config) -> Self {
+        let ring = config.ring(&target);
+        let placement = |(partition, placement): (Partition, &Placement)| {
+            let owners = placement.owners.clone();
+            let next = ring.preference_list(u64::from(partition.0), config.copies);
+            let moves = next.iter().any(|node| !owners.contains(node));
+            Placement { owners, next: if moves { next } else { Vec::new() } }
+        };
+        let table = Table::new(self.table.iter().map(placement).collect());
+        let (members, joining) = if table.moves() { (self.members.clone(), Some(target)) } else { (target, None) };
+        RingView { ring: self.ring.next(), members, joining, table }
+    }
+
+    /// Returns the version that completes a change to the given members.
+    fn arrived(&self, target: SortedSet<NodeId>) -> Self {
+        let placement = |(_, placement): (Partition, &Placement)| {
+            let owners = if placement.moves() { &placement.next } else { &placement.owners };
+            Placement { owners: owners.clone(), next: Vec::new() }
+        };
+        let table = Table::new(self.table.iter().map(placement).collect());
+        RingView { ring: self.ring.next(), members: target, joining: None, table }
+    }
+
+    /// Whether all nodes that gain a partition have reported that they are complete.
+    fn all_gained(&self, complete: &Tally) -> bool {
+        let moving = self.table.iter().filter(|(_, placement)| placement.moves());
+        moving
+            .flat_map(|(_, placement)| placement.next.iter().map(move |node| (node, placement)))
+            .all(|(node, placement)| !placement.gains(*node) || complete.has(*node))
+    }
+}
+
+impl HashTable {
+    /// Runs at the master after each round of gossip: checks which nodes are alive, and decides about the ring.
+    pub(super) fn review_ring(&mut self, cx: &mut Context<Self>) {
+        if cx.id() != cx.config().master {
+            return;
+        }
+        self.review_dead(cx);
+        let target = self.target(cx);
+        let view = self.view.clone();
+        match &view.joining {
+            None if target != view.members => self.decide(view.towards(target, cx.config()), cx),
+            None => {}
+            Some(joining) if view.all_gained(&self.complete) => self.decide(view.arrived(joining.clone()), cx),
+            // Waiting for a crashed node could take forever. If it returns, it joins again later.
+            Some(joining) if target != *joining && joining.iter().any(|node| self.dead.contains(node)) => {
+                self.decide(view.towards(target, cx.config()), cx);
+            }
+            Some(_) => {}
+        }
+    }
+
+    fn review_dead(&mut self, cx: &mut Context<Self>) {
+        for node in NodeId::all(cx.nodes()) {
+            let dead = self.heard[node.index()].silent > cx.config().suspect_after;
+            if dead == self.dead.contains(&node) {
+                continue;
+            }
+            if dead {
+                self.dead.insert(node)
+            } else {
+                self.dead.remove(&node)
+            };
+            cx.fact(StoreFact::Suspected { node, dead });
+        }
+    }
+
+    /// Returns the members that the ring should have: the wanted nodes that are alive. If they are too few for all
+    /// copies, other running nodes join. If these are still too few, crashed nodes remain, because they may return.
+    fn target(&self, cx: &Context<Self>) -> SortedSet<NodeId> {
+        let first = || cx.config().first_members(cx.nodes());
+        let wanted = cx.stable().wanted.clone().unwrap_or_else(first);
+        let alive = |node: &NodeId| !self.dead.contains(node);
+        let mut target: SortedSet<NodeId> = wanted.iter().copied().filter(alive).collect();
+        let present = self.view.members.iter().copied();
+        let spare = NodeId::all(cx.nodes()).filter(alive).chain(present).chain(wanted);
+        for node in spare {
+            if target.len() >= cx.config().copies as usize {
+                break;
+            }
+            target.insert(node);
+        }
+        target
+    }
+
+    fn decide(&mut self, view: RingView, cx: &mut Context<Self>) {
+        let view = Arc::new(view);
+        self.complete = Tally::default();
+        cx.write(Change::Adopt(view.clone()));
+        self.go_by(view, cx);
+    }
+
+    /// Records at the master that a node has received all data that it gains.
+    pub(super) fn on_complete(&mut self, from: NodeId, ring: RingVersion) {
+        if ring == self.view.ring {
+            self.complete.add(from);
+        }
+    }
+
+    /// Sets the timer for the next membership change of the administrator.
+    pub(super) fn await_administrator(&self, cx: &mut Context<Self>) {
+        if let Some(administrator) = &cx.config().administrator
+            && cx.id() == cx.config().master
+        {
+            cx.set_timer(Timer::Administrator, administrator.every);
+        }
+    }
+
+    pub(super) fn hear_administrator(&mut self, cx: &mut Context<Self>) {
+        let Some(administrator) = &cx.config().administrator else { return };
+        let chosen = cx.choose(administrator.sets.len() as u64) as usize;
+        cx.write(Change::Want(administrator.sets[chosen].iter().copied().collect()));
+        self.await_administrator(cx);
+    }
+}

@@ -1,0 +1,142 @@
+//! The owner: it stores copies of keys, answers coordinators, and compares its copies with other owners (Dynamo,
+//! sections 4.5 and 4.7).
+
+use crate::families::replicated_store::{RingVersion, StoreFact};
+use crate::hash_table::{Bug, Change, HashTable, Message, Timer, Value};
+use crate::parts::register::Register;
+use splitbrain_core::node::{Context, Digest, NodeId, RequestId, SortedMap, SortedSet};
+use splitbrain_families::store::Key;
+impl HashTable {
+    /// Whether the node uses this version of the ring. Otherwise, the node with the older version gets the newer ring.
+    pub(super) fn goes_by(&self, ring: RingVersion, from: NodeId, cx: &mut Context<Self>) -> bool {
+        if ring == self.view.ring || ring < self.view.ring && cx.config().bugs.makes(Bug::AnyVersionServed) {
+            return true;
+        }
+        if ring < self.view.ring {
+            cx.send(from, Message::Ring(self.view.clone()));
+        } else {
+            cx.send(from, Message::Behind { ring: self.view.ring });
+        }
+        false
+    }
+
+    /// Answers a read with this owner's copy. A new owner answers too, even if it is still fetching its data: the
+    /// coordinator also asks the old owners, and they have the missing writes.
+    pub(super) fn on_read(
+        &mut self,
+        from: NodeId,
+        request: RequestId,
+        ring: RingVersion,
+        key: Key,
+        cx: &mut Context<Self>,
+    ) {
+        if !self.goes_by(ring, from, cx) {
+            return;
+        }
+        let copy = cx.stable().copy(key).cloned().unwrap_or_default();
+        cx.fact(StoreFact::Served { key, partition: cx.config().partition_of(key), ring });
+        self.send_or_handle(from, Message::ReadReply { request, ring, key, copy }, cx);
+    }
+
+    /// Merges a copy into this owner's copy. The coordinator gets the answer when the result is on disk.
+    pub(super) fn on_write(
+        &mut self,
+        from: NodeId,
+        request: RequestId,
+        ring: RingVersion,
+        (key, copy): (Key, &Register<Value>),
+        cx: &mut Context<Self>,
+    ) {
+        if !self.goes_by(ring, from, cx) {
+            return;
+        }
+        self.absorb(key, copy, cx);
+        cx.fact(StoreFact::Served { key, partition: cx.config().partition_of(key), ring });
+        let writes = copy.writes().collect();
+        self.send_or_handle(from, Message::Written { request, ring, key, writes }, cx);
+    }
+
+    /// Merges a copy of a key into this node's own copy, if the node is an owner of the key.
+    pub(super) fn absorb(&mut self, key: Key, other: &Register<Value>, cx: &mut Context<Self>) {
+        if !self.placement_of(key, cx.config()).has(cx.id()) || other.is_empty() {
+            return;
+        }
+        let own = cx.stable().copy(key);
+        let copy = own.map_or_else(|| other.clone(), |own| own.merged(other));
+        if own == Some(&copy) {
+            return;
+        }
+        let record = Change::Store { key, partition: cx.config().partition_of(key), copy };
+        if cx.config().bugs.makes(Bug::AcknowledgedBeforeDurable) { cx.write_lazy(record) } else { cx.write(record) }
+    }
+
+    /// Iterates over the copies of all keys that both this node and `other` own, now or after the current change.
+    fn shared_with<'a>(
+        &'a self,
+        other: NodeId,
+        cx: &'a Context<Self>,
+    ) -> impl Iterator<Item = (Key, &'a Register<Value>)> {
+        cx.stable().copies().filter(move |(key, _)| {
+            let placement = self.placement_of(*key, cx.config());
+            placement.has(cx.id()) && placement.has(other)
+        })
+    }
+
+    /// Compares this node's copies with the next owner in turn. (Dynamo compares hashes in a Merkle tree, section 4.7.
+    /// This protocol sends all hashes.)
+    pub(super) fn compare_copies(&mut self, cx: &mut Context<Self>) {
+        let Some(interval) = cx.config().anti_entropy else { return };
+        cx.set_timer(Timer::AntiEntropy, interval);
+        let me = cx.id();
+        let mine = self.view.table.iter().filter(|(_, placement)| placement.has(me));
+        let others: SortedSet<NodeId> =
+            mine.flat_map(|(_, placement)| placement.all()).filter(|other| *other != me).collect();
+        let after = others.range(self.partner..).find(|other| **other != self.partner);
+        let Some(partner) = after.or(others.first()).copied() else { return };
+        self.partner = partner;
+        let hash = |(key, copy): (Key, &Register<Value>)| (key, Digest::fingerprint(copy));
+        let hashes = self.shared_with(partner, cx).map(hash).collect();
+        cx.send(partner, Message::Digest { ring: self.view.ring, hashes });
+    }
+
+    /// Sends all copies that differ, and asks for the copies that this node lacks or has in a different state.
+    pub(super) fn on_digest(&mut self, from: NodeId, ring: RingVersion, hashes: &[(Key, u64)], cx: &mut Context<Self>) {
+        if !self.goes_by(ring, from, cx) {
+            return;
+        }
+        let theirs: SortedMap<Key, u64> = hashes.iter().copied().collect();
+        let differ = |(key, copy): &(Key, &Register<Value>)| theirs.get(key) != Some(&Digest::fingerprint(*copy));
+        let copies: Vec<(Key, Register<Value>)> =
+            self.shared_with(from, cx).filter(differ).map(|(key, copy)| (key, copy.clone())).collect();
+        let same = |key: &Key, hash: &u64| cx.stable().copy(*key).is_some_and(|own| Digest::fingerprint(own) == *hash);
+        let wants: Vec<Key> = theirs.iter().filter(|(key, hash)| !same(key, hash)).map(|(key, _)| *key).collect();
+        if !copies.is_empty() || !wants.is_empty() {
+            cx.send(from, Message::Sync { ring, copies, wants });
+        }
+    }
+
+    pub(super) fn on_sync(
+        &mut self,
+        from: NodeId,
+        ring: RingVersion,
+        copies: &[(Key, Register<Value>)],
+        wants: &[Key],
+        cx: &mut Context<Self>,
+    ) {
+        if !self.goes_by(ring, from, cx) {
+            return;
+        }
+        copies.iter().for_each(|(key, copy)| self.absorb(*key, copy, cx));
+        let own = |key: &Key| Some((*key, cx.stable().copy(*key)?.clone()));
+        let copies: Vec<(Key, Register<Value>)> = wants.iter().filter_map(own).collect();
+        if !copies.is_empty() {
+            cx.send(from, Message::Sync { ring, copies, wants: Vec::new() });
+        }
+    }
+
+    pub(super) fn on_repair(&mut self, ring: RingVersion, key: Key, copy: &Register<Value>, cx: &mut Context<Self>) {
+        if ring == self.view.ring {
+            self.absorb(key, copy, cx);
+        }
+    }
+}

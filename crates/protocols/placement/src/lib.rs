@@ -1,0 +1,18 @@
+//! Consistent hashing, a replicated hash table and a load balancer.
+
+pub mod families;
+pub mod hash_ring;
+pub mod hash_table;
+pub mod load_balancer;
+pub mod parts;
+
+use splitbrain_registry::{Entry, entry};
+
+/// Returns the protocols of this crate.
+pub fn entries() -> Vec<Entry> {
+    vec![
+        entry::<hash_ring::HashRing>("hash-ring"),
+        entry::<hash_table::HashTable>("hash-table"),
+        entry::<load_balancer::LoadBalancer>("load-balancer"),
+    ]
+}

@@ -1,0 +1,195 @@
+//! The configuration, and the time limits.
+
+use super::{Bug, LoadBalancer, bugs};
+use crate::families::load_balancing::Policy;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+use splitbrain_core::node::{
+    BugCount, Bugs, Chance, Deadline, Delays, Feature, Nanos, Need, NodeId, PlantedBug, Protocol, schema_of,
+};
+use splitbrain_parts::settings::{check_count, check_times};
+
+/// The time that a backend needs for a request.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, rename_all = "kebab-case")]
+pub enum Service {
+    /// Always the same time.
+    Constant(Nanos),
+    /// An exponential distribution with this mean.
+    Exponential(Nanos),
+    /// One of two times.
+    Bimodal {
+        /// The usual time.
+        fast: Nanos,
+        /// The rare time.
+        slow: Nanos,
+        /// The probability of the rare time.
+        chance: Chance,
+    },
+}
+
+/// The configuration, which is the same for all nodes.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, default)]
+pub struct Config {
+    /// The number of balancers. All other nodes are backends.
+    pub balancers: u32,
+    /// How a balancer chooses a backend.
+    pub policy: Policy,
+    /// The weights of the backends, for the three weighted policies. The list repeats if there are more backends.
+    pub weights: Vec<u32>,
+    /// The time that a backend needs for a request.
+    pub service: Service,
+    /// The number of requests that a backend holds before it rejects more. Default: unlimited.
+    pub queue: Option<u32>,
+    /// The number of parts of a request. Each goes to a backend, and the client waits for all of them.
+    pub fan_out: u32,
+    /// The time after which an attempt has failed.
+    pub timeout: Nanos,
+    /// How often a failed `get` is repeated.
+    pub retries: u32,
+    /// The limit of retries and hedges, in percent of the first attempts. `null` means no limit.
+    pub retry_budget: Option<u32>,
+    /// The time after which a `get` without an answer is sent a second time. Default: never.
+    pub hedge: Option<Nanos>,
+    /// The time between two health checks.
+    pub probe_every: Nanos,
+    /// The number of missed health checks after which a backend is unhealthy.
+    pub unhealthy_after: u32,
+    /// The number of errors in a row after which a backend is ejected for ten health checks. `null` means never.
+    pub eject_after: Option<u32>,
+    /// Whether a backend that returns gains a quarter of its weight with each health check, under a weighted policy.
+    pub slow_start: bool,
+    /// The planted bugs that are switched on.
+    pub bugs: Bugs<Bug>,
+}
+
+impl Default for Config {
+    fn default() -> Self {
+        let millis = Nanos::from_millis;
+        Config {
+            balancers: 1,
+            policy: Policy::RoundRobin,
+            weights: vec![1],
+            service: Service::Exponential(millis(5)),
+            queue: None,
+            fan_out: 1,
+            timeout: millis(150),
+            retries: 2,
+            retry_budget: Some(20),
+            hedge: None,
+            probe_every: millis(100),
+            unhealthy_after: 2,
+            eject_after: Some(5),
+            slow_start: false,
+            bugs: Bugs::default(),
+        }
+    }
+}
+
+impl Config {
+    /// Returns the mean time for one request.
+    fn work(&self) -> Nanos {
+        match self.service {
+            Service::Constant(time) | Service::Exponential(time) => time,
+            Service::Bimodal { fast, slow, chance } => {
+                let extra = (u128::from(slow.saturating_sub(fast).0) * u128::from(chance.parts())) >> 32;
+                fast + Nanos(extra as u64)
+            }
+        }
+    }
+}
+
+impl Protocol for LoadBalancer {
+    const ABOUT: &'static str = "a load balancer: nine policies, health checks, retries with a budget, hedged requests";
+    const SOURCE: &'static str = "Mitzenmacher 2001; Dean & Barroso 2013; Bronson et al. 2021; nginx and Envoy";
+    const BUGS: &'static [PlantedBug] = bugs::BUGS;
+    const SIZES: &'static [u32] = &[4, 6, 3, 9];
+    const NOT_EXPLORED: Option<&'static str> =
+        Some("its checks are about long sequences of random choices, and not about orders of messages");
+
+    fn features() -> Vec<Feature> {
+        let policy = |name| Feature::config(name, json!({ "policy": name })).one_of("policy");
+        let weighted = |name| {
+            Feature::config(name, json!({ "policy": name, "weights": [7, 5, 1], "slow_start": true })).one_of("policy")
+        };
+        let mut all = vec![
+            Feature::config("two-balancers", json!({ "balancers": 2 })),
+            Feature::config("hedging", json!({ "hedge": "20ms" })),
+            Feature::config("short-queues", json!({ "queue": 8 })),
+            Feature::config("fan-out", json!({ "fan_out": 2, "service": { "constant": "1ms" } })),
+        ];
+        all.extend(["random", "least-connections", "two-choices", "bounded-hashing", "join-idle-queue"].map(policy));
+        all.extend(["classic-weighted", "smooth-weighted", "earliest-deadline"].map(weighted));
+        all
+    }
+
+    fn bugs(config: &Config) -> Vec<BugCount> {
+        config.bugs.counts()
+    }
+
+    fn check_config(config: &Config, nodes: u32) -> Result<(), (&'static str, String)> {
+        if !(1..nodes).contains(&config.balancers) {
+            return Err((
+                "balancers",
+                format!("{} of {nodes} nodes are balancers: expected at least one, and a backend", config.balancers),
+            ));
+        }
+        if config.weights.is_empty() {
+            return Err(("weights", "the list is empty: expected at least one weight".to_owned()));
+        }
+        config
+            .weights
+            .iter()
+            .try_for_each(|weight| check_count("weights", *weight, 1..=1000, "a window is as long as their sum"))?;
+        let is_weighted =
+            matches!(config.policy, Policy::ClassicWeighted | Policy::SmoothWeighted | Policy::EarliestDeadline);
+        if !is_weighted && (config.slow_start || config.weights != [1]) {
+            return Err((
+                "policy",
+                "`weights` and `slow_start` need `classic-weighted`, `smooth-weighted` or `earliest-deadline`"
+                    .to_owned(),
+            ));
+        }
+        check_count("fan_out", config.fan_out, 1..=10_000, "each part is a message")?;
+        check_count("retries", config.retries, 0..=100, "each retry is a message")?;
+        check_count("unhealthy_after", config.unhealthy_after, 1..=1000, "it counts health checks")?;
+        check_count("queue", config.queue.unwrap_or(1), 1..=u32::MAX, "it includes the request in progress")?;
+        check_times(&[("timeout", config.timeout), ("probe_every", config.probe_every), ("service", config.work())])
+    }
+
+    fn needs(config: &Config, nodes: u32) -> Vec<Need> {
+        vec![
+            Need::of("balancers", NodeId::all(config.balancers), config.balancers),
+            Need::of("backends", NodeId::all(nodes).skip(config.balancers as usize), 1),
+        ]
+    }
+
+    fn deadlines(config: &Config, nodes: u32) -> Vec<Deadline> {
+        let parts_per_backend = config.fan_out.div_ceil(nodes.saturating_sub(config.balancers).max(1));
+        vec![
+            Deadline {
+                delay: config.work() * u64::from(parts_per_backend),
+                ..Deadline::of("timeout", config.timeout, 2, 0)
+            },
+            Deadline::of("probe_every", config.probe_every, 2, 0),
+        ]
+    }
+
+    fn config_schema() -> Option<serde_json::Value> {
+        Some(schema_of::<Config>())
+    }
+
+    fn base_timeout(config: &Config) -> Nanos {
+        config.timeout
+    }
+
+    /// Ejections end, and the queues drain. Service times are random, so several attempts may fail.
+    fn liveness_bound(config: &Config, nodes: u32, delays: &Delays) -> Nanos {
+        let queues = config.work() * u64::from(delays.clients) * u64::from(config.fan_out * (config.retries + 2)) * 10;
+        config.probe_every * u64::from(config.unhealthy_after + 12)
+            + queues
+            + (config.timeout + delays.retry_max) * u64::from(nodes + 20)
+    }
+}

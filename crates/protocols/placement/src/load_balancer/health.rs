@@ -1,0 +1,109 @@
+//! A balancer's view of its backends: health checks, outlier ejection and slow start.
+
+use super::Bug;
+use super::node::Cx;
+use crate::families::load_balancing::{BalancerFact, FULL_SHARE};
+use splitbrain_core::node::{NodeId, SortedMap};
+
+/// The number of health checks for which an outlier is ejected.
+const EJECTED_FOR: u64 = 10;
+
+#[derive(Clone, Debug, Default)]
+pub struct Known {
+    pub in_flight: u32,
+    weight: u32,
+    share: u32,
+    /// The last round of health checks that the backend has answered in time.
+    answered: u64,
+    errors: u32,
+    ejected_until: u64,
+}
+
+impl Known {
+    pub fn current_weight(&self) -> u32 {
+        self.weight * self.share
+    }
+}
+
+#[derive(Clone, Debug)]
+pub struct Pool {
+    pub backends: SortedMap<NodeId, Known>,
+    pub healthy: Vec<NodeId>,
+    /// The current round of health checks. It starts at a random number, so answers to an earlier life do not count.
+    pub round: u64,
+    /// Whether the policy must be told about a change.
+    pub has_changed: bool,
+}
+
+impl Pool {
+    pub fn start(cx: Cx) -> Self {
+        let healthy: Vec<NodeId> = NodeId::all(cx.nodes()).skip(cx.config().balancers as usize).collect();
+        let round = cx.choose(1 << 32);
+        let known = cx.config().weights.iter().cycle().map(|weight| Known {
+            weight: *weight,
+            share: FULL_SHARE,
+            answered: round,
+            ..Known::default()
+        });
+        Pool { backends: healthy.iter().copied().zip(known).collect(), healthy, round, has_changed: false }
+    }
+
+    pub fn known(&mut self, backend: NodeId) -> &mut Known {
+        self.backends.entry(backend).or_default()
+    }
+
+    pub fn is_healthy(&self, backend: NodeId) -> bool {
+        self.backends[&backend].share > 0
+    }
+
+    fn rate(&mut self, backend: NodeId, share: u32, cx: Cx) {
+        let known = self.known(backend);
+        if known.share == share {
+            return;
+        }
+        if known.share == 0 && known.weight > 1 && cx.config().bugs.makes(Bug::RecoveryForgetsWeight) {
+            known.weight = 1;
+        }
+        known.share = share;
+        cx.fact(BalancerFact::Rated { backend, share });
+        self.healthy = self.backends.keys().copied().filter(|backend| self.is_healthy(*backend)).collect();
+        self.has_changed = true;
+    }
+
+    pub fn next_round(&mut self, cx: Cx) {
+        let missed =
+            |backend: &NodeId| self.round - self.backends[backend].answered >= cx.config().unhealthy_after.into();
+        self.healthy
+            .iter()
+            .copied()
+            .filter(missed)
+            .collect::<Vec<_>>()
+            .into_iter()
+            .for_each(|backend| self.rate(backend, 0, cx));
+        self.round += 1;
+    }
+
+    pub fn on_alive(&mut self, backend: NodeId, round: u64, cx: Cx) {
+        let (is_current, is_needed) = (round == self.round, self.healthy.is_empty());
+        let known = self.known(backend);
+        if is_current
+            && std::mem::replace(&mut known.answered, round) < round
+            && (round >= known.ejected_until || is_needed)
+        {
+            let share = if cx.config().slow_start { FULL_SHARE.min(known.share + 1) } else { FULL_SHARE };
+            self.rate(backend, share, cx);
+        }
+    }
+
+    /// Counts errors in a row. At least half of the backends stay, because overload makes all of them look bad.
+    pub fn on_result(&mut self, backend: NodeId, ok: bool, cx: Cx) {
+        let (may_eject, until) = (self.healthy.len() * 2 >= self.backends.len() + 2, self.round + EJECTED_FOR);
+        let known = self.known(backend);
+        known.errors = if ok { 0 } else { known.errors + 1 };
+        if !ok && may_eject && known.share > 0 && cx.config().eject_after.is_some_and(|limit| known.errors >= limit) {
+            (known.errors, known.ejected_until) = (0, until);
+            cx.fact(BalancerFact::Ejected { backend });
+            self.rate(backend, 0, cx);
+        }
+    }
+}

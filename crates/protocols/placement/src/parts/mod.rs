@@ -1,0 +1,4 @@
+//! Building blocks of the protocols in this crate.
+
+pub mod placement;
+pub mod register;

@@ -1,0 +1,27 @@
+//! The optional parts that a swarm combines.
+
+use serde_json::json;
+use splitbrain_core::node::Feature;
+
+pub(super) fn features() -> Vec<Feature> {
+    vec![
+        busy_readers(),
+        Feature::config("apportioned", json!({ "apportioned": true })),
+        Feature::config("one-view-server", json!({ "view_servers": 1 })),
+        Feature::of("spares", json!({ "nodes": 7, "config": { "spares": 2 } })),
+        Feature::config("frequent-snapshots", json!({ "snapshot_every": 5 })),
+        Feature::config("small-batches", json!({ "batch": 2 })),
+        Feature::config("impatient", json!({ "ping": "25ms", "misses": 2 })),
+    ]
+}
+
+/// Many clients read one key at all servers while it changes.
+fn busy_readers() -> Feature {
+    let config = json!({ "apportioned": true, "view_servers": 1, "ping": "50ms", "misses": 8 });
+    let mix = json!({ "get": 4, "put": 1, "append": 0, "cas": 0, "delete": 0 });
+    let workload = json!({
+        "clients": 12, "operations": 100_000, "keys": 1, "mix": mix, "think": "0s", "roam": 0.5, "timeout": "50ms",
+    });
+    let scenario = json!({ "nodes": 4, "config": config, "workload": workload });
+    Feature::of("busy-readers", scenario).reserved_for(&["restart-storm"])
+}

@@ -1,0 +1,104 @@
+//! The master executes the commands of clients. Keys expire, and the least recently used ones are evicted.
+
+use crate::families::asynchronous_replication::{ReplicationFact, Write};
+use crate::redis_cache::node::Cx;
+use crate::redis_cache::server::{Role, Server};
+use crate::redis_cache::wait::{Answer, Waiting};
+use crate::redis_cache::{Bug, Timer};
+use splitbrain_core::node::{Nanos, Outcome, RequestId};
+use splitbrain_families::store::{Key, Op, Reply};
+use splitbrain_parts::session::Standing;
+
+impl Server {
+    /// Executes the command of a client. A replica sends the client to the master.
+    pub(super) fn on_request(&mut self, request: RequestId, op: Op, cx: Cx<'_, '_>) {
+        let master = cx.stable().configuration.master;
+        if self.role != Role::Master {
+            let outcome = match master == cx.id() {
+                true => Outcome::Refused("the server has restarted and may have lost writes"),
+                false => Outcome::Redirect(master),
+            };
+            return cx.reply(request, outcome);
+        }
+        self.touch(op.key(), cx);
+        if let Op::Get(key) = op {
+            return cx.reply(request, Outcome::Done(Reply::Value(self.data.value(key))));
+        }
+        if self.waiting.contains_key(&request) {
+            return;
+        }
+        let offset = self.history.position().map_or(0, |position| position.offset);
+        match self.data.standing(request) {
+            Standing::Executed(reply) => {
+                let answer = Answer::Client(reply.clone());
+                return self.answer(request, Waiting { offset, answer }, cx);
+            }
+            Standing::Stale => return,
+            Standing::Fresh => {}
+        }
+        if !self.accepts_writes(cx) {
+            return cx.reply(request, Outcome::Refused("not enough good replicas to write"));
+        }
+        let expires = self.expires(cx);
+        if let Some(reply) = self.append(Write::Execute { request, op, expires }, cx) {
+            self.answer(request, Waiting { offset: offset + 1, answer: Answer::Client(reply) }, cx);
+        }
+        self.evict(cx);
+    }
+
+    /// Returns the time at which a key that is set now expires.
+    pub(super) fn expires(&self, cx: Cx<'_, '_>) -> Option<Nanos> {
+        cx.config().ttl.map(|ttl| cx.now() + ttl)
+    }
+
+    /// Sets the timer for a key that expires, after its value has changed. Only the master removes such keys, and the
+    /// replicas follow.
+    pub(super) fn watch(&mut self, key: Key, cx: Cx<'_, '_>) {
+        let Some(time) = self.data.expires(key) else { return cx.cancel_timer(Timer::Expiry(key)) };
+        if self.role == Role::Master || cx.config().bugs.makes(Bug::ReplicaExpiresKeys) {
+            let left = Nanos(time.0.saturating_sub(cx.now().0));
+            cx.set_timer(Timer::Expiry(key), left);
+        }
+    }
+
+    /// Removes an expired key.
+    pub(super) fn on_expiry(&mut self, key: Key, cx: Cx<'_, '_>) {
+        let write = Write::Expire { key, now: cx.now() };
+        if self.role == Role::Master {
+            self.append(write, cx);
+        } else if let Some(position) = self.history.position() {
+            // Only the planted bug sets this timer on a replica.
+            self.data.apply(&write);
+            cx.fact(ReplicationFact::Replicated { position, state: self.data.hash() });
+        }
+    }
+
+    /// Notes that a key is used.
+    pub(super) fn touch(&mut self, key: Key, cx: Cx<'_, '_>) {
+        if cx.config().max_keys.is_some() {
+            self.uses += 1;
+            self.used.insert(key, self.uses);
+        }
+    }
+
+    /// Evicts keys while there are too many. Of some random keys, it chooses the least recently used one. Replicas wait
+    /// for the decision of the master.
+    pub(super) fn evict(&mut self, cx: Cx<'_, '_>) {
+        let Some(limit) = cx.config().max_keys else { return };
+        while self.data.len() > limit {
+            let is_master = self.role == Role::Master;
+            if !is_master && !cx.config().bugs.makes(Bug::ReplicaEvictsKeys) {
+                return;
+            }
+            let (data, used, count) = (&self.data, &self.used, u64::from(self.data.len()));
+            let samples = (0..cx.config().samples).filter_map(|_| data.key(cx.choose(count) as usize));
+            let Some(victim) = samples.min_by_key(|key| used.get(key).copied()) else { return };
+            self.used.remove(&victim);
+            if is_master {
+                self.append(Write::Evict(victim), cx);
+            } else {
+                self.data.apply(&Write::Evict(victim));
+            }
+        }
+    }
+}

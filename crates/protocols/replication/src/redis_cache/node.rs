@@ -1,0 +1,217 @@
+//! The protocol as a [`Node`]: the dispatch of events, what must be on disk, and the limits of time.
+
+use crate::families::asynchronous_replication::{AsynchronousReplication, ReplicationFact};
+use crate::redis_cache::config::Task;
+use crate::redis_cache::database;
+use crate::redis_cache::disk::fact_of;
+use crate::redis_cache::{
+    Application, Change, Config, Disk, Message, Persistence, Sentinel, Server, View, bugs, features,
+};
+use serde_json::json;
+use splitbrain_core::node::{
+    BugCount, Context, Deadline, Delays, Fact, Feature, Nanos, Need, Node, NodeId, NotDurable, Outcome, PlantedBug,
+    Protocol, Record, RequestId, Requires, StateConstraint, schema_of,
+};
+use splitbrain_families::store::{Key, Op};
+use splitbrain_parts::quorum::majority;
+
+/// A node of the system.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum RedisCache {
+    /// A Redis server.
+    Server(Box<Server>),
+    /// A sentinel.
+    Sentinel(Sentinel),
+    /// The database behind the cache.
+    Database,
+    /// An application that uses the cache and the database.
+    Application(Application),
+}
+
+/// The context of a handler.
+pub(super) type Cx<'a, 'b> = &'a mut Context<'b, RedisCache>;
+
+/// A timer.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum Timer {
+    /// Server and sentinel: the next heartbeat.
+    Tick,
+    /// Sentinel: the next failover.
+    Election,
+    /// Master: a key expires.
+    Expiry(Key),
+    /// Master of a cache: the permission to fill a key ends.
+    Lease(Key),
+    /// Master: the time to wait for replicas is over.
+    Wait(RequestId),
+    /// Application: repeats a message.
+    Retry(RequestId),
+}
+
+impl Node for RedisCache {
+    type Family = AsynchronousReplication;
+    type Config = Config;
+    type Stable = Disk;
+    type Message = Message;
+    type Timer = Timer;
+    type View = View;
+
+    fn start(cx: &mut Context<Self>) -> Self {
+        cx.write(Change::Started { saves_first: cx.config().persistence == Persistence::Always });
+        match cx.config().task(cx.id(), cx.nodes()) {
+            Task::Server => RedisCache::Server(Box::new(Server::start(cx))),
+            Task::Sentinel => RedisCache::Sentinel(Sentinel::start(cx)),
+            Task::Database => RedisCache::Database,
+            Task::Application => RedisCache::Application(Application::start()),
+        }
+    }
+
+    fn on_message(&mut self, from: NodeId, message: Message, cx: &mut Context<Self>) {
+        match self {
+            RedisCache::Server(server) => server.on_message(from, message, cx),
+            RedisCache::Sentinel(sentinel) => sentinel.on_message(from, message, cx),
+            RedisCache::Database => database::on_message(from, message, cx),
+            RedisCache::Application(application) => application.on_message(from, message, cx),
+        }
+    }
+
+    fn on_timer(&mut self, timer: Timer, cx: &mut Context<Self>) {
+        match (self, timer) {
+            (RedisCache::Server(server), Timer::Tick) => server.on_tick(cx),
+            (RedisCache::Server(server), Timer::Expiry(key)) => server.on_expiry(key, cx),
+            (RedisCache::Server(server), Timer::Lease(key)) => server.on_lease_end(key),
+            (RedisCache::Server(server), Timer::Wait(request)) => server.on_wait_end(request, cx),
+            (RedisCache::Sentinel(sentinel), Timer::Tick) => sentinel.on_tick(cx),
+            (RedisCache::Sentinel(sentinel), Timer::Election) => sentinel.on_election(cx),
+            (RedisCache::Application(application), Timer::Retry(request)) => application.on_retry(request, cx),
+            (_, timer) => panic!("{} has no timer {timer:?}", cx.id()),
+        }
+    }
+
+    fn on_request(&mut self, request: RequestId, op: Op, cx: &mut Context<Self>) {
+        match self {
+            RedisCache::Application(application) => application.on_request(request, op, cx),
+            _ if cx.config().applications > 0 => {
+                let applications: Vec<NodeId> = cx.config().applications(cx.nodes()).collect();
+                let chosen = cx.choose(applications.len() as u64) as usize;
+                cx.reply(request, Outcome::Redirect(applications[chosen]));
+            }
+            RedisCache::Server(server) => server.on_request(request, op, cx),
+            RedisCache::Sentinel(_) | RedisCache::Database => {
+                cx.reply(request, Outcome::Redirect(cx.stable().configuration.master));
+            }
+        }
+    }
+
+    fn view(&self, disk: &Disk) -> View {
+        self.look(disk)
+    }
+
+    fn waits_for(&self, id: NodeId, _: u32, disk: &Disk) -> Option<String> {
+        Some(self.waits(id, disk))
+    }
+
+    fn configuration(config: &Config) -> Option<serde_json::Value> {
+        let Config { servers, wait, max_keys, .. } = config;
+        Some(json!({ "servers": servers, "wait": wait, "max_keys": max_keys, "is_cache": config.applications > 0 }))
+    }
+
+    fn facts_of(record: &Record<Self>, emit: &mut impl FnMut(Fact<Self>)) {
+        fact_of(record).into_iter().for_each(emit);
+    }
+
+    fn check_durable(
+        message: &Message,
+        from: NodeId,
+        to: NodeId,
+        disk: &Disk,
+    ) -> Result<Requires<ReplicationFact>, NotDurable> {
+        disk.check(message, from, to).map(|()| Requires::Nothing)
+    }
+}
+
+impl Protocol for RedisCache {
+    const ABOUT: &'static str =
+        "Redis as a store or cache: asynchronous replication, sentinels, expiry, eviction, WAIT";
+    const SOURCE: &'static str = "Redis documentation: Redis replication, High availability with Redis Sentinel, WAIT";
+    const BUGS: &'static [PlantedBug] = bugs::BUGS;
+    const SIZES: &'static [u32] = &[6, 5, 8];
+    const STATE_CONSTRAINTS: &'static [StateConstraint<Self>] = &[StateConstraint {
+        name: "two-epochs",
+        text: "epochs up to e2, and up to two writes",
+        within: |node, disk| node.is_small(disk),
+    }];
+
+    fn features() -> Vec<Feature> {
+        features::features()
+    }
+
+    fn bugs(config: &Config) -> Vec<BugCount> {
+        config.bugs.counts()
+    }
+
+    fn check_config(config: &Config, nodes: u32) -> Result<(), (&'static str, String)> {
+        config.check(nodes)
+    }
+
+    /// Without leases, an old value can enter the cache.
+    fn not_guaranteed(config: &Config) -> Vec<&'static str> {
+        if config.leases { Vec::new() } else { vec!["no-late-fill"] }
+    }
+
+    fn needs(config: &Config, nodes: u32) -> Vec<Need> {
+        let sentinels = majority(config.sentinel_count(nodes)).max(config.quorum);
+        let copies = config.min_replicas.max(config.wait) + 1;
+        let mut needs = vec![
+            Need::of("Redis servers:", config.servers(), copies),
+            Need::of("sentinels:", config.sentinels(nodes), sentinels),
+        ];
+        if config.applications > 0 {
+            needs.push(Need::all("databases:", [config.database(nodes)]));
+            needs.push(Need::of("applications:", config.applications(nodes), 1));
+        }
+        needs
+    }
+
+    fn deadlines(config: &Config, _: u32) -> Vec<Deadline> {
+        let of_ping = |key, time| Deadline { delay: config.ping, ..Deadline::of(key, time, 2, 2) };
+        let mut deadlines = vec![
+            of_ping("down_after", config.down_after),
+            Deadline { delay: config.ping * 2, ..Deadline::of("failover_timeout", config.failover_timeout, 4, 4) },
+        ];
+        if config.wait > 0 {
+            deadlines.push(Deadline::of("wait_timeout", config.wait_timeout, 2, 3));
+        }
+        if config.min_replicas > 0 {
+            deadlines.push(of_ping("max_lag", config.max_lag));
+        }
+        if config.applications > 0 {
+            deadlines.push(Deadline::of("retry", config.retry, 2, 2));
+        }
+        deadlines
+    }
+
+    fn config_schema() -> Option<serde_json::Value> {
+        Some(schema_of::<Config>())
+    }
+
+    fn base_timeout(config: &Config) -> Nanos {
+        config.down_after
+    }
+
+    /// A few failovers, and then the values in a cache must expire.
+    fn liveness_bound(config: &Config, nodes: u32, delays: &Delays) -> Nanos {
+        let old_values = if config.applications > 0 { config.ttl.unwrap_or_default() } else { Nanos::ZERO };
+        Self::recovery_bound(config, nodes, delays) + old_values + delays.retry_max * u64::from(nodes + 4)
+    }
+
+    fn recovery_bound(config: &Config, _: u32, delays: &Delays) -> Nanos {
+        let failover = config.down_after + config.failover_timeout * 2 + config.ping * 4;
+        (failover + (delays.message_max + delays.sync_max) * 8) * 4 + config.retry * 4
+    }
+
+    fn steady_bound(config: &Config, nodes: u32, delays: &Delays) -> Option<Nanos> {
+        let rounds = (delays.message_max + delays.sync_max) * u64::from(nodes + delays.clients) * 4;
+        Some(rounds + delays.refusal_max * 2 + config.ping * 8 + config.retry * 8 + config.wait_timeout)
+    }
+}

@@ -1,0 +1,215 @@
+//! A replica: it answers clients, and exchanges states with the other replicas.
+
+use super::crdt::{self, State};
+use super::{Bug, bugs};
+use crate::families::shared_objects::{Object, ObjectFact, SharedObjects, checks_except};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+use splitbrain_core::node::{
+    BugCount, Bugs, Context, Delays, Feature, FinalReads, Nanos, Node, NodeId, NotDurable, Outcome, PlantedBug,
+    Protocol, RequestId, Requires, SortedMap, Stable, StateConstraint, schema_of,
+};
+use splitbrain_families::store::Key;
+use splitbrain_families::store::sessions::{Action, Op, Reply};
+use splitbrain_families::version_vector::{Dot, VersionVector};
+use splitbrain_parts::gossip::Rounds;
+use splitbrain_parts::settings::check_times;
+use splitbrain_parts::status::Status;
+
+/// The configuration, which is the same for all nodes.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, default)]
+#[schemars(rename = "ApStoreConfig")]
+pub struct Config {
+    /// The data type of all keys.
+    pub object: Object,
+    /// Whether a node sends each update at once. Otherwise only gossip spreads it.
+    pub push: bool,
+    /// The time between two rounds of gossip.
+    pub gossip: Nanos,
+    /// The planted bugs that are switched on.
+    pub bugs: Bugs<Bug>,
+}
+
+impl Default for Config {
+    fn default() -> Self {
+        Config { object: Object::Register, push: true, gossip: Nanos::from_millis(100), bugs: Bugs::default() }
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum Message {
+    /// The sender's copy of an object.
+    State(Key, State),
+    /// The updates that the sender has.
+    Gossip(SortedMap<Key, VersionVector>),
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum Timer {
+    Gossip,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub struct Disk(SortedMap<Key, State>);
+
+/// A record of the disk. `update` is set if the new state comes from a client.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct Store {
+    key: Key,
+    object: Object,
+    state: State,
+    update: Option<(RequestId, Dot)>,
+}
+
+impl Stable for Disk {
+    type Record = Store;
+
+    fn apply(&mut self, record: Store) {
+        self.0.insert(record.key, record.state);
+    }
+}
+
+/// A replica.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct ApStore {
+    rounds: Rounds,
+}
+
+impl Node for ApStore {
+    type Family = SharedObjects;
+    type Config = Config;
+    type Stable = Disk;
+    type Message = Message;
+    type Timer = Timer;
+    type View = Status;
+
+    fn start(cx: &mut Context<Self>) -> Self {
+        ApStore { rounds: Rounds::start(Timer::Gossip, cx.config().gossip, cx) }
+    }
+
+    fn on_message(&mut self, from: NodeId, message: Message, cx: &mut Context<Self>) {
+        match message {
+            Message::State(key, other) => {
+                let empty = State::default();
+                let own = cx.stable().0.get(&key).unwrap_or(&empty);
+                if !own.seen.includes(&other.seen) {
+                    let state = crdt::merged(own, &other, cx.config());
+                    cx.write(Store { key, object: cx.config().object, state, update: None });
+                }
+            }
+            Message::Gossip(theirs) => {
+                let newer = cx
+                    .stable()
+                    .0
+                    .iter()
+                    .filter(|(key, own)| theirs.get(*key).is_none_or(|seen| !seen.includes(&own.seen)));
+                for message in newer.map(|(key, own)| Message::State(*key, own.clone())).collect::<Vec<_>>() {
+                    cx.send(from, message);
+                }
+            }
+        }
+    }
+
+    fn on_timer(&mut self, timer: Timer, cx: &mut Context<Self>) {
+        if let Some(peer) = self.rounds.next(timer, cx.config().gossip, cx) {
+            cx.send(peer, Message::Gossip(cx.stable().0.iter().map(|(key, own)| (*key, own.seen.clone())).collect()));
+        }
+    }
+
+    fn on_request(&mut self, request: RequestId, Op { action, .. }: Op, cx: &mut Context<Self>) {
+        let object = cx.config().object;
+        let Some(key) = Action::key(action) else {
+            let all = cx.stable().0.iter().map(|(key, state)| (*key, crdt::value(state, object))).collect();
+            return cx.reply(request, Outcome::Done(Reply::All(all)));
+        };
+        let mut state = cx.stable().0.get(&key).cloned().unwrap_or_default();
+        if action.reads_only() {
+            return cx.reply(request, Outcome::Done(Reply::read(crdt::value(&state, object))));
+        }
+        let Some(dot) = crdt::update(&mut state, object, action, cx.id()) else {
+            return cx.reply(request, Outcome::Refused("the data type lacks this operation"));
+        };
+        cx.write(Store { key, object, state: state.clone(), update: Some((request, dot)) });
+        cx.reply(request, Outcome::Done(Reply::written()));
+        if cx.config().push {
+            cx.broadcast(Message::State(key, state));
+        }
+    }
+
+    fn view(&self, disk: &Disk) -> Status {
+        Status::of("replica", &[("updates", disk.0.values().map(|state| state.seen.count() as usize).sum())])
+    }
+
+    fn configuration(config: &Config) -> Option<serde_json::Value> {
+        Some(json!({ "object": config.object }))
+    }
+
+    fn facts_of(Store { key, object, state, update }: &Store, emit: &mut impl FnMut(ObjectFact)) {
+        if let Some((request, dot)) = *update {
+            emit(ObjectFact::Accepted { request, dot });
+        }
+        emit(ObjectFact::Stored { key: *key, updates: state.seen.clone(), value: crdt::value(state, *object) });
+    }
+
+    /// A node that forgot an update after sending it would give its name to another one.
+    fn check_durable(message: &Message, _: NodeId, _: NodeId, disk: &Disk) -> Result<Requires<ObjectFact>, NotDurable> {
+        match message {
+            Message::State(key, state) if disk.0.get(key).is_none_or(|own| !own.seen.includes(&state.seen)) => {
+                Err("the updates are not on its disk")
+            }
+            Message::State(..) | Message::Gossip(_) => Ok(Requires::Nothing),
+        }
+    }
+}
+
+impl Protocol for ApStore {
+    const ABOUT: &'static str =
+        "the available side of CAP: every node answers, and registers, counters or sets converge";
+    const SOURCE: &'static str = "Gilbert & Lynch 2002, section 3; Shapiro et al. 2011 (CRDTs), section 3";
+    const BUGS: &'static [PlantedBug] = bugs::BUGS;
+    const STATE_CONSTRAINTS: &'static [StateConstraint<Self>] = &[StateConstraint {
+        name: "updates",
+        text: "one update from each node",
+        within: |_, disk| disk.0.values().flat_map(|state| state.seen.dots()).all(|dot| dot.counter <= 1),
+    }];
+
+    fn features() -> Vec<Feature> {
+        let object = |name| Feature::config(name, json!({ "object": name })).one_of("object");
+        vec![object("counter"), object("set"), Feature::config("only-gossip", json!({ "push": false }))]
+    }
+
+    fn bugs(config: &Config) -> Vec<BugCount> {
+        config.bugs.counts()
+    }
+
+    fn check_config(config: &Config, _: u32) -> Result<(), (&'static str, String)> {
+        check_times(&[("gossip", config.gossip)])
+    }
+
+    fn not_guaranteed(_: &Config) -> Vec<&'static str> {
+        checks_except(&["eventual"])
+    }
+
+    fn final_reads(_: &Config, nodes: u32) -> Option<FinalReads> {
+        Some(FinalReads { after: Nanos::ZERO, nodes: NodeId::all(nodes).collect() })
+    }
+
+    fn config_schema() -> Option<serde_json::Value> {
+        Some(schema_of::<Config>())
+    }
+
+    fn base_timeout(config: &Config) -> Nanos {
+        config.gossip
+    }
+
+    /// A client finds a node, and each node gossips twice with every other one.
+    fn liveness_bound(config: &Config, nodes: u32, delays: &Delays) -> Nanos {
+        (config.gossip * 2 + delays.round_trip() * 2 + delays.retry_max) * u64::from(nodes + 4)
+    }
+
+    fn steady_bound(_: &Config, _: u32, delays: &Delays) -> Option<Nanos> {
+        Some(delays.round_trip() * 2 + delays.refusal_max * 2)
+    }
+}

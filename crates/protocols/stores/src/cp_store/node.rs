@@ -1,0 +1,249 @@
+//! A node: Raft, and the requests that it passes to and from the leader.
+
+use super::{Bug, bugs};
+use crate::families::shared_objects::{ObjectFact, SharedObjects, checks_except};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+use splitbrain_consensus::raft::{self, Change, Disk, Raft, Timer};
+use splitbrain_core::node::{
+    BugCount, Bugs, Context, Deadline, Delays, Feature, Hosts, Nanos, Need, Node, NodeId, NotDurable, Outcome,
+    PlantedBug, Protocol, RequestId, Requires, schema_of,
+};
+use splitbrain_families::replicated_log::LogFact;
+use splitbrain_families::store;
+use splitbrain_families::store::Key;
+use splitbrain_families::store::sessions::{Action, Op, Reply, Token};
+use splitbrain_parts::status::Status;
+use splitbrain_parts::waiting::Waiting;
+use std::fmt;
+
+/// The configuration, which is the same for all nodes.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, default)]
+#[schemars(rename = "CpStoreConfig")]
+pub struct Config {
+    /// The options of Raft.
+    pub raft: raft::Config,
+    /// The planted bugs that are switched on.
+    pub bugs: Bugs<Bug>,
+}
+
+#[derive(Clone, PartialEq, Eq, Hash)]
+pub enum Message {
+    Raft(raft::Message),
+    /// A client's request, from a follower to the leader.
+    Forward(RequestId, store::Op),
+    /// The leader's answer.
+    Result(RequestId, Reply),
+}
+
+impl fmt::Debug for Message {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Message::Raft(message) => message.fmt(f),
+            Message::Forward(request, op) => write!(f, "Forward({request}, {op})"),
+            Message::Result(request, reply) => write!(f, "Result({request}, {reply})"),
+        }
+    }
+}
+
+/// A node of the store.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct CpStore {
+    raft: Raft,
+    /// The leader's open requests, each with the node that the client has asked.
+    open: Waiting<(NodeId, store::Op)>,
+    /// Local reads, each with the index that the node must have applied first.
+    reads: Waiting<(Key, u64)>,
+}
+
+impl CpStore {
+    /// Reads from this node's own copy, as soon as it has applied the log up to `seen`. This is sequentially consistent
+    /// (Attiya & Welch 1994, section 3.2), like a read in ZooKeeper.
+    pub fn read_locally(&mut self, request: RequestId, key: Key, seen: u64, cx: &mut Context<Self>) {
+        if self.raft.applied().0 < seen {
+            cx.fact(ObjectFact::Behind { request });
+        }
+        self.reads.insert(request, (key, seen));
+        self.answer_reads(cx);
+    }
+
+    fn answer_reads(&mut self, cx: &mut Context<Self>) {
+        while let Some((request, (key, _))) = self.reads.take(|(_, seen)| *seen <= self.raft.applied().0) {
+            cx.reply(request, Outcome::Done(self.with_position(store::Reply::Value(self.raft.value(key)))));
+        }
+    }
+
+    fn with_position(&self, reply: store::Reply) -> Reply {
+        Reply::One(reply, Token { time: self.raft.applied().0, ..Token::default() })
+    }
+
+    fn step(&mut self, cx: &mut Context<Self>, step: impl FnOnce(&mut Raft, &mut Context<Raft>)) {
+        for (request, outcome) in cx.lend((), |cx| step(&mut self.raft, cx)).1 {
+            // A refusal proves nothing, because the network may deliver `Forward` again.
+            let (Some((origin, op)), Outcome::Done(reply)) = (self.open.remove(request), outcome) else { continue };
+            if let store::Op::Put(key, value) = op {
+                cx.fact(ObjectFact::ordered(key, value));
+            }
+            cx.send(origin, Message::Result(request, self.with_position(reply)));
+        }
+        self.answer_reads(cx);
+    }
+}
+
+impl Hosts<Raft> for CpStore {
+    type Key = ();
+
+    fn part_config((): (), config: &Config) -> &raft::Config {
+        &config.raft
+    }
+
+    fn part_stable((): (), disk: &mut Disk) -> &mut Disk {
+        disk
+    }
+
+    fn message((): (), message: raft::Message, _: &Disk) -> Message {
+        Message::Raft(message)
+    }
+
+    fn timer((): (), timer: Timer) -> Timer {
+        timer
+    }
+
+    fn record((): (), change: Change) -> Change {
+        change
+    }
+
+    fn fact((): (), _: LogFact) -> Option<ObjectFact> {
+        None
+    }
+}
+
+impl Node for CpStore {
+    type Family = SharedObjects;
+    type Config = Config;
+    type Stable = Disk;
+    type Message = Message;
+    type Timer = Timer;
+    type View = Status;
+    const NOTIFY_ON_SYNC: bool = true;
+
+    fn start(cx: &mut Context<Self>) -> Self {
+        CpStore { raft: cx.lend((), Raft::start).0, open: Waiting::default(), reads: Waiting::default() }
+    }
+
+    fn on_message(&mut self, from: NodeId, message: Message, cx: &mut Context<Self>) {
+        match message {
+            Message::Raft(message) => self.step(cx, |raft, cx| raft.on_message(from, message, cx)),
+            Message::Forward(request, op) => {
+                self.open.insert(request, (from, op));
+                self.step(cx, |raft, cx| raft.on_request(request, op, cx));
+            }
+            Message::Result(request, reply) => cx.reply(request, Outcome::Done(reply)),
+        }
+    }
+
+    fn on_timer(&mut self, timer: Timer, cx: &mut Context<Self>) {
+        self.step(cx, |raft, cx| raft.on_timer(timer, cx));
+    }
+
+    fn on_synced(&mut self, durable: &Disk, cx: &mut Context<Self>) {
+        self.step(cx, |raft, cx| raft.on_synced(durable, cx));
+    }
+
+    fn on_request(&mut self, request: RequestId, op: Op, cx: &mut Context<Self>) {
+        let (Action::Store(op), Some((key, written))) = (op.action, op.action.on_register()) else {
+            return cx.reply(request, Outcome::Refused("registers have only `get` and `put`"));
+        };
+        if written.is_none() && cx.config().bugs.makes(Bug::AnyReplicaReads) {
+            return self.read_locally(request, key, 0, cx);
+        }
+        match self.raft.leader() {
+            Some(leader) => cx.send(leader, Message::Forward(request, op)),
+            None => cx.reply(request, Outcome::Refused("no leader is known")),
+        }
+    }
+
+    fn view(&self, disk: &Disk) -> Status {
+        let role = if self.raft.leads() { "leader" } else { "follower" };
+        Status::of(role, &[("term", disk.term.0 as usize), ("applied", self.raft.applied().0 as usize)])
+    }
+
+    fn waits_for(&self, id: NodeId, nodes: u32, disk: &Disk) -> Option<String> {
+        self.raft.waits_for(id, nodes, disk)
+    }
+
+    fn configuration(_: &Config) -> Option<serde_json::Value> {
+        Some(json!({ "promises": "linearizable" }))
+    }
+
+    /// An entry on disk changes no register until it is committed.
+    fn facts_of(_: &Change, _: &mut impl FnMut(ObjectFact)) {}
+
+    fn check_durable(
+        message: &Message,
+        from: NodeId,
+        to: NodeId,
+        disk: &Disk,
+    ) -> Result<Requires<ObjectFact>, NotDurable> {
+        if let Message::Raft(message) = message {
+            Raft::check_durable(message, from, to, disk)?;
+        }
+        Ok(Requires::Nothing)
+    }
+}
+
+impl Protocol for CpStore {
+    const ABOUT: &'static str =
+        "the consistent side of CAP: registers on Raft, which a minority can neither read nor write";
+    const SOURCE: &'static str = "Gilbert & Lynch 2002, section 3; Ongaro & Ousterhout 2014, section 8";
+    const BUGS: &'static [PlantedBug] = bugs::BUGS;
+    const NOT_EXPLORED: Option<&'static str> =
+        Some("its guarantee concerns whole histories, and the search keeps only states; explore `raft` instead");
+
+    fn features() -> Vec<Feature> {
+        let raft = |name, raft| Feature::config(name, json!({ "raft": raft }));
+        vec![
+            raft("read-index", json!({ "reads": "read-index" })),
+            raft("snapshots", json!({ "snapshot_every": 10 })),
+            raft("check-quorum", json!({ "check_quorum": true, "pre_vote": true })),
+        ]
+    }
+
+    fn bugs(config: &Config) -> Vec<BugCount> {
+        let of_raft = Raft::bugs(&config.raft).into_iter().map(|bug| bug.of_part("raft"));
+        config.bugs.counts().into_iter().chain(of_raft).collect()
+    }
+
+    fn check_config(config: &Config, nodes: u32) -> Result<(), (&'static str, String)> {
+        if config.raft.voters.is_some() || config.raft.membership.is_some() {
+            return Err(("raft", "every node is a voter: leave out `voters` and `membership`".to_owned()));
+        }
+        Raft::check_config(&config.raft, nodes).map_err(|(key, why)| ("raft", format!("`{key}`: {why}")))
+    }
+
+    fn needs(config: &Config, nodes: u32) -> Vec<Need> {
+        Raft::needs(&config.raft, nodes)
+    }
+
+    fn deadlines(config: &Config, _: u32) -> Vec<Deadline> {
+        raft::hosted_deadlines(&config.raft)
+    }
+
+    fn not_guaranteed(_: &Config) -> Vec<&'static str> {
+        checks_except(&["linearizable"])
+    }
+
+    fn config_schema() -> Option<serde_json::Value> {
+        Some(schema_of::<Config>())
+    }
+
+    fn base_timeout(config: &Config) -> Nanos {
+        Raft::base_timeout(&config.raft)
+    }
+
+    fn liveness_bound(config: &Config, nodes: u32, delays: &Delays) -> Nanos {
+        Raft::liveness_bound(&config.raft, nodes, delays) + delays.retry_max * 40
+    }
+}

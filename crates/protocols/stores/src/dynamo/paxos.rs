@@ -1,0 +1,150 @@
+//! Lightweight transactions: Paxos among the replicas of one key (Ellis 2013, in the form of Rystsov 2018, *CASPaxos*).
+//!
+//! A coordinator collects promises, applies its operation to the latest accepted state, and proposes the result. A read
+//! must propose too, because the state that it has found may be on a minority only. The state includes the last request
+//! of each client, so a coordinator can try again without executing anything twice.
+
+use super::state::{Change, Message, Timer};
+use super::{Bug, Dynamo};
+use splitbrain_core::node::{Context, Nanos, NodeId, Outcome, RequestId, Span};
+use splitbrain_families::replicated_log::Command;
+use splitbrain_families::store::Key;
+use splitbrain_families::store::Op;
+use splitbrain_families::store::sessions::{Reply, Token};
+use splitbrain_parts::machine::{Answer, Machine};
+use splitbrain_parts::quorum::Tally;
+use std::fmt;
+use std::sync::Arc;
+
+/// A round, and the request that makes it unique.
+pub type Ballot = (u64, RequestId);
+
+const ATTEMPTS_MAX: u64 = 4;
+
+#[derive(Clone, PartialEq, Eq, Hash)]
+pub struct Proposal {
+    pub ballot: Ballot,
+    state: Arc<Machine>,
+}
+
+impl fmt::Debug for Proposal {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "state {:06x} in {:?}", Machine::hash(&self.state) >> 40, self.ballot)
+    }
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub struct Acceptor {
+    pub promised: Option<Ballot>,
+    pub accepted: Option<Proposal>,
+}
+
+#[derive(Clone, Debug)]
+pub struct Transaction {
+    op: Op,
+    attempt: u64,
+    round: u64,
+    votes: Tally,
+    latest: Option<Proposal>,
+    /// The result, once the proposal is sent.
+    outcome: Option<Outcome<Reply>>,
+}
+
+impl Dynamo {
+    pub(super) fn prepare(&mut self, request: RequestId, op: Op, attempt: u64, cx: &mut Context<Self>) {
+        // A transaction that has waited longer takes a larger step, so that it wins against newer ones.
+        self.round += attempt;
+        let (key, round) = (op.key(), self.round);
+        self.transactions
+            .insert(request, Transaction { op, attempt, round, votes: Tally::default(), latest: None, outcome: None });
+        for replica in self.preferred(key, cx.config().copies) {
+            cx.send(replica, Message::Prepare { key, ballot: (round, request) });
+        }
+        cx.set_timer(Timer::Ballot(request), Span::new(cx.config().timeout, cx.config().timeout * (attempt + 1)));
+    }
+
+    pub(super) fn try_again(&mut self, request: RequestId, cx: &mut Context<Self>) {
+        match self.transactions.remove(request) {
+            Some(Transaction { attempt: ATTEMPTS_MAX, .. }) => cx.reply(request, Outcome::Unknown),
+            Some(Transaction { op, attempt, .. }) => self.prepare(request, op, attempt + 1, cx),
+            None => {}
+        }
+    }
+
+    /// Answers `Prepare`, or `Propose` if there is a proposal.
+    pub(super) fn vote(
+        &mut self,
+        from: NodeId,
+        key: Key,
+        ballot: Ballot,
+        proposal: Option<Proposal>,
+        cx: &mut Context<Self>,
+    ) {
+        self.round = self.round.max(ballot.0);
+        let Acceptor { promised, accepted } = cx.stable().acceptors.get(&key).cloned().unwrap_or_default();
+        if let Some(promised) = promised.filter(|promised| *promised > ballot) {
+            cx.send(from, Message::Rejected { ballot, promised });
+        } else if let Some(proposal) = proposal {
+            cx.write(Change::Accept(key, proposal));
+            cx.send(from, Message::Accepted { key, ballot });
+        } else {
+            cx.write(Change::Promise(key, ballot));
+            cx.send(from, Message::Promise { key, ballot, accepted });
+        }
+    }
+
+    pub(super) fn on_promise(
+        &mut self,
+        from: NodeId,
+        ballot: Ballot,
+        accepted: Option<Proposal>,
+        cx: &mut Context<Self>,
+    ) {
+        let (round, request) = ballot;
+        let Some(open) =
+            self.transactions.get_mut(request).filter(|open| open.round == round && open.outcome.is_none())
+        else {
+            return;
+        };
+        open.latest = open.latest.take().into_iter().chain(accepted).max_by_key(|proposal| proposal.ballot);
+        open.votes.add(from);
+        if !open.votes.is_majority_of(cx.config().copies) {
+            return;
+        }
+        let (key, mut state) = (open.op.key(), open.latest.take().map(|latest| latest.state).unwrap_or_default());
+        open.outcome = Some(match Arc::make_mut(&mut state).apply(&Command::Apply(request, open.op)) {
+            Answer::Reply(_, reply) => Outcome::Done(Reply::One(reply, Token::default())),
+            Answer::Stale(_) | Answer::None => Outcome::Unknown,
+        });
+        open.votes = Tally::default();
+        if matches!(open.op, Op::Get(_)) && cx.config().bugs.makes(Bug::SerialReadProposesNothing) {
+            return self.finish(request, cx);
+        }
+        for replica in self.preferred(key, cx.config().copies) {
+            cx.send(replica, Message::Propose { key, proposal: Proposal { ballot, state: state.clone() } });
+        }
+    }
+
+    pub(super) fn on_accepted(&mut self, from: NodeId, (round, request): Ballot, cx: &mut Context<Self>) {
+        let Some(open) = self.transactions.get_mut(request).filter(|open| open.round == round) else { return };
+        open.votes.add(from);
+        if open.votes.is_majority_of(cx.config().copies) {
+            self.finish(request, cx);
+        }
+    }
+
+    /// Waits for a random time, so that the other transaction can finish.
+    pub(super) fn on_rejected(&mut self, (round, request): Ballot, promised: Ballot, cx: &mut Context<Self>) {
+        self.round = self.round.max(promised.0);
+        if self.transactions.get_mut(request).is_some_and(|open| open.round == round) {
+            cx.set_timer(Timer::Ballot(request), Span::new(Nanos::ZERO, cx.config().timeout));
+        }
+    }
+
+    fn finish(&mut self, request: RequestId, cx: &mut Context<Self>) {
+        cx.cancel_timer(Timer::Ballot(request));
+        if let Some(outcome) = self.transactions.remove(request).and_then(|open| open.outcome) {
+            cx.reply(request, outcome);
+        }
+    }
+}

@@ -1,0 +1,153 @@
+//! The checks of the clients' history: one for each consistency model, and one for locks.
+
+use super::SharedObjects;
+use super::load::{GUARDED, KEYS_PER_LOCK};
+use splitbrain_consistency::weak::{self, Budget, Ending, Model, Moment, Record, Registers, Verdict};
+use splitbrain_core::node::{SortedMap, SortedSet};
+use splitbrain_core::spec::family::invariant;
+use splitbrain_core::spec::history::{History, Stage};
+use splitbrain_core::spec::history_check::{Checked, Failure, HistoryCheck};
+use splitbrain_families::store::Key;
+use splitbrain_families::store::sessions::Reply;
+use std::collections::BTreeMap;
+
+macro_rules! models {
+    ($($model:ident),+) => {
+        /// The consistency models that are checks of the family, starting with the strongest.
+        const MODELS: &[Model] = &[$(Model::$model),+];
+
+        pub(super) const CHECKS: &[HistoryCheck<SharedObjects>] = &[
+            $(HistoryCheck {
+                invariant: invariant(Model::$model.name(), Model::$model.meaning(), Model::$model.source()),
+                guaranteed: true,
+                check: |history| check(Model::$model, history),
+            },)+
+            EVENTUAL,
+            MUTUAL_EXCLUSION,
+        ];
+    };
+}
+
+models!(
+    Linearizable,
+    Sequential,
+    CausalMemory,
+    CausalConvergence,
+    Causal,
+    Pram,
+    ReadYourWrites,
+    WritesFollowReads,
+    MonotonicWrites,
+    MonotonicReads
+);
+
+const EVENTUAL: HistoryCheck<SharedObjects> = HistoryCheck {
+    invariant: invariant("eventual", "after the last update, all replicas return the same values", "Vogels 2009"),
+    guaranteed: true,
+    check: final_reads_agree,
+};
+
+const MUTUAL_EXCLUSION: HistoryCheck<SharedObjects> = HistoryCheck {
+    invariant: invariant(
+        "mutual-exclusion",
+        "no two critical sections replace the same value of the guarded register",
+        "Peterson 1981; Sewell et al. 2010 (x86-TSO)",
+    ),
+    guaranteed: true,
+    check: sections_take_turns,
+};
+
+/// Returns the checks of consistency that do not follow from the promised ones.
+pub fn checks_except(promised: &[&str]) -> Vec<&'static str> {
+    let follows = |model: Model| MODELS.iter().any(|given| promised.contains(&given.name()) && given.implies(model));
+    let mut others: Vec<_> = MODELS.iter().filter(|model| !follows(**model)).map(|model| model.name()).collect();
+    if !promised.contains(&"eventual") && !follows(Model::CausalConvergence) {
+        others.extend(["eventual", "strong-convergence"]);
+    }
+    others
+}
+
+/// Converts the reads and writes. Their lines are those of the exported history.
+fn records(history: &History<SharedObjects>) -> Vec<Record> {
+    let (mut records, mut open) = (Vec::<Record>::new(), SortedMap::new());
+    for (place, event) in history.iter().enumerate() {
+        let Some((key, written)) = event.op.action.on_register() else { continue };
+        let moment = Moment { place: place as u64, time: i64::try_from(event.time.0).ok() };
+        match (&event.stage, open.remove(&event.process)) {
+            (Stage::Invoke, _) => {
+                open.insert(event.process, records.len());
+                let action =
+                    written.map_or(weak::Action::Read(None), |value| weak::Action::Write(Some(value.to_string())));
+                let (process, line) = (event.process.into(), place as u32 + 1);
+                records.push(Record { process, key: key.to_string(), action, call: moment, end: Ending::Open, line });
+            }
+            (Stage::Ok(reply), Some(index)) => {
+                records[index].end = Ending::Returned(moment);
+                if let weak::Action::Read(value) = &mut records[index].action {
+                    *value = reply.values().first().map(ToString::to_string);
+                }
+            }
+            (Stage::Fail, Some(index)) => records[index].end = Ending::Failed,
+            (Stage::Info, _) | (_, None) => {}
+        }
+    }
+    records
+}
+
+fn check(model: Model, history: &History<SharedObjects>) -> Checked {
+    let records = records(history);
+    let registers = Registers::new(&records);
+    let check = |model| weak::check(model, &registers, &Budget::default());
+    // Linearizability is quick to decide and implies all other models.
+    let verdict = if check(Model::Linearizable) == Verdict::Holds { Verdict::Holds } else { check(model) };
+    let verdict = match verdict {
+        Verdict::Holds => Ok(()),
+        Verdict::Undecided(why) => Err(Failure::Undecided(why)),
+        Verdict::Violated(violation) => {
+            let story: Vec<&str> = violation.story.iter().map(|line| line.trim()).collect();
+            let last = violation.lines.last().map_or(history.len(), |line| *line as usize) - 1;
+            Err(Failure::Violated(story.join("; "), last))
+        }
+    };
+    let is_read =
+        |record: &&Record| matches!((&record.action, record.end), (weak::Action::Read(_), Ending::Returned(_)));
+    Checked { count: records.iter().filter(is_read).count() as u64, verdict }
+}
+
+/// Ignores keys with a write of unknown outcome, which may arrive between two final reads.
+fn final_reads_agree(history: &History<SharedObjects>) -> Checked {
+    let open: SortedSet<Key> =
+        history.iter().filter(|event| event.stage == Stage::Info).filter_map(|event| event.op.action.key()).collect();
+    let (mut first, mut count) = (None, 0);
+    for (place, event) in history.iter().enumerate() {
+        let Stage::Ok(Reply::All(other)) = &event.stage else { continue };
+        let Some(one) = first.replace(other) else { continue };
+        for key in one.keys().chain(other.keys()).filter(|key| !open.contains(*key)) {
+            count += 1;
+            let [one, other] = [one, other].map(|all| all.get(key).map_or(&[][..], Vec::as_slice));
+            if one != other {
+                let evidence = format!("after the last update, {key} is {one:?} at one node and {other:?} at another");
+                return Checked { count, verdict: Err(Failure::Violated(evidence, place)) };
+            }
+        }
+    }
+    Checked { count, verdict: Ok(()) }
+}
+
+fn sections_take_turns(history: &History<SharedObjects>) -> Checked {
+    let (mut read, mut replaced) = (SortedMap::new(), BTreeMap::new());
+    for (place, event) in history.iter().enumerate() {
+        let guarded = event.op.action.on_register().filter(|(key, _)| key.0 % KEYS_PER_LOCK == GUARDED);
+        let (Some((key, written)), Stage::Ok(reply)) = (guarded, &event.stage) else { continue };
+        if written.is_none() {
+            read.insert(event.process, reply.values());
+        } else if let Some(old) = read.remove(&event.process)
+            && let Some(other) = replaced.insert((key, old), event.request)
+        {
+            let evidence =
+                format!("{other} and {} both replaced {old:?} in {key} while they held its lock", event.request);
+            return Checked { count: replaced.len() as u64, verdict: Err(Failure::Violated(evidence, place)) };
+        }
+    }
+    Checked { count: replaced.len() as u64, verdict: Ok(()) }
+}

@@ -1,0 +1,71 @@
+//! The clients: each write carries the context that its client last received for the key.
+
+use super::facts::{Rules, VersionedStore, Versioning};
+use splitbrain_core::node::{ClientId, Stream};
+use splitbrain_core::spec::family::{FamilySpec, Generator};
+use splitbrain_core::spec::history::Stage;
+use splitbrain_core::spec::measure::{Measure, MeasureInfo, Sample, Unit};
+use splitbrain_families::store::Key;
+use splitbrain_families::store::sessions::{Action, Op, Reply, Token};
+use splitbrain_families::store::{self, Load};
+use std::collections::BTreeMap;
+
+/// The state of all clients.
+pub struct Clients {
+    load: Load,
+    has_transactions: bool,
+    contexts: BTreeMap<(ClientId, Key), Token>,
+}
+
+impl Generator<VersionedStore> for Clients {
+    fn new(keys: u32) -> Self {
+        Clients { load: Load::on(keys), has_transactions: false, contexts: BTreeMap::new() }
+    }
+
+    fn configured(&mut self, config: &serde_json::Value) {
+        self.has_transactions = Rules::of(Some(config)).versioning == Versioning::Paxos;
+    }
+
+    /// Without transactions, `cas` becomes `put`.
+    fn draw(&mut self, kind: usize, client: ClientId, draws: &mut Stream) -> Op {
+        let name = VersionedStore::OPERATIONS[kind];
+        let op = self.load.next(if name == "cas" && !self.has_transactions { "put" } else { name }, draws);
+        let context = self.contexts.get(&(client, op.key())).filter(|_| name != "get");
+        Op { action: Action::Store(op), token: context.cloned().unwrap_or_default() }
+    }
+
+    fn learn_for(&mut self, client: ClientId, op: &Op, reply: Option<&Reply>) {
+        let Action::Store(op) = op.action else { return };
+        if let Some(Reply::One(reply, token)) = reply {
+            self.contexts.insert((client, op.key()), token.clone());
+            self.load.ended(&op, Some(reply));
+        } else {
+            self.load.ended(&op, None);
+        }
+    }
+}
+
+pub(super) const STALE_AFTER_WRITE: Measure<VersionedStore> = Measure {
+    info: MeasureInfo {
+        name: "stale-after-write",
+        about: "The share of the reads that miss a `put`, among those that follow it with nothing in between",
+        title: "stale reads",
+        unit: Unit::Share,
+        is_root: false,
+        times: &[],
+    },
+    sample: |history, _| {
+        let (mut stale, mut reads) = (0, 0);
+        for [write, call, read] in history.array_windows() {
+            if let (Action::Store(store::Op::Put(key, value)), Stage::Ok(_), Stage::Ok(reply)) =
+                (write.op.action, &write.stage, &read.stage)
+                && call.request == read.request
+                && read.op.action == Action::Store(store::Op::Get(key))
+            {
+                reads += 1;
+                stale += u64::from(!reply.values().contains(&value));
+            }
+        }
+        if reads == 0 { Sample::Nothing } else { Sample::Share(stale, reads) }
+    },
+};

@@ -1,0 +1,3 @@
+//! Building blocks of the protocols in this crate.
+
+pub mod dotted;

@@ -1,0 +1,218 @@
+//! Protocols by name. After this point, the rest of the program handles them without knowing their types.
+
+use splitbrain_core::node::{Feature, PlantedBug, Protocol, Replayed};
+use splitbrain_core::spec::family::{FactShape, FamilySpec, Invariant};
+use splitbrain_core::spec::measure::MeasureInfo;
+use splitbrain_core::spec::names::unknown;
+use splitbrain_engine::observe::checks::GENERIC;
+use splitbrain_engine::observe::liveness::LIVENESS;
+use splitbrain_scenario::schema::{self, ProtocolWords};
+use splitbrain_scenario::{Problem, Runnable, Scenario, ScenarioError, Simulation, check_catchers};
+use splitbrain_search::explore::{Explorable, Exploration, Limits, explore_scenario};
+use splitbrain_search::swarm::{Choices, Swarm};
+use std::hash::Hash;
+use std::path::Path;
+
+/// The description of a family.
+#[derive(Clone, Debug)]
+pub struct FamilyInfo {
+    /// The name, in kebab-case.
+    pub name: &'static str,
+    /// A description of the problem in one line.
+    pub about: &'static str,
+    /// The invariants that the oracle checks after every step.
+    pub invariants: &'static [Invariant],
+    /// The checks of the client history at the end of a run.
+    pub history_checks: Vec<&'static Invariant>,
+    /// The names of those history checks that count only if the `holds` of a scenario names them.
+    pub not_guaranteed: Vec<&'static str>,
+    /// The measures for charts.
+    pub measures: Vec<MeasureInfo>,
+    /// The kinds of facts.
+    pub facts: &'static [FactShape],
+    /// The operations that a workload can mix.
+    pub operations: &'static [&'static str],
+}
+
+impl FamilyInfo {
+    /// Iterates over the invariants and the history checks.
+    pub fn checks(&self) -> impl Iterator<Item = &'static Invariant> {
+        self.invariants.iter().chain(self.history_checks.iter().copied())
+    }
+}
+
+type Load = fn(Scenario) -> Result<Box<dyn Runnable>, ScenarioError>;
+type Explore = fn(Scenario, &Limits) -> Result<Exploration, ScenarioError>;
+
+/// A protocol in the registry.
+#[derive(Clone)]
+pub struct Entry {
+    /// The name in scenarios, in kebab-case.
+    pub name: &'static str,
+    /// A description of the protocol in one line.
+    pub about: &'static str,
+    /// The paper that the protocol follows.
+    pub source: &'static str,
+    /// The family of the protocol.
+    pub family: FamilyInfo,
+    /// The bugs that a scenario can plant.
+    pub bugs: &'static [PlantedBug],
+    /// The cluster sizes that a swarm tries.
+    pub sizes: &'static [u32],
+    /// Returns the optional parts of the protocol.
+    pub features: fn() -> Vec<Feature>,
+    /// The named plans of faults under which the protocol guarantees nothing.
+    pub not_under: &'static [&'static str],
+    /// Whether the protocol is safe only if messages and syncs arrive in time.
+    pub safe_only_in_time: bool,
+    /// The reason why the protocol has no exhaustive search, if it gives one.
+    pub not_explored: Option<&'static str>,
+    /// Returns the JSON Schema of the configuration, if it has one.
+    pub config_schema: fn() -> Option<serde_json::Value>,
+    load: Load,
+    explore: Option<Explore>,
+}
+
+/// Creates the entry of a protocol.
+///
+/// # Panics
+/// Panics if the check that must find a planted bug does not exist.
+#[track_caller]
+pub fn entry<N: Protocol<Family: FamilySpec>>(name: &'static str) -> Entry
+where
+    Simulation<N>: Runnable,
+{
+    if let Err(why) = check_catchers::<N>() {
+        panic!("the protocol `{name}` cannot be registered: {why}");
+    }
+    let not_guaranteed = N::Family::HISTORY_CHECKS.iter().filter(|check| !check.guaranteed);
+    Entry {
+        name,
+        about: N::ABOUT,
+        source: N::SOURCE,
+        not_explored: N::NOT_EXPLORED,
+        family: FamilyInfo {
+            name: N::Family::NAME,
+            about: N::Family::ABOUT,
+            invariants: N::Family::INVARIANTS,
+            history_checks: N::Family::HISTORY_CHECKS.iter().map(|check| &check.invariant).collect(),
+            not_guaranteed: not_guaranteed.map(|check| check.invariant.name).collect(),
+            measures: N::Family::MEASURES.iter().map(|measure| measure.info).collect(),
+            facts: N::Family::FACTS,
+            operations: N::Family::OPERATIONS,
+        },
+        bugs: N::BUGS,
+        sizes: N::SIZES,
+        features: N::features,
+        not_under: N::NOT_UNDER,
+        safe_only_in_time: N::SAFE_ONLY_IN_TIME,
+        config_schema: N::config_schema,
+        load: |scenario| Ok(Box::new(Simulation::<N>::of(scenario)?)),
+        explore: None,
+    }
+}
+
+/// Creates the entry of a protocol that the exhaustive search supports. The search must be able to clone, compare and
+/// hash its nodes and their data on disk.
+///
+/// # Panics
+/// Panics in the same cases as [`entry`].
+#[track_caller]
+pub fn explorable_entry<N: Protocol<Family: FamilySpec> + Explorable>(name: &'static str) -> Entry
+where
+    Simulation<N>: Runnable,
+{
+    Entry { explore: Some(explore_scenario::<N>), ..entry::<N>(name) }
+}
+
+/// Creates the entry of a protocol whose nodes cannot be cloned, such as those that contain a library. The exhaustive
+/// search repeats the history of a node instead ([`Replayed`]), so it only covers the first few events.
+///
+/// # Panics
+/// Panics in the same cases as [`entry`].
+#[track_caller]
+pub fn replayed_entry<N: Protocol<Family: FamilySpec, Stable: Eq + Hash, Message: Eq>>(name: &'static str) -> Entry
+where
+    Simulation<N>: Runnable,
+{
+    Entry { explore: Some(explore_scenario::<Replayed<N>>), ..entry::<N>(name) }
+}
+
+impl Entry {
+    /// Prepares a scenario of this protocol.
+    ///
+    /// # Errors
+    /// Returns all errors in the scenario.
+    pub fn load(&self, scenario: Scenario) -> Result<Box<dyn Runnable>, ScenarioError> {
+        (self.load)(scenario)
+    }
+
+    /// Creates a swarm, which runs a different variant of the scenario from each seed.
+    ///
+    /// # Errors
+    /// Returns all errors in the scenario.
+    pub fn swarm(&self, scenario: Scenario) -> Result<Swarm, ScenarioError> {
+        let choices = Choices {
+            sizes: self.sizes,
+            features: (self.features)(),
+            operations: self.family.operations,
+            any_network: !self.safe_only_in_time,
+        };
+        Swarm::new(scenario, choices, Box::new(self.load))
+    }
+
+    /// Returns whether the exhaustive search supports the protocol.
+    pub fn is_explorable(&self) -> bool {
+        self.explore.is_some()
+    }
+
+    /// Searches all interleavings of a small cluster. Returns `None` if the search does not support the protocol.
+    ///
+    /// # Errors
+    /// Returns all errors in the scenario.
+    pub fn explore(&self, scenario: Scenario, limits: &Limits) -> Option<Result<Exploration, ScenarioError>> {
+        self.explore.as_ref().map(|explore| explore(scenario, limits))
+    }
+
+    /// Iterates over all checks that apply to the protocol.
+    pub fn invariants(&self) -> impl Iterator<Item = &'static Invariant> {
+        self.family.checks().chain(GENERIC).chain(LIVENESS)
+    }
+}
+
+impl Entry {
+    /// Returns whether an argument names this protocol, and not a file. A folder with the same name is `./name`.
+    pub fn is_named(&self, argument: &Path) -> bool {
+        argument.as_os_str() == self.name && !argument.is_file()
+    }
+}
+
+/// Returns the JSON Schema of scenarios for these protocols.
+pub fn scenario_schema(entries: &[Entry]) -> serde_json::Value {
+    let words = |entry: &Entry| ProtocolWords {
+        name: entry.name,
+        config: (entry.config_schema)(),
+        checks: entry.invariants().map(|invariant| invariant.name).collect(),
+        facts: entry.family.facts.iter().map(|fact| fact.name).collect(),
+        operations: entry.family.operations,
+    };
+    schema::of_scenarios(&entries.iter().map(words).collect::<Vec<_>>())
+}
+
+/// Finds the protocol of a scenario.
+///
+/// # Errors
+/// Returns an error that lists all protocols if the name is unknown.
+pub fn find<'e>(entries: &'e [Entry], scenario: &Scenario) -> Result<&'e Entry, ScenarioError> {
+    let name = scenario.file.protocol.as_str();
+    entries.iter().find(|entry| entry.name == name).ok_or_else(|| {
+        let names: Vec<&str> = entries.iter().map(|entry| entry.name).collect();
+        let why = match name {
+            "maelstrom" | "maelstrom-log" => {
+                "this protocol is in a separate program: use `splitbrain-maelstrom`".into()
+            }
+            _ => unknown("protocol", name, &names),
+        };
+        scenario.error(vec![Problem::at("protocol", why)])
+    })
+}

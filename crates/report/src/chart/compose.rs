@@ -1,0 +1,328 @@
+//! Turns the numbers of an experiment into a picture with lines, steps, bars or a heat map.
+
+use crate::chart::picture::{
+    CLAIM, Colour, Entry, LAW, Layer, Look, MARKS, PALETTE, PAPER, Panel, Picture, Ruler, Stroke,
+};
+use crate::chart::scale::{linear, logarithm, logarithmic, percent, short, whole};
+use splitbrain_core::spec::measure::Unit;
+use splitbrain_experiment::{
+    Axis, ChartKind, Drawn, Estimate, Expectation, Experiment, Finding, LawLine, judge, law_at,
+};
+
+/// Returns the picture of an experiment whose points lie on axes.
+pub fn compose(experiment: &Experiment, numbers: &[Drawn]) -> Picture {
+    match experiment.file.chart {
+        ChartKind::Heat => heat(experiment, numbers),
+        ChartKind::Bars => bars(experiment, numbers),
+        _ => lines(experiment, numbers),
+    }
+}
+
+/// Returns the axis for the measured values, from 0 to at least `highest`.
+pub fn measured_axis(experiment: &Experiment, highest: f64) -> Ruler {
+    let title = experiment.file.measured_title();
+    match experiment.file.metric.unit() {
+        _ if experiment.file.metric.finds_maximum() => whole(title, highest),
+        Unit::Share => linear(title, highest.min(1.0), percent),
+        Unit::Number if highest >= 2.0 && highest.fract() == 0.0 => whole(title, highest),
+        Unit::Time | Unit::Number => linear(title, highest, short),
+    }
+}
+
+fn title_of(axis: &Axis) -> String {
+    axis.unit.as_ref().map_or_else(|| axis.name.clone(), |unit| format!("{} [{unit}]", axis.name))
+}
+
+/// Returns the x axis and the position of each point on it.
+fn x_axis(experiment: &Experiment, axis: &Axis) -> (Ruler, Vec<f64>) {
+    let at: Vec<f64> = experiment.xs.iter().map(|(at, _)| *at).collect();
+    let (lowest, highest) = at.iter().fold((f64::MAX, f64::MIN), |(low, high), at| (low.min(*at), high.max(*at)));
+    let log = axis.log && lowest > 0.0;
+    let place = |value: f64| if log { logarithm(value) } else { value };
+    let span = (place(highest) - place(lowest)).max(1e-9);
+    let mut ticks: Vec<(f64, String)> = experiment.xs.iter().map(|(at, label)| (place(*at), grouped(label))).collect();
+    ticks.sort_by(|one, other| one.0.total_cmp(&other.0));
+    // Leaves out labels that would touch the previous one. About 80 digits fit along the axis.
+    ticks.dedup_by(|next, kept| (next.0 - kept.0) * 160.0 < span * (next.1.len() + kept.1.len() + 3) as f64);
+    let (low, high) = (place(lowest) - 0.04 * span, place(highest) + 0.04 * span);
+    (Ruler { title: title_of(axis), low, high, ticks }, at.into_iter().map(place).collect())
+}
+
+fn grouped(label: &str) -> String {
+    label.parse().map_or_else(|_| label.to_owned(), crate::table::number)
+}
+
+/// Returns a logarithmic axis with a small margin on both sides.
+pub fn around(title: String, lowest: f64, highest: f64, show: impl Fn(f64) -> String) -> Ruler {
+    let ruler = logarithmic(title, lowest, highest, show);
+    let margin = 0.04 * (logarithm(highest) - logarithm(lowest)).max(0.1);
+    let (low, high) = (logarithm(lowest) - margin, logarithm(highest) + margin);
+    // The axis begins at a tick, so that the lowest values can be read.
+    let low = ruler.ticks.iter().map(|(place, _)| *place).rfind(|place| *place <= logarithm(lowest)).unwrap_or(low);
+    let ticks = ruler.ticks.into_iter().filter(|(place, _)| (low..=high).contains(place)).collect();
+    Ruler { low, high, ticks, ..ruler }
+}
+
+/// Returns the axis for the measured values, and a function from a value to its position. The axis is logarithmic if
+/// the experiment says so. The value 0 is then at its lower end.
+fn y_axis(experiment: &Experiment, numbers: &[Drawn], highest: f64) -> (Ruler, impl Fn(f64) -> f64) {
+    let log = experiment.file.log;
+    let found = numbers.iter().filter_map(|number| number.estimate);
+    let laws =
+        experiment.file.laws.iter().flat_map(|line| numbers.iter().filter_map(|at| law_at(experiment, line, at)));
+    let all = found.flat_map(|found| [found.value, found.interval.0]).chain(laws).filter(|value| *value > 0.0);
+    let lowest = all.fold(f64::MAX, f64::min);
+    let log = log && lowest < f64::MAX;
+    let ruler = match experiment.file.metric.unit() {
+        _ if !log => measured_axis(experiment, highest),
+        Unit::Share => around(experiment.file.measured_title(), lowest, highest, percent),
+        Unit::Time | Unit::Number => around(experiment.file.measured_title(), lowest, highest, short),
+    };
+    let low = ruler.low;
+    (ruler, move |value: f64| match (log, value > 0.0) {
+        (false, _) => value,
+        (true, true) => logarithm(value).max(low),
+        (true, false) => low,
+    })
+}
+
+/// Returns the colour and the mark of a series, by index.
+pub fn look_of(series: usize) -> (Colour, crate::chart::picture::Mark) {
+    (PALETTE[series % PALETTE.len()], MARKS[series % MARKS.len()])
+}
+
+fn lines(experiment: &Experiment, numbers: &[Drawn]) -> Picture {
+    let axis = experiment.file.x.as_ref().expect("a chart of lines has an x axis");
+    let (x, places) = x_axis(experiment, axis);
+    let step = experiment.file.chart == ChartKind::Step;
+    let (y, up) = y_axis(experiment, numbers, highest_of(experiment, numbers));
+    let shaped = |line: Vec<(f64, f64)>| if step { stairs(&line) } else { line };
+    let (width, height) = (x.high - x.low, y.high - y.low);
+    let [mut bands, mut layers, mut marks] = [const { Vec::new() }; 3];
+    let mut legend = Vec::new();
+    for (series, each) in experiment.file.series.iter().enumerate() {
+        let (colour, mark) = look_of(series);
+        let mine: Vec<&Drawn> = numbers.iter().filter(|number| number.series == series).collect();
+        let aside = shift(numbers, series, |value| up(value) / height);
+        for run in unbroken(&mine) {
+            let at = |number: &Drawn| places[number.x] + aside * width;
+            let ends = run.iter().map(|(number, found)| (at(number), up(found.interval.0), up(found.interval.1)));
+            if step || aside != 0.0 || run.len() == 1 {
+                bands.extend(ends.map(|(at, low, high)| Layer::Whisker(at, low, high, colour)));
+            } else {
+                bands.push(Layer::Band(ends.collect(), colour));
+            }
+            let line = run.iter().map(|(number, found)| (at(number), up(found.value)));
+            layers.push(Layer::Line(shaped(line.collect()), colour, Stroke::Solid));
+            let middle = run.iter().map(|(number, found)| (at(number), up(found.value)));
+            marks.push(Layer::Marks(middle.collect(), colour, mark));
+        }
+        legend.push(Entry { name: each.name.clone(), colour, sample: Look::Line(Stroke::Solid, Some(mark)) });
+    }
+    for (line, finding) in experiment.file.laws.iter().zip(judge(experiment, numbers)) {
+        for (series, law) in law_lines(experiment, line, numbers, &places) {
+            let (stroke, colour) = stroke_of(&experiment.file.laws, line, series);
+            let law: Curve = match line.law.cliff() {
+                Some(cliff) => {
+                    let at = if axis.log { logarithm(cliff) } else { cliff };
+                    [0.0, 0.6, 1.0].map(|share| (at, y.low + share * height)).into()
+                }
+                None => shaped(law.iter().map(|(x, value)| (*x, up(*value))).collect()),
+            };
+            if line.holds == Expectation::Refuted {
+                // The label is to the left of the middle, on the side that the line leaves free.
+                let (at, value) = law[law.len() / 2];
+                let above = if law[0].1 < value { 0.04 } else { -0.04 };
+                marks.push(Layer::Label((at - 0.05 * width, value + above * height), verdict(&finding), CLAIM));
+            }
+            layers.push(Layer::Line(law, colour, stroke));
+            add_to_legend(&mut legend, &finding, stroke, colour);
+        }
+    }
+    let panels = vec![Panel { y, layers: [bands, layers, marks].concat() }];
+    Picture { title: experiment.file.question.clone(), x, panels, legend, caption: Vec::new() }
+}
+
+fn verdict(finding: &Finding) -> String {
+    match (finding.expectation, finding.tested, finding.kept) {
+        (_, false, _) => "not tested".to_owned(),
+        (Expectation::Refuted, _, true) => "refuted".to_owned(),
+        (Expectation::Refuted, _, false) => "NOT REFUTED".to_owned(),
+        (Expectation::Within(share), _, true) => format!("agrees within {}", percent(share)),
+        (_, _, true) => "agrees".to_owned(),
+        (_, _, false) => "DOES NOT AGREE".to_owned(),
+    }
+}
+
+/// Laws with the same name and verdict, one for each series, share an entry in a neutral colour.
+fn add_to_legend(legend: &mut Vec<Entry>, finding: &Finding, stroke: Stroke, colour: Colour) {
+    let name = format!("{} ({})", finding.law, verdict(finding));
+    match legend.iter_mut().find(|entry| entry.name == name) {
+        Some(entry) if entry.colour != colour => entry.colour = LAW,
+        Some(_) => {}
+        None => legend.push(Entry { name, colour, sample: Look::Line(stroke, None) }),
+    }
+}
+
+/// Returns how far a series moves aside, as a share of the plot. Only series that would hide each other at several
+/// points move. `height` converts a value to such a share.
+fn shift(numbers: &[Drawn], series: usize, height: impl Fn(f64) -> f64) -> f64 {
+    let of = |series| {
+        let mine = numbers.iter().filter(move |number| number.series == series);
+        mine.filter_map(|number| Some((number.x, height(number.estimate?.value))))
+    };
+    let covers = |other: &usize| {
+        of(*other).filter(|(x, y)| of(series).any(|mine| mine.0 == *x && (mine.1 - y).abs() < 0.01)).count() >= 2
+    };
+    let last = numbers.last().map_or(0, |number| number.series);
+    let (before, after) = ((0..series).filter(covers).count(), (series + 1..=last).filter(covers).count());
+    (before as f64 - after as f64) * 0.006
+}
+
+/// Splits the numbers of a series at points without a measurement.
+fn unbroken<'a>(numbers: &[&'a Drawn]) -> Vec<Vec<(&'a Drawn, Estimate)>> {
+    let mut runs = vec![Vec::new()];
+    for number in numbers {
+        match number.estimate {
+            Some(found) => runs.last_mut().expect("there is a run").push((*number, found)),
+            None => runs.push(Vec::new()),
+        }
+    }
+    runs.retain(|run| !run.is_empty());
+    runs
+}
+
+/// Returns a line of steps. It is level around each point and changes halfway between two points.
+fn stairs(places: &[(f64, f64)]) -> Vec<(f64, f64)> {
+    let mut line = Vec::new();
+    for (place, (x, y)) in places.iter().enumerate() {
+        let before = place.checked_sub(1).map_or(*x, |before| (places[before].0 + x) / 2.0);
+        let after = places.get(place + 1).map_or(*x, |after| (after.0 + x) / 2.0);
+        line.extend([(before, *y), (after, *y)]);
+    }
+    line
+}
+
+/// Returns the highest end of an interval, or the highest prediction.
+fn highest_of(experiment: &Experiment, numbers: &[Drawn]) -> f64 {
+    let at = |number: &Drawn| {
+        let laws =
+            experiment.file.laws.iter().filter(|line| line.is_about(&experiment.file.series[number.series].name));
+        let measured = number.estimate.map_or(0.0, |found| found.interval.1);
+        laws.filter_map(|line| law_at(experiment, line, number)).fold(measured, f64::max)
+    };
+    numbers.iter().map(at).fold(0.0, f64::max)
+}
+
+/// Returns the style for a law. Laws are dashed, in the colour of their series. Claims that must be refuted are dotted
+/// and red, with wider gaps after the first.
+fn stroke_of(laws: &[LawLine], line: &LawLine, series: Option<usize>) -> (Stroke, Colour) {
+    if line.holds != Expectation::Refuted {
+        return (Stroke::Dashed, series.map_or(LAW, |series| look_of(series).0));
+    }
+    let first = laws.iter().find(|each| each.holds == Expectation::Refuted) == Some(line);
+    (if first { Stroke::Dotted } else { Stroke::Sparse }, CLAIM)
+}
+
+type Curve = Vec<(f64, f64)>;
+
+/// Returns the lines of a law, each with its series. Series with the same prediction share the line of the first one.
+fn law_lines(
+    experiment: &Experiment,
+    line: &LawLine,
+    numbers: &[Drawn],
+    places: &[f64],
+) -> Vec<(Option<usize>, Curve)> {
+    let mut found: Vec<(Option<usize>, Curve)> = Vec::new();
+    for (series, each) in experiment.file.series.iter().enumerate() {
+        if !line.is_about(&each.name) {
+            continue;
+        }
+        let mine = numbers.iter().filter(|number| number.series == series);
+        let law: Vec<(f64, f64)> =
+            mine.filter_map(|number| Some((places[number.x], law_at(experiment, line, number)?))).collect();
+        let is_new = !found.iter().any(|(_, other)| law.iter().all(|place| other.contains(place)));
+        if is_new && (!law.is_empty() || line.law.cliff().is_some()) {
+            let is_tested = line.holds != Expectation::Reference || line.series.len() == 1;
+            found.push((is_tested.then_some(series), law));
+        }
+    }
+    found
+}
+
+fn bars(experiment: &Experiment, numbers: &[Drawn]) -> Picture {
+    let axis = experiment.file.x.as_ref().expect("a chart of bars has an x axis");
+    let series = experiment.file.series.len();
+    let width = 0.8 / series as f64;
+    let ticks = experiment.xs.iter().enumerate().map(|(place, (_, label))| (place as f64, label.clone())).collect();
+    let x = Ruler { title: title_of(axis), low: -0.5, high: experiment.xs.len() as f64 - 0.5, ticks };
+    let (y, up) = y_axis(experiment, numbers, highest_of(experiment, numbers));
+    let mut layers = Vec::new();
+    for number in numbers {
+        let Some(found) = number.estimate else { continue };
+        let left = number.x as f64 - 0.4 + width * number.series as f64;
+        let (colour, _) = look_of(number.series);
+        layers.push(Layer::Field((left, y.low), (left + width * 0.92, up(found.value)), colour, 85));
+        layers.push(Layer::Whisker(left + width * 0.46, up(found.interval.0), up(found.interval.1), LAW));
+    }
+    let mut legend: Vec<Entry> = experiment.file.series.iter().enumerate().map(field_entry).collect();
+    for (line, finding) in experiment.file.laws.iter().zip(judge(experiment, numbers)) {
+        // In the colour of its bar, a law would be invisible.
+        let (stroke, colour) = stroke_of(&experiment.file.laws, line, None);
+        for number in numbers {
+            let mine = line.is_about(&experiment.file.series[number.series].name);
+            let Some(law) = law_at(experiment, line, number).filter(|_| mine).map(&up) else { continue };
+            let left = number.x as f64 - 0.4 + width * number.series as f64;
+            layers.push(Layer::Line(vec![(left, law), (left + width * 0.92, law)], colour, stroke));
+        }
+        add_to_legend(&mut legend, &finding, stroke, colour);
+    }
+    Picture {
+        title: experiment.file.question.clone(),
+        x,
+        panels: vec![Panel { y, layers }],
+        legend,
+        caption: Vec::new(),
+    }
+}
+
+fn field_entry((series, each): (usize, &splitbrain_experiment::Series)) -> Entry {
+    Entry { name: each.name.clone(), colour: look_of(series).0, sample: Look::Field(85) }
+}
+
+/// Draws a rectangle for each pair of x and y values, with its number. Higher values are darker.
+fn heat(experiment: &Experiment, numbers: &[Drawn]) -> Picture {
+    let along = experiment.file.x.as_ref().expect("a heat map has an x axis");
+    let up = experiment.file.y.as_ref().expect("a heat map has a y axis");
+    let ruler = |axis: &Axis, places: &[(f64, String)]| Ruler {
+        title: title_of(axis),
+        low: -0.5,
+        high: places.len() as f64 - 0.5,
+        ticks: places.iter().enumerate().map(|(place, (_, label))| (place as f64, label.clone())).collect(),
+    };
+    let highest = numbers.iter().filter_map(|number| number.estimate).map(|found| found.value).fold(0.0, f64::max);
+    let show = |value: f64| match experiment.file.metric.unit() {
+        Unit::Share => percent(value),
+        Unit::Time | Unit::Number => short(value),
+    };
+    let mut layers = Vec::new();
+    for number in numbers {
+        let Some(found) = number.estimate else { continue };
+        let (x, y) = (number.x as f64, number.y as f64);
+        let share = if highest > 0.0 { found.value / highest } else { 0.0 };
+        // Zero is white, to distinguish it from low values.
+        let opaque = if found.value > 0.0 { 12 + (share * 83.0) as u8 } else { 0 };
+        layers.push(Layer::Field((x - 0.48, y - 0.46), (x + 0.48, y + 0.46), PALETTE[0], opaque));
+        let ink = if opaque > 55 { PAPER } else { LAW };
+        layers.push(Layer::Label((x, y), show(found.value), ink));
+    }
+    let legend = vec![Entry { name: experiment.file.measured_title(), colour: PALETTE[0], sample: Look::Field(85) }];
+    let (x, y) = (ruler(along, &experiment.xs), ruler(up, &experiment.ys));
+    Picture {
+        title: experiment.file.question.clone(),
+        x,
+        panels: vec![Panel { y, layers }],
+        legend,
+        caption: Vec::new(),
+    }
+}

@@ -1,0 +1,86 @@
+//! Writes the numbers of a chart as CSV. The bytes are the same on every platform.
+
+use crate::chart::distribution::{runs, sorted};
+use crate::chart::timeline::{Events, Interval};
+use crate::measured::field;
+use splitbrain_core::node::Nanos;
+use splitbrain_experiment::Measured;
+use splitbrain_experiment::{Drawn, Experiment, law_at};
+
+/// Formats a number with up to nine decimal places. Further places are only rounding errors.
+fn number(value: f64) -> String {
+    let text = format!("{value:.9}");
+    text.trim_end_matches('0').trim_end_matches('.').to_owned()
+}
+
+/// Writes one line per measured number, then one per predicted value of each law.
+pub fn of_points(experiment: &Experiment, numbers: &[Drawn]) -> String {
+    let mut text = "kind,name,x,y,samples,value,low,high\n".to_owned();
+    let spot = |drawn: &Drawn| (&experiment.xs[drawn.x].1, &experiment.ys[drawn.y].1);
+    for drawn in numbers {
+        let (x, y) = spot(drawn);
+        let name = field(&experiment.file.series[drawn.series].name);
+        let rest = drawn.estimate.map_or_else(
+            || "0,,,".to_owned(),
+            |found| {
+                let (low, high) = found.interval;
+                // Leaves out an interval that is not reliable. A width of zero would look like certainty.
+                let [low, high] = [low, high].map(|end| if found.sure { number(end) } else { String::new() });
+                format!("{},{},{low},{high}", found.samples, number(found.value))
+            },
+        );
+        text.push_str(&format!("measured,{name},{},{},{rest}\n", field(x), field(y)));
+    }
+    for line in &experiment.file.laws {
+        if let Some(cliff) = line.law.cliff() {
+            text.push_str(&format!("law,{},{},,,,,\n", field(&line.name), number(cliff)));
+        }
+        let mut said = Vec::new();
+        for drawn in numbers {
+            if !line.is_about(&experiment.file.series[drawn.series].name) {
+                continue;
+            }
+            let Some(law) = law_at(experiment, line, drawn) else { continue };
+            let (x, y) = spot(drawn);
+            let row = format!("law,{},{},{},,{},,\n", field(&line.name), field(x), field(y), number(law));
+            // If a law predicts the same for several series, it is written only once.
+            if !said.contains(&row) {
+                text.push_str(&row);
+                said.push(row);
+            }
+        }
+    }
+    text
+}
+
+/// Writes one line per sample in ascending order, with the share of runs that do not exceed it.
+pub fn of_samples(experiment: &Experiment, measured: &Measured) -> String {
+    let mut text = "name,value,share\n".to_owned();
+    for (series, each) in experiment.file.series.iter().enumerate() {
+        let values = sorted(experiment, measured, series);
+        let runs = runs(experiment, measured, series);
+        for (place, value) in values.iter().enumerate() {
+            let share = (place + 1) as f64 / runs as f64;
+            text.push_str(&format!("{},{},{}\n", field(&each.name), number(*value), number(share)));
+        }
+    }
+    text
+}
+
+/// Writes one line per time interval, then one per fault, then one per election.
+pub fn of_timeline(intervals: &[Interval], events: &Events) -> String {
+    let mut text = "kind,from_ns,to_ns,done,median_ns,node\n".to_owned();
+    let mut from = Nanos::ZERO;
+    for interval in intervals {
+        let median = interval.median.map_or_else(String::new, |median| median.0.to_string());
+        text.push_str(&format!("interval,{},{},{},{median},\n", from.0, interval.end.0, interval.done));
+        from = interval.end;
+    }
+    for (from, to) in &events.faults {
+        text.push_str(&format!("fault,{},{},,,\n", from.0, to.0));
+    }
+    for (at, node) in &events.elected {
+        text.push_str(&format!("elected,{0},{0},,,{node}\n", at.0));
+    }
+    text
+}

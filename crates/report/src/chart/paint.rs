@@ -1,0 +1,223 @@
+//! Draws a picture as SVG and PNG, with the same calls for both.
+
+use crate::chart::canvas::{Canvas, Font, Painted, Pixel, Style, failed, width_of, wrapped};
+use crate::chart::picture::{Colour, Entry, FAINT, GRID, IN_THE_DARK, LAW, Layer, Look, PAPER, Panel, Picture, Ruler};
+use crate::junit::escaped;
+use plotters::coord::Shift;
+use plotters::coord::ranged1d::{KeyPointHint, NoDefaultFormatting, Ranged, ValueFormatter};
+use plotters::prelude::*;
+use plotters::style::text_anchor::HPos;
+
+const WIDTH: i32 = 960;
+const MARGIN: i32 = 20;
+/// The room for the sample of an entry in the legend, and between two entries.
+const SAMPLE: i32 = 46;
+const GAP: i32 = 24;
+const TITLE: Font = (27, FontStyle::Bold);
+const AXIS: Font = (20, FontStyle::Normal);
+const LABEL: Font = (18, FontStyle::Normal);
+const CAPTION: Font = (16, FontStyle::Normal);
+/// The heights of a line in the title, the legend and the caption.
+const LINES: [i32; 3] = [34, 25, 19];
+
+/// An axis for plotters, with the positions and labels of our own ticks.
+struct Scale {
+    ruler: Ruler,
+    names: bool,
+}
+
+impl Ranged for Scale {
+    type FormatOption = NoDefaultFormatting;
+    type ValueType = f64;
+
+    fn map(&self, value: &f64, (from, to): (i32, i32)) -> i32 {
+        let share = ((value - self.ruler.low) / (self.ruler.high - self.ruler.low)).clamp(0.0, 1.0);
+        from + (f64::from(to - from) * share).round() as i32
+    }
+
+    fn key_points<Hint: KeyPointHint>(&self, _: Hint) -> Vec<f64> {
+        self.ruler.ticks.iter().map(|(place, _)| *place).collect()
+    }
+
+    fn range(&self) -> std::ops::Range<f64> {
+        self.ruler.low..self.ruler.high
+    }
+}
+
+impl ValueFormatter<f64> for Scale {
+    fn format_ext(&self, value: &f64) -> String {
+        let tick = self.ruler.ticks.iter().find(|(place, _)| self.names && place == value);
+        tick.map_or_else(String::new, |(_, text)| text.clone())
+    }
+}
+
+/// The texts of a picture, broken into lines. The picture grows with them, so they never squeeze the plots.
+struct Layout<'p> {
+    title: Vec<String>,
+    legend: Vec<Vec<&'p Entry>>,
+    caption: Vec<(String, Colour)>,
+    /// The upper and lower ends of the plots, and the lower end of the picture.
+    top: i32,
+    bottom: i32,
+    height: i32,
+}
+
+fn width_in_legend(entry: &&Entry) -> i32 {
+    SAMPLE + width_of(&entry.name, LABEL) + GAP
+}
+
+impl<'p> Layout<'p> {
+    fn of(picture: &'p Picture) -> Self {
+        const LINES_MAX: usize = 40;
+        let room = WIDTH - 2 * MARGIN;
+        let lines = |text: &str, font| wrapped(text, font, room).into_iter().take(LINES_MAX);
+        let title: Vec<String> = lines(&picture.title, TITLE).collect();
+        let mut legend: Vec<Vec<&Entry>> = Vec::new();
+        for entry in &picture.legend {
+            match legend.last_mut().filter(|row| row.iter().chain([&entry]).map(width_in_legend).sum::<i32>() <= room) {
+                Some(row) => row.push(entry),
+                None => legend.push(vec![entry]),
+            }
+        }
+        let caption = picture.caption.iter().flat_map(|(text, ink)| lines(text, CAPTION).map(|line| (line, *ink)));
+        let caption: Vec<_> = caption.collect();
+        let top = MARGIN + title.len() as i32 * LINES[0] + legend.len() as i32 * LINES[1];
+        let bottom = top + 300 + 160 * picture.panels.len() as i32;
+        let height = bottom + caption.len() as i32 * LINES[2] + MARGIN + 8;
+        Layout { title, legend, caption, top, bottom, height }
+    }
+}
+
+/// Draws a picture as SVG, with a title and a description for screen readers.
+///
+/// # Errors
+/// If plotters cannot draw it.
+pub fn svg(picture: &Picture, style: Style) -> Painted<String> {
+    let (layout, mut text) = (Layout::of(picture), String::new());
+    let root = SVGBackend::with_string(&mut text, (WIDTH as u32, layout.height as u32)).into_drawing_area();
+    paint(&Canvas { root, style: Style { scale: 1, ..style } }, picture, &layout)?;
+    let description: Vec<&str> = picture.caption.iter().map(|(text, _)| text.as_str()).collect();
+    let (title, description) = (escaped(&picture.title), escaped(&description.join(" · ")));
+    let mut head = format!(" role=\"img\">\n<title>{title}</title>\n<desc>{description}</desc>\n<style>\n");
+    head += "text { font-family: 'DejaVu Sans', Verdana, sans-serif }\n@media (prefers-color-scheme: dark) {\n";
+    for (light, dark) in IN_THE_DARK {
+        let [light, dark] = [light, dark].map(|(red, green, blue)| format!("#{red:02X}{green:02X}{blue:02X}"));
+        head += &format!("[fill='{light}'] {{ fill: {dark} }} [stroke='{light}'] {{ stroke: {dark} }}\n");
+    }
+    Ok(text.replacen('>', &format!("{head}}}\n</style>"), 1))
+}
+
+/// Draws a picture as PNG.
+///
+/// # Errors
+/// If plotters cannot draw it or the PNG cannot be encoded.
+pub fn png(picture: &Picture, style: Style) -> Painted<Vec<u8>> {
+    let layout = Layout::of(picture);
+    let [width, height] = [WIDTH, layout.height].map(|length| length as u32 * u32::from(style.scale));
+    let mut pixels = vec![0; width as usize * height as usize * 3];
+    let root = BitMapBackend::with_buffer(&mut pixels, (width, height)).into_drawing_area();
+    paint(&Canvas { root, style }, picture, &layout)?;
+    let mut bytes = Vec::new();
+    let mut encoder = png::Encoder::new(&mut bytes, width, height);
+    encoder.set_color(png::ColorType::Rgb);
+    encoder.set_depth(png::BitDepth::Eight);
+    encoder.set_compression(png::Compression::Default);
+    encoder.set_filter(png::FilterType::NoFilter);
+    let mut writer = encoder.write_header().map_err(failed)?;
+    writer.write_image_data(&pixels).map_err(failed)?;
+    writer.finish().map_err(failed)?;
+    Ok(bytes)
+}
+
+fn paint<B: DrawingBackend>(canvas: &Canvas<B>, picture: &Picture, layout: &Layout<'_>) -> Painted<()> {
+    let at = |right, down| canvas.moved((0, 0), right, down);
+    canvas.root.fill(&canvas.ink(PAPER)).map_err(failed)?;
+    let mut down = MARGIN + 6;
+    for line in &layout.title {
+        canvas.text(line, at(WIDTH / 2, down), TITLE, LAW, HPos::Center)?;
+        down += LINES[0];
+    }
+    for row in &layout.legend {
+        let mut right = (WIDTH + GAP - row.iter().map(width_in_legend).sum::<i32>()) / 2;
+        for entry in row {
+            in_legend(canvas, entry, at(right, down))?;
+            right += width_in_legend(entry);
+        }
+        down += LINES[1];
+    }
+    for (row, (line, ink)) in (0..).zip(&layout.caption) {
+        canvas.text(line, at(MARGIN, layout.bottom + MARGIN + row * LINES[2]), CAPTION, *ink, HPos::Left)?;
+    }
+    let [top, bottom, left, right] = [layout.top, layout.height - layout.bottom, 8, 40].map(|gap| canvas.scaled(gap));
+    let (plots, count) = (canvas.root.margin(top, bottom, left, right), picture.panels.len());
+    for (place, (area, shown)) in plots.split_evenly((count, 1)).iter().zip(&picture.panels).enumerate() {
+        panel(canvas, area, &picture.x, shown, place + 1 == count)?;
+    }
+    canvas.root.present().map_err(failed)
+}
+
+fn in_legend<B: DrawingBackend>(canvas: &Canvas<B>, entry: &Entry, start: Pixel) -> Painted<()> {
+    let at = |right, down| canvas.moved(start, right, down);
+    canvas.text(&entry.name, at(SAMPLE, 0), LABEL, LAW, HPos::Left)?;
+    match entry.sample {
+        Look::Field(opaque) => canvas.field([at(6, -8), at(34, 8)], entry.colour, opaque),
+        Look::Line(stroke, mark) => {
+            canvas.line(vec![start, at(39, 0)], entry.colour, stroke)?;
+            mark.map_or(Ok(()), |mark| canvas.mark(at(19, 0), entry.colour, mark))
+        }
+    }
+}
+
+/// Draws one panel. Only the last one has labels on the x axis.
+fn panel<B: DrawingBackend>(
+    canvas: &Canvas<B>,
+    area: &DrawingArea<B, Shift>,
+    x: &Ruler,
+    panel: &Panel,
+    last: bool,
+) -> Painted<()> {
+    // Values at the ends of the axis stay clear of the frame.
+    let room = 0.03 * (panel.y.high - panel.y.low);
+    let y = Ruler { low: panel.y.low - room, high: panel.y.high + room, ..panel.y.clone() };
+    let mut chart = ChartBuilder::on(area)
+        .margin_top(canvas.scaled(6))
+        .x_label_area_size(canvas.scaled(if last { 58 } else { 8 }))
+        .y_label_area_size(canvas.scaled(96))
+        .build_cartesian_2d(Scale { ruler: x.clone(), names: last }, Scale { ruler: y, names: true })
+        .map_err(failed)?;
+    chart
+        .configure_mesh()
+        .light_line_style(TRANSPARENT)
+        .bold_line_style(canvas.ink(GRID))
+        .axis_style(canvas.pen(FAINT, 1))
+        .set_all_tick_mark_size(canvas.scaled(5))
+        .x_labels(x.ticks.len())
+        .y_labels(panel.y.ticks.len())
+        .label_style(canvas.font(LABEL, LAW))
+        .axis_desc_style(canvas.font(AXIS, LAW))
+        .x_desc(if last { x.title.as_str() } else { "" })
+        .y_desc(panel.y.title.as_str())
+        .draw()
+        .map_err(failed)?;
+    panel.layers.iter().try_for_each(|each| layer(canvas, &|place| chart.backend_coord(place), each))
+}
+
+fn layer<B: DrawingBackend>(canvas: &Canvas<B>, at: &dyn Fn(&(f64, f64)) -> Pixel, layer: &Layer) -> Painted<()> {
+    match layer {
+        Layer::Band(places, ink) => {
+            let lower = places.iter().map(|(x, low, _)| at(&(*x, *low)));
+            let upper = places.iter().rev().map(|(x, _, high)| at(&(*x, *high)));
+            canvas.area(lower.chain(upper).collect(), *ink, 12)
+        }
+        Layer::Line(places, ink, stroke) => canvas.line(places.iter().map(at).collect(), *ink, *stroke),
+        Layer::Marks(places, ink, mark) => places.iter().try_for_each(|place| canvas.mark(at(place), *ink, *mark)),
+        Layer::Field(one, other, ink, opaque) => canvas.field([at(one), at(other)], *ink, *opaque),
+        Layer::Whisker(x, low, high, ink) => {
+            let ends = [at(&(*x, *low)), at(&(*x, *high))];
+            let bars = ends.map(|end| [canvas.moved(end, -4, 0), canvas.moved(end, 4, 0)]);
+            let thin = |line| canvas.root.draw(&PathElement::new(line, canvas.pen(*ink, 1))).map_err(failed);
+            bars.into_iter().chain([ends]).filter(|[from, to]| from != to).try_for_each(thin)
+        }
+        Layer::Label(place, text, ink) => canvas.text(text, at(place), LABEL, *ink, HPos::Center),
+    }
+}

@@ -1,0 +1,128 @@
+//! Failure files: a failing run with everything that is needed to repeat it, and to notice that it has changed.
+
+use crate::json::ENGINE;
+use crate::trace::{begins_step, entry};
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+use splitbrain_core::node::Digest;
+use splitbrain_engine::observe::trace::Recording;
+use splitbrain_scenario::Seed;
+use splitbrain_search::shrink::Reason;
+use std::hash::Hasher;
+
+/// The content of a failure file.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct FailureFile {
+    /// The name and version of the program that found the failure.
+    pub engine: String,
+    /// The id of the scenario.
+    pub id: String,
+    /// The check that failed, or `stalled`.
+    pub check: String,
+    /// What was observed.
+    pub evidence: String,
+    /// The seed of the run.
+    pub seed: Seed,
+    /// The number of steps until the failure.
+    pub steps: u64,
+    /// The digest of the run.
+    pub digest: String,
+    /// Fingerprints of the trace up to some steps. They show where a later run differs.
+    pub milestones: Vec<(u64, String)>,
+    /// The version with which the run no longer failed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub fixed: Option<String>,
+    /// The scenario, with every default filled in.
+    pub scenario: Value,
+}
+
+/// The maximum number of milestones is twice this number.
+const MILESTONES: u64 = 64;
+
+impl FailureFile {
+    /// Describes the failure of a recorded run.
+    pub fn new(
+        scenario: Value,
+        (id, seed, digest): (&str, u64, &str),
+        (reason, evidence): (&Reason, &str),
+        recording: &Recording,
+    ) -> Self {
+        let steps = recording.lines.last().map_or(0, |line| line.step);
+        FailureFile {
+            engine: ENGINE.to_owned(),
+            id: id.to_owned(),
+            check: reason.check.clone(),
+            evidence: evidence.to_owned(),
+            seed: Seed(seed),
+            steps,
+            digest: digest.to_owned(),
+            milestones: milestones(recording, interval(steps)),
+            fixed: None,
+            scenario,
+        }
+    }
+
+    /// Returns the name of the file: the scenario, the check and the seed.
+    pub fn name(&self) -> String {
+        format!("{}-{}-{}.json", self.id.replace('/', "-"), self.check, self.seed.0)
+    }
+
+    /// Returns the steps between which another run of the same scenario differs for the first time. Returns `None` if
+    /// all milestones agree.
+    pub fn differs(&self, recording: &Recording) -> Option<(u64, u64)> {
+        let now = milestones(recording, interval(self.steps));
+        let place =
+            (0..self.milestones.len().max(now.len())).find(|place| self.milestones.get(*place) != now.get(*place))?;
+        let step = |place: usize| self.milestones.get(place).or(now.get(place)).map_or(0, |(step, _)| *step);
+        Some((if place == 0 { 1 } else { step(place - 1) + 1 }, step(place)))
+    }
+}
+
+/// Returns the distance between two milestones, a power of 2.
+fn interval(steps: u64) -> u64 {
+    (steps / MILESTONES).max(1).next_power_of_two()
+}
+
+/// Returns a fingerprint of the trace up to every `interval`-th step, and up to its end.
+fn milestones(recording: &Recording, interval: u64) -> Vec<(u64, String)> {
+    let (mut digest, mut milestones, mut latest) = (Digest::default(), Vec::new(), 0);
+    for line in &recording.lines {
+        if line.step > latest && begins_step(&line.what) {
+            if latest > 0 && (line.step - 1) / interval > (latest - 1) / interval {
+                milestones.push((latest, format!("{:016x}", digest.finish())));
+            }
+            latest = line.step;
+        }
+        digest.write_u64(line.time.0);
+        digest.write(entry(line).as_bytes());
+    }
+    milestones.push((latest, format!("{:016x}", digest.finish())));
+    milestones
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use splitbrain_core::node::Nanos;
+    use splitbrain_engine::observe::trace::TraceEvent;
+
+    fn recording(times: impl Iterator<Item = u64>) -> Recording {
+        let mut recording = Recording::default();
+        times.zip(1..).for_each(|(time, step)| recording.add(Nanos(time), step, None, TraceEvent::Started));
+        recording
+    }
+
+    #[test]
+    fn milestones_enclose_the_first_difference() {
+        let whole = recording(0..1000);
+        let reason = Reason { check: "x".to_owned(), ..Reason::default() };
+        let file = FailureFile::new(Value::Null, ("x", 0, ""), (&reason, ""), &whole);
+        assert!((32..=129).contains(&file.milestones.len()), "{}", file.milestones.len());
+        assert_eq!(file.differs(&whole), None);
+        let other = recording((0..1000).map(|time| time + u64::from(time > 500)));
+        let (from, to) = file.differs(&other).unwrap();
+        assert!(from <= 502 && 502 <= to && to - from < 20, "{from} to {to}");
+        assert!(file.differs(&recording(0..900)).is_some_and(|(from, _)| (850..=901).contains(&from)));
+    }
+}

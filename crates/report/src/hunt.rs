@@ -1,0 +1,100 @@
+//! Reports a hunt as text.
+
+use crate::run::{command as run_command, command_on, drawn};
+use crate::table::{columns, count, number};
+use splitbrain_core::spec::escape::joined;
+use splitbrain_registry::Entry;
+use splitbrain_scenario::{Scenario, SeedRange, VerdictKind};
+use splitbrain_search::hunt::{Candidate, Found, Hunt};
+use splitbrain_search::shrink::Reason;
+
+/// Returns the command that repeats a hunt.
+pub fn command(scenario: &Scenario, seeds: SeedRange, all: bool, guided: bool) -> String {
+    // A hunt always draws variants, so it needs no option for that.
+    let mut fixed = scenario.clone();
+    fixed.drawn = None;
+    let options = [(" --all", all), (" --guide", guided)].map(|(option, given)| if given { option } else { "" });
+    command_on("hunt", &fixed, &format!(" --seeds {seeds}{}", options.concat()))
+}
+
+/// Returns the verdict on a hunt. If the scenario expects a violation, finding one is a success.
+pub fn verdict(scenario: &Scenario, hunt: &Hunt) -> VerdictKind {
+    let expect = &scenario.file.expect;
+    let expected = |found: &Found| match (&expect.violates, &expect.stalls) {
+        (Some(name), _) => *name == found.reason.check,
+        (None, Some(_)) => found.reason.is_stall(),
+        (None, None) => false,
+    };
+    match hunt.found.iter().find(|found| !expected(found)) {
+        Some(found) if found.reason.is_stall() => VerdictKind::Stalled,
+        Some(found) if found.reason == Reason::nondeterminism() => VerdictKind::Nondeterministic,
+        Some(_) => VerdictKind::Violated,
+        None if hunt.found.is_empty() && (expect.violates.is_some() || expect.stalls.is_some()) => VerdictKind::Unmet,
+        None if hunt.tallies.iter().any(|tally| tally.undecided > 0) => VerdictKind::Undecided,
+        None if hunt.bugs.iter().any(|(_, seeds)| *seeds == 0) => VerdictKind::Vacuous,
+        None if hunt.found.is_empty() && hunt.sometimes.missed().next().is_some() => VerdictKind::Vacuous,
+        None => VerdictKind::Pass,
+    }
+}
+
+/// Formats the report: what was found and how, and what each plan has shown.
+pub fn text(entry: &Entry, scenario: &Scenario, candidates: &[Candidate], hunt: &Hunt, all: bool) -> String {
+    let mut lines = vec![
+        format!("{}: {}", scenario.id, scenario.file.about),
+        String::new(),
+        format!("verdict    {}", verdict(scenario, hunt)),
+        format!("protocol   {} ({}), a different variant for each seed", entry.name, entry.family.name),
+        format!("seeds      {} ran, with {}", number(hunt.count), count(candidates.len() as u64, "plan")),
+    ];
+    for (place, (bug, seeds)) in hunt.bugs.iter().enumerate() {
+        let name = if place == 0 { "bugs" } else { "" };
+        lines.push(format!("{name:<10} {bug} took effect in {}", count(*seeds, "seed")));
+    }
+    if hunt.found.is_empty() {
+        lines.extend(hunt.sometimes.missed().map(|reason| format!("missing    {reason}")));
+    }
+    for found in &hunt.found {
+        lines.push(String::new());
+        lines.extend(failure(candidates, found));
+    }
+    // After the first failure, most plans have hardly been tried.
+    if all || hunt.found.is_empty() {
+        lines.push(String::new());
+        lines.extend(plans(candidates, hunt));
+    }
+    joined(lines)
+}
+
+fn failure(candidates: &[Candidate], found: &Found) -> Vec<String> {
+    let check = &found.reason.check;
+    let what = if found.reason.is_stall() { check.clone() } else { format!("violated {check}") };
+    let seeds: u64 = found.by_plan.iter().sum();
+    let by_plan = found.by_plan.iter().zip(candidates).filter(|(seeds, _)| **seeds > 0);
+    let plans: Vec<String> = match seeds {
+        1 => by_plan.map(|(_, candidate)| candidate.plan.clone()).collect(),
+        _ => by_plan.map(|(seeds, candidate)| format!("{} ({seeds})", candidate.plan)).collect(),
+    };
+    let scenario = found.drawn.scenario();
+    let why = if found.reason.is_stall() { "" } else { " --why" };
+    vec![
+        format!("{what}: {}", count(seeds, "seed")),
+        format!("  seen     {}", found.evidence),
+        format!("  after    {}, with the plan {}", count(found.after, "seed"), plans.join(", ")),
+        format!("  drawn    {}", drawn(scenario).unwrap_or_default()),
+        format!("  repeat   {}", run_command("run", scenario, found.seed)),
+        format!("  trace    {}{why}", run_command("trace", scenario, found.seed)),
+    ]
+}
+
+/// Lists the plans, with the one that reached the most new situations first.
+fn plans(candidates: &[Candidate], hunt: &Hunt) -> Vec<String> {
+    let mut order: Vec<usize> = (0..candidates.len()).collect();
+    order.sort_by_key(|place| std::cmp::Reverse((hunt.tallies[*place].failed, hunt.tallies[*place].new)));
+    let head = ["plan", "seeds", "new situations", "failed", "undecided"].map(str::to_owned).to_vec();
+    let row = |place: usize| {
+        let tally = &hunt.tallies[place];
+        let numbers = [tally.seeds, tally.new, tally.failed, tally.undecided].map(number);
+        [candidates[place].plan.clone()].into_iter().chain(numbers).collect()
+    };
+    columns(&[head].into_iter().chain(order.into_iter().map(row)).collect::<Vec<_>>())
+}

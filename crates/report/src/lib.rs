@@ -1,0 +1,31 @@
+//! Reports on runs for people and programs. Reports only format what traces and summaries contain.
+
+pub mod bugs;
+pub mod cause;
+pub mod causes;
+pub mod chart;
+pub mod charted;
+pub mod check;
+pub mod claims;
+pub mod compare;
+pub mod consistency;
+pub mod crash_points;
+mod earlier;
+pub mod explored;
+pub mod export;
+pub mod failure;
+pub mod hunt;
+pub mod json;
+pub mod junit;
+pub mod measured;
+pub mod page;
+pub mod problems;
+pub mod run;
+pub mod scenario;
+pub mod selection;
+pub mod shrunk;
+pub mod sweep;
+pub mod table;
+pub mod trace;
+pub mod transactions;
+pub mod twice;

@@ -1,0 +1,79 @@
+//! Formats the measurements of single runs as CSV and JSON lines.
+
+use serde_json::{Value, json};
+use splitbrain_core::spec::escape;
+use splitbrain_search::measured::Measured;
+
+/// The columns of each run, after the scenario and its varied settings. Times are in nanoseconds.
+const COLUMNS: [&str; 12] = [
+    "seed",
+    "verdict",
+    "cause",
+    "steps",
+    "begun",
+    "done",
+    "median_latency_ns",
+    "latency_99_ns",
+    "unavailable_ns",
+    "recovery_ns",
+    "messages",
+    "leader_changes",
+];
+
+fn cells(run: &Measured) -> [Value; COLUMNS.len()] {
+    [
+        json!(run.seed),
+        json!(run.verdict),
+        json!(run.cause),
+        json!(run.steps),
+        json!(run.begun),
+        json!(run.done),
+        json!(run.median_latency),
+        json!(run.latency_99),
+        json!(run.unavailable),
+        json!(run.recovery),
+        json!(run.messages),
+        json!(run.leader_changes),
+    ]
+}
+
+/// Returns the names of the columns as CSV. `set` contains the overrides that vary, as `path=value`.
+pub fn csv_head(set: &[String]) -> String {
+    let paths = set.iter().map(|change| change.split('=').next().unwrap_or_default());
+    row(["scenario"].into_iter().chain(paths).chain(COLUMNS))
+}
+
+/// Formats a run as CSV. A missing value is an empty field.
+pub fn csv_row(scenario: &str, set: &[String], run: &Measured) -> String {
+    let values = set.iter().map(|change| change.split_once('=').map_or("", |(_, value)| value).to_owned());
+    let text = |cell: Value| match cell {
+        Value::Null => String::new(),
+        Value::String(text) => text,
+        other => other.to_string(),
+    };
+    row([scenario.to_owned()].into_iter().chain(values).chain(cells(run).map(text)))
+}
+
+/// Formats a run as a line of JSON.
+pub fn json_line(scenario: &str, set: &[String], run: &Measured) -> String {
+    let mut line = json!({ "scenario": scenario });
+    let varied = set.iter().filter_map(|change| change.split_once('=')).map(|(path, value)| {
+        (path.to_owned(), serde_json::from_str(value).unwrap_or_else(|_| Value::String(value.to_owned())))
+    });
+    line["varied"] = Value::Object(varied.collect());
+    for (name, value) in COLUMNS.into_iter().zip(cells(run)) {
+        line[name] = value;
+    }
+    format!("{line}\n")
+}
+
+fn row(cells: impl IntoIterator<Item = impl AsRef<str>>) -> String {
+    let cells: Vec<String> = cells.into_iter().map(|cell| field(cell.as_ref())).collect();
+    format!("{}\n", cells.join(","))
+}
+
+/// Formats a text as a CSV field on one line. Adds quotes if the text contains a comma or quotes.
+pub fn field(text: &str) -> String {
+    let text = escape::line(text);
+    if text.contains([',', '"']) { format!("\"{}\"", text.replace('"', "\"\"")) } else { text.into_owned() }
+}

@@ -1,0 +1,376 @@
+//! Reports a single run as text.
+
+use crate::earlier;
+use crate::table::{columns, count, number};
+use crate::trace::seconds;
+use crate::twice;
+use splitbrain_core::node::{BugCount, Nanos};
+use splitbrain_core::spec::escape::{self, joined};
+use splitbrain_core::spec::pattern::times;
+use splitbrain_engine::observe::summary::{Ending, FaultCount, Summary};
+use splitbrain_registry::Entry;
+use splitbrain_scenario::{Finished, Scenario, SeedRange, Twice, VerdictKind};
+use std::borrow::Cow;
+use std::ffi::OsStr;
+use std::fmt::Write;
+use std::path::PathBuf;
+
+/// Returns a command for the same scenario and seed: `splitbrain run FILE --seed 7 --set k=v`.
+pub fn command(verb: &str, scenario: &Scenario, seed: u64) -> String {
+    command_with(verb, scenario, seed, "")
+}
+
+/// Returns the same command with further options, such as ` --twice`.
+pub fn command_with(verb: &str, scenario: &Scenario, seed: u64, more: &str) -> String {
+    let seed = if scenario.file.schedule.is_none() { format!(" --seed {seed}") } else { String::new() };
+    command_on(verb, scenario, &(seed + more))
+}
+
+/// Returns the command that repeats a run. It includes `--twice` if the seed ran twice.
+pub fn repeat(scenario: &Scenario, seed: u64, finished: &Finished) -> String {
+    command_with("run", scenario, seed, if finished.twice.is_some() { " --twice" } else { "" })
+}
+
+/// Returns a command for a scenario, with `options` before the overrides.
+pub fn command_on(verb: &str, scenario: &Scenario, options: &str) -> String {
+    let mut text = format!("{} {verb} {}{options}", program(), quoted_path(&scenario.origin));
+    if scenario.drawn.is_some() {
+        text.push_str(" --swarm");
+    }
+    let mut overrides = &scenario.overrides[..];
+    if let [faults, plan, others @ ..] = overrides
+        && faults == "faults=[]"
+        && let Some(plan) = plan.strip_prefix("plan=")
+    {
+        let _ = write!(text, " --only-plan {}", quoted(plan));
+        overrides = others;
+    }
+    for change in overrides {
+        let _ = write!(text, " --set {}", quoted(change));
+    }
+    text
+}
+
+/// Returns the name of this program. A user's crate offers the same commands under its own name.
+pub fn program() -> String {
+    let path = std::env::args_os().next().map(PathBuf::from).unwrap_or_default();
+    path.file_stem().and_then(OsStr::to_str).map_or_else(|| "splitbrain".to_owned(), quoted)
+}
+
+/// Quotes a path as an argument. A path that starts with a dash must not look like an option.
+pub fn quoted_path(path: &str) -> String {
+    let is_option = path.starts_with('-') && path != "-";
+    quoted(&if is_option { format!("./{path}") } else { path.to_owned() })
+}
+
+/// Quotes a word for the shell. Characters that would be escaped when printed are written as `$'…'`, which the shell
+/// converts back.
+pub fn quoted(word: &str) -> String {
+    let plain = |c: char| c.is_alphanumeric() || "-_./=:,+@%".contains(c);
+    if !word.is_empty() && word.chars().all(plain) {
+        return word.to_owned();
+    }
+    if matches!(escape::line(word), Cow::Borrowed(_)) {
+        return format!("'{}'", word.replace('\'', r"'\''"));
+    }
+    let byte = |byte: u8| match byte {
+        b'\'' | b'\\' => format!("\\{}", char::from(byte)),
+        b' '..=b'~' => char::from(byte).to_string(),
+        _ => format!("\\x{byte:02x}"),
+    };
+    format!("$'{}'", word.bytes().map(byte).collect::<String>())
+}
+
+/// Formats the report on a run: the verdict first, then the length, faults, clients, checks and digest.
+///
+/// If the command tried several seeds, `seeds` contains their range and the last one that ran. `verbose` also shows the
+/// counters that are 0.
+pub fn text(
+    entry: &Entry,
+    scenario: &Scenario,
+    seed: u64,
+    finished: &Finished,
+    seeds: Option<(SeedRange, u64)>,
+    verbose: bool,
+) -> String {
+    let summary = &finished.summary;
+    let mut lines = vec![format!("{}: {}", scenario.id, scenario.file.about), String::new()];
+    lines.extend(verdict(finished));
+    match &finished.twice {
+        None | Some(Twice::Interrupted) => {}
+        Some(Twice::Same) => lines.push("twice      the seed was run twice, and both runs are the same".to_owned()),
+        Some(Twice::Differs(difference)) => section(&mut lines, "twice", twice::lines(difference)),
+    }
+    if finished.verdict.kind != VerdictKind::Pass {
+        let why = if finished.verdict.kind == VerdictKind::Violated { " --why" } else { "" };
+        lines.push(format!("trace      {}{why}", command("trace", scenario, seed)));
+        lines.push(format!("view       {}", command("view", scenario, seed)));
+    }
+    // A bug may not show in every seed, so suggest to try more of them.
+    if matches!(finished.verdict.unmet, Some("violates" | "stalls")) && scenario.file.schedule.is_none() {
+        lines.push(format!("try        {}", command_on("sweep", scenario, " --seeds 0..1000")));
+    }
+    lines.push(String::new());
+    lines.extend(head(entry, scenario, summary));
+    lines.extend(drawn(scenario).map(|drawn| format!("drawn      {drawn}")));
+    if let Some((seeds, latest)) = seeds {
+        let (run, of_all, first) = (latest - seeds.first + 1, seeds.count(), seeds.first);
+        lines.push(format!("seeds      {run} of {of_all} ran, starting with {first}; this is seed {seed}"));
+    }
+    section(&mut lines, "faults", faults(summary));
+    section(&mut lines, "bugs", bugs(summary));
+    section(&mut lines, "clients", clients(summary));
+    section(&mut lines, "leaders", leaders(summary));
+    section(&mut lines, "in doubt", doubts(summary));
+    section(&mut lines, "reached", reached(scenario, summary, verbose));
+    section(&mut lines, "checked", checked(summary, verbose));
+    let counted = summary.counted.iter().map(|(name, count)| format!("{name}: {}", number(*count)));
+    section(&mut lines, "counted", counted.collect());
+    if let Some((model, Some(evidence))) = &summary.stronger {
+        let steps = evidence.split("; ").map(|step| format!("  {step}"));
+        section(
+            &mut lines,
+            "stronger",
+            [format!("{model} is violated, as expected:")].into_iter().chain(steps).collect(),
+        );
+    }
+    if !summary.not_guaranteed.is_empty() {
+        let left_out = summary.not_guaranteed.join(", ");
+        section(&mut lines, "unchecked", vec![format!("{left_out}: not guaranteed with this `config`")]);
+    }
+    lines.push(format!("digest     {}", summary.digest));
+    lines.push(format!("repeat     {}", repeat(scenario, seed, finished)));
+    joined(lines)
+}
+
+/// Describes the variant of a scenario that was drawn for a seed, if it was.
+pub(crate) fn drawn(scenario: &Scenario) -> Option<String> {
+    let (file, features) = (&scenario.file, scenario.drawn.as_ref()?);
+    let features = if features.is_empty() { "no optional feature".to_owned() } else { features.join(", ") };
+    let clients = count(u64::from(file.workload.clients), "client");
+    Some(format!("{features}; {clients}, {}", count(u64::from(file.workload.keys), "key")))
+}
+
+fn section(lines: &mut Vec<String>, name: &str, content: Vec<String>) {
+    for (place, line) in content.into_iter().enumerate() {
+        let name = if place == 0 { name } else { "" };
+        lines.push(format!("{name:<10} {line}"));
+    }
+}
+
+fn head(entry: &Entry, scenario: &Scenario, summary: &Summary) -> Vec<String> {
+    let file = &scenario.file;
+    let nodes = count(u64::from(file.nodes), "node");
+    let mut lines = vec![format!("protocol   {} ({}), {nodes}", entry.name, entry.family.name)];
+    let traffic = &summary.traffic;
+    let fate = [
+        (traffic.lost, "lost"),
+        (traffic.cut, "cut off"),
+        (traffic.corrupted, "corrupted"),
+        (traffic.overflowed, "dropped from full queues"),
+        (traffic.duplicated, "duplicated"),
+        (traffic.straggled, "held back"),
+        (traffic.replayed, "replayed"),
+        (traffic.at_down_node, "to a node that was down"),
+    ];
+    let fate: Vec<String> =
+        fate.iter().filter(|(n, _)| *n > 0).map(|(n, what)| format!("{} {what}", number(*n))).collect();
+    let fate = if fate.is_empty() { String::new() } else { format!(" ({})", fate.join(", ")) };
+    let with = if file.faults.is_empty() { "" } else { " with faults" };
+    let calm = file.run.after_faults.unwrap_or_default();
+    let with = if calm > Nanos::ZERO { format!("{with} and {} without", calm.rounded()) } else { with.to_owned() };
+    let length = match (&file.schedule, summary.settled, &summary.ending) {
+        (Some(lines), ..) => format!("a schedule of {}", count(lines.len() as u64, "line")),
+        (None, Some((took, _)), _) => format!("{}{with}, then settled within {}", file.run.length, took.rounded()),
+        (None, None, Ending::Stalled(_)) => {
+            let waited = summary.time.saturating_sub(file.run.length + calm).rounded();
+            format!("{}{with}, then not settled after {waited}", file.run.length)
+        }
+        (None, None, _) => format!("stopped after {}", summary.time.rounded()),
+    };
+    let steps = count(summary.steps, "step");
+    lines.push(format!("ran        {length}: {steps}, {}{fate}", count(traffic.sent, "message")));
+    if summary.skipped > 0 {
+        lines.push(format!("           {} of the schedule skipped", count(summary.skipped, "impossible line")));
+    }
+    let lost = summary.records_lost;
+    if lost.unsynced > 0 {
+        let torn = if lost.torn > 0 { format!(", {} of them torn", number(lost.torn)) } else { String::new() };
+        let unsynced = count(lost.unsynced, "record");
+        lines.push(format!("           {unsynced} lost in crashes before they were synced{torn}"));
+    }
+    if lost.claimed > 0 {
+        let claimed = count(lost.claimed, "record");
+        lines.push(format!("           {claimed} lost in crashes although the disk had reported them as synced"));
+    }
+    if !summary.outside.is_empty() {
+        lines.push(format!("           not healed at the end: {}", summary.outside.join(", ")));
+    }
+    lines
+}
+
+fn faults(summary: &Summary) -> Vec<String> {
+    let row = |fault: &FaultCount| {
+        let mut row = fault_row(fault);
+        if fault.absent > 0 {
+            row.push("not in this seed".to_owned());
+        }
+        row
+    };
+    columns(&summary.faults.iter().map(row).collect::<Vec<_>>())
+}
+
+/// Formats each planted bug with the number of times that it took effect.
+fn bugs(summary: &Summary) -> Vec<String> {
+    let row = |bug: &BugCount| vec![bug.bug.clone(), format!("took effect {}", times(bug.acted))];
+    columns(&summary.bugs.iter().map(row).collect::<Vec<_>>())
+}
+
+/// Formats a declared fault with its counters, for one run or for many.
+pub(crate) fn fault_row(fault: &FaultCount) -> Vec<String> {
+    let mut row = vec![
+        fault.fault.clone(),
+        format!("{} scheduled", number(fault.scheduled)),
+        format!("{} applied", number(fault.applied)),
+        format!("{} effective", number(fault.effective)),
+    ];
+    if fault.deferred > 0 {
+        row.push(format!("{} deferred: no leader", number(fault.deferred)));
+    }
+    if fault.withheld > 0 {
+        row.push(format!("{} skipped: limit of damaged disks reached", number(fault.withheld)));
+    }
+    row
+}
+
+fn clients(summary: &Summary) -> Vec<String> {
+    let clients = &summary.clients;
+    if clients.begun == 0 {
+        return vec![];
+    }
+    let ends = [(clients.done, "done"), (clients.refused, "refused"), (clients.unknown, "with an unknown result")];
+    let ends = ends.iter().filter(|(times, _)| *times > 0);
+    let ends: Vec<String> = ends.map(|(times, what)| format!("{} {what}", number(*times))).collect();
+    let ends = match &ends[..] {
+        [] => ", none done".to_owned(),
+        _ if clients.done == clients.begun => ", all done".to_owned(),
+        ends => format!(": {}", ends.join(", ")),
+    };
+    let retries =
+        if clients.retries == 1 { "1 retry".to_owned() } else { format!("{} retries", number(clients.retries)) };
+    let redirects = count(clients.redirects, "redirect");
+    let mut lines = vec![format!("{}{ends}; {retries}, {redirects}", count(clients.begun, "operation"))];
+    if clients.dropped > 0 {
+        lines.push(format!("{} dropped, because all clients were busy", count(clients.dropped, "arrival")));
+    }
+    let at = |percent| clients.percentile(percent).map_or_else(|| "-".to_owned(), Nanos::rounded);
+    if clients.done > 0 && summary.settled.is_some() {
+        let (p50, p90, p99, max) = (at(50), at(90), at(99), at(100));
+        lines.push(format!("latency p50 {p50}, p90 {p90}, p99 {p99}, max {max}"));
+    }
+    let (gap, since) = clients.longest_gap;
+    if gap > Nanos::ZERO {
+        lines.push(format!("longest time without progress {}, {}", gap.rounded(), starting(since)));
+    }
+    if let Some((wait, bound)) = summary.longest_wait_when_stable {
+        let (wait, bound) = (wait.rounded(), bound.rounded());
+        lines.push(format!("longest wait without active faults {wait}; the limit is {bound}"));
+    }
+    lines
+}
+
+fn leaders(summary: &Summary) -> Vec<String> {
+    let (Some((long, from)), Some(bumps)) = (summary.leaderless, summary.term_bumps) else { return vec![] };
+    let bumps = match bumps {
+        0 => String::new(),
+        bumps => format!("; the term rose {} after the first election", count(bumps, "time")),
+    };
+    let (long, from) = (long.rounded(), starting(from));
+    vec![format!("longest time without a leader {long}, {from}{bumps}")]
+}
+
+/// Says when a period started.
+fn starting(from: Nanos) -> String {
+    if from == Nanos::ZERO { "from the start".to_owned() } else { format!("starting at {}", from.rounded()) }
+}
+
+fn doubts(summary: &Summary) -> Vec<String> {
+    let Some(doubts) = &summary.doubts else { return vec![] };
+    let time = |time: Option<Nanos>| time.map_or_else(|| "-".to_owned(), Nanos::rounded);
+    let (min, median, max) = (time(doubts.shortest()), time(doubts.median()), time(doubts.longest()));
+    let times = count(doubts.times.len() as u64, "time");
+    let lasting =
+        if doubts.lasting > 0 { format!("; {} still at the end", number(doubts.lasting)) } else { String::new() };
+    vec![format!("{times}: min {min}, median {median}, max {max}{lasting}")]
+}
+
+fn reached(scenario: &Scenario, summary: &Summary, verbose: bool) -> Vec<String> {
+    let shown = summary.reached.iter().filter(|(_, times)| verbose || *times > 0);
+    let facts: Vec<String> = shown.map(|(name, times)| format!("{name} {}", number(*times))).collect();
+    let expect = &scenario.file.expect;
+    let least = std::iter::repeat_n("at least", expect.reaches.len());
+    let limits = least.chain(std::iter::repeat_n("at most", expect.at_most.len()));
+    let wanted = expect.watched().into_iter().zip(&summary.watched).zip(limits).map(|((pattern, seen), limit)| {
+        format!("{} {} (expected {limit} {})", pattern.one(), number(*seen), number(pattern.times))
+    });
+    wrapped(&facts).into_iter().chain(wrapped(&wanted.collect::<Vec<_>>())).collect()
+}
+
+fn checked(summary: &Summary, verbose: bool) -> Vec<String> {
+    if !verbose {
+        let all = summary.checked.len() as u64;
+        let idle = summary.checked.iter().filter(|(_, times)| *times == 0).count() as u64;
+        let rest = if idle > 0 { format!("; {} had nothing to check", number(idle)) } else { String::new() };
+        return vec![format!("{} (`--verbose` lists them){rest}", count(all, "check"))];
+    }
+    let checks: Vec<String> =
+        summary.checked.iter().map(|(name, times)| format!("{name} {}", number(*times))).collect();
+    wrapped(&checks)
+}
+
+/// Joins items into lines of a readable length.
+fn wrapped(items: &[String]) -> Vec<String> {
+    const WIDTH: usize = 100;
+    let mut lines: Vec<String> = Vec::new();
+    for item in items {
+        match lines.last_mut() {
+            Some(line) if line.len() + 2 + item.len() <= WIDTH => {
+                line.push_str(", ");
+                line.push_str(item);
+            }
+            Some(_) | None => lines.push(item.clone()),
+        }
+    }
+    lines
+}
+
+fn verdict(finished: &Finished) -> Vec<String> {
+    let Finished { verdict, summary, .. } = finished;
+    let violated = match &summary.ending {
+        Ending::Violated(violation) => format!("{} was violated", violation.invariant),
+        Ending::Completed | Ending::Stalled(_) | Ending::Undecided(_) | Ending::Unplayable(_) => String::new(),
+    };
+    // A run with a violation does not begin with the word `pass`, even if the scenario expects the violation.
+    let expected = verdict.reasons.first().filter(|reason| reason.contains(AS_EXPECTED));
+    let mut lines = match expected {
+        Some(reason) if verdict.kind == VerdictKind::Pass => {
+            vec![format!("verdict    as expected: {}", reason.replacen(AS_EXPECTED, "", 1))]
+        }
+        Some(_) | None => vec![format!("verdict    {}", verdict.kind)],
+    };
+    // The next line contains the violation too, together with the evidence.
+    let rest = verdict.reasons.iter().skip(usize::from(lines[0].contains("as expected")));
+    lines.extend(rest.filter(|reason| **reason != violated).map(|reason| format!("           {reason}")));
+    if let Ending::Violated(violation) = &summary.ending {
+        lines.push(format!("           {}: {}", violation.invariant, violation.evidence));
+        let at = violation.node.map_or(String::new(), |node| format!(", at {node}"));
+        let time = seconds(violation.time);
+        lines.push(format!("           in step {}, at {time}s{at}", number(violation.step)));
+        let earlier = finished.recording.as_ref().map(|recording| earlier::steps(recording, violation));
+        lines.extend(earlier.into_iter().flatten().map(|step| format!("           {step}")));
+    }
+    lines
+}
+
+/// Part of the sentences about results that a scenario expects.
+const AS_EXPECTED: &str = ", as expected";

@@ -1,0 +1,85 @@
+//! Reports the result of `shrink`.
+
+use crate::table::{count, number};
+use crate::trace;
+use splitbrain_engine::observe::trace::{Recording, TraceEvent};
+use splitbrain_scenario::ScenarioFile;
+use splitbrain_search::shrink::Part;
+
+/// Describes the size of a run: `5 nodes, 3 faults, 2 clients, 100 operations, 2,527 steps`.
+pub fn size(file: &ScenarioFile, steps: u64) -> String {
+    let nodes = count(u64::from(file.nodes), "node");
+    let faults = count(file.faults.len() as u64, "fault");
+    let (clients, operations) = (u64::from(file.workload.clients), file.workload.operations);
+    let parts = match file.schedule {
+        Some(_) => vec![nodes],
+        None => vec![nodes, faults, count(clients, "client"), format!("up to {}", count(operations, "operation"))],
+    };
+    format!("{}, {}", parts.join(", "), count(steps, "step"))
+}
+
+/// Says for each part of a scenario how many seeds still fail without it.
+pub fn parts(parts: &[Part]) -> Vec<String> {
+    let line = |(place, part): (usize, &Part)| {
+        let label = if place == 0 { "parts" } else { "" };
+        let tried = count(part.tried, "seed");
+        let rest = match part.failed {
+            0 => format!("none of {tried} fails in this way"),
+            failed => format!("{} of {tried} still fail in this way", number(failed)),
+        };
+        format!("{label:11}{}: without it, {rest}", part.name)
+    };
+    parts.iter().enumerate().map(line).collect()
+}
+
+/// Formats a short run as a story: each step, and below it the new state of the node and the facts that it reports.
+pub fn story(recording: &Recording, nodes: u32) -> Vec<String> {
+    let (mut lines, mut effects, mut started, mut step) = (Vec::new(), Vec::new(), 0, 0);
+    let mut repeated = (String::new(), 0);
+    for line in &recording.lines {
+        match &line.what {
+            // All nodes start before the first step.
+            TraceEvent::Started if started < nodes => started += 1,
+            TraceEvent::Fact { fact } if step > 0 => effects.push(fact.clone()),
+            TraceEvent::Logged { text } if step > 0 => {
+                lines.extend(below(&mut effects));
+                lines.push(format!("{:10}{text}", ""));
+            }
+            TraceEvent::Changed { after, .. } if step > 0 => effects.push(after.clone()),
+            what if trace::begins_step(what) => {
+                lines.extend(below(&mut effects));
+                // These two are consequences of the step before them.
+                let is_effect =
+                    matches!(what, TraceEvent::Violated { .. } | TraceEvent::Crashed { inside_step: true, .. });
+                step += u64::from(!is_effect);
+                let number = if is_effect { String::new() } else { number(step) };
+                let text = trace::entry(line);
+                if !fold(&mut lines, &mut repeated, &text) {
+                    lines.push(format!("{number:>4}  {text}"));
+                    repeated = (text, 1);
+                }
+            }
+            _ => {}
+        }
+    }
+    lines.extend(below(&mut effects));
+    lines
+}
+
+/// Counts a step that is the same as the one on the last line: `n3 tick timer fires (15 times)`. Returns false if it is
+/// different. `repeated` contains the text of that step, and how often it has happened.
+fn fold(lines: &mut [String], repeated: &mut (String, u64), text: &str) -> bool {
+    let (before, times) = repeated;
+    let Some(last) = lines.last_mut().filter(|last| *before == text && last.contains(text)) else { return false };
+    *times += 1;
+    let start = last.find(text).unwrap_or(0) + text.len();
+    last.truncate(start);
+    last.push_str(&format!(" ({times} times)"));
+    true
+}
+
+fn below(effects: &mut Vec<String>) -> Option<String> {
+    let line = (!effects.is_empty()).then(|| format!("{:10}{}", "", effects.join("; ")));
+    effects.clear();
+    line
+}

@@ -1,0 +1,173 @@
+//! The `expect` section of a scenario.
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use splitbrain_core::node::Nanos;
+use splitbrain_core::spec::pattern::Pattern;
+use splitbrain_engine::observe::liveness::LIVENESS;
+
+/// The expected result of a run.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, default, rename_all = "kebab-case")]
+pub struct Expect {
+    /// The checks that count: names, or `all`.
+    pub holds: Vec<String>,
+    /// Checks that do not count.
+    pub except: Vec<String>,
+    /// The name of the check that must fail first, or of a limit in this section that the run must break.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub violates: Option<String>,
+    /// The run must stall for a reason that contains this text.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub stalls: Option<String>,
+    /// No operation may start and complete while the named fault is active.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub blocks: Option<Blocks>,
+    /// Facts that must occur. Without them the run is vacuous, that is, it proves nothing.
+    pub reaches: Vec<Pattern>,
+    /// Facts with the highest number of times that each may occur: `Elected x3`. `x0` means never.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub at_most: Vec<Pattern>,
+    /// The longest time without a leader during the fault phase.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub leader_within: Option<Nanos>,
+    /// The longest time during the fault phase in which clients wait and no operation completes.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub unavailable_at_most: Option<Nanos>,
+    /// The longest time that a node may be in doubt, up to the end of the run.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub in_doubt_at_most: Option<Nanos>,
+    /// At least one node must be in doubt for this long. Use it where theory predicts that a protocol blocks.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub in_doubt_at_least: Option<Nanos>,
+    /// How often the highest term may rise after the first election, during the fault phase.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub term_bumps_at_most: Option<u64>,
+    /// The longest time that the recovery may take. It must be shorter than the protocol's own limit.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub settles_within: Option<Nanos>,
+    /// The lowest number of operations that must complete.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub done_at_least: Option<u64>,
+}
+
+/// Expects that no operation completes while a fault is active.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct Blocks {
+    /// The name of the fault.
+    #[serde(rename = "while")]
+    pub fault: String,
+}
+
+impl Default for Expect {
+    fn default() -> Self {
+        Expect {
+            holds: vec!["all".to_owned()],
+            except: Vec::new(),
+            violates: None,
+            stalls: None,
+            blocks: None,
+            reaches: Vec::new(),
+            at_most: Vec::new(),
+            leader_within: None,
+            unavailable_at_most: None,
+            in_doubt_at_most: None,
+            in_doubt_at_least: None,
+            term_bumps_at_most: None,
+            settles_within: None,
+            done_at_least: None,
+        }
+    }
+}
+
+/// The checks that count only if a scenario names them, because some correct runs of scenarios with unusual settings
+/// exceed their limits.
+pub(crate) const ONLY_IF_NAMED: [&str; 2] = ["in-due-time", "leader-kept"];
+
+impl Expect {
+    /// The names of the expectations that a run can fail without violating an invariant.
+    pub const BREAKABLE: &'static [&'static str] = &[
+        "stalls",
+        "blocks",
+        "at-most",
+        "leader-within",
+        "unavailable-at-most",
+        "in-doubt-at-most",
+        "in-doubt-at-least",
+        "term-bumps-at-most",
+        "settles-within",
+        "done-at-least",
+    ];
+
+    /// Whether `holds` or `violates` names this check.
+    pub fn names(&self, check: &str) -> bool {
+        self.holds.iter().any(|held| held == check) || self.violates.as_deref() == Some(check)
+    }
+
+    /// Returns those of the `invariants` that do not count.
+    pub fn left_out(&self, invariants: &[&str]) -> Vec<String> {
+        let counts = |name: &str| self.holds.iter().any(|held| held == "all" || held == name);
+        let excepted = |name: &str| self.except.iter().any(|excepted| excepted == name);
+        let left_out = invariants.iter().filter(|name| !counts(name) || excepted(name));
+        left_out.map(|name| (*name).to_owned()).collect()
+    }
+
+    /// Returns the facts that a run must count: first those of `reaches`, then those of `at-most`.
+    pub fn watched(&self) -> Vec<Pattern> {
+        self.reaches.iter().chain(&self.at_most).cloned().collect()
+    }
+
+    /// Returns the names of the limits in this section. `violates` may name one of them, because a bug that only makes
+    /// a protocol slow violates no invariant.
+    pub fn bounds(&self) -> Vec<&'static str> {
+        let given = [
+            ("at-most", !self.at_most.is_empty()),
+            ("leader-within", self.leader_within.is_some()),
+            ("unavailable-at-most", self.unavailable_at_most.is_some()),
+            ("in-doubt-at-most", self.in_doubt_at_most.is_some()),
+            ("in-doubt-at-least", self.in_doubt_at_least.is_some()),
+            ("term-bumps-at-most", self.term_bumps_at_most.is_some()),
+            ("settles-within", self.settles_within.is_some()),
+            ("done-at-least", self.done_at_least.is_some()),
+        ];
+        given.iter().filter(|(_, given)| *given).map(|(key, _)| *key).collect()
+    }
+
+    /// Returns the expectations that apply to every variant of a scenario. Limits and facts that must occur were chosen
+    /// for the scenario itself. With `all`, really all checks count.
+    pub fn of_variants(&self) -> Expect {
+        let Expect { mut holds, except, violates, stalls, .. } = self.clone();
+        if holds.iter().any(|name| name == "all") {
+            holds.extend(ONLY_IF_NAMED.map(str::to_owned).into_iter().filter(|name| !self.holds.contains(name)));
+        }
+        Expect { holds, except, violates, stalls, ..Expect::default() }
+    }
+
+    /// Removes the expectations about time, and those about facts that must occur.
+    pub(crate) fn forget_time(&mut self) {
+        let about_time = self.about_time();
+        let Expect { holds, except, violates, at_most, .. } = std::mem::take(self);
+        let is_about_time = |name: &String| {
+            about_time.contains(&name.as_str()) || LIVENESS.iter().any(|invariant| invariant.name == name)
+        };
+        let violates = violates.filter(|name| !is_about_time(name));
+        *self = Expect { holds, except, violates, at_most, ..Expect::default() };
+    }
+
+    /// Returns the keys of the expectations about time. They make no sense with a schedule, in which no time passes.
+    pub fn about_time(&self) -> Vec<&'static str> {
+        let given = [
+            ("stalls", self.stalls.is_some()),
+            ("blocks", self.blocks.is_some()),
+            ("leader-within", self.leader_within.is_some()),
+            ("unavailable-at-most", self.unavailable_at_most.is_some()),
+            ("in-doubt-at-most", self.in_doubt_at_most.is_some()),
+            ("in-doubt-at-least", self.in_doubt_at_least.is_some()),
+            ("term-bumps-at-most", self.term_bumps_at_most.is_some()),
+            ("settles-within", self.settles_within.is_some()),
+            ("done-at-least", self.done_at_least.is_some()),
+        ];
+        given.iter().filter(|(_, given)| *given).map(|(key, _)| *key).collect()
+    }
+}

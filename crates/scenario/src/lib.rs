@@ -1,0 +1,41 @@
+//! Scenario files, their errors and their expectations. The types come from the engine, so that files, library
+//! users and command-line flags share one configuration.
+
+mod builder;
+mod error;
+mod expect;
+mod file;
+mod history;
+mod liveness;
+mod load;
+mod names;
+mod network;
+mod plan;
+mod quantiles;
+mod replay;
+mod runnable;
+pub mod schema;
+mod simulation;
+mod twice;
+mod vacuous;
+mod verdict;
+
+pub use builder::ScenarioBuilder;
+pub use error::{Problem, ProblemKind, ScenarioError};
+pub use expect::{Blocks, Expect};
+pub use file::{RunConfig, ScenarioFile, Seed, SeedRange};
+#[doc(hidden)]
+pub use load::bytes_of;
+pub use load::{Scenario, Strict, apply_override, apply_value, id_of};
+#[doc(hidden)]
+pub use names::check_catchers;
+pub use plan::{Plan, plans};
+pub use replay::{Replay, Replayed};
+pub use runnable::{Finished, Runnable, Seeded};
+pub use simulation::{Run, Simulation};
+pub use twice::{Difference, Parting, Twice};
+#[doc(hidden)]
+pub use vacuous::true_at_start;
+#[doc(hidden)]
+pub use verdict::broken_bounds;
+pub use verdict::{Verdict, VerdictKind};

@@ -1,0 +1,134 @@
+//! Time limits for a cluster while no fault is active. They depend on the protocol and on the losses of the network.
+
+use crate::{Expect, ScenarioFile};
+use splitbrain_core::node::{Delays, Nanos, Protocol};
+use splitbrain_core::spec::family::FamilySpec;
+use splitbrain_engine::network::model::{LinkModel, NetworkModel};
+use splitbrain_engine::observe::liveness::LivenessBounds;
+use splitbrain_engine::observe::summary::{Ending, Summary};
+
+/// One percent, as a multiple of 2^-32.
+const PERCENT: u64 = (1 << 32) / 100;
+
+/// How many messages the network loses even without faults.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Loss {
+    /// No message.
+    None,
+    /// Up to 2 %. Occasionally an attempt fails, or a live leader is presumed dead.
+    Little,
+    /// Up to 10 %. Many attempts fail.
+    Some,
+    /// More than 10 %, or delays that no time limit can allow for.
+    Much,
+}
+
+/// Explains why the timeouts may be too short for any progress. Names the first timeout that can expire before the
+/// messages and syncs that it waits for.
+pub(crate) fn too_short<N: Protocol<Family: FamilySpec>>(
+    config: &N::Config,
+    file: &ScenarioFile,
+    delays: &Delays,
+) -> Option<String> {
+    let says = |key: &str, time: Nanos, takes: Nanos| {
+        let takes = takes.rounded();
+        format!("`{key}` may be too short: it is {time}, but the messages and syncs within it can take {takes}")
+    };
+    let deadlines = N::deadlines(config, file.nodes);
+    if let Some(deadline) = deadlines.iter().find(|deadline| deadline.takes(delays) >= deadline.time) {
+        return Some(says(&format!("config.{}", deadline.key), deadline.time, deadline.takes(delays)));
+    }
+    // A client's request and its reply are messages too.
+    let takes = deadlines.iter().map(|deadline| deadline.takes(delays)).max()? + delays.message_max * 2;
+    let deadline = file.workload.deadline;
+    (takes >= deadline).then(|| says("workload.deadline", deadline, takes))
+}
+
+/// Returns the time limits of the protocol on this network. Returns `None` if the protocol has none, or if the network
+/// loses too much.
+pub(crate) fn liveness_bounds<N: Protocol<Family: FamilySpec>>(
+    config: &N::Config,
+    nodes: u32,
+    delays: &Delays,
+    network: &NetworkModel,
+) -> Option<LivenessBounds> {
+    let recovery = N::recovery_bound(config, nodes, delays);
+    let steady = N::steady_bound(config, nodes, delays)?;
+    let exchange = delays.message_max * 2 + delays.sync_max * 2;
+    let lossless = LivenessBounds {
+        recovery,
+        steady,
+        attempt: delays.retry_max,
+        average: N::average_bound(config, nodes, delays),
+        heard: N::heard_bound(config, nodes, delays),
+        // The next election begins earlier.
+        unnoticed: N::base_timeout(config) * 4,
+        due: N::due_bound(config, delays).unwrap_or(FOREVER),
+        exchange,
+        batch: N::batch(config),
+    };
+    let lossy = LivenessBounds { average: None, heard: None, due: FOREVER, ..lossless };
+    match loss(network) {
+        Loss::None => Some(lossless),
+        // At least one of twenty attempts succeeds, even if each needs a dozen messages. The limit also allows for new
+        // elections.
+        Loss::Little => {
+            let steady = steady * 2 + recovery + delays.retry_max * 20;
+            Some(LivenessBounds { recovery: recovery * 2, steady, ..lossy })
+        }
+        Loss::Some => {
+            let steady = (steady + recovery) * 4 + delays.retry_max * 40;
+            Some(LivenessBounds { recovery: recovery * 4, steady, ..lossy })
+        }
+        Loss::Much => None,
+    }
+}
+
+/// Returns how long clients continue to work after the faults of a plan: long enough to detect a cluster that exceeds
+/// its time limits. If that takes more than forty base timeouts of the protocol, returns only four of them.
+pub(crate) fn time_after_plan<N: Protocol<Family: FamilySpec>>(
+    config: &N::Config,
+    nodes: u32,
+    delays: &Delays,
+) -> Nanos {
+    let pace = N::base_timeout(config);
+    // In a family with leaders, the cluster has usually recovered after one or two elections.
+    let recovery = if N::Family::HAS_LEADERS { pace * 4 } else { N::recovery_bound(config, nodes, delays) };
+    let steady = N::steady_bound(config, nodes, delays).unwrap_or_default();
+    let needed = recovery + steady + delays.retry_max * 2 + pace * 2;
+    if needed <= pace * 40 { needed } else { pace * 4 }
+}
+
+const FOREVER: Nanos = Nanos(u64::MAX);
+
+fn loss(network: &NetworkModel) -> Loss {
+    let all = network.models.iter().chain([&network.clients]);
+    all.map(of_link).max().unwrap_or(Loss::None)
+}
+
+fn of_link(model: &LinkModel) -> Loss {
+    if model.straggle.is_some() || model.bandwidth.is_some() {
+        return Loss::Much;
+    }
+    match model.loss.parts() + model.corruption.parts() {
+        0 if model.replay.is_none() => Loss::None,
+        lost if lost <= PERCENT * 2 => Loss::Little,
+        lost if lost <= PERCENT * 10 => Loss::Some,
+        _ => Loss::Much,
+    }
+}
+
+/// Reports a cluster that was too slow, if the run is otherwise correct. If the scenario expects a stall or another
+/// violation, a bug may be active, or too few nodes may be left to serve clients. Slowness proves nothing then.
+pub(crate) fn judge_liveness(summary: &mut Summary, expect: &Expect, except: &[String]) {
+    let counts = |name: &str| !except.iter().any(|left_out| left_out == name);
+    summary.checked.retain(|(name, _)| counts(name));
+    if expect.stalls.is_some() || summary.ending != Ending::Completed {
+        return;
+    }
+    // A cluster that exceeds one limit usually exceeds others too, so look for the expected one.
+    let expected = |name: &str| expect.violates.as_ref().is_none_or(|violates| violates == name);
+    if let Some(late) = summary.late.iter().find(|late| counts(late.invariant) && expected(late.invariant)) {
+        summary.ending = Ending::Violated(late.clone());
+    }
+}

@@ -1,0 +1,366 @@
+//! Loads scenarios: parses the text, applies overrides, and makes the checks that need no protocol.
+
+mod check;
+mod overrides;
+mod place;
+mod strict;
+mod understand;
+
+use crate::error::line_and_column;
+use crate::{Expect, Problem, ProblemKind, ScenarioError, ScenarioFile};
+use check::check;
+pub use overrides::{apply_override, apply_value};
+use place::{DuplicateKey, Tree};
+use serde::Deserialize;
+use serde_json::Value;
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs::File;
+use std::io::Read;
+use std::path::{Path, PathBuf};
+use std::sync::{Mutex, PoisonError};
+pub use strict::Strict;
+pub(crate) use understand::section;
+use understand::{Parsed, lies_in, take_away, understand};
+
+/// A scenario as loaded, with its overrides applied.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Scenario {
+    /// The path of the file under `scenarios/`, or just its name. Both without `.json`.
+    pub id: String,
+    /// The path as the user gave it, for commands that repeat a run.
+    pub origin: String,
+    /// The overrides, each as `path=value`.
+    pub overrides: Vec<String>,
+    /// The parsed content.
+    pub file: ScenarioFile,
+    /// The optional parts of the protocol that a swarm has drawn. `None` if the scenario was not drawn.
+    pub drawn: Option<Vec<&'static str>>,
+    /// The original text, to find the positions of errors.
+    pub text: String,
+    /// The errors found so far.
+    problems: Vec<Problem>,
+    /// The keys of the parts that could not be parsed.
+    broken: BTreeSet<String>,
+}
+
+/// The maximum length of a scenario file, in bytes. The schedule of a long run needs this much.
+const FILE_MAX: u64 = 1 << 28;
+impl Scenario {
+    /// Returns the same scenario without faults. It expects only that the same checks hold.
+    pub fn without_faults(&self) -> Self {
+        let mut scenario = self.clone();
+        scenario.file.faults = Vec::new();
+        scenario.file.plan = None;
+        let Expect { holds, except, .. } = std::mem::take(&mut scenario.file.expect);
+        scenario.file.expect = Expect { holds, except, ..Expect::default() };
+        scenario
+    }
+
+    /// Reads a scenario file and applies `overrides`.
+    ///
+    /// # Errors
+    /// If the file cannot be read or contains an error.
+    pub fn read(path: &Path, overrides: &[String]) -> Result<Self, ScenarioError> {
+        Self::read_so_far(path, overrides)?.whole()
+    }
+
+    /// Parses a scenario and applies `overrides`. Errors show `origin` as the name of the file.
+    ///
+    /// # Errors
+    /// If the text contains an error.
+    pub fn parse(text: &str, origin: &str, overrides: &[String]) -> Result<Self, ScenarioError> {
+        Self::parse_so_far(text, origin, overrides)?.whole()
+    }
+
+    /// Reads a scenario file as far as possible. Errors in single parts are kept. They are reported later, together
+    /// with those that are found when the protocol is known.
+    ///
+    /// # Errors
+    /// If the file cannot be read or is not valid JSON. With overrides, also if the file itself contains an error.
+    pub fn read_so_far(path: &Path, overrides: &[String]) -> Result<Self, ScenarioError> {
+        let origin = path.display().to_string();
+        let text = text_of(path, &origin)?;
+        Self::parse_so_far(&text, &origin, overrides)
+    }
+
+    #[doc(hidden)]
+    pub fn parse_so_far(text: &str, origin: &str, overrides: &[String]) -> Result<Self, ScenarioError> {
+        let error = |problems| ScenarioError { origin: origin.to_owned(), problems, text: Some(text.to_owned()) };
+        let (tree, mut understood) = parse_text(text).map_err(|problem| error(vec![problem]))?;
+        if !overrides.is_empty() {
+            // The original file must be valid too, so that its errors keep their positions.
+            if !understood.problems.is_empty() {
+                return Err(error(placed(understood.problems, &tree)));
+            }
+            understood = overridden(text, overrides).map_err(|problem| error(vec![problem]))?;
+        }
+        let Parsed { file, mut problems, mut broken } = understood;
+        let found: Vec<Problem> = check(&file).into_iter().filter(|problem| counts(problem, &broken)).collect();
+        broken.extend(found.iter().map(|problem| problem.key.clone()).filter(|key| key == "nodes"));
+        problems.extend(found);
+        let id = id_of(Path::new(origin));
+        let (origin, overrides, text) = (origin.to_owned(), overrides.to_vec(), text.to_owned());
+        Ok(Scenario { id, origin, overrides, file, drawn: None, text, problems, broken })
+    }
+
+    /// Returns a variant of the scenario with the same name and overrides.
+    ///
+    /// # Errors
+    /// If the variant is invalid.
+    #[doc(hidden)]
+    pub fn with_file(&self, file: ScenarioFile) -> Result<Self, ScenarioError> {
+        let problems = check(&file);
+        Scenario { file, problems, broken: BTreeSet::new(), ..self.clone() }.whole()
+    }
+
+    fn whole(self) -> Result<Self, ScenarioError> {
+        if self.problems.is_empty() { Ok(self) } else { Err(self.error(Vec::new())) }
+    }
+
+    /// Returns whether no error has been found so far.
+    pub(crate) fn is_whole(&self) -> bool {
+        self.problems.is_empty()
+    }
+
+    /// Returns whether the number of nodes is known. Most checks against a protocol depend on it.
+    pub(crate) fn has_nodes(&self) -> bool {
+        !self.broken.contains("nodes")
+    }
+
+    /// Returns the line and the column of a key, both starting at 1. Returns `None` if there are overrides, because one
+    /// of them may have set the key.
+    pub(crate) fn place_of(&self, key: &str) -> Option<(usize, usize)> {
+        let (tree, _) = self.overrides.is_empty().then(|| Tree::of(&self.text)).flatten()?;
+        tree.has(key).then(|| line_and_column(&self.text, tree.find(key, false).start))
+    }
+
+    /// Combines the errors found so far with `more`. With overrides, errors have no position, because an override may
+    /// be the cause.
+    #[doc(hidden)]
+    pub fn error(&self, more: Vec<Problem>) -> ScenarioError {
+        let more = more.into_iter().filter(|problem| counts(problem, &self.broken));
+        let mut problems: Vec<Problem> = self.problems.iter().cloned().chain(more).collect();
+        if self.overrides.is_empty()
+            && let Some((tree, _)) = Tree::of(&self.text)
+        {
+            problems = placed(problems, &tree);
+        }
+        problems.sort_by_key(|problem| problem.at.as_ref().map(|at| at.start));
+        problems.dedup();
+        ScenarioError { origin: self.origin.clone(), problems, text: Some(self.text.clone()) }
+    }
+}
+
+/// Returns whether a problem is independent of the parts that could not be parsed. Others are only follow-on errors.
+fn counts(problem: &Problem, broken: &BTreeSet<String>) -> bool {
+    let key = problem.key.as_str();
+    if broken.iter().any(|part| lies_in(key, part)) {
+        return false;
+    }
+    let rests_on = match key.split(['.', '[']).next().unwrap_or_default() {
+        "faults" => &["run"][..],
+        "plan" => &["config", "run"],
+        "expect" if key.starts_with("expect.blocks") => &["faults"],
+        "expect" if ["-within", "-at-most", "-at-least"].iter().any(|bound| key.ends_with(bound)) => {
+            &["run", "workload"]
+        }
+        _ => &[],
+    };
+    !broken.iter().any(|part| rests_on.iter().any(|other| lies_in(part, other)))
+}
+
+/// Adds the position of each problem: the key if the key itself is wrong, otherwise the value.
+fn placed(mut problems: Vec<Problem>, tree: &Tree) -> Vec<Problem> {
+    for Problem { kind, at, key, .. } in problems.iter_mut().filter(|problem| problem.at.is_none()) {
+        // The unknown name can be the key itself or a key below it.
+        *at = Some(match kind {
+            ProblemKind::UnknownName(name) if tree.has(&format!("{key}.{name}")) => {
+                tree.find(&format!("{key}.{name}"), true)
+            }
+            ProblemKind::UnknownKey(name) | ProblemKind::UnknownName(name) => {
+                tree.find(key, key.rsplit('.').next() == Some(name))
+            }
+            ProblemKind::MissingKey(_) | ProblemKind::MissingValue | ProblemKind::TooDeep | ProblemKind::Other => {
+                tree.find(key, false)
+            }
+        });
+    }
+    problems
+}
+
+/// Reads a file as UTF-8. The path must be UTF-8 too, because ids, results and the commands that repeat a run contain
+/// it.
+fn text_of(path: &Path, origin: &str) -> Result<String, ScenarioError> {
+    if path.to_str().is_none() {
+        return Err(ScenarioError::unread(origin, "the name of the file must be UTF-8: rename the file"));
+    }
+    let bytes = bytes_of(path).map_err(|why| ScenarioError::unread(origin, why))?;
+    String::from_utf8(bytes).map_err(|error| {
+        let at = error.utf8_error().valid_up_to();
+        let text = String::from_utf8_lossy(error.as_bytes()).into_owned();
+        let problem = Problem { at: Some(at..at + 1), ..Problem::at("", "the file is not UTF-8 from here on") };
+        ScenarioError { origin: origin.to_owned(), problems: vec![problem], text: Some(text) }
+    })
+}
+
+/// The path that means standard input.
+const STDIN: &str = "-";
+
+/// Reads a file, or standard input for `-`. Stops at the length limit, because a device may never end.
+///
+/// A stream can be read only once, so its content is cached for later calls.
+#[doc(hidden)]
+pub fn bytes_of(path: &Path) -> Result<Vec<u8>, String> {
+    static STREAMS: Mutex<BTreeMap<PathBuf, Result<Vec<u8>, String>>> = Mutex::new(BTreeMap::new());
+    let all = |source: &mut dyn Read| {
+        let mut bytes = Vec::new();
+        match source.take(FILE_MAX + 1).read_to_end(&mut bytes) {
+            Err(error) => Err(format!("the file cannot be read: {}", plain(&error))),
+            Ok(count) if count as u64 > FILE_MAX => {
+                Err(format!("is too long: a scenario has at most {FILE_MAX} bytes"))
+            }
+            Ok(_) => Ok(bytes),
+        }
+    };
+    let open = || File::open(path).map_err(|error| format!("the file cannot be read: {}", plain(&error)));
+    let is_stdin = path == Path::new(STDIN);
+    if !is_stdin && !std::fs::metadata(path).is_ok_and(|found| !found.is_file() && !found.is_dir()) {
+        return all(&mut open()?);
+    }
+    let mut streams = STREAMS.lock().unwrap_or_else(PoisonError::into_inner);
+    let read = || if is_stdin { all(&mut std::io::stdin().lock()) } else { all(&mut open()?) };
+    streams.entry(path.to_owned()).or_insert_with(read).clone()
+}
+
+/// Formats an input error without the error number of the operating system.
+fn plain(error: &std::io::Error) -> String {
+    let text = error.to_string();
+    text.split(" (os error").next().unwrap_or(&text).to_lowercase()
+}
+
+/// Parses a text into the positions of its keys and, as far as possible, into a scenario.
+fn parse_text(text: &str) -> Result<(Tree, Parsed), Problem> {
+    check_syntax(text)?;
+    let (tree, twice) = Tree::of(text).ok_or_else(|| Problem::at("", "nested too deep"))?;
+    let mut problems = stands_twice(text, twice);
+    let mut value: Value = serde_json::from_str(text).map_err(|error| Problem::at("", error.to_string()))?;
+    let mut invalid = BTreeSet::new();
+    let mut broken = BTreeSet::new();
+    for key in tree.lists_for_objects() {
+        match key.strip_prefix("faults[").and_then(|rest| rest.split(']').next()) {
+            Some(place) => invalid.extend(place.parse::<usize>()),
+            None => {
+                take_away(&mut value, &key);
+                broken.insert(key.clone());
+            }
+        }
+        problems.push(Problem::at(key, "found a list, expected an object"));
+    }
+    if problems.iter().any(|problem| problem.key.is_empty()) {
+        return Err(Problem { at: Some(tree.find("", false)), ..problems.swap_remove(0) });
+    }
+    let mut understood = understand(value.clone(), &invalid);
+    if understood.problems.is_empty() {
+        let meant = serde_json::to_value(&understood.file).map_err(|error| Problem::at("", error.to_string()))?;
+        lists_for_objects(&value, &meant, String::new(), &mut problems);
+    }
+    understood.problems = problems.into_iter().chain(understood.problems).collect();
+    understood.broken.extend(broken);
+    Ok((tree, understood))
+}
+
+/// Creates a problem for each duplicate key.
+fn stands_twice(text: &str, twice: Vec<DuplicateKey>) -> Vec<Problem> {
+    let problem = |twice: DuplicateKey| {
+        let (line, _) = line_and_column(text, twice.first);
+        let message = format!("duplicate key; the first one is in line {line}");
+        Problem { at: Some(twice.second), ..Problem::at(twice.key, message) }
+    };
+    twice.into_iter().map(problem).collect()
+}
+
+/// Finds lists where an object is expected. serde would accept such a list and assign its items to the keys in order.
+fn lists_for_objects(said: &Value, meant: &Value, path: String, problems: &mut Vec<Problem>) {
+    match (said, meant) {
+        (Value::Object(said), Value::Object(meant)) => {
+            for (key, value) in said {
+                let path = if path.is_empty() { key.clone() } else { format!("{path}.{key}") };
+                meant.get(key).into_iter().for_each(|meant| lists_for_objects(value, meant, path.clone(), problems));
+            }
+        }
+        (Value::Array(said), Value::Array(meant)) => {
+            for (place, (said, meant)) in said.iter().zip(meant).enumerate() {
+                lists_for_objects(said, meant, format!("{path}[{place}]"), problems);
+            }
+        }
+        (Value::Array(_), Value::Object(_)) => problems.push(Problem::at(path, "found a list, expected an object")),
+        _ => {}
+    }
+}
+
+/// Checks that a text is valid JSON. The problem has the position at which the parser stopped.
+fn check_syntax(text: &str) -> Result<(), Problem> {
+    let at = |at: usize, message: &str| Err(Problem { at: Some(at..at + 1), ..Problem::at("", message) });
+    if text.starts_with('\u{feff}') {
+        return at(0, "the file begins with a byte order mark: save it as UTF-8 without one");
+    }
+    if text.trim().is_empty() {
+        return at(0, "the file is empty: a scenario is a JSON object");
+    }
+    let mut deserializer = serde_json::Deserializer::from_str(text);
+    let mut track = serde_path_to_error::Track::new();
+    let tracked = serde_path_to_error::Deserializer::new(&mut deserializer, &mut track);
+    if let Err(error) = Value::deserialize(tracked) {
+        let error = serde_path_to_error::Error::new(track.path(), error);
+        let (problem, (line, column)) = Problem::from_serde(&error);
+        // serde_json expects any value here. Messages about names make sense only within a scenario.
+        let at = byte_at(text, line, column);
+        let problem = match problem.kind {
+            ProblemKind::MissingValue => Problem { message: "expected a value".to_owned(), ..problem },
+            ProblemKind::TooDeep => Problem { key: String::new(), ..problem },
+            _ => problem,
+        };
+        return Err(Problem { at: Some(at..at + 1), ..problem });
+    }
+    match deserializer.end() {
+        Ok(()) => Ok(()),
+        Err(error) => at(byte_at(text, error.line(), error.column()), "unexpected text after the JSON object"),
+    }
+}
+
+/// Converts a line and a column of serde_json to a byte position. Both start at 1, and the column counts bytes.
+fn byte_at(text: &str, line: usize, column: usize) -> usize {
+    let start: usize = text.split_inclusive('\n').take(line.saturating_sub(1)).map(str::len).sum();
+    let mut at = (start + column.saturating_sub(1)).min(text.len());
+    while !text.is_char_boundary(at) {
+        at -= 1;
+    }
+    at
+}
+
+fn overridden(text: &str, overrides: &[String]) -> Result<Parsed, Problem> {
+    let mut value: Value = serde_json::from_str(text).map_err(|error| Problem::at("", error.to_string()))?;
+    for change in overrides {
+        apply_override(&mut value, change)?;
+    }
+    let mut understood = understand(value, &BTreeSet::new());
+    for problem in &mut understood.problems {
+        problem.message.push_str(" (after --set)");
+    }
+    Ok(understood)
+}
+
+/// Returns the id of a scenario: its path under `scenarios/`, or just the name of the file. Both without extension.
+pub fn id_of(path: &Path) -> String {
+    if path == Path::new(STDIN) {
+        return "stdin".to_owned();
+    }
+    let parts: Vec<String> = path.with_extension("").iter().map(|part| part.to_string_lossy().into_owned()).collect();
+    match parts.iter().rposition(|part| part == "scenarios") {
+        // An id is also the name of a folder for results. It must not lead out of the output folder.
+        Some(place) if place + 1 < parts.len() && parts[place..].iter().all(|part| part != "..") => {
+            parts[place + 1..].join("/")
+        }
+        Some(_) | None => parts.last().cloned().unwrap_or_default(),
+    }
+}

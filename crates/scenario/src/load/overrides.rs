@@ -1,0 +1,75 @@
+//! Overrides: changes of single values in the text of a scenario, by path.
+
+use crate::Problem;
+use serde_json::Value;
+
+/// The maximum number of keys in the path of an override.
+const OVERRIDE_DEPTH_MAX: usize = 64;
+
+/// Applies an override such as `config.bugs=[]` or `faults[0].crash.at=3s`. `faults+={…}` appends to a list. A value
+/// that is not JSON is treated as a string.
+///
+/// # Errors
+/// If `change` is not of the form `path=value`, or if `scenario` has no place for the path.
+pub fn apply_override(scenario: &mut Value, change: &str) -> Result<(), Problem> {
+    let wrong = || format!("`{change}` is not an override: expected a path and a value, such as `network.loss=0.2`");
+    let (path, text) = change.split_once('=').ok_or_else(|| Problem::at("--set", wrong()))?;
+    if path.split(['.', '[']).any(str::is_empty) {
+        return Err(Problem::at("--set", wrong()));
+    }
+    let value = serde_json::from_str(text).unwrap_or_else(|_| Value::String(text.to_owned()));
+    let applied = match path.strip_suffix('+') {
+        Some(list) => append_value(scenario, list, value),
+        None => apply_value(scenario, path, value),
+    };
+    applied.map_err(|why| Problem::at("--set", why))
+}
+
+/// Appends a value to the list at a path of a scenario. Creates the list if it is missing.
+fn append_value(scenario: &mut Value, path: &str, value: Value) -> Result<(), String> {
+    let list = place(scenario, path)?;
+    if list.as_object().is_some_and(serde_json::Map::is_empty) {
+        *list = Value::Array(Vec::new());
+    }
+    let list = list.as_array_mut().ok_or_else(|| format!("`{path}` is not a list, so nothing can be appended"))?;
+    list.push(value);
+    Ok(())
+}
+
+/// Sets the value at a path of a scenario. Creates missing keys of objects, but no elements of lists.
+///
+/// # Errors
+/// If the path is invalid, or if a list has no such element. The message says why.
+pub fn apply_value(scenario: &mut Value, path: &str, value: Value) -> Result<(), String> {
+    *place(scenario, path)? = value;
+    Ok(())
+}
+
+/// Returns the value at a path. Creates missing keys of objects, with an empty object as their value.
+fn place<'v>(scenario: &'v mut Value, path: &str) -> Result<&'v mut Value, String> {
+    let path_text = path.replace('[', ".").replace(']', "");
+    let nowhere = |why: String| format!("`{path}` does not exist: {why}");
+    if path_text.split('.').count() > OVERRIDE_DEPTH_MAX {
+        return Err(nowhere(format!("the limit is {OVERRIDE_DEPTH_MAX} keys")));
+    }
+    let mut here = scenario;
+    for key in path_text.split('.') {
+        if key.is_empty() {
+            return Err(nowhere("a key is empty".to_owned()));
+        }
+        let place = key.parse::<usize>().ok();
+        here = match here {
+            Value::Object(_) if place.is_some() => {
+                return Err(nowhere(format!("the value before [{key}] is not a list")));
+            }
+            Value::Object(map) => map.entry(key.to_owned()).or_insert(Value::Object(serde_json::Map::new())),
+            Value::Array(list) => {
+                let count = list.len();
+                let missing = || nowhere(format!("the list has {count} elements, counted from 0"));
+                list.get_mut(place.unwrap_or(count)).ok_or_else(missing)?
+            }
+            _ => return Err(nowhere("the value before it is not an object or a list".to_owned())),
+        };
+    }
+    Ok(here)
+}

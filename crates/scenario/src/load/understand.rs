@@ -1,0 +1,191 @@
+//! Converts JSON to a scenario. Each part is parsed separately, so that one error does not hide others.
+
+use crate::{Problem, ProblemKind, ScenarioFile};
+use serde::de::DeserializeOwned;
+use serde_json::{Map, Value, json};
+use splitbrain_engine::faults::declared::Fault;
+use std::collections::BTreeSet;
+
+/// A scenario and its errors. Parts that could not be parsed have their default values.
+pub(super) struct Parsed {
+    pub file: ScenarioFile,
+    pub problems: Vec<Problem>,
+    /// The keys of the parts that could not be parsed.
+    pub broken: BTreeSet<String>,
+}
+
+/// The maximum number of errors reported for one part.
+const PROBLEMS_MAX: usize = 1000;
+
+/// Parses as much of a scenario as possible. `invalid` contains the indices of faults with known errors.
+pub(super) fn understand(value: Value, invalid: &BTreeSet<usize>) -> Parsed {
+    let mut parts = Parts { keys: Map::new(), problems: Vec::new(), broken: BTreeSet::new() };
+    match value {
+        Value::Object(keys) => parts.keys = keys,
+        other => parts.problems.extend(wrong::<ScenarioFile>(&other)),
+    }
+    let unknown = |parts: &Parts| parts.keys.keys().find(|key| !KEYS.contains(&key.as_str())).cloned();
+    while let Some(key) = unknown(&parts) {
+        let alone = Value::Object(parts.keys.remove_entry(&key).into_iter().collect());
+        parts.problems.extend(wrong::<ScenarioFile>(&alone));
+    }
+    let faults = parts.faults(invalid);
+    let file = ScenarioFile {
+        schema: parts.part("$schema"),
+        about: parts.needed("about").unwrap_or_default(),
+        source: parts.part("source"),
+        protocol: parts.needed("protocol").unwrap_or_default(),
+        nodes: parts.needed("nodes").unwrap_or(1),
+        config: parts.part("config"),
+        network: parts.part("network"),
+        disk: parts.part("disk"),
+        faults,
+        plan: parts.part("plan"),
+        workload: parts.part("workload"),
+        schedule: parts.part("schedule"),
+        lenient: parts.part("lenient"),
+        run: parts.part("run"),
+        seed: parts.part("seed"),
+        seeds: parts.part("seeds"),
+        swarm: parts.part("swarm"),
+        expect: parts.part("expect"),
+    };
+    Parsed { file, problems: parts.problems, broken: parts.broken }
+}
+
+/// All keys of [`ScenarioFile`].
+const KEYS: [&str; 18] = [
+    "$schema", "about", "source", "protocol", "nodes", "config", "network", "disk", "faults", "plan", "workload",
+    "schedule", "lenient", "run", "seed", "seeds", "swarm", "expect",
+];
+
+struct Parts {
+    keys: Map<String, Value>,
+    problems: Vec<Problem>,
+    broken: BTreeSet<String>,
+}
+
+impl Parts {
+    fn read<T: DeserializeOwned>(&mut self, key: &str, value: Value) -> Option<T> {
+        let part = section(key, value, &mut self.problems);
+        if part.is_none() {
+            self.broken.insert(key.to_owned());
+        }
+        part
+    }
+
+    fn part<T: DeserializeOwned + Default>(&mut self, key: &str) -> T {
+        let value = self.keys.remove(key);
+        value.and_then(|value| self.read(key, value)).unwrap_or_default()
+    }
+
+    fn needed<T: DeserializeOwned>(&mut self, key: &str) -> Option<T> {
+        let Some(value) = self.keys.remove(key) else {
+            let kind = ProblemKind::MissingKey(key.to_owned());
+            self.problems.push(Problem { kind, ..Problem::at("", format!("missing key `{key}`")) });
+            self.broken.insert(key.to_owned());
+            return None;
+        };
+        self.read(key, value)
+    }
+
+    fn faults(&mut self, invalid: &BTreeSet<usize>) -> Vec<Fault> {
+        let list = match self.keys.remove("faults") {
+            None => return Vec::new(),
+            Some(Value::Array(list)) => list,
+            Some(other) => return self.read("faults", other).unwrap_or_default(),
+        };
+        let mut faults = Vec::new();
+        for (place, fault) in list.into_iter().enumerate() {
+            let key = format!("faults[{place}]");
+            let before = self.problems.len();
+            let read = if invalid.contains(&place) { None } else { section(&key, fault, &mut self.problems) };
+            // If anything except unknown keys was removed from a fault, the rest is not what the user meant.
+            let is_key = |problem: &Problem| matches!(problem.kind, ProblemKind::UnknownKey(_));
+            let whole = self.problems[before..].iter().all(is_key);
+            let understood = read.filter(|_| whole);
+            faults.push(understood.unwrap_or_else(|| {
+                self.broken.insert(key);
+                stand_in()
+            }));
+        }
+        faults
+    }
+}
+
+/// Creates a placeholder for a fault that could not be parsed, so that the other faults keep their indices.
+fn stand_in() -> Fault {
+    let fault = json!({ "pause": { "at": "1ns", "target": "n1" } });
+    serde_path_to_error::deserialize(&fault).expect("a fault as scenarios write it")
+}
+
+/// Returns the first error in a value that should be a `T`.
+fn wrong<T: DeserializeOwned>(value: &Value) -> Option<Problem> {
+    let read: Result<T, serde_path_to_error::Error<serde_json::Error>> = serde_path_to_error::deserialize(value);
+    read.err().map(|error| Problem::from_serde(&error).0)
+}
+
+/// Parses the value of `key`. Each bad value is recorded and removed, and the rest is parsed again to find more errors.
+/// Returns `None` if the value cannot be parsed even then.
+pub(crate) fn section<T: DeserializeOwned>(key: &str, mut value: Value, problems: &mut Vec<Problem>) -> Option<T> {
+    let mut taken: Vec<String> = Vec::new();
+    for _ in 0..PROBLEMS_MAX {
+        let read: Result<T, serde_path_to_error::Error<serde_json::Error>> = serde_path_to_error::deserialize(&value);
+        let error = match read {
+            // The value parses without its bad keys, so the caller can check the rest.
+            Ok(part) => return Some(part),
+            Err(error) => error,
+        };
+        let (problem, _) = Problem::from_serde(&error);
+        if let ProblemKind::MissingKey(missing) = &problem.kind {
+            let path = format!("{}.{missing}", problem.key);
+            // If the key was removed earlier, it is not missing but wrong, and already reported.
+            if !taken.iter().any(|taken| taken == path.trim_start_matches('.')) {
+                problems.push(problem.under(key));
+            }
+            return None;
+        }
+        if taken.iter().any(|taken| lies_in(taken, &problem.key)) {
+            // This error is caused by an earlier removal, so this value is removed without a report.
+            if !take_away(&mut value, &problem.key) {
+                return None;
+            }
+            taken.push(problem.key);
+            continue;
+        }
+        let path = problem.key.clone();
+        problems.push(problem.under(key));
+        if !take_away(&mut value, &path) {
+            return None;
+        }
+        taken.push(path);
+    }
+    problems.push(Problem::at(key, format!("more than {PROBLEMS_MAX} problems; the remaining ones are not reported")));
+    None
+}
+
+/// Returns whether `path` is equal to `part` or inside it.
+pub(super) fn lies_in(path: &str, part: &str) -> bool {
+    let rest = path.strip_prefix(part);
+    rest.is_some_and(|rest| part.is_empty() || rest.is_empty() || rest.starts_with(['.', '[']))
+}
+
+/// Removes the value at a path. If the path ends in an item of a list, removes the whole list. Returns false if the key
+/// does not exist.
+pub(super) fn take_away(value: &mut Value, path: &str) -> bool {
+    let keys_only = path.trim_end_matches(|c: char| c == ']' || c == '[' || c.is_ascii_digit());
+    let path = if path.ends_with(']') { keys_only } else { path };
+    let steps: Vec<&str> = path.split(['.', '[', ']']).filter(|step| !step.is_empty()).collect();
+    let Some((last, before)) = steps.split_last() else { return false };
+    let mut here = value;
+    for step in before {
+        let next = match here {
+            Value::Object(keys) => keys.get_mut(*step),
+            Value::Array(list) => step.parse::<usize>().ok().and_then(|place| list.get_mut(place)),
+            _ => None,
+        };
+        let Some(next) = next else { return false };
+        here = next;
+    }
+    here.as_object_mut().is_some_and(|keys| keys.remove(*last).is_some())
+}

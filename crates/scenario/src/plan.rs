@@ -1,0 +1,181 @@
+//! Named plans: sets of faults that are scaled to the timeouts of a protocol.
+//!
+//! A plan lists its faults like a scenario, with two additions. A duration can be a multiple of T, the [base
+//! timeout](splitbrain_core::node::Protocol::base_timeout) of the protocol: `"0.5T"`. And `{append}`, `{promise}`, `{lead}` and
+//! `{suspect}` are placeholders for the facts with these roles in the family of the protocol ([`FactRoles`]).
+//! `"plan": "swarm"` adds the faults of the plan after those that the scenario declares.
+//!
+//! The values follow well-known simulators and test suites: TigerBeetle's VOPR, FoundationDB's simulation (Zhou et al.
+//! 2021), the tests of MIT 6.5840 and Jepsen's nemeses. Each plan names its source.
+
+use serde::Deserialize;
+use serde_json::Value;
+use splitbrain_core::node::{Nanos, Protocol};
+use splitbrain_core::spec::family::{FactRoles, FamilySpec};
+use splitbrain_core::spec::names::unknown;
+use splitbrain_engine::faults::declared::Fault;
+
+macro_rules! plans {
+    ($($name:literal),* $(,)?) => { &[$(($name, include_str!(concat!("plans/", $name, ".json")))),*] };
+}
+
+/// The plans by name: first three general ones, starting with the mildest, then those with a single failure pattern.
+const TEXTS: &[(&str, &str)] = plans![
+    "calm",
+    "default",
+    "swarm",
+    "leader-assassin",
+    "vote-crash-vote",
+    "stale-mail",
+    "split-then-swap",
+    "rejoin-storm",
+    "lag-one",
+    "holder-pause",
+    "skew-one",
+    "window-sweep",
+    "double-failover",
+    "cut-off-leaders",
+    "total-failure",
+    "churn",
+    "rolling-restart",
+    "priorities",
+    "straggler",
+    "slow-disk-one",
+    "duplicate-everything",
+    "figure-eight",
+    "bridge-restarts",
+    "one-link",
+    "slow-network",
+    "deaf-leader",
+    "drift",
+    "deaf-node",
+    "deaf-candidate",
+    "late-replies",
+    "old-copies",
+    "crash-loop",
+    "crash-inside-steps",
+    "second-failure",
+    "pause-and-restart",
+    "restart-storm",
+];
+
+/// A named plan, not yet scaled to a protocol.
+#[derive(Clone, Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Plan {
+    /// The name, in kebab-case.
+    #[serde(skip)]
+    pub name: &'static str,
+    /// One sentence about what goes wrong.
+    pub about: String,
+    /// The paper, tool or incident that the plan is based on.
+    pub source: String,
+    faults: Vec<Value>,
+}
+
+/// Returns all plans.
+pub fn plans() -> Vec<Plan> {
+    let parse = |(name, text): &(&'static str, &str)| {
+        let plan: Plan = serde_json::from_str(text).unwrap_or_else(|error| panic!("the plan `{name}`: {error}"));
+        Plan { name, ..plan }
+    };
+    TEXTS.iter().map(parse).collect()
+}
+
+/// Returns the faults of a plan, scaled to the protocol `N` with this configuration. The cluster has `nodes` nodes, and
+/// its fault phase lasts `run_for`.
+///
+/// # Errors
+/// If the plan does not exist, or if it needs something that the family or the cluster lacks. The message says what.
+pub fn faults_of<N: Protocol<Family: FamilySpec>>(
+    name: &str,
+    config: &N::Config,
+    nodes: u32,
+    run_for: Nanos,
+) -> Result<Vec<Fault>, String> {
+    let plans = plans();
+    let names: Vec<&str> = plans.iter().map(|plan| plan.name).collect();
+    let plan = plans.iter().find(|plan| plan.name == name).ok_or_else(|| unknown("plan", name, &names))?;
+    let usual = N::Family::FACT_ROLES;
+    let moments = FactRoles { append: N::APPEND.or(usual.append), ..usual };
+    let measure = Measure { base_timeout: N::base_timeout(config), moments };
+    let unfit = |why: String| format!("the plan `{name}` does not fit here: {why}");
+    let fault = |written: &Value| {
+        let written = measure.fit(written).map_err(unfit)?;
+        let fault: Fault = serde_path_to_error::deserialize(&written).map_err(|error| unfit(error.to_string()))?;
+        fault.check::<N::Family>(nodes, run_for).map_err(|(key, why)| unfit(format!("{key}: {why}")))?;
+        Ok(fault)
+    };
+    let wanted = |written: &&Value| N::survives_crashes(config) || written.get("crash").is_none();
+    let faults: Vec<Result<Fault, String>> = plan.faults.iter().filter(wanted).map(fault).collect();
+    if faults.is_empty() && !plan.faults.is_empty() {
+        return Err(unfit("it has only crashes, and the configuration rules them out".to_owned()));
+    }
+    let skips = N::IS_EXTERNAL && faults.iter().any(Result::is_ok);
+    faults.into_iter().filter(|fault| fault.is_ok() || !skips).collect()
+}
+
+/// The values that replace the placeholders of a plan.
+struct Measure {
+    /// The duration T.
+    base_timeout: Nanos,
+    moments: FactRoles,
+}
+
+impl Measure {
+    /// Returns a copy of `written` in which T and the placeholders for facts are replaced.
+    fn fit(&self, written: &Value) -> Result<Value, String> {
+        Ok(match written {
+            Value::String(text) => Value::String(self.fit_text(text)?),
+            Value::Array(items) => Value::Array(items.iter().map(|item| self.fit(item)).collect::<Result<_, _>>()?),
+            Value::Object(map) => {
+                let fitted = map.iter().map(|(key, value)| Ok((key.clone(), self.fit(value)?)));
+                Value::Object(fitted.collect::<Result<_, String>>()?)
+            }
+            Value::Null | Value::Bool(_) | Value::Number(_) => written.clone(),
+        })
+    }
+
+    fn fit_text(&self, text: &str) -> Result<String, String> {
+        if let Some(multiple) = text.strip_suffix('T')
+            && let Some(nanos) = times(multiple, self.base_timeout)
+        {
+            return Ok(nanos);
+        }
+        let FactRoles { append, promise, lead, suspect } = self.moments;
+        for (word, fact) in [("append", append), ("promise", promise), ("lead", lead), ("suspect", suspect)] {
+            let place = format!("{{{word}}}");
+            if text.contains(&place) {
+                let fact = fact.ok_or_else(|| format!("this family has no fact that is a `{word}`"))?;
+                return Ok(text.replace(&place, fact));
+            }
+        }
+        Ok(text.to_owned())
+    }
+}
+
+/// Multiplies a duration by a decimal number such as `-0.5`, and returns it as text. Returns `None` if `multiple` is
+/// not a decimal number.
+fn times(multiple: &str, base_timeout: Nanos) -> Option<String> {
+    let (sign, digits) = multiple.strip_prefix('-').map_or(("", multiple), |digits| ("-", digits));
+    let (whole, fraction) = digits.split_once('.').unwrap_or((digits, ""));
+    let number: u128 = format!("{whole}{fraction}").parse().ok()?;
+    let scale = 10u128.checked_pow(u32::try_from(fraction.len()).ok()?)?;
+    let nanos = u128::from(base_timeout.0).checked_mul(number)? / scale;
+    Some(format!("{sign}{nanos}ns"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn durations_are_multiplied_by_decimal_numbers() {
+        for (multiple, found) in [("0.5", "75ns"), ("-10", "-1500ns"), ("0.033", "4ns"), ("0", "0ns")] {
+            assert_eq!(times(multiple, Nanos(150)).as_deref(), Some(found));
+        }
+        for bad in ["", "x", "1.5.", "--1", "1e3"] {
+            assert_eq!(times(bad, Nanos(150)), None, "{bad}");
+        }
+    }
+}

@@ -1,0 +1,173 @@
+//! Runs the same seed twice. A run depends only on its scenario and its seed, unless a node uses something else: the
+//! order of a hash map, a clock, a thread, or a counter that outlives the run. Two different runs reveal that.
+
+use crate::{Finished, Run, Simulation, Verdict, VerdictKind};
+use splitbrain_core::node::Protocol;
+use splitbrain_core::spec::family::FamilySpec;
+use splitbrain_engine::observe::trace::{Line, TraceEvent};
+use splitbrain_engine::run::{interrupt, setup::Setup, timed::run};
+
+/// The result of running a seed twice.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Twice {
+    /// Both runs were identical.
+    Same,
+    /// The runs were different.
+    Differs(Box<Difference>),
+    /// An interrupt may have ended one of the runs early, so they cannot be compared.
+    Interrupted,
+}
+
+/// The differences between two runs from the same seed.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Difference {
+    /// The parts that differ: `digest`, `verdict`, `history`, `trace` or `counts`.
+    pub parts: Vec<&'static str>,
+    /// The digests of both runs.
+    pub digests: [String; 2],
+    /// The verdicts on both runs.
+    pub verdicts: [VerdictKind; 2],
+    /// The first difference between two traces. `None` if no two different traces were recorded.
+    pub parting: Option<Parting>,
+}
+
+/// The first difference between two traces.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Parting {
+    /// The number of the first entry that differs, starting at 1.
+    pub entry: usize,
+    /// This entry in each trace. `None` if the trace has ended before.
+    pub lines: [Option<Line>; 2],
+}
+
+impl Parting {
+    /// Returns the step of the first difference.
+    pub fn step(&self) -> u64 {
+        self.lines.iter().flatten().map(|line| line.step).min().unwrap_or(0)
+    }
+}
+
+/// How many pairs of runs to record until two traces differ. Several are necessary, because chance can hide a
+/// difference: a set of two elements has the same order in every other run.
+const PAIRS_MAX: u32 = 32;
+
+impl<N: Protocol<Family: FamilySpec>> Simulation<N> {
+    /// Runs from `seed`, and runs every handler a second time on a copy of its node. If a handler then does something
+    /// else, it uses hidden state, which violates `no-panic`.
+    ///
+    /// The steps of a schedule run only once.
+    pub fn lint(&self, seed: u64) -> Run<N> {
+        if self.schedule().is_some() {
+            return self.run_from(seed, false);
+        }
+        let setup = Setup { twins: true, ..self.setup(seed, false) };
+        self.judged(run::<N>(&setup, self.config().clone()))
+    }
+
+    /// Runs twice from `seed`, in the same thread, and compares everything that is visible of the two runs. Returns the
+    /// run with the worse verdict.
+    pub fn run_twice(&self, seed: u64, record: bool) -> (Run<N>, Twice) {
+        let (first, second) = (self.run_from(seed, record), self.run_from(seed, record));
+        let worse_is_second = second.verdict.kind.badness() > first.verdict.kind.badness();
+        if interrupt::is_set() {
+            return (if worse_is_second { second } else { first }, Twice::Interrupted);
+        }
+        let parts = parts::<N>(&first, &second);
+        if parts.is_empty() {
+            return (first, Twice::Same);
+        }
+        let parting = first.recording.as_ref().zip(second.recording.as_ref());
+        let difference = Difference {
+            parts,
+            digests: [first.summary.digest.clone(), second.summary.digest.clone()],
+            verdicts: [first.verdict.kind, second.verdict.kind],
+            parting: parting.and_then(|(first, second)| parting_of(&first.lines, &second.lines)),
+        };
+        (if worse_is_second { second } else { first }, Twice::Differs(Box::new(difference)))
+    }
+
+    /// Records pairs of runs from `seed` until two traces differ. Returns `None` if all pairs are identical.
+    pub fn find_parting(&self, seed: u64) -> Option<Parting> {
+        (0..PAIRS_MAX).find_map(|_| match self.run_twice(seed, true).1 {
+            Twice::Same | Twice::Interrupted => None,
+            Twice::Differs(difference) => difference.parting,
+        })
+    }
+}
+
+fn parts<N: Protocol<Family: FamilySpec>>(first: &Run<N>, second: &Run<N>) -> Vec<&'static str> {
+    let traces = first.recording.as_ref().zip(second.recording.as_ref());
+    let counts = |run: &Run<N>| format!("{:?}", run.summary);
+    let differ = [
+        ("digest", first.summary.digest != second.summary.digest),
+        ("verdict", first.verdict != second.verdict),
+        ("history", first.history != second.history),
+        ("trace", traces.is_some_and(|(first, second)| parting_of(&first.lines, &second.lines).is_some())),
+    ];
+    let mut parts: Vec<&str> = differ.iter().filter(|(_, differs)| *differs).map(|(name, _)| *name).collect();
+    if parts.is_empty() && counts(first) != counts(second) {
+        parts.push("counts");
+    }
+    parts
+}
+
+impl Parting {
+    /// Returns the first difference between two traces, or `None` if they are equal.
+    pub fn of(first: &[Line], second: &[Line]) -> Option<Self> {
+        parting_of(first, second)
+    }
+}
+
+fn parting_of(first: &[Line], second: &[Line]) -> Option<Parting> {
+    let length = first.len().max(second.len());
+    // The log of a native process may contain the real time.
+    let is_log = |line: Option<&Line>| matches!(line, Some(Line { what: TraceEvent::Logged { .. }, .. }));
+    let differ = |one, other| one != other && !(is_log(one) && is_log(other));
+    let place = (0..length).find(|place| differ(first.get(*place), second.get(*place)))?;
+    Some(Parting { entry: place + 1, lines: [first.get(place).cloned(), second.get(place).cloned()] })
+}
+
+impl Finished {
+    /// Adds the result of running twice. A difference becomes the verdict, unless the run already has a worse one.
+    pub(crate) fn with(mut self, twice: Twice) -> Self {
+        if let Twice::Differs(difference) = &twice {
+            let says = difference.sentence();
+            if self.verdict.kind.badness() >= VerdictKind::Nondeterministic.badness() {
+                self.verdict.reasons.push(says);
+            } else {
+                let kind = self.verdict.kind;
+                let before = (kind != VerdictKind::Pass).then(|| format!("besides, one of them ended as {kind}:"));
+                let reasons = [says].into_iter().chain(before).chain(self.verdict.reasons).collect();
+                self.verdict = Verdict { kind: VerdictKind::Nondeterministic, reasons, unmet: None };
+            }
+        }
+        self.twice = Some(twice);
+        self
+    }
+}
+
+impl Difference {
+    /// Returns a sentence that names the parts that differ.
+    pub fn sentence(&self) -> String {
+        format!("two runs from this seed differ in their {}", self.parts.join(", "))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use splitbrain_core::node::Nanos;
+
+    #[test]
+    fn records_part_at_the_first_entry_that_differs_or_where_one_ends() {
+        let line = |step| Line { time: Nanos::ZERO, step, node: None, what: TraceEvent::Started };
+        let part = |first: &[u64], second: &[u64]| {
+            let lines = |steps: &[u64]| steps.iter().map(|step| line(*step)).collect::<Vec<_>>();
+            parting_of(&lines(first), &lines(second)).map(|parting| (parting.entry, parting.step()))
+        };
+        assert_eq!(part(&[1, 2, 3], &[1, 2, 3]), None);
+        assert_eq!(part(&[1, 2, 3], &[1, 5, 3]), Some((2, 2)));
+        assert_eq!(part(&[1, 2], &[1, 2, 4]), Some((3, 4)));
+        assert_eq!(part(&[], &[7]), Some((1, 7)));
+    }
+}

@@ -1,0 +1,66 @@
+//! Converts a path to a schedule, which makes a run take the same steps.
+
+use crate::explore::memory::Memory;
+use crate::explore::plan::{Explorable, Messages, Search};
+use crate::explore::step::{Event, Item};
+use splitbrain_core::node::{NodeId, Op};
+use splitbrain_engine::observe::trace::{MessageName, kind_of};
+use splitbrain_engine::run::schedule::{Line, ScheduleStep, timer_name};
+use std::collections::BTreeMap;
+
+/// The messages sent along a path: their number for each link and type, and the names of the copies of each item.
+#[derive(Default)]
+struct Sent {
+    counts: BTreeMap<(NodeId, NodeId, String), u64>,
+    copies: BTreeMap<u32, Vec<MessageName>>,
+}
+
+/// Returns the lines of a schedule that takes the transitions of a path. The choices of the nodes at their start come
+/// first, in the order of the nodes.
+pub(super) fn schedule<N: Explorable>(search: &Search<N>, memory: &Memory<N>, path: &[u32]) -> Vec<String> {
+    let (mut lines, mut sent) = (Vec::new(), Sent::default());
+    for transition in path.iter().map(|number| memory.transition(*number)) {
+        let node = transition.node;
+        lines.extend(transition.answers.iter().map(|answer| ScheduleStep::Choose(node, *answer)));
+        lines.extend(match transition.event {
+            Event::Boot => None,
+            Event::Restart => Some(ScheduleStep::Restart(node)),
+            Event::Crash => Some(ScheduleStep::Crash(node, 0)),
+            Event::Fire(timer) => Some(ScheduleStep::Fire(node, timer_name(&format!("{timer:?}")))),
+            Event::Receive(item) => Some(arrival(item, memory, sent.copy(item, search.messages))),
+        });
+        for item in memory.sent(transition) {
+            sent.take(*item, memory);
+        }
+    }
+    lines.into_iter().map(|what| Line { at: None, what }.to_string()).collect()
+}
+
+fn arrival<N: Explorable>(item: u32, memory: &Memory<N>, name: Option<MessageName>) -> ScheduleStep<Op<N>> {
+    match memory.items.value(item) {
+        Item::Message { from, to, .. } => {
+            ScheduleStep::Deliver(*from, *to, name.expect("a message that arrives has been sent"))
+        }
+        Item::Request { to, request, op } => ScheduleStep::Request(*to, *request, op.clone()),
+    }
+}
+
+impl Sent {
+    fn take<N: Explorable>(&mut self, item: u32, memory: &Memory<N>) {
+        let Item::Message { from, to, message } = memory.items.value(item) else { return };
+        let kind = kind_of(&format!("{message:?}")).to_owned();
+        let count = self.counts.entry((*from, *to, kind.clone())).or_default();
+        *count += 1;
+        self.copies.entry(item).or_default().push(MessageName { kind, number: *count });
+    }
+
+    /// Returns the name of the copy that is delivered: the latest one from a set, or the first remaining one from a
+    /// bag.
+    fn copy(&mut self, item: u32, messages: Messages) -> Option<MessageName> {
+        let copies = self.copies.get_mut(&item)?;
+        match messages {
+            Messages::Set => copies.last().cloned(),
+            Messages::Bag => Some(copies.remove(0)),
+        }
+    }
+}

@@ -1,0 +1,248 @@
+//! Executes one step of one node: runs the handler, then carries out its effects in order.
+
+use crate::explore::intern::Interner;
+use crate::explore::plan::{Explorable, Search};
+use splitbrain_core::node::{
+    Choices, Context, Effect, Fact, Nanos, NodeId, Op, Outcome, Reply, RequestId, Requires, Stable, StepEnv,
+};
+use splitbrain_engine::cluster::panics::{Panic, catch_panic};
+use splitbrain_engine::observe::checks::{SYNCS_PER_STEP_MAX, endless_syncs};
+use splitbrain_engine::observe::trace::kind_of;
+use std::cell::Cell;
+use std::fmt::Debug;
+
+/// The state of one node between two steps. The disk is immediate, so the node reads the durable image.
+#[derive(Clone, PartialEq, Eq, Hash)]
+pub(super) struct Local<N: Explorable> {
+    pub id: NodeId,
+    /// The volatile state; `None` if the node is down.
+    pub node: Option<N>,
+    pub stable: N::Stable,
+    /// The active timers, in ascending order.
+    pub timers: Vec<N::Timer>,
+}
+
+/// An item in flight.
+#[derive(Clone, PartialEq, Eq, Hash)]
+pub(super) enum Item<N: Explorable> {
+    Message { from: NodeId, to: NodeId, message: N::Message },
+    Request { to: NodeId, request: RequestId, op: Op<N> },
+}
+
+/// An event at a node.
+#[derive(Clone, Copy)]
+pub(super) enum Event<T> {
+    /// The first start, before any schedule.
+    Boot,
+    Restart,
+    Crash,
+    Fire(T),
+    /// The item with this number arrives.
+    Receive(u32),
+}
+
+/// An observation that a step passes to the invariants.
+#[derive(Clone, PartialEq, Eq, Hash)]
+pub(super) enum Observation<N: Explorable> {
+    Fact(Fact<N>),
+    Asked(RequestId, Op<N>),
+    Answered(RequestId, Outcome<Reply<N>>),
+    /// The node sent a message of this type. This is only correct if the required fact was emitted before.
+    Requirement(String, Requires<Fact<N>>),
+    /// The node sent a message that claims more than its disk contains.
+    NotDurable {
+        to: NodeId,
+        message: String,
+        why: &'static str,
+    },
+    Crashed,
+    Restarted,
+    Panicked(String),
+    /// The node keeps writing lazily in response to its own lazy writes, and never stops.
+    Endless(String),
+}
+
+/// The result of a step.
+pub(super) struct Stepped<N: Explorable> {
+    pub local: Local<N>,
+    /// The sent items, in the order of sending.
+    pub sent: Vec<Item<N>>,
+    /// The observations, in the order in which they left the node.
+    pub observed: Vec<Observation<N>>,
+    /// Whether the new local state satisfies the state constraint.
+    pub within: bool,
+}
+
+/// Executes one event. If the handler panics, or the code that derives facts from its records and messages, the panic
+/// is a finding and the node goes down.
+pub(super) fn step<N: Explorable>(
+    search: &Search<N>,
+    items: &Interner<Item<N>>,
+    before: &Local<N>,
+    event: Event<N::Timer>,
+    choices: &mut Choices,
+) -> Stepped<N> {
+    // After a panic, partial results are discarded. Only the choices remain, and they are only counted.
+    catch_panic(|| carry_out(search, items, before, event, choices)).unwrap_or_else(|panic| panicked(before, panic))
+}
+
+/// Returns the result of a step in which the node panicked. Continues the panic if it comes from splitbrain itself. The
+/// node keeps the previous content of its disk, if that can be copied.
+pub(super) fn panicked<N: Explorable>(before: &Local<N>, panic: Panic) -> Stepped<N> {
+    let panic = panic.of_others();
+    let local = catch_panic(|| down(before)).unwrap_or_else(|_| Local {
+        id: before.id,
+        node: None,
+        stable: N::Stable::default(),
+        timers: Vec::new(),
+    });
+    Stepped {
+        local,
+        sent: Vec::new(),
+        observed: vec![Observation::Panicked(panic.to_string()), Observation::Crashed],
+        within: true,
+    }
+}
+
+/// Returns the local state of a node after a crash.
+fn down<N: Explorable>(before: &Local<N>) -> Local<N> {
+    Local { id: before.id, node: None, stable: before.stable.clone(), timers: Vec::new() }
+}
+
+fn carry_out<N: Explorable>(
+    search: &Search<N>,
+    items: &Interner<Item<N>>,
+    before: &Local<N>,
+    event: Event<N::Timer>,
+    choices: &mut Choices,
+) -> Stepped<N> {
+    if let Event::Crash = event {
+        // The node satisfied the state constraint before the crash, and its storage has not changed.
+        return Stepped { local: down(before), sent: Vec::new(), observed: vec![Observation::Crashed], within: true };
+    }
+    let mut stepped = Stepped { local: before.clone(), sent: Vec::new(), observed: Vec::new(), within: true };
+    if let Event::Restart = event {
+        stepped.observed.push(Observation::Restarted);
+    }
+    if let Event::Receive(item) = event
+        && let Item::Request { request, op, .. } = items.value(item)
+    {
+        stepped.observed.push(Observation::Asked(*request, op.clone()));
+    }
+    // The handler reads and writes this image. The one in `stepped` changes record by record, like a disk.
+    let mut stable = before.stable.clone();
+    let mut effects = Vec::new();
+    let now_read = Cell::new(false);
+    let mut cx = context(search, before.id, &now_read, &mut stable, choices, &mut effects);
+    handle(&mut stepped.local, items, event, &mut cx);
+    let mut lazy = effects.iter().any(|effect| matches!(effect, Effect::Write { barrier: false, .. }));
+    effects.drain(..).for_each(|effect| stepped.take(effect));
+    // The disk is immediate: lazy writes are durable now, and the node is notified.
+    let mut syncs = 0;
+    while N::NOTIFY_ON_SYNC && std::mem::take(&mut lazy) {
+        syncs += 1;
+        if syncs > SYNCS_PER_STEP_MAX {
+            stepped.observed.push(Observation::Endless(endless_syncs(before.id)));
+            break;
+        }
+        let durable = stepped.local.stable.clone();
+        let Some(node) = &mut stepped.local.node else { break };
+        node.on_synced(&durable, &mut context(search, before.id, &now_read, &mut stable, choices, &mut effects));
+        lazy = effects.iter().any(|effect| matches!(effect, Effect::Write { barrier: false, .. }));
+        effects.drain(..).for_each(|effect| stepped.take(effect));
+    }
+    if stepped.local.stable != stable {
+        let what = "applying its records one by one gives a different stable state than the one that it reads";
+        stepped.observed.push(Observation::Panicked(format!("its {what}")));
+    }
+    let local = &stepped.local;
+    stepped.within = local.node.as_ref().is_none_or(|node| (search.limit)(node, &local.stable));
+    stepped
+}
+
+/// Creates the context of a handler. The time is always 0.
+fn context<'a, N: Explorable>(
+    search: &'a Search<N>,
+    id: NodeId,
+    now_read: &'a Cell<bool>,
+    stable: &'a mut N::Stable,
+    choices: &'a mut Choices,
+    effects: &'a mut Vec<Effect<N>>,
+) -> Context<'a, N> {
+    Context::new(StepEnv {
+        now_read,
+        id,
+        nodes: search.nodes,
+        now: Nanos::ZERO,
+        config: &search.config,
+        stable,
+        choices,
+        effects,
+        note_choices: false,
+        disk_is_full: false,
+        shadow: None,
+    })
+}
+
+/// Runs the handler for an event.
+fn handle<N: Explorable>(local: &mut Local<N>, items: &Interner<Item<N>>, event: Event<N::Timer>, cx: &mut Context<N>) {
+    const UP: &str = "only a node that is up has timers and receives";
+    match event {
+        Event::Boot | Event::Restart => {
+            assert!(local.node.is_none(), "{} starts, but is up", local.id);
+            local.node = Some(N::start(cx));
+        }
+        Event::Fire(timer) => {
+            local.timers.retain(|set| *set != timer);
+            local.node.as_mut().expect(UP).on_timer(timer, cx);
+        }
+        Event::Receive(item) => {
+            let node = local.node.as_mut().expect(UP);
+            match items.value(item).clone() {
+                Item::Message { from, message, .. } => node.on_message(from, message, cx),
+                Item::Request { request, op, .. } => node.on_request(request, op, cx),
+            }
+        }
+        Event::Crash => unreachable!("a crash runs no handler"),
+    }
+}
+
+impl<N: Explorable> Stepped<N> {
+    /// Carries out one effect. All earlier effects are complete, so the stable image is what the disk contains at this
+    /// moment.
+    fn take(&mut self, effect: Effect<N>) {
+        let from = self.local.id;
+        let local = &mut self.local;
+        match effect {
+            Effect::Write { record, .. } => {
+                let observed = &mut self.observed;
+                N::facts_of(&record, &mut |fact| observed.push(Observation::Fact(fact)));
+                local.stable.apply(record);
+            }
+            Effect::Send { to, message } => {
+                match N::check_durable(&message, from, to, &local.stable) {
+                    Ok(Requires::Nothing) => {}
+                    Ok(required) => self.observed.push(Observation::Requirement(kind(&message), required)),
+                    Err(why) => {
+                        self.observed.push(Observation::NotDurable { to, message: format!("{message:?}"), why })
+                    }
+                }
+                self.sent.push(Item::Message { from, to, message });
+            }
+            Effect::Reply { request, outcome } => self.observed.push(Observation::Answered(request, outcome)),
+            Effect::Fact(fact) => self.observed.push(Observation::Fact(fact)),
+            Effect::SetTimer { timer, .. } => {
+                if let Err(place) = local.timers.binary_search(&timer) {
+                    local.timers.insert(place, timer);
+                }
+            }
+            Effect::CancelTimer { timer } => local.timers.retain(|set| *set != timer),
+            Effect::Chose { .. } | Effect::Log(_) => {}
+        }
+    }
+}
+
+/// Returns the type of a message: the name of its variant.
+fn kind(message: &impl Debug) -> String {
+    kind_of(&format!("{message:?}")).to_owned()
+}

@@ -1,0 +1,92 @@
+//! Decides whether two runs fail for the same reason.
+
+use splitbrain_engine::observe::summary::{Ending, Summary};
+use splitbrain_scenario::{Expect, broken_bounds};
+
+/// The reason of a failure: the check that failed, and the form of its evidence.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Reason {
+    /// The name of the check or of the broken limit, or `stalled`.
+    pub check: String,
+    /// The beginning of the evidence without names and numbers, such as `_ voted twice in _`.
+    #[doc(hidden)]
+    pub form: String,
+}
+
+impl Reason {
+    /// Returns the reason that a check and its evidence show.
+    pub fn new(check: &str, evidence: &str) -> Self {
+        let form = if check == STALLED { String::new() } else { form(evidence) };
+        Reason { check: check.to_owned(), form }
+    }
+
+    /// Returns the reason why a run failed, with the evidence. Returns `None` if it did not fail, or if no planted bug
+    /// took effect, because the failure has another cause then.
+    pub fn of(summary: &Summary, expect: &Expect) -> Option<(Self, String)> {
+        if !summary.bugs.is_empty() && summary.bugs.iter().all(|bug| bug.acted == 0) {
+            return None;
+        }
+        match &summary.ending {
+            Ending::Violated(found) => {
+                let reason = Reason { check: found.invariant.to_owned(), form: form(&found.evidence) };
+                Some((reason, found.evidence.clone()))
+            }
+            // The reasons of a stall list what each node waits for, which differs from run to run.
+            Ending::Stalled(why) => {
+                let expected = |text: &String| why.iter().any(|why| why.contains(text));
+                let reason = Reason { check: STALLED.to_owned(), form: String::new() };
+                expect.stalls.as_ref().is_none_or(expected).then(|| (reason, why.join("; ")))
+            }
+            Ending::Completed => {
+                let broken = broken_bounds(summary, expect);
+                let expected = broken.iter().find(|(key, _)| expect.violates.as_deref() == Some(key));
+                let (key, why) = expected.or(broken.first())?;
+                Some((Reason { check: (*key).to_owned(), form: String::new() }, why.clone()))
+            }
+            Ending::Undecided(_) | Ending::Unplayable(_) => None,
+        }
+    }
+
+    /// Returns the reason for two different runs from the same seed.
+    pub fn nondeterminism() -> Self {
+        Reason::new("determinism", "")
+    }
+
+    /// Returns whether the cluster stalled.
+    pub fn is_stall(&self) -> bool {
+        self.check == STALLED
+    }
+}
+
+const STALLED: &str = "stalled";
+
+/// Returns the first clause of a sentence. Words with digits and everything in brackets become `_`.
+fn form(evidence: &str) -> String {
+    let mut words: Vec<&str> = Vec::new();
+    let mut depth = 0_i32;
+    for word in evidence.split_whitespace() {
+        let inside = depth > 0;
+        depth += word.matches(['[', '(', '{']).count() as i32 - word.matches([']', ')', '}']).count() as i32;
+        let is_name = inside || depth > 0 || word.contains(|c: char| c.is_ascii_digit() || "[({`".contains(c));
+        let next = if is_name { "_" } else { word.trim_end_matches([':', ';', ',']) };
+        if next != "_" || words.last() != Some(&"_") {
+            words.push(next);
+        }
+        if depth <= 0 && word.ends_with([':', ';', ',']) {
+            break;
+        }
+    }
+    words.join(" ")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::form;
+
+    #[test]
+    fn names_and_details_do_not_matter() {
+        assert_eq!(form("n2 voted twice in t2: for n1 and for n4"), "_ voted twice in _");
+        assert_eq!(form("n3 accepted [t3 c2#1 put k2 6] at i3, but [t1 noop] is chosen there"), "_ accepted _ at _");
+        assert_ne!(form("n2 leads t4, but it lacks i1"), form("n3 accepted [t3 noop] at i3, but"));
+    }
+}

@@ -1,0 +1,270 @@
+//! Draws a different scenario for each seed: features of the protocol, cluster size, clients, network and disks.
+//!
+//! Many bugs show only if certain features meet, and one feature can hide the bugs of another. So each seed gets a
+//! random set of them (Groce et al. 2012, "Swarm testing"). Each property has its own random stream. It depends only on
+//! the seed and the name of the property, so a new feature changes no other draw.
+
+use serde_json::{Map, Value, json};
+use splitbrain_core::node::{Chance, Digest, Feature, Nanos, Purpose, Span, Stream};
+use splitbrain_engine::overrides::Redraw;
+use splitbrain_scenario::{
+    Finished, Parting, Problem, Runnable, Scenario, ScenarioError, ScenarioFile, Seeded, apply_override, apply_value,
+};
+use std::hash::Hasher;
+
+/// Prepares a scenario.
+pub type Prepare = dyn Fn(Scenario) -> Result<Box<dyn Runnable>, ScenarioError> + Send + Sync;
+
+/// What a swarm can draw for a protocol.
+pub struct Choices {
+    /// The cluster sizes.
+    pub sizes: &'static [u32],
+    /// The optional parts of the protocol.
+    pub features: Vec<Feature>,
+    /// The names of the operations.
+    pub operations: &'static [&'static str],
+    /// Whether the network and the disks may change. They may not if the protocol is safe only in time.
+    pub any_network: bool,
+}
+
+/// A scenario of which each seed runs a different variant.
+///
+/// It keeps the faults of the scenario, and everything that overrides set.
+pub struct Swarm {
+    scenario: Scenario,
+    /// The scenario without changes, ready to run. It runs if no variant is valid.
+    plain: Box<dyn Runnable>,
+    choices: Choices,
+    prepare: Box<Prepare>,
+}
+
+/// The maximum number of attempts to draw a valid scenario. Some combinations of features are invalid.
+const ATTEMPTS: u64 = 50;
+
+impl Swarm {
+    /// Creates a swarm from a scenario.
+    ///
+    /// # Errors
+    /// If the scenario itself is invalid.
+    pub fn new(scenario: Scenario, choices: Choices, prepare: Box<Prepare>) -> Result<Self, ScenarioError> {
+        let plain = prepare(scenario.clone())?;
+        for (path, values) in &scenario.file.swarm {
+            // A single value may need others. But if none fits, the path or the values are wrong.
+            let fits = |value: &Value| {
+                prepare(scenario.with_file(with(&scenario.file, path, value)?).map_err(why)?).map_err(why)
+            };
+            let wrong: Vec<String> = values.iter().map_while(|value| fits(value).err()).collect();
+            if let Some(why) = wrong.first().filter(|_| wrong.len() == values.len()) {
+                return Err(scenario.error(vec![Problem::at(format!("swarm.{path}"), format!("no value fits: {why}"))]));
+            }
+        }
+        Ok(Swarm { plain, scenario, choices, prepare })
+    }
+
+    /// Returns whether the plan of the scenario tests a feature of the protocol better than other plans do.
+    pub fn tests_a_feature(&self) -> bool {
+        self.choices.features.iter().any(|feature| self.tests(feature))
+    }
+
+    fn tests(&self, feature: &Feature) -> bool {
+        self.scenario.file.plan.as_deref().is_some_and(|plan| feature.tested_by.contains(&plan))
+    }
+
+    /// Draws the scenario for a seed.
+    pub fn draw(&self, seed: u64) -> Box<dyn Runnable> {
+        self.draw_again(seed, &[])
+    }
+
+    /// Draws the scenario for a seed. Its runs draw everything anew from the given times on.
+    pub fn draw_again(&self, seed: u64, redraw: &[Redraw]) -> Box<dyn Runnable> {
+        let drawn = (0..ATTEMPTS).find_map(|attempt| self.attempt(&Draws { seed, attempt }, redraw));
+        drawn.unwrap_or_else(|| (self.prepare)(self.scenario.clone()).expect("it was valid before"))
+    }
+
+    fn attempt(&self, draws: &Draws, redraw: &[Redraw]) -> Option<Box<dyn Runnable>> {
+        let (mut changes, mut features) = (Map::new(), Vec::new());
+        let plan = self.scenario.file.plan.as_deref();
+        for feature in &self.choices.features {
+            let mut with = changes.clone();
+            if feature.fits(plan)
+                && self.selects(feature, draws)
+                && merge(&mut with, feature.scenario.as_object()?, false)
+            {
+                changes = with;
+                features.push(feature.name);
+            }
+        }
+        let mut scenario = serde_json::to_value(&self.scenario.file).ok()?;
+        let mut set = |path: &str, value: Value| apply_value(&mut scenario, path, value).ok();
+        if !self.plain.is_external() {
+            set("nodes", json!(draws.pick("nodes", self.choices.sizes)))?;
+        }
+        let pace = self.plain.base_timeout();
+        set("run.for", json!(pace * draws.pick("length", &[70, 100])))?;
+        if draws.are_ordinary() {
+            // A node that misses messages stays up to date only while the clients are idle.
+            if draws.of("idle").below(2) == 0 {
+                set("workload.think", json!(Span::new(pace * 10, pace * 30)))?;
+            }
+        } else {
+            self.workload(pace, draws, &mut set)?;
+            if self.choices.any_network {
+                network(pace, draws, &mut set)?;
+            }
+        }
+        merge(scenario.as_object_mut()?, &changes, true);
+        for (path, values) in &self.scenario.file.swarm {
+            let value = &values[draws.of(path).below(values.len() as u64) as usize];
+            apply_value(&mut scenario, path, value.clone()).ok()?;
+        }
+        let mut overrides = self.scenario.overrides.clone();
+        if !redraw.is_empty() {
+            overrides.push(format!("run.redraw={}", json!(redraw)));
+        }
+        for change in &overrides {
+            apply_override(&mut scenario, change).ok()?;
+        }
+        let mut file: ScenarioFile = serde_json::from_value(scenario).ok()?;
+        file.expect = file.expect.of_variants();
+        (file.seed, file.seeds) = (None, None);
+        file.swarm.clear();
+        let mut variant = self.scenario.with_file(file).ok()?;
+        (variant.drawn, variant.overrides) = (Some(features), overrides);
+        (self.prepare)(variant).ok()
+    }
+
+    /// Returns whether a variant has this feature. Some variants have few features and others most of them, so that
+    /// three or four often meet. Two thirds of the variants have a feature of each group, and one third of the ordinary
+    /// ones. Most variants have the features that the plan tests.
+    fn selects(&self, feature: &Feature, draws: &Draws) -> bool {
+        let Some(group) = feature.group else {
+            let density = draws.pick("density", &[1, 2, 4]);
+            return draws.of(feature.name).below(6) < if self.tests(feature) { 5 } else { density };
+        };
+        let mut members = self.choices.features.iter().filter(|other| other.group == Some(group));
+        let tested: Vec<&Feature> = members.clone().filter(|member| self.tests(member)).collect();
+        if !tested.is_empty() && draws.pick("tested", &[true, true, true, false]) {
+            return tested[draws.of(group).below(tested.len() as u64) as usize] == feature;
+        }
+        let count = members.clone().count() as u64;
+        let variants = if draws.are_ordinary() { 6 } else { 3 };
+        let selected = (draws.of(group).below(count * variants) / 2) as usize;
+        members.nth(selected).is_some_and(|selected| selected == feature)
+    }
+
+    fn workload(&self, pace: Nanos, draws: &Draws, set: &mut impl FnMut(&str, Value) -> Option<()>) -> Option<()> {
+        let is_external = self.plain.is_external();
+        let clients = draws.pick("clients", if is_external { &[3, 5, 1, 2] } else { &[4, 8, 1, 2, 12] });
+        set("workload.clients", json!(clients))?;
+        set("workload.keys", json!(draws.pick("keys", &[2, 1, 4, 16])))?;
+        // The clients must not run out of operations, or most faults would come too late. They can be slow, though.
+        set("workload.operations", json!(1_000_000))?;
+        if !is_external {
+            set("workload.timeout", json!(part(pace, 2) * draws.pick("timeout", &[1, 4])))?;
+        }
+        set("workload.deadline", json!((pace * 100).max(Nanos::from_secs(5))))?;
+        let think = draws.pick("think", &[part(pace, 3), pace, Nanos::ZERO, pace * 3, pace * 30]);
+        let think = if is_external { think.max(pace) } else { think };
+        set("workload.think", json!(Span::new(Nanos::ZERO, think)))?;
+        set("workload.roam", json!(draws.pick("roam", &[Chance::NEVER, Chance::ALWAYS])))?;
+        set("workload.bound", json!(draws.pick("bound", &[0, 0, 0, clients])))?;
+        // The first operation of a family reads. It is the favourite more often, because stale reads need many reads.
+        let operations = self.choices.operations;
+        let favourite = draws.of("favourite").below(operations.len() as u64 + 2) as usize % operations.len().max(1);
+        let times = draws.pick("mix", &[20, 3, 1]);
+        let weight = |(place, name): (usize, &&'static str)| {
+            ((*name).to_owned(), json!(if place == favourite { times } else { 1 }))
+        };
+        set("workload.mix", Value::Object(operations.iter().enumerate().map(weight).collect()))
+    }
+}
+
+fn network(pace: Nanos, draws: &Draws, set: &mut impl FnMut(&str, Value) -> Option<()>) -> Option<()> {
+    // A protocol that is slow to suspect a crash can still have short timeouts for single messages.
+    let pace = pace.min(Nanos::from_millis(150));
+    let longest = draws.pick("latency", &[part(pace, 15), part(pace, 8), part(pace, 40)]);
+    set("network.latency", json!({ "uniform": [part(pace, 150), longest] }))?;
+    set("network.loss", json!(draws.pick("loss", &[0, 0, 2, 10].map(percent))))?;
+    set("network.duplication", json!(draws.pick("duplication", &[0, 0, 10].map(percent))))?;
+    let sync = draws.pick("sync", &[Nanos::ZERO, part(pace, 150), part(pace, 30)]);
+    set("disk.sync", json!(Span::new(Nanos::ZERO, sync)))
+}
+
+impl Seeded for Swarm {
+    fn run(&self, seed: u64, record: bool) -> Finished {
+        self.draw(seed).run(seed, record)
+    }
+
+    fn run_twice(&self, seed: u64, record: bool) -> Finished {
+        self.draw(seed).run_twice(seed, record)
+    }
+
+    fn lint(&self, seed: u64) -> Finished {
+        self.draw(seed).lint(seed)
+    }
+
+    fn find_parting(&self, seed: u64) -> Option<Parting> {
+        self.draw(seed).find_parting(seed)
+    }
+}
+
+/// Returns a copy of a scenario with another value at a path.
+fn with(file: &ScenarioFile, path: &str, value: &Value) -> Result<ScenarioFile, String> {
+    let mut changed = serde_json::to_value(file).map_err(|error| error.to_string())?;
+    apply_value(&mut changed, path, value.clone())?;
+    serde_json::from_value(changed).map_err(|error| error.to_string())
+}
+
+/// Returns the first problem of a scenario.
+fn why(error: ScenarioError) -> String {
+    error.problems.first().map_or(String::new(), ToString::to_string)
+}
+
+fn part(time: Nanos, divisor: u64) -> Nanos {
+    Nanos(time.0 / divisor)
+}
+
+fn percent(number: u64) -> Chance {
+    Chance::from_parts((number << 32) / 100)
+}
+
+/// The random numbers of one attempt.
+struct Draws {
+    seed: u64,
+    attempt: u64,
+}
+
+impl Draws {
+    /// Returns the random stream of a property.
+    fn of(&self, name: &str) -> Stream {
+        let mut entity = Digest::default();
+        entity.write(name.as_bytes());
+        Stream::new(self.seed, Purpose::Swarm, entity.finish() >> 2).part(self.attempt)
+    }
+
+    /// Returns whether the network and the clients stay as they are. The limits in time are strictest then.
+    fn are_ordinary(&self) -> bool {
+        self.of("ordinary").below(3) == 0
+    }
+
+    fn pick<T: Copy>(&self, name: &str, values: &[T]) -> T {
+        values[self.of(name).below(values.len() as u64) as usize]
+    }
+}
+
+/// Merges `from` into `into`, key by key. If a key has two values, `from` wins if `wins` is set. Otherwise returns
+/// `false`, and `into` is incomplete.
+pub fn merge(into: &mut Map<String, Value>, from: &Map<String, Value>, wins: bool) -> bool {
+    from.iter().all(|(key, value)| match (into.get_mut(key), value) {
+        (Some(Value::Object(inner)), Value::Object(other)) => merge(inner, other, wins),
+        (Some(there), value) if wins || there == value => {
+            *there = value.clone();
+            true
+        }
+        (Some(_), _) => false,
+        (None, value) => {
+            into.insert(key.clone(), value.clone());
+            true
+        }
+    })
+}

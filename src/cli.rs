@@ -1,0 +1,22 @@
+//! The command line, with the built-in protocols.
+
+use crate::registry::{Entry, built_in};
+use std::ffi::OsString;
+use std::process::ExitCode;
+
+pub use splitbrain_base::cli::write_scenario;
+
+/// Runs the command line for the built-in protocols and for `own`.
+///
+/// A protocol in `own` replaces a built-in one with the same name.
+pub fn main(own: &[Entry]) -> ExitCode {
+    main_with(own, std::env::args_os().collect())
+}
+
+/// Runs the command line like [`main`], but with these arguments. The first one is the name of the program.
+pub fn main_with(own: &[Entry], args: Vec<OsString>) -> ExitCode {
+    let mut entries = built_in();
+    entries.retain(|entry| own.iter().all(|mine| mine.name != entry.name));
+    entries.extend(own.iter().cloned());
+    splitbrain_base::cli::main_with(&entries, args)
+}
