@@ -7,7 +7,7 @@ use splitbrain_core::spec::names::unknown;
 use splitbrain_engine::observe::checks::GENERIC;
 use splitbrain_engine::observe::liveness::LIVENESS;
 use splitbrain_scenario::schema::{self, ProtocolWords};
-use splitbrain_scenario::{Problem, Runnable, Scenario, ScenarioError, Simulation, check_catchers};
+use splitbrain_scenario::{Prepared, Problem, ProtocolType, Runnable, Scenario, ScenarioError, check_catchers};
 use splitbrain_search::explore::{Explorable, Exploration, Limits, explore_scenario};
 use splitbrain_search::swarm::{Choices, Swarm};
 use std::hash::Hash;
@@ -35,13 +35,27 @@ pub struct FamilyInfo {
 }
 
 impl FamilyInfo {
+    fn of(protocol: &ProtocolType) -> Self {
+        let family = protocol.family;
+        let not_guaranteed = protocol.history_checks().filter(|(_, guaranteed)| !guaranteed);
+        FamilyInfo {
+            name: family.name,
+            about: family.about,
+            invariants: family.invariants,
+            history_checks: protocol.history_checks().map(|(check, _)| check).collect(),
+            not_guaranteed: not_guaranteed.map(|(check, _)| check.name).collect(),
+            measures: protocol.measures(),
+            facts: family.facts,
+            operations: family.operations,
+        }
+    }
+
     /// Iterates over the invariants and the history checks.
     pub fn checks(&self) -> impl Iterator<Item = &'static Invariant> {
         self.invariants.iter().chain(self.history_checks.iter().copied())
     }
 }
 
-type Load = fn(Scenario) -> Result<Box<dyn Runnable>, ScenarioError>;
 type Explore = fn(Scenario, &Limits) -> Result<Exploration, ScenarioError>;
 
 /// A protocol in the registry.
@@ -69,7 +83,7 @@ pub struct Entry {
     pub not_explored: Option<&'static str>,
     /// Returns the JSON Schema of the configuration, if it has one.
     pub config_schema: fn() -> Option<serde_json::Value>,
-    load: Load,
+    protocol: &'static ProtocolType,
     explore: Option<Explore>,
 }
 
@@ -78,37 +92,30 @@ pub struct Entry {
 /// # Panics
 /// Panics if the check that must find a planted bug does not exist.
 #[track_caller]
-pub fn entry<N: Protocol<Family: FamilySpec>>(name: &'static str) -> Entry
-where
-    Simulation<N>: Runnable,
-{
-    if let Err(why) = check_catchers::<N>() {
-        panic!("the protocol `{name}` cannot be registered: {why}");
-    }
-    let not_guaranteed = N::Family::HISTORY_CHECKS.iter().filter(|check| !check.guaranteed);
+pub fn entry<N: Protocol<Family: FamilySpec>>(name: &'static str) -> Entry {
+    let protocol = ProtocolType::of::<N>();
+    assert_catchers(name, protocol);
     Entry {
         name,
         about: N::ABOUT,
         source: N::SOURCE,
         not_explored: N::NOT_EXPLORED,
-        family: FamilyInfo {
-            name: N::Family::NAME,
-            about: N::Family::ABOUT,
-            invariants: N::Family::INVARIANTS,
-            history_checks: N::Family::HISTORY_CHECKS.iter().map(|check| &check.invariant).collect(),
-            not_guaranteed: not_guaranteed.map(|check| check.invariant.name).collect(),
-            measures: N::Family::MEASURES.iter().map(|measure| measure.info).collect(),
-            facts: N::Family::FACTS,
-            operations: N::Family::OPERATIONS,
-        },
+        family: FamilyInfo::of(protocol),
         bugs: N::BUGS,
         sizes: N::SIZES,
         features: N::features,
         not_under: N::NOT_UNDER,
         safe_only_in_time: N::SAFE_ONLY_IN_TIME,
         config_schema: N::config_schema,
-        load: |scenario| Ok(Box::new(Simulation::<N>::of(scenario)?)),
+        protocol,
         explore: None,
+    }
+}
+
+#[track_caller]
+fn assert_catchers(name: &str, protocol: &ProtocolType) {
+    if let Err(why) = check_catchers(protocol) {
+        panic!("the protocol `{name}` cannot be registered: {why}");
     }
 }
 
@@ -118,10 +125,7 @@ where
 /// # Panics
 /// Panics in the same cases as [`entry`].
 #[track_caller]
-pub fn explorable_entry<N: Protocol<Family: FamilySpec> + Explorable>(name: &'static str) -> Entry
-where
-    Simulation<N>: Runnable,
-{
+pub fn explorable_entry<N: Protocol<Family: FamilySpec> + Explorable>(name: &'static str) -> Entry {
     Entry { explore: Some(explore_scenario::<N>), ..entry::<N>(name) }
 }
 
@@ -131,10 +135,7 @@ where
 /// # Panics
 /// Panics in the same cases as [`entry`].
 #[track_caller]
-pub fn replayed_entry<N: Protocol<Family: FamilySpec, Stable: Eq + Hash, Message: Eq>>(name: &'static str) -> Entry
-where
-    Simulation<N>: Runnable,
-{
+pub fn replayed_entry<N: Protocol<Family: FamilySpec, Stable: Eq + Hash, Message: Eq>>(name: &'static str) -> Entry {
     Entry { explore: Some(explore_scenario::<Replayed<N>>), ..entry::<N>(name) }
 }
 
@@ -144,7 +145,7 @@ impl Entry {
     /// # Errors
     /// Returns all errors in the scenario.
     pub fn load(&self, scenario: Scenario) -> Result<Box<dyn Runnable>, ScenarioError> {
-        (self.load)(scenario)
+        Ok(Box::new(Prepared::of(self.protocol, scenario)?))
     }
 
     /// Creates a swarm, which runs a different variant of the scenario from each seed.
@@ -158,7 +159,8 @@ impl Entry {
             operations: self.family.operations,
             any_network: !self.safe_only_in_time,
         };
-        Swarm::new(scenario, choices, Box::new(self.load))
+        let entry = self.clone();
+        Swarm::new(scenario, choices, Box::new(move |scenario| entry.load(scenario)))
     }
 
     /// Returns whether the exhaustive search supports the protocol.

@@ -11,8 +11,11 @@ mod load;
 mod names;
 mod network;
 mod plan;
+mod prepared;
+mod protocol;
 mod quantiles;
 mod replay;
+mod run;
 mod runnable;
 pub mod schema;
 mod simulation;
@@ -30,6 +33,10 @@ pub use load::{Scenario, Strict, apply_override, apply_value, id_of};
 #[doc(hidden)]
 pub use names::check_catchers;
 pub use plan::{Plan, plans};
+#[doc(hidden)]
+pub use prepared::Prepared;
+#[doc(hidden)]
+pub use protocol::ProtocolType;
 pub use replay::{Replay, Replayed};
 pub use runnable::{Finished, Runnable, Seeded};
 pub use simulation::{Run, Simulation};

@@ -1,8 +1,8 @@
 //! Time limits for a cluster while no fault is active. They depend on the protocol and on the losses of the network.
 
+use crate::protocol::Configured;
 use crate::{Expect, ScenarioFile};
-use splitbrain_core::node::{Delays, Nanos, Protocol};
-use splitbrain_core::spec::family::FamilySpec;
+use splitbrain_core::node::{Delays, Nanos};
 use splitbrain_engine::network::model::{LinkModel, NetworkModel};
 use splitbrain_engine::observe::liveness::LivenessBounds;
 use splitbrain_engine::observe::summary::{Ending, Summary};
@@ -25,16 +25,12 @@ enum Loss {
 
 /// Explains why the timeouts may be too short for any progress. Names the first timeout that can expire before the
 /// messages and syncs that it waits for.
-pub(crate) fn too_short<N: Protocol<Family: FamilySpec>>(
-    config: &N::Config,
-    file: &ScenarioFile,
-    delays: &Delays,
-) -> Option<String> {
+pub(crate) fn too_short(config: &dyn Configured, file: &ScenarioFile, delays: &Delays) -> Option<String> {
     let says = |key: &str, time: Nanos, takes: Nanos| {
         let takes = takes.rounded();
         format!("`{key}` may be too short: it is {time}, but the messages and syncs within it can take {takes}")
     };
-    let deadlines = N::deadlines(config, file.nodes);
+    let deadlines = config.deadlines(file.nodes);
     if let Some(deadline) = deadlines.iter().find(|deadline| deadline.takes(delays) >= deadline.time) {
         return Some(says(&format!("config.{}", deadline.key), deadline.time, deadline.takes(delays)));
     }
@@ -46,26 +42,26 @@ pub(crate) fn too_short<N: Protocol<Family: FamilySpec>>(
 
 /// Returns the time limits of the protocol on this network. Returns `None` if the protocol has none, or if the network
 /// loses too much.
-pub(crate) fn liveness_bounds<N: Protocol<Family: FamilySpec>>(
-    config: &N::Config,
+pub(crate) fn liveness_bounds(
+    config: &dyn Configured,
     nodes: u32,
     delays: &Delays,
     network: &NetworkModel,
 ) -> Option<LivenessBounds> {
-    let recovery = N::recovery_bound(config, nodes, delays);
-    let steady = N::steady_bound(config, nodes, delays)?;
+    let recovery = config.recovery_bound(nodes, delays);
+    let steady = config.steady_bound(nodes, delays)?;
     let exchange = delays.message_max * 2 + delays.sync_max * 2;
     let lossless = LivenessBounds {
         recovery,
         steady,
         attempt: delays.retry_max,
-        average: N::average_bound(config, nodes, delays),
-        heard: N::heard_bound(config, nodes, delays),
+        average: config.average_bound(nodes, delays),
+        heard: config.heard_bound(nodes, delays),
         // The next election begins earlier.
-        unnoticed: N::base_timeout(config) * 4,
-        due: N::due_bound(config, delays).unwrap_or(FOREVER),
+        unnoticed: config.base_timeout() * 4,
+        due: config.due_bound(delays).unwrap_or(FOREVER),
         exchange,
-        batch: N::batch(config),
+        batch: config.batch(),
     };
     let lossy = LivenessBounds { average: None, heard: None, due: FOREVER, ..lossless };
     match loss(network) {
@@ -86,15 +82,11 @@ pub(crate) fn liveness_bounds<N: Protocol<Family: FamilySpec>>(
 
 /// Returns how long clients continue to work after the faults of a plan: long enough to detect a cluster that exceeds
 /// its time limits. If that takes more than forty base timeouts of the protocol, returns only four of them.
-pub(crate) fn time_after_plan<N: Protocol<Family: FamilySpec>>(
-    config: &N::Config,
-    nodes: u32,
-    delays: &Delays,
-) -> Nanos {
-    let pace = N::base_timeout(config);
+pub(crate) fn time_after_plan(config: &dyn Configured, nodes: u32, delays: &Delays) -> Nanos {
+    let pace = config.base_timeout();
     // In a family with leaders, the cluster has usually recovered after one or two elections.
-    let recovery = if N::Family::HAS_LEADERS { pace * 4 } else { N::recovery_bound(config, nodes, delays) };
-    let steady = N::steady_bound(config, nodes, delays).unwrap_or_default();
+    let recovery = if config.protocol().family.has_leaders { pace * 4 } else { config.recovery_bound(nodes, delays) };
+    let steady = config.steady_bound(nodes, delays).unwrap_or_default();
     let needed = recovery + steady + delays.retry_max * 2 + pace * 2;
     if needed <= pace * 40 { needed } else { pace * 4 }
 }

@@ -19,8 +19,8 @@ use std::io::Read;
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
 pub use strict::Strict;
-pub(crate) use understand::section;
 use understand::{Parsed, lies_in, take_away, understand};
+pub(crate) use understand::{ReadError, section, section_with};
 
 /// A scenario as loaded, with its overrides applied.
 #[derive(Clone, Debug, PartialEq)]

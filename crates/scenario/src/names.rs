@@ -2,11 +2,11 @@
 //! planted bugs.
 
 use crate::expect::ONLY_IF_NAMED;
+use crate::protocol::{Configured, ProtocolType};
 use crate::{Expect, Problem, Scenario, ScenarioFile};
 use serde_json::{Map, Value};
-use splitbrain_core::node::{BugCount, Nanos, PlantedBug, Protocol};
-use splitbrain_core::spec::family::FamilySpec;
-use splitbrain_core::spec::family::Invariant;
+use splitbrain_core::node::{BugCount, Nanos, PlantedBug};
+use splitbrain_core::spec::family::{FactShape, Invariant};
 use splitbrain_core::spec::names::unknown;
 use splitbrain_core::spec::pattern::Pattern;
 use splitbrain_engine::observe::checks::GENERIC;
@@ -21,29 +21,27 @@ pub(crate) struct Vocabulary {
     operations: &'static [&'static str],
     has_leaders: bool,
     has_doubts: bool,
-    check_pattern: fn(&Pattern, u32) -> Result<(), String>,
-    check_limit: fn(&Pattern, u32) -> Result<(), String>,
+    facts: &'static [FactShape],
 }
 
 impl Vocabulary {
-    pub fn of<F: FamilySpec>() -> Self {
-        let mut invariants: Vec<&'static Invariant> = F::INVARIANTS.iter().collect();
+    pub fn of(protocol: &ProtocolType) -> Self {
+        let mut invariants: Vec<&'static Invariant> = protocol.family.invariants.iter().collect();
         let mut not_guaranteed = Vec::new();
-        for check in F::HISTORY_CHECKS {
-            invariants.push(&check.invariant);
-            if !check.guaranteed {
-                not_guaranteed.push(check.invariant.name);
+        for (check, guaranteed) in protocol.history_checks() {
+            invariants.push(check);
+            if !guaranteed {
+                not_guaranteed.push(check.name);
             }
         }
         invariants.extend(GENERIC.iter().chain(LIVENESS));
         Vocabulary {
             invariants: invariants.iter().map(|invariant| invariant.name).collect(),
             not_guaranteed,
-            operations: F::OPERATIONS,
-            has_leaders: F::HAS_LEADERS,
-            has_doubts: F::HAS_DOUBTS,
-            check_pattern: Pattern::check::<F>,
-            check_limit: Pattern::check_limit::<F>,
+            operations: protocol.family.operations,
+            has_leaders: protocol.family.has_leaders,
+            has_doubts: protocol.family.has_doubts,
+            facts: protocol.family.facts,
         }
     }
 }
@@ -61,11 +59,11 @@ pub(crate) fn left_out(expect: &Expect, known: &Vocabulary) -> Vec<String> {
 }
 
 /// Returns the checks that do not count because the protocol does not promise to pass them with this configuration.
-pub(crate) fn not_promised<'e, N: Protocol>(
-    config: &N::Config,
+pub(crate) fn not_promised<'e>(
+    config: &dyn Configured,
     expect: &'e Expect,
-) -> impl Iterator<Item = &'static str> + use<'e, N> {
-    N::not_guaranteed(config).into_iter().filter(|name| !expect.names(name))
+) -> impl Iterator<Item = &'static str> + use<'e> {
+    config.not_guaranteed().into_iter().filter(|name| !expect.names(name))
 }
 
 /// Checks that every planted bug names an existing check or expectation that catches it.
@@ -73,10 +71,10 @@ pub(crate) fn not_promised<'e, N: Protocol>(
 /// # Errors
 /// If a bug does not. The message names the first one.
 #[doc(hidden)]
-pub fn check_catchers<N: Protocol<Family: FamilySpec>>() -> Result<(), String> {
-    let mut allowed = Vocabulary::of::<N::Family>().invariants;
+pub fn check_catchers(protocol: &ProtocolType) -> Result<(), String> {
+    let mut allowed = Vocabulary::of(protocol).invariants;
     allowed.extend(Expect::BREAKABLE);
-    match N::BUGS.iter().find(|bug| !allowed.contains(&bug.caught_by)) {
+    match protocol.bugs.iter().find(|bug| !allowed.contains(&bug.caught_by)) {
         Some(bug) => {
             Err(format!("planted bug `{}`, caught_by: {}", bug.name, unknown("check", bug.caught_by, &allowed)))
         }
@@ -146,8 +144,8 @@ fn check_expectations(scenario: &Scenario, vocabulary: &Vocabulary, found: &mut 
     let (file, expect) = (&scenario.file, &scenario.file.expect);
     for (key, patterns) in [("reaches", &expect.reaches), ("at-most", &expect.at_most)] {
         for (place, pattern) in patterns.iter().enumerate() {
-            let check = if key == "at-most" { vocabulary.check_limit } else { vocabulary.check_pattern };
-            if let Err(why) = check(pattern, file.nodes) {
+            let check = if key == "at-most" { Pattern::check_limit_in } else { Pattern::check_in };
+            if let Err(why) = check(pattern, vocabulary.facts, file.nodes) {
                 found.push(Problem::at(format!("expect.{key}[{place}]"), why));
             }
         }

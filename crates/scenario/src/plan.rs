@@ -8,10 +8,11 @@
 //! The values follow well-known simulators and test suites: TigerBeetle's VOPR, FoundationDB's simulation (Zhou et al.
 //! 2021), the tests of MIT 6.5840 and Jepsen's nemeses. Each plan names its source.
 
+use crate::protocol::Configured;
 use serde::Deserialize;
 use serde_json::Value;
-use splitbrain_core::node::{Nanos, Protocol};
-use splitbrain_core::spec::family::{FactRoles, FamilySpec};
+use splitbrain_core::node::Nanos;
+use splitbrain_core::spec::family::FactRoles;
 use splitbrain_core::spec::names::unknown;
 use splitbrain_engine::faults::declared::Fault;
 
@@ -82,36 +83,32 @@ pub fn plans() -> Vec<Plan> {
     TEXTS.iter().map(parse).collect()
 }
 
-/// Returns the faults of a plan, scaled to the protocol `N` with this configuration. The cluster has `nodes` nodes, and
+/// Returns the faults of a plan, scaled to the protocol with this configuration. The cluster has `nodes` nodes, and
 /// its fault phase lasts `run_for`.
 ///
 /// # Errors
 /// If the plan does not exist, or if it needs something that the family or the cluster lacks. The message says what.
-pub fn faults_of<N: Protocol<Family: FamilySpec>>(
-    name: &str,
-    config: &N::Config,
-    nodes: u32,
-    run_for: Nanos,
-) -> Result<Vec<Fault>, String> {
+pub(crate) fn faults_of(name: &str, config: &dyn Configured, nodes: u32, run_for: Nanos) -> Result<Vec<Fault>, String> {
     let plans = plans();
     let names: Vec<&str> = plans.iter().map(|plan| plan.name).collect();
     let plan = plans.iter().find(|plan| plan.name == name).ok_or_else(|| unknown("plan", name, &names))?;
-    let usual = N::Family::FACT_ROLES;
-    let moments = FactRoles { append: N::APPEND.or(usual.append), ..usual };
-    let measure = Measure { base_timeout: N::base_timeout(config), moments };
+    let protocol = config.protocol();
+    let usual = protocol.family.fact_roles;
+    let moments = FactRoles { append: protocol.append.or(usual.append), ..usual };
+    let measure = Measure { base_timeout: config.base_timeout(), moments };
     let unfit = |why: String| format!("the plan `{name}` does not fit here: {why}");
     let fault = |written: &Value| {
         let written = measure.fit(written).map_err(unfit)?;
         let fault: Fault = serde_path_to_error::deserialize(&written).map_err(|error| unfit(error.to_string()))?;
-        fault.check::<N::Family>(nodes, run_for).map_err(|(key, why)| unfit(format!("{key}: {why}")))?;
+        fault.check_in(protocol.family, nodes, run_for).map_err(|(key, why)| unfit(format!("{key}: {why}")))?;
         Ok(fault)
     };
-    let wanted = |written: &&Value| N::survives_crashes(config) || written.get("crash").is_none();
+    let wanted = |written: &&Value| config.survives_crashes() || written.get("crash").is_none();
     let faults: Vec<Result<Fault, String>> = plan.faults.iter().filter(wanted).map(fault).collect();
     if faults.is_empty() && !plan.faults.is_empty() {
         return Err(unfit("it has only crashes, and the configuration rules them out".to_owned()));
     }
-    let skips = N::IS_EXTERNAL && faults.iter().any(Result::is_ok);
+    let skips = protocol.is_external && faults.iter().any(Result::is_ok);
     faults.into_iter().filter(|fault| fault.is_ok() || !skips).collect()
 }
 

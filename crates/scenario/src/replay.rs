@@ -1,13 +1,12 @@
 //! Plays parts of a recorded run.
 
-use crate::{Run, Simulation};
-use splitbrain_core::node::{Node, Op, Protocol};
-use splitbrain_core::spec::family::FamilySpec;
+use crate::Prepared;
+use crate::run::AnyRun;
+use splitbrain_engine::erased::{AnyOp, AnyOutcome};
 use splitbrain_engine::observe::summary::{Ending, Summary};
 use splitbrain_engine::observe::trace::Recording;
 use splitbrain_engine::run::schedule::{self, Line};
-use splitbrain_engine::run::subset::{Played, Steps};
-use splitbrain_engine::run::timed::Outcome;
+use splitbrain_engine::run::subset::AnySteps;
 
 /// The steps of a run, any part of which can be played again.
 pub trait Replay: Send + Sync {
@@ -30,15 +29,12 @@ pub struct Replayed {
     pub recording: Option<Recording>,
 }
 
-struct RecordedSteps<'s, N: Node<Family: FamilySpec>> {
-    simulation: &'s Simulation<N>,
-    steps: Steps<Op<N>>,
+struct RecordedSteps<'s> {
+    simulation: &'s Prepared,
+    steps: AnySteps,
 }
 
-impl<N: Protocol<Family: FamilySpec>> Replay for RecordedSteps<'_, N>
-where
-    Simulation<N>: Send + Sync,
-{
+impl Replay for RecordedSteps<'_> {
     fn count(&self) -> usize {
         self.steps.count()
     }
@@ -48,48 +44,43 @@ where
     }
 
     fn play(&self, kept: &[usize], record: bool) -> Replayed {
-        let Played { outcome, steps } = self.steps.play::<N>(kept, record, self.simulation.config().clone());
-        let Run { summary, recording, .. } = self.simulation.judged(outcome);
+        let (outcome, steps) = self.steps.play(kept, record, self.simulation.config.blueprint());
+        let AnyRun { summary, recording, .. } = self.simulation.judged(outcome);
         Replayed { summary, steps, recording }
     }
 }
 
-impl<N: Protocol<Family: FamilySpec>> Simulation<N> {
+impl Prepared {
     /// Plays a schedule and skips its impossible lines.
-    pub(crate) fn play_leniently(&self, lines: &[Line<Op<N>>], record: bool) -> Outcome<N> {
-        let steps = Steps::of::<N>(self.script(lines, false), self.config().clone());
+    pub(crate) fn play_leniently(&self, lines: &[Line<AnyOp>], record: bool) -> AnyOutcome {
+        let steps = AnySteps::of(self.script(lines, false), self.config.blueprint());
         let all: Vec<usize> = (0..steps.count()).collect();
-        let Played { mut outcome, steps } = steps.play::<N>(&all, record, self.config().clone());
+        let (mut outcome, steps) = steps.play(&all, record, self.config.blueprint());
         // A violation ends the run before the remaining lines.
         let ended = matches!(outcome.summary.ending, Ending::Violated(_));
         let reached = steps.last().filter(|_| ended).map_or(all.len(), |last| last + 1);
         outcome.summary.skipped = (reached - steps.len()) as u64;
         outcome
     }
-}
 
-impl<N: Protocol<Family: FamilySpec>> Simulation<N>
-where
-    Simulation<N>: Send + Sync,
-{
     /// Runs from `seed` and returns the steps of the run.
     pub(crate) fn replay(&self, seed: u64) -> Result<Box<dyn Replay + '_>, String> {
-        if N::SAFE_ONLY_IN_TIME {
+        if self.protocol().safe_only_in_time {
             return Err(
                 "the protocol is safe only if messages arrive in time, and a schedule delays them freely".into()
             );
         }
-        let lines = match self.schedule() {
+        let lines = match &self.schedule {
             Some(lines) => lines.to_vec(),
             None => {
-                let nodes = self.scenario().file.nodes;
+                let nodes = self.scenario.file.nodes;
                 let recording = self.run_from(seed, true).recording.ok_or("the run could not start")?;
                 let lines = schedule::of_recording(&recording, nodes);
-                let lines = lines.iter().map(|line| schedule::parse::<N::Family>(line, nodes));
+                let lines = lines.iter().map(|line| schedule::parse_with(line, nodes, self.protocol().parse_op));
                 lines.collect::<Result<Vec<_>, _>>()?
             }
         };
-        let steps = Steps::of::<N>(self.script(&lines, false), self.config().clone());
+        let steps = AnySteps::of(self.script(&lines, false), self.config.blueprint());
         Ok(Box::new(RecordedSteps { simulation: self, steps }))
     }
 }

@@ -1,9 +1,9 @@
 //! Runs scenarios without a type parameter for the protocol, for sweeps and commands.
 
-use crate::{Parting, Replay, Run, Scenario, Simulation, Twice, Verdict};
-use splitbrain_core::node::{Nanos, Protocol};
-use splitbrain_core::spec::family::FamilySpec;
-use splitbrain_core::spec::history::{Operation, json_line, operations};
+use crate::run::AnyRun;
+use crate::{Parting, Prepared, Replay, Scenario, Twice, Verdict};
+use splitbrain_core::node::Nanos;
+use splitbrain_core::spec::history::Operation;
 use splitbrain_core::spec::measure::{Arguments, MeasureInfo, Sample};
 use splitbrain_engine::cluster::panics::catch_panic;
 use splitbrain_engine::observe::checks::outside_of_steps;
@@ -67,45 +67,38 @@ pub trait Runnable: Seeded {
     fn config(&self) -> serde_json::Value;
     /// Returns the time after which a node considers a silent node dead.
     fn base_timeout(&self) -> Nanos;
-    /// Returns [`Protocol::IS_EXTERNAL`].
+    /// Returns [`Protocol::IS_EXTERNAL`](splitbrain_core::node::Protocol::IS_EXTERNAL).
     fn is_external(&self) -> bool;
-    /// Returns [`Protocol::may_differ`].
+    /// Returns [`Protocol::may_differ`](splitbrain_core::node::Protocol::may_differ).
     fn may_differ(&self) -> bool;
 }
 
-/// Threads can share a simulation, because a run does not change it.
-impl<N: Protocol<Family: FamilySpec>> Seeded for Simulation<N>
-where
-    Simulation<N>: Send + Sync,
-{
+impl Seeded for Prepared {
     fn run(&self, seed: u64, record: bool) -> Finished {
         self.finished(self.run_from(seed, record))
     }
 
     fn run_twice(&self, seed: u64, record: bool) -> Finished {
-        let (run, twice) = Simulation::run_twice(self, seed, record);
+        let (run, twice) = self.compare_two_runs(seed, record);
         self.finished(run).with(twice)
     }
 
     fn lint(&self, seed: u64) -> Finished {
-        self.finished(Simulation::lint(self, seed))
+        self.finished(self.run_with_twins(seed))
     }
 
     fn find_parting(&self, seed: u64) -> Option<Parting> {
-        Simulation::find_parting(self, seed)
+        self.record_until_parting(seed)
     }
 }
 
-impl<N: Protocol<Family: FamilySpec>> Runnable for Simulation<N>
-where
-    Simulation<N>: Send + Sync,
-{
+impl Runnable for Prepared {
     fn measure(&self, seed: u64, record: bool, measure: Option<(&str, &Arguments)>) -> Finished {
-        let Run { verdict, summary, recording, history } = self.run_from(seed, record);
-        let operations = operations(&history, &summary.clients.unknown_reads);
+        let AnyRun { verdict, summary, recording, history } = self.run_from(seed, record);
+        let operations = history.operations(&summary.clients.unknown_reads);
         let measured = measure.and_then(|(name, arguments)| {
-            let measure = <N::Family as FamilySpec>::MEASURES.iter().find(|measure| measure.info.name == name)?;
-            Some((measure.sample)(&history, arguments))
+            let place = self.measures().iter().position(|measure| measure.name == name)?;
+            Some(history.sample(place, arguments))
         });
         Finished { verdict, summary, history: Vec::new(), recording, operations, measured, twice: None }
     }
@@ -115,41 +108,41 @@ where
     }
 
     fn measures(&self) -> Vec<MeasureInfo> {
-        <N::Family as FamilySpec>::MEASURES.iter().map(|measure| measure.info).collect()
+        self.protocol().measures()
     }
 
     fn scenario(&self) -> &Scenario {
-        Simulation::scenario(self)
+        &self.scenario
     }
 
     fn config(&self) -> serde_json::Value {
-        serde_json::to_value(Simulation::config(self)).expect("a configuration is plain data")
+        self.config.to_json().expect("a configuration is plain data")
     }
 
     fn base_timeout(&self) -> Nanos {
-        N::base_timeout(Simulation::config(self))
+        self.config.base_timeout()
     }
 
     fn is_external(&self) -> bool {
-        N::IS_EXTERNAL
+        self.protocol().is_external
     }
 
     fn may_differ(&self) -> bool {
-        N::may_differ(Simulation::config(self))
+        self.config.may_differ()
     }
 }
 
-impl<N: Protocol<Family: FamilySpec>> Simulation<N> {
-    /// Removes the type parameter from a run. The family's own code formats the operations, and it may panic.
-    fn finished(&self, run: Run<N>) -> Finished {
-        let Run { mut verdict, mut summary, recording, history } = run;
+impl Prepared {
+    /// Turns the history of a run into text. The family's own code formats the operations, and it may panic.
+    fn finished(&self, run: AnyRun) -> Finished {
+        let AnyRun { mut verdict, mut summary, recording, history } = run;
         let lines = || match recording {
-            Some(_) => self.named_by_promise(history.iter().map(json_line::<N::Family>).collect()),
+            Some(_) => self.named_by_promise(history.json_lines()),
             None => Vec::new(),
         };
         let history = catch_panic(lines).unwrap_or_else(|panic| {
-            summary.ending = outside_of_steps::<N::Family>(panic, summary.steps, summary.time);
-            verdict = Verdict::on(&summary, &Simulation::scenario(self).file.expect);
+            summary.ending = outside_of_steps(self.protocol().family, panic, summary.steps, summary.time);
+            verdict = Verdict::on(&summary, &self.scenario.file.expect);
             Vec::new()
         });
         Finished { verdict, summary, history, recording, operations: Vec::new(), measured: None, twice: None }
@@ -158,12 +151,12 @@ impl<N: Protocol<Family: FamilySpec>> Simulation<N> {
     /// Writes the consistency model of a history into its first line, if the model is weaker than `check` assumes.
     fn named_by_promise(&self, mut lines: Vec<String>) -> Vec<String> {
         const ASSUMED: [&str; 3] = ["linearizable", "strict-serializable", "counts-rise"];
-        let names = <N::Family as FamilySpec>::HISTORY_CHECKS.iter().map(|check| check.invariant.name);
-        let config = N::configuration(Simulation::config(self));
-        let names = names.filter(|name| N::Family::applies(name, config.as_ref(), true));
-        let counted: Vec<&str> = names.filter(|name| !self.except().iter().any(|except| except == name)).collect();
+        let names = self.protocol().history_checks().map(|(check, _)| check.name);
+        let config = self.config.configuration();
+        let names = names.filter(|name| (self.protocol().applies)(name, config.as_ref(), true));
+        let counted: Vec<&str> = names.filter(|name| !self.except.iter().any(|except| except == name)).collect();
         let only = counted.first().copied().filter(|name| counted.len() == 1 && !ASSUMED.contains(name));
-        if let Some(weaker) = N::Family::exported_model(config.as_ref()).or(only) {
+        if let Some(weaker) = (self.protocol().exported_model)(config.as_ref()).or(only) {
             lines.iter_mut().take(1).for_each(|line| *line = promising(line, weaker));
         }
         lines

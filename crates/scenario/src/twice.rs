@@ -1,11 +1,10 @@
 //! Runs the same seed twice. A run depends only on its scenario and its seed, unless a node uses something else: the
 //! order of a hash map, a clock, a thread, or a counter that outlives the run. Two different runs reveal that.
 
-use crate::{Finished, Run, Simulation, Verdict, VerdictKind};
-use splitbrain_core::node::Protocol;
-use splitbrain_core::spec::family::FamilySpec;
+use crate::run::AnyRun;
+use crate::{Finished, Prepared, Verdict, VerdictKind};
 use splitbrain_engine::observe::trace::{Line, TraceEvent};
-use splitbrain_engine::run::{interrupt, setup::Setup, timed::run};
+use splitbrain_engine::run::{interrupt, setup::Setup, timed::run_any};
 
 /// The result of running a seed twice.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -51,28 +50,24 @@ impl Parting {
 /// difference: a set of two elements has the same order in every other run.
 const PAIRS_MAX: u32 = 32;
 
-impl<N: Protocol<Family: FamilySpec>> Simulation<N> {
-    /// Runs from `seed`, and runs every handler a second time on a copy of its node. If a handler then does something
-    /// else, it uses hidden state, which violates `no-panic`.
-    ///
-    /// The steps of a schedule run only once.
-    pub fn lint(&self, seed: u64) -> Run<N> {
-        if self.schedule().is_some() {
+impl Prepared {
+    /// Runs every handler a second time on a copy of its node, unless the scenario is a schedule.
+    pub(crate) fn run_with_twins(&self, seed: u64) -> AnyRun {
+        if self.schedule.is_some() {
             return self.run_from(seed, false);
         }
         let setup = Setup { twins: true, ..self.setup(seed, false) };
-        self.judged(run::<N>(&setup, self.config().clone()))
+        self.judged(run_any(&setup, self.config.blueprint()))
     }
 
-    /// Runs twice from `seed`, in the same thread, and compares everything that is visible of the two runs. Returns the
-    /// run with the worse verdict.
-    pub fn run_twice(&self, seed: u64, record: bool) -> (Run<N>, Twice) {
+    /// Runs twice in this thread. Returns the run with the worse verdict, and the differences.
+    pub(crate) fn compare_two_runs(&self, seed: u64, record: bool) -> (AnyRun, Twice) {
         let (first, second) = (self.run_from(seed, record), self.run_from(seed, record));
         let worse_is_second = second.verdict.kind.badness() > first.verdict.kind.badness();
         if interrupt::is_set() {
             return (if worse_is_second { second } else { first }, Twice::Interrupted);
         }
-        let parts = parts::<N>(&first, &second);
+        let parts = parts(&first, &second);
         if parts.is_empty() {
             return (first, Twice::Same);
         }
@@ -87,17 +82,17 @@ impl<N: Protocol<Family: FamilySpec>> Simulation<N> {
     }
 
     /// Records pairs of runs from `seed` until two traces differ. Returns `None` if all pairs are identical.
-    pub fn find_parting(&self, seed: u64) -> Option<Parting> {
-        (0..PAIRS_MAX).find_map(|_| match self.run_twice(seed, true).1 {
+    pub(crate) fn record_until_parting(&self, seed: u64) -> Option<Parting> {
+        (0..PAIRS_MAX).find_map(|_| match self.compare_two_runs(seed, true).1 {
             Twice::Same | Twice::Interrupted => None,
             Twice::Differs(difference) => difference.parting,
         })
     }
 }
 
-fn parts<N: Protocol<Family: FamilySpec>>(first: &Run<N>, second: &Run<N>) -> Vec<&'static str> {
+fn parts(first: &AnyRun, second: &AnyRun) -> Vec<&'static str> {
     let traces = first.recording.as_ref().zip(second.recording.as_ref());
-    let counts = |run: &Run<N>| format!("{:?}", run.summary);
+    let counts = |run: &AnyRun| format!("{:?}", run.summary);
     let differ = [
         ("digest", first.summary.digest != second.summary.digest),
         ("verdict", first.verdict != second.verdict),

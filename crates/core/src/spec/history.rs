@@ -2,7 +2,9 @@
 
 use crate::node::{Family, Nanos, RequestId, SortedMap};
 use crate::spec::family::FamilySpec;
-use serde_json::json;
+use serde_json::{Map, Value, json};
+use std::fmt::Display;
+
 /// What an event says about its operation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Stage<R> {
@@ -50,17 +52,23 @@ pub fn json_line<F: FamilySpec>(event: &Event<F::Op, F::Reply>) -> String {
         Stage::Fail => ("fail", None),
         Stage::Info => ("info", None),
     };
-    let mut line = json!({
-        "time_ns": event.time.0,
-        "process": event.process,
-        "request": event.request,
-        "type": kind,
-        "op": event.op.to_string(),
-    });
-    if let Some(value) = value {
-        line["value"] = json!(value);
+    let (reply, exported) = (value.map(|value| json!(value)), F::exported(&event.op, value));
+    line_of((event.time, event.process, event.request), kind, &event.op, reply, exported)
+}
+
+fn line_of(
+    (time, process, request): (Nanos, u32, RequestId),
+    kind: &str,
+    op: &dyn Display,
+    reply: Option<Value>,
+    exported: Option<Map<String, Value>>,
+) -> String {
+    let mut line =
+        json!({ "time_ns": time.0, "process": process, "request": request, "type": kind, "op": op.to_string() });
+    if let Some(reply) = reply {
+        line["value"] = reply;
     }
-    if let (Some(exported), Some(fields)) = (F::exported(&event.op, value), line.as_object_mut()) {
+    if let (Some(exported), Some(fields)) = (exported, line.as_object_mut()) {
         fields.remove("op");
         fields.extend(exported);
     }

@@ -13,6 +13,8 @@ pub mod history_check;
 pub mod measure;
 pub mod names;
 pub mod oracle;
+#[doc(hidden)]
+pub mod outline;
 pub mod pattern;
 pub mod scoped;
 pub mod sometimes;

@@ -155,6 +155,7 @@ impl CheckResults {
     }
 
     /// Adds successful checks of the invariant at index `place` that were counted elsewhere.
+    #[inline]
     pub fn met(&mut self, place: usize, times: u64) {
         self.counters[place].checked += times;
     }

@@ -27,10 +27,15 @@ impl Pattern {
     /// # Errors
     /// Returns a sentence that names the value found and the values allowed.
     pub fn check<F: FamilySpec>(&self, nodes: u32) -> Result<(), String> {
+        self.check_in(F::FACTS, nodes)
+    }
+
+    #[doc(hidden)]
+    pub fn check_in(&self, facts: &[FactShape], nodes: u32) -> Result<(), String> {
         if self.times == 0 {
             return Err(format!("`{self}` is always met: expected `x1` or more; only `at-most` takes `x0`"));
         }
-        self.check_limit::<F>(nodes)
+        self.check_limit_in(facts, nodes)
     }
 
     /// Checks a pattern that is used as a limit. Here the number of matches can be 0.
@@ -38,8 +43,13 @@ impl Pattern {
     /// # Errors
     /// Returns a sentence that names the value found and the values allowed.
     pub fn check_limit<F: FamilySpec>(&self, nodes: u32) -> Result<(), String> {
-        let names: Vec<&str> = F::FACTS.iter().map(|shape| shape.name).collect();
-        let Some(shape) = self.shape::<F>() else {
+        self.check_limit_in(F::FACTS, nodes)
+    }
+
+    #[doc(hidden)]
+    pub fn check_limit_in(&self, facts: &[FactShape], nodes: u32) -> Result<(), String> {
+        let names: Vec<&str> = facts.iter().map(|shape| shape.name).collect();
+        let Some(shape) = facts.iter().find(|shape| shape.name == self.fact) else {
             return Err(unknown("fact", &self.fact, &names));
         };
         for (field, value) in &self.fields {
@@ -67,26 +77,44 @@ impl Pattern {
         Pattern { times: 1, ..self.clone() }
     }
 
-    fn shape<F: FamilySpec>(&self) -> Option<&'static FactShape> {
-        F::FACTS.iter().find(|shape| shape.name == self.fact)
-    }
-
     /// Returns the index of the fact's kind in [`FamilySpec::FACTS`], or `None` if the family has no such fact.
     pub fn kind<F: FamilySpec>(&self) -> Option<usize> {
-        F::FACTS.iter().position(|shape| shape.name == self.fact)
+        self.kind_in(F::FACTS)
+    }
+
+    #[doc(hidden)]
+    pub fn kind_in(&self, facts: &[FactShape]) -> Option<usize> {
+        facts.iter().position(|shape| shape.name == self.fact)
     }
 
     /// Returns whether the fields of a fact have the required values. The fact must be of the right kind. It is
     /// serialised only if the pattern names fields.
     pub fn fields_match<F: FamilySpec>(&self, fact: &F::Fact) -> bool {
+        self.matches_fields_of(fact)
+    }
+
+    #[doc(hidden)]
+    pub fn matches_fields_of(&self, fact: &dyn ToJson) -> bool {
         if self.fields.is_empty() {
             return true;
         }
-        let Ok(written) = serde_json::to_value(fact) else { return false };
+        let Ok(written) = fact.to_json() else { return false };
         let inner = inmost(&written).get(&self.fact);
         self.fields
             .iter()
             .all(|(field, wanted)| inner.and_then(|fields| fields.get(field)).is_some_and(|value| says(value, wanted)))
+    }
+}
+
+/// A value of any type that can be serialised.
+#[doc(hidden)]
+pub trait ToJson {
+    fn to_json(&self) -> serde_json::Result<Value>;
+}
+
+impl<T: Serialize> ToJson for T {
+    fn to_json(&self) -> serde_json::Result<Value> {
+        serde_json::to_value(self)
     }
 }
 

@@ -4,15 +4,16 @@
 //! it starts with its first request and ends with the first successful reply. The history matches what the clients of a
 //! timed run would record. A client that gives up continues as a new process, and a read without a reply is removed.
 
+use crate::clients::operations::{NumberedEvent, OpId, Operations, ReplyId};
 use crate::observe::summary::ClientCount;
 use crate::observe::trace::TraceEvent;
 use splitbrain_core::node::{ClientId, Nanos, NodeId, Outcome, RequestId};
-use splitbrain_core::spec::family::FamilySpec;
-use splitbrain_core::spec::history::{Event, History, Stage};
+use splitbrain_core::spec::history::{Event, Stage};
 use std::collections::BTreeMap;
+use std::rc::Rc;
 
-struct Asked<F: FamilySpec> {
-    op: F::Op,
+struct Asked {
+    op: OpId,
     begun: Nanos,
     process: u32,
     /// Whether a `begin` line started the operation. If so, another line ends it.
@@ -22,60 +23,63 @@ struct Asked<F: FamilySpec> {
     arrived: u64,
     refused: u64,
     /// The successful replies from each node, each with its number among all replies from this node to the client.
-    answers: BTreeMap<NodeId, Vec<(u64, F::Reply)>>,
+    answers: BTreeMap<NodeId, Vec<(u64, ReplyId)>>,
 }
 
 /// All clients of a schedule.
-pub(crate) struct PlayedClients<F: FamilySpec> {
+pub(crate) struct PlayedClients {
     /// The number of clients. A client that gives up continues under its process number plus this number.
     clients: u32,
-    asked: BTreeMap<RequestId, Asked<F>>,
+    asked: BTreeMap<RequestId, Asked>,
     /// The current process number of each client, and its open operation.
     processes: BTreeMap<ClientId, (u32, Option<RequestId>)>,
     /// The number of replies from each node to each client.
     replies: BTreeMap<(NodeId, ClientId), u64>,
+    pub operations: Rc<dyn Operations>,
     pub count: ClientCount,
-    pub history: History<F>,
+    pub history: Vec<NumberedEvent>,
 }
 
-impl<F: FamilySpec> PlayedClients<F> {
+impl PlayedClients {
     /// Creates the clients for a schedule that contains `requests`.
-    pub fn new(requests: impl Iterator<Item = RequestId>) -> Self {
+    pub fn new(operations: Rc<dyn Operations>, requests: impl Iterator<Item = RequestId>) -> Self {
         let clients = requests.map(|request| request.client.index() as u32).max().map_or(0, |last| last + 1);
         PlayedClients {
             clients,
             asked: BTreeMap::new(),
             processes: BTreeMap::new(),
             replies: BTreeMap::new(),
+            operations,
             count: ClientCount::default(),
             history: Vec::new(),
         }
     }
 
     /// Starts an operation. Returns the event for the trace, or an error if the schedule is invalid here.
-    pub fn begin(&mut self, now: Nanos, request: RequestId, op: &F::Op) -> Result<TraceEvent, String> {
+    pub fn begin(&mut self, now: Nanos, request: RequestId, op: OpId) -> Result<TraceEvent, String> {
         if self.asked.contains_key(&request) {
             return Err(format!("{request} has already begun"));
         }
         self.open(now, request, op, true)?;
-        Ok(TraceEvent::Begun { request, op: op.to_string() })
+        Ok(TraceEvent::Begun { request, op: self.operations.op_text(op) })
     }
 
     /// Registers the arrival of a request at a node, either for the first time or as a retry.
-    pub fn arrives(&mut self, now: Nanos, request: RequestId, op: &F::Op) -> Result<(), String> {
+    pub fn arrives(&mut self, now: Nanos, request: RequestId, op: OpId) -> Result<(), String> {
         if !self.asked.contains_key(&request) {
             self.open(now, request, op, false)?;
         }
         let asked = self.asked.get_mut(&request).expect("it is open now");
-        if asked.op != *op {
-            return Err(format!("{request} was `{}` before: a retry must repeat the operation", asked.op));
+        if !self.operations.are_equal(asked.op, op) {
+            let before = self.operations.op_text(asked.op);
+            return Err(format!("{request} was `{before}` before: a retry must repeat the operation"));
         }
         self.count.retries += u64::from(asked.arrived > 0);
         asked.arrived += 1;
         Ok(())
     }
 
-    fn open(&mut self, now: Nanos, request: RequestId, op: &F::Op, by_line: bool) -> Result<(), String> {
+    fn open(&mut self, now: Nanos, request: RequestId, op: OpId, by_line: bool) -> Result<(), String> {
         let client = request.client;
         let (process, open) = *self.processes.entry(client).or_insert((client.index() as u32, None));
         let process = match open {
@@ -87,18 +91,10 @@ impl<F: FamilySpec> PlayedClients<F> {
             Some(_) => self.next_process(process)?,
         };
         self.processes.insert(client, (process, Some(request)));
-        let asked = Asked {
-            op: op.clone(),
-            begun: now,
-            process,
-            by_line,
-            ended: false,
-            arrived: 0,
-            refused: 0,
-            answers: BTreeMap::new(),
-        };
+        let asked =
+            Asked { op, begun: now, process, by_line, ended: false, arrived: 0, refused: 0, answers: BTreeMap::new() };
         self.asked.insert(request, asked);
-        self.history.push(Event { time: now, process, request, op: op.clone(), stage: Stage::Invoke, rank: None });
+        self.history.push(Event { time: now, process, request, op, stage: Stage::Invoke, rank: None });
         self.count.begun += 1;
         Ok(())
     }
@@ -113,7 +109,7 @@ impl<F: FamilySpec> PlayedClients<F> {
     }
 
     /// Registers a reply that a node has sent.
-    pub fn replied(&mut self, now: Nanos, node: NodeId, request: RequestId, outcome: Outcome<F::Reply>) {
+    pub fn replied(&mut self, now: Nanos, node: NodeId, request: RequestId, outcome: Outcome<ReplyId>) {
         let number = self.replies.entry((node, request.client)).or_default();
         *number += 1;
         let Some(asked) = self.asked.get_mut(&request) else { return };
@@ -133,7 +129,7 @@ impl<F: FamilySpec> PlayedClients<F> {
         let sent = answers.len();
         let (number, reply) =
             answer.ok_or_else(|| format!("{node} has not sent it; answers it has sent to {request}: {sent}"))?;
-        let what = TraceEvent::Answered { request, from: node, number, reply: reply.to_string() };
+        let what = TraceEvent::Answered { request, from: node, number, reply: self.operations.reply_text(reply) };
         self.end(now, request, Stage::Ok(reply));
         Ok(what)
     }
@@ -164,7 +160,7 @@ impl<F: FamilySpec> PlayedClients<F> {
         Ok(TraceEvent::GaveUp { request, process })
     }
 
-    fn open_by_line(&self, request: RequestId) -> Result<&Asked<F>, String> {
+    fn open_by_line(&self, request: RequestId) -> Result<&Asked, String> {
         match self.asked.get(&request) {
             None => Err(format!("{request} has not begun")),
             Some(asked) if !asked.by_line => {
@@ -175,10 +171,10 @@ impl<F: FamilySpec> PlayedClients<F> {
         }
     }
 
-    fn end(&mut self, now: Nanos, request: RequestId, stage: Stage<F::Reply>) {
+    fn end(&mut self, now: Nanos, request: RequestId, stage: Stage<ReplyId>) {
         let asked = self.asked.get_mut(&request).expect("only what was asked for ends");
         asked.ended = true;
-        let (process, op) = (asked.process, asked.op.clone());
+        let (process, op) = (asked.process, asked.op);
         if let Some((_, open)) = self.processes.get_mut(&request.client)
             && *open == Some(request)
         {
@@ -193,7 +189,7 @@ impl<F: FamilySpec> PlayedClients<F> {
             Stage::Info | Stage::Invoke => {}
         }
         // A read with an unknown outcome proves nothing, so it is removed from the history, as in a timed run.
-        if stage == Stage::Info && F::reads_only(&op) {
+        if stage == Stage::Info && self.operations.reads_only(op) {
             self.history.retain(|event| event.request != request);
             self.count.unknown_reads.push(asked.begun);
         } else {
@@ -202,7 +198,7 @@ impl<F: FamilySpec> PlayedClients<F> {
     }
 
     /// Returns the counters and the history at the end of the schedule.
-    pub fn finish(mut self) -> (ClientCount, History<F>) {
+    pub fn finish(mut self) -> (ClientCount, Vec<NumberedEvent>) {
         self.count.latencies.sort_unstable();
         self.count.unknown = self.count.begun - self.count.done - self.count.refused;
         (self.count, self.history)

@@ -4,6 +4,7 @@
 //! operation completes or its deadline passes. The operation is *refused* only if every attempt was refused. Otherwise
 //! it is *unknown*, because an attempt without a reply may have taken effect.
 
+use crate::clients::operations::{NumberedEvent, OpId, Operations, ReplyId};
 use crate::clients::timeouts::RequestTimeout;
 use crate::config::WorkloadConfig;
 use crate::observe::liveness::Ended;
@@ -11,9 +12,10 @@ use crate::observe::summary::{Blocked, ClientCount};
 use crate::observe::trace::TraceEvent;
 use crate::overrides::Draws;
 use splitbrain_core::node::{Chance, ClientId, Nanos, NodeId, Outcome, Purpose, RequestId, Stream, below};
-use splitbrain_core::spec::family::{FamilySpec, Generator};
-use splitbrain_core::spec::history::{Event, History, Stage};
+use splitbrain_core::spec::history::{Event, Stage};
+use splitbrain_core::spec::outline::Outline;
 use std::collections::VecDeque;
+use std::rc::Rc;
 
 mod arrivals;
 mod client;
@@ -35,7 +37,7 @@ pub(crate) enum ClientAction {
 }
 
 /// All clients of a run.
-pub(crate) struct Clients<F: FamilySpec> {
+pub(crate) struct Clients {
     config: WorkloadConfig,
     nodes: u32,
     /// The weight of each operation, in the order of the family's table.
@@ -46,15 +48,17 @@ pub(crate) struct Clients<F: FamilySpec> {
     proving: Vec<bool>,
     /// Whether the workload contains operations that measure progress. If it contains none, all operations do.
     has_progress: bool,
-    generator: F::Generator,
-    clients: Vec<Client<F>>,
+    /// Whether clients repeat a request that fails or gets no answer.
+    retries: bool,
+    pub operations: Rc<dyn Operations>,
+    clients: Vec<Client>,
     /// Whether the faults have ended. Clients may then exceed the configured number of operations, and gaps in progress
     /// are no longer measured.
     faults_ended: Option<Nanos>,
     /// The start of the settling phase. Each client must complete one operation that begins after this time.
     settled_from: Option<Nanos>,
     /// The only operation that is left, during the final reads.
-    final_read: Option<F::Op>,
+    final_read: Option<OpId>,
     last_done: Nanos,
     /// In an open workload: the clients without an operation, the number of arrivals, and their random stream.
     idle: VecDeque<ClientId>,
@@ -71,15 +75,22 @@ pub(crate) struct Clients<F: FamilySpec> {
     /// The operation that ended last, until the caller takes it. For a completed operation, the second value is the
     /// time since which the client had been waiting for one to complete.
     pub ended: Option<(Ended, Option<Nanos>)>,
-    pub history: History<F>,
+    pub history: Vec<NumberedEvent>,
     /// Operations that began or ended and are not in the trace yet. `None` if the run is not recorded.
     pub log: Option<Vec<TraceEvent>>,
     /// The draws about operations and pauses.
     pub draws: Draws,
 }
 
-impl<F: FamilySpec> Clients<F> {
-    pub fn new(config: WorkloadConfig, nodes: u32, seed: u64, draws: Draws) -> Self {
+impl Clients {
+    pub fn new(
+        family: &Outline,
+        operations: Rc<dyn Operations>,
+        config: WorkloadConfig,
+        nodes: u32,
+        seed: u64,
+        draws: Draws,
+    ) -> Self {
         let client = |c: u32| {
             let operations = Stream::new(seed, Purpose::Operation, u64::from(c));
             let waits = Stream::new(seed, Purpose::Client, u64::from(c));
@@ -94,21 +105,22 @@ impl<F: FamilySpec> Clients<F> {
             Some(weight) => u64::from(*weight),
             None => u64::from(config.mix.is_empty()),
         };
-        let proves = |name: &&str| F::PROVING.contains(name);
-        let weights: Vec<u64> = F::OPERATIONS.iter().map(weight).collect();
+        let proves = |name: &&str| family.proving.contains(name);
+        let weights: Vec<u64> = family.operations.iter().map(weight).collect();
         let mut fresh_weights: Vec<u64> =
-            F::OPERATIONS.iter().map(|name| weight(name) * u64::from(proves(name))).collect();
+            family.operations.iter().map(|name| weight(name) * u64::from(proves(name))).collect();
         let has_progress = fresh_weights.iter().any(|weight| *weight > 0);
         if !has_progress {
-            fresh_weights = F::OPERATIONS.iter().map(|name| u64::from(proves(name))).collect();
+            fresh_weights = family.operations.iter().map(|name| u64::from(proves(name))).collect();
         }
         Clients {
             nodes,
             weights,
             fresh_weights,
-            proving: F::OPERATIONS.iter().map(proves).collect(),
+            proving: family.operations.iter().map(proves).collect(),
             has_progress,
-            generator: F::Generator::new(config.keys),
+            retries: family.retries,
+            operations,
             clients: (0..config.clients).map(client).collect(),
             faults_ended: None,
             settled_from: None,
@@ -130,7 +142,7 @@ impl<F: FamilySpec> Clients<F> {
         }
     }
 
-    pub fn ids(&self) -> impl Iterator<Item = ClientId> + use<F> {
+    pub fn ids(&self) -> impl Iterator<Item = ClientId> + use<> {
         (0..self.clients.len() as u32).map(ClientId::new)
     }
 
@@ -151,23 +163,22 @@ impl<F: FamilySpec> Clients<F> {
         let word = draws.next_word();
         let weights = if self.settled_from.is_none() { &self.weights } else { &self.fresh_weights };
         let kind = pick(weights, word);
-        let op = self.final_read.clone().unwrap_or_else(|| match self.settled_from {
-            None => self.generator.draw(kind, id, &mut draws),
-            Some(_) => self.generator.draw_fresh(kind, id, &mut draws),
+        let op = self.final_read.unwrap_or_else(|| match self.settled_from {
+            None => self.operations.draw(kind, id, &mut draws),
+            Some(_) => self.operations.draw_fresh(kind, id, &mut draws),
         });
         let request = RequestId { client: id, sequence: client.sequence };
         let deadline = now + self.config.deadline;
-        let event =
-            Event { time: now, process: client.process, request, op: op.clone(), stage: Stage::Invoke, rank: None };
+        let event = Event { time: now, process: client.process, request, op, stage: Stage::Invoke, rank: None };
         self.history.push(event);
         if let Some(log) = &mut self.log {
-            log.push(TraceEvent::Begun { request, op: op.to_string() });
+            log.push(TraceEvent::Begun { request, op: self.operations.op_text(op) });
         }
         self.count.begun += 1;
         self.blocked.begun += u64::from(self.blockade.is_some());
         // No limit applies if the client asks only one node, which may redirect every request, or if the operation
         // needs another client to change something first. An open workload can overload any cluster.
-        let is_limited = !client.bound && !F::depends_on_others(&op) && self.config.arrivals.is_none();
+        let is_limited = !client.bound && !self.operations.depends_on_others(op) && self.config.arrivals.is_none();
         client.waiting = if is_limited { client.waiting.or(Some(now)) } else { None };
         client.open = Some(Open {
             request,
@@ -184,8 +195,8 @@ impl<F: FamilySpec> Clients<F> {
     }
 
     /// Returns the client's open operation and the number of its latest attempt.
-    pub fn attempt(&self, id: ClientId) -> Option<(RequestId, F::Op, u32)> {
-        self.clients[id.index()].open.as_ref().map(|open| (open.request, open.op.clone(), open.attempts))
+    pub fn attempt(&self, id: ClientId) -> Option<(RequestId, OpId, u32)> {
+        self.clients[id.index()].open.as_ref().map(|open| (open.request, open.op, open.attempts))
     }
 
     pub fn timeout(&self) -> Nanos {
@@ -201,7 +212,7 @@ impl<F: FamilySpec> Clients<F> {
             return ClientAction::Rest;
         }
         client.take_turn(nodes);
-        self.ask_again(request.client, now, F::RETRIES)
+        self.ask_again(request.client, now, self.retries)
     }
 
     /// Retries an operation after a pause.
@@ -209,7 +220,7 @@ impl<F: FamilySpec> Clients<F> {
         let client = &self.clients[request.client.index()];
         match &client.open {
             Some(open) if open.request == request && open.attempts == attempt => {
-                self.ask_again(request.client, now, F::RETRIES)
+                self.ask_again(request.client, now, self.retries)
             }
             Some(_) | None => ClientAction::Rest,
         }
@@ -220,7 +231,7 @@ impl<F: FamilySpec> Clients<F> {
         let client = &mut self.clients[id.index()];
         let Some(open) = &mut client.open else { return ClientAction::Rest };
         // In the end, every client begins something new, so nobody may come to do what this operation waits for.
-        let in_vain = self.settled_from.is_some() && F::depends_on_others(&open.op);
+        let in_vain = self.settled_from.is_some() && self.operations.depends_on_others(open.op);
         if now >= open.deadline || in_vain || !is_allowed {
             let refused = open.refused == open.attempts;
             let (request, process) = (open.request, client.process + self.config.clients);
@@ -244,7 +255,7 @@ impl<F: FamilySpec> Clients<F> {
         &mut self,
         request: RequestId,
         (from, number): (NodeId, u64),
-        outcome: Outcome<F::Reply>,
+        outcome: Outcome<ReplyId>,
         now: Nanos,
     ) -> ClientAction {
         let (nodes, backoff) = (self.nodes, self.config.backoff);
@@ -254,7 +265,7 @@ impl<F: FamilySpec> Clients<F> {
         match outcome {
             Outcome::Done(reply) => {
                 if let Some(log) = &mut self.log {
-                    log.push(TraceEvent::Answered { request, from, number, reply: reply.to_string() });
+                    log.push(TraceEvent::Answered { request, from, number, reply: self.operations.reply_text(reply) });
                 }
                 self.end(request.client, Stage::Ok(reply), now)
             }
@@ -292,7 +303,7 @@ impl<F: FamilySpec> Clients<F> {
         }
     }
 
-    fn end(&mut self, id: ClientId, stage: Stage<F::Reply>, now: Nanos) -> ClientAction {
+    fn end(&mut self, id: ClientId, stage: Stage<ReplyId>, now: Nanos) -> ClientAction {
         let clients = self.clients.len() as u32;
         let client = &mut self.clients[id.index()];
         let open = client.open.take().expect("only an open operation ends");
@@ -306,27 +317,28 @@ impl<F: FamilySpec> Clients<F> {
         let waiting = if done { client.waiting.take() } else { None };
         let ended = Ended { client: id.index() as u32, kind: open.kind, begun: open.begun, done };
         self.ended = counts.then_some((ended, waiting));
-        match &stage {
+        match stage {
             Stage::Ok(reply) => {
-                self.generator.learn_for(id, &open.op, Some(reply));
+                self.operations.learn_for(id, open.op, Some(reply));
                 self.count.done += 1;
                 self.blocked.done += u64::from(is_blocked);
                 self.count.latencies.push(now - open.begun);
                 // An operation that began before the faults ended does not prove that the cluster is available again.
-                client.fresh_done = self.settled_from.is_some_and(|from| open.begun >= from) && F::serves(reply);
-                if self.faults_ended.is_none() && self.proving[open.kind] && F::serves(reply) {
+                client.fresh_done =
+                    self.settled_from.is_some_and(|from| open.begun >= from) && self.operations.serves(reply);
+                if self.faults_ended.is_none() && self.proving[open.kind] && self.operations.serves(reply) {
                     *self.count.proving.get_or_insert(0) += 1;
                 }
                 let is_extra = self.faults_ended.is_some_and(|ended| open.begun >= ended)
                     && self.settled_from.is_none_or(|from| open.begun < from);
                 self.count.after_faults += u64::from(is_extra);
-                if !self.has_progress || F::is_progress(&open.op) {
+                if !self.has_progress || self.operations.is_progress(open.op) {
                     self.note_progress(now);
                 }
             }
             Stage::Fail => self.count.refused += 1,
             Stage::Info => {
-                self.generator.learn_for(id, &open.op, None);
+                self.operations.learn_for(id, open.op, None);
                 self.count.unknown += 1;
                 client.process += clients;
             }
@@ -336,9 +348,9 @@ impl<F: FamilySpec> Clients<F> {
     }
 
     /// Records the end of an operation, and returns what its client does next.
-    fn leave(&mut self, id: ClientId, process: u32, open: Open<F>, stage: Stage<F::Reply>, now: Nanos) -> ClientAction {
+    fn leave(&mut self, id: ClientId, process: u32, open: Open, stage: Stage<ReplyId>, now: Nanos) -> ClientAction {
         // A read with an unknown outcome proves nothing about the store, so it is removed from the history.
-        if stage == Stage::Info && F::reads_only(&open.op) {
+        if stage == Stage::Info && self.operations.reads_only(open.op) {
             let invoked = self.history.iter().rposition(|event| event.request == open.request);
             self.history.remove(invoked.expect("an open operation was invoked"));
             self.count.unknown_reads.push(open.begun);

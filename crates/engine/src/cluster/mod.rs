@@ -1,11 +1,11 @@
-//! The nodes of a cluster with their disks, clocks and timers, and the execution of their steps.
+//! The nodes of a cluster with their disks, clocks and timers, as far as they are the same for every protocol.
 
 pub(crate) mod clocks;
 pub mod disk;
-pub(crate) mod effects;
-pub(crate) mod lifecycle;
 pub(crate) mod nodes;
 pub(crate) mod panic_origin;
 pub mod panics;
+pub(crate) mod recording;
+pub(crate) mod state;
 pub(crate) mod timers;
-pub(crate) mod twins;
+pub(crate) mod transport;

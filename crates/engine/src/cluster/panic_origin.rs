@@ -2,26 +2,25 @@
 //!
 //! This file also drops the nodes and messages of a run, because dropping them runs protocol code.
 
-use crate::cluster::nodes::Cluster;
+use crate::cluster::nodes::Nodes;
 use crate::cluster::panics::{Origin, Panic, Running, catch_panic};
+use crate::cluster::state::Cluster;
 use crate::observe::summary::Ending;
 use crate::observe::trace::{Recording, TraceEvent};
-use splitbrain_core::node::{Node, NodeId};
-use splitbrain_core::spec::family::FamilySpec;
+use splitbrain_core::node::NodeId;
 
-impl<N: Node<Family: FamilySpec>> Cluster<N> {
+impl Cluster {
     /// Reports a panic as a violation that ends the run. Resumes a panic of the engine itself.
     pub fn panicked(&mut self, panic: Panic) {
+        let family = self.judge.family.name;
         let (context, node) = (self.context(self.actor), (self.steps > 0).then_some(self.actor));
         let (node, evidence) = match (panic.origin(), self.running) {
             (Origin::Machinery, _) => panic.resume(),
             (_, Running::Node) => (node, format!("{} panicked: {panic}", self.actor)),
-            (_, Running::Engine) if self.judge.checking.get() => {
-                (node, family_panicked::<N::Family>("checker", &panic))
-            }
-            (_, Running::Family) => (None, family_panicked::<N::Family>("code", &panic)),
+            (_, Running::Engine) if self.judge.checking => (node, family_panicked(family, "checker", &panic)),
+            (_, Running::Family) => (None, family_panicked(family, "code", &panic)),
             // The engine was running foreign code that is not marked as such: it compared, cloned or dropped a message.
-            (Origin::Family, Running::Engine) => (node, family_panicked::<N::Family>("code", &panic)),
+            (Origin::Family, Running::Engine) => (node, family_panicked(family, "code", &panic)),
             (Origin::Protocol | Origin::Elsewhere, Running::Engine) => {
                 (node, format!("{} panicked: {panic}", self.actor))
             }
@@ -30,27 +29,19 @@ impl<N: Node<Family: FamilySpec>> Cluster<N> {
         self.judge.panicked(context, node, evidence);
     }
 
-    /// Drops all nodes one by one and reports those that panic.
-    pub fn drop_nodes(&mut self) {
+    /// Drops all nodes one by one, and then the messages that were never delivered. Reports those that panic.
+    pub fn drop_nodes(&mut self, nodes: &mut dyn Nodes) {
         for id in NodeId::all(self.nodes()) {
-            let node = self.slots[id.index()].node.take();
-            if let Err(panic) = catch_panic(|| drop(node)) {
+            self.slots[id.index()].is_up = false;
+            if let Err(panic) = catch_panic(|| nodes.drop_node(id)) {
                 (self.actor, self.running) = (id, Running::Node);
                 self.panicked(panic);
             }
         }
-    }
 
-    /// Drops messages that were never delivered. If one of them panics, the rest is leaked, because a second panic
-    /// could abort the program.
-    pub fn drop_sent<T>(&mut self, sent: impl IntoIterator<Item = T>) {
-        let mut sent = sent.into_iter();
-        while let Some(one) = sent.next() {
-            if let Err(panic) = catch_panic(|| drop(one)) {
-                self.running = Running::Node;
-                self.panicked(panic);
-                return sent.for_each(std::mem::forget);
-            }
+        if let Err(panic) = catch_panic(|| nodes.drop_messages()) {
+            self.running = Running::Node;
+            self.panicked(panic);
         }
     }
 }
@@ -64,6 +55,6 @@ pub(crate) fn record_ending(ending: &Ending, recording: Option<&mut Recording>) 
 }
 
 /// Describes a panic in the code of a family.
-fn family_panicked<F: FamilySpec>(what: &str, panic: &Panic) -> String {
-    format!("the {what} of the family `{}` panicked: {panic}", F::NAME)
+fn family_panicked(family: &str, what: &str, panic: &Panic) -> String {
+    format!("the {what} of the family `{family}` panicked: {panic}")
 }

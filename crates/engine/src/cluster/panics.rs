@@ -77,6 +77,13 @@ pub struct Panic {
 /// Runs `run` and catches its panics.
 #[doc(hidden)]
 pub fn catch_panic<T>(run: impl FnOnce() -> T) -> Result<T, Panic> {
+    let (mut run, mut result) = (Some(run), None);
+    catch(&mut || result = run.take().map(|run| run()))?;
+    Ok(result.expect("the closure has run"))
+}
+
+/// Does the part of [`catch_panic`] that is the same for every closure.
+fn catch(run: &mut dyn FnMut()) -> Result<(), Panic> {
     quiet_panics();
     let outer = CATCHING.replace(true);
     let result = catch_unwind(AssertUnwindSafe(run));

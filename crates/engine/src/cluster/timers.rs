@@ -5,33 +5,21 @@
 //! costs one event per timeout instead of one per heartbeat.
 
 use crate::cluster::clocks::{Clock, NEVER};
+use crate::cluster::nodes::TimerId;
 use crate::run::queue::Key;
 use splitbrain_core::node::{Digest, Nanos, NodeId, Purpose, Span, Stream};
-use std::collections::BTreeMap;
-use std::fmt::Debug;
 use std::hash::Hasher;
 
 /// The timers of one node.
-#[derive(Debug)]
-pub struct Timers<T> {
-    named: Vec<Named<T>>,
-    /// The index of each timer in `named`.
-    places: BTreeMap<T, usize>,
-}
-
-/// Up to this number of timers, a linear search is faster than the map. A protocol with one timer per transaction can
-/// have thousands.
-const FEW: usize = 16;
-
-impl<T> Default for Timers<T> {
-    fn default() -> Self {
-        Timers { named: Vec::new(), places: BTreeMap::new() }
-    }
+#[derive(Debug, Default)]
+pub(crate) struct Timers {
+    named: Vec<Named>,
 }
 
 #[derive(Debug)]
-struct Named<T> {
-    timer: T,
+struct Named {
+    /// The `Debug` text of the timer.
+    name: String,
     stream: Stream,
     /// `None` while the timer is not set.
     due: Option<Due>,
@@ -60,33 +48,19 @@ pub enum Popped {
     Stale,
 }
 
-impl<T: Copy + Ord + Debug> Timers<T> {
-    #[inline]
-    fn find(&self, timer: T) -> Option<usize> {
-        if self.named.len() > FEW {
-            return self.places.get(&timer).copied();
-        }
-        self.named.iter().position(|named| named.timer == timer)
-    }
-
-    #[inline]
-    fn place(&mut self, seed: u64, node: NodeId, timer: T) -> usize {
-        match self.find(timer) {
-            Some(place) => place,
-            None => self.name(seed, node, timer),
-        }
-    }
-
-    #[cold]
-    fn name(&mut self, seed: u64, node: NodeId, timer: T) -> usize {
+impl Timers {
+    /// Adds a timer, which gets the next number.
+    pub fn add(&mut self, seed: u64, node: NodeId, name: String) {
         // The key of the stream is the timer's name, so a new timer changes no other stream.
         let mut entity = Digest::default();
         entity.write_u64(node.index() as u64);
-        entity.write(format!("{timer:?}").as_bytes());
+        entity.write(name.as_bytes());
         let stream = Stream::new(seed, Purpose::Timer, entity.finish() >> 2);
-        self.places.insert(timer, self.named.len());
-        self.named.push(Named { timer, stream, due: None, queued: None });
-        self.named.len() - 1
+        self.named.push(Named { name, stream, due: None, queued: None });
+    }
+
+    pub fn name(&self, timer: TimerId) -> &str {
+        &self.named[timer.0 as usize].name
     }
 
     /// Changes the lengths of all timers that are set from now on.
@@ -95,70 +69,50 @@ impl<T: Copy + Ord + Debug> Timers<T> {
     }
 
     /// Returns how often a timer has been set, and how long it will run if it is set now for a length from `span`.
-    pub(crate) fn next(&mut self, (seed, node, timer): (u64, NodeId, T), span: Span) -> (u64, Nanos) {
-        let place = self.place(seed, node, timer);
-        let mut stream = self.named[place].stream;
+    pub fn next(&self, timer: TimerId, span: Span) -> (u64, Nanos) {
+        let mut stream = self.named[timer.0 as usize].stream;
         (stream.drawn(), stream.within(span))
     }
 
     /// Sets a timer.
     ///
-    /// `of` contains the seed, the node and the timer. The timer expires after a length of time drawn from `span` and
+    /// The timer expires after a length of time drawn from `span` and
     /// measured by `clock`. `sequence` is its position in the order of events.
     ///
-    /// Returns the time and the timer's index if the caller must queue an event. The caller then passes the event's key
-    /// to [`Timers::queued_at`]. Returns `None` if the event in the queue is early enough.
+    /// Returns the time if the caller must queue an event. The caller then passes the event's key
+    /// to [`Timers::queued`]. Returns `None` if the event in the queue is early enough.
     #[inline]
-    pub(crate) fn set(
-        &mut self,
-        of: (u64, NodeId, T),
-        span: Span,
-        now: Nanos,
-        clock: Clock,
-        sequence: u64,
-    ) -> Option<(Nanos, usize)> {
-        let (seed, node, timer) = of;
-        let place = self.place(seed, node, timer);
-        let named = &mut self.named[place];
+    pub fn set(&mut self, timer: TimerId, span: Span, now: Nanos, clock: Clock, sequence: u64) -> Option<Nanos> {
+        let named = &mut self.named[timer.0 as usize];
         let length = named.stream.within(span);
         let due = Due { at: clock.after(now, length), reads: clock.read(now) + length, sequence };
         named.due = Some(due);
-        named.unqueued().map(|at| (at, place))
-    }
-
-    /// Stores the event that was queued for the timer at index `place`.
-    #[inline]
-    pub fn queued_at(&mut self, place: usize, key: Key) {
-        self.named[place].queued = Some(key);
+        named.unqueued()
     }
 
     /// Adjusts all timers to a change of the node's clock. Returns whether the expiry of any timer has moved, and the
     /// events to queue with their times and sequence numbers.
-    pub(crate) fn retime(&mut self, now: Nanos, clock: Clock) -> (bool, Vec<(T, Nanos, u64)>) {
+    pub fn retime(&mut self, now: Nanos, clock: Clock) -> (bool, Vec<(TimerId, Nanos, u64)>) {
         let (mut moved, mut events) = (false, Vec::new());
-        for named in &mut self.named {
+        for (number, named) in (0..).zip(&mut self.named) {
             let Some(due) = &mut named.due else { continue };
             let at = clock.when(due.reads, now);
             moved |= at != due.at;
             due.at = at;
             let sequence = due.sequence;
-            events.extend(named.unqueued().map(|at| (named.timer, at, sequence)));
+            events.extend(named.unqueued().map(|at| (TimerId(number), at, sequence)));
         }
         (moved, events)
     }
 
     /// Stores the event that was queued for a timer.
-    pub fn queued(&mut self, timer: T, key: Key) {
-        if let Some(place) = self.find(timer) {
-            self.named[place].queued = Some(key);
-        }
+    pub fn queued(&mut self, timer: TimerId, key: Key) {
+        self.named[timer.0 as usize].queued = Some(key);
     }
 
     /// Cancels a timer.
-    pub fn cancel(&mut self, timer: T) {
-        if let Some(place) = self.find(timer) {
-            self.named[place].due = None;
-        }
+    pub fn cancel(&mut self, timer: TimerId) {
+        self.named[timer.0 as usize].due = None;
     }
 
     /// Cancels all timers.
@@ -170,9 +124,9 @@ impl<T: Copy + Ord + Debug> Timers<T> {
 
     /// Returns whether the timer event `key`, which has left the queue, makes the timer expire now. Otherwise, the
     /// timer was cancelled or set to a later time.
-    pub fn is_due(&self, timer: T, key: Key, now: Nanos) -> bool {
-        let named = self.find(timer).map(|place| &self.named[place]);
-        named.is_some_and(|named| named.queued == Some(key) && named.due.is_some_and(|due| due.at <= now))
+    pub fn is_due(&self, timer: TimerId, key: Key, now: Nanos) -> bool {
+        let named = &self.named[timer.0 as usize];
+        named.queued == Some(key) && named.due.is_some_and(|due| due.at <= now)
     }
 
     /// Determines what to do with the timer event `key`. The caller asks as soon as the event leaves the queue, or
@@ -180,9 +134,8 @@ impl<T: Copy + Ord + Debug> Timers<T> {
     ///
     /// # Panics
     /// If the timer was never set.
-    pub fn popped(&mut self, timer: T, key: Key, now: Nanos) -> Popped {
-        let place = self.find(timer).expect("an event of a known timer");
-        let named = &mut self.named[place];
+    pub fn popped(&mut self, timer: TimerId, key: Key, now: Nanos) -> Popped {
+        let named = &mut self.named[timer.0 as usize];
         if named.queued != Some(key) {
             return Popped::Stale;
         }
@@ -201,7 +154,7 @@ impl<T: Copy + Ord + Debug> Timers<T> {
     }
 }
 
-impl<T> Named<T> {
+impl Named {
     /// Returns the time for which an event must be queued, or `None` if the event in the queue is early enough.
     #[inline]
     fn unqueued(&self) -> Option<Nanos> {
@@ -217,18 +170,20 @@ mod tests {
     use crate::run::queue::Queue;
 
     const NODE: NodeId = NodeId::new(0);
+    const TICK: TimerId = TimerId(0);
 
     fn exactly(millis: u64) -> Span {
         Span { min: Nanos::from_millis(millis), max: Nanos::from_millis(millis) }
     }
 
     /// Creates a timer that was due at 10 ms and then set again for 20 ms. Its event is queued for 10 ms.
-    fn set_again() -> (Timers<&'static str>, Key) {
+    fn set_again() -> (Timers, Key) {
         let mut timers = Timers::default();
-        let (at, _) = timers.set((1, NODE, "tick"), exactly(10), Nanos::ZERO, Clock::TRUE, 7).unwrap();
+        timers.add(1, NODE, "tick".to_owned());
+        let at = timers.set(TICK, exactly(10), Nanos::ZERO, Clock::TRUE, 7).unwrap();
         let key = Queue::default().push_as(at, 7, "tick");
-        timers.queued("tick", key);
-        assert_eq!(timers.set((1, NODE, "tick"), exactly(20), Nanos::ZERO, Clock::TRUE, 8), None, "its event will do");
+        timers.queued(TICK, key);
+        assert_eq!(timers.set(TICK, exactly(20), Nanos::ZERO, Clock::TRUE, 8), None, "its event will do");
         (timers, key)
     }
 
@@ -236,9 +191,9 @@ mod tests {
     fn a_timer_that_was_set_again_moves_its_event() {
         let (mut timers, key) = set_again();
         // At 10 ms, the event must not enter the inbox of a paused node: it belongs behind all events before 20 ms.
-        let due = [10, 19, 20].map(|time| timers.is_due("tick", key, Nanos::from_millis(time)));
+        let due = [10, 19, 20].map(|time| timers.is_due(TICK, key, Nanos::from_millis(time)));
         assert_eq!(due, [false, false, true]);
-        assert_eq!(timers.popped("tick", key, Nanos::from_millis(10)), Popped::Moves(Nanos::from_millis(20), 8));
+        assert_eq!(timers.popped(TICK, key, Nanos::from_millis(10)), Popped::Moves(Nanos::from_millis(20), 8));
     }
 
     /// The event waited for a slow node. Meanwhile the node set the timer again, for a time that has passed when the
@@ -246,27 +201,29 @@ mod tests {
     #[test]
     fn a_timer_that_ran_out_while_its_event_waited_fires() {
         let (mut timers, key) = set_again();
-        assert_eq!(timers.popped("tick", key, Nanos::from_millis(25)), Popped::Fires);
+        assert_eq!(timers.popped(TICK, key, Nanos::from_millis(25)), Popped::Fires);
     }
 
     #[test]
-    fn each_of_many_timers_is_found_by_its_name() {
+    fn each_of_many_timers_keeps_its_own_state() {
         let (mut timers, mut queue) = (Timers::default(), Queue::default());
         let mut keys = Vec::new();
         for name in 0..100_u64 {
-            let (at, place) = timers.set((1, NODE, name), exactly(name + 1), Nanos::ZERO, Clock::TRUE, name).unwrap();
+            let timer = TimerId(name as u32);
+            timers.add(1, NODE, name.to_string());
+            let at = timers.set(timer, exactly(name + 1), Nanos::ZERO, Clock::TRUE, name).unwrap();
             let key = queue.push_as(at, name, name);
-            if name % 2 == 0 {
-                timers.queued_at(place, key)
-            } else {
-                timers.queued(name, key)
-            }
+            timers.queued(timer, key);
             keys.push(key);
         }
-        timers.cancel(50);
+        timers.cancel(TimerId(50));
         for name in 0..100 {
             let fires = if name == 50 { Popped::Stale } else { Popped::Fires };
-            assert_eq!(timers.popped(name, keys[name as usize], Nanos::from_millis(name + 1)), fires, "timer {name}");
+            assert_eq!(
+                timers.popped(TimerId(name as u32), keys[name as usize], Nanos::from_millis(name + 1)),
+                fires,
+                "timer {name}"
+            );
         }
     }
 }

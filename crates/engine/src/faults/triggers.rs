@@ -1,8 +1,8 @@
 //! Patterns of facts that faults or expectations wait for, with the number of matches so far.
 
 use crate::faults::declared::Fault;
-use splitbrain_core::spec::family::FamilySpec;
-use splitbrain_core::spec::pattern::Pattern;
+use splitbrain_core::spec::family::FactShape;
+use splitbrain_core::spec::pattern::{Pattern, ToJson};
 
 /// Patterns grouped by the kind of fact, so a fact without patterns costs only one lookup.
 #[derive(Clone, Debug)]
@@ -16,24 +16,26 @@ pub(crate) struct Watches {
 
 impl Watches {
     /// Creates the watches with all counts at 0. A pattern with a fact that the family does not have never matches.
-    pub fn new<F: FamilySpec>(patterns: Vec<Pattern>) -> Self {
-        let mut by_kind = vec![Vec::new(); F::FACTS.len()];
+    pub fn new(facts: &[FactShape], patterns: Vec<Pattern>) -> Self {
+        let mut by_kind = vec![Vec::new(); facts.len()];
         for (place, pattern) in patterns.iter().enumerate() {
-            if let Some(kind) = pattern.kind::<F>() {
+            if let Some(kind) = pattern.kind_in(facts) {
                 by_kind[kind].push(place);
             }
         }
         Watches { by_kind, seen: vec![0; patterns.len()], reached_at_start: Vec::new(), patterns }
     }
 
+    /// Returns whether any pattern is about this kind of fact.
+    #[inline]
+    pub fn wait_for(&self, kind: usize) -> bool {
+        !self.patterns.is_empty() && !self.by_kind[kind].is_empty()
+    }
+
     /// Registers a fact. Calls `matches` with the index and the new count of each pattern that matches.
-    #[inline(always)]
-    pub fn see<F: FamilySpec>(&mut self, fact: &F::Fact, mut matches: impl FnMut(usize, u64)) {
-        if self.patterns.is_empty() {
-            return;
-        }
-        for place in &self.by_kind[F::fact_kind(fact)] {
-            if self.patterns[*place].fields_match::<F>(fact) {
+    pub fn see(&mut self, kind: usize, fact: &dyn ToJson, mut matches: impl FnMut(usize, u64)) {
+        for place in &self.by_kind[kind] {
+            if self.patterns[*place].matches_fields_of(fact) {
                 self.seen[*place] += 1;
                 matches(*place, self.seen[*place]);
             }
@@ -88,12 +90,12 @@ impl Due {
 
 impl Triggers {
     /// Creates the triggers for all faults that react to facts.
-    pub fn new<F: FamilySpec>(faults: &[Fault]) -> Self {
+    pub fn new(facts: &[FactShape], faults: &[Fault]) -> Self {
         let reacting = faults.iter().enumerate().filter_map(|(fault, declared)| {
             let (pattern, again) = declared.timing().reacts_to()?;
             Some((pattern.clone(), Due { fault, times: pattern.times, again }))
         });
         let (patterns, due) = reacting.unzip();
-        Triggers { watches: Watches::new::<F>(patterns), due }
+        Triggers { watches: Watches::new(facts, patterns), due }
     }
 }

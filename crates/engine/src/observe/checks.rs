@@ -1,16 +1,18 @@
-//! The checks of a run. `Judge` passes events to the family's oracle, computes the digest, and reports the first
+//! The checks of a run. `Judge` counts the checks and the facts, holds the digest, and reports the first
 //! violation, which ends the run.
 
 use crate::cluster::panics::Panic;
-use crate::faults::triggers::Watches;
+use crate::faults::declared::Fault;
+use crate::faults::triggers::{Triggers, Watches};
 use crate::observe::coverage::Coverage;
 use crate::observe::summary::{DiskLoss, Ending};
-use splitbrain_core::node::{Digest, Nanos, NodeId, NotDurable, Outcome, RequestId, Requires};
-use splitbrain_core::spec::family::{FamilySpec, Invariant, kind};
-use splitbrain_core::spec::oracle::{Backlog, CheckResults, Observed, Oracle};
-use std::cell::Cell;
+use splitbrain_core::node::{Digest, Nanos, NodeId, NotDurable, RequestId};
+use splitbrain_core::spec::family::Invariant;
+use splitbrain_core::spec::oracle::CheckResults;
+use splitbrain_core::spec::outline::Outline;
+use splitbrain_core::spec::pattern::{Pattern, ToJson};
 use std::collections::BTreeSet;
-use std::hash::Hash;
+use std::fmt::Debug;
 
 /// The checks that apply to every family.
 pub const GENERIC: &[Invariant] = &[
@@ -76,150 +78,141 @@ pub(crate) struct CheckContext {
     pub node: NodeId,
 }
 
+/// A message that leaves its node, for the evidence of a violation.
+#[derive(Clone, Copy)]
+pub(crate) struct Outgoing<'m> {
+    pub message: &'m dyn Debug,
+    pub to: NodeId,
+}
+
+impl Outgoing<'_> {
+    fn text(self) -> String {
+        format!("{:?} to {}", self.message, self.to)
+    }
+}
+
 /// The checks of one run and their state.
-pub(crate) struct Judge<F: FamilySpec> {
+pub(crate) struct Judge {
     pub digest: Digest,
-    oracle: F::Oracle,
-    results: CheckResults,
+    pub family: &'static Outline,
+    pub results: CheckResults,
     generic: CheckResults,
     /// The number of handlers that ended, and of messages supported by the sender's disk. These passed checks have
     /// their own counters, because they occur in every step.
     ended: u64,
-    durable_sends: u64,
-    answered: u64,
+    pub durable_sends: u64,
+    pub answered: u64,
     /// Whether the family's oracle is running. If so, a panic is the family's responsibility.
-    pub checking: Cell<bool>,
+    pub checking: bool,
     /// Fingerprints of the emitted facts that messages can require, once with the node that emitted them and once for
-    /// any node. `last_required` caches the last fact that a message required, because the next message usually
-    /// requires the same one.
+    /// any node.
     emitted: BTreeSet<(u64, Option<NodeId>)>,
-    last_required: Option<(F::Fact, Option<NodeId>)>,
     /// The number of emitted facts of each kind.
     reached: Vec<u64>,
     pub covered: Coverage,
     /// The patterns of facts that expectations refer to.
     pub watches: Watches,
+    /// The facts that trigger faults.
+    triggers: Triggers,
+    /// Faults triggered in this step, each with the node that emitted the fact.
+    pub tripped: Vec<(usize, NodeId)>,
     /// The disks that lost records which they had reported as durable, ordered by node. Evidence mentions them.
     pub disk_losses: Vec<DiskLoss>,
     pub violation: Option<Violation>,
 }
 
-impl<F: FamilySpec> Judge<F> {
-    pub fn new(nodes: u32, config: Option<serde_json::Value>, except: &[String]) -> Self {
-        let mut oracle = F::Oracle::new(nodes);
-        config.iter().for_each(|config| oracle.configured(config));
+impl Judge {
+    pub fn new(family: &'static Outline, except: &[String], watched: &[Pattern], faults: &[Fault]) -> Self {
         Judge {
             digest: Digest::default(),
-            oracle,
-            results: CheckResults::new(F::INVARIANTS, except),
+            family,
+            results: CheckResults::new(family.invariants, except),
             generic: CheckResults::new(GENERIC, except),
             ended: 0,
             durable_sends: 0,
             answered: 0,
-            checking: Cell::new(false),
+            checking: false,
             emitted: BTreeSet::new(),
-            last_required: None,
-            reached: vec![0; F::FACTS.len()],
+            reached: vec![0; family.facts.len()],
             covered: Coverage::default(),
-            watches: Watches::new::<F>(Vec::new()),
+            watches: Watches::new(family.facts, watched.to_vec()),
+            triggers: Triggers::new(family.facts, faults),
+            tripped: Vec::new(),
             disk_losses: Vec::new(),
             violation: None,
         }
     }
 
-    /// Adds an explicitly emitted fact to the digest. A fact derived from a record needs no entry, because the digest
-    /// contains the record.
-    #[inline(always)]
-    pub fn fact_emitted(&mut self, node: NodeId, fact: &F::Fact) {
-        self.digest.absorb(node.index() as u64);
-        fact.hash(&mut self.digest);
-    }
-
-    /// Registers and checks a fact.
-    #[inline(always)]
-    pub fn fact(&mut self, context: CheckContext, fact: &F::Fact) {
-        let kind = kind::<F>(fact);
+    /// Counts a fact, and compares it with the patterns that expectations and faults wait for.
+    #[inline]
+    pub fn count_fact(&mut self, node: NodeId, kind: usize, fact: &dyn ToJson) {
         self.reached[kind] += 1;
-        self.covered.see(context.node, kind);
-        self.watches.see::<F>(fact, |_, _| {});
-        if F::can_be_required(fact) {
-            self.emitted.insert((Digest::fingerprint(fact), None));
-            self.emitted.insert((Digest::fingerprint(fact), Some(context.node)));
-        }
-        self.observe(context, &Observed::Fact(context.node, fact));
-    }
-
-    /// Registers and checks a reply.
-    pub fn answered(&mut self, context: CheckContext, request: RequestId, outcome: &Outcome<F::Reply>) {
-        self.answered += 1;
-        request.hash(&mut self.digest);
-        outcome.hash(&mut self.digest);
-        self.observe(context, &Observed::Answered(context.node, request, outcome));
-    }
-
-    #[inline(always)]
-    pub fn observe(&mut self, context: CheckContext, seen: &Observed<F>) {
-        self.checking.set(true);
-        self.oracle.observe(seen, &mut self.results);
-        self.checking.set(false);
-        if self.results.violated.is_some() {
-            self.note_findings(context);
+        self.covered.see(node, kind);
+        if self.watches.wait_for(kind) || self.triggers.watches.wait_for(kind) {
+            self.match_fact(node, kind, fact);
         }
     }
 
+    fn match_fact(&mut self, node: NodeId, kind: usize, fact: &dyn ToJson) {
+        self.watches.see(kind, fact, |_, _| {});
+        self.triggers.watches.see(kind, fact, |place, times| {
+            if let Some(fault) = self.triggers.due[place].on(times) {
+                self.tripped.push((fault, node));
+            }
+        });
+    }
+
+    /// Remembers the fingerprint of a fact that messages can require.
+    pub fn remember(&mut self, node: NodeId, fingerprint: u64) {
+        self.emitted.insert((fingerprint, None));
+        self.emitted.insert((fingerprint, Some(node)));
+    }
+
+    /// Returns whether the node `by`, or else any node, has emitted the fact with this fingerprint.
+    pub fn was_emitted(&self, fingerprint: u64, by: Option<NodeId>) -> bool {
+        self.emitted.contains(&(fingerprint, by))
+    }
+
+    /// Counts a message whose required fact has been emitted.
+    #[inline]
+    pub fn announced(&mut self) {
+        self.generic.met(FACT_BEFORE_SEND, 1);
+    }
+
+    /// Reports a message whose required fact has not been emitted by the node `by`, or else by any node.
     #[cold]
-    fn note_findings(&mut self, context: CheckContext) {
+    pub fn unannounced(&mut self, context: CheckContext, sent: Outgoing, fact: &dyn Debug, by: Option<NodeId>) {
+        let evidence = never_happened(context.node, &sent.text(), fact, by);
+        self.fail(context, FACT_BEFORE_SEND, evidence);
+    }
+
+    /// Reports a message that requires a kind of fact that the family does not track.
+    #[cold]
+    pub fn untracked(&mut self, context: CheckContext, sent: Outgoing, fact: &dyn Debug) {
+        let evidence = cannot_be_required(self.family, context.node, &sent.text(), fact);
+        self.fail(context, FACT_BEFORE_SEND, evidence);
+    }
+
+    /// Reports a message that claims more than the disk of its sender contains.
+    #[cold]
+    pub fn not_durable(&mut self, context: CheckContext, sent: Outgoing, why: NotDurable) {
+        self.fail(context, DURABLE_BEFORE_SEND, format!("{} sends {}, but {why}", context.node, sent.text()));
+    }
+
+    fn fail(&mut self, context: CheckContext, check: usize, evidence: String) {
+        self.generic.check(check, Err(evidence));
+        self.note_findings(context);
+    }
+
+    /// Turns a failed check into the violation that ends the run.
+    #[cold]
+    pub fn note_findings(&mut self, context: CheckContext) {
         if let Some((place, evidence)) = self.results.violated.take() {
-            self.violate(context, &F::INVARIANTS[place], evidence);
+            self.violate(context, &self.family.invariants[place], evidence);
         }
         if let Some((place, evidence)) = self.generic.violated.take() {
             self.violate(context, &GENERIC[place], evidence);
         }
-    }
-
-    /// Checks a message that leaves its node. The sender's disk must support it, and the fact that it requires must
-    /// have been emitted.
-    #[inline(always)]
-    pub fn check_durable(
-        &mut self,
-        context: CheckContext,
-        check_durable: Result<Requires<F::Fact>, NotDurable>,
-        message: impl Fn() -> String,
-    ) {
-        self.durable_sends += u64::from(check_durable.is_ok());
-        match check_durable {
-            Ok(Requires::Nothing) => return,
-            Ok(Requires::FactOfSender(fact)) => self.emitted(context, &fact, Some(context.node), message),
-            Ok(Requires::FactOfAnyNode(fact)) => self.emitted(context, &fact, None, message),
-            Err(why) => {
-                let evidence = format!("{} sends {}, but {why}", context.node, message());
-                self.generic.check(DURABLE_BEFORE_SEND, Err(evidence));
-            }
-        }
-        if self.generic.violated.is_some() {
-            self.note_findings(context);
-        }
-    }
-
-    /// Checks that a fact required by a message has been emitted, either by the node `by` or by any node.
-    #[inline]
-    fn emitted(&mut self, context: CheckContext, fact: &F::Fact, by: Option<NodeId>, message: impl Fn() -> String) {
-        if !F::can_be_required(fact) {
-            self.generic.check(FACT_BEFORE_SEND, Err(cannot_be_required::<F>(context.node, &message(), fact)));
-            return;
-        }
-        if matches!(&self.last_required, Some((last, emitter)) if last == fact && *emitter == by) {
-            self.generic.check(FACT_BEFORE_SEND, Ok(()));
-            return;
-        }
-        if self.emitted.contains(&(Digest::fingerprint(fact), by)) {
-            self.last_required = Some((fact.clone(), by));
-            self.generic.check(FACT_BEFORE_SEND, Ok(()));
-            return;
-        }
-        let at = by.map_or_else(String::new, |node| format!(" at {node}"));
-        let evidence = format!("{} sends {}, but {fact:?} never happened{at}", context.node, message());
-        self.generic.check(FACT_BEFORE_SEND, Err(evidence));
     }
 
     /// Reports a panic in the code of the protocol or its family as a violation. `node` is the node of the current
@@ -234,9 +227,7 @@ impl<F: FamilySpec> Judge<F> {
     /// Reports that a node answered a request that no client has made.
     #[cold]
     pub fn unrequested(&mut self, context: CheckContext, request: RequestId) {
-        let evidence = unrequested(context.node, request);
-        self.generic.check(UNREQUESTED, Err(evidence));
-        self.note_findings(context);
+        self.fail(context, UNREQUESTED, unrequested(context.node, request));
     }
 
     /// Reports that a node keeps itself busy while no time passes. This ends the run even if `time-advances` is
@@ -278,61 +269,14 @@ impl<F: FamilySpec> Judge<F> {
         }
     }
 
-    /// Returns the family's oracle.
-    pub fn oracle(&self) -> &F::Oracle {
-        &self.oracle
-    }
-
-    /// Checks that the survivors are quiescent, as defined by their family.
-    ///
-    /// # Errors
-    /// Returns a description of what is still pending.
-    pub fn is_quiescent(&self, survivors: &[bool]) -> Result<(), String> {
-        self.checking.set(true);
-        let rests = self.oracle.is_quiescent(survivors);
-        self.checking.set(false);
-        rests
-    }
-
-    /// Tells the oracle that a time limit begins. Called only after the faults.
-    pub fn begin_bound(&mut self) {
-        self.checking.set(true);
-        self.oracle.begin_bound();
-        self.checking.set(false);
-    }
-
-    /// Returns whether the survivors know everything that was known when the time limit began.
-    pub fn keeps_up(&self, survivors: &[bool]) -> bool {
-        self.checking.set(true);
-        let keeps_up = self.oracle.keeps_up(survivors);
-        self.checking.set(false);
-        keeps_up
-    }
-
-    /// Returns how much the survivors know of what existed when the first time limit began.
-    pub fn known(&self, survivors: &[bool]) -> u64 {
-        self.checking.set(true);
-        let known = self.oracle.known(survivors);
-        self.checking.set(false);
-        known
-    }
-
-    /// Returns what the survivors still lack before they are quiescent.
-    pub fn backlog(&self, survivors: &[bool]) -> Backlog {
-        self.checking.set(true);
-        let backlog = self.oracle.backlog(survivors);
-        self.checking.set(false);
-        backlog
-    }
-
     /// Returns the kinds of facts and how often each was emitted.
     pub fn reached(&self) -> Vec<(&'static str, u64)> {
-        F::FACTS.iter().map(|shape| shape.name).zip(self.reached.iter().copied()).collect()
+        self.family.facts.iter().map(|shape| shape.name).zip(self.reached.iter().copied()).collect()
     }
 
     /// Returns the enabled checks and how often each was made, starting with those of the family.
     pub fn checked(&self) -> Vec<(&'static str, u64)> {
-        let own = self.results.counts(F::INVARIANTS);
+        let own = self.results.counts(self.family.invariants);
         let mut generic = self.generic.clone();
         generic.met(DURABLE_BEFORE_SEND, self.durable_sends);
         generic.met(NO_PANIC, self.ended);
@@ -348,11 +292,18 @@ pub fn unrequested(node: NodeId, request: RequestId) -> String {
     format!("{node} replies to {request}, but no client has made that request")
 }
 
+/// Describes a message whose required fact the node `by`, or else any node, has not emitted.
+#[doc(hidden)]
+pub fn never_happened(node: NodeId, message: &str, fact: &dyn Debug, by: Option<NodeId>) -> String {
+    let at = by.map_or_else(String::new, |node| format!(" at {node}"));
+    format!("{node} sends {message}, but {fact:?} never happened{at}")
+}
+
 /// Describes a message that requires a kind of fact for which the family does not track occurrences.
 #[cold]
 #[doc(hidden)]
-pub fn cannot_be_required<F: FamilySpec>(node: NodeId, message: &str, fact: &F::Fact) -> String {
-    let family = F::NAME;
+pub fn cannot_be_required(family: &Outline, node: NodeId, message: &str, fact: &dyn Debug) -> String {
+    let family = family.name;
     format!(
         "{node} sends {message}, which presupposes {fact:?}, but the family `{family}` does not list that kind of fact \
          as presupposable, so that nobody can tell whether it happened"
@@ -375,7 +326,7 @@ pub fn endless_syncs(id: NodeId) -> String {
 /// Returns the ending of a run in which the code of the protocol or its family panics outside of a step. This happens
 /// before the first step, or while the results are collected. Resumes a panic of splitbrain itself.
 #[doc(hidden)]
-pub fn outside_of_steps<F: FamilySpec>(panic: Panic, step: u64, time: Nanos) -> Ending {
-    let evidence = format!("code of the protocol or of its family `{}` panicked: {}", F::NAME, panic.of_others());
+pub fn outside_of_steps(family: &Outline, panic: Panic, step: u64, time: Nanos) -> Ending {
+    let evidence = format!("code of the protocol or of its family `{}` panicked: {}", family.name, panic.of_others());
     Ending::Violated(Violation { invariant: GENERIC[NO_PANIC].name, evidence, step, time, node: None })
 }

@@ -6,8 +6,7 @@
 
 use crate::faults::plan::Action;
 use crate::run::timed::TimedRun;
-use splitbrain_core::node::{Node, NodeId};
-use splitbrain_core::spec::family::FamilySpec;
+use splitbrain_core::node::NodeId;
 
 /// An occurrence of the fault that has started and not ended.
 pub(crate) struct Blocking {
@@ -17,7 +16,7 @@ pub(crate) struct Blocking {
     down: Vec<NodeId>,
 }
 
-impl<N: Node<Family: FamilySpec>> TimedRun<'_, N> {
+impl TimedRun<'_> {
     /// Registers the start of an occurrence that affects these nodes.
     pub fn blocks_from_now(&mut self, planned: usize, nodes: &[NodeId]) {
         if self.setup.blocks != Some(self.plan[planned].fault) {

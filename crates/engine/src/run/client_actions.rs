@@ -6,12 +6,11 @@ use crate::cluster::panics::Running;
 use crate::run::event::Event;
 use crate::run::queue::Key;
 use crate::run::timed::TimedRun;
-use splitbrain_core::node::{ClientId, Nanos, Node};
-use splitbrain_core::spec::family::FamilySpec;
+use splitbrain_core::node::{ClientId, Nanos};
 
-impl<N: Node<Family: FamilySpec>> TimedRun<'_, N> {
+impl TimedRun<'_> {
     /// Calls a method of the clients. It may run code of the family, which draws operations and learns from replies.
-    pub fn of_clients<T>(&mut self, ask: impl FnOnce(&mut Clients<N::Family>) -> T) -> T {
+    pub fn of_clients<T>(&mut self, ask: impl FnOnce(&mut Clients) -> T) -> T {
         self.cluster.running = Running::Family;
         let answer = ask(&mut self.clients);
         self.cluster.running = Running::Engine;

@@ -4,21 +4,20 @@ use crate::network::state::Network;
 use crate::observe::liveness::{Moment, StablePeriod};
 use crate::run::event::Event;
 use crate::run::timed::TimedRun;
-use splitbrain_core::node::{Node, NodeId};
-use splitbrain_core::spec::family::FamilySpec;
+use splitbrain_core::node::NodeId;
 
 /// The maximum number of nodes for which stable periods are detected while links are cut. The search would take too
 /// long in larger clusters.
 const NODES_MAX: usize = 64;
 
-impl<N: Node<Family: FamilySpec>> TimedRun<'_, N> {
+impl TimedRun<'_> {
     /// Returns the time and the circumstances for a liveness check.
     pub fn moment(&self) -> Moment {
         Moment { now: self.cluster.now, step: self.cluster.steps, led: self.transport.led() }
     }
 
     /// Handles an event that starts, changes or ends a fault.
-    pub fn disturb(&mut self, event: Event<N>) {
+    pub fn disturb(&mut self, event: Event) {
         self.transport.disturbed = true;
         match event {
             Event::Ahead { planned } => {
@@ -35,7 +34,7 @@ impl<N: Node<Family: FamilySpec>> TimedRun<'_, N> {
             // After the end of the faults, the remaining faults belong to nodes that do not heal.
             Event::Swizzle { .. } | Event::End { .. } | Event::Restart { .. } => {}
             // Not a fault.
-            Event::Deliver { .. }
+            Event::Deliver(_)
             | Event::Timer { .. }
             | Event::Synced { .. }
             | Event::Request { .. }
@@ -57,17 +56,18 @@ impl<N: Node<Family: FamilySpec>> TimedRun<'_, N> {
         }
         self.end_stable_period();
         let now = self.cluster.now;
-        let suffice = |nodes: &Vec<bool>| N::Family::suffice(self.cluster.judge.oracle(), nodes);
         let conditions = if self.transport.network.is_changed() { Vec::new() } else { self.conditions() };
         let network = &self.transport.network;
+        let oracle = self.nodes.oracle();
+        let suffice = |nodes: &Vec<bool>| oracle.suffice(nodes);
         let undisturbed = undisturbed_group(&conditions, network, self.setup.deaf_are_harmless).filter(suffice);
-        let around = || self.moment().led.filter(|_| self.setup.keeps_connected_leaders).map(|(leader, _)| leader);
+        let around = || self.transport.led().filter(|_| self.setup.keeps_connected_leaders).map(|(leader, _)| leader);
         let (liveness, only_leader) = match undisturbed {
             None => (around().and_then(|leader| group_around(leader, &conditions, network)).filter(suffice), true),
             group => (group, false),
         };
         let period = liveness.map(|nodes| {
-            let backlog = self.cluster.judge.backlog(&nodes);
+            let backlog = self.ask_oracle(|oracle| oracle.backlog(&nodes));
             let calm = now.max(self.transport.delays_until);
             let ready = self.transport.liveness.ready(calm, backlog.missing, backlog.unseen);
             StablePeriod { since: now, calm, ready, nodes, only_leader }
@@ -91,8 +91,8 @@ impl<N: Node<Family: FamilySpec>> TimedRun<'_, N> {
         self.transport.liveness.end(self.clients.waits(), moment);
     }
 
-    fn still_suffices(&self) -> bool {
-        let suffice = |nodes: &Vec<bool>| N::Family::suffice(self.cluster.judge.oracle(), nodes);
+    fn still_suffices(&mut self) -> bool {
+        let suffice = |nodes: &Vec<bool>| self.nodes.oracle().suffice(nodes);
         self.transport.liveness.nodes().is_some_and(suffice)
     }
 

@@ -1,20 +1,17 @@
 //! The events of a timed run.
 
+use crate::clients::operations::{OpId, ReplyId};
+use crate::cluster::nodes::{Envelope, TimerId};
 use crate::faults::crash_point::CrashPoint;
 use crate::faults::plan::{Remains, Window};
-use splitbrain_core::node::{ClientId, Node, NodeId, Op, Outcome, Reply, RequestId};
+use splitbrain_core::node::{ClientId, NodeId, Outcome, RequestId};
 
 /// An event in the queue.
-pub(crate) enum Event<N: Node> {
-    Deliver {
-        from: NodeId,
-        to: NodeId,
-        number: u64,
-        message: N::Message,
-    },
+pub(crate) enum Event {
+    Deliver(Envelope),
     Timer {
         node: NodeId,
-        timer: N::Timer,
+        timer: TimerId,
     },
     Synced {
         node: NodeId,
@@ -25,7 +22,7 @@ pub(crate) enum Event<N: Node> {
     Request {
         node: NodeId,
         request: RequestId,
-        op: Op<N>,
+        op: OpId,
     },
     /// A reply arrives at its client.
     Answer {
@@ -33,7 +30,7 @@ pub(crate) enum Event<N: Node> {
         request: RequestId,
         /// The number of the reply among all replies from this node to this client, from 1.
         number: u64,
-        outcome: Outcome<Reply<N>>,
+        outcome: Outcome<ReplyId>,
     },
     /// A client's request times out, unless the timeout was set again in the meantime.
     RequestTimeout {

@@ -1,27 +1,26 @@
 //! The end of a run: creates the summary and drops the state of the run.
 
-use crate::cluster::nodes::Cluster;
+use crate::clients::operations::{NumberedEvent, Operations};
+use crate::cluster::nodes::{AnyOracle, Nodes};
 use crate::cluster::panic_origin::record_ending;
 use crate::cluster::panics::{Panic, catch_panic};
+use crate::cluster::state::Cluster;
+use crate::erased::{AnyHistory, AnyOutcome};
 use crate::network::state::Traffic;
 use crate::observe::checks::outside_of_steps;
 use crate::observe::coverage::Coverage;
 use crate::observe::summary::{ClientCount, Ending, Summary};
 use crate::observe::trace::{Line, Recording, TraceEvent};
 use crate::overrides::{Draw, Draws};
-use crate::run::timed::{Outcome, TimedRun};
-use splitbrain_core::node::{Digest, Nanos, Node, NodeId, RequestId};
-use splitbrain_core::spec::family::FamilySpec;
-use splitbrain_core::spec::history::{Event, Stage};
-use splitbrain_core::spec::oracle::Oracle;
+use crate::run::timed::TimedRun;
+use splitbrain_core::node::{Digest, Nanos, NodeId, RequestId};
+use splitbrain_core::spec::history::Stage;
+use splitbrain_core::spec::outline::Outline;
 
-impl<N: Node<Family: FamilySpec>> TimedRun<'_, N> {
+impl TimedRun<'_> {
     /// Ends the run and returns its outcome. Dropping the nodes and their messages may panic, which is a violation too.
-    pub fn finish(mut self, ending: Ending) -> Outcome<N> {
-        self.cluster.drop_nodes();
-        let sent =
-            self.transport.queue.take_all().chain(self.transport.holds.release_all()).chain(self.inboxes.take_all());
-        self.cluster.drop_sent(sent);
+    pub fn finish(mut self, ending: Ending) -> AnyOutcome {
+        self.cluster.drop_nodes(&mut *self.nodes);
         let ending = match ending {
             Ending::Violated(_) => ending,
             Ending::Completed | Ending::Stalled(_) | Ending::Undecided(_) | Ending::Unplayable(_) => {
@@ -34,14 +33,15 @@ impl<N: Node<Family: FamilySpec>> TimedRun<'_, N> {
         let measures = self.transport.measures.clone();
         let doubts = std::mem::take(&mut self.transport.doubts).times(self.cluster.now);
         let idle_changes = self.take_draws();
+        let has_leaders = self.cluster.judge.family.has_leaders;
         let mut summary = Summary {
             settled: self.settled_in,
             outside: self.outside(),
             blocked: self.setup.blocks.map(|_| self.clients.blocked),
-            leaderless: N::Family::HAS_LEADERS.then_some(measures.longest_leaderless),
+            leaderless: has_leaders.then_some(measures.longest_leaderless),
             leaderless_spells: measures.leaderless,
-            term_bumps: N::Family::HAS_LEADERS.then_some(measures.bumps),
-            leader_changes: N::Family::HAS_LEADERS.then_some(measures.leader_changes),
+            term_bumps: has_leaders.then_some(measures.bumps),
+            leader_changes: has_leaders.then_some(measures.leader_changes),
             doubts: Some(doubts).filter(|doubts| !doubts.times.is_empty()),
             traffic: self.transport.network.traffic,
             idle_changes,
@@ -49,20 +49,14 @@ impl<N: Node<Family: FamilySpec>> TimedRun<'_, N> {
             clients: std::mem::take(&mut self.clients.count),
             longest_wait_when_stable: self.transport.liveness.longest(),
             late: self.transport.liveness.found(self.cluster.steps),
-            ..self.cluster.summary(ending)
+            ..self.cluster.summary(ending, self.nodes.oracle())
         };
         summary.checked.extend(self.transport.liveness.counts());
         let mut history = std::mem::take(&mut self.clients.history);
         rank(&mut history, &self.transport.answered);
-        let recording = self.cluster.recording.take();
-        let TimedRun { cluster, transport, clients, inboxes, .. } = self;
-        let (config, rest) = cluster.take_config();
-        summary.drop_rest::<N::Family, _>((rest, transport, clients, inboxes));
-        Outcome { summary, history, recording, config: Some(config) }
+        self.cluster.finish(summary, self.nodes, history, &*self.clients.operations)
     }
-}
 
-impl<N: Node<Family: FamilySpec>> TimedRun<'_, N> {
     /// Moves the draws into the trace, if there is one. Returns the changes of draws that were never made.
     fn take_draws(&mut self) -> Vec<Draw> {
         let lists = [&mut self.transport.network.draws, &mut self.transport.draws, &mut self.clients.draws];
@@ -87,7 +81,7 @@ impl<N: Node<Family: FamilySpec>> TimedRun<'_, N> {
 }
 
 /// Adds the rank of each operation to its last event. `answered` contains the requests whose results nodes have sent.
-fn rank<O, R>(history: &mut [Event<O, R>], answered: &[RequestId]) {
+fn rank(history: &mut [NumberedEvent], answered: &[RequestId]) {
     let mut ranks: Vec<(RequestId, u32)> = answered.iter().copied().zip(0..).collect();
     ranks.sort_unstable();
     for event in history.iter_mut().filter(|event| !matches!(event.stage, Stage::Invoke)) {
@@ -96,16 +90,34 @@ fn rank<O, R>(history: &mut [Event<O, R>], answered: &[RequestId]) {
     }
 }
 
-impl<N: Node<Family: FamilySpec>> Cluster<N> {
-    /// Returns the configuration, whose planted bugs have counted their effects, and all other values that belong to
-    /// the protocol.
-    pub fn take_config(self) -> (N::Config, impl Sized + use<N>) {
-        let Cluster { config, slots, judge, effects, .. } = self;
-        (config, (slots, judge, effects))
+impl Cluster {
+    /// Collects the results of a run and drops the rest. If code of the protocol panics meanwhile, the run ends with a
+    /// violation, unless it already has one.
+    pub fn finish(
+        self,
+        mut summary: Summary,
+        nodes: Box<dyn Nodes>,
+        events: Vec<NumberedEvent>,
+        operations: &dyn Operations,
+    ) -> AnyOutcome {
+        let mut report = |panic| {
+            let ending = outside_of_steps(self.judge.family, panic, summary.steps, summary.time);
+            if !matches!(summary.ending, Ending::Violated(_)) {
+                summary.ending = ending;
+            }
+        };
+
+        let mut config = None;
+        catch_panic(|| nodes.finish(&mut config)).unwrap_or_else(&mut report);
+        let history = catch_panic(|| AnyHistory::new(events, operations)).unwrap_or_else(|panic| {
+            report(panic);
+            AnyHistory::new(Vec::new(), operations)
+        });
+        AnyOutcome { summary, history, recording: self.recording, config }
     }
 
     /// Summarizes the actions of the nodes. Leaves out what only timed runs or only schedules know.
-    pub fn summary(&self, ending: Ending) -> Summary {
+    pub fn summary(&self, ending: Ending, oracle: &dyn AnyOracle) -> Summary {
         let judge = &self.judge;
         Summary {
             digest: judge.digest.to_string(),
@@ -117,8 +129,8 @@ impl<N: Node<Family: FamilySpec>> Cluster<N> {
             disk_losses: judge.disk_losses.clone(),
             reached: judge.reached(),
             covered: judge.covered.clone(),
-            sometimes: judge.oracle().sometimes(),
-            counted: judge.oracle().counted(),
+            sometimes: oracle.sometimes(),
+            counted: oracle.counted(),
             skipped: 0,
             checked: judge.checked(),
             ..Summary::of_nothing(ending)
@@ -126,13 +138,18 @@ impl<N: Node<Family: FamilySpec>> Cluster<N> {
     }
 }
 
-impl<N: Node<Family: FamilySpec>> Outcome<N> {
+impl AnyOutcome {
     /// Creates the outcome of a run that could not start, because the code of the protocol or its family panicked.
-    pub(crate) fn of_nothing(panic: Panic, record: bool) -> Self {
-        let ending = outside_of_steps::<N::Family>(panic, 0, Nanos::ZERO);
+    pub(crate) fn of_nothing(family: &Outline, operations: &dyn Operations, panic: Panic, record: bool) -> Self {
+        let ending = outside_of_steps(family, panic, 0, Nanos::ZERO);
         let mut recording = record.then(Recording::default);
         record_ending(&ending, recording.as_mut());
-        Outcome { summary: Summary::of_nothing(ending), history: Vec::new(), recording, config: None }
+        AnyOutcome {
+            summary: Summary::of_nothing(ending),
+            history: AnyHistory::new(Vec::new(), operations),
+            recording,
+            config: None,
+        }
     }
 }
 
@@ -172,16 +189,6 @@ impl Summary {
             skipped: 0,
             idle_changes: Vec::new(),
             checked: Vec::new(),
-        }
-    }
-
-    /// Drops the remaining state of a run. If this panics, the run ends with a violation, unless it already has one.
-    pub(crate) fn drop_rest<F: FamilySpec, T>(&mut self, rest: T) {
-        if let Err(panic) = catch_panic(|| drop(rest)) {
-            let ending = outside_of_steps::<F>(panic, self.steps, self.time);
-            if !matches!(self.ending, Ending::Violated(_)) {
-                self.ending = ending;
-            }
         }
     }
 }

@@ -3,22 +3,22 @@
 //! A paused node handles nothing until it resumes. A slow node handles one event at a time, and each takes a while. In
 //! both cases, the node sees the same events in the same order, only later.
 
+use crate::cluster::nodes::Envelope;
 use crate::run::event::Event;
 use crate::run::queue::Key;
 use crate::run::timed::TimedRun;
-use splitbrain_core::node::{Nanos, Node, NodeId, Purpose, Stream};
-use splitbrain_core::spec::family::FamilySpec;
+use splitbrain_core::node::{Nanos, NodeId, Purpose, Stream};
 use std::collections::VecDeque;
 
 /// The inboxes of all nodes.
-pub(crate) struct Inboxes<N: Node> {
-    nodes: Vec<Inbox<N>>,
+pub(crate) struct Inboxes {
+    nodes: Vec<Inbox>,
     /// The number of nodes that have waiting events or are still busy.
     occupied: usize,
 }
 
-struct Inbox<N: Node> {
-    waiting: VecDeque<(Key, Event<N>)>,
+struct Inbox {
+    waiting: VecDeque<(Key, Event)>,
     /// The time until which a slow node is busy.
     busy_until: Nanos,
     /// Whether an event is queued that makes the node handle its inbox.
@@ -26,13 +26,13 @@ struct Inbox<N: Node> {
     step_times: Stream,
 }
 
-impl<N: Node> Inbox<N> {
+impl Inbox {
     fn is_occupied(&self, now: Nanos) -> bool {
         !self.waiting.is_empty() || self.busy_until > now
     }
 }
 
-impl<N: Node> Inboxes<N> {
+impl Inboxes {
     pub fn new(nodes: u32, seed: u64) -> Self {
         let inbox = |node| Inbox {
             waiting: VecDeque::new(),
@@ -53,17 +53,12 @@ impl<N: Node> Inboxes<N> {
         if self.occupied == 0 { 0 } else { self.nodes.iter().map(|inbox| inbox.waiting.len()).sum() }
     }
 
-    /// Removes and returns all waiting events.
-    pub fn take_all(&mut self) -> impl Iterator<Item = Event<N>> + use<N> {
-        std::mem::take(&mut self.nodes).into_iter().flat_map(|inbox| inbox.waiting).map(|(_, event)| event)
-    }
-
     fn count_occupied(&mut self, now: Nanos) {
         self.occupied = self.nodes.iter().filter(|inbox| inbox.is_occupied(now)).count();
     }
 }
 
-impl<N: Node<Family: FamilySpec>> TimedRun<'_, N> {
+impl TimedRun<'_> {
     /// Returns whether no node has an active fault or is busy, so that events can be handled immediately.
     #[inline]
     pub fn all_idle(&self) -> bool {
@@ -72,7 +67,7 @@ impl<N: Node<Family: FamilySpec>> TimedRun<'_, N> {
 
     /// Handles an event, or puts it into the inbox of a paused or busy node.
     #[cold]
-    pub fn handle_or_enqueue(&mut self, key: Key, event: Event<N>) {
+    pub fn handle_or_enqueue(&mut self, key: Key, event: Event) {
         let Some(node) = self.receiver(&event) else { return self.take_place(key, event) };
         let now = self.cluster.now;
         if let Event::Timer { timer, .. } = &event
@@ -96,9 +91,9 @@ impl<N: Node<Family: FamilySpec>> TimedRun<'_, N> {
     }
 
     /// Returns the node that must handle an event. Returns `None` if the event does not need a running node.
-    fn receiver(&self, event: &Event<N>) -> Option<NodeId> {
+    fn receiver(&self, event: &Event) -> Option<NodeId> {
         let node = match event {
-            Event::Deliver { from, to, .. } => {
+            Event::Deliver(Envelope { from, to, .. }) => {
                 // A message on a cut or held link cannot arrive, so it does not wait in the inbox.
                 let lost =
                     self.transport.network.would_cut(*from, *to) || self.transport.holds.holder(*from, *to).is_some();

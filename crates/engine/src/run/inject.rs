@@ -9,10 +9,9 @@ use crate::network::state::Cut;
 use crate::observe::summary::FaultCount;
 use crate::run::event::{Event, PendingCrash};
 use crate::run::timed::TimedRun;
-use splitbrain_core::node::{Nanos, Node, NodeId, below};
-use splitbrain_core::spec::family::FamilySpec;
+use splitbrain_core::node::{Nanos, NodeId, below};
 
-impl<N: Node<Family: FamilySpec>> TimedRun<'_, N> {
+impl TimedRun<'_> {
     /// Injects a planned fault, or defers it until there is a leader.
     #[cold]
     pub fn inject(&mut self, planned: usize) {
@@ -82,9 +81,9 @@ impl<N: Node<Family: FamilySpec>> TimedRun<'_, N> {
         }
         self.transport.pending_crashes[node.index()] = Some(crash);
         match crash.inside {
-            Some(crash_point) => self.cluster.crash_point(node, crash_point, crash.remains),
+            Some(crash_point) => self.cluster.crash_point(node, crash_point, crash.remains, &mut *self.nodes),
             None => {
-                self.cluster.crash(node, crash.remains, &mut self.transport);
+                self.nodes.crash(node, crash.remains, &mut self.cluster, &mut self.transport);
             }
         }
     }
@@ -96,15 +95,15 @@ impl<N: Node<Family: FamilySpec>> TimedRun<'_, N> {
         }
         if let Some(PendingCrash { again: Some(crash_point), remains, .. }) = crash {
             self.transport.pending_crashes[node.index()] = crash.map(|crash| PendingCrash { again: None, ..crash });
-            self.cluster.crash_point(node, crash_point, remains);
+            self.cluster.crash_point(node, crash_point, remains, &mut *self.nodes);
         }
         self.start(node);
     }
 
     /// Starts a node. If it finds a corrupted record, the faults that caused it had an effect.
     pub fn start(&mut self, node: NodeId) {
-        let corrupted = self.cluster.slots[node.index()].disk.find_corruption().is_some();
-        self.cluster.start(node, &mut self.transport);
+        let corrupted = self.nodes.disk(node).is_corrupted();
+        self.nodes.start(node, &mut self.cluster, &mut self.transport);
         self.blocks_until_started(node);
         if corrupted {
             self.transport.effective.append(&mut self.corrupted[node.index()]);
@@ -127,8 +126,8 @@ impl<N: Node<Family: FamilySpec>> TimedRun<'_, N> {
             self.transport.active_faults.add(by, *node, node_fault);
             match node_fault {
                 NodeFault::Paused | NodeFault::Slow(_) | NodeFault::Stalled | NodeFault::SlowSync(_) => {}
-                NodeFault::Full => self.cluster.slots[node.index()].disk.is_full = true,
-                NodeFault::Lies => self.cluster.slots[node.index()].disk.lies = true,
+                NodeFault::Full => self.nodes.disk(*node).set_full(true),
+                NodeFault::Lies => self.nodes.disk(*node).set_lying(true),
                 NodeFault::Offset(amount) | NodeFault::Jumped(amount) | NodeFault::Strobes { by: amount, .. } => {
                     self.touch_clock(*node, by, |wrong, now| wrong.shift(now, amount));
                 }
@@ -147,9 +146,9 @@ impl<N: Node<Family: FamilySpec>> TimedRun<'_, N> {
             if !self.may_lose(self.plan[by].fault, *node) {
                 continue;
             }
-            let records = self.cluster.slots[node.index()].disk.records();
+            let records = self.nodes.disk(*node).records();
             if records > 0 {
-                self.cluster.corrupt(*node, below(word, records) + 1);
+                self.cluster.corrupt(*node, below(word, records) + 1, &mut *self.nodes);
                 self.corrupted[node.index()].push(by);
             }
         }
@@ -282,13 +281,13 @@ impl<N: Node<Family: FamilySpec>> TimedRun<'_, N> {
                 NodeFault::Paused | NodeFault::Slow(_) => self.on_resumed(node),
                 NodeFault::Stalled | NodeFault::Full => {
                     let is_full = self.transport.active_faults.of(node).any(|left| left.node_fault == NodeFault::Full);
-                    self.cluster.slots[node.index()].disk.is_full = is_full;
+                    self.nodes.disk(node).set_full(is_full);
                     self.transport.sync_again(node, self.cluster.now);
                 }
                 NodeFault::SlowSync(_) | NodeFault::Jumped(_) => {}
                 NodeFault::Lies => {
                     let lies = self.transport.active_faults.lies(node).is_some();
-                    self.cluster.slots[node.index()].disk.lies = lies;
+                    self.nodes.disk(node).set_lying(lies);
                 }
                 NodeFault::Offset(amount) | NodeFault::Strobes { by: amount, off: true } => {
                     self.touch_clock(node, by, |wrong, now| wrong.shift(now, -amount));
@@ -328,7 +327,7 @@ impl<N: Node<Family: FamilySpec>> TimedRun<'_, N> {
     /// occurrence is counted once.
     #[cold]
     pub fn react(&mut self) {
-        let mut tripped = std::mem::take(&mut self.transport.tripped);
+        let mut tripped = std::mem::take(&mut self.cluster.judge.tripped);
         self.draws.sort_reactions(&mut tripped);
         for (fault, emitter) in tripped {
             let (now, declared) = (self.cluster.now, &self.setup.faults[fault]);

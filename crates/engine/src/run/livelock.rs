@@ -5,11 +5,12 @@
 //! a node keeps itself busy, which is a violation. Otherwise, messages or requests circulate on links without latency.
 //! This may not be the fault of the nodes, so the run is undecided.
 
+use crate::cluster::nodes::Envelope;
 use crate::observe::summary::Ending;
 use crate::run::event::Event;
 use crate::run::timed::TimedRun;
-use splitbrain_core::node::{Nanos, Node, NodeId, SortedMap};
-use splitbrain_core::spec::family::FamilySpec;
+use splitbrain_core::node::{Nanos, NodeId, SortedMap};
+
 /// The state at the last check.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct LivelockWatch {
@@ -37,7 +38,7 @@ enum Busy {
     Client,
 }
 
-impl<N: Node<Family: FamilySpec>> TimedRun<'_, N> {
+impl TimedRun<'_> {
     /// Checks whether time advances. Returns the ending of the run if it does not.
     pub fn check_time_advances(&mut self, end: Nanos) -> Option<Ending> {
         let (now, nodes) = (self.cluster.now, u64::from(self.setup.nodes));
@@ -73,7 +74,7 @@ impl<N: Node<Family: FamilySpec>> TimedRun<'_, N> {
         for _ in 0..WATCHED {
             let (key, event) = self.transport.queue.pop_before(end)?;
             let time_passes = key.time() > self.cluster.now;
-            if let Some((kind, what)) = kind_of(&event) {
+            if let Some((kind, what)) = kind_of(&event, self) {
                 let (count, example) = busy.entry(kind).or_default();
                 (*count, *example) = (*count + 1, what);
             }
@@ -86,12 +87,12 @@ impl<N: Node<Family: FamilySpec>> TimedRun<'_, N> {
     }
 }
 
-fn kind_of<N: Node>(event: &Event<N>) -> Option<(Busy, String)> {
+fn kind_of(event: &Event, run: &TimedRun) -> Option<(Busy, String)> {
     Some(match event {
-        Event::Timer { node, timer } => (Busy::Timer(*node), format!("{timer:?}")),
+        Event::Timer { node, timer } => (Busy::Timer(*node), run.transport.timer_name(*node, *timer).to_owned()),
         Event::Synced { node, .. } => (Busy::Sync(*node), String::new()),
-        Event::Deliver { to, message, .. } => {
-            let text = format!("{message:?}");
+        Event::Deliver(Envelope { to, message, .. }) => {
+            let text = format!("{:?}", run.nodes.message(*message));
             (Busy::Message(*to), crate::observe::trace::kind_of(&text).to_owned())
         }
         Event::Request { .. }

@@ -311,11 +311,6 @@ impl<E> Queue<E> {
         Some((key, event))
     }
 
-    /// Removes and returns all events in no particular order.
-    pub fn take_all(&mut self) -> impl Iterator<Item = E> + use<E> {
-        std::mem::take(self).slab.into_iter().flatten()
-    }
-
     /// Removes and returns the smallest key of the list, the wheel and the heap if it is due before `end`.
     #[inline(never)]
     fn pop_least(&mut self, end: Nanos) -> Option<Key> {

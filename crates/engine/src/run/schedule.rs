@@ -90,6 +90,30 @@ pub enum ScheduleStep<O> {
 }
 
 impl<O> ScheduleStep<O> {
+    /// Converts the operation, if the step has one.
+    pub(crate) fn map<P>(self, convert: fn(O) -> P) -> ScheduleStep<P> {
+        match self {
+            Self::Request(node, request, op) => ScheduleStep::Request(node, request, convert(op)),
+            Self::Begin(request, op) => ScheduleStep::Begin(request, convert(op)),
+            Self::Fire(node, timer) => ScheduleStep::Fire(node, timer),
+            Self::Deliver(from, to, name) => ScheduleStep::Deliver(from, to, name),
+            Self::Drop(from, to, name) => ScheduleStep::Drop(from, to, name),
+            Self::Answer(node, request, number) => ScheduleStep::Answer(node, request, number),
+            Self::Fail(request) => ScheduleStep::Fail(request),
+            Self::GiveUp(request, process) => ScheduleStep::GiveUp(request, process),
+            Self::Sync(node, upto, lie) => ScheduleStep::Sync(node, upto, lie),
+            Self::Crash(node, kept) => ScheduleStep::Crash(node, kept),
+            Self::CrashPoint(node, point, kept) => ScheduleStep::CrashPoint(node, point, kept),
+            Self::Corrupt(node, record) => ScheduleStep::Corrupt(node, record),
+            Self::Clock(node, reads, ppm) => ScheduleStep::Clock(node, reads, ppm),
+            Self::Spare(node) => ScheduleStep::Spare(node),
+            Self::Restart(node) => ScheduleStep::Restart(node),
+            Self::Cut(from, to) => ScheduleStep::Cut(from, to),
+            Self::Heal(from, to) => ScheduleStep::Heal(from, to),
+            Self::Choose(node, answer) => ScheduleStep::Choose(node, answer),
+        }
+    }
+
     /// Returns the request of a client to which the step refers.
     pub fn request(&self) -> Option<RequestId> {
         match self {
@@ -153,6 +177,12 @@ impl<O: fmt::Display> fmt::Display for Line<O> {
 /// # Errors
 /// Returns a sentence with the text found and the forms allowed.
 pub fn parse<F: FamilySpec>(text: &str, nodes: u32) -> Result<Line<F::Op>, String> {
+    parse_with(text, nodes, F::parse_op)
+}
+
+/// Does the same as [`parse`] with this parser of operations.
+#[doc(hidden)]
+pub fn parse_with<O>(text: &str, nodes: u32, parse_op: fn(&str) -> Result<O, String>) -> Result<Line<O>, String> {
     let text = text.trim();
     let (at, rest) = match text.strip_prefix('@') {
         None => (None, text),
@@ -175,10 +205,10 @@ pub fn parse<F: FamilySpec>(text: &str, nodes: u32) -> Result<Line<F::Op>, Strin
             ScheduleStep::Drop(from, to, name)
         }
         ("request", [id, request, ..]) if words.len() > 2 => {
-            ScheduleStep::Request(node(id)?, request.parse()?, F::parse_op(&words[2..].join(" "))?)
+            ScheduleStep::Request(node(id)?, request.parse()?, parse_op(&words[2..].join(" "))?)
         }
         ("begin", [request, ..]) if words.len() > 1 => {
-            ScheduleStep::Begin(request.parse()?, F::parse_op(&words[1..].join(" "))?)
+            ScheduleStep::Begin(request.parse()?, parse_op(&words[1..].join(" "))?)
         }
         ("answer", [id, request]) => ScheduleStep::Answer(node(id)?, request.parse()?, 1),
         ("answer", [id, request, count]) => {

@@ -2,22 +2,22 @@
 
 use crate::clients::scripted::PlayedClients;
 use crate::cluster::clocks::Clock;
-use crate::cluster::disk::Loss;
-use crate::cluster::nodes::{Cluster, Transport};
+use crate::cluster::nodes::Nodes;
 use crate::cluster::panic_origin::record_ending;
 use crate::cluster::panics::catch_panic;
+use crate::cluster::state::Cluster;
+use crate::erased::{AnyOp, AnyOutcome, Blueprint, Layout};
 use crate::faults::plan::Remains;
-use crate::faults::triggers::Watches;
-use crate::network::state::Traffic;
+use crate::observe::checks::Judge;
 use crate::observe::summary::{Ending, Summary, Unplayable};
-use crate::observe::trace::{MessageName, Sent, kind_of_value};
-use crate::run::schedule::{Line, ScheduleStep, timer_name};
-use crate::run::subset::Origins;
+use crate::observe::trace::MessageName;
+use crate::run::schedule::{Line, ScheduleStep};
+use crate::run::scripted_transport::ScriptedTransport;
 use crate::run::timed::Outcome as RunOutcome;
-use splitbrain_core::node::{Choices, Fact, Nanos, Node, NodeId, Op, Outcome, Reply, RequestId, Span};
+use splitbrain_core::node::{Choices, Node, NodeId, Op};
 use splitbrain_core::spec::family::FamilySpec;
 use splitbrain_core::spec::pattern::Pattern;
-use std::collections::BTreeMap;
+use std::fmt::Debug;
 
 /// All inputs of a scheduled run except the protocol's configuration.
 #[derive(Clone, Debug)]
@@ -37,86 +37,19 @@ pub struct Script<O> {
 }
 
 impl<O> Script<O> {
+    /// Returns the same schedule without the type of its operations.
+    pub(in crate::run) fn erased<F: FamilySpec<Op = O>>(&self) -> Script<AnyOp>
+    where
+        O: Clone,
+    {
+        let Script { nodes, immediate, lines, except, watched, record } = self.clone();
+        let lines = lines.into_iter().map(|Line { at, what }| Line { at, what: what.map(AnyOp::of::<F>) }).collect();
+        Script { nodes, immediate, lines, except, watched, record }
+    }
+
     /// Returns the number of choices at the beginning of the schedule. They belong to the start of the nodes.
     pub(in crate::run) fn choices_ahead(&self) -> usize {
         self.lines.iter().take_while(|line| matches!(line.what, ScheduleStep::Choose(..))).count()
-    }
-}
-
-type MessageKey = (NodeId, NodeId, MessageName);
-
-/// Keeps messages and timers until a line of the schedule uses them.
-pub(in crate::run) struct ScriptedTransport<N: Node<Family: FamilySpec>> {
-    /// All messages sent so far, with their numbers on their links. `None` if a line has dropped the message.
-    in_flight: BTreeMap<MessageKey, Option<(u64, N::Message)>>,
-    /// The number of messages that each link has carried. `kinds` counts them by kind.
-    carried: BTreeMap<(NodeId, NodeId), u64>,
-    kinds: BTreeMap<(NodeId, NodeId, String), u64>,
-    /// The timers that are set, each with the earliest time on the node's clock at which it expires in a timed run.
-    timers: Vec<BTreeMap<String, (N::Timer, Nanos)>>,
-    clocks: Vec<Clock>,
-    /// Whether a node has read its clock, so that its behavior depends on the time.
-    pub clock_was_read: bool,
-    /// Whether a timer may expire before its time. A schedule decides about that freely.
-    pub timers_are_free: bool,
-    /// The step in which each message was sent. Recorded only for [`subset`](crate::run::subset).
-    pub origins: Option<Origins>,
-    cuts: Vec<(Vec<NodeId>, Vec<NodeId>)>,
-    traffic: Traffic,
-    clients: PlayedClients<N::Family>,
-}
-
-impl<N: Node<Family: FamilySpec>> Transport<N> for ScriptedTransport<N> {
-    fn send(&mut self, _: Nanos, from: NodeId, to: NodeId, message: N::Message) -> (Sent, u64) {
-        self.traffic.sent += 1;
-        let carried = self.carried.entry((from, to)).or_default();
-        *carried += 1;
-        let kind = kind_of_value(&message);
-        let count = self.kinds.entry((from, to, kind.clone())).or_default();
-        *count += 1;
-        let name = MessageName { kind, number: *count };
-        if let Some(origins) = &mut self.origins {
-            origins.sent(from, to, &name);
-        }
-        self.in_flight.insert((from, to, name), Some((*carried, message)));
-        (Sent::OnItsWay, *carried)
-    }
-
-    fn was_made(&self, request: RequestId) -> bool {
-        self.clients.was_made(request)
-    }
-
-    fn reply(&mut self, now: Nanos, node: NodeId, request: RequestId, outcome: Outcome<Reply<N>>) {
-        self.clients.replied(now, node, request, outcome);
-    }
-
-    fn fact(&mut self, _: Nanos, _: NodeId, _: &Fact<N>) {}
-
-    fn on_clock_read(&mut self, _: NodeId) {
-        self.clock_was_read = true;
-    }
-
-    fn set_timer(&mut self, now: Nanos, node: NodeId, timer: N::Timer, after: Span) {
-        let due = self.clocks[node.index()].read(now) + after.min;
-        let name = timer_name(&format!("{timer:?}"));
-        if let Some(origins) = &mut self.origins {
-            origins.set(node, &name);
-        }
-        self.timers[node.index()].insert(name, (timer, due));
-    }
-
-    fn cancel_timer(&mut self, node: NodeId, timer: N::Timer) {
-        self.timers[node.index()].remove(&timer_name(&format!("{timer:?}")));
-    }
-
-    fn crashed(&mut self, _: Nanos, node: NodeId, _: u32, _: Loss) {
-        self.timers[node.index()].clear();
-    }
-
-    fn start_sync(&mut self, _: Nanos, _: NodeId, _: u64, _: u32) {}
-
-    fn clock(&self, node: NodeId) -> Clock {
-        self.clocks[node.index()]
     }
 }
 
@@ -125,295 +58,248 @@ impl<N: Node<Family: FamilySpec>> Transport<N> for ScriptedTransport<N> {
 /// # Panics
 /// If the engine itself fails. A panic in a node is reported as a violation.
 pub fn play<N: Node<Family: FamilySpec>>(script: &Script<Op<N>>, config: N::Config) -> RunOutcome<N> {
-    play_with(script, script.record, config, play_all)
+    play_any(&script.erased::<N::Family>(), Blueprint::of::<N>(config)).typed()
+}
+
+/// Does the same as [`play`] for any protocol.
+#[doc(hidden)]
+pub fn play_any(script: &Script<AnyOp>, blueprint: Blueprint) -> AnyOutcome {
+    play_with(script, script.record, blueprint, &mut |run| run.play_all(script))
 }
 
 /// Prepares a cluster, and lets `play` run the lines of the schedule.
-pub(in crate::run) fn play_with<N: Node<Family: FamilySpec>>(
-    script: &Script<Op<N>>,
+pub(in crate::run) fn play_with(
+    script: &Script<AnyOp>,
     record: bool,
-    config: N::Config,
-    play: impl FnOnce(&Script<Op<N>>, &mut Cluster<N>, &mut ScriptedTransport<N>) -> Result<(), Unplayable>,
-) -> RunOutcome<N> {
-    let choices = (0..script.nodes).map(|_| Choices::scripted([])).collect();
-    let made = || Cluster::<N>::new(config, choices, script.immediate, &script.except, record);
-    let mut cluster = match catch_panic(made) {
-        Ok(cluster) => cluster,
-        Err(panic) => return RunOutcome::of_nothing(panic, record),
+    Blueprint { family, operations, build }: Blueprint,
+    play: &mut dyn FnMut(&mut ScriptedRun) -> Result<(), Unplayable>,
+) -> AnyOutcome {
+    let layout = Layout { nodes: script.nodes, immediate: script.immediate, twins: false };
+    let mut nodes = match catch_panic(|| build(layout)) {
+        Ok(nodes) => nodes,
+        Err(panic) => return AnyOutcome::of_nothing(family, &*operations, panic, record),
     };
-    cluster.slots.iter_mut().for_each(|slot| slot.disk.keep_persisted_log());
-    cluster.judge.watches = Watches::new::<N::Family>(script.watched.clone());
-    let mut desk = ScriptedTransport {
-        in_flight: BTreeMap::new(),
-        carried: BTreeMap::new(),
-        kinds: BTreeMap::new(),
-        timers: vec![BTreeMap::new(); script.nodes as usize],
-        clocks: vec![Clock::TRUE; script.nodes as usize],
-        clock_was_read: false,
-        timers_are_free: true,
-        origins: None,
-        cuts: Vec::new(),
-        traffic: Traffic::default(),
-        clients: PlayedClients::new(script.lines.iter().filter_map(|line| line.what.request())),
-    };
-    let unplayable = match catch_panic(|| play(script, &mut cluster, &mut desk)) {
-        Ok(played) => played.err(),
-        Err(panic) => {
-            cluster.panicked(panic);
-            None
-        }
-    };
-    cluster.drop_nodes();
-    cluster.drop_sent(std::mem::take(&mut desk.in_flight).into_values().flatten());
-    let ending = match (&cluster.judge.violation, unplayable) {
-        (Some(violation), _) => Ending::Violated(violation.clone()),
-        (None, Some(why)) => Ending::Unplayable(why),
-        (None, None) => Ending::Completed,
-    };
-    finish(ending, cluster, desk)
-}
-
-fn finish<N: Node<Family: FamilySpec>>(
-    ending: Ending,
-    mut cluster: Cluster<N>,
-    desk: ScriptedTransport<N>,
-) -> RunOutcome<N> {
-    record_ending(&ending, cluster.recording.as_mut());
-    let ScriptedTransport { clients, in_flight, timers, traffic, .. } = desk;
-    let (clients, history) = clients.finish();
-    let mut summary = Summary { traffic, clients, ..cluster.summary(ending) };
-    let recording = cluster.recording.take();
-    let (config, rest) = cluster.take_config();
-    summary.drop_rest::<N::Family, _>((rest, in_flight, timers));
-    RunOutcome { summary, history, recording, config: Some(config) }
-}
-
-pub(in crate::run) fn play_all<N: Node<Family: FamilySpec>>(
-    script: &Script<Op<N>>,
-    cluster: &mut Cluster<N>,
-    desk: &mut ScriptedTransport<N>,
-) -> Result<(), Unplayable> {
-    let ahead = script.choices_ahead();
-    for (place, line) in script.lines.iter().take(ahead).enumerate() {
-        play_line(line, cluster, desk).map_err(|why| at_line(place, line, &why))?;
-    }
     for id in NodeId::all(script.nodes) {
-        cluster.start(id, desk);
+        nodes.disk(id).keep_persisted_log();
     }
-    if let (Err(why), Some(last)) = (choices_fit(cluster), ahead.checked_sub(1)) {
-        // It is unknown which of these choices does not fit, so the error refers to the last one.
-        return Err(at_line(last, &script.lines[last], &why));
-    }
-    cluster.judge.watches.all_started();
-    for (place, line) in script.lines.iter().enumerate().skip(ahead) {
-        if cluster.judge.violation.is_some() {
-            return Ok(());
-        }
-        if let Some(origins) = &mut desk.origins {
-            origins.begin_step(place + 1);
-        }
-        let played = play_line(line, cluster, desk).and_then(|()| choices_fit(cluster));
-        played.map_err(|why| at_line(place, line, &why))?;
-    }
-    Ok(())
-}
 
-/// Checks that every choice in the schedule was a valid answer to the node's question.
-fn choices_fit<N: Node<Family: FamilySpec>>(cluster: &Cluster<N>) -> Result<(), String> {
-    for (slot, id) in cluster.slots.iter().zip(NodeId::all(cluster.nodes())) {
-        if let Choices::Scripted { wrong: Some((answer, bound)), .. } = &slot.choices {
-            return Err(format!("{id} cannot choose {answer}: expected 0 to {}", bound - 1));
-        }
-    }
-    Ok(())
-}
-
-/// Plays a line about a client, in which no node takes a step.
-fn of_client<N: Node<Family: FamilySpec>>(
-    what: &ScheduleStep<Op<N>>,
-    cluster: &mut Cluster<N>,
-    desk: &mut ScriptedTransport<N>,
-) -> Result<(), String> {
-    let (clients, now) = (&mut desk.clients, cluster.now);
-    let what = match what {
-        ScheduleStep::Begin(request, op) => clients.begin(now, *request, op)?,
-        ScheduleStep::Answer(node, request, number) => clients.answer(now, *node, *request, *number)?,
-        ScheduleStep::Fail(request) => clients.fail(now, *request)?,
-        ScheduleStep::GiveUp(request, process) => clients.give_up(now, *request, *process)?,
-        _ => return Ok(()),
+    let choices = (0..script.nodes).map(|_| Choices::scripted([])).collect();
+    let judge = Judge::new(family, &script.except, &script.watched, &[]);
+    let clients = PlayedClients::new(operations, script.lines.iter().filter_map(|line| line.what.request()));
+    let mut run = ScriptedRun {
+        cluster: Cluster::new(judge, choices, script.immediate, record),
+        nodes,
+        transport: ScriptedTransport::new(script.nodes, clients),
     };
-    if let Some(recording) = &mut cluster.recording {
-        recording.add(now, cluster.steps, None, what);
-    }
-    Ok(())
+
+    let played = catch_panic(|| play(&mut run)).unwrap_or_else(|panic| {
+        run.cluster.panicked(panic);
+        Ok(())
+    });
+    run.finish(played.err())
 }
 
-fn at_line<O: std::fmt::Display>(place: usize, line: &Line<O>, why: &str) -> Unplayable {
+/// A cluster that follows a schedule.
+pub(in crate::run) struct ScriptedRun {
+    pub cluster: Cluster,
+    pub nodes: Box<dyn Nodes>,
+    pub transport: ScriptedTransport,
+}
+
+impl ScriptedRun {
+    fn finish(self, unplayable: Option<Unplayable>) -> AnyOutcome {
+        let ScriptedRun { mut cluster, mut nodes, transport } = self;
+        cluster.drop_nodes(&mut *nodes);
+        let ending = match (&cluster.judge.violation, unplayable) {
+            (Some(violation), _) => Ending::Violated(violation.clone()),
+            (None, Some(why)) => Ending::Unplayable(why),
+            (None, None) => Ending::Completed,
+        };
+        record_ending(&ending, cluster.recording.as_mut());
+
+        let operations = transport.clients.operations.clone();
+        let (clients, history) = transport.clients.finish();
+        let summary = Summary { traffic: transport.traffic, clients, ..cluster.summary(ending, nodes.oracle()) };
+        cluster.finish(summary, nodes, history, &*operations)
+    }
+
+    pub fn play_all(&mut self, script: &Script<AnyOp>) -> Result<(), Unplayable> {
+        let ahead = script.choices_ahead();
+        for (place, line) in script.lines.iter().take(ahead).enumerate() {
+            self.play_line(line).map_err(|why| at_line(place, line, &why))?;
+        }
+        for id in NodeId::all(script.nodes) {
+            self.nodes.start(id, &mut self.cluster, &mut self.transport);
+        }
+        if let (Err(why), Some(last)) = (self.choices_fit(), ahead.checked_sub(1)) {
+            // It is unknown which of these choices does not fit, so the error refers to the last one.
+            return Err(at_line(last, &script.lines[last], &why));
+        }
+        self.cluster.judge.watches.all_started();
+        for (place, line) in script.lines.iter().enumerate().skip(ahead) {
+            if self.cluster.judge.violation.is_some() {
+                return Ok(());
+            }
+            if let Some(origins) = &mut self.transport.origins {
+                origins.begin_step(place + 1);
+            }
+            let played = self.play_line(line).and_then(|()| self.choices_fit());
+            played.map_err(|why| at_line(place, line, &why))?;
+        }
+        Ok(())
+    }
+
+    /// Checks that every choice in the schedule was a valid answer to the node's question.
+    fn choices_fit(&self) -> Result<(), String> {
+        for (slot, id) in self.cluster.slots.iter().zip(NodeId::all(self.cluster.nodes())) {
+            if let Choices::Scripted { wrong: Some((answer, bound)), .. } = &slot.choices {
+                return Err(format!("{id} cannot choose {answer}: expected 0 to {}", bound - 1));
+            }
+        }
+        Ok(())
+    }
+
+    /// Plays a line about a client, in which no node takes a step.
+    fn of_client(&mut self, what: &ScheduleStep<AnyOp>) -> Result<(), String> {
+        let (clients, now) = (&mut self.transport.clients, self.cluster.now);
+        let what = match what {
+            ScheduleStep::Begin(request, op) => clients.begin(now, *request, clients.operations.adopt(op))?,
+            ScheduleStep::Answer(node, request, number) => clients.answer(now, *node, *request, *number)?,
+            ScheduleStep::Fail(request) => clients.fail(now, *request)?,
+            ScheduleStep::GiveUp(request, process) => clients.give_up(now, *request, *process)?,
+            _ => return Ok(()),
+        };
+        if let Some(recording) = &mut self.cluster.recording {
+            recording.add(now, self.cluster.steps, None, what);
+        }
+        Ok(())
+    }
+
+    fn play_line(&mut self, line: &Line<AnyOp>) -> Result<(), String> {
+        if let Some(at) = line.at {
+            if at < self.cluster.now {
+                return Err(format!("the clock is already at {}", self.cluster.now));
+            }
+            self.cluster.now = at;
+        }
+        self.play_step(&line.what)
+    }
+
+    /// Plays a step now. After an error, nothing has changed.
+    pub fn play_step(&mut self, what: &ScheduleStep<AnyOp>) -> Result<(), String> {
+        match what {
+            ScheduleStep::Fire(node, timer) => self.fire(*node, timer)?,
+            ScheduleStep::Deliver(from, to, name) => self.deliver(*from, *to, name)?,
+            ScheduleStep::Drop(from, to, name) => {
+                self.transport.sent(*from, *to, name)?;
+                self.transport.in_flight.insert((*from, *to, name.clone()), None);
+                self.transport.traffic.lost += 1;
+            }
+            ScheduleStep::Request(node, request, op) => {
+                self.up(*node)?;
+                let op = self.transport.clients.operations.adopt(op);
+                self.transport.clients.arrives(self.cluster.now, *request, op)?;
+                self.nodes.request(*node, *request, op, &mut self.cluster, &mut self.transport);
+            }
+            ScheduleStep::Begin(..) | ScheduleStep::Answer(..) | ScheduleStep::Fail(_) | ScheduleStep::GiveUp(..) => {
+                self.of_client(what)?;
+            }
+            ScheduleStep::Sync(node, upto, lie) => self.sync(*node, *upto, *lie)?,
+            ScheduleStep::Crash(node, kept) => {
+                self.up(*node)?;
+                self.nodes.crash(*node, Remains::Exactly(*kept), &mut self.cluster, &mut self.transport);
+            }
+            ScheduleStep::CrashPoint(node, crash_point, kept) => {
+                // A node that is down can crash inside its next start.
+                self.cluster.crash_point(*node, *crash_point, Remains::Exactly(*kept), &mut *self.nodes);
+            }
+            ScheduleStep::Corrupt(node, record) => self.corrupt(*node, *record)?,
+            ScheduleStep::Clock(node, reads, ppm) => {
+                let clock = Clock::put(self.cluster.now, *reads, *ppm);
+                self.transport.clocks[node.index()] = clock;
+                self.cluster.clock_put(*node, clock);
+            }
+            ScheduleStep::Spare(node) => self.cluster.disarm_crash(*node),
+            ScheduleStep::Restart(node) => {
+                if self.cluster.is_up(*node) {
+                    return Err(format!("{node} is up"));
+                }
+                if self.cluster.slots[node.index()].halted {
+                    return Err(format!("{node} has found its disk damaged and stays down"));
+                }
+                self.nodes.start(*node, &mut self.cluster, &mut self.transport);
+            }
+            ScheduleStep::Cut(from, to) => {
+                self.cluster.links(false, from, to);
+                self.transport.cuts.push((from.clone(), to.clone()));
+            }
+            ScheduleStep::Heal(from, to) => {
+                let cut = self.transport.cuts.iter().position(|cut| cut.0 == *from && cut.1 == *to);
+                self.transport.cuts.remove(cut.ok_or("these links were not cut together")?);
+                self.cluster.links(true, from, to);
+            }
+            ScheduleStep::Choose(node, answer) => {
+                if let Choices::Scripted { script, .. } = self.cluster.choices(*node) {
+                    script.push_back(*answer);
+                }
+            }
+        }
+        Ok(())
+    }
+
+    fn sync(&mut self, node: NodeId, upto: Option<u64>, lie: bool) -> Result<(), String> {
+        self.up(node)?;
+        let under_way = self.nodes.disk(node).syncing().ok_or("the disk is not syncing")?;
+        let upto = upto.unwrap_or(under_way);
+        if upto != under_way {
+            return Err(format!("the current sync includes the records up to {under_way}"));
+        }
+        self.nodes.disk(node).set_lying(lie);
+        self.nodes.sync(node, upto, &mut self.cluster, &mut self.transport);
+        Ok(())
+    }
+
+    fn corrupt(&mut self, node: NodeId, record: u64) -> Result<(), String> {
+        let records = self.nodes.disk(node).records();
+        if record > records {
+            return Err(format!("the disk of {node} holds {records} records"));
+        }
+        self.cluster.corrupt(node, record, &mut *self.nodes);
+        Ok(())
+    }
+
+    fn fire(&mut self, node: NodeId, timer: &str) -> Result<(), String> {
+        self.up(node)?;
+        let timers = &mut self.transport.timers[node.index()];
+        let Some((found, due)) = timers.get(timer).copied() else {
+            let set = timers.keys().cloned().collect::<Vec<_>>().join(", ");
+            let set = if set.is_empty() { "it has set none".to_owned() } else { format!("it has set {set}") };
+            return Err(format!("{node} has not set this timer; {set}"));
+        };
+        if !self.transport.timers_are_free && self.transport.clocks[node.index()].read(self.cluster.now) < due {
+            return Err(format!("this timer does not expire before {due}"));
+        }
+        timers.remove(timer);
+        self.nodes.fire(node, found, &mut self.cluster, &mut self.transport);
+        Ok(())
+    }
+
+    fn deliver(&mut self, from: NodeId, to: NodeId, name: &MessageName) -> Result<(), String> {
+        self.up(to)?;
+        if self.transport.cuts.iter().any(|(cut, off)| cut.contains(&from) && off.contains(&to)) {
+            return Err("the link is cut".to_owned());
+        }
+        let envelope = self.transport.sent(from, to, name)?;
+        self.transport.traffic.delivered += 1;
+        self.nodes.deliver(&envelope, &mut self.cluster, &mut self.transport);
+        Ok(())
+    }
+
+    fn up(&self, node: NodeId) -> Result<(), String> {
+        if self.cluster.is_up(node) { Ok(()) } else { Err(format!("{node} is down")) }
+    }
+}
+
+fn at_line(place: usize, line: &Line<AnyOp>, why: &str) -> Unplayable {
     Unplayable { place, why: format!("`{line}`: {why}") }
-}
-
-fn play_line<N: Node<Family: FamilySpec>>(
-    line: &Line<Op<N>>,
-    cluster: &mut Cluster<N>,
-    desk: &mut ScriptedTransport<N>,
-) -> Result<(), String> {
-    if let Some(at) = line.at {
-        if at < cluster.now {
-            return Err(format!("the clock is already at {}", cluster.now));
-        }
-        cluster.now = at;
-    }
-    play_step(&line.what, cluster, desk)
-}
-
-/// Plays a step now. After an error, nothing has changed.
-pub(in crate::run) fn play_step<N: Node<Family: FamilySpec>>(
-    what: &ScheduleStep<Op<N>>,
-    cluster: &mut Cluster<N>,
-    desk: &mut ScriptedTransport<N>,
-) -> Result<(), String> {
-    match what {
-        ScheduleStep::Fire(node, timer) => fire(*node, timer, cluster, desk)?,
-        ScheduleStep::Deliver(from, to, name) => deliver(*from, *to, name, cluster, desk)?,
-        ScheduleStep::Drop(from, to, name) => {
-            sent(desk, *from, *to, name)?;
-            desk.in_flight.insert((*from, *to, name.clone()), None);
-            desk.traffic.lost += 1;
-        }
-        ScheduleStep::Request(node, request, op) => {
-            up(cluster, *node)?;
-            desk.clients.arrives(cluster.now, *request, op)?;
-            cluster.request(*node, *request, op.clone(), desk);
-        }
-        ScheduleStep::Begin(..) | ScheduleStep::Answer(..) | ScheduleStep::Fail(_) | ScheduleStep::GiveUp(..) => {
-            of_client(what, cluster, desk)?;
-        }
-        ScheduleStep::Sync(node, upto, lie) => sync(*node, *upto, *lie, cluster, desk)?,
-        ScheduleStep::Crash(node, kept) => {
-            up(cluster, *node)?;
-            cluster.crash(*node, Remains::Exactly(*kept), desk);
-        }
-        ScheduleStep::CrashPoint(node, crash_point, kept) => {
-            // A node that is down can crash inside its next start.
-            cluster.crash_point(*node, *crash_point, Remains::Exactly(*kept));
-        }
-        ScheduleStep::Corrupt(node, record) => corrupt(*node, *record, cluster)?,
-        ScheduleStep::Clock(node, reads, ppm) => {
-            let clock = Clock::put(cluster.now, *reads, *ppm);
-            desk.clocks[node.index()] = clock;
-            cluster.clock_put(*node, clock);
-        }
-        ScheduleStep::Spare(node) => cluster.disarm_crash(*node),
-        ScheduleStep::Restart(node) => {
-            if cluster.is_up(*node) {
-                return Err(format!("{node} is up"));
-            }
-            if cluster.slots[node.index()].halted {
-                return Err(format!("{node} has found its disk damaged and stays down"));
-            }
-            cluster.start(*node, desk);
-        }
-        ScheduleStep::Cut(from, to) => {
-            cluster.links(false, from, to);
-            desk.cuts.push((from.clone(), to.clone()));
-        }
-        ScheduleStep::Heal(from, to) => {
-            let cut = desk.cuts.iter().position(|cut| cut.0 == *from && cut.1 == *to);
-            desk.cuts.remove(cut.ok_or("these links were not cut together")?);
-            cluster.links(true, from, to);
-        }
-        ScheduleStep::Choose(node, answer) => {
-            if let Choices::Scripted { script, .. } = cluster.choices(*node) {
-                script.push_back(*answer);
-            }
-        }
-    }
-    Ok(())
-}
-
-fn sync<N: Node<Family: FamilySpec>>(
-    node: NodeId,
-    upto: Option<u64>,
-    lie: bool,
-    cluster: &mut Cluster<N>,
-    desk: &mut ScriptedTransport<N>,
-) -> Result<(), String> {
-    up(cluster, node)?;
-    let under_way = cluster.syncing(node).ok_or("the disk is not syncing")?;
-    let upto = upto.unwrap_or(under_way);
-    if upto != under_way {
-        return Err(format!("the current sync includes the records up to {under_way}"));
-    }
-    cluster.slots[node.index()].disk.lies = lie;
-    cluster.sync(node, upto, desk);
-    Ok(())
-}
-
-fn corrupt<N: Node<Family: FamilySpec>>(node: NodeId, record: u64, cluster: &mut Cluster<N>) -> Result<(), String> {
-    let records = cluster.slots[node.index()].disk.records();
-    if record > records {
-        return Err(format!("the disk of {node} holds {records} records"));
-    }
-    cluster.corrupt(node, record);
-    Ok(())
-}
-
-fn fire<N: Node<Family: FamilySpec>>(
-    node: NodeId,
-    timer: &str,
-    cluster: &mut Cluster<N>,
-    desk: &mut ScriptedTransport<N>,
-) -> Result<(), String> {
-    up(cluster, node)?;
-    let timers = &mut desk.timers[node.index()];
-    let Some((found, due)) = timers.get(timer).copied() else {
-        let set = timers.keys().cloned().collect::<Vec<_>>().join(", ");
-        let set = if set.is_empty() { "it has set none".to_owned() } else { format!("it has set {set}") };
-        return Err(format!("{node} has not set this timer; {set}"));
-    };
-    if !desk.timers_are_free && desk.clocks[node.index()].read(cluster.now) < due {
-        return Err(format!("this timer does not expire before {due}"));
-    }
-    timers.remove(timer);
-    cluster.fire(node, found, desk);
-    Ok(())
-}
-
-fn deliver<N: Node<Family: FamilySpec>>(
-    from: NodeId,
-    to: NodeId,
-    name: &MessageName,
-    cluster: &mut Cluster<N>,
-    desk: &mut ScriptedTransport<N>,
-) -> Result<(), String> {
-    up(cluster, to)?;
-    if desk.cuts.iter().any(|(cut, off)| cut.contains(&from) && off.contains(&to)) {
-        return Err("the link is cut".to_owned());
-    }
-    let (number, message) = sent(desk, from, to, name)?;
-    desk.traffic.delivered += 1;
-    cluster.deliver(to, from, number, message, desk);
-    Ok(())
-}
-
-fn up<N: Node<Family: FamilySpec>>(cluster: &Cluster<N>, node: NodeId) -> Result<(), String> {
-    if cluster.is_up(node) { Ok(()) } else { Err(format!("{node} is down")) }
-}
-
-fn sent<N: Node<Family: FamilySpec>>(
-    desk: &ScriptedTransport<N>,
-    from: NodeId,
-    to: NodeId,
-    name: &MessageName,
-) -> Result<(u64, N::Message), String> {
-    match desk.in_flight.get(&(from, to, name.clone())) {
-        Some(Some(sent)) => Ok(sent.clone()),
-        Some(None) => Err("it was dropped".to_owned()),
-        None => {
-            let on_link = desk.kinds.iter().filter(|((f, t, _), _)| *f == from && *t == to);
-            let so_far: Vec<String> = on_link.map(|((_, _, kind), count)| format!("{count} {kind}")).collect();
-            let so_far = if so_far.is_empty() { "nothing".to_owned() } else { so_far.join(", ") };
-            Err(format!("it was not sent; {from} has sent {to} so far: {so_far}"))
-        }
-    }
 }

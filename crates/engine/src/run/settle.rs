@@ -24,11 +24,10 @@ use crate::faults::survivors::{Survivors, needed};
 use crate::network::state::Cut;
 use crate::observe::summary::{DiskLoss, Ending};
 use crate::run::timed::TimedRun;
-use splitbrain_core::node::{ClientId, Nanos, Need, Node, NodeId, Purpose, Stream};
-use splitbrain_core::spec::family::FamilySpec;
+use splitbrain_core::node::{ClientId, Nanos, Need, NodeId, Purpose, Stream};
 use splitbrain_core::spec::oracle::Backlog;
 
-impl<N: Node<Family: FamilySpec>> TimedRun<'_, N> {
+impl TimedRun<'_> {
     /// Returns whether the faults have ended.
     #[inline]
     pub fn is_settling(&self) -> bool {
@@ -61,7 +60,7 @@ impl<N: Node<Family: FamilySpec>> TimedRun<'_, N> {
         let reads = self.setup.final_reads.clone()?;
         let client = self.clients.ids().next()?;
         let converged = self.cluster.now + reads.after;
-        if let Some(ending) = self.run_until(converged, |_| false) {
+        if let Some(ending) = self.run_until(converged) {
             return Some(ending);
         }
         self.cluster.now = converged;
@@ -70,7 +69,7 @@ impl<N: Node<Family: FamilySpec>> TimedRun<'_, N> {
             let now = self.cluster.now;
             self.clients.read_finally(client, node);
             self.perform(client, ClientAction::BeginAt(now));
-            if let Some(ending) = self.run_until(now + self.setup.liveness_bound, |run| run.clients.settled()) {
+            if let Some(ending) = self.run_until_enough(now + self.setup.liveness_bound, |run| run.clients.settled()) {
                 return Some(ending);
             }
             if !self.clients.settled() {
@@ -87,7 +86,7 @@ impl<N: Node<Family: FamilySpec>> TimedRun<'_, N> {
         self.close_stable_period();
         self.find_corruption();
         let survivors = self.choose_survivors();
-        self.survivors = Some(survivors.clone());
+        self.survivors = Some(survivors.as_slice().into());
         self.heal_links(&survivors);
         self.transport.awaiting_leader.clear();
         let resting = self.clients.end_faults(began);
@@ -116,7 +115,7 @@ impl<N: Node<Family: FamilySpec>> TimedRun<'_, N> {
         for id in resting {
             self.perform(id, ClientAction::BeginAt(began));
         }
-        let ending = self.run_until(until, |_| false);
+        let ending = self.run_until(until);
         if ending.is_none() {
             self.cluster.now = until;
             self.close_stable_period();
@@ -131,9 +130,9 @@ impl<N: Node<Family: FamilySpec>> TimedRun<'_, N> {
         let mut left = self.left(&survivors);
         let mut granted = bound + self.search_time(left.1);
         loop {
-            self.cluster.judge.begin_bound();
-            let known = self.cluster.judge.known(&survivors);
-            if let Some(ending) = self.run_until(began + granted, Self::settled) {
+            self.ask_oracle(|oracle| oracle.begin_bound());
+            let known = self.ask_oracle(|oracle| oracle.known(&survivors));
+            if let Some(ending) = self.run_until_enough(began + granted, Self::settled) {
                 return ending;
             }
             // A cluster that never becomes quiescent can still keep up. This is accepted only if all clients had
@@ -143,7 +142,7 @@ impl<N: Node<Family: FamilySpec>> TimedRun<'_, N> {
                 return Ending::Completed;
             }
             let now = self.left(&survivors);
-            let learns = self.cluster.judge.known(&survivors) > known;
+            let learns = self.ask_oracle(|oracle| oracle.known(&survivors)) > known;
             if now.0 >= left.0 && now.1.missing >= left.1.missing && !learns {
                 return Ending::Stalled(self.reasons());
             }
@@ -153,8 +152,8 @@ impl<N: Node<Family: FamilySpec>> TimedRun<'_, N> {
     }
 
     /// Returns the remaining work: the number of unfinished clients, and what the nodes still lack.
-    fn left(&self, survivors: &[bool]) -> (u64, Backlog) {
-        (self.clients.unsettled_count(), self.cluster.judge.backlog(survivors))
+    fn left(&mut self, survivors: &[bool]) -> (u64, Backlog) {
+        (self.clients.unsettled_count(), self.ask_oracle(|oracle| oracle.backlog(survivors)))
     }
 
     /// Returns the time in addition to the liveness limit that may pass until the first missing item arrives.
@@ -167,25 +166,20 @@ impl<N: Node<Family: FamilySpec>> TimedRun<'_, N> {
     fn find_corruption(&mut self) {
         for id in NodeId::all(self.setup.nodes) {
             let slot = &self.cluster.slots[id.index()];
-            let corrupted = slot.disk.find_corruption().is_some();
-            if corrupted && slot.node.is_none() && !slot.halted && !self.gone[id.index()] {
+            let corrupted = self.nodes.disk(id).is_corrupted();
+            if corrupted && !slot.is_up && !slot.halted && !self.gone[id.index()] {
                 self.start(id);
             }
         }
     }
 
     /// Chooses the nodes that heal. Nodes without faults are always included.
-    fn choose_survivors(&self) -> Vec<bool> {
+    fn choose_survivors(&mut self) -> Vec<bool> {
         let nodes = self.setup.nodes;
         let lost = self.lost();
         let mut draws = Stream::new(self.setup.seed, Purpose::Survivors, 0);
         let healed = match &self.setup.survivors {
-            Survivors::Drawn => {
-                self.cluster.judge.checking.set(true);
-                let survivors = N::Family::survivors(self.cluster.judge.oracle(), nodes, &lost, &mut draws);
-                self.cluster.judge.checking.set(false);
-                survivors
-            }
+            Survivors::Drawn => self.ask_oracle(|oracle| oracle.survivors(nodes, &lost, &mut draws)),
             Survivors::All => NodeId::all(nodes).collect(),
             Survivors::Nodes(listed) => listed.clone(),
         };
@@ -245,17 +239,18 @@ impl<N: Node<Family: FamilySpec>> TimedRun<'_, N> {
     }
 
     /// Returns whether every client has completed its fresh operation and the survivors are quiescent.
-    fn settled(&self) -> bool {
-        let is_quiescent = |survivors: &[bool]| {
-            self.cluster.judge.is_quiescent(survivors).is_ok() && self.remains(survivors).is_none()
-        };
-        self.clients.settled() && self.survivors.as_deref().is_some_and(is_quiescent)
+    fn settled(&mut self) -> bool {
+        if !self.clients.settled() {
+            return false;
+        }
+        let Some(survivors) = self.survivors.clone() else { return false };
+        self.ask_oracle(|oracle| oracle.is_quiescent(&survivors)).is_ok() && self.remains(&survivors).is_none()
     }
 
     /// Returns whether the survivors know everything that was known when the limit began, even if they are not
     /// quiescent.
-    fn keeps_up(&self, survivors: &[bool]) -> bool {
-        self.cluster.judge.keeps_up(survivors) && self.remains(survivors).is_none()
+    fn keeps_up(&mut self, survivors: &[bool]) -> bool {
+        self.ask_oracle(|oracle| oracle.keeps_up(survivors)) && self.remains(survivors).is_none()
     }
 
     /// Describes data that a survivor should have removed from its disk. Returns `None` if a disk has lost synced
@@ -265,7 +260,7 @@ impl<N: Node<Family: FamilySpec>> TimedRun<'_, N> {
             return None;
         }
         let within = NodeId::all(self.setup.nodes).filter(|id| survivors[id.index()]);
-        let remains = |id: NodeId| N::remains(&self.cluster.slots[id.index()].stable, |node| survivors[node.index()]);
+        let remains = |id: NodeId| self.nodes.remains(id, survivors);
         within.filter_map(|id| remains(id).map(|what| format!("{id}: {what}"))).next()
     }
 
@@ -282,7 +277,7 @@ impl<N: Node<Family: FamilySpec>> TimedRun<'_, N> {
         if slot.halted {
             return "halted: a record on its disk is damaged".to_owned();
         }
-        if slot.node.is_none() {
+        if !slot.is_up {
             return "down".to_owned();
         }
         let mut words = self.transport.active_faults.describe(id);
@@ -294,19 +289,18 @@ impl<N: Node<Family: FamilySpec>> TimedRun<'_, N> {
 
     /// Returns the reason why no protocol could serve clients here, if there is one: too few nodes are left, or
     /// timeouts are too short.
-    fn hindrance(&self, survivors: &[bool]) -> Option<String> {
+    fn hindrance(&mut self, survivors: &[bool]) -> Option<String> {
         let mut works = survivors.to_vec();
         for (works, slot) in works.iter_mut().zip(&self.cluster.slots) {
-            *works &= slot.node.is_some();
+            *works &= slot.is_up;
         }
         if let Some(needed) = unmet_need(&self.setup.needs, &works) {
             let failed = self.outside().join(", ");
             return Some(format!("too few nodes are left: the protocol needs {needed}, and {failed} will not recover"));
         }
         // If the membership can change, the oracle knows which nodes may be needed.
-        let may_be_needed = self.setup.needs.is_empty()
-            && self.lost().contains(&true)
-            && !N::Family::suffice(self.cluster.judge.oracle(), &works);
+        let may_be_needed =
+            self.setup.needs.is_empty() && self.lost().contains(&true) && !self.nodes.oracle().suffice(&works);
         if may_be_needed {
             return Some(format!("too few nodes may be left: {} will not recover", self.outside().join(", ")));
         }
@@ -316,7 +310,7 @@ impl<N: Node<Family: FamilySpec>> TimedRun<'_, N> {
     /// Explains why the run has stalled: pending operations of clients, lagging nodes, and what each node waits for.
     fn reasons(&mut self) -> Vec<String> {
         let survivors = self.survivors.clone().unwrap_or_default();
-        let lags = self.cluster.judge.is_quiescent(&survivors).err().or_else(|| self.remains(&survivors));
+        let lags = self.ask_oracle(|oracle| oracle.is_quiescent(&survivors)).err().or_else(|| self.remains(&survivors));
         let mut reasons = Vec::new();
         reasons.extend(self.hindrance(&survivors));
         reasons.extend(self.clients.unsettled());
@@ -335,7 +329,7 @@ impl<N: Node<Family: FamilySpec>> TimedRun<'_, N> {
         if !self.cluster.is_up(id) {
             return format!("{id}: {condition}");
         }
-        let mut reason = format!("{id}: {}", self.cluster.waits_for(id));
+        let mut reason = format!("{id}: {}", self.cluster.waits_for(id, &*self.nodes));
         if self.transport.blocks(id) {
             reason += "; its writes do not become durable";
         }

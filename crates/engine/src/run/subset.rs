@@ -7,14 +7,16 @@
 //! Whatever is left out, the result is a possible run. Messages can take any time. If nodes read their clocks, every
 //! step keeps its time, and no timer expires early.
 
-use crate::cluster::nodes::Cluster;
+use crate::cluster::state::Cluster;
+use crate::erased::{AnyOp, AnyOutcome, Blueprint};
 use crate::observe::trace::MessageName;
 use crate::run::schedule::{Line, ScheduleStep};
-use crate::run::scripted::{Script, ScriptedTransport, play_all, play_step, play_with};
+use crate::run::scripted::{Script, ScriptedRun, play_with};
 use crate::run::timed::Outcome;
-use splitbrain_core::node::{Choices, Nanos, Node, NodeId, Op};
+use splitbrain_core::node::{Choices, Nanos, Node, NodeId};
 use splitbrain_core::spec::family::FamilySpec;
 use std::collections::BTreeMap;
+use std::marker::PhantomData;
 use std::ops::Range;
 
 /// The origin of a message: the step in which it was sent, and its number among the messages of this kind on this link
@@ -77,7 +79,15 @@ struct Unit {
 /// A schedule, any part of which can be played.
 #[derive(Clone, Debug)]
 pub struct Steps<O> {
-    script: Script<O>,
+    steps: AnySteps,
+    operations: PhantomData<O>,
+}
+
+/// The [`Steps`] of any protocol.
+#[doc(hidden)]
+#[derive(Clone, Debug)]
+pub struct AnySteps {
+    script: Script<AnyOp>,
     units: Vec<Unit>,
     /// Whether the steps happen at their recorded times.
     keeps_time: bool,
@@ -97,13 +107,39 @@ impl<O: Clone> Steps<O> {
     where
         N: Node<Family: FamilySpec<Op = O>>,
     {
-        let mut steps = Steps { units: units(&script), script, keeps_time: false };
+        Steps { steps: AnySteps::of(script.erased::<N::Family>(), Blueprint::of::<N>(config)), operations: PhantomData }
+    }
+
+    /// Returns the number of steps.
+    pub fn count(&self) -> usize {
+        self.steps.count()
+    }
+
+    /// Returns groups of steps that belong together, with the largest group first: those of a client, of a request, of
+    /// a timer, of a kind of message, and of a link.
+    pub fn groups(&self) -> Vec<Vec<usize>> {
+        self.steps.groups()
+    }
+
+    /// Plays the steps with the indexes `kept`, in ascending order.
+    pub fn play<N>(&self, kept: &[usize], record: bool, config: N::Config) -> Played<N>
+    where
+        N: Node<Family: FamilySpec<Op = O>>,
+    {
+        let (outcome, steps) = self.steps.play(kept, record, Blueprint::of::<N>(config));
+        Played { outcome: outcome.typed(), steps }
+    }
+}
+
+impl AnySteps {
+    pub fn of(script: Script<AnyOp>, blueprint: Blueprint) -> Self {
+        let mut steps = AnySteps { units: units(&script), script, keeps_time: false };
         let (mut origins, mut reads_clock) = (Origins::default(), false);
-        let _: Outcome<N> = play_with(&steps.script, false, config, |script, cluster, desk| {
-            desk.origins = Some(Origins::default());
-            let played = play_all(script, cluster, desk);
-            reads_clock = desk.clock_was_read;
-            origins = desk.origins.take().unwrap_or_default();
+        play_with(&steps.script, false, blueprint, &mut |run| {
+            run.transport.origins = Some(Origins::default());
+            let played = run.play_all(&steps.script);
+            reads_clock = run.transport.clock_was_read;
+            origins = run.transport.origins.take().unwrap_or_default();
             played
         });
         let message = |(origin, name): (Origin, MessageName)| ((origin.from, origin.to, name), origin);
@@ -124,13 +160,10 @@ impl<O: Clone> Steps<O> {
         steps
     }
 
-    /// Returns the number of steps.
     pub fn count(&self) -> usize {
         self.units.len()
     }
 
-    /// Returns groups of steps that belong together, with the largest group first: those of a client, of a request, of
-    /// a timer, of a kind of message, and of a link.
     pub fn groups(&self) -> Vec<Vec<usize>> {
         let mut groups: BTreeMap<String, Vec<usize>> = BTreeMap::new();
         for (place, unit) in self.units.iter().enumerate() {
@@ -153,48 +186,42 @@ impl<O: Clone> Steps<O> {
         groups
     }
 
-    /// Plays the steps with the indexes `kept`, in ascending order.
-    pub fn play<N>(&self, kept: &[usize], record: bool, config: N::Config) -> Played<N>
-    where
-        N: Node<Family: FamilySpec<Op = O>>,
-    {
+    /// Returns the outcome, and the indexes of the steps that took place.
+    pub fn play(&self, kept: &[usize], record: bool, blueprint: Blueprint) -> (AnyOutcome, Vec<usize>) {
         let mut steps = Vec::with_capacity(kept.len());
-        let outcome = play_with(&self.script, record, config, |script, cluster, desk| {
-            desk.origins = Some(Origins::default());
-            desk.timers_are_free = !self.keeps_time;
-            let ahead = &script.lines[..script.choices_ahead()];
-            choose(ahead, cluster);
-            for id in NodeId::all(script.nodes) {
-                cluster.start(id, desk);
+        let outcome = play_with(&self.script, record, blueprint, &mut |run| {
+            run.transport.origins = Some(Origins::default());
+            run.transport.timers_are_free = !self.keeps_time;
+            let ahead = &self.script.lines[..self.script.choices_ahead()];
+            choose(ahead, &mut run.cluster);
+            for id in NodeId::all(self.script.nodes) {
+                run.nodes.start(id, &mut run.cluster, &mut run.transport);
             }
-            cluster.judge.watches.all_started();
+            run.cluster.judge.watches.all_started();
             for place in kept {
-                if cluster.judge.violation.is_some() {
+                if run.cluster.judge.violation.is_some() {
                     break;
                 }
-                if self.play_unit(&self.units[*place], cluster, desk) {
+                if self.play_unit(&self.units[*place], run) {
                     steps.push(*place);
                 }
             }
             Ok(())
         });
-        Played { outcome, steps }
+        (outcome, steps)
     }
 
     /// Plays a step. Returns whether it was possible.
-    fn play_unit<N>(&self, unit: &Unit, cluster: &mut Cluster<N>, desk: &mut ScriptedTransport<N>) -> bool
-    where
-        N: Node<Family: FamilySpec<Op = O>>,
-    {
-        if let Some(origins) = &mut desk.origins {
+    fn play_unit(&self, unit: &Unit, run: &mut ScriptedRun) -> bool {
+        if let Some(origins) = &mut run.transport.origins {
             origins.begin_step(unit.line + 1);
         }
         if self.keeps_time {
-            cluster.now = cluster.now.max(unit.at);
+            run.cluster.now = run.cluster.now.max(unit.at);
         }
-        choose(&self.script.lines[unit.choices.clone()], cluster);
+        choose(&self.script.lines[unit.choices.clone()], &mut run.cluster);
         let what = &self.script.lines[unit.line].what;
-        let renamed = match (what, &unit.origin, &desk.origins) {
+        let renamed = match (what, &unit.origin, &run.transport.origins) {
             (ScheduleStep::Deliver(from, to, _), Some(origin), Some(origins)) => {
                 origins.names.get(origin).map(|name| ScheduleStep::Deliver(*from, *to, name.clone()))
             }
@@ -207,14 +234,14 @@ impl<O: Clone> Steps<O> {
             }
             // The sync may cover fewer records now.
             (ScheduleStep::Sync(node, _, lie), ..) => Some(ScheduleStep::Sync(*node, None, *lie)),
-            _ => return play_step(what, cluster, desk).is_ok(),
+            _ => return run.play_step(what).is_ok(),
         };
-        renamed.is_some_and(|what| play_step(&what, cluster, desk).is_ok())
+        renamed.is_some_and(|what| run.play_step(&what).is_ok())
     }
 }
 
 /// Determines the next choices of the nodes. Choices that an earlier step did not make are forgotten.
-fn choose<N: Node<Family: FamilySpec>>(lines: &[Line<Op<N>>], cluster: &mut Cluster<N>) {
+fn choose(lines: &[Line<AnyOp>], cluster: &mut Cluster) {
     for slot in &mut cluster.slots {
         if let Choices::Scripted { script, .. } = &mut slot.choices {
             script.clear();
@@ -229,7 +256,7 @@ fn choose<N: Node<Family: FamilySpec>>(lines: &[Line<Op<N>>], cluster: &mut Clus
     }
 }
 
-fn units<O>(script: &Script<O>) -> Vec<Unit> {
+fn units(script: &Script<AnyOp>) -> Vec<Unit> {
     let (mut units, mut now, mut first) = (Vec::new(), Nanos::ZERO, script.choices_ahead());
     for (line, Line { at, what }) in script.lines.iter().enumerate().skip(first) {
         now = at.unwrap_or(now);

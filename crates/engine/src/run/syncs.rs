@@ -2,8 +2,7 @@
 
 use crate::run::event::Event;
 use crate::run::transport::TimedTransport;
-use splitbrain_core::node::{Nanos, Node, NodeId};
-use splitbrain_core::spec::family::FamilySpec;
+use splitbrain_core::node::{Nanos, NodeId};
 
 /// A sync that the disk has not started or not completed: the last record, the boot number of the node, and the
 /// duration.
@@ -14,7 +13,7 @@ pub(super) struct Blocked {
     takes: Nanos,
 }
 
-impl<N: Node<Family: FamilySpec>> TimedTransport<N> {
+impl TimedTransport {
     /// Starts a sync of all records up to `upto`.
     pub(super) fn begin_sync(&mut self, now: Nanos, node: NodeId, upto: u64, boot: u32) {
         let slow = self.active_faults.slow_sync(node);

@@ -1,28 +1,29 @@
-//! Timed runs: the main loop over the event queue.
+//! Timed runs: their state and their phases. `event_loop` handles their events.
 //!
 //! The faults last for exactly `run_for`. `settle` handles the time after that.
 
 use crate::clients::workload::Clients;
-use crate::cluster::nodes::Cluster;
+use crate::cluster::nodes::{AnyOracle, Nodes};
 use crate::cluster::panics::catch_panic;
-use crate::cluster::twins::Twins;
+use crate::cluster::state::Cluster;
+use crate::erased::{AnyOutcome, Blueprint, Layout};
 use crate::faults::declared::Fault;
 use crate::faults::plan::{Draws, Planned};
-use crate::faults::triggers::Watches;
+use crate::observe::checks::Judge;
 use crate::observe::summary::{Ending, FaultCount, Summary};
 use crate::observe::trace::{Recording, TraceEvent};
 use crate::overrides::Draw;
 use crate::run::blockade::Blocking;
 use crate::run::event::Event;
+use crate::run::event_loop::PENDING_CHECKED_EVERY;
 use crate::run::inbox::Inboxes;
-use crate::run::interrupt;
 use crate::run::livelock::LivelockWatch;
-use crate::run::queue::Key;
 use crate::run::setup::Setup;
 use crate::run::transport::TimedTransport;
 use splitbrain_core::node::{Nanos, Node, NodeId};
 use splitbrain_core::spec::family::FamilySpec;
 use splitbrain_core::spec::history::History;
+use std::rc::Rc;
 
 /// The results of a run.
 pub struct Outcome<N: Node> {
@@ -41,9 +42,16 @@ pub struct Outcome<N: Node> {
 /// # Panics
 /// If the engine itself fails. A panic in a node is reported as a violation.
 pub fn run<N: Node<Family: FamilySpec>>(setup: &Setup, config: N::Config) -> Outcome<N> {
-    let mut run = match catch_panic(|| TimedRun::<N>::new(setup, config)) {
+    run_any(setup, Blueprint::of::<N>(config)).typed()
+}
+
+/// Does the same as [`run`] for any protocol.
+#[doc(hidden)]
+pub fn run_any(setup: &Setup, blueprint: Blueprint) -> AnyOutcome {
+    let (family, operations) = (blueprint.family, blueprint.operations.clone());
+    let mut run = match catch_panic(|| TimedRun::new(setup, blueprint)) {
         Ok(run) => run,
-        Err(panic) => return Outcome::of_nothing(panic, setup.record),
+        Err(panic) => return AnyOutcome::of_nothing(family, &*operations, panic, setup.record),
     };
     let ending = catch_panic(|| run.run()).unwrap_or_else(|panic| {
         run.cluster.panicked(panic);
@@ -52,17 +60,13 @@ pub fn run<N: Node<Family: FamilySpec>>(setup: &Setup, config: N::Config) -> Out
     run.finish(ending)
 }
 
-/// The maximum number of pending events, records and held effects, and the number of events between two checks of this
-/// limit.
-const PENDING_MAX: usize = 1 << 22;
-const PENDING_CHECKED_EVERY: u64 = 1 << 14;
-
-pub(crate) struct TimedRun<'s, N: Node<Family: FamilySpec>> {
+pub(crate) struct TimedRun<'s> {
     pub setup: &'s Setup,
-    pub cluster: Cluster<N>,
-    pub transport: TimedTransport<N>,
-    pub clients: Clients<N::Family>,
-    pub inboxes: Inboxes<N>,
+    pub cluster: Cluster,
+    pub nodes: Box<dyn Nodes>,
+    pub transport: TimedTransport,
+    pub clients: Clients,
+    pub inboxes: Inboxes,
     pub plan: Vec<Planned>,
     pub draws: Draws,
     /// The planned faults that are not in the event queue yet, latest first: time, sequence number and index in the
@@ -79,23 +83,23 @@ pub(crate) struct TimedRun<'s, N: Node<Family: FamilySpec>> {
     /// For each node, whether a fault that lasts forever has affected it.
     pub gone: Vec<bool>,
     /// For each node, whether it heals. `None` until the faults end.
-    pub survivors: Option<Vec<bool>>,
+    pub survivors: Option<Rc<[bool]>>,
     pub settled_in: Option<(Nanos, Nanos)>,
     /// The number of events so far.
     pub events: u64,
     /// The number of events after which the limits of the run are checked next.
-    next_limit_check: u64,
+    pub next_limit_check: u64,
     /// The state of the livelock detection.
     pub livelock: LivelockWatch,
 }
 
-impl<'s, N: Node<Family: FamilySpec>> TimedRun<'s, N> {
-    fn new(setup: &'s Setup, config: N::Config) -> Self {
+impl<'s> TimedRun<'s> {
+    fn new(setup: &'s Setup, Blueprint { family, operations, build }: Blueprint) -> Self {
         let choices = NodeId::all(setup.nodes).map(|node| setup.choices(node)).collect();
         let on_disks = setup.faults.iter().any(Fault::is_on_disks);
         let immediate = setup.disk.sync.max == Nanos::ZERO && !on_disks;
         let workload = &setup.workload;
-        let mut draws = Draws::new(&setup.faults, setup.nodes, N::Family::HAS_LEADERS, setup.run_for, setup.seed);
+        let mut draws = Draws::new(&setup.faults, setup.nodes, family.has_leaders, setup.run_for, setup.seed);
         let plan = draws.ahead(&setup.faults);
         let count_of_nodes = setup.nodes as usize;
         let count = |(place, fault): (usize, &Fault)| FaultCount {
@@ -105,21 +109,23 @@ impl<'s, N: Node<Family: FamilySpec>> TimedRun<'s, N> {
             may_be_missing: fault.timing().may_be_missing(setup.run_for),
             ..FaultCount::default()
         };
-        let described = N::configuration(&config);
-        let mut cluster = Cluster::new(config, choices, immediate, &setup.except, setup.record);
-        cluster.judge.watches = Watches::new::<N::Family>(setup.watched.clone());
-        if setup.twins {
-            cluster.twins = Some(Twins::new(setup.nodes));
-        }
+
+        let mut nodes = build(Layout { nodes: setup.nodes, immediate, twins: setup.twins });
         if on_disks {
-            cluster.slots.iter_mut().for_each(|slot| slot.disk.keep_persisted_log());
+            for id in NodeId::all(setup.nodes) {
+                nodes.disk(id).keep_persisted_log();
+            }
         }
+        operations.start_workload(workload.keys, nodes.configuration().as_ref());
+
+        let judge = Judge::new(family, &setup.except, &setup.watched, &setup.faults);
+        let client_draws = setup.draws(Draw::is_of_clients);
         TimedRun {
             setup,
-            cluster,
-            transport: TimedTransport::new(setup),
-            clients: Clients::new(workload.clone(), setup.nodes, setup.seed, setup.draws(Draw::is_of_clients))
-                .configured(described),
+            cluster: Cluster::new(judge, choices, immediate, setup.record),
+            nodes,
+            transport: TimedTransport::new(setup, family),
+            clients: Clients::new(family, operations, workload.clone(), setup.nodes, setup.seed, client_draws),
             faults: setup.faults.iter().enumerate().map(count).collect(),
             inboxes: Inboxes::new(setup.nodes, setup.seed),
             plan,
@@ -139,19 +145,19 @@ impl<'s, N: Node<Family: FamilySpec>> TimedRun<'s, N> {
 
     fn run(&mut self) -> Ending {
         for id in NodeId::all(self.setup.nodes) {
-            self.cluster.start(id, &mut self.transport);
+            self.nodes.start(id, &mut self.cluster, &mut self.transport);
         }
         self.cluster.judge.watches.all_started();
         self.plan_ahead();
         self.start_clients();
         self.review_stability();
         for redraw in self.setup.redraw.iter().filter(|redraw| redraw.from < self.setup.run_for) {
-            if let Some(ending) = self.run_until(redraw.from, |_| false) {
+            if let Some(ending) = self.run_until(redraw.from) {
                 return ending;
             }
             self.rekey(redraw.salt());
         }
-        if let Some(ending) = self.run_until(self.setup.run_for, |_| false) {
+        if let Some(ending) = self.run_until(self.setup.run_for) {
             return ending;
         }
         self.settle()
@@ -182,171 +188,12 @@ impl<'s, N: Node<Family: FamilySpec>> TimedRun<'s, N> {
         }
     }
 
-    /// Handles all events before `end`, or until `enough` returns `true`. Returns an ending if the run is over.
-    pub fn run_until(&mut self, end: Nanos, enough: impl Fn(&Self) -> bool) -> Option<Ending> {
-        loop {
-            if self.cluster.judge.violation.is_some() {
-                return self.ending_so_far();
-            }
-            if self.events >= self.next_limit_check
-                && let Some(ending) = self.given_up(end)
-            {
-                return Some(ending);
-            }
-            if enough(self) {
-                return None;
-            }
-            let (key, event) = self.transport.queue.pop_before(end)?;
-            assert!(key.time() >= self.cluster.now, "time runs backwards");
-            self.advance(key, event);
-        }
-    }
-
-    /// Advances the time to an event and handles it.
-    #[inline(always)]
-    pub fn advance(&mut self, key: Key, event: Event<N>) {
-        self.events = self.events.wrapping_add(1);
-        self.cluster.now = key.time();
-        self.happen(key, event);
-    }
-
-    #[inline]
-    pub fn ending_so_far(&self) -> Option<Ending> {
-        self.cluster.judge.violation.as_ref().map(|violation| Ending::Violated(violation.clone()))
-    }
-
-    /// Ends a run that takes too much time or memory. Returns `None` if the run can continue.
-    #[cold]
-    fn given_up(&mut self, end: Nanos) -> Option<Ending> {
-        self.next_limit_check = self.setup.events_max.min(self.events + PENDING_CHECKED_EVERY);
-        let now = self.cluster.now;
-        if interrupt::is_set() {
-            let reason = interrupt::REASON;
-            return Some(Ending::Undecided(format!("{reason} at {}, after {} events", now.rounded(), self.events)));
-        }
-        if self.events >= self.setup.events_max {
-            let most = self.setup.events_max;
-            return Some(Ending::Undecided(format!("given up after {most} events, at {now}: see `run.events`")));
-        }
-        let waiting = self.transport.holds.waiting() + self.inboxes.waiting();
-        let pending = self.transport.queue.len() + self.cluster.unsynced() + waiting;
-        if pending > PENDING_MAX {
-            let what = "events and unsynced records are pending";
-            return Some(Ending::Undecided(format!("given up at {now}: {pending} {what}")));
-        }
-        let recorded = self.cluster.recording.as_ref().map_or(0, |recording| recording.lines.len());
-        if recorded > PENDING_MAX {
-            return Some(Ending::Undecided(format!("given up at {now}: too much to record, {recorded} lines")));
-        }
-        self.check_time_advances(end)
-    }
-
-    /// Handles an event. Most events are messages and timers for idle nodes, which take the fast path.
-    #[inline(always)]
-    fn happen(&mut self, key: Key, event: Event<N>) {
-        if !self.all_idle() {
-            self.handle_or_enqueue(key, event);
-        } else if let Event::Deliver { from, to, number, message } = event {
-            self.arrive(from, to, number, message);
-        } else if let Event::Timer { node, timer } = event {
-            if self.transport.runs_out(node, timer, key, self.cluster.now) {
-                self.cluster.fire(node, timer, &mut self.transport);
-            }
-        } else {
-            self.take_place(key, event);
-        }
-        let transport = &self.transport;
-        let reacts = transport.effective.len() | transport.network.effective.len() | transport.tripped.len();
-        if reacts | transport.crashed_nodes.len() | usize::from(transport.disturbed) != 0 {
-            self.react();
-            for node in std::mem::take(&mut self.transport.crashed_nodes) {
-                self.on_node_crashed(node);
-            }
-            if self.transport.disturbed {
-                self.review_stability();
-            }
-        }
-    }
-
-    /// Handles an event of any kind.
-    #[inline(never)]
-    pub fn take_place(&mut self, key: Key, event: Event<N>) {
-        let now = self.cluster.now;
-        match event {
-            Event::Deliver { from, to, number, message } => self.arrive(from, to, number, message),
-            Event::Timer { node, timer } => {
-                if self.transport.runs_out(node, timer, key, now) {
-                    self.cluster.fire(node, timer, &mut self.transport);
-                }
-            }
-            Event::Synced { node, upto, boot } => {
-                if boot == self.cluster.boot(node) && self.transport.completes_sync(node, upto, boot) {
-                    self.cluster.sync(node, upto, &mut self.transport);
-                }
-            }
-            Event::Request { node, request, op } => {
-                if self.cluster.is_up(node) {
-                    self.cluster.request(node, request, op, &mut self.transport);
-                } else {
-                    self.note(|| format!("{request} finds {node} down"));
-                }
-            }
-            Event::Answer { from, request, number, outcome } => {
-                let action = self.of_clients(|clients| clients.answered(request, (from, number), outcome, now));
-                self.note_ended();
-                self.perform(request.client, action);
-            }
-            Event::RequestTimeout { client } => self.on_timeout_event(client, key),
-            Event::Wake { request, attempt } => {
-                let action = self.of_clients(|clients| clients.woken(request, attempt, now));
-                self.note_ended();
-                self.perform(request.client, action);
-            }
-            Event::Begin { client } => {
-                let action = self.of_clients(|clients| clients.begin(client, now));
-                self.perform(client, action);
-            }
-            Event::Arrival => self.on_arrival(),
-            Event::PollInbox { node } => self.poll_inbox(node),
-            Event::Ahead { .. }
-            | Event::Fault { .. }
-            | Event::Swizzle { .. }
-            | Event::Strobe { .. }
-            | Event::End { .. }
-            | Event::Restart { .. } => self.disturb(event),
-        }
-    }
-
-    #[inline(always)]
-    fn arrive(&mut self, from: NodeId, to: NodeId, number: u64, message: N::Message) {
-        if self.transport.network.cuts_any() || !self.transport.holds.is_empty() || !self.cluster.is_up(to) {
-            return self.arrive_slow(from, to, number, message);
-        }
-        self.transport.network.traffic.delivered += 1;
-        self.cluster.deliver(to, from, number, message, &mut self.transport);
-    }
-
-    /// Delivers a message, or registers why it cannot be delivered.
-    #[inline(never)]
-    fn arrive_slow(&mut self, from: NodeId, to: NodeId, number: u64, message: N::Message) {
-        let why = if self.transport.network.is_cut(from, to) {
-            self.transport.network.traffic.cut += 1;
-            "the link is cut"
-        } else if let Some(by) = self.transport.holds.holder(from, to) {
-            self.transport.effective.push(by);
-            self.transport.holds.wait(by, Event::Deliver { from, to, number, message });
-            "the link is held up"
-        } else if !self.cluster.is_up(to) {
-            self.transport.network.traffic.at_down_node += 1;
-            "the node is down"
-        } else {
-            self.transport.network.traffic.delivered += 1;
-            return self.cluster.deliver(to, from, number, message, &mut self.transport);
-        };
-        if let Some(recording) = &mut self.cluster.recording {
-            let name = recording.named(from, to, number);
-            recording.add(self.cluster.now, self.cluster.steps, to, TraceEvent::Undelivered { from, name, why });
-        }
+    /// Asks the oracle. Until it answers, a panic is the fault of its family.
+    pub fn ask_oracle<T>(&mut self, ask: impl FnOnce(&mut dyn AnyOracle) -> T) -> T {
+        self.cluster.judge.checking = true;
+        let answer = ask(self.nodes.oracle());
+        self.cluster.judge.checking = false;
+        answer
     }
 
     pub fn note(&mut self, text: impl FnOnce() -> String) {

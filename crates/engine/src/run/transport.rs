@@ -1,16 +1,16 @@
 //! The transport of a timed run. Messages, timers, syncs and replies become events in one queue.
 
-use crate::cluster::clocks::{Clock, Wrong};
+use crate::clients::operations::{OpId, ReplyId};
+use crate::cluster::clocks::Wrong;
 use crate::cluster::disk::Loss;
-use crate::cluster::nodes::Transport;
+use crate::cluster::nodes::{AnyMessage, Envelope, MessageId, TimerId};
 use crate::cluster::timers::{Popped, Timers};
+use crate::cluster::transport::{Meaning, Sending, Transport};
 use crate::faults::active::ActiveFaults;
 use crate::faults::group_leaders::GroupLeaders;
 use crate::faults::plan::{NodeFault, Window};
-use crate::faults::triggers::Triggers;
 use crate::network::held::Holds;
 use crate::network::links::Links;
-use crate::network::size::size_of;
 use crate::network::state::{Cut, Network};
 use crate::observe::liveness::{LivenessMonitor, Moment};
 use crate::observe::measures::{Doubts, Measures};
@@ -20,11 +20,13 @@ use crate::run::event::{Event, PendingCrash};
 use crate::run::queue::{Key, Queue};
 use crate::run::setup::Setup;
 use crate::run::syncs::Blocked;
-use splitbrain_core::node::{Fact, Nanos, Node, NodeId, Op, Outcome, Purpose, Reply, RequestId, Span, Stream};
-use splitbrain_core::spec::family::{FamilySpec, Leadership};
+use splitbrain_core::node::{Nanos, NodeId, Outcome, Purpose, RequestId, Span, Stream};
+use splitbrain_core::spec::family::Leadership;
+use splitbrain_core::spec::outline::Outline;
+use std::fmt::Debug;
 
-pub(crate) struct TimedTransport<N: Node> {
-    pub queue: Queue<Event<N>>,
+pub(crate) struct TimedTransport {
+    pub queue: Queue<Event>,
     pub network: Network,
     requests: Links,
     replies: Links,
@@ -32,7 +34,7 @@ pub(crate) struct TimedTransport<N: Node> {
     pub answered: Vec<RequestId>,
     /// The sequence number of the last request of each client.
     made: Vec<u32>,
-    timers: Vec<Timers<N::Timer>>,
+    timers: Vec<Timers>,
     seed: u64,
     pub(super) sync: Span,
     pub(super) disks: Vec<Stream>,
@@ -53,8 +55,6 @@ pub(crate) struct TimedTransport<N: Node> {
     /// on a clock that was put back.
     pub delays_until: Nanos,
     pub doubts: Doubts,
-    /// The facts that trigger faults.
-    triggers: Triggers,
     /// Planned faults that wait for a leader.
     pub awaiting_leader: Vec<usize>,
     pub group_leaders: GroupLeaders,
@@ -64,24 +64,19 @@ pub(crate) struct TimedTransport<N: Node> {
     pub effective: Vec<usize>,
     /// Nodes that have crashed and whose inboxes must be updated.
     pub crashed_nodes: Vec<NodeId>,
-    /// Faults triggered in this step, each with the node that emitted the fact.
-    pub tripped: Vec<(usize, NodeId)>,
-    pub holds: Holds<Event<N>>,
+    pub holds: Holds<Event>,
     pub active_faults: ActiveFaults,
     pub clocks: Vec<Wrong>,
-    /// Whether any clock has ever been wrong.
-    clocks_differ: bool,
     pub(super) blocked: Vec<Option<Blocked>>,
     /// For each node, the occurrence that caused the last false sync of its disk.
     pub(super) lying_syncs: Vec<Option<usize>>,
 }
 
-impl<N: Node<Family: FamilySpec>> TimedTransport<N> {
-    pub fn new(setup: &Setup) -> Self {
+impl TimedTransport {
+    pub fn new(setup: &Setup, family: &Outline) -> Self {
         let Setup { network, nodes, seed, .. } = setup;
         let (nodes, seed, sync) = (*nodes, *seed, setup.disk.sync);
         let (count, clients) = (nodes as usize, setup.workload.clients as usize);
-        let triggers = Triggers::new::<N::Family>(&setup.faults);
         TimedTransport {
             queue: Queue::default(),
             network: Network::new(network.clone(), nodes, seed, setup.draws(Draw::is_of_network)),
@@ -101,23 +96,20 @@ impl<N: Node<Family: FamilySpec>> TimedTransport<N> {
             liveness: LivenessMonitor::new(
                 setup.bounds,
                 (setup.workload.clients, setup.workload.deadline),
-                N::Family::OPERATIONS,
-                N::Family::HAS_LEADERS,
+                family.operations,
+                family.has_leaders,
             ),
             disturbed: true,
             delays_until: Nanos::ZERO,
             doubts: Doubts::default(),
-            triggers,
             awaiting_leader: Vec::new(),
             group_leaders: GroupLeaders::default(),
             pending_crashes: vec![None; count],
             effective: Vec::new(),
             crashed_nodes: Vec::new(),
-            tripped: Vec::new(),
             holds: Holds::default(),
             active_faults: ActiveFaults::default(),
             clocks: vec![Wrong::NOTHING; count],
-            clocks_differ: false,
             blocked: vec![None; count],
             lying_syncs: vec![None; count],
         }
@@ -150,7 +142,7 @@ impl<N: Node<Family: FamilySpec>> TimedTransport<N> {
     }
 
     /// Sends a client's request to a node. Returns `false` if it is lost.
-    pub fn ask(&mut self, now: Nanos, node: NodeId, request: RequestId, op: Op<N>) -> bool {
+    pub fn ask(&mut self, now: Nanos, node: NodeId, request: RequestId, op: OpId) -> bool {
         let (from, to) = (request.client.index(), node.index());
         self.made[from] = request.sequence;
         let mut fate = self.requests.fate(from, to, now, &self.network.model.clients, 0);
@@ -158,7 +150,7 @@ impl<N: Node<Family: FamilySpec>> TimedTransport<N> {
             self.draws.fate(now, End::Client(request.client), End::Node(node), &mut fate);
         }
         if let Some(at) = fate.copy_arrives {
-            self.queue.push(at, Event::Request { node, request, op: op.clone() });
+            self.queue.push(at, Event::Request { node, request, op });
         }
         if let Ok(at) = fate.arrives {
             self.queue.push(at, Event::Request { node, request, op });
@@ -173,18 +165,22 @@ impl<N: Node<Family: FamilySpec>> TimedTransport<N> {
 
     /// Sends a message with any possible fate.
     #[inline(never)]
-    fn send_slow(&mut self, now: Nanos, from: NodeId, to: NodeId, message: N::Message) -> (Sent, u64) {
-        let size = if self.network.sizes_count { size_of(&message) } else { 0 };
-        self.network.select(&message);
+    fn send_slow(&mut self, now: Nanos, from: NodeId, to: NodeId, id: MessageId, message: &dyn AnyMessage) -> Sending {
+        let size = if self.network.sizes_count { message.size() } else { 0 };
+        self.network.select(message);
         let (fate, sent) = self.network.send(now, from, to, size);
-        let number = fate.number;
-        for at in [fate.copy_arrives, fate.replayed].into_iter().flatten() {
-            self.queue.push(at, Event::Deliver { from, to, number, message: message.clone() });
+
+        let mut copies = 0;
+        for at in [fate.copy_arrives, fate.replayed, fate.arrives.ok()].into_iter().flatten() {
+            self.queue.push(at, Event::Deliver(Envelope { from, to, number: fate.number, message: id }));
+            copies += 1;
         }
-        if let Ok(at) = fate.arrives {
-            self.queue.push(at, Event::Deliver { from, to, number, message });
-        }
-        (sent, number)
+        Sending { fate: sent, number: fate.number, copies }
+    }
+
+    /// Returns the `Debug` text of a timer.
+    pub fn timer_name(&self, node: NodeId, timer: TimerId) -> &str {
+        self.timers[node.index()].name(timer)
     }
 
     /// Changes everything that is drawn from now on.
@@ -200,13 +196,13 @@ impl<N: Node<Family: FamilySpec>> TimedTransport<N> {
     /// Returns the interval from which the length of a timer is drawn: the one that the node asks for, or only the
     /// length that the scenario wants.
     #[cold]
-    fn changed_length(&mut self, now: Nanos, node: NodeId, timer: N::Timer, after: Span) -> Span {
-        let (earlier, drawn) = self.timers[node.index()].next((self.seed, node, timer), after);
-        self.draws.timer(now, (node, &format!("{timer:?}"), earlier + 1), after, drawn)
+    fn changed_length(&mut self, now: Nanos, node: NodeId, timer: TimerId, after: Span) -> Span {
+        let (earlier, drawn) = self.timers[node.index()].next(timer, after);
+        self.draws.timer(now, (node, self.timers[node.index()].name(timer), earlier + 1), after, drawn)
     }
 
     /// Delivers messages that were waiting on held links.
-    pub fn redeliver(&mut self, now: Nanos, events: Vec<Event<N>>) {
+    pub fn redeliver(&mut self, now: Nanos, events: Vec<Event>) {
         for event in events {
             self.queue.push(now, event);
         }
@@ -214,7 +210,6 @@ impl<N: Node<Family: FamilySpec>> TimedTransport<N> {
 
     /// Adjusts the timers of a node to a change of its clock. Returns whether any of them moved.
     pub fn retime(&mut self, node: NodeId, now: Nanos) -> bool {
-        self.clocks_differ = true;
         let (moved, events) = self.timers[node.index()].retime(now, self.clocks[node.index()].clock);
         for (timer, at, sequence) in events {
             let key = self.queue.push_as(at, sequence, Event::Timer { node, timer });
@@ -236,13 +231,13 @@ impl<N: Node<Family: FamilySpec>> TimedTransport<N> {
     }
 
     /// Returns whether a timer expires now, without changing it. Its event has left the queue.
-    pub fn is_due(&self, node: NodeId, timer: N::Timer, key: Key, now: Nanos) -> bool {
+    pub fn is_due(&self, node: NodeId, timer: TimerId, key: Key, now: Nanos) -> bool {
         self.timers[node.index()].is_due(timer, key, now)
     }
 
     /// Returns whether a timer expires now that its event has left the queue.
     #[inline]
-    pub fn runs_out(&mut self, node: NodeId, timer: N::Timer, key: Key, now: Nanos) -> bool {
+    pub fn runs_out(&mut self, node: NodeId, timer: TimerId, key: Key, now: Nanos) -> bool {
         match self.timers[node.index()].popped(timer, key, now) {
             Popped::Fires => true,
             Popped::Stale => false,
@@ -255,16 +250,15 @@ impl<N: Node<Family: FamilySpec>> TimedTransport<N> {
     }
 }
 
-impl<N: Node<Family: FamilySpec>> Transport<N> for TimedTransport<N> {
-    #[inline(always)]
-    fn send(&mut self, now: Nanos, from: NodeId, to: NodeId, message: N::Message) -> (Sent, u64) {
+impl Transport for TimedTransport {
+    fn send(&mut self, now: Nanos, from: NodeId, to: NodeId, id: MessageId, message: &dyn AnyMessage) -> Sending {
         if !self.network.is_quiet(from, to) {
-            return self.send_slow(now, from, to, message);
+            return self.send_slow(now, from, to, id, message);
         }
         let (number, arrives) = self.network.send_quietly(now, from, to);
-        let Some(at) = arrives else { return (Sent::Lost, number) };
-        self.queue.push(at, Event::Deliver { from, to, number, message });
-        (Sent::OnItsWay, number)
+        let Some(at) = arrives else { return Sending { fate: Sent::Lost, number, copies: 0 } };
+        self.queue.push(at, Event::Deliver(Envelope { from, to, number, message: id }));
+        Sending { fate: Sent::OnItsWay, number, copies: 1 }
     }
 
     fn was_made(&self, request: RequestId) -> bool {
@@ -272,7 +266,7 @@ impl<N: Node<Family: FamilySpec>> Transport<N> for TimedTransport<N> {
         made.is_some_and(|last| (1..=*last).contains(&request.sequence))
     }
 
-    fn reply(&mut self, now: Nanos, node: NodeId, request: RequestId, outcome: Outcome<Reply<N>>) {
+    fn reply(&mut self, now: Nanos, node: NodeId, request: RequestId, outcome: Outcome<ReplyId>) {
         let (from, to) = (node.index(), request.client.index());
         if let Outcome::Done(_) = outcome {
             self.answered.push(request);
@@ -290,25 +284,18 @@ impl<N: Node<Family: FamilySpec>> Transport<N> for TimedTransport<N> {
         }
     }
 
-    #[inline(always)]
-    fn fact(&mut self, now: Nanos, node: NodeId, fact: &Fact<N>) {
-        let (triggers, tripped) = (&mut self.triggers, &mut self.tripped);
-        triggers.watches.see::<N::Family>(fact, |place, times| {
-            if let Some(fault) = triggers.due[place].on(times) {
-                tripped.push((fault, node));
-            }
-        });
-        if let Some(doubt) = N::Family::doubt(fact) {
+    fn fact(&mut self, now: Nanos, node: NodeId, meaning: &Meaning) {
+        if let Some(doubt) = meaning.doubt {
             self.doubts.see(now, doubt);
         }
-        if let Some(obligation) = N::Family::obligation(fact) {
+        if let Some(obligation) = meaning.obligation {
             let moment = Moment { now, step: 0, led: self.led() };
             self.liveness.obligation(node, obligation, moment);
         }
-        if N::Family::leads_group(fact).is_some_and(|change| self.group_leaders.see(node, change)) {
+        if meaning.leads_group.is_some_and(|change| self.group_leaders.see(node, change)) {
             self.retry_faults(now);
         }
-        let term = match N::Family::leads(fact) {
+        let term = match meaning.leads {
             None => return,
             Some(Leadership::Ends(term)) => {
                 self.measures.entered(term);
@@ -331,23 +318,25 @@ impl<N: Node<Family: FamilySpec>> Transport<N> for TimedTransport<N> {
         self.retry_faults(now);
     }
 
-    #[inline]
-    fn set_timer(&mut self, now: Nanos, node: NodeId, timer: N::Timer, after: Span) {
+    fn add_timer(&mut self, node: NodeId, timer: &dyn Debug) {
+        self.timers[node.index()].add(self.seed, node, format!("{timer:?}"));
+    }
+
+    fn set_timer(&mut self, now: Nanos, node: NodeId, timer: TimerId, after: Span) {
         let after = if self.draws.are_plain() { after } else { self.changed_length(now, node, timer, after) };
         let sequence = self.queue.next_sequence();
         let timers = &mut self.timers[node.index()];
         let clock = self.clocks[node.index()].clock;
-        if let Some((due, place)) = timers.set((self.seed, node, timer), after, now, clock, sequence) {
+        if let Some(due) = timers.set(timer, after, now, clock, sequence) {
             let key = self.queue.push_as(due, sequence, Event::Timer { node, timer });
-            timers.queued_at(place, key);
+            timers.queued(timer, key);
         }
         if clock.ppm() != 0 && after.max > Nanos::ZERO {
             self.credit(node, |node_fault| matches!(node_fault, NodeFault::Drifts(_) | NodeFault::Frozen));
         }
     }
 
-    #[inline]
-    fn cancel_timer(&mut self, node: NodeId, timer: N::Timer) {
+    fn cancel_timer(&mut self, node: NodeId, timer: TimerId) {
         self.timers[node.index()].cancel(timer);
     }
 
@@ -370,24 +359,12 @@ impl<N: Node<Family: FamilySpec>> Transport<N> for TimedTransport<N> {
         }
     }
 
-    #[inline(never)]
     fn start_sync(&mut self, now: Nanos, node: NodeId, upto: u64, boot: u32) {
         self.begin_sync(now, node, upto, boot);
     }
 
-    #[inline]
-    fn clock(&self, node: NodeId) -> Clock {
-        if self.clocks_differ { self.clocks[node.index()].clock } else { Clock::TRUE }
-    }
-
-    #[inline(always)]
-    fn reads(&self, node: NodeId, now: Nanos) -> Nanos {
-        if self.clocks_differ { self.clocks[node.index()].clock.read(now) } else { now }
-    }
-
-    #[inline]
     fn on_clock_read(&mut self, node: NodeId) {
-        if !self.clock(node).is_true() {
+        if !self.clocks[node.index()].clock.is_true() {
             self.credit(node, NodeFault::is_of_clock);
         }
     }

@@ -127,15 +127,35 @@ fn wrong<T: DeserializeOwned>(value: &Value) -> Option<Problem> {
 
 /// Parses the value of `key`. Each bad value is recorded and removed, and the rest is parsed again to find more errors.
 /// Returns `None` if the value cannot be parsed even then.
-pub(crate) fn section<T: DeserializeOwned>(key: &str, mut value: Value, problems: &mut Vec<Problem>) -> Option<T> {
+pub(crate) fn section<T: DeserializeOwned>(key: &str, value: Value, problems: &mut Vec<Problem>) -> Option<T> {
+    section_with(key, value, problems, |value| serde_path_to_error::deserialize(value))
+}
+
+/// An error of serde with the path of its key.
+pub(crate) type ReadError = serde_path_to_error::Error<serde_json::Error>;
+
+/// Does the same as [`section`] with this parser.
+pub(crate) fn section_with<T>(
+    key: &str,
+    value: Value,
+    problems: &mut Vec<Problem>,
+    read: fn(&Value) -> Result<T, ReadError>,
+) -> Option<T> {
+    let mut part = None;
+    remove_bad_values(key, value, problems, &mut |value| read(value).map(|read| part = Some(read)));
+    part
+}
+
+/// Removes and records bad values until `read` accepts the rest, or until that is hopeless.
+fn remove_bad_values(
+    key: &str,
+    mut value: Value,
+    problems: &mut Vec<Problem>,
+    read: &mut dyn FnMut(&Value) -> Result<(), ReadError>,
+) {
     let mut taken: Vec<String> = Vec::new();
     for _ in 0..PROBLEMS_MAX {
-        let read: Result<T, serde_path_to_error::Error<serde_json::Error>> = serde_path_to_error::deserialize(&value);
-        let error = match read {
-            // The value parses without its bad keys, so the caller can check the rest.
-            Ok(part) => return Some(part),
-            Err(error) => error,
-        };
+        let Err(error) = read(&value) else { return };
         let (problem, _) = Problem::from_serde(&error);
         if let ProblemKind::MissingKey(missing) = &problem.kind {
             let path = format!("{}.{missing}", problem.key);
@@ -143,12 +163,12 @@ pub(crate) fn section<T: DeserializeOwned>(key: &str, mut value: Value, problems
             if !taken.iter().any(|taken| taken == path.trim_start_matches('.')) {
                 problems.push(problem.under(key));
             }
-            return None;
+            return;
         }
         if taken.iter().any(|taken| lies_in(taken, &problem.key)) {
             // This error is caused by an earlier removal, so this value is removed without a report.
             if !take_away(&mut value, &problem.key) {
-                return None;
+                return;
             }
             taken.push(problem.key);
             continue;
@@ -156,12 +176,11 @@ pub(crate) fn section<T: DeserializeOwned>(key: &str, mut value: Value, problems
         let path = problem.key.clone();
         problems.push(problem.under(key));
         if !take_away(&mut value, &path) {
-            return None;
+            return;
         }
         taken.push(path);
     }
     problems.push(Problem::at(key, format!("more than {PROBLEMS_MAX} problems; the remaining ones are not reported")));
-    None
 }
 
 /// Returns whether `path` is equal to `part` or inside it.

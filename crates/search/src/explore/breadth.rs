@@ -4,22 +4,18 @@ use crate::explore::intern::{Part, fingerprint};
 use crate::explore::judge::{Broken, Judge, NO_PANIC};
 use crate::explore::layer::{CRASHES_LEFT, Difference, JUDGEMENT, LOCALS, Layer};
 use crate::explore::memory::{Memory, NOTHING};
+use crate::explore::model::{AnySearch, Event, ItemView};
 use crate::explore::path::schedule;
-use crate::explore::plan::{Explorable, Messages, Search};
+use crate::explore::plan::Messages;
 use crate::explore::report::{Ended, Report, Violation};
 use crate::explore::room;
-use crate::explore::step::{Event, Item, Local};
 use crate::explore::table::Table;
 use splitbrain_core::node::NodeId;
 use splitbrain_engine::cluster::panics::catch_panic;
 use splitbrain_engine::run::interrupt;
 
-/// Searches every interleaving, breadth first, until it finds a violation, reaches a limit, or has visited all states.
-///
-/// # Panics
-/// Panics if a request is addressed to a node that does not exist. A panic in a node is reported as a violation
-/// instead. So is a type whose `Hash` ignores a field that its `Eq` compares, if the search notices it.
-pub fn explore<N: Explorable>(search: &Search<N>) -> Report {
+/// Runs a search to its end.
+pub(super) fn explore_any(search: &AnySearch) -> Report {
     let mut breadth = Breadth::new(search);
     let searched = catch_panic(|| breadth.boot().and_then(|()| breadth.search()));
     let stop = match searched {
@@ -54,10 +50,10 @@ enum Stop {
     Panicked(String),
 }
 
-struct Breadth<'a, N: Explorable> {
-    search: &'a Search<N>,
-    memory: Memory<'a, N>,
-    judge: Judge<N>,
+struct Breadth<'a> {
+    search: &'a AnySearch<'a>,
+    memory: Memory<'a>,
+    judge: Judge<'a>,
     /// For each number of remaining crashes, its fingerprint.
     crashes_left: Vec<u128>,
     seen: Table<()>,
@@ -85,8 +81,8 @@ struct SystemState<'w> {
     words: &'w [u32],
 }
 
-impl<'a, N: Explorable> Breadth<'a, N> {
-    fn new(search: &'a Search<N>) -> Self {
+impl<'a> Breadth<'a> {
+    fn new(search: &'a AnySearch) -> Self {
         let crashes_left = (0..=search.crashes).map(|left| fingerprint(Part::CrashesLeft, &left)).collect();
         Breadth {
             search,
@@ -123,7 +119,7 @@ impl<'a, N: Explorable> Breadth<'a, N> {
             }
             self.advance(current);
         }
-        self.judge.started();
+        self.judge.tally.started();
         // States in which only some nodes have been started do not count.
         self.seen = Table::new();
         for fingerprint in self.current.prints() {
@@ -137,18 +133,22 @@ impl<'a, N: Explorable> Breadth<'a, N> {
     /// Creates the state in which no node has been started and all requests are in flight.
     fn all_down(&mut self) {
         let search = self.search;
-        let mut words = vec![self.judge.first(search.nodes), search.crashes];
+        let mut words = vec![self.judge.first(), search.crashes];
         let mut fingerprint =
             self.judge.fingerprint(words[JUDGEMENT]).wrapping_add(self.crashes_left[search.crashes as usize]);
         for id in NodeId::all(search.nodes) {
-            let local = Local { id, node: None, stable: N::Stable::default(), timers: Vec::new() };
-            let local = self.memory.local(local, true);
+            let local = self.memory.local(search.model.unstarted(id), true);
             fingerprint = fingerprint.wrapping_add(self.memory.locals.fingerprint(local));
             words.push(local);
         }
-        let requests = search.requests.iter().cloned();
-        let mut items: Vec<u32> =
-            requests.map(|(to, request, op)| self.memory.item(Item::Request { to, request, op })).collect();
+        let mut items = Vec::new();
+        for place in 0..search.requests {
+            let item = search.model.request(place);
+            if let ItemView::Request { request, .. } = search.model.item(&item) {
+                self.judge.tally.requests.insert(request);
+            }
+            items.push(self.memory.item(item));
+        }
         items.sort_unstable();
         for item in items {
             assert!(self.memory.address(item).to < search.nodes, "a request goes to a node that does not exist");
@@ -322,10 +322,10 @@ impl<'a, N: Explorable> Breadth<'a, N> {
             local_states: self.memory.locals.len(),
             ended,
             beyond: self.beyond,
-            reached: self.judge.reached(),
-            beyond_start: self.judge.beyond_start(),
-            watched: self.judge.watched(),
-            checked: self.judge.checked(),
+            reached: self.judge.tally.reached(),
+            beyond_start: self.judge.tally.beyond_start(),
+            watched: self.judge.tally.watched(),
+            checked: self.judge.tally.checked(),
             violation,
         };
         // Nodes and messages may panic when they are dropped, but there is nothing left to find.

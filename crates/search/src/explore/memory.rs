@@ -1,20 +1,13 @@
 //! Remembers the results of steps, so that each event is executed only once for each local state.
 
-use crate::explore::intern::{Interner, Part};
-use crate::explore::plan::{Explorable, Messages, Search};
+use crate::explore::intern::{AnyValue, Interner, Part};
+use crate::explore::model::{AnySearch, Event, ItemView, Status, Successor};
+use crate::explore::plan::Messages;
 use crate::explore::report::Report;
 use crate::explore::room;
-use crate::explore::step::{Event, Item, Local, Observation, Stepped, panicked, step};
 use crate::explore::table::{Table, pair};
 use splitbrain_core::node::{Choices, NodeId};
 use splitbrain_engine::cluster::panics::catch_panic;
-
-/// The observations of one step, and the node that took it.
-#[derive(PartialEq, Eq, Hash)]
-pub(super) struct Observations<N: Explorable> {
-    pub node: NodeId,
-    pub observed: Vec<Observation<N>>,
-}
 
 /// The number that marks a step without observations.
 pub(super) const NOTHING: u32 = u32::MAX;
@@ -42,7 +35,7 @@ impl Span {
 }
 
 /// The result of one event with one combination of choices.
-pub(super) struct Transition<N: Explorable> {
+pub(super) struct Transition {
     /// The difference between the fingerprints of the local states after and before the event.
     pub change: u128,
     /// The local state after the event.
@@ -53,7 +46,7 @@ pub(super) struct Transition<N: Explorable> {
     /// The sent items as they enter the network: in ascending order, and without duplicates if messages are a set.
     sent_messages: Span,
     pub node: NodeId,
-    pub event: Event<N::Timer>,
+    pub event: Event,
     /// The results of the handler's choices.
     pub answers: Box<[u64]>,
 }
@@ -66,19 +59,19 @@ pub(super) struct Address {
     pub leaves: bool,
 }
 
-pub(super) struct Memory<'a, N: Explorable> {
-    search: &'a Search<N>,
-    pub locals: Interner<Local<N>>,
+pub(super) struct Memory<'a> {
+    search: &'a AnySearch<'a>,
+    pub locals: Interner,
     /// For each local state, whether it satisfies the state constraint.
     within: Vec<bool>,
     /// For each local state, the results of its timers, its crash and its restart.
     own: Vec<Option<Span>>,
-    pub items: Interner<Item<N>>,
+    pub items: Interner,
     addresses: Vec<Address>,
     /// For each local state and item, the results of the delivery.
     deliveries: Table<Span>,
-    pub all_observations: Interner<Observations<N>>,
-    transitions: Vec<Transition<N>>,
+    pub all_observations: Interner,
+    transitions: Vec<Transition>,
     sent: Vec<u32>,
     /// The number of executed handlers.
     pub runs: u64,
@@ -91,8 +84,8 @@ pub(super) struct Memory<'a, N: Explorable> {
     answers: usize,
 }
 
-impl<'a, N: Explorable> Memory<'a, N> {
-    pub fn new(search: &'a Search<N>) -> Self {
+impl<'a> Memory<'a> {
+    pub fn new(search: &'a AnySearch) -> Self {
         Memory {
             search,
             locals: Interner::new(Part::Local),
@@ -121,7 +114,7 @@ impl<'a, N: Explorable> Memory<'a, N> {
         interned + by_local + lists + room::of_list(&self.sent, 1) + self.deliveries.bytes() + self.answers
     }
 
-    pub fn local(&mut self, local: Local<N>, within: bool) -> u32 {
+    pub fn local(&mut self, local: AnyValue, within: bool) -> u32 {
         let number = self.locals.number(local);
         if number as usize == self.own.len() {
             self.within.push(within);
@@ -130,17 +123,25 @@ impl<'a, N: Explorable> Memory<'a, N> {
         number
     }
 
-    pub fn item(&mut self, item: Item<N>) -> u32 {
+    pub fn item(&mut self, item: AnyValue) -> u32 {
         let number = self.items.number(item);
         if number as usize == self.addresses.len() {
-            self.addresses.push(match self.items.value(number) {
-                Item::Message { to, .. } => {
+            self.addresses.push(match self.view(number) {
+                ItemView::Message { to, .. } => {
                     Address { to: to.index() as u32, leaves: self.search.messages == Messages::Bag }
                 }
-                Item::Request { to, .. } => Address { to: to.index() as u32, leaves: true },
+                ItemView::Request { to, .. } => Address { to: to.index() as u32, leaves: true },
             });
         }
         number
+    }
+
+    pub fn view(&self, item: u32) -> ItemView<'_> {
+        self.search.model.item(self.items.value(item))
+    }
+
+    fn status(&self, local: u32) -> Status {
+        self.search.model.status(self.locals.value(local))
     }
 
     #[inline]
@@ -152,14 +153,14 @@ impl<'a, N: Explorable> Memory<'a, N> {
         self.within[local as usize]
     }
     #[inline]
-    pub fn transition(&self, number: u32) -> &Transition<N> {
+    pub fn transition(&self, number: u32) -> &Transition {
         &self.transitions[number as usize]
     }
-    pub fn sent(&self, transition: &Transition<N>) -> &[u32] {
+    pub fn sent(&self, transition: &Transition) -> &[u32] {
         &self.sent[transition.sent.places()]
     }
     #[inline]
-    pub fn sent_messages(&self, transition: &Transition<N>) -> &[u32] {
+    pub fn sent_messages(&self, transition: &Transition) -> &[u32] {
         &self.sent[transition.sent_messages.places()]
     }
 
@@ -182,11 +183,11 @@ impl<'a, N: Explorable> Memory<'a, N> {
     #[cold]
     fn first_own(&mut self, local: u32) -> Span {
         let start = self.transitions.len();
-        let (up, timers) = (self.locals.value(local).node.is_some(), self.locals.value(local).timers.clone());
-        for timer in timers {
-            self.execute(local, Event::Fire(timer));
+        let status = self.status(local);
+        for timer in 0..status.timers {
+            self.execute(local, Event::Fire { local, timer });
         }
-        if !up {
+        if !status.is_up {
             self.execute(local, Event::Restart);
         } else if self.search.crashes > 0 {
             self.execute(local, Event::Crash);
@@ -208,7 +209,7 @@ impl<'a, N: Explorable> Memory<'a, N> {
     #[cold]
     fn first_delivery(&mut self, local: u32, item: u32) -> Span {
         let start = self.transitions.len();
-        if self.locals.value(local).node.is_some() {
+        if self.status(local).is_up {
             self.execute(local, Event::Receive(item));
         }
         let span = Span::between(start, self.transitions.len());
@@ -217,7 +218,7 @@ impl<'a, N: Explorable> Memory<'a, N> {
     }
 
     /// Executes an event once for every combination of its choices.
-    fn execute(&mut self, before: u32, event: Event<N::Timer>) {
+    fn execute(&mut self, before: u32, event: Event) {
         let mut answers: Vec<u64> = Vec::new();
         for alternative in 0.. {
             self.full |= self.bytes() > self.budget;
@@ -230,13 +231,16 @@ impl<'a, N: Explorable> Memory<'a, N> {
             }
             self.runs += u64::from(!matches!(event, Event::Crash));
             let mut choices = Choices::scripted(answers.iter().copied());
-            let stepped = step(self.search, &self.items, self.locals.value(before), event, &mut choices);
+            // A panic is a finding, and the node goes down. Of its partial results, only the choices remain.
+            let (model, local) = (self.search.model, self.locals.value(before));
+            let stepped = catch_panic(|| model.step(&self.items, local, event, &mut choices))
+                .unwrap_or_else(|panic| model.panicked(local, panic));
             let Choices::Scripted { asked, .. } = choices else { unreachable!("choices stay as they were made") };
             answers.resize(asked.len(), 0);
             let known = catch_panic(|| self.remember(before, event, stepped, answers.as_slice().into()));
             // Comparing and hashing the results also runs code of the node, which may panic.
             if let Err(panic) = known {
-                let stepped = panicked(self.locals.value(before), panic);
+                let stepped = model.panicked(self.locals.value(before), panic);
                 self.remember(before, event, stepped, answers.as_slice().into());
             }
             if !next_answers(&mut answers, &asked) {
@@ -245,14 +249,11 @@ impl<'a, N: Explorable> Memory<'a, N> {
         }
     }
 
-    fn remember(&mut self, before: u32, event: Event<N::Timer>, stepped: Stepped<N>, answers: Box<[u64]>) {
-        let node = stepped.local.id;
+    fn remember(&mut self, before: u32, event: Event, stepped: Successor, answers: Box<[u64]>) {
+        let node = self.status(before).id;
         self.answers += size_of_val::<[u64]>(&answers);
         let local = self.local(stepped.local, stepped.within);
-        let observations = match stepped.observed {
-            observed if observed.is_empty() => NOTHING,
-            observed => self.all_observations.number(Observations { node, observed }),
-        };
+        let observations = stepped.observations.map_or(NOTHING, |observed| self.all_observations.number(observed));
         let mut sent: Vec<u32> = stepped.sent.into_iter().map(|item| self.item(item)).collect();
         let first = self.sent.len();
         self.sent.extend_from_slice(&sent);

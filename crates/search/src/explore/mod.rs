@@ -28,13 +28,15 @@
 //!
 //! **Modules.** [`Search`] configures a search, and [`Report`] contains its result. `step` runs a handler and executes
 //! its effects, `memory` remembers the results, `judge` checks the invariants, `breadth` is the search itself, and
-//! `path` writes a counterexample as a schedule.
+//! `path` writes a counterexample as a schedule. Only `step` and `typed` are compiled for each protocol; the others
+//! reach them through `model`.
 
 mod breadth;
 mod intern;
 mod judge;
 mod layer;
 mod memory;
+mod model;
 mod path;
 mod plan;
 mod report;
@@ -42,8 +44,9 @@ mod room;
 mod scenario;
 mod step;
 mod table;
+mod typed;
 
-pub use breadth::explore;
 pub use plan::{Explorable, Messages, Search};
 pub use report::{Ended, Report, Violation};
 pub use scenario::{Exploration, Limits, explore_scenario};
+pub use typed::explore;

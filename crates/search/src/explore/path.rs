@@ -1,9 +1,9 @@
 //! Converts a path to a schedule, which makes a run take the same steps.
 
 use crate::explore::memory::Memory;
-use crate::explore::plan::{Explorable, Messages, Search};
-use crate::explore::step::{Event, Item};
-use splitbrain_core::node::{NodeId, Op};
+use crate::explore::model::{AnySearch, Event, ItemView};
+use crate::explore::plan::Messages;
+use splitbrain_core::node::NodeId;
 use splitbrain_engine::observe::trace::{MessageName, kind_of};
 use splitbrain_engine::run::schedule::{Line, ScheduleStep, timer_name};
 use std::collections::BTreeMap;
@@ -17,7 +17,7 @@ struct Sent {
 
 /// Returns the lines of a schedule that takes the transitions of a path. The choices of the nodes at their start come
 /// first, in the order of the nodes.
-pub(super) fn schedule<N: Explorable>(search: &Search<N>, memory: &Memory<N>, path: &[u32]) -> Vec<String> {
+pub(super) fn schedule(search: &AnySearch, memory: &Memory, path: &[u32]) -> Vec<String> {
     let (mut lines, mut sent) = (Vec::new(), Sent::default());
     for transition in path.iter().map(|number| memory.transition(*number)) {
         let node = transition.node;
@@ -26,7 +26,10 @@ pub(super) fn schedule<N: Explorable>(search: &Search<N>, memory: &Memory<N>, pa
             Event::Boot => None,
             Event::Restart => Some(ScheduleStep::Restart(node)),
             Event::Crash => Some(ScheduleStep::Crash(node, 0)),
-            Event::Fire(timer) => Some(ScheduleStep::Fire(node, timer_name(&format!("{timer:?}")))),
+            Event::Fire { local, timer } => {
+                let timer = search.model.timer(memory.locals.value(local), timer);
+                Some(ScheduleStep::Fire(node, timer_name(&format!("{timer:?}"))))
+            }
             Event::Receive(item) => Some(arrival(item, memory, sent.copy(item, search.messages))),
         });
         for item in memory.sent(transition) {
@@ -36,20 +39,20 @@ pub(super) fn schedule<N: Explorable>(search: &Search<N>, memory: &Memory<N>, pa
     lines.into_iter().map(|what| Line { at: None, what }.to_string()).collect()
 }
 
-fn arrival<N: Explorable>(item: u32, memory: &Memory<N>, name: Option<MessageName>) -> ScheduleStep<Op<N>> {
-    match memory.items.value(item) {
-        Item::Message { from, to, .. } => {
-            ScheduleStep::Deliver(*from, *to, name.expect("a message that arrives has been sent"))
+fn arrival(item: u32, memory: &Memory, name: Option<MessageName>) -> ScheduleStep<String> {
+    match memory.view(item) {
+        ItemView::Message { from, to, .. } => {
+            ScheduleStep::Deliver(from, to, name.expect("a message that arrives has been sent"))
         }
-        Item::Request { to, request, op } => ScheduleStep::Request(*to, *request, op.clone()),
+        ItemView::Request { to, request, op } => ScheduleStep::Request(to, request, op.to_string()),
     }
 }
 
 impl Sent {
-    fn take<N: Explorable>(&mut self, item: u32, memory: &Memory<N>) {
-        let Item::Message { from, to, message } = memory.items.value(item) else { return };
+    fn take(&mut self, item: u32, memory: &Memory) {
+        let ItemView::Message { from, to, message } = memory.view(item) else { return };
         let kind = kind_of(&format!("{message:?}")).to_owned();
-        let count = self.counts.entry((*from, *to, kind.clone())).or_default();
+        let count = self.counts.entry((from, to, kind.clone())).or_default();
         *count += 1;
         self.copies.entry(item).or_default().push(MessageName { kind, number: *count });
     }

@@ -1,6 +1,7 @@
 //! Computes memory sizes. They come from lengths and capacities, and are therefore the same in every run.
 
-use std::hash::{Hash, Hasher};
+use splitbrain_core::node::Digest;
+use std::hash::Hasher;
 
 /// Returns the size of a list in bytes. If `more` elements make it grow, this includes both the old and the new
 /// allocation.
@@ -16,42 +17,54 @@ pub(super) fn of_list<T>(list: &Vec<T>, more: usize) -> usize {
 /// for searches of every protocol: the resident memory stays below the computed size.)
 const PER_BYTE_HASHED: usize = 8;
 
-/// Returns the approximate size of a value in bytes, including the data behind its pointers.
-pub(super) fn of_value<T: Hash>(value: &T) -> usize {
-    let mut counter = Counter(0);
-    value.hash(&mut counter);
-    size_of::<T>() + PER_BYTE_HASHED * counter.0
+/// Computes the digest of a value and estimates its size, in one pass over it.
+#[derive(Default)]
+pub(super) struct Measurer {
+    pub digest: Digest,
+    hashed: usize,
 }
 
-/// A hasher that counts the bytes it receives.
-struct Counter(usize);
+impl Measurer {
+    /// Returns the approximate number of bytes behind the pointers of the hashed value.
+    pub fn bytes(&self) -> usize {
+        PER_BYTE_HASHED * self.hashed
+    }
 
-impl Hasher for Counter {
+    // A copy for every field of every state would take long to compile.
+    #[inline(never)]
+    fn word(&mut self, word: u64, bytes: usize) {
+        self.digest.absorb(word);
+        self.hashed = self.hashed.wrapping_add(bytes);
+    }
+}
+
+impl Hasher for Measurer {
     fn write(&mut self, bytes: &[u8]) {
-        self.0 += bytes.len();
+        self.digest.write(bytes);
+        self.hashed += bytes.len();
+    }
+
+    #[inline]
+    fn write_u8(&mut self, word: u8) {
+        self.word(word.into(), 1);
+    }
+
+    #[inline]
+    fn write_u32(&mut self, word: u32) {
+        self.word(word.into(), 4);
+    }
+
+    #[inline]
+    fn write_u64(&mut self, word: u64) {
+        self.word(word, 8);
+    }
+
+    #[inline]
+    fn write_usize(&mut self, word: usize) {
+        self.word(word as u64, 8);
     }
 
     fn finish(&self) -> u64 {
-        0
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_list_is_counted_with_its_next_growth() {
-        let mut list: Vec<u32> = Vec::with_capacity(4);
-        list.extend([1, 2, 3]);
-        assert_eq!(of_list(&list, 1), 16);
-        assert_eq!(of_list(&list, 2), 16 + 32);
-        assert_eq!(of_list(&list, 100), 16 + 4 * 103);
-    }
-
-    #[test]
-    fn what_lies_behind_pointers_counts() {
-        let flat = of_value(&Vec::<u64>::new());
-        assert!(of_value(&vec![0u64; 100]) >= flat + 800);
+        self.digest.finish()
     }
 }

@@ -1,12 +1,12 @@
 //! Searches the cluster of a scenario. Uses its configuration and expectations, but not its faults and times.
 
 use crate::explore::{Ended, Explorable, Messages, Report, Search, explore};
-use splitbrain_core::node::{ClientId, NodeId, Op, Protocol, Purpose, RequestId, StateConstraint, Stream};
+use splitbrain_core::node::{BugCount, ClientId, NodeId, Op, Protocol, Purpose, RequestId, StateConstraint, Stream};
 use splitbrain_core::spec::family::{FamilySpec, Generator};
 use splitbrain_core::spec::pattern::Pattern;
 use splitbrain_engine::cluster::panics::catch_panic;
 use splitbrain_engine::observe::checks::GENERIC;
-use splitbrain_scenario::{Expect, Problem, Scenario, ScenarioError, Simulation};
+use splitbrain_scenario::{Expect, Problem, Scenario, ScenarioError, ScenarioFile, Simulation};
 
 /// The options and limits of a search.
 #[derive(Clone, Debug)]
@@ -90,13 +90,18 @@ pub fn explore_scenario<N: Protocol<Family: FamilySpec> + Explorable>(
         ..Search::new(file.nodes, simulation.config().clone())
     };
     let report = explore(&search);
+    Ok(conclude(report, constraint.text, file, N::bugs(&search.config)))
+}
+
+/// Compares the result of a search with the expectations of its scenario.
+fn conclude(report: Report, constraint: &'static str, file: &ScenarioFile, bugs: Vec<BugCount>) -> Exploration {
     let (needed, limits) = report.watched.split_at_checked(file.expect.reaches.len()).unwrap_or_default();
     let ruled_out = file.expect.at_most.iter().zip(limits).find(|(_, seen)| **seen);
     let ruled_out = ruled_out.map(|(pattern, _)| pattern.one().to_string());
     let mut vacuous = missing(&file.expect, needed, &report);
-    let bugs = N::bugs(&search.config).into_iter().filter(|bug| bug.acted == 0);
+    let bugs = bugs.into_iter().filter(|bug| bug.acted == 0);
     vacuous.extend(bugs.map(|bug| format!("the planted bug `{}` never took effect", bug.bug)));
-    Ok(Exploration { ruled_out, vacuous, ..Exploration::of(report, constraint.text, expects) })
+    Exploration { ruled_out, vacuous, ..Exploration::of(report, constraint, file.expect.violates.clone()) }
 }
 
 /// Returns an error for each expectation that a search cannot check.

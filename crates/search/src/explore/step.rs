@@ -1,12 +1,14 @@
 //! Executes one step of one node: runs the handler, then carries out its effects in order.
 
-use crate::explore::intern::Interner;
+use crate::explore::intern::{AnyValue, Interner};
+use crate::explore::judge::Broken;
+use crate::explore::model::Event;
 use crate::explore::plan::{Explorable, Search};
 use splitbrain_core::node::{
     Choices, Context, Effect, Fact, Nanos, NodeId, Op, Outcome, Reply, RequestId, Requires, Stable, StepEnv,
 };
 use splitbrain_engine::cluster::panics::{Panic, catch_panic};
-use splitbrain_engine::observe::checks::{SYNCS_PER_STEP_MAX, endless_syncs};
+use splitbrain_engine::observe::checks::SYNCS_PER_STEP_MAX;
 use splitbrain_engine::observe::trace::kind_of;
 use std::cell::Cell;
 use std::fmt::Debug;
@@ -29,18 +31,6 @@ pub(super) enum Item<N: Explorable> {
     Request { to: NodeId, request: RequestId, op: Op<N> },
 }
 
-/// An event at a node.
-#[derive(Clone, Copy)]
-pub(super) enum Event<T> {
-    /// The first start, before any schedule.
-    Boot,
-    Restart,
-    Crash,
-    Fire(T),
-    /// The item with this number arrives.
-    Receive(u32),
-}
-
 /// An observation that a step passes to the invariants.
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub(super) enum Observation<N: Explorable> {
@@ -48,42 +38,26 @@ pub(super) enum Observation<N: Explorable> {
     Asked(RequestId, Op<N>),
     Answered(RequestId, Outcome<Reply<N>>),
     /// The node sent a message of this type. This is only correct if the required fact was emitted before.
-    Requirement(String, Requires<Fact<N>>),
-    /// The node sent a message that claims more than its disk contains.
-    NotDurable {
-        to: NodeId,
-        message: String,
-        why: &'static str,
+    Requirement {
+        kind: String,
+        fact: Fact<N>,
+        by: Option<NodeId>,
     },
     Crashed,
     Restarted,
-    Panicked(String),
-    /// The node keeps writing lazily in response to its own lazy writes, and never stops.
-    Endless(String),
+    /// The step has violated a check that needs no memory.
+    Broken(Broken),
 }
 
 /// The result of a step.
 pub(super) struct Stepped<N: Explorable> {
     pub local: Local<N>,
     /// The sent items, in the order of sending.
-    pub sent: Vec<Item<N>>,
+    pub sent: Vec<AnyValue>,
     /// The observations, in the order in which they left the node.
     pub observed: Vec<Observation<N>>,
     /// Whether the new local state satisfies the state constraint.
     pub within: bool,
-}
-
-/// Executes one event. If the handler panics, or the code that derives facts from its records and messages, the panic
-/// is a finding and the node goes down.
-pub(super) fn step<N: Explorable>(
-    search: &Search<N>,
-    items: &Interner<Item<N>>,
-    before: &Local<N>,
-    event: Event<N::Timer>,
-    choices: &mut Choices,
-) -> Stepped<N> {
-    // After a panic, partial results are discarded. Only the choices remain, and they are only counted.
-    catch_panic(|| carry_out(search, items, before, event, choices)).unwrap_or_else(|panic| panicked(before, panic))
 }
 
 /// Returns the result of a step in which the node panicked. Continues the panic if it comes from splitbrain itself. The
@@ -99,7 +73,7 @@ pub(super) fn panicked<N: Explorable>(before: &Local<N>, panic: Panic) -> Steppe
     Stepped {
         local,
         sent: Vec::new(),
-        observed: vec![Observation::Panicked(panic.to_string()), Observation::Crashed],
+        observed: vec![Observation::Broken(Broken::panic(before.id, &panic)), Observation::Crashed],
         within: true,
     }
 }
@@ -109,11 +83,12 @@ fn down<N: Explorable>(before: &Local<N>) -> Local<N> {
     Local { id: before.id, node: None, stable: before.stable.clone(), timers: Vec::new() }
 }
 
-fn carry_out<N: Explorable>(
+/// Executes one event.
+pub(super) fn step<N: Explorable>(
     search: &Search<N>,
-    items: &Interner<Item<N>>,
+    items: &Interner,
     before: &Local<N>,
-    event: Event<N::Timer>,
+    event: Event,
     choices: &mut Choices,
 ) -> Stepped<N> {
     if let Event::Crash = event {
@@ -125,7 +100,7 @@ fn carry_out<N: Explorable>(
         stepped.observed.push(Observation::Restarted);
     }
     if let Event::Receive(item) = event
-        && let Item::Request { request, op, .. } = items.value(item)
+        && let Item::Request { request, op, .. } = items.value(item).get::<Item<N>>()
     {
         stepped.observed.push(Observation::Asked(*request, op.clone()));
     }
@@ -142,7 +117,7 @@ fn carry_out<N: Explorable>(
     while N::NOTIFY_ON_SYNC && std::mem::take(&mut lazy) {
         syncs += 1;
         if syncs > SYNCS_PER_STEP_MAX {
-            stepped.observed.push(Observation::Endless(endless_syncs(before.id)));
+            stepped.observed.push(Observation::Broken(Broken::endless_syncs(before.id)));
             break;
         }
         let durable = stepped.local.stable.clone();
@@ -152,8 +127,8 @@ fn carry_out<N: Explorable>(
         effects.drain(..).for_each(|effect| stepped.take(effect));
     }
     if stepped.local.stable != stable {
-        let what = "applying its records one by one gives a different stable state than the one that it reads";
-        stepped.observed.push(Observation::Panicked(format!("its {what}")));
+        let what = "its applying its records one by one gives a different stable state than the one that it reads";
+        stepped.observed.push(Observation::Broken(Broken::panic(before.id, &what)));
     }
     let local = &stepped.local;
     stepped.within = local.node.as_ref().is_none_or(|node| (search.limit)(node, &local.stable));
@@ -185,20 +160,20 @@ fn context<'a, N: Explorable>(
 }
 
 /// Runs the handler for an event.
-fn handle<N: Explorable>(local: &mut Local<N>, items: &Interner<Item<N>>, event: Event<N::Timer>, cx: &mut Context<N>) {
+fn handle<N: Explorable>(local: &mut Local<N>, items: &Interner, event: Event, cx: &mut Context<N>) {
     const UP: &str = "only a node that is up has timers and receives";
     match event {
         Event::Boot | Event::Restart => {
             assert!(local.node.is_none(), "{} starts, but is up", local.id);
             local.node = Some(N::start(cx));
         }
-        Event::Fire(timer) => {
-            local.timers.retain(|set| *set != timer);
+        Event::Fire { timer, .. } => {
+            let timer = local.timers.remove(timer as usize);
             local.node.as_mut().expect(UP).on_timer(timer, cx);
         }
         Event::Receive(item) => {
             let node = local.node.as_mut().expect(UP);
-            match items.value(item).clone() {
+            match items.value(item).get::<Item<N>>().clone() {
                 Item::Message { from, message, .. } => node.on_message(from, message, cx),
                 Item::Request { request, op, .. } => node.on_request(request, op, cx),
             }
@@ -220,14 +195,14 @@ impl<N: Explorable> Stepped<N> {
                 local.stable.apply(record);
             }
             Effect::Send { to, message } => {
+                let requirement = |fact, by| Observation::Requirement { kind: kind(&message), fact, by };
                 match N::check_durable(&message, from, to, &local.stable) {
                     Ok(Requires::Nothing) => {}
-                    Ok(required) => self.observed.push(Observation::Requirement(kind(&message), required)),
-                    Err(why) => {
-                        self.observed.push(Observation::NotDurable { to, message: format!("{message:?}"), why })
-                    }
+                    Ok(Requires::FactOfSender(fact)) => self.observed.push(requirement(fact, Some(from))),
+                    Ok(Requires::FactOfAnyNode(fact)) => self.observed.push(requirement(fact, None)),
+                    Err(why) => self.observed.push(Observation::Broken(Broken::not_durable(from, to, &message, why))),
                 }
-                self.sent.push(Item::Message { from, to, message });
+                self.sent.push(AnyValue::new(Item::<N>::Message { from, to, message }));
             }
             Effect::Reply { request, outcome } => self.observed.push(Observation::Answered(request, outcome)),
             Effect::Fact(fact) => self.observed.push(Observation::Fact(fact)),
@@ -243,6 +218,6 @@ impl<N: Explorable> Stepped<N> {
 }
 
 /// Returns the type of a message: the name of its variant.
-fn kind(message: &impl Debug) -> String {
+fn kind(message: &dyn Debug) -> String {
     kind_of(&format!("{message:?}")).to_owned()
 }

@@ -4,9 +4,8 @@
 use crate::clients::workload::Clients;
 use splitbrain_core::node::exponential;
 use splitbrain_core::node::{ClientId, Nanos};
-use splitbrain_core::spec::family::FamilySpec;
 
-impl<F: FamilySpec> Clients<F> {
+impl Clients {
     /// Returns the time until the next arrival, unless the workload is closed or over.
     pub fn next_arrival(&mut self) -> Option<Nanos> {
         let arrivals = self.config.arrivals.filter(|_| {

@@ -1,14 +1,14 @@
 //! The state of one client: its open operation, the node that it asks, and its pauses.
 
+use crate::clients::operations::OpId;
 use crate::clients::workload::Clients;
 use crate::overrides::Draws;
 use splitbrain_core::node::{Chance, ClientId, Nanos, NodeId, RequestId, Span, Stream, within};
-use splitbrain_core::spec::family::{FamilySpec, Generator};
 
 /// An operation that has not ended.
-pub(super) struct Open<F: FamilySpec> {
+pub(super) struct Open {
     pub(super) request: RequestId,
-    pub(super) op: F::Op,
+    pub(super) op: OpId,
     /// The index of the operation in the family's table.
     pub(super) kind: usize,
     pub(super) begun: Nanos,
@@ -24,7 +24,7 @@ pub(super) struct Open<F: FamilySpec> {
 }
 
 /// A client of a run.
-pub(super) struct Client<F: FamilySpec> {
+pub(super) struct Client {
     pub(super) operations: Stream,
     pub(super) waits: Stream,
     pub(super) sequence: u32,
@@ -34,7 +34,7 @@ pub(super) struct Client<F: FamilySpec> {
     /// The current node in the rotation through all nodes. The client returns to this rotation when the target of a
     /// redirect does not help.
     pub(super) turn: NodeId,
-    pub(super) open: Option<Open<F>>,
+    pub(super) open: Option<Open>,
     /// The time since which the client has been waiting for an operation to complete, including operations that it gave
     /// up. `None` also while no limit applies to its open operation.
     pub(super) waiting: Option<Nanos>,
@@ -46,7 +46,7 @@ pub(super) struct Client<F: FamilySpec> {
     pub(super) rests: bool,
 }
 
-impl<F: FamilySpec> Client<F> {
+impl Client {
     /// Moves on to the next node in the rotation. Redirects do not change the rotation, so two unresponsive nodes
     /// cannot trap a client between them.
     pub(super) fn take_turn(&mut self, nodes: u32) {
@@ -77,15 +77,7 @@ impl<F: FamilySpec> Client<F> {
     }
 }
 
-impl<F: FamilySpec> Clients<F> {
-    /// Passes the configuration of the protocol to the generator of operations.
-    pub fn configured(mut self, config: Option<serde_json::Value>) -> Self {
-        if let Some(config) = config {
-            self.generator.configured(&config);
-        }
-        self
-    }
-
+impl Clients {
     /// Changes the operations and the waiting times from now on.
     pub fn rekey(&mut self, salt: u64) {
         self.arrival_times.rekey(salt);

@@ -3,9 +3,8 @@
 use crate::clients::workload::{Client, Clients};
 use crate::observe::liveness::Wait;
 use splitbrain_core::node::{ClientId, Nanos, NodeId};
-use splitbrain_core::spec::family::{FamilySpec, Generator};
 
-impl<F: FamilySpec> Clients<F> {
+impl Clients {
     /// Handles the end of the faults. Returns the idle clients, which had reached the limit of the workload.
     pub fn end_faults(&mut self, now: Nanos) -> Vec<ClientId> {
         if self.clients.iter().any(|client| client.open.is_some()) {
@@ -17,7 +16,7 @@ impl<F: FamilySpec> Clients<F> {
         }
         // The node of a bound client may be down for good.
         self.clients.iter_mut().for_each(|client| client.bound = false);
-        let rests = |client: &Client<F>| client.rests && client.open.is_none();
+        let rests = |client: &Client| client.rests && client.open.is_none();
         self.ids().filter(|id| rests(&self.clients[id.index()])).collect()
     }
 
@@ -54,11 +53,14 @@ impl<F: FamilySpec> Clients<F> {
     /// Describes each client that has not completed its fresh operation.
     pub fn unsettled(&self) -> Vec<String> {
         let waiting = self.ids().zip(&self.clients).filter(|(_, client)| !client.fresh_done);
-        let words = |(id, client): (ClientId, &Client<F>)| match &client.open {
+        let words = |(id, client): (ClientId, &Client)| match &client.open {
             Some(open) => {
                 format!(
                     "{id} waits for `{}` ({}, attempt {}, at {})",
-                    open.op, open.request, open.attempts, client.asks
+                    self.operations.op_text(open.op),
+                    open.request,
+                    open.attempts,
+                    client.asks
                 )
             }
             None => format!("{id} has completed no operation since"),
@@ -68,7 +70,7 @@ impl<F: FamilySpec> Clients<F> {
 
     /// Makes a client read from one node until it succeeds.
     pub fn read_finally(&mut self, id: ClientId, node: NodeId) {
-        self.final_read = self.generator.final_read(node);
+        self.final_read = self.operations.final_read(node);
         let client = &mut self.clients[id.index()];
         (client.fresh_done, client.bound, client.asks) = (false, true, node);
     }

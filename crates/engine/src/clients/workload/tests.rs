@@ -3,8 +3,16 @@
 use super::*;
 use splitbrain_core::spec::echo::Echo;
 
-fn begun(config: WorkloadConfig, nodes: u32, operations: u32) -> (Clients<Echo>, Vec<NodeId>) {
-    let mut clients: Clients<Echo> = Clients::new(config, nodes, 1, Draws::default());
+/// Creates clients whose ledger contains one result, with the number 0.
+fn echo_clients(config: WorkloadConfig, nodes: u32) -> Clients {
+    let ledger = crate::typed::operations::Ledger::<Echo>::new();
+    ledger.start_workload(config.keys, None);
+    ledger.keep_reply(Outcome::Done(0));
+    Clients::new(Outline::of::<Echo>(), Rc::new(ledger), config, nodes, 1, Draws::default())
+}
+
+fn begun(config: WorkloadConfig, nodes: u32, operations: u32) -> (Clients, Vec<NodeId>) {
+    let mut clients = echo_clients(config, nodes);
     let (id, mut asked) = (ClientId::new(0), Vec::new());
     for _ in 0..operations {
         let ClientAction::Ask(node) = clients.begin(id, Nanos::ZERO) else { panic!("it has something to ask") };
@@ -61,7 +69,7 @@ fn clients_go_on_without_limit_once_the_faults_have_ended() {
 #[test]
 fn nodes_that_send_a_client_around_do_not_spin_with_it() {
     let config = WorkloadConfig { clients: 1, ..WorkloadConfig::default() };
-    let mut clients: Clients<Echo> = Clients::new(config, 2, 1, Draws::default());
+    let mut clients = echo_clients(config, 2);
     let id = ClientId::new(0);
     let ClientAction::Ask(first) = clients.begin(id, Nanos::ZERO) else { panic!("it has something to ask") };
     let second = NodeId::new(1 - first.index() as u32);
@@ -79,9 +87,9 @@ fn nodes_that_send_a_client_around_do_not_spin_with_it() {
 #[test]
 fn only_an_operation_that_is_begun_after_the_faults_is_fresh() {
     let config = WorkloadConfig { clients: 1, ..WorkloadConfig::default() };
-    let mut clients: Clients<Echo> = Clients::new(config, 2, 1, Draws::default());
+    let mut clients = echo_clients(config, 2);
     let (id, end) = (ClientId::new(0), Nanos::from_secs(1));
-    let do_one = |clients: &mut Clients<Echo>, begin: Nanos, done: Nanos| {
+    let do_one = |clients: &mut Clients, begin: Nanos, done: Nanos| {
         clients.begin(id, begin);
         let (request, ..) = clients.attempt(id).unwrap();
         if begin < end && done >= end {
@@ -89,7 +97,7 @@ fn only_an_operation_that_is_begun_after_the_faults_is_fresh() {
             clients.settle(end);
         }
         let node = clients.clients[0].asks;
-        clients.answered(request, (node, 1), Outcome::Done(0), done);
+        clients.answered(request, (node, 1), Outcome::Done(ReplyId(0)), done);
     };
     do_one(&mut clients, Nanos::ZERO, Nanos::from_millis(10));
     do_one(&mut clients, Nanos::from_millis(20), Nanos::from_secs(2));

@@ -3,6 +3,7 @@
 use crate::faults::declared::{ClockChange, Fault, Length, Target};
 use splitbrain_core::node::{Chance, Nanos};
 use splitbrain_core::spec::family::FamilySpec;
+use splitbrain_core::spec::outline::Outline;
 
 /// The maximum number of occurrences of a repeated fault in one run.
 const OCCURRENCES_MAX: u64 = 1_000_000;
@@ -17,14 +18,19 @@ impl Fault {
     /// # Errors
     /// Returns the invalid key within the fault, and a sentence with the value found and the values allowed.
     pub fn check<F: FamilySpec>(&self, nodes: u32, run_for: Nanos) -> Result<(), Wrong> {
+        self.check_in(Outline::of::<F>(), nodes, run_for)
+    }
+
+    #[doc(hidden)]
+    pub fn check_in(&self, family: &Outline, nodes: u32, run_for: Nanos) -> Result<(), Wrong> {
         let at = |key: &str| format!("{}.{key}", self.kind());
         self.check_trigger(run_for)
             .map_err(|(key, why)| if key.is_empty() { (self.kind().to_owned(), why) } else { (at(key), why) })?;
         if let Some((pattern, again)) = self.timing().reacts_to() {
             let key = if again { "whenever" } else { "when" };
-            pattern.check::<F>(nodes).map_err(|why| (at(key), why))?;
+            pattern.check_in(family.facts, nodes).map_err(|why| (at(key), why))?;
         }
-        self.check_target::<F>(nodes).map_err(|(key, why)| (at(key), why))?;
+        self.check_target(family, nodes).map_err(|(key, why)| (at(key), why))?;
         if let Some(shape) = self.shape() {
             shape.check(nodes).map_err(|(key, why)| (at(key), why))?;
         }
@@ -69,16 +75,16 @@ impl Fault {
         Ok(())
     }
 
-    fn check_target<F: FamilySpec>(&self, nodes: u32) -> Result<(), (&'static str, String)> {
+    fn check_target(&self, family: &Outline, nodes: u32) -> Result<(), (&'static str, String)> {
         let Some((target, key)) = self.target() else { return Ok(()) };
         let wrong = |why: String| Err((key, why));
         match target {
-            Target::Leader | Target::Follower if !F::HAS_LEADERS => {
+            Target::Leader | Target::Follower if !family.has_leaders => {
                 let other =
-                    if F::HAS_GROUPS { " of the whole cluster: expected `leader of g1`," } else { ": expected" };
+                    if family.has_groups { " of the whole cluster: expected `leader of g1`," } else { ": expected" };
                 wrong(format!("this family has no leaders{other} a node or `random`"))
             }
-            Target::LeaderOf(_) if !F::HAS_GROUPS => {
+            Target::LeaderOf(_) if !family.has_groups => {
                 wrong("this family has no groups: expected a node or `random`".to_owned())
             }
             Target::Emitter if self.timing().reacts_to().is_none() => {

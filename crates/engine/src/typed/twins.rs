@@ -3,8 +3,9 @@
 //! A handler may use only its node, its arguments and its context. If it uses anything else, such as a global variable,
 //! the system clock or the order in a hash map, then its second run usually differs.
 
-use crate::cluster::nodes::Cluster;
 use crate::cluster::panics::{Running, accuse};
+use crate::cluster::state::Cluster;
+use crate::typed::nodes::Typed;
 use splitbrain_core::node::input::Input;
 use splitbrain_core::node::{Choices, Context, Effect, Nanos, Node, NodeId, StepEnv};
 use splitbrain_core::spec::family::FamilySpec;
@@ -31,26 +32,26 @@ impl<N: Node> Twins<N> {
     }
 }
 
-impl<N: Node<Family: FamilySpec>> Cluster<N> {
+impl<N: Node<Family: FamilySpec>> Typed<N> {
     /// Notes what the next handler depends on, if the run has copies.
     #[cold]
-    pub fn note_input(&mut self, id: NodeId, now: Nanos, input: Input<N>) {
-        let slot = &self.slots[id.index()];
-        let (stable, choices) = (slot.stable.clone(), slot.choices.clone());
+    pub fn note_input(&mut self, id: NodeId, input: Input<N>, cluster: &Cluster) {
+        let stable = self.members[id.index()].stable.clone();
+        let choices = cluster.slots[id.index()].choices.clone();
         if let Some(twins) = &mut self.twins {
-            twins.next = Some(Next { input, stable, choices, now });
+            twins.next = Some(Next { input, stable, choices, now: cluster.reads(id) });
         }
     }
 
     /// Runs the last handler again, on the copy of the node. If it asks for something else, the node is to blame.
     #[cold]
-    pub fn compare_with_twin(&mut self, id: NodeId) {
-        let (nodes, note_choices) = (self.nodes(), self.recording.is_some());
+    pub fn compare_with_twin(&mut self, id: NodeId, cluster: &mut Cluster) {
+        let (nodes, note_choices) = (cluster.nodes(), cluster.is_recording());
         let Some(twins) = &mut self.twins else { return };
         let Some(Next { input, mut stable, mut choices, now }) = twins.next.take() else { return };
         let (mut effects, now_read) = (Vec::new(), Cell::new(false));
         let twin = twins.nodes[id.index()].take();
-        self.running = Running::Node;
+        cluster.running = Running::Node;
         let mut cx = Context::new(StepEnv {
             id,
             nodes,
@@ -61,23 +62,25 @@ impl<N: Node<Family: FamilySpec>> Cluster<N> {
             choices: &mut choices,
             effects: &mut effects,
             note_choices,
-            disk_is_full: self.slots[id.index()].disk.is_full,
+            disk_is_full: self.members[id.index()].disk.is_full,
             shadow: None,
         });
         twins.nodes[id.index()] = input.handle(twin, &mut cx);
-        let texts = |effects: &[Effect<N>]| -> Vec<String> { effects.iter().map(text).collect() };
-        let (first, second) = (texts(&self.effects), texts(&effects));
-        let place = (0..first.len().max(second.len())).find(|place| first.get(*place) != second.get(*place));
-        if let Some(place) = place {
-            let [first, second] =
-                [&first, &second].map(|texts| texts.get(place).map_or("does nothing more", |text| text));
-            accuse(format!(
-                "{id} does not always react in the same way to {}: it {first}, and a copy of it {second}. Handlers may \
-                 use only their node, their arguments and their context",
-                described(&input)
-            ));
+
+        for place in 0..self.effects.len().max(effects.len()) {
+            let (first, second) = (text(self.effects.get(place)), text(effects.get(place)));
+            if first != second {
+                differs(id, &described(&input), &first, &second);
+            }
         }
     }
+}
+
+fn differs(id: NodeId, input: &str, first: &str, second: &str) -> ! {
+    accuse(format!(
+        "{id} does not always react in the same way to {input}: it {first}, and a copy of it {second}. Handlers may \
+         use only their node, their arguments and their context"
+    ))
 }
 
 fn described<N: Node>(input: &Input<N>) -> String {
@@ -91,7 +94,8 @@ fn described<N: Node>(input: &Input<N>) -> String {
     }
 }
 
-fn text<N: Node>(effect: &Effect<N>) -> String {
+fn text<N: Node>(effect: Option<&Effect<N>>) -> String {
+    let Some(effect) = effect else { return "does nothing more".to_owned() };
     match effect {
         Effect::Write { record, barrier: true } => format!("writes {record:?}"),
         Effect::Write { record, barrier: false } => format!("lazily writes {record:?}"),

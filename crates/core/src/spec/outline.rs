@@ -1,0 +1,39 @@
+//! The constants of a family as a value, for code that is compiled once for all families.
+
+use crate::spec::family::{FactRoles, FactShape, FamilySpec, Invariant};
+
+/// The constants of [`FamilySpec`], under the same names.
+#[derive(Clone, Copy, Debug)]
+pub struct Outline {
+    pub name: &'static str,
+    pub about: &'static str,
+    pub invariants: &'static [Invariant],
+    pub facts: &'static [FactShape],
+    pub operations: &'static [&'static str],
+    pub proving: &'static [&'static str],
+    pub retries: bool,
+    pub has_leaders: bool,
+    pub has_groups: bool,
+    pub has_doubts: bool,
+    pub fact_roles: FactRoles,
+}
+
+impl Outline {
+    pub const fn of<F: FamilySpec>() -> &'static Outline {
+        &const {
+            Outline {
+                name: F::NAME,
+                about: F::ABOUT,
+                invariants: F::INVARIANTS,
+                facts: F::FACTS,
+                operations: F::OPERATIONS,
+                proving: F::PROVING,
+                retries: F::RETRIES,
+                has_leaders: F::HAS_LEADERS,
+                has_groups: F::HAS_GROUPS,
+                has_doubts: F::HAS_DOUBTS,
+                fact_roles: F::FACT_ROLES,
+            }
+        }
+    }
+}

@@ -1,0 +1,40 @@
+//! Operations and replies as clients see them: as numbers. `typed/operations.rs` keeps their values.
+
+use crate::erased::{AnyOp, FamilyHistory};
+use splitbrain_core::node::{ClientId, NodeId, Stream};
+use splitbrain_core::spec::history::Event;
+
+/// The number of an operation in a run.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct OpId(pub usize);
+
+/// The number of a result that a node has sent.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct ReplyId(pub usize);
+
+/// An event of a history during its run.
+pub(crate) type NumberedEvent = Event<OpId, ReplyId>;
+
+/// The ledger of all operations and replies of a run, which the clients share with the nodes. Most methods call the
+/// function with the same name of the family or its generator.
+pub(crate) trait Operations {
+    /// Creates the generator of operations for a timed run.
+    fn start_workload(&self, keys: u32, config: Option<&serde_json::Value>);
+    fn draw(&self, kind: usize, client: ClientId, draws: &mut Stream) -> OpId;
+    fn draw_fresh(&self, kind: usize, client: ClientId, draws: &mut Stream) -> OpId;
+    fn final_read(&self, node: NodeId) -> Option<OpId>;
+    fn learn_for(&self, client: ClientId, op: OpId, reply: Option<ReplyId>);
+    fn depends_on_others(&self, op: OpId) -> bool;
+    fn is_progress(&self, op: OpId) -> bool;
+    fn reads_only(&self, op: OpId) -> bool;
+    fn serves(&self, reply: ReplyId) -> bool;
+
+    /// Adds an operation of a schedule.
+    fn adopt(&self, op: &AnyOp) -> OpId;
+    fn are_equal(&self, one: OpId, other: OpId) -> bool;
+    fn op_text(&self, op: OpId) -> String;
+    fn reply_text(&self, reply: ReplyId) -> String;
+
+    /// Replaces the numbers in a history by their values. The ledger is empty afterwards.
+    fn take_history(&self, events: &[NumberedEvent]) -> Box<dyn FamilyHistory>;
+}

@@ -1,0 +1,120 @@
+//! Adds the steps of nodes and their effects to the trace.
+
+use crate::cluster::nodes::{Envelope, Nodes};
+use crate::cluster::panics::Running;
+use crate::cluster::state::Cluster;
+use crate::cluster::transport::Sending;
+use crate::observe::trace::{Recording, TraceEvent};
+use splitbrain_core::node::{NodeId, Outcome, RequestId};
+use std::fmt::{Debug, Display};
+
+impl Cluster {
+    #[inline]
+    pub fn is_recording(&self) -> bool {
+        self.recording.is_some()
+    }
+
+    #[inline]
+    pub(super) fn record(&mut self, node: NodeId, what: impl FnOnce(&mut Recording) -> TraceEvent) {
+        if let Some(recording) = &mut self.recording {
+            // Formatting messages, records and facts runs code of the node and its family.
+            let before = std::mem::replace(&mut self.running, Running::Node);
+            let what = what(recording);
+            self.running = before;
+            recording.add(self.now, self.steps, node, what);
+        }
+    }
+
+    #[cold]
+    pub fn record_delivery(&mut self, &Envelope { from, to, number, .. }: &Envelope, message: &dyn Debug) {
+        self.record(to, |recording| TraceEvent::Delivered {
+            from,
+            name: recording.named(from, to, number),
+            text: format!("{message:?}"),
+        });
+    }
+
+    #[cold]
+    pub fn record_timer(&mut self, id: NodeId, timer: &dyn Debug) {
+        self.record(id, |_| TraceEvent::Fired { timer: format!("{timer:?}") });
+    }
+
+    #[cold]
+    pub fn record_request(&mut self, id: NodeId, request: RequestId, op: &dyn Display) {
+        self.record(id, |_| TraceEvent::Requested { request, op: op.to_string() });
+    }
+
+    #[cold]
+    pub fn record_write(&mut self, id: NodeId, record: &dyn Debug, barrier: bool) {
+        self.record(id, |_| TraceEvent::Wrote { record: format!("{record:?}"), barrier });
+    }
+
+    #[cold]
+    pub fn record_fact(&mut self, id: NodeId, fact: &dyn Debug) {
+        self.record(id, |_| TraceEvent::Fact { fact: format!("{fact:?}") });
+    }
+
+    #[cold]
+    pub fn record_log(&mut self, id: NodeId, text: Box<str>) {
+        self.record(id, |_| TraceEvent::Logged { text: text.into() });
+    }
+
+    #[cold]
+    pub fn record_choice(&mut self, id: NodeId, number: u64, answer: u64) {
+        self.record(id, |_| TraceEvent::Chose { number, answer });
+    }
+
+    #[cold]
+    pub fn record_reply(&mut self, id: NodeId, request: RequestId, outcome: Outcome<&dyn Display>) {
+        self.record(id, |_| TraceEvent::Replied {
+            request,
+            outcome: outcome_text(&outcome),
+            done: matches!(outcome, Outcome::Done(_)),
+        });
+    }
+
+    #[cold]
+    pub fn record_send(&mut self, id: NodeId, to: NodeId, message: &dyn Debug, sending: Sending) {
+        self.record(id, |recording| {
+            let text = format!("{message:?}");
+            TraceEvent::Sent { to, name: recording.name(id, to, sending.number, &text), text, fate: sending.fate }
+        });
+    }
+
+    /// Records the view of a node after its handler.
+    #[cold]
+    pub fn record_change(&mut self, id: NodeId, nodes: &dyn Nodes) {
+        self.running = Running::Node;
+        let after = nodes.headline(id);
+        // Some values have no JSON, such as maps whose keys are structures.
+        let view =
+            nodes.view(id).map(|view| view.unwrap_or_else(|_| serde_json::json!({ "state": after }).to_string()));
+        self.running = Running::Engine;
+
+        if let (Some(recording), Some(view)) = (&mut self.recording, view) {
+            recording.add_view(id, view);
+        }
+        let before = std::mem::replace(&mut self.slots[id.index()].headline, after.clone());
+        if before != after && !before.is_empty() {
+            self.record(id, |_| TraceEvent::Changed { before, after });
+        }
+    }
+
+    /// Adds the start or the end of a fault to the trace. This is not a step, because the fault shows only in later
+    /// steps.
+    pub fn note_fault(&mut self, node: Option<NodeId>, text: impl FnOnce() -> String) {
+        if let Some(recording) = &mut self.recording {
+            recording.add(self.now, self.steps, node, TraceEvent::Fault { text: text() });
+        }
+    }
+}
+
+/// Formats an outcome for the trace.
+fn outcome_text(outcome: &Outcome<&dyn Display>) -> String {
+    match outcome {
+        Outcome::Done(reply) => format!("done: {reply}"),
+        Outcome::Refused(why) => format!("refused: {why}"),
+        Outcome::Unknown => "unknown".to_owned(),
+        Outcome::Redirect(node) => format!("ask {node}"),
+    }
+}

@@ -1,0 +1,151 @@
+//! The inputs and results of a run without the types of its protocol, so that the layers above are compiled once too.
+
+use crate::clients::operations::{NumberedEvent, Operations};
+use crate::cluster::nodes::Nodes;
+use crate::observe::summary::Summary;
+use crate::observe::trace::Recording;
+use crate::run::timed::Outcome;
+use crate::typed::history::TypedHistory;
+use crate::typed::nodes::Typed;
+use crate::typed::operations::Ledger;
+use splitbrain_core::node::{Nanos, Node};
+use splitbrain_core::spec::family::FamilySpec;
+use splitbrain_core::spec::history::{History, Operation, operations};
+use splitbrain_core::spec::history_check::Checked;
+use splitbrain_core::spec::measure::{Arguments, Sample};
+use splitbrain_core::spec::outline::Outline;
+use std::any::Any;
+use std::fmt::{self, Debug, Display};
+use std::panic::{RefUnwindSafe, UnwindSafe};
+use std::rc::Rc;
+use std::sync::Arc;
+
+/// A protocol with its configuration, for one run.
+pub struct Blueprint {
+    pub(crate) family: &'static Outline,
+    pub(crate) operations: Rc<dyn Operations>,
+    /// Creates the nodes. This runs code of the protocol and its family, which may panic.
+    pub(crate) build: Box<dyn FnOnce(Layout) -> Box<dyn Nodes>>,
+}
+
+/// The settings of a run that determine how its nodes are created.
+#[derive(Clone, Copy)]
+pub(crate) struct Layout {
+    pub nodes: u32,
+    /// Whether a record is durable as soon as it is written.
+    pub immediate: bool,
+    /// Whether every handler runs a second time, on a copy of its node.
+    pub twins: bool,
+}
+
+impl Blueprint {
+    pub fn of<N: Node<Family: FamilySpec>>(config: N::Config) -> Self {
+        let ledger = Rc::new(Ledger::new());
+        Blueprint {
+            family: Outline::of::<N::Family>(),
+            operations: ledger.clone(),
+            build: Box::new(move |layout| Box::new(Typed::<N>::new(config, ledger, layout))),
+        }
+    }
+}
+
+/// An [`Outcome`] of any protocol.
+pub struct AnyOutcome {
+    pub summary: Summary,
+    pub history: AnyHistory,
+    pub recording: Option<Recording>,
+    pub config: Option<Box<dyn Any>>,
+}
+
+impl AnyOutcome {
+    /// Restores the types. `N` must be the node of the run's [`Blueprint`].
+    pub(crate) fn typed<N: Node<Family: FamilySpec>>(self) -> Outcome<N> {
+        let AnyOutcome { summary, history, recording, config } = self;
+        let config = config.map(|config| *config.downcast().expect("the configuration of this protocol"));
+        Outcome { summary, history: history.typed::<N::Family>(), recording, config }
+    }
+}
+
+/// The history of a run of any family.
+pub struct AnyHistory {
+    events: Vec<NumberedEvent>,
+    values: Box<dyn FamilyHistory>,
+}
+
+/// The part of [`AnyHistory`] that needs the types of the family.
+pub(crate) trait FamilyHistory: Any {
+    fn check(&self, place: usize) -> Checked;
+    fn sample(&self, place: usize, arguments: &Arguments) -> Sample;
+    fn json_line(&self, event: usize) -> String;
+    fn equals(&self, other: &dyn Any) -> bool;
+}
+
+impl AnyHistory {
+    pub(crate) fn new(events: Vec<NumberedEvent>, operations: &dyn Operations) -> Self {
+        AnyHistory { values: operations.take_history(&events), events }
+    }
+
+    /// Runs the check at this index of [`FamilySpec::HISTORY_CHECKS`].
+    pub fn check(&self, place: usize) -> Checked {
+        self.values.check(place)
+    }
+
+    /// Takes a sample of the measure at this index of [`FamilySpec::MEASURES`].
+    pub fn sample(&self, place: usize, arguments: &Arguments) -> Sample {
+        self.values.sample(place, arguments)
+    }
+
+    /// Returns the time of the event with this index.
+    pub fn time_of(&self, event: usize) -> Nanos {
+        self.events[event].time
+    }
+
+    pub fn json_lines(&self) -> Vec<String> {
+        (0..self.events.len()).map(|event| self.values.json_line(event)).collect()
+    }
+
+    pub fn operations(&self, unknown_reads: &[Nanos]) -> Vec<Operation> {
+        operations(&self.events, unknown_reads)
+    }
+
+    /// Restores the types. `F` must be the family of the run.
+    pub fn typed<F: FamilySpec>(self) -> History<F> {
+        let values: Box<dyn Any> = self.values;
+        values.downcast::<TypedHistory<F>>().expect("a history of this family").0
+    }
+}
+
+impl PartialEq for AnyHistory {
+    fn eq(&self, other: &Self) -> bool {
+        self.values.equals(&*other.values)
+    }
+}
+
+/// An operation of any family, in a line of a schedule.
+#[derive(Clone, Debug)]
+pub struct AnyOp(Arc<dyn OpValue>);
+
+trait OpValue: Any + Debug + Display + Send + Sync {}
+
+impl<O: Any + Debug + Display + Send + Sync> OpValue for O {}
+
+// The engine only reads the operation, so a panic cannot leave it half changed.
+impl UnwindSafe for AnyOp {}
+impl RefUnwindSafe for AnyOp {}
+
+impl AnyOp {
+    pub fn of<F: FamilySpec>(op: F::Op) -> Self {
+        AnyOp(Arc::new(op))
+    }
+
+    pub(crate) fn get<O: Any>(&self) -> &O {
+        let op: &dyn Any = &*self.0;
+        op.downcast_ref().expect("an operation of this family")
+    }
+}
+
+impl Display for AnyOp {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        Display::fmt(&self.0, f)
+    }
+}

@@ -1,0 +1,170 @@
+//! Passes facts, messages and replies to the oracle of a family and to the checks that apply to every family.
+
+use crate::cluster::nodes::AnyOracle;
+use crate::cluster::state::Cluster;
+use crate::cluster::transport::{Meaning, Transport};
+use crate::observe::checks::Outgoing;
+use splitbrain_core::node::{Digest, NodeId, NotDurable, Outcome, RequestId, Requires, Stream};
+use splitbrain_core::spec::family::{FamilySpec, kind};
+use splitbrain_core::spec::oracle::{Backlog, Observed, Oracle};
+use splitbrain_core::spec::sometimes::Sometimes;
+use std::fmt::Display;
+use std::hash::Hash;
+
+pub(super) struct Checks<F: FamilySpec> {
+    oracle: F::Oracle,
+    /// The last fact that a message required, with its emitter. The next message usually requires the same one.
+    last_required: Option<(F::Fact, Option<NodeId>)>,
+}
+
+impl<F: FamilySpec> Checks<F> {
+    pub fn new(nodes: u32, config: Option<serde_json::Value>) -> Self {
+        let mut oracle = F::Oracle::new(nodes);
+        if let Some(config) = &config {
+            oracle.configured(config);
+        }
+        Checks { oracle, last_required: None }
+    }
+
+    #[inline]
+    pub fn observe(&mut self, id: NodeId, seen: &Observed<F>, cluster: &mut Cluster) {
+        cluster.judge.checking = true;
+        self.oracle.observe(seen, &mut cluster.judge.results);
+        cluster.judge.checking = false;
+        if cluster.judge.results.violated.is_some() {
+            cluster.judge.note_findings(cluster.context(id));
+        }
+    }
+
+    /// Handles a fact that a handler has emitted. Unlike one that follows from a record, it is not in the digest yet.
+    #[inline]
+    pub fn emit(&mut self, id: NodeId, fact: &F::Fact, cluster: &mut Cluster, transport: &mut dyn Transport) {
+        cluster.judge.digest.absorb(id.index() as u64);
+        fact.hash(&mut cluster.judge.digest);
+        self.fact(id, fact, cluster, transport);
+    }
+
+    /// Passes a fact to the checks and to the transport.
+    #[inline(never)]
+    pub fn fact(&mut self, id: NodeId, fact: &F::Fact, cluster: &mut Cluster, transport: &mut dyn Transport) {
+        if cluster.is_recording() {
+            cluster.record_fact(id, fact);
+        }
+        cluster.judge.count_fact(id, kind::<F>(fact), fact);
+        if F::can_be_required(fact) {
+            cluster.judge.remember(id, Digest::fingerprint(fact));
+        }
+        self.observe(id, &Observed::Fact(id, fact), cluster);
+
+        let meaning = Meaning {
+            doubt: F::doubt(fact),
+            obligation: F::obligation(fact),
+            leads_group: F::leads_group(fact),
+            leads: F::leads(fact),
+        };
+        if !meaning.is_empty() {
+            transport.fact(cluster.now, id, &meaning);
+        }
+    }
+
+    /// Records and checks a reply. `was_made` says whether a client has made the request.
+    pub fn check_reply(
+        &mut self,
+        id: NodeId,
+        request: RequestId,
+        was_made: bool,
+        outcome: &Outcome<F::Reply>,
+        cluster: &mut Cluster,
+    ) {
+        if cluster.is_recording() {
+            let shown: Outcome<&dyn Display> = match outcome {
+                Outcome::Done(reply) => Outcome::Done(reply),
+                Outcome::Refused(why) => Outcome::Refused(why),
+                Outcome::Unknown => Outcome::Unknown,
+                Outcome::Redirect(node) => Outcome::Redirect(*node),
+            };
+            cluster.record_reply(id, request, shown);
+        }
+        if !was_made {
+            cluster.judge.unrequested(cluster.context(id), request);
+        }
+
+        cluster.judge.answered += 1;
+        request.hash(&mut cluster.judge.digest);
+        outcome.hash(&mut cluster.judge.digest);
+        self.observe(id, &Observed::Answered(id, request, outcome), cluster);
+    }
+
+    /// Checks a message that leaves its node. The sender's disk must support it, and the fact that it requires must
+    /// have been emitted.
+    #[inline(always)]
+    pub fn check_message(
+        &mut self,
+        id: NodeId,
+        sent: Outgoing,
+        claim: Result<Requires<F::Fact>, NotDurable>,
+        cluster: &mut Cluster,
+    ) {
+        cluster.judge.durable_sends += u64::from(claim.is_ok());
+        match &claim {
+            Ok(Requires::Nothing) => {}
+            Ok(Requires::FactOfSender(fact)) => self.require(id, sent, fact, Some(id), cluster),
+            Ok(Requires::FactOfAnyNode(fact)) => self.require(id, sent, fact, None, cluster),
+            Err(why) => cluster.judge.not_durable(cluster.context(id), sent, why),
+        }
+    }
+
+    /// Checks that a fact required by a message has been emitted, either by the node `by` or by any node.
+    #[inline(never)]
+    fn require(&mut self, id: NodeId, sent: Outgoing, fact: &F::Fact, by: Option<NodeId>, cluster: &mut Cluster) {
+        if matches!(&self.last_required, Some((last, emitter)) if last == fact && *emitter == by) {
+            return cluster.judge.announced();
+        }
+        if !F::can_be_required(fact) {
+            return cluster.judge.untracked(cluster.context(id), sent, fact);
+        }
+        if !cluster.judge.was_emitted(Digest::fingerprint(fact), by) {
+            return cluster.judge.unannounced(cluster.context(id), sent, fact, by);
+        }
+        self.last_required = Some((fact.clone(), by));
+        cluster.judge.announced();
+    }
+}
+
+impl<F: FamilySpec> AnyOracle for Checks<F> {
+    fn is_quiescent(&self, survivors: &[bool]) -> Result<(), String> {
+        self.oracle.is_quiescent(survivors)
+    }
+
+    fn begin_bound(&mut self) {
+        self.oracle.begin_bound();
+    }
+
+    fn keeps_up(&self, survivors: &[bool]) -> bool {
+        self.oracle.keeps_up(survivors)
+    }
+
+    fn known(&self, survivors: &[bool]) -> u64 {
+        self.oracle.known(survivors)
+    }
+
+    fn backlog(&self, survivors: &[bool]) -> Backlog {
+        self.oracle.backlog(survivors)
+    }
+
+    fn sometimes(&self) -> Sometimes {
+        self.oracle.sometimes()
+    }
+
+    fn counted(&self) -> Vec<(&'static str, u64)> {
+        self.oracle.counted()
+    }
+
+    fn suffice(&self, nodes: &[bool]) -> bool {
+        F::suffice(&self.oracle, nodes)
+    }
+
+    fn survivors(&self, nodes: u32, lost: &[bool], draws: &mut Stream) -> Vec<NodeId> {
+        F::survivors(&self.oracle, nodes, lost, draws)
+    }
+}

@@ -1,0 +1,246 @@
+//! Carries out the effects of a handler in order. Effects wait until all earlier barrier writes are durable.
+
+use crate::cluster::panics::Running;
+use crate::cluster::state::Cluster;
+use crate::cluster::transport::Transport;
+use crate::faults::crash_point::Done;
+use crate::observe::checks::Outgoing;
+use crate::typed::disk::{Leaving, Released};
+use crate::typed::nodes::Typed;
+use splitbrain_core::node::{Effect, Node, NodeId, Outcome, Record, Reply, RequestId, Span};
+use splitbrain_core::spec::family::FamilySpec;
+use std::hash::Hash;
+
+impl<N: Node<Family: FamilySpec>> Typed<N> {
+    #[inline(always)]
+    pub(super) fn carry_out(
+        &mut self,
+        id: NodeId,
+        effect: Effect<N>,
+        cluster: &mut Cluster,
+        transport: &mut dyn Transport,
+    ) -> Option<Done> {
+        match effect {
+            Effect::Send { to, message } if self.waits(id, cluster) => self.hold(id, Leaving::Send { to, message }),
+            Effect::Send { to, message } => return Some(self.send(id, to, message, cluster, transport)),
+            Effect::Write { record, barrier } => return Some(self.write(id, record, barrier, cluster, transport)),
+            Effect::SetTimer { timer, after } => self.set_timer(id, timer, after, cluster, transport),
+            Effect::CancelTimer { timer } => {
+                if let Some(timer) = self.members[id.index()].timers.find(timer) {
+                    transport.cancel_timer(id, timer);
+                }
+            }
+            Effect::Log(text) => {
+                cluster.record_log(id, text);
+                return None;
+            }
+            Effect::Chose { number, answer } => {
+                cluster.record_choice(id, number, answer);
+                return None;
+            }
+            Effect::Reply { request, outcome } if self.waits(id, cluster) => {
+                self.hold(id, Leaving::Reply { request, outcome });
+            }
+            Effect::Reply { request, outcome } => self.reply(id, request, outcome, cluster, transport),
+            Effect::Fact(fact) if self.waits(id, cluster) => self.hold(id, Leaving::Fact(fact)),
+            Effect::Fact(fact) => self.checks.emit(id, &fact, cluster, transport),
+        }
+        Some(Done::Other)
+    }
+
+    /// Returns whether new effects of this node must wait for its disk.
+    #[inline(always)]
+    fn waits(&self, id: NodeId, cluster: &Cluster) -> bool {
+        !cluster.immediate && self.members[id.index()].disk.waits()
+    }
+
+    #[inline(never)]
+    fn hold(&mut self, id: NodeId, leaving: Leaving<N>) {
+        self.members[id.index()].disk.hold(leaving);
+    }
+
+    #[inline]
+    fn set_timer(
+        &mut self,
+        id: NodeId,
+        timer: N::Timer,
+        after: Span,
+        cluster: &Cluster,
+        transport: &mut dyn Transport,
+    ) {
+        let timers = &mut self.members[id.index()].timers;
+        let timer = timers.find(timer).unwrap_or_else(|| {
+            transport.add_timer(id, &timer);
+            timers.add(timer)
+        });
+        transport.set_timer(cluster.now, id, timer, after);
+    }
+
+    #[inline(never)]
+    fn write(
+        &mut self,
+        id: NodeId,
+        record: Record<N>,
+        barrier: bool,
+        cluster: &mut Cluster,
+        transport: &mut dyn Transport,
+    ) -> Done {
+        cluster.running = Running::Node;
+        record.hash(&mut cluster.judge.digest);
+        cluster.running = Running::Engine;
+        cluster.judge.digest.absorb(u64::from(barrier));
+        if cluster.is_recording() {
+            cluster.record_write(id, &record, barrier);
+        }
+
+        if cluster.immediate {
+            self.members[id.index()].disk.lazy |= !barrier;
+            self.durable(id, record, cluster, transport);
+            return Done::Write;
+        }
+        self.members[id.index()].disk.write(record, barrier);
+        Done::Other
+    }
+
+    /// Checks a message against the sender's disk and passes it to the transport.
+    #[inline(always)]
+    fn send(
+        &mut self,
+        id: NodeId,
+        to: NodeId,
+        message: N::Message,
+        cluster: &mut Cluster,
+        transport: &mut dyn Transport,
+    ) -> Done {
+        cluster.running = Running::Node;
+        let member = &self.members[id.index()];
+        let claim = N::check_durable(&message, id, to, member.disk.durable(&member.stable));
+        self.checks.check_message(id, Outgoing { message: &message, to }, claim, cluster);
+        cluster.judge.digest.absorb(to.index() as u64);
+        message.hash(&mut cluster.judge.digest);
+        cluster.running = Running::Engine;
+
+        let sending = transport.send(cluster.now, id, to, self.messages.next_id(), &message);
+        if cluster.is_recording() {
+            cluster.record_send(id, to, &message, sending);
+        }
+        if sending.copies > 0 {
+            self.messages.insert(message, sending.copies);
+        }
+        Done::Send
+    }
+
+    /// Carries out an effect that was waiting for the disk.
+    fn leave(&mut self, id: NodeId, leaving: Leaving<N>, cluster: &mut Cluster, transport: &mut dyn Transport) -> Done {
+        match leaving {
+            Leaving::Send { to, message } => return self.send(id, to, message, cluster, transport),
+            Leaving::Reply { request, outcome } => self.reply(id, request, outcome, cluster, transport),
+            Leaving::Fact(fact) => self.checks.emit(id, &fact, cluster, transport),
+        }
+        Done::Other
+    }
+
+    #[inline(never)]
+    fn reply(
+        &mut self,
+        id: NodeId,
+        request: RequestId,
+        outcome: Outcome<Reply<N>>,
+        cluster: &mut Cluster,
+        transport: &mut dyn Transport,
+    ) {
+        let was_made = transport.was_made(request);
+        self.checks.check_reply(id, request, was_made, &outcome, cluster);
+        if was_made {
+            transport.reply(cluster.now, id, request, self.ledger.keep_reply(outcome));
+        }
+    }
+
+    /// Makes a record durable and derives its facts.
+    #[inline(never)]
+    pub(super) fn durable(
+        &mut self,
+        id: NodeId,
+        record: Record<N>,
+        cluster: &mut Cluster,
+        transport: &mut dyn Transport,
+    ) {
+        // `facts_of` and `apply` are the node's code, so a panic there is a violation. The callback is the engine's
+        // code.
+        cluster.running = Running::Node;
+        N::facts_of(&record, &mut |fact| {
+            cluster.running = Running::Engine;
+            self.checks.fact(id, &fact, cluster, transport);
+            cluster.running = Running::Node;
+        });
+        self.members[id.index()].disk.persist(record);
+        cluster.running = Running::Engine;
+    }
+
+    pub(super) fn start_sync(&mut self, id: NodeId, cluster: &Cluster, transport: &mut dyn Transport) {
+        let disk = &mut self.members[id.index()].disk;
+        if let Some(upto) = disk.wants_sync() {
+            disk.syncing = Some(upto);
+            transport.start_sync(cluster.now, id, upto, cluster.boot(id));
+        }
+    }
+
+    pub(super) fn on_sync(&mut self, id: NodeId, upto: u64, cluster: &mut Cluster, transport: &mut dyn Transport) {
+        cluster.begin_sync(id, upto, self.members[id.index()].disk.lies);
+        while let Some(released) = self.members[id.index()].disk.release(upto) {
+            let done = match released {
+                Released::Record(record) => {
+                    self.durable(id, record, cluster, transport);
+                    Done::Write
+                }
+                Released::Leaving(leaving) => self.leave(id, leaving, cluster, transport),
+            };
+            if cluster.slots[id.index()].crash_point.is_some() && self.inside_step(id, Some(done), cluster, transport) {
+                return;
+            }
+        }
+
+        if self.members[id.index()].disk.lazy {
+            return self.on_lazy_synced(id, cluster, transport);
+        }
+        self.start_sync(id, cluster, transport);
+    }
+
+    /// Counts an effect towards the armed crash point. Returns `true` if the node has reached it and crashed.
+    #[cold]
+    pub(super) fn inside_step(
+        &mut self,
+        id: NodeId,
+        done: Option<Done>,
+        cluster: &mut Cluster,
+        transport: &mut dyn Transport,
+    ) -> bool {
+        let Some(done) = done else { return false };
+        let Some(remains) = cluster.count_effect(id, done) else { return false };
+        self.emit_up_to_the_next_write(id, cluster, transport);
+        self.on_crash(id, remains, cluster, transport);
+        true
+    }
+
+    /// Emits the remaining facts of the step up to its next record.
+    ///
+    /// A fact survives a crash if all records before it survive. It is not an action of its own but a consequence of
+    /// these records. The messages, replies and timers between the facts are lost.
+    #[cold]
+    fn emit_up_to_the_next_write(&mut self, id: NodeId, cluster: &mut Cluster, transport: &mut dyn Transport) {
+        while let Some(effect) = self.effects.pop() {
+            match effect {
+                Effect::Fact(fact) if self.waits(id, cluster) => self.hold(id, Leaving::Fact(fact)),
+                Effect::Fact(fact) => self.checks.emit(id, &fact, cluster, transport),
+                Effect::Chose { number, answer } => cluster.record_choice(id, number, answer),
+                Effect::Write { .. } => break,
+                Effect::Send { .. }
+                | Effect::Reply { .. }
+                | Effect::SetTimer { .. }
+                | Effect::CancelTimer { .. }
+                | Effect::Log(_) => {}
+            }
+        }
+        self.effects.clear();
+    }
+}

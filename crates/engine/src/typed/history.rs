@@ -1,0 +1,28 @@
+//! The history of a completed run, with the checks and measures of its family.
+
+use crate::erased::FamilyHistory;
+use splitbrain_core::spec::family::FamilySpec;
+use splitbrain_core::spec::history::{History, json_line};
+use splitbrain_core::spec::history_check::Checked;
+use splitbrain_core::spec::measure::{Arguments, Sample};
+use std::any::Any;
+
+pub(crate) struct TypedHistory<F: FamilySpec>(pub History<F>);
+
+impl<F: FamilySpec> FamilyHistory for TypedHistory<F> {
+    fn check(&self, place: usize) -> Checked {
+        (F::HISTORY_CHECKS[place].check)(&self.0)
+    }
+
+    fn sample(&self, place: usize, arguments: &Arguments) -> Sample {
+        (F::MEASURES[place].sample)(&self.0, arguments)
+    }
+
+    fn json_line(&self, event: usize) -> String {
+        json_line::<F>(&self.0[event])
+    }
+
+    fn equals(&self, other: &dyn Any) -> bool {
+        other.downcast_ref::<Self>().is_some_and(|other| self.0 == other.0)
+    }
+}

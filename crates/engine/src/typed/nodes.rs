@@ -1,0 +1,145 @@
+//! The nodes of one protocol, and every value of a run that has one of its types.
+
+use crate::clients::operations::OpId;
+use crate::cluster::disk::AnyDisk;
+use crate::cluster::nodes::{AnyMessage, AnyOracle, Envelope, MessageId, Nodes, TimerId};
+use crate::cluster::state::Cluster;
+use crate::cluster::transport::Transport;
+use crate::erased::Layout;
+use crate::faults::plan::Remains;
+use crate::typed::checks::Checks;
+use crate::typed::disk::Disk;
+use crate::typed::messages::Messages;
+use crate::typed::operations::Ledger;
+use crate::typed::timer_names::TimerNames;
+use crate::typed::twins::Twins;
+use splitbrain_core::node::{Effect, Node, NodeId, RequestId};
+use splitbrain_core::spec::family::FamilySpec;
+use std::any::Any;
+use std::rc::Rc;
+
+pub(crate) struct Typed<N: Node<Family: FamilySpec>> {
+    pub(super) config: N::Config,
+    pub(super) members: Vec<Member<N>>,
+    pub(super) messages: Messages<N::Message>,
+    pub(super) ledger: Rc<Ledger<N::Family>>,
+    pub(super) checks: Checks<N::Family>,
+    /// The effects of the current step that have not been carried out.
+    pub(super) effects: Vec<Effect<N>>,
+    /// Copies of the nodes, if every handler runs twice.
+    pub(super) twins: Option<Box<Twins<N>>>,
+}
+
+pub(super) struct Member<N: Node> {
+    /// `None` while the node is down.
+    pub node: Option<N>,
+    /// The state that the node reads, including all written records.
+    pub stable: N::Stable,
+    pub disk: Disk<N>,
+    pub timers: TimerNames<N::Timer>,
+}
+
+impl<N: Node<Family: FamilySpec>> Typed<N> {
+    pub fn new(config: N::Config, ledger: Rc<Ledger<N::Family>>, layout: Layout) -> Self {
+        let checks = Checks::new(layout.nodes, N::configuration(&config));
+        let mut members = Vec::new();
+        for _ in 0..layout.nodes {
+            let disk = Disk::new(layout.immediate);
+            members.push(Member { node: None, stable: N::Stable::default(), disk, timers: TimerNames::new() });
+        }
+        let twins = layout.twins.then(|| Twins::new(layout.nodes));
+        Typed { config, members, messages: Messages::new(), ledger, checks, effects: Vec::new(), twins }
+    }
+}
+
+impl<N: Node<Family: FamilySpec>> Nodes for Typed<N> {
+    fn start(&mut self, id: NodeId, cluster: &mut Cluster, transport: &mut dyn Transport) {
+        self.on_start(id, cluster, transport);
+    }
+
+    fn deliver(&mut self, envelope: &Envelope, cluster: &mut Cluster, transport: &mut dyn Transport) {
+        self.on_message(envelope, cluster, transport);
+    }
+
+    fn fire(&mut self, id: NodeId, timer: TimerId, cluster: &mut Cluster, transport: &mut dyn Transport) {
+        self.on_timer(id, timer, cluster, transport);
+    }
+
+    fn request(
+        &mut self,
+        id: NodeId,
+        request: RequestId,
+        op: OpId,
+        cluster: &mut Cluster,
+        transport: &mut dyn Transport,
+    ) {
+        self.on_request(id, request, op, cluster, transport);
+    }
+
+    fn sync(&mut self, id: NodeId, upto: u64, cluster: &mut Cluster, transport: &mut dyn Transport) {
+        self.on_sync(id, upto, cluster, transport);
+    }
+
+    fn crash(&mut self, id: NodeId, remains: Remains, cluster: &mut Cluster, transport: &mut dyn Transport) {
+        self.on_crash(id, remains, cluster, transport);
+    }
+
+    fn message(&self, message: MessageId) -> &dyn AnyMessage {
+        self.messages.get(message)
+    }
+
+    fn discard(&mut self, message: MessageId) {
+        self.messages.take(message);
+    }
+
+    fn disk(&mut self, id: NodeId) -> &mut dyn AnyDisk {
+        &mut self.members[id.index()].disk
+    }
+
+    fn keep_image(&mut self, id: NodeId) {
+        let member = &mut self.members[id.index()];
+        member.disk.shadow.keep(&member.stable, 0);
+    }
+
+    fn oracle(&mut self) -> &mut dyn AnyOracle {
+        &mut self.checks
+    }
+
+    fn headline(&self, id: NodeId) -> String {
+        let member = &self.members[id.index()];
+        match &member.node {
+            Some(node) => format!("{}", node.view(&member.stable)),
+            None => "down".to_owned(),
+        }
+    }
+
+    fn view(&self, id: NodeId) -> Option<serde_json::Result<String>> {
+        let member = &self.members[id.index()];
+        Some(serde_json::to_string(&member.node.as_ref()?.view(&member.stable)))
+    }
+
+    fn waits_for(&self, id: NodeId) -> Option<String> {
+        let member = &self.members[id.index()];
+        member.node.as_ref()?.waits_for(id, self.members.len() as u32, &member.stable)
+    }
+
+    fn remains(&self, id: NodeId, survivors: &[bool]) -> Option<String> {
+        N::remains(&self.members[id.index()].stable, |node| survivors[node.index()])
+    }
+
+    fn configuration(&self) -> Option<serde_json::Value> {
+        N::configuration(&self.config)
+    }
+
+    fn drop_node(&mut self, id: NodeId) {
+        self.members[id.index()].node = None;
+    }
+
+    fn drop_messages(&mut self) {
+        self.messages.clear();
+    }
+
+    fn finish(self: Box<Self>, config: &mut Option<Box<dyn Any>>) {
+        *config = Some(Box::new(self.config));
+    }
+}

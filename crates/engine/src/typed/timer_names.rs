@@ -1,0 +1,82 @@
+//! Numbers for the timers of a node. The rest of the engine knows only these numbers.
+
+use crate::cluster::nodes::TimerId;
+use splitbrain_core::node::Digest;
+use std::collections::BTreeSet;
+use std::hash::Hash;
+
+/// Up to this number of timers, a linear search is faster than the index. A protocol with one timer per transaction can
+/// have thousands.
+const FEW: usize = 16;
+
+/// All timers that a node has ever set.
+pub(super) struct TimerNames<T> {
+    timers: Vec<T>,
+    index: Index,
+}
+
+impl<T: Copy + Eq + Hash> TimerNames<T> {
+    pub fn new() -> Self {
+        TimerNames { timers: Vec::new(), index: Index::default() }
+    }
+
+    pub fn get(&self, id: TimerId) -> T {
+        self.timers[id.0 as usize]
+    }
+
+    pub fn find(&self, timer: T) -> Option<TimerId> {
+        if self.timers.len() > FEW {
+            return self.index.find(Digest::fingerprint(&timer), &|id| self.get(id) == timer);
+        }
+        self.timers.iter().position(|known| *known == timer).map(|place| TimerId(place as u32))
+    }
+
+    #[cold]
+    pub fn add(&mut self, timer: T) -> TimerId {
+        let id = TimerId(self.timers.len() as u32);
+        self.index.insert(Digest::fingerprint(&timer), id);
+        self.timers.push(timer);
+        id
+    }
+}
+
+/// The numbers of timers by their fingerprints. A map with timers as keys would be compiled for every protocol.
+#[derive(Default)]
+struct Index(BTreeSet<(u64, u32)>);
+
+impl Index {
+    fn insert(&mut self, fingerprint: u64, id: TimerId) {
+        self.0.insert((fingerprint, id.0));
+    }
+
+    fn find(&self, fingerprint: u64, is_wanted: &dyn Fn(TimerId) -> bool) -> Option<TimerId> {
+        let candidates = self.0.range((fingerprint, 0)..=(fingerprint, u32::MAX));
+        candidates.map(|(_, number)| TimerId(*number)).find(|id| is_wanted(*id))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[derive(Clone, Copy, PartialEq, Eq)]
+    struct Colliding(u32);
+
+    impl Hash for Colliding {
+        fn hash<H: std::hash::Hasher>(&self, state: &mut H) {
+            state.write_u32(self.0 % 7);
+        }
+    }
+
+    #[test]
+    fn each_of_many_timers_is_found_even_if_their_hashes_collide() {
+        let mut names = TimerNames::new();
+        for new in 0..100 {
+            assert!(names.find(Colliding(new)).is_none());
+            names.add(Colliding(new));
+            for old in 0..=new {
+                assert_eq!(names.find(Colliding(old)).map(|id| id.0), Some(old));
+            }
+        }
+    }
+}

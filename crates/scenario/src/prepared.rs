@@ -1,0 +1,203 @@
+//! Checks a scenario against its protocol and its family.
+
+use crate::liveness::{liveness_bounds, time_after_plan};
+use crate::load::section_with;
+use crate::names::{
+    Vocabulary, check_bugs, check_catchers, check_counts, check_names, check_settling, left_out, not_promised,
+};
+use crate::network::resolve_network;
+use crate::plan::faults_of;
+use crate::protocol::{Configured, ProtocolType};
+use crate::{Problem, Scenario, ScenarioError, ScenarioFile};
+use splitbrain_core::node::Delays;
+use splitbrain_engine::cluster::panics::{Panic, catch_panic};
+use splitbrain_engine::erased::AnyOp;
+use splitbrain_engine::network::model::NetworkModel;
+use splitbrain_engine::run::schedule::{self, Line};
+
+/// A scenario of any protocol, ready to run.
+#[doc(hidden)]
+pub struct Prepared {
+    pub(crate) scenario: Scenario,
+    /// The original scenario, without the faults of its plan.
+    pub(crate) declared: Scenario,
+    pub(crate) config: Box<dyn Configured>,
+    pub(crate) network: NetworkModel,
+    pub(crate) schedule: Option<Vec<Line<AnyOp>>>,
+    pub(crate) except: Vec<String>,
+}
+
+impl Prepared {
+    pub fn of(protocol: &ProtocolType, mut scenario: Scenario) -> Result<Self, ScenarioError> {
+        let mut found = Vec::new();
+        if !scenario.has_nodes() {
+            return Err(scenario.error(found));
+        }
+        if let Err(why) = check_catchers(protocol) {
+            found.push(Problem::at("protocol", why));
+        }
+        check_bugs(&mut scenario.file, protocol.bugs, &mut found);
+        let config = checked_config(protocol, &scenario.file, &mut found);
+        Self::resolve(protocol, scenario, config, found)
+    }
+
+    /// Checks everything except the configuration against the protocol and its family.
+    fn resolve(
+        protocol: &ProtocolType,
+        mut scenario: Scenario,
+        config: Option<Box<dyn Configured>>,
+        mut found: Vec<Problem>,
+    ) -> Result<Self, ScenarioError> {
+        let declared = scenario.clone();
+        if let (Some(config), Some(plan)) = (config.as_deref(), scenario.file.plan.take()) {
+            let (nodes, run_for) = (scenario.file.nodes, scenario.file.run.length);
+            match catch_panic(|| faults_of(&plan, config, nodes, run_for)) {
+                Ok(Ok(faults)) => scenario.file.faults.extend(faults),
+                Ok(Err(why)) => found.push(Problem::at("plan", why)),
+                Err(panic) => found.push(panicked(&scenario.file, "plan", "makes the plan to its measure", panic)),
+            }
+        }
+        let file = &scenario.file;
+        let vocabulary = Vocabulary::of(protocol);
+        check_names(&scenario, &vocabulary, &mut found);
+        let needs = config.as_ref().map(|config| catch_panic(|| config.needs(file.nodes))).transpose();
+        let needs = needs.unwrap_or_else(|panic| {
+            found.push(panicked(file, "config", "says what it needs", panic));
+            None
+        });
+        if let Err(why) = file.run.survivors.check(file.nodes, &needs.unwrap_or_default()) {
+            found.push(Problem::at("run.survivors", why));
+        }
+        let network = resolve_network(&file.network, &file.faults, file.nodes);
+        let network = network.map_err(|problem| found.push(problem));
+        for (place, fault) in file.faults.iter().enumerate() {
+            if let Err((key, why)) = fault.check_in(protocol.family, file.nodes, file.run.length) {
+                found.push(Problem::at(format!("faults[{place}].{key}"), why));
+            }
+        }
+        let schedule = file.schedule.as_ref().map(|lines| parse_lines(protocol, file, lines, &mut found));
+        let mut after_faults = file.run.after_faults;
+        if let (Some(config), Ok(network)) = (config.as_deref(), &network) {
+            match panics_before_a_run(file, config, network) {
+                Some(problem) => found.push(problem),
+                None => {
+                    let delays = delays(file, network);
+                    let after_plan = declared.file.plan.as_ref().map(|_| time_after_plan(config, file.nodes, &delays));
+                    after_faults = after_faults.or(after_plan);
+                    let bound = config.liveness_bound(file.nodes, &delays);
+                    check_settling(file, (after_faults.unwrap_or_default(), bound), &mut found);
+                }
+            }
+        }
+        let (Some(config), Ok(network), true) = (config, network, found.is_empty() && scenario.is_whole()) else {
+            return Err(scenario.error(found));
+        };
+        let mut except = left_out(&file.expect, &vocabulary);
+        except.extend(not_promised(&*config, &file.expect).map(str::to_owned));
+        scenario.file.run.after_faults = after_faults;
+        Ok(Prepared { config, network, schedule, except, scenario, declared })
+    }
+
+    /// Replaces the configuration, and checks the scenario again.
+    pub(crate) fn with_config(self, config: Box<dyn Configured>) -> Result<Self, ScenarioError> {
+        let protocol = self.protocol();
+        let mut scenario = self.declared;
+        match config.to_json() {
+            Ok(serde_json::Value::Object(written)) => scenario.file.config = written,
+            Ok(_) | Err(_) => return Err(scenario.error(vec![Problem::at("config", "is not written as an object")])),
+        }
+        let mut found = Vec::new();
+        let config = allowed(config, &scenario.file, &mut found);
+        Self::resolve(protocol, scenario, config, found)
+    }
+
+    pub(crate) fn protocol(&self) -> &'static ProtocolType {
+        self.config.protocol()
+    }
+}
+
+/// Returns the delays of a cluster without active faults.
+pub(crate) fn delays(file: &ScenarioFile, network: &NetworkModel) -> Delays {
+    Delays {
+        message_max: network.message_max(),
+        sync_max: file.disk.sync.max,
+        retry_max: file.workload.timeout + file.workload.backoff.max + file.workload.think.max,
+        refusal_max: file.workload.backoff.max + file.workload.think.max,
+        clients: file.workload.clients,
+    }
+}
+
+/// Reports a panic in the protocol's code while the scenario is loaded. A panic in splitbrain itself continues.
+fn panicked(file: &ScenarioFile, key: impl Into<String>, does: &str, panic: Panic) -> Problem {
+    let protocol = &file.protocol;
+    Problem::at(key, format!("the protocol `{protocol}` panics as it {does}: {}", panic.of_others()))
+}
+
+/// Calls all functions of the protocol that a run calls before its first step. They depend only on the configuration,
+/// so if they do not panic now, they will not panic later.
+fn panics_before_a_run(file: &ScenarioFile, config: &dyn Configured, network: &NetworkModel) -> Option<Problem> {
+    let delays = delays(file, network);
+    let asked: [(&str, &dyn Fn()); 7] = [
+        ("describes its final reads", &|| _ = config.final_reads(file.nodes)),
+        ("says its liveness bound", &|| _ = config.liveness_bound(file.nodes, &delays)),
+        ("lists its deadlines", &|| _ = config.deadlines(file.nodes)),
+        ("says how quick it is", &|| _ = liveness_bounds(config, file.nodes, &delays, network)),
+        ("says how long to go on after a plan", &|| _ = time_after_plan(config, file.nodes, &delays)),
+        ("describes its configuration", &|| _ = config.configuration()),
+        ("says what it does not guarantee", &|| _ = config.not_guaranteed()),
+    ];
+    let panic =
+        |(does, ask): (&str, &dyn Fn())| catch_panic(ask).err().map(|panic| panicked(file, "config", does, panic));
+    asked.into_iter().find_map(panic)
+}
+
+/// Reads the configuration of the protocol and checks it.
+fn checked_config(
+    protocol: &ProtocolType,
+    file: &ScenarioFile,
+    found: &mut Vec<Problem>,
+) -> Option<Box<dyn Configured>> {
+    catch_panic(|| read_config(protocol, file, found)).unwrap_or_else(|panic| {
+        found.push(panicked(file, "config", "checks its configuration", panic));
+        None
+    })
+}
+
+fn read_config(protocol: &ProtocolType, file: &ScenarioFile, found: &mut Vec<Problem>) -> Option<Box<dyn Configured>> {
+    let before = found.len();
+    let config = section_with("config", serde_json::Value::Object(file.config.clone()), found, protocol.read_config)?;
+    if found.len() > before {
+        return None;
+    }
+    allowed(config, file, found)
+}
+
+/// Returns the configuration if the protocol accepts it.
+fn allowed(config: Box<dyn Configured>, file: &ScenarioFile, found: &mut Vec<Problem>) -> Option<Box<dyn Configured>> {
+    if let Err((key, why)) = config.check_config(file.nodes) {
+        found.push(Problem::at(format!("config.{key}"), why));
+        return None;
+    }
+    check_counts(file, &config.bugs(), found);
+    Some(config)
+}
+
+/// Parses a schedule and returns its valid lines.
+fn parse_lines(
+    protocol: &ProtocolType,
+    file: &ScenarioFile,
+    lines: &[String],
+    found: &mut Vec<Problem>,
+) -> Vec<Line<AnyOp>> {
+    let (mut parsed, mut wrong) = (Vec::new(), Vec::new());
+    for (place, line) in lines.iter().enumerate() {
+        let key = format!("schedule[{place}]");
+        match catch_panic(|| schedule::parse_with(line, file.nodes, protocol.parse_op)) {
+            Ok(Ok(line)) => parsed.push(line),
+            Ok(Err(why)) => wrong.push(Problem::at(key, why)),
+            Err(panic) => wrong.push(panicked(file, key, "reads this line", panic)),
+        }
+    }
+    found.append(&mut wrong);
+    parsed
+}

@@ -1,0 +1,186 @@
+//! A protocol as plain data and a trait object, so that loading and judging scenarios is compiled only once.
+
+use crate::load::ReadError;
+use serde_json::Value;
+use splitbrain_core::node::{BugCount, Deadline, Delays, FinalReads, Nanos, Need, PlantedBug, Protocol};
+use splitbrain_core::spec::family::{FamilySpec, Invariant};
+use splitbrain_core::spec::measure::MeasureInfo;
+use splitbrain_core::spec::outline::Outline;
+use splitbrain_engine::erased::{AnyOp, Blueprint};
+use std::any::Any;
+
+/// The items of [`Protocol`] and of its family that need no configuration.
+#[doc(hidden)]
+pub struct ProtocolType {
+    pub family: &'static Outline,
+    pub(crate) bugs: &'static [PlantedBug],
+    pub(crate) append: Option<&'static str>,
+    pub(crate) is_external: bool,
+    pub(crate) safe_only_in_time: bool,
+    pub(crate) applies: fn(&str, Option<&Value>, bool) -> bool,
+    pub(crate) exported_model: fn(Option<&Value>) -> Option<&'static str>,
+    pub(crate) parse_op: fn(&str) -> Result<AnyOp, String>,
+    pub(crate) read_config: fn(&Value) -> Result<Box<dyn Configured>, ReadError>,
+    /// Returns the counts of the planted bugs in the configuration that a run has used.
+    pub(crate) bugs_after_run: fn(&dyn Any) -> Vec<BugCount>,
+    history_check: fn(usize) -> Option<(&'static Invariant, bool)>,
+    measure: fn(usize) -> Option<MeasureInfo>,
+}
+
+impl ProtocolType {
+    pub const fn of<N: Protocol<Family: FamilySpec>>() -> &'static Self {
+        &const {
+            ProtocolType {
+                family: Outline::of::<N::Family>(),
+                bugs: N::BUGS,
+                append: N::APPEND,
+                is_external: N::IS_EXTERNAL,
+                safe_only_in_time: N::SAFE_ONLY_IN_TIME,
+                applies: N::Family::applies,
+                exported_model: N::Family::exported_model,
+                parse_op: |text| N::Family::parse_op(text).map(AnyOp::of::<N::Family>),
+                read_config: |value| Ok(Box::new(ConfigOf::<N>(serde_path_to_error::deserialize(value)?))),
+                bugs_after_run: |config| N::bugs(config.downcast_ref().expect("the configuration of this protocol")),
+                history_check: |place| {
+                    N::Family::HISTORY_CHECKS.get(place).map(|check| (&check.invariant, check.guaranteed))
+                },
+                measure: |place| N::Family::MEASURES.get(place).map(|measure| measure.info),
+            }
+        }
+    }
+
+    /// Iterates over the checks of the history, each with whether the family guarantees it.
+    pub fn history_checks(&self) -> impl Iterator<Item = (&'static Invariant, bool)> {
+        (0..).map_while(self.history_check)
+    }
+
+    pub fn measures(&self) -> Vec<MeasureInfo> {
+        (0..).map_while(self.measure).collect()
+    }
+}
+
+/// A protocol with its configuration.
+pub(crate) trait Configured: Any + Send + Sync {
+    fn protocol(&self) -> &'static ProtocolType;
+    fn to_json(&self) -> serde_json::Result<Value>;
+    /// Prepares one run. The configuration counts how often planted bugs act, so each run gets its own copy.
+    fn blueprint(&self) -> Blueprint;
+
+    // The functions of `Protocol` and `Node`, under the same names.
+    fn bugs(&self) -> Vec<BugCount>;
+    fn check_config(&self, nodes: u32) -> Result<(), (&'static str, String)>;
+    fn configuration(&self) -> Option<Value>;
+    fn needs(&self, nodes: u32) -> Vec<Need>;
+    fn deadlines(&self, nodes: u32) -> Vec<Deadline>;
+    fn not_guaranteed(&self) -> Vec<&'static str>;
+    fn stronger_model(&self) -> Option<&'static str>;
+    fn survives_crashes(&self) -> bool;
+    fn may_differ(&self) -> bool;
+    fn final_reads(&self, nodes: u32) -> Option<FinalReads>;
+    fn base_timeout(&self) -> Nanos;
+    fn liveness_bound(&self, nodes: u32, delays: &Delays) -> Nanos;
+    fn recovery_bound(&self, nodes: u32, delays: &Delays) -> Nanos;
+    fn steady_bound(&self, nodes: u32, delays: &Delays) -> Option<Nanos>;
+    fn average_bound(&self, nodes: u32, delays: &Delays) -> Option<Nanos>;
+    fn heard_bound(&self, nodes: u32, delays: &Delays) -> Option<Nanos>;
+    fn due_bound(&self, delays: &Delays) -> Option<Nanos>;
+    fn deaf_are_harmless(&self) -> bool;
+    fn keeps_connected_leaders(&self) -> bool;
+    fn batch(&self) -> u64;
+}
+
+pub(crate) struct ConfigOf<N: Protocol>(pub N::Config);
+
+impl<N: Protocol<Family: FamilySpec>> Configured for ConfigOf<N> {
+    fn protocol(&self) -> &'static ProtocolType {
+        ProtocolType::of::<N>()
+    }
+
+    fn to_json(&self) -> serde_json::Result<Value> {
+        serde_json::to_value(&self.0)
+    }
+
+    fn blueprint(&self) -> Blueprint {
+        Blueprint::of::<N>(self.0.clone())
+    }
+
+    fn bugs(&self) -> Vec<BugCount> {
+        N::bugs(&self.0)
+    }
+
+    fn check_config(&self, nodes: u32) -> Result<(), (&'static str, String)> {
+        N::check_config(&self.0, nodes)
+    }
+
+    fn configuration(&self) -> Option<Value> {
+        N::configuration(&self.0)
+    }
+
+    fn needs(&self, nodes: u32) -> Vec<Need> {
+        N::needs(&self.0, nodes)
+    }
+
+    fn deadlines(&self, nodes: u32) -> Vec<Deadline> {
+        N::deadlines(&self.0, nodes)
+    }
+
+    fn not_guaranteed(&self) -> Vec<&'static str> {
+        N::not_guaranteed(&self.0)
+    }
+
+    fn stronger_model(&self) -> Option<&'static str> {
+        N::stronger_model(&self.0)
+    }
+
+    fn survives_crashes(&self) -> bool {
+        N::survives_crashes(&self.0)
+    }
+
+    fn may_differ(&self) -> bool {
+        N::may_differ(&self.0)
+    }
+
+    fn final_reads(&self, nodes: u32) -> Option<FinalReads> {
+        N::final_reads(&self.0, nodes)
+    }
+
+    fn base_timeout(&self) -> Nanos {
+        N::base_timeout(&self.0)
+    }
+
+    fn liveness_bound(&self, nodes: u32, delays: &Delays) -> Nanos {
+        N::liveness_bound(&self.0, nodes, delays)
+    }
+
+    fn recovery_bound(&self, nodes: u32, delays: &Delays) -> Nanos {
+        N::recovery_bound(&self.0, nodes, delays)
+    }
+
+    fn steady_bound(&self, nodes: u32, delays: &Delays) -> Option<Nanos> {
+        N::steady_bound(&self.0, nodes, delays)
+    }
+
+    fn average_bound(&self, nodes: u32, delays: &Delays) -> Option<Nanos> {
+        N::average_bound(&self.0, nodes, delays)
+    }
+
+    fn heard_bound(&self, nodes: u32, delays: &Delays) -> Option<Nanos> {
+        N::heard_bound(&self.0, nodes, delays)
+    }
+
+    fn due_bound(&self, delays: &Delays) -> Option<Nanos> {
+        N::due_bound(&self.0, delays)
+    }
+
+    fn deaf_are_harmless(&self) -> bool {
+        N::deaf_are_harmless(&self.0)
+    }
+
+    fn keeps_connected_leaders(&self) -> bool {
+        N::keeps_connected_leaders(&self.0)
+    }
+
+    fn batch(&self) -> u64 {
+        N::batch(&self.0)
+    }
+}

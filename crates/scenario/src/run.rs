@@ -1,0 +1,139 @@
+//! Runs a prepared scenario and compares the result with its expectations.
+
+use crate::Verdict;
+use crate::history;
+use crate::liveness::{judge_liveness, liveness_bounds, too_short};
+use crate::names::not_promised;
+use crate::prepared::{Prepared, delays};
+use splitbrain_core::node::{Delays, Nanos, within};
+use splitbrain_engine::cluster::panics::catch_panic;
+use splitbrain_engine::erased::{AnyHistory, AnyOp, AnyOutcome};
+use splitbrain_engine::network::model::NetworkModel;
+use splitbrain_engine::observe::checks::outside_of_steps;
+use splitbrain_engine::observe::liveness::LivenessBounds;
+use splitbrain_engine::observe::summary::{Ending, Summary};
+use splitbrain_engine::observe::trace::Recording;
+use splitbrain_engine::run::schedule::{Line, ScheduleStep};
+use splitbrain_engine::run::scripted::{Script, play_any};
+use splitbrain_engine::run::{setup::Setup, timed::run_any};
+
+/// A [`Run`](crate::Run) of any protocol.
+pub(crate) struct AnyRun {
+    pub verdict: Verdict,
+    pub summary: Summary,
+    pub history: AnyHistory,
+    pub recording: Option<Recording>,
+}
+
+impl Prepared {
+    /// Runs from `seed`, and records a trace if `record` is set.
+    pub(crate) fn run_from(&self, seed: u64, record: bool) -> AnyRun {
+        let outcome = match &self.schedule {
+            Some(lines) if self.scenario.file.lenient => self.play_leniently(lines, record),
+            Some(lines) => play_any(&self.script(lines, record), self.config.blueprint()),
+            None => run_any(&self.setup(seed, record), self.config.blueprint()),
+        };
+        self.judged(outcome)
+    }
+
+    /// Checks the history of a run, and compares the result with the expectations.
+    pub(crate) fn judged(&self, outcome: AnyOutcome) -> AnyRun {
+        let AnyOutcome { mut summary, history, recording, config } = outcome;
+        summary.bugs = config.as_deref().map_or_else(Vec::new, self.protocol().bugs_after_run);
+        summary.not_guaranteed = not_promised(&*self.config, &self.scenario.file.expect).collect();
+        let of_plan = summary.faults.iter_mut().skip(self.declared.file.faults.len());
+        of_plan.for_each(|fault| fault.may_be_missing = true);
+        let may_stall = self.scenario.file.expect.stalls.is_some();
+        let described = self.config.configuration();
+        let selection = (described.as_ref(), &self.except[..]);
+        let judged = catch_panic(|| {
+            history::check(self.protocol(), &mut summary, &history, selection, may_stall);
+            history::check_stronger(self.protocol(), &mut summary, &history, self.config.stronger_model());
+        });
+        if let Err(panic) = judged {
+            summary.ending = outside_of_steps(self.protocol().family, panic, summary.steps, summary.time);
+        }
+        if self.protocol().safe_only_in_time
+            && let Ending::Violated(violation) = &mut summary.ending
+            && let Some(why) =
+                too_short(&*self.config, &self.scenario.file, &delays(&self.scenario.file, &self.network))
+        {
+            violation.evidence += &format!("; {why}");
+        }
+        judge_liveness(&mut summary, &self.scenario.file.expect, &self.except);
+        let mut verdict = Verdict::on(&summary, &self.scenario.file.expect);
+        if let Ending::Unplayable(line) = &summary.ending {
+            let place = self.scenario.place_of(&format!("schedule[{}]", line.place));
+            let place = place.map_or(String::new(), |(line, column)| format!(":{line}:{column}"));
+            verdict.reasons = vec![format!("{}{place}: {line}", self.scenario.origin)];
+        }
+        AnyRun { verdict, summary, history, recording }
+    }
+
+    pub(crate) fn script(&self, lines: &[Line<AnyOp>], record: bool) -> Script<AnyOp> {
+        let file = &self.scenario.file;
+        Script {
+            nodes: file.nodes,
+            // If a recorded run had separate steps for syncs, its schedule has a line for each of them.
+            immediate: file.disk.sync.max == Nanos::ZERO
+                && !lines.iter().any(|line| matches!(line.what, ScheduleStep::Sync(..))),
+            lines: lines.to_vec(),
+            except: self.except.clone(),
+            watched: self.scenario.file.expect.watched(),
+            record,
+        }
+    }
+
+    pub(crate) fn setup(&self, seed: u64, record: bool) -> Setup {
+        let file = &self.scenario.file;
+        let delays = delays(file, &self.network);
+        let sync_median = within(1 << 63, file.disk.sync);
+        let usual = Delays { message_max: self.network.message_median(), sync_max: sync_median, ..delays };
+        // The limits leave room for timeouts that expire occasionally, so median delays are enough for this decision.
+        let is_quick = too_short(&*self.config, file, &usual).is_none();
+        let bounds = |network: &NetworkModel| {
+            let bounds = liveness_bounds(&*self.config, file.nodes, &delays, network).filter(|_| is_quick)?;
+            // A client that asks a random node may be refused by nodes that know no leader.
+            let refusals = if file.workload.roam.is_never() { Nanos::ZERO } else { delays.refusal_max * 2 };
+            Some(LivenessBounds { average: bounds.average.map(|average| average + refusals), ..bounds })
+        };
+        Setup {
+            nodes: file.nodes,
+            network: self.network.clone(),
+            disk: file.disk.clone(),
+            faults: file.faults.clone(),
+            workload: file.workload.clone(),
+            run_for: file.run.length,
+            events_max: file.run.events,
+            bounds: bounds(&self.network),
+            too_short: too_short(&*self.config, file, &delays),
+            after_faults: file.run.after_faults.unwrap_or_default(),
+            bounds_after_faults: bounds(&healed(&self.network)),
+            deaf_are_harmless: self.config.deaf_are_harmless(),
+            keeps_connected_leaders: self.config.keeps_connected_leaders(),
+            liveness_bound: self.config.liveness_bound(file.nodes, &delays),
+            exchange: delays.message_max * 2 + delays.sync_max * 2,
+            disk_budget: file.disk.budget.unwrap_or((file.nodes - 1) / 2),
+            survivors: file.run.survivors.clone(),
+            needs: self.config.needs(file.nodes),
+            final_reads: self.config.final_reads(file.nodes),
+            watched: file.expect.watched(),
+            blocks: file.expect.blocks.as_ref().and_then(|blocks| {
+                file.faults.iter().position(|fault| fault.timing().name == Some(blocks.fault.as_str()))
+            }),
+            except: self.except.clone(),
+            redraw: file.run.redraw.clone(),
+            draws: file.run.draws.clone(),
+            seed,
+            record,
+            twins: false,
+        }
+    }
+}
+
+/// Returns the network as it is after all faults have ended.
+fn healed(network: &NetworkModel) -> NetworkModel {
+    let mut network = network.clone();
+    network.heal();
+    network
+}

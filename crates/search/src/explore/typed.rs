@@ -1,0 +1,150 @@
+//! Connects the search to the types of one protocol.
+
+use crate::explore::breadth::explore_any;
+use crate::explore::intern::{AnyValue, Interner};
+use crate::explore::judge::{Broken, Emitted, Tally};
+use crate::explore::model::{AnySearch, Event, ItemView, Model, Status, Successor};
+use crate::explore::plan::{Explorable, Search};
+use crate::explore::report::Report;
+use crate::explore::step::{self, Item, Local, Observation, Stepped};
+use splitbrain_core::node::{Choices, Digest, NodeId};
+use splitbrain_core::spec::family::{FamilySpec, kind};
+use splitbrain_core::spec::oracle::{Observed, Oracle};
+use splitbrain_core::spec::outline::Outline;
+use splitbrain_engine::cluster::panics::Panic;
+use std::fmt::Debug;
+
+/// Searches every interleaving, breadth first, until it finds a violation, reaches a limit, or has visited all states.
+///
+/// # Panics
+/// Panics if a request is addressed to a node that does not exist. A panic in a node is reported as a violation
+/// instead. So is a type whose `Hash` ignores a field that its `Eq` compares, if the search notices it.
+pub fn explore<N: Explorable>(search: &Search<N>) -> Report {
+    explore_any(&AnySearch {
+        model: search,
+        family: Outline::of::<N::Family>(),
+        nodes: search.nodes,
+        messages: search.messages,
+        crashes: search.crashes,
+        requests: search.requests.len(),
+        depth: search.depth,
+        states: search.states,
+        memory: search.memory,
+        except: &search.except,
+        watched: &search.watched,
+    })
+}
+
+/// The observations of one step, and the node that took it.
+#[derive(PartialEq, Eq, Hash)]
+struct Observations<N: Explorable> {
+    node: NodeId,
+    observed: Vec<Observation<N>>,
+}
+
+/// The memory of the invariants in a state.
+#[derive(Clone, PartialEq, Eq, Hash)]
+struct Judgement<O> {
+    oracle: O,
+    emitted: Emitted,
+}
+
+type OracleOf<N> = <<N as splitbrain_core::node::Node>::Family as FamilySpec>::Oracle;
+
+impl<N: Explorable> Model for Search<N> {
+    fn unstarted(&self, id: NodeId) -> AnyValue {
+        AnyValue::new(Local::<N> { id, node: None, stable: N::Stable::default(), timers: Vec::new() })
+    }
+
+    fn request(&self, place: usize) -> AnyValue {
+        let (to, request, op) = self.requests[place].clone();
+        AnyValue::new(Item::<N>::Request { to, request, op })
+    }
+
+    fn status(&self, local: &AnyValue) -> Status {
+        let local: &Local<N> = local.get();
+        Status { id: local.id, is_up: local.node.is_some(), timers: local.timers.len() as u32 }
+    }
+
+    fn timer<'v>(&self, local: &'v AnyValue, place: u32) -> &'v dyn Debug {
+        &local.get::<Local<N>>().timers[place as usize]
+    }
+
+    fn item<'v>(&self, item: &'v AnyValue) -> ItemView<'v> {
+        match item.get::<Item<N>>() {
+            Item::Message { from, to, message } => ItemView::Message { from: *from, to: *to, message },
+            Item::Request { to, request, op } => ItemView::Request { to: *to, request: *request, op },
+        }
+    }
+
+    fn step(&self, items: &Interner, before: &AnyValue, event: Event, choices: &mut Choices) -> Successor {
+        successor(step::step(self, items, before.get(), event, choices))
+    }
+
+    fn panicked(&self, before: &AnyValue, panic: Panic) -> Successor {
+        successor(step::panicked::<N>(before.get(), panic))
+    }
+
+    fn first_judgement(&self) -> AnyValue {
+        let mut oracle = OracleOf::<N>::new(self.nodes);
+        if let Some(config) = N::configuration(&self.config) {
+            oracle.configured(&config);
+        }
+        AnyValue::new(Judgement { oracle, emitted: Emitted::default() })
+    }
+
+    fn judge(&self, before: &AnyValue, observations: &AnyValue, tally: &mut Tally) -> Result<AnyValue, Broken> {
+        let mut after = before.get::<Judgement<OracleOf<N>>>().clone();
+        let Observations::<N> { node, observed } = observations.get();
+        for observation in observed {
+            hear(&mut after, *node, observation, tally)?;
+            tally.verdict_of_oracle()?;
+        }
+        Ok(AnyValue::new(after))
+    }
+}
+
+fn successor<N: Explorable>(Stepped { local, sent, observed, within }: Stepped<N>) -> Successor {
+    let observations = (!observed.is_empty()).then(|| AnyValue::new(Observations { node: local.id, observed }));
+    Successor { local: AnyValue::new(local), sent, observations, within }
+}
+
+/// Passes one observation to the check that it concerns.
+fn hear<N: Explorable>(
+    judgement: &mut Judgement<OracleOf<N>>,
+    node: NodeId,
+    observation: &Observation<N>,
+    tally: &mut Tally,
+) -> Result<(), Broken> {
+    let seen = match observation {
+        Observation::Fact(fact) => {
+            let digest = Digest::of(fact);
+            tally.count_fact(kind::<N::Family>(fact), digest, fact);
+            if N::Family::can_be_required(fact) {
+                judgement.emitted.insert(digest, node);
+            }
+            Observed::Fact(node, fact)
+        }
+        Observation::Asked(request, op) => Observed::Asked(*request, op),
+        Observation::Answered(request, _) if !tally.was_made(*request) => return tally.unrequested(node, *request),
+        Observation::Answered(request, outcome) => Observed::Answered(node, *request, outcome),
+        Observation::Crashed => Observed::Crashed(node),
+        Observation::Restarted => Observed::Restarted(node),
+        Observation::Requirement { kind, fact, by } => {
+            if !N::Family::can_be_required(fact) {
+                return tally.untracked(node, kind, fact);
+            }
+            if !judgement.emitted.contains(Digest::of(fact), *by) {
+                return tally.unannounced(node, kind, fact, *by);
+            }
+            return Ok(());
+        }
+        Observation::Broken(broken) => return tally.report(broken.clone()),
+    };
+
+    judgement.oracle.observe(&seen, &mut tally.results);
+    if let (true, Observed::Crashed(_)) = (N::FORGETS_FACTS, &seen) {
+        judgement.oracle.observe(&Observed::Lost(node), &mut tally.results);
+    }
+    Ok(())
+}
