@@ -10,8 +10,9 @@ mod paths {
     mod formats;
 }
 
-use splitbrain::node::{Hosts, Node};
-use splitbrain::protocols::raft::{Consensus, HostsLog, Raft};
+use splitbrain::node::{Context, Hosts, Node};
+use splitbrain::protocols::multi_paxos::MultiPaxos;
+use splitbrain::protocols::raft::{Consensus, HostsLog, Raft, Replica};
 
 fn require_host<P: Node, N: Hosts<P, Key = K>, K>() {}
 
@@ -20,6 +21,11 @@ fn a_node_with_a_log_hosts_raft<N: HostsLog>() {
     require_host::<Raft, N, N::Group>();
 }
 
-fn a_node_with_a_log_hosts_its_protocol<P: Consensus, N: HostsLog<P>>() {
-    require_host::<P, N, N::Group>();
+fn a_node_with_a_log_hosts_multi_paxos<N: HostsLog<MultiPaxos>>() {
+    require_host::<MultiPaxos, N, N::Group>();
+}
+
+/// For other protocols, the orphan rule allows no blanket implementation. A replica needs none.
+fn a_node_with_a_log_runs_any_protocol<P: Consensus, N: HostsLog<P>>(group: N::Group, cx: &mut Context<N>) {
+    Replica::<P>::start(group, cx);
 }
