@@ -77,7 +77,6 @@ impl Choices {
     ///
     /// # Panics
     /// Panics if `bound` is 0.
-    #[inline(always)]
     #[track_caller]
     pub fn choose(&mut self, bound: u64) -> u64 {
         match self {

@@ -93,6 +93,7 @@ impl<N: Node> StepEnv<'_, N> {
 
     /// Stops a handler that produces effects in an endless loop, before it uses up all memory.
     #[cold]
+    #[inline(never)]
     #[track_caller]
     fn grow(&mut self) {
         assert!(self.effects.len() < EFFECTS_MAX, "{} asks for more than {EFFECTS_MAX} effects in one step", self.id);
@@ -294,9 +295,19 @@ impl<'a, N: Node> Context<'a, N> {
     ///
     /// # Panics
     /// Panics if `bound` is 0.
-    #[inline]
+    #[inline(always)]
     #[track_caller]
     pub fn choose(&mut self, bound: u64) -> u64 {
+        match self.env.choices {
+            Choices::Seeded(stream) if bound > 0 && !self.env.note_choices => stream.below(bound),
+            _ => self.choose_slow(bound),
+        }
+    }
+
+    #[cold]
+    #[inline(never)]
+    #[track_caller]
+    fn choose_slow(&mut self, bound: u64) -> u64 {
         assert!(bound > 0, "{} chooses a number below 0: `choose(0)`", self.env.id);
         let answer = self.env.choices.choose(bound);
         if self.env.note_choices {

@@ -32,7 +32,9 @@ impl Digest {
     pub fn absorb(&mut self, word: u64) {
         let mixed = (self.first ^ word).wrapping_mul(FIRST);
         self.first = mixed ^ (mixed >> 32);
-        self.second = (self.second.rotate_left(23) ^ word).wrapping_add(self.first).wrapping_mul(SECOND);
+        #[expect(clippy::manual_rotate, reason = "`rotate_left` stays a call in crates that share generic code")]
+        let rotated = self.second << 23 | self.second >> 41;
+        self.second = (rotated ^ word).wrapping_add(self.first).wrapping_mul(SECOND);
     }
 
     /// Returns the digest of everything added so far.

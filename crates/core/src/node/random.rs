@@ -130,7 +130,9 @@ impl Stream {
     #[inline]
     #[track_caller]
     pub fn within(&mut self, span: Span) -> Nanos {
-        within(self.next_word(), span)
+        let word = self.next_word();
+        // Many timers have a fixed length. For them, the compiler only counts the word and does not compute it.
+        if span.min == span.max { span.min } else { within(word, span) }
     }
 }
 

@@ -87,7 +87,7 @@ impl<F> Requires<F> {
 }
 
 /// The result of one attempt at an operation, as the node sees it.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Outcome<R> {
     /// The operation was executed, with this result.
     Done(R),

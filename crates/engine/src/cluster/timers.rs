@@ -85,7 +85,11 @@ impl Timers {
     pub fn set(&mut self, timer: TimerId, span: Span, now: Nanos, clock: Clock, sequence: u64) -> Option<Nanos> {
         let named = &mut self.named[timer.0 as usize];
         let length = named.stream.within(span);
-        let due = Due { at: clock.after(now, length), reads: clock.read(now) + length, sequence };
+        let due = if clock == Clock::TRUE {
+            Due { at: now + length, reads: now + length, sequence }
+        } else {
+            Due { at: clock.after(now, length), reads: clock.read(now) + length, sequence }
+        };
         named.due = Some(due);
         named.unqueued()
     }

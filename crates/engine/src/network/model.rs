@@ -137,7 +137,7 @@ impl NetworkModel {
     }
 
     /// Returns the properties of the link between two nodes.
-    #[inline]
+    #[inline(always)]
     pub fn link(&self, from: NodeId, to: NodeId) -> &LinkModel {
         if self.models.len() == 1 {
             return &self.models[0];

@@ -121,10 +121,12 @@ impl Network {
     /// time of arrival, or `None` if it is lost.
     #[inline(always)]
     pub fn send_quietly(&mut self, now: Nanos, from: NodeId, to: NodeId) -> (u64, Option<Nanos>) {
-        self.traffic.sent += 1;
+        self.traffic.sent = self.traffic.sent.wrapping_add(1);
         let model = self.model.link(from, to);
         let (number, arrives) = self.links.fate_fast(from.index(), to.index(), now, model);
-        self.traffic.lost += u64::from(arrives.is_none());
+        if arrives.is_none() {
+            self.traffic.lost += 1;
+        }
         (number, arrives)
     }
 

@@ -144,7 +144,7 @@ impl Judge {
     }
 
     /// Counts a fact, and compares it with the patterns that expectations and faults wait for.
-    #[inline]
+    #[inline(always)]
     pub fn count_fact(&mut self, node: NodeId, kind: usize, fact: &dyn ToJson) {
         self.reached[kind] += 1;
         self.covered.see(node, kind);

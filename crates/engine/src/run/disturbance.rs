@@ -29,7 +29,7 @@ impl TimedRun<'_> {
             Event::Swizzle { planned, node, gone } if !self.is_settling() => self.swizzled(planned, node, gone),
             Event::End { planned } if !self.is_settling() => self.end(planned),
             Event::Restart { node, boot, crash } if !self.is_settling() && boot == self.cluster.boot(node) => {
-                self.restart(node, crash.map(|crash| *crash));
+                self.restart(node, crash.map(|place| self.transport.repeated_crashes[place]));
             }
             // After the end of the faults, the remaining faults belong to nodes that do not heal.
             Event::Swizzle { .. } | Event::End { .. } | Event::Restart { .. } => {}

@@ -7,6 +7,8 @@ use crate::faults::plan::{Remains, Window};
 use splitbrain_core::node::{ClientId, NodeId, Outcome, RequestId};
 
 /// An event in the queue.
+#[derive(Clone, Copy, Default)]
+#[repr(u32)]
 pub(crate) enum Event {
     Deliver(Envelope),
     Timer {
@@ -46,6 +48,7 @@ pub(crate) enum Event {
         client: ClientId,
     },
     /// An operation of an open workload arrives.
+    #[default]
     Arrival,
     /// The next fault that was planned before the run starts. `planned` is its index in the plan.
     Ahead {
@@ -77,8 +80,8 @@ pub(crate) enum Event {
     Restart {
         node: NodeId,
         boot: u32,
-        /// The crash that the node has suffered, if a second one follows. Boxed, because it is rare and large.
-        crash: Option<Box<PendingCrash>>,
+        /// The index of the node's crash in `TimedTransport::repeated_crashes`, if a second one follows.
+        crash: Option<usize>,
     },
 }
 

@@ -38,18 +38,18 @@ impl TimedRun<'_> {
             if enough(self) {
                 return None;
             }
-            let (key, event) = self.transport.queue.pop_before(end)?;
+            let key = self.transport.queue.pop_key_before(end)?;
             assert!(key.time() >= self.cluster.now, "time runs backwards");
-            self.advance(key, event);
+            self.advance(key);
         }
     }
 
-    /// Advances the time to an event and handles it.
+    /// Advances the time to the event that has just left the queue, and handles it.
     #[inline(always)]
-    pub fn advance(&mut self, key: Key, event: Event) {
+    pub fn advance(&mut self, key: Key) {
         self.events = self.events.wrapping_add(1);
         self.cluster.now = key.time();
-        self.happen(key, event);
+        self.happen(key);
     }
 
     #[inline]
@@ -86,18 +86,19 @@ impl TimedRun<'_> {
 
     /// Handles an event. Most events are messages and timers for idle nodes, which take the fast path.
     #[inline(always)]
-    fn happen(&mut self, key: Key, event: Event) {
-        if !self.all_idle() {
-            self.handle_or_enqueue(key, event);
-        } else if let Event::Deliver(envelope) = event {
-            self.arrive(&envelope);
-        } else if let Event::Timer { node, timer } = event {
-            if self.transport.runs_out(node, timer, key, self.cluster.now) {
-                self.nodes.fire(node, timer, &mut self.cluster, &mut self.transport);
+    fn happen(&mut self, key: Key) {
+        let event = self.transport.queue.event(key);
+        match *event {
+            _ if !self.all_idle() => self.handle_or_enqueue(key, *event),
+            Event::Deliver(envelope) => self.arrive(&envelope),
+            Event::Timer { node, timer } => {
+                if self.transport.runs_out(node, timer, key, self.cluster.now) {
+                    self.nodes.fire(node, timer, &mut self.cluster, &mut self.transport);
+                }
             }
-        } else {
-            self.take_place(key, event);
+            _ => self.take_place(key, *event),
         }
+
         let transport = &self.transport;
         let reacts = transport.effective.len() | transport.network.effective.len() | self.cluster.judge.tripped.len();
         if reacts | transport.crashed_nodes.len() | usize::from(transport.disturbed) != 0 {
@@ -165,7 +166,8 @@ impl TimedRun<'_> {
         if self.transport.network.cuts_any() || !self.transport.holds.is_empty() || !self.cluster.is_up(envelope.to) {
             return self.arrive_slow(envelope);
         }
-        self.transport.network.traffic.delivered += 1;
+        let traffic = &mut self.transport.network.traffic;
+        traffic.delivered = traffic.delivered.wrapping_add(1);
         self.nodes.deliver(envelope, &mut self.cluster, &mut self.transport);
     }
 

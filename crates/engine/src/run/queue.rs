@@ -127,7 +127,7 @@ impl Short {
 /// A timing wheel: the keys for the near future, grouped into slots of 2^14 ns.
 #[derive(Debug)]
 struct Wheel {
-    slots: Vec<Vec<Key>>,
+    slots: Box<[Vec<Key>; SLOTS]>,
     /// One bit per slot: whether it contains keys.
     occupied: [u64; WORDS],
     /// The number of the first slot, counted from time 0. Only this slot is sorted, with the latest key first.
@@ -137,11 +137,11 @@ struct Wheel {
 
 impl Wheel {
     fn new() -> Self {
-        Wheel { slots: vec![Vec::new(); SLOTS], occupied: [0; WORDS], cursor: 0, keys: 0 }
+        Wheel { slots: Box::new([const { Vec::new() }; SLOTS]), occupied: [0; WORDS], cursor: 0, keys: 0 }
     }
 
     /// Inserts a key. Returns `false` if it is beyond the range of the wheel.
-    #[inline]
+    #[inline(always)]
     fn push(&mut self, key: Key) -> bool {
         let ahead = key.turn().wrapping_sub(self.cursor);
         if ahead >= SLOTS as u64 {
@@ -161,7 +161,7 @@ impl Wheel {
     }
 
     /// Returns the earliest key, and advances the wheel to its slot.
-    #[inline]
+    #[inline(always)]
     fn first(&mut self) -> Key {
         if self.keys == 0 {
             return Key::NONE;
@@ -176,13 +176,13 @@ impl Wheel {
     }
 
     /// Returns the number of the first slot with keys, starting at the cursor. The wheel must not be empty.
-    #[inline]
+    #[inline(always)]
     fn next_occupied(&self) -> u64 {
         let start = self.cursor as usize % SLOTS;
         let (word, bit) = (start / 64, start % 64);
         let rest = self.occupied[word] & (!0 << bit);
         if rest != 0 {
-            return self.cursor + u64::from(rest.trailing_zeros()) - bit as u64;
+            return self.cursor & !63 | u64::from(rest.trailing_zeros());
         }
         for step in 1..=WORDS {
             let keys = self.occupied[(word + step) % WORDS];
@@ -211,7 +211,7 @@ pub struct Queue<E> {
     short: Short,
     wheel: Wheel,
     far: BinaryHeap<Reverse<Key>>,
-    slab: Vec<Option<E>>,
+    slab: Vec<E>,
     free: Vec<u32>,
     sequence: u64,
 }
@@ -229,7 +229,7 @@ impl<E> Default for Queue<E> {
     }
 }
 
-impl<E> Queue<E> {
+impl<E: Copy + Default> Queue<E> {
     /// Reserves a sequence number for an event that may be queued later.
     #[inline]
     pub fn next_sequence(&mut self) -> u64 {
@@ -238,8 +238,14 @@ impl<E> Queue<E> {
     }
 
     /// Queues an event. This is optimized for events that are due soon, as most are.
-    #[inline(always)]
+    #[inline(never)]
     pub fn push(&mut self, at: Nanos, event: E) -> Key {
+        self.push_inline(at, event)
+    }
+
+    /// Does the same without a call, for the path that most messages take.
+    #[inline(always)]
+    pub fn push_inline(&mut self, at: Nanos, event: E) -> Key {
         let sequence = self.next_sequence();
         let key = Key::new(at, sequence, self.put(event));
         if self.len() < SHORT {
@@ -254,6 +260,12 @@ impl<E> Queue<E> {
     /// other pending events.
     #[inline(never)]
     pub fn push_as(&mut self, at: Nanos, sequence: u64, event: E) -> Key {
+        self.push_as_inline(at, sequence, event)
+    }
+
+    /// Does the same without a call, for a timer that a node sets.
+    #[inline(always)]
+    pub fn push_as_inline(&mut self, at: Nanos, sequence: u64, event: E) -> Key {
         let key = Key::new(at, sequence, self.put(event));
         if self.len() < SHORT {
             self.short.insert_late(key);
@@ -263,25 +275,29 @@ impl<E> Queue<E> {
         key
     }
 
-    #[inline(never)]
+    #[inline(always)]
     fn push_long(&mut self, key: Key) {
         if !self.wheel.push(key) {
-            self.far.push(Reverse(key));
+            self.push_far(key);
         }
+    }
+
+    #[inline(never)]
+    fn push_far(&mut self, key: Key) {
+        self.far.push(Reverse(key));
     }
 
     #[inline(always)]
     fn put(&mut self, event: E) -> u32 {
-        let Some(place) = self.free.pop() else { return self.put_anew(event) };
-        // The place is empty, so there is nothing to drop. `forget` avoids the check for it.
-        std::mem::forget(self.slab[place as usize].replace(event));
+        let place = self.free.pop().unwrap_or_else(|| self.grow());
+        self.slab[place as usize] = event;
         place
     }
 
     #[cold]
-    fn put_anew(&mut self, event: E) -> u32 {
+    fn grow(&mut self) -> u32 {
         assert!(self.slab.len() < 1 << PLACE_BITS, "more than 2^{PLACE_BITS} events are pending");
-        self.slab.push(Some(event));
+        self.slab.push(E::default());
         // Reserves space for all places, so that freeing one never allocates memory.
         self.free.reserve(self.slab.len());
         (self.slab.len() - 1) as u32
@@ -294,8 +310,19 @@ impl<E> Queue<E> {
     }
 
     /// Removes and returns the next event if it is due before `end`.
-    #[inline(always)]
     pub fn pop_before(&mut self, end: Nanos) -> Option<(Key, E)> {
+        self.pop_key_before(end).map(|key| (key, *self.event(key)))
+    }
+
+    /// Returns the event of a key that was just removed. The next push overwrites it.
+    #[inline(always)]
+    pub fn event(&self, key: Key) -> &E {
+        &self.slab[key.place()]
+    }
+
+    /// Removes the next event if it is due before `end`, and returns only its key. That saves a copy.
+    #[inline(always)]
+    pub fn pop_key_before(&mut self, end: Nanos) -> Option<Key> {
         let key = if self.wheel.keys | self.far.len() == 0 {
             let key = self.short.first()?;
             if key.time() >= end {
@@ -306,19 +333,19 @@ impl<E> Queue<E> {
         } else {
             self.pop_least(end)?
         };
-        let event = self.slab[key.place()].take().expect("a queued key has an event");
         self.free.push(key.place() as u32);
-        Some((key, event))
+        Some(key)
     }
 
     /// Removes and returns the smallest key of the list, the wheel and the heap if it is due before `end`.
-    #[inline(never)]
+    #[inline(always)]
     fn pop_least(&mut self, end: Nanos) -> Option<Key> {
         let short = self.short.first().unwrap_or(Key::NONE);
         let far = self.far.peek().map_or(Key::NONE, |key| key.0);
         let near = self.wheel.first();
         let least = short.min(far).min(near);
-        if least == Key::NONE || least.time() >= end {
+        // `Key::NONE` has the latest possible time, so it is never due.
+        if least.time() >= end {
             return None;
         }
         if least == near {
@@ -336,62 +363,4 @@ impl<E> Queue<E> {
 }
 
 #[cfg(test)]
-mod tests {
-    use super::*;
-    use splitbrain_core::node::{Purpose, Stream};
-
-    const END: Nanos = Nanos(u64::MAX);
-
-    #[test]
-    fn events_come_in_order_of_time_then_of_queueing() {
-        let mut queue = Queue::default();
-        let mut draws = Stream::new(1, Purpose::Choices, 0);
-        let mut expected = Vec::new();
-        for number in 0..2000u64 {
-            let at = Nanos(draws.below(300));
-            queue.push(at, number);
-            expected.push((at, number));
-        }
-        expected.sort_unstable();
-        let events = std::iter::from_fn(|| queue.pop_before(END));
-        let popped: Vec<_> = events.map(|(key, number)| (key.time(), number)).collect();
-        assert_eq!(popped, expected);
-        assert_eq!(queue.slab.len(), queue.free.len(), "every place is free again");
-    }
-
-    /// Compares a million pushes and pops with a sorted set, for different numbers of pending events and different
-    /// ranges of time.
-    #[test]
-    fn the_order_is_that_of_a_sorted_set_whatever_is_pending() {
-        let mut draws = Stream::new(2, Purpose::Choices, 0);
-        for round in 0..60 {
-            let mut queue = Queue::default();
-            let mut sorted = std::collections::BTreeSet::new();
-            let mut now = 0;
-            // From a few to thousands of pending events, and from one slot to far beyond the wheel.
-            let (pending, reach) = (1 << (round % 12), 1u64 << (8 + round % 23));
-            for number in 1..=16_000u64 {
-                let fills = sorted.len() < 2 || draws.below(2 * pending) >= sorted.len() as u64;
-                if fills && sorted.len() < 4 * pending as usize {
-                    let at = now + draws.below(reach) * draws.below(2);
-                    queue.push(Nanos(at), number);
-                    sorted.insert((at, number));
-                }
-                if draws.below(3) > 0 {
-                    let end = now + draws.below(reach);
-                    let expected = sorted.first().copied().filter(|(at, _)| *at < end);
-                    let popped = queue.pop_before(Nanos(end)).map(|(key, event)| (key.time().0, event));
-                    assert_eq!(popped, expected, "round {round}, number {number}");
-                    if let Some(first) = expected {
-                        sorted.remove(&first);
-                        now = first.0;
-                    } else {
-                        // Time passes without an event, as between two phases of a run.
-                        now = now.max(sorted.first().map_or(now, |(at, _)| (*at).min(end)));
-                    }
-                }
-                assert_eq!(queue.len(), sorted.len());
-            }
-        }
-    }
-}
+mod tests;

@@ -60,6 +60,8 @@ pub(crate) struct TimedTransport {
     pub group_leaders: GroupLeaders,
     /// The crash that each node is about to suffer.
     pub pending_crashes: Vec<Option<PendingCrash>>,
+    /// The crashes after which the node crashes again. They are too large for an event.
+    pub repeated_crashes: Vec<PendingCrash>,
     /// Occurrences that had an effect and have not been counted yet.
     pub effective: Vec<usize>,
     /// Nodes that have crashed and whose inboxes must be updated.
@@ -105,6 +107,7 @@ impl TimedTransport {
             awaiting_leader: Vec::new(),
             group_leaders: GroupLeaders::default(),
             pending_crashes: vec![None; count],
+            repeated_crashes: Vec::new(),
             effective: Vec::new(),
             crashed_nodes: Vec::new(),
             holds: Holds::default(),
@@ -236,7 +239,7 @@ impl TimedTransport {
     }
 
     /// Returns whether a timer expires now that its event has left the queue.
-    #[inline]
+    #[inline(always)]
     pub fn runs_out(&mut self, node: NodeId, timer: TimerId, key: Key, now: Nanos) -> bool {
         match self.timers[node.index()].popped(timer, key, now) {
             Popped::Fires => true,
@@ -257,7 +260,7 @@ impl Transport for TimedTransport {
         }
         let (number, arrives) = self.network.send_quietly(now, from, to);
         let Some(at) = arrives else { return Sending { fate: Sent::Lost, number, copies: 0 } };
-        self.queue.push(at, Event::Deliver(Envelope { from, to, number, message: id }));
+        self.queue.push_inline(at, Event::Deliver(Envelope { from, to, number, message: id }));
         Sending { fate: Sent::OnItsWay, number, copies: 1 }
     }
 
@@ -277,7 +280,7 @@ impl Transport for TimedTransport {
         }
         let number = fate.number;
         if let Some(at) = fate.copy_arrives {
-            self.queue.push(at, Event::Answer { from: node, request, number, outcome: outcome.clone() });
+            self.queue.push(at, Event::Answer { from: node, request, number, outcome });
         }
         if let Ok(at) = fate.arrives {
             self.queue.push(at, Event::Answer { from: node, request, number, outcome });
@@ -328,7 +331,7 @@ impl Transport for TimedTransport {
         let timers = &mut self.timers[node.index()];
         let clock = self.clocks[node.index()].clock;
         if let Some(due) = timers.set(timer, after, now, clock, sequence) {
-            let key = self.queue.push_as(due, sequence, Event::Timer { node, timer });
+            let key = self.queue.push_as_inline(due, sequence, Event::Timer { node, timer });
             timers.queued(timer, key);
         }
         if clock.ppm() != 0 && after.max > Nanos::ZERO {
@@ -353,7 +356,10 @@ impl Transport for TimedTransport {
         if let Some(crash) = self.pending_crashes[node.index()].take() {
             self.effective.push(crash.by);
             if let Window::For(length) = crash.length {
-                let crash = crash.again.is_some().then(|| Box::new(crash));
+                let crash = crash.again.is_some().then(|| {
+                    self.repeated_crashes.push(crash);
+                    self.repeated_crashes.len() - 1
+                });
                 self.queue.push(now + length, Event::Restart { node, boot, crash });
             }
         }

@@ -105,7 +105,7 @@ impl<F: FamilySpec> Checks<F> {
         claim: Result<Requires<F::Fact>, NotDurable>,
         cluster: &mut Cluster,
     ) {
-        cluster.judge.durable_sends += u64::from(claim.is_ok());
+        cluster.judge.durable_sends = cluster.judge.durable_sends.wrapping_add(u64::from(claim.is_ok()));
         match &claim {
             Ok(Requires::Nothing) => {}
             Ok(Requires::FactOfSender(fact)) => self.require(id, sent, fact, Some(id), cluster),

@@ -30,7 +30,8 @@ impl<N: Node<Family: FamilySpec>> Typed<N> {
         let message = self.messages.take(message);
         let (node, mut cx) = self.enter(id, cluster);
         node.expect(IS_UP).on_message(from, message, &mut cx);
-        self.end_of_handler(id, cluster, transport);
+        self.finish_handler_inline(id, cluster, transport);
+        self.sync_records(id, cluster, transport);
     }
 
     #[inline(always)]
@@ -107,6 +108,11 @@ impl<N: Node<Family: FamilySpec>> Typed<N> {
     #[inline(always)]
     pub(super) fn end_of_handler(&mut self, id: NodeId, cluster: &mut Cluster, transport: &mut dyn Transport) {
         self.finish_handler(id, cluster, transport);
+        self.sync_records(id, cluster, transport);
+    }
+
+    #[inline(always)]
+    fn sync_records(&mut self, id: NodeId, cluster: &mut Cluster, transport: &mut dyn Transport) {
         if !cluster.immediate {
             self.start_sync(id, cluster, transport);
         } else if N::NOTIFY_ON_SYNC && self.members[id.index()].disk.lazy {
@@ -117,6 +123,12 @@ impl<N: Node<Family: FamilySpec>> Typed<N> {
     /// Carries out the effects of a handler that has returned.
     #[inline(never)]
     fn finish_handler(&mut self, id: NodeId, cluster: &mut Cluster, transport: &mut dyn Transport) {
+        self.finish_handler_inline(id, cluster, transport);
+    }
+
+    /// Does the same without a call. Most steps deliver a message, so they get their own copy.
+    #[inline(always)]
+    fn finish_handler_inline(&mut self, id: NodeId, cluster: &mut Cluster, transport: &mut dyn Transport) {
         if self.twins.is_some() {
             self.compare_with_twin(id, cluster);
         }
@@ -131,7 +143,11 @@ impl<N: Node<Family: FamilySpec>> Typed<N> {
 
         let in_for_a_crash = cluster.slots[id.index()].crash_point.is_some();
         // The list is reversed so that each effect can be popped from its end without moving the others.
-        self.effects.reverse();
+        // `reverse` would call a function for each pair, in crates that share generic code.
+        let count = self.effects.len();
+        for place in 0..count / 2 {
+            self.effects.swap(place, count - 1 - place);
+        }
         while let Some(effect) = self.effects.pop() {
             let done = self.carry_out(id, effect, cluster, transport);
             if in_for_a_crash && self.inside_step(id, done, cluster, transport) {
