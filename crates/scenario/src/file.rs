@@ -264,3 +264,20 @@ impl<'de> Deserialize<'de> for Seed {
         deserializer.deserialize_any(SeedText)
     }
 }
+
+// Serde's code for a scenario is large. Through these functions, other crates do not compile it again.
+#[doc(hidden)]
+impl ScenarioFile {
+    pub fn to_json(&self) -> serde_json::Result<serde_json::Value> {
+        serde_json::to_value(self)
+    }
+
+    pub fn from_json(value: &serde_json::Value) -> serde_json::Result<Self> {
+        serde_path_to_error::deserialize(value).map_err(serde_path_to_error::Error::into_inner)
+    }
+
+    pub fn add_fault(&mut self, fault: &serde_json::Value) -> serde_json::Result<()> {
+        self.faults.push(serde_path_to_error::deserialize(fault).map_err(serde_path_to_error::Error::into_inner)?);
+        Ok(())
+    }
+}

@@ -119,7 +119,7 @@ pub fn crash_at_each(
 ) -> Vec<Crashed> {
     let run = |point: &CrashPoint| {
         let mut file = file.clone();
-        file.faults.push(serde_json::from_value(point.fault.clone()).expect("this is a fault"));
+        file.add_fault(&point.fault).expect("this is a fault");
         let ready: Option<Box<dyn Runnable>> = load(&file).filter(|_| !interrupted.load(Ordering::Relaxed));
         let summary = ready?.run(seed, false).summary;
         let undecided = matches!(summary.ending, Ending::Undecided(_));

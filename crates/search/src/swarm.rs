@@ -94,7 +94,7 @@ impl Swarm {
                 features.push(feature.name);
             }
         }
-        let mut scenario = serde_json::to_value(&self.scenario.file).ok()?;
+        let mut scenario = self.scenario.file.to_json().ok()?;
         let mut set = |path: &str, value: Value| apply_value(&mut scenario, path, value).ok();
         if !self.plain.is_external() {
             set("nodes", json!(draws.pick("nodes", self.choices.sizes)))?;
@@ -124,7 +124,7 @@ impl Swarm {
         for change in &overrides {
             apply_override(&mut scenario, change).ok()?;
         }
-        let mut file: ScenarioFile = serde_json::from_value(scenario).ok()?;
+        let mut file = ScenarioFile::from_json(&scenario).ok()?;
         file.expect = file.expect.of_variants();
         (file.seed, file.seeds) = (None, None);
         file.swarm.clear();
@@ -210,9 +210,9 @@ impl Seeded for Swarm {
 
 /// Returns a copy of a scenario with another value at a path.
 fn with(file: &ScenarioFile, path: &str, value: &Value) -> Result<ScenarioFile, String> {
-    let mut changed = serde_json::to_value(file).map_err(|error| error.to_string())?;
+    let mut changed = file.to_json().map_err(|error| error.to_string())?;
     apply_value(&mut changed, path, value.clone())?;
-    serde_json::from_value(changed).map_err(|error| error.to_string())
+    ScenarioFile::from_json(&changed).map_err(|error| error.to_string())
 }
 
 /// Returns the first problem of a scenario.
