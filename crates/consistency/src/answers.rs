@@ -11,6 +11,7 @@
 
 use crate::counts::Counts;
 use crate::history::{BadLine, End, History, Operation, Value};
+use splitbrain_core::compact::{CompactSort, Lookup};
 use std::collections::BTreeMap;
 
 /// The result of the check.
@@ -66,7 +67,7 @@ pub fn answers(history: &History) -> Result<Option<Answers>, BadLine> {
 }
 
 fn differing_output(done: &[(&Operation, &Value)]) -> Option<String> {
-    let mut first = BTreeMap::new();
+    let mut first = Lookup::new();
     done.iter().find_map(|(job, output)| {
         let (line, other) = *first.entry(&job.f).or_insert((job.line, output));
         (other != output).then(|| format!("`{}` has different output on lines {line} and {}", job.f, job.line))
@@ -75,7 +76,7 @@ fn differing_output(done: &[(&Operation, &Value)]) -> Option<String> {
 
 /// A read returns a text such as `h1 v2: 5a,5b`.
 fn unwritten_block(history: &History, done: &[(&Operation, &Value)]) -> Option<String> {
-    let mut sent = BTreeMap::new();
+    let mut sent = Lookup::new();
     for operation in &history.operations {
         for block in operation.asked.list().unwrap_or(std::slice::from_ref(&operation.asked)) {
             sent.entry(block.name()).or_insert(operation.call);
@@ -97,7 +98,7 @@ fn unfaithful(done: &[(&Operation, &Value)]) -> Option<String> {
 
 /// Finds a count that a client should not have received. Returns `None` if the operations do not count.
 fn falling(history: &History) -> Option<Option<String>> {
-    let mut counters: BTreeMap<&Value, Counts> = BTreeMap::new();
+    let mut counters: Lookup<&Value, Counts> = Lookup::new();
     // The highest count of its lock when each open operation began.
     let mut before: BTreeMap<u32, u64> = BTreeMap::new();
     let mut moments: Vec<(u32, bool, usize)> = Vec::new();
@@ -105,7 +106,7 @@ fn falling(history: &History) -> Option<Option<String>> {
         moments.push((operation.call, false, place));
         moments.extend(operation.ret.map(|ret| (ret, true, place)));
     }
-    moments.sort_unstable();
+    moments.compact_sort();
     for (_, is_return, place) in moments {
         let operation = &history.operations[place];
         let counts = counters.entry(operation.key.as_ref()?).or_default();
@@ -127,7 +128,7 @@ fn falling(history: &History) -> Option<Option<String>> {
 /// Finds two different answers to the same question. In the answer `n2, n1 in v{n3 left 1}`, the members follow
 /// ` in v`.
 fn contradiction(done: &[(&Operation, &Value)]) -> Result<Option<String>, BadLine> {
-    let mut before: BTreeMap<(&str, Option<&Value>, &str), (&str, u32)> = BTreeMap::new();
+    let mut before: Lookup<(&str, Option<&Value>, &str), (&str, u32)> = Lookup::new();
     for (operation, answer) in done {
         let parts = match answer {
             Value::Text(text) => text.rsplit_once(" in v"),

@@ -1,6 +1,6 @@
 //! The counts that clients have received from an atomic counter.
 
-use std::collections::BTreeMap;
+use splitbrain_core::compact::Lookup;
 
 /// The counts of one counter that clients have received so far.
 ///
@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 #[derive(Clone, Debug, Default)]
 pub struct Counts {
     /// The client that received each count.
-    received: BTreeMap<u64, String>,
+    received: Lookup<u64, String>,
     highest: u64,
 }
 

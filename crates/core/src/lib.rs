@@ -1,4 +1,6 @@
 //! The lowest layer of splitbrain. The engine and the protocols do not know each other: they meet here.
 
+#[doc(hidden)]
+pub mod compact;
 pub mod node;
 pub mod spec;

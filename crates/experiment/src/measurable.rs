@@ -4,6 +4,7 @@
 use crate::file::ExperimentFile;
 use crate::load::Point;
 use crate::metric::Metric;
+use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::Nanos;
 use splitbrain_core::spec::names::unknown;
 use splitbrain_engine::observe::checks::GENERIC;
@@ -37,7 +38,7 @@ pub(super) fn problems(file: &ExperimentFile, points: &[Point], entries: &[Entry
         Metric::Facts { fact } => {
             let mut known: Vec<&str> =
                 families.iter().flat_map(|(_, family)| family.facts).map(|shape| shape.name).collect();
-            known.sort_unstable();
+            known.compact_sort();
             known.dedup();
             (!known.contains(&fact.as_str())).then(|| (".fact", unknown("fact", fact, &known)))
         }

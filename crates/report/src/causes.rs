@@ -5,6 +5,7 @@
 //! no effect of it: a candidate that counts one more vote looks the same as before.
 
 use crate::trace;
+use splitbrain_core::compact::{CompactSort, Lookup};
 use splitbrain_core::node::{ClientId, NodeId, RequestId};
 use splitbrain_engine::observe::trace::{Line, MessageName, Recording, TraceEvent};
 use std::collections::{BTreeMap, BTreeSet};
@@ -51,10 +52,10 @@ pub fn story(recording: &Recording) -> Vec<usize> {
         }
     }
     turns.extend(changes_of_role(recording));
-    turns.sort_unstable();
+    turns.compact_sort();
     let mut by_name: Vec<Vec<usize>> = steps.into_values().collect();
     by_name.iter_mut().for_each(Vec::dedup);
-    by_name.sort_by_key(Vec::len);
+    by_name.compact_sort_by_key(Vec::len);
     let mut told = BTreeSet::from([begin]);
     for steps in by_name {
         let more: BTreeSet<usize> = told.iter().copied().chain(steps).collect();
@@ -88,7 +89,7 @@ pub fn explanation(recording: &Recording) -> Option<Vec<&Line>> {
 /// Returns the numbers of the lines that begin steps after which a node has another role.
 fn changes_of_role(recording: &Recording) -> Vec<usize> {
     let begins = |number: &usize| trace::begins_step(&recording.lines[*number].what);
-    let (mut roles, mut changes) = (BTreeMap::new(), Vec::new());
+    let (mut roles, mut changes) = (Lookup::new(), Vec::new());
     for viewed in &recording.views {
         let role = viewed.role();
         if roles.insert(viewed.node, role.clone()).is_some_and(|before| before != role) {

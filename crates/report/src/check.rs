@@ -7,7 +7,8 @@ use splitbrain_consistency::history::{End, History, Operation, Value};
 use splitbrain_consistency::linearizable::evidence::Evidence;
 use splitbrain_consistency::linearizable::turns::{CheckedHistory, Verdict};
 use splitbrain_consistency::workloads::{Report, Workload};
-use splitbrain_core::node::Nanos;
+use splitbrain_core::compact::CompactSort;
+use splitbrain_core::node::{Nanos, SortedMap};
 use splitbrain_core::spec::escape;
 use splitbrain_scenario::VerdictKind;
 use std::collections::BTreeMap;
@@ -181,10 +182,10 @@ fn draw(operations: &[&Operation]) -> Vec<String> {
         moments.push((operation.call, number, false));
         moments.push((operation.ret.unwrap_or(u32::MAX), number, true));
     }
-    moments.sort_unstable();
+    moments.compact_sort();
     let labels: Vec<String> = operations.iter().map(|operation| words(operation)).collect();
     let mut from = vec![0; operations.len()];
-    let mut rows: BTreeMap<u64, String> = BTreeMap::new();
+    let mut rows: SortedMap<u64, String> = SortedMap::new();
     let mut column = 0;
     for (_, number, ends) in moments {
         if !ends {

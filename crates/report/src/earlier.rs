@@ -1,9 +1,9 @@
 //! Finds the earlier steps that a violation contradicts, such as the election of the first of two leaders.
 
 use crate::table::number;
+use splitbrain_core::node::SortedSet;
 use splitbrain_engine::observe::checks::Violation;
 use splitbrain_engine::observe::trace::{Line, Recording, TraceEvent};
-use std::collections::BTreeSet;
 
 /// The maximum number of earlier steps shown.
 const SHOWN: usize = 2;
@@ -20,7 +20,7 @@ pub(crate) fn steps(recording: &Recording, violation: &Violation) -> Vec<String>
         let mut about = identifiers(text);
         let node = line.node.map(|node| node.to_string());
         about.extend(node.as_deref());
-        about.intersection(&named).map(|name| weight(name)).sum()
+        about.iter().filter(|name| named.contains(*name)).map(|name| weight(name)).sum()
     };
     let facts: Vec<(&Line, &str)> =
         recording.lines.iter().filter_map(|line| fact(line).map(|text| (line, text))).collect();
@@ -56,7 +56,7 @@ fn sentence(line: &Line, text: &str) -> String {
 }
 
 /// Returns all names of things in a text: letters and a number, such as `n1`, `t3` or `c2#17`.
-fn identifiers(text: &str) -> BTreeSet<&str> {
+fn identifiers(text: &str) -> SortedSet<&str> {
     let is_one = |word: &&str| {
         let rest = word.trim_start_matches(|c: char| c.is_ascii_lowercase());
         rest.len() < word.len() && rest.starts_with(|c: char| c.is_ascii_digit())

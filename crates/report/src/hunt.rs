@@ -2,6 +2,7 @@
 
 use crate::run::{command as run_command, command_on, drawn};
 use crate::table::{columns, count, number};
+use splitbrain_core::compact::CompactSort;
 use splitbrain_core::spec::escape::joined;
 use splitbrain_registry::Entry;
 use splitbrain_scenario::{Scenario, SeedRange, VerdictKind};
@@ -89,7 +90,7 @@ fn failure(candidates: &[Candidate], found: &Found) -> Vec<String> {
 /// Lists the plans, with the one that reached the most new situations first.
 fn plans(candidates: &[Candidate], hunt: &Hunt) -> Vec<String> {
     let mut order: Vec<usize> = (0..candidates.len()).collect();
-    order.sort_by_key(|place| std::cmp::Reverse((hunt.tallies[*place].failed, hunt.tallies[*place].new)));
+    order.compact_sort_by_key(|place| std::cmp::Reverse((hunt.tallies[*place].failed, hunt.tallies[*place].new)));
     let head = ["plan", "seeds", "new situations", "failed", "undecided"].map(str::to_owned).to_vec();
     let row = |place: usize| {
         let tally = &hunt.tallies[place];

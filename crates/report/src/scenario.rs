@@ -1,6 +1,7 @@
 //! Writes scenarios in the style of those in `scenarios/`: keys in their usual order, and one line for each.
 
 use serde_json::Value;
+use splitbrain_core::compact::CompactSort;
 
 /// The usual order of the keys. Others follow.
 const ORDER: [&str; 16] = [
@@ -12,7 +13,7 @@ const ORDER: [&str; 16] = [
 pub fn text(scenario: &Value) -> String {
     let Value::Object(keys) = scenario else { return format!("{scenario}\n") };
     let mut keys: Vec<(&String, &Value)> = keys.iter().collect();
-    keys.sort_by_key(|(key, _)| ORDER.iter().position(|known| known == key).unwrap_or(ORDER.len()));
+    keys.compact_sort_by_key(|(key, _)| ORDER.iter().position(|known| known == key).unwrap_or(ORDER.len()));
     let lines: Vec<String> = keys.iter().map(|(key, value)| format!("  \"{key}\": {}", section(value))).collect();
     format!("{{\n{}\n}}\n", lines.join(",\n"))
 }

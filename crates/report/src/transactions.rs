@@ -7,9 +7,10 @@ use serde_json::json;
 use splitbrain_consistency::transactions::{
     ALIASES, Edge, Ending, Finding, History, Kind, MODELS, Model, Report, Scope, Standing,
 };
+use splitbrain_core::node::SortedSet;
 use splitbrain_core::spec::escape::joined;
 use splitbrain_scenario::VerdictKind;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 /// Returns the models that a history has the information for.
 pub fn applicable(history: &History) -> Vec<Model> {
@@ -23,7 +24,7 @@ fn split(report: &Report, asked: Option<Model>) -> (Vec<&Finding>, Vec<&Finding>
         !matches!(finding.anomaly.kind, Kind::NoOrder(_)) || report.against(model).next() == Some(finding)
     };
     let is_new = |finding: &Finding| {
-        let set = |one: &Finding| one.transactions.iter().copied().collect::<BTreeSet<_>>();
+        let set = |one: &Finding| one.transactions.iter().copied().collect::<SortedSet<_>>();
         !matches!(finding.anomaly.kind, Kind::NoOrder(_))
             || report.findings.iter().find(|other| set(other) == set(finding)) == Some(finding)
     };
@@ -178,7 +179,7 @@ pub fn dot(history: &History, report: &Report, asked: Option<Model>) -> String {
             let label = label.replacen("): ", ")\\l", 1).replace("; ", "\\l");
             lines.push(format!("    a{number}_{id} [label=\"{label}\\l\"];"));
         }
-        for Edge { from, to, label, is_certain } in finding.edges.iter().collect::<BTreeSet<_>>() {
+        for Edge { from, to, label, is_certain } in finding.edges.iter().collect::<SortedSet<_>>() {
             let style = if *is_certain { "solid" } else { "dashed" };
             lines.push(format!("    a{number}_{from} -> a{number}_{to} [label=\"{label}\", style={style}];"));
         }

@@ -13,6 +13,7 @@ pub use overrides::{apply_override, apply_value};
 use place::{DuplicateKey, Tree};
 use serde::Deserialize;
 use serde_json::Value;
+use splitbrain_core::compact::CompactSort;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::File;
 use std::io::Read;
@@ -145,7 +146,7 @@ impl Scenario {
         {
             problems = placed(problems, &tree);
         }
-        problems.sort_by_key(|problem| problem.at.as_ref().map(|at| at.start));
+        problems.compact_sort_by_key(|problem| problem.at.as_ref().map(|at| at.start));
         problems.dedup();
         ScenarioError { origin: self.origin.clone(), problems, text: Some(self.text.clone()) }
     }

@@ -5,6 +5,7 @@ use crate::expect::ONLY_IF_NAMED;
 use crate::protocol::{Configured, ProtocolType};
 use crate::{Expect, Problem, Scenario, ScenarioFile};
 use serde_json::{Map, Value};
+use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::{BugCount, Nanos, PlantedBug};
 use splitbrain_core::spec::family::{FactShape, Invariant};
 use splitbrain_core::spec::names::unknown;
@@ -53,7 +54,7 @@ pub(crate) fn left_out(expect: &Expect, known: &Vocabulary) -> Vec<String> {
     let not_guaranteed = known.not_guaranteed.iter().map(|name| (*name).to_owned());
     left_out.extend(not_guaranteed.filter(|name| !expect.holds.contains(name)));
     left_out.extend(ONLY_IF_NAMED.iter().filter(|name| !expect.names(name)).map(|name| (*name).to_owned()));
-    left_out.sort();
+    left_out.compact_sort();
     left_out.dedup();
     left_out
 }

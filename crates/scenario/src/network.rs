@@ -3,13 +3,13 @@
 
 use crate::Problem;
 use crate::quantiles::resolve;
+use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::NodeId;
 use splitbrain_core::spec::names::unknown;
 use splitbrain_engine::config::{LinkChange, NetworkConfig, Override};
 use splitbrain_engine::faults::declared::Fault;
 use splitbrain_engine::network::latency::Latency;
 use splitbrain_engine::network::model::{LinkModel, ModelChange, NetworkModel, client_model};
-use std::collections::BTreeMap;
 
 /// The maximum number of pairs of node classes. Each pair can have a link model of its own.
 const PAIRS_MAX: usize = 1 << 20;
@@ -149,7 +149,7 @@ fn members(config: &NetworkConfig, name: &str, nodes: u32) -> Result<Vec<bool>, 
 /// depends only on the classes of its two nodes. There are few classes, but there may be many nodes.
 fn classify(network: &mut NetworkModel, sides: &[Sides]) -> Result<(), Problem> {
     let nodes = network.classes.len() as u32;
-    let mut classes: BTreeMap<Vec<bool>, u32> = BTreeMap::new();
+    let mut classes: Lookup<Vec<bool>, u32> = Lookup::new();
     let mut first_of = Vec::new();
     for node in NodeId::all(nodes) {
         let signature = sides.iter().flat_map(|side| [side.from[node.index()], side.to[node.index()]]).collect();
@@ -165,7 +165,7 @@ fn classify(network: &mut NetworkModel, sides: &[Sides]) -> Result<(), Problem> 
         return Err(Problem::at("network.overrides", why));
     }
     let base = network.models[0].clone();
-    let mut kinds: BTreeMap<Vec<bool>, u32> = BTreeMap::from([(vec![false; sides.len()], 0)]);
+    let mut kinds: Lookup<Vec<bool>, u32> = Lookup::from_iter([(vec![false; sides.len()], 0)]);
     network.class_count = count as u32;
     network.kinds.clear();
     for from in &first_of {

@@ -8,12 +8,11 @@
 use crate::shrink::{Load, Reason};
 use rayon::prelude::*;
 use serde_json::{Value, json};
-use splitbrain_core::node::{BugCount, Nanos, NodeId};
+use splitbrain_core::node::{BugCount, Nanos, NodeId, SortedMap};
 use splitbrain_engine::observe::summary::Ending;
 use splitbrain_engine::observe::trace::{Recording, TraceEvent};
 use splitbrain_engine::run::schedule::timer_name;
 use splitbrain_scenario::{Runnable, ScenarioFile};
-use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 /// A kind of step: what begins it, and what the node does.
@@ -53,7 +52,7 @@ const PLACES: usize = 10;
 /// Returns the crash points of a recorded run that take place before `end`. The node restarts at once, or after
 /// `down`.
 pub fn crash_points(recording: &Recording, end: Nanos, down: Nanos) -> Vec<CrashPoint> {
-    let mut kinds: BTreeMap<StepKind, Vec<(NodeId, Nanos)>> = BTreeMap::new();
+    let mut kinds: SortedMap<StepKind, Vec<(NodeId, Nanos)>> = SortedMap::new();
     let mut step: Option<(StepKind, NodeId, Nanos)> = None;
     let mut close = |step: &mut Option<(StepKind, NodeId, Nanos)>| {
         let Some((kind, node, time)) = step.take() else { return };

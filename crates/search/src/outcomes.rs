@@ -1,9 +1,9 @@
 //! The results of the seeds in a sweep that expects a violation.
 
 use serde::Serialize;
+use splitbrain_core::node::SortedMap;
 use splitbrain_engine::observe::summary::{Ending, Summary};
 use splitbrain_scenario::{Verdict, VerdictKind};
-use std::collections::BTreeMap;
 use std::fmt;
 
 /// The result of one seed, if the scenario expects a violation.
@@ -68,7 +68,7 @@ pub struct Outcome {
 
 /// The results of all seeds so far.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Outcomes(BTreeMap<Shown, Outcome>);
+pub(crate) struct Outcomes(SortedMap<Shown, Outcome>);
 
 impl Outcomes {
     /// Adds the result of one seed.

@@ -5,7 +5,8 @@ use crate::outcomes::{Outcome, Outcomes, Shown};
 pub use crate::repeat::{REPEAT_EVERY, Repeat, Repeated};
 use rayon::prelude::*;
 use serde::Serialize;
-use splitbrain_core::node::{BugCount, Digest, Nanos};
+use splitbrain_core::compact::CompactSort;
+use splitbrain_core::node::{BugCount, Digest, Nanos, SortedMap};
 use splitbrain_core::spec::sometimes::Sometimes;
 use splitbrain_engine::observe::summary::{Ending, FaultCount};
 use splitbrain_scenario::{Expect, SeedRange, Seeded, Twice, VerdictKind};
@@ -266,7 +267,7 @@ struct Total {
     sometimes: Sometimes,
     /// For each entry in `reaches`, whether a seed had already reached it when its nodes had started.
     reached_at_start: Vec<bool>,
-    groups: BTreeMap<(u8, String), Group>,
+    groups: SortedMap<(u8, String), Group>,
     twice: Repeated,
     digest: Digest,
 }
@@ -287,7 +288,7 @@ impl Total {
             reached: vec![0; expect.reaches.len()],
             reached_at_start: vec![false; expect.reaches.len()],
             sometimes: Sometimes::default(),
-            groups: BTreeMap::new(),
+            groups: SortedMap::new(),
             twice: Repeated::default(),
             digest: Digest::default(),
         }
@@ -385,7 +386,7 @@ impl Total {
     fn report(mut self, asked: SeedRange, expect: &Expect) -> SweepReport {
         let interrupted = u128::from(self.count) < asked.count() && !self.stopped;
         let mut failures: Vec<Group> = std::mem::take(&mut self.groups).into_values().collect();
-        failures.sort_by(|a, b| (a.shortest_steps, &a.cause).cmp(&(b.shortest_steps, &b.cause)));
+        failures.compact_sort_by(|a, b| (a.shortest_steps, &a.cause).cmp(&(b.shortest_steps, &b.cause)));
         let (verdict, reasons) = self.verdict(&failures, asked, expect);
         let reached = expect.reaches.iter().map(ToString::to_string).zip(self.reached).collect();
         SweepReport {

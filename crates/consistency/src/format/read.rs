@@ -5,7 +5,7 @@ use crate::format::fields::{Notes, quoted};
 use crate::format::{edn, independent, jepsen_log, json, json_lines, own_transactions, promised, sessions};
 use crate::history::{BadLine, Event, History, Kind, Value};
 use crate::workloads::FINAL_READ;
-use std::collections::BTreeMap;
+use splitbrain_core::compact::{CompactSort, Lookup};
 use std::io::Read;
 
 /// A format of recorded histories.
@@ -193,7 +193,7 @@ impl<R: Read> Reader<R> {
 /// Adds a call for each return. An operation can have begun as soon as the previous one of its process had ended.
 /// Transactions keep their order instead, because their checker then ignores real time.
 fn with_calls(returns: Vec<Event>) -> Vec<Event> {
-    let (mut placed, mut previous) = (Vec::with_capacity(returns.len() * 2), BTreeMap::new());
+    let (mut placed, mut previous) = (Vec::with_capacity(returns.len() * 2), Lookup::new());
     for (event, place) in returns.into_iter().zip(1_u64..) {
         let earliest = previous.insert(event.process, place).unwrap_or(0);
         let after = if event.f == "txn" { place - 1 } else { earliest };
@@ -201,7 +201,7 @@ fn with_calls(returns: Vec<Event>) -> Vec<Event> {
         placed.push((2 * after + 1, Event { kind: Kind::Invoke, value, error: None, time: None, ..event.clone() }));
         placed.push((2 * place, event));
     }
-    placed.sort_by_key(|(place, _)| *place);
+    placed.compact_sort_by_key(|(place, _)| *place);
     placed.into_iter().map(|(_, event)| event).collect()
 }
 

@@ -11,7 +11,7 @@ use crate::format::fields::quoted;
 use crate::format::json::invalid;
 use crate::history::{BadLine, Event, Kind, Value};
 use serde::Deserialize;
-use std::collections::BTreeMap;
+use splitbrain_core::compact::{CompactSort, Lookup};
 
 fn step(writes: bool, key: Value, value: Value) -> Value {
     Value::List(vec![Value::Word(if writes { "w" } else { "r" }.to_owned()), key, value])
@@ -29,7 +29,7 @@ fn number(text: &str) -> Option<Value> {
 
 /// Interleaves the sessions evenly, because the search begins with the order of the events.
 fn interleaved(mut events: Vec<Event>) -> Vec<Event> {
-    let mut counts: BTreeMap<u64, (u64, u64)> = BTreeMap::new();
+    let mut counts: Lookup<u64, (u64, u64)> = Lookup::new();
     events.iter().for_each(|event| counts.entry(event.process).or_default().1 += 1);
     let mut ranked = Vec::with_capacity(events.len());
     for event in events.drain(..) {
@@ -37,7 +37,7 @@ fn interleaved(mut events: Vec<Event>) -> Vec<Event> {
         ranked.push(((*done << 32) / *all, event));
         *done += 1;
     }
-    ranked.sort_by_key(|(rank, _)| *rank);
+    ranked.compact_sort_by_key(|(rank, _)| *rank);
     ranked.into_iter().map(|(_, event)| event).collect()
 }
 
@@ -47,7 +47,7 @@ pub(super) fn plume(text: &str) -> Result<Vec<Event>, BadLine> {
         let [key, value, session, id] = fields.split(',').map(str::trim).collect::<Vec<_>>()[..] else { return None };
         Some((step(kind == "w", number(key)?, number(value)?), session.parse::<u64>().ok()?, id.parse::<i128>().ok()?))
     };
-    let (mut found, mut places) = (Vec::new(), BTreeMap::new());
+    let (mut found, mut places) = (Vec::new(), Lookup::new());
     for (text, line) in text.lines().zip(1..).filter(|(text, _)| !text.trim().is_empty()) {
         let message =
             || format!("{} is not a step: expected `r(key,value,session,transaction)` or `w(…)`", quoted(text));

@@ -5,6 +5,7 @@
 
 use crate::linearizable::model::{Object, Span, Traits};
 use crate::linearizable::sequences::{EMPTY, Sequences};
+use splitbrain_core::compact::Lookup;
 use std::collections::BTreeMap;
 
 /// An operation on a cell, with its outcome if it is known.
@@ -25,7 +26,7 @@ pub enum Action {
 }
 
 /// An [`Action`] in which the number of each list replaces the list.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 enum Code {
     Read(u32),
     Put(u32),
@@ -85,7 +86,7 @@ impl Cell {
             }
         };
         let codes: Vec<Code> = operations.map(code).collect();
-        let mut classes: BTreeMap<&Code, u32> = BTreeMap::new();
+        let mut classes: Lookup<&Code, u32> = Lookup::new();
         let mut traits = Vec::with_capacity(codes.len());
         for code in &codes {
             let fresh = classes.len() as u32;
@@ -101,7 +102,7 @@ impl Cell {
 fn behind_what<'a>(
     operations: impl Iterator<Item = (&'a Action, Span)> + Clone,
     lists: &mut Sequences,
-) -> BTreeMap<u64, Option<u32>> {
+) -> Lookup<u64, Option<u32>> {
     let mut adders: BTreeMap<u64, u32> = BTreeMap::new();
     for (action, _) in operations.clone() {
         let added: &[u64] = match action {
@@ -110,7 +111,7 @@ fn behind_what<'a>(
         };
         added.iter().for_each(|symbol| *adders.entry(*symbol).or_default() += 1);
     }
-    let mut behind: BTreeMap<u64, Option<u32>> =
+    let mut behind: Lookup<u64, Option<u32>> =
         adders.into_iter().filter(|(_, count)| *count == 1).map(|(symbol, _)| (symbol, None)).collect();
     for (action, span) in operations {
         let seen = match (action, span.ret) {
@@ -130,7 +131,7 @@ fn behind_what<'a>(
     behind
 }
 
-fn traits_of(code: &Code, behind: &BTreeMap<u64, Option<u32>>, lists: &mut Sequences) -> Traits {
+fn traits_of(code: &Code, behind: &Lookup<u64, Option<u32>>, lists: &mut Sequences) -> Traits {
     match code {
         Code::Read(seen) => Traits { pure: true, needs: Some(*seen), ..Traits::default() },
         Code::Put(new) => Traits { blind: true, makes: Some(*new), ..Traits::default() },

@@ -5,10 +5,10 @@
 //! granted and not released cannot be granted again.
 
 use crate::linearizable::model::{Object, Traits};
-use std::collections::BTreeMap;
+use splitbrain_core::compact::Lookup;
 
 /// An operation on a lock, with its outcome if it is known.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Action {
     /// The process acquired the lock. The token is included if it is known.
     Acquire(u64, Option<u64>),
@@ -21,7 +21,7 @@ pub enum Action {
 }
 
 /// The state of a lock: the greatest token so far, and the process that holds the lock with its token.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 struct State {
     greatest: Option<u64>,
     holder: Option<(u64, Option<u64>)>,
@@ -31,7 +31,7 @@ struct State {
 #[derive(Clone, Debug)]
 pub struct Lock {
     states: Vec<State>,
-    known: BTreeMap<State, u32>,
+    known: Lookup<State, u32>,
     actions: Vec<Action>,
     traits: Vec<Traits>,
 }
@@ -39,14 +39,14 @@ pub struct Lock {
 impl Lock {
     /// Creates a lock with these operations. It is free at first.
     pub fn new(actions: Vec<Action>) -> Self {
-        let mut classes: BTreeMap<Action, u32> = BTreeMap::new();
+        let mut classes: Lookup<Action, u32> = Lookup::new();
         let mut traits = Vec::with_capacity(actions.len());
         for action in &actions {
             let fresh = classes.len() as u32;
             let class = *classes.entry(*action).or_insert(fresh);
             traits.push(Traits { class, pure: matches!(action, Action::FoundHeld(_)), ..Traits::default() });
         }
-        let known = BTreeMap::from([(State::default(), 0)]);
+        let known = Lookup::from_iter([(State::default(), 0)]);
         Lock { states: vec![State::default()], known, actions, traits }
     }
 }

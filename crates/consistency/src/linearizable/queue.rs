@@ -7,11 +7,11 @@
 
 use crate::linearizable::model::{Object, Traits};
 use hashbrown::HashTable;
+use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::mix;
-use std::collections::BTreeMap;
 
 /// An operation on a queue, with its outcome if it is known.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Action {
     /// Adds this element at the end.
     Enqueue(u64),
@@ -74,7 +74,7 @@ pub struct Queue {
 impl Queue {
     /// Creates a queue with these operations. It is empty at first.
     pub fn new(actions: Vec<Action>) -> Self {
-        let mut classes: BTreeMap<Action, u32> = BTreeMap::new();
+        let mut classes: Lookup<Action, u32> = Lookup::new();
         let mut traits = Vec::with_capacity(actions.len());
         for action in &actions {
             let fresh = classes.len() as u32;

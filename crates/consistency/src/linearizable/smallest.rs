@@ -15,7 +15,7 @@
 use crate::linearizable::part::Part;
 use crate::linearizable::search::{Found, Preference};
 use crate::linearizable::suppliers::{Set, Suppliers};
-use std::collections::BTreeMap;
+use splitbrain_core::compact::Lookup;
 
 /// The step limit of one search for a valid order.
 const QUESTION: u64 = 200_000;
@@ -183,7 +183,7 @@ impl<'a> Conflicts<'a> {
         let mut kept: Set = order.iter().copied().chain([self.last]).collect();
         let mut part = self.part.clone();
         let mut size = order.len().div_ceil(2).max(1);
-        let places: BTreeMap<u32, usize> =
+        let places: Lookup<u32, usize> =
             self.part.operations.iter().enumerate().map(|(place, placed)| (placed.operation, place)).collect();
         loop {
             let mut first = 0;

@@ -3,7 +3,8 @@
 use crate::linearizable::model::Traits;
 use crate::linearizable::part::{Action, Part};
 use crate::linearizable::queue;
-use std::collections::{BTreeMap, BTreeSet};
+use splitbrain_core::compact::Lookup;
+use std::collections::BTreeSet;
 
 /// A set of operations, given by their places in a part.
 pub type Set = BTreeSet<usize>;
@@ -13,14 +14,14 @@ pub struct Suppliers {
     /// For each operation, the state that it needs. State 0 exists from the beginning.
     needs: Vec<Option<u64>>,
     /// For each state, the operations that lead to it.
-    makers: BTreeMap<u64, Vec<usize>>,
+    makers: Lookup<u64, Vec<usize>>,
     /// For each operation, whether it is legal in every state, or only in the state that it needs.
     plain: Vec<bool>,
     /// Whether an operation may lead to a state that cannot be named.
     any: bool,
     /// For each operation, the element that it added to a queue or took from it. `of_element` is the reverse.
     elements: Vec<Option<u64>>,
-    of_element: BTreeMap<u64, Vec<usize>>,
+    of_element: Lookup<u64, Vec<usize>>,
     /// Whether an operation took an unknown element from a queue.
     takes_any: bool,
     calls: Vec<u32>,
@@ -38,11 +39,11 @@ impl Suppliers {
         let traits = part.traits();
         let mut suppliers = Suppliers {
             needs: Vec::new(),
-            makers: BTreeMap::new(),
+            makers: Lookup::new(),
             plain: Vec::new(),
             any: traits.iter().any(|traits| traits.makes_any),
             elements: Vec::new(),
-            of_element: BTreeMap::new(),
+            of_element: Lookup::new(),
             takes_any: false,
             calls: part.operations.iter().map(|placed| placed.span.call).collect(),
             returns: part.operations.iter().map(|placed| placed.span.ret.unwrap_or(u32::MAX)).collect(),

@@ -5,6 +5,7 @@ use crate::linearizable::evidence::{Evidence, blame};
 use crate::linearizable::part::{Part, Thing};
 use crate::linearizable::search::{Found, Preference, Search};
 use crate::linearizable::windows;
+use splitbrain_core::compact::CompactSort;
 
 /// The limits of a check.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -110,7 +111,7 @@ pub fn judge_and(parts: &[Part], limits: Limits, mut found_order: impl FnMut(&Pa
         open = still_open;
         turn *= GROWTH;
     }
-    given_up.sort_unstable();
+    given_up.compact_sort();
     let key = |place: usize| parts[place].key.clone().unwrap_or_else(|| "the object".to_owned());
     let verdict = match given_up.is_empty() {
         true => Verdict::Holds,

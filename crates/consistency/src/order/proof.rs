@@ -2,7 +2,8 @@
 
 use super::dag::Before;
 use super::solver::{Origin, Solver};
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use splitbrain_core::compact::Lookup;
+use std::collections::{BTreeSet, VecDeque};
 
 /// A clause of the caller that a proof uses.
 pub struct Step<'s, W> {
@@ -52,7 +53,7 @@ impl<W> Solver<W> {
     fn refutation(&self, (first, second): Before, user: u32, certain: &[Vec<u32>]) -> Vec<u32> {
         let because = &self.facts[user as usize].because;
         let edge = |fact: u32| self.facts[fact as usize].edge.expect("a conflict causes nothing");
-        let (mut reached, mut queue) = (BTreeMap::new(), VecDeque::from([second]));
+        let (mut reached, mut queue) = (Lookup::new(), VecDeque::from([second]));
         while let Some(node) = queue.pop_front().filter(|_| !reached.contains_key(&first)) {
             let earlier = certain[node as usize].iter().take_while(|fact| **fact < user);
             for fact in earlier.chain(because.iter().filter(|fact| edge(**fact).0 == node)) {

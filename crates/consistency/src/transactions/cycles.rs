@@ -8,7 +8,8 @@
 use super::anomaly::{Anomaly, Kind, SCOPES, Scope};
 use super::graph::{Components, Graph, PROCESS, REALTIME, RW, WR, Walk};
 use super::search::{Hop, Rule, Search};
-use std::collections::{BTreeMap, BTreeSet};
+use splitbrain_core::compact::Lookup;
+use splitbrain_core::node::{SortedMap, SortedSet};
 
 /// The number of edges that one search may visit in addition to those needed for its first cycle.
 const BUDGET: usize = 4_000_000;
@@ -17,9 +18,9 @@ const BUDGET: usize = 4_000_000;
 #[derive(Default)]
 pub(super) struct Cycles {
     /// The shortest cycle found for each anomaly.
-    pub found: BTreeMap<Anomaly, Vec<Hop>>,
+    pub found: SortedMap<Anomaly, Vec<Hop>>,
     /// The scopes in which the search for *G-single* ran out of budget.
-    pub unsure: BTreeSet<Scope>,
+    pub unsure: SortedSet<Scope>,
 }
 
 /// Finds a short cycle of each type. Skips types that a narrower scope already has.
@@ -104,7 +105,7 @@ fn look(search: &mut Search, rule: Rule, walk: Walk, among: &Components, cycles:
 /// Shortens a closed walk so that it visits no transaction twice. The part between two visits is a cycle of its own. Of
 /// the two parts, this function keeps one without adjacent anti-dependencies.
 fn simple(hops: Vec<Hop>) -> Vec<Hop> {
-    let mut last: BTreeMap<u32, usize> = BTreeMap::new();
+    let mut last: Lookup<u32, usize> = Lookup::new();
     for (place, hop) in hops.iter().enumerate() {
         let Some(before) = last.insert(hop.from, place) else { continue };
         let inner = &hops[before..place];

@@ -4,7 +4,7 @@ use super::graph::{Draft, Graph, JOINT, PROCESS, REALTIME, RW, TIME_JOINT, WR, W
 use super::history::{Ending, History};
 use super::index::{Index, NONE};
 use super::orders::{Order, Shown};
-use std::collections::BTreeMap;
+use splitbrain_core::compact::{CompactSort, Lookup};
 
 /// The number of edges up to which no joints are needed.
 const EDGES_MAX: usize = 64;
@@ -82,7 +82,7 @@ impl Edges {
                 self.draft.edge(from[place - 1], from[place], JOINT);
             }
         }
-        let place: BTreeMap<u32, usize> = writers.iter().copied().zip(0..).collect();
+        let place: Lookup<u32, usize> = writers.iter().copied().zip(0..).collect();
         for reader in readers {
             let own = place.get(reader).copied();
             match own {
@@ -101,7 +101,7 @@ impl Edges {
 
     /// Orders the transactions of each process. Nothing follows a transaction whose end is unknown.
     fn processes(&mut self, history: &History, committed: &[bool]) {
-        let mut last: BTreeMap<u64, u32> = BTreeMap::new();
+        let mut last: Lookup<u64, u32> = Lookup::new();
         for (id, one) in history.transactions.iter().enumerate().filter(|(id, _)| committed[*id]) {
             if let Some(before) = last.get(&one.process) {
                 self.draft.edge(*before, id as u32, PROCESS);
@@ -122,7 +122,7 @@ impl Edges {
             one.span.end.filter(|_| one.ending == Ending::Committed).map(|end| (end, id))
         });
         let mut ends: Vec<(u32, u32)> = ends.collect();
-        ends.sort_unstable();
+        ends.compact_sort();
         let mut ended = ends.into_iter().peekable();
         let mut moment = NONE;
         for id in (0..history.transactions.len() as u32).filter(live) {

@@ -2,7 +2,7 @@
 
 use super::anomaly::{Anomaly, Kind, Scope};
 use super::history::{Deed, History};
-use std::collections::BTreeMap;
+use splitbrain_core::node::SortedMap;
 
 /// An anomaly of a history, with an explanation.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -35,7 +35,7 @@ pub struct Edge {
 /// The first finding of each anomaly, with the number of further ones.
 #[derive(Default)]
 pub(super) struct CheckResults {
-    pub list: BTreeMap<Anomaly, Finding>,
+    pub list: SortedMap<Anomaly, Finding>,
 }
 
 impl CheckResults {

@@ -1,6 +1,7 @@
 //! Transactions as clients observed them: their reads, writes, outcomes and times.
 
 use crate::history::BadLine;
+use splitbrain_core::compact::{CompactSort, Lookup};
 use std::collections::BTreeMap;
 
 /// The outcome of a transaction.
@@ -88,7 +89,7 @@ pub(super) struct Transaction {
 impl Transaction {
     /// Returns a key that it has read twice with different results, without writing it in between.
     pub fn unrepeatable(&self) -> Option<u32> {
-        let mut last = BTreeMap::new();
+        let mut last = Lookup::new();
         self.actions.iter().find_map(|Action { key, deed }| match (last.insert(key, deed), deed) {
             (Some(Deed::Read(Some(one))), Deed::Read(Some(other))) if one != other => Some(*key),
             _ => None,
@@ -200,7 +201,7 @@ impl Builder {
 
     /// Returns the history, with the transactions in the order in which they began.
     pub fn finish(mut self) -> History {
-        self.transactions.sort_by_key(|transaction| transaction.span.begin);
+        self.transactions.compact_sort_by_key(|transaction| transaction.span.begin);
         // A written nil must not be mistaken for the initial one.
         let initial = self.initial.take().map(|initial| self.value(&initial)).or(self.values.get("nil").copied());
         if initial.is_some() {

@@ -1,6 +1,7 @@
 //! An index of a history: the writer and the readers of each value, and the transactions that took effect.
 
 use super::history::{Deed, Ending, History, Shape};
+use splitbrain_core::compact::{CompactSort, Lookup};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Marks a missing transaction or write.
@@ -66,7 +67,7 @@ pub(super) struct Index<'a> {
     /// An example for each key with ambiguous values.
     pub ambiguous: BTreeMap<u32, Ambiguity>,
     /// The initial value of each register that was not nil at first.
-    initial: BTreeMap<u32, u32>,
+    initial: Lookup<u32, u32>,
     /// For each transaction, whether it took effect. Those of unknown outcome did if a committed transaction read their
     /// writes.
     pub committed: Vec<bool>,
@@ -84,7 +85,7 @@ impl<'a> Index<'a> {
             to_starts: Vec::new(),
             names: Vec::new(),
             ambiguous: BTreeMap::new(),
-            initial: BTreeMap::new(),
+            initial: Lookup::new(),
             committed: history.transactions.iter().map(|one| one.ending == Ending::Committed).collect(),
         };
         index.sort_writes();
@@ -158,7 +159,7 @@ impl<'a> Index<'a> {
 
     fn sort_writes(&mut self) {
         self.to = (0..self.writes.len() as u32).collect();
-        self.to.sort_by_key(|write| self.writes[*write as usize].key);
+        self.to.compact_sort_by_key(|write| self.writes[*write as usize].key);
         let start = |key| self.to.partition_point(|write| self.writes[*write as usize].key < key);
         self.to_starts = (0..=self.keys()).map(start).collect();
     }
@@ -281,7 +282,7 @@ fn deeds(history: &History) -> (Vec<Write>, Vec<Read<'_>>, Vec<usize>) {
             }
         }
     }
-    reads.sort_by_key(|read| read.key);
+    reads.compact_sort_by_key(|read| read.key);
     let starts = (0..=history.keys.len() as u32).map(|key| reads.partition_point(|read| read.key < key)).collect();
     (writes, reads, starts)
 }

@@ -10,7 +10,7 @@ use super::model::{MODELS, Model};
 use super::orders::{self, Assume, Doubt, Order};
 use super::{cycles, dependencies, inside, pairs};
 use crate::order::Budget;
-use std::collections::BTreeMap;
+use splitbrain_core::node::SortedMap;
 
 /// Whether a history satisfies a model.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -30,7 +30,7 @@ pub struct Report {
     pub findings: Vec<Finding>,
     /// The reasons why some models are undecided.
     pub doubts: Vec<String>,
-    standings: BTreeMap<Model, Standing>,
+    standings: SortedMap<Model, Standing>,
 }
 
 impl Report {
@@ -121,7 +121,7 @@ impl Report {
     /// Searches for an order for each model, the strongest first. Sessions and real time narrow the search, so stronger
     /// models are tried briefly even if they are not wanted.
     fn search(&mut self, history: &History, problem: &Problem, wanted: &[Model], budget: Budget) {
-        let (mut violated, mut finished) = (BTreeMap::new(), Vec::new());
+        let (mut violated, mut finished) = (SortedMap::new(), Vec::new());
         let passes = [(budget.steps / FIRST_SHARE, true), (budget.steps, false)];
         for ((steps, is_brief), model) in
             passes.into_iter().flat_map(|pass| MODELS.into_iter().rev().map(move |m| (pass, m)))

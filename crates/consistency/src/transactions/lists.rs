@@ -6,7 +6,8 @@ use super::history::Ending;
 use super::index::{Index, NONE, Read};
 use super::inside;
 use super::orders::{Doubt, Order};
-use std::collections::{BTreeMap, BTreeSet};
+use splitbrain_core::compact::Lookup;
+use std::collections::BTreeSet;
 
 /// Finds the order of a list's versions, and records contradictions.
 pub(super) fn order(index: &Index, key: u32, findings: &mut CheckResults) -> Order {
@@ -128,7 +129,7 @@ fn dirty(index: &Index, read: &Read, writes: &[Option<u32>], findings: &mut Chec
 /// read, in an unknown order. Also finds *scrambled appends*: appends of one transaction in a different order than it
 /// made them.
 fn unseen(index: &Index, key: u32, chain: &[Option<u32>], findings: &mut CheckResults) -> Vec<u32> {
-    let place: BTreeMap<u32, u32> =
+    let place: Lookup<u32, u32> =
         chain.iter().zip(0..).filter_map(|(write, place)| write.map(|write| (write, place))).collect();
     let mut tail: Vec<u32> = Vec::new();
     // The previous append and its place in the list.

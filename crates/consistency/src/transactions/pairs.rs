@@ -5,13 +5,13 @@ use super::finding::CheckResults;
 use super::history::Shape;
 use super::index::{Index, NONE, Read, Source};
 use super::orders::Order;
-use std::collections::BTreeMap;
+use splitbrain_core::compact::{CompactSort, Lookup};
 
 /// Finds *lost updates*: two transactions read the same version of a key, and both wrote to it. The second one
 /// overwrote a write that it had not seen.
 pub(super) fn lost_updates(index: &Index, orders: &[Order], findings: &mut CheckResults) {
     for order in orders.iter().filter(|order| order.doubt.is_none()) {
-        let mut updates: BTreeMap<u32, u32> = BTreeMap::new();
+        let mut updates: Lookup<u32, u32> = Lookup::new();
         let read = if order.register { order.read.clone() } else { versions(order) };
         for (reader, version) in read {
             let Some(write) = index.writes_by(reader).iter().find(|write| write.key == order.key) else { continue };
@@ -81,8 +81,8 @@ impl Places {
                 registers.extend(fan.writers.iter().map(|writer| (order.key, fan.version, *writer)));
             }
         }
-        places.sort_unstable();
-        registers.sort_unstable();
+        places.compact_sort();
+        registers.compact_sort();
         Places { lists: places, registers }
     }
 
@@ -97,7 +97,7 @@ impl Places {
 pub(super) fn fractured_reads(index: &Index, orders: &[Order], findings: &mut CheckResults) {
     let places = Places::new(orders);
     let mut by_reader: Vec<&Read> = index.reads.iter().filter(|read| read.external).collect();
-    by_reader.sort_by_key(|read| (read.transaction, read.key));
+    by_reader.compact_sort_by_key(|read| (read.transaction, read.key));
     for reads in by_reader.chunk_by(|one, other| one.transaction == other.transaction) {
         for shown in reads {
             let Source::Write(write) = index.source(shown.key, shown.seen) else { continue };

@@ -12,6 +12,7 @@ use super::graph::{Draft, WW, Walk};
 use super::index::{Index, NONE, Source};
 use super::inside;
 use super::orders::{Assume, Doubt, Fan, Order};
+use splitbrain_core::compact::{CompactSort, Lookup};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The initial version. Other versions are identified by the transaction that wrote them.
@@ -105,7 +106,7 @@ fn touches(index: &Index, writers: &[u32], read: &BTreeMap<u32, u32>) -> Vec<Tou
 
 /// Returns pairs of versions that one process saw one after the other.
 fn process_pairs(index: &Index, touches: &[Touch]) -> Vec<(u32, u32)> {
-    let mut last: BTreeMap<u64, u32> = BTreeMap::new();
+    let mut last: Lookup<u64, u32> = Lookup::new();
     let mut pairs = Vec::new();
     for touch in touches {
         let process = index.history.transactions[touch.transaction as usize].process;
@@ -124,7 +125,7 @@ fn realtime_pairs(index: &Index, touches: &[Touch]) -> Vec<(u32, u32)> {
         (span.begin, span.end.unwrap_or(NONE))
     };
     let mut ends: Vec<Touch> = touches.to_vec();
-    ends.sort_by_key(|touch| span(touch).1);
+    ends.compact_sort_by_key(|touch| span(touch).1);
     let mut ended = ends.into_iter().peekable();
     let mut frontier: Vec<Touch> = Vec::new();
     let mut pairs = Vec::new();

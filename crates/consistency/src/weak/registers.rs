@@ -1,5 +1,6 @@
 //! A history of reads and writes, prepared for the checkers: it shows which write each read returned.
 
+use splitbrain_core::compact::{CompactSort, Lookup};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The time of a call or a return.
@@ -126,7 +127,7 @@ impl Registers {
     pub fn new(records: &[Record]) -> Self {
         let origins = origins(records);
         let mut kept: Vec<usize> = (0..records.len()).filter(|place| takes_part(&records[*place], &origins)).collect();
-        kept.sort_by_key(|place| (records[*place].call.place, *place));
+        kept.compact_sort_by_key(|place| (records[*place].call.place, *place));
         let mut registers = Registers {
             ops: Vec::with_capacity(kept.len()),
             sessions: Vec::new(),
@@ -141,7 +142,7 @@ impl Registers {
             ambiguous: ambiguous(&origins, records),
         };
         let mut number_of = vec![usize::MAX; records.len()];
-        let (mut keys, mut sessions) = (BTreeMap::new(), BTreeMap::new());
+        let (mut keys, mut sessions) = (Lookup::new(), Lookup::new());
         for (number, place) in kept.iter().enumerate() {
             number_of[*place] = number;
             registers.add(&records[*place], &mut keys, &mut sessions);
@@ -154,7 +155,7 @@ impl Registers {
         registers
     }
 
-    fn add<'a>(&mut self, record: &'a Record, keys: &mut BTreeMap<&'a str, u32>, sessions: &mut BTreeMap<u64, u32>) {
+    fn add<'a>(&mut self, record: &'a Record, keys: &mut Lookup<&'a str, u32>, sessions: &mut Lookup<u64, u32>) {
         let number = self.ops.len();
         let key = *keys.entry(&record.key).or_insert_with(|| {
             self.keys.push(record.key.clone());

@@ -3,7 +3,8 @@
 use super::judge::{Pattern, Violation};
 use super::order::{Order, Why};
 use super::registers::{Registers, Source};
-use std::collections::{BTreeMap, BTreeSet};
+use splitbrain_core::compact::Lookup;
+use std::collections::BTreeSet;
 
 /// The maximum number of conclusions that an explanation contains.
 const CONCLUSIONS_MAX: usize = 40;
@@ -14,12 +15,12 @@ pub(super) struct Story<'a> {
     sentences: Vec<String>,
     operations: BTreeSet<usize>,
     /// The edges that were derived from others, with the number of each conclusion in the explanation.
-    concluded: BTreeMap<usize, usize>,
+    concluded: Lookup<usize, usize>,
 }
 
 impl<'a> Story<'a> {
     pub fn new(history: &'a Registers) -> Self {
-        Story { history, sentences: Vec::new(), operations: BTreeSet::new(), concluded: BTreeMap::new() }
+        Story { history, sentences: Vec::new(), operations: BTreeSet::new(), concluded: Lookup::new() }
     }
 
     /// Returns an operation as a clause, such as `process 1 wrote 5 to x (line 3)`.

@@ -10,7 +10,7 @@
 
 use super::registers::{Action, Ending, Moment, Record, Registers};
 use crate::history::{End, History, MISMATCH, Operation, Value};
-use std::collections::BTreeMap;
+use splitbrain_core::compact::Lookup;
 
 /// Converts a history.
 ///
@@ -18,7 +18,7 @@ use std::collections::BTreeMap;
 /// Returns a message if an operation is neither a read nor a write, or if two keys have the same name.
 pub fn registers(history: &History) -> Result<Registers, String> {
     let mut records = Vec::with_capacity(history.operations.len());
-    let mut named: BTreeMap<String, Option<&Value>> = BTreeMap::new();
+    let mut named: Lookup<String, Option<&Value>> = Lookup::new();
     for operation in &history.operations {
         let key = operation.key.as_ref();
         let name = name(key);

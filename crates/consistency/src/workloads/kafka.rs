@@ -9,6 +9,7 @@
 
 use super::report::{Operations, Report, expected};
 use crate::history::{BadLine, Operation, Value};
+use splitbrain_core::compact::Lookup;
 use std::collections::{BTreeMap, BTreeSet};
 
 pub(super) const OPERATIONS: &[&str] =
@@ -61,7 +62,7 @@ fn record(pair: &Value) -> Option<(i64, &Value)> {
 struct Log<'h> {
     sent: BTreeMap<&'h Value, Vec<(usize, &'h Operation)>>,
     values: BTreeMap<i64, (&'h Value, usize)>,
-    offsets: BTreeMap<&'h Value, (i64, usize)>,
+    offsets: Lookup<&'h Value, (i64, usize)>,
     polled: BTreeMap<i64, usize>,
 }
 
@@ -136,11 +137,11 @@ pub(super) fn check(all: &Operations, report: &mut Report) -> Result<(), BadLine
 
 /// Checks that the offsets of each process increase, and that its polls skip no record.
 fn check_order(all: &Operations, parsed: &[Vec<(String, Step)>], logs: &BTreeMap<String, Log>, report: &mut Report) {
-    let mut sent: BTreeMap<(u64, &str), (i64, usize)> = BTreeMap::new();
+    let mut sent: Lookup<(u64, &str), (i64, usize)> = Lookup::new();
     let mut next: BTreeMap<u64, BTreeMap<&str, (i64, usize)>> = BTreeMap::new();
     // A rebalance of a consumer group can move a subscriber between any two polls.
     let subscribes = all.iter().any(|(_, operation)| operation.f == "subscribe");
-    let mut has_assigned = BTreeMap::new();
+    let mut has_assigned = Lookup::new();
     for (&(index, operation), steps) in all.iter().zip(parsed) {
         if matches!(operation.f.as_str(), "assign" | "subscribe") {
             has_assigned.insert(operation.process, operation.f == "assign" && operation.result().is_some());

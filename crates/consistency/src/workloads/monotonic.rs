@@ -7,11 +7,11 @@
 use super::report::{Operations, Report, expected, moments};
 use super::workload::is_read;
 use crate::history::{BadLine, Operation, Value};
-use std::collections::BTreeMap;
+use splitbrain_core::compact::Lookup;
 
 pub(super) fn check(all: &Operations, report: &mut Report) -> Result<(), BadLine> {
-    let mut highest: BTreeMap<Option<&Value>, (Option<i64>, usize)> = BTreeMap::new();
-    let mut increments = BTreeMap::new();
+    let mut highest: Lookup<Option<&Value>, (Option<i64>, usize)> = Lookup::new();
+    let mut increments = Lookup::new();
     for (place, is_return) in moments(all) {
         let (index, operation) = all[place];
         for (key, value) in values(operation)? {

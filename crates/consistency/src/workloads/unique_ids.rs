@@ -1,10 +1,10 @@
 //! A generator of IDs: `generate` returns a value of any type, and never the same one twice.
 
 use super::report::{Operations, Report};
-use std::collections::BTreeMap;
+use splitbrain_core::compact::Lookup;
 
 pub(super) fn check(all: &Operations, report: &mut Report) {
-    let mut first = BTreeMap::new();
+    let mut first = Lookup::new();
     for (index, id) in all.iter().filter_map(|(index, operation)| Some((*index, operation.result()?))) {
         report.checked += u64::from(!first.is_empty());
         let earlier = *first.entry(id).or_insert(index);

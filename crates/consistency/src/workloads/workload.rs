@@ -3,6 +3,7 @@
 use super::report::Report;
 use super::{bank, convergent, counter, kafka, monotonic, queue, set, unique_ids};
 use crate::history::{BadLine, History, Operation, Value};
+use splitbrain_core::compact::CompactSort;
 use std::collections::BTreeMap;
 
 /// The name of a read after the system has had time to converge.
@@ -137,7 +138,7 @@ impl Workload {
                 Workload::Monotonic => monotonic::check(operations, &mut report)?,
             }
         }
-        report.visible_after.sort_unstable();
+        report.visible_after.compact_sort();
         Ok(report)
     }
 }

@@ -7,7 +7,8 @@
 use crate::clients::operations::{NumberedEvent, OpId, Operations, ReplyId};
 use crate::observe::summary::ClientCount;
 use crate::observe::trace::TraceEvent;
-use splitbrain_core::node::{ClientId, Nanos, NodeId, Outcome, RequestId};
+use splitbrain_core::compact::Lookup;
+use splitbrain_core::node::{ClientId, Nanos, NodeId, Outcome, RequestId, SortedMap};
 use splitbrain_core::spec::history::{Event, Stage};
 use std::collections::BTreeMap;
 use std::rc::Rc;
@@ -23,7 +24,7 @@ struct Asked {
     arrived: u64,
     refused: u64,
     /// The successful replies from each node, each with its number among all replies from this node to the client.
-    answers: BTreeMap<NodeId, Vec<(u64, ReplyId)>>,
+    answers: Lookup<NodeId, Vec<(u64, ReplyId)>>,
 }
 
 /// All clients of a schedule.
@@ -32,9 +33,9 @@ pub(crate) struct PlayedClients {
     clients: u32,
     asked: BTreeMap<RequestId, Asked>,
     /// The current process number of each client, and its open operation.
-    processes: BTreeMap<ClientId, (u32, Option<RequestId>)>,
+    processes: SortedMap<ClientId, (u32, Option<RequestId>)>,
     /// The number of replies from each node to each client.
-    replies: BTreeMap<(NodeId, ClientId), u64>,
+    replies: Lookup<(NodeId, ClientId), u64>,
     pub operations: Rc<dyn Operations>,
     pub count: ClientCount,
     pub history: Vec<NumberedEvent>,
@@ -47,8 +48,8 @@ impl PlayedClients {
         PlayedClients {
             clients,
             asked: BTreeMap::new(),
-            processes: BTreeMap::new(),
-            replies: BTreeMap::new(),
+            processes: SortedMap::new(),
+            replies: Lookup::new(),
             operations,
             count: ClientCount::default(),
             history: Vec::new(),
@@ -92,7 +93,7 @@ impl PlayedClients {
         };
         self.processes.insert(client, (process, Some(request)));
         let asked =
-            Asked { op, begun: now, process, by_line, ended: false, arrived: 0, refused: 0, answers: BTreeMap::new() };
+            Asked { op, begun: now, process, by_line, ended: false, arrived: 0, refused: 0, answers: Lookup::new() };
         self.asked.insert(request, asked);
         self.history.push(Event { time: now, process, request, op, stage: Stage::Invoke, rank: None });
         self.count.begun += 1;

@@ -5,12 +5,12 @@ use crate::faults::crash_point::CrashPoint;
 use crate::faults::declared::Fault;
 use crate::overrides::Draw;
 use serde::{Deserialize, Serialize, Serializer};
-use splitbrain_core::node::{Nanos, NodeId, RequestId, serialised_as_text};
-use std::collections::BTreeMap;
+use splitbrain_core::compact::Lookup;
+use splitbrain_core::node::{Nanos, NodeId, RequestId, SortedMap, serialised_as_text};
 use std::fmt;
 
 /// The name of a message: its kind, and its number among the messages of this kind on its directed link.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct MessageName {
     /// The variant of the message enum.
     pub kind: String,
@@ -289,11 +289,11 @@ pub struct Recording {
     /// The faults that have occurred, each declared with its time, its nodes and its duration.
     pub faults: Vec<Fault>,
     /// For each node, the place of its latest state in `views`.
-    latest: BTreeMap<NodeId, usize>,
+    latest: SortedMap<NodeId, usize>,
     /// The number of messages of each kind on each link.
-    counts: BTreeMap<(NodeId, NodeId, String), u64>,
+    counts: Lookup<(NodeId, NodeId, String), u64>,
     /// The names of all messages, by link and number on the link.
-    names: BTreeMap<(NodeId, NodeId, u64), MessageName>,
+    names: Lookup<(NodeId, NodeId, u64), MessageName>,
 }
 
 /// Returns the variant name at the start of a message's debug text, including the scope that an enclosing protocol has

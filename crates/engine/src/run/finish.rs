@@ -13,6 +13,7 @@ use crate::observe::summary::{ClientCount, Ending, Summary};
 use crate::observe::trace::{Line, Recording, TraceEvent};
 use crate::overrides::{Draw, Draws};
 use crate::run::timed::TimedRun;
+use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::{Digest, Nanos, NodeId, RequestId};
 use splitbrain_core::spec::history::Stage;
 use splitbrain_core::spec::outline::Outline;
@@ -74,7 +75,7 @@ impl TimedRun<'_> {
                 _ => None,
             };
             recording.draws = made.into_iter().flatten().chain(recording.lines.iter().filter_map(choice)).collect();
-            recording.draws.sort_by_key(|(time, _)| *time);
+            recording.draws.compact_sort_by_key(|(time, _)| *time);
         }
         idle
     }

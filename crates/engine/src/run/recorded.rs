@@ -2,8 +2,8 @@
 
 use crate::observe::trace::{Line, Recording, TraceEvent};
 use crate::run::schedule::{self, ScheduleStep, timer_name};
+use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{ClientId, Nanos, NodeId, RequestId};
-use std::collections::BTreeMap;
 
 /// Returns the schedule of a recorded run.
 ///
@@ -43,13 +43,13 @@ pub fn of_recording(recording: &Recording, nodes: u32) -> Vec<String> {
 /// schedule among the successful replies of one node to one request.
 struct Answers {
     /// For each node and client, the number of each reply in a schedule, or `None` for a refusal.
-    sent: BTreeMap<(NodeId, ClientId), Vec<Option<u64>>>,
+    sent: Lookup<(NodeId, ClientId), Vec<Option<u64>>>,
 }
 
 impl Answers {
     fn of(recording: &Recording) -> Self {
-        let mut sent: BTreeMap<_, Vec<_>> = BTreeMap::new();
-        let mut counts: BTreeMap<(NodeId, RequestId), u64> = BTreeMap::new();
+        let mut sent: Lookup<_, Vec<_>> = Lookup::new();
+        let mut counts: Lookup<(NodeId, RequestId), u64> = Lookup::new();
         for line in &recording.lines {
             let (TraceEvent::Replied { request, done, .. }, Some(node)) = (&line.what, line.node) else { continue };
             let number = done.then(|| {

@@ -10,6 +10,7 @@ use crate::network::state::Traffic;
 use crate::observe::trace::{MessageName, Sent, kind_of_value};
 use crate::run::schedule::timer_name;
 use crate::run::subset::Origins;
+use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{Nanos, NodeId, Outcome, RequestId, Span};
 use std::collections::BTreeMap;
 use std::fmt::Debug;
@@ -19,9 +20,9 @@ type MessageKey = (NodeId, NodeId, MessageName);
 /// Keeps messages and timers until a line of the schedule uses them.
 pub(in crate::run) struct ScriptedTransport {
     /// All messages sent so far. `None` if a line has dropped the message.
-    pub in_flight: BTreeMap<MessageKey, Option<Envelope>>,
+    pub in_flight: Lookup<MessageKey, Option<Envelope>>,
     /// The number of messages that each link has carried. `kinds` counts them by kind.
-    carried: BTreeMap<(NodeId, NodeId), u64>,
+    carried: Lookup<(NodeId, NodeId), u64>,
     kinds: BTreeMap<(NodeId, NodeId, String), u64>,
     /// The timers that are set, each with the earliest time on the node's clock at which it expires in a timed run.
     pub timers: Vec<BTreeMap<String, (TimerId, Nanos)>>,
@@ -42,8 +43,8 @@ pub(in crate::run) struct ScriptedTransport {
 impl ScriptedTransport {
     pub fn new(nodes: u32, clients: PlayedClients) -> Self {
         ScriptedTransport {
-            in_flight: BTreeMap::new(),
-            carried: BTreeMap::new(),
+            in_flight: Lookup::new(),
+            carried: Lookup::new(),
             kinds: BTreeMap::new(),
             timers: vec![BTreeMap::new(); nodes as usize],
             timer_names: vec![Vec::new(); nodes as usize],

@@ -13,6 +13,7 @@ use crate::observe::trace::MessageName;
 use crate::run::schedule::{Line, ScheduleStep};
 use crate::run::scripted::{Script, ScriptedRun, play_with};
 use crate::run::timed::Outcome;
+use splitbrain_core::compact::{CompactSort, Lookup};
 use splitbrain_core::node::{Choices, Nanos, Node, NodeId};
 use splitbrain_core::spec::family::FamilySpec;
 use std::collections::BTreeMap;
@@ -21,7 +22,7 @@ use std::ops::Range;
 
 /// The origin of a message: the step in which it was sent, and its number among the messages of this kind on this link
 /// in that step.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 struct Origin {
     /// The index of the line plus 1. Messages from the start of the nodes have 0.
     step: usize,
@@ -38,8 +39,8 @@ pub(in crate::run) struct Origins {
     in_step: BTreeMap<(NodeId, NodeId, String), u64>,
     names: BTreeMap<Origin, MessageName>,
     /// For each timer with a value in its name, such as `doubt(t1.3)`, the steps that have set it.
-    set_in: BTreeMap<(NodeId, String), Vec<Origin>>,
-    timers: BTreeMap<Origin, String>,
+    set_in: Lookup<(NodeId, String), Vec<Origin>>,
+    timers: Lookup<Origin, String>,
 }
 
 impl Origins {
@@ -143,7 +144,7 @@ impl AnySteps {
             played
         });
         let message = |(origin, name): (Origin, MessageName)| ((origin.from, origin.to, name), origin);
-        let messages: BTreeMap<_, _> = origins.names.into_iter().map(message).collect();
+        let messages: Lookup<_, _> = origins.names.into_iter().map(message).collect();
         for unit in &mut steps.units {
             unit.origin = match &steps.script.lines[unit.line].what {
                 ScheduleStep::Deliver(from, to, name) | ScheduleStep::Drop(from, to, name) => {
@@ -182,7 +183,7 @@ impl AnySteps {
             }
         }
         let mut groups: Vec<Vec<usize>> = groups.into_values().filter(|group| group.len() > 1).collect();
-        groups.sort_by_key(|group| std::cmp::Reverse(group.len()));
+        groups.compact_sort_by_key(|group| std::cmp::Reverse(group.len()));
         groups
     }
 

@@ -20,6 +20,7 @@ use crate::run::inbox::Inboxes;
 use crate::run::livelock::LivelockWatch;
 use crate::run::setup::Setup;
 use crate::run::transport::TimedTransport;
+use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::{Nanos, Node, NodeId};
 use splitbrain_core::spec::family::FamilySpec;
 use splitbrain_core::spec::history::History;
@@ -177,7 +178,7 @@ impl<'s> TimedRun<'s> {
     fn plan_ahead(&mut self) {
         let numbered = self.plan.iter().enumerate();
         self.ahead = numbered.map(|(place, fault)| (fault.at, self.transport.queue.next_sequence(), place)).collect();
-        self.ahead.sort_unstable();
+        self.ahead.compact_sort();
         self.ahead.reverse();
         self.queue_next_fault();
     }

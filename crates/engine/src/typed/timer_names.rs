@@ -1,8 +1,7 @@
 //! Numbers for the timers of a node. The rest of the engine knows only these numbers.
 
 use crate::cluster::nodes::TimerId;
-use splitbrain_core::node::Digest;
-use std::collections::BTreeSet;
+use splitbrain_core::compact::Lookup;
 use std::hash::Hash;
 
 /// Up to this number of timers, a linear search is faster than the index. A protocol with one timer per transaction can
@@ -12,12 +11,12 @@ const FEW: usize = 16;
 /// All timers that a node has ever set.
 pub(super) struct TimerNames<T> {
     timers: Vec<T>,
-    index: Index,
+    index: Lookup<T, TimerId>,
 }
 
 impl<T: Copy + Eq + Hash> TimerNames<T> {
     pub fn new() -> Self {
-        TimerNames { timers: Vec::new(), index: Index::default() }
+        TimerNames { timers: Vec::new(), index: Lookup::new() }
     }
 
     pub fn get(&self, id: TimerId) -> T {
@@ -26,7 +25,7 @@ impl<T: Copy + Eq + Hash> TimerNames<T> {
 
     pub fn find(&self, timer: T) -> Option<TimerId> {
         if self.timers.len() > FEW {
-            return self.index.find(Digest::fingerprint(&timer), &|id| self.get(id) == timer);
+            return self.index.get(&timer).copied();
         }
         self.timers.iter().position(|known| *known == timer).map(|place| TimerId(place as u32))
     }
@@ -34,24 +33,9 @@ impl<T: Copy + Eq + Hash> TimerNames<T> {
     #[cold]
     pub fn add(&mut self, timer: T) -> TimerId {
         let id = TimerId(self.timers.len() as u32);
-        self.index.insert(Digest::fingerprint(&timer), id);
+        self.index.insert(timer, id);
         self.timers.push(timer);
         id
-    }
-}
-
-/// The numbers of timers by their fingerprints. A map with timers as keys would be compiled for every protocol.
-#[derive(Default)]
-struct Index(BTreeSet<(u64, u32)>);
-
-impl Index {
-    fn insert(&mut self, fingerprint: u64, id: TimerId) {
-        self.0.insert((fingerprint, id.0));
-    }
-
-    fn find(&self, fingerprint: u64, is_wanted: &dyn Fn(TimerId) -> bool) -> Option<TimerId> {
-        let candidates = self.0.range((fingerprint, 0)..=(fingerprint, u32::MAX));
-        candidates.map(|(_, number)| TimerId(*number)).find(|id| is_wanted(*id))
     }
 }
 

@@ -4,6 +4,7 @@ use crate::chart::picture::{
     CLAIM, Colour, Entry, LAW, Layer, Look, MARKS, PALETTE, PAPER, Panel, Picture, Ruler, Stroke,
 };
 use crate::chart::scale::{linear, logarithm, logarithmic, percent, short, whole};
+use splitbrain_core::compact::CompactSort;
 use splitbrain_core::spec::measure::Unit;
 use splitbrain_experiment::{
     Axis, ChartKind, Drawn, Estimate, Expectation, Experiment, Finding, LawLine, judge, law_at,
@@ -41,7 +42,7 @@ fn x_axis(experiment: &Experiment, axis: &Axis) -> (Ruler, Vec<f64>) {
     let place = |value: f64| if log { logarithm(value) } else { value };
     let span = (place(highest) - place(lowest)).max(1e-9);
     let mut ticks: Vec<(f64, String)> = experiment.xs.iter().map(|(at, label)| (place(*at), grouped(label))).collect();
-    ticks.sort_by(|one, other| one.0.total_cmp(&other.0));
+    ticks.compact_sort_by(|one, other| one.0.total_cmp(&other.0));
     // Leaves out labels that would touch the previous one. About 80 digits fit along the axis.
     ticks.dedup_by(|next, kept| (next.0 - kept.0) * 160.0 < span * (next.1.len() + kept.1.len() + 3) as f64);
     let (low, high) = (place(lowest) - 0.04 * span, place(highest) + 0.04 * span);

@@ -3,6 +3,7 @@
 use crate::chart::compose::{around, look_of};
 use crate::chart::picture::{Entry, Layer, Look, Panel, Picture, Ruler, Stroke};
 use crate::chart::scale::{linear, logarithm, percent, short};
+use splitbrain_core::compact::CompactSort;
 use splitbrain_core::spec::measure::Sample;
 use splitbrain_experiment::{ChartKind, Experiment, Measured};
 
@@ -21,7 +22,7 @@ pub fn sorted(experiment: &Experiment, measured: &Measured, series: usize) -> Ve
             Sample::Nothing => None,
         })
         .collect();
-    values.sort_by(f64::total_cmp);
+    values.compact_sort_by(f64::total_cmp);
     values
 }
 

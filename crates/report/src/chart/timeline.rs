@@ -2,11 +2,11 @@
 
 use crate::chart::picture::{Colour, Entry, LAW, Layer, Look, Mark, PALETTE, Panel, Picture, Ruler, Stroke};
 use crate::chart::scale::{linear, short};
-use splitbrain_core::node::{Nanos, NodeId};
+use splitbrain_core::compact::CompactSort;
+use splitbrain_core::node::{Nanos, NodeId, SortedMap};
 use splitbrain_engine::observe::trace::{Recording, TraceEvent};
 use splitbrain_experiment::Experiment;
 use splitbrain_scenario::Finished;
-use std::collections::BTreeMap;
 
 /// The number of time intervals in which operations are counted.
 const INTERVALS: u64 = 100;
@@ -56,7 +56,7 @@ pub fn intervals(run: &Finished, workload: u64, length: Nanos) -> Vec<Interval> 
         }
     }
     let interval = |(place, mut took): (usize, Vec<Nanos>)| {
-        took.sort_unstable();
+        took.compact_sort();
         let end = Nanos(width * (place as u64 + 1));
         Interval { end, done: took.len() as u64, median: took.get(took.len() / 2).copied() }
     };
@@ -67,7 +67,7 @@ pub fn intervals(run: &Finished, workload: u64, length: Nanos) -> Vec<Interval> 
 /// Extracts faults and elections from a trace, up to `length`.
 pub fn events(recording: &Recording, length: Nanos) -> Events {
     let mut events = Events::default();
-    let mut open: BTreeMap<String, Nanos> = BTreeMap::new();
+    let mut open: SortedMap<String, Nanos> = SortedMap::new();
     for line in recording.lines.iter().take_while(|line| line.time < length) {
         let mut ends = |key: String, events: &mut Events| {
             if let Some(begun) = open.remove(&key) {
@@ -99,7 +99,7 @@ pub fn events(recording: &Recording, length: Nanos) -> Events {
         }
     }
     events.faults.extend(open.into_values().map(|begun| (begun, length)));
-    events.faults.sort_unstable();
+    events.faults.compact_sort();
     events.faults.dedup();
     events
 }

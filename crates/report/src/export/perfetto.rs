@@ -6,7 +6,8 @@
 use crate::export::{steps, summary};
 use crate::trace;
 use serde_json::{Value, json};
-use splitbrain_core::node::{Nanos, NodeId};
+use splitbrain_core::compact::{CompactSort, Lookup};
+use splitbrain_core::node::{Nanos, NodeId, SortedMap};
 use splitbrain_engine::observe::trace::{Line, Recording, TraceEvent};
 use std::collections::BTreeMap;
 
@@ -45,14 +46,14 @@ fn add_steps(recording: &Recording, end: Nanos, events: &mut Vec<Value>) {
     let lines: Vec<&Line> = recording.lines.iter().collect();
     let all: Vec<&[&Line]> = steps(&lines).filter(|step| step[0].node.is_some()).collect();
     // A step takes no time. Its slice ends before the next one of the same node, because slices must not overlap.
-    let mut next: BTreeMap<NodeId, Nanos> = BTreeMap::new();
+    let mut next: Lookup<NodeId, Nanos> = Lookup::new();
     let mut lengths = Vec::with_capacity(all.len());
     for step in all.iter().rev() {
         let (Some(node), time) = (step[0].node, step[0].time) else { continue };
         let until = next.insert(node, time).unwrap_or(end + Nanos(1000));
         lengths.push(until.min(time + Nanos(1000)));
     }
-    let mut flows = BTreeMap::new();
+    let mut flows = Lookup::new();
     for (step, until) in all.into_iter().zip(lengths.into_iter().rev()) {
         let (Some(node), time) = (step[0].node, step[0].time) else { continue };
         let place = (process(node), 2);
@@ -94,8 +95,8 @@ fn add_roles(recording: &Recording, end: Nanos, events: &mut Vec<Value>) {
         let is_down = matches!(line.what, TraceEvent::Crashed { .. });
         changes.extend(line.node.filter(|_| is_down).map(|node| (place, node, "down".to_owned())));
     }
-    changes.sort_by_key(|(place, ..)| *place);
-    let mut current: BTreeMap<NodeId, (Nanos, String)> = BTreeMap::new();
+    changes.compact_sort_by_key(|(place, ..)| *place);
+    let mut current: SortedMap<NodeId, (Nanos, String)> = SortedMap::new();
     for (place, node, role) in changes {
         let time = recording.lines[place].time;
         match current.get(&node) {

@@ -4,6 +4,7 @@
 //! `(?<event>.*)\n(?<host>\S*) (?<clock>{.*})`.
 
 use crate::export::{steps, summary};
+use splitbrain_core::compact::Lookup;
 use splitbrain_engine::observe::trace::{Line, Recording, TraceEvent};
 use std::collections::BTreeMap;
 
@@ -13,9 +14,9 @@ type Clock = BTreeMap<String, u64>;
 /// Formats a whole trace. Clocks need all events, so a part of a trace would be useless.
 pub fn text(recording: &Recording) -> String {
     let lines: Vec<&Line> = recording.lines.iter().collect();
-    let mut clocks: BTreeMap<String, Clock> = BTreeMap::new();
+    let mut clocks: Lookup<String, Clock> = Lookup::new();
     // The clocks of messages, requests and replies under way.
-    let mut under_way: BTreeMap<String, Clock> = BTreeMap::new();
+    let mut under_way: Lookup<String, Clock> = Lookup::new();
     let mut text = String::new();
     for step in steps(&lines) {
         let first = step[0];

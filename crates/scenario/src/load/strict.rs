@@ -5,6 +5,7 @@ use crate::{Problem, ScenarioError};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
+use splitbrain_core::compact::CompactSort;
 use std::path::Path;
 
 /// A parsed file, with its text to find the positions of errors.
@@ -55,7 +56,7 @@ impl<T: Serialize + DeserializeOwned> Strict<T> {
         if let Some((tree, _)) = Tree::of(&self.text) {
             problems = placed(problems, &tree);
         }
-        problems.sort_by_key(|problem| problem.at.as_ref().map(|at| at.start));
+        problems.compact_sort_by_key(|problem| problem.at.as_ref().map(|at| at.start));
         ScenarioError { origin: self.origin.clone(), problems, text: Some(self.text.clone()) }
     }
 }

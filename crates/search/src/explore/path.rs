@@ -3,6 +3,7 @@
 use crate::explore::memory::Memory;
 use crate::explore::model::{AnySearch, Event, ItemView};
 use crate::explore::plan::Messages;
+use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::NodeId;
 use splitbrain_engine::observe::trace::{MessageName, kind_of};
 use splitbrain_engine::run::schedule::{Line, ScheduleStep, timer_name};
@@ -11,7 +12,7 @@ use std::collections::BTreeMap;
 /// The messages sent along a path: their number for each link and type, and the names of the copies of each item.
 #[derive(Default)]
 struct Sent {
-    counts: BTreeMap<(NodeId, NodeId, String), u64>,
+    counts: Lookup<(NodeId, NodeId, String), u64>,
     copies: BTreeMap<u32, Vec<MessageName>>,
 }
 

@@ -2,6 +2,7 @@
 
 use crate::shrink::Reason;
 use rayon::prelude::*;
+use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::{Nanos, Span};
 use splitbrain_engine::config::{DiskConfig, NetworkConfig};
 use splitbrain_scenario::{Runnable, ScenarioFile, Seed};
@@ -165,7 +166,7 @@ pub fn alternatives(load: &Load, failure: Failure) -> Vec<Failure> {
     let mut found: Vec<Failure> = others.filter(|found| found.reason == failure.reason).collect();
     let most = if failure.is_external { 1 } else { ALTERNATIVES };
     found.push(failure);
-    found.sort_by_key(|found| (found.steps, found.seed()));
+    found.compact_sort_by_key(|found| (found.steps, found.seed()));
     let mut steps = 0;
     let short = |found: &Failure| {
         steps += found.steps;

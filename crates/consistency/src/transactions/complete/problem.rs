@@ -3,6 +3,7 @@
 use crate::transactions::history::{Ending, Shape};
 use crate::transactions::index::{self, Index, NONE};
 use crate::transactions::orders::{Doubt, Order};
+use splitbrain_core::compact::{CompactSort, Lookup};
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
@@ -80,7 +81,7 @@ impl Problem {
                 problem.add_chains(index, order, &numbers);
             }
         }
-        problem.transactions.iter_mut().for_each(|one| one.reads.sort_by_key(|read| read.place));
+        problem.transactions.iter_mut().for_each(|one| one.reads.compact_sort_by_key(|read| read.place));
         problem
     }
 
@@ -91,7 +92,7 @@ impl Problem {
             writers.entry(Some(write.value)).or_default().extend(writer);
         }
         writers.entry(index.initial(key)).or_default().push(INITIAL);
-        let writers: BTreeMap<_, Rc<[u32]>> = writers.into_iter().map(|(value, all)| (value, all.into())).collect();
+        let writers: Lookup<_, Rc<[u32]>> = writers.into_iter().map(|(value, all)| (value, all.into())).collect();
         let reads = index.reads_of(key).iter().filter(|read| !read.mixed || !index.ambiguous.contains_key(&key));
         for read @ &index::Read { transaction, place, external, .. } in reads {
             let writers = writers.get(&index.of_others(read).last().copied()).cloned().unwrap_or_default();

@@ -5,7 +5,8 @@ use super::problem::{INITIAL, Problem, Read, Transaction};
 use crate::order::{Before, Budget, Clause, Solver, Stop};
 use crate::transactions::index::NONE;
 use crate::transactions::{Model, Scope};
-use std::collections::{BTreeMap, BTreeSet};
+use splitbrain_core::compact::Lookup;
+use std::collections::BTreeSet;
 
 /// A transaction, and the index of one of its reads.
 pub(super) type ReadId = (u32, usize);
@@ -68,7 +69,7 @@ pub(super) struct Search<'p> {
     /// For each transaction, its earliest node.
     pub starts: Vec<u32>,
     /// For each read whose source the solver chooses, the first of its nodes.
-    choices: BTreeMap<ReadId, u32>,
+    choices: Lookup<ReadId, u32>,
     /// For each transaction, the previous one of its session.
     pub previous: Vec<Option<u32>>,
     /// For each key, its writers in the current order.
@@ -84,8 +85,8 @@ impl<'p> Search<'p> {
         let ((snapshot, sees), room) = (axioms(model), (budget.bytes / 200) as usize);
         let all = || problem.transactions.iter().zip(0..);
         let mut nodes: Vec<Node> = all().map(|(_, id)| Node::Commit(id)).collect();
-        let (mut starts, mut choices, mut previous) = (Vec::new(), BTreeMap::new(), Vec::new());
-        let (mut writers, mut last) = (Vec::<Vec<u32>>::new(), BTreeMap::new());
+        let (mut starts, mut choices, mut previous) = (Vec::new(), Lookup::new(), Vec::new());
+        let (mut writers, mut last) = (Vec::<Vec<u32>>::new(), Lookup::new());
         // A snapshot determines the source of a read. Without one, the solver has to choose it.
         let chooses = model.implies(Model::ReadCommitted)
             && matches!(snapshot, Snapshot::None | Snapshot::WrittenKeysAtCommit | Snapshot::UpdatesAtCommit);

@@ -8,7 +8,7 @@ use super::problem::INITIAL;
 use super::search::{ReadId, Search, Why};
 use crate::order::{Before, Clause};
 use crate::transactions::index::NONE;
-use std::collections::BTreeMap;
+use splitbrain_core::compact::Lookup;
 
 /// A dependency of the transaction `to` on `from`.
 #[derive(Clone, Copy, Default)]
@@ -25,7 +25,7 @@ struct Dependency {
 struct Walk<'s, 'p> {
     search: &'s Search<'p>,
     /// For each key and source, the reads of transactions that write.
-    update_reads: BTreeMap<(u32, u32), Vec<ReadId>>,
+    update_reads: Lookup<(u32, u32), Vec<ReadId>>,
     /// For each transaction, the last reader that has seen it, and the first dependency on the way there.
     seen: Vec<(u32, Dependency)>,
     /// The position of the first write that the current reader can have missed.
@@ -38,7 +38,7 @@ impl Search<'_> {
     /// exceeds the budget.
     pub fn missed_writes(&self, clauses: &mut Vec<Clause<Why>>) -> u64 {
         let seen = vec![(NONE, Dependency::default()); self.starts.len()];
-        let mut walk = Walk { search: self, update_reads: BTreeMap::new(), seen, floor: 0, steps: 0 };
+        let mut walk = Walk { search: self, update_reads: Lookup::new(), seen, floor: 0, steps: 0 };
         for read in self.reads().filter(|read| self.sees & sees::UPDATES != 0 && self.moment(*read).is_some()) {
             walk.update_reads.entry((self.read(read).key, walk.source(read).0)).or_default().push(read);
         }

@@ -2,6 +2,7 @@
 
 use crate::faults::declared::{ClockChange, Crash, Fault, Length, Shape, Target, Unsynced};
 use crate::faults::plan::{Action, Links, NodeFault, Planned, Remains, Whom, Window, shapes};
+use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::{Chance, Digest, Nanos, NodeId, Purpose, SortedMap, Stream};
 use std::hash::Hasher;
 
@@ -99,7 +100,7 @@ impl Draws {
             }
         }
         planned.retain(|planned| planned.at < self.run_for);
-        planned.sort_by_key(|planned| (planned.at, self.key(planned.fault)));
+        planned.compact_sort_by_key(|planned| (planned.at, self.key(planned.fault)));
         planned
     }
 
@@ -111,7 +112,7 @@ impl Draws {
     /// Puts reactions of faults into an order that does not depend on the order of the faults in the file. The sort is
     /// stable, so a fault that reacts twice does so in the order of its facts.
     pub fn sort_reactions(&self, reactions: &mut [(usize, NodeId)]) {
-        reactions.sort_by_key(|(fault, _)| self.key(*fault));
+        reactions.compact_sort_by_key(|(fault, _)| self.key(*fault));
     }
 
     /// Changes the draws of the faults that react to facts from now on.

@@ -1,6 +1,7 @@
 //! The groups of nodes for each shape of a partition. All arrangements of a shape are equally likely.
 
 use crate::faults::declared::Shape;
+use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::{Nanos, NodeId, Stream};
 
 /// Directed links: from each node of the first list to each node of the second list.
@@ -26,8 +27,8 @@ pub(super) fn group_and_rest(nodes: u32, size: usize, stream: &mut Stream) -> Ve
     let mut all: Vec<NodeId> = NodeId::all(nodes).collect();
     draw_front(&mut all, size, stream);
     let mut rest = all.split_off(size);
-    all.sort_unstable();
-    rest.sort_unstable();
+    all.compact_sort();
+    rest.compact_sort();
     vec![all, rest]
 }
 

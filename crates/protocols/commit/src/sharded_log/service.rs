@@ -3,6 +3,7 @@
 use super::message::{Command, Output};
 use super::{Bug, Config, Edit, ShardedLog};
 use crate::families::sharded_store::{Assignment, Group, Placement, Shard, ShardFact};
+use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::{Context, Digest, NodeId};
 use std::cmp::Reverse;
 use std::sync::Arc;
@@ -36,7 +37,7 @@ pub fn edited(old: &Assignment, edit: Edit, config: &Config) -> Result<Assignmen
     if !matches!(edit, Edit::Move(..) | Edit::Split(_)) {
         balance(&mut new, config);
     }
-    new.groups.sort_unstable();
+    new.groups.compact_sort();
     Ok(new)
 }
 
@@ -67,7 +68,7 @@ impl Service {
         self.requests += usize::from(number.is_some());
         let mut old = self.latest().clone();
         if out.config.bugs.makes(Bug::BalanceUsesHashOrder) {
-            old.groups.sort_by_key(|group| Digest::fingerprint(&(node, group)));
+            old.groups.compact_sort_by_key(|group| Digest::fingerprint(&(node, group)));
         }
         let Ok(assignment) = edited(&old, edit, out.config) else { return };
         let change = match edit {

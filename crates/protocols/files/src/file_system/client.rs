@@ -4,9 +4,8 @@ use super::Bug;
 use super::message::{Intent, Location, Lookup, Message, ToClient, ToMaster, ToServer};
 use super::node::{Cx, Duty, Timer};
 use crate::families::chunked_files::{Block, Extent, FileFact, Op, Path, Reply};
-use splitbrain_core::node::{Nanos, NodeId, Outcome, RequestId};
+use splitbrain_core::node::{Nanos, NodeId, Outcome, RequestId, SortedMap};
 use splitbrain_parts::waiting::Waiting;
-use std::collections::BTreeMap;
 
 const ATTEMPTS_MAX: u32 = 50;
 
@@ -63,7 +62,7 @@ impl Call {
 #[derive(Clone, Debug, Default)]
 pub struct Client {
     calls: Waiting<Call>,
-    cache: BTreeMap<(Path, Intent, u32), (Nanos, Location)>,
+    cache: SortedMap<(Path, Intent, u32), (Nanos, Location)>,
 }
 
 impl Client {

@@ -4,7 +4,6 @@ use super::config::PATIENCE;
 use super::message::{Stamp, Versioned};
 use crate::families::chunked_files::Chunk;
 use splitbrain_core::node::{NodeId, SortedMap};
-use std::collections::BTreeMap;
 
 #[derive(Clone, Debug, Default)]
 struct Report {
@@ -18,7 +17,7 @@ pub struct Locations {
     /// The number of heartbeat intervals since this node's start.
     pub ticks: u64,
     servers: SortedMap<NodeId, Report>,
-    replicas: BTreeMap<(Chunk, NodeId), u32>,
+    replicas: SortedMap<(Chunk, NodeId), u32>,
     /// The server that has received the last new replica.
     last_chosen: NodeId,
 }

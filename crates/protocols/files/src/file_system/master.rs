@@ -9,10 +9,9 @@ use super::node::Cx;
 use super::versions::{Goal, Lease, Renewal};
 use crate::families::chunked_files::{Chunk, FileFact, Op, Reply};
 use splitbrain_consensus::raft::{Next, Replica};
-use splitbrain_core::node::{Nanos, NodeId};
+use splitbrain_core::node::{Nanos, NodeId, SortedMap};
 use splitbrain_parts::session::Standing;
 use splitbrain_parts::waiting::Waiting;
-use std::collections::BTreeMap;
 
 #[derive(Clone, Debug, Default)]
 pub struct Master {
@@ -21,8 +20,8 @@ pub struct Master {
     pub locations: Locations,
     /// The time at which this node began to act. The other fields matter only while it does.
     pub took_over: Option<Nanos>,
-    pub leases: BTreeMap<Chunk, Lease>,
-    pub renewals: BTreeMap<Chunk, Renewal>,
+    pub leases: SortedMap<Chunk, Lease>,
+    pub renewals: SortedMap<Chunk, Renewal>,
     /// Clients that wait for a chunk or a lease, and snapshots that wait for the end of leases. They ask again.
     lookups: Vec<(NodeId, Lookup)>,
     snapshots: Waiting<(Op, NodeId)>,
@@ -52,7 +51,7 @@ impl Master {
         let Some(log) = &mut self.log else { return };
         log.compact((), cx, || Command::Restore(Box::new(self.metadata.clone())));
         if self.took_over.is_none() && log.leads_up_to_date() {
-            (self.took_over, self.leases, self.renewals) = (Some(cx.now()), BTreeMap::new(), BTreeMap::new());
+            (self.took_over, self.leases, self.renewals) = (Some(cx.now()), SortedMap::new(), SortedMap::new());
             cx.fact(FileFact::TookOver { index: self.metadata.index, at: cx.now() });
         }
     }

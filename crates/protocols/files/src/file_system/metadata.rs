@@ -5,7 +5,6 @@ use super::{Bug, Config};
 use crate::families::chunked_files::{Chunk, FileFact, Op, Path, Reply};
 use splitbrain_core::node::{Nanos, NodeId, RequestId, SortedMap};
 use splitbrain_parts::session::{Sessions, Standing};
-use std::collections::BTreeMap;
 use std::fmt;
 
 /// An entry of the operation log.
@@ -43,8 +42,8 @@ pub struct Info {
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
 pub struct Metadata {
     pub index: u64,
-    pub files: BTreeMap<Path, SortedMap<u32, Chunk>>,
-    pub chunks: BTreeMap<Chunk, Info>,
+    pub files: SortedMap<Path, SortedMap<u32, Chunk>>,
+    pub chunks: SortedMap<Chunk, Info>,
     pub handles: u32,
     pub sessions: Sessions<Reply>,
 }

@@ -32,7 +32,7 @@ pub struct Server {
     /// Data that clients have pushed, with the tick of its arrival.
     pub pushed: BTreeMap<Piece, (u64, Vec<Block>)>,
     /// Mutations that have overtaken their predecessors.
-    early: BTreeMap<(Versioned, u32), Mutation>,
+    early: SortedMap<(Versioned, u32), Mutation>,
     pub leases: SortedMap<Versioned, Primary>,
     /// Clones that this server is sending, with their targets and masters.
     clones: SortedMap<Versioned, (NodeId, NodeId)>,

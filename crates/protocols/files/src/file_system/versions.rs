@@ -12,6 +12,7 @@ use super::message::{Message, ToServer, Versioned};
 use super::metadata::Command;
 use super::node::Cx;
 use crate::families::chunked_files::{Chunk, FileFact};
+use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::{Nanos, NodeId, SortedMap};
 
 /// A lease. Its first replica is the primary.
@@ -102,7 +103,9 @@ impl Master {
         } else if let Some(renewal) = self.renewals.get_mut(&chunk).filter(|renewal| renewal.step == Step::Revoking) {
             renewal.step = Step::Reserving;
             cx.fact(FileFact::Reclaimed { chunk, at: cx.now() });
-            self.leases.entry(chunk).and_modify(|lease| lease.until = Nanos::ZERO);
+            if let Some(lease) = self.leases.get_mut(&chunk) {
+                lease.until = Nanos::ZERO;
+            }
             self.append(Command::Reserve(chunk), cx);
         }
     }
@@ -216,7 +219,7 @@ impl Master {
                 lacking.push((count, *chunk));
             }
         }
-        lacking.sort_unstable();
+        lacking.compact_sort();
         let running = self.renewals.values().filter(|renewal| renewal.goal == Goal::Clone).count();
         lacking
             .into_iter()

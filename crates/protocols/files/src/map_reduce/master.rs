@@ -5,9 +5,9 @@ use super::message::{Assignment, Attempt, End, Message, Sources, ToMaster, ToWor
 use super::node::{Change, Cx, Files};
 use crate::families::batch_jobs::{JobFact, Output, Program, Task};
 use crate::families::chunked_files::{Op, Reply};
-use splitbrain_core::node::{Nanos, NodeId, Outcome, RequestId, SortedMap};
+use splitbrain_core::node::{Nanos, NodeId, Outcome, RequestId, SortedMap, SortedSet};
 use splitbrain_parts::waiting::Waiting;
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
 /// The number of heartbeats that a worker may miss.
@@ -22,7 +22,7 @@ pub struct Checkpoint {
     pub began: Nanos,
     pub completed: BTreeMap<Task, (NodeId, Attempt)>,
     /// The input files on each server.
-    pub stored: BTreeSet<(NodeId, u32)>,
+    pub stored: SortedSet<(NodeId, u32)>,
     /// The number of starts of each worker. If it grows, the worker has lost its map output.
     pub lives: SortedMap<NodeId, u32>,
     /// How often each record has crashed a task.
@@ -38,8 +38,8 @@ pub struct Known {
 #[derive(Clone, Debug, Default)]
 pub struct Master {
     pub state: Checkpoint,
-    pub idle: BTreeSet<Task>,
-    pub running: BTreeMap<Task, Vec<NodeId>>,
+    pub idle: SortedSet<Task>,
+    pub running: SortedMap<Task, Vec<NodeId>>,
     /// The live workers.
     pub workers: SortedMap<NodeId, Known>,
     pub attempts: u32,

@@ -8,8 +8,8 @@ use super::node::{Cx, Files, Timer};
 use super::programs::{self, Pair};
 use crate::families::batch_jobs::{JobFact, Output, Task, input_line};
 use crate::families::chunked_files::{Block, Op, Reply};
-use splitbrain_core::node::{NodeId, Span};
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use splitbrain_core::node::{NodeId, SortedMap, SortedSet, Span};
+use std::collections::VecDeque;
 
 /// An attempt at a task.
 #[derive(Clone, Debug)]
@@ -18,7 +18,7 @@ struct Running {
     /// The input of a map task, or the output of a reduce task.
     lines: Vec<Block>,
     /// The map tasks whose output a reduce task lacks, those that it has, and their pairs.
-    missing: BTreeSet<u32>,
+    missing: SortedSet<u32>,
     fetched: Vec<u32>,
     pairs: Vec<Pair>,
     /// The remaining operations on files.
@@ -33,7 +33,7 @@ pub struct Worker {
     /// The latest attempt in each slot. Earlier assignments are late copies.
     latest: [Option<Attempt>; 2],
     /// The local file of each map attempt, by job: pairs with their partitions. It is empty until the attempt ends.
-    pub outputs: BTreeMap<Attempt, (u32, Vec<(u32, Pair)>)>,
+    pub outputs: SortedMap<Attempt, (u32, Vec<(u32, Pair)>)>,
 }
 
 impl Running {
@@ -45,7 +45,7 @@ impl Running {
 
     fn fetch(&self, cx: Cx) {
         let Assignment { attempt, task: Task::Reduce(partition), ref sources, .. } = self.assignment else { return };
-        let mut by_worker: BTreeMap<NodeId, Vec<_>> = BTreeMap::new();
+        let mut by_worker: SortedMap<NodeId, Vec<_>> = SortedMap::new();
         for (map, (worker, source)) in self.missing.iter().map(|map| (*map, sources[*map as usize])) {
             by_worker.entry(worker).or_default().push((map, source));
         }

@@ -5,6 +5,7 @@ use super::health::Pool;
 use super::node::Cx;
 use crate::families::load_balancing::Policy;
 use crate::parts::placement::{Member, Ring};
+use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::NodeId;
 use splitbrain_families::store::Key;
 use std::collections::VecDeque;
@@ -36,7 +37,7 @@ fn window(weights: &[u32], cx: Cx) -> Vec<usize> {
         weights.iter().enumerate().flat_map(|(place, weight)| (1..=*weight).map(move |turn| (place, turn))).collect();
     if policy == Policy::EarliestDeadline {
         // Turn k of a backend with weight w has the deadline k / w.
-        turns.sort_by(|one, other| (one.1 * weights[other.0]).cmp(&(other.1 * weights[one.0])));
+        turns.compact_sort_by(|one, other| (one.1 * weights[other.0]).cmp(&(other.1 * weights[one.0])));
     } else if policy == Policy::SmoothWeighted && !cx.config().bugs.makes(Bug::WeightsServedInBursts) {
         // Every backend gains its weight. The richest one is chosen, and pays the sum of all weights.
         let (mut credit, sum) = (vec![0; weights.len()], turns.len() as i64);
@@ -120,7 +121,7 @@ impl Picker {
                     (cx.choose(count as u64) as usize, usize::from(count > 1 && !bugs.makes(Bug::SameBackendTwice)));
                 let mut both =
                     [healthy[first], healthy[(first + apart + cx.choose((count - apart) as u64) as usize) % count]];
-                both.sort_by_key(load);
+                both.compact_sort_by_key(load);
                 return (both[0], Some(both[1]));
             }
             Picker::BoundedHashing(ring) => {

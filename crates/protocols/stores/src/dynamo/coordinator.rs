@@ -4,6 +4,7 @@ use super::replica::{merge, only};
 use super::state::{Change, Message, Siblings, Timer};
 use super::{Bug, Config, Dynamo};
 use crate::families::versioned_store::{Version, VersionFact, Versioning};
+use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::{Context, NodeId, Outcome, RequestId, SortedMap};
 use splitbrain_families::store::sessions::{Reply, Token};
 use splitbrain_families::store::{self, Op};
@@ -98,7 +99,7 @@ impl Dynamo {
         let mut nodes =
             self.preferred(key, if is_read && !config.sloppy { config.copies } else { cx.nodes() - config.proxies });
         if !is_read && !self.suspects.is_empty() && config.bugs.makes(Bug::SuspectsLeaveRing) {
-            nodes.sort_by_key(|node| self.suspects.contains(node));
+            nodes.compact_sort_by_key(|node| self.suspects.contains(node));
         }
         let replicas = nodes[..config.copies as usize].to_vec();
         let copy = match op {

@@ -4,9 +4,10 @@ use super::facts::Check;
 use super::reference::expected;
 use super::{BatchJobs, JobFact, Output, Program, Task};
 use serde::Deserialize;
-use splitbrain_core::node::{Outcome, RequestId, SortedMap};
+use splitbrain_core::compact::CompactSort;
+use splitbrain_core::node::{Outcome, RequestId, SortedMap, SortedSet};
 use splitbrain_core::spec::oracle::{CheckResults, Observed, Oracle, ensure};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 /// What the family reads from the configuration of a protocol.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Deserialize)]
@@ -21,12 +22,12 @@ struct Rules {
 pub struct JobOracle {
     rules: Rules,
     references: SortedMap<Program, BTreeMap<String, String>>,
-    asked: BTreeMap<RequestId, Program>,
+    asked: SortedMap<RequestId, Program>,
     /// The program of each job, and the output committed so far.
     jobs: SortedMap<u32, (Program, BTreeMap<String, String>)>,
-    committed: BTreeSet<(u32, Task)>,
-    running: BTreeMap<Task, u32>,
-    completed: BTreeSet<Task>,
+    committed: SortedSet<(u32, Task)>,
+    running: SortedMap<Task, u32>,
+    completed: SortedSet<Task>,
     completed_maps: u32,
     counts: SortedMap<&'static str, u64>,
 }
@@ -72,7 +73,7 @@ impl JobOracle {
             compare(output, so_far, &self.references[program]).map_err(|why| format!("{name}: {why}")),
         );
         let mut sorted = maps.to_vec();
-        sorted.sort_unstable();
+        sorted.compact_sort();
         results.require(Check::ExactlyOnce as usize, sorted.iter().copied().eq(0..self.rules.maps), || {
             format!("{name} has used the map tasks {sorted:?}")
         });
@@ -123,7 +124,9 @@ impl JobOracle {
                 self.count("backup attempts", backup);
             }
             JobFact::Stopped { task, .. } => {
-                self.running.entry(task).and_modify(|attempts| *attempts = attempts.saturating_sub(1));
+                if let Some(attempts) = self.running.get_mut(&task) {
+                    *attempts = attempts.saturating_sub(1);
+                }
             }
             JobFact::Completed { task } => {
                 self.completed_maps += u32::from(self.completed.insert(task) && matches!(task, Task::Map(_)))

@@ -6,7 +6,7 @@ use super::{Block, Chunk, ChunkedFiles, Extent, FileFact, Op, Path, Reply};
 use serde::Deserialize;
 use splitbrain_core::node::{Nanos, NodeId, Outcome, RequestId, SortedMap, SortedSet};
 use splitbrain_core::spec::oracle::{Backlog, CheckResults, Observed, Oracle, ensure};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 /// What the family reads from the configuration of a protocol.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Deserialize)]
@@ -36,8 +36,8 @@ pub struct FileOracle {
     index: u64,
     files: SortedMap<Path, SortedMap<u32, Chunk>>,
     /// Every place that a chunk has ever had. A client may use it after a rename, like an open file.
-    places: BTreeSet<(Chunk, Path, u32)>,
-    chunks: BTreeMap<Chunk, KnownChunk>,
+    places: SortedSet<(Chunk, Path, u32)>,
+    chunks: SortedMap<Chunk, KnownChunk>,
     requests: BTreeMap<RequestId, Request>,
     took_over: SortedMap<NodeId, (Nanos, u64)>,
     acknowledged: u64,

@@ -2,6 +2,7 @@
 //! protocols, not even the hash function.
 
 use crate::families::placement::{Rules, Scheme};
+use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::{NodeId, SortedMap, mix};
 /// The properties of a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -164,7 +165,7 @@ impl ExpectedOwners {
             ranked.push((*rank, node));
             *rank += 1;
         }
-        ranked.sort_by_key(|(rank, _)| *rank);
+        ranked.compact_sort_by_key(|(rank, _)| *rank);
         ranked.into_iter().take(self.rules.replicas as usize).map(|(_, node)| node).collect()
     }
 }

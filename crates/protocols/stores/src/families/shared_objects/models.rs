@@ -3,13 +3,13 @@
 use super::SharedObjects;
 use super::load::{GUARDED, KEYS_PER_LOCK};
 use splitbrain_consistency::weak::{self, Budget, Ending, Model, Moment, Record, Registers, Verdict};
+use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{SortedMap, SortedSet};
 use splitbrain_core::spec::family::invariant;
 use splitbrain_core::spec::history::{History, Stage};
 use splitbrain_core::spec::history_check::{Checked, Failure, HistoryCheck};
 use splitbrain_families::store::Key;
 use splitbrain_families::store::sessions::Reply;
-use std::collections::BTreeMap;
 
 macro_rules! models {
     ($($model:ident),+) => {
@@ -135,7 +135,7 @@ fn final_reads_agree(history: &History<SharedObjects>) -> Checked {
 }
 
 fn sections_take_turns(history: &History<SharedObjects>) -> Checked {
-    let (mut read, mut replaced) = (SortedMap::new(), BTreeMap::new());
+    let (mut read, mut replaced) = (SortedMap::new(), Lookup::new());
     for (place, event) in history.iter().enumerate() {
         let guarded = event.op.action.on_register().filter(|(key, _)| key.0 % KEYS_PER_LOCK == GUARDED);
         let (Some((key, written)), Stage::Ok(reply)) = (guarded, &event.stage) else { continue };

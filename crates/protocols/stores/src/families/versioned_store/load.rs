@@ -1,6 +1,7 @@
 //! The clients: each write carries the context that its client last received for the key.
 
 use super::facts::{Rules, VersionedStore, Versioning};
+use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{ClientId, Stream};
 use splitbrain_core::spec::family::{FamilySpec, Generator};
 use splitbrain_core::spec::history::Stage;
@@ -8,18 +9,17 @@ use splitbrain_core::spec::measure::{Measure, MeasureInfo, Sample, Unit};
 use splitbrain_families::store::Key;
 use splitbrain_families::store::sessions::{Action, Op, Reply, Token};
 use splitbrain_families::store::{self, Load};
-use std::collections::BTreeMap;
 
 /// The state of all clients.
 pub struct Clients {
     load: Load,
     has_transactions: bool,
-    contexts: BTreeMap<(ClientId, Key), Token>,
+    contexts: Lookup<(ClientId, Key), Token>,
 }
 
 impl Generator<VersionedStore> for Clients {
     fn new(keys: u32) -> Self {
-        Clients { load: Load::on(keys), has_transactions: false, contexts: BTreeMap::new() }
+        Clients { load: Load::on(keys), has_transactions: false, contexts: Lookup::new() }
     }
 
     fn configured(&mut self, config: &serde_json::Value) {
