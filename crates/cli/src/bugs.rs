@@ -1,11 +1,12 @@
 //! `bugs`: hunts every planted bug, to measure how many seeds the default hunt needs.
 
 use crate::args::{BugsArgs, Changes, ScenarioArgs};
-use crate::dispatch::doing;
+use crate::doing::doing;
 use crate::open::candidates;
 use crate::output::{Failure, Progress, print, print_data};
-use crate::shrink::{shrink_seed, workers};
 use crate::signals::{EXIT_CODE, listen};
+use crate::smallest::shrink_seed;
+use crate::workers::workers;
 use splitbrain_core::node::{Feature, PlantedBug};
 use splitbrain_core::spec::escape::joined;
 use splitbrain_core::spec::names::unknown;

@@ -1,12 +1,11 @@
 //! `cause`: finds the steps after which a failure became likely.
 
 use crate::args::CauseArgs;
-use crate::dispatch::doing;
-use crate::open::{Opened, open};
+use crate::doing::doing;
+use crate::open::{Opened, failing_seed, load, no_seed_for_a_schedule, open};
 use crate::output::{Failure, Progress, print};
-use crate::run::no_seed_for_a_schedule;
-use crate::shrink::{failing_seed, load, workers};
 use crate::signals::{EXIT_CODE, listen};
+use crate::workers::workers;
 use splitbrain_core::node::Nanos;
 use splitbrain_core::spec::escape::joined;
 use splitbrain_engine::run::interrupt;

@@ -1,6 +1,6 @@
 //! `chart`: measures experiments and draws charts.
 
-use crate::args::{Changes, ChartArgs, ScenarioArgs};
+use crate::args::{ChartArgs, ScenarioArgs};
 use crate::output::{Failure, Progress, instead, print, print_data, say};
 use crate::signals::{EXIT_CODE, listen};
 use crate::write::{NewFile, make_folder, write_files};
@@ -85,6 +85,17 @@ pub(crate) fn run(entries: &[Entry], args: &ChartArgs, quiet: bool) -> Result<u8
     Ok(verdicts.into_iter().max_by_key(|kind| kind.badness()).map_or(0, VerdictKind::exit_code))
 }
 
+/// Measures one experiment and writes its chart to a folder, in the default style.
+pub(crate) fn draw(entries: &[Entry], experiment: &Path, folder: &Path, quiet: bool) -> Result<(), Failure> {
+    let args = ChartArgs {
+        experiments: vec![experiment.to_owned()],
+        out: Some(folder.to_owned()),
+        scale: ChartArgs::DEFAULT_SCALE,
+        ..ChartArgs::default()
+    };
+    run(entries, &args, quiet).map(drop)
+}
+
 fn write_page(gallery: &Gallery, folder: &Path, silent: bool) -> Result<(), Failure> {
     let page = folder.join("index.html");
     write_files(&[NewFile::text(page.clone(), &gallery.html())])?;
@@ -98,7 +109,7 @@ fn read(entries: &[Entry], path: &Path, args: &ChartArgs) -> Result<Experiment, 
             instead(&error, ("protocol", "question"), "a scenario", "run").unwrap_or(Failure::Scenario(error))
         });
     };
-    let scenario = open(entries, &ScenarioArgs { scenario: path.to_owned(), changes: Changes::default() })?.scenario;
+    let scenario = open(entries, &ScenarioArgs::unchanged(path))?.scenario;
     let text = experiment::text(serde_json::json!(scenario.file), &scenario.origin, vary, metric)?;
     // The user never sees this text, so errors name the option instead of a line.
     Strict::parse(&text, &scenario.origin).and_then(|file| Experiment::of(entries, file, args.seeds)).map_err(|error| {

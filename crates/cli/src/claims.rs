@@ -1,23 +1,23 @@
 //! `claims`: tests what textbooks and blog posts say.
 
-use crate::args::{Changes, ClaimsArgs, Cli, Command, ScenarioArgs};
+use crate::args::{ClaimsArgs, ScenarioArgs};
+use crate::claim_file::read;
 use crate::files::in_folder;
 use crate::open::{Opened, open};
 use crate::output::{Failure, print, print_data, say};
 use crate::signals::{EXIT_CODE, listen};
 use crate::write::make_folder;
 use crate::{chart, view};
-use clap::Parser;
 use serde_json::json;
 use splitbrain_core::spec::escape::joined;
-use splitbrain_core::spec::names::{nearest, unknown};
+use splitbrain_core::spec::names::nearest;
 use splitbrain_engine::run::interrupt;
 use splitbrain_experiment::{Checkpoint, Claim, Evidence, Experiment, Finding, Unmeasured, findings, measure};
 use splitbrain_registry::Entry;
 use splitbrain_report::charted::of_law;
 use splitbrain_report::claims::{Tested, of_run, rows, totals};
 use splitbrain_report::run::command;
-use splitbrain_scenario::{Problem, VerdictKind};
+use splitbrain_scenario::VerdictKind;
 use splitbrain_search::first::first;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -81,41 +81,12 @@ fn chosen(wanted: Option<&str>) -> Result<Vec<PathBuf>, Failure> {
     Err(Failure::Bad(format!("unknown claim `{wanted}`: {hint}")))
 }
 
-fn scenario<'e>(entries: &'e [Entry], path: &Path) -> Result<Opened<'e>, Failure> {
-    open(entries, &ScenarioArgs { scenario: path.to_owned(), changes: Changes::default() })
-}
-
-/// Reads a claim, and checks the files and laws that it names.
-pub(crate) fn read(entries: &[Entry], path: &Path) -> Result<Claim, Failure> {
-    let claim = Claim::read(path).map_err(Failure::Scenario)?;
-    for (key, all) in [("examples", &claim.file.examples), ("counterexamples", &claim.file.counterexamples)] {
-        for (index, evidence) in all.iter().enumerate() {
-            let wrong = |why| Failure::Scenario(claim.error(vec![Problem::at(format!("{key}[{index}]"), why)]));
-            match evidence {
-                Evidence::Scenario(file) | Evidence::Experiment { file, .. } if !file.is_file() => {
-                    return Err(wrong(format!("there is no file {} below the working directory", file.display())));
-                }
-                Evidence::Scenario(file) => drop(scenario(entries, file)?),
-                Evidence::Experiment { file, law, .. } => {
-                    let file = Experiment::read(entries, file, None).map_err(Failure::Scenario)?.file;
-                    let laws = file.laws.iter().chain(file.below.iter().flat_map(|plot| &plot.laws));
-                    let names: Vec<&str> = laws.map(|line| line.name.as_str()).collect();
-                    if !names.contains(&law.as_str()) {
-                        return Err(wrong(unknown("law", law, &names)));
-                    }
-                }
-            }
-        }
-    }
-    Ok(claim.file)
-}
-
 fn test(entries: &[Entry], side: &'static str, evidence: &Evidence, known: &mut Known) -> Result<Tested, Failure> {
     let unconfirmed =
         |evidence: &str, command| Tested { side, confirmed: false, evidence: evidence.to_owned(), command };
     Ok(match evidence {
         Evidence::Scenario(path) => {
-            let Opened { scenario, ready, .. } = scenario(entries, path)?;
+            let Opened { scenario, ready, .. } = open(entries, &ScenarioArgs::unchanged(path))?;
             let (file, run) = (&scenario.file, |seed| ready.run(seed, false));
             match first(&file.expect, file.seeds_to_run(), run, interrupt::flag(), |_| {}) {
                 Ok((seed, run)) => Tested {
@@ -153,14 +124,9 @@ fn test(entries: &[Entry], side: &'static str, evidence: &Evidence, known: &mut 
 fn picture(entries: &[Entry], claim: &Claim, name: &str, out: &Path, quiet: bool) -> Result<(), Failure> {
     let Some((_, evidence)) = claim.evidence().next() else { return Ok(()) };
     make_folder(out)?;
-    let (verb, file, to) = match evidence {
-        Evidence::Scenario(file) => ("view", file, out.join(format!("{name}.html"))),
-        Evidence::Experiment { file, .. } => ("chart", file, out.to_owned()),
-    };
-    let words = [Path::new("splitbrain"), Path::new(verb), Path::new("--out"), &to, Path::new("--"), file];
-    match Cli::try_parse_from(words).map_err(|error| Failure::Bad(error.to_string()))?.command {
-        Command::View(args) => view::run(entries, &args).map(drop),
-        Command::Chart(args) => chart::run(entries, &args, quiet).map(drop),
-        _ => unreachable!("the command is `view` or `chart`"),
+
+    match evidence {
+        Evidence::Scenario(file) => view::draw(entries, file, &out.join(format!("{name}.html"))),
+        Evidence::Experiment { file, .. } => chart::draw(entries, file, out, quiet),
     }
 }

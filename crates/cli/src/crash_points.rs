@@ -1,10 +1,10 @@
 //! `sweep --crash-points`: crashes a node after each write and each message of every kind of step.
 
 use crate::args::SweepArgs;
-use crate::open::{Opened, nothing_to_draw};
+use crate::open::{Opened, load, nothing_to_draw};
 use crate::output::{Failure, print_report};
-use crate::shrink::{load, workers};
 use crate::signals::listen;
+use crate::workers::workers;
 use splitbrain_engine::run::interrupt;
 use splitbrain_report::crash_points::text;
 use splitbrain_scenario::{ScenarioFile, VerdictKind};

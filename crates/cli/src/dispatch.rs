@@ -1,9 +1,12 @@
 //! Parses the arguments, runs the command, and returns its exit code.
 
 use crate::args::{Cli, Command, Described};
+use crate::doing::take_command;
 use crate::output::{Failure, output_failed, print_bytes, print_data, print_error, say};
-use crate::{bugs, cause, chart, check, explain, explore, hunt, lint, list, new, replay, run, shrink, signals};
-use crate::{claims, maelstrom, sweep, trace, validate, view};
+use crate::{
+    bugs, cause, chart, check, claims, explain, explore, hunt, lint, list, maelstrom, new, replay, run, shrink,
+    signals, sweep, trace, validate, view,
+};
 use clap::{CommandFactory, Parser};
 use splitbrain_core::spec::escape;
 use splitbrain_engine::cluster::panics::{catch_panic, quiet_panics};
@@ -15,14 +18,6 @@ use std::io::Write;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::Path;
 use std::process::ExitCode;
-use std::sync::Mutex;
-
-static DOING: Mutex<Option<String>> = Mutex::new(None);
-
-/// Remembers the current command. After an internal error, the user learns how to repeat it.
-pub(crate) fn doing(command: String) {
-    *DOING.lock().expect("nobody panics who holds this") = Some(command);
-}
 
 /// Runs the command line for these protocols.
 pub fn main(entries: &[Entry]) -> ExitCode {
@@ -51,7 +46,7 @@ pub fn main_with(entries: &[Entry], args: Vec<OsString>) -> ExitCode {
         Ok(Err(failure)) => ExitCode::from(failed(&failure)),
         Err(_) => {
             say("error: splitbrain itself failed; please report it, with the command and the lines above");
-            if let Some(command) = DOING.lock().ok().and_then(|mut doing| doing.take()) {
+            if let Some(command) = take_command() {
                 say(&format!("repeat: {command}"));
             }
             ExitCode::from(70)

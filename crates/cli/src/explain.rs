@@ -1,6 +1,7 @@
 //! `explain`: explains any name that appears in scenarios or reports.
 
 use crate::args::ExplainArgs;
+use crate::article::Article;
 use crate::glossary::{TERMS, Term};
 use crate::keys;
 use crate::output::{Failure, print};
@@ -15,13 +16,6 @@ use splitbrain_registry::{Entry, scenario_schema};
 use splitbrain_report::run::program;
 use splitbrain_scenario::plans;
 use std::collections::BTreeSet;
-
-/// The explanation of one name.
-pub(crate) struct Article {
-    pub name: String,
-    pub what: String,
-    pub lines: Vec<String>,
-}
 
 /// Returns a name in the form in which names are compared: `PreVote`, `pre_vote` and `pre-vote` differ only in this.
 fn plain(name: &str) -> String {

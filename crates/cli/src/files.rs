@@ -1,7 +1,6 @@
 //! Finds the files in folders that are given on the command line.
 
-use crate::output::Failure;
-use crate::write::plain;
+use crate::output::{Failure, plain};
 use splitbrain_registry::Entry;
 use std::io;
 use std::path::{Path, PathBuf};

@@ -1,12 +1,13 @@
 //! `hunt`: searches for a failure with many plans of faults, and shrinks it.
 
 use crate::args::HuntArgs;
-use crate::dispatch::doing;
+use crate::doing::doing;
+use crate::failures::record_run;
 use crate::open::candidates;
 use crate::output::{Failure, Progress, print, print_report, say};
-use crate::replay::record_run;
-use crate::shrink::{show, shrink_seed, workers};
 use crate::signals::{EXIT_CODE, listen};
+use crate::smallest::{show, shrink_seed};
+use crate::workers::workers;
 use splitbrain_core::spec::escape::joined;
 use splitbrain_engine::run::interrupt;
 use splitbrain_registry::Entry;

@@ -1,6 +1,6 @@
 //! Explains the keys of scenarios and experiments, from the descriptions in their JSON Schema.
 
-use crate::explain::Article;
+use crate::article::Article;
 use serde_json::{Map, Value};
 
 /// How deep the keys of a section are explained.

@@ -1,17 +1,26 @@
 //! The command line. One file per command; they only handle arguments and output.
+//!
+//! `dispatch` calls the commands. Code that several commands share has its own module, which imports no command.
 
 mod args;
+mod article;
+mod baseline;
 mod bugs;
 mod cause;
 mod chart;
 mod check;
+mod claim_file;
 mod claims;
 mod compare;
 mod crash_points;
+mod described;
 mod dispatch;
+mod doing;
 mod experiment;
 mod explain;
 mod explore;
+mod export;
+mod failures;
 mod files;
 mod glossary;
 mod hunt;
@@ -27,11 +36,13 @@ mod replay;
 mod run;
 mod shrink;
 mod signals;
+mod smallest;
 mod sweep;
 mod trace;
 mod validate;
 mod vary;
 mod view;
+mod workers;
 mod write;
 
 pub use dispatch::{main, main_with, write_scenario};

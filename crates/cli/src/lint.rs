@@ -1,7 +1,7 @@
 //! `lint`: finds nodes that use more than their own state.
 
 use crate::args::LintArgs;
-use crate::dispatch::doing;
+use crate::doing::doing;
 use crate::open::{nothing_to_draw, open};
 use crate::output::{Failure, print, print_report};
 use crate::signals::{EXIT_CODE, listen};

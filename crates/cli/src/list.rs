@@ -1,22 +1,20 @@
 //! `list`: lists protocols, faults, plans, facts, invariants, bugs and scenarios.
 
 use crate::args::{ListArgs, Listed};
-use crate::files::in_folder;
+use crate::described::described;
 use crate::list_json;
 use crate::output::{Failure, print, print_data};
-use crate::write::plain;
 use splitbrain_core::node::PlantedBug;
 use splitbrain_core::spec::escape::joined;
 use splitbrain_core::spec::names::unknown;
 use splitbrain_engine::faults::declared::{Fault, Shape, Target};
 use splitbrain_engine::observe::checks::GENERIC;
 use splitbrain_engine::observe::liveness::LIVENESS;
-use splitbrain_experiment::ExperimentFile;
 use splitbrain_registry::{Entry, FamilyInfo};
-use splitbrain_scenario::{Scenario, Strict, plans};
+use splitbrain_scenario::plans;
 use std::collections::BTreeMap;
 use std::fmt::Display;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 pub(crate) fn run(entries: &[Entry], args: &ListArgs) -> Result<u8, Failure> {
     let listed = match args.what {
@@ -152,34 +150,6 @@ fn bugs(entries: &[Entry]) -> Vec<String> {
         lines.extend(with_sources(entry.bugs.iter().map(|bug| (bug.name, bug.about, source(bug)))));
     }
     lines
-}
-
-/// Returns the scenarios and the experiments in `./scenarios`, each with a sentence about it. `of` limits them to
-/// some protocols.
-pub(crate) fn described(of: Option<&[&str]>) -> Result<[Vec<(PathBuf, String)>; 2], Failure> {
-    let files = in_folder(Path::new("scenarios"));
-    let files = files.map_err(|error| Failure::Bad(format!("./scenarios cannot be read: {}", plain(&error))))?;
-    let mut found = [Vec::new(), Vec::new()];
-    for file in files.into_iter().filter(|file| !file.starts_with("scenarios/claims")) {
-        if file.parent().is_some_and(|folder| folder.ends_with("charts")) {
-            let about = match Strict::<ExperimentFile>::read(&file) {
-                Ok(experiment) => experiment.file.question,
-                Err(error) => format!("(cannot be read: {})", error.problems[0].message),
-            };
-            if of.is_none() {
-                found[1].push((file, about));
-            }
-            continue;
-        }
-        match Scenario::read(&file, &[]) {
-            Ok(scenario) if of.is_none_or(|names| names.contains(&scenario.file.protocol.as_str())) => {
-                found[0].push((file, scenario.file.about));
-            }
-            Ok(_) => {}
-            Err(error) => found[0].push((file, format!("(cannot be read: {})", error.problems[0].message))),
-        }
-    }
-    Ok(found)
 }
 
 fn scenarios(of: Option<&[&str]>) -> Result<Vec<String>, Failure> {

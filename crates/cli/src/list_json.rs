@@ -1,7 +1,7 @@
 //! `list --json`: the same lists as data.
 
 use crate::args::Listed;
-use crate::list::described;
+use crate::described::described;
 use crate::output::Failure;
 use serde_json::{Value, json};
 use splitbrain_core::spec::family::{FactShape, Invariant};

@@ -1,8 +1,7 @@
 //! `maelstrom`: passes the command line on to `splitbrain-maelstrom`. That is a separate program, so that the default
 //! build needs no WebAssembly runtime.
 
-use crate::output::Failure;
-use crate::write::plain;
+use crate::output::{Failure, plain};
 use std::env;
 use std::process::Command;
 

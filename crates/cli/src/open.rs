@@ -4,8 +4,10 @@ use crate::args::{Changes, ScenarioArgs};
 use crate::output::{Failure, instead};
 use serde_json::json;
 use splitbrain_core::spec::names::nearest;
+use splitbrain_engine::run::interrupt;
 use splitbrain_registry::{Entry, find};
-use splitbrain_scenario::{Plan, Runnable, Scenario, ScenarioError, Seeded, plans};
+use splitbrain_scenario::{Plan, Runnable, Scenario, ScenarioError, ScenarioFile, Seed, Seeded, plans};
+use splitbrain_search::first::first;
 use splitbrain_search::hunt::Candidate;
 use splitbrain_search::swarm::Swarm;
 use std::path::Path;
@@ -120,4 +122,30 @@ pub(crate) fn candidates<'e>(
         candidates.extend(fitting.next().map(|swarm| Candidate { plan: plan.name.to_owned(), swarm }));
     }
     Ok((opened, candidates))
+}
+
+/// Returns the seed that `run` would choose. Returns `None` after an interrupt.
+pub(crate) fn failing_seed(opened: &Opened, given: Option<Seed>) -> Option<u64> {
+    match given {
+        Some(Seed(seed)) => Some(seed),
+        None => {
+            let (run, file) = (|seed| opened.seeded().run(seed, false), &opened.scenario.file);
+            first(&file.expect, file.seeds_to_run(), run, interrupt::flag(), |_| {}).ok().map(|(seed, _)| seed)
+        }
+    }
+}
+
+/// Checks a changed scenario like one from a file, and prepares it.
+pub(crate) fn load(entry: &Entry, scenario: &Scenario, file: &ScenarioFile) -> Option<Box<dyn Runnable>> {
+    let text = serde_json::to_string(file).ok()?;
+    let scenario = Scenario::parse(&text, &scenario.origin, &[]).ok()?;
+    entry.load(scenario).ok()
+}
+
+/// Rejects a seed for a schedule, because a schedule leaves nothing to chance.
+pub(crate) fn no_seed_for_a_schedule(scenario: &Scenario, given: bool) -> Result<(), Failure> {
+    if given && scenario.file.schedule.is_some() {
+        return Err(Failure::Bad(format!("{} is a schedule: it takes no seed", scenario.origin)));
+    }
+    Ok(())
 }

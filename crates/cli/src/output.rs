@@ -1,7 +1,6 @@
 //! Writes to standard output and standard error. All output goes through this file, which escapes control characters.
 //! So text from a file can never control the terminal.
 
-use crate::write::plain;
 use splitbrain_core::spec::escape;
 use splitbrain_report::problems;
 use splitbrain_scenario::ScenarioError;
@@ -145,4 +144,10 @@ impl Progress {
             let _ = write!(io::stderr(), "\r\x1b[K");
         }
     }
+}
+
+/// Formats an error without the error number of the operating system.
+pub(crate) fn plain(error: &io::Error) -> String {
+    let text = error.to_string();
+    text.split(" (os error").next().unwrap_or(&text).to_owned()
 }

@@ -1,19 +1,20 @@
 //! `run`: runs one seed, or several until the first failure.
 
 use crate::args::{RunArgs, ScenarioArgs};
+use crate::baseline::{with_baseline, without_faults};
 use crate::compare::what_if;
-use crate::dispatch::doing;
-use crate::open::{Opened, open};
+use crate::doing::doing;
+use crate::export::as_schedule;
+use crate::open::{Opened, no_seed_for_a_schedule, open};
 use crate::output::{Failure, print, print_data, print_report, say};
 use crate::signals::{EXIT_CODE, listen};
 use crate::write::{NewFile, write_files};
-use serde_json::json;
 use splitbrain_core::spec::escape::joined;
 use splitbrain_engine::observe::summary::{Ending, Summary};
-use splitbrain_engine::run::{interrupt, schedule};
+use splitbrain_engine::run::interrupt;
 use splitbrain_registry::Entry;
-use splitbrain_report::{compare, json, run as text, scenario, trace};
-use splitbrain_scenario::{Finished, Runnable, Scenario, ScenarioFile, Seed, SeedRange, VerdictKind};
+use splitbrain_report::{compare, json, run as text, trace};
+use splitbrain_scenario::{Finished, Scenario, ScenarioFile, Seed, SeedRange};
 use splitbrain_search::first::first;
 use std::path::{Path, PathBuf};
 
@@ -109,45 +110,6 @@ fn check_id(scenario: &Scenario, folder: &Path) -> Result<(), Failure> {
     }
 }
 
-/// Returns the worse verdict of the runs with and without faults. If the scenario expects a violation or a stall, only
-/// the run with faults counts.
-pub(crate) fn with_baseline(with: VerdictKind, without: VerdictKind, scenario: &Scenario) -> VerdictKind {
-    let expect = &scenario.file.expect;
-    let counts = expect.violates.is_none() && expect.stalls.is_none() && without != VerdictKind::Vacuous;
-    if counts && without.badness() > with.badness() { without } else { with }
-}
-
-/// Prepares the same scenario without faults. Fails for a schedule, because its faults are separate steps.
-pub(crate) fn without_faults(opened: &Opened) -> Result<Box<dyn Runnable>, Failure> {
-    let Opened { entry, scenario, swarm, .. } = opened;
-    if swarm.is_some() {
-        let why = "--compare-without-faults needs a fixed scenario: omit --swarm";
-        return Err(Failure::Bad(why.to_owned()));
-    }
-    if scenario.file.schedule.is_some() {
-        let why =
-            format!("{} is a schedule: its faults cannot be left out, so there is nothing to compare", scenario.origin);
-        return Err(Failure::Bad(why));
-    }
-    if scenario.file.faults.is_empty() {
-        let why = format!("{} has no faults, so there is nothing to compare", scenario.origin);
-        return Err(Failure::Bad(why));
-    }
-    let mut bare = scenario.without_faults();
-    // Clients must continue for the same time as in the run with faults.
-    bare.file.run.after_faults =
-        entry.load(scenario.clone()).map_err(Failure::Scenario)?.scenario().file.run.after_faults;
-    entry.load(bare).map_err(Failure::Scenario)
-}
-
-/// Rejects a seed for a schedule, because a schedule leaves nothing to chance.
-pub(crate) fn no_seed_for_a_schedule(scenario: &Scenario, given: bool) -> Result<(), Failure> {
-    if given && scenario.file.schedule.is_some() {
-        return Err(Failure::Bad(format!("{} is a schedule: it takes no seed", scenario.origin)));
-    }
-    Ok(())
-}
-
 /// Returns the seeds to run.
 fn seeds(args: &RunArgs, file: &ScenarioFile) -> SeedRange {
     match (&args.seed, &args.seeds) {
@@ -195,20 +157,4 @@ fn write_all(folder: &Path, scenario: &Scenario, seed: u64, finished: &Finished)
     }
     write_files(&files)?;
     Ok(folder)
-}
-
-/// Returns a scenario whose schedule replays this run. The replay has the same digest.
-pub(crate) fn as_schedule(scenario: &Scenario, seed: u64, finished: &Finished) -> String {
-    let recording = finished.recording.as_ref().expect("the run was recorded");
-    let file = scenario.file.clone().played(schedule::of_recording(recording, scenario.file.nodes));
-    let played = json!({
-        "about": format!("The run of {} from seed {seed}, step by step. {}", scenario.id, file.about),
-        "protocol": file.protocol,
-        "nodes": file.nodes,
-        "config": file.config,
-        "disk": file.disk,
-        "schedule": file.schedule,
-        "expect": file.expect,
-    });
-    scenario::text(&played)
 }

@@ -1,15 +1,16 @@
 //! `sweep`: runs many seeds in parallel.
 
 use crate::args::{Changes, PerSeed, ScenarioArgs, SweepArgs, Which};
+use crate::baseline::{with_baseline, without_faults};
 use crate::crash_points::crash_everywhere;
+use crate::failures::{record, replay_all};
 use crate::files::scenarios_in;
 use crate::open::{Opened, open};
 use crate::output::{Failure, Progress, print, print_data, print_report, reader_has_gone};
-use crate::replay::{record, replay_all};
-use crate::run::{with_baseline, without_faults};
-use crate::shrink::{show, shrink_seed, workers};
 use crate::signals::{EXIT_CODE, listen};
+use crate::smallest::{show, shrink_seed};
 use crate::vary::combinations;
+use crate::workers::workers;
 use crate::write::{NewFile, write_files};
 use serde_json::json;
 use splitbrain_core::spec::escape::joined;

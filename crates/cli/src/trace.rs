@@ -2,11 +2,10 @@
 
 use crate::args::{TraceArgs, TraceFormat};
 use crate::compare::diff;
-use crate::dispatch::doing;
-use crate::open::{Opened, open};
+use crate::doing::doing;
+use crate::export::as_schedule;
+use crate::open::{Opened, failing_seed, no_seed_for_a_schedule, open};
 use crate::output::{Failure, print, print_data};
-use crate::run::{as_schedule, no_seed_for_a_schedule};
-use crate::shrink::failing_seed;
 use crate::signals::{EXIT_CODE, listen};
 use splitbrain_consistency::format::{Format, only_lists, promised, write_edn};
 use splitbrain_core::spec::escape::joined;

@@ -1,14 +1,15 @@
 //! `validate`: checks scenarios and experiments, or prints scenarios with every default filled in.
 
 use crate::args::{ScenarioArgs, ValidateArgs};
-use crate::claims;
+use crate::claim_file;
+use crate::export::resolved;
 use crate::files::json_files;
 use crate::open::{Opened, open};
 use crate::output::{Failure, print, print_data, print_error};
 use splitbrain_core::spec::escape::joined;
 use splitbrain_experiment::Experiment;
 use splitbrain_registry::Entry;
-use splitbrain_scenario::{Runnable, Seed, bytes_of};
+use splitbrain_scenario::{Seed, bytes_of};
 use std::path::Path;
 
 pub(crate) fn run(entries: &[Entry], args: &ValidateArgs) -> Result<u8, Failure> {
@@ -22,7 +23,7 @@ pub(crate) fn run(entries: &[Entry], args: &ValidateArgs) -> Result<u8, Failure>
             let read = Experiment::read(entries, path, None).map_err(Failure::Scenario);
             read.and_then(|experiment| valid(format!("an experiment of {} points", experiment.points.len())))
         } else if has("sentence") {
-            claims::read(entries, path).and_then(|_| valid("a claim".to_owned()))
+            claim_file::read(entries, path).and_then(|_| valid("a claim".to_owned()))
         } else if args.resolved {
             let Seed(seed) = args.seed.unwrap_or(Seed(0));
             open(entries, &scenario).and_then(|opened| print_data(&resolved(opened.drawn(seed).ready.as_ref())))
@@ -50,15 +51,4 @@ fn has_key(path: &Path, key: &str) -> bool {
     let read = bytes_of(path).ok();
     let value: Option<serde_json::Value> = read.and_then(|bytes| serde_json::from_slice(&bytes).ok());
     value.is_some_and(|value| value.get(key).is_some())
-}
-
-/// Returns the scenario with every default filled in, including the configuration of the protocol, and with the faults
-/// of its plan. Its runs have the same digests.
-pub(crate) fn resolved(ready: &dyn Runnable) -> String {
-    let mut file = ready.scenario().file.clone();
-    if let serde_json::Value::Object(config) = ready.config() {
-        file.config = config;
-    }
-    let text = serde_json::to_string_pretty(&file).expect("a scenario is plain data");
-    format!("{text}\n")
 }

@@ -1,12 +1,10 @@
 //! `view`: writes a run as a web page.
 
-use crate::args::ViewArgs;
+use crate::args::{OneRun, ScenarioArgs, ViewArgs};
 use crate::compare::other_run;
-use crate::dispatch::doing;
-use crate::open::open;
+use crate::doing::doing;
+use crate::open::{failing_seed, no_seed_for_a_schedule, open};
 use crate::output::{Failure, print};
-use crate::run::no_seed_for_a_schedule;
-use crate::shrink::failing_seed;
 use crate::signals::{EXIT_CODE, listen};
 use crate::write::{NewFile, write_files};
 use serde_json::{Value, json};
@@ -18,7 +16,7 @@ use splitbrain_report::page;
 use splitbrain_report::run::{command, quoted_path};
 use splitbrain_report::table::number;
 use splitbrain_scenario::{Finished, Parting, Scenario};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 pub(crate) fn run(entries: &[Entry], args: &ViewArgs) -> Result<u8, Failure> {
     let opened = open(entries, &args.run.scenario)?;
@@ -61,6 +59,12 @@ pub(crate) fn run(entries: &[Entry], args: &ViewArgs) -> Result<u8, Failure> {
     lines.push("           open the file in a browser; it needs no server and no network".to_owned());
     print(&joined(lines))?;
     Ok(if interrupt::is_set() { EXIT_CODE } else { 0 })
+}
+
+/// Writes the page of the run that `run` would choose.
+pub(crate) fn draw(entries: &[Entry], scenario: &Path, page: &Path) -> Result<(), Failure> {
+    let chosen = OneRun { scenario: ScenarioArgs::unchanged(scenario), seed: None };
+    run(entries, &ViewArgs { run: chosen, diff: None, out: Some(page.to_owned()) }).map(drop)
 }
 
 /// Describes a run for the heading of the page.

@@ -12,7 +12,7 @@
 //! | a link to a regular file, to a folder or to nothing | refused: use the path of the file itself |
 //! | a folder, a block device or a socket | refused |
 
-use crate::output::Failure;
+use crate::output::{Failure, plain};
 use splitbrain_core::spec::escape;
 use std::collections::BTreeSet;
 use std::fs::{self, FileType, Metadata, OpenOptions, Permissions};
@@ -77,12 +77,6 @@ pub(crate) fn write_new(path: &Path, text: &str) -> Result<(), Failure> {
     }
     let written = prepare(path, escape::data(text).as_bytes()).and_then(|prepared| prepared.put(true));
     written.map_err(|why| failed(path, &why))
-}
-
-/// Formats an error without the error number of the operating system.
-pub(crate) fn plain(error: &io::Error) -> String {
-    let text = error.to_string();
-    text.split(" (os error").next().unwrap_or(&text).to_owned()
 }
 
 /// Data that is ready to appear at a path.

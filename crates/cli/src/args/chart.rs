@@ -3,7 +3,7 @@
 use clap::Args;
 use std::path::PathBuf;
 
-#[derive(Debug, Args)]
+#[derive(Debug, Default, Args)]
 pub(crate) struct ChartArgs {
     /// Experiment files, or - for standard input. With --vary: scenario files, or the name of a protocol
     #[arg(required_unless_present = "all", value_name = "EXPERIMENT")]
@@ -22,7 +22,8 @@ pub(crate) struct ChartArgs {
     #[arg(long)]
     pub html: bool,
     /// Width of the PNG, in multiples of 960 pixels
-    #[arg(long, value_name = "N", default_value_t = 2, value_parser = clap::value_parser!(u8).range(1..=8))]
+    #[arg(long, value_name = "N", default_value_t = ChartArgs::DEFAULT_SCALE)]
+    #[arg(value_parser = clap::value_parser!(u8).range(1..=8))]
     pub scale: u8,
     /// Draw on a dark background. Without this, the PNG is light and the SVG follows the reader's preference
     #[arg(long)]
@@ -39,6 +40,10 @@ pub(crate) struct ChartArgs {
     /// Print JSON instead of text
     #[arg(long)]
     pub json: bool,
+}
+
+impl ChartArgs {
+    pub const DEFAULT_SCALE: u8 = 2;
 }
 
 #[derive(Debug, Args)]

@@ -1,6 +1,6 @@
 //! The arguments of the commands that search for failures.
 
-use crate::args::{Changes, OneRun, ScenarioArgs};
+use crate::args::scenario::{Changes, OneRun, ScenarioArgs};
 use clap::{Args, ValueEnum};
 use splitbrain_scenario::SeedRange;
 use std::path::PathBuf;

@@ -1,8 +1,7 @@
 //! Reads the history for `check` from a file, a store directory or standard input.
 
 use crate::args::{CheckArgs, DataType};
-use crate::output::{Failure, Progress};
-use crate::write::plain;
+use crate::output::{Failure, Progress, plain};
 use splitbrain_consistency::format::{Format, Notes, Reader};
 use splitbrain_consistency::history::{BadLine, Event, History, Kind};
 use splitbrain_consistency::pairing::Pairing;

@@ -1,0 +1,33 @@
+//! Creates scenario files that repeat a run with the same digest.
+
+use serde_json::json;
+use splitbrain_engine::run::schedule;
+use splitbrain_report::scenario;
+use splitbrain_scenario::{Finished, Runnable, Scenario};
+
+/// Returns a scenario whose schedule replays this run. The replay has the same digest.
+pub(crate) fn as_schedule(scenario: &Scenario, seed: u64, finished: &Finished) -> String {
+    let recording = finished.recording.as_ref().expect("the run was recorded");
+    let file = scenario.file.clone().played(schedule::of_recording(recording, scenario.file.nodes));
+    let played = json!({
+        "about": format!("The run of {} from seed {seed}, step by step. {}", scenario.id, file.about),
+        "protocol": file.protocol,
+        "nodes": file.nodes,
+        "config": file.config,
+        "disk": file.disk,
+        "schedule": file.schedule,
+        "expect": file.expect,
+    });
+    scenario::text(&played)
+}
+
+/// Returns the scenario with every default filled in, including the configuration of the protocol, and with the faults
+/// of its plan. Its runs have the same digests.
+pub(crate) fn resolved(ready: &dyn Runnable) -> String {
+    let mut file = ready.scenario().file.clone();
+    if let serde_json::Value::Object(config) = ready.config() {
+        file.config = config;
+    }
+    let text = serde_json::to_string_pretty(&file).expect("a scenario is plain data");
+    format!("{text}\n")
+}

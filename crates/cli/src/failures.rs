@@ -1,0 +1,102 @@
+//! Records failures in files, and repeats them.
+
+use crate::export::resolved;
+use crate::files::in_folder;
+use crate::open::Opened;
+use crate::output::{Failure, plain, print, say};
+use crate::write::{NewFile, write_files};
+use splitbrain_core::spec::escape::joined;
+use splitbrain_registry::{Entry, find};
+use splitbrain_report::failure::FailureFile;
+use splitbrain_report::json::ENGINE;
+use splitbrain_report::table::number;
+use splitbrain_scenario::{Runnable, Scenario};
+use splitbrain_search::shrink::Reason;
+use std::path::{Path, PathBuf};
+
+/// Repeats all failures in a folder, and prints the results: to standard error if standard output is for data.
+pub(crate) fn replay_all(entries: &[Entry], folder: &Path, is_data: bool) -> Result<(), Failure> {
+    let mut lines = Vec::new();
+    for path in in_folder(folder).unwrap_or_default() {
+        lines.push(replay(entries, &path, false)?.1);
+    }
+    match is_data {
+        true => lines.iter().for_each(|line| say(line)),
+        false if lines.is_empty() => {}
+        false => print(&joined(lines.into_iter().chain([String::new()])))?,
+    }
+    Ok(())
+}
+
+/// Repeats one failure. Returns whether it still fails, and a line about it.
+pub(crate) fn replay(entries: &[Entry], path: &Path, update: bool) -> Result<(bool, String), Failure> {
+    let name = path.display();
+    let text = std::fs::read_to_string(path)
+        .map_err(|error| Failure::Bad(format!("{name}: the file cannot be read: {}", plain(&error))))?;
+    let mut file: FailureFile = serde_json::from_str(&text)
+        .map_err(|error| Failure::Bad(format!("{name}: this is not a failure file: {error}")))?;
+    let scenario = Scenario::parse(&file.scenario.to_string(), &name.to_string(), &[]).map_err(Failure::Scenario)?;
+    let entry = find(entries, &scenario).map_err(Failure::Scenario)?;
+    let ready = entry.load(scenario).map_err(Failure::Scenario)?;
+    let finished = ready.run(file.seed.0, true);
+    let reason = Reason::of(&finished.summary, &ready.scenario().file.expect);
+    let recording = finished.recording.unwrap_or_default();
+    let place = match file.differs(&recording) {
+        Some((from, to)) if from >= to => format!("the run differs from step {} on", number(to)),
+        Some((from, to)) => format!("the run first differs between steps {} and {}", number(from), number(to)),
+        None => "the run is the same".to_owned(),
+    };
+    let fails = reason.as_ref().is_some_and(|(reason, _)| reason.check == file.check);
+    let (state, detail) = match (&reason, fails) {
+        (Some(_), true) if file.fixed.is_some() => ("fails again", place),
+        (Some(_), true) => ("still fails", place),
+        (Some((reason, evidence)), false) => ("fails differently", format!("{}: {evidence}; {place}", reason.check)),
+        (None, _) => ("no longer fails", place),
+    };
+    let version = if file.engine == ENGINE { String::new() } else { format!("; found by {}", file.engine) };
+    let line = format!("{name}: {state}: {} ({detail}{version})", file.check);
+    let fixed = reason.is_none().then(|| file.fixed.clone().unwrap_or_else(|| ENGINE.to_owned()));
+    if update && fixed != file.fixed {
+        file.fixed = fixed;
+        write(path.to_owned(), &file)?;
+    }
+    Ok((reason.is_some(), line))
+}
+
+fn write(path: PathBuf, file: &FailureFile) -> Result<(), Failure> {
+    let text = serde_json::to_string_pretty(file).map_err(|error| Failure::Internal(error.to_string()))?;
+    write_files(&[NewFile::data(path, &format!("{text}\n"))])
+}
+
+/// Notes the failure of a seed in a folder. Returns a line about it, or `None` if the seed does not fail.
+pub(crate) fn record(folder: &Path, opened: &Opened, seed: u64) -> Result<Option<String>, Failure> {
+    let drawn = opened.swarm.as_ref().map(|swarm| swarm.draw(seed));
+    record_run(folder, drawn.as_deref().unwrap_or(opened.ready.as_ref()), seed)
+}
+
+/// Notes a failure in a folder: writes a file about it, unless there is one about the same kind of failure.
+pub(crate) fn record_run(folder: &Path, ready: &dyn Runnable, seed: u64) -> Result<Option<String>, Failure> {
+    let scenario = ready.scenario();
+    let finished = ready.run(seed, true);
+    let Some((reason, evidence)) = Reason::of(&finished.summary, &scenario.file.expect) else { return Ok(None) };
+    for path in in_folder(folder).unwrap_or_default() {
+        let text = std::fs::read_to_string(&path).unwrap_or_default();
+        let Ok(mut known) = serde_json::from_str::<FailureFile>(&text) else { continue };
+        if known.id != scenario.id || Reason::new(&known.check, &known.evidence) != reason {
+            continue;
+        }
+        let name = path.display().to_string();
+        if known.fixed.take().is_none() {
+            return Ok(Some(format!("ongoing    {name}")));
+        }
+        write(path, &known)?;
+        return Ok(Some(format!("regressed  {name}")));
+    }
+    let recording = finished.recording.unwrap_or_default();
+    let whole = serde_json::from_str(&resolved(ready)).map_err(|error| Failure::Internal(error.to_string()))?;
+    let run = (scenario.id.as_str(), seed, finished.summary.digest.as_str());
+    let file = FailureFile::new(whole, run, (&reason, &evidence), &recording);
+    let path = folder.join(file.name());
+    write(path.clone(), &file)?;
+    Ok(Some(format!("new        {}", path.display())))
+}

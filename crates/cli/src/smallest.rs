@@ -1,0 +1,197 @@
+//! Finds and reports the smallest form of a failing run, for every command that shrinks.
+
+use crate::open::load;
+use crate::output::{Failure, Progress, print, print_report};
+use crate::write::{NewFile, write_files};
+use serde_json::{Map, Value, json};
+use splitbrain_core::spec::escape::joined;
+use splitbrain_engine::config::DiskConfig;
+use splitbrain_engine::observe::summary::Summary;
+use splitbrain_engine::observe::trace::Recording;
+use splitbrain_engine::run::{interrupt, schedule};
+use splitbrain_registry::Entry;
+use splitbrain_report::run::{program, quoted_path};
+use splitbrain_report::{scenario::text, shrunk, table::count, table::number};
+use splitbrain_scenario::{Expect, Scenario, ScenarioFile};
+use splitbrain_search::shrink::{
+    Failure as Found, Load, Part, Reason, alternatives, first_failure, freeze_faults, parts, shrink_settings,
+    shrink_steps,
+};
+use std::path::Path;
+
+/// The maximum number of lines about steps. After an interrupt, there can be thousands.
+const LINES_MAX: usize = 300;
+
+/// The smallest run so far.
+struct Smallest {
+    file: ScenarioFile,
+    steps: u64,
+    evidence: String,
+    /// The trace, and whether each of its steps is needed. `None` if only the scenario was simplified.
+    schedule: Option<(Recording, bool)>,
+    /// The parts of the scenario, if only that was simplified.
+    parts: Vec<Part>,
+}
+
+/// A failing run and its smallest form.
+pub(crate) struct Shrunk {
+    failed: Found,
+    smallest: Smallest,
+}
+
+impl Shrunk {
+    /// Returns the number of steps that remain.
+    pub fn steps(&self) -> u64 {
+        self.smallest.steps
+    }
+}
+
+/// Shrinks the run from `seed`. Returns `None` if it does not fail.
+pub(crate) fn shrink_seed(
+    entry: &Entry,
+    scenario: &Scenario,
+    seed: u64,
+    by_steps: bool,
+    quiet: bool,
+) -> Option<Shrunk> {
+    let load = |file: &ScenarioFile| load(entry, scenario, file);
+    let mut file = scenario.file.clone();
+    let failed = first_failure(&load, &file, seed)?;
+    file.expect = expecting(&file.expect, &failed);
+    let start = Found { file, ..failed.clone() };
+    let mut progress = Progress::new(quiet);
+    let smallest = shrink(&load, start, by_steps, &mut progress);
+    progress.clear();
+    Some(Shrunk { failed, smallest })
+}
+
+/// Prints a shrunk run, and writes it to a file if the user wants that.
+pub(crate) fn show(scenario: &Scenario, shrunk: &Shrunk, out: Option<&Path>) -> Result<(), Failure> {
+    print_report(&report(&shrunk.failed, &shrunk.smallest))?;
+    if let Some(path) = out {
+        let text = text(&concise(scenario, &shrunk.smallest));
+        write_files(&[NewFile::data(path.to_owned(), &text)])?;
+        let path = quoted_path(&path.display().to_string());
+        print(&joined([format!("written    {path}: `{} run {path}` repeats it", program())]))?;
+    }
+    Ok(())
+}
+
+/// Returns the expectation that the run fails as it does.
+fn expecting(expect: &Expect, found: &Found) -> Expect {
+    let (violates, stalls) = match found.reason.is_stall() {
+        true => (None, expect.stalls.clone()),
+        false => (Some(found.reason.check.clone()), None),
+    };
+    Expect { violates, stalls, reaches: Vec::new(), ..expect.clone() }
+}
+
+/// Returns the longest phrase of a reason that contains no names and numbers.
+fn phrase(evidence: &str) -> Option<String> {
+    let words: Vec<&str> = evidence.split(' ').collect();
+    let phrases = words.split(|word| !word.chars().all(char::is_alphabetic)).map(|phrase| phrase.join(" "));
+    phrases.max_by_key(String::len).filter(|phrase| !phrase.is_empty())
+}
+
+fn shrink(load: &Load, start: Found, by_steps: bool, progress: &mut Progress) -> Smallest {
+    let interrupted = interrupt::flag();
+    let simple = match start.file.schedule {
+        Some(_) => start,
+        None => shrink_settings(load, start, interrupted, |found| {
+            progress.say(&format!("simplifying the scenario: {}", shrunk::size(&found.file, found.steps)));
+        }),
+    };
+    let candidates = match simple.file.schedule {
+        _ if !by_steps || simple.reason.is_stall() => Vec::new(),
+        Some(_) => vec![simple.clone()],
+        None => alternatives(load, simple.clone()),
+    };
+    let schedules = candidates.iter().filter_map(|found| as_schedule(load, found, progress));
+    schedules.min_by_key(|smallest| smallest.steps).unwrap_or_else(|| {
+        let simple = freeze_faults(load, simple, interrupted);
+        let parts = if interrupt::is_set() { Vec::new() } else { parts(load, &simple) };
+        let Found { mut file, steps, evidence, reason, .. } = simple;
+        if reason.is_stall() {
+            file.expect.stalls = file.expect.stalls.or_else(|| phrase(&evidence));
+        }
+        Smallest { file, steps, evidence, schedule: None, parts }
+    })
+}
+
+/// Turns the run into a schedule without needless steps. Returns `None` if no schedule repeats the failure.
+fn as_schedule(load: &Load, found: &Found, progress: &mut Progress) -> Option<Smallest> {
+    let ready = load(&found.file)?;
+    let replay = ready.steps(found.seed()).ok()?;
+    let fails = |summary: &Summary| Reason::of(summary, &found.file.expect).is_some_and(|(why, _)| why == found.reason);
+    let remaining = shrink_steps(replay.as_ref(), &fails, interrupt::flag(), |steps| {
+        progress.say(&format!("removing steps: {} left", number(steps as u64)));
+    })?;
+    let recording = replay.play(&remaining.steps, true).recording?;
+    let file = found.file.clone().played(schedule::of_recording(&recording, found.file.nodes));
+    // Steps for syncs are needed only if the failure depends on unsynced records.
+    let simpler = with_immediate_disks(&file).and_then(|simpler| first_failure(load, &simpler, 0));
+    let simpler = simpler.filter(|simpler| simpler.reason == found.reason);
+    if let Some(smallest) = simpler.and_then(|simpler| as_schedule(load, &simpler, progress)) {
+        return Some(smallest);
+    }
+    // The schedule must also fail outside of this search.
+    let finished = load(&file)?.run(0, true);
+    let (reason, evidence) = Reason::of(&finished.summary, &file.expect)?;
+    let schedule = Some((finished.recording?, remaining.all_needed));
+    let steps = remaining.steps.len() as u64;
+    (reason == found.reason).then_some(Smallest { file, steps, evidence, schedule, parts: Vec::new() })
+}
+
+/// Returns the schedule without its syncs, for disks that take no time. Returns `None` if it has no syncs.
+fn with_immediate_disks(file: &ScenarioFile) -> Option<ScenarioFile> {
+    let is_sync = |line: &String| line.split(' ').find(|word| !word.starts_with('@')) == Some("sync");
+    let mut simpler = file.clone();
+    simpler.schedule.as_mut()?.retain(|line| !is_sync(line));
+    simpler.disk.sync = DiskConfig::default().sync;
+    (simpler.schedule != file.schedule).then_some(simpler)
+}
+
+fn report(failed: &Found, smallest: &Smallest) -> String {
+    let check = &failed.reason.check;
+    let verdict = if failed.reason.is_stall() { check.clone() } else { format!("violated {check}") };
+    let mut lines = vec![
+        format!("verdict    {verdict}: {}", smallest.evidence),
+        format!("before     {}", shrunk::size(&failed.file, failed.steps)),
+        format!("now        {}", shrunk::size(&smallest.file, smallest.steps)),
+    ];
+    if let Some((recording, all_needed)) = &smallest.schedule {
+        if *all_needed {
+            lines.push("           without any one of these steps, the violation disappears".to_owned());
+        }
+        let story = shrunk::story(recording, smallest.file.nodes);
+        let hidden = story.len().saturating_sub(LINES_MAX);
+        let earlier = count(hidden as u64, "earlier line");
+        lines.push(if hidden > 0 { format!("steps      {earlier} not shown") } else { "steps".to_owned() });
+        lines.extend(story.into_iter().skip(hidden));
+    }
+    lines.extend(shrunk::parts(&smallest.parts));
+    lines.push(String::new());
+    joined(lines)
+}
+
+/// Returns the scenario as JSON, without values that are the defaults.
+fn concise(scenario: &Scenario, smallest: &Smallest) -> Value {
+    let mut file = smallest.file.clone();
+    let check = file.expect.violates.as_deref().map_or("stalls".to_owned(), |name| format!("violates {name}"));
+    let what = if file.schedule.is_some() { "schedule" } else { "scenario" };
+    file.about = format!("The smallest {what} found that {check}, shrunk from {}", scenario.id);
+    let bare: Result<ScenarioFile, _> = serde_json::from_value(json!({ "about": "", "protocol": "", "nodes": 0 }));
+    match (serde_json::to_value(&file), serde_json::to_value(bare.ok())) {
+        (Ok(Value::Object(file)), Ok(Value::Object(default))) => Value::Object(without_defaults(file, &default)),
+        (file, _) => file.unwrap_or_default(),
+    }
+}
+
+fn without_defaults(file: Map<String, Value>, default: &Map<String, Value>) -> Map<String, Value> {
+    let kept = file.into_iter().filter(|(key, value)| default.get(key) != Some(value));
+    let inner = |(key, value): (String, Value)| match (value, default.get(&key)) {
+        (Value::Object(inner), Some(Value::Object(default))) => (key, Value::Object(without_defaults(inner, default))),
+        (value, _) => (key, value),
+    };
+    kept.map(inner).collect()
+}
