@@ -1,10 +1,13 @@
-//! The command line, with the built-in protocols.
+//! The command line, with the built-in protocols, scenarios, experiments and claims.
 
 use crate::registry::{Entry, built_in};
 use std::ffi::OsString;
 use std::process::ExitCode;
 
 pub use splitbrain_base::cli::write_scenario;
+
+/// The path and the text of each file in `scenarios/`. `build.rs` writes the table.
+static FILES: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/scenarios.rs"));
 
 /// Runs the command line for the built-in protocols and for `own`.
 ///
@@ -18,5 +21,5 @@ pub fn main_with(own: &[Entry], args: Vec<OsString>) -> ExitCode {
     let mut entries = built_in();
     entries.retain(|entry| own.iter().all(|mine| mine.name != entry.name));
     entries.extend(own.iter().cloned());
-    splitbrain_base::cli::main_with(&entries, args)
+    splitbrain_base::cli::main_with_files(&entries, FILES, args)
 }

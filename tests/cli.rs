@@ -2,6 +2,8 @@
 
 #[path = "cli/bad_input.rs"]
 mod bad_input;
+#[path = "cli/built_in.rs"]
+mod built_in;
 #[path = "cli/check.rs"]
 mod check;
 #[path = "cli/claims.rs"]

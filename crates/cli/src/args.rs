@@ -86,7 +86,7 @@ pub(crate) enum Command {
     /// Check scenarios and experiments without running them
     #[command(after_help = EXIT_CODES)]
     Validate(ValidateArgs),
-    /// Write a scenario to start from
+    /// Write a scenario to start from, or copy a built-in scenario, experiment or claim
     New(NewArgs),
     /// List protocols, faults, plans, facts, checks, bugs or scenarios
     #[command(after_help = EXIT_CODES)]
@@ -231,7 +231,7 @@ pub(crate) enum Listed {
     Checks,
     /// Planted bugs, by protocol
     Bugs,
-    /// Scenarios and experiments in ./scenarios
+    /// Built-in scenarios and experiments, and those in ./scenarios
     Scenarios,
 }
 
@@ -250,7 +250,7 @@ pub(crate) struct ListArgs {
 
 #[derive(Debug, Args)]
 pub(crate) struct ValidateArgs {
-    /// Scenario and experiment files, folders with them, or - for standard input
+    /// Scenario and experiment files, folders with them, built-in names, or - for standard input
     #[arg(required = true)]
     pub scenarios: Vec<PathBuf>,
     #[command(flatten)]
@@ -265,7 +265,8 @@ pub(crate) struct ValidateArgs {
 
 #[derive(Debug, Args)]
 pub(crate) struct NewArgs {
-    /// Protocol of the scenario
+    /// Protocol of the scenario, or the name of a file to copy, such as `raft/leader-crash`, `charts/cap` or
+    /// `claims/58`
     #[arg(default_value = "raft")]
     pub protocol: String,
     /// Write an experiment for `chart` instead of a scenario

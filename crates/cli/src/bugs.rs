@@ -1,6 +1,7 @@
 //! `bugs`: hunts every planted bug, to measure how many seeds the default hunt needs.
 
 use crate::args::{BugsArgs, Changes, ScenarioArgs};
+use crate::catalog::Catalog;
 use crate::doing::doing;
 use crate::open::candidates;
 use crate::output::{Failure, Progress, print, print_data};
@@ -22,8 +23,8 @@ const APART: u64 = 1_000_000;
 /// The check that finds many bugs as soon as they act, because a message claims something that is not on the disk yet.
 const ON_DISK: &str = "durable-before-send";
 
-pub(crate) fn run(entries: &[Entry], args: &BugsArgs, quiet: bool) -> Result<u8, Failure> {
-    let all = chosen(entries, args)?;
+pub(crate) fn run(catalog: &Catalog, args: &BugsArgs, quiet: bool) -> Result<u8, Failure> {
+    let all = chosen(catalog, args)?;
     let pool = workers(args.jobs)?;
     let listening = listen();
     print(&joined([if args.csv { csv(None) } else { head() }]))?;
@@ -31,7 +32,7 @@ pub(crate) fn run(entries: &[Entry], args: &BugsArgs, quiet: bool) -> Result<u8,
     for (entry, bug) in &all {
         doing(format!("splitbrain bugs {} --bug {}", entry.name, bug.name));
         progress.say(&format!("{}: {}", entry.name, bug.name));
-        let row = pool.install(|| measure(entries, entry, bug, args))?;
+        let row = pool.install(|| measure(catalog, entry, bug, args))?;
         progress.clear();
         if interrupt::is_set() {
             return Ok(EXIT_CODE);
@@ -48,12 +49,12 @@ pub(crate) fn run(entries: &[Entry], args: &BugsArgs, quiet: bool) -> Result<u8,
 }
 
 /// Returns the bugs to hunt.
-fn chosen<'e>(entries: &'e [Entry], args: &BugsArgs) -> Result<Vec<(&'e Entry, &'static PlantedBug)>, Failure> {
-    let names: Vec<&str> = entries.iter().map(|entry| entry.name).collect();
+fn chosen<'e>(catalog: &Catalog<'e>, args: &BugsArgs) -> Result<Vec<(&'e Entry, &'static PlantedBug)>, Failure> {
+    let names: Vec<&str> = catalog.entries.iter().map(|entry| entry.name).collect();
     if let Some(name) = args.protocol.as_ref().filter(|name| !names.contains(&name.as_str())) {
         return Err(Failure::Bad(unknown("protocol", name, &names)));
     }
-    let entries = entries.iter().filter(|entry| args.protocol.as_ref().is_none_or(|name| name == entry.name));
+    let entries = catalog.entries.iter().filter(|entry| args.protocol.as_ref().is_none_or(|name| name == entry.name));
     let all: Vec<_> = entries.flat_map(|entry| entry.bugs.iter().map(move |bug| (entry, bug))).collect();
     match &args.bug {
         None => Ok(all),
@@ -72,7 +73,7 @@ fn settings(feature: &Feature) -> Vec<String> {
 }
 
 /// Hunts a bug several times. If a check of the disk finds it first, also hunts it without this check.
-fn measure(entries: &[Entry], entry: &Entry, bug: &PlantedBug, args: &BugsArgs) -> Result<Row, Failure> {
+fn measure(catalog: &Catalog, entry: &Entry, bug: &PlantedBug, args: &BugsArgs) -> Result<Row, Failure> {
     // Some checks count only if the scenario names them.
     let is_check = entry.invariants().any(|invariant| invariant.name == bug.caught_by);
     let expected = is_check.then(|| format!("expect.violates={}", bug.caught_by));
@@ -91,7 +92,7 @@ fn measure(entries: &[Entry], entry: &Entry, bug: &PlantedBug, args: &BugsArgs) 
         let open = |needed: Vec<String>| {
             let set = needed.into_iter().chain(set.iter().cloned()).collect();
             let changes = Changes { set, only_plan: args.only_plan.clone(), swarm: true };
-            candidates(entries, &ScenarioArgs { scenario: entry.name.into(), changes })
+            candidates(catalog, &ScenarioArgs { scenario: entry.name.into(), changes })
         };
         // Some bugs exist only in a variant of the protocol.
         let with_feature = || (entry.features)().iter().find_map(|feature| open(settings(feature)).ok());

@@ -1,6 +1,7 @@
 //! `cause`: finds the steps after which a failure became likely.
 
 use crate::args::CauseArgs;
+use crate::catalog::Catalog;
 use crate::doing::doing;
 use crate::open::{Opened, failing_seed, load, no_seed_for_a_schedule, open};
 use crate::output::{Failure, Progress, print};
@@ -9,15 +10,14 @@ use crate::workers::workers;
 use splitbrain_core::node::Nanos;
 use splitbrain_core::spec::escape::joined;
 use splitbrain_engine::run::interrupt;
-use splitbrain_registry::Entry;
 use splitbrain_report::run::command;
 use splitbrain_report::{cause as text, trace};
 use splitbrain_scenario::ScenarioFile;
 use splitbrain_search::cause::branch;
 use splitbrain_search::shrink::first_failure;
 
-pub(crate) fn run(entries: &[Entry], args: &CauseArgs, quiet: bool) -> Result<u8, Failure> {
-    let opened = open(entries, &args.run.scenario)?;
+pub(crate) fn run(catalog: &Catalog, args: &CauseArgs, quiet: bool) -> Result<u8, Failure> {
+    let opened = open(catalog, &args.run.scenario)?;
     no_seed_for_a_schedule(&opened.scenario, args.run.seed.is_some())?;
     if opened.scenario.file.schedule.is_some() {
         let why = format!("{} is a schedule, which leaves nothing to chance", opened.scenario.origin);

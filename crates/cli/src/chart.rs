@@ -1,16 +1,16 @@
 //! `chart`: measures experiments and draws charts.
 
 use crate::args::{ChartArgs, ScenarioArgs};
+use crate::catalog::{CHARTS, Catalog};
 use crate::output::{Failure, Progress, instead, print, print_data, say};
 use crate::signals::{EXIT_CODE, listen};
 use crate::write::{NewFile, make_folder, write_files};
-use crate::{experiment, open::open};
+use crate::{experiment, open::open, read};
 use splitbrain_engine::run::interrupt;
 use splitbrain_experiment::{
     Bound, ChartKind, Checkpoint, Expectation, Experiment, Finding, Identity, Measured, Sample, Unmeasured, bounds,
     drawn, findings, judge, measure, timeline,
 };
-use splitbrain_registry::Entry;
 use splitbrain_report::chart::{Files, Gallery, Style, of_measured, of_run};
 use splitbrain_report::run::{program, quoted, quoted_path};
 use splitbrain_report::{charted as text, table::number};
@@ -18,17 +18,14 @@ use splitbrain_scenario::{SeedRange, Strict, VerdictKind};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-/// The folder that `--all` searches.
-const ALL: &str = "scenarios/charts";
-
-pub(crate) fn run(entries: &[Entry], args: &ChartArgs, quiet: bool) -> Result<u8, Failure> {
+pub(crate) fn run(catalog: &Catalog, args: &ChartArgs, quiet: bool) -> Result<u8, Failure> {
     let jobs = args.jobs.map_or_else(|| std::thread::available_parallelism().map_or(1, usize::from), |n| n as usize);
-    let paths = if args.all { all()? } else { args.experiments.clone() };
+    let paths = if args.all { all(catalog)? } else { args.experiments.clone() };
     let folder =
         args.out.clone().unwrap_or_else(|| PathBuf::from(if args.all { "output/gallery" } else { "output/charts" }));
     // Read all experiments before the first measurement. Otherwise an error in the last one could appear only after an
     // hour.
-    let experiments = paths.iter().map(|path| read(entries, path, args)).collect::<Result<Vec<_>, _>>()?;
+    let experiments = paths.iter().map(|path| read(catalog, path, args)).collect::<Result<Vec<_>, _>>()?;
     check_stems(&experiments, &folder)?;
     // Create the folder first, because a measurement is useless if its chart cannot be written.
     make_folder(&folder)?;
@@ -86,14 +83,14 @@ pub(crate) fn run(entries: &[Entry], args: &ChartArgs, quiet: bool) -> Result<u8
 }
 
 /// Measures one experiment and writes its chart to a folder, in the default style.
-pub(crate) fn draw(entries: &[Entry], experiment: &Path, folder: &Path, quiet: bool) -> Result<(), Failure> {
+pub(crate) fn draw(catalog: &Catalog, experiment: &Path, folder: &Path, quiet: bool) -> Result<(), Failure> {
     let args = ChartArgs {
         experiments: vec![experiment.to_owned()],
         out: Some(folder.to_owned()),
         scale: ChartArgs::DEFAULT_SCALE,
         ..ChartArgs::default()
     };
-    run(entries, &args, quiet).map(drop)
+    run(catalog, &args, quiet).map(drop)
 }
 
 fn write_page(gallery: &Gallery, folder: &Path, silent: bool) -> Result<(), Failure> {
@@ -103,20 +100,22 @@ fn write_page(gallery: &Gallery, folder: &Path, silent: bool) -> Result<(), Fail
 }
 
 /// Reads an experiment, or creates one from a scenario and `--vary`.
-fn read(entries: &[Entry], path: &Path, args: &ChartArgs) -> Result<Experiment, Failure> {
+fn read(catalog: &Catalog, path: &Path, args: &ChartArgs) -> Result<Experiment, Failure> {
     let Some((vary, metric)) = args.vary.as_ref().zip(args.measure.as_ref()) else {
-        return Experiment::read(entries, path, args.seeds).map_err(|error| {
+        return read::experiment(catalog, path, args.seeds).map_err(|error| {
             instead(&error, ("protocol", "question"), "a scenario", "run").unwrap_or(Failure::Scenario(error))
         });
     };
-    let scenario = open(entries, &ScenarioArgs::unchanged(path))?.scenario;
+    let scenario = open(catalog, &ScenarioArgs::unchanged(path))?.scenario;
     let text = experiment::text(serde_json::json!(scenario.file), &scenario.origin, vary, metric)?;
     // The user never sees this text, so errors name the option instead of a line.
-    Strict::parse(&text, &scenario.origin).and_then(|file| Experiment::of(entries, file, args.seeds)).map_err(|error| {
-        let problem = &error.problems[0];
-        let (option, value) = if problem.key.starts_with("metric") { ("measure", metric) } else { ("vary", vary) };
-        Failure::Bad(format!("--{option}: `{value}`: {}", problem.message))
-    })
+    Strict::parse(&text, &scenario.origin).and_then(|file| Experiment::of(catalog.entries, file, args.seeds)).map_err(
+        |error| {
+            let problem = &error.problems[0];
+            let (option, value) = if problem.key.starts_with("metric") { ("measure", metric) } else { ("vary", vary) };
+            Failure::Bad(format!("--{option}: `{value}`: {}", problem.message))
+        },
+    )
 }
 
 /// Returns the command that draws an experiment file.
@@ -165,14 +164,15 @@ fn check_stems(experiments: &[Experiment], folder: &Path) -> Result<(), Failure>
     Ok(())
 }
 
-/// Returns all experiments below the working directory, ordered by name.
-fn all() -> Result<Vec<PathBuf>, Failure> {
-    let none = || Failure::Bad(format!("there is no experiment in {ALL}: --all looks below the working directory"));
-    let found = std::fs::read_dir(ALL).map_err(|_| none())?;
-    let mut paths: Vec<PathBuf> = found.filter_map(|entry| entry.ok().map(|entry| entry.path())).collect();
-    paths.retain(|path| path.extension().is_some_and(|extension| extension == "json"));
-    paths.sort();
-    if paths.is_empty() { Err(none()) } else { Ok(paths) }
+/// Returns the experiments that `--all` draws, ordered by name.
+fn all(catalog: &Catalog) -> Result<Vec<PathBuf>, Failure> {
+    let folder = Path::new(CHARTS);
+    let mut paths = catalog.files_below(folder)?;
+    paths.retain(|path| path.parent() == Some(folder));
+    if paths.is_empty() {
+        return Err(Failure::Bad(format!("./{CHARTS} contains no experiment: --all ignores its subfolders")));
+    }
+    Ok(paths)
 }
 
 /// The results of an experiment.

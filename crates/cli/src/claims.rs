@@ -1,19 +1,17 @@
 //! `claims`: tests what textbooks and blog posts say.
 
 use crate::args::{ClaimsArgs, ScenarioArgs};
-use crate::claim_file::read;
-use crate::files::in_folder;
+use crate::catalog::{CLAIMS, Catalog, stem};
 use crate::open::{Opened, open};
 use crate::output::{Failure, print, print_data, say};
 use crate::signals::{EXIT_CODE, listen};
 use crate::write::make_folder;
-use crate::{chart, view};
+use crate::{chart, claim_file, read, view};
 use serde_json::json;
 use splitbrain_core::spec::escape::joined;
 use splitbrain_core::spec::names::nearest;
 use splitbrain_engine::run::interrupt;
-use splitbrain_experiment::{Checkpoint, Claim, Evidence, Experiment, Finding, Unmeasured, findings, measure};
-use splitbrain_registry::Entry;
+use splitbrain_experiment::{Checkpoint, Claim, Evidence, Finding, Unmeasured, findings, measure};
 use splitbrain_report::charted::of_law;
 use splitbrain_report::claims::{Tested, of_run, rows, totals};
 use splitbrain_report::run::command;
@@ -22,19 +20,17 @@ use splitbrain_search::first::first;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-const FOLDER: &str = "scenarios/claims";
-
 /// The findings of experiments by their commands, because many claims share an experiment.
 type Known = BTreeMap<String, Result<Vec<Finding>, Unmeasured>>;
 
-pub(crate) fn run(entries: &[Entry], args: &ClaimsArgs, quiet: bool) -> Result<u8, Failure> {
-    let paths = chosen(args.claim.as_deref())?;
-    let claims = paths.iter().map(|path| read(entries, path)).collect::<Result<Vec<_>, _>>()?;
+pub(crate) fn run(catalog: &Catalog, args: &ClaimsArgs, quiet: bool) -> Result<u8, Failure> {
+    let paths = chosen(catalog, args.claim.as_deref())?;
+    let claims = paths.iter().map(|path| claim_file::read(catalog, path)).collect::<Result<Vec<_>, _>>()?;
     let listening = listen();
     let (mut known, mut confirmed) = (Known::new(), Vec::new());
     for (path, claim) in paths.iter().zip(&claims) {
-        let tested = claim.evidence().map(|(side, evidence)| test(entries, side, evidence, &mut known));
-        let (name, tested) = (name_of(path), tested.collect::<Result<Vec<_>, _>>()?);
+        let tested = claim.evidence().map(|(side, evidence)| test(catalog, side, evidence, &mut known));
+        let (name, tested) = (stem(path), tested.collect::<Result<Vec<_>, _>>()?);
         if interrupt::is_set() {
             say(&format!("interrupted at {name}"));
             return Ok(EXIT_CODE);
@@ -51,42 +47,43 @@ pub(crate) fn run(entries: &[Entry], args: &ClaimsArgs, quiet: bool) -> Result<u
     match (args.json, &args.claim) {
         (true, _) => {}
         (false, None) => print(&joined([totals(&confirmed, claims.len())]))?,
-        (false, Some(_)) => picture(entries, &claims[0], name_of(&paths[0]), &args.out, quiet)?,
+        (false, Some(_)) => picture(catalog, &claims[0], stem(&paths[0]), &args.out, quiet)?,
     }
     Ok(if interrupt::is_set() { EXIT_CODE } else { u8::from(confirmed.len() < claims.len()) })
 }
 
-fn name_of(path: &Path) -> &str {
-    path.file_stem().and_then(|stem| stem.to_str()).unwrap_or_default()
-}
-
 /// Returns all files of claims, or the one with this path, name or number.
-fn chosen(wanted: Option<&str>) -> Result<Vec<PathBuf>, Failure> {
-    if let Some(path) = wanted.filter(|path| path.ends_with(".json") || *path == "-") {
-        return Ok(vec![path.into()]);
+fn chosen(catalog: &Catalog, wanted: Option<&str>) -> Result<Vec<PathBuf>, Failure> {
+    let Some(wanted) = wanted else { return catalog.files_below(Path::new(CLAIMS)) };
+    if let Some(path) = catalog.claim(Path::new(wanted)) {
+        return Ok(vec![path]);
     }
-    let none = || Failure::Bad(format!("there is no claim in ./{FOLDER}: run this in the repository, or name a file"));
-    let all = in_folder(Path::new(FOLDER)).ok().filter(|all| !all.is_empty()).ok_or_else(none)?;
-    let Some(wanted) = wanted else { return Ok(all) };
-    let names: Vec<(&str, &str)> = all.iter().map(|path| name_of(path).split_once('-').unwrap_or_default()).collect();
-    for (path, (number, words)) in all.iter().zip(&names) {
-        if [name_of(path), number, number.trim_start_matches('0'), words].contains(&wanted) {
-            return Ok(vec![path.clone()]);
-        }
+    if wanted.ends_with(".json") {
+        // The reader reports why the file is missing.
+        return Ok(vec![wanted.into()]);
     }
-    let hint = match nearest(wanted, &names.iter().map(|(_, words)| *words).collect::<Vec<_>>()) {
+
+    let all = catalog.known_in(CLAIMS)?;
+    let mut names = Vec::new();
+    for path in &all {
+        names.push(stem(path));
+        names.extend(stem(path).split_once('-').map(|(_, words)| words));
+    }
+
+    let hint = match nearest(stem(Path::new(wanted)), &names) {
         Some(name) => format!("did you mean `{name}`?"),
-        None => format!("expected a name or number from ./{FOLDER}, or a JSON file"),
+        None if all.is_empty() => "this program has no built-in files; name a JSON file".to_owned(),
+        None => "expected the name or number of a claim, or a JSON file".to_owned(),
     };
     Err(Failure::Bad(format!("unknown claim `{wanted}`: {hint}")))
 }
 
-fn test(entries: &[Entry], side: &'static str, evidence: &Evidence, known: &mut Known) -> Result<Tested, Failure> {
+fn test(catalog: &Catalog, side: &'static str, evidence: &Evidence, known: &mut Known) -> Result<Tested, Failure> {
     let unconfirmed =
         |evidence: &str, command| Tested { side, confirmed: false, evidence: evidence.to_owned(), command };
     Ok(match evidence {
         Evidence::Scenario(path) => {
-            let Opened { scenario, ready, .. } = open(entries, &ScenarioArgs::unchanged(path))?;
+            let Opened { scenario, ready, .. } = open(catalog, &ScenarioArgs::unchanged(path))?;
             let (file, run) = (&scenario.file, |seed| ready.run(seed, false));
             match first(&file.expect, file.seeds_to_run(), run, interrupt::flag(), |_| {}) {
                 Ok((seed, run)) => Tested {
@@ -99,7 +96,7 @@ fn test(entries: &[Entry], side: &'static str, evidence: &Evidence, known: &mut 
             }
         }
         Evidence::Experiment { file, law, seeds } => {
-            let experiment = Experiment::read(entries, file, *seeds).map_err(Failure::Scenario)?;
+            let experiment = read::experiment(catalog, file, *seeds).map_err(Failure::Scenario)?;
             let command = chart::command(&experiment, *seeds);
             let found = known.entry(command.clone()).or_insert_with(|| {
                 // With 0 workers, the pool has one per core.
@@ -121,12 +118,12 @@ fn test(entries: &[Entry], side: &'static str, evidence: &Evidence, known: &mut 
 }
 
 /// Draws the first piece of evidence: the chart of an experiment, or the web page of a run.
-fn picture(entries: &[Entry], claim: &Claim, name: &str, out: &Path, quiet: bool) -> Result<(), Failure> {
+fn picture(catalog: &Catalog, claim: &Claim, name: &str, out: &Path, quiet: bool) -> Result<(), Failure> {
     let Some((_, evidence)) = claim.evidence().next() else { return Ok(()) };
     make_folder(out)?;
 
     match evidence {
-        Evidence::Scenario(file) => view::draw(entries, file, &out.join(format!("{name}.html"))),
-        Evidence::Experiment { file, .. } => chart::draw(entries, file, out, quiet),
+        Evidence::Scenario(file) => view::draw(catalog, file, &out.join(format!("{name}.html"))),
+        Evidence::Experiment { file, .. } => chart::draw(catalog, file, out, quiet),
     }
 }

@@ -1,13 +1,13 @@
 //! Compares two runs: the first step at which they differ, and what follows in each.
 
 use crate::args::ScenarioArgs;
+use crate::catalog::Catalog;
 use crate::open::{Opened, open};
 use crate::output::{Failure, print};
 use serde_json::{Value, json};
 use splitbrain_core::node::{Nanos, NodeId};
 use splitbrain_core::spec::escape::joined;
 use splitbrain_engine::observe::trace::{Recording, TraceEvent};
-use splitbrain_registry::Entry;
 use splitbrain_report::compare::difference;
 use splitbrain_report::run::command;
 use splitbrain_scenario::{Finished, Seed};
@@ -16,7 +16,7 @@ use std::path::PathBuf;
 /// Opens the run to compare with: another seed, the same seed with an override, or the run of another scenario. Also
 /// returns its seed.
 pub(crate) fn other_run<'e>(
-    entries: &'e [Entry],
+    catalog: &Catalog<'e>,
     args: &ScenarioArgs,
     seed: u64,
     with: &str,
@@ -30,17 +30,17 @@ pub(crate) fn other_run<'e>(
     } else {
         other = ScenarioArgs { scenario: PathBuf::from(with), ..other };
     }
-    Ok((open(entries, &other)?.drawn(other_seed), other_seed))
+    Ok((open(catalog, &other)?.drawn(other_seed), other_seed))
 }
 
 /// Shows the first difference between a run and another one.
 pub(crate) fn diff(
-    entries: &[Entry],
+    catalog: &Catalog,
     args: &ScenarioArgs,
     (opened, seed, finished): (&Opened, u64, &Finished),
     with: &str,
 ) -> Result<u8, Failure> {
-    let (second, other_seed) = other_run(entries, args, seed, with)?;
+    let (second, other_seed) = other_run(catalog, args, seed, with)?;
     show(opened, seed, finished, &second, other_seed)
 }
 
@@ -65,7 +65,7 @@ fn show(first: &Opened, seed: u64, finished: &Finished, second: &Opened, other_s
 
 /// Changes single draws of a run as the user wishes, and shows the first difference.
 pub(crate) fn what_if(
-    entries: &[Entry],
+    catalog: &Catalog,
     args: &ScenarioArgs,
     (opened, seed): (&Opened, u64),
     changes: &[String],
@@ -84,7 +84,7 @@ pub(crate) fn what_if(
     if let Some(from) = redraw {
         other.changes.set.push(format!("run.redraw={}", json!([{ "from": from, "seed": 1 }])));
     }
-    let second = open(entries, &other)?.drawn(seed);
+    let second = open(catalog, &other)?.drawn(seed);
     show(opened, seed, &finished, &second, seed)?;
     Ok(0)
 }

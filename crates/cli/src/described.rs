@@ -1,20 +1,26 @@
-//! Describes each scenario and experiment in one sentence.
+//! Describes each scenario, experiment and claim in one sentence.
 
-use crate::files::in_folder;
-use crate::output::{Failure, plain};
-use splitbrain_experiment::ExperimentFile;
-use splitbrain_scenario::{Scenario, Strict};
+use crate::article::Article;
+use crate::catalog::{CLAIMS, Catalog, SCENARIOS};
+use crate::output::Failure;
+use crate::read::{self, Kind};
+use splitbrain_scenario::{Scenario, ScenarioError, id_of};
 use std::path::{Path, PathBuf};
 
-/// Returns the scenarios and the experiments in `./scenarios`, each with a sentence about it. `of` limits them to
-/// some protocols.
-pub(crate) fn described(of: Option<&[&str]>) -> Result<[Vec<(PathBuf, String)>; 2], Failure> {
-    let files = in_folder(Path::new("scenarios"));
-    let files = files.map_err(|error| Failure::Bad(format!("./scenarios cannot be read: {}", plain(&error))))?;
+/// Returns the built-in scenarios and experiments and those in `./scenarios`, each with a sentence about it. `of`
+/// limits them to some protocols.
+pub(crate) fn described(catalog: &Catalog, of: Option<&[&str]>) -> Result<[Vec<(PathBuf, String)>; 2], Failure> {
+    let mut files = catalog.known_in(SCENARIOS)?;
+    if files.is_empty() && !Path::new(SCENARIOS).exists() {
+        return Err(Failure::Bad(format!("./{SCENARIOS} does not exist, and this program has no built-in files")));
+    }
+    files.sort();
+    files.dedup();
+
     let mut found = [Vec::new(), Vec::new()];
-    for file in files.into_iter().filter(|file| !file.starts_with("scenarios/claims")) {
+    for file in files.into_iter().filter(|file| !file.starts_with(CLAIMS)) {
         if file.parent().is_some_and(|folder| folder.ends_with("charts")) {
-            let about = match Strict::<ExperimentFile>::read(&file) {
+            let about = match read::experiment_file(catalog, &file) {
                 Ok(experiment) => experiment.file.question,
                 Err(error) => format!("(cannot be read: {})", error.problems[0].message),
             };
@@ -23,7 +29,7 @@ pub(crate) fn described(of: Option<&[&str]>) -> Result<[Vec<(PathBuf, String)>; 
             }
             continue;
         }
-        match Scenario::read(&file, &[]) {
+        match scenario(catalog, &file) {
             Ok(scenario) if of.is_none_or(|names| names.contains(&scenario.file.protocol.as_str())) => {
                 found[0].push((file, scenario.file.about));
             }
@@ -32,4 +38,23 @@ pub(crate) fn described(of: Option<&[&str]>) -> Result<[Vec<(PathBuf, String)>; 
         }
     }
     Ok(found)
+}
+
+/// Reads the scenario with exactly this path. The program need not know its protocol.
+fn scenario(catalog: &Catalog, path: &Path) -> Result<Scenario, ScenarioError> {
+    match catalog.text(path) {
+        Some(text) => Scenario::parse(text, &path.to_string_lossy(), &[]),
+        None => Scenario::read(path, &[]),
+    }
+}
+
+/// Explains a scenario, an experiment or a claim, with the command that runs it.
+pub(crate) fn article(catalog: &Catalog, path: &Path) -> Result<Article, Failure> {
+    let kind = Kind::of(catalog, path);
+    let (what, about) = match kind {
+        Kind::Scenario => ("a scenario", scenario(catalog, path)?.file.about),
+        Kind::Experiment => ("an experiment", read::experiment_file(catalog, path)?.file.question),
+        Kind::Claim => ("a claim", read::claim(catalog, path)?.file.gloss),
+    };
+    Ok(Article { name: id_of(path), what: what.to_owned(), lines: vec![about, kind.command(path)] })
 }

@@ -1,6 +1,7 @@
 //! Parses the arguments, runs the command, and returns its exit code.
 
 use crate::args::{Cli, Command, Described};
+use crate::catalog::Catalog;
 use crate::doing::take_command;
 use crate::output::{Failure, output_failed, print_bytes, print_data, print_error, say};
 use crate::{
@@ -26,6 +27,13 @@ pub fn main(entries: &[Entry]) -> ExitCode {
 
 /// Runs the command line like [`main`], but with these arguments. The first one is the name of the program.
 pub fn main_with(entries: &[Entry], args: Vec<OsString>) -> ExitCode {
+    main_with_files(entries, &[], args)
+}
+
+/// Runs the command line like [`main_with`], with built-in files. Each has a path that starts with `scenarios/`, and a
+/// text.
+#[doc(hidden)]
+pub fn main_with_files(entries: &[Entry], built_in: &[(&str, &str)], args: Vec<OsString>) -> ExitCode {
     let cli = match parse(args) {
         Ok(cli) => cli,
         Err(code) => return ExitCode::from(code),
@@ -41,7 +49,7 @@ pub fn main_with(entries: &[Entry], args: Vec<OsString>) -> ExitCode {
         );
     }
     signals::install();
-    match catch_unwind(AssertUnwindSafe(|| dispatch(entries, &cli))) {
+    match catch_unwind(AssertUnwindSafe(|| dispatch(&Catalog { entries, built_in }, &cli))) {
         Ok(Ok(code)) => ExitCode::from(code),
         Ok(Err(failure)) => ExitCode::from(failed(&failure)),
         Err(_) => {
@@ -95,30 +103,30 @@ fn parse(args: Vec<OsString>) -> Result<Cli, u8> {
     }
 }
 
-fn dispatch(entries: &[Entry], cli: &Cli) -> Result<u8, Failure> {
+fn dispatch(catalog: &Catalog, cli: &Cli) -> Result<u8, Failure> {
     match &cli.command {
-        Command::Run(args) => run::run(entries, args, cli.quiet),
-        Command::Sweep(args) => sweep::run(entries, args, cli.quiet),
-        Command::Cause(args) => cause::run(entries, args, cli.quiet),
-        Command::Replay(args) => replay::run(entries, args),
-        Command::Hunt(args) => hunt::run(entries, args, cli.quiet),
-        Command::Bugs(args) => bugs::run(entries, args, cli.quiet),
-        Command::Chart(args) => chart::run(entries, args, cli.quiet),
-        Command::Claims(args) => claims::run(entries, args, cli.quiet),
-        Command::Trace(args) => trace::run(entries, args),
-        Command::View(args) => view::run(entries, args),
+        Command::Run(args) => run::run(catalog, args, cli.quiet),
+        Command::Sweep(args) => sweep::run(catalog, args, cli.quiet),
+        Command::Cause(args) => cause::run(catalog, args, cli.quiet),
+        Command::Replay(args) => replay::run(catalog.entries, args),
+        Command::Hunt(args) => hunt::run(catalog, args, cli.quiet),
+        Command::Bugs(args) => bugs::run(catalog, args, cli.quiet),
+        Command::Chart(args) => chart::run(catalog, args, cli.quiet),
+        Command::Claims(args) => claims::run(catalog, args, cli.quiet),
+        Command::Trace(args) => trace::run(catalog, args),
+        Command::View(args) => view::run(catalog, args),
         Command::Check(args) => check::run(args, cli.quiet),
-        Command::Shrink(args) => shrink::run(entries, args, cli.quiet),
-        Command::Lint(args) => lint::run(entries, args),
-        Command::Explore(args) => explore::run(entries, args),
-        Command::Validate(args) => validate::run(entries, args),
+        Command::Shrink(args) => shrink::run(catalog, args, cli.quiet),
+        Command::Lint(args) => lint::run(catalog, args),
+        Command::Explore(args) => explore::run(catalog, args),
+        Command::Validate(args) => validate::run(catalog, args),
         Command::Maelstrom { .. } => maelstrom::forward(),
         Command::New(args) if args.maelstrom.is_some() => maelstrom::forward(),
-        Command::New(args) => new::run(entries, args),
-        Command::List(args) => list::run(entries, args),
-        Command::Explain(args) => explain::run(entries, args),
+        Command::New(args) => new::run(catalog, args),
+        Command::List(args) => list::run(catalog, args),
+        Command::Explain(args) => explain::run(catalog, args),
         Command::Schema(args) => {
-            let scenarios = scenario_schema(entries);
+            let scenarios = scenario_schema(catalog.entries);
             let schema = match args.of {
                 Described::Scenarios => scenarios,
                 Described::Experiments => experiment::schema(scenarios),

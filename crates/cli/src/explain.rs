@@ -1,10 +1,12 @@
 //! `explain`: explains any name that appears in scenarios or reports.
 
+use crate::advice::advice;
 use crate::args::ExplainArgs;
 use crate::article::Article;
+use crate::catalog::Catalog;
 use crate::glossary::{TERMS, Term};
-use crate::keys;
 use crate::output::{Failure, print};
+use crate::{described, keys};
 use splitbrain_core::spec::escape::joined;
 use splitbrain_core::spec::family::Invariant;
 use splitbrain_core::spec::names::nearest;
@@ -16,14 +18,15 @@ use splitbrain_registry::{Entry, scenario_schema};
 use splitbrain_report::run::program;
 use splitbrain_scenario::plans;
 use std::collections::BTreeSet;
+use std::path::Path;
 
 /// Returns a name in the form in which names are compared: `PreVote`, `pre_vote` and `pre-vote` differ only in this.
 fn plain(name: &str) -> String {
     name.to_lowercase().replace(['_', ' '], "-")
 }
 
-pub(crate) fn run(entries: &[Entry], args: &ExplainArgs) -> Result<u8, Failure> {
-    let articles = all(entries);
+pub(crate) fn run(catalog: &Catalog, args: &ExplainArgs) -> Result<u8, Failure> {
+    let articles = all(catalog.entries);
     let exact = articles.iter().filter(|article| article.name == args.name);
     let mut found: Vec<&Article> = exact.collect();
     if found.is_empty() {
@@ -33,8 +36,18 @@ pub(crate) fn run(entries: &[Entry], args: &ExplainArgs) -> Result<u8, Failure> 
         found.extend(articles.iter().filter(is_it));
     }
     if found.is_empty() {
+        let path = Path::new(&args.name);
+        if let Some(file) = catalog.file(path).filter(|file| file.extension() == Some("json".as_ref())) {
+            print(&text(&described::article(catalog, &file)?))?;
+            return Ok(0);
+        }
+
         let names: Vec<&str> = articles.iter().map(|article| article.name.as_str()).collect();
-        let hint = nearest(&args.name, &names).map_or(String::new(), |near| format!("; did you mean `{near}`?"));
+        let hint = match nearest(&args.name, &names) {
+            _ if args.name.contains('/') => advice(catalog, path),
+            Some(near) => format!("; did you mean `{near}`?"),
+            None => String::new(),
+        };
         let name = &args.name;
         return Err(Failure::Bad(format!("unknown name `{name}`: `{} list` shows all names{hint}", program())));
     }

@@ -1,7 +1,9 @@
 //! `explore`: searches every order of events in a small cluster.
 
 use crate::args::ExploreArgs;
+use crate::catalog::Catalog;
 use crate::output::{Failure, print, say};
+use crate::read;
 use crate::signals::{EXIT_CODE, listen};
 use crate::write::{NewFile, write_files};
 use splitbrain_core::spec::escape::joined;
@@ -9,13 +11,12 @@ use splitbrain_engine::units::Size;
 use splitbrain_registry::{Entry, find};
 use splitbrain_report::explored::{counterexample, text};
 use splitbrain_report::scenario;
-use splitbrain_scenario::Scenario;
 use splitbrain_search::explore::{Ended, Exploration, Limits};
 use sysinfo::{MemoryRefreshKind, System};
 
-pub(crate) fn run(entries: &[Entry], args: &ExploreArgs) -> Result<u8, Failure> {
-    let scenario = Scenario::read_so_far(&args.scenario, &args.set)?;
-    let entry = find(entries, &scenario)?;
+pub(crate) fn run(catalog: &Catalog, args: &ExploreArgs) -> Result<u8, Failure> {
+    let scenario = read::scenario(catalog, &args.scenario, &args.set)?;
+    let entry = find(catalog.entries, &scenario)?;
     let memory = args.memory.unwrap_or_else(half_of_free);
     let limits = Limits {
         depth: args.depth,
@@ -27,7 +28,7 @@ pub(crate) fn run(entries: &[Entry], args: &ExploreArgs) -> Result<u8, Failure> 
         bag: args.bag,
     };
     let listening = listen();
-    let exploration = entry.explore(scenario.clone(), &limits).ok_or_else(|| cannot(entries, entry))?;
+    let exploration = entry.explore(scenario.clone(), &limits).ok_or_else(|| cannot(catalog, entry))?;
     drop(listening);
     let exploration = exploration?;
     print(&text(&scenario, &exploration))?;
@@ -42,8 +43,9 @@ pub(crate) fn run(entries: &[Entry], args: &ExploreArgs) -> Result<u8, Failure> 
     Ok(code)
 }
 
-fn cannot(entries: &[Entry], entry: &Entry) -> Failure {
-    let able: Vec<&str> = entries.iter().filter(|entry| entry.is_explorable()).map(|entry| entry.name).collect();
+fn cannot(catalog: &Catalog, entry: &Entry) -> Failure {
+    let able: Vec<&str> =
+        catalog.entries.iter().filter(|entry| entry.is_explorable()).map(|entry| entry.name).collect();
     let why = entry.not_explored.map_or_else(String::new, |why| format!(": {why}"));
     Failure::Bad(format!("explore does not support {}{why} (supported: {})", entry.name, able.join(", ")))
 }

@@ -1,33 +1,29 @@
-//! Finds the files in folders that are given on the command line.
+//! Finds files on disk.
 
 use crate::output::{Failure, plain};
-use splitbrain_registry::Entry;
 use std::io;
 use std::path::{Path, PathBuf};
 
-/// Replaces each folder with the JSON files in it and in its subfolders, sorted by name. Keeps the names of protocols.
-pub(crate) fn json_files(entries: &[Entry], paths: &[PathBuf]) -> Result<Vec<PathBuf>, Failure> {
-    let mut files = Vec::new();
-    for path in paths {
-        if !path.is_dir() || entries.iter().any(|entry| entry.is_named(path)) {
-            files.push(path.clone());
-            continue;
-        }
-        let unreadable = |error| Failure::Bad(format!("{} cannot be read: {}", path.display(), plain(&error)));
-        let found = in_folder(path).map_err(unreadable)?;
-        if found.is_empty() {
-            return Err(Failure::Bad(format!("{}: there is no JSON file in this folder", path.display())));
-        }
-        files.extend(found);
+/// Returns whether a path may exist. This includes a broken link and a path that cannot be checked, so that reading
+/// reports the error.
+pub(crate) fn on_disk(path: &Path) -> bool {
+    match path.symlink_metadata() {
+        Ok(_) => true,
+        Err(error) => !matches!(error.kind(), io::ErrorKind::NotFound | io::ErrorKind::NotADirectory),
     }
-    Ok(files)
 }
 
-/// Does the same, and leaves out the folders `charts` and `claims`.
-pub(crate) fn scenarios_in(entries: &[Entry], paths: &[PathBuf]) -> Result<Vec<PathBuf>, Failure> {
-    let is_experiment =
-        |file: &PathBuf| file.parent().is_some_and(|folder| folder.ends_with("charts") || folder.ends_with("claims"));
-    Ok(json_files(entries, paths)?.into_iter().filter(|file| paths.contains(file) || !is_experiment(file)).collect())
+/// Returns the JSON files below a folder, sorted by name. Fails if it has none.
+pub(crate) fn json_files(folder: &Path) -> Result<Vec<PathBuf>, Failure> {
+    let found = in_folder(folder).map_err(|error| unreadable(folder, &error))?;
+    if found.is_empty() {
+        return Err(Failure::Bad(format!("{}: there is no JSON file in this folder", folder.display())));
+    }
+    Ok(found)
+}
+
+pub(crate) fn unreadable(folder: &Path, error: &io::Error) -> Failure {
+    Failure::Bad(format!("{} cannot be read: {}", folder.display(), plain(error)))
 }
 
 /// Returns the JSON files in a folder and in its subfolders, sorted by name.

@@ -1,6 +1,7 @@
 //! `hunt`: searches for a failure with many plans of faults, and shrinks it.
 
 use crate::args::HuntArgs;
+use crate::catalog::Catalog;
 use crate::doing::doing;
 use crate::failures::record_run;
 use crate::open::candidates;
@@ -10,14 +11,13 @@ use crate::smallest::{show, shrink_seed};
 use crate::workers::workers;
 use splitbrain_core::spec::escape::joined;
 use splitbrain_engine::run::interrupt;
-use splitbrain_registry::Entry;
 use splitbrain_report::hunt as text;
 use splitbrain_report::table::number;
 use splitbrain_search::hunt::{Method, hunt};
 use splitbrain_search::shrink::Reason;
 
-pub(crate) fn run(entries: &[Entry], args: &HuntArgs, quiet: bool) -> Result<u8, Failure> {
-    let (opened, candidates) = candidates(entries, &args.scenario)?;
+pub(crate) fn run(catalog: &Catalog, args: &HuntArgs, quiet: bool) -> Result<u8, Failure> {
+    let (opened, candidates) = candidates(catalog, &args.scenario)?;
     let (entry, scenario) = (opened.entry, &opened.scenario);
     let pool = workers(args.jobs)?;
     let command = text::command(scenario, args.seeds, args.all, args.guide);

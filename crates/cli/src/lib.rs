@@ -2,10 +2,12 @@
 //!
 //! `dispatch` calls the commands. Code that several commands share has its own module, which imports no command.
 
+mod advice;
 mod args;
 mod article;
 mod baseline;
 mod bugs;
+mod catalog;
 mod cause;
 mod chart;
 mod check;
@@ -32,6 +34,7 @@ mod maelstrom;
 mod new;
 mod open;
 mod output;
+mod read;
 mod replay;
 mod run;
 mod shrink;
@@ -45,4 +48,6 @@ mod view;
 mod workers;
 mod write;
 
+#[doc(hidden)]
+pub use dispatch::main_with_files;
 pub use dispatch::{main, main_with, write_scenario};

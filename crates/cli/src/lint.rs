@@ -1,6 +1,7 @@
 //! `lint`: finds nodes that use more than their own state.
 
 use crate::args::LintArgs;
+use crate::catalog::Catalog;
 use crate::doing::doing;
 use crate::open::{nothing_to_draw, open};
 use crate::output::{Failure, print, print_report};
@@ -8,15 +9,14 @@ use crate::signals::{EXIT_CODE, listen};
 use splitbrain_core::spec::escape::joined;
 use splitbrain_engine::observe::summary::Ending;
 use splitbrain_engine::run::interrupt;
-use splitbrain_registry::Entry;
 use splitbrain_report::run::{command_on, text};
 use splitbrain_scenario::VerdictKind;
 
 /// The check that reports mistakes in the code of a node.
 const ACCUSED: &str = "no-panic";
 
-pub(crate) fn run(entries: &[Entry], args: &LintArgs) -> Result<u8, Failure> {
-    let opened = open(entries, &args.scenario)?;
+pub(crate) fn run(catalog: &Catalog, args: &LintArgs) -> Result<u8, Failure> {
+    let opened = open(catalog, &args.scenario)?;
     let scenario = &opened.scenario;
     if scenario.file.schedule.is_some() {
         return Err(nothing_to_draw(scenario));

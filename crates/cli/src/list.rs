@@ -1,6 +1,7 @@
 //! `list`: lists protocols, faults, plans, facts, invariants, bugs and scenarios.
 
 use crate::args::{ListArgs, Listed};
+use crate::catalog::Catalog;
 use crate::described::described;
 use crate::list_json;
 use crate::output::{Failure, print, print_data};
@@ -16,7 +17,8 @@ use std::collections::BTreeMap;
 use std::fmt::Display;
 use std::path::PathBuf;
 
-pub(crate) fn run(entries: &[Entry], args: &ListArgs) -> Result<u8, Failure> {
+pub(crate) fn run(catalog: &Catalog, args: &ListArgs) -> Result<u8, Failure> {
+    let entries = catalog.entries;
     let listed = match args.what {
         Some(what) => vec![what],
         None => vec![Listed::Protocols, Listed::Faults, Listed::Plans, Listed::Facts, Listed::Checks, Listed::Bugs],
@@ -33,7 +35,7 @@ pub(crate) fn run(entries: &[Entry], args: &ListArgs) -> Result<u8, Failure> {
     if args.json {
         let mut lists = serde_json::Map::new();
         for what in listed {
-            lists.insert(format!("{what:?}").to_lowercase(), list_json::of(&chosen, what, names.as_deref())?);
+            lists.insert(format!("{what:?}").to_lowercase(), list_json::of(catalog, &chosen, what, names.as_deref())?);
         }
         print_data(&format!("{:#}\n", serde_json::Value::Object(lists)))?;
         return Ok(0);
@@ -46,7 +48,7 @@ pub(crate) fn run(entries: &[Entry], args: &ListArgs) -> Result<u8, Failure> {
             Listed::Facts => facts(&chosen),
             Listed::Checks => invariants(&chosen),
             Listed::Bugs => bugs(&chosen),
-            Listed::Scenarios => scenarios(names.as_deref())?,
+            Listed::Scenarios => scenarios(catalog, names.as_deref())?,
         };
         let gap = if place > 0 { "\n" } else { "" };
         print(&format!("{gap}{}", joined(lines)))?;
@@ -152,8 +154,8 @@ fn bugs(entries: &[Entry]) -> Vec<String> {
     lines
 }
 
-fn scenarios(of: Option<&[&str]>) -> Result<Vec<String>, Failure> {
-    let [scenarios, experiments] = described(of)?;
+fn scenarios(catalog: &Catalog, of: Option<&[&str]>) -> Result<Vec<String>, Failure> {
+    let [scenarios, experiments] = described(catalog, of)?;
     let line = |(file, about): &(PathBuf, String)| format!("  {:<60} {about}", file.display());
     let mut lines = vec!["SCENARIOS".to_owned()];
     lines.extend(scenarios.iter().map(line));

@@ -1,6 +1,7 @@
 //! `list --json`: the same lists as data.
 
 use crate::args::Listed;
+use crate::catalog::Catalog;
 use crate::described::described;
 use crate::output::Failure;
 use serde_json::{Value, json};
@@ -13,7 +14,7 @@ use splitbrain_scenario::plans;
 use std::path::PathBuf;
 
 /// Returns a list for these protocols.
-pub(crate) fn of(entries: &[Entry], what: Listed, names: Option<&[&str]>) -> Result<Value, Failure> {
+pub(crate) fn of(catalog: &Catalog, entries: &[Entry], what: Listed, names: Option<&[&str]>) -> Result<Value, Failure> {
     Ok(match what {
         Listed::Protocols => entries.iter().map(protocol).collect(),
         Listed::Faults => {
@@ -39,7 +40,7 @@ pub(crate) fn of(entries: &[Entry], what: Listed, names: Option<&[&str]>) -> Res
         Listed::Bugs => entries.iter().flat_map(bugs).collect(),
         Listed::Scenarios => {
             let file = |(path, about): &(PathBuf, String)| json!({ "file": path, "about": about });
-            let [scenarios, experiments] = described(names)?;
+            let [scenarios, experiments] = described(catalog, names)?;
             let experiments = experiments.iter().map(file).map(|mut experiment| {
                 experiment["experiment"] = json!(true);
                 experiment

@@ -1,32 +1,70 @@
-//! `new`: writes a scenario to start from.
+//! `new`: writes a scenario to start from, or copies a built-in file.
 
+use crate::advice::advice;
 use crate::args::NewArgs;
+use crate::catalog::Catalog;
 use crate::experiment;
 use crate::output::{Failure, print, print_data};
+use crate::read::{self, Kind};
 use crate::write::write_new;
+use serde_json::Value;
 use splitbrain_core::spec::escape::joined;
-use splitbrain_core::spec::names::unknown;
+use splitbrain_core::spec::names::{nearest, unknown};
 use splitbrain_engine::observe::summary::Summary;
 use splitbrain_registry::{Entry, scenario_schema};
 use splitbrain_report::run::{program, quoted_path};
 use splitbrain_scenario::Scenario;
 use std::path::Path;
 
-pub(crate) fn run(entries: &[Entry], args: &NewArgs) -> Result<u8, Failure> {
-    let names: Vec<&str> = entries.iter().map(|entry| entry.name).collect();
-    let entry = entries
-        .iter()
-        .find(|entry| entry.name == args.protocol)
-        .ok_or_else(|| Failure::Bad(unknown("protocol", &args.protocol, &names)))?;
+pub(crate) fn run(catalog: &Catalog, args: &NewArgs) -> Result<u8, Failure> {
+    let entries = catalog.entries;
+    let Some(entry) = entries.iter().find(|entry| entry.name == args.protocol) else { return copy(catalog, args) };
     if !args.experiment {
         return write(entries, &scenario(entry), args.out.as_deref());
     }
     let scenario = serde_json::from_str(&text(entry, "")).map_err(|error| Failure::Internal(error.to_string()))?;
     let text = experiment::text(scenario, "Own measurement", "network.loss=0:0.1:0.02", "latency-p90")?;
-    let Some(path) = &args.out else { return write(entries, &text, None) };
-    write_new(path, &text)?;
-    let next = format!("{} chart {}", program(), quoted_path(&path.to_string_lossy()));
-    print(&joined([format!("written to {}", path.display()), String::new(), next]))?;
+    write_as(Kind::Experiment, &text, args.out.as_deref())
+}
+
+/// Copies a scenario, an experiment or a claim.
+fn copy(catalog: &Catalog, args: &NewArgs) -> Result<u8, Failure> {
+    let path = catalog.file(Path::new(&args.protocol)).ok_or_else(|| unknown_name(catalog, &args.protocol))?;
+    let wrong = |why: &str| Failure::Bad(format!("{}: {why}", path.display()));
+
+    let bytes = read::bytes(catalog, &path).map_err(|why| wrong(&why))?;
+    let text = String::from_utf8(bytes).map_err(|_| wrong("the file is not UTF-8"))?;
+    // The shell creates an empty file for `new cap > cap.json`, which then hides the built-in one.
+    if text.is_empty() {
+        return Err(wrong("the file is empty: remove it, and use --out instead of `>`"));
+    }
+    serde_json::from_str::<Value>(&text).map_err(|error| wrong(&format!("the file is not valid JSON: {error}")))?;
+
+    let kind = Kind::of(catalog, &path);
+    if args.experiment && kind != Kind::Experiment {
+        return Err(wrong("this is not an experiment: omit --experiment, or name a protocol"));
+    }
+    write_as(kind, &text, args.out.as_deref())
+}
+
+fn unknown_name(catalog: &Catalog, name: &str) -> Failure {
+    let protocols: Vec<&str> = catalog.entries.iter().map(|entry| entry.name).collect();
+    let advice = advice(catalog, Path::new(name));
+    Failure::Bad(match nearest(name, &protocols) {
+        _ if name.contains('/') => format!("unknown file `{name}`{advice}"),
+        Some(_) => unknown("protocol", name, &protocols),
+        None => unknown("protocol", name, &protocols) + &advice,
+    })
+}
+
+/// Prints a text, or writes it to a new file and prints the command that runs it.
+fn write_as(kind: Kind, text: &str, out: Option<&Path>) -> Result<u8, Failure> {
+    let Some(path) = out else {
+        print_data(text)?;
+        return Ok(0);
+    };
+    write_new(path, text)?;
+    print(&joined([format!("written to {}", path.display()), String::new(), kind.command(path)]))?;
     Ok(0)
 }
 

@@ -1,16 +1,15 @@
 //! Opens the scenario of a command.
 
 use crate::args::{Changes, ScenarioArgs};
+use crate::catalog::Catalog;
 use crate::output::{Failure, instead};
-use serde_json::json;
-use splitbrain_core::spec::names::nearest;
+use crate::read;
 use splitbrain_engine::run::interrupt;
 use splitbrain_registry::{Entry, find};
-use splitbrain_scenario::{Plan, Runnable, Scenario, ScenarioError, ScenarioFile, Seed, Seeded, plans};
+use splitbrain_scenario::{Plan, Runnable, Scenario, ScenarioFile, Seed, Seeded, plans};
 use splitbrain_search::first::first;
 use splitbrain_search::hunt::Candidate;
 use splitbrain_search::swarm::Swarm;
-use std::path::Path;
 
 /// A scenario that is ready to run.
 pub(crate) struct Opened<'e> {
@@ -41,10 +40,10 @@ impl Opened<'_> {
 }
 
 /// Reads a scenario and prepares it for its protocol.
-pub(crate) fn open<'e>(entries: &'e [Entry], args: &ScenarioArgs) -> Result<Opened<'e>, Failure> {
+pub(crate) fn open<'e>(catalog: &Catalog<'e>, args: &ScenarioArgs) -> Result<Opened<'e>, Failure> {
     let open = || {
-        let scenario = read(entries, &args.scenario, &args.changes)?;
-        let entry = find(entries, &scenario)?;
+        let scenario = read::scenario(catalog, &args.scenario, &args.changes.overrides())?;
+        let entry = find(catalog.entries, &scenario)?;
         let ready = entry.load(scenario.clone())?;
         let swarm = args.changes.swarm.then(|| entry.swarm(scenario)).transpose()?;
         let mut scenario = ready.scenario().clone();
@@ -67,39 +66,17 @@ pub(crate) fn nothing_to_draw(scenario: &Scenario) -> Failure {
     Failure::Bad(format!("{} is a schedule, which leaves nothing to draw", scenario.origin))
 }
 
-/// Reads a scenario as far as possible. The name of a protocol stands for a cluster with its default settings.
-fn read(entries: &[Entry], path: &Path, changes: &Changes) -> Result<Scenario, ScenarioError> {
-    let named = entries.iter().find(|entry| entry.is_named(path));
-    let Some(entry) = named else {
-        return Scenario::read_so_far(path, &changes.overrides()).map_err(|error| or_protocol(entries, path, error));
-    };
-    let nodes = entry.sizes.first().copied().unwrap_or(3);
-    let about = format!("A cluster runs {} with its default settings", entry.name);
-    let text = json!({ "about": about, "protocol": entry.name, "nodes": nodes });
-    Scenario::parse_so_far(&text.to_string(), entry.name, &changes.overrides())
-}
-
-/// Suggests a protocol if a file does not exist and its name is similar to that of the protocol.
-fn or_protocol(entries: &[Entry], path: &Path, mut error: ScenarioError) -> ScenarioError {
-    let names: Vec<&str> = entries.iter().map(|entry| entry.name).collect();
-    let similar = path.to_str().filter(|_| !path.exists()).and_then(|name| nearest(name, &names));
-    if let (Some(name), Some(problem)) = (similar, error.problems.first_mut()) {
-        problem.message.push_str(&format!("; did you mean the protocol `{name}`?"));
-    }
-    error
-}
-
 /// The name of the faults that the scenario itself declares, in the list of plans.
 const OWN: &str = "own faults";
 
 /// Opens a scenario for a hunt: once with its own faults, and once with each plan. If the user has chosen a plan,
 /// returns only that.
 pub(crate) fn candidates<'e>(
-    entries: &'e [Entry],
+    catalog: &Catalog<'e>,
     args: &ScenarioArgs,
 ) -> Result<(Opened<'e>, Vec<Candidate>), Failure> {
     let changes = Changes { swarm: true, ..args.changes.clone() };
-    let mut opened = open(entries, &ScenarioArgs { scenario: args.scenario.clone(), changes: changes.clone() })?;
+    let mut opened = open(catalog, &ScenarioArgs { scenario: args.scenario.clone(), changes: changes.clone() })?;
     let chosen = changes.only_plan.clone();
     let has_faults = !opened.scenario.file.faults.is_empty() || chosen.is_some();
     let own = opened.swarm.take().filter(|_| has_faults);
@@ -109,7 +86,7 @@ pub(crate) fn candidates<'e>(
     let fit = |plan: &Plan| chosen.is_none() && !entry.not_under.contains(&plan.name);
     for plan in plans().iter().filter(|plan| fit(plan)) {
         let changes = Changes { only_plan: Some(plan.name.to_owned()), ..changes.clone() };
-        let scenario = read(entries, &args.scenario, &changes).map_err(Failure::Scenario)?;
+        let scenario = read::scenario(catalog, &args.scenario, &changes.overrides()).map_err(Failure::Scenario)?;
         // Some plans need more nodes than the scenario has. The swarm draws their number anyway.
         let sizes = [scenario.file.nodes]
             .into_iter()

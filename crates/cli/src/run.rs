@@ -2,6 +2,7 @@
 
 use crate::args::{RunArgs, ScenarioArgs};
 use crate::baseline::{with_baseline, without_faults};
+use crate::catalog::Catalog;
 use crate::compare::what_if;
 use crate::doing::doing;
 use crate::export::as_schedule;
@@ -18,8 +19,8 @@ use splitbrain_scenario::{Finished, Scenario, ScenarioFile, Seed, SeedRange};
 use splitbrain_search::first::first;
 use std::path::{Path, PathBuf};
 
-pub(crate) fn run(entries: &[Entry], args: &RunArgs, quiet: bool) -> Result<u8, Failure> {
-    let opened = open(entries, &as_given(args))?;
+pub(crate) fn run(catalog: &Catalog, args: &RunArgs, quiet: bool) -> Result<u8, Failure> {
+    let opened = open(catalog, &as_given(args))?;
     let (entry, scenario) = (opened.entry, &opened.scenario);
     no_seed_for_a_schedule(scenario, args.seed.is_some() || args.seeds.is_some())?;
     let seeds = seeds(args, &scenario.file);
@@ -28,7 +29,7 @@ pub(crate) fn run(entries: &[Entry], args: &RunArgs, quiet: bool) -> Result<u8, 
     }
     if !args.what_if.is_empty() || args.redraw_from.is_some() {
         let seed = args.seed.map_or(seeds.first, |Seed(seed)| seed);
-        return what_if(entries, &args.scenario, (&opened.drawn(seed), seed), &args.what_if, args.redraw_from);
+        return what_if(catalog, &args.scenario, (&opened.drawn(seed), seed), &args.what_if, args.redraw_from);
     }
     let baseline = args.compare_without_faults.then(|| without_faults(&opened)).transpose()?;
     let several = seeds.count() > 1;

@@ -1,6 +1,7 @@
 //! `shrink`: reduces a failing run to the steps that it needs.
 
 use crate::args::ShrinkArgs;
+use crate::catalog::Catalog;
 use crate::doing::doing;
 use crate::open::{Opened, failing_seed, no_seed_for_a_schedule, open};
 use crate::output::{Failure, print, print_report};
@@ -9,11 +10,10 @@ use crate::smallest::{show, shrink_seed};
 use crate::workers::workers;
 use splitbrain_core::spec::escape::joined;
 use splitbrain_engine::run::interrupt;
-use splitbrain_registry::Entry;
 use splitbrain_report::run::command;
 
-pub(crate) fn run(entries: &[Entry], args: &ShrinkArgs, quiet: bool) -> Result<u8, Failure> {
-    let opened = open(entries, &args.run.scenario)?;
+pub(crate) fn run(catalog: &Catalog, args: &ShrinkArgs, quiet: bool) -> Result<u8, Failure> {
+    let opened = open(catalog, &args.run.scenario)?;
     no_seed_for_a_schedule(&opened.scenario, args.run.seed.is_some())?;
     let pool = workers(args.jobs)?;
     let listening = listen();

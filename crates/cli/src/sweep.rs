@@ -2,9 +2,9 @@
 
 use crate::args::{Changes, PerSeed, ScenarioArgs, SweepArgs, Which};
 use crate::baseline::{with_baseline, without_faults};
+use crate::catalog::Catalog;
 use crate::crash_points::crash_everywhere;
 use crate::failures::{record, replay_all};
-use crate::files::scenarios_in;
 use crate::open::{Opened, open};
 use crate::output::{Failure, Progress, print, print_data, print_report, reader_has_gone};
 use crate::signals::{EXIT_CODE, listen};
@@ -15,20 +15,19 @@ use crate::write::{NewFile, write_files};
 use serde_json::json;
 use splitbrain_core::spec::escape::joined;
 use splitbrain_engine::run::interrupt;
-use splitbrain_registry::Entry;
 use splitbrain_report::{compare, json::ENGINE, junit, measured, sweep as text, table::number, twice};
 use splitbrain_scenario::{Runnable, SeedRange, VerdictKind};
 use splitbrain_search::measured::Measured;
 use splitbrain_search::sweep::{Group, Repeat, SweepReport, sweep};
 use std::path::PathBuf;
 
-pub(crate) fn run(entries: &[Entry], args: &SweepArgs, quiet: bool) -> Result<u8, Failure> {
+pub(crate) fn run(catalog: &Catalog, args: &SweepArgs, quiet: bool) -> Result<u8, Failure> {
     // Read all scenarios before the first run. Otherwise an error in the last one could appear only after an hour.
-    let (paths, varied) = (scenarios_in(entries, &args.scenarios)?, combinations(&args.vary)?);
+    let (paths, varied) = (scenarios_in(catalog, &args.scenarios)?, combinations(&args.vary)?);
     let each: Vec<_> = paths.iter().flat_map(|path| varied.iter().map(move |set| (path, set))).collect();
     let open = |(path, set): &(&PathBuf, &Vec<String>)| {
         let set = args.changes.set.iter().chain(*set).cloned().collect();
-        open(entries, &ScenarioArgs { scenario: (*path).clone(), changes: Changes { set, ..args.changes.clone() } })
+        open(catalog, &ScenarioArgs { scenario: (*path).clone(), changes: Changes { set, ..args.changes.clone() } })
     };
     let ready = each.iter().map(open).collect::<Result<Vec<_>, _>>()?;
     if args.crash_points {
@@ -37,7 +36,7 @@ pub(crate) fn run(entries: &[Entry], args: &SweepArgs, quiet: bool) -> Result<u8
     let baseline = |opened: &Opened| args.compare_without_faults.then(|| without_faults(opened)).transpose();
     let baselines = ready.iter().map(baseline).collect::<Result<Vec<_>, _>>()?;
     if let Some(folder) = args.failures.as_deref().filter(|folder| folder.is_dir()) {
-        replay_all(entries, folder, args.json)?;
+        replay_all(catalog.entries, folder, args.json)?;
     }
     let is_over = deadline(args);
     let (mut worst, mut reports) = (VerdictKind::Pass, Vec::new());
@@ -63,6 +62,23 @@ pub(crate) fn run(entries: &[Entry], args: &SweepArgs, quiet: bool) -> Result<u8
         write_files(&[NewFile::text(path.clone(), &junit::text(&reports))])?;
     }
     Ok(worst.exit_code())
+}
+
+/// Replaces each folder with its scenarios. Leaves out the folders `charts` and `claims`.
+fn scenarios_in(catalog: &Catalog, names: &[PathBuf]) -> Result<Vec<PathBuf>, Failure> {
+    let mut scenarios = Vec::new();
+    for name in names {
+        let Some(files) = catalog.expand(name)? else {
+            scenarios.push(name.clone());
+            continue;
+        };
+        for file in files {
+            if !file.parent().is_some_and(|folder| folder.ends_with("charts") || folder.ends_with("claims")) {
+                scenarios.push(file);
+            }
+        }
+    }
+    Ok(scenarios)
 }
 
 /// Crashes nodes at every point of each scenario. Returns the exit code.

@@ -1,6 +1,7 @@
 //! `trace`: prints a run with one line per event.
 
 use crate::args::{TraceArgs, TraceFormat};
+use crate::catalog::Catalog;
 use crate::compare::diff;
 use crate::doing::doing;
 use crate::export::as_schedule;
@@ -12,14 +13,13 @@ use splitbrain_core::spec::escape::joined;
 use splitbrain_engine::observe::summary::Ending;
 use splitbrain_engine::observe::trace::{Line, Recording};
 use splitbrain_engine::run::interrupt;
-use splitbrain_registry::Entry;
 use splitbrain_report::export::{mermaid, perfetto, shiviz};
 use splitbrain_report::selection::Selection;
 use splitbrain_report::{run::command, table::count, table::number, trace};
 use splitbrain_scenario::{Finished, Scenario};
 
-pub(crate) fn run(entries: &[Entry], args: &TraceArgs) -> Result<u8, Failure> {
-    let opened = open(entries, &args.run.scenario)?;
+pub(crate) fn run(catalog: &Catalog, args: &TraceArgs) -> Result<u8, Failure> {
+    let opened = open(catalog, &args.run.scenario)?;
     no_seed_for_a_schedule(&opened.scenario, args.run.seed.is_some())?;
     let listening = listen();
     let Some(seed) = failing_seed(&opened, args.run.seed) else { return Ok(EXIT_CODE) };
@@ -32,7 +32,7 @@ pub(crate) fn run(entries: &[Entry], args: &TraceArgs) -> Result<u8, Failure> {
     drop(listening);
     if let Some(with) = &args.diff {
         let opened = Opened { entry, scenario, ready, swarm: None };
-        return diff(entries, &args.run.scenario, (&opened, seed, &finished), with);
+        return diff(catalog, &args.run.scenario, (&opened, seed, &finished), with);
     }
     let recording = finished.recording.as_ref().expect("the run was recorded");
     if (args.causes || args.why) && !matches!(finished.summary.ending, Ending::Violated(_)) {

@@ -1,6 +1,7 @@
 //! `view`: writes a run as a web page.
 
 use crate::args::{OneRun, ScenarioArgs, ViewArgs};
+use crate::catalog::Catalog;
 use crate::compare::other_run;
 use crate::doing::doing;
 use crate::open::{failing_seed, no_seed_for_a_schedule, open};
@@ -11,15 +12,14 @@ use serde_json::{Value, json};
 use splitbrain_core::spec::escape::joined;
 use splitbrain_engine::observe::trace::TraceEvent;
 use splitbrain_engine::run::interrupt;
-use splitbrain_registry::Entry;
 use splitbrain_report::page;
 use splitbrain_report::run::{command, quoted_path};
 use splitbrain_report::table::number;
 use splitbrain_scenario::{Finished, Parting, Scenario};
 use std::path::{Path, PathBuf};
 
-pub(crate) fn run(entries: &[Entry], args: &ViewArgs) -> Result<u8, Failure> {
-    let opened = open(entries, &args.run.scenario)?;
+pub(crate) fn run(catalog: &Catalog, args: &ViewArgs) -> Result<u8, Failure> {
+    let opened = open(catalog, &args.run.scenario)?;
     no_seed_for_a_schedule(&opened.scenario, args.run.seed.is_some())?;
     let listening = listen();
     let Some(seed) = failing_seed(&opened, args.run.seed) else { return Ok(EXIT_CODE) };
@@ -32,7 +32,7 @@ pub(crate) fn run(entries: &[Entry], args: &ViewArgs) -> Result<u8, Failure> {
     let mut shown = vec![page::of_run(&about(scenario, seed, &finished), recording, &finished.history)];
     let mut parting = None;
     if let Some(with) = &args.diff {
-        let (second, seed) = other_run(entries, &args.run.scenario, seed, with)?;
+        let (second, seed) = other_run(catalog, &args.run.scenario, seed, with)?;
         let other = second.ready.run(seed, true);
         let recorded = other.recording.as_ref().expect("the run was recorded");
         let Some(found) = Parting::of(&recording.lines, &recorded.lines) else {
@@ -62,9 +62,9 @@ pub(crate) fn run(entries: &[Entry], args: &ViewArgs) -> Result<u8, Failure> {
 }
 
 /// Writes the page of the run that `run` would choose.
-pub(crate) fn draw(entries: &[Entry], scenario: &Path, page: &Path) -> Result<(), Failure> {
+pub(crate) fn draw(catalog: &Catalog, scenario: &Path, page: &Path) -> Result<(), Failure> {
     let chosen = OneRun { scenario: ScenarioArgs::unchanged(scenario), seed: None };
-    run(entries, &ViewArgs { run: chosen, diff: None, out: Some(page.to_owned()) }).map(drop)
+    run(catalog, &ViewArgs { run: chosen, diff: None, out: Some(page.to_owned()) }).map(drop)
 }
 
 /// Describes a run for the heading of the page.

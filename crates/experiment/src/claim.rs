@@ -57,7 +57,7 @@ impl fmt::Display for Truth {
     }
 }
 
-/// Something to run. Paths start at the working directory.
+/// Something to run. Paths start at the working directory. The command line also accepts built-in names.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, rename_all = "kebab-case")]
 pub enum Evidence {
@@ -81,7 +81,12 @@ impl Claim {
     /// # Errors
     /// Returns an error if the file is invalid, or if its verdict would not follow from its runs.
     pub fn read(path: &Path) -> Result<Strict<Claim>, ScenarioError> {
-        let strict = Strict::<Claim>::read(path)?;
+        Self::checked(Strict::read(path)?)
+    }
+
+    /// Checks that the verdict of a parsed claim would follow from its runs.
+    #[doc(hidden)]
+    pub fn checked(strict: Strict<Claim>) -> Result<Strict<Claim>, ScenarioError> {
         let (needed, why) = match strict.file.verdict {
             Truth::True => ((true, false), "`examples` and no `counterexamples`"),
             Truth::False => ((false, true), "`counterexamples` and no `examples`"),

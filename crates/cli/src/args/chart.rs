@@ -5,10 +5,10 @@ use std::path::PathBuf;
 
 #[derive(Debug, Default, Args)]
 pub(crate) struct ChartArgs {
-    /// Experiment files, or - for standard input. With --vary: scenario files, or the name of a protocol
+    /// Experiment files, built-in names, or - for standard input. With --vary: scenarios, or the name of a protocol
     #[arg(required_unless_present = "all", value_name = "EXPERIMENT")]
     pub experiments: Vec<PathBuf>,
-    /// Draw every experiment in ./scenarios/charts
+    /// Draw every experiment in ./scenarios/charts, or the built-in ones if that folder does not exist
     #[arg(long, conflicts_with = "experiments")]
     pub all: bool,
     /// Vary a value of a scenario: a range with its step, `network.loss=0:0.3:0.05`, or a list, `nodes=3,5,7`
@@ -48,7 +48,8 @@ impl ChartArgs {
 
 #[derive(Debug, Args)]
 pub(crate) struct ClaimsArgs {
-    /// Name, number or file of a claim to show in full, with its picture [default: all in ./scenarios/claims]
+    /// Name, number or file of a claim to show in full, with its picture [default: all in ./scenarios/claims, or the
+    /// built-in ones if that folder does not exist]
     pub claim: Option<String>,
     /// Output directory for the picture
     #[arg(long, value_name = "DIR", default_value = "output/claims", requires = "claim")]

@@ -25,7 +25,7 @@ pub(crate) enum PerSeed {
 
 #[derive(Debug, Args)]
 pub(crate) struct SweepArgs {
-    /// Scenario files, folders with scenarios, or - for standard input
+    /// Scenario files, folders with scenarios, built-in names, or - for standard input
     #[arg(required = true)]
     pub scenarios: Vec<PathBuf>,
     #[command(flatten)]
@@ -183,7 +183,7 @@ pub(crate) struct ShrinkArgs {
 
 #[derive(Debug, Args)]
 pub(crate) struct ExploreArgs {
-    /// Scenario file, or - for standard input. Its faults, workload and times are ignored
+    /// Scenario file, built-in name, or - for standard input. Its faults, workload and times are ignored
     pub scenario: PathBuf,
     /// Override a value of the scenario with JSON or a plain string, such as `nodes=2` or `config.bugs=[]`
     #[arg(long, value_name = "PATH=VALUE")]
