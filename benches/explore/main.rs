@@ -6,7 +6,7 @@
 
 #![allow(clippy::disallowed_types, reason = "a benchmark reads the wall clock, outside of every run")]
 
-#[path = "../../tests/models/mod.rs"]
+#[path = "../../tests/simulation/models/mod.rs"]
 mod models;
 #[path = "../peer.rs"]
 mod peer;

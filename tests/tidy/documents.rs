@@ -1,6 +1,6 @@
 //! Checks the documentation: no repeated text, no broken links, and only examples that are compiled.
 
-use super::{COLUMNS_MAX, files, root};
+use super::{COLUMNS_MAX, crates, files, root};
 use splitbrain::registry::built_in;
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -11,7 +11,7 @@ fn read(path: &Path) -> String {
 
 /// Returns all documents, each with its path relative to the root folder.
 fn documents() -> Vec<(String, String)> {
-    let top = ["README.md", "ARCHITECTURE.md", "CHANGELOG.md"].map(|name| root().join(name));
+    let top = ["README.md", "ARCHITECTURE.md", "CHANGELOG.md", "CONTRIBUTING.md"].map(|name| root().join(name));
     let all = top.into_iter().chain(files("docs", "md"));
     all.map(|path| (path.strip_prefix(root()).unwrap().to_string_lossy().into_owned(), read(&path))).collect()
 }
@@ -84,14 +84,25 @@ fn no_prose_is_written_twice() {
 }
 
 #[test]
-fn the_architecture_lists_every_test_once() {
-    let text = read(&root().join("ARCHITECTURE.md"));
+fn the_contributor_guide_lists_every_test_program_once() {
+    let text = read(&root().join("CONTRIBUTING.md"));
     let listed = text.lines().filter_map(|line| line.strip_prefix("| `tests/")?.split('`').next());
     let listed: Vec<&str> = listed.collect();
-    let tests =
-        files("tests", "rs").into_iter().filter(|path| path.parent().is_some_and(|folder| folder.ends_with("tests")));
-    let tests: Vec<String> = tests.map(|path| path.file_name().unwrap().to_string_lossy().into_owned()).collect();
-    assert_eq!(listed, tests, "the table of ARCHITECTURE.md should list every test once, in alphabetical order");
+
+    let first_name =
+        |path: &Path| Some(path.strip_prefix(root().join("tests")).ok()?.iter().next()?.to_str()?.to_owned());
+    let mut programs: Vec<String> = files("tests", "rs").iter().filter_map(|path| first_name(path)).collect();
+    programs.dedup();
+    assert_eq!(listed, programs, "CONTRIBUTING.md should list every test program once, in alphabetical order");
+}
+
+#[test]
+fn the_architecture_lists_every_crate() {
+    let text = read(&root().join("ARCHITECTURE.md"));
+    for folder in crates() {
+        let row = format!("| `{}` |", folder.strip_prefix(root().join("crates")).unwrap().display());
+        assert!(text.contains(&row), "ARCHITECTURE.md lacks the row {row}");
+    }
 }
 
 #[test]
@@ -104,7 +115,7 @@ fn every_page_is_linked() {
     }
 }
 
-/// Links must lead to existing files. So must paths such as `engine/run/queue.rs`, which may be relative to `src/`.
+/// Links must lead to existing files. So must paths such as `cli/src/run.rs`, which may be relative to `crates/`.
 #[test]
 fn documents_name_files_that_exist() {
     for (name, text) in documents() {
@@ -116,7 +127,7 @@ fn documents_name_files_that_exist() {
             }
             let paths = line.split('`').skip(1).step_by(2).filter(|code| code.contains('/') && code.ends_with(".rs"));
             for path in paths {
-                let exists = ["", "src"].iter().any(|below| root().join(below).join(path).exists());
+                let exists = ["", "crates"].iter().any(|below| root().join(below).join(path).exists());
                 assert!(exists, "{name}:{number}: no such file: {path}");
             }
         }

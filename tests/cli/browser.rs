@@ -1,0 +1,299 @@
+//! Opens pages of `splitbrain view` in a real browser without a window, presses keys and clicks, and looks at the
+//! result.
+//!
+//! These tests need Chromium: `cargo test --release --test cli -- --ignored browser`. With `UPDATE_SCREENSHOT=1`
+//! they also renew the picture in the README.
+
+use serde_json::Value;
+use std::os::unix::fs::MetadataExt;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+const TWO_LEADERS: &str = "scenarios/raft/bugs/vote-not-persisted-two-leaders.json";
+
+/// The names under which distributions install the browser.
+const BROWSERS: [&str; 4] = ["chromium-headless-shell", "chromium", "chromium-browser", "google-chrome"];
+
+fn root() -> &'static Path {
+    Path::new(env!("CARGO_MANIFEST_DIR"))
+}
+
+fn splitbrain(arguments: &[&str]) -> String {
+    let ran = Command::new(env!("CARGO_BIN_EXE_splitbrain")).args(arguments).current_dir(root()).output().unwrap();
+    assert!(ran.status.success(), "{arguments:?}: {}", String::from_utf8_lossy(&ran.stderr));
+    String::from_utf8(ran.stdout).unwrap()
+}
+
+/// Writes the page of a scenario.
+fn page(scenario: &str, name: &str) -> PathBuf {
+    page_with(&[scenario], name)
+}
+
+fn page_with(arguments: &[&str], name: &str) -> PathBuf {
+    let path = Path::new(env!("CARGO_TARGET_TMPDIR")).join(name);
+    splitbrain(&[&["view"], arguments, &["--out", path.to_str().unwrap()]].concat());
+    path
+}
+
+/// Opens a page and returns what the browser prints. Fails if the page reports an error.
+fn browse(page: &Path, options: &[&str]) -> String {
+    let folders = std::env::var_os("PATH").unwrap_or_default();
+    let installed =
+        |name: &&str| std::env::split_paths(&folders).map(|folder| folder.join(name)).find(|path| path.exists());
+    let browser = BROWSERS.iter().find_map(installed).expect("these tests need Chromium, which is not in PATH");
+    let profile = page.with_extension("profile");
+    let usual = [
+        "--headless",
+        "--disable-gpu",
+        "--disable-quic",
+        "--no-first-run",
+        "--disable-background-networking",
+        "--disable-component-update",
+        "--disable-sync",
+        "--enable-logging=stderr",
+        "--virtual-time-budget=10000",
+    ];
+    // The sandbox of the browser does not work for root.
+    let is_root = std::fs::metadata("/proc/self").is_ok_and(|process| process.uid() == 0);
+    let options: Vec<&str> = options.iter().copied().chain(is_root.then_some("--no-sandbox")).collect();
+    let profile_option = format!("--user-data-dir={}", profile.display());
+    let address = format!("file://{}", page.display());
+    let ran = Command::new(browser).args(usual).args(options).args([&profile_option, &address]).output().unwrap();
+    let _ = std::fs::remove_dir_all(&profile);
+    let errors = String::from_utf8_lossy(&ran.stderr).into_owned();
+    let said: Vec<&str> = errors.lines().filter(|line| line.contains("CONSOLE")).collect();
+    assert!(said.is_empty(), "{}: {said:#?}", page.display());
+    String::from_utf8_lossy(&ran.stdout).into_owned()
+}
+
+/// Runs a script in the page once it is ready, and returns the value of its last expression.
+fn evaluate(page: &Path, script: &str) -> Value {
+    let text = std::fs::read_to_string(page).unwrap();
+    let driver = format!(
+        r#"<script>
+        const press = (key) => document.body.dispatchEvent(new KeyboardEvent("keydown", {{ key, bubbles: true }}));
+        const texts = (selector) => [...document.querySelectorAll(selector)].map((found) => found.textContent);
+        const timer = setInterval(() => {{
+            if (document.body.dataset.ready !== "true") return;
+            clearInterval(timer);
+            const answer = document.createElement("pre");
+            answer.id = "answer";
+            answer.textContent = encodeURIComponent(JSON.stringify((() => {{ {script} }})()));
+            document.body.append(answer);
+        }}, 10);
+        </script></body>"#
+    );
+    let driven = page.with_extension("driven.html");
+    std::fs::write(&driven, text.replace("</body>", &driver)).unwrap();
+    let shown = browse(&driven, &["--dump-dom"]);
+    let answer = shown.split("<pre id=\"answer\">").nth(1).and_then(|rest| rest.split("</pre>").next());
+    let answer = answer.unwrap_or_else(|| panic!("no answer from {}", driven.display()));
+    let mut bytes = Vec::new();
+    let mut rest = answer.as_bytes();
+    while let Some((first, others)) = rest.split_first() {
+        let code = std::str::from_utf8(&others[..others.len().min(2)]).unwrap_or_default();
+        let (byte, used) = if *first == b'%' { (u8::from_str_radix(code, 16).unwrap(), 2) } else { (*first, 0) };
+        bytes.push(byte);
+        rest = &others[used..];
+    }
+    serde_json::from_slice(&bytes).unwrap()
+}
+
+/// Returns the text with single spaces.
+fn plain(text: &str) -> String {
+    text.split_whitespace().collect::<Vec<_>>().join(" ")
+}
+
+/// Every step in the page has the lines that `trace` prints for it.
+#[test]
+#[ignore = "needs Chromium"]
+fn the_page_shows_what_trace_prints() {
+    let shown = evaluate(
+        &page(TWO_LEADERS, "trace.html"),
+        r##"const lines = [];
+        for (let at = 0; at < app.run.steps.length; at++) {
+            app.select(at);
+            lines.push(...texts("#step li"));
+        }
+        return lines;"##,
+    );
+    // The page names the node only once for each step.
+    let without_columns = |line: &str| {
+        let line = plain(line);
+        let words: Vec<&str> = line.split(' ').collect();
+        let begins = words[0].contains('.') && words[0].parse::<f64>().is_ok();
+        let is_node = |word: &&str| word.starts_with('n') && word[1..].parse::<u32>().is_ok();
+        let node = words.iter().take(3).position(is_node);
+        let first = if begins && !line.contains("VIOLATED") { 2 } else { node.unwrap() + 1 };
+        words[first..].join(" ")
+    };
+    let trace = splitbrain(&["trace", TWO_LEADERS]);
+    let printed: Vec<String> =
+        trace.lines().skip(1).filter(|line| !line.starts_with("pass: ")).map(without_columns).collect();
+    let shown: Vec<String> = shown.as_array().unwrap().iter().map(|line| plain(line.as_str().unwrap())).collect();
+    assert!(printed.len() > 600, "the trace is too short to tell");
+    for (place, (one, other)) in shown.iter().zip(&printed).enumerate() {
+        assert_eq!(one, other, "line {place}");
+    }
+    assert_eq!(shown.len(), printed.len());
+}
+
+#[test]
+#[ignore = "needs Chromium"]
+fn keys_clicks_and_searches_lead_to_steps() {
+    let found = evaluate(
+        &page(TWO_LEADERS, "keys.html"),
+        r##"const step = () => `#step=${app.run.steps[app.diagram.selected].number}`;
+        const result = { start: step(), evidence: texts("#evidence")[0], story: texts("#story li") };
+        const leaders = () => [...document.querySelectorAll("#state tbody tr")]
+            .filter((row) => row.cells[0].textContent === "role")
+            .flatMap((row) => [...row.cells]).filter((cell) => cell.textContent === "leader").length;
+        result.leaders = leaders();
+        press("ArrowLeft");
+        result.left = step();
+        result.before = leaders();
+        press("v");
+        result.back = step();
+        document.getElementById("search").value = "n1 crashes";
+        document.getElementById("search").dispatchEvent(
+            new KeyboardEvent("keydown", { key: "Enter", shiftKey: true, bubbles: true }));
+        result.crash = texts("#step li")[0];
+        document.querySelector("#story a").click();
+        result.first = step();
+        const canvas = document.getElementById("diagram");
+        app.select(app.run.violation.at);
+        draw(app.diagram);
+        const [x, y] = [app.diagram.x(app.diagram.places[app.run.violation.at]), app.diagram.lane.node(2)];
+        press("ArrowLeft");
+        const box = canvas.getBoundingClientRect();
+        for (const type of ["pointerdown", "pointerup"]) {
+            canvas.dispatchEvent(new PointerEvent(type, { clientX: box.x + x, clientY: box.y + y }));
+        }
+        result.clicked = step();
+        ["0", "+", "-", "t", "t", "c", "f", "F", "x", "X"].forEach(press);
+        result.images = document.images.length;
+        return result;"##,
+    );
+    let is = |key: &str, value: &str| assert_eq!(found[key], value, "{key}: {found:#}");
+    is("start", "#step=263");
+    is("evidence", "election-safety: two leaders in t7: n3 and n2");
+    is("left", "#step=262");
+    is("back", "#step=263");
+    is("crash", "n1 crashes");
+    is("clicked", "#step=263");
+    assert_eq!((found["leaders"].as_u64(), found["before"].as_u64()), (Some(2), Some(1)), "{found:#}");
+    // The story contains the vote, the crash that made the voter forget it, and the second vote.
+    let story: Vec<String> =
+        found["story"].as_array().unwrap().iter().map(|line| plain(line.as_str().unwrap())).collect();
+    let place = |text: &str| story.iter().position(|line| line.contains(text)).unwrap_or_else(|| panic!("{story:#?}"));
+    assert!(place("n1 <- n3 RequestVote") < place("n1 crashes") && place("n1 crashes") < place("n1 <- n2 RequestVote"));
+}
+
+/// The page opens at the first difference. Both runs show the same moment, and the user can switch between them.
+#[test]
+#[ignore = "needs Chromium"]
+fn two_runs_can_be_compared() {
+    let arguments = ["scenarios/raft/leader-crash.json", "--seed", "3", "--diff", "faults=[]"];
+    let found = evaluate(
+        &page_with(&arguments, "compared.html"),
+        r##"const step = () => texts("#step li")[0];
+        const result = { first: step(), names: texts(".name"), differs: texts("#state td.differs") };
+        result.cursors = app.diagrams.map((diagram) => diagram.selected);
+        press("b");
+        result.other = step();
+        press("ArrowRight");
+        result.moments = app.diagrams.map((diagram) => diagram.run.steps[diagram.selected].time);
+        press("d");
+        press("b");
+        result.again = step();
+        drawLatency(app.diagram);
+        document.getElementById("latency").click();
+        result.clicked = step();
+        return result;"##,
+    );
+    assert_eq!((&found["first"], &found["again"]), (&"n4 crashes".into(), &"n4 crashes".into()), "{found:#}");
+    assert_ne!(found["other"], found["first"], "{found:#}");
+    assert_eq!(found["cursors"][0], found["cursors"][1]);
+    assert!(found["moments"][0].as_u64() <= found["moments"][1].as_u64(), "{found:#}");
+    assert!(found["names"][1].as_str().unwrap().contains("faults=[]"), "{found:#}");
+    assert_eq!(found["differs"][0], "down", "{found:#}");
+    // A click in the latency plot selects the beginning of an operation.
+    assert!(found["clicked"].as_str().unwrap().contains(" begins "), "{found:#}");
+}
+
+/// A history of reads that return the new value first and then the old one, as the regular register allows.
+#[test]
+#[ignore = "needs Chromium"]
+fn a_recorded_history_shows_the_conflicting_operations() {
+    let folder = Path::new(env!("CARGO_TARGET_TMPDIR"));
+    let (history, page) = (folder.join("inversion.jsonl"), folder.join("inversion.html"));
+    let lines = [
+        r#"{"process":1,"type":"invoke","op":"put k1 1"}"#,
+        r#"{"process":2,"type":"invoke","op":"get k1"}"#,
+        r#"{"process":2,"type":"ok","op":"get k1","value":[1]}"#,
+        r#"{"process":3,"type":"invoke","op":"get k1"}"#,
+        r#"{"process":3,"type":"ok","op":"get k1","value":[]}"#,
+        r#"{"process":1,"type":"ok","op":"put k1 1"}"#,
+    ];
+    std::fs::write(&history, lines.join("\n")).unwrap();
+    let arguments = ["check", history.to_str().unwrap(), "--html", page.to_str().unwrap()];
+    let ran = Command::new(env!("CARGO_BIN_EXE_splitbrain")).args(arguments).output().unwrap();
+    assert_eq!(ran.status.code(), Some(1), "{}", String::from_utf8_lossy(&ran.stderr));
+    let found = evaluate(
+        &page,
+        r##"return {
+            lanes: app.diagram.clients, step: texts("#step-title")[0], story: texts("#story li"),
+            why: texts("#evidence")[0],
+            wrong: [...app.run.operations.values()].filter((each) => each.isConflicting).length,
+        };"##,
+    );
+    assert_eq!(found["step"], "Line 5", "{found:#}");
+    assert_eq!((&found["wrong"], &found["lanes"]), (&3.into(), &serde_json::json!([1, 2, 3])), "{found:#}");
+    assert!(found["why"].as_str().unwrap().contains("no valid order exists up to line 5"), "{found:#}");
+    assert_eq!(found["story"].as_array().unwrap().len(), 3);
+}
+
+/// Texts of a scenario stay texts.
+#[test]
+#[ignore = "needs Chromium"]
+fn a_scenario_cannot_add_elements_or_scripts() {
+    let hostile = "</script><img src=x onerror='document.title=1'><script>document.title=2</script>";
+    let scenario = serde_json::json!({
+        "about": hostile, "protocol": "echo", "nodes": 2, "workload": { "clients": 1, "operations": 3 },
+        "run": { "for": "1s" }
+    });
+    let file = Path::new(env!("CARGO_TARGET_TMPDIR")).join("hostile.json");
+    std::fs::write(&file, scenario.to_string()).unwrap();
+    let shown = evaluate(
+        &page(file.to_str().unwrap(), "hostile.html"),
+        r##"return [texts("#about")[0], document.images.length, document.scripts.length, document.title];"##,
+    );
+    assert_eq!((&shown[0], &shown[1], &shown[2]), (&hostile.into(), &0.into(), &2.into()));
+    assert!(shown[3].as_str().unwrap().contains("hostile"), "{shown}");
+}
+
+#[test]
+#[ignore = "needs Chromium"]
+fn the_page_can_be_photographed() {
+    let picture = Path::new(env!("CARGO_TARGET_TMPDIR")).join("view.png");
+    let option = format!("--screenshot={}", picture.display());
+    browse(&page(TWO_LEADERS, "picture.html"), &[&option, "--window-size=1280,860"]);
+    let bytes = std::fs::read(&picture).unwrap();
+    assert!(bytes.len() > 20_000, "the picture is empty");
+    if std::env::var_os("UPDATE_SCREENSHOT").is_some() {
+        std::fs::write(root().join("docs/view.png"), bytes).unwrap();
+    }
+}
+
+#[test]
+#[ignore = "needs Chromium"]
+fn a_proof_is_shown_in_steps_with_the_names_of_its_transactions() {
+    let folder = Path::new(env!("CARGO_TARGET_TMPDIR"));
+    let (history, page) = (folder.join("stale.hist"), folder.join("stale.html"));
+    std::fs::write(&history, "[x:=1] [x:=2] [x==1]").unwrap();
+    let arguments = ["check", history.to_str().unwrap(), "--html", page.to_str().unwrap()];
+    assert_eq!(Command::new(env!("CARGO_BIN_EXE_splitbrain")).args(arguments).output().unwrap().status.code(), Some(1));
+    let found = evaluate(&page, r##"return { proof: texts("#proof li"), story: texts("#story li") };"##);
+    assert!(found["proof"][1].as_str().unwrap().ends_with("T2 came before T1"), "{found:#}");
+    assert!(found["story"][2].as_str().unwrap().contains("T3 txn"), "{found:#}");
+}

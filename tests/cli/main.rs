@@ -1,0 +1,135 @@
+//! Tests the command line as a user sees it: the program, its output and its exit codes.
+
+mod bad_input;
+mod browser;
+mod built_in;
+mod check;
+mod claims;
+mod docs;
+mod escaping;
+mod examples;
+mod exports;
+mod files;
+mod histories;
+mod hunting;
+mod many;
+mod measuring;
+mod misbehaving;
+mod one;
+mod reading;
+mod reference;
+mod searching;
+mod seeds;
+mod shrinking;
+mod terminal;
+mod viewing;
+mod writing;
+
+use serde_json::Value;
+use std::path::{Path, PathBuf};
+use std::process::{Command, Output};
+
+const LEADER_CRASH: &str = "scenarios/raft/leader-crash.json";
+const HAPPY_PATH: &str = "scenarios/raft/happy-path.json";
+const VOTE_NOT_PERSISTED: &str = "scenarios/raft/bugs/vote-not-persisted.json";
+const TWO_LEADERS: &str = "scenarios/raft/bugs/vote-not-persisted-two-leaders.json";
+
+/// Returns the program with the root of the repository as its working directory.
+fn program() -> Command {
+    let mut command = Command::new(env!("CARGO_BIN_EXE_splitbrain"));
+    command.current_dir(env!("CARGO_MANIFEST_DIR"));
+    command
+}
+
+/// The result of a command.
+struct Ran {
+    code: i32,
+    out: String,
+    err: String,
+}
+
+impl From<Output> for Ran {
+    fn from(output: Output) -> Self {
+        let text = |bytes| String::from_utf8(bytes).expect("output is UTF-8");
+        Ran { code: output.status.code().unwrap_or(-1), out: text(output.stdout), err: text(output.stderr) }
+    }
+}
+
+impl Ran {
+    /// Returns the rest of the line that starts with `name`, for example `digest     d4:…`.
+    fn value(&self, name: &str) -> &str {
+        let line = self.out.lines().find_map(|line| line.strip_prefix(name).filter(|rest| rest.starts_with(' ')));
+        line.unwrap_or_else(|| panic!("no `{name}` in {}", self.out)).trim()
+    }
+
+    fn json(&self) -> Value {
+        serde_json::from_str(&self.out).unwrap_or_else(|error| panic!("{error} in {}", self.out))
+    }
+}
+
+fn splitbrain(args: &[&str]) -> Ran {
+    program().args(args).output().expect("the program starts").into()
+}
+
+/// Creates an empty folder with this name.
+fn folder(name: &str) -> PathBuf {
+    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("cli").join(name);
+    let _ = std::fs::remove_dir_all(&folder);
+    std::fs::create_dir_all(&folder).unwrap();
+    folder
+}
+
+/// Creates a file in an empty folder with this name.
+fn file(name: &str, content: impl AsRef<[u8]>) -> String {
+    let path = folder(name).join("scenario.json");
+    std::fs::write(&path, content).unwrap();
+    path.to_str().unwrap().to_owned()
+}
+
+/// Returns a small Raft scenario with additional lines.
+fn raft(further: &str) -> String {
+    format!("{{\n  \"about\": \"x\", \"protocol\": \"raft\", \"nodes\": 3,\n  {further}\n}}\n")
+}
+
+#[test]
+fn help_of_every_command_names_the_exit_codes() {
+    for args in
+        [&["--help"][..], &["run", "-h"], &["sweep", "-h"], &["trace", "-h"], &["explore", "-h"], &["list", "-h"]]
+    {
+        let ran = splitbrain(args);
+        assert_eq!((ran.code, ran.err.as_str()), (0, ""), "{args:?}");
+        assert!(ran.out.contains("Exit codes: 0 as expected, 1 violation"), "{args:?}: {}", ran.out);
+        assert!(ran.out.contains("130 interrupted."), "{args:?}");
+    }
+    assert_eq!(splitbrain(&[]).code, 2, "without a command nothing is done");
+    assert!(splitbrain(&["--version"]).out.starts_with("splitbrain "));
+}
+
+#[test]
+fn list_names_what_there_is() {
+    let all = splitbrain(&["list"]);
+    assert_eq!((all.code, all.err.as_str()), (0, ""));
+    let headings = ["PROTOCOLS", "FAULTS", "TARGETS", "SHAPES", "PLANS", "FACTS", "CHECKS", "PLANTED BUGS"];
+    for name in headings.into_iter().chain([
+        "raft",
+        "echo",
+        "disk-stall",
+        "one-way-in",
+        "emitter",
+        "rejoin-storm",
+        "Elected",
+        "election-safety",
+        "vote-not-persisted",
+    ]) {
+        assert!(all.out.contains(name), "{name}");
+    }
+    for what in ["protocols", "faults", "plans", "facts", "checks", "bugs"] {
+        let one = splitbrain(&["list", what]);
+        assert!(one.code == 0 && all.out.contains(&one.out), "{what}: {}", one.out);
+    }
+    let scenarios = splitbrain(&["list", "scenarios"]).out;
+    assert!(scenarios.contains(LEADER_CRASH) && scenarios.contains(TWO_LEADERS), "{scenarios}");
+    let typo = splitbrain(&["list", "protocol"]);
+    assert_eq!(typo.code, 2);
+    assert!(typo.err.contains("protocols"), "{}", typo.err);
+}

@@ -1,0 +1,100 @@
+//! Compares `docs/reference.md` with the protocols, families and keys that it describes. With `SNAPSHOTS=overwrite`,
+//! the test writes the page anew.
+
+use serde_json::Value;
+use snapbox::{Data, assert_data_eq};
+use splitbrain::engine::observe::checks::GENERIC;
+use splitbrain::engine::observe::liveness::LIVENESS;
+use splitbrain::registry::{Entry, built_in, scenario_schema};
+use splitbrain::scenario::plans;
+use splitbrain::spec::family::Invariant;
+use std::fmt::Write;
+use std::path::Path;
+
+const HEAD: &str = "# Reference\n\n<!-- Generated: see tests/reference.rs. -->\n\n\
+    This page lists the keys of scenarios, all plans, and the checks and facts of each family. `splitbrain explain`\n\
+    prints the same descriptions.\n";
+
+/// Escapes a text for a cell of a table.
+fn cell(text: &str) -> String {
+    text.trim().replace('\n', " ").replace('|', "\\|")
+}
+
+/// Adds a row for each key of an object, and for the keys of its sections.
+fn keys(object: &Value, definitions: &Value, path: &str, text: &mut String) {
+    for (key, value) in object["properties"].as_object().into_iter().flatten() {
+        if key == "$schema" {
+            continue;
+        }
+        let path = format!("{path}{key}");
+        let default = match &value["default"] {
+            Value::Null | Value::Object(_) | Value::Array(_) => String::new(),
+            Value::String(text) => format!("`{text}`"),
+            default => format!("`{default}`"),
+        };
+        let about = cell(value["description"].as_str().unwrap_or_default());
+        writeln!(text, "| `{path}` | {about} | {default} |").unwrap();
+        let section = value["$ref"].as_str().and_then(|name| definitions.get(name.strip_prefix("#/$defs/")?));
+        if let Some(section) = section {
+            keys(section, definitions, &format!("{path}."), text);
+        }
+    }
+}
+
+fn checks(checks: &mut dyn Iterator<Item = &'static Invariant>, text: &mut String) {
+    text.push_str("\n| check | what must hold | source |\n|---|---|---|\n");
+    for Invariant { name, meaning, source } in checks {
+        writeln!(text, "| `{name}` | {} | {} |", cell(meaning), cell(source)).unwrap();
+    }
+}
+
+fn family(entry: &Entry, protocols: &[&str], text: &mut String) {
+    let family = &entry.family;
+    let operations = family.operations.join("`, `");
+    writeln!(text, "\n## The family `{}`\n\n| problem | protocols | operations |\n|---|---|---|", family.name).unwrap();
+    writeln!(text, "| {} | `{}` | `{operations}` |", cell(family.about), protocols.join("`, `")).unwrap();
+    checks(&mut family.checks(), text);
+    text.push_str("\n| fact | fields | when a node emits it |\n|---|---|---|\n");
+    for fact in family.facts {
+        writeln!(text, "| `{}` | `{}` | {} |", fact.name, fact.fields.join("`, `"), cell(fact.about)).unwrap();
+    }
+}
+
+fn reference() -> String {
+    let entries = built_in();
+    let schema = scenario_schema(&entries);
+    let mut text = HEAD.to_owned();
+    text.push_str("\n## Keys of scenarios\n\n| key | meaning | default |\n|---|---|---|\n");
+    keys(&schema, &schema["$defs"], "", &mut text);
+    text.push_str("\n## Plans\n\n| plan | faults | source |\n|---|---|---|\n");
+    for plan in plans() {
+        writeln!(text, "| `{}` | {} | {} |", plan.name, cell(&plan.about), cell(&plan.source)).unwrap();
+    }
+    text.push_str("\n## Checks of every family\n");
+    checks(&mut GENERIC.iter().chain(LIVENESS), &mut text);
+    let mut seen: Vec<&str> = Vec::new();
+    for entry in &entries {
+        if !seen.contains(&entry.family.name) {
+            seen.push(entry.family.name);
+            let same = entries.iter().filter(|other| other.family.name == entry.family.name);
+            family(entry, &same.map(|other| other.name).collect::<Vec<_>>(), &mut text);
+        }
+    }
+    text
+}
+
+#[test]
+fn the_reference_describes_what_there_is() {
+    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/reference.md");
+    assert_data_eq!(reference(), Data::read_from(&path, None).raw());
+}
+
+/// Every fact of a built-in family says when a node emits it.
+#[test]
+fn every_fact_is_explained() {
+    for entry in built_in() {
+        for fact in entry.family.facts {
+            assert!(fact.about.trim().len() > 20 && fact.about.ends_with('.'), "{}", fact.name);
+        }
+    }
+}

@@ -1,0 +1,256 @@
+//! Runs every plan with every protocol in every useful configuration: each feature alone, all pairs, and all features
+//! together. Crashes leave nothing, a part or a half-written record of the unsynced data. There are no planted bugs, so
+//! every run must pass.
+//!
+//! `SPLITBRAIN_MATRIX_SEEDS` sets the number of seeds per cell, or a range (`1000..1200`). `SPLITBRAIN_MATRIX_ONLY`
+//! selects the cells whose name contains a text (`raft/swarm/`). The scenario of each failed cell is written to a file.
+
+mod cells;
+mod table;
+
+use cells::{Cell, ENOUGH, Outcome, cells};
+use rayon::prelude::*;
+use serde::Deserialize;
+use splitbrain::registry::{Entry, built_in};
+use splitbrain::scenario::plans;
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
+use std::path::Path;
+use table::{Table, tables};
+
+/// The known combinations that prove nothing, with reasons.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Vacuous {
+    /// Plans that a protocol does not support.
+    unfit: Vec<Unfit>,
+    /// Faults of a plan that never have an effect on a protocol.
+    idle_faults: Vec<Idle>,
+    /// Features that change nothing under a plan.
+    idle_features: Vec<Idle>,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Unfit {
+    tables: Vec<String>,
+    plans: Vec<String>,
+    /// A part of the message that rejects the scenario.
+    why: String,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Idle {
+    table: String,
+    /// The title of the fault, or the name of the feature.
+    what: String,
+    plans: Vec<String>,
+    #[expect(dead_code, reason = "for the reader")]
+    why: String,
+}
+
+fn vacuous() -> Vacuous {
+    serde_json::from_str(include_str!("vacuous.json")).unwrap_or_else(|error| panic!("vacuous.json: {error}"))
+}
+
+fn plan_names() -> Vec<&'static str> {
+    plans().iter().map(|plan| plan.name).collect()
+}
+
+/// Returns all cells. Also returns the plans that a table does not support, with the reason.
+fn all_cells(entries: &[Entry]) -> (Vec<Cell>, BTreeMap<(&'static str, &'static str), String>) {
+    let (mut all, mut unfit) = (Vec::new(), BTreeMap::new());
+    for table in tables() {
+        for (place, plan) in plan_names().into_iter().enumerate() {
+            match cells(entries, &table, plan, place) {
+                Ok(cells) => all.extend(cells),
+                Err(why) => drop(unfit.insert((table.name, plan), why)),
+            }
+        }
+    }
+    (all, unfit)
+}
+
+/// Returns the seeds for each cell.
+fn seeds() -> Range<u64> {
+    let Ok(text) = std::env::var("SPLITBRAIN_MATRIX_SEEDS") else { return 0..1 };
+    let number =
+        |text: &str| text.parse().unwrap_or_else(|_| panic!("SPLITBRAIN_MATRIX_SEEDS: `{text}` is not a number"));
+    match text.split_once("..") {
+        Some((from, to)) => number(from)..number(to),
+        None => 0..number(&text),
+    }
+}
+
+/// A configuration key that is missing in the table would never be combined with the other features.
+#[test]
+fn every_key_of_a_configuration_is_in_a_table() {
+    let keys_of = |entries: &[Entry], protocol: &str| -> BTreeSet<String> {
+        let entry = entries.iter().find(|entry| entry.name == protocol).expect("a protocol");
+        let schema = (entry.config_schema)().expect("a schema");
+        schema["properties"].as_object().expect("properties").keys().cloned().collect()
+    };
+    let entries = built_in();
+    let mut known: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
+    for table in tables() {
+        assert!(!table.nodes.is_empty(), "{} names no size of a cluster", table.name);
+        known.entry(table.protocol().to_owned()).or_default().extend(table.known_keys());
+    }
+    for entry in &entries {
+        let known = known.get(entry.name).unwrap_or_else(|| panic!("{} is not in the matrix", entry.name));
+        let mut keys = keys_of(&entries, entry.name);
+        keys.remove("bugs");
+        if keys.remove("raft") {
+            let inner = keys_of(&entries, "raft");
+            keys.extend(inner.iter().filter(|key| *key != "bugs").map(|key| format!("raft.{key}")));
+        }
+        assert_eq!(*known, keys, "{}: the keys that its table knows, and those of its configuration", entry.name);
+    }
+}
+
+#[test]
+fn tables_name_only_what_there_is() {
+    let (plans, tables) = (plan_names(), tables());
+    let check = |table: &Table| {
+        for (feature, outside) in &table.outside {
+            assert!(feature == "plain" || table.features.contains_key(feature), "{}: {feature}", table.name);
+            assert!(outside.why.len() > 20, "{}: {feature} needs a reason", table.name);
+            for plan in &outside.plans {
+                assert!(plans.contains(&plan.as_str()), "{}: there is no plan {plan}", table.name);
+            }
+        }
+        assert!(table.numbers.values().all(|why| why.len() > 10), "{}: each key needs a reason", table.name);
+    };
+    tables.iter().for_each(check);
+}
+
+/// Every possible pair of features must occur, and every feature must be in one of the largest sets.
+#[test]
+fn features_are_combined_in_pairs_and_all_together() {
+    let tables = tables();
+    let raft = tables.iter().find(|table| table.name == "raft").unwrap();
+    let sets = raft.sets("calm");
+    for pair in [vec!["lazy-append", "pre-vote"], vec!["joint-changes", "lazy-append"], vec!["lease", "transfer"]] {
+        assert!(sets.contains(&pair), "{pair:?}");
+    }
+    assert!(!sets.contains(&vec!["lease", "read-index"]), "reads are answered in one way");
+    let largest: BTreeSet<&str> = sets.iter().filter(|set| set.len() > 2).flatten().copied().collect();
+    assert_eq!(largest.len(), raft.features.len(), "{largest:?}");
+}
+
+#[test]
+#[cfg_attr(debug_assertions, ignore = "takes minutes in a debug build")]
+fn nothing_is_accused_and_nothing_is_vacuous() {
+    let (seeds, entries) = (seeds(), built_in());
+    let only = std::env::var("SPLITBRAIN_MATRIX_ONLY").unwrap_or_default();
+    let (all, unfit) = all_cells(&entries);
+    let all: Vec<Cell> = all.into_iter().filter(|cell| cell.name().contains(&only)).collect();
+    assert!(!all.is_empty(), "no cell's name contains `{only}`");
+    let outcomes: Vec<Outcome> = all.par_iter().map(|cell| cell.run(seeds.clone())).collect();
+    let runs: u64 = outcomes.iter().map(|outcome| outcome.runs).sum();
+    println!("{} cells, {runs} runs", all.len());
+    let mut wrong = failures(&all, &outcomes);
+    if only.is_empty() {
+        wrong.extend(unlisted(&vacuous(), &unfit));
+        if seeds.start == 0 {
+            wrong.extend(idle(&vacuous(), &all, &outcomes, seeds.end >= ENOUGH));
+        }
+    }
+    assert!(wrong.is_empty(), "{} findings in {runs} runs:\n{}", wrong.len(), wrong.join("\n"));
+}
+
+/// Returns the cells with a failed run, and those in which no run completed any operation. Writes their scenarios to
+/// files.
+fn failures(all: &[Cell], outcomes: &[Outcome]) -> Vec<String> {
+    let mut wrong = Vec::new();
+    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("matrix");
+    for (cell, outcome) in all.iter().zip(outcomes) {
+        let name = cell.name();
+        if outcome.done == 0 && outcome.failed.is_empty() {
+            wrong.push(format!("{name}: no operation is done in {} runs", outcome.runs));
+        }
+        let Some((seed, why)) = outcome.failed.first() else { continue };
+        std::fs::create_dir_all(&folder).expect("a folder for scenarios");
+        let file = folder.join(format!("{}.json", name.replace('/', "~")));
+        std::fs::write(&file, &cell.text).expect("a scenario is written");
+        let (failed, runs) = (outcome.failed.len(), outcome.runs);
+        wrong.push(format!("{name}: {failed} of {runs}: splitbrain run {} --seed {seed}: {why}", file.display()));
+    }
+    wrong
+}
+
+/// Returns unsupported plans that are not listed, and listed plans that are supported.
+fn unlisted(listed: &Vacuous, unfit: &BTreeMap<(&'static str, &'static str), String>) -> Vec<String> {
+    let mut wrong = Vec::new();
+    let entry_of = |table: &str, plan: &str| {
+        listed
+            .unfit
+            .iter()
+            .find(|entry| entry.tables.iter().any(|name| name == table) && entry.plans.iter().any(|name| name == plan))
+    };
+    for ((table, plan), why) in unfit {
+        if entry_of(table, plan).is_none_or(|entry| !why.contains(&entry.why)) {
+            wrong.push(format!("{table}/{plan} is refused, and not listed as such: {why}"));
+        }
+    }
+    for entry in &listed.unfit {
+        for (table, plan) in entry.tables.iter().flat_map(|table| entry.plans.iter().map(move |plan| (table, plan))) {
+            if !unfit.keys().any(|(name, other)| name == table && other == plan) {
+                wrong.push(format!("{table}/{plan} is listed as refused, and is not"));
+            }
+        }
+    }
+    wrong
+}
+
+/// Returns faults and features without effect that are not listed, and listed ones that have an effect. Rare effects
+/// can be missed, so the former are reported only after `enough` seeds.
+fn idle(listed: &Vacuous, all: &[Cell], outcomes: &[Outcome], enough: bool) -> Vec<String> {
+    let mut faults: BTreeMap<(&str, String, &str), bool> = BTreeMap::new();
+    let mut features: BTreeMap<(&str, String, &str), bool> = BTreeMap::new();
+    let plain: BTreeMap<_, &Outcome> = all
+        .iter()
+        .zip(outcomes)
+        .filter(|(cell, _)| cell.features.is_empty())
+        .map(|(cell, outcome)| ((cell.table, cell.plan, cell.crashes, cell.nodes), outcome))
+        .collect();
+    for (cell, outcome) in all.iter().zip(outcomes) {
+        for (fault, effective) in &outcome.effective {
+            *faults.entry((cell.table, fault.clone(), cell.plan)).or_default() |= *effective > 0;
+        }
+        if let [feature] = &cell.features[..] {
+            let without = plain.get(&(cell.table, cell.plan, cell.crashes, cell.nodes));
+            let differs = without.is_none_or(|without| without.digests != outcome.digests);
+            *features.entry((cell.table, feature.clone(), cell.plan)).or_default() |= differs;
+        }
+    }
+    let mut wrong = compare("fault", &faults, &listed.idle_faults, enough);
+    wrong.extend(compare("feature", &features, &listed.idle_features, enough));
+    wrong
+}
+
+fn compare(what: &str, found: &BTreeMap<(&str, String, &str), bool>, listed: &[Idle], enough: bool) -> Vec<String> {
+    let mut wrong = Vec::new();
+    let is_listed = |(table, name, plan): &(&str, String, &str)| {
+        let plans = |idle: &Idle| idle.plans.iter().any(|other| other == plan);
+        listed.iter().any(|idle| idle.table == *table && idle.what == *name && plans(idle))
+    };
+    for (key @ (table, name, plan), has_effect) in found {
+        match (has_effect, is_listed(key)) {
+            (false, false) if enough => wrong.push(format!("{table}/{plan}: the {what} `{name}` has no effect")),
+            (true, true) => wrong.push(format!("{table}/{plan}: the {what} `{name}` is listed, and has an effect")),
+            (false, _) | (true, false) => {}
+        }
+    }
+    for idle in listed {
+        for plan in &idle.plans {
+            let known =
+                found.keys().any(|(table, name, other)| (*table, name, *other) == (&idle.table, &idle.what, plan));
+            if !known {
+                wrong.push(format!("{}/{plan}: there is no {what} `{}`", idle.table, idle.what));
+            }
+        }
+    }
+    wrong
+}

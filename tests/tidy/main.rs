@@ -1,0 +1,298 @@
+//! Checks the rules for the source code: forbidden names, sizes, and the parts that every protocol needs.
+
+mod dependencies;
+mod documents;
+
+use splitbrain::registry::built_in;
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+
+fn root() -> &'static Path {
+    Path::new(env!("CARGO_MANIFEST_DIR"))
+}
+
+fn files(folder: &str, extension: &str) -> Vec<PathBuf> {
+    fn collect(folder: &Path, extension: &str, files: &mut Vec<PathBuf>) {
+        let Ok(entries) = std::fs::read_dir(folder) else { return };
+        for entry in entries {
+            let path = entry.unwrap().path();
+            if path.is_dir() {
+                collect(&path, extension, files);
+            } else if path.extension().is_some_and(|found| found == extension) {
+                files.push(path);
+            }
+        }
+    }
+    let mut found = Vec::new();
+    collect(&root().join(folder), extension, &mut found);
+    found.sort();
+    found
+}
+
+/// Returns the folders of the crates below `crates/`.
+fn crates() -> Vec<PathBuf> {
+    files("crates", "toml").iter().map(|manifest| manifest.parent().unwrap().to_owned()).collect()
+}
+
+/// Returns the path and the text of each source file of the product, in all crates.
+fn source() -> Vec<(String, String)> {
+    let name = |path: &Path| path.strip_prefix(root()).unwrap().to_string_lossy().into_owned();
+    let all = [files("src", "rs"), files("crates", "rs")].concat();
+    let product = all.into_iter().filter(|path| !path.ends_with("tests.rs"));
+    product.map(|path| (name(&path), std::fs::read_to_string(&path).unwrap())).collect()
+}
+
+/// Returns the source files in these folders of `crates/`. A folder without any fails, so that no rule passes unseen.
+fn source_of(folders: &[&str]) -> Vec<(String, String)> {
+    let (all, mut found) = (source(), Vec::new());
+    for folder in folders {
+        let before = found.len();
+        found.extend(all.iter().filter(|(file, _)| file.starts_with(&format!("crates/{folder}/"))).cloned());
+        assert!(found.len() > before, "crates/{folder} has no source files");
+    }
+    found
+}
+
+/// Returns the source files of the protocols, without the families and building blocks next to them.
+fn source_of_protocols() -> Vec<(String, String)> {
+    let mut found = source_of(&["protocols"]);
+    found.retain(|(file, _)| !file.contains("/families/") && !file.contains("/parts/"));
+    found
+}
+
+/// Returns the lines of code with their numbers. Skips comments and the module of tests at the end.
+fn code(text: &str) -> impl Iterator<Item = (usize, &str)> {
+    let product = text.split("#[cfg(test)]\nmod tests {").next().unwrap_or(text);
+    let numbered = product.lines().enumerate().map(|(place, line)| (place + 1, line));
+    numbered.filter(|(_, line)| !line.trim_start().starts_with("//"))
+}
+
+/// The engine must not name any protocol, in any spelling. Both know only `node/`.
+#[test]
+fn the_engine_knows_no_protocol() {
+    let source = source_of(&["engine"]);
+    for entry in built_in() {
+        let module = entry.name.replace('-', "_");
+        let written = [entry.name.to_owned(), module, entry.name.replace('-', "")];
+        for (file, text) in &source {
+            for (number, line) in code(text) {
+                let line = line.to_lowercase();
+                assert!(!written.iter().any(|name| line.contains(name)), "{file}:{number}: names {}", entry.name);
+            }
+        }
+    }
+}
+
+/// Cargo keeps all families but `echo` away from the code that serves all families. That one is in `core`.
+#[test]
+fn shared_code_does_not_use_the_echo_family() {
+    for (file, text) in source_of(&["core", "engine", "scenario", "search", "registry", "experiment"]) {
+        for (number, line) in code(&text) {
+            assert!(!line.contains("spec::echo"), "{file}:{number}: names a family: {line}");
+        }
+    }
+}
+
+/// The engine handles clients, retries and histories, and `parts/quorum` counts quorums. A planted bug on the same line
+/// may count differently.
+#[test]
+fn protocols_have_no_clients_and_count_no_quorums() {
+    const OTHERS: [&str; 5] = ["ClientId", "Generator", "spec::history", "/ 2", "div_ceil(2)"];
+    for (file, text) in source_of_protocols() {
+        for (number, line) in code(&text).filter(|(_, line)| !line.contains("Bug::")) {
+            for name in OTHERS {
+                assert!(!line.contains(name), "{file}:{number}: `{name}` belongs to the engine or to parts/");
+            }
+        }
+    }
+}
+
+/// Names that are forbidden in code that affects a run, with the reason.
+const BANNED: &[(&str, &str)] = &[
+    ("HashMap", "its order is random: use BTreeMap"),
+    ("HashSet", "its order is random: use BTreeSet"),
+    ("std::time", "simulated time only"),
+    ("Instant::", "simulated time only"),
+    ("SystemTime", "simulated time only"),
+    ("std::thread::", "one thread a run"),
+    ("rayon", "one thread a run"),
+    ("f32", "integers decide"),
+    ("f64", "integers decide"),
+    ("impl Hash for", "derive it: a field left out makes different states equal"),
+];
+
+#[test]
+fn decisions_are_made_without_chance_clock_thread_or_float() {
+    for (file, text) in source_of(&["core", "consistency", "families", "parts", "engine", "protocols"]) {
+        for (number, line) in code(&text) {
+            for (name, why) in BANNED {
+                // A probability in JSON is read as a float. It does not affect the run itself.
+                let written = file.ends_with("random.rs") && line.contains("parse::<f64>");
+                assert!(!line.contains(name) || written, "{file}:{number}: {name}: {why}");
+            }
+        }
+    }
+}
+
+/// Only two files may write output. They escape it, and they know which files may be replaced.
+#[test]
+fn output_has_one_way_out() {
+    const WAYS: &[(&str, &[&str])] = &[
+        ("println!(", &[]),
+        (" print!(", &[]),
+        ("io::stdout()", &["crates/cli/src/output.rs", "crates/cli/src/dispatch.rs"]),
+        // These files report panics, and the seeds that cause them.
+        (
+            "io::stderr()",
+            &["crates/cli/src/output.rs", "crates/engine/src/cluster/panics.rs", "crates/search/src/sweep.rs"],
+        ),
+        ("fs::write", &[]),
+        ("File::create", &[]),
+        ("OpenOptions", &["crates/cli/src/write.rs", "crates/experiment/src/resume.rs"]),
+        // Reports must join their lines with `escape::joined`. The listed files join complete texts, or data that is
+        // not printed.
+        (r#"join("\n")"#, &["crates/cli/src/explain.rs", "crates/cli/src/output.rs", "crates/cli/src/trace.rs"]),
+    ];
+    for (file, text) in source() {
+        let above = ["crates/cli/src/", "crates/report/src/"].iter().any(|folder| file.starts_with(folder));
+        for (number, line) in code(&text) {
+            for (way, allowed) in WAYS.iter().filter(|(way, _)| above || !way.starts_with("join")) {
+                assert!(
+                    !line.contains(way) || allowed.contains(&file.as_str()),
+                    "{file}:{number}: {way}: see cli/output.rs"
+                );
+            }
+        }
+    }
+}
+
+#[test]
+fn nothing_unfinished_is_left() {
+    for (file, text) in source() {
+        for (number, line) in text.lines().enumerate() {
+            for word in ["TODO", "FIXME", "XXX", "todo!", "unimplemented!", "dbg!", "#[allow("] {
+                assert!(!line.contains(word), "{file}:{}: {word}", number + 1);
+            }
+        }
+    }
+}
+
+const LINES_MAX: usize = 420;
+const COLUMNS_MAX: usize = 120;
+const FUNCTION_LINES_MAX: usize = 70;
+
+/// Returns whether a file is a copy from an earlier release, or a generated list of its paths.
+fn is_frozen(path: &Path) -> bool {
+    let Ok(inside) = path.strip_prefix(root().join("tests/compatibility")) else { return false };
+    inside.iter().any(|folder| folder == "programs" || folder == "paths")
+}
+
+#[test]
+fn files_lines_and_functions_are_short() {
+    let tests = files("tests", "rs").into_iter().filter(|path| !is_frozen(path)).map(|path| {
+        (path.strip_prefix(root()).unwrap().to_string_lossy().into_owned(), std::fs::read_to_string(&path).unwrap())
+    });
+    let mut long = Vec::new();
+    for (file, text) in source().into_iter().chain(tests) {
+        let lines = text.lines().count();
+        if lines > LINES_MAX {
+            long.push(format!("{file} has {lines} lines"));
+        }
+        let wide = text.lines().enumerate().filter(|(_, line)| line.chars().count() > COLUMNS_MAX);
+        let wide: Vec<usize> = wide.map(|(place, _)| place + 1).collect();
+        if !wide.is_empty() {
+            long.push(format!("{file} is too wide in lines {wide:?}"));
+        }
+        let functions = functions(&text).into_iter().filter(|(_, lines)| *lines > FUNCTION_LINES_MAX);
+        long.extend(functions.map(|(name, lines)| format!("{file}: {name} has {lines} lines")));
+    }
+    assert!(long.is_empty(), "{long:#?}");
+}
+
+/// Returns the first line and the length of each function. Uses the indentation, because rustfmt aligns the closing
+/// brace.
+fn functions(text: &str) -> Vec<(String, usize)> {
+    let lines: Vec<&str> = text.lines().collect();
+    let mut found = Vec::new();
+    for (place, line) in lines.iter().enumerate() {
+        let trimmed = line.trim_start();
+        let starts = ["fn ", "const fn ", "pub fn ", "pub const fn ", "pub(crate) fn ", "pub(super) fn ", "pub(in "];
+        if !starts.iter().any(|start| trimmed.starts_with(start)) || !trimmed.contains("fn ") || line.ends_with(';') {
+            continue;
+        }
+        let close = format!("{}}}", " ".repeat(line.len() - trimmed.len()));
+        if let Some(length) = lines[place..].iter().position(|line| *line == close) {
+            found.push((trimmed.to_owned(), length + 1));
+        }
+    }
+    found
+}
+
+#[test]
+fn modules_say_what_they_are_and_hold_no_logic() {
+    for (file, text) in source() {
+        assert!(text.starts_with("//! "), "{file} does not say what it is");
+        if !file.ends_with("/mod.rs") || file == "crates/protocols/echo/src/echo/mod.rs" {
+            continue;
+        }
+        for (number, line) in code(&text) {
+            let plain = line.is_empty()
+                || ["mod ", "pub mod ", "pub(crate) ", "pub(super) use ", "pub use ", "#[", "}", "    "]
+                    .iter()
+                    .any(|start| line.starts_with(start));
+            assert!(plain, "{file}:{number}: a mod.rs only names its modules: {line}");
+        }
+    }
+}
+
+#[test]
+fn handlers_name_every_message() {
+    for (file, text) in source_of_protocols() {
+        for (number, line) in code(&text) {
+            assert!(!line.trim_start().starts_with("_ =>"), "{file}:{number}: name what you ignore");
+        }
+    }
+}
+
+#[test]
+fn every_protocol_has_prose_a_source_scenarios_goldens_and_bugs() {
+    let source: BTreeMap<String, String> = source().into_iter().collect();
+    for entry in built_in() {
+        let name = entry.name;
+        let prose = &source[&format!("{}mod.rs", folder_of(name))];
+        let lines = prose.lines().filter(|line| line.starts_with("//!")).count();
+        assert!(lines >= 10, "{name}: {lines} lines of prose are not enough");
+        assert!(entry.source.len() > 10 && entry.about.len() > 20, "{name} says too little about itself");
+        let count = |folder: &str, extension: &str| files(&format!("{folder}/{name}"), extension).len();
+        assert!(count("scenarios", "json") >= 2, "{name} has too few scenarios");
+        assert!(count("tests/golden", "txt") >= 2, "{name} has too few goldens");
+        assert!(root().join(format!("scenarios/{name}/happy-path.json")).exists(), "{name} has no happy path");
+        assert!(name == "echo" || !entry.bugs.is_empty(), "{name} has no planted bug");
+        for bug in entry.bugs {
+            one_line_per_bug(name, bug.name, &source);
+            let invariant = entry.invariants().any(|known| known.name == bug.caught_by);
+            assert!(invariant || SLOWNESS.contains(&bug.caught_by), "{} is caught by nothing", bug.name);
+        }
+    }
+}
+
+/// The folder of a protocol has underscores instead of dashes.
+fn folder_of(protocol: &str) -> String {
+    let mut folders = crates().into_iter().map(|group| group.join("src").join(protocol.replace('-', "_")));
+    let folder = folders.find(|folder| folder.is_dir()).unwrap_or_else(|| panic!("{protocol} has no folder"));
+    format!("{}/", folder.strip_prefix(root()).unwrap().display())
+}
+
+/// Expectations that can catch bugs which only slow down or stop a protocol.
+const SLOWNESS: &[&str] =
+    &["stalls", "leader-within", "unavailable-at-most", "term-bumps-at-most", "settles-within", "done-at-least"];
+
+/// Exactly one line of the protocol must activate a planted bug.
+fn one_line_per_bug(protocol: &str, bug: &str, source: &BTreeMap<String, String>) {
+    let camel = |word: &str| word[..1].to_uppercase() + &word[1..];
+    let variant = format!("Bug::{}", bug.split('-').map(camel).collect::<String>());
+    let folder = folder_of(protocol);
+    let own = source.iter().filter(|(file, _)| file.starts_with(&folder));
+    let switches = own.flat_map(|(_, text)| code(text)).filter(|(_, line)| line.contains(&variant)).count();
+    assert_eq!(switches, 1, "{protocol}: {variant} should be switched in one line");
+}
