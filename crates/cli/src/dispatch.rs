@@ -5,9 +5,11 @@ use crate::catalog::Catalog;
 use crate::doing::take_command;
 use crate::output::{Failure, output_failed, print_bytes, print_data, print_error, say};
 use crate::{
-    bugs, cause, chart, check, claims, explain, explore, hunt, lint, list, maelstrom, new, replay, run, shrink,
-    signals, sweep, trace, validate, view,
+    bugs, cause, check, explain, explore, hunt, lint, list, maelstrom, new, replay, run, shrink, signals, sweep, trace,
+    validate, view,
 };
+#[cfg(feature = "charts")]
+use crate::{chart, claims};
 use clap::{CommandFactory, Parser};
 use splitbrain_core::spec::escape;
 use splitbrain_engine::cluster::panics::{catch_panic, quiet_panics};
@@ -111,8 +113,14 @@ fn dispatch(catalog: &Catalog, cli: &Cli) -> Result<u8, Failure> {
         Command::Replay(args) => replay::run(catalog.entries, args),
         Command::Hunt(args) => hunt::run(catalog, args, cli.quiet),
         Command::Bugs(args) => bugs::run(catalog, args, cli.quiet),
+        #[cfg(feature = "charts")]
         Command::Chart(args) => chart::run(catalog, args, cli.quiet),
+        #[cfg(feature = "charts")]
         Command::Claims(args) => claims::run(catalog, args, cli.quiet),
+        #[cfg(not(feature = "charts"))]
+        Command::Chart(_) | Command::Claims(_) => Err(Failure::Bad(
+            "this program was built without charts: enable the feature `charts` of splitbrain-base".to_owned(),
+        )),
         Command::Trace(args) => trace::run(catalog, args),
         Command::View(args) => view::run(catalog, args),
         Command::Check(args) => check::run(args, cli.quiet),

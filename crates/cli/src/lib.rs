@@ -2,6 +2,8 @@
 //!
 //! `dispatch` calls the commands. Code that several commands share has its own module, which imports no command.
 
+#![cfg_attr(not(feature = "charts"), expect(dead_code, reason = "some shared code serves only `chart` and `claims`"))]
+
 mod advice;
 mod args;
 mod article;
@@ -9,9 +11,11 @@ mod baseline;
 mod bugs;
 mod catalog;
 mod cause;
+#[cfg(feature = "charts")]
 mod chart;
 mod check;
 mod claim_file;
+#[cfg(feature = "charts")]
 mod claims;
 mod compare;
 mod crash_points;

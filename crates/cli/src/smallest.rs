@@ -180,8 +180,8 @@ fn concise(scenario: &Scenario, smallest: &Smallest) -> Value {
     let check = file.expect.violates.as_deref().map_or("stalls".to_owned(), |name| format!("violates {name}"));
     let what = if file.schedule.is_some() { "schedule" } else { "scenario" };
     file.about = format!("The smallest {what} found that {check}, shrunk from {}", scenario.id);
-    let bare: Result<ScenarioFile, _> = serde_json::from_value(json!({ "about": "", "protocol": "", "nodes": 0 }));
-    match (serde_json::to_value(&file), serde_json::to_value(bare.ok())) {
+    let bare = ScenarioFile::from_json(&json!({ "about": "", "protocol": "", "nodes": 0 }));
+    match (file.to_json(), bare.and_then(|bare| bare.to_json())) {
         (Ok(Value::Object(file)), Ok(Value::Object(default))) => Value::Object(without_defaults(file, &default)),
         (file, _) => file.unwrap_or_default(),
     }

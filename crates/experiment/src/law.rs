@@ -1,10 +1,13 @@
 //! Laws: what theory predicts, and what is often claimed. A law computes a number for each position on a chart from the
 //! position alone. It cannot see the measurement.
 
-use exmex::Express;
+#[cfg(feature = "formulas")]
+mod formula;
+
+#[cfg(feature = "formulas")]
+use formula::evaluate;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use splitbrain_core::spec::names::unknown;
 use std::collections::BTreeMap;
 
 /// A position on a chart, with everything that a law may know.
@@ -209,20 +212,9 @@ impl Law {
     }
 }
 
-/// The longest formula. The parser is recursive, so a much longer one could overflow the stack.
-const FORMULA_BYTES_MAX: usize = 500;
-
-fn evaluate(formula: &str, constants: &BTreeMap<String, f64>, spot: ChartPoint) -> Result<f64, String> {
-    if !formula.is_ascii() || formula.len() > FORMULA_BYTES_MAX {
-        return Err(format!("expected a formula of at most {FORMULA_BYTES_MAX} ASCII characters"));
-    }
-    let invalid = |_| format!("`{formula}` is not a valid formula: expected one such as `exp(-x / 10) * n`");
-    let parsed = exmex::parse::<f64>(formula).map_err(invalid)?;
-    let mut known = BTreeMap::from([("x", spot.x), ("y", spot.y), ("n", f64::from(spot.nodes))]);
-    known.extend(constants.iter().map(|(name, value)| (name.as_str(), *value)));
-    let names: Vec<&str> = known.keys().copied().collect();
-    let value = |name: &String| known.get(name.as_str()).copied().ok_or_else(|| unknown("variable", name, &names));
-    parsed.eval(&parsed.var_names().iter().map(value).collect::<Result<Vec<_>, _>>()?).map_err(invalid)
+#[cfg(not(feature = "formulas"))]
+fn evaluate(_: &str, _: &BTreeMap<String, f64>, _: ChartPoint) -> Result<f64, String> {
+    Err("this program was built without formulas: enable the feature `charts` of splitbrain-base".to_owned())
 }
 
 /// Returns the probability that at least `needed` of `nodes` are up, if each is down with probability `down`.

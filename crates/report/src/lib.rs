@@ -3,6 +3,7 @@
 pub mod bugs;
 pub mod cause;
 pub mod causes;
+#[cfg(feature = "charts")]
 pub mod chart;
 pub mod charted;
 pub mod check;
