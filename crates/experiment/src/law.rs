@@ -112,8 +112,8 @@ pub enum Law {
     Cliff {
         /// The position on the x axis.
         place: f64,
-        /// The side on which nothing happens. This is required if the law should be refuted. `falls` and `rises` imply
-        /// it.
+        /// The side on which nothing happens. The expectations `falls` and `rises` imply it. With `refuted`, the
+        /// default is `falls`.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         direction: Option<Direction>,
     },
@@ -206,6 +206,7 @@ impl Law {
         match (self, expectation) {
             (Law::Cliff { .. }, Expectation::Falls) => Some(Direction::Falls),
             (Law::Cliff { .. }, Expectation::Rises) => Some(Direction::Rises),
+            (Law::Cliff { direction: None, .. }, Expectation::Refuted) => Some(Direction::Falls),
             (Law::Cliff { direction, .. }, _) => *direction,
             _ => None,
         }

@@ -40,14 +40,6 @@ fn wrong_with(file: &ExperimentFile, line: &LawLine) -> Option<(&'static str, St
         Expectation::Within(share) if !(share > 0.0 && share < 1.0) => {
             format!("found {share}, expected a share between 0 and 1: otherwise the law always holds or never does")
         }
-        Expectation::Refuted if is_cliff && line.law.direction(line.holds).is_none() => {
-            return Some((
-                "law",
-                "a cliff that is to be refuted needs a `direction`: `falls` says that there is nothing from the place \
-                 on, `rises` that there is nothing up to it"
-                    .to_owned(),
-            ));
-        }
         _ => return None,
     };
     Some(("holds", why))

@@ -21,7 +21,7 @@ fn a_law_that_cannot_fail_is_refused() {
         (cliff(3.0, None), Expectation::Exactly, "laws[0].holds", "a cliff says where something begins or ends"),
         (cliff(3.0, None), Expectation::Agrees, "laws[0].holds", "expected `falls`, `rises`, `refuted` or `reference`"),
         (cliff(3.0, None), Expectation::Within(0.1), "laws[0].holds", "a cliff says where"),
-        (cliff(3.0, None), Expectation::Refuted, "laws[0].law", "needs a `direction`"),
+        (cliff(100.0, None), Expectation::Refuted, "laws[0].law", "where the value is 0"),
         (cliff(100.0, None), Expectation::Falls, "laws[0].law", "where the value is 0"),
         (cliff(0.5, None), Expectation::Rises, "laws[0].law", "where the value is 0"),
         (cliff(100.0, falls), Expectation::Refuted, "laws[0].law", "where the value is 0"),
