@@ -131,6 +131,10 @@ impl PendingReads {
     }
 }
 
+#[deprecated = "use `PendingReads`"]
+#[doc(hidden)]
+pub type Readings = PendingReads;
+
 #[cfg(test)]
 mod tests {
     use super::*;

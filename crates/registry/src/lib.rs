@@ -1,5 +1,7 @@
 //! Protocols by name. After this point, the rest of the program handles them without knowing their types.
 
+mod deprecated;
+
 use splitbrain_core::node::{Feature, PlantedBug, Protocol, Replayed};
 use splitbrain_core::spec::family::{FactShape, FamilySpec, Invariant};
 use splitbrain_core::spec::measure::MeasureInfo;
@@ -11,7 +13,9 @@ use splitbrain_scenario::{Prepared, Problem, ProtocolType, Runnable, Scenario, S
 use splitbrain_search::explore::{Explorable, Exploration, Limits, explore_scenario};
 use splitbrain_search::swarm::{Choices, Swarm};
 use std::hash::Hash;
+use std::panic::RefUnwindSafe;
 use std::path::Path;
+use std::sync::Arc;
 
 /// The description of a family.
 #[derive(Clone, Debug)]
@@ -56,7 +60,7 @@ impl FamilyInfo {
     }
 }
 
-type Explore = fn(Scenario, &Limits) -> Result<Exploration, ScenarioError>;
+type Explore = Arc<dyn Fn(Scenario, &Limits) -> Result<Exploration, ScenarioError> + Send + Sync + RefUnwindSafe>;
 
 /// A protocol in the registry.
 #[derive(Clone)]
@@ -126,7 +130,7 @@ fn assert_catchers(name: &str, protocol: &ProtocolType) {
 /// Panics in the same cases as [`entry`].
 #[track_caller]
 pub fn explorable_entry<N: Protocol<Family: FamilySpec> + Explorable>(name: &'static str) -> Entry {
-    Entry { explore: Some(explore_scenario::<N>), ..entry::<N>(name) }
+    Entry { explore: Some(Arc::new(explore_scenario::<N>)), ..entry::<N>(name) }
 }
 
 /// Creates the entry of a protocol whose nodes cannot be cloned, such as those that contain a library. The exhaustive
@@ -136,7 +140,7 @@ pub fn explorable_entry<N: Protocol<Family: FamilySpec> + Explorable>(name: &'st
 /// Panics in the same cases as [`entry`].
 #[track_caller]
 pub fn replayed_entry<N: Protocol<Family: FamilySpec, Stable: Eq + Hash, Message: Eq>>(name: &'static str) -> Entry {
-    Entry { explore: Some(explore_scenario::<Replayed<N>>), ..entry::<N>(name) }
+    Entry { explore: Some(Arc::new(explore_scenario::<Replayed<N>>)), ..entry::<N>(name) }
 }
 
 impl Entry {

@@ -6,7 +6,7 @@ use crate::protocol::{Configured, ProtocolType};
 use crate::{Expect, Problem, Scenario, ScenarioFile};
 use serde_json::{Map, Value};
 use splitbrain_core::compact::CompactSort;
-use splitbrain_core::node::{BugCount, Nanos, PlantedBug};
+use splitbrain_core::node::{Nanos, PlantedBug, predates_bug_counts};
 use splitbrain_core::spec::family::{FactShape, Invariant};
 use splitbrain_core::spec::names::unknown;
 use splitbrain_core::spec::pattern::Pattern;
@@ -75,7 +75,8 @@ pub(crate) fn not_promised<'e>(
 pub fn check_catchers(protocol: &ProtocolType) -> Result<(), String> {
     let mut allowed = Vocabulary::of(protocol).invariants;
     allowed.extend(Expect::BREAKABLE);
-    match protocol.bugs.iter().find(|bug| !allowed.contains(&bug.caught_by)) {
+    // Older protocols name the verdict `stalled` instead of the expectation `stalls`.
+    match protocol.bugs.iter().find(|bug| bug.caught_by != "stalled" && !allowed.contains(&bug.caught_by)) {
         Some(bug) => {
             Err(format!("planted bug `{}`, caught_by: {}", bug.name, unknown("check", bug.caught_by, &allowed)))
         }
@@ -210,11 +211,14 @@ pub(crate) fn check_bugs(file: &mut ScenarioFile, bugs: &[PlantedBug], found: &m
 
 /// Checks that the protocol counts how often each planted bug takes effect, including bugs of nested configurations.
 /// Otherwise a run could not report that a bug changed nothing.
-pub(crate) fn check_counts(file: &ScenarioFile, counts: &[BugCount], found: &mut Vec<Problem>) {
+pub(crate) fn check_counts(file: &ScenarioFile, config: &dyn Configured, found: &mut Vec<Problem>) {
+    let counts = config.bugs();
     let counted = |name: &str| counts.iter().any(|count| count.bug == name);
     for (part, listed) in lists_of_bugs(&file.config, "") {
         let mut names = listed.iter().filter_map(Value::as_str).map(|name| format!("{part}{name}"));
-        if let Some(missing) = names.find(|name| !counted(name)) {
+        if let Some(missing) = names.find(|name| !counted(name))
+            && !predates_bug_counts(|| config.base_timeout())
+        {
             let why = format!(
                 "the protocol does not count how often `{missing}` takes effect: keep planted bugs in a `Bugs` and \
                  return its `counts` from `Protocol::bugs`"

@@ -178,7 +178,7 @@ fn allowed(config: Box<dyn Configured>, file: &ScenarioFile, found: &mut Vec<Pro
         found.push(Problem::at(format!("config.{key}"), why));
         return None;
     }
-    check_counts(file, &config.bugs(), found);
+    check_counts(file, &*config, found);
     Some(config)
 }
 

@@ -16,6 +16,7 @@
 
 mod choices;
 mod context;
+mod deprecated;
 mod digest;
 mod feature;
 mod foreign;
@@ -36,6 +37,8 @@ mod traits;
 
 pub use choices::Choices;
 pub use context::{Context, DurableShadow, Effect, StepEnv};
+#[doc(hidden)]
+pub use deprecated::*;
 pub use digest::Digest;
 pub use feature::Feature;
 pub use foreign::{Foreign, Wrapped};

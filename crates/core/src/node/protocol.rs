@@ -1,6 +1,6 @@
 //! The trait [`Protocol`]: everything splitbrain needs to know about a node besides its behaviour.
 
-use crate::node::{BugCount, Feature, Nanos, Node, NodeId, PlantedBug};
+use crate::node::{BugCount, Feature, Nanos, Node, NodeId, PlantedBug, deprecated};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
@@ -224,8 +224,11 @@ pub trait Protocol: Node<Config: Clone + Serialize + DeserializeOwned + Send + S
 
     /// Returns the time after which a node considers a silent node dead, such as the shortest election timeout.
     ///
-    /// Named plans of faults call this time T and scale their faults to it.
-    fn base_timeout(config: &Self::Config) -> Nanos;
+    /// Named plans of faults call this time T and scale their faults to it. Every protocol must implement this
+    /// function, or it does not build.
+    fn base_timeout(config: &Self::Config) -> Nanos {
+        deprecated::call_pace::<Self>(config)
+    }
 
     /// Returns the longest time that the cluster may need after all faults have healed. Within it, every open operation
     /// must end, and every client must complete a new one.
@@ -295,6 +298,14 @@ pub trait Protocol: Node<Config: Clone + Serialize + DeserializeOwned + Send + S
     fn batch(config: &Self::Config) -> u64 {
         let _ = config;
         1
+    }
+
+    #[deprecated = "use `base_timeout`"]
+    #[doc(hidden)]
+    fn pace(_: &Self::Config) -> Nanos {
+        const MISSING: &str = "a protocol must implement `base_timeout`";
+        const { assert!(deprecated::LINKS_DEAD_CODE, "{}", MISSING) }
+        panic!("{MISSING}")
     }
 }
 

@@ -10,6 +10,8 @@ pub mod family;
 pub mod field;
 pub mod history;
 pub mod history_check;
+#[doc(hidden)]
+pub mod judged;
 pub mod measure;
 pub mod names;
 pub mod oracle;

@@ -24,6 +24,7 @@
 //! single circle, as in the Cycle workload of FoundationDB.
 
 mod audits;
+mod deprecated;
 mod facts;
 mod load;
 mod model;
@@ -34,6 +35,8 @@ pub mod strict_serializable;
 mod votes;
 mod words;
 
+#[doc(hidden)]
+pub use deprecated::*;
 pub use facts::{AtomicCommit, CommitFact, Part};
 pub use load::{OPERATIONS, Transactions};
 pub use oracle::CommitOracle;

@@ -15,12 +15,15 @@
 
 mod configured;
 mod decree;
+mod deprecated;
 mod facts;
 mod load;
 mod oracle;
 mod words;
 
 pub(crate) use decree::Progress;
+#[doc(hidden)]
+pub use deprecated::*;
 pub use facts::{Consensus, ConsensusFact};
 pub use load::Proposals;
 pub use oracle::ConsensusOracle;

@@ -17,6 +17,7 @@
 mod applied;
 mod committed;
 mod configuration;
+mod deprecated;
 mod elections;
 mod facts;
 mod invariants;
@@ -31,3 +32,6 @@ pub use oracle::LogOracle;
 
 #[cfg(test)]
 mod tests;
+
+#[doc(hidden)]
+pub use deprecated::*;

@@ -1,5 +1,6 @@
 //! Paxos, Multi-Paxos and Raft.
 
+mod deprecated;
 pub mod multi_paxos;
 pub mod paxos;
 pub mod raft;

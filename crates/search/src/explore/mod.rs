@@ -32,6 +32,7 @@
 //! reach them through `model`.
 
 mod breadth;
+mod deprecated;
 mod intern;
 mod judge;
 mod layer;
@@ -46,7 +47,11 @@ mod step;
 mod table;
 mod typed;
 
+#[doc(hidden)]
+pub use deprecated::*;
 pub use plan::{Explorable, Messages, Search};
 pub use report::{Ended, Report, Violation};
+#[doc(hidden)]
+pub use scenario::explore_within;
 pub use scenario::{Exploration, Limits, explore_scenario};
 pub use typed::explore;

@@ -58,8 +58,17 @@ pub fn explore_scenario<N: Protocol<Family: FamilySpec> + Explorable>(
     scenario: Scenario,
     limits: &Limits,
 ) -> Result<Exploration, ScenarioError> {
+    explore_within(scenario, limits, N::STATE_CONSTRAINTS)
+}
+
+/// Searches like [`explore_scenario`], but `limits` selects one of the given state constraints.
+pub fn explore_within<N: Protocol<Family: FamilySpec> + Explorable>(
+    scenario: Scenario,
+    limits: &Limits,
+    constraints: &[StateConstraint<N>],
+) -> Result<Exploration, ScenarioError> {
     let simulation = Simulation::<N>::of(scenario)?;
-    let constraint = find_constraint::<N>(limits.constraint.as_deref());
+    let constraint = find_constraint(constraints, limits.constraint.as_deref());
     let constraint = constraint.map_err(|problem| simulation.scenario().error(vec![problem]))?;
     let file = &simulation.scenario().file;
     let problems = not_searched(&file.expect);
@@ -133,8 +142,10 @@ fn missing(expect: &Expect, reached: &[bool], report: &Report) -> Vec<String> {
     facts.chain(unchecked.map(|name| format!("`{name}` was never checked"))).collect()
 }
 
-fn find_constraint<N: Protocol>(name: Option<&str>) -> Result<&'static StateConstraint<N>, Problem> {
-    let all: &'static [StateConstraint<N>] = N::STATE_CONSTRAINTS;
+fn find_constraint<'c, N: Protocol>(
+    all: &'c [StateConstraint<N>],
+    name: Option<&str>,
+) -> Result<&'c StateConstraint<N>, Problem> {
     let everything: &'static StateConstraint<N> =
         &StateConstraint { name: "all", text: "all states", within: |_, _| true };
     let Some(name) = name else { return Ok(all.first().unwrap_or(everything)) };

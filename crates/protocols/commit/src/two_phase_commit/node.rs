@@ -115,6 +115,8 @@ impl Node for TwoPhaseCommit {
             | Message::Inquire { .. } => Ok(Requires::Nothing),
         }
     }
+
+    splitbrain_core::former_names!(Node);
 }
 
 impl TwoPhaseCommit {
@@ -216,4 +218,6 @@ impl Protocol for TwoPhaseCommit {
         let round = delays.message_max * 6 + delays.sync_max * 6;
         Some((round + delays.refusal_max) * delays.clients_ahead())
     }
+
+    splitbrain_core::former_names!(Protocol);
 }

@@ -172,6 +172,8 @@ impl Node for MultiPaxos {
             | Message::Decision { .. } => Ok(Requires::Nothing),
         }
     }
+
+    splitbrain_core::former_names!(Node);
 }
 
 /// Returns the latest configuration in a snapshot.
@@ -260,4 +262,6 @@ impl Protocol for MultiPaxos {
     fn batch(config: &Config) -> u64 {
         u64::from(config.batch.min(config.window().unwrap_or(u32::MAX)))
     }
+
+    splitbrain_core::former_names!(Protocol);
 }

@@ -123,6 +123,8 @@ impl Node for Paxos {
             | Message::CatchUp { .. } => Ok(Requires::Nothing),
         }
     }
+
+    splitbrain_core::former_names!(Node);
 }
 
 impl Paxos {
@@ -225,6 +227,8 @@ impl Protocol for Paxos {
     fn average_bound(config: &Config, _: u32, delays: &Delays) -> Option<Nanos> {
         config.attempt(delays).map(|attempt| attempt * 2)
     }
+
+    splitbrain_core::former_names!(Protocol);
 }
 
 impl Config {

@@ -182,6 +182,9 @@ impl Node for Raft {
             | Message::Confirm { term, .. } => elected(*term),
         }
     }
+
+    splitbrain_core::former_names!(Node);
+    const HEARS_SYNCS: bool = Self::NOTIFY_ON_SYNC;
 }
 
 impl Protocol for Raft {
@@ -271,4 +274,6 @@ impl Protocol for Raft {
     fn batch(config: &Config) -> u64 {
         u64::from(config.batch)
     }
+
+    splitbrain_core::former_names!(Protocol);
 }

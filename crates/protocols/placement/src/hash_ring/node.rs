@@ -92,6 +92,8 @@ impl Node for HashRing {
         }
         Ok(Requires::Nothing)
     }
+
+    splitbrain_core::former_names!(Node);
 }
 
 /// The maximum number of points on a ring. All of them are hashed and sorted, so more would make runs slow.
@@ -174,6 +176,8 @@ impl Protocol for HashRing {
     fn average_bound(_: &Config, _: u32, delays: &Delays) -> Option<Nanos> {
         Some((delays.message_max + delays.sync_max) * 4 + delays.refusal_max)
     }
+
+    splitbrain_core::former_names!(Protocol);
 }
 
 impl Config {

@@ -162,6 +162,8 @@ impl Node for HashTable {
             | Message::Sync { .. } => Ok(Requires::Nothing),
         }
     }
+
+    splitbrain_core::former_names!(Node);
 }
 
 impl HashTable {
@@ -233,4 +235,6 @@ impl Protocol for HashTable {
     fn average_bound(config: &Config, _: u32, delays: &Delays) -> Option<Nanos> {
         Some(config.patience + (delays.message_max + delays.sync_max * 2) * 8)
     }
+
+    splitbrain_core::former_names!(Protocol);
 }

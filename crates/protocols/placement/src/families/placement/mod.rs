@@ -20,6 +20,7 @@
 mod answers;
 mod balance;
 mod configured;
+mod deprecated;
 mod expected;
 mod facts;
 mod load;
@@ -29,6 +30,8 @@ mod ownership_snapshot;
 mod views;
 mod words;
 
+#[doc(hidden)]
+pub use deprecated::*;
 pub use facts::{Placement, PlacementFact};
 pub use load::Lookups;
 pub use oracle::PlacementOracle;

@@ -22,6 +22,7 @@
 //! Paxos* (2009), say what must have reached the new owners before the old ones stop.
 
 mod copies;
+mod deprecated;
 mod facts;
 mod load;
 mod oracle;
@@ -29,6 +30,8 @@ mod survivors;
 mod tables;
 mod words;
 
+#[doc(hidden)]
+pub use deprecated::*;
 pub use facts::{ReplicatedStore, StoreFact};
 pub use load::Requests;
 pub use oracle::StoreOracle;
