@@ -3,9 +3,10 @@
 //! Every item has the same path as in the crate `splitbrain`. If your manifest renames this crate to `splitbrain`, you
 //! can switch between the two without a change to your code.
 
+mod deprecated;
+
 #[cfg(feature = "cli")]
 pub use splitbrain_cli::{self as cli, main};
-pub use splitbrain_consistency as consistency;
 pub use splitbrain_core::{node, planted_bugs};
 pub use splitbrain_engine as engine;
 pub use splitbrain_experiment as experiment;
@@ -15,6 +16,13 @@ pub use splitbrain_registry as registry;
 pub use splitbrain_report as report;
 pub use splitbrain_scenario as scenario;
 pub use splitbrain_search as search;
+
+/// Consistency models and the histories that are checked against them. [`splitbrain_consistency`] has an overview.
+pub mod consistency {
+    #[doc(hidden)]
+    pub use crate::deprecated::*;
+    pub use splitbrain_consistency::*;
+}
 
 /// The interface of families, and the families that several groups of protocols share.
 pub mod spec {

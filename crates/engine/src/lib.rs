@@ -12,6 +12,7 @@
 pub mod clients;
 pub mod cluster;
 pub mod config;
+mod deprecated;
 #[doc(hidden)]
 pub mod erased;
 pub mod faults;
@@ -22,3 +23,6 @@ pub mod run;
 mod schema;
 mod typed;
 pub mod units;
+
+#[doc(hidden)]
+pub use deprecated::*;

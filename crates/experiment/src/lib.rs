@@ -11,6 +11,7 @@
 
 mod bounds;
 mod claim;
+mod deprecated;
 mod estimate;
 mod file;
 mod judge;
@@ -26,6 +27,8 @@ mod vary;
 
 pub use bounds::{Bound, bounds};
 pub use claim::{Claim, Evidence, Truth};
+#[doc(hidden)]
+pub use deprecated::*;
 pub use estimate::{Estimate, estimate, may_differ, quantile};
 pub use file::{Axis, ChartKind, DrawnNodes, ExperimentFile, LawLine, Multiple, PointAt, Series, Statistic};
 pub use judge::{Drawn, Finding, drawn, findings, judge, law_at};

@@ -19,7 +19,7 @@ pub(super) fn is_enclosed(text: &str) -> bool {
         .is_some_and(|inner| !inner.trim_start().starts_with(|c: char| c.is_alphanumeric() || c == ':' || c == '"'))
 }
 
-pub(super) fn events(text: &str, notes: &mut Notes) -> Result<Vec<Event>, BadLine> {
+pub(super) fn parse_events(text: &str, notes: &mut Notes) -> Result<Vec<Event>, BadLine> {
     let before = notes.clone();
     strict_events(text, notes).or_else(|_| {
         *notes = before;
@@ -219,4 +219,10 @@ fn value(form: &Edn<'_>, line: u32, depth: usize) -> Result<Value, BadLine> {
             number.map_or(Value::Other(text), Value::Int)
         }
     })
+}
+
+#[deprecated = "use `Format::events`"]
+#[doc(hidden)]
+pub fn events(text: &str) -> Result<Vec<Event>, BadLine> {
+    super::Format::Edn.events(text)
 }

@@ -17,7 +17,7 @@ use crate::history::{BadLine, Event, Kind, MISMATCH, Value};
 
 const LOGGERS: [&str; 2] = ["jepsen.util", "jepsen.print"];
 
-pub(super) fn events(text: &str, notes: &mut Notes) -> Result<Vec<Event>, BadLine> {
+pub(super) fn parse_events(text: &str, notes: &mut Notes) -> Result<Vec<Event>, BadLine> {
     let mut events = Vec::new();
     for (text, line) in text.lines().zip(1..).filter(|(text, _)| !text.trim().is_empty()) {
         if let Some(said) = without_prefix(text) {
@@ -80,4 +80,10 @@ fn event(said: &str, is_oldest: bool, line: u32, notes: &mut Notes) -> Result<Op
         (_, value, error) => (value, error),
     };
     Ok(Some(event))
+}
+
+#[deprecated = "use `Format::events`"]
+#[doc(hidden)]
+pub fn events(text: &str) -> Result<Vec<Event>, BadLine> {
+    super::Format::JepsenLog.events(text)
 }

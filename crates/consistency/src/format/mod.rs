@@ -9,7 +9,8 @@ mod convert;
 pub mod edn;
 mod fields;
 mod independent;
-mod jepsen_log;
+#[doc(hidden)]
+pub mod jepsen_log;
 mod json;
 pub mod json_lines;
 mod own_transactions;

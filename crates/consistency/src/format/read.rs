@@ -121,8 +121,8 @@ impl<R: Read> Reader<R> {
         let (format, start) = (format.map_or_else(|| Format::of(&head), Ok)?, squeezed(&head));
         let first = content(&head).next().and_then(|(line, _)| serde_json::from_str::<serde_json::Value>(line).ok());
         let parser: (Parse, Cut) = match format {
-            Format::JepsenLog => (jepsen_log::events, Cut::Lines),
-            Format::Edn => (edn::events, Cut::Brackets(edn::is_enclosed(&start))),
+            Format::JepsenLog => (jepsen_log::parse_events, Cut::Lines),
+            Format::Edn => (edn::parse_events, Cut::Brackets(edn::is_enclosed(&start))),
             Format::JsonLines if first.is_some_and(|first| first.get("op").is_some()) => {
                 (|text, _| json_lines::events(text), Cut::Never)
             }

@@ -119,3 +119,7 @@ pub fn judge_and(parts: &[Part], limits: Limits, mut found_order: impl FnMut(&Pa
     };
     CheckedHistory { verdict, steps }
 }
+
+#[deprecated = "use `CheckedHistory`"]
+#[doc(hidden)]
+pub type Judged = CheckedHistory;

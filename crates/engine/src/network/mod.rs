@@ -6,3 +6,6 @@ pub(crate) mod links;
 pub mod model;
 pub(crate) mod size;
 pub mod state;
+
+#[doc(hidden)]
+pub use state::Traffic;
