@@ -6,3 +6,9 @@
 
 #[path = "../1638fea/mod.rs"]
 mod release_1638fea;
+#[cfg(feature = "cli")]
+#[path = "../b049b61/mod.rs"]
+mod release_b049b61;
+#[cfg(doctest)]
+#[doc = include_str!("required_methods.md")]
+mod required_methods {}

@@ -4,6 +4,7 @@
 
 mod interrupts;
 mod json;
+mod old_names;
 mod options;
 mod release;
 mod transcript;
@@ -79,5 +80,42 @@ mod release_1638fea {
     #[cfg(unix)]
     fn an_interrupted_chart_exits_with_130() {
         interrupts::check_exit_code(&RELEASE);
+    }
+}
+
+mod release_b049b61 {
+    use crate::release::Release;
+    use crate::{options, transcript};
+
+    const RELEASE: Release = Release {
+        name: "b049b61",
+        programs: &[
+            // Both releases have the same function `main`.
+            ("splitbrain", env!("CARGO_BIN_EXE_main-1638fea")),
+            ("echo", env!("CARGO_BIN_EXE_echo-b049b61")),
+            ("mirror", env!("CARGO_BIN_EXE_mirror-b049b61")),
+            ("old_names", env!("CARGO_BIN_EXE_old-names-b049b61")),
+            ("own_family", env!("CARGO_BIN_EXE_own-family-b049b61")),
+        ],
+    };
+
+    #[test]
+    fn every_option_is_accepted() {
+        options::check(&RELEASE, "options.txt");
+    }
+
+    #[test]
+    fn examples_give_the_same_verdicts() {
+        transcript::check(&RELEASE, "examples");
+    }
+
+    #[test]
+    fn old_names_take_effect() {
+        transcript::check(&RELEASE, "old-names");
+    }
+
+    #[test]
+    fn stored_files_keep_their_verdicts_and_keys() {
+        transcript::check(&RELEASE, "files");
     }
 }
