@@ -59,14 +59,12 @@ impl Problem {
     }
 
     /// Converts an error of serde. Also returns the line and the column at which serde stopped reading.
-    pub(crate) fn from_serde(error: &serde_path_to_error::Error<serde_json::Error>) -> (Self, (usize, usize)) {
-        let inner = error.inner();
-        let path = error.path().to_string();
+    pub(crate) fn from_serde(path: &str, inner: &serde_json::Error) -> (Self, (usize, usize)) {
         let position = (inner.line(), inner.column().max(1));
         // serde_json ends its messages with the position. Our messages begin with it.
         let message = inner.to_string();
         let message = message.rsplit_once(" at line ").map_or(message.as_str(), |(message, _)| message);
-        let key = if path == "." || path == "?" { String::new() } else { path };
+        let key = if path == "." || path == "?" { "" } else { path };
         let kind = kind_of(message);
         (Problem { kind, ..Problem::at(key, with_nearest(&in_plain_words(message))) }, position)
     }

@@ -1,6 +1,7 @@
 //! The types of a scenario file. Unknown keys, duplicate keys and wrong types are errors.
 
 use crate::Expect;
+use crate::load::{ReadError, read};
 use schemars::JsonSchema;
 use serde::de::{self, Deserialize, Deserializer, Visitor};
 use serde::{Serialize, Serializer};
@@ -273,11 +274,11 @@ impl ScenarioFile {
     }
 
     pub fn from_json(value: &serde_json::Value) -> serde_json::Result<Self> {
-        serde_path_to_error::deserialize(value).map_err(serde_path_to_error::Error::into_inner)
+        read(value).map_err(ReadError::into_inner)
     }
 
     pub fn add_fault(&mut self, fault: &serde_json::Value) -> serde_json::Result<()> {
-        self.faults.push(serde_path_to_error::deserialize(fault).map_err(serde_path_to_error::Error::into_inner)?);
+        self.faults.push(read(fault).map_err(ReadError::into_inner)?);
         Ok(())
     }
 }

@@ -3,6 +3,7 @@
 mod check;
 mod overrides;
 mod place;
+mod reader;
 mod strict;
 mod understand;
 
@@ -11,6 +12,7 @@ use crate::{Expect, Problem, ProblemKind, ScenarioError, ScenarioFile};
 use check::check;
 pub use overrides::{apply_override, apply_value};
 use place::{DuplicateKey, Tree};
+pub(crate) use reader::{ReadError, read};
 use serde::Deserialize;
 use serde_json::Value;
 use splitbrain_core::compact::CompactSort;
@@ -21,7 +23,7 @@ use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
 pub use strict::Strict;
 use understand::{Parsed, lies_in, take_away, understand};
-pub(crate) use understand::{ReadError, section, section_with};
+pub(crate) use understand::{section, section_with};
 
 /// A scenario as loaded, with its overrides applied.
 #[derive(Clone, Debug, PartialEq)]
@@ -312,8 +314,7 @@ fn check_syntax(text: &str) -> Result<(), Problem> {
     let mut track = serde_path_to_error::Track::new();
     let tracked = serde_path_to_error::Deserializer::new(&mut deserializer, &mut track);
     if let Err(error) = Value::deserialize(tracked) {
-        let error = serde_path_to_error::Error::new(track.path(), error);
-        let (problem, (line, column)) = Problem::from_serde(&error);
+        let (problem, (line, column)) = Problem::from_serde(&track.path().to_string(), &error);
         // serde_json expects any value here. Messages about names make sense only within a scenario.
         let at = byte_at(text, line, column);
         let problem = match problem.kind {

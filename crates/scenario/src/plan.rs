@@ -8,6 +8,7 @@
 //! The values follow well-known simulators and test suites: TigerBeetle's VOPR, FoundationDB's simulation (Zhou et al.
 //! 2021), the tests of MIT 6.5840 and Jepsen's nemeses. Each plan names its source.
 
+use crate::load::read;
 use crate::protocol::Configured;
 use serde::Deserialize;
 use serde_json::Value;
@@ -99,7 +100,7 @@ pub(crate) fn faults_of(name: &str, config: &dyn Configured, nodes: u32, run_for
     let unfit = |why: String| format!("the plan `{name}` does not fit here: {why}");
     let fault = |written: &Value| {
         let written = measure.fit(written).map_err(unfit)?;
-        let fault: Fault = serde_path_to_error::deserialize(&written).map_err(|error| unfit(error.to_string()))?;
+        let fault: Fault = read(&written).map_err(|error| unfit(error.to_string()))?;
         fault.check_in(protocol.family, nodes, run_for).map_err(|(key, why)| unfit(format!("{key}: {why}")))?;
         Ok(fault)
     };

@@ -1,6 +1,6 @@
 //! A protocol as plain data and a trait object, so that loading and judging scenarios is compiled only once.
 
-use crate::load::ReadError;
+use crate::load::{ReadError, read};
 use serde_json::Value;
 use splitbrain_core::node::{BugCount, Deadline, Delays, FinalReads, Nanos, Need, PlantedBug, Protocol};
 use splitbrain_core::spec::family::{FamilySpec, Invariant};
@@ -39,7 +39,7 @@ impl ProtocolType {
                 applies: N::Family::applies,
                 exported_model: N::Family::exported_model,
                 parse_op: |text| N::Family::parse_op(text).map(AnyOp::of::<N::Family>),
-                read_config: |value| Ok(Box::new(ConfigOf::<N>(serde_path_to_error::deserialize(value)?))),
+                read_config: |value| Ok(Box::new(ConfigOf::<N>(read(value)?))),
                 bugs_after_run: |config| N::bugs(config.downcast_ref().expect("the configuration of this protocol")),
                 history_check: |place| {
                     N::Family::HISTORY_CHECKS.get(place).map(|check| (&check.invariant, check.guaranteed))

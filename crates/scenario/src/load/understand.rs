@@ -1,5 +1,6 @@
 //! Converts JSON to a scenario. Each part is parsed separately, so that one error does not hide others.
 
+use crate::load::{ReadError, read};
 use crate::{Problem, ProblemKind, ScenarioFile};
 use serde::de::DeserializeOwned;
 use serde_json::{Map, Value, json};
@@ -116,23 +117,19 @@ impl Parts {
 /// Creates a placeholder for a fault that could not be parsed, so that the other faults keep their indices.
 fn stand_in() -> Fault {
     let fault = json!({ "pause": { "at": "1ns", "target": "n1" } });
-    serde_path_to_error::deserialize(&fault).expect("a fault as scenarios write it")
+    read(&fault).expect("a fault as scenarios write it")
 }
 
 /// Returns the first error in a value that should be a `T`.
 fn wrong<T: DeserializeOwned>(value: &Value) -> Option<Problem> {
-    let read: Result<T, serde_path_to_error::Error<serde_json::Error>> = serde_path_to_error::deserialize(value);
-    read.err().map(|error| Problem::from_serde(&error).0)
+    read::<T>(value).err().map(|error| Problem::from_serde(error.path(), error.inner()).0)
 }
 
 /// Parses the value of `key`. Each bad value is recorded and removed, and the rest is parsed again to find more errors.
 /// Returns `None` if the value cannot be parsed even then.
 pub(crate) fn section<T: DeserializeOwned>(key: &str, value: Value, problems: &mut Vec<Problem>) -> Option<T> {
-    section_with(key, value, problems, |value| serde_path_to_error::deserialize(value))
+    section_with(key, value, problems, read)
 }
-
-/// An error of serde with the path of its key.
-pub(crate) type ReadError = serde_path_to_error::Error<serde_json::Error>;
 
 /// Does the same as [`section`] with this parser.
 pub(crate) fn section_with<T>(
@@ -156,7 +153,7 @@ fn remove_bad_values(
     let mut taken: Vec<String> = Vec::new();
     for _ in 0..PROBLEMS_MAX {
         let Err(error) = read(&value) else { return };
-        let (problem, _) = Problem::from_serde(&error);
+        let (problem, _) = Problem::from_serde(error.path(), error.inner());
         if let ProblemKind::MissingKey(missing) = &problem.kind {
             let path = format!("{}.{missing}", problem.key);
             // If the key was removed earlier, it is not missing but wrong, and already reported.
