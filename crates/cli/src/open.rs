@@ -114,7 +114,7 @@ pub(crate) fn failing_seed(opened: &Opened, given: Option<Seed>) -> Option<u64> 
 
 /// Checks a changed scenario like one from a file, and prepares it.
 pub(crate) fn load(entry: &Entry, scenario: &Scenario, file: &ScenarioFile) -> Option<Box<dyn Runnable>> {
-    let text = serde_json::to_string(file).ok()?;
+    let text = file.to_json().ok()?.to_string();
     let scenario = Scenario::parse(&text, &scenario.origin, &[]).ok()?;
     entry.load(scenario).ok()
 }

@@ -3,8 +3,22 @@
 use crate::output::Failure;
 
 /// Creates the worker threads.
-pub(crate) fn workers(jobs: Option<u32>) -> Result<rayon::ThreadPool, Failure> {
+pub(crate) fn workers(jobs: Option<u32>) -> Result<Workers, Failure> {
     let jobs = jobs.map_or_else(|| std::thread::available_parallelism().map_or(1, usize::from), |n| n as usize);
-    let pool = rayon::ThreadPoolBuilder::new().num_threads(jobs).build();
+    let pool = rayon::ThreadPoolBuilder::new().num_threads(jobs).build().map(Workers);
     pool.map_err(|error| Failure::Internal(error.to_string()))
+}
+
+/// A pool of threads.
+pub(crate) struct Workers(rayon::ThreadPool);
+
+impl Workers {
+    /// Runs `work` in the pool, so that its parallel loops use these threads.
+    pub fn install<T: Send>(&self, work: impl FnOnce() -> T + Send) -> T {
+        // Through a trait object, all commands share one copy of rayon's code.
+        let (mut work, mut result) = (Some(work), None);
+        let shared: &mut (dyn FnMut() + Send) = &mut || result = work.take().map(|work| work());
+        self.0.install(shared);
+        result.expect("the work has run")
+    }
 }

@@ -12,7 +12,7 @@
 use crate::counts::Counts;
 use crate::history::{BadLine, End, History, Operation, Value};
 use splitbrain_core::compact::{CompactSort, Lookup};
-use std::collections::BTreeMap;
+use splitbrain_core::node::SortedMap;
 
 /// The result of the check.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -100,7 +100,7 @@ fn unfaithful(done: &[(&Operation, &Value)]) -> Option<String> {
 fn falling(history: &History) -> Option<Option<String>> {
     let mut counters: Lookup<&Value, Counts> = Lookup::new();
     // The highest count of its lock when each open operation began.
-    let mut before: BTreeMap<u32, u64> = BTreeMap::new();
+    let mut before: SortedMap<u32, u64> = SortedMap::new();
     let mut moments: Vec<(u32, bool, usize)> = Vec::new();
     for (place, operation) in history.operations.iter().enumerate() {
         moments.push((operation.call, false, place));

@@ -1,12 +1,12 @@
 //! Pairs calls and returns into operations, and keeps only those that are open.
 
 use crate::history::{BadLine, End, Event, Kind, Operation, Value, WRITES};
-use std::collections::BTreeMap;
+use splitbrain_core::node::SortedMap;
 
 /// The open operation of each process.
 #[derive(Debug, Default)]
 pub struct Pairing {
-    open: BTreeMap<u64, Operation>,
+    open: SortedMap<u64, Operation>,
     events: u32,
 }
 

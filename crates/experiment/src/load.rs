@@ -5,12 +5,11 @@ use crate::metric::Metric;
 use crate::vary::{Place, places};
 use crate::{measurable, testable};
 use serde_json::{Map, Value};
-use splitbrain_core::node::{NodeId, Purpose, Stream};
+use splitbrain_core::node::{NodeId, Purpose, SortedSet, Stream};
 use splitbrain_core::spec::measure::MeasureInfo;
 use splitbrain_core::spec::names::unknown;
 use splitbrain_registry::{Entry, find};
 use splitbrain_scenario::{Problem, Runnable, Scenario, ScenarioError, SeedRange, Strict, apply_value, id_of};
-use std::collections::BTreeSet;
 use std::path::Path;
 
 /// An experiment that is ready to run.
@@ -221,7 +220,7 @@ fn drawn(text: &str, draw: &DrawnNodes, seed: u64) -> Result<String, String> {
         return Err(format!("found {count}, expected at most {nodes}, the number of nodes"));
     }
     let mut draws = Stream::new(seed, Purpose::Members, 0);
-    let mut chosen = BTreeSet::new();
+    let mut chosen = SortedSet::new();
     while (chosen.len() as u32) < count {
         chosen.insert(NodeId::new(draws.below(u64::from(nodes)) as u32));
     }

@@ -6,15 +6,15 @@
 
 use crate::trace;
 use splitbrain_core::compact::{CompactSort, Lookup};
-use splitbrain_core::node::{ClientId, NodeId, RequestId};
+use splitbrain_core::node::{ClientId, NodeId, RequestId, SortedMap, SortedSet};
 use splitbrain_engine::observe::trace::{Line, MessageName, Recording, TraceEvent};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 /// The nodes, clients and messages whose earlier events matter.
 #[derive(Default)]
 struct Past {
-    nodes: BTreeSet<NodeId>,
-    clients: BTreeSet<ClientId>,
+    nodes: SortedSet<NodeId>,
+    clients: SortedSet<ClientId>,
     messages: BTreeSet<(NodeId, NodeId, MessageName)>,
     /// The replies that clients received: the sender, the client and the number of the operation.
     replies: Vec<(NodeId, RequestId)>,
@@ -37,8 +37,8 @@ pub fn story(recording: &Recording) -> Vec<usize> {
     };
     let TraceEvent::Violated { evidence, .. } = &lines[end].what else { return Vec::new() };
     let is_name = |word: &&str| word.contains(|c: char| c.is_ascii_digit()) && word.parse::<NodeId>().is_err();
-    let names: BTreeSet<&str> = names_in(evidence).filter(is_name).collect();
-    let mut steps: BTreeMap<&str, Vec<usize>> = names.iter().map(|name| (*name, Vec::new())).collect();
+    let names: SortedSet<&str> = names_in(evidence).filter(is_name).collect();
+    let mut steps: SortedMap<&str, Vec<usize>> = names.iter().map(|name| (*name, Vec::new())).collect();
     let (mut begin, mut turns) = (0, Vec::new());
     for (number, line) in lines[..end].iter().enumerate() {
         if trace::begins_step(&line.what) {

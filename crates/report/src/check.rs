@@ -11,7 +11,6 @@ use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::{Nanos, SortedMap};
 use splitbrain_core::spec::escape;
 use splitbrain_scenario::VerdictKind;
-use std::collections::BTreeMap;
 
 /// The result of checking a history against one consistency model.
 #[derive(Clone, Debug, PartialEq)]
@@ -86,7 +85,7 @@ pub fn workload(history: &History, workload: Workload, report: &Report) -> Check
     let json = json!({
         "consistency": workload.word(),
         "verdict": kind,
-        "counts": report.counts.iter().copied().collect::<BTreeMap<_, _>>(),
+        "counts": report.counts.iter().copied().collect::<SortedMap<_, _>>(),
         "visible_after_ns": visible.map(|[median, longest]| json!({ "median": median, "longest": longest })),
         "anomalies": anomalies,
         "doubts": report.undecided.as_slice(),

@@ -7,10 +7,9 @@ use serde_json::json;
 use splitbrain_consistency::transactions::{
     ALIASES, Edge, Ending, Finding, History, Kind, MODELS, Model, Report, Scope, Standing,
 };
-use splitbrain_core::node::SortedSet;
+use splitbrain_core::node::{SortedMap, SortedSet};
 use splitbrain_core::spec::escape::joined;
 use splitbrain_scenario::VerdictKind;
-use std::collections::BTreeMap;
 
 /// Returns the models that a history has the information for.
 pub fn applicable(history: &History) -> Vec<Model> {
@@ -61,7 +60,7 @@ pub fn checked(history: &History, report: &Report, asked: Option<Model>) -> Chec
             "edges": finding.edges.iter().map(edge).collect::<Vec<_>>(),
         })
     };
-    let models: BTreeMap<&str, &str> =
+    let models: SortedMap<&str, &str> =
         MODELS.into_iter().map(|model| (model.name(), word(report.standing(model)))).collect();
     let json = json!({
         "consistency": asked.map_or("all", Model::name),

@@ -7,7 +7,7 @@ use crate::format::fields::kind;
 use crate::format::json_lines::Line;
 use crate::history::{BadLine, Event, Kind, Value};
 use serde_json::{Value as Json, json};
-use std::collections::BTreeMap;
+use splitbrain_core::node::SortedMap;
 
 /// Returns whether the lines describe transactions. One line is sufficient if it has several steps, a step that no
 /// store has, or the answer of a transaction.
@@ -124,7 +124,7 @@ pub fn only_lists(events: &[Event]) -> Vec<Event> {
 /// # Errors
 /// Returns the first event that is not a valid transaction.
 pub fn uncut(events: &[Event]) -> Result<Option<Vec<Event>>, BadLine> {
-    let mut asked: BTreeMap<u64, String> = BTreeMap::new();
+    let mut asked: SortedMap<u64, String> = SortedMap::new();
     let mut lines = Vec::with_capacity(events.len());
     for event in events {
         let Some(key) = event.key.as_ref().filter(|_| matches!(event.f.as_str(), "read" | "append" | "add" | "relink"))

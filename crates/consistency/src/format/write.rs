@@ -7,14 +7,14 @@
 //! Elle's format.
 
 use crate::history::{Event, Kind, MISMATCH, Value};
-use std::collections::BTreeMap;
+use splitbrain_core::node::SortedMap;
 use std::fmt::Write;
 
 /// Returns a history as EDN. As in Jepsen, a compare-and-set that found another value has failed. `promised` is the
 /// consistency model that the history declares.
 pub fn edn(events: &[Event], promised: Option<&str>) -> String {
     let mut text = String::new();
-    let mut asked: BTreeMap<u64, Value> = BTreeMap::new();
+    let mut asked: SortedMap<u64, Value> = SortedMap::new();
     let shape = Shape::of(events);
     for (index, event) in events.iter().enumerate() {
         if event.kind == Kind::Invoke {

@@ -1,7 +1,8 @@
 //! A history of reads and writes, prepared for the checkers: it shows which write each read returned.
 
 use splitbrain_core::compact::{CompactSort, Lookup};
-use std::collections::{BTreeMap, BTreeSet};
+use splitbrain_core::node::SortedSet;
+use std::collections::BTreeMap;
 
 /// The time of a call or a return.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -150,7 +151,7 @@ impl Registers {
         registers.find_sources(&origins, &number_of);
         let is_open_write = |record: &&Record| matches!((&record.action, record.end), (Action::Write(_), Ending::Open));
         let left_out = records.iter().filter(is_open_write).filter(|record| !takes_part(record, &origins));
-        let left_out: BTreeSet<&str> = left_out.map(|record| record.key.as_str()).collect();
+        let left_out: SortedSet<&str> = left_out.map(|record| record.key.as_str()).collect();
         registers.has_unread_open = registers.keys.iter().map(|key| left_out.contains(key.as_str())).collect();
         registers
     }

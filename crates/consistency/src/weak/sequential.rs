@@ -25,6 +25,7 @@ use super::order::Order;
 use super::registers::{Registers, Source};
 use super::saturate::{Conflict, Rules, saturate};
 use super::story::Story;
+use splitbrain_core::compact::CompactSort;
 use std::collections::BTreeSet;
 
 /// Checks sequential consistency.
@@ -140,7 +141,7 @@ impl<'a> Search<'a> {
         }
         let mut next: Vec<usize> = self.ready().filter(|op| self.may_write(*op)).collect();
         // Most real executions follow the order of the calls, so the earliest call is tried first.
-        next.sort_unstable_by(|a, b| b.cmp(a));
+        next.compact_sort_by(|a, b| b.cmp(a));
         Frame { trail, next }
     }
 

@@ -5,7 +5,8 @@
 use super::report::{Operations, Report, expected, moments};
 use super::workload::FINAL_READ;
 use crate::history::{BadLine, End, History, Value};
-use std::collections::{BTreeMap, BTreeSet};
+use splitbrain_core::node::{SortedMap, SortedSet};
+use std::collections::BTreeSet;
 
 pub(super) const OPERATIONS: &[&str] =
     &["get", "read", "put", "write", "delete", "add", "remove", "inc", "test-and-set", FINAL_READ];
@@ -43,12 +44,12 @@ fn compare_final_reads(all: &Operations, history: &History, report: &mut Report)
     for (index, operation) in all.iter().filter(|(_, operation)| operation.f == FINAL_READ) {
         let Some(result) = operation.result() else { continue };
         let pairs = result.pairs().ok_or_else(|| expected(operation, result, "a map from keys to values"))?;
-        reads.push((*index, pairs.iter().map(|(key, value)| (key.name(), value)).collect::<BTreeMap<_, _>>()));
+        reads.push((*index, pairs.iter().map(|(key, value)| (key.name(), value)).collect::<SortedMap<_, _>>()));
     }
     let Some(((first, one), others)) = reads.split_first() else { return Ok(()) };
     let unknown =
         history.operations.iter().filter(|one| one.end == End::Unknown && !matches!(one.f.as_str(), "get" | "read"));
-    let open: BTreeSet<String> = unknown.filter_map(|one| one.key.as_ref().map(Value::name)).collect();
+    let open: SortedSet<String> = unknown.filter_map(|one| one.key.as_ref().map(Value::name)).collect();
     for (index, other) in others {
         report.checked += 1;
         let differs = |key: &&String| one.get(*key) != other.get(*key) && !open.contains(*key);

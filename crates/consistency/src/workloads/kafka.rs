@@ -10,6 +10,7 @@
 use super::report::{Operations, Report, expected};
 use crate::history::{BadLine, Operation, Value};
 use splitbrain_core::compact::Lookup;
+use splitbrain_core::node::SortedMap;
 use std::collections::{BTreeMap, BTreeSet};
 
 pub(super) const OPERATIONS: &[&str] =
@@ -138,7 +139,7 @@ pub(super) fn check(all: &Operations, report: &mut Report) -> Result<(), BadLine
 /// Checks that the offsets of each process increase, and that its polls skip no record.
 fn check_order(all: &Operations, parsed: &[Vec<(String, Step)>], logs: &BTreeMap<String, Log>, report: &mut Report) {
     let mut sent: Lookup<(u64, &str), (i64, usize)> = Lookup::new();
-    let mut next: BTreeMap<u64, BTreeMap<&str, (i64, usize)>> = BTreeMap::new();
+    let mut next: SortedMap<u64, SortedMap<&str, (i64, usize)>> = SortedMap::new();
     // A rebalance of a consumer group can move a subscriber between any two polls.
     let subscribes = all.iter().any(|(_, operation)| operation.f == "subscribe");
     let mut has_assigned = Lookup::new();

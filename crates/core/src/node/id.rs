@@ -71,6 +71,7 @@ impl RequestId {
 
     /// Packs both numbers into one word, with the client first. Tables of requests compare ids often, and one
     /// comparison is faster than two.
+    #[inline(always)]
     fn word(self) -> u64 {
         (self.client.index() as u64) << 32 | u64::from(self.sequence)
     }

@@ -78,6 +78,18 @@ impl<N: Node> Context<'_, N> {
             disk_is_full: env.disk_is_full,
             shadow: None,
         }));
+        (value, self.adopt_effects::<H, P>(key, first, effects))
+    }
+
+    /// Wraps the effects of a part, and returns its replies. Unlike its caller, this is not compiled for each handler.
+    #[inline(never)]
+    fn adopt_effects<H: Hosting<N, P>, P: Node>(
+        &mut self,
+        key: H::Key,
+        first: NodeId,
+        effects: Vec<Effect<P>>,
+    ) -> Answers<P> {
+        let env = self.env();
         let mut answers = Vec::new();
         for effect in effects {
             let effect = match effect {
@@ -101,6 +113,6 @@ impl<N: Node> Context<'_, N> {
             };
             env.ask(effect);
         }
-        (value, answers)
+        answers
     }
 }

@@ -38,6 +38,7 @@ impl Nanos {
 /// Sums and products are limited to the largest value, 584 years. This is far more than [`LONGEST`].
 impl Add for Nanos {
     type Output = Nanos;
+    #[inline(always)]
     fn add(self, other: Nanos) -> Nanos {
         Nanos(self.0.saturating_add(other.0))
     }

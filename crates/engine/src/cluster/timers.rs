@@ -138,6 +138,7 @@ impl Timers {
     ///
     /// # Panics
     /// If the timer was never set.
+    #[inline(always)]
     pub fn popped(&mut self, timer: TimerId, key: Key, now: Nanos) -> Popped {
         let named = &mut self.named[timer.0 as usize];
         if named.queued != Some(key) {

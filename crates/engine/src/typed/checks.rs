@@ -26,7 +26,7 @@ impl<F: FamilySpec> Checks<F> {
         Checks { oracle, last_required: None }
     }
 
-    #[inline]
+    #[inline(always)]
     pub fn observe(&mut self, id: NodeId, seen: &Observed<F>, cluster: &mut Cluster) {
         cluster.judge.checking = true;
         self.oracle.observe(seen, &mut cluster.judge.results);

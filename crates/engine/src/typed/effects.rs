@@ -12,6 +12,18 @@ use splitbrain_core::spec::family::FamilySpec;
 use std::hash::Hash;
 
 impl<N: Node<Family: FamilySpec>> Typed<N> {
+    /// Removes the earliest effect of the step from the list.
+    ///
+    /// Each effect of the first half is replaced by the last one. That leaves the second half in reverse order, so it can
+    /// be popped, and no effect moves more than once.
+    #[inline(always)]
+    pub(super) fn next_effect(&mut self) -> Option<Effect<N>> {
+        let last = self.effects.pop()?;
+        let Some(earliest) = self.effects.get_mut(self.effects_taken) else { return Some(last) };
+        self.effects_taken += 1;
+        Some(std::mem::replace(earliest, last))
+    }
+
     #[inline(always)]
     pub(super) fn carry_out(
         &mut self,
@@ -228,7 +240,7 @@ impl<N: Node<Family: FamilySpec>> Typed<N> {
     /// these records. The messages, replies and timers between the facts are lost.
     #[cold]
     fn emit_up_to_the_next_write(&mut self, id: NodeId, cluster: &mut Cluster, transport: &mut dyn Transport) {
-        while let Some(effect) = self.effects.pop() {
+        while let Some(effect) = self.next_effect() {
             match effect {
                 Effect::Fact(fact) if self.waits(id, cluster) => self.hold(id, Leaving::Fact(fact)),
                 Effect::Fact(fact) => self.checks.emit(id, &fact, cluster, transport),

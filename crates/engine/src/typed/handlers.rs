@@ -142,13 +142,8 @@ impl<N: Node<Family: FamilySpec>> Typed<N> {
         }
 
         let in_for_a_crash = cluster.slots[id.index()].crash_point.is_some();
-        // The list is reversed so that each effect can be popped from its end without moving the others.
-        // `reverse` would call a function for each pair, in crates that share generic code.
-        let count = self.effects.len();
-        for place in 0..count / 2 {
-            self.effects.swap(place, count - 1 - place);
-        }
-        while let Some(effect) = self.effects.pop() {
+        self.effects_taken = 0;
+        while let Some(effect) = self.next_effect() {
             let done = self.carry_out(id, effect, cluster, transport);
             if in_for_a_crash && self.inside_step(id, done, cluster, transport) {
                 break;

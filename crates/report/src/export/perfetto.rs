@@ -9,7 +9,6 @@ use serde_json::{Value, json};
 use splitbrain_core::compact::{CompactSort, Lookup};
 use splitbrain_core::node::{Nanos, NodeId, SortedMap};
 use splitbrain_engine::observe::trace::{Line, Recording, TraceEvent};
-use std::collections::BTreeMap;
 
 /// The process number of a client is its own number plus this.
 const CLIENTS: u64 = 1_000_000;
@@ -112,7 +111,7 @@ fn add_roles(recording: &Recording, end: Nanos, events: &mut Vec<Value>) {
 
 /// Adds a slice for each operation of a client.
 fn add_operations(recording: &Recording, end: Nanos, events: &mut Vec<Value>) {
-    let mut open = BTreeMap::new();
+    let mut open = SortedMap::new();
     for line in &recording.lines {
         match &line.what {
             TraceEvent::Begun { request, op } => {

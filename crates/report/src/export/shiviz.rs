@@ -5,11 +5,11 @@
 
 use crate::export::{steps, summary};
 use splitbrain_core::compact::Lookup;
+use splitbrain_core::node::SortedMap;
 use splitbrain_engine::observe::trace::{Line, Recording, TraceEvent};
-use std::collections::BTreeMap;
 
 /// For each node or client, the number of its events that may have influenced an event (Mattern 1989).
-type Clock = BTreeMap<String, u64>;
+type Clock = SortedMap<String, u64>;
 
 /// Formats a whole trace. Clocks need all events, so a part of a trace would be useless.
 pub fn text(recording: &Recording) -> String {

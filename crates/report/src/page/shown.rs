@@ -10,8 +10,9 @@ use splitbrain_consistency::linearizable::moments::moments;
 use splitbrain_consistency::linearizable::translate::{Model, translate};
 use splitbrain_consistency::linearizable::turns::{Limits, Verdict};
 use splitbrain_consistency::transactions::is_transactional;
+use splitbrain_core::node::SortedMap;
 use splitbrain_engine::observe::trace::Recording;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 /// When operations may have taken effect, as pairs of requests: the second one was called just before that moment.
 /// Also the requests that have no valid order.
@@ -82,7 +83,7 @@ pub fn of_history(about: &Value, history: &History, model: Option<Model>, violat
     let mut last_wrong = prefix.map(|line| line as u32).or_else(|| ends_of_wrong.max());
     let transactional = model.is_none() && is_transactional(history);
     let (mut rows, mut why) = (Vec::new(), Vec::new());
-    let (mut open, mut called) = (BTreeMap::new(), 0..);
+    let (mut open, mut called) = (SortedMap::new(), 0..);
     for (event, number) in history.events.iter().zip(1..) {
         if event.kind == Kind::Invoke {
             open.insert(event.process, called.next().unwrap_or_default());
@@ -133,7 +134,7 @@ pub fn of_history(about: &Value, history: &History, model: Option<Model>, violat
 
 /// Names each operation after its process, and numbers it: `p3#1`.
 fn names(history: &History) -> Vec<String> {
-    let mut counts: BTreeMap<u64, u64> = BTreeMap::new();
+    let mut counts: SortedMap<u64, u64> = SortedMap::new();
     let mut name = |operation: &Operation| {
         let count = counts.entry(operation.process).or_default();
         *count += 1;
