@@ -213,6 +213,7 @@ impl Cluster {
     }
 
     /// Counts an effect towards the armed crash point. If the node has reached it, returns what survives the crash.
+    #[cold]
     pub fn count_effect(&mut self, id: NodeId, done: Done) -> Option<Remains> {
         let (crash_point, remains) = self.slots[id.index()].crash_point.as_mut()?;
         let counts = match crash_point {

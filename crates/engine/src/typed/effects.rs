@@ -10,20 +10,9 @@ use crate::typed::nodes::Typed;
 use splitbrain_core::node::{Effect, Node, NodeId, Outcome, Record, Reply, RequestId, Span};
 use splitbrain_core::spec::family::FamilySpec;
 use std::hash::Hash;
+use std::vec::Drain;
 
 impl<N: Node<Family: FamilySpec>> Typed<N> {
-    /// Removes the earliest effect of the step from the list.
-    ///
-    /// Each effect of the first half is replaced by the last one. That leaves the second half in reverse order, so it can
-    /// be popped, and no effect moves more than once.
-    #[inline(always)]
-    pub(super) fn next_effect(&mut self) -> Option<Effect<N>> {
-        let last = self.effects.pop()?;
-        let Some(earliest) = self.effects.get_mut(self.effects_taken) else { return Some(last) };
-        self.effects_taken += 1;
-        Some(std::mem::replace(earliest, last))
-    }
-
     #[inline(always)]
     pub(super) fn carry_out(
         &mut self,
@@ -207,8 +196,10 @@ impl<N: Node<Family: FamilySpec>> Typed<N> {
                 }
                 Released::Leaving(leaving) => self.leave(id, leaving, cluster, transport),
             };
-            if cluster.slots[id.index()].crash_point.is_some() && self.inside_step(id, Some(done), cluster, transport) {
-                return;
+            if cluster.slots[id.index()].crash_point.is_some()
+                && let Some(remains) = cluster.count_effect(id, done)
+            {
+                return self.on_crash(id, remains, cluster, transport);
             }
         }
 
@@ -218,29 +209,19 @@ impl<N: Node<Family: FamilySpec>> Typed<N> {
         self.start_sync(id, cluster, transport);
     }
 
-    /// Counts an effect towards the armed crash point. Returns `true` if the node has reached it and crashed.
-    #[cold]
-    pub(super) fn inside_step(
-        &mut self,
-        id: NodeId,
-        done: Option<Done>,
-        cluster: &mut Cluster,
-        transport: &mut dyn Transport,
-    ) -> bool {
-        let Some(done) = done else { return false };
-        let Some(remains) = cluster.count_effect(id, done) else { return false };
-        self.emit_up_to_the_next_write(id, cluster, transport);
-        self.on_crash(id, remains, cluster, transport);
-        true
-    }
-
     /// Emits the remaining facts of the step up to its next record.
     ///
     /// A fact survives a crash if all records before it survive. It is not an action of its own but a consequence of
     /// these records. The messages, replies and timers between the facts are lost.
     #[cold]
-    fn emit_up_to_the_next_write(&mut self, id: NodeId, cluster: &mut Cluster, transport: &mut dyn Transport) {
-        while let Some(effect) = self.next_effect() {
+    pub(super) fn emit_up_to_the_next_write(
+        &mut self,
+        id: NodeId,
+        effects: Drain<Effect<N>>,
+        cluster: &mut Cluster,
+        transport: &mut dyn Transport,
+    ) {
+        for effect in effects {
             match effect {
                 Effect::Fact(fact) if self.waits(id, cluster) => self.hold(id, Leaving::Fact(fact)),
                 Effect::Fact(fact) => self.checks.emit(id, &fact, cluster, transport),
@@ -253,6 +234,5 @@ impl<N: Node<Family: FamilySpec>> Typed<N> {
                 | Effect::Log(_) => {}
             }
         }
-        self.effects.clear();
     }
 }

@@ -12,6 +12,7 @@ use splitbrain_core::node::{Context, Node, NodeId, RequestId, StepEnv};
 use splitbrain_core::spec::family::FamilySpec;
 use splitbrain_core::spec::oracle::Observed;
 use std::hash::Hash;
+use std::mem::ManuallyDrop;
 
 const IS_UP: &str = "a step of a node that is up";
 
@@ -142,13 +143,24 @@ impl<N: Node<Family: FamilySpec>> Typed<N> {
         }
 
         let in_for_a_crash = cluster.slots[id.index()].crash_point.is_some();
-        self.effects_taken = 0;
-        while let Some(effect) = self.next_effect() {
+        let mut list = std::mem::take(&mut self.effects);
+        // After a panic, the remaining effects are leaked. Dropping them could panic again and abort the program.
+        let mut effects = ManuallyDrop::new(list.drain(..));
+        while let Some(effect) = effects.next() {
             let done = self.carry_out(id, effect, cluster, transport);
-            if in_for_a_crash && self.inside_step(id, done, cluster, transport) {
+            if in_for_a_crash
+                && let Some(done) = done
+                && let Some(remains) = cluster.count_effect(id, done)
+            {
+                self.emit_up_to_the_next_write(id, ManuallyDrop::into_inner(effects), cluster, transport);
+                self.on_crash(id, remains, cluster, transport);
                 break;
             }
         }
+
+        // The next step reuses the memory of the list. Its replacement has none, so `forget` only saves a check.
+        assert!(list.is_empty());
+        std::mem::forget(std::mem::replace(&mut self.effects, list));
     }
 
     /// Notifies a node of its lazy writes on a disk that makes every record durable immediately. If the node writes

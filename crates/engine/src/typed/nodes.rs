@@ -24,10 +24,8 @@ pub(crate) struct Typed<N: Node<Family: FamilySpec>> {
     pub(super) messages: Messages<N::Message>,
     pub(super) ledger: Rc<Ledger<N::Family>>,
     pub(super) checks: Checks<N::Family>,
-    /// The effects of the current step that have not been carried out.
+    /// The effects of the current step.
     pub(super) effects: Vec<Effect<N>>,
-    /// The number of effects of the current step that were taken from the front of that list.
-    pub(super) effects_taken: usize,
     /// Copies of the nodes, if every handler runs twice.
     pub(super) twins: Option<Box<Twins<N>>>,
 }
@@ -50,16 +48,7 @@ impl<N: Node<Family: FamilySpec>> Typed<N> {
             members.push(Member { node: None, stable: N::Stable::default(), disk, timers: TimerNames::new() });
         }
         let twins = layout.twins.then(|| Twins::new(layout.nodes));
-        Typed {
-            config,
-            members,
-            messages: Messages::new(),
-            ledger,
-            checks,
-            effects: Vec::new(),
-            effects_taken: 0,
-            twins,
-        }
+        Typed { config, members, messages: Messages::new(), ledger, checks, effects: Vec::new(), twins }
     }
 }
 
