@@ -38,7 +38,8 @@ fn most_similar<'a>(wanted: &str, protocols: &[&'a str], ids: &'a [String]) -> O
             names.push(id.as_str());
             names.extend(id.rsplit_once('/').map(|(folder, _)| folder).filter(|folder| folder.contains('/')));
         }
-        return nearest(wanted, &names);
+        // A common folder alone makes two ids similar, so their last parts must be similar too.
+        return nearest(wanted, &names).filter(|near| nearest(last_part(wanted), &[last_part(near)]).is_some());
     }
 
     // The user gave no folder, so compare only the last part of each id.

@@ -1,9 +1,9 @@
 //! Named plans: sets of faults that are scaled to the timeouts of a protocol.
 //!
 //! A plan lists its faults like a scenario, with two additions. A duration can be a multiple of T, the [base
-//! timeout](splitbrain_core::node::Protocol::base_timeout) of the protocol: `"0.5T"`. And `{append}`, `{promise}`, `{lead}` and
-//! `{suspect}` are placeholders for the facts with these roles in the family of the protocol ([`FactRoles`]).
-//! `"plan": "swarm"` adds the faults of the plan after those that the scenario declares.
+//! timeout](splitbrain_core::node::Protocol::base_timeout) of the protocol: `"0.5T"`. And `{append}`, `{promise}`,
+//! `{lead}` and `{suspect}` are placeholders for the facts with these roles in the family of the protocol
+//! ([`FactRoles`]). `"plan": "swarm"` adds the faults of the plan after those that the scenario declares.
 //!
 //! The values follow well-known simulators and test suites: TigerBeetle's VOPR, FoundationDB's simulation (Zhou et al.
 //! 2021), the tests of MIT 6.5840 and Jepsen's nemeses. Each plan names its source.

@@ -47,6 +47,14 @@ impl ReadError {
         error
     }
 
+    /// Corrects the error of a struct that was written as a list. A list lacks items, not keys.
+    fn in_struct(self, value: &Value) -> Self {
+        match value {
+            Value::Array(items) if self.path().is_empty() => ReadError::invalid_length(items.len(), &"an object"),
+            _ => self,
+        }
+    }
+
     fn under(mut self, step: Step) -> Self {
         let (path, _) = &mut *self.0;
         *path = match step {
@@ -163,7 +171,7 @@ impl<'v> Deserializer<'v> for Reader<'v> {
         visitor: V,
     ) -> Result<V::Value, ReadError> {
         check_struct(self.0, fields, &visitor)?;
-        visitor.visit_map(&mut Children::of(self.0))
+        visitor.visit_map(&mut Children::of(self.0)).map_err(|error| error.in_struct(self.0))
     }
 
     fn deserialize_enum<V: Visitor<'v>>(
