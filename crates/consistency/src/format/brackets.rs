@@ -87,6 +87,7 @@ fn closes(bracket: char, opened: Option<(usize, char)>) -> Result<(), String> {
     }
 }
 
+#[inline(always)]
 fn separates(c: char) -> bool {
     c.is_whitespace() || c == ','
 }

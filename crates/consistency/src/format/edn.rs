@@ -89,7 +89,7 @@ fn at(text: &str, byte: usize, message: &str) -> BadLine {
 }
 
 fn newlines(text: &str) -> u32 {
-    text.bytes().filter(|byte| *byte == b'\n').count() as u32
+    text.matches('\n').count() as u32
 }
 
 /// A reader that returns the forms of a text one by one.

@@ -69,7 +69,10 @@ impl ExpectedOwners {
             Scheme::Ring | Scheme::Rendezvous | Scheme::BoundedLoad => {
                 *members.iter().min_by_key(|node| preference(node)).expect("there are members")
             }
-            Scheme::Jump | Scheme::Modulo => self.in_turn(members, key)[0],
+            Scheme::Jump | Scheme::Modulo => {
+                let (buckets, first) = self.buckets(members, key);
+                buckets[first]
+            }
         }
     }
 
@@ -97,17 +100,25 @@ impl ExpectedOwners {
         (0..self.of(node).weight).map(|number| u64::MAX - site(number)).min().unwrap_or(u64::MAX)
     }
 
-    /// Returns all members in order, starting with the key's bucket. A member has as many buckets as its weight.
-    fn in_turn(&self, members: &[NodeId], key: u32) -> Vec<NodeId> {
-        let buckets: Vec<NodeId> =
-            members.iter().flat_map(|node| (0..self.of(*node).weight).map(move |_| *node)).collect();
+    /// Returns the member of each bucket, and the key's bucket. A member has as many buckets as its weight.
+    fn buckets(&self, members: &[NodeId], key: u32) -> (Vec<NodeId>, usize) {
+        let mut buckets = Vec::with_capacity(members.len());
+        for node in members {
+            buckets.resize(buckets.len() + self.of(*node).weight as usize, *node);
+        }
         let first = match self.rules.scheme {
             Scheme::Jump => jumps(of_key(key), buckets.len() as u64),
             _ => of_key(key) % buckets.len() as u64,
         };
+        (buckets, first as usize)
+    }
+
+    /// Returns all members in order, starting with the key's bucket.
+    fn in_turn(&self, members: &[NodeId], key: u32) -> Vec<NodeId> {
+        let (buckets, first) = self.buckets(members, key);
         let mut met = Vec::new();
         for step in 0..buckets.len() {
-            let node = buckets[(first as usize + step) % buckets.len()];
+            let node = buckets[(first + step) % buckets.len()];
             if !met.contains(&node) {
                 met.push(node);
             }
