@@ -11,7 +11,7 @@ use splitbrain::spec::family::Invariant;
 use std::fmt::Write;
 use std::path::Path;
 
-const HEAD: &str = "# Reference\n\n<!-- Generated: see tests/reference.rs. -->\n\n\
+const HEAD: &str = "# Reference\n\n<!-- Generated: see tests/cli/reference.rs. -->\n\n\
     This page lists the keys of scenarios, all plans, and the checks and facts of each family. `splitbrain explain`\n\
     prints the same descriptions.\n";
 

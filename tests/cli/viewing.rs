@@ -1,4 +1,4 @@
-//! Tests `view` and the formats for other viewers. `tests/browser.rs` opens the pages in a browser.
+//! Tests `view` and the formats for other viewers. `browser.rs` opens the pages in a browser.
 
 use crate::{HAPPY_PATH, TWO_LEADERS, splitbrain};
 use serde_json::Value;

@@ -102,6 +102,7 @@ const NEEDS_NO_FAULT: &[&str] = &[
 
 /// If the bug showed without faults, the faults in its scenario would be pointless.
 #[test]
+#[ignore = "a long campaign: `.ci/run` runs it"]
 fn a_bug_that_needs_faults_survives_without_them() {
     bug_scenarios().par_iter().for_each(|path| {
         let plain = Scenario::read(path, &[]).unwrap();

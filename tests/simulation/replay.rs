@@ -85,13 +85,14 @@ fn play(step: usize, seeds: Range<u64>) -> Played {
 
 /// Replays every third scenario. A debug build is several times slower, so it takes fewer.
 #[test]
+#[ignore = "a long campaign: `.ci/run` runs it"]
 fn scenarios_replay_to_the_same_run() {
     let Played { runs, violated, unanswered } = play(if cfg!(debug_assertions) { 12 } else { 3 }, 1..2);
     let seen = format!("{runs} runs, {violated} violated, {unanswered} operations without an answer");
     assert!(runs > 25 && violated > 2 && unanswered > 20, "too little was tried: {seen}");
 }
 
-/// Run this test manually: `cargo test --release --test replay -- --ignored --nocapture`.
+/// Run this test manually: `cargo test --release --test simulation fifty_seeds -- --ignored --nocapture`.
 #[test]
 #[ignore = "takes about an hour"]
 fn every_scenario_replays_to_the_same_run_from_fifty_seeds() {

@@ -69,7 +69,7 @@ fn sweep(path: &Path) -> Swept {
 static SWEPT: LazyLock<Vec<Swept>> = LazyLock::new(|| scenario_files().par_iter().map(|path| sweep(path)).collect());
 
 #[test]
-#[cfg_attr(debug_assertions, ignore = "takes minutes in a debug build")]
+#[ignore = "a long campaign: `.ci/run` runs it"]
 fn correct_scenarios_pass_from_every_seed() {
     let correct: Vec<&Swept> = SWEPT.iter().filter(|swept| swept.correct).collect();
     let unmet: Vec<&str> = correct.iter().flat_map(|swept| &swept.unmet).map(String::as_str).collect();
@@ -82,7 +82,7 @@ fn correct_scenarios_pass_from_every_seed() {
 }
 
 #[test]
-#[cfg_attr(debug_assertions, ignore = "needs more seeds than a debug build runs")]
+#[ignore = "a long campaign: `.ci/run` runs it"]
 fn every_declared_fault_has_an_effect() {
     for Swept { id, effective, .. } in SWEPT.iter() {
         assert!(effective.iter().all(|count| *count > 0), "{id}: {effective:?}");
@@ -91,7 +91,7 @@ fn every_declared_fault_has_an_effect() {
 
 /// Almost all histories must get a verdict. A checker that usually gives up would prove nothing.
 #[test]
-#[cfg_attr(debug_assertions, ignore = "takes minutes in a debug build")]
+#[ignore = "a long campaign: `.ci/run` runs it"]
 fn histories_are_decided() {
     let of = |count: fn(&Swept) -> u64| SWEPT.iter().filter(|swept| swept.correct).map(count).sum::<u64>();
     let (judged, decided) = (of(|swept| swept.judged), of(|swept| swept.decided));

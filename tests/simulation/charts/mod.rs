@@ -302,7 +302,7 @@ fn only(file: &mut ExperimentFile, series: &str) {
 
 /// Computes the law independently, as in textbooks: n members with v points each, and k keys.
 #[test]
-#[cfg_attr(debug_assertions, ignore = "takes minutes in a debug build")]
+#[ignore = "a long campaign: `.ci/run` runs it"]
 fn load_on_a_ring_is_as_uneven_as_its_points() {
     let ring = |change: fn(&mut ExperimentFile)| {
         experiment("load-imbalance", "0..40", |file| {
@@ -320,7 +320,7 @@ fn load_on_a_ring_is_as_uneven_as_its_points() {
 }
 
 #[test]
-#[cfg_attr(debug_assertions, ignore = "takes minutes in a debug build")]
+#[ignore = "a long campaign: `.ci/run` runs it"]
 fn placements_without_points_are_even_and_the_ring_of_tutorials_is_not() {
     for (series, right) in [("rendezvous", true), ("jump", true), ("modulo", true), ("ring as in tutorials", false)] {
         let one = experiment("load-imbalance", "0..15", |file| only(file, series));

@@ -2,6 +2,7 @@
 //! together. Crashes leave nothing, a part or a half-written record of the unsynced data. There are no planted bugs, so
 //! every run must pass.
 //!
+//! Run the whole matrix with `cargo test --release --test simulation matrix -- --include-ignored`.
 //! `SPLITBRAIN_MATRIX_SEEDS` sets the number of seeds per cell, or a range (`1000..1200`). `SPLITBRAIN_MATRIX_ONLY`
 //! selects the cells whose name contains a text (`raft/swarm/`). The scenario of each failed cell is written to a file.
 
@@ -140,7 +141,7 @@ fn features_are_combined_in_pairs_and_all_together() {
 }
 
 #[test]
-#[cfg_attr(debug_assertions, ignore = "takes minutes in a debug build")]
+#[ignore = "a long campaign: `.ci/run` runs it"]
 fn nothing_is_accused_and_nothing_is_vacuous() {
     let (seeds, entries) = (seeds(), built_in());
     let only = std::env::var("SPLITBRAIN_MATRIX_ONLY").unwrap_or_default();
