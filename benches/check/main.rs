@@ -1,6 +1,6 @@
 //! Compares our linearizability checker with the search that Lowe published and that Porcupine uses
-//! (`tests/checkers/linearizability/plain.rs`). Both check the recorded histories alternately in one process. The time excludes reading
-//! the files. It also excludes our search for evidence, because the other checker gives none.
+//! (`tests/checkers/linearizability/plain.rs`). Both check the recorded histories alternately in one process. The time
+//! excludes reading the files. It also excludes our search for evidence, because the other checker gives none.
 
 #![allow(clippy::disallowed_types, reason = "a benchmark reads the wall clock, outside of every run")]
 

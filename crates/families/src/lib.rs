@@ -1,5 +1,5 @@
-//! The families that several crates need, with their operations, facts and checks. Every other family is in the crate of
-//! its protocols.
+//! The families that several crates need, with their operations, facts and checks. Every other family is in the crate
+//! of its protocols.
 
 pub mod atomic_commit;
 pub mod consensus;

@@ -1,6 +1,6 @@
 //! Writes a recorded run, two runs side by side, or a history as a web page, which needs no server and no network.
 //!
-//! The page contains the runs as compressed JSON, and draws everything itself: see the files in `src/report/page/`.
+//! The page contains the runs as compressed JSON, and draws everything itself: see the files in `page/`.
 //! It inserts all names and texts of a run as text, never as HTML.
 //!
 //! A row describes one event: its kind, time, step, node and text, and then the values that the diagram needs, such

@@ -57,8 +57,8 @@
 //! - Site: the prepared changes, the outcome of each transaction, and the last request of each client.
 //!
 //! Each record is written before a message that depends on it leaves the node; see
-//! [`Node::check_durable`](splitbrain_core::node::Node::check_durable). Ballots in progress, the decisions known to a leader, and
-//! locks are volatile. After a restart, a site locks the keys of its prepared transactions again.
+//! [`Node::check_durable`](splitbrain_core::node::Node::check_durable). Ballots in progress, the decisions known to a
+//! leader, and locks are volatile. After a restart, a site locks the keys of its prepared transactions again.
 //!
 //! **Files, by phase.** `client` and `voting` (ballot 0), `acceptor`, `ballots` (phases 1 and 2 of higher ballots),
 //! `decision` and `termination` (sites in doubt). `state` contains the configuration and the disk, and `message` the

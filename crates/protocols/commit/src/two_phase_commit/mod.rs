@@ -40,8 +40,8 @@
 //! - Sites: the prepared changes, and the outcome of each transaction.
 //!
 //! Each record is written before a message that depends on it leaves the node; see
-//! [`Node::check_durable`](splitbrain_core::node::Node::check_durable). Votes and locks are volatile. After a restart, a site
-//! locks the keys of its prepared transactions again.
+//! [`Node::check_durable`](splitbrain_core::node::Node::check_durable). Votes and locks are volatile. After a restart,
+//! a site locks the keys of its prepared transactions again.
 //!
 //! **Files, by phase.** `voting`, `decision`, `termination` and `client`. `state` contains the configuration and the
 //! disk, and `message` the messages. `node` dispatches events and handles restarts, `waits` explains why a node makes

@@ -34,7 +34,8 @@
 //!
 //! **What is durable** ([`Disk`]): the promised term and the accepted entry of each slot. The commit index is written
 //! lazily, so that a restarted node can apply the log up to there.
-//! [`Node::check_durable`](splitbrain_core::node::Node::check_durable) lists what must be on disk before each message is sent.
+//! [`Node::check_durable`](splitbrain_core::node::Node::check_durable) lists what must be on disk before each message
+//! is sent.
 //!
 //! **Files, by phase.** `election` (phase 1), `replication` (phase 2), `learning` (chosen slots, catching up and the
 //! state machine), `reconfiguration` (which nodes decide in which slot), `compaction`, `reads` and `client`. `message`,

@@ -25,8 +25,8 @@
 //! **What is durable** ([`Disk`]): a proposer's last ballot, so that it never uses one twice; an acceptor's promise and
 //! its last vote; and the chosen values that a node has learned. The learned values are the *indelible ink* of
 //! Lamport's *Part-Time Parliament* (1998), but a node could also learn them again. Each record is written before a
-//! message that depends on it leaves the node; see [`Node::check_durable`](splitbrain_core::node::Node::check_durable). Ballots
-//! in progress and the votes counted by learners are volatile.
+//! message that depends on it leaves the node; see [`Node::check_durable`](splitbrain_core::node::Node::check_durable).
+//! Ballots in progress and the votes counted by learners are volatile.
 //!
 //! **Leaders.** Any node may consider itself the leader, because safety "is ensured regardless" of the election (2.4).
 //! So every proposer that receives a request may propose. With `leaders_by_coin`, only nodes that have tossed heads

@@ -26,9 +26,9 @@
 //!
 //! **What is durable** ([`Disk`]): the current term, the vote in that term, the log, and the snapshot that replaces the
 //! start of the log. Each of them is written before a message that depends on it leaves the node;
-//! [`Node::check_durable`](splitbrain_core::node::Node::check_durable) lists what each message depends on. Everything else is
-//! volatile: the role, the commit index and the state of the store. A restarted node loads its snapshot, learns the
-//! commit index from its leader, and applies its log again.
+//! [`Node::check_durable`](splitbrain_core::node::Node::check_durable) lists what each message depends on. Everything
+//! else is volatile: the role, the commit index and the state of the store. A restarted node loads its snapshot, learns
+//! the commit index from its leader, and applies its log again.
 //!
 //! **Files.** They follow the phases of the paper:
 //!

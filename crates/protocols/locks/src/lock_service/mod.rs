@@ -9,8 +9,8 @@
 //! effect).
 //!
 //! **Roles.** The first `servers` nodes are lock servers. They replicate the sessions and queues ([`Tree`]) with
-//! [`raft`](splitbrain_consensus::raft). Clients talk to the leader; another server passes their messages on. The guarded
-//! resource and the clients are those of [`critical_section`](crate::parts::critical_section).
+//! [`raft`](splitbrain_consensus::raft). Clients talk to the leader; another server passes their messages on. The
+//! guarded resource and the clients are those of [`critical_section`](crate::parts::critical_section).
 //!
 //! **Sessions.** A client opens a session ([`Open`](Command::Open)) and repeats a [`KeepAlive`](Message::KeepAlive)
 //! after each third of the timeout. The leader first makes sure that it still is the leader. If it hears nothing for

@@ -4,7 +4,8 @@
 //!
 //! **The papers.** Gray & Lamport 2006, section 1, on a fault-tolerant coordinator. Corbett et al., *Spanner*
 //! (OSDI 2012), section 2: each participant is a group, and its leader acts for it. Ongaro & Ousterhout 2014 for Raft.
-//! The groups run the protocol [`raft`](splitbrain_consensus::raft) itself, embedded with [`Hosts`](splitbrain_core::node::Hosts).
+//! The groups run the protocol [`raft`](splitbrain_consensus::raft) itself, embedded with
+//! [`Hosts`](splitbrain_core::node::Hosts).
 //!
 //! **Roles.** Group 0 is the coordinator, and group i is site i. Every node has a replica of every group. A leader
 //! starts to act for its group after it has applied all entries committed in earlier terms (`Raft::leads_up_to_date`).
