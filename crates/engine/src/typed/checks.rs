@@ -37,7 +37,7 @@ impl<F: FamilySpec> Checks<F> {
     }
 
     /// Handles a fact that a handler has emitted. Unlike one that follows from a record, it is not in the digest yet.
-    #[inline(never)]
+    #[inline]
     pub fn emit(&mut self, id: NodeId, fact: &F::Fact, cluster: &mut Cluster, transport: &mut dyn Transport) {
         cluster.judge.digest.absorb(id.index() as u64);
         fact.hash(&mut cluster.judge.digest);

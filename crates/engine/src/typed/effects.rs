@@ -10,11 +10,55 @@ use crate::typed::nodes::Typed;
 use splitbrain_core::node::{Effect, Node, NodeId, Outcome, Record, Reply, RequestId, Span};
 use splitbrain_core::spec::family::FamilySpec;
 use std::hash::Hash;
+use std::mem::ManuallyDrop;
 use std::vec::Drain;
 
 impl<N: Node<Family: FamilySpec>> Typed<N> {
+    /// Carries out the effects of the step, up to the crash point of the node.
+    #[inline(never)]
+    pub(super) fn carry_out_all(&mut self, id: NodeId, cluster: &mut Cluster, transport: &mut dyn Transport) {
+        let in_for_a_crash = cluster.slots[id.index()].crash_point.is_some();
+        let mut list = std::mem::take(&mut self.effects);
+        // After a panic, the remaining effects are leaked. Dropping them could panic again and abort the program.
+        let mut effects = ManuallyDrop::new(list.drain(..));
+        while let Some(effect) = effects.next() {
+            let done = self.carry_out(id, effect, cluster, transport);
+            if in_for_a_crash
+                && let Some(done) = done
+                && let Some(remains) = cluster.count_effect(id, done)
+            {
+                self.emit_up_to_the_next_write(id, ManuallyDrop::into_inner(effects), cluster, transport);
+                self.on_crash(id, remains, cluster, transport);
+                break;
+            }
+        }
+
+        // The next step reuses the memory of the list. Its replacement has none, so `forget` only saves a check.
+        assert!(list.is_empty());
+        std::mem::forget(std::mem::replace(&mut self.effects, list));
+    }
+
+    /// Does the same with less work for a common step: one that only sends a message, which can leave at once. Returns
+    /// `false`, and does nothing, for any other step.
     #[inline(always)]
-    pub(super) fn carry_out(
+    pub(super) fn send_only_effect(
+        &mut self,
+        id: NodeId,
+        cluster: &mut Cluster,
+        transport: &mut dyn Transport,
+    ) -> bool {
+        let only_sends = matches!(self.effects[..], [Effect::Send { .. }]);
+        if !only_sends || self.waits(id, cluster) || cluster.slots[id.index()].crash_point.is_some() {
+            return false;
+        }
+
+        let Some(Effect::Send { to, message }) = self.effects.pop() else { unreachable!("the effect is a message") };
+        self.send(id, to, message, cluster, transport);
+        true
+    }
+
+    #[inline(always)]
+    fn carry_out(
         &mut self,
         id: NodeId,
         effect: Effect<N>,
@@ -214,7 +258,7 @@ impl<N: Node<Family: FamilySpec>> Typed<N> {
     /// A fact survives a crash if all records before it survive. It is not an action of its own but a consequence of
     /// these records. The messages, replies and timers between the facts are lost.
     #[cold]
-    pub(super) fn emit_up_to_the_next_write(
+    fn emit_up_to_the_next_write(
         &mut self,
         id: NodeId,
         effects: Drain<Effect<N>>,

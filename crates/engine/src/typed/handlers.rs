@@ -12,7 +12,6 @@ use splitbrain_core::node::{Context, Node, NodeId, RequestId, StepEnv};
 use splitbrain_core::spec::family::FamilySpec;
 use splitbrain_core::spec::oracle::Observed;
 use std::hash::Hash;
-use std::mem::ManuallyDrop;
 
 const IS_UP: &str = "a step of a node that is up";
 
@@ -31,7 +30,11 @@ impl<N: Node<Family: FamilySpec>> Typed<N> {
         let message = self.messages.take(message);
         let (node, mut cx) = self.enter(id, cluster);
         node.expect(IS_UP).on_message(from, message, &mut cx);
-        self.finish_handler_inline(id, cluster, transport);
+        self.exit(id, cluster, transport);
+
+        if !self.send_only_effect(id, cluster, transport) {
+            self.carry_out_all(id, cluster, transport);
+        }
         self.sync_records(id, cluster, transport);
     }
 
@@ -108,7 +111,8 @@ impl<N: Node<Family: FamilySpec>> Typed<N> {
     /// Carries out the effects of a handler that has returned, and then makes its records durable.
     #[inline(always)]
     pub(super) fn end_of_handler(&mut self, id: NodeId, cluster: &mut Cluster, transport: &mut dyn Transport) {
-        self.finish_handler(id, cluster, transport);
+        self.exit(id, cluster, transport);
+        self.carry_out_all(id, cluster, transport);
         self.sync_records(id, cluster, transport);
     }
 
@@ -121,15 +125,9 @@ impl<N: Node<Family: FamilySpec>> Typed<N> {
         }
     }
 
-    /// Carries out the effects of a handler that has returned.
-    #[inline(never)]
-    fn finish_handler(&mut self, id: NodeId, cluster: &mut Cluster, transport: &mut dyn Transport) {
-        self.finish_handler_inline(id, cluster, transport);
-    }
-
-    /// Does the same without a call. Most steps deliver a message, so they get their own copy.
+    /// Takes control back from a handler that has returned.
     #[inline(always)]
-    fn finish_handler_inline(&mut self, id: NodeId, cluster: &mut Cluster, transport: &mut dyn Transport) {
+    fn exit(&mut self, id: NodeId, cluster: &mut Cluster, transport: &mut dyn Transport) {
         if self.twins.is_some() {
             self.compare_with_twin(id, cluster);
         }
@@ -141,26 +139,6 @@ impl<N: Node<Family: FamilySpec>> Typed<N> {
         if cluster.is_recording() {
             cluster.record_change(id, self);
         }
-
-        let in_for_a_crash = cluster.slots[id.index()].crash_point.is_some();
-        let mut list = std::mem::take(&mut self.effects);
-        // After a panic, the remaining effects are leaked. Dropping them could panic again and abort the program.
-        let mut effects = ManuallyDrop::new(list.drain(..));
-        while let Some(effect) = effects.next() {
-            let done = self.carry_out(id, effect, cluster, transport);
-            if in_for_a_crash
-                && let Some(done) = done
-                && let Some(remains) = cluster.count_effect(id, done)
-            {
-                self.emit_up_to_the_next_write(id, ManuallyDrop::into_inner(effects), cluster, transport);
-                self.on_crash(id, remains, cluster, transport);
-                break;
-            }
-        }
-
-        // The next step reuses the memory of the list. Its replacement has none, so `forget` only saves a check.
-        assert!(list.is_empty());
-        std::mem::forget(std::mem::replace(&mut self.effects, list));
     }
 
     /// Notifies a node of its lazy writes on a disk that makes every record durable immediately. If the node writes
@@ -214,6 +192,7 @@ impl<N: Node<Family: FamilySpec>> Typed<N> {
             shadow: None,
         });
         member.node.as_mut().expect(IS_UP).on_synced(durable, &mut cx);
-        self.finish_handler(id, cluster, transport);
+        self.exit(id, cluster, transport);
+        self.carry_out_all(id, cluster, transport);
     }
 }
