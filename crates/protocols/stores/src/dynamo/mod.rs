@@ -17,8 +17,9 @@
 //! its counter for each key, with its own versions that no client has replaced through it. A clock entry stands for all
 //! earlier writes of its node, so these versions must travel with each new one.
 //!
-//! **What is left out.** The ring never changes; [`hash_table`](super::hash_table) moves keys between nodes. With
-//! vector clocks, tombstones stay until a write replaces them. A cluster uses transactions for all operations or none.
+//! **What is left out.** The ring never changes; [`hash_table`](splitbrain_placement::hash_table) moves keys between
+//! nodes. With vector clocks, tombstones stay until a write replaces them. A cluster uses transactions for all
+//! operations or none.
 
 mod bugs;
 mod config;
