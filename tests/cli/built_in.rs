@@ -117,6 +117,14 @@ fn a_folder_on_disk_gains_no_built_in_files() {
 }
 
 #[test]
+fn hidden_claims_are_mentioned() {
+    let here = folder("built-in-hidden");
+    exits(0, &here, "new claims/60 --out scenarios/claims/own.json");
+    let ran = exits(0, &here, "claims");
+    assert!(ran.err.contains("./scenarios/claims exists, so the built-in files"), "{}", ran.err);
+}
+
+#[test]
 fn new_copies_a_file_and_never_overwrites() {
     for (name, file, command) in [
         ("raft/leader-crash", LEADER_CRASH, "run"),
@@ -143,6 +151,7 @@ fn a_wrong_name_gets_advice() {
         ("run raft/leader-crsh", "did you mean `raft/leader-crash`?"),
         ("run scenarios/raft/leader-crsh.json", "did you mean `raft/leader-crash`?"),
         ("run ./scenarios/raft/leader-crash.json", "did you mean `raft/leader-crash`?"),
+        ("run leader-crash", "`FOLDER/leader-crash`, with one of the folders compare-and-swap-lock, "),
         ("run bit-rot", "did you mean `file-system/bit-rot`?"),
         ("new raft/leader-crsh", "did you mean `raft/leader-crash`?"),
         ("explain raft/leader-crsh", "did you mean `raft/leader-crash`?"),

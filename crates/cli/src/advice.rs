@@ -22,7 +22,13 @@ pub(crate) fn advice(catalog: &Catalog, name: &Path) -> String {
     let files = catalog.known_in(SCENARIOS).unwrap_or_default();
     let ids: Vec<String> = files.iter().map(|file| id_of(file)).collect();
 
-    match most_similar(short_name(given.trim_start_matches("./")), &protocols, &ids) {
+    let wanted = short_name(given.trim_start_matches("./"));
+    let folders: Vec<&str> = ids.iter().filter_map(|id| id.strip_suffix(wanted)?.strip_suffix('/')).collect();
+    if folders.len() > 1 {
+        return format!("; write `FOLDER/{wanted}`, with one of the folders {}", folders.join(", "));
+    }
+
+    match most_similar(wanted, &protocols, &ids) {
         Some(near) if protocols.contains(&near) => format!("; did you mean the protocol `{near}`?"),
         Some(near) => format!("; did you mean `{near}`?"),
         None if catalog.built_in.is_empty() => "; this program has no built-in files".to_owned(),

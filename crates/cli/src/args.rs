@@ -42,9 +42,11 @@ pub(crate) enum Command {
     Sweep(SweepArgs),
     /// Measure an experiment and draw a chart as SVG, PNG and CSV
     #[command(after_help = EXIT_CODES)]
+    #[cfg_attr(not(feature = "charts"), command(hide = true))]
     Chart(ChartArgs),
     /// Test what textbooks and blog posts claim
     #[command(after_help = EXIT_CODES)]
+    #[cfg_attr(not(feature = "charts"), command(hide = true))]
     Claims(ClaimsArgs),
     /// Print a run with one line per event
     #[command(after_help = EXIT_CODES)]
@@ -266,9 +268,8 @@ pub(crate) struct ValidateArgs {
 #[derive(Debug, Args)]
 pub(crate) struct NewArgs {
     /// Protocol of the scenario, or the name of a file to copy, such as `raft/leader-crash`, `charts/cap` or
-    /// `claims/58`
-    #[arg(default_value = "raft")]
-    pub protocol: String,
+    /// `claims/58`. The default is `raft`, or else the first protocol of the program
+    pub protocol: Option<String>,
     /// Write an experiment for `chart` instead of a scenario
     #[arg(long, conflicts_with = "maelstrom")]
     pub experiment: bool,

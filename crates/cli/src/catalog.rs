@@ -4,7 +4,7 @@
 //! output folder and the commands that repeat its runs are the same everywhere.
 
 use crate::files::{in_folder, json_files, on_disk, unreadable};
-use crate::output::Failure;
+use crate::output::{Failure, say};
 use splitbrain_registry::Entry;
 use std::path::{Component, Path, PathBuf};
 
@@ -109,6 +109,7 @@ impl<'e> Catalog<'e> {
     /// that `sweep scenarios` runs only the user's files.
     pub fn files_below(&self, folder: &Path) -> Result<Vec<PathBuf>, Failure> {
         if on_disk(folder) {
+            self.note_hidden(folder);
             return json_files(folder);
         }
 
@@ -118,6 +119,16 @@ impl<'e> Catalog<'e> {
             return Err(Failure::Bad(format!("./{} {why}", folder.display())));
         }
         Ok(paths)
+    }
+
+    /// Says so if `claims` or `chart --all` leave out built-in files, because the user may have copied only one of them.
+    fn note_hidden(&self, folder: &Path) {
+        if folder != Path::new(CHARTS) && folder != Path::new(CLAIMS) {
+            return;
+        }
+        if self.built_in_below(folder).iter().any(|path| !on_disk(path)) {
+            say(&format!("note: ./{} exists, so the built-in files of this folder are left out", folder.display()));
+        }
     }
 
     /// Returns the files of a folder, or `None` if the name means a protocol, a single file or nothing.

@@ -18,7 +18,10 @@ use std::path::Path;
 
 pub(crate) fn run(catalog: &Catalog, args: &NewArgs) -> Result<u8, Failure> {
     let entries = catalog.entries;
-    let Some(entry) = entries.iter().find(|entry| entry.name == args.protocol) else { return copy(catalog, args) };
+    let usual = entries.iter().find(|entry| entry.name == "raft").or(entries.first());
+    let name = args.protocol.as_deref().or(usual.map(|entry| entry.name)).unwrap_or("raft");
+    let Some(entry) = entries.iter().find(|entry| entry.name == name) else { return copy(catalog, name, args) };
+
     if !args.experiment {
         return write(entries, &scenario(entry), args.out.as_deref());
     }
@@ -28,8 +31,8 @@ pub(crate) fn run(catalog: &Catalog, args: &NewArgs) -> Result<u8, Failure> {
 }
 
 /// Copies a scenario, an experiment or a claim.
-fn copy(catalog: &Catalog, args: &NewArgs) -> Result<u8, Failure> {
-    let path = catalog.file(Path::new(&args.protocol)).ok_or_else(|| unknown_name(catalog, &args.protocol))?;
+fn copy(catalog: &Catalog, name: &str, args: &NewArgs) -> Result<u8, Failure> {
+    let path = catalog.file(Path::new(name)).ok_or_else(|| unknown_name(catalog, name))?;
     let wrong = |why: &str| Failure::Bad(format!("{}: {why}", path.display()));
 
     let bytes = read::bytes(catalog, &path).map_err(|why| wrong(&why))?;

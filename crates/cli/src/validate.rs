@@ -8,6 +8,7 @@ use crate::open::{Opened, open};
 use crate::output::{Failure, print, print_data, print_error};
 use crate::read::{self, Kind};
 use splitbrain_core::spec::escape::joined;
+use splitbrain_report::table::count;
 use splitbrain_scenario::Seed;
 
 pub(crate) fn run(catalog: &Catalog, args: &ValidateArgs) -> Result<u8, Failure> {
@@ -28,7 +29,9 @@ pub(crate) fn run(catalog: &Catalog, args: &ValidateArgs) -> Result<u8, Failure>
         let kind = if unchanged && !args.resolved { Kind::of(catalog, path) } else { Kind::Scenario };
         let checked = if kind == Kind::Experiment {
             let read = read::experiment(catalog, path, None).map_err(Failure::Scenario);
-            read.and_then(|experiment| valid(format!("an experiment of {} points", experiment.points.len())))
+            read.and_then(|experiment| {
+                valid(format!("an experiment of {}", count(experiment.points.len() as u64, "point")))
+            })
         } else if kind == Kind::Claim {
             claim_file::read(catalog, path).and_then(|_| valid("a claim".to_owned()))
         } else if args.resolved {
