@@ -121,7 +121,7 @@ impl<'e> Catalog<'e> {
         Ok(paths)
     }
 
-    /// Says so if `claims` or `chart --all` leave out built-in files, because the user may have copied only one of them.
+    /// Says so if `claims` or `chart --all` leave out built-in files, because the user may have copied just one.
     fn note_hidden(&self, folder: &Path) {
         if folder != Path::new(CHARTS) && folder != Path::new(CLAIMS) {
             return;
