@@ -36,7 +36,7 @@ pub(crate) fn run(catalog: &Catalog, args: &LintArgs) -> Result<u8, Failure> {
             print_report(&text(opened.entry, scenario, seed, &finished, None, false))?;
             return Ok(VerdictKind::Violated.exit_code());
         }
-        steps += finished.summary.steps;
+        steps += finished.summary.last_step();
         count += 1;
     }
     drop(listening);

@@ -2,7 +2,7 @@
 
 use crate::args::{Changes, ScenarioArgs};
 use crate::catalog::Catalog;
-use crate::output::{Failure, instead};
+use crate::output::{Failure, instead, warn_once};
 use crate::read;
 use splitbrain_engine::run::interrupt;
 use splitbrain_registry::{Entry, find};
@@ -56,6 +56,10 @@ pub(crate) fn open<'e>(catalog: &Catalog<'e>, args: &ScenarioArgs) -> Result<Ope
     let opened = open().map_err(|error| {
         instead(&error, ("question", "protocol"), "an experiment", "chart").unwrap_or(Failure::Scenario(error))
     })?;
+    // The variants of a swarm may use an option that the scenario itself does not.
+    if opened.swarm.is_none() {
+        opened.ready.warnings().into_iter().for_each(warn_once);
+    }
     match (&opened.swarm, &opened.scenario.file.schedule) {
         (Some(_), Some(_)) => Err(nothing_to_draw(&opened.scenario)),
         _ => Ok(opened),

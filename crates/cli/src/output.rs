@@ -7,6 +7,7 @@ use splitbrain_scenario::ScenarioError;
 use std::fmt;
 use std::io::{self, ErrorKind, IsTerminal, Write};
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Mutex, PoisonError};
 
 /// The reason why a command ended without a verdict.
 #[derive(Debug)]
@@ -109,6 +110,16 @@ pub(crate) fn output_failed(error: io::Error) -> Result<(), Failure> {
 /// Prints a line to standard error. Ignores errors, because there is no other way to report them.
 pub(crate) fn say(line: &str) {
     let _ = writeln!(io::stderr(), "{}", escape::line(line));
+}
+
+/// Prints a warning to standard error, unless it has been printed before. A command may open a scenario many times.
+pub(crate) fn warn_once(warning: String) {
+    static PRINTED: Mutex<Vec<String>> = Mutex::new(Vec::new());
+    let mut printed = PRINTED.lock().unwrap_or_else(PoisonError::into_inner);
+    if !printed.contains(&warning) {
+        say(&format!("warning: {warning}"));
+        printed.push(warning);
+    }
 }
 
 /// Prints the errors of a scenario to standard error.

@@ -49,7 +49,7 @@ pub(crate) fn run(catalog: &Catalog, args: &ViewArgs) -> Result<u8, Failure> {
     let path = args.out.clone().unwrap_or_else(|| PathBuf::from(format!("{name}{seeded}.html")));
     write_files(&[NewFile::bytes(path.clone(), page.as_bytes())])?;
     let path = path.display().to_string();
-    let steps = number(finished.summary.steps);
+    let steps = number(finished.summary.last_step());
     let mut lines = vec![command, String::new(), format!("written    {}: {steps} steps", quoted_path(&path))];
     if let Some(parting) = &parting {
         lines.push(format!("difference from step {} on, where the page opens", number(parting.step())));

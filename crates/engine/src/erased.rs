@@ -8,7 +8,7 @@ use crate::run::timed::Outcome;
 use crate::typed::history::TypedHistory;
 use crate::typed::nodes::Typed;
 use crate::typed::operations::Ledger;
-use splitbrain_core::node::{Nanos, Node};
+use splitbrain_core::node::{Nanos, Need, Node};
 use splitbrain_core::spec::family::FamilySpec;
 use splitbrain_core::spec::history::{History, Operation, operations};
 use splitbrain_core::spec::history_check::Checked;
@@ -26,6 +26,11 @@ pub struct Blueprint {
     pub(crate) operations: Rc<dyn Operations>,
     /// Creates the nodes. This runs code of the protocol and its family, which may panic.
     pub(crate) build: Box<dyn FnOnce(Layout) -> Box<dyn Nodes>>,
+    /// Whether clients read back what they have written at the end of a timed run.
+    pub read_back: bool,
+    /// The groups of nodes that hold the same data, each with the number of disks that must stay intact. They replace
+    /// the budget of the whole cluster.
+    pub disk_groups: Vec<Need>,
 }
 
 /// The settings of a run that determine how its nodes are created.
@@ -45,6 +50,8 @@ impl Blueprint {
             family: Outline::of::<N::Family>(),
             operations: ledger.clone(),
             build: Box::new(move |layout| Box::new(Typed::<N>::new(config, ledger, layout))),
+            read_back: true,
+            disk_groups: Vec::new(),
         }
     }
 }
@@ -70,19 +77,26 @@ impl AnyOutcome {
 pub struct AnyHistory {
     events: Vec<NumberedEvent>,
     values: Box<dyn FamilyHistory>,
+    /// The number of events before the read-back. Measures see only these.
+    workload: usize,
 }
 
 /// The part of [`AnyHistory`] that needs the types of the family.
 pub(crate) trait FamilyHistory: Any {
     fn check(&self, place: usize) -> Checked;
-    fn sample(&self, place: usize, arguments: &Arguments) -> Sample;
+    fn sample(&self, place: usize, events: usize, arguments: &Arguments) -> Sample;
     fn json_line(&self, event: usize) -> String;
     fn equals(&self, other: &dyn Any) -> bool;
 }
 
 impl AnyHistory {
     pub(crate) fn new(events: Vec<NumberedEvent>, operations: &dyn Operations) -> Self {
-        AnyHistory { values: operations.take_history(&events), events }
+        AnyHistory { values: operations.take_history(&events), workload: events.len(), events }
+    }
+
+    /// Marks all but the first `events` events as part of the read-back.
+    pub(crate) fn end_workload(&mut self, events: usize) {
+        self.workload = self.workload.min(events);
     }
 
     /// Runs the check at this index of [`FamilySpec::HISTORY_CHECKS`].
@@ -92,7 +106,7 @@ impl AnyHistory {
 
     /// Takes a sample of the measure at this index of [`FamilySpec::MEASURES`].
     pub fn sample(&self, place: usize, arguments: &Arguments) -> Sample {
-        self.values.sample(place, arguments)
+        self.values.sample(place, self.workload, arguments)
     }
 
     /// Returns the time of the event with this index.
@@ -105,7 +119,7 @@ impl AnyHistory {
     }
 
     pub fn operations(&self, unknown_reads: &[Nanos]) -> Vec<Operation> {
-        operations(&self.events, unknown_reads)
+        operations(&self.events[..self.workload], unknown_reads)
     }
 
     /// Restores the types. `F` must be the family of the run.

@@ -5,7 +5,7 @@ use crate::trace::{begins_step, entry};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use splitbrain_core::node::Digest;
-use splitbrain_engine::observe::trace::Recording;
+use splitbrain_engine::observe::trace::{Line, Recording, TraceEvent};
 use splitbrain_scenario::Seed;
 use splitbrain_search::shrink::Reason;
 use std::hash::Hasher;
@@ -57,7 +57,7 @@ impl FailureFile {
             seed: Seed(seed),
             steps,
             digest: digest.to_owned(),
-            milestones: milestones(recording, interval(steps)),
+            milestones: milestones(&recording.lines, interval(steps)),
             fixed: None,
             scenario,
         }
@@ -71,7 +71,11 @@ impl FailureFile {
     /// Returns the steps between which another run of the same scenario differs for the first time. Returns `None` if
     /// all milestones agree.
     pub fn differs(&self, recording: &Recording) -> Option<(u64, u64)> {
-        let now = milestones(recording, interval(self.steps));
+        // A failure that was recorded without a read-back says nothing about one.
+        let is_beyond = |line: &Line| line.what == TraceEvent::ReadBack && line.step >= self.steps;
+        let known = recording.lines.iter().position(is_beyond).unwrap_or(recording.lines.len());
+
+        let now = milestones(&recording.lines[..known], interval(self.steps));
         let place =
             (0..self.milestones.len().max(now.len())).find(|place| self.milestones.get(*place) != now.get(*place))?;
         let step = |place: usize| self.milestones.get(place).or(now.get(place)).map_or(0, |(step, _)| *step);
@@ -85,9 +89,9 @@ fn interval(steps: u64) -> u64 {
 }
 
 /// Returns a fingerprint of the trace up to every `interval`-th step, and up to its end.
-fn milestones(recording: &Recording, interval: u64) -> Vec<(u64, String)> {
+fn milestones(lines: &[Line], interval: u64) -> Vec<(u64, String)> {
     let (mut digest, mut milestones, mut latest) = (Digest::default(), Vec::new(), 0);
-    for line in &recording.lines {
+    for line in lines {
         if line.step > latest && begins_step(&line.what) {
             if latest > 0 && (line.step - 1) / interval > (latest - 1) / interval {
                 milestones.push((latest, format!("{:016x}", digest.finish())));
@@ -105,7 +109,6 @@ fn milestones(recording: &Recording, interval: u64) -> Vec<(u64, String)> {
 mod tests {
     use super::*;
     use splitbrain_core::node::Nanos;
-    use splitbrain_engine::observe::trace::TraceEvent;
 
     fn recording(times: impl Iterator<Item = u64>) -> Recording {
         let mut recording = Recording::default();
@@ -124,5 +127,14 @@ mod tests {
         let (from, to) = file.differs(&other).unwrap();
         assert!(from <= 502 && 502 <= to && to - from < 20, "{from} to {to}");
         assert!(file.differs(&recording(0..900)).is_some_and(|(from, _)| (850..=901).contains(&from)));
+    }
+
+    #[test]
+    fn a_read_back_after_the_recorded_steps_is_no_difference() {
+        let mut later = recording(0..100);
+        let file = FailureFile::new(Value::Null, ("x", 0, ""), (&Reason::default(), ""), &later);
+        later.add(Nanos(100), 100, None, TraceEvent::ReadBack);
+        later.add(Nanos(101), 101, None, TraceEvent::Started);
+        assert_eq!(file.differs(&later), None);
     }
 }

@@ -73,6 +73,7 @@ pub fn run(scenario: &Scenario, seed: u64, finished: &Finished) -> Value {
         "not_guaranteed": not_guaranteed,
         "stronger": stronger.as_ref().map(|(model, evidence)| json!({ "model": model, "violation": evidence })),
         "counted": pairs(counted),
+        "read_back": finished.summary.read_back,
         "twice": twice::json(finished.twice.as_ref()),
         "repeat": repeat(scenario, seed, finished),
     })

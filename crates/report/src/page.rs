@@ -61,7 +61,7 @@ fn row(line: &Line) -> Value {
         TraceEvent::Requested { request, .. } => ("request", vec![json!(request)]),
         TraceEvent::Synced { .. } => ("sync", vec![]),
         TraceEvent::Crashed { .. } => ("crash", vec![]),
-        TraceEvent::RecordCorrupted { .. } => ("disk", vec![]),
+        TraceEvent::RecordCorrupted { .. } | TraceEvent::BitRot { .. } => ("disk", vec![]),
         TraceEvent::CorruptionFound { .. } => ("found", vec![]),
         TraceEvent::ClockPut { .. } => ("clock", vec![]),
         TraceEvent::Fault { .. } | TraceEvent::CrashArmed { .. } | TraceEvent::CrashDisarmed => ("fault", vec![]),
@@ -80,7 +80,7 @@ fn row(line: &Line) -> Value {
         TraceEvent::Answered { request, from, .. } => ("answer", vec![json!(request), json!(number(*from))]),
         TraceEvent::Refused { request } => ("refuse", vec![json!(request)]),
         TraceEvent::GaveUp { request, .. } => ("give-up", vec![json!(request)]),
-        TraceEvent::Client { .. } => ("client", vec![]),
+        TraceEvent::Client { .. } | TraceEvent::ReadBack => ("client", vec![]),
         TraceEvent::Violated { .. } => ("violation", vec![]),
     };
     let node = line.node.map_or(0, number);

@@ -268,6 +268,13 @@ fn clients(summary: &Summary) -> Vec<String> {
         let (p50, p90, p99, max) = (at(50), at(90), at(99), at(100));
         lines.push(format!("latency p50 {p50}, p90 {p90}, p99 {p99}, max {max}"));
     }
+    if let Some(read_back) = summary.read_back {
+        lines.push(format!(
+            "then {} of what was written, in {}",
+            count(read_back.reads, "read"),
+            count(read_back.steps, "more step")
+        ));
+    }
     let (gap, since) = clients.longest_gap;
     if gap > Nanos::ZERO {
         lines.push(format!("longest time without progress {}, {}", gap.rounded(), starting(since)));

@@ -136,6 +136,10 @@ pub struct RunConfig {
     /// many as the protocol needs.
     #[serde(alias = "core")]
     pub survivors: Survivors,
+    /// Whether clients read everything that they have written when the cluster has settled. Default: true. These reads
+    /// are checked, but the digest and the measurements of the run end before them.
+    #[serde(skip_serializing_if = "Clone::clone")]
+    pub read_back: bool,
     /// Draws everything anew from some time on, to see whether a failure still occurs. If it contains several times,
     /// they are in ascending order.
     #[serde(skip_serializing_if = "Vec::is_empty")]
@@ -153,6 +157,7 @@ impl Default for RunConfig {
             after_faults: None,
             events: 50_000_000,
             survivors: Survivors::Drawn,
+            read_back: true,
             redraw: Vec::new(),
             draws: Vec::new(),
         }

@@ -57,7 +57,8 @@ fn check_one(place: usize, invariant: &'static str, summary: &mut Summary, histo
                 Some(losses) => format!("{evidence}; {losses}"),
                 None => evidence,
             };
-            summary.ending = Ending::Violated(Violation { invariant, evidence, step: summary.steps, time, node: None });
+            let step = summary.last_step();
+            summary.ending = Ending::Violated(Violation { invariant, evidence, step, time, node: None });
         }
         // An unexpected stall is the more serious result.
         Err(Failure::Undecided(_)) if matches!(summary.ending, Ending::Stalled(_)) && !may_stall => {}

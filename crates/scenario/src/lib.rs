@@ -20,6 +20,7 @@ mod runnable;
 pub mod schema;
 mod simulation;
 mod twice;
+mod unused;
 mod vacuous;
 mod verdict;
 

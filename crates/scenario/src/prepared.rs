@@ -137,7 +137,9 @@ fn panicked(file: &ScenarioFile, key: impl Into<String>, does: &str, panic: Pani
 /// so if they do not panic now, they will not panic later.
 fn panics_before_a_run(file: &ScenarioFile, config: &dyn Configured, network: &NetworkModel) -> Option<Problem> {
     let delays = delays(file, network);
-    let asked: [(&str, &dyn Fn()); 7] = [
+    let asked: [(&str, &dyn Fn()); 9] = [
+        ("lists its groups of disks", &|| _ = config.disk_groups(file.nodes)),
+        ("lists its unused options", &|| _ = config.unused_options()),
         ("describes its final reads", &|| _ = config.final_reads(file.nodes)),
         ("says its liveness bound", &|| _ = config.liveness_bound(file.nodes, &delays)),
         ("lists its deadlines", &|| _ = config.deadlines(file.nodes)),

@@ -71,6 +71,8 @@ pub(crate) trait Configured: Any + Send + Sync {
     fn check_config(&self, nodes: u32) -> Result<(), (&'static str, String)>;
     fn configuration(&self) -> Option<Value>;
     fn needs(&self, nodes: u32) -> Vec<Need>;
+    fn disk_groups(&self, nodes: u32) -> Vec<Need>;
+    fn unused_options(&self) -> Vec<(&'static str, &'static str)>;
     fn deadlines(&self, nodes: u32) -> Vec<Deadline>;
     fn not_guaranteed(&self) -> Vec<&'static str>;
     fn stronger_model(&self) -> Option<&'static str>;
@@ -118,6 +120,14 @@ impl<N: Protocol<Family: FamilySpec>> Configured for ConfigOf<N> {
 
     fn needs(&self, nodes: u32) -> Vec<Need> {
         N::needs(&self.0, nodes)
+    }
+
+    fn disk_groups(&self, nodes: u32) -> Vec<Need> {
+        N::disk_groups(&self.0, nodes)
+    }
+
+    fn unused_options(&self) -> Vec<(&'static str, &'static str)> {
+        N::unused_options(&self.0)
     }
 
     fn deadlines(&self, nodes: u32) -> Vec<Deadline> {

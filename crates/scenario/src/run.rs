@@ -5,9 +5,9 @@ use crate::history;
 use crate::liveness::{judge_liveness, liveness_bounds, too_short};
 use crate::names::not_promised;
 use crate::prepared::{Prepared, delays};
-use splitbrain_core::node::{Delays, Nanos, within};
+use splitbrain_core::node::{Delays, Nanos, Need, within};
 use splitbrain_engine::cluster::panics::catch_panic;
-use splitbrain_engine::erased::{AnyHistory, AnyOp, AnyOutcome};
+use splitbrain_engine::erased::{AnyHistory, AnyOp, AnyOutcome, Blueprint};
 use splitbrain_engine::network::model::NetworkModel;
 use splitbrain_engine::observe::checks::outside_of_steps;
 use splitbrain_engine::observe::liveness::LivenessBounds;
@@ -31,7 +31,7 @@ impl Prepared {
         let outcome = match &self.schedule {
             Some(lines) if self.scenario.file.lenient => self.play_leniently(lines, record),
             Some(lines) => play_any(&self.script(lines, record), self.config.blueprint()),
-            None => run_any(&self.setup(seed, record), self.config.blueprint()),
+            None => run_any(&self.setup(seed, record), self.timed_blueprint()),
         };
         self.judged(outcome)
     }
@@ -128,6 +128,26 @@ impl Prepared {
             record,
             twins: false,
         }
+    }
+
+    /// Prepares the protocol for a timed run.
+    pub(crate) fn timed_blueprint(&self) -> Blueprint {
+        let mut blueprint = self.config.blueprint();
+        blueprint.read_back = self.scenario.file.run.read_back;
+        blueprint.disk_groups = self.disk_groups();
+        blueprint
+    }
+
+    /// Returns the protocol's groups of disks. A budget in the scenario applies to each of them.
+    fn disk_groups(&self) -> Vec<Need> {
+        let file = &self.scenario.file;
+        let mut groups = self.config.disk_groups(file.nodes);
+        if let Some(budget) = file.disk.budget {
+            for group in &mut groups {
+                group.at_least = (group.nodes.len() as u32).saturating_sub(budget);
+            }
+        }
+        groups
     }
 }
 

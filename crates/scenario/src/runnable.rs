@@ -71,6 +71,10 @@ pub trait Runnable: Seeded {
     fn is_external(&self) -> bool;
     /// Returns [`Protocol::may_differ`](splitbrain_core::node::Protocol::may_differ).
     fn may_differ(&self) -> bool;
+    /// Returns a sentence for each option that the scenario sets although it has no effect.
+    fn warnings(&self) -> Vec<String> {
+        Vec::new()
+    }
 }
 
 impl Seeded for Prepared {
@@ -129,6 +133,10 @@ impl Runnable for Prepared {
 
     fn may_differ(&self) -> bool {
         self.config.may_differ()
+    }
+
+    fn warnings(&self) -> Vec<String> {
+        self.unused_options()
     }
 }
 

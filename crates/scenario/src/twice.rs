@@ -57,7 +57,7 @@ impl Prepared {
             return self.run_from(seed, false);
         }
         let setup = Setup { twins: true, ..self.setup(seed, false) };
-        self.judged(run_any(&setup, self.config.blueprint()))
+        self.judged(run_any(&setup, self.timed_blueprint()))
     }
 
     /// Runs twice in this thread. Returns the run with the worse verdict, and the differences.

@@ -214,6 +214,7 @@ fn shown(what: &TraceEvent) -> Option<String> {
         TraceEvent::Replied { outcome, .. } => format!("answered {outcome}"),
         TraceEvent::Fact { fact } => format!("fact {fact}"),
         TraceEvent::Violated { invariant, evidence } => format!("{invariant}: {evidence}"),
+        TraceEvent::BitRot { .. } | TraceEvent::ReadBack => return None,
         TraceEvent::RecordCorrupted { record } => format!("record {record} rotted"),
         TraceEvent::CorruptionFound { record, recovered } => {
             format!("found record {record} rotten, recovered: {recovered}")

@@ -5,7 +5,7 @@
 //! the part back. They go to the host and not to a client, because the host itself can make requests to its parts.
 
 use crate::node::hosting::{Direct, Hosting};
-use crate::node::{Context, Effect, Fact, Node, NodeId, Outcome, Record, Reply, RequestId, StepEnv};
+use crate::node::{Context, Effect, Fact, Nanos, Node, NodeId, Outcome, Record, Reply, RequestId, StepEnv};
 
 /// The replies of a part in one step, in order. The host passes them on or acts on them.
 pub type Answers<P> = Vec<(RequestId, Outcome<Reply<P>>)>;
@@ -79,6 +79,37 @@ impl<N: Node> Context<'_, N> {
             shadow: None,
         }));
         (value, self.adopt_effects::<H, P>(key, first, effects))
+    }
+
+    /// Runs a handler of a node with the same disk, and lets `convert` change or drop each of its effects. The handler
+    /// reads the time that `clock` computes from that of this node. Tests use this to sabotage a protocol.
+    #[doc(hidden)]
+    pub fn intercept<P: Node<Stable = N::Stable>>(
+        &mut self,
+        config: &P::Config,
+        clock: &dyn Fn(Nanos) -> Nanos,
+        step: &mut dyn FnMut(&mut Context<P>),
+        convert: &mut dyn FnMut(Effect<P>) -> Option<Effect<N>>,
+    ) {
+        let env = self.env();
+        let mut effects = Vec::new();
+        step(&mut Context::new(StepEnv {
+            id: env.id,
+            nodes: env.nodes,
+            now: clock(env.now),
+            now_read: env.now_read,
+            config,
+            stable: env.stable,
+            choices: env.choices,
+            effects: &mut effects,
+            note_choices: env.note_choices,
+            disk_is_full: env.disk_is_full,
+            shadow: None,
+        }));
+
+        for effect in effects.into_iter().filter_map(convert) {
+            env.ask(effect);
+        }
     }
 
     /// Wraps the effects of a part, and returns its replies. Unlike its caller, this is not compiled for each handler.

@@ -139,6 +139,14 @@ pub trait Protocol: Node<Config: Clone + Serialize + DeserializeOwned + Send + S
     /// The named plans of faults under which the protocol guarantees nothing, because they break its assumptions.
     const NOT_UNDER: &'static [&'static str] = &[];
 
+    /// The checks of the family that concern a mechanism which this protocol does not have. A hunt does not list them
+    /// as untested.
+    const INAPPLICABLE_CHECKS: &'static [&'static str] = &[];
+
+    /// For features by name, the facts, checks or counters that show that they have acted. A hunt lists a feature as
+    /// untested unless each of its signs occurs in some run with it. Without signs, any change of a run is enough.
+    const FEATURE_SIGNS: &'static [(&'static str, &'static [&'static str])] = &[];
+
     /// The state constraints that the exhaustive search offers. The first one is the default. With an empty list, the
     /// search covers all states.
     const STATE_CONSTRAINTS: &'static [StateConstraint<Self>] = &[];
@@ -165,6 +173,24 @@ pub trait Protocol: Node<Config: Clone + Serialize + DeserializeOwned + Send + S
     /// # Errors
     /// Returns the invalid key in `config` and a sentence that names the value found and the values allowed.
     fn check_config(config: &Self::Config, nodes: u32) -> Result<(), (&'static str, String)>;
+
+    /// Returns the keys of `config` that have no effect with this configuration, each with the reason, as in
+    /// `("lease", "`reads` is not `lease`")`. Nested keys have dots.
+    ///
+    /// Splitbrain warns about each of them that a scenario sets to something other than its default.
+    fn unused_options(config: &Self::Config) -> Vec<(&'static str, &'static str)> {
+        let _ = config;
+        Vec::new()
+    }
+
+    /// Returns the groups of nodes that hold copies of the same data, each with the number of disks that must stay
+    /// intact. Faults that destroy synced data respect this limit in every group.
+    ///
+    /// With an empty list, the default, the whole cluster is one group and keeps a majority.
+    fn disk_groups(config: &Self::Config, nodes: u32) -> Vec<Need> {
+        let _ = (config, nodes);
+        Vec::new()
+    }
 
     /// Returns the quorums of the configuration: the nodes that must work after the faults for anything to be decided.
     ///

@@ -41,6 +41,16 @@ pub trait Stable: Default + Clone {
         let _ = record;
         false
     }
+
+    /// Returns a record that silently damages one piece of this data, for the fault `bit-rot`. `draw` is a random
+    /// number that selects the piece. With `None`, the default, there is nothing to damage.
+    ///
+    /// The engine writes the record while the node runs, and calls no handler. The node must find the damage through
+    /// its checksums. [`Node::facts_of`] should turn the record into a fact, so that the oracle knows the true damage.
+    fn rot(&self, draw: u64) -> Option<Self::Record> {
+        let _ = draw;
+        None
+    }
 }
 
 /// A node without a disk. No value of its record type exists, so it cannot call [`Context::write`].

@@ -160,6 +160,8 @@ pub trait FamilySpec: Family<Fact: Serialize, Op: Display, Reply: Serialize + Di
     const HAS_GROUPS: bool = false;
     /// Whether [`FamilySpec::doubt`] is implemented. If so, scenarios can limit how long a node is in doubt.
     const HAS_DOUBTS: bool = false;
+    /// Whether the oracle uses [`CheckResults::time`](crate::spec::oracle::CheckResults::time).
+    const READS_TIME: bool = false;
     /// The facts that named plans of faults react to. A plan that needs a missing one does not support the family.
     const FACT_ROLES: FactRoles = FactRoles { append: None, promise: None, lead: None, suspect: None };
 
@@ -178,6 +180,13 @@ pub trait FamilySpec: Family<Fact: Serialize, Op: Display, Reply: Serialize + Di
     /// Returns whether a message can rely on this fact; see [`Requires`](crate::node::Requires). The engine remembers
     /// these facts.
     fn can_be_required(fact: &Self::Fact) -> bool;
+    /// Returns whether the fact only annotates a run. Checks and traces see it, but it is not in the digest, and a
+    /// crash inside a step does not count it. A family can add such facts, and every seed still gives the same run.
+    #[inline]
+    fn is_annotation(fact: &Self::Fact) -> bool {
+        let _ = fact;
+        false
+    }
     /// Returns what the fact says about the leadership of its node. Always `None` in families without leaders.
     fn leads(fact: &Self::Fact) -> Option<Leadership>;
     /// Returns the same for a cluster with several groups, with the number of the group.
@@ -270,6 +279,32 @@ pub fn kind<F: FamilySpec>(fact: &F::Fact) -> usize {
     kind
 }
 
+/// A read at the end of a run, which shows whether earlier writes are still there.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct ReadBack<O> {
+    /// The operation.
+    pub op: O,
+    /// The only node to ask. With `None`, the client follows redirects and tries other nodes as usual.
+    pub node: Option<NodeId>,
+}
+
+impl<O> ReadBack<O> {
+    /// Creates a read that any node may answer.
+    pub fn anywhere(op: O) -> Self {
+        ReadBack { op, node: None }
+    }
+
+    /// Creates a read that this node must answer.
+    pub fn at(node: NodeId, op: O) -> Self {
+        ReadBack { op, node: Some(node) }
+    }
+
+    /// Converts the operation.
+    pub fn map<P>(self, convert: impl FnOnce(O) -> P) -> ReadBack<P> {
+        ReadBack { op: convert(self.op), node: self.node }
+    }
+}
+
 /// The source of a workload's operations.
 pub trait Generator<F: Family> {
     /// Creates the generator. At any time, clients use `keys` different keys.
@@ -291,6 +326,15 @@ pub trait Generator<F: Family> {
     fn final_read(&mut self, node: NodeId) -> Option<F::Op> {
         let _ = node;
         None
+    }
+    /// Returns reads of everything that clients have written. `survivors` is indexed by node.
+    ///
+    /// The engine calls this function when the cluster has settled. The clients share the reads, and repeat each one
+    /// until it completes. The engine then calls the function again, so that results can lead to further reads. An
+    /// empty list, the default, ends the run.
+    fn read_back(&mut self, survivors: &[bool]) -> Vec<ReadBack<F::Op>> {
+        let _ = survivors;
+        Vec::new()
     }
     /// Receives the result of an operation, or `None` if the result will never be known.
     fn learn(&mut self, op: &F::Op, reply: Option<&F::Reply>) {

@@ -1,8 +1,9 @@
 //! The interface of oracles. An oracle remembers what has happened in a run and checks each new event against it.
 
-use crate::node::{Family, NodeId, Outcome, RequestId};
+use crate::node::{Family, Nanos, NodeId, Outcome, RequestId};
 use crate::spec::family::Invariant;
 use crate::spec::sometimes::Sometimes;
+use serde::de::DeserializeOwned;
 use std::hash::Hash;
 
 /// An event that an oracle observes. Facts arrive in the order in which they left their nodes.
@@ -36,11 +37,17 @@ pub trait Oracle<F: Family>: Clone + Eq + Hash {
     fn new(nodes: u32) -> Self;
     /// Receives the configuration of the protocol from the scenario. The engine calls this function at most once,
     /// before the run. Checks that depend on the configuration should read it here, and not trust what a node claims.
+    /// Use [`read_config`] or [`read_setting`], which fail instead of guessing.
     fn configured(&mut self, config: &serde_json::Value) {
         let _ = config;
     }
     /// Observes an event and reports every check to `results`. The cost must not grow with the length of the run.
     fn observe(&mut self, seen: &Observed<F>, results: &mut CheckResults);
+    /// Makes the checks that need a whole run: the cluster has settled, and clients have read everything back.
+    /// `survivors` is indexed by node. Schedules and the exhaustive search never get this far.
+    fn at_end(&mut self, survivors: &[bool], results: &mut CheckResults) {
+        let _ = (survivors, results);
+    }
     /// Returns what the nodes have declared must happen in some run, and whether it has happened in this one.
     fn sometimes(&self) -> Sometimes {
         Sometimes::default()
@@ -88,6 +95,53 @@ pub trait Oracle<F: Family>: Clone + Eq + Hash {
     }
 }
 
+/// Reads the configuration of a protocol for an oracle or a generator.
+///
+/// # Panics
+/// Panics if the configuration does not fit. An oracle that guessed would check the wrong rules and pass.
+#[track_caller]
+pub fn read_config<T: DeserializeOwned>(config: &serde_json::Value) -> T {
+    match T::deserialize(config) {
+        Ok(settings) => settings,
+        Err(error) => panic!("the checks cannot read the configuration of the protocol: {error}"),
+    }
+}
+
+/// Reads one key of the configuration. Use an `Option` for a key that may be missing or null.
+///
+/// # Panics
+/// Panics in the same cases as [`read_config`].
+#[track_caller]
+pub fn read_setting<T: DeserializeOwned>(config: &serde_json::Value, key: &str) -> T {
+    match T::deserialize(&config[key]) {
+        Ok(setting) => setting,
+        Err(error) => panic!("the checks cannot read `{key}` in the configuration of the protocol: {error}"),
+    }
+}
+
+/// The time of an observed event, as the engine knows it.
+///
+/// A fact that follows a write leaves its node after the sync, so it can be later than the handler that emitted it. In
+/// a schedule, timers can expire late and messages can take any time. Check here that nothing happens too early, and
+/// use [`Oracle::is_quiescent`] for things that must happen in the end.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Time {
+    /// The true time.
+    pub now: Nanos,
+    /// The reading of the clock at the node of the event.
+    pub clock: Nanos,
+    /// Whether all clocks have shown the true time since the start of the run.
+    pub clocks_are_true: bool,
+}
+
+impl Time {
+    #[doc(hidden)]
+    pub fn new(now: Nanos, clock: Nanos, clocks_are_true: bool) -> Self {
+        Time { now, clock, clocks_are_true }
+    }
+}
+
 /// Turns a condition into the result of a check.
 ///
 /// # Errors
@@ -122,6 +176,7 @@ pub struct CheckResults {
     counters: Vec<Counter>,
     /// The first violation: the index of the invariant, and a sentence of evidence.
     pub violated: Option<(usize, String)>,
+    time: Option<Time>,
 }
 
 impl CheckResults {
@@ -129,7 +184,23 @@ impl CheckResults {
     pub fn new(table: &[Invariant], except: &[String]) -> Self {
         let counter =
             |invariant: &Invariant| Counter { enabled: !except.iter().any(|name| name == invariant.name), checked: 0 };
-        CheckResults { counters: table.iter().map(counter).collect(), violated: None }
+        CheckResults { counters: table.iter().map(counter).collect(), violated: None, time: None }
+    }
+
+    /// Returns the time of the current event, if the family sets
+    /// [`READS_TIME`](crate::spec::family::FamilySpec::READS_TIME).
+    ///
+    /// Returns `None` where time means nothing: in the exhaustive search, and in a schedule from the first timer that
+    /// expires early.
+    #[inline]
+    pub fn time(&self) -> Option<Time> {
+        self.time
+    }
+
+    #[doc(hidden)]
+    #[inline]
+    pub fn set_time(&mut self, time: Option<Time>) {
+        self.time = time;
     }
 
     /// Reports a check of the invariant at index `place`. For a violation, `result` contains a sentence of evidence:

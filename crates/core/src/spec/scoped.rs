@@ -2,7 +2,7 @@
 //! *scope*. Facts carry their scope, and every scope is checked separately.
 
 use crate::node::{ClientId, Family, Outcome, SortedMap, Stream};
-use crate::spec::family::{FactRoles, FactShape, FamilySpec, Generator, Invariant, Leadership};
+use crate::spec::family::{FactRoles, FactShape, FamilySpec, Generator, Invariant, Leadership, ReadBack};
 use crate::spec::oracle::{Backlog, CheckResults, Observed, Oracle};
 use serde::Serialize;
 use std::fmt;
@@ -80,6 +80,12 @@ impl<F: FamilySpec> Oracle<Scoped<F>> for PerScope<F::Oracle> {
         }
     }
 
+    fn at_end(&mut self, survivors: &[bool], results: &mut CheckResults) {
+        for oracle in self.scopes.values_mut() {
+            oracle.at_end(survivors, results);
+        }
+    }
+
     fn is_quiescent(&self, survivors: &[bool]) -> Result<(), String> {
         let in_scope = |(scope, oracle): (&Scope, &F::Oracle)| {
             oracle.is_quiescent(survivors).map_err(|why| format!("in g{}: {why}", u64::from(*scope) + 1))
@@ -115,6 +121,7 @@ impl<F: FamilySpec> FamilySpec for Scoped<F> {
     const OPERATIONS: &'static [&'static str] = F::OPERATIONS;
     const PROVING: &'static [&'static str] = F::PROVING;
     const HAS_LEADERS: bool = false;
+    const READS_TIME: bool = F::READS_TIME;
     const FACT_ROLES: FactRoles = F::FACT_ROLES;
     type Oracle = PerScope<F::Oracle>;
     type Generator = ScopedGenerator<F>;
@@ -124,6 +131,9 @@ impl<F: FamilySpec> FamilySpec for Scoped<F> {
     }
     fn can_be_required(fact: &Self::Fact) -> bool {
         F::can_be_required(&fact.inner)
+    }
+    fn is_annotation(fact: &Self::Fact) -> bool {
+        F::is_annotation(&fact.inner)
     }
     /// Always `None`: a node can lead one scope and follow in another, so the cluster as a whole has no leader.
     fn leads(_: &Self::Fact) -> Option<Leadership> {
@@ -165,6 +175,15 @@ impl<F: FamilySpec> Generator<Scoped<F>> for ScopedGenerator<F> {
     fn draw_fresh(&mut self, kind: usize, client: ClientId, draws: &mut Stream) -> In<F::Op> {
         let scope = draws.below(u64::from(SCOPES)) as Scope;
         In { scope, inner: self.scopes[scope as usize].draw_fresh(kind, client, draws) }
+    }
+    fn read_back(&mut self, survivors: &[bool]) -> Vec<ReadBack<In<F::Op>>> {
+        let mut reads = Vec::new();
+        for (scope, generator) in (0..).zip(&mut self.scopes) {
+            for read in generator.read_back(survivors) {
+                reads.push(read.map(|inner| In { scope, inner }));
+            }
+        }
+        reads
     }
     fn learn(&mut self, op: &In<F::Op>, reply: Option<&In<F::Reply>>) {
         self.scopes[op.scope as usize].learn(&op.inner, reply.map(|reply| &reply.inner));

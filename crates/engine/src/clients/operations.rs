@@ -2,6 +2,7 @@
 
 use crate::erased::{AnyOp, FamilyHistory};
 use splitbrain_core::node::{ClientId, NodeId, Stream};
+use splitbrain_core::spec::family::ReadBack;
 use splitbrain_core::spec::history::Event;
 
 /// The number of an operation in a run.
@@ -23,6 +24,7 @@ pub(crate) trait Operations {
     fn draw(&self, kind: usize, client: ClientId, draws: &mut Stream) -> OpId;
     fn draw_fresh(&self, kind: usize, client: ClientId, draws: &mut Stream) -> OpId;
     fn final_read(&self, node: NodeId) -> Option<OpId>;
+    fn read_back(&self, survivors: &[bool]) -> Vec<ReadBack<OpId>>;
     fn learn_for(&self, client: ClientId, op: OpId, reply: Option<ReplyId>);
     fn depends_on_others(&self, op: OpId) -> bool;
     fn is_progress(&self, op: OpId) -> bool;

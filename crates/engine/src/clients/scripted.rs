@@ -199,9 +199,15 @@ impl PlayedClients {
     }
 
     /// Returns the counters and the history at the end of the schedule.
-    pub fn finish(mut self) -> (ClientCount, Vec<NumberedEvent>) {
-        self.count.latencies.sort_unstable();
-        self.count.unknown = self.count.begun - self.count.done - self.count.refused;
-        (self.count, self.history)
+    pub fn finish(self) -> (ClientCount, Vec<NumberedEvent>) {
+        (self.count_so_far(), self.history)
+    }
+
+    /// Returns the counters. An operation that is still open has an unknown outcome.
+    pub fn count_so_far(&self) -> ClientCount {
+        let mut count = self.count.clone();
+        count.latencies.sort_unstable();
+        count.unknown = count.begun - count.done - count.refused;
+        count
     }
 }

@@ -12,6 +12,7 @@ use crate::observe::summary::{Blocked, ClientCount};
 use crate::observe::trace::TraceEvent;
 use crate::overrides::Draws;
 use splitbrain_core::node::{Chance, ClientId, Nanos, NodeId, Outcome, Purpose, RequestId, Stream, below};
+use splitbrain_core::spec::family::ReadBack;
 use splitbrain_core::spec::history::{Event, Stage};
 use splitbrain_core::spec::outline::Outline;
 use std::collections::VecDeque;
@@ -19,6 +20,7 @@ use std::rc::Rc;
 
 mod arrivals;
 mod client;
+mod read_back;
 mod settling;
 
 use client::{Client, Open};
@@ -59,6 +61,8 @@ pub(crate) struct Clients {
     settled_from: Option<Nanos>,
     /// The only operation that is left, during the final reads.
     final_read: Option<OpId>,
+    /// The reads that no client has begun. `None` before the read-back.
+    unread: Option<VecDeque<ReadBack<OpId>>>,
     last_done: Nanos,
     /// In an open workload: the clients without an operation, the number of arrivals, and their random stream.
     idle: VecDeque<ClientId>,
@@ -125,6 +129,7 @@ impl Clients {
             faults_ended: None,
             settled_from: None,
             final_read: None,
+            unread: None,
             last_done: Nanos::ZERO,
             idle: VecDeque::new(),
             arrived: 0,
@@ -148,6 +153,9 @@ impl Clients {
 
     /// Begins the client's next operation, if the workload has one left.
     pub fn begin(&mut self, id: ClientId, now: Nanos) -> ClientAction {
+        if self.unread.is_some() {
+            return self.begin_read(id, now);
+        }
         let client = &mut self.clients[id.index()];
         client.rests = self.faults_ended.is_none() && self.count.begun >= self.config.operations;
         if client.open.is_some() || client.fresh_done || client.rests {
@@ -167,6 +175,12 @@ impl Clients {
             None => self.operations.draw(kind, id, &mut draws),
             Some(_) => self.operations.draw_fresh(kind, id, &mut draws),
         });
+        self.open(id, op, kind, now)
+    }
+
+    /// Makes `op` the client's open operation.
+    fn open(&mut self, id: ClientId, op: OpId, kind: usize, now: Nanos) -> ClientAction {
+        let client = &mut self.clients[id.index()];
         let request = RequestId { client: id, sequence: client.sequence };
         let deadline = now + self.config.deadline;
         let event = Event { time: now, process: client.process, request, op, stage: Stage::Invoke, rank: None };
@@ -349,6 +363,7 @@ impl Clients {
 
     /// Records the end of an operation, and returns what its client does next.
     fn leave(&mut self, id: ClientId, process: u32, open: Open, stage: Stage<ReplyId>, now: Nanos) -> ClientAction {
+        let is_done = matches!(stage, Stage::Ok(_));
         // A read with an unknown outcome proves nothing about the store, so it is removed from the history.
         if stage == Stage::Info && self.operations.reads_only(open.op) {
             let invoked = self.history.iter().rposition(|event| event.request == open.request);
@@ -356,6 +371,9 @@ impl Clients {
             self.count.unknown_reads.push(open.begun);
         } else {
             self.history.push(Event { time: now, process, request: open.request, op: open.op, stage, rank: None });
+        }
+        if self.unread.is_some() {
+            return self.end_read(id, open.op, is_done, now);
         }
         if self.put_back(id) {
             return ClientAction::Rest;

@@ -6,7 +6,7 @@ use crate::cluster::state::Cluster;
 use crate::cluster::transport::Transport;
 use crate::faults::plan::Remains;
 use splitbrain_core::node::{NodeId, RequestId, Stream};
-use splitbrain_core::spec::oracle::Backlog;
+use splitbrain_core::spec::oracle::{Backlog, CheckResults};
 use splitbrain_core::spec::sometimes::Sometimes;
 use std::any::Any;
 use std::fmt::Debug;
@@ -55,6 +55,9 @@ pub(crate) trait Nodes {
     /// durable. `remains` determines how many unsynced records reached the disk anyway. The facts between those survive
     /// too.
     fn crash(&mut self, id: NodeId, remains: Remains, cluster: &mut Cluster, transport: &mut dyn Transport);
+    /// Damages the piece of data that `draw` selects at a node that is up. Returns `false`, and takes no step, if the
+    /// node has nothing to damage.
+    fn rot(&mut self, id: NodeId, draw: u64, cluster: &mut Cluster, transport: &mut dyn Transport) -> bool;
 
     fn message(&self, message: MessageId) -> &dyn AnyMessage;
     /// Drops one copy of a message that cannot arrive.
@@ -94,6 +97,7 @@ pub(crate) trait AnyMessage: Debug {
 /// The questions to an [`Oracle`](splitbrain_core::spec::oracle::Oracle) and its family, under the same names.
 pub(crate) trait AnyOracle {
     fn is_quiescent(&self, survivors: &[bool]) -> Result<(), String>;
+    fn at_end(&mut self, survivors: &[bool], results: &mut CheckResults);
     fn begin_bound(&mut self);
     fn keeps_up(&self, survivors: &[bool]) -> bool;
     fn known(&self, survivors: &[bool]) -> u64;

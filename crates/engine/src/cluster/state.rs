@@ -10,6 +10,7 @@ use crate::observe::checks::{CheckContext, Judge};
 use crate::observe::summary::RecordsLost;
 use crate::observe::trace::{Recording, TraceEvent};
 use splitbrain_core::node::{Choices, Nanos, NodeId};
+use splitbrain_core::spec::oracle::Time;
 use std::cell::Cell;
 use std::hash::{Hash, Hasher};
 
@@ -42,6 +43,7 @@ pub(crate) enum Step {
     Links = 8,
     Clock = 9,
     Corrupt = 10,
+    Rot = 11,
 }
 
 /// The time, the checks and the trace of one run, and the state of its nodes.
@@ -61,6 +63,8 @@ pub(crate) struct Cluster {
     pub clock_read: Cell<bool>,
     /// Whether any clock has ever been wrong.
     clocks_differ: bool,
+    /// Whether a schedule has let a timer expire early. The time then says nothing about what nodes may do.
+    pub is_timeless: bool,
 }
 
 impl Cluster {
@@ -86,6 +90,7 @@ impl Cluster {
             records_lost: RecordsLost::default(),
             clock_read: Cell::new(false),
             clocks_differ: false,
+            is_timeless: false,
         }
     }
 
@@ -117,6 +122,12 @@ impl Cluster {
     #[inline(never)]
     fn reads_slow(&self, id: NodeId) -> Nanos {
         self.slots[id.index()].clock.read(self.now)
+    }
+
+    /// Returns the time of an event at this node, for the oracle.
+    #[inline]
+    pub fn time_at(&self, id: NodeId) -> Option<Time> {
+        (!self.is_timeless).then(|| Time::new(self.now, self.reads(id), !self.clocks_differ))
     }
 
     /// Describes what a running node is waiting for.
@@ -231,6 +242,20 @@ impl Cluster {
         self.judge.digest.absorb(record);
         nodes.disk(id).corrupt_record(record);
         self.record(id, |_| TraceEvent::RecordCorrupted { record });
+    }
+
+    /// Begins the step in which data of a running node rots.
+    pub fn begin_rot(&mut self, id: NodeId, draw: u64) {
+        self.begin(Step::Rot, id);
+        self.judge.digest.absorb(draw);
+        self.record(id, |_| TraceEvent::BitRot { draw });
+    }
+
+    /// Marks the start of the read-back in the trace. This is not a step.
+    pub fn begin_read_back(&mut self) {
+        if let Some(recording) = &mut self.recording {
+            recording.add(self.now, self.steps, None, TraceEvent::ReadBack);
+        }
     }
 
     /// Changes the node's clock. This is a step in which no node runs.

@@ -5,8 +5,8 @@
 //! drawn again.
 
 use crate::faults::declared::{
-    Clock, ClockChange, Crash, Degrade, DiskCorrupt, DiskFull, DiskLie, DiskSlow, DiskStall, Fault, Hold, Length,
-    OneWay, Partition, Pause, Ppm, Shape, Shift, Slow, Strobe, Target, Unsynced,
+    BitRot, Clock, ClockChange, Crash, Degrade, DiskCorrupt, DiskFull, DiskLie, DiskSlow, DiskStall, Fault, Hold,
+    Length, OneWay, Partition, Pause, Ppm, Shape, Shift, Slow, Strobe, Target, Unsynced,
 };
 use crate::faults::plan::{Action, Links, NodeFault, Planned, Remains, Window};
 use splitbrain_core::node::{Nanos, NodeId};
@@ -34,10 +34,12 @@ pub(crate) fn frozen(fault: &Fault, planned: &Planned, nodes: &[NodeId], now: Na
             };
             windows.iter().map(alone).collect()
         }
-        Action::Crash { .. } | Action::Node(..) | Action::Corrupt(..) | Action::Degrade(None) if nodes.is_empty() => {
+        Action::Crash { .. } | Action::Node(..) | Action::Corrupt(..) | Action::Rot(..) | Action::Degrade(None)
+            if nodes.is_empty() =>
+        {
             vec![fault.clone().once(at, length)]
         }
-        Action::Crash { .. } | Action::Node(..) | Action::Corrupt(..) | Action::Degrade(None) => {
+        Action::Crash { .. } | Action::Node(..) | Action::Corrupt(..) | Action::Rot(..) | Action::Degrade(None) => {
             let on = |node: &NodeId| on_node(fault, &planned.action, Target::Node(*node)).once(at, length);
             nodes.iter().map(on).collect()
         }
@@ -79,6 +81,7 @@ fn on_node(fault: &Fault, action: &Action, target: Target) -> Fault {
         Fault::DiskFull(fault) => Fault::DiskFull(DiskFull { target, ..fault }),
         Fault::DiskLie(fault) => Fault::DiskLie(DiskLie { target, ..fault }),
         Fault::DiskCorrupt(fault) => Fault::DiskCorrupt(DiskCorrupt { target, ..fault }),
+        Fault::BitRot(fault) => Fault::BitRot(BitRot { target, ..fault }),
         links @ (Fault::Partition(_) | Fault::Hold(_) | Fault::Degrade(_)) => links,
     }
 }

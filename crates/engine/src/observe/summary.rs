@@ -192,7 +192,16 @@ impl DoubtTimes {
     }
 }
 
-/// The results of a run.
+/// The reads with which a run ends. They are checked like all others, but they are not part of the workload.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
+pub struct ReadBackCount {
+    /// The number of completed reads.
+    pub reads: u64,
+    /// The number of steps that they took.
+    pub steps: u64,
+}
+
+/// The results of a run. Its digest, times and counters end where the read-back begins; its checks do not.
 #[derive(Clone, Debug)]
 pub struct Summary {
     /// The ending of the run.
@@ -260,4 +269,31 @@ pub struct Summary {
     pub stronger: Option<(&'static str, Option<String>)>,
     /// The numbers that the oracle has counted.
     pub counted: Vec<(&'static str, u64)>,
+    /// The reads of everything that clients had written. `None` if the run made none.
+    pub read_back: Option<ReadBackCount>,
+}
+
+impl Summary {
+    /// Returns the number of the last step, including those of the read-back.
+    pub fn last_step(&self) -> u64 {
+        self.steps + self.read_back.map_or(0, |read_back| read_back.steps)
+    }
+
+    /// Combines the checks of the whole run with the measurements from `before` the read-back, if there was one.
+    pub(crate) fn split_at_read_back(self, before: Option<Summary>) -> Summary {
+        let Some(before) = before else { return self };
+        let read_back =
+            ReadBackCount { reads: self.clients.done - before.clients.done, steps: self.steps - before.steps };
+        Summary {
+            time: if self.ending == Ending::Completed { before.time } else { self.time },
+            ending: self.ending,
+            settled: self.settled,
+            sometimes: self.sometimes,
+            checked: self.checked,
+            counted: self.counted,
+            idle_changes: self.idle_changes,
+            read_back: Some(read_back),
+            ..before
+        }
+    }
 }

@@ -97,6 +97,13 @@ pub enum TraceEvent {
         /// The number of the record, from 1 since the start of the run.
         record: u64,
     },
+    /// Start of a step: data on the disk of a running node was silently damaged.
+    BitRot {
+        /// The random number that selected the data.
+        draw: u64,
+    },
+    /// Separate: the cluster has settled, and clients begin to read back what they have written.
+    ReadBack,
     /// Within a step: the node found a corrupted record at its start.
     CorruptionFound {
         /// The number of the record, from 1 since the start of the run.

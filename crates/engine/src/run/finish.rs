@@ -29,12 +29,29 @@ impl TimedRun<'_> {
             }
         };
         record_ending(&ending, self.cluster.recording.as_mut());
-        self.transport.measures.close(self.cluster.now.min(self.setup.run_for));
-        self.clients.count.latencies.sort_unstable();
-        let measures = self.transport.measures.clone();
-        let doubts = std::mem::take(&mut self.transport.doubts).times(self.cluster.now);
+
         let idle_changes = self.take_draws();
+        let summary = Summary { idle_changes, ..self.summary(ending) };
+        let (before, workload_events) = self.before_read_back.take().unzip();
+        let summary = summary.split_at_read_back(before);
+
+        let mut history = std::mem::take(&mut self.clients.history);
+        rank(&mut history, &self.transport.answered);
+        let mut outcome = self.cluster.finish(summary, self.nodes, history, &*self.clients.operations);
+        if let Some(events) = workload_events {
+            outcome.history.end_workload(events);
+        }
+        outcome
+    }
+
+    /// Summarizes the run up to now.
+    pub fn summary(&mut self, ending: Ending) -> Summary {
+        let mut measures = self.transport.measures.clone();
+        measures.close(self.cluster.now.min(self.setup.run_for));
+        self.clients.count.latencies.sort_unstable();
+        let doubts = self.transport.doubts.clone().times(self.cluster.now);
         let has_leaders = self.cluster.judge.family.has_leaders;
+
         let mut summary = Summary {
             settled: self.settled_in,
             outside: self.outside(),
@@ -45,17 +62,14 @@ impl TimedRun<'_> {
             leader_changes: has_leaders.then_some(measures.leader_changes),
             doubts: Some(doubts).filter(|doubts| !doubts.times.is_empty()),
             traffic: self.transport.network.traffic,
-            idle_changes,
-            faults: std::mem::take(&mut self.faults),
-            clients: std::mem::take(&mut self.clients.count),
+            faults: self.faults.clone(),
+            clients: self.clients.count.clone(),
             longest_wait_when_stable: self.transport.liveness.longest(),
             late: self.transport.liveness.found(self.cluster.steps),
             ..self.cluster.summary(ending, self.nodes.oracle())
         };
         summary.checked.extend(self.transport.liveness.counts());
-        let mut history = std::mem::take(&mut self.clients.history);
-        rank(&mut history, &self.transport.answered);
-        self.cluster.finish(summary, self.nodes, history, &*self.clients.operations)
+        summary
     }
 
     /// Moves the draws into the trace, if there is one. Returns the changes of draws that were never made.
@@ -190,6 +204,7 @@ impl Summary {
             skipped: 0,
             idle_changes: Vec::new(),
             checked: Vec::new(),
+            read_back: None,
         }
     }
 }

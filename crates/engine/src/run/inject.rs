@@ -9,7 +9,7 @@ use crate::network::state::Cut;
 use crate::observe::summary::FaultCount;
 use crate::run::event::{Event, PendingCrash};
 use crate::run::timed::TimedRun;
-use splitbrain_core::node::{Nanos, NodeId, below};
+use splitbrain_core::node::{Nanos, NodeId};
 
 impl TimedRun<'_> {
     /// Injects a planned fault, or defers it until there is a leader.
@@ -42,6 +42,7 @@ impl TimedRun<'_> {
             }
             Action::Node(_, node_fault) => self.begin_node_faults(planned, &nodes, node_fault),
             Action::Corrupt(_, word) => self.corrupt_disks(planned, &nodes, word),
+            Action::Rot(_, draw) => self.rot_disks(planned, &nodes, draw),
             Action::Cut(links) => self.cut(planned, links, &nodes),
             Action::Hold(links) => self.hold(planned, links, &nodes),
             Action::Degrade(links) => self.degrade(planned, links, &nodes),
@@ -57,6 +58,7 @@ impl TimedRun<'_> {
             Action::Crash { whom, .. }
             | Action::Node(whom, _)
             | Action::Corrupt(whom, _)
+            | Action::Rot(whom, _)
             | Action::Cut(Links::Of { whom, .. })
             | Action::Hold(Links::Of { whom, .. })
             | Action::Degrade(Some(Links::Of { whom, .. })) => whom,
@@ -138,33 +140,6 @@ impl TimedRun<'_> {
         if let Some(period) = self.strobe_period(by) {
             self.transport.queue.push(self.cluster.now + period, Event::Strobe { planned: by });
         }
-    }
-
-    /// Corrupts a record on each of the disks.
-    fn corrupt_disks(&mut self, by: usize, nodes: &[NodeId], word: u64) {
-        for node in nodes {
-            if !self.may_lose(self.plan[by].fault, *node) {
-                continue;
-            }
-            let records = self.nodes.disk(*node).records();
-            if records > 0 {
-                self.cluster.corrupt(*node, below(word, records) + 1, &mut *self.nodes);
-                self.corrupted[node.index()].push(by);
-            }
-        }
-    }
-
-    /// Returns whether another disk may lose synced records. The disk budget limits the number of such disks.
-    fn may_lose(&mut self, fault: usize, node: NodeId) -> bool {
-        let hit = self.lossy_disks.iter().filter(|hit| **hit).count() as u32;
-        let allowed = self.lossy_disks[node.index()] || hit < self.setup.disk_budget;
-        if allowed {
-            self.lossy_disks[node.index()] = true;
-        } else {
-            self.faults[fault].withheld += 1;
-            self.cluster.note_fault(Some(node), || "skipped: the limit of damaged disks is reached".to_owned());
-        }
-        allowed
     }
 
     /// Returns the time between two jumps of a clock that jumps back and forth. Returns `None` for other faults.
@@ -308,7 +283,7 @@ impl TimedRun<'_> {
     /// Adds a fault to the trace if no step would show it.
     fn note_injection(&mut self, fault: usize, action: &Action, nodes: &[NodeId], begins: bool) {
         let silent = match action {
-            Action::Crash { .. } | Action::Cut(_) | Action::Corrupt(..) => true,
+            Action::Crash { .. } | Action::Cut(_) | Action::Corrupt(..) | Action::Rot(..) => true,
             Action::Node(_, node_fault) => node_fault.is_of_clock(),
             Action::Hold(_) | Action::Degrade(_) => false,
         };

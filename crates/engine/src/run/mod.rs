@@ -2,6 +2,7 @@
 
 pub(crate) mod blockade;
 pub(crate) mod client_actions;
+pub(crate) mod damage;
 pub(crate) mod disturbance;
 pub(crate) mod event;
 pub(crate) mod event_loop;
@@ -11,6 +12,7 @@ pub(crate) mod inject;
 pub mod interrupt;
 pub(crate) mod livelock;
 pub(crate) mod queue;
+pub(crate) mod read_back;
 pub(crate) mod recorded;
 pub mod schedule;
 pub mod scripted;

@@ -97,6 +97,8 @@ fn happening(node: Option<NodeId>, what: &TraceEvent, answers: &Answers) -> Opti
         TraceEvent::Synced { upto, lie } => ScheduleStep::Sync(here(), Some(*upto), *lie),
         TraceEvent::Crashed { inside_step: false, kept, .. } => ScheduleStep::Crash(here(), *kept),
         TraceEvent::RecordCorrupted { record } => ScheduleStep::Corrupt(here(), *record),
+        TraceEvent::BitRot { draw } => ScheduleStep::BitRot(here(), *draw),
+        TraceEvent::ReadBack => ScheduleStep::ReadBack,
         TraceEvent::ClockPut { reads, ppm } => ScheduleStep::Clock(here(), *reads, *ppm),
         TraceEvent::CrashDisarmed => ScheduleStep::Spare(here()),
         TraceEvent::CrashArmed { crash_point } => ScheduleStep::CrashPoint(here(), *crash_point, 0),

@@ -17,11 +17,13 @@
 //! | `crash n3 after-write 1` | a node crashes inside a later step; also `after-send` and `after-effect` |
 //! | `crash n3 keeping 2` | the first two unsynced records survive the crash; also possible with `after-…` |
 //! | `corrupt n3 5` | a synced record, numbered from the start of the run, will be unreadable at the next start |
+//! | `bit-rot n3 7` | the piece of data that this number selects is silently damaged |
 //! | `clock n2 1500ms 200ppm` | the node's clock is set to this time and runs this much too fast |
 //! | `disarm n3` | cancels a crash inside a later step |
 //! | `restart n3` | the node starts from the contents of its disk |
 //! | `cut n1,n2->n3`, `heal n1,n2->n3` | messages on these links cannot be delivered until the links heal |
 //! | `choose n2 4` | determines the next random choice of the node |
+//! | `read-back` | the digest and the counters of the report end here; the checks go on |
 //!
 //! Any line may begin with a time, such as `@150ms `, to which the simulated time advances. Time never goes backward.
 //! All nodes start before the first line.
@@ -87,6 +89,10 @@ pub enum ScheduleStep<O> {
     Heal(Vec<NodeId>, Vec<NodeId>),
     /// The next random choice of a node is determined.
     Choose(NodeId, u64),
+    /// Data of a running node is silently damaged. The number selects it.
+    BitRot(NodeId, u64),
+    /// The clients begin to read back what they have written.
+    ReadBack,
 }
 
 impl<O> ScheduleStep<O> {
@@ -111,6 +117,8 @@ impl<O> ScheduleStep<O> {
             Self::Cut(from, to) => ScheduleStep::Cut(from, to),
             Self::Heal(from, to) => ScheduleStep::Heal(from, to),
             Self::Choose(node, answer) => ScheduleStep::Choose(node, answer),
+            Self::BitRot(node, draw) => ScheduleStep::BitRot(node, draw),
+            Self::ReadBack => ScheduleStep::ReadBack,
         }
     }
 
@@ -168,6 +176,8 @@ impl<O: fmt::Display> fmt::Display for Line<O> {
             ScheduleStep::Cut(from, to) => write!(f, "cut {}->{}", names(from), names(to)),
             ScheduleStep::Heal(from, to) => write!(f, "heal {}->{}", names(from), names(to)),
             ScheduleStep::Choose(node, answer) => write!(f, "choose {node} {answer}"),
+            ScheduleStep::BitRot(node, draw) => write!(f, "bit-rot {node} {draw}"),
+            ScheduleStep::ReadBack => f.write_str("read-back"),
         }
     }
 }
@@ -242,6 +252,8 @@ pub fn parse_with<O>(text: &str, nodes: u32, parse_op: fn(&str) -> Result<O, Str
             ScheduleStep::Heal(from, to)
         }
         ("choose", [id, answer]) => ScheduleStep::Choose(node(id)?, number(answer, "choice")?),
+        ("bit-rot", [id, draw]) => ScheduleStep::BitRot(node(id)?, number(draw, "draw")?),
+        ("read-back", []) => ScheduleStep::ReadBack,
         _ => return Err(unreadable(text)),
     };
     Ok(Line { at, what })
@@ -253,7 +265,7 @@ fn unreadable(text: &str) -> String {
          `drop n2->n1 Vote#1`, `request n1 c1#1 …`, `begin c1#1 …`, `answer n1 c1#1`, `fail c1#1`, `give-up c1#1`, \
          `sync n2`, `sync n2 4 lie`, `crash n3`, \
          `crash n3 after-write 1`, `crash n3 keeping 2`, `disarm n3`, `restart n3`, `corrupt n3 5`, \
-         `clock n2 1500ms 200ppm`, `cut n1->n2,n3`, `heal n1->n2,n3` or `choose n2 4`"
+         `bit-rot n3 7`, `clock n2 1500ms 200ppm`, `cut n1->n2,n3`, `heal n1->n2,n3`, `choose n2 4` or `read-back`"
     )
 }
 
@@ -312,73 +324,4 @@ fn message(link: &str, name: &str, nodes: u32) -> Result<(NodeId, NodeId, Messag
 }
 
 #[cfg(test)]
-mod tests {
-    use super::*;
-    use splitbrain_families::replicated_log::ReplicatedLog;
-
-    #[test]
-    fn a_line_is_read_as_it_is_written() {
-        for text in [
-            "fire n1 election",
-            "deliver n1->n3 RequestVote#1",
-            "@150ms drop n2->n1 Vote#12",
-            "request n1 c1#1 put k1 5",
-            "begin c1#1 put k1 5",
-            "@3ms answer n1 c1#1",
-            "answer n3 c12#4 2",
-            "fail c1#1",
-            "give-up c1#1",
-            "give-up c2#7 11",
-            "sync n2",
-            "sync n2 4",
-            "crash n3",
-            "crash n3 after-write 1",
-            "crash n3 after-send 2",
-            "crash n3 after-effect 3",
-            "crash n3 keeping 2",
-            "crash n3 after-send 2 keeping 1",
-            "sync n2 4 lie",
-            "corrupt n3 5",
-            "clock n2 1500ms -200ppm",
-            "disarm n3",
-            "restart n3",
-            "cut n1,n2->n3",
-            "heal n1->n2,n3",
-            "choose n2 4",
-        ] {
-            assert_eq!(parse::<ReplicatedLog>(text, 3).map(|line| line.to_string()), Ok(text.to_owned()));
-        }
-    }
-
-    #[test]
-    fn a_bad_line_says_what_is_allowed() {
-        for (text, says) in [
-            ("", "is not a line of a schedule"),
-            ("explode n1", "is not a line of a schedule"),
-            ("fire n1", "is not a line of a schedule"),
-            ("fire n9 election", "unknown node n9, expected n1 to n3"),
-            ("deliver n1 Vote#1", "names no links"),
-            ("deliver n1,n2->n3 Vote#1", "is not a link"),
-            ("deliver n1->n2 Vote", "is not the name of a message"),
-            ("deliver n1->n2 Vote#0", "is not the name of a message"),
-            ("request n1 c1#1 steal k1", "is not an operation"),
-            ("request n1 x put k1 5", "is not a request"),
-            ("begin c1#1", "is not a line of a schedule"),
-            ("begin c1#1 steal k1", "is not an operation"),
-            ("answer n9 c1#1", "unknown node n9"),
-            ("answer n1 c1#1 0", "there is no answer 0"),
-            ("give-up c1#1 p7", "is not a process"),
-            ("fail x", "is not a request"),
-            ("crash n1 after-lunch 1", "is not a place in a step"),
-            ("crash n1 after-write 0", "is not a count"),
-            ("rot n1 0", "there is no record 0"),
-            ("clock n1 1s fast", "is not a drift"),
-            ("choose n1 many", "is not a valid choice"),
-            ("@1h fire n1 election", "is not a duration"),
-            ("@1s", "nothing happens"),
-        ] {
-            let error = parse::<ReplicatedLog>(text, 3).unwrap_err();
-            assert!(error.contains(says), "{text}: {error}");
-        }
-    }
-}
+mod tests;

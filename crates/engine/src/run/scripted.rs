@@ -71,7 +71,7 @@ pub fn play_any(script: &Script<AnyOp>, blueprint: Blueprint) -> AnyOutcome {
 pub(in crate::run) fn play_with(
     script: &Script<AnyOp>,
     record: bool,
-    Blueprint { family, operations, build }: Blueprint,
+    Blueprint { family, operations, build, .. }: Blueprint,
     play: &mut dyn FnMut(&mut ScriptedRun) -> Result<(), Unplayable>,
 ) -> AnyOutcome {
     let layout = Layout { nodes: script.nodes, immediate: script.immediate, twins: false };
@@ -90,6 +90,7 @@ pub(in crate::run) fn play_with(
         cluster: Cluster::new(judge, choices, script.immediate, record),
         nodes,
         transport: ScriptedTransport::new(script.nodes, clients),
+        before_read_back: None,
     };
 
     let played = catch_panic(|| play(&mut run)).unwrap_or_else(|panic| {
@@ -104,11 +105,13 @@ pub(in crate::run) struct ScriptedRun {
     pub cluster: Cluster,
     pub nodes: Box<dyn Nodes>,
     pub transport: ScriptedTransport,
+    /// The summary at the line `read-back`.
+    before_read_back: Option<Summary>,
 }
 
 impl ScriptedRun {
     fn finish(self, unplayable: Option<Unplayable>) -> AnyOutcome {
-        let ScriptedRun { mut cluster, mut nodes, transport } = self;
+        let ScriptedRun { mut cluster, mut nodes, transport, before_read_back } = self;
         cluster.drop_nodes(&mut *nodes);
         let ending = match (&cluster.judge.violation, unplayable) {
             (Some(violation), _) => Ending::Violated(violation.clone()),
@@ -120,6 +123,7 @@ impl ScriptedRun {
         let operations = transport.clients.operations.clone();
         let (clients, history) = transport.clients.finish();
         let summary = Summary { traffic: transport.traffic, clients, ..cluster.summary(ending, nodes.oracle()) };
+        let summary = summary.split_at_read_back(before_read_back);
         cluster.finish(summary, nodes, history, &*operations)
     }
 
@@ -243,7 +247,31 @@ impl ScriptedRun {
                     script.push_back(*answer);
                 }
             }
+            ScheduleStep::BitRot(node, draw) => self.rot(*node, *draw)?,
+            ScheduleStep::ReadBack => self.begin_read_back()?,
         }
+        Ok(())
+    }
+
+    fn rot(&mut self, node: NodeId, draw: u64) -> Result<(), String> {
+        self.up(node)?;
+        if !self.nodes.rot(node, draw, &mut self.cluster, &mut self.transport) {
+            return Err(format!("{node} has no data that can rot"));
+        }
+        Ok(())
+    }
+
+    fn begin_read_back(&mut self) -> Result<(), String> {
+        if self.before_read_back.is_some() {
+            return Err("the read-back has already begun".to_owned());
+        }
+
+        self.before_read_back = Some(Summary {
+            traffic: self.transport.traffic,
+            clients: self.transport.clients.count_so_far(),
+            ..self.cluster.summary(Ending::Completed, self.nodes.oracle())
+        });
+        self.cluster.begin_read_back();
         Ok(())
     }
 
@@ -276,9 +304,11 @@ impl ScriptedRun {
             let set = if set.is_empty() { "it has set none".to_owned() } else { format!("it has set {set}") };
             return Err(format!("{node} has not set this timer; {set}"));
         };
-        if !self.transport.timers_are_free && self.transport.clocks[node.index()].read(self.cluster.now) < due {
+        let is_early = self.transport.clocks[node.index()].read(self.cluster.now) < due;
+        if is_early && !self.transport.timers_are_free {
             return Err(format!("this timer does not expire before {due}"));
         }
+        self.cluster.is_timeless |= is_early;
         timers.remove(timer);
         self.nodes.fire(node, found, &mut self.cluster, &mut self.transport);
         Ok(())

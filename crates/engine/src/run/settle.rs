@@ -48,35 +48,16 @@ impl TimedRun<'_> {
         for id in self.clients.ids() {
             self.perform(id, ClientAction::BeginAt(began));
         }
-        match self.come_to_rest(began) {
-            Ending::Completed => self.read_finally().inspect(|_| self.settled_in = None).unwrap_or(Ending::Completed),
-            ending => ending,
+        let ending = self.come_to_rest(began);
+        if ending != Ending::Completed {
+            return ending;
         }
-    }
 
-    /// Waits until the nodes should have converged, and then reads from each survivor. Returns `None` if all of them
-    /// answer, or if the protocol needs no final reads.
-    fn read_finally(&mut self) -> Option<Ending> {
-        let reads = self.setup.final_reads.clone()?;
-        let client = self.clients.ids().next()?;
-        let converged = self.cluster.now + reads.after;
-        if let Some(ending) = self.run_until(converged) {
-            return Some(ending);
+        if let Some(ending) = self.read_finally().or_else(|| self.read_back()) {
+            self.settled_in = None;
+            return ending;
         }
-        self.cluster.now = converged;
-        let survivors = self.survivors.clone()?;
-        for node in reads.nodes.into_iter().filter(|node| survivors[node.index()]) {
-            let now = self.cluster.now;
-            self.clients.read_finally(client, node);
-            self.perform(client, ClientAction::BeginAt(now));
-            if let Some(ending) = self.run_until_enough(now + self.setup.liveness_bound, |run| run.clients.settled()) {
-                return Some(ending);
-            }
-            if !self.clients.settled() {
-                return Some(Ending::Stalled(self.reasons()));
-            }
-        }
-        None
+        self.check_at_end()
     }
 
     /// Heals the survivors and disconnects all other nodes. Returns the idle clients.
@@ -308,7 +289,7 @@ impl TimedRun<'_> {
     }
 
     /// Explains why the run has stalled: pending operations of clients, lagging nodes, and what each node waits for.
-    fn reasons(&mut self) -> Vec<String> {
+    pub fn reasons(&mut self) -> Vec<String> {
         let survivors = self.survivors.clone().unwrap_or_default();
         let lags = self.ask_oracle(|oracle| oracle.is_quiescent(&survivors)).err().or_else(|| self.remains(&survivors));
         let mut reasons = Vec::new();

@@ -21,7 +21,7 @@ use crate::run::livelock::LivelockWatch;
 use crate::run::setup::Setup;
 use crate::run::transport::TimedTransport;
 use splitbrain_core::compact::CompactSort;
-use splitbrain_core::node::{Nanos, Node, NodeId};
+use splitbrain_core::node::{Nanos, Need, Node, NodeId};
 use splitbrain_core::spec::family::FamilySpec;
 use splitbrain_core::spec::history::History;
 use std::rc::Rc;
@@ -86,6 +86,12 @@ pub(crate) struct TimedRun<'s> {
     /// For each node, whether it heals. `None` until the faults end.
     pub survivors: Option<Rc<[bool]>>,
     pub settled_in: Option<(Nanos, Nanos)>,
+    /// The groups in which some disks must stay intact.
+    pub disk_groups: Vec<Need>,
+    /// Whether clients read back what they have written.
+    pub reads_back: bool,
+    /// The summary and the length of the history when the read-back began.
+    pub before_read_back: Option<(Summary, usize)>,
     /// The number of events so far.
     pub events: u64,
     /// The number of events after which the limits of the run are checked next.
@@ -95,7 +101,7 @@ pub(crate) struct TimedRun<'s> {
 }
 
 impl<'s> TimedRun<'s> {
-    fn new(setup: &'s Setup, Blueprint { family, operations, build }: Blueprint) -> Self {
+    fn new(setup: &'s Setup, Blueprint { family, operations, build, read_back, disk_groups }: Blueprint) -> Self {
         let choices = NodeId::all(setup.nodes).map(|node| setup.choices(node)).collect();
         let on_disks = setup.faults.iter().any(Fault::is_on_disks);
         let immediate = setup.disk.sync.max == Nanos::ZERO && !on_disks;
@@ -138,6 +144,9 @@ impl<'s> TimedRun<'s> {
             gone: vec![false; count_of_nodes],
             survivors: None,
             settled_in: None,
+            disk_groups,
+            reads_back: read_back,
+            before_read_back: None,
             events: 0,
             next_limit_check: setup.events_max.min(PENDING_CHECKED_EVERY),
             livelock: LivelockWatch::default(),

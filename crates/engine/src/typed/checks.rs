@@ -6,7 +6,7 @@ use crate::cluster::transport::{Meaning, Transport};
 use crate::observe::checks::Outgoing;
 use splitbrain_core::node::{Digest, NodeId, NotDurable, Outcome, RequestId, Requires, Stream};
 use splitbrain_core::spec::family::{FamilySpec, kind};
-use splitbrain_core::spec::oracle::{Backlog, Observed, Oracle};
+use splitbrain_core::spec::oracle::{Backlog, CheckResults, Observed, Oracle};
 use splitbrain_core::spec::sometimes::Sometimes;
 use std::fmt::Display;
 use std::hash::Hash;
@@ -28,6 +28,10 @@ impl<F: FamilySpec> Checks<F> {
 
     #[inline(always)]
     pub fn observe(&mut self, id: NodeId, seen: &Observed<F>, cluster: &mut Cluster) {
+        if F::READS_TIME {
+            let time = cluster.time_at(id);
+            cluster.judge.results.set_time(time);
+        }
         cluster.judge.checking = true;
         self.oracle.observe(seen, &mut cluster.judge.results);
         cluster.judge.checking = false;
@@ -39,8 +43,10 @@ impl<F: FamilySpec> Checks<F> {
     /// Handles a fact that a handler has emitted. Unlike one that follows from a record, it is not in the digest yet.
     #[inline]
     pub fn emit(&mut self, id: NodeId, fact: &F::Fact, cluster: &mut Cluster, transport: &mut dyn Transport) {
-        cluster.judge.digest.absorb(id.index() as u64);
-        fact.hash(&mut cluster.judge.digest);
+        if !F::is_annotation(fact) {
+            cluster.judge.digest.absorb(id.index() as u64);
+            fact.hash(&mut cluster.judge.digest);
+        }
         self.fact(id, fact, cluster, transport);
     }
 
@@ -134,6 +140,10 @@ impl<F: FamilySpec> Checks<F> {
 impl<F: FamilySpec> AnyOracle for Checks<F> {
     fn is_quiescent(&self, survivors: &[bool]) -> Result<(), String> {
         self.oracle.is_quiescent(survivors)
+    }
+
+    fn at_end(&mut self, survivors: &[bool], results: &mut CheckResults) {
+        self.oracle.at_end(survivors, results);
     }
 
     fn begin_bound(&mut self) {

@@ -7,7 +7,7 @@ use crate::faults::crash_point::Done;
 use crate::observe::checks::Outgoing;
 use crate::typed::disk::{Leaving, Released};
 use crate::typed::nodes::Typed;
-use splitbrain_core::node::{Effect, Node, NodeId, Outcome, Record, Reply, RequestId, Span};
+use splitbrain_core::node::{Effect, Fact, Node, NodeId, Outcome, Record, Reply, RequestId, Span};
 use splitbrain_core::spec::family::FamilySpec;
 use std::hash::Hash;
 use std::mem::ManuallyDrop;
@@ -87,8 +87,15 @@ impl<N: Node<Family: FamilySpec>> Typed<N> {
                 self.hold(id, Leaving::Reply { request, outcome });
             }
             Effect::Reply { request, outcome } => self.reply(id, request, outcome, cluster, transport),
-            Effect::Fact(fact) if self.waits(id, cluster) => self.hold(id, Leaving::Fact(fact)),
-            Effect::Fact(fact) => self.checks.emit(id, &fact, cluster, transport),
+            Effect::Fact(fact) => {
+                let done = counted::<N>(&fact);
+                if self.waits(id, cluster) {
+                    self.hold(id, Leaving::Fact(fact));
+                } else {
+                    self.checks.emit(id, &fact, cluster, transport);
+                }
+                return done;
+            }
         }
         Some(Done::Other)
     }
@@ -176,13 +183,24 @@ impl<N: Node<Family: FamilySpec>> Typed<N> {
     }
 
     /// Carries out an effect that was waiting for the disk.
-    fn leave(&mut self, id: NodeId, leaving: Leaving<N>, cluster: &mut Cluster, transport: &mut dyn Transport) -> Done {
+    fn leave(
+        &mut self,
+        id: NodeId,
+        leaving: Leaving<N>,
+        cluster: &mut Cluster,
+        transport: &mut dyn Transport,
+    ) -> Option<Done> {
         match leaving {
-            Leaving::Send { to, message } => return self.send(id, to, message, cluster, transport),
-            Leaving::Reply { request, outcome } => self.reply(id, request, outcome, cluster, transport),
-            Leaving::Fact(fact) => self.checks.emit(id, &fact, cluster, transport),
+            Leaving::Send { to, message } => Some(self.send(id, to, message, cluster, transport)),
+            Leaving::Reply { request, outcome } => {
+                self.reply(id, request, outcome, cluster, transport);
+                Some(Done::Other)
+            }
+            Leaving::Fact(fact) => {
+                self.checks.emit(id, &fact, cluster, transport);
+                counted::<N>(&fact)
+            }
         }
-        Done::Other
     }
 
     #[inline(never)]
@@ -236,11 +254,12 @@ impl<N: Node<Family: FamilySpec>> Typed<N> {
             let done = match released {
                 Released::Record(record) => {
                     self.durable(id, record, cluster, transport);
-                    Done::Write
+                    Some(Done::Write)
                 }
                 Released::Leaving(leaving) => self.leave(id, leaving, cluster, transport),
             };
             if cluster.slots[id.index()].crash_point.is_some()
+                && let Some(done) = done
                 && let Some(remains) = cluster.count_effect(id, done)
             {
                 return self.on_crash(id, remains, cluster, transport);
@@ -279,4 +298,10 @@ impl<N: Node<Family: FamilySpec>> Typed<N> {
             }
         }
     }
+}
+
+/// Returns how a fact counts towards a crash inside a step. An annotation must not move such a crash.
+#[inline(always)]
+fn counted<N: Node<Family: FamilySpec>>(fact: &Fact<N>) -> Option<Done> {
+    (!N::Family::is_annotation(fact)).then_some(Done::Other)
 }

@@ -14,8 +14,8 @@ impl<F: FamilySpec> FamilyHistory for TypedHistory<F> {
         (F::HISTORY_CHECKS[place].check)(&self.0)
     }
 
-    fn sample(&self, place: usize, arguments: &Arguments) -> Sample {
-        (F::MEASURES[place].sample)(&self.0, arguments)
+    fn sample(&self, place: usize, events: usize, arguments: &Arguments) -> Sample {
+        (F::MEASURES[place].sample)(&self.0[..events].to_vec(), arguments)
     }
 
     fn json_line(&self, event: usize) -> String {

@@ -1,4 +1,4 @@
-//! The start and the crash of a node.
+//! The start and the crash of a node, and damage to its data while it runs.
 
 use crate::cluster::panics::Running;
 use crate::cluster::state::Cluster;
@@ -7,7 +7,7 @@ use crate::faults::plan::Remains;
 use crate::typed::disk::{Leaving, Released};
 use crate::typed::nodes::Typed;
 use splitbrain_core::node::input::Input;
-use splitbrain_core::node::{Node, NodeId};
+use splitbrain_core::node::{Node, NodeId, Stable};
 use splitbrain_core::spec::family::FamilySpec;
 use splitbrain_core::spec::oracle::Observed;
 
@@ -67,6 +67,27 @@ impl<N: Node<Family: FamilySpec>> Typed<N> {
         let node = input().handle(None, &mut self.enter(id, cluster).1);
         self.compare_with_twin(id, cluster);
         node
+    }
+
+    /// Writes the record of a damage like any other. Earlier writes thus come before it in both images of the disk, and
+    /// the oracle learns of it before any reaction of the node leaves.
+    #[cold]
+    pub(super) fn on_rot(
+        &mut self,
+        id: NodeId,
+        draw: u64,
+        cluster: &mut Cluster,
+        transport: &mut dyn Transport,
+    ) -> bool {
+        (cluster.actor, cluster.running) = (id, Running::Node);
+        let damage = self.members[id.index()].stable.rot(draw);
+        cluster.running = Running::Engine;
+        let Some(damage) = damage else { return false };
+
+        cluster.begin_rot(id, draw);
+        self.enter(id, cluster).1.write(damage);
+        self.end_of_handler(id, cluster, transport);
+        true
     }
 
     #[cold]

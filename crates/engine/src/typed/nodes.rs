@@ -84,6 +84,10 @@ impl<N: Node<Family: FamilySpec>> Nodes for Typed<N> {
         self.on_crash(id, remains, cluster, transport);
     }
 
+    fn rot(&mut self, id: NodeId, draw: u64, cluster: &mut Cluster, transport: &mut dyn Transport) -> bool {
+        self.on_rot(id, draw, cluster, transport)
+    }
+
     fn message(&self, message: MessageId) -> &dyn AnyMessage {
         self.messages.get(message)
     }

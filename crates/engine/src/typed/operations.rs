@@ -4,7 +4,7 @@ use crate::clients::operations::{NumberedEvent, OpId, Operations, ReplyId};
 use crate::erased::{AnyOp, FamilyHistory};
 use crate::typed::history::TypedHistory;
 use splitbrain_core::node::{ClientId, NodeId, Outcome, Stream};
-use splitbrain_core::spec::family::{FamilySpec, Generator};
+use splitbrain_core::spec::family::{FamilySpec, Generator, ReadBack};
 use splitbrain_core::spec::history::{Event, Stage};
 use std::cell::{Ref, RefCell, RefMut};
 
@@ -71,6 +71,14 @@ impl<F: FamilySpec> Operations for Ledger<F> {
 
     fn final_read(&self, node: NodeId) -> Option<OpId> {
         Some(self.keep_op(self.generator().final_read(node)?))
+    }
+
+    fn read_back(&self, survivors: &[bool]) -> Vec<ReadBack<OpId>> {
+        let mut numbered = Vec::new();
+        for read in self.generator().read_back(survivors) {
+            numbered.push(read.map(|op| self.keep_op(op)));
+        }
+        numbered
     }
 
     fn learn_for(&self, client: ClientId, op: OpId, reply: Option<ReplyId>) {

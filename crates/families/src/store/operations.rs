@@ -8,9 +8,10 @@
 
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use splitbrain_core::node::{
-    ClientId, Family, RequestId, SortedMap, Stream, debug_is_display, deserialised_from_text, serialised_as_text,
+    ClientId, Family, RequestId, SortedMap, SortedSet, Stream, debug_is_display, deserialised_from_text,
+    serialised_as_text,
 };
-use splitbrain_core::spec::family::Generator;
+use splitbrain_core::spec::family::{Generator, ReadBack};
 use splitbrain_core::spec::field::field_values;
 use std::fmt;
 
@@ -234,6 +235,8 @@ pub struct Load {
     next_element: u64,
     /// The next new key.
     next_key: u32,
+    /// The keys that clients have tried to write and have not read back.
+    written: SortedSet<Key>,
 }
 
 #[derive(Clone, Debug)]
@@ -253,6 +256,10 @@ impl<F: Family<Op = Op, Reply = Reply>> Generator<F> for Load {
         self.next(OPERATIONS[kind], draws)
     }
 
+    fn read_back(&mut self, _: &[bool]) -> Vec<ReadBack<Op>> {
+        self.take_written().into_iter().map(|key| ReadBack::anywhere(Op::Get(key))).collect()
+    }
+
     fn learn(&mut self, op: &Op, reply: Option<&Reply>) {
         self.ended(op, reply);
     }
@@ -266,7 +273,7 @@ impl Load {
     /// Creates a workload on this number of keys.
     pub fn on(keys: u32) -> Self {
         let slots = (0..keys).map(|k| Slot { key: Key(k), unknown_writes: 0, last_seen: Element(0) }).collect();
-        Load { slots, next_element: 1, next_key: keys }
+        Load { slots, next_element: 1, next_key: keys, written: SortedSet::new() }
     }
 
     /// Draws an operation.
@@ -287,8 +294,17 @@ impl Load {
         }
     }
 
+    /// Returns the keys that may have been written since the last call, including those that new keys have replaced.
+    pub fn take_written(&mut self) -> Vec<Key> {
+        std::mem::take(&mut self.written).iter().copied().collect()
+    }
+
     /// Receives the result of an operation, or `None` if it is unknown.
     pub fn ended(&mut self, op: &Op, reply: Option<&Reply>) {
+        if !matches!(op, Op::Get(_)) {
+            self.written.insert(op.key());
+        }
+
         let fresh = Key(self.next_key);
         let Some(slot) = self.slot_of(op.key()) else { return };
         match (op, reply) {

@@ -122,6 +122,7 @@ impl Fault {
                 Err(("network", "the object is empty: expected at least one key".to_owned()))
             }
             Fault::DiskCorrupt(_) => no_length("a corrupted record stays corrupted: leave `for` out"),
+            Fault::BitRot(_) => no_length("damaged data stays damaged: leave `for` out"),
             Fault::Clock(clock) => match &clock.change {
                 ClockChange::Jump(_) => no_length("a jump is never reversed: leave `for` out, or use `offset`"),
                 ClockChange::Strobe(strobe) => {

@@ -184,6 +184,12 @@ fault_kinds! {
         /// The error of the clock.
         change: ClockChange,
     }
+    /// A piece of data on a running node's disk changes silently. Only a checksum reveals it. The fault has an effect
+    /// on protocols that store blocks, such as `file-system`.
+    BitRot "bit-rot" {
+        /// The affected node or nodes.
+        target: Target,
+    }
 }
 
 /// The fate of records that were not synced before a crash.
@@ -235,6 +241,7 @@ impl Fault {
             Fault::DiskFull(disk) => format!("{kind} {}", disk.target),
             Fault::DiskLie(disk) => format!("{kind} {}", disk.target),
             Fault::DiskCorrupt(disk) => format!("{kind} {}", disk.target),
+            Fault::BitRot(rot) => format!("{kind} {}", rot.target),
             Fault::Clock(clock) => format!("{kind} {} {}", clock.target, clock.change),
         };
         match self.timing().name {
@@ -258,11 +265,12 @@ impl Fault {
             Fault::DiskFull(fault) => Some((fault.target, "target")),
             Fault::DiskLie(fault) => Some((fault.target, "target")),
             Fault::DiskCorrupt(fault) => Some((fault.target, "target")),
+            Fault::BitRot(fault) => Some((fault.target, "target")),
             Fault::Clock(fault) => Some((fault.target, "target")),
         }
     }
 
-    /// Returns whether the fault affects disks. If so, the engine runs each sync separately and keeps all records.
+    /// Returns whether the fault affects syncs or records. If so, the engine runs each sync separately and keeps all records.
     pub fn is_on_disks(&self) -> bool {
         match self {
             Fault::DiskStall(_)
@@ -276,6 +284,7 @@ impl Fault {
             | Fault::Partition(_)
             | Fault::Hold(_)
             | Fault::Degrade(_)
+            | Fault::BitRot(_)
             | Fault::Clock(_) => false,
         }
     }
@@ -294,6 +303,7 @@ impl Fault {
             | Fault::DiskFull(_)
             | Fault::DiskLie(_)
             | Fault::DiskCorrupt(_)
+            | Fault::BitRot(_)
             | Fault::Clock(_) => None,
         }
     }

@@ -192,6 +192,7 @@ impl Cluster {
             Fault::DiskSlow(slow) => node(slow.target, NodeFault::SlowSync(slow.sync)),
             Fault::DiskFull(full) => node(full.target, NodeFault::Full),
             Fault::DiskLie(lie) => node(lie.target, NodeFault::Lies),
+            Fault::BitRot(rot) => Action::Rot(self.whom(rot.target, &mut target), amount.next_word() >> 32),
             Fault::DiskCorrupt(corrupt) => Action::Corrupt(self.whom(corrupt.target, &mut target), amount.next_word()),
             Fault::Clock(clock) => {
                 let change = match &clock.change {

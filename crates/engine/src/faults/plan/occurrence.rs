@@ -49,6 +49,8 @@ pub enum Action {
     Node(Whom, NodeFault),
     /// Corrupts a record on the disks of nodes. The random word selects it.
     Corrupt(Whom, u64),
+    /// Silently damages data of running nodes. The random number selects it.
+    Rot(Whom, u64),
     /// Cuts links.
     Cut(Links),
     /// Holds back the messages on links.

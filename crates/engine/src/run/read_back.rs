@@ -1,0 +1,96 @@
+//! The last phase of a run: clients read what they have written, so that the checks see every lost write.
+//!
+//! The read-back is not part of the workload. The digest and the measurements of a run end before it, and the checks go
+//! on.
+
+use crate::clients::workload::ClientAction;
+use crate::observe::summary::Ending;
+use crate::run::timed::TimedRun;
+
+impl TimedRun<'_> {
+    /// Waits until the nodes should have converged, and then reads from each survivor. Returns `None` if all of them
+    /// answer, or if the protocol needs no final reads.
+    pub fn read_finally(&mut self) -> Option<Ending> {
+        let reads = self.setup.final_reads.clone()?;
+        let client = self.clients.ids().next()?;
+        let converged = self.cluster.now + reads.after;
+        if let Some(ending) = self.run_until(converged) {
+            return Some(ending);
+        }
+        self.cluster.now = converged;
+        let survivors = self.survivors.clone()?;
+        for node in reads.nodes.into_iter().filter(|node| survivors[node.index()]) {
+            let now = self.cluster.now;
+            self.clients.read_finally(client, node);
+            self.perform(client, ClientAction::BeginAt(now));
+            if let Some(ending) = self.run_until_enough(now + self.setup.liveness_bound, |run| run.clients.settled()) {
+                return Some(ending);
+            }
+            if !self.clients.settled() {
+                return Some(Ending::Stalled(self.reasons()));
+            }
+        }
+        None
+    }
+
+    /// Makes all reads that the family asks for. Returns `None` if they complete.
+    pub fn read_back(&mut self) -> Option<Ending> {
+        let survivors = self.survivors.clone().filter(|_| self.reads_back)?;
+        self.clients.ids().next()?;
+        loop {
+            let reads = self.of_clients(|clients| clients.operations.read_back(&survivors));
+            if reads.is_empty() {
+                return None;
+            }
+
+            if self.before_read_back.is_none() {
+                self.before_read_back = Some((self.summary(Ending::Completed), self.clients.history.len()));
+                self.cluster.begin_read_back();
+            }
+            for id in self.clients.read_back(reads) {
+                self.perform(id, ClientAction::BeginAt(self.cluster.now));
+            }
+
+            if let Some(ending) = self.await_reads() {
+                return Some(ending);
+            }
+        }
+    }
+
+    /// Waits until the clients have completed their reads. The time limit starts again while reads complete.
+    fn await_reads(&mut self) -> Option<Ending> {
+        while !self.clients.settled() {
+            let done = self.clients.count.done;
+            let limit = self.cluster.now + self.setup.liveness_bound;
+            if let Some(ending) = self.run_until_enough(limit, |run| run.clients.settled()) {
+                return Some(ending);
+            }
+            if self.clients.count.done == done {
+                let mut reasons = vec!["clients cannot read back what they have written".to_owned()];
+                reasons.extend(self.reasons());
+                return Some(Ending::Stalled(reasons));
+            }
+        }
+        None
+    }
+
+    /// Lets the oracle make the checks that need a whole run.
+    pub fn check_at_end(&mut self) -> Ending {
+        let survivors = self.survivors.clone().unwrap_or_default();
+        let context = self.cluster.context(self.cluster.actor);
+        let time = self.cluster.time_at(context.node);
+
+        let judge = &mut self.cluster.judge;
+        judge.results.set_time(time);
+        judge.checking = true;
+        self.nodes.oracle().at_end(&survivors, &mut judge.results);
+        judge.checking = false;
+
+        if judge.results.violated.is_some() {
+            judge.note_findings(context);
+            // The node of the last step has nothing to do with the violation.
+            judge.violation.iter_mut().for_each(|violation| violation.node = None);
+        }
+        self.ending_so_far().unwrap_or(Ending::Completed)
+    }
+}

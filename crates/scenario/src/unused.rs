@@ -1,0 +1,42 @@
+//! Finds the options that a scenario sets although its configuration does not use them.
+
+use crate::Prepared;
+use serde_json::Value;
+
+impl Prepared {
+    /// Returns a warning for each unused option with a value other than its default. A resolved scenario contains all
+    /// defaults, and must not cause warnings.
+    pub(crate) fn unused_options(&self) -> Vec<String> {
+        let written = Value::Object(self.scenario.file.config.clone());
+        let resolved = self.config.to_json().ok();
+
+        let mut warnings = Vec::new();
+        for (key, why) in self.config.unused_options() {
+            let Some(without) = without(&written, key) else { continue };
+            let by_default = (self.protocol().read_config)(&without).ok().and_then(|config| config.to_json().ok());
+            if by_default == resolved {
+                continue;
+            }
+
+            let key = format!("config.{key}");
+            let place =
+                self.scenario.place_of(&key).map_or(String::new(), |(line, column)| format!(":{line}:{column}"));
+            warnings.push(format!("{}{place}: `{key}` has no effect, because {why}", self.scenario.origin));
+        }
+        warnings
+    }
+}
+
+/// Returns a configuration without the value at a path with dots, or `None` if it has no such value.
+fn without(config: &Value, path: &str) -> Option<Value> {
+    let mut config = config.clone();
+    let mut keys: Vec<&str> = path.split('.').collect();
+    let last = keys.pop()?;
+
+    let mut parent = &mut config;
+    for key in keys {
+        parent = parent.get_mut(key)?;
+    }
+    parent.as_object_mut()?.remove(last)?;
+    Some(config)
+}
