@@ -10,6 +10,7 @@ use splitbrain_engine::observe::checks::GENERIC;
 use splitbrain_engine::observe::liveness::LIVENESS;
 use splitbrain_scenario::schema::{self, ProtocolWords};
 use splitbrain_scenario::{Prepared, Problem, ProtocolType, Runnable, Scenario, ScenarioError, check_catchers};
+use splitbrain_search::exercised::Exercised;
 use splitbrain_search::explore::{Explorable, Exploration, Limits, explore_scenario};
 use splitbrain_search::swarm::{Choices, Swarm};
 use std::hash::Hash;
@@ -81,6 +82,10 @@ pub struct Entry {
     pub features: fn() -> Vec<Feature>,
     /// The named plans of faults under which the protocol guarantees nothing.
     pub not_under: &'static [&'static str],
+    /// The checks of the family that concern a mechanism which the protocol does not have.
+    pub inapplicable_checks: &'static [&'static str],
+    /// For features by name, the facts, checks or counters that show that they have acted.
+    pub feature_signs: &'static [(&'static str, &'static [&'static str])],
     /// Whether the protocol is safe only if messages and syncs arrive in time.
     pub safe_only_in_time: bool,
     /// The reason why the protocol has no exhaustive search, if it gives one.
@@ -109,6 +114,8 @@ pub fn entry<N: Protocol<Family: FamilySpec>>(name: &'static str) -> Entry {
         sizes: N::SIZES,
         features: N::features,
         not_under: N::NOT_UNDER,
+        inapplicable_checks: N::INAPPLICABLE_CHECKS,
+        feature_signs: N::FEATURE_SIGNS,
         safe_only_in_time: N::SAFE_ONLY_IN_TIME,
         config_schema: N::config_schema,
         protocol,
@@ -164,7 +171,8 @@ impl Entry {
             any_network: !self.safe_only_in_time,
         };
         let entry = self.clone();
-        Swarm::new(scenario, choices, Box::new(move |scenario| entry.load(scenario)))
+        let swarm = Swarm::new(scenario, choices, Box::new(move |scenario| entry.load(scenario)))?;
+        Ok(swarm.with_signs(self.feature_signs))
     }
 
     /// Returns whether the exhaustive search supports the protocol.
@@ -178,6 +186,23 @@ impl Entry {
     /// Returns all errors in the scenario.
     pub fn explore(&self, scenario: Scenario, limits: &Limits) -> Option<Result<Exploration, ScenarioError>> {
         self.explore.as_ref().map(|explore| explore(scenario, limits))
+    }
+
+    /// Returns the checks that apply to the protocol, but had nothing to check in any run of a hunt.
+    pub fn untested_checks(&self, scenario: &Scenario, exercised: &Exercised) -> Vec<&'static str> {
+        let mut untested: Vec<&str> = exercised.idle_checks().collect();
+
+        // A run lists a time limit only if it has applied. These limits should apply to every protocol at some time.
+        let leader = self.protocol.family.has_leaders.then_some("leader-elected");
+        for limit in ["progress"].into_iter().chain(leader) {
+            if !exercised.has_checked(limit) && !scenario.file.expect.except.iter().any(|name| name == limit) {
+                untested.push(limit);
+            }
+        }
+
+        // `unannounced` checks only what a protocol declares with `Requires`.
+        untested.retain(|name| *name != "unannounced" && !self.inapplicable_checks.contains(name));
+        untested
     }
 
     /// Iterates over all checks that apply to the protocol.

@@ -6,6 +6,7 @@ use splitbrain_core::compact::CompactSort;
 use splitbrain_core::spec::escape::joined;
 use splitbrain_registry::Entry;
 use splitbrain_scenario::{Scenario, SeedRange, VerdictKind};
+use splitbrain_search::exercised::IdleFeature;
 use splitbrain_search::hunt::{Candidate, Found, Hunt};
 use splitbrain_search::shrink::Reason;
 
@@ -30,6 +31,7 @@ pub fn verdict(scenario: &Scenario, hunt: &Hunt) -> VerdictKind {
         Some(found) if found.reason.is_stall() => VerdictKind::Stalled,
         Some(found) if found.reason == Reason::nondeterminism() => VerdictKind::Nondeterministic,
         Some(_) => VerdictKind::Violated,
+        None if hunt.found.is_empty() && hunt.is_interrupted => VerdictKind::Undecided,
         None if hunt.found.is_empty() && (expect.violates.is_some() || expect.stalls.is_some()) => VerdictKind::Unmet,
         None if hunt.tallies.iter().any(|tally| tally.undecided > 0) => VerdictKind::Undecided,
         None if hunt.bugs.iter().any(|(_, seeds)| *seeds == 0) => VerdictKind::Vacuous,
@@ -51,8 +53,11 @@ pub fn text(entry: &Entry, scenario: &Scenario, candidates: &[Candidate], hunt: 
         let name = if place == 0 { "bugs" } else { "" };
         lines.push(format!("{name:<10} {bug} took effect in {}", count(*seeds, "seed")));
     }
-    if hunt.found.is_empty() {
+    if hunt.is_interrupted {
+        lines.push("           the hunt was interrupted before its last seed".to_owned());
+    } else if hunt.found.is_empty() {
         lines.extend(hunt.sometimes.missed().map(|reason| format!("missing    {reason}")));
+        lines.extend(untested(entry, scenario, hunt));
     }
     for found in &hunt.found {
         lines.push(String::new());
@@ -64,6 +69,24 @@ pub fn text(entry: &Entry, scenario: &Scenario, candidates: &[Candidate], hunt: 
         lines.extend(plans(candidates, hunt));
     }
     joined(lines)
+}
+
+/// Lists the checks that had nothing to check, and the features that never acted.
+fn untested(entry: &Entry, scenario: &Scenario, hunt: &Hunt) -> Vec<String> {
+    let mut lines = Vec::new();
+    for check in entry.untested_checks(scenario, &hunt.exercised) {
+        lines.push(format!("untested   the check {check} had nothing to check"));
+    }
+
+    for IdleFeature { name, runs, missing } in hunt.exercised.idle_features() {
+        let why = match (runs, missing.as_slice()) {
+            (0, _) => "no seed had it".to_owned(),
+            (_, []) => "runs are the same without it".to_owned(),
+            (_, missing) => format!("no {} in {} with it", missing.join(" and no "), count(runs, "seed")),
+        };
+        lines.push(format!("untested   the feature {name} never acted: {why}"));
+    }
+    lines
 }
 
 fn failure(candidates: &[Candidate], found: &Found) -> Vec<String> {

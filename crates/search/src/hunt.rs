@@ -8,6 +8,7 @@
 //!
 //! The result does not depend on the number of worker threads.
 
+use crate::exercised::{Exercised, Signs};
 use crate::shrink::Reason;
 use crate::swarm::Swarm;
 use rayon::prelude::*;
@@ -79,6 +80,10 @@ pub struct Hunt {
     pub bugs: Vec<(String, u64)>,
     /// The assertions that must be true in some run.
     pub sometimes: Sometimes,
+    /// The checks and features that the runs have exercised. Complete only if no failure has ended the hunt.
+    pub exercised: Exercised,
+    /// Whether an interrupt has ended the hunt early.
+    pub is_interrupted: bool,
     /// For each situation, the number of runs that have reached it, and the latest of these runs.
     reached: Vec<(u64, Option<Origin>)>,
 }
@@ -106,6 +111,7 @@ struct Ran {
     undecided: bool,
     sometimes: Sometimes,
     bugs: Vec<BugCount>,
+    signs: Signs,
     failure: Option<(Reason, String, Box<dyn Runnable>)>,
 }
 
@@ -130,6 +136,8 @@ pub fn hunt(
         found: Vec::new(),
         bugs: Vec::new(),
         sometimes: Sometimes::default(),
+        exercised: Exercised::new(candidates),
+        is_interrupted: false,
         reached: vec![(0, None); SITUATIONS],
     };
     let (first, mut all) = (method.first, seeds.all());
@@ -164,6 +172,11 @@ pub fn hunt(
         }
         progress(&hunt);
     }
+
+    if hunt.found.is_empty() && !interrupted.load(Ordering::Relaxed) {
+        hunt.exercised.compare(candidates);
+    }
+    hunt.is_interrupted = interrupted.load(Ordering::Relaxed);
     hunt
 }
 
@@ -178,8 +191,17 @@ fn one(swarm: &Swarm, job: &Job) -> Ran {
         Some(Twice::Differs(difference)) => Some((Reason::nondeterminism(), difference.sentence())),
         Some(Twice::Same | Twice::Interrupted) | None => Reason::of(&summary, &file.expect),
     };
+    let signs = Signs::of(&*drawn, &summary);
     let failure = reason.map(|(reason, evidence)| (reason, evidence, drawn));
-    Ran { covered: summary.covered, length, undecided, sometimes: summary.sometimes, bugs: summary.bugs, failure }
+    Ran {
+        covered: summary.covered,
+        length,
+        undecided,
+        sometimes: summary.sometimes,
+        bugs: summary.bugs,
+        signs,
+        failure,
+    }
 }
 
 /// Returns how rare a situation is that `count` runs have reached, in parts of [`RAREST`].
@@ -195,6 +217,7 @@ impl Hunt {
         self.count += 1;
         self.sometimes.merge(&ran.sometimes);
         let (plan, seed) = (job.plan, job.seed);
+        self.exercised.add(plan, seed, &ran.signs);
         let tally = &mut self.tallies[plan];
         tally.seeds += 1;
         tally.undecided += u64::from(ran.undecided);

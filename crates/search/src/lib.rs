@@ -3,6 +3,7 @@
 
 pub mod cause;
 pub mod crash_points;
+pub mod exercised;
 pub mod explore;
 pub mod first;
 pub mod hunt;

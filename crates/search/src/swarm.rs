@@ -36,6 +36,7 @@ pub struct Swarm {
     plain: Box<dyn Runnable>,
     choices: Choices,
     prepare: Box<Prepare>,
+    signs: &'static [(&'static str, &'static [&'static str])],
 }
 
 /// The maximum number of attempts to draw a valid scenario. Some combinations of features are invalid.
@@ -58,7 +59,18 @@ impl Swarm {
                 return Err(scenario.error(vec![Problem::at(format!("swarm.{path}"), format!("no value fits: {why}"))]));
             }
         }
-        Ok(Swarm { plain, scenario, choices, prepare })
+        Ok(Swarm { plain, scenario, choices, prepare, signs: &[] })
+    }
+
+    /// Adds [`Protocol::FEATURE_SIGNS`](splitbrain_core::node::Protocol::FEATURE_SIGNS).
+    #[must_use]
+    pub fn with_signs(self, signs: &'static [(&'static str, &'static [&'static str])]) -> Self {
+        Swarm { signs, ..self }
+    }
+
+    /// Returns the facts, checks or counters that show that a feature has acted.
+    pub(crate) fn signs_of(&self, feature: &Feature) -> &'static [&'static str] {
+        self.signs.iter().find(|(name, _)| *name == feature.name).map_or(&[], |(_, signs)| signs)
     }
 
     /// Returns whether the plan of the scenario tests a feature of the protocol better than other plans do.
@@ -77,16 +89,29 @@ impl Swarm {
 
     /// Draws the scenario for a seed. Its runs draw everything anew from the given times on.
     pub fn draw_again(&self, seed: u64, redraw: &[Redraw]) -> Box<dyn Runnable> {
-        let drawn = (0..ATTEMPTS).find_map(|attempt| self.attempt(&Draws { seed, attempt }, redraw));
+        let drawn = (0..ATTEMPTS).find_map(|attempt| self.attempt(&Draws { seed, attempt }, redraw, None));
         drawn.unwrap_or_else(|| (self.prepare)(self.scenario.clone()).expect("it was valid before"))
     }
 
-    fn attempt(&self, draws: &Draws, redraw: &[Redraw]) -> Option<Box<dyn Runnable>> {
+    /// Returns the features that the plan of the scenario permits.
+    pub(crate) fn features(&self) -> impl Iterator<Item = &Feature> {
+        self.choices.features.iter().filter(|feature| feature.fits(self.scenario.file.plan.as_deref()))
+    }
+
+    /// Draws the scenario for a seed with one of its features left out. Returns `None` if the rest is invalid.
+    pub(crate) fn draw_without(&self, seed: u64, feature: &str) -> Option<Box<dyn Runnable>> {
+        let mut attempts = (0..ATTEMPTS).map(|attempt| Draws { seed, attempt });
+        let valid = attempts.find(|draws| self.attempt(draws, &[], None).is_some())?;
+        self.attempt(&valid, &[], Some(feature))
+    }
+
+    fn attempt(&self, draws: &Draws, redraw: &[Redraw], left_out: Option<&str>) -> Option<Box<dyn Runnable>> {
         let (mut changes, mut features) = (Map::new(), Vec::new());
         let plan = self.scenario.file.plan.as_deref();
         for feature in &self.choices.features {
             let mut with = changes.clone();
             if feature.fits(plan)
+                && left_out != Some(feature.name)
                 && self.selects(feature, draws)
                 && merge(&mut with, feature.scenario.as_object()?, false)
             {

@@ -1,0 +1,164 @@
+//! What the runs of a hunt have exercised. A check that had nothing to check, or a feature that never acted, is
+//! untested however many seeds pass.
+
+use crate::hunt::Candidate;
+use crate::swarm::merge;
+use splitbrain_core::node::Feature;
+use splitbrain_engine::observe::summary::Summary;
+use splitbrain_scenario::Runnable;
+
+/// The maximum number of runs that are repeated without a feature, to see whether it makes a difference.
+const COMPARISONS_MAX: usize = 16;
+
+/// The checks and features of a hunt, and what its runs have shown about them.
+#[derive(Clone, Debug, Default)]
+pub struct Exercised {
+    /// The checks that were enabled in some run, each with whether it had something to check.
+    checks: Vec<(&'static str, bool)>,
+    features: Vec<Tracked>,
+}
+
+/// A feature that some plan of the hunt permits.
+#[derive(Clone, Debug)]
+struct Tracked {
+    feature: Feature,
+    /// The number of runs with the feature.
+    runs: u64,
+    /// Its signs that none of these runs has shown.
+    missing: Vec<&'static str>,
+    /// For a feature without signs: the plan, the seed and the digest of runs to compare.
+    samples: Vec<(usize, u64, String)>,
+    has_acted: bool,
+}
+
+/// A feature that has acted in no run.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct IdleFeature {
+    /// The name of the feature.
+    pub name: &'static str,
+    /// The number of runs that had it.
+    pub runs: u64,
+    /// The facts, checks or counters that should have shown it. Empty if the runs were the same without the feature.
+    pub missing: Vec<&'static str>,
+}
+
+/// The part of a run's result that [`Exercised`] needs.
+pub(crate) struct Signs {
+    features: Vec<&'static str>,
+    checked: Vec<(&'static str, u64)>,
+    /// The facts, checks and counters that have occurred.
+    seen: Vec<&'static str>,
+    /// `None` if the run is not simply the run of its seed.
+    digest: Option<String>,
+}
+
+impl Signs {
+    pub fn of(drawn: &dyn Runnable, summary: &Summary) -> Self {
+        let scenario = drawn.scenario();
+        let counts = summary.reached.iter().chain(&summary.checked).chain(&summary.counted);
+        Signs {
+            features: scenario.drawn.clone().unwrap_or_default(),
+            checked: summary.checked.clone(),
+            seen: counts.filter(|(_, count)| *count > 0).map(|(name, _)| *name).collect(),
+            digest: scenario.file.run.redraw.is_empty().then(|| summary.digest.clone()),
+        }
+    }
+}
+
+impl Exercised {
+    pub(crate) fn new(candidates: &[Candidate]) -> Self {
+        let mut features: Vec<Tracked> = Vec::new();
+        for Candidate { swarm, .. } in candidates {
+            for feature in swarm.features() {
+                if features.iter().any(|known| known.feature.name == feature.name) {
+                    continue;
+                }
+                let missing = swarm.signs_of(feature).to_vec();
+                features.push(Tracked {
+                    feature: feature.clone(),
+                    runs: 0,
+                    missing,
+                    samples: Vec::new(),
+                    has_acted: false,
+                });
+            }
+        }
+        Exercised { checks: Vec::new(), features }
+    }
+
+    /// Adds the run of a seed under the plan with this index.
+    pub(crate) fn add(&mut self, plan: usize, seed: u64, signs: &Signs) {
+        for (name, count) in &signs.checked {
+            match self.checks.iter_mut().find(|(known, _)| known == name) {
+                Some((_, was_made)) => *was_made |= *count > 0,
+                None => self.checks.push((name, *count > 0)),
+            }
+        }
+
+        for tracked in self.features.iter_mut().filter(|tracked| signs.features.contains(&tracked.feature.name)) {
+            tracked.runs += 1;
+            if tracked.has_acted {
+                continue;
+            }
+            if !tracked.missing.is_empty() {
+                tracked.missing.retain(|sign| !signs.seen.contains(sign));
+                tracked.has_acted = tracked.missing.is_empty();
+            } else if let Some(digest) = signs.digest.as_ref().filter(|_| tracked.samples.len() < COMPARISONS_MAX) {
+                tracked.samples.push((plan, seed, digest.clone()));
+            }
+        }
+    }
+
+    /// Decides about the features without signs: repeats their runs without them, until one differs.
+    pub(crate) fn compare(&mut self, candidates: &[Candidate]) {
+        for tracked in &mut self.features {
+            for (plan, seed, digest) in std::mem::take(&mut tracked.samples) {
+                let swarm = &candidates[plan].swarm;
+                // A variant that is invalid without the feature depends on it.
+                let has_acted = swarm.draw_without(seed, tracked.feature.name).is_none_or(|without| {
+                    is_on_anyway(&tracked.feature, &*swarm.draw(seed), &*without)
+                        || without.run(seed, false).summary.digest != digest
+                });
+                if has_acted {
+                    tracked.has_acted = true;
+                    break;
+                }
+            }
+        }
+    }
+
+    /// Returns whether a check had something to check in some run.
+    pub fn has_checked(&self, check: &str) -> bool {
+        self.checks.iter().any(|(name, was_made)| *name == check && *was_made)
+    }
+
+    /// Iterates over the checks that were enabled, but had nothing to check in any run.
+    pub fn idle_checks(&self) -> impl Iterator<Item = &'static str> {
+        self.checks.iter().filter(|(_, was_made)| !was_made).map(|(name, _)| *name)
+    }
+
+    /// Iterates over the features that have acted in no run.
+    pub fn idle_features(&self) -> impl Iterator<Item = IdleFeature> {
+        let idle = self.features.iter().filter(|tracked| !tracked.has_acted);
+        idle.map(|tracked| IdleFeature {
+            name: tracked.feature.name,
+            runs: tracked.runs,
+            missing: tracked.missing.clone(),
+        })
+    }
+}
+
+/// Returns whether a variant has the settings of a feature even without it, from the scenario or as defaults. A
+/// comparison then shows nothing.
+fn is_on_anyway(feature: &Feature, with: &dyn Runnable, without: &dyn Runnable) -> bool {
+    let (file, other) = (&with.scenario().file, &without.scenario().file);
+    let mut rest = other.clone();
+    rest.config.clone_from(&file.config);
+    if with.config() != without.config() || *file != rest {
+        return false;
+    }
+
+    // The two variants are also equal if an override has switched the feature off.
+    let settings = feature.scenario["config"].as_object();
+    settings.is_none_or(|settings| merge(&mut file.config.clone(), settings, false))
+}
