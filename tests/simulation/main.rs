@@ -20,6 +20,7 @@ mod placement;
 mod plans;
 mod regressions;
 mod replay;
+mod sabotage;
 mod scenarios;
 mod silent;
 mod swarm;

@@ -15,7 +15,7 @@ fn deepened(moves: Vec<LogMove>) -> Vec<LogMove> {
     deep.extend([1, 2, 3].map(|node| step(node, [commits(DEPTH, 0, 0)])));
     deep.extend(moves.into_iter().map(|one| match one {
         Move::Step(node, acts) => Move::Step(node, acts.into_iter().map(deeper).collect()),
-        Move::Line(line) => Move::Line(line),
+        other => other,
     }));
     deep
 }

@@ -1,5 +1,6 @@
 //! A node that follows a script, and functions that play such scripts through the engine with its real checks.
 
+use serde_json::{Value, json};
 use splitbrain::engine::observe::summary::{Ending, Summary};
 use splitbrain::engine::run::schedule::parse;
 use splitbrain::engine::run::scripted::{Script, play};
@@ -35,6 +36,16 @@ pub enum Move<F: Family> {
     Step(u32, Vec<Act<F>>),
     /// A line of a schedule, such as `crash n1`.
     Line(&'static str),
+    /// The time advances to this value with the next move.
+    At(Nanos),
+    /// The configuration that the oracle receives before the run.
+    Configured(Value),
+}
+
+/// The steps of a script, and the configuration for the oracle.
+pub struct Steps<F: Family> {
+    steps: Vec<Vec<Act<F>>>,
+    configuration: Value,
 }
 
 /// A node that follows the steps in its configuration. It contains the fact to write again and again, if there is one.
@@ -72,21 +83,21 @@ pub enum Timer {
 
 impl<F: FamilySpec> Node for Forger<F> {
     type Family = F;
-    type Config = Vec<(u32, Vec<Act<F>>)>;
+    type Config = Steps<F>;
     type Stable = Facts<F::Fact>;
     type Message = Message<F::Fact>;
     type Timer = Timer;
     type View = usize;
 
     fn start(cx: &mut Context<Self>) -> Self {
-        for step in 0..cx.config().len() {
-            cx.set_timer(Timer::Step(step), Nanos::from_millis(1));
+        for step in 0..cx.config().steps.len() {
+            cx.set_timer(Timer::Step(step), Nanos::ZERO);
         }
         Forger(None)
     }
     fn on_message(&mut self, _: NodeId, _: Message<F::Fact>, _: &mut Context<Self>) {}
     fn on_timer(&mut self, Timer::Step(step): Timer, cx: &mut Context<Self>) {
-        for act in &cx.config()[step].1 {
+        for act in &cx.config().steps[step] {
             match act {
                 Act::Write(fact) => cx.write(fact.clone()),
                 Act::WriteLazily(fact) => cx.write_lazy(fact.clone()),
@@ -104,9 +115,8 @@ impl<F: FamilySpec> Node for Forger<F> {
             }
         }
     }
-    /// Only asynchronous replication reads this: a replica must have each write before the client gets its answer.
-    fn configuration(_: &Self::Config) -> Option<serde_json::Value> {
-        Some(serde_json::json!({ "wait": 1 }))
+    fn configuration(config: &Steps<F>) -> Option<Value> {
+        Some(config.configuration.clone())
     }
     const NOTIFY_ON_SYNC: bool = true;
     fn on_synced(&mut self, _: &Facts<F::Fact>, cx: &mut Context<Self>) {
@@ -141,20 +151,34 @@ pub fn stage<F: FamilySpec>(nodes: u32, immediate: bool, moves: Vec<Move<F>>, ex
 
 /// Does the same, but nodes may answer only requests that a client has made.
 pub fn strict_stage<F: FamilySpec>(nodes: u32, immediate: bool, moves: Vec<Move<F>>, except: &[&str]) -> Summary {
+    // Only asynchronous replication reads this: a replica must have each write before the client gets its answer.
+    let mut configuration = json!({ "wait": 1 });
     let mut steps = Vec::new();
     let mut lines = Vec::new();
+    let mut at = None;
     for one in moves {
         let line = match one {
             Move::Line(line) => line.to_owned(),
+            Move::At(time) => {
+                at = Some(time);
+                continue;
+            }
+            Move::Configured(value) => {
+                configuration = value;
+                continue;
+            }
             Move::Step(node, acts) => {
-                steps.push((node, acts));
+                steps.push(acts);
                 format!("fire n{node} step({})", steps.len() - 1)
             }
         };
-        lines.push(parse::<F>(&line, nodes).expect("a line of a schedule"));
+        let mut line = parse::<F>(&line, nodes).expect("a line of a schedule");
+        line.at = at.take().or(line.at);
+        lines.push(line);
     }
     let except = except.iter().map(|name| (*name).to_owned()).collect();
-    play::<Forger<F>>(&Script { nodes, immediate, lines, except, watched: Vec::new(), record: false }, steps).summary
+    let script = Script { nodes, immediate, lines, except, watched: Vec::new(), record: false };
+    play::<Forger<F>>(&script, Steps { steps, configuration }).summary
 }
 
 /// Returns the violated invariant and the evidence.

@@ -8,6 +8,7 @@
 mod asynchronous_replication;
 mod atomic_commit;
 mod beyond;
+mod case;
 mod consensus;
 mod deep;
 mod forger;
@@ -21,55 +22,17 @@ mod store;
 mod votes;
 mod words;
 
-use forger::{Act, Move, done, line, request, stage, step, strict_stage, violated};
+use case::{Case, judged, names};
+use forger::{Act, done, line, request, stage, step, violated};
 use splitbrain::engine::observe::checks::GENERIC;
-use splitbrain::node::{Family, Outcome};
+use splitbrain::node::Outcome;
 use splitbrain::spec::echo::{Echo, EchoFact};
-use splitbrain::spec::family::{FamilySpec, Invariant};
+use splitbrain::spec::family::FamilySpec;
 use splitbrain::spec::replicated_log::{Entry, LogFact, ReplicatedLog, Term};
 use splitbrain::spec::store::{Element, Reply};
-use std::collections::BTreeSet;
 use words::{
     LogMove, adopts, appends, applies, asked, commits, cuts, elected, election, entry, get, noop, replicate, votes,
 };
-
-/// A run with a single mistake.
-struct Case<F: Family> {
-    invariant: &'static str,
-    /// Words that the evidence must contain.
-    says: &'static [&'static str],
-    moves: Vec<Move<F>>,
-}
-
-impl<F: Family> Case<F> {
-    fn new(invariant: &'static str, says: &'static [&'static str], moves: Vec<Move<F>>) -> Self {
-        Case { invariant, says, moves }
-    }
-}
-
-/// Plays all `cases` and returns the invariants that they cover.
-fn judged<F: FamilySpec>(cases: fn() -> Vec<Case<F>>) -> BTreeSet<&'static str> {
-    for (number, case) in cases().into_iter().enumerate() {
-        let unmade = case.invariant == "unrequested";
-        let summary = if unmade { strict_stage(3, true, case.moves, &[]) } else { stage(3, true, case.moves, &[]) };
-        let Some((invariant, evidence)) = violated(&summary) else { panic!("{} was not violated", case.invariant) };
-        assert_eq!(invariant, case.invariant, "{evidence}");
-        for word in case.says {
-            assert!(evidence.contains(word), "{invariant}: `{evidence}` does not mention `{word}`");
-        }
-        if ["no-panic", "time-advances"].contains(&invariant) {
-            // These checks are always on, because the run cannot continue after such a violation.
-            continue;
-        }
-        let again = cases().into_iter().nth(number).expect("the same case").moves;
-        assert_eq!(violated(&stage(3, true, again, &[invariant])), None, "more than {invariant} is wrong");
-    }
-    cases().iter().map(|case| case.invariant).collect()
-}
-
-fn names(table: &[Invariant]) -> BTreeSet<&'static str> {
-    table.iter().map(|invariant| invariant.name).collect()
-}
 
 #[test]
 fn every_invariant_of_the_replicated_log_is_violated_by_its_own_forgery() {

@@ -1,0 +1,137 @@
+//! Runs a protocol under each sabotage, and demands that the checks notice it.
+
+use super::saboteur::{Sabotage, Saboteur, Vocabulary};
+use serde_json::json;
+use splitbrain::engine::observe::summary::Ending;
+use splitbrain::node::Protocol;
+use splitbrain::registry::{Entry, entry};
+use splitbrain::scenario::{Runnable, Scenario, plans};
+use splitbrain::search::swarm::Swarm;
+use splitbrain::spec::family::FamilySpec;
+
+/// The sabotages of results. Each must be noticed with every feature of a protocol.
+const OF_RESULTS: [Sabotage; 5] =
+    [Sabotage::DropWrite, Sabotage::ReadNothing, Sabotage::FirstValue, Sabotage::OtherAnswer, Sabotage::ExecuteTwice];
+
+/// The maximum number of runs until a sabotage is noticed.
+const RUNS: usize = 60;
+
+/// The maximum number of variants to draw in search of those with a feature.
+const DRAWS: u64 = 2_000;
+
+/// A sabotage that a protocol need not notice.
+pub struct Exemption {
+    pub sabotage: Sabotage,
+    /// The feature with which it goes unnoticed, or `None` for all variants.
+    pub feature: Option<&'static str>,
+    /// The guarantee that the protocol does not give.
+    pub because: &'static str,
+}
+
+/// A protocol inside a saboteur.
+pub struct Victim {
+    pub entry: Entry,
+    exemptions: Vec<Exemption>,
+}
+
+impl Victim {
+    pub fn of<N: Protocol<Family: FamilySpec>, V: Vocabulary<N::Family>>(name: &'static str) -> Self {
+        Victim { entry: entry::<Saboteur<N, V>>(name), exemptions: Vec::new() }
+    }
+
+    /// Exempts all variants from a sabotage, `because` the protocol does not give some guarantee.
+    pub fn exempt(mut self, sabotage: Sabotage, because: &'static str) -> Self {
+        self.exemptions.push(Exemption { sabotage, feature: None, because });
+        self
+    }
+
+    /// Does the same for the variants with one of these features.
+    pub fn exempt_with(mut self, features: &[&'static str], sabotage: Sabotage, because: &'static str) -> Self {
+        for feature in features {
+            assert!((self.entry.features)().iter().any(|known| known.name == *feature), "unknown feature {feature}");
+            self.exemptions.push(Exemption { sabotage, feature: Some(feature), because });
+        }
+        self
+    }
+
+    /// Describes each sabotage that no check notices. With `--nocapture`, prints what has noticed the others.
+    pub fn unnoticed(&self) -> Vec<String> {
+        let mut cases = vec![(Sabotage::TenTimesSlower, None)];
+        for sabotage in OF_RESULTS {
+            cases.push((sabotage, None));
+            cases.extend((self.entry.features)().iter().map(|feature| (sabotage, Some(feature.name))));
+        }
+
+        let mut unnoticed = Vec::new();
+        for (sabotage, feature) in cases {
+            let case = format!("{} with {}: {sabotage:?}", self.entry.name, feature.unwrap_or("any feature"));
+            let exempts = |exemption: &&Exemption| {
+                exemption.sabotage == sabotage && (exemption.feature.is_none() || exemption.feature == feature)
+            };
+            if let Some(exemption) = self.exemptions.iter().find(exempts) {
+                println!("{case}: exempt, because {}", exemption.because);
+                continue;
+            }
+
+            match self.notices(sabotage, feature) {
+                Ok(check) => println!("{case}: {check}"),
+                Err(why) => unnoticed.push(format!("{case}: {why}")),
+            }
+        }
+        unnoticed
+    }
+
+    /// Returns the check that notices a sabotage in some variant with the feature.
+    fn notices(&self, sabotage: Sabotage, feature: Option<&str>) -> Result<String, String> {
+        let swarms = self.swarms(sabotage, feature);
+        let variants = (0..DRAWS).zip(swarms.iter().cycle()).map(|(seed, swarm)| (seed, swarm.draw(seed)));
+        let has_feature = |variant: &dyn Runnable| {
+            feature
+                .is_none_or(|feature| variant.scenario().drawn.as_ref().is_some_and(|drawn| drawn.contains(&feature)))
+        };
+
+        let mut acted = 0;
+        for (seed, variant) in variants.filter(|(_, variant)| has_feature(&**variant)).take(RUNS) {
+            let summary = variant.run(seed, false).summary;
+            let has_acted = summary.bugs.iter().any(|bug| bug.acted > 0);
+            acted += u64::from(has_acted);
+
+            match summary.ending {
+                Ending::Violated(_) | Ending::Stalled(_) if !has_acted => {
+                    return Err(format!("seed {seed} fails before the sabotage acts: {:?}", summary.ending));
+                }
+                // A panic or a stall is luck: it does not show that any result was judged.
+                Ending::Violated(violation) if violation.invariant != "no-panic" => {
+                    return Ok(format!("{} (seed {seed})", violation.invariant));
+                }
+                Ending::Stalled(_) if sabotage == Sabotage::TenTimesSlower => {
+                    return Ok(format!("stalls (seed {seed})"));
+                }
+                _ => {}
+            }
+        }
+        Err(format!("unnoticed, although it acted in {acted} runs"))
+    }
+
+    /// Returns swarms whose plans permit the feature. Sabotage of results needs no faults, and recovery needs them.
+    fn swarms(&self, sabotage: Sabotage, feature: Option<&str>) -> Vec<Swarm> {
+        let feature = (self.entry.features)().into_iter().find(|known| Some(known.name) == feature);
+        let fits = |plan: &&str| {
+            !self.entry.not_under.contains(plan) && feature.as_ref().is_none_or(|feature| feature.fits(Some(plan)))
+        };
+        let preferred =
+            if sabotage == Sabotage::TenTimesSlower { ["default", "rolling-restart"] } else { ["calm", "default"] };
+        let others = plans().iter().map(|plan| plan.name).filter(|plan| !preferred.contains(plan)).collect::<Vec<_>>();
+
+        let swarm = |plan: &str| {
+            self.entry.sizes.iter().find_map(|nodes| {
+                let config = json!({ "sabotage": sabotage });
+                let text = json!({ "about": "sabotage", "protocol": self.entry.name, "nodes": nodes, "plan": plan, "config": config });
+                self.entry.swarm(Scenario::parse(&text.to_string(), "sabotage.json", &[]).unwrap()).ok()
+            })
+        };
+        let swarms: Vec<Swarm> = preferred.into_iter().chain(others).filter(fits).filter_map(swarm).take(2).collect();
+        assert!(!swarms.is_empty(), "no plan fits {}", self.entry.name);
+        swarms
+    }
+}
