@@ -48,12 +48,11 @@ impl Vocabulary {
 }
 
 /// Returns the names of the checks that do not count. A check that the family does not guarantee counts only if `holds`
-/// names it.
+/// or `violates` names it.
 pub(crate) fn left_out(expect: &Expect, known: &Vocabulary) -> Vec<String> {
     let mut left_out = expect.left_out(&known.invariants);
-    let not_guaranteed = known.not_guaranteed.iter().map(|name| (*name).to_owned());
-    left_out.extend(not_guaranteed.filter(|name| !expect.holds.contains(name)));
-    left_out.extend(ONLY_IF_NAMED.iter().filter(|name| !expect.names(name)).map(|name| (*name).to_owned()));
+    let only_if_named = known.not_guaranteed.iter().chain(&ONLY_IF_NAMED);
+    left_out.extend(only_if_named.filter(|name| !expect.names(name)).map(|name| (*name).to_owned()));
     left_out.compact_sort();
     left_out.dedup();
     left_out
