@@ -276,6 +276,12 @@ fn echoes() -> Vec<Case<Echo>> {
     let hears = |word| vec![step(1, [Act::Tell(EchoFact::Asked { request: request(1, 1), word: 7 })]), word];
     vec![
         Case::new("faithful-echo", &["n2", "c1#1", "8", "7"], hears(step(2, [done(request(1, 1), 8)]))),
+        // The node claims that it was asked for the word that it answers.
+        Case::new(
+            "faithful-echo",
+            &["n1", "c1#1", "7 instead of 9"],
+            [line("request n1 c1#1 9")].into_iter().chain(hears(step(1, [done(request(1, 1), 7)]))).collect(),
+        ),
         Case::new(
             "faithful-echo",
             &["n2", "c2#1", "no node has received that request"],

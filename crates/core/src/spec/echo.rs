@@ -87,14 +87,13 @@ impl Oracle<Echo> for EchoOracle {
 
     fn observe(&mut self, seen: &Observed<Echo>, results: &mut CheckResults) {
         match seen {
-            Observed::Fact(_, EchoFact::Asked { request, word }) => {
-                self.said.insert(*request, *word);
-            }
+            // The request arrives before a node can report it, so a node cannot claim that it was about another word.
+            Observed::Asked(request, word) => _ = self.said.insert(*request, **word),
+            Observed::Fact(_, EchoFact::Asked { request, word }) => _ = self.said.entry(*request).or_insert(*word),
             Observed::Answered(node, request, Outcome::Done(heard)) => {
                 results.check(FAITHFUL, self.faithful(*node, *request, *heard));
             }
             Observed::Fact(_, EchoFact::Noted { .. })
-            | Observed::Asked(..)
             | Observed::Answered(..)
             | Observed::Crashed(_)
             | Observed::Restarted(_)

@@ -5,6 +5,7 @@
 
 use crate::consensus::oracle::Rules;
 use serde::Deserialize;
+use splitbrain_core::spec::oracle::read_config;
 
 /// The relevant keys of the configuration. The others are ignored.
 #[derive(Deserialize)]
@@ -25,8 +26,12 @@ enum Roles {
 
 impl Rules {
     /// Reads the rules from a configuration. Returns `None` if it does not contain roles.
+    ///
+    /// # Panics
+    /// Panics if it contains roles, but they or the quorums cannot be read.
     pub(super) fn configured(config: &serde_json::Value, nodes: u32) -> Option<Self> {
-        let keys = Keys::deserialize(config).ok()?;
+        config.get("roles")?;
+        let keys: Keys = read_config(config);
         let (acceptors, learners): (Vec<bool>, Vec<bool>) = match keys.roles {
             Roles::Collocated => (0..nodes).map(|_| (true, true)).unzip(),
             // The first nodes are proposers, and the next ones are acceptors. All nodes except the acceptors learn.
@@ -58,5 +63,11 @@ mod tests {
         assert_eq!(apart.acceptors, [false, true, true, true, false]);
         assert_eq!(apart.learners, [true, false, false, false, true]);
         assert_eq!(Rules::configured(&json!({}), 5), None);
+    }
+
+    #[test]
+    #[should_panic = "the checks cannot read the configuration"]
+    fn a_quorum_that_cannot_be_read_is_not_replaced_by_a_majority() {
+        Rules::configured(&json!({ "roles": "collocated", "phase2_quorum": "all" }), 5);
     }
 }

@@ -2,8 +2,8 @@
 //! decided.
 
 use crate::consensus::{Consensus, Decided, Decree, Op, Value};
-use splitbrain_core::node::{ClientId, Stream};
-use splitbrain_core::spec::family::Generator;
+use splitbrain_core::node::{ClientId, SortedSet, Stream};
+use splitbrain_core::spec::family::{Generator, ReadBack};
 
 /// The names of the operations. [`Proposals`] receives an index into this list.
 pub(super) const OPERATIONS: &[&str] = &["learn", "propose"];
@@ -19,11 +19,14 @@ pub struct Proposals {
     value: u64,
     /// The latest decree that is known to be decided.
     decided: Option<Decree>,
+    /// The decrees whose values clients have received, until the read-back begins.
+    acknowledged: Option<SortedSet<Decree>>,
 }
 
 impl Generator<Consensus> for Proposals {
     fn new(keys: u32) -> Self {
-        Proposals { open: (0..keys).map(Decree).collect(), next: Decree(keys), value: 1, decided: None }
+        let open = (0..keys).map(Decree).collect();
+        Proposals { open, next: Decree(keys), value: 1, decided: None, acknowledged: Some(SortedSet::new()) }
     }
 
     /// A client learns only decided decrees. If nobody proposed a value for a decree, the client would wait forever.
@@ -46,10 +49,24 @@ impl Generator<Consensus> for Proposals {
         Op::Propose(decree, value)
     }
 
+    /// Proposes another value for each decided decree. A cluster that has forgotten its decision then chooses the new
+    /// value, whereas a client that only asks to learn would wait forever.
+    fn read_back(&mut self, _survivors: &[bool]) -> Vec<ReadBack<Op>> {
+        let mut reads = Vec::new();
+        for decree in self.acknowledged.take().unwrap_or_default() {
+            reads.push(ReadBack::anywhere(Op::Propose(decree, Value(self.value))));
+            self.value += 1;
+        }
+        reads
+    }
+
     /// If a client does not receive the result, the decree stays open. Other clients will propose values and find out.
     fn learn(&mut self, op: &Op, reply: Option<&Decided>) {
         if reply.is_none() {
             return;
+        }
+        if let Some(acknowledged) = &mut self.acknowledged {
+            acknowledged.insert(op.decree());
         }
         self.decided = self.decided.max(Some(op.decree()));
         if let Some(open) = self.open.iter_mut().find(|open| **open == op.decree()) {

@@ -66,8 +66,8 @@ impl Oracle<Consensus> for ConsensusOracle {
                 results.check(place::INTEGRITY, self.answered(node, request, *decided));
             }
             Observed::Answered(_, _, Outcome::Refused(_) | Outcome::Unknown | Outcome::Redirect(_)) => {}
-            // The nodes report requests themselves, in a fact that contains the decree.
-            Observed::Asked(..) | Observed::Crashed(_) | Observed::Restarted(_) => {}
+            Observed::Asked(request, op) => self.asked(request, *op),
+            Observed::Crashed(_) | Observed::Restarted(_) => {}
             // Other nodes already rely on the promises and votes, so a node that forgets them and breaks them is
             // reported. But it may learn the decrees again.
             Observed::Lost(node) => self.decrees.values_mut().for_each(|progress| progress.lost(node)),
@@ -126,6 +126,13 @@ impl ConsensusOracle {
         self.decrees.entry(decree).or_insert_with(|| Progress::new(nodes))
     }
 
+    fn asked(&mut self, request: RequestId, op: Op) {
+        self.asked.insert(request, op.decree());
+        if let Op::Propose(decree, value) = op {
+            self.of(decree).proposed(value);
+        }
+    }
+
     fn fact(&mut self, node: NodeId, fact: ConsensusFact, results: &mut CheckResults) {
         match fact {
             ConsensusFact::Configured { .. } if self.configured => {}
@@ -133,12 +140,9 @@ impl ConsensusOracle {
                 (self.rules.phase1, self.rules.phase2) = (phase1, phase2);
                 (self.rules.acceptors[node.index()], self.rules.learners[node.index()]) = (acceptor, learner);
             }
-            ConsensusFact::Asked { request, op } => {
-                self.asked.insert(request, op.decree());
-                if let Op::Propose(decree, value) = op {
-                    self.of(decree).proposed(value);
-                }
-            }
+            // A node must not make a value valid by claiming that a client has proposed it.
+            ConsensusFact::Asked { request, .. } if self.configured || self.asked.contains_key(&request) => {}
+            ConsensusFact::Asked { request, op } => self.asked(request, op),
             // There is nothing to check yet. Phase 2 shows whether two proposers use the same ballot.
             ConsensusFact::Began { .. } => {}
             ConsensusFact::Promised { decree, ballot } => {

@@ -186,6 +186,14 @@ impl Protocol for MultiPaxos {
     const SOURCE: &'static str =
         "van Renesse & Altınbüken 2015 (PMMC); Chandra, Griesemer & Redstone 2007; Lamport 2001";
     const BUGS: &'static [PlantedBug] = bugs::BUGS;
+    // These are rules of Raft's log. Here a leader fills single slots, and new members count α slots later.
+    const INAPPLICABLE_CHECKS: &'static [&'static str] =
+        &["leader-append-only", "one-change-at-a-time", "removed-leader-resigns", "newcomers-caught-up"];
+    const FEATURE_SIGNS: &'static [(&'static str, &'static [&'static str])] = &[
+        ("snapshots", &["Compacted", "Installed"]),
+        ("sudden-snapshots", &["Compacted"]),
+        ("hasty-changes", &["settled-configuration"]),
+    ];
     const STATE_CONSTRAINTS: &'static [StateConstraint<Self>] = &[
         StateConstraint {
             name: "elections",

@@ -178,6 +178,13 @@ impl Protocol for Paxos {
         config.bugs.counts()
     }
 
+    fn unused_options(config: &Config) -> Vec<(&'static str, &'static str)> {
+        if config.leader_by_first_head {
+            return vec![("leaders_by_coin", "`leader_by_first_head` decides who proposes")];
+        }
+        Vec::new()
+    }
+
     fn check_config(config: &Config, nodes: u32) -> Result<(), (&'static str, String)> {
         let never = |key, time: Option<Nanos>| match time {
             Some(Nanos::ZERO) => Err((key, "0s is not allowed: expected more than 0s".to_owned())),

@@ -1,6 +1,6 @@
 //! Raft as a [`Node`]: the start, the dispatch of events, and what must be on disk before each message is sent.
 
-use crate::raft::{Bug, Change, Config, Disk, Message, Raft, Role, Timer, View, bugs, features};
+use crate::raft::{Bug, Change, Config, Disk, Message, Raft, Reads, Role, Timer, View, bugs, features};
 use splitbrain_core::node::{
     BugCount, Context, Deadline, Delays, Fact, Feature, Nanos, Need, Node, NodeId, NotDurable, PlantedBug, Protocol,
     Record, RequestId, Requires, StateConstraint, schema_of,
@@ -191,6 +191,16 @@ impl Protocol for Raft {
     const ABOUT: &'static str = "a replicated log with a strong leader: elections, replication, sessions";
     const SOURCE: &'static str = "Ongaro & Ousterhout 2014 (extended version), sections 5 to 8; Ongaro's thesis 2014";
     const BUGS: &'static [PlantedBug] = bugs::BUGS;
+    // Raft has no independent slots: the latest configuration in its log applies at once.
+    const INAPPLICABLE_CHECKS: &'static [&'static str] = &["settled-configuration"];
+    const FEATURE_SIGNS: &'static [(&'static str, &'static [&'static str])] = &[
+        ("snapshots", &["Compacted", "Installed"]),
+        ("frequent-snapshots", &["Compacted", "Installed"]),
+        ("sudden-snapshots", &["Compacted"]),
+        ("transfer", &["HandedOver", "in-due-time"]),
+        ("lease-and-transfer", &["HandedOver"]),
+        ("moves", &["one-change-at-a-time", "newcomers-caught-up"]),
+    ];
     const STATE_CONSTRAINTS: &'static [StateConstraint<Self>] = &[
         StateConstraint {
             name: "elections",
@@ -206,6 +216,13 @@ impl Protocol for Raft {
 
     fn features() -> Vec<Feature> {
         features::features()
+    }
+
+    fn unused_options(config: &Config) -> Vec<(&'static str, &'static str)> {
+        match config.reads {
+            Reads::Lease => Vec::new(),
+            Reads::Log | Reads::ReadIndex => vec![("clock_drift", "`reads` is not `lease`")],
+        }
     }
 
     fn bugs(config: &Config) -> Vec<BugCount> {
