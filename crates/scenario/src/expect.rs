@@ -49,6 +49,10 @@ pub struct Expect {
     /// The lowest number of operations that must complete.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub done_at_least: Option<u64>,
+    /// Whether `done-at-least` and `settles-within` apply only to the scenario as it is written. `--set` then removes
+    /// these limits, because they were measured for other settings.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub as_written: bool,
 }
 
 /// Expects that no operation completes while a fault is active.
@@ -77,6 +81,7 @@ impl Default for Expect {
             term_bumps_at_most: None,
             settles_within: None,
             done_at_least: None,
+            as_written: false,
         }
     }
 }
@@ -142,6 +147,14 @@ impl Expect {
             holds.extend(ONLY_IF_NAMED.map(str::to_owned).into_iter().filter(|name| !self.holds.contains(name)));
         }
         Expect { holds, except, violates, stalls, ..Expect::default() }
+    }
+
+    /// Removes the limits that apply only to the scenario as it is written. Call this after changing a scenario.
+    pub(crate) fn forget_as_written(&mut self) {
+        if std::mem::take(&mut self.as_written) {
+            self.done_at_least = None;
+            self.settles_within = None;
+        }
     }
 
     /// Removes the expectations about time, and those about facts that must occur.

@@ -284,6 +284,7 @@ impl ScenarioFile {
 
     pub fn add_fault(&mut self, fault: &serde_json::Value) -> serde_json::Result<()> {
         self.faults.push(read(fault).map_err(ReadError::into_inner)?);
+        self.expect.forget_as_written();
         Ok(())
     }
 }

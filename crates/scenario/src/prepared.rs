@@ -102,6 +102,7 @@ impl Prepared {
     pub(crate) fn with_config(self, config: Box<dyn Configured>) -> Result<Self, ScenarioError> {
         let protocol = self.protocol();
         let mut scenario = self.declared;
+        scenario.file.expect.forget_as_written();
         match config.to_json() {
             Ok(serde_json::Value::Object(written)) => scenario.file.config = written,
             Ok(_) | Err(_) => return Err(scenario.error(vec![Problem::at("config", "is not written as an object")])),
