@@ -22,6 +22,7 @@ mod searching;
 mod seeds;
 mod shrinking;
 mod terminal;
+mod untested;
 mod viewing;
 mod writing;
 

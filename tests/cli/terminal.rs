@@ -130,6 +130,13 @@ fn an_interrupted_sweep_reports_the_seeds_that_are_done() {
     );
 }
 
+#[test]
+fn an_interrupted_hunt_does_not_pass() {
+    let ran = interrupt(start(&["hunt", "raft", "--seeds", "0..1000000000", "--jobs", "1"]), "INT");
+    assert_eq!((ran.code, ran.value("verdict")), (130, "undecided"), "{}", ran.out);
+    assert!(!ran.out.contains("pass") && ran.out.contains("interrupted"), "{}", ran.out);
+}
+
 /// Two signals in quick succession, as terminals and supervisors send them, count as one. A later signal ends the
 /// command immediately.
 #[test]

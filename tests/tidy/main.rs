@@ -276,6 +276,27 @@ fn every_protocol_has_prose_a_source_scenarios_goldens_and_bugs() {
     }
 }
 
+/// Without a limit, a scenario passes even if the cluster has become ten times slower.
+#[test]
+fn every_main_scenario_limits_its_progress() {
+    const LIMITS: [&str; 4] = ["done-at-least", "unavailable-at-most", "settles-within", "leader-within"];
+    let mut unlimited = Vec::new();
+    for entry in built_in() {
+        let folder = format!("scenarios/{}", entry.name);
+        for path in files(&folder, "json").into_iter().filter(|path| path.parent().unwrap().ends_with(&folder)) {
+            let scenario: serde_json::Value = serde_json::from_str(&std::fs::read_to_string(&path).unwrap()).unwrap();
+            let expects = |key: &str| scenario["expect"].get(key).is_some();
+
+            // A run that must fail is not meant to make progress, and a schedule has no time.
+            let is_exempt = expects("violates") || expects("stalls") || scenario.get("schedule").is_some();
+            if !is_exempt && !LIMITS.into_iter().any(expects) {
+                unlimited.push(path);
+            }
+        }
+    }
+    assert!(unlimited.is_empty(), "{unlimited:#?}");
+}
+
 /// The folder of a protocol has underscores instead of dashes.
 fn folder_of(protocol: &str) -> String {
     let mut folders = crates().into_iter().map(|group| group.join("src").join(protocol.replace('-', "_")));

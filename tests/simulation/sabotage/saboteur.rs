@@ -26,6 +26,8 @@ pub enum Sabotage {
     ExecuteTwice,
     /// Makes every timer take ten times as long, and slows the clocks down to match.
     TenTimesSlower,
+    /// Never answers a write.
+    IgnoreWrites,
 }
 
 /// What a saboteur must know about the operations of a family.
@@ -149,7 +151,7 @@ impl<N: Protocol<Family: FamilySpec>, V: Vocabulary<N::Family>> Saboteur<N, V> {
                 Some(memory.results.entry(V::subject(&op)).or_insert((request, reply.clone())).1.clone())
             }
             Some(Sabotage::OtherAnswer) => {
-                let kind = op.to_string().split(' ').next().unwrap_or_default().to_owned();
+                let kind = op.to_string().chars().take_while(|c| *c != ' ' && !c.is_ascii_digit()).collect();
                 let other = memory.results.insert(kind, (request, reply.clone()));
                 other.filter(|(other, _)| *other != request && is_chosen(request)).map(|(_, result)| result)
             }
@@ -188,6 +190,11 @@ impl<N: Protocol<Family: FamilySpec>, V: Vocabulary<N::Family>> Node for Saboteu
             let ghost = ClientId::new(earlier.client.index() as u32 + GHOSTS);
             config.memory().acted += 1;
             self.ask(RequestId { client: ghost, ..earlier }, &op, cx);
+        }
+
+        if config.sabotage == Some(Sabotage::IgnoreWrites) && V::acknowledgement(&op).is_some() {
+            config.memory().acted += 1;
+            return;
         }
 
         match (config.sabotage, V::acknowledgement(&op).filter(|_| is_chosen(request))) {

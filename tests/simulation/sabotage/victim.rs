@@ -16,6 +16,9 @@ const OF_RESULTS: [Sabotage; 5] =
 /// The maximum number of runs until a sabotage is noticed.
 const RUNS: usize = 60;
 
+/// The same for slowness, which shows only after the right faults: as many as in a default hunt.
+const RUNS_FOR_SLOWNESS: usize = 1_000;
+
 /// The maximum number of variants to draw in search of those with a feature.
 const DRAWS: u64 = 2_000;
 
@@ -90,8 +93,9 @@ impl Victim {
                 .is_none_or(|feature| variant.scenario().drawn.as_ref().is_some_and(|drawn| drawn.contains(&feature)))
         };
 
+        let runs = if sabotage == Sabotage::TenTimesSlower { RUNS_FOR_SLOWNESS } else { RUNS };
         let mut acted = 0;
-        for (seed, variant) in variants.filter(|(_, variant)| has_feature(&**variant)).take(RUNS) {
+        for (seed, variant) in variants.filter(|(_, variant)| has_feature(&**variant)).take(runs) {
             let summary = variant.run(seed, false).summary;
             let has_acted = summary.bugs.iter().any(|bug| bug.acted > 0);
             acted += u64::from(has_acted);
@@ -130,7 +134,9 @@ impl Victim {
                 self.entry.swarm(Scenario::parse(&text.to_string(), "sabotage.json", &[]).unwrap()).ok()
             })
         };
-        let swarms: Vec<Swarm> = preferred.into_iter().chain(others).filter(fits).filter_map(swarm).take(2).collect();
+        let count = if sabotage == Sabotage::TenTimesSlower { usize::MAX } else { 2 };
+        let swarms: Vec<Swarm> =
+            preferred.into_iter().chain(others).filter(fits).filter_map(swarm).take(count).collect();
         assert!(!swarms.is_empty(), "no plan fits {}", self.entry.name);
         swarms
     }

@@ -1,0 +1,62 @@
+//! Tests what commands say about the parts of a scenario that had no effect: options, checks, features and limits.
+
+use crate::{HAPPY_PATH, file, raft, splitbrain};
+
+#[test]
+fn an_option_without_effect_causes_one_warning() {
+    let path = file("unused-option", raft(r#""config": { "clock_drift": 100 }, "run": { "for": "1s" }"#));
+    let warning = format!("warning: {path}:3:30: `config.clock_drift` has no effect, because `reads` is not `lease`\n");
+    for args in [&["validate", &path][..], &["run", &path], &["sweep", &path, &path, "--seeds", "0..2", "--quiet"]] {
+        let ran = splitbrain(args);
+        assert_eq!((ran.code, &ran.err), (0, &warning), "{args:?}");
+    }
+}
+
+#[test]
+fn an_option_that_is_used_or_has_its_default_causes_no_warning() {
+    let used = r#"config={ "clock_drift": 100, "reads": "lease", "check_quorum": true }"#;
+    for change in [used, "config.clock_drift=0"] {
+        let ran = splitbrain(&["validate", "raft", "--set", change]);
+        assert_eq!((ran.code, ran.err.as_str()), (0, ""), "{change}");
+    }
+}
+
+#[test]
+fn no_shipped_scenario_causes_a_warning() {
+    let ran = splitbrain(&["validate", "scenarios"]);
+    assert_eq!((ran.code, ran.err.as_str()), (0, ""));
+}
+
+#[test]
+fn a_hunt_names_the_checks_and_features_that_it_did_not_test() {
+    let off = ["config.snapshot_every=null", "config.sometimes={}", "config.pre_vote=false"];
+    let mut args = vec!["hunt", "raft", "--seeds", "0..60"];
+    args.extend(off.iter().flat_map(|change| ["--set", change]));
+    let ran = splitbrain(&args);
+    assert_eq!((ran.code, ran.value("verdict")), (0, "pass"), "{}", ran.out);
+
+    let untested: Vec<&str> = ran.out.lines().filter_map(|line| line.strip_prefix("untested   ")).collect();
+    let has = |start: &str| untested.iter().any(|line| line.starts_with(start));
+    assert!(has("the check snapshot"), "{untested:#?}");
+    assert!(has("the feature snapshots never acted: no Compacted and no Installed in "), "{untested:#?}");
+    assert!(has("the feature pre-vote never acted: runs are the same without it"), "{untested:#?}");
+    assert!(!has("the check election-safety") && !has("the feature lazy-append"), "{untested:#?}");
+}
+
+#[test]
+fn a_check_that_the_family_does_not_guarantee_can_be_expected_to_fail() {
+    let cut_off = r#"faults=[{ "partition": { "at": "2s", "shape": { "isolate": "leader" }, "for": "3s" } }]"#;
+    let changes = [cut_off, "workload.operations=100000", "workload.think=20ms", "expect.violates=linearizable"];
+    let mut args = vec!["run", "redis-cache"];
+    args.extend(changes.iter().flat_map(|change| ["--set", change]));
+    let ran = splitbrain(&args);
+    assert_eq!((ran.code, ran.value("verdict")), (0, "as expected: linearizable was violated"), "{}", ran.err);
+}
+
+#[test]
+fn a_limit_for_the_scenario_as_written_ends_with_an_override() {
+    let path = file("as-written", raft(r#""expect": { "done-at-least": 100000, "as-written": true }"#));
+    assert_eq!(splitbrain(&["run", &path]).code, 1);
+    assert_eq!(splitbrain(&["run", &path, "--set", "nodes=5"]).code, 0);
+    assert_eq!(splitbrain(&["run", HAPPY_PATH, "--set", "expect.done-at-least=100000"]).code, 1);
+}

@@ -1,0 +1,65 @@
+//! The default hunt of each protocol raises no alarm, and tests every check and every feature.
+
+use serde_json::json;
+use splitbrain::registry::{Entry, built_in};
+use splitbrain::scenario::{Scenario, SeedRange, plans};
+use splitbrain::search::hunt::{Candidate, Method, hunt};
+use std::sync::atomic::AtomicBool;
+
+fn scenario(entry: &Entry, nodes: u32, plan: &str) -> Scenario {
+    let text = json!({ "about": "Default settings", "protocol": entry.name, "nodes": nodes, "plan": plan });
+    Scenario::parse(&text.to_string(), entry.name, &[]).unwrap()
+}
+
+/// Returns the swarms of `splitbrain hunt PROTOCOL`.
+fn candidates(entry: &Entry) -> Vec<Candidate> {
+    let mut candidates = Vec::new();
+    for plan in plans().iter().filter(|plan| !entry.not_under.contains(&plan.name)) {
+        let swarm = entry.sizes.iter().find_map(|nodes| entry.swarm(scenario(entry, *nodes, plan.name)).ok());
+        candidates.extend(swarm.map(|swarm| Candidate { plan: plan.name.to_owned(), swarm }));
+    }
+    candidates
+}
+
+#[test]
+#[ignore = "a long campaign: `.ci/run` runs it"]
+fn the_default_hunt_passes_and_leaves_nothing_untested() {
+    let mut problems = Vec::new();
+    for entry in built_in() {
+        let seeds: SeedRange = "0..1000".parse().unwrap();
+        let hunted = hunt(&candidates(&entry), seeds, Method::default(), &AtomicBool::new(false), |_| {});
+        let mut report = |problem: String| problems.push(format!("{}: {problem}", entry.name));
+
+        if let Some(found) = hunted.found.first() {
+            report(format!("seed {} fails: {}", found.seed, found.evidence));
+            continue;
+        }
+        if hunted.tallies.iter().any(|tally| tally.undecided > 0) {
+            report("a run is undecided".to_owned());
+        }
+        for check in entry.untested_checks(&scenario(&entry, entry.sizes[0], "default"), &hunted.exercised) {
+            report(format!("{check} had nothing to check"));
+        }
+        for feature in hunted.exercised.idle_features() {
+            report(format!("{feature:?} never acted"));
+        }
+        for check in entry.inapplicable_checks.iter().filter(|check| hunted.exercised.has_checked(check)) {
+            report(format!("{check} is listed as inapplicable, but it was checked"));
+        }
+    }
+    assert!(problems.is_empty(), "{problems:#?}");
+}
+
+/// A misspelled name would silently replace the signs of a feature with a weaker test.
+#[test]
+fn signs_and_inapplicable_checks_name_things_that_exist() {
+    for entry in built_in() {
+        let features = (entry.features)();
+        for (name, _) in entry.feature_signs {
+            assert!(features.iter().any(|feature| feature.name == *name), "{}: unknown feature {name}", entry.name);
+        }
+        for name in entry.inapplicable_checks {
+            assert!(entry.invariants().any(|check| check.name == *name), "{}: unknown check {name}", entry.name);
+        }
+    }
+}
