@@ -28,4 +28,9 @@ planted_bugs! {
         caught_by: "owner-only-release",
         source: "Kubernetes, client-go, leaderelection: release does nothing unless the client is the leader",
     }
+    OutdatedKept = "outdated-kept" {
+        about: "a client that has waited long enough for one holder also replaces the next one at once",
+        caught_by: "lease-kept",
+        source: "Kubernetes, client-go, leaderelection: observedTime starts again with every new record",
+    }
 }

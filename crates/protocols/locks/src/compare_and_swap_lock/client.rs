@@ -1,7 +1,7 @@
 //! The clients: they read the register, write their names into it, and keep it up to date.
 
 use crate::compare_and_swap_lock::{Bug, CompareAndSwap, Message, Register, Swap, Timer};
-use crate::families::mutual_exclusion::{Fence, Lock, Owner};
+use crate::families::mutual_exclusion::{Fence, Lessee, Lock, LockFact, Owner};
 use crate::parts::critical_section::{Cx, Event, Locking};
 use splitbrain_core::node::{Nanos, NodeId};
 
@@ -107,6 +107,7 @@ impl CompareAndSwap {
         let version = attempt.seen.unwrap_or_default().version;
         attempt.is_fresh = attempt.claimed.replace(version) != Some(version);
         let owner = attempt.owner;
+        cx.fact(LockFact::Renewing { lessee: Lessee::Attempt(owner), number: version });
         self.swap(number, Some(owner), cx);
     }
 
@@ -121,7 +122,9 @@ impl CompareAndSwap {
             return None;
         }
         let elapsed = if late { Nanos::ZERO } else { cx.config().retry.max };
-        cx.set_timer(Timer::lease(owner.number), cx.config().renew_deadline.saturating_sub(elapsed));
+        let length = cx.config().renew_deadline.saturating_sub(elapsed);
+        Self::trust(Lessee::Attempt(owner), Timer::lease(owner.number), length, cx);
+
         attempt.is_outdated = false;
         let is_first = std::mem::replace(&mut attempt.stage, Stage::Holding) == Stage::Waiting;
         is_first.then_some(Event::Acquired(owner, Fence(register.version)))
@@ -132,7 +135,12 @@ impl CompareAndSwap {
         let Some(attempt) = self.attempts.get_mut(&number) else { return };
         let is_renewal = is_new && before.map(|before| before.holder) == attempt.seen.map(|seen| seen.holder);
         let is_new = is_new && !(is_renewal && cx.config().bugs.makes(Bug::RenewalsIgnored));
-        attempt.is_outdated &= !is_new;
+
+        // The time that the client has waited for an earlier version says nothing about this one.
+        if is_new && !cx.config().bugs.makes_if(Bug::OutdatedKept, || attempt.is_outdated) {
+            attempt.is_outdated = false;
+        }
+
         if attempt.is_outdated || cx.config().bugs.makes(Bug::HeldLockTaken) {
             return self.claim(number, cx);
         }
@@ -160,8 +168,17 @@ impl CompareAndSwap {
         }
         match stage {
             Stage::Holding if !is_silent => self.claim(number, cx),
-            Stage::Waiting | Stage::Holding | Stage::Leaving => self.read(number, cx),
+            Stage::Waiting | Stage::Holding => self.inquire(number, cx),
+            Stage::Leaving => self.read(number, cx),
         }
+    }
+
+    /// Reads the register, which also shows what has become of the client's last claim.
+    fn inquire(&mut self, number: u32, cx: Cx<'_, '_, Self>) {
+        if let Some(Attempt { owner, claimed: Some(version), .. }) = self.attempts.get(&number) {
+            cx.fact(LockFact::Renewing { lessee: Lessee::Attempt(*owner), number: *version });
+        }
+        self.read(number, cx);
     }
 
     /// The client could not renew its lock in time.

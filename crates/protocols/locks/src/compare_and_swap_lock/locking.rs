@@ -3,15 +3,16 @@
 use crate::compare_and_swap_lock::client::Attempt;
 use crate::compare_and_swap_lock::server::Server;
 use crate::compare_and_swap_lock::{Config, Message, Register, Swap, bugs};
-use crate::families::mutual_exclusion::{Lock, LockFact, Owner};
+use crate::families::mutual_exclusion::{LeaseTerms, Lock, LockFact, Owner};
 use crate::parts::critical_section::{
     Change, Cx, Disk, Event, LockUser, Locking, Message as Sent, ResourceBug, Shared, Timer as At, unfenced,
 };
 use serde_json::json;
 use splitbrain_consensus::raft::{self, HostsLog, Log, LogChange, LogMessage, Raft};
 use splitbrain_core::node::{
-    BugCount, Deadline, Delays, Feature, Nanos, Need, NodeId, NotDurable, PlantedBug, Protocol, Record, SortedMap,
+    BugCount, Deadline, Delays, Feature, Nanos, Need, Node, NodeId, NotDurable, PlantedBug, Protocol, Record, SortedMap,
 };
+use splitbrain_families::replicated_log::LogFact;
 use splitbrain_parts::quorum::majority;
 use splitbrain_parts::settings::check_times;
 
@@ -79,6 +80,9 @@ impl HostsLog for CompareAndSwapLock {
     fn log_record((): (), change: LogChange<Swap>) -> Record<Self> {
         Change::Lock(change)
     }
+    fn log_fact((): (), fact: LogFact) -> Option<LockFact> {
+        Some(LockFact::Logged { fact })
+    }
 }
 
 impl Locking for CompareAndSwap {
@@ -90,6 +94,14 @@ impl Locking for CompareAndSwap {
     const REPLICATED: bool = true;
     const SERVERS_EXPIRE_LOCKS: bool = false;
     const SMALL: &'static str = "one attempt at each node, term t1, and logs of up to 3 entries";
+    const INAPPLICABLE_CHECKS: &'static [&'static str] =
+        &["first-come-first-served", "one-wake-up", "session-bound", "renewal-authorized", "orderly-failover"];
+    const FEATURE_SIGNS: &'static [(&'static str, &'static [&'static str])] = &[
+        ("one-server", &["log-is-safe"]),
+        ("long-sections", &["lease-not-overrun"]),
+        ("no-fencing", &["Expired", "exclusive-sections"]),
+    ];
+    const SHOWN_BY_HARM: &'static [&'static str] = &["version-not-checked", "renewals-ignored", "lease-from-reply"];
 
     type Config = Config;
     type Disk = Log<Swap>;
@@ -98,6 +110,20 @@ impl Locking for CompareAndSwap {
 
     fn takes_over_within(config: &Config, delays: &Delays) -> Nanos {
         Raft::liveness_bound(&config.raft, config.servers, delays)
+    }
+    fn unused_options(_: &Config) -> Vec<(&'static str, &'static str)> {
+        let why = "clients read the leader's registers, and not through Raft";
+        vec![("raft.reads", why), ("raft.clock_drift", why)]
+    }
+    fn lease_terms(config: &Config) -> Option<LeaseTerms> {
+        Some(LeaseTerms {
+            servers: config.servers,
+            fencing: config.fencing,
+            length: config.ttl,
+            margin: config.ttl.saturating_sub(config.renew_deadline),
+            renewal: Some(config.retry.max),
+            ..LeaseTerms::default()
+        })
     }
     fn shared(config: &Config) -> Shared {
         let Config { work, resend, fencing, .. } = *config;
@@ -150,7 +176,11 @@ impl Locking for CompareAndSwap {
     }
 
     /// A swap has no effect before it is committed. The servers emit its facts when they execute it.
-    fn facts_of(_: &LogChange<Swap>, _: &mut impl FnMut(LockFact)) {}
+    fn facts_of(record: &LogChange<Swap>, emit: &mut impl FnMut(LockFact)) {
+        if let LogChange::Entries(change) = record {
+            Raft::facts_of(change, &mut |fact| emit(LockFact::Logged { fact }));
+        }
+    }
 
     fn check_durable(message: &Message, from: NodeId, to: NodeId, disk: &Log<Swap>) -> Result<(), NotDurable> {
         match message {

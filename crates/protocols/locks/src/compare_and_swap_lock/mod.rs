@@ -23,8 +23,8 @@
 //!
 //! **Fencing.** The version of the register is the fencing token.
 //!
-//! **Checks.** The servers have no clocks for the locks, so they believe a client that calls another one outdated. If
-//! it is wrong, only the guarded resource shows it.
+//! **Checks.** The servers have no clocks for the locks, so they believe a client that calls another one outdated. The
+//! oracle compares each such claim with the true time since the holder's last swap.
 //!
 //! **What is durable.** Raft's log with the swaps. Clients remember nothing, so the lock of a crashed client has to
 //! run out.

@@ -39,11 +39,14 @@ impl Registers {
 
     /// Changes a register and emits what this means for the lock.
     fn change(&mut self, swap: &Swap, emit: &mut impl FnMut(LockFact)) {
-        let Swap { lock, by, holder, outdated, .. } = *swap;
+        let Swap { lock, expected, by, holder, outdated } = *swap;
+        emit(LockFact::Swapped { lock, by, expected, holder });
+
         let register = self.0.entry(lock).or_default();
         register.version += 1;
-        let (before, fence) = (register.holder, Fence(register.version));
-        register.holder = holder;
+        let fence = Fence(register.version);
+        let before = std::mem::replace(&mut register.holder, holder);
+
         match (before, holder) {
             (Some(owner), None) => emit(LockFact::Released { lock, owner, by }),
             (Some(owner), Some(new)) if owner != new && outdated => emit(LockFact::Expired { lock, owner }),

@@ -1,6 +1,6 @@
 //! The clients: they queue for a lock with a node of their own.
 
-use crate::families::mutual_exclusion::{Fence, Lock, Owner};
+use crate::families::mutual_exclusion::{Fence, Lock, LockFact, Owner};
 use crate::lock_service::{Bug, Command, Message, Sessions, Timer};
 use crate::parts::critical_section::{Cx, Event, Locking};
 use splitbrain_core::node::NodeId;
@@ -47,8 +47,11 @@ impl Attempt {
 impl Sessions {
     pub(super) fn begin(&mut self, owner: Owner, lock: Lock, cx: Cx<'_, '_, Self>) {
         let session = self.connect(owner.number, cx);
-        self.attempts
-            .insert(owner.number, Attempt { owner, lock, session, stage: Stage::Creating, place: 0, has_asked: false });
+        let connection = self.connections.get(&session).expect("the attempt has just got this session");
+        cx.fact(LockFact::Attached { owner, session: connection.session });
+
+        let attempt = Attempt { owner, lock, session, stage: Stage::Creating, place: 0, has_asked: false };
+        self.attempts.insert(owner.number, attempt);
         self.go_on(owner.number, cx);
     }
 

@@ -1,6 +1,6 @@
 //! The lock protocol as [`Locking`]: the dispatch of events, and its limits of time.
 
-use crate::families::mutual_exclusion::{Lock, LockFact, Owner};
+use crate::families::mutual_exclusion::{LeaseTerms, Lock, LockFact, Owner};
 use crate::lock_service::client::Attempt;
 use crate::lock_service::server::Server;
 use crate::lock_service::session::Connection;
@@ -11,8 +11,9 @@ use crate::parts::critical_section::{
 use serde_json::json;
 use splitbrain_consensus::raft::{self, HostsLog, Log, LogChange, LogMessage, Raft};
 use splitbrain_core::node::{
-    BugCount, Deadline, Delays, Feature, Nanos, Need, NodeId, NotDurable, PlantedBug, Protocol, Record, SortedMap,
+    BugCount, Deadline, Delays, Feature, Nanos, Need, Node, NodeId, NotDurable, PlantedBug, Protocol, Record, SortedMap,
 };
+use splitbrain_families::replicated_log::LogFact;
 use splitbrain_parts::quorum::majority;
 use splitbrain_parts::settings::check_times;
 
@@ -99,6 +100,9 @@ impl HostsLog for LockService {
     fn log_record((): (), change: LogChange<Command>) -> Record<Self> {
         Change::Lock(change)
     }
+    fn log_fact((): (), fact: LogFact) -> Option<LockFact> {
+        Some(LockFact::Logged { fact })
+    }
 }
 
 impl Locking for Sessions {
@@ -109,6 +113,15 @@ impl Locking for Sessions {
     const REPLICATED: bool = true;
     const IS_FAIR: bool = true;
     const SMALL: &'static str = "one attempt and one keep-alive at each node, term t1, and logs of up to 4 entries";
+    const INAPPLICABLE_CHECKS: &'static [&'static str] = &["versions-compared", "orderly-failover"];
+    const FEATURE_SIGNS: &'static [(&'static str, &'static [&'static str])] = &[
+        ("one-server", &["log-is-safe"]),
+        ("long-sections", &["Woken"]),
+        ("no-fencing", &["Expired", "exclusive-sections"]),
+        ("long-sessions", &["SessionEnded", "lease-kept"]),
+    ];
+    const SHOWN_BY_HARM: &'static [&'static str] =
+        &["retried-create-unnamed", "session-change-ignored", "keep-alive-unconfirmed", "sessions-not-extended"];
 
     type Config = Config;
     type Disk = Log<Command>;
@@ -117,6 +130,16 @@ impl Locking for Sessions {
 
     fn takes_over_within(config: &Config, delays: &Delays) -> Nanos {
         Raft::liveness_bound(&config.raft, config.servers, delays)
+    }
+    fn lease_terms(config: &Config) -> Option<LeaseTerms> {
+        Some(LeaseTerms {
+            servers: config.servers,
+            fencing: config.fencing,
+            length: config.session_timeout,
+            renewal: Some(Nanos(config.session_timeout.0 / 3)),
+            lock_delay: config.lock_delay,
+            ..LeaseTerms::default()
+        })
     }
     fn shared(config: &Config) -> Shared {
         let Config { work, resend, fencing, .. } = *config;
@@ -189,7 +212,11 @@ impl Locking for Sessions {
     }
 
     /// A command has no effect before it is committed. The servers emit its facts when they execute it.
-    fn facts_of(_: &LogChange<Command>, _: &mut impl FnMut(LockFact)) {}
+    fn facts_of(record: &LogChange<Command>, emit: &mut impl FnMut(LockFact)) {
+        if let LogChange::Entries(change) = record {
+            Raft::facts_of(change, &mut |fact| emit(LockFact::Logged { fact }));
+        }
+    }
 
     fn check_durable(message: &Message, from: NodeId, to: NodeId, disk: &Log<Command>) -> Result<(), NotDurable> {
         match message {

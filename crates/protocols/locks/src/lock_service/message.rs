@@ -1,28 +1,8 @@
 //! The messages, and the commands in the log of the service.
 
-use crate::families::mutual_exclusion::{Lock, Owner};
+use crate::families::mutual_exclusion::{Lock, Owner, Session};
 use splitbrain_consensus::raft::LogMessage;
-use splitbrain_core::node::{NodeId, debug_is_display};
 use std::fmt;
-
-/// A session, printed as `s4.1.2`: the second session of n4 since its first start.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct Session {
-    /// The node on which the client runs.
-    pub node: NodeId,
-    /// How many times the node has started.
-    pub life: u32,
-    /// The number of the session since then, from 1.
-    pub number: u32,
-}
-
-impl fmt::Display for Session {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "s{}.{}.{}", self.node.index() + 1, self.life, self.number)
-    }
-}
-
-debug_is_display!(Session);
 
 /// A command in the log.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

@@ -53,8 +53,9 @@ mod server;
 mod session;
 mod tree;
 
+pub use crate::families::mutual_exclusion::Session;
 pub use bugs::Bug;
 pub use config::Config;
 pub use locking::{LockService, Sessions, Timer};
-pub use message::{Command, Message, Session};
+pub use message::{Command, Message};
 pub use tree::Tree;

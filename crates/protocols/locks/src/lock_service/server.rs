@@ -1,6 +1,6 @@
 //! The lock servers. Each has a replica of the sessions and queues, and the leader talks to the clients.
 
-use crate::families::mutual_exclusion::{Lock, LockFact, Owner};
+use crate::families::mutual_exclusion::{Lessee, Lock, LockFact, Owner};
 use crate::lock_service::tree::Removed;
 use crate::lock_service::{Bug, Command, Message, Session, Sessions, Timer, Tree};
 use crate::parts::critical_section::{Cx, Locking};
@@ -102,11 +102,14 @@ impl Server {
     }
 
     fn keep_alive(&mut self, session: Session, number: u32, cx: Cx<'_, '_, Sessions>) {
+        // The end of the session is in the log, so the leader can no longer promise anything.
         if self.ending.contains(&session) {
             return;
         }
+
         let answer = if self.tree.has(session) {
             cx.set_timer(Timer::session(session), cx.config().session_timeout);
+            cx.fact(LockFact::Renewed { lessee: Lessee::Session(session), number: number.into() });
             Message::Alive { session, number }
         } else {
             Message::Expired { session }

@@ -1,8 +1,8 @@
 //! The sessions of the clients on a node.
 
-use crate::families::mutual_exclusion::Owner;
+use crate::families::mutual_exclusion::{Lessee, LockFact, Owner};
 use crate::lock_service::{Bug, Command, Message, Session, Sessions, Timer};
-use crate::parts::critical_section::{Cx, Event};
+use crate::parts::critical_section::{Cx, Event, Locking};
 
 /// A session as its client sees it.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -61,6 +61,7 @@ impl Sessions {
             State::Opening => Message::Ask(Command::Open { session, number }),
             State::Safe | State::Jeopardy => Message::KeepAlive { session, number },
         };
+        cx.fact(LockFact::Renewing { lessee: Lessee::Session(session), number: number.into() });
         if is_silent {
             self.ask_next(cx);
         }
@@ -79,7 +80,7 @@ impl Sessions {
         let was = std::mem::replace(&mut connection.state, State::Safe);
         let user = connection.user;
         let lease = cx.config().session_timeout.saturating_sub(cx.config().keep_alive());
-        cx.set_timer(Timer::lease(session.number), lease);
+        Self::trust(Lessee::Session(session), Timer::lease(session.number), lease, cx);
         cx.cancel_timer(Timer::grace(session.number));
         if let Some(user) = user.filter(|_| was != State::Safe) {
             self.go_on(user, cx);
@@ -89,6 +90,7 @@ impl Sessions {
     /// The service may have ended the session, so the client does not use its lock until it knows.
     pub(super) fn on_lease_end(&mut self, number: u32, cx: Cx<'_, '_, Self>) {
         if let Some(connection) = self.connections.get_mut(&number) {
+            cx.fact(LockFact::Lapsed { session: connection.session });
             connection.state = State::Jeopardy;
             cx.set_timer(Timer::grace(number), cx.config().grace);
         }

@@ -53,8 +53,11 @@ impl Tree {
     ) -> Vec<Removed> {
         match *command {
             Command::Open { session, .. } => {
-                if self.ended.get(&session.node).is_none_or(|ended| *ended < session) {
-                    self.sessions.entry(session).or_insert(0);
+                // A late copy of the command must not bring back a session whose nodes are gone.
+                let has_ended = self.ended.get(&session.node).is_some_and(|ended| *ended >= session);
+                if !has_ended && !self.has(session) {
+                    self.sessions.insert(session, 0);
+                    emit(LockFact::SessionOpened { session });
                 }
                 Vec::new()
             }
@@ -81,8 +84,10 @@ impl Tree {
         if self.sessions.remove(&session).is_none() {
             return Vec::new();
         }
+        emit(LockFact::SessionEnded { session });
         let ended = self.ended.entry(session.node).or_insert(session);
         *ended = session.max(*ended);
+
         let mut waiting = Vec::new();
         for (lock, queue) in self.queues.iter_mut() {
             let holder = queue.holder;

@@ -1,6 +1,6 @@
 //! The clients: they try to set a key, extend it while they need it, and delete it.
 
-use crate::families::mutual_exclusion::{Fence, Lock, Owner};
+use crate::families::mutual_exclusion::{Fence, Lessee, Lock, LockFact, Owner};
 use crate::parts::critical_section::{Cx, Event, Locking, Server};
 use crate::redis_lock::replica::master_of;
 use crate::redis_lock::{Message, Redis, Timer};
@@ -31,7 +31,7 @@ impl Redis {
     /// Sends the first `SET`. The client counts the time to live from now on, so it stops before the key expires.
     pub(super) fn begin(&mut self, owner: Owner, lock: Lock, cx: Cx<'_, '_, Self>) {
         self.attempts.insert(owner.number, Attempt { owner, lock, state: State::Asked });
-        cx.set_timer(Timer::lease(owner), cx.config().ttl);
+        Self::trust(Lessee::Attempt(owner), Timer::lease(owner), cx.config().ttl, cx);
         self.ask(owner, lock, cx);
     }
 
@@ -99,6 +99,8 @@ impl Redis {
         *extensions += 1;
         let number = *extensions;
         let Attempt { owner, lock, .. } = *attempt;
+        cx.fact(LockFact::Renewing { lessee: Lessee::Attempt(owner), number: number.into() });
+
         // After a failover, another server has the key. A server that is not the master ignores the command.
         Self::tell_all(&Message::Extend { lock, owner, number }, cx);
         cx.set_timer(Timer::renewal(owner), cx.config().renewal());
@@ -117,7 +119,7 @@ impl Redis {
         }
         // The client has sent this request less than a third of the time to live ago.
         if attempt.state == State::Held(number) {
-            cx.set_timer(Timer::lease(owner), cx.config().renewal() * 2);
+            Self::trust(Lessee::Attempt(owner), Timer::lease(owner), cx.config().renewal() * 2, cx);
         }
         None
     }

@@ -1,6 +1,6 @@
 //! The lock protocol as [`Locking`]: the dispatch of events, and its limits of time.
 
-use crate::families::mutual_exclusion::{Lock, LockFact, Owner};
+use crate::families::mutual_exclusion::{LeaseTerms, Lessee, Lock, LockFact, Owner};
 use crate::parts::critical_section::{
     Cx, Event, KeyBug, KeyChange, KeyServer, Keys, LockUser, Locking, ResourceBug, Server, Shared, Timer as At,
     fact_of_key,
@@ -62,6 +62,22 @@ impl Locking for Redis {
         "Redis documentation, Distributed Locks with Redis; Kleppmann 2016, How to Do Distributed Locking";
     const BUGS: &'static [PlantedBug] = bugs::BUGS;
     const SIZES: &'static [u32] = &[5, 4, 7];
+    const INAPPLICABLE_CHECKS: &'static [&'static str] = &[
+        "first-come-first-served",
+        "one-wake-up",
+        "session-bound",
+        "versions-compared",
+        "replicas-agree",
+        "log-is-safe",
+    ];
+    const FEATURE_SIGNS: &'static [(&'static str, &'static [&'static str])] = &[
+        ("failover", &["Promoted", "Inherited", "orderly-failover"]),
+        ("no-renewal", &["Expired", "lease-kept"]),
+        ("short-leases", &["Expired", "lease-kept"]),
+        ("long-sections", &["Renewed"]),
+        ("outlasting-sections", &["Renewed", "Counted"]),
+    ];
+    const SHOWN_BY_HARM: &'static [&'static str] = &["fence-must-rise", "fence-forgotten"];
 
     type Config = Config;
     type Disk = Keys;
@@ -70,6 +86,16 @@ impl Locking for Redis {
 
     fn takes_over_within(config: &Config, _: &Delays) -> Nanos {
         config.failover.unwrap_or(Nanos::ZERO)
+    }
+    fn lease_terms(config: &Config) -> Option<LeaseTerms> {
+        Some(LeaseTerms {
+            servers: 1 + u32::from(config.failover.is_some()),
+            fencing: config.fencing,
+            length: config.ttl,
+            renewal: Some(Nanos(config.ttl.0 / 3)),
+            failover: config.failover,
+            ..LeaseTerms::default()
+        })
     }
     fn shared(config: &Config) -> Shared {
         let Config { work, resend, fencing, .. } = *config;
@@ -106,6 +132,9 @@ impl Locking for Redis {
             Message::SetReply { lock, owner, fence } => return self.on_set_reply(from, owner, lock, fence, cx),
             Message::Extend { lock, owner, number } => {
                 let extended = self.server.extend(lock, owner, cx);
+                if extended {
+                    cx.fact(LockFact::Renewed { lessee: Lessee::Attempt(owner), number: number.into() });
+                }
                 Self::tell(from, Message::ExtendReply { owner, number, extended }, cx);
             }
             Message::ExtendReply { owner, number, extended } => {
@@ -184,6 +213,8 @@ impl Locking for Redis {
             Feature::config("no-renewal", json!({ "renew": false })),
             Feature::config("short-leases", json!({ "ttl": "200ms" })),
             Feature::config("long-sections", json!({ "work": "150ms" })),
+            // A client finishes only if its extensions work.
+            Feature::config("outlasting-sections", json!({ "renew": true, "work": "700ms" })),
         ]
     }
 

@@ -28,4 +28,9 @@ planted_bugs! {
         caught_by: "stalls",
         source: "the Redlock algorithm, step 5: it will try to unlock all the instances",
     }
+    LastTokenTaken = "last-token-taken" {
+        about: "a client takes the fencing token of the last answer instead of the highest one",
+        caught_by: "token-granted",
+        source: "Attiya, Bar-Noy & Dolev 1995: a reader takes the highest label of a majority",
+    }
 }

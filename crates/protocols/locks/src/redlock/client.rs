@@ -1,6 +1,6 @@
 //! The clients: steps 1 to 5 of the Redlock algorithm.
 
-use crate::families::mutual_exclusion::{Fence, Lock, Owner};
+use crate::families::mutual_exclusion::{Fence, Lessee, Lock, Owner};
 use crate::parts::critical_section::{Cx, Event, Locking};
 use crate::redlock::{Bug, Config, Majority, Message, Timer};
 use splitbrain_core::node::{Nanos, NodeId};
@@ -63,7 +63,12 @@ impl Majority {
     ) -> Option<Event> {
         let attempt = self.attempt(owner).filter(|attempt| attempt.phase == Phase::Asking)?;
         attempt.grants.add(server);
-        attempt.highest = attempt.highest.max(fence);
+
+        // Only some servers of a majority may know the token of the last holder.
+        if fence > attempt.highest || cx.config().bugs.makes_if(Bug::LastTokenTaken, || fence < attempt.highest) {
+            attempt.highest = fence;
+        }
+
         if !is_majority(&attempt.grants, cx.config()) {
             return None;
         }
@@ -150,7 +155,7 @@ impl Attempt {
         }
         self.phase = Phase::Held;
         cx.cancel_timer(Timer::retry(self.owner));
-        cx.set_timer(Timer::lease(self.owner), validity);
+        Majority::trust(Lessee::Attempt(self.owner), Timer::lease(self.owner), validity, cx);
         Some(Event::Acquired(self.owner, self.highest))
     }
 

@@ -1,6 +1,6 @@
 //! The lock protocol as [`Locking`]: the dispatch of events, and its limits of time.
 
-use crate::families::mutual_exclusion::{Lock, LockFact, Owner};
+use crate::families::mutual_exclusion::{LeaseTerms, Lock, LockFact, Owner};
 use crate::parts::critical_section::{
     Change, Cx, Event, KeyBug, KeyChange, KeyServer, Keys, LockUser, Locking, ResourceBug, Server, Shared, Timer as At,
     fact_of_key,
@@ -99,12 +99,41 @@ impl Locking for Majority {
         "pause-and-restart",
         "restart-storm",
     ];
+    const INAPPLICABLE_CHECKS: &'static [&'static str] = &[
+        "first-come-first-served",
+        "one-wake-up",
+        "session-bound",
+        "renewal-authorized",
+        "versions-compared",
+        "orderly-failover",
+        "replicas-agree",
+        "log-is-safe",
+    ];
+    const FEATURE_SIGNS: &'static [(&'static str, &'static [&'static str])] = &[
+        ("fencing", &["Raised", "holder-tokens-rise", "tokens-enforced"]),
+        ("fenced-and-lossy", &["Raised", "holder-tokens-rise"]),
+        ("in-memory", &["Expired", "lease-kept"]),
+        ("three-servers", &["token-granted"]),
+        ("four-servers", &["token-granted"]),
+        ("late-messages", &["lease-not-overrun"]),
+    ];
+    const SHOWN_BY_HARM: &'static [&'static str] = &["half-is-a-majority", "elapsed-time-ignored"];
 
     type Config = Config;
     type Disk = Keys;
     type Message = Message;
     type Timer = Timer;
 
+    fn lease_terms(config: &Config) -> Option<LeaseTerms> {
+        Some(LeaseTerms {
+            servers: config.servers,
+            independent: true,
+            fencing: config.fencing,
+            length: config.ttl,
+            margin: config.margin,
+            ..LeaseTerms::default()
+        })
+    }
     fn shared(config: &Config) -> Shared {
         let Config { work, resend, fencing, .. } = *config;
         Shared { servers: config.servers, work, resend, fencing }
@@ -191,11 +220,16 @@ impl Locking for Majority {
             "workload": { "clients": 6, "keys": 1, "think": "0s", "timeout": "20s", "deadline": "100s" },
             "run": { "for": "400s" },
         });
+        // Servers that miss requests count different tokens, and a repeated answer must not count twice.
+        let lossy = json!({ "config": { "fencing": true }, "network": { "loss": 0.1, "duplication": 0.1 } });
         vec![
             Feature::of("late-messages", late_messages).reserved_for(&["calm"]),
             Feature::config("fencing", json!({ "fencing": true })).one_of("tokens"),
             Feature::config("in-memory", json!({ "persistent": false })).one_of("tokens"),
+            Feature::of("fenced-and-lossy", lossy).one_of("tokens"),
             Feature::config("three-servers", json!({ "servers": 3 })),
+            // Two clients can each get exactly half of the servers.
+            Feature::config("four-servers", json!({ "servers": 4 })),
             Feature::config("long-sections", json!({ "work": "500ms" })),
             // The lock has almost expired when the client has finished its work.
             Feature::config("longest-sections", json!({ "work": "700ms" })).tested_by(&["calm"]),

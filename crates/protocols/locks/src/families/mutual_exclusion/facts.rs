@@ -1,11 +1,13 @@
 //! The facts of the family and its description.
 
+use crate::families::mutual_exclusion::invariants::INVARIANTS;
 use crate::families::mutual_exclusion::words::parse_op;
-use crate::families::mutual_exclusion::{Fence, Lock, LockOracle, Op, Owner, Sections, counts};
+use crate::families::mutual_exclusion::{Fence, Lessee, Lock, LockOracle, Op, Owner, Sections, Session, counts};
 use serde::Serialize;
-use splitbrain_core::node::{Family, RequestId};
+use splitbrain_core::node::{Family, Nanos, RequestId};
 use splitbrain_core::spec::family::{FactRoles, FactShape, FamilySpec, Invariant, Leadership, facts, invariant};
 use splitbrain_core::spec::history_check::HistoryCheck;
+use splitbrain_families::replicated_log::LogFact;
 
 /// The problem: at most one client at a time changes what a lock protects.
 #[derive(Clone, Copy, Debug)]
@@ -125,81 +127,125 @@ facts! {
             /// The fencing token of the client.
             fence: Fence,
         },
+        /// Something has happened in the replicated log of the lock servers.
+        Logged {
+            /// The fact of the log.
+            fact: LogFact,
+        },
+        /// A client has begun an attempt to get a lock.
+        Began {
+            /// The lock.
+            lock: Lock,
+            /// The attempt.
+            owner: Owner,
+        },
+        /// A client sends a message to the guarded resource.
+        Accessed {
+            /// The lock.
+            lock: Lock,
+            /// The attempt.
+            owner: Owner,
+            /// Whether the message sets the counter.
+            writes: bool,
+        },
+        /// The guarded resource answers a client.
+        Served {
+            /// The lock.
+            lock: Lock,
+            /// The attempt.
+            owner: Owner,
+            /// Whether the answer ends the attempt. Only an answer with the current counter does not.
+            is_final: bool,
+        },
+        /// A client asks for a lease to start again, or asks what has become of that request.
+        Renewing {
+            /// The attempt or the session.
+            lessee: Lessee,
+            /// The number of the request.
+            number: u64,
+        },
+        /// A lock server has started a lease again.
+        Renewed {
+            /// The attempt or the session.
+            lessee: Lessee,
+            /// The number of the request.
+            number: u64,
+        },
+        /// A client relies on its lease from now on.
+        Trusted {
+            /// The attempt or the session.
+            lessee: Lessee,
+            /// The time until the client stops.
+            length: Nanos,
+        },
+        /// The lease of a session has run out at its client.
+        Lapsed {
+            /// The session.
+            session: Session,
+        },
+        /// An attempt uses a session.
+        Attached {
+            /// The attempt.
+            owner: Owner,
+            /// The session.
+            session: Session,
+        },
+        /// A lock server has opened a session.
+        SessionOpened {
+            /// The session.
+            session: Session,
+        },
+        /// A lock server has ended a session.
+        SessionEnded {
+            /// The session.
+            session: Session,
+        },
+        /// A lock server has changed the register of a lock.
+        Swapped {
+            /// The lock.
+            lock: Lock,
+            /// The client that requested it.
+            by: Owner,
+            /// The version that the client expected.
+            expected: u64,
+            /// The holder from now on.
+            holder: Option<Owner>,
+        },
+        /// A lock server has stored a fencing token that it has not granted itself.
+        Raised {
+            /// The lock.
+            lock: Lock,
+            /// The token.
+            fence: Fence,
+        },
+        /// A replica has become the master.
+        Promoted {
+            /// The new epoch.
+            epoch: u64,
+        },
+        /// A server has copied the keys of a master, and is its replica.
+        Followed {
+            /// The epoch of the master.
+            epoch: u64,
+        },
+        /// A replica has a lock that a master has granted.
+        Inherited {
+            /// The lock.
+            lock: Lock,
+            /// The attempt.
+            owner: Owner,
+        },
     }
-}
-
-/// Indexes into [`FamilySpec::INVARIANTS`].
-pub(super) mod place {
-    pub const NO_GRANT_WHILE_HELD: usize = 0;
-    pub const OWNER_ONLY_RELEASE: usize = 1;
-    pub const LOCKS_EXPIRE: usize = 2;
-    pub const FENCES_INCREASE: usize = 3;
-    pub const EXCLUSIVE_SECTIONS: usize = 4;
-    pub const NO_LOST_UPDATE: usize = 5;
-    pub const COUNTED_ONCE: usize = 6;
-    pub const GRANTED_BEFORE_USE: usize = 7;
-    pub const FIRST_COME_FIRST_SERVED: usize = 8;
-    pub const ONE_WAKE_UP: usize = 9;
 }
 
 impl FamilySpec for MutualExclusion {
     const NAME: &'static str = "mutual-exclusion";
     const ABOUT: &'static str = "at most one client at a time changes what a lock protects";
-    const INVARIANTS: &'static [Invariant] = &[
-        invariant(
-            "no-grant-while-held",
-            "a lock server gives a lock to a new owner only after the last one has released it or its time has run out",
-            "Redis documentation, SET with NX; Burrows 2006 (Chubby), section 2.4",
-        ),
-        invariant(
-            "owner-only-release",
-            "only its owner releases a lock before its time has run out",
-            "Redis documentation, Distributed Locks: delete the key only if it still has the expected value",
-        ),
-        invariant(
-            "locks-expire",
-            "every lock has an expiry time, so a crashed owner cannot keep it forever",
-            "Gray & Cheriton 1989 (Leases), section 2; Redis documentation, SET with PX",
-        ),
-        invariant(
-            "fences-increase",
-            "a lock server gives each grant of a lock a higher fencing token than the one before",
-            "Burrows 2006 (Chubby), section 2.4: the lock generation number; Kleppmann 2016: fencing tokens",
-        ),
-        invariant(
-            "exclusive-sections",
-            "nobody else has access to the resource between the first access of a client and its write",
-            "Dijkstra 1965; Lamport 1974: no two processes are in their critical sections at the same time",
-        ),
-        invariant(
-            "no-lost-update",
-            "the count of the guarded resource equals the number of writes that it has accepted",
-            "Gray & Reuter 1993, section 7.6.1 (lost updates)",
-        ),
-        invariant(
-            "counted-once",
-            "each request increments its counter at most once, however often it is repeated",
-            "Birrell & Nelson 1984, Implementing Remote Procedure Calls; Ongaro's thesis 2014, section 6.3",
-        ),
-        invariant(
-            "granted-before-use",
-            "a client uses a lock only after a lock server has given it to that client",
-            "Burrows 2006 (Chubby), section 2.4: locks are advisory, so nothing else stops a client without one",
-        ),
-        invariant(
-            "first-come-first-served",
-            "a lock service with a queue gives a lock to the client that has waited longest",
-            "Hunt et al. 2010 (ZooKeeper), section 2.4: simple locks without herd effect",
-        ),
-        invariant(
-            "one-wake-up",
-            "when a client releases a lock or leaves its queue, the lock service wakes at most one other client",
-            "Hunt et al. 2010 (ZooKeeper), section 2.4: simple locks without herd effect",
-        ),
-    ];
+    const INVARIANTS: &'static [Invariant] = INVARIANTS;
     const FACTS: &'static [FactShape] = LockFact::SHAPES;
     const OPERATIONS: &'static [&'static str] = &["increment"];
     const HAS_LEADERS: bool = false;
+    const READS_TIME: bool = true;
     const FACT_ROLES: FactRoles =
         FactRoles { append: Some("Entered"), promise: Some("Granted"), lead: None, suspect: Some("Expired") };
     const HISTORY_CHECKS: &'static [HistoryCheck<Self>] = &[HistoryCheck {
@@ -219,6 +265,23 @@ impl FamilySpec for MutualExclusion {
     }
     fn can_be_required(_: &LockFact) -> bool {
         false
+    }
+    fn is_annotation(fact: &LockFact) -> bool {
+        !matches!(
+            fact,
+            LockFact::Queued { .. }
+                | LockFact::Dequeued { .. }
+                | LockFact::Woken { .. }
+                | LockFact::Granted { .. }
+                | LockFact::Expired { .. }
+                | LockFact::Dropped { .. }
+                | LockFact::Released { .. }
+                | LockFact::Acquired { .. }
+                | LockFact::Left { .. }
+                | LockFact::Entered { .. }
+                | LockFact::Counted { .. }
+                | LockFact::Fenced { .. }
+        )
     }
     fn leads(_: &LockFact) -> Option<Leadership> {
         None

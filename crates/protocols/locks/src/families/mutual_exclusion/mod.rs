@@ -14,18 +14,30 @@
 //! problem. Cary Gray & David Cheriton, *Leases* (1989). Mike Burrows, *The Chubby Lock Service* (2006), section 2.4,
 //! calls fencing tokens sequencers. Martin Kleppmann, *How to Do Distributed Locking* (2016).
 //!
-//! **Checks.** The oracle follows every lock, with its queue, at its servers. At the resource, it notes for each client
-//! whether anyone else has had access since that client entered. The last check uses only what clients have received:
-//! their counts must rise.
+//! **Checks.** The oracle follows every lock, with its queue, at its servers. It compares the token of each client with
+//! the grants to that client, and each lease with the true time. At the resource, it notes for each client whether
+//! anyone else has had access since that client entered, and it compares each reply with the stored count. The last
+//! check uses only what clients have received: their counts must rise.
 
+mod counters;
 mod counts;
+mod decisions;
 mod facts;
+mod failover;
+mod holders;
+mod invariants;
+mod leases;
 mod load;
 mod oracle;
+mod replicas;
 mod servers;
+mod sessions;
+mod terms;
 mod words;
 
 pub use facts::{LockFact, MutualExclusion};
+pub(crate) use invariants::checks_of_decisions;
 pub use load::Sections;
 pub use oracle::LockOracle;
-pub use words::{Fence, Lock, Op, Owner};
+pub use terms::LeaseTerms;
+pub use words::{Fence, Lessee, Lock, Op, Owner, Session};

@@ -1,68 +1,73 @@
-//! The oracle of mutual exclusion.
+//! The oracle of mutual exclusion: it passes each event to the checks that need it.
 
-use crate::families::mutual_exclusion::facts::place;
+use crate::families::mutual_exclusion::counters::Counters;
+use crate::families::mutual_exclusion::decisions::Decisions;
+use crate::families::mutual_exclusion::invariants::INVARIANTS;
 use crate::families::mutual_exclusion::servers::{Kind, Servers};
-use crate::families::mutual_exclusion::{Lock, LockFact, MutualExclusion, Owner};
-use serde::Deserialize;
-use splitbrain_core::node::{ClientId, NodeId, RequestId, SortedMap};
-use splitbrain_core::spec::family::FamilySpec;
-use splitbrain_core::spec::oracle::{CheckResults, Observed, Oracle};
+use crate::families::mutual_exclusion::{LeaseTerms, LockFact, MutualExclusion};
+use splitbrain_core::node::{NodeId, Outcome};
+use splitbrain_core::spec::oracle::{CheckResults, Observed, Oracle, read_setting};
 
-/// Follows the locks at their servers and the accesses to the guarded resource.
+/// Follows the locks at their servers and at their holders, and the accesses to the guarded resource.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct LockOracle {
     servers: Servers,
-    /// The counter of each lock at the guarded resource.
-    counters: SortedMap<Lock, Counter>,
-    /// The last request of each client that the resource has executed.
-    executed: SortedMap<ClientId, u32>,
-    /// The node with the counters, once it has emitted a fact about them.
-    resource: Option<NodeId>,
-    /// Whether the resource has lost records, so that the checks do not know its counters.
-    has_lost: bool,
-}
-
-/// The number of clients that the oracle remembers as inside a critical section. Crashed ones never leave. If one of
-/// them returns after so many others, its write still shows as a lost update.
-const INSIDE_MAX: usize = 100;
-
-/// What the oracle knows about a counter at the guarded resource.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
-struct Counter {
-    /// The number of writes that the resource has accepted.
-    writes: u64,
-    /// How many clients have entered.
-    entries: u64,
-    /// For each client that has entered but not written, the number of entries at that time, including its own.
-    inside: SortedMap<Owner, u64>,
-    /// The last client that entered.
-    last: Option<Owner>,
+    counters: Counters,
+    /// `None` if the protocol does not state its terms, and after a disk has lost records. A node that has forgotten a
+    /// promise or its own name cannot be blamed for its decisions, so only the harm counts from then on.
+    decisions: Option<Decisions>,
 }
 
 impl Oracle<MutualExclusion> for LockOracle {
     fn new(_nodes: u32) -> Self {
-        LockOracle {
-            servers: Servers::default(),
-            counters: SortedMap::new(),
-            executed: SortedMap::new(),
-            resource: None,
-            has_lost: false,
-        }
+        LockOracle { servers: Servers::default(), counters: Counters::default(), decisions: None }
     }
 
+    /// Other protocols of the family may lack each of the keys.
     fn configured(&mut self, config: &serde_json::Value) {
-        self.servers.kind = Kind::deserialize(config).unwrap_or_default();
+        let is_set = |key| read_setting::<Option<bool>>(config, key) == Some(true);
+        let replicated = is_set("replicated");
+        self.servers.kind = Kind { replicated, servers_expire_locks: is_set("servers_expire_locks") };
+
+        let terms: Option<LeaseTerms> = read_setting(config, "lease_terms");
+        self.counters.fencing = terms.map(|terms| terms.fencing);
+        self.decisions = terms.map(|terms| Decisions::new(terms, replicated));
     }
 
     fn observe(&mut self, seen: &Observed<MutualExclusion>, results: &mut CheckResults) {
-        match seen {
-            Observed::Fact(node, fact) => self.check(*node, fact, results),
-            Observed::Holds(node, fact) => {
-                self.check(*node, fact, &mut CheckResults::new(MutualExclusion::INVARIANTS, &[]))
+        match *seen {
+            Observed::Fact(node, fact) => self.check(node, fact, results),
+            Observed::Holds(node, fact) => self.servers.check(node, fact, &mut CheckResults::new(INVARIANTS, &[])),
+            Observed::Asked(request, op) => self.counters.asked(request, op.0),
+            Observed::Answered(node, request, Outcome::Done(count)) => {
+                self.counters.answered(node, request, *count, results);
             }
-            Observed::Lost(node) => self.lose(*node),
-            Observed::Restarted(node) => self.servers.restart(*node),
-            Observed::Asked(..) | Observed::Answered(..) | Observed::Crashed(_) => {}
+            Observed::Answered(_, _, Outcome::Refused(_) | Outcome::Unknown | Outcome::Redirect(_)) => {}
+            Observed::Crashed(node) => {
+                if let Some(decisions) = &mut self.decisions {
+                    decisions.crashed(node, results);
+                }
+            }
+            Observed::Restarted(node) => self.servers.restart(node),
+            Observed::Lost(node) => {
+                self.servers.lose(node);
+                self.counters.lose(node);
+                self.decisions = None;
+            }
+        }
+    }
+
+    fn at_end(&mut self, _survivors: &[bool], results: &mut CheckResults) {
+        if let Some(decisions) = &self.decisions {
+            decisions.at_end(results);
+        }
+    }
+
+    /// Increments can get lost only if the scenario leaves out `no-lost-update`, or if the resource loses records.
+    fn counted(&self) -> Vec<(&'static str, u64)> {
+        match self.counters.lost_increments() {
+            0 => Vec::new(),
+            lost => vec![("lost-increments", lost)],
         }
     }
 
@@ -74,78 +79,17 @@ impl Oracle<MutualExclusion> for LockOracle {
 impl LockOracle {
     fn check(&mut self, node: NodeId, fact: &LockFact, results: &mut CheckResults) {
         match *fact {
-            LockFact::Entered { lock, owner, .. } => {
-                self.resource = Some(node);
-                self.enter(lock, owner);
-            }
+            LockFact::Entered { lock, owner, fence } => self.counters.entered(node, lock, owner, fence, results),
+            LockFact::Fenced { lock, owner, fence } => self.counters.fenced(lock, owner, fence, results),
             LockFact::Counted { lock, owner, request, count } => {
-                results.check(place::COUNTED_ONCE, self.execute(request));
-                self.count(lock, owner, count, results);
+                self.counters.executed(request, lock, count, results);
+                self.counters.counted(lock, owner, count, results);
             }
-            LockFact::Queued { .. }
-            | LockFact::Dequeued { .. }
-            | LockFact::Woken { .. }
-            | LockFact::Granted { .. }
-            | LockFact::Expired { .. }
-            | LockFact::Dropped { .. }
-            | LockFact::Released { .. }
-            | LockFact::Acquired { .. }
-            | LockFact::Left { .. }
-            | LockFact::Fenced { .. } => self.servers.check(node, fact, results),
+            _ => self.servers.check(node, fact, results),
         }
-    }
 
-    fn enter(&mut self, lock: Lock, owner: Owner) {
-        let counter = self.counters.entry(lock).or_default();
-        if counter.inside.get(&owner).is_none() {
-            counter.entries += 1;
-            counter.inside.insert(owner, counter.entries);
-            if counter.inside.len() > INSIDE_MAX {
-                let oldest = counter.entries - INSIDE_MAX as u64;
-                counter.inside.retain(|_, entry| *entry > oldest);
-            }
-            counter.last = Some(owner);
+        if let Some(decisions) = &mut self.decisions {
+            decisions.check(node, fact, &self.servers, results);
         }
-    }
-
-    /// Checks that the client of a request has not made this or a later one before. After the resource has lost
-    /// records, it can no longer know.
-    fn execute(&mut self, request: RequestId) -> Result<(), String> {
-        let before = self.executed.insert(request.client, request.sequence);
-        match before {
-            Some(last) if last >= request.sequence && !self.has_lost => {
-                Err(format!("{request} was executed after {} had executed request {last}", request.client))
-            }
-            Some(_) | None => Ok(()),
-        }
-    }
-
-    fn count(&mut self, lock: Lock, owner: Owner, count: u64, results: &mut CheckResults) {
-        let lost = self.has_lost;
-        let counter = self.counters.entry(lock).or_default();
-        let (entry, last) = (counter.inside.remove(&owner), counter.last);
-        let disturbed = || {
-            let other = last.map_or_else(|| "nobody".to_owned(), |other| other.to_string());
-            format!("{owner} wrote the counter of {lock}, but {other} has entered since {owner} did")
-        };
-        if !lost {
-            let alone = entry == Some(counter.entries);
-            results.check(place::EXCLUSIVE_SECTIONS, alone.then_some(()).ok_or_else(disturbed));
-        }
-        counter.writes += 1;
-        let writes = counter.writes;
-        let wrong = || format!("{owner} set the counter of {lock} to {count}, in write number {writes}");
-        if lost {
-            // The resource has forgotten some writes, and says itself where it continues.
-            counter.writes = count;
-        } else {
-            results.check(place::NO_LOST_UPDATE, (count == writes).then_some(()).ok_or_else(wrong));
-        }
-    }
-
-    /// Forgets what a node's disk may have lost.
-    fn lose(&mut self, node: NodeId) {
-        self.servers.lose(node);
-        self.has_lost |= self.resource == Some(node);
     }
 }

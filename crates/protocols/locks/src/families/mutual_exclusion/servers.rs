@@ -1,8 +1,7 @@
 //! The locks as their servers have given them.
 
-use crate::families::mutual_exclusion::facts::place;
+use crate::families::mutual_exclusion::invariants::place;
 use crate::families::mutual_exclusion::{Fence, Lock, LockFact, Owner};
-use serde::Deserialize;
 use splitbrain_core::node::{NodeId, SortedMap, SortedSet};
 use splitbrain_core::spec::oracle::CheckResults;
 
@@ -21,18 +20,21 @@ pub(super) struct Servers {
 }
 
 /// What kind of servers a protocol has.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub(super) struct Kind {
     /// Whether the servers are replicas of one service. Each of them repeats its history after a restart.
-    replicated: bool,
+    pub(super) replicated: bool,
     /// Whether a server ends a lock whose time has run out. Otherwise, the next client does.
-    servers_expire_locks: bool,
+    pub(super) servers_expire_locks: bool,
 }
 
 /// What the checks know about a lock at one server.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 struct Served {
+    /// The owner to which this server has granted the lock.
     held: Option<Owner>,
+    /// The owner that this server has copied from a master.
+    inherited: Option<Owner>,
     /// The clients that wait for the lock, in the order in which they came.
     queue: Vec<Owner>,
     /// The highest fencing token so far.
@@ -40,6 +42,11 @@ struct Served {
 }
 
 impl Served {
+    fn free(&mut self) {
+        self.held = None;
+        self.inherited = None;
+    }
+
     /// Removes a client from the queue, once.
     fn leave_queue(&mut self, owner: Owner) {
         if let Some(place) = self.queue.iter().position(|waiter| *waiter == owner) {
@@ -61,19 +68,35 @@ impl Servers {
                 self.grant(node, lock, (fence, owner), results);
             }
             LockFact::Released { lock, owner, by } => {
-                self.served(node, lock).held = None;
+                self.served(node, lock).free();
                 let foreign = || format!("{node} released {lock}, which {owner} held, at the request of {by}");
                 results.check(place::OWNER_ONLY_RELEASE, (owner == by).then_some(()).ok_or_else(foreign));
             }
-            LockFact::Expired { lock, .. } | LockFact::Dropped { lock, .. } => self.served(node, lock).held = None,
+            LockFact::Expired { lock, .. } | LockFact::Dropped { lock, .. } => self.served(node, lock).free(),
             LockFact::Acquired { lock, owner, .. } => {
                 let unfounded = || format!("{owner} uses {lock}, but no server has given it to {owner}");
                 let is_entitled = self.entitled.contains(&owner);
                 results.check(place::GRANTED_BEFORE_USE, is_entitled.then_some(()).ok_or_else(unfounded));
             }
             LockFact::Left { owner, .. } => drop(self.entitled.remove(&owner)),
-            LockFact::Entered { .. } | LockFact::Counted { .. } | LockFact::Fenced { .. } => {}
+            LockFact::Inherited { lock, owner } => self.served(node, lock).inherited = Some(owner),
+            LockFact::Raised { lock, fence } => {
+                let served = self.served(node, lock);
+                served.fence = served.fence.max(fence);
+            }
+            _ => {}
         }
+    }
+
+    /// Returns whether a server has a lock for this owner.
+    pub(super) fn holds_for(&self, server: NodeId, lock: Lock, owner: Owner) -> bool {
+        self.locks.get(&(server, lock)).is_some_and(|served| served.held.or(served.inherited) == Some(owner))
+    }
+
+    /// Returns the number of servers that have stored this token of a lock, or a higher one.
+    pub(super) fn knowing(&self, servers: u32, lock: Lock, fence: Fence) -> usize {
+        let knows = |server: &NodeId| self.locks.get(&(*server, lock)).is_some_and(|served| served.fence >= fence);
+        NodeId::all(servers).filter(knows).count()
     }
 
     fn served(&mut self, server: NodeId, lock: Lock) -> &mut Served {
@@ -82,16 +105,20 @@ impl Servers {
 
     fn grant(&mut self, node: NodeId, lock: Lock, (fence, owner): (Fence, Owner), results: &mut CheckResults) {
         let served = self.served(node, lock);
-        results.check(place::NO_GRANT_WHILE_HELD, vacant(node, lock, owner, served.held.replace(owner)));
+        results.check(place::NO_GRANT_WHILE_HELD, vacant(node, lock, owner, served.held.or(served.inherited)));
+        served.held = Some(owner);
+
         if let Some(first) = served.queue.first().copied() {
             let unfair = || format!("{node} gave {lock} to {owner}, but {first} has waited longer");
             results.check(place::FIRST_COME_FIRST_SERVED, (first == owner).then_some(()).ok_or_else(unfair));
             served.leave_queue(owner);
         }
+
         let before = served.fence;
         served.fence = fence.max(before);
         let low = || format!("{node} gave {lock} to {owner} with the token {fence}, but {before} came before");
         results.check(place::FENCES_INCREASE, (fence > before).then_some(()).ok_or_else(low));
+
         if self.kind.replicated {
             let (last, other) = self.latest.get(&lock).copied().unwrap_or((Fence::default(), owner));
             let twice = || format!("{node} gave {lock} to {owner} with the token {fence}, but {other} has it");

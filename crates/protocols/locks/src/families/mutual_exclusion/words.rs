@@ -1,4 +1,4 @@
-//! Locks, owners, fencing tokens and operations, with their text forms.
+//! Locks, owners, sessions, fencing tokens and operations, with their text forms.
 
 use splitbrain_core::node::{NodeId, debug_is_display, serialised_as_text};
 use splitbrain_core::spec::field::field_values;
@@ -20,6 +20,26 @@ pub struct Owner {
     pub number: u32,
 }
 
+/// A session, printed as `s4.1.2`: the second session of n4 since its first start.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct Session {
+    /// The node on which the client runs.
+    pub node: NodeId,
+    /// How many times the node has started.
+    pub life: u32,
+    /// The number of the session since then, from 1.
+    pub number: u32,
+}
+
+/// What has a lease: an attempt, or a session whose lease covers the attempts that use it.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum Lessee {
+    /// The lease is that of one lock.
+    Attempt(Owner),
+    /// The lease is that of a session.
+    Session(Session),
+}
+
 /// A fencing token, printed as `f1`, `f2`, … If a new master continues the count, its epoch takes the upper 32 bits,
 /// and the token is printed as `f1.2`.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
@@ -28,6 +48,14 @@ pub struct Fence(pub u64);
 /// An operation: adds 1 to the counter that a lock protects, in the critical section.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 pub struct Op(pub Lock);
+
+impl Owner {
+    /// Returns the attempt that the checks forget when this one begins, so that their memory has a limit.
+    pub(super) fn displaces(self) -> Owner {
+        const REMEMBERED: u32 = 4096;
+        Owner { number: self.number.saturating_sub(REMEMBERED), ..self }
+    }
+}
 
 impl Fence {
     /// Returns the token before the first one of an epoch. It is higher than all tokens of earlier epochs.
@@ -58,6 +86,21 @@ impl fmt::Display for Owner {
     }
 }
 
+impl fmt::Display for Session {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "s{}.{}.{}", self.node.index() + 1, self.life, self.number)
+    }
+}
+
+impl fmt::Display for Lessee {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Lessee::Attempt(owner) => write!(f, "{owner}"),
+            Lessee::Session(session) => write!(f, "{session}"),
+        }
+    }
+}
+
 impl fmt::Display for Fence {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self.0 >> 32 {
@@ -73,12 +116,14 @@ impl fmt::Display for Op {
     }
 }
 
-debug_is_display!(Lock, Owner, Fence, Op);
-serialised_as_text!(Lock, Owner, Fence, Op);
+debug_is_display!(Lock, Owner, Session, Lessee, Fence, Op);
+serialised_as_text!(Lock, Owner, Session, Lessee, Fence, Op);
 
 field_values! {
     Lock: ["l1"];
     Owner: ["o4.1.7"];
+    Session: ["s4.1.2"];
+    Lessee: ["o4.1.7", "s4.1.2"];
     Fence: ["f3", "f1.3"];
 }
 

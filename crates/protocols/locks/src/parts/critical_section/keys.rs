@@ -260,9 +260,17 @@ pub fn fact_of_key(change: &KeyChange, emit: &mut impl FnMut(LockFact)) {
         KeyChange::Set { lock, key: Key { owner, fence, expires } } => {
             emit(LockFact::Granted { lock: *lock, owner: *owner, fence: *fence, expires: *expires });
         }
-        KeyChange::Expires { .. } | KeyChange::Raised { .. } | KeyChange::Emptied | KeyChange::Promoted { .. } => {}
-        KeyChange::Copied { dropped, .. } => {
-            dropped.iter().for_each(|(lock, owner)| emit(LockFact::Dropped { lock: *lock, owner: *owner }));
+        KeyChange::Expires { .. } | KeyChange::Emptied => {}
+        KeyChange::Raised { lock, fence } => emit(LockFact::Raised { lock: *lock, fence: *fence }),
+        KeyChange::Promoted { epoch } => emit(LockFact::Promoted { epoch: *epoch }),
+        KeyChange::Copied { epoch, keys, dropped } => {
+            emit(LockFact::Followed { epoch: *epoch });
+            for (lock, owner) in dropped {
+                emit(LockFact::Dropped { lock: *lock, owner: *owner });
+            }
+            for (lock, key) in keys {
+                emit(LockFact::Inherited { lock: *lock, owner: key.owner });
+            }
         }
         KeyChange::Expired { lock, owner } => emit(LockFact::Expired { lock: *lock, owner: *owner }),
         KeyChange::Deleted { lock, owner, by } => {

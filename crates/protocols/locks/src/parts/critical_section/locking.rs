@@ -1,7 +1,7 @@
 //! The interface of a lock protocol: how servers grant locks, and how clients ask for them.
 
-use crate::families::mutual_exclusion::{Fence, Lock, LockFact, Owner};
-use crate::parts::critical_section::{LockUser, Message};
+use crate::families::mutual_exclusion::{Fence, LeaseTerms, Lessee, Lock, LockFact, Owner};
+use crate::parts::critical_section::{LockUser, Message, Timer};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
@@ -117,6 +117,13 @@ pub trait Locking: Clone + Debug + Eq + Hash + Sized + 'static {
     const SERVERS_EXPIRE_LOCKS: bool = true;
     /// What [`is_small`](Locking::is_small) means.
     const SMALL: &'static str = "one attempt at each node, and each lock granted at most twice";
+    /// See [`Protocol::INAPPLICABLE_CHECKS`](splitbrain_core::node::Protocol::INAPPLICABLE_CHECKS).
+    const INAPPLICABLE_CHECKS: &'static [&'static str] = &[];
+    /// See [`Protocol::FEATURE_SIGNS`](splitbrain_core::node::Protocol::FEATURE_SIGNS).
+    const FEATURE_SIGNS: &'static [(&'static str, &'static [&'static str])] = &[];
+    /// The planted bugs whose scenarios show the harm that they do. With one of them, the checks of single decisions
+    /// count only if a scenario names them, because they would end the run before the harm.
+    const SHOWN_BY_HARM: &'static [&'static str] = &[];
 
     /// The settings of the protocol.
     type Config: Clone + Serialize + DeserializeOwned + schemars::JsonSchema + Send + Sync;
@@ -131,6 +138,17 @@ pub trait Locking: Clone + Debug + Eq + Hash + Sized + 'static {
     fn takes_over_within(config: &Self::Config, delays: &Delays) -> Nanos {
         let _ = (config, delays);
         Nanos::ZERO
+    }
+    /// Returns the terms of the leases for the oracle. They come straight from the settings, and not from the functions
+    /// that the nodes use. With `None`, the default, the oracle does not check leases and the tokens of clients.
+    fn lease_terms(config: &Self::Config) -> Option<LeaseTerms> {
+        let _ = config;
+        None
+    }
+    /// See [`Protocol::unused_options`](splitbrain_core::node::Protocol::unused_options).
+    fn unused_options(config: &Self::Config) -> Vec<(&'static str, &'static str)> {
+        let _ = config;
+        Vec::new()
     }
     /// Returns the settings that all lock protocols share.
     fn shared(config: &Self::Config) -> Shared;
@@ -185,6 +203,12 @@ pub trait Locking: Clone + Debug + Eq + Hash + Sized + 'static {
     fn time_to_live(config: &Self::Config) -> Nanos;
     /// Returns the longest time to acquire a lock that is free, if no other client wants it.
     fn acquires_within(config: &Self::Config, delays: &Delays) -> Nanos;
+
+    /// Relies on a lease for `length` from now on. Then `timer` expires.
+    fn trust(lessee: Lessee, timer: Timer<Self::Timer>, length: Nanos, cx: Cx<'_, '_, Self>) {
+        cx.fact(LockFact::Trusted { lessee, length });
+        cx.set_timer(timer, length);
+    }
 
     /// Sends a message to every lock server.
     fn tell_all(message: &Self::Message, cx: Cx<'_, '_, Self>) {

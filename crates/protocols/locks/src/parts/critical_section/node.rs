@@ -1,6 +1,6 @@
 //! A node of any lock protocol: the dispatch of events, what must be on disk, and the limits of time.
 
-use crate::families::mutual_exclusion::{LockFact, MutualExclusion, Op};
+use crate::families::mutual_exclusion::{LockFact, MutualExclusion, Op, checks_of_decisions};
 use crate::parts::critical_section::locking::Locking;
 use crate::parts::critical_section::resource::fact_of;
 use crate::parts::critical_section::{Change, Disk, LockUser, Message, ResourceMessage, Role, Stage, Timer, View};
@@ -78,8 +78,12 @@ impl<L: Locking> Node for LockUser<L> {
         View { role: self.role, held: self.locking.held(&disk.lock), waiting: owners(false), inside: owners(true) }
     }
 
-    fn configuration(_: &L::Config) -> Option<serde_json::Value> {
-        Some(json!({ "replicated": L::REPLICATED, "servers_expire_locks": L::SERVERS_EXPIRE_LOCKS }))
+    fn configuration(config: &L::Config) -> Option<serde_json::Value> {
+        Some(json!({
+            "replicated": L::REPLICATED,
+            "servers_expire_locks": L::SERVERS_EXPIRE_LOCKS,
+            "lease_terms": L::lease_terms(config),
+        }))
     }
 
     fn waits_for(&self, _: NodeId, _: u32, disk: &Disk<L::Disk>) -> Option<String> {
@@ -125,6 +129,8 @@ impl<L: Locking> Protocol for LockUser<L> {
     const SIZES: &'static [u32] = L::SIZES;
     const NOT_UNDER: &'static [&'static str] = L::NOT_UNDER;
     const SAFE_ONLY_IN_TIME: bool = L::SAFE_ONLY_IN_TIME;
+    const INAPPLICABLE_CHECKS: &'static [&'static str] = L::INAPPLICABLE_CHECKS;
+    const FEATURE_SIGNS: &'static [(&'static str, &'static [&'static str])] = L::FEATURE_SIGNS;
     const STATE_CONSTRAINTS: &'static [StateConstraint<Self>] = &[StateConstraint {
         name: "one-attempt",
         text: L::SMALL,
@@ -141,6 +147,26 @@ impl<L: Locking> Protocol for LockUser<L> {
 
     fn check_config(config: &L::Config, nodes: u32) -> Result<(), (&'static str, String)> {
         L::check_config(config, nodes)
+    }
+
+    fn unused_options(config: &L::Config) -> Vec<(&'static str, &'static str)> {
+        L::unused_options(config)
+    }
+
+    fn not_guaranteed(config: &L::Config) -> Vec<&'static str> {
+        let shows_harm = L::bugs(config).iter().any(|planted| L::SHOWN_BY_HARM.contains(&planted.bug.as_str()));
+        if shows_harm { checks_of_decisions() } else { Vec::new() }
+    }
+
+    /// As many lock servers must keep their disks as are needed to grant a lock. The resource has the only copy of the
+    /// counters, and the disk of a client makes the names of its attempts unique.
+    fn disk_groups(config: &L::Config, nodes: u32) -> Vec<Need> {
+        let roles = L::shared(config);
+        vec![
+            L::needs(config),
+            Need::all("nodes with the guarded resource:", [roles.resource()]),
+            Need::all("nodes with clients:", roles.workers(nodes)),
+        ]
     }
 
     /// The lock servers, the resource, and a node with clients.

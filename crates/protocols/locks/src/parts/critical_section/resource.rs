@@ -189,6 +189,8 @@ impl<L: Locking> LockUser<L> {
                 }
             }
         };
+
+        cx.fact(LockFact::Served { lock, owner, is_final: !matches!(answer, ResourceMessage::Counter { .. }) });
         cx.send(from, Message::Resource(answer));
     }
 

@@ -23,6 +23,7 @@ impl<L: Locking> LockUser<L> {
         self.attempts += 1;
         let owner = Owner { node: cx.id(), life: cx.stable().life, number: self.attempts };
         self.sections.insert(owner.number, Section { request, lock, owner, stage: Stage::Acquiring });
+        cx.fact(LockFact::Began { lock, owner });
         self.locking.acquire(owner, lock, cx);
     }
 
@@ -52,15 +53,20 @@ impl<L: Locking> LockUser<L> {
         let Some(Section { lock, owner, stage, .. }) = self.sections.remove(&number) else { return };
         cx.cancel_timer(Timer::Work(number));
         cx.cancel_timer(Timer::Answer(number));
+
+        // A rejected attempt has already given its lock back.
         if stage == Stage::Rejected {
             return;
         }
         if stage != Stage::Acquiring {
             cx.fact(LockFact::Left { lock, owner });
         }
-        match stage {
-            Stage::Entering { .. } | Stage::Writing { .. } if !is_answered => self.locking.abandon(owner, cx),
-            _ => self.locking.release(owner, lock, cx),
+
+        // A message that is still on its way must not arrive under the lock of the next owner.
+        if matches!(stage, Stage::Entering { .. } | Stage::Writing { .. }) && !is_answered {
+            self.locking.abandon(owner, cx);
+        } else {
+            self.locking.release(owner, lock, cx);
         }
     }
 
@@ -73,7 +79,9 @@ impl<L: Locking> LockUser<L> {
             Stage::Writing { fence, count } => ResourceMessage::Write { lock, owner, fence, request, count },
             Stage::Acquiring | Stage::Working { .. } | Stage::Rejected => return,
         };
+
         if self.locking.may_use(owner) {
+            cx.fact(LockFact::Accessed { lock, owner, writes: matches!(stage, Stage::Writing { .. }) });
             cx.send(L::shared(cx.config()).resource(), Message::Resource(message));
         }
         cx.set_timer(Timer::Answer(number), L::shared(cx.config()).resend);

@@ -1,0 +1,119 @@
+//! The replicas of a lock service: their log, and the events that they derive from it.
+
+use crate::families::mutual_exclusion::invariants::place;
+use crate::families::mutual_exclusion::{Lock, LockFact, Owner};
+use splitbrain_core::node::{Digest, NodeId, SortedMap};
+use splitbrain_core::spec::family::FamilySpec;
+use splitbrain_core::spec::oracle::{CheckResults, Observed, Oracle};
+use splitbrain_families::replicated_log::{LogFact, LogOracle, ReplicatedLog, Term};
+
+/// What the checks know about the replicas.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub(super) struct Replicas {
+    servers: u32,
+    log: LogOracle,
+    /// The last term in which each server was elected.
+    terms: SortedMap<NodeId, Term>,
+    /// The hash of each event, in the order of the log.
+    events: Vec<u64>,
+    /// The number of events that each server has executed since its last start.
+    executed: SortedMap<NodeId, usize>,
+    /// The number of successful swaps of each lock's register.
+    versions: SortedMap<Lock, u64>,
+}
+
+impl Replicas {
+    pub(super) fn new(servers: u32) -> Self {
+        Replicas {
+            servers,
+            log: LogOracle::new(servers),
+            terms: SortedMap::new(),
+            events: Vec::new(),
+            executed: SortedMap::new(),
+            versions: SortedMap::new(),
+        }
+    }
+
+    /// Returns whether a fact follows from the log, so that every replica emits it.
+    pub(super) fn is_event(fact: &LockFact) -> bool {
+        matches!(
+            fact,
+            LockFact::Queued { .. }
+                | LockFact::Dequeued { .. }
+                | LockFact::Granted { .. }
+                | LockFact::Expired { .. }
+                | LockFact::Released { .. }
+                | LockFact::SessionOpened { .. }
+                | LockFact::SessionEnded { .. }
+                | LockFact::Swapped { .. }
+        )
+    }
+
+    pub(super) fn logged(&mut self, server: NodeId, fact: LogFact, results: &mut CheckResults) {
+        if let LogFact::Elected { term } = fact {
+            self.terms.insert(server, term);
+        }
+        results.check(place::LOG_IS_SAFE, self.check_log(&Observed::Fact(server, &fact)));
+    }
+
+    pub(super) fn crashed(&mut self, node: NodeId, results: &mut CheckResults) {
+        if node.index() >= self.servers as usize {
+            return;
+        }
+
+        // The server will execute its log again from the beginning.
+        self.executed.remove(&node);
+        if let Err(evidence) = self.check_log(&Observed::Crashed(node)) {
+            results.check(place::LOG_IS_SAFE, Err(evidence));
+        }
+    }
+
+    /// Passes an event to the checks of replicated logs. The evidence begins with the name of the failed one.
+    fn check_log(&mut self, seen: &Observed<ReplicatedLog>) -> Result<(), String> {
+        let mut results = CheckResults::new(ReplicatedLog::INVARIANTS, &[]);
+        self.log.observe(seen, &mut results);
+        match results.violated {
+            Some((check, evidence)) => Err(format!("{}: {evidence}", ReplicatedLog::INVARIANTS[check].name)),
+            None => Ok(()),
+        }
+    }
+
+    /// Compares the next event of a server with that of the other replicas. Returns whether none has got this far.
+    pub(super) fn execute(&mut self, server: NodeId, event: &LockFact, results: &mut CheckResults) -> bool {
+        let hash = Digest::fingerprint(event);
+        let executed = self.executed.entry(server).or_default();
+        *executed += 1;
+
+        let Some(earlier) = self.events.get(*executed - 1) else {
+            self.events.push(hash);
+            return true;
+        };
+        results.require(place::REPLICAS_AGREE, *earlier == hash, || {
+            format!("event {executed} of {server} is {event:?}, but a replica has derived another one from the log")
+        });
+        false
+    }
+
+    /// Checks a successful swap against the number of earlier ones.
+    pub(super) fn swapped(&mut self, lock: Lock, by: Owner, expected: u64, results: &mut CheckResults) {
+        let version = self.versions.entry(lock).or_default();
+        results.require(place::VERSIONS_COMPARED, expected == *version, || {
+            format!("the swap of {by} expected version {expected} of {lock}, and succeeded with version {version}")
+        });
+        *version += 1;
+    }
+
+    pub(super) fn executed_by(&self, server: NodeId) -> usize {
+        self.executed.get(&server).copied().unwrap_or(0)
+    }
+
+    /// Returns the last term in which a server was elected.
+    pub(super) fn term_of(&self, server: NodeId) -> Term {
+        self.terms.get(&server).copied().unwrap_or_default()
+    }
+
+    /// Returns the highest term that has had a leader.
+    pub(super) fn latest_term(&self) -> Term {
+        self.terms.values().copied().max().unwrap_or_default()
+    }
+}
