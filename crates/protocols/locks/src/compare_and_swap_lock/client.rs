@@ -2,7 +2,7 @@
 
 use crate::compare_and_swap_lock::{Bug, CompareAndSwap, Message, Register, Swap, Timer};
 use crate::families::mutual_exclusion::{Fence, Lessee, Lock, LockFact, Owner};
-use crate::parts::critical_section::{Cx, Event, Locking};
+use crate::parts::critical_section::{Cx, Event, Locking, Search};
 use splitbrain_core::node::{Nanos, NodeId};
 
 /// An attempt to get a lock, to keep it, or to release it.
@@ -21,6 +21,7 @@ pub(super) struct Attempt {
     is_open: bool,
     /// Whether another client has held this version of the register for the whole time to live.
     is_outdated: bool,
+    search: Search,
 }
 
 /// What the client wants.
@@ -36,9 +37,17 @@ enum Stage {
 
 impl CompareAndSwap {
     pub(super) fn begin(&mut self, owner: Owner, lock: Lock, cx: Cx<'_, '_, Self>) {
-        let (stage, seen) = (Stage::Waiting, None);
-        let (claimed, is_fresh, is_open, is_outdated) = (None, false, false, false);
-        let attempt = Attempt { owner, lock, stage, seen, claimed, is_fresh, is_open, is_outdated };
+        let attempt = Attempt {
+            owner,
+            lock,
+            stage: Stage::Waiting,
+            seen: None,
+            claimed: None,
+            is_fresh: false,
+            is_open: false,
+            is_outdated: false,
+            search: Search::default(),
+        };
         self.attempts.insert(owner.number, attempt);
         self.read(owner.number, cx);
     }
@@ -60,7 +69,7 @@ impl CompareAndSwap {
     fn ask(&mut self, number: u32, message: Message, cx: Cx<'_, '_, Self>) {
         let Some(attempt) = self.attempts.get_mut(&number) else { return };
         attempt.is_open = true;
-        Self::tell(NodeId::new(self.asks), message, cx);
+        Self::tell(attempt.search.ask(self.asks), message, cx);
         cx.set_timer(Timer::retry(number), cx.config().retry);
     }
 
@@ -74,13 +83,18 @@ impl CompareAndSwap {
     ) -> Option<Event> {
         let attempt = self.attempts.get_mut(&owner.number).filter(|attempt| attempt.owner == owner)?;
         self.asks = from.index() as u32;
+
+        // A former leader, or a late answer, shows an earlier version.
         let before = attempt.seen;
         if before.is_some_and(|before| before.version > register.version) {
             return None;
         }
-        (attempt.seen, attempt.is_open) = (Some(register), false);
-        let (stage, is_new) = (attempt.stage, before != Some(register));
-        match (stage, register.holder) {
+        attempt.seen = Some(register);
+        attempt.is_open = false;
+        attempt.search.succeed();
+
+        let is_new = before != Some(register);
+        match (attempt.stage, register.holder) {
             (Stage::Waiting | Stage::Holding, Some(holder)) if holder == owner => {
                 // Without news, the answer to a swap may still be on its way.
                 if is_new || !attempt.is_fresh { self.on_success(owner, register, cx) } else { None }
@@ -162,11 +176,11 @@ impl CompareAndSwap {
         let Some(attempt) = self.attempts.get_mut(&number) else { return };
         let is_silent = attempt.is_open;
         attempt.is_fresh = false;
-        let stage = attempt.stage;
         if is_silent {
-            self.asks = (self.asks + 1) % Self::shared(cx.config()).servers;
+            self.asks = attempt.search.next(self.asks, Self::shared(cx.config()).servers);
         }
-        match stage {
+
+        match attempt.stage {
             Stage::Holding if !is_silent => self.claim(number, cx),
             Stage::Waiting | Stage::Holding => self.inquire(number, cx),
             Stage::Leaving => self.read(number, cx),

@@ -2,8 +2,7 @@
 
 use crate::families::mutual_exclusion::{Fence, Lock, LockFact, Owner};
 use crate::lock_service::{Bug, Command, Message, Sessions, Timer};
-use crate::parts::critical_section::{Cx, Event, Locking};
-use splitbrain_core::node::NodeId;
+use crate::parts::critical_section::{Cx, Event, Locking, Search};
 
 /// An attempt to get a lock, to keep it, or to release it.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -17,6 +16,7 @@ pub(super) struct Attempt {
     place: u64,
     /// Whether the client has asked for its node.
     has_asked: bool,
+    search: Search,
 }
 
 /// What the client does next.
@@ -50,7 +50,15 @@ impl Sessions {
         let connection = self.connections.get(&session).expect("the attempt has just got this session");
         cx.fact(LockFact::Attached { owner, session: connection.session });
 
-        let attempt = Attempt { owner, lock, session, stage: Stage::Creating, place: 0, has_asked: false };
+        let attempt = Attempt {
+            owner,
+            lock,
+            session,
+            stage: Stage::Creating,
+            place: 0,
+            has_asked: false,
+            search: Search::default(),
+        };
         self.attempts.insert(owner.number, attempt);
         self.go_on(owner.number, cx);
     }
@@ -69,34 +77,28 @@ impl Sessions {
             Stage::Leaving => Message::Ask(Command::Delete { session, lock, owner }),
             Stage::Holding => return,
         };
-        if let Some(attempt) = self.attempts.get_mut(&number) {
-            attempt.has_asked = true;
-        }
-        self.ask(message, cx);
-        cx.set_timer(Timer::retry(number), cx.config().retry);
-    }
 
-    /// Sends a message to the server that has answered last.
-    pub(super) fn ask(&mut self, message: Message, cx: Cx<'_, '_, Self>) {
-        Self::tell(NodeId::new(self.asks), message, cx);
+        let attempt = self.attempts.get_mut(&number).expect("the attempt was found above");
+        attempt.has_asked = true;
+        Self::tell(attempt.search.ask(self.asks), message, cx);
+        cx.set_timer(Timer::retry(number), cx.config().retry);
     }
 
     /// The service has not answered, so the client asks the next server. A watch needs no answer.
     pub(super) fn on_retry(&mut self, number: u32, cx: Cx<'_, '_, Self>) {
-        let Some(attempt) = self.attempts.get(&number) else { return };
+        let Some(attempt) = self.attempts.get_mut(&number) else { return };
         if !matches!(attempt.stage, Stage::Watching(_)) {
-            self.ask_next(cx);
+            self.asks = attempt.search.next(self.asks, Self::shared(cx.config()).servers);
         }
         self.go_on(number, cx);
     }
 
-    pub(super) fn ask_next(&mut self, cx: Cx<'_, '_, Self>) {
-        self.asks = (self.asks + 1) % Self::shared(cx.config()).servers;
-    }
-
     pub(super) fn on_created(&mut self, owner: Owner, place: u64, cx: Cx<'_, '_, Self>) -> Option<Event> {
         let attempt = self.attempt(owner).filter(|attempt| attempt.stage == Stage::Creating)?;
-        (attempt.place, attempt.stage) = (place, Stage::Listing);
+        attempt.search.succeed();
+        attempt.place = place;
+        attempt.stage = Stage::Listing;
+
         if cx.config().bugs.makes(Bug::OwnNodeExists) {
             return self.hold(owner, cx);
         }
@@ -107,6 +109,8 @@ impl Sessions {
     /// The client with the lowest number has the lock. Every other one watches the node before its own.
     pub(super) fn on_nodes(&mut self, owner: Owner, places: &[u64], cx: Cx<'_, '_, Self>) -> Option<Event> {
         let attempt = self.attempt(owner).filter(|attempt| attempt.stage == Stage::Listing)?;
+        attempt.search.succeed();
+
         let own = places.iter().position(|place| *place == attempt.place)?;
         let Some(before) = own.checked_sub(1) else { return self.hold(owner, cx) };
         let lowest = cx.config().bugs.makes_if(Bug::LowestWatched, || before > 0);

@@ -18,7 +18,7 @@ pub struct Config {
     pub grace: Nanos,
     /// How long a lock stays closed after the session of its owner has ended.
     pub lock_delay: Nanos,
-    /// The time after which a client repeats a message to the service, and a watch.
+    /// The time after which a client repeats a message to the service at another server, and a watch.
     pub retry: Nanos,
     /// How long a client works in its critical section.
     pub work: Nanos,
@@ -36,6 +36,12 @@ impl Config {
     /// Returns the time between two keep-alives.
     pub(super) fn keep_alive(&self) -> Nanos {
         Nanos(self.session_timeout.0 / 3)
+    }
+
+    /// Returns the time after which a client repeats a keep-alive that has got no answer. It tries at least two
+    /// servers before the next one is due.
+    pub(super) fn repeat(&self) -> Nanos {
+        self.retry.min(Nanos(self.session_timeout.0 / 6).max(Nanos(1)))
     }
 }
 

@@ -52,6 +52,8 @@ pub enum Timer {
     Grace(u32),
     /// Client: asks again.
     Retry(u32),
+    /// Client: repeats the last keep-alive of a session at another server.
+    Repeat(u32),
 }
 
 impl Timer {
@@ -63,6 +65,9 @@ impl Timer {
     }
     pub(super) fn keep_alive(number: u32) -> At<Timer> {
         At::Lock(Timer::KeepAlive(number))
+    }
+    pub(super) fn repeat(number: u32) -> At<Timer> {
+        At::Lock(Timer::Repeat(number))
     }
     pub(super) fn lease(number: u32) -> At<Timer> {
         At::Lock(Timer::Lease(number))
@@ -191,6 +196,7 @@ impl Locking for Sessions {
             (Timer::Delay(lock, place), Some(server)) => server.on_delay_end(lock, place, cx),
             (Timer::Raft(_) | Timer::Session(_) | Timer::Delay(..), None) => {}
             (Timer::KeepAlive(number), _) => self.keep_alive(number, cx),
+            (Timer::Repeat(number), _) => self.on_repeat(number, cx),
             (Timer::Lease(number), _) => self.on_lease_end(number, cx),
             (Timer::Grace(number), _) => return self.on_session_end(number, cx),
             (Timer::Retry(number), _) => self.on_retry(number, cx),
@@ -235,7 +241,7 @@ impl Locking for Sessions {
     }
 
     fn is_small(&self, disk: &Log<Command>) -> bool {
-        let is_silent = self.connections.values().all(|session| session.keep_alives() <= 1);
+        let is_silent = self.connections.values().all(Connection::has_asked_once);
         is_silent && self.opened <= 1 && disk.raft().term.0 <= 1 && disk.raft().last_index().0 <= 4
     }
 

@@ -13,8 +13,9 @@
 //! guarded resource and the clients are those of [`critical_section`](crate::parts::critical_section).
 //!
 //! **Sessions.** A client opens a session ([`Open`](Command::Open)) and repeats a [`KeepAlive`](Message::KeepAlive)
-//! after each third of the timeout. The leader first makes sure that it still is the leader. If it hears nothing for
-//! the timeout, it ends the session. A new leader gives every session the full timeout again.
+//! after each third of the timeout. If no answer arrives within `retry`, it repeats the message at the next server.
+//! The leader first makes sure that it still is the leader. If it hears nothing for the timeout, it ends the session.
+//! A new leader gives every session the full timeout again.
 //!
 //! Without an answer, the client first gets into *jeopardy*: it does not know whether the session exists, so it does
 //! not use its lock. If it reaches a leader within the grace period, it continues as if nothing had happened.

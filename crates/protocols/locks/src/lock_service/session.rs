@@ -2,7 +2,7 @@
 
 use crate::families::mutual_exclusion::{Lessee, LockFact, Owner};
 use crate::lock_service::{Bug, Command, Message, Session, Sessions, Timer};
-use crate::parts::critical_section::{Cx, Event, Locking};
+use crate::parts::critical_section::{Cx, Event, Locking, Search};
 
 /// A session as its client sees it.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -15,6 +15,9 @@ pub(super) struct Connection {
     number: u32,
     /// Whether the service has answered it.
     is_answered: bool,
+    /// Whether the client has had to repeat it.
+    is_repeated: bool,
+    search: Search,
 }
 
 /// What a client knows about its session.
@@ -29,9 +32,9 @@ pub(super) enum State {
 }
 
 impl Connection {
-    /// Returns the number of messages that have kept the session alive.
-    pub(super) fn keep_alives(&self) -> u32 {
-        self.number
+    /// Returns whether the client has sent only one message to keep the session alive.
+    pub(super) fn has_asked_once(&self) -> bool {
+        self.number <= 1 && !self.is_repeated
     }
 }
 
@@ -45,7 +48,15 @@ impl Sessions {
         }
         self.opened += 1;
         let session = Session { node: cx.id(), life: cx.stable().life, number: self.opened };
-        let connection = Connection { session, state: State::Opening, user: Some(user), number: 0, is_answered: true };
+        let connection = Connection {
+            session,
+            state: State::Opening,
+            user: Some(user),
+            number: 0,
+            is_answered: true,
+            is_repeated: false,
+            search: Search::default(),
+        };
         self.connections.insert(session.number, connection);
         self.keep_alive(session.number, cx);
         session.number
@@ -55,18 +66,37 @@ impl Sessions {
     pub(super) fn keep_alive(&mut self, number: u32, cx: Cx<'_, '_, Self>) {
         let Some(connection) = self.connections.get_mut(&number) else { return };
         connection.number += 1;
-        let is_silent = !std::mem::take(&mut connection.is_answered);
-        let (session, number) = (connection.session, connection.number);
-        let message = match connection.state {
-            State::Opening => Message::Ask(Command::Open { session, number }),
-            State::Safe | State::Jeopardy => Message::KeepAlive { session, number },
-        };
-        cx.fact(LockFact::Renewing { lessee: Lessee::Session(session), number: number.into() });
-        if is_silent {
-            self.ask_next(cx);
+        connection.is_repeated = false;
+        cx.fact(LockFact::Renewing { lessee: Lessee::Session(connection.session), number: connection.number.into() });
+
+        self.send_keep_alive(number, cx);
+        cx.set_timer(Timer::keep_alive(number), cx.config().keep_alive());
+    }
+
+    /// The last keep-alive has got no answer. Its server may have failed, and the session must not wait for it.
+    ///
+    /// The copy has the same number, because the lease still counts from the first one.
+    pub(super) fn on_repeat(&mut self, number: u32, cx: Cx<'_, '_, Self>) {
+        let Some(connection) = self.connections.get_mut(&number) else { return };
+        connection.is_repeated = true;
+        self.send_keep_alive(number, cx);
+    }
+
+    /// Sends the current keep-alive, to another server if the last message has got no answer.
+    fn send_keep_alive(&mut self, number: u32, cx: Cx<'_, '_, Self>) {
+        let connection = self.connections.get_mut(&number).expect("the caller has found the session");
+        if !connection.is_answered {
+            self.asks = connection.search.next(self.asks, Self::shared(cx.config()).servers);
         }
-        self.ask(message, cx);
-        cx.set_timer(Timer::keep_alive(session.number), cx.config().keep_alive());
+        connection.is_answered = false;
+
+        let session = connection.session;
+        let message = match connection.state {
+            State::Opening => Message::Ask(Command::Open { session, number: connection.number }),
+            State::Safe | State::Jeopardy => Message::KeepAlive { session, number: connection.number },
+        };
+        Self::tell(connection.search.ask(self.asks), message, cx);
+        cx.set_timer(Timer::repeat(number), cx.config().repeat());
     }
 
     /// The service has heard the client. Only the answer to the last message counts, because the client knows that it
@@ -77,11 +107,16 @@ impl Sessions {
             return;
         }
         connection.is_answered = true;
+        connection.search.succeed();
+        cx.cancel_timer(Timer::repeat(session.number));
+
         let was = std::mem::replace(&mut connection.state, State::Safe);
         let user = connection.user;
         let lease = cx.config().session_timeout.saturating_sub(cx.config().keep_alive());
         Self::trust(Lessee::Session(session), Timer::lease(session.number), lease, cx);
         cx.cancel_timer(Timer::grace(session.number));
+
+        // The attempt has waited for its session.
         if let Some(user) = user.filter(|_| was != State::Safe) {
             self.go_on(user, cx);
         }
@@ -111,7 +146,7 @@ impl Sessions {
 
     /// Ends the session on the side of the client.
     pub(super) fn disconnect(&mut self, number: u32, cx: Cx<'_, '_, Self>) -> Option<Connection> {
-        for timer in [Timer::keep_alive(number), Timer::lease(number), Timer::grace(number)] {
+        for timer in [Timer::keep_alive(number), Timer::repeat(number), Timer::lease(number), Timer::grace(number)] {
             cx.cancel_timer(timer);
         }
         // With the session, the service deletes the nodes that were about to be deleted.

@@ -24,10 +24,12 @@ mod keys;
 mod locking;
 mod node;
 mod resource;
+mod search;
 mod state;
 mod worker;
 
 pub use keys::{Key, KeyBug, KeyChange, KeyServer, Keys, Server, fact_of_key};
 pub use locking::{Cx, Event, Locking, ResourceBug, Shared, unfenced};
 pub use resource::{Counter, Resource, ResourceChange, ResourceMessage};
+pub(crate) use search::Search;
 pub use state::{Change, Disk, LockUser, Message, Role, Section, Stage, Timer, View};
