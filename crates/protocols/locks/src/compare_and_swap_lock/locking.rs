@@ -108,8 +108,14 @@ impl Locking for CompareAndSwap {
     type Message = Message;
     type Timer = Timer;
 
+    /// The servers elect a leader, and a client tries each of them. A single server has no rival in its election.
     fn takes_over_within(config: &Config, delays: &Delays) -> Nanos {
-        Raft::liveness_bound(&config.raft, config.servers, delays)
+        let election = if config.servers == 1 {
+            config.raft.election_timeout.max + delays.sync_max * 4
+        } else {
+            Raft::recovery_bound(&config.raft, config.servers, delays)
+        };
+        election + config.retry.max * u64::from(config.servers)
     }
     fn unused_options(_: &Config) -> Vec<(&'static str, &'static str)> {
         let why = "clients read the leader's registers, and not through Raft";

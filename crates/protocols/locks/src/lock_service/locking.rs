@@ -122,6 +122,7 @@ impl Locking for Sessions {
     const FEATURE_SIGNS: &'static [(&'static str, &'static [&'static str])] = &[
         ("one-server", &["log-is-safe"]),
         ("long-sections", &["Woken"]),
+        ("patient-clients", &["Woken", "throughput"]),
         ("no-fencing", &["Expired", "exclusive-sections"]),
         ("long-sessions", &["SessionEnded", "lease-kept"]),
     ];
@@ -133,8 +134,14 @@ impl Locking for Sessions {
     type Message = Message;
     type Timer = Timer;
 
+    /// The servers elect a leader, and a client tries each of them. A single server has no rival in its election.
     fn takes_over_within(config: &Config, delays: &Delays) -> Nanos {
-        Raft::liveness_bound(&config.raft, config.servers, delays)
+        let election = if config.servers == 1 {
+            config.raft.election_timeout.max + delays.sync_max * 4
+        } else {
+            Raft::recovery_bound(&config.raft, config.servers, delays)
+        };
+        election + config.retry * u64::from(config.servers)
     }
     fn lease_terms(config: &Config) -> Option<LeaseTerms> {
         Some(LeaseTerms {
@@ -251,11 +258,14 @@ impl Locking for Sessions {
 
     fn features() -> Vec<Feature> {
         let raft = |name, raft: serde_json::Value| Feature::config(name, json!({ "raft": raft }));
+        // Clients repeat their watches so seldom that the queue moves only if the service wakes them.
+        let patient = json!({ "config": { "retry": "3s" }, "network": { "loss": 0 }, "workload": { "keys": 1 } });
         vec![
             raft("pre-vote", json!({ "pre_vote": true })),
             raft("check-quorum", json!({ "check_quorum": true })),
             Feature::config("one-server", json!({ "servers": 1 })),
             Feature::config("long-sections", json!({ "work": "500ms" })),
+            Feature::of("patient-clients", patient).reserved_for(&["calm"]),
             unfenced("no-fencing", json!({ "work": "2s" })),
             unfenced("long-sessions", json!({ "session_timeout": "3s", "lock_delay": "0s", "work": "500ms" })),
         ]

@@ -84,8 +84,9 @@ impl Locking for Redis {
     type Message = Message;
     type Timer = Timer;
 
+    /// A last copy can arrive just before the replica would take over, and then it waits again.
     fn takes_over_within(config: &Config, _: &Delays) -> Nanos {
-        config.failover.unwrap_or(Nanos::ZERO)
+        config.failover.unwrap_or(Nanos::ZERO) * 2
     }
     fn lease_terms(config: &Config) -> Option<LeaseTerms> {
         Some(LeaseTerms {

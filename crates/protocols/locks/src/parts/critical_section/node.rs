@@ -191,28 +191,41 @@ impl<L: Locking> Protocol for LockUser<L> {
         L::time_to_live(config)
     }
 
-    /// Abandoned locks expire. Then the clients enter their critical sections one after the other. A client that
-    /// tries at random may be overtaken by others many times.
+    /// The time until the next client finishes, because the limit starts again with each one.
+    ///
+    /// A server takes over and gives each lock its full time again. A late request of a crashed client can take the
+    /// lock once more, and so can an attempt that is then abandoned. Meanwhile the client finds a node that works. In a
+    /// queue, it waits for the open and the last operation of each other client. Without a queue, it needs luck.
     fn liveness_bound(config: &L::Config, _: u32, delays: &Delays) -> Nanos {
-        let lost = L::time_to_live(config) + L::takes_over_within(config, delays);
-        lost * 3 + delays.retry_max * 3 + turns::<L>(config, delays)
+        let recovery = L::takes_over_within(config, delays) + L::time_to_live(config) * 3 + delays.retry_max * 2;
+        recovery + round::<L>(config, delays) * if L::IS_FAIR { 2 } else { 4 }
     }
 
-    /// Abandoned locks expire.
+    /// A server takes over, and abandoned locks expire: one from before, and one that a late request has taken.
     fn recovery_bound(config: &L::Config, _: u32, delays: &Delays) -> Nanos {
-        (L::time_to_live(config) + L::takes_over_within(config, delays)) * 2 + delays.retry_max
+        L::takes_over_within(config, delays) + L::time_to_live(config) * 2 + delays.retry_max
     }
 
-    /// If others can overtake a client again and again, it needs luck: about one in a thousand waits longer than its
-    /// turns would take.
+    /// A client that repeats its request at other nodes has several places in the queue, so a round can take four times
+    /// as long. If others can overtake a client, it also needs luck: about one in a thousand waits longer than that.
     fn steady_bound(config: &L::Config, _: u32, delays: &Delays) -> Option<Nanos> {
         let bad_luck = if L::IS_FAIR { 1 } else { 3 };
-        Some(turns::<L>(config, delays) * bad_luck + delays.refusal_max)
+        Some(round::<L>(config, delays) * 4 * bad_luck + delays.refusal_max)
+    }
+
+    /// Some client finishes in every turn, so on average each waits for one turn of all others, in whatever order
+    /// (Little's law).
+    fn average_bound(config: &L::Config, _: u32, delays: &Delays) -> Option<Nanos> {
+        Some(round::<L>(config, delays))
     }
 }
 
-/// Returns the time in which every client gets its turn, even if others are lucky many times in a row.
-fn turns<L: Locking>(config: &L::Config, delays: &Delays) -> Nanos {
+/// Returns the time in which every client gets one turn at the same lock, with two more turns as a margin.
+///
+/// In a turn, a client acquires the lock, works, and exchanges five messages: two to read, two to write, and the
+/// release. The resource writes twice, and each record can just miss a sync.
+fn round<L: Locking>(config: &L::Config, delays: &Delays) -> Nanos {
     let section = L::shared(config).work + delays.message_max * 5 + delays.sync_max * 4;
-    (L::acquires_within(config, delays) + section) * u64::from(delays.clients + 2) * 4
+    let turn = L::acquires_within(config, delays) + section;
+    turn * u64::from(delays.clients + 2)
 }
