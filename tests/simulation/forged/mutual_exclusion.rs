@@ -1,39 +1,41 @@
 //! Forged and valid runs for mutual exclusion.
 
-use super::forger::{Act, Move, line, n, request, stage, step, violated};
-use super::{Case, judged, names};
+use super::case::{Case, in_turn, judged, names, rejects};
+use super::forger::{Act, Move, done, line, n, request, stage, step, violated};
+use super::mutual_exclusion_decisions;
 use splitbrain::spec::family::FamilySpec;
-use splitbrain::spec::mutual_exclusion::{Fence, Lock, LockFact, MutualExclusion, Owner};
+use splitbrain::spec::mutual_exclusion::{Fence, Lock, LockFact, MutualExclusion, Op, Owner};
+use std::collections::BTreeSet;
 
-type LockAct = Act<MutualExclusion>;
+pub type LockAct = Act<MutualExclusion>;
 
-const LOCK: Lock = Lock(0);
+pub const LOCK: Lock = Lock(0);
 
-fn owner(number: u32) -> Owner {
+pub fn owner(number: u32) -> Owner {
     Owner { node: n(3), life: 1, number }
 }
 
-fn grants(to: u32, fence: u64) -> LockAct {
+pub fn grants(to: u32, fence: u64) -> LockAct {
     Act::Write(LockFact::Granted { lock: LOCK, owner: owner(to), fence: Fence(fence), expires: true })
 }
 
-fn releases(held_by: u32, by: u32) -> LockAct {
+pub fn releases(held_by: u32, by: u32) -> LockAct {
     Act::Write(LockFact::Released { lock: LOCK, owner: owner(held_by), by: owner(by) })
 }
 
-fn expires(held_by: u32) -> LockAct {
+pub fn expires(held_by: u32) -> LockAct {
     Act::Write(LockFact::Expired { lock: LOCK, owner: owner(held_by) })
 }
 
-fn enters(by: u32) -> LockAct {
+pub fn enters(by: u32) -> LockAct {
     Act::Write(LockFact::Entered { lock: LOCK, owner: owner(by), fence: Fence(u64::from(by)) })
 }
 
-fn queued(by: u32) -> LockAct {
+pub fn queued(by: u32) -> LockAct {
     Act::Write(LockFact::Queued { lock: LOCK, owner: owner(by) })
 }
 
-fn leaves_queue(by: u32) -> LockAct {
+pub fn leaves_queue(by: u32) -> LockAct {
     Act::Write(LockFact::Dequeued { lock: LOCK, owner: owner(by) })
 }
 
@@ -41,7 +43,7 @@ fn wakes(who: u32, gone: u32) -> LockAct {
     Act::Tell(LockFact::Woken { lock: LOCK, owner: owner(who), gone: owner(gone) })
 }
 
-fn acquires(by: u32) -> LockAct {
+pub fn acquires(by: u32) -> LockAct {
     Act::Tell(LockFact::Acquired { lock: LOCK, owner: owner(by), fence: Fence(u64::from(by)) })
 }
 
@@ -53,9 +55,21 @@ fn counts_for(client: u32, by: u32, count: u64) -> LockAct {
     Act::Write(LockFact::Counted { lock: LOCK, owner: owner(by), request: request(client, 1), count })
 }
 
+/// Plays all forged runs and histories of the family, and returns the checks that they violate.
+pub fn covered() -> BTreeSet<&'static str> {
+    let mut covered = judged(cases);
+    covered.extend(mutual_exclusion_decisions::covered());
+
+    let counts = |second| in_turn::<MutualExclusion>([(1, Op(LOCK), 2), (2, Op(LOCK), second)]);
+    covered.insert(rejects::<MutualExclusion>("counts-rise", &counts(1), &counts(3)));
+    covered
+}
+
 #[test]
-fn every_invariant_of_mutual_exclusion_is_violated_by_its_own_forgery() {
-    assert_eq!(judged(cases), names(MutualExclusion::INVARIANTS));
+fn every_check_of_mutual_exclusion_is_violated_by_its_own_forgery() {
+    let mut all = names(MutualExclusion::INVARIANTS);
+    all.extend(MutualExclusion::HISTORY_CHECKS.iter().map(|check| check.invariant.name));
+    assert_eq!(covered(), all);
 }
 
 fn cases() -> Vec<Case<MutualExclusion>> {
@@ -90,6 +104,18 @@ fn cases() -> Vec<Case<MutualExclusion>> {
             "counted-once",
             &["c1", "executed request 1"],
             vec![step(2, [enters(1), counts(1, 1), enters(2), counts_for(1, 2, 2)])],
+        ),
+        Case::new("replies-match-counter", &["c1#1 with 1", "nothing"], vec![step(3, [done(request(1, 1), 1)])]),
+        Case::new(
+            "replies-match-counter",
+            &["c1#1 with 2", "stored 1"],
+            vec![step(2, [enters(1), counts(1, 1)]), step(3, [done(request(1, 1), 2)])],
+        ),
+        // The resource increments another counter than the client has asked for.
+        Case::new(
+            "replies-match-counter",
+            &["l1 for c1#1", "no client has asked"],
+            vec![line("request n3 c1#1 increment l2"), step(2, [enters(1), counts(1, 1)])],
         ),
         Case::new("granted-before-use", &["o3.1.2 uses l1"], vec![step(1, [grants(1, 1)]), step(3, [acquires(2)])]),
         Case::new(
