@@ -13,30 +13,52 @@ use splitbrain_families::version_vector::Dot;
 pub type State = Dotted<(u64, Element)>;
 
 /// Applies an update. Returns its name, or `None` if the data type has no such operation.
-pub fn update(state: &mut State, object: Object, action: Action, me: NodeId) -> Option<Dot> {
-    if let (Object::Register, Action::Store(Op::Put(_, value))) = (object, action) {
-        let latest = std::mem::take(&mut state.values).values().map(|(time, _)| *time).max();
-        Some(state.add(me, (latest.unwrap_or(0) + 1, value)))
-    } else if let (Object::Counter, Action::Increment(_, by)) = (object, action) {
-        let own = state.values.remove(&Dot { node: me, counter: state.seen.get(me) });
-        Some(state.add(me, (0, Element(own.map_or(0, |(_, total)| total.0) + by.0))))
-    } else if let (Object::Set, Action::Add(_, element) | Action::Remove(_, element)) = (object, action) {
-        let dot = state.add(me, (0, element));
-        state
-            .values
-            .retain(|other, (_, value)| *value != element || *other == dot && matches!(action, Action::Add(..)));
-        Some(dot)
-    } else {
-        None
+pub fn update(state: &mut State, action: Action, me: NodeId, config: &Config) -> Option<Dot> {
+    match (config.object, action) {
+        (Object::Register, Action::Store(Op::Put(_, value))) => Some(put(state, value, me)),
+        (Object::Counter, Action::Increment(_, by)) => Some(increment(state, by, me)),
+        (Object::Set, Action::Add(_, element)) => Some(add(state, element, me)),
+        (Object::Set, Action::Remove(_, element)) => Some(remove(state, element, me)),
+        (Object::Register | Object::Counter | Object::Set, _) => None,
     }
+}
+
+/// Replaces all values of a register. The new one has a later timestamp than each of them.
+fn put(state: &mut State, value: Element, me: NodeId) -> Dot {
+    let latest = state.values.values().map(|(time, _)| *time).max().unwrap_or(0);
+    state.values.clear();
+    state.add(me, (latest + 1, value))
+}
+
+/// Replaces this node's share of a counter. No other node changes it, so shares never conflict.
+fn increment(state: &mut State, by: Element, me: NodeId) -> Dot {
+    let previous = Dot { node: me, counter: state.seen.get(me) };
+    let share = state.values.remove(&previous).map_or(0, |(_, share)| share.0);
+    state.add(me, (0, Element(share + by.0)))
+}
+
+/// Adds an element under a new name, which no earlier removal has seen.
+fn add(state: &mut State, element: Element, me: NodeId) -> Dot {
+    state.values.retain(|_, (_, other)| *other != element);
+    state.add(me, (0, element))
+}
+
+/// Removes the additions that this node has seen. The removal has a name too, so that other nodes see that they lack it.
+fn remove(state: &mut State, element: Element, me: NodeId) -> Dot {
+    state.values.retain(|_, (_, other)| *other != element);
+
+    let dot = state.seen.next(me);
+    state.seen.add(dot);
+    dot
 }
 
 /// Merges two states. The result depends neither on their order nor on repetitions.
 pub fn merged(own: &State, other: &State, config: &Config) -> State {
     let mut state = own.clone();
     state.merge(other);
-    let (bugs, is_register) = (&config.bugs, config.object == Object::Register);
-    let has_conflict = is_register && state.values.len() > 1;
+
+    let bugs = &config.bugs;
+    let has_conflict = config.object == Object::Register && state.values.len() > 1;
     let time = |state: &State| state.values.values().map(|(time, _)| *time).max();
     if has_conflict && bugs.makes(Bug::LastArrivalWins) {
         state.values = other.values.clone();

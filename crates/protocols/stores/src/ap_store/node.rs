@@ -77,6 +77,65 @@ pub struct ApStore {
     rounds: Rounds,
 }
 
+impl ApStore {
+    /// Merges the copy of another node into this node's copy.
+    fn on_state(key: Key, other: &State, cx: &mut Context<Self>) {
+        let empty = State::default();
+        let own = cx.stable().0.get(&key).unwrap_or(&empty);
+
+        // A duplicate or a late message would change nothing, so it costs no write.
+        if own.seen.includes(&other.seen) {
+            return;
+        }
+        let state = crdt::merged(own, other, cx.config());
+        cx.write(Store { key, object: cx.config().object, state, update: None });
+    }
+
+    /// Sends a node each object of which it lacks updates.
+    fn on_gossip(from: NodeId, theirs: &SortedMap<Key, VersionVector>, cx: &mut Context<Self>) {
+        let mut newer = Vec::new();
+        for (key, own) in cx.stable().0.iter() {
+            if theirs.get(key).is_none_or(|seen| !seen.includes(&own.seen)) {
+                newer.push(Message::State(*key, own.clone()));
+            }
+        }
+
+        for message in newer {
+            cx.send(from, message);
+        }
+    }
+
+    /// Answers from this node's copy, however old it is.
+    fn read(request: RequestId, key: Key, cx: &mut Context<Self>) {
+        let empty = State::default();
+        let state = cx.stable().0.get(&key).unwrap_or(&empty);
+        let value = crdt::value(state, cx.config().object);
+        cx.reply(request, Outcome::Done(Reply::read(value)));
+    }
+
+    fn read_all(request: RequestId, cx: &mut Context<Self>) {
+        let object = cx.config().object;
+        let all = cx.stable().0.iter().map(|(key, state)| (*key, crdt::value(state, object))).collect();
+        cx.reply(request, Outcome::Done(Reply::All(all)));
+    }
+
+    /// Accepts an update without asking another node.
+    fn update(request: RequestId, key: Key, action: Action, cx: &mut Context<Self>) {
+        let mut state = cx.stable().0.get(&key).cloned().unwrap_or_default();
+        let Some(dot) = crdt::update(&mut state, action, cx.id(), cx.config()) else {
+            return cx.reply(request, Outcome::Refused("the data type lacks this operation"));
+        };
+
+        // The answer and the messages wait until the record is durable.
+        cx.write(Store { key, object: cx.config().object, state: state.clone(), update: Some((request, dot)) });
+        cx.reply(request, Outcome::Done(Reply::written()));
+
+        if cx.config().push {
+            cx.broadcast(Message::State(key, state));
+        }
+    }
+}
+
 impl Node for ApStore {
     type Family = SharedObjects;
     type Config = Config;
@@ -91,50 +150,22 @@ impl Node for ApStore {
 
     fn on_message(&mut self, from: NodeId, message: Message, cx: &mut Context<Self>) {
         match message {
-            Message::State(key, other) => {
-                let empty = State::default();
-                let own = cx.stable().0.get(&key).unwrap_or(&empty);
-                if !own.seen.includes(&other.seen) {
-                    let state = crdt::merged(own, &other, cx.config());
-                    cx.write(Store { key, object: cx.config().object, state, update: None });
-                }
-            }
-            Message::Gossip(theirs) => {
-                let newer = cx
-                    .stable()
-                    .0
-                    .iter()
-                    .filter(|(key, own)| theirs.get(*key).is_none_or(|seen| !seen.includes(&own.seen)));
-                for message in newer.map(|(key, own)| Message::State(*key, own.clone())).collect::<Vec<_>>() {
-                    cx.send(from, message);
-                }
-            }
+            Message::State(key, other) => Self::on_state(key, &other, cx),
+            Message::Gossip(theirs) => Self::on_gossip(from, &theirs, cx),
         }
     }
 
     fn on_timer(&mut self, timer: Timer, cx: &mut Context<Self>) {
-        if let Some(peer) = self.rounds.next(timer, cx.config().gossip, cx) {
-            cx.send(peer, Message::Gossip(cx.stable().0.iter().map(|(key, own)| (*key, own.seen.clone())).collect()));
-        }
+        let Some(peer) = self.rounds.next(timer, cx.config().gossip, cx) else { return };
+        let seen = cx.stable().0.iter().map(|(key, own)| (*key, own.seen.clone())).collect();
+        cx.send(peer, Message::Gossip(seen));
     }
 
     fn on_request(&mut self, request: RequestId, Op { action, .. }: Op, cx: &mut Context<Self>) {
-        let object = cx.config().object;
-        let Some(key) = Action::key(action) else {
-            let all = cx.stable().0.iter().map(|(key, state)| (*key, crdt::value(state, object))).collect();
-            return cx.reply(request, Outcome::Done(Reply::All(all)));
-        };
-        let mut state = cx.stable().0.get(&key).cloned().unwrap_or_default();
-        if action.reads_only() {
-            return cx.reply(request, Outcome::Done(Reply::read(crdt::value(&state, object))));
-        }
-        let Some(dot) = crdt::update(&mut state, object, action, cx.id()) else {
-            return cx.reply(request, Outcome::Refused("the data type lacks this operation"));
-        };
-        cx.write(Store { key, object, state: state.clone(), update: Some((request, dot)) });
-        cx.reply(request, Outcome::Done(Reply::written()));
-        if cx.config().push {
-            cx.broadcast(Message::State(key, state));
+        match action.key() {
+            None => Self::read_all(request, cx),
+            Some(key) if action.reads_only() => Self::read(request, key, cx),
+            Some(key) => Self::update(request, key, action, cx),
         }
     }
 

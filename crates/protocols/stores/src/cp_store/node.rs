@@ -69,26 +69,41 @@ impl CpStore {
         self.answer_reads(cx);
     }
 
+    /// Answers the local reads for which this node has applied enough of the log.
     fn answer_reads(&mut self, cx: &mut Context<Self>) {
-        while let Some((request, (key, _))) = self.reads.take(|(_, seen)| *seen <= self.raft.applied().0) {
-            cx.reply(request, Outcome::Done(self.with_position(store::Reply::Value(self.raft.value(key)))));
+        let applied = self.raft.applied().0;
+        while let Some((request, (key, _))) = self.reads.take(|(_, seen)| *seen <= applied) {
+            let value = store::Reply::Value(self.raft.value(key));
+            cx.reply(request, Outcome::Done(self.with_position(value)));
         }
     }
 
+    /// Adds this node's position in the log to a reply. The client's next local read waits for that position.
     fn with_position(&self, reply: store::Reply) -> Reply {
         Reply::One(reply, Token { time: self.raft.applied().0, ..Token::default() })
     }
 
+    /// Runs a handler of Raft, and then answers the requests that it has completed.
     fn step(&mut self, cx: &mut Context<Self>, step: impl FnOnce(&mut Raft, &mut Context<Raft>)) {
-        for (request, outcome) in cx.lend((), |cx| step(&mut self.raft, cx)).1 {
-            // A refusal proves nothing, because the network may deliver `Forward` again.
-            let (Some((origin, op)), Outcome::Done(reply)) = (self.open.remove(request), outcome) else { continue };
-            if let store::Op::Put(key, value) = op {
-                cx.fact(ObjectFact::ordered(key, value));
-            }
-            cx.send(origin, Message::Result(request, self.with_position(reply)));
+        let ((), answers) = cx.lend((), |cx| step(&mut self.raft, cx));
+        for (request, outcome) in answers {
+            self.pass_back(request, outcome, cx);
         }
         self.answer_reads(cx);
+    }
+
+    /// Sends a result of Raft to the node that the client has asked.
+    fn pass_back(&mut self, request: RequestId, outcome: Outcome<store::Reply>, cx: &mut Context<Self>) {
+        // The client has given up this request, and has made a later one.
+        let Some((origin, op)) = self.open.remove(request) else { return };
+
+        // A refusal proves nothing, because the network may deliver `Forward` again.
+        let Outcome::Done(reply) = outcome else { return };
+
+        if let store::Op::Put(key, value) = op {
+            cx.fact(ObjectFact::ordered(key, value));
+        }
+        cx.send(origin, Message::Result(request, self.with_position(reply)));
     }
 }
 
@@ -153,16 +168,18 @@ impl Node for CpStore {
     }
 
     fn on_request(&mut self, request: RequestId, op: Op, cx: &mut Context<Self>) {
-        let (Action::Store(op), Some((key, written))) = (op.action, op.action.on_register()) else {
+        let Action::Store(op @ (store::Op::Get(key) | store::Op::Put(key, _))) = op.action else {
             return cx.reply(request, Outcome::Refused("registers have only `get` and `put`"));
         };
-        if written.is_none() && cx.config().bugs.makes(Bug::AnyReplicaReads) {
+        if op == store::Op::Get(key) && cx.config().bugs.makes(Bug::AnyReplicaReads) {
             return self.read_locally(request, key, 0, cx);
         }
-        match self.raft.leader() {
-            Some(leader) => cx.send(leader, Message::Forward(request, op)),
-            None => cx.reply(request, Outcome::Refused("no leader is known")),
-        }
+
+        // This refusal is true, because no copy of the request has left the node.
+        let Some(leader) = self.raft.leader() else {
+            return cx.reply(request, Outcome::Refused("no leader is known"));
+        };
+        cx.send(leader, Message::Forward(request, op));
     }
 
     fn view(&self, disk: &Disk) -> Status {

@@ -49,23 +49,60 @@ impl Stable for Disk {
     }
 }
 
+/// A round of an operation.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+enum Round {
+    /// The node asks a majority for its latest value.
+    Query,
+    /// The node stores a value at a majority.
+    Update,
+}
+
+/// An open request of a client.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 struct Operation {
     key: Key,
+    /// The value of a `put`, or `None` for a `get`.
     written: Option<Element>,
+    /// The value with the highest tag so far.
     latest: Tagged,
-    is_updating: bool,
+    round: Round,
+    /// The nodes that have answered in this round.
     answers: Tally,
 }
 
 impl Operation {
+    /// Sends the message of the current round to the nodes that have not answered it.
     fn send(&self, request: RequestId, cx: &mut Context<Abd>) {
-        let message = if self.is_updating {
-            Message::Update(request, self.key, self.latest)
-        } else {
-            Message::Query(request, self.key)
+        let message = match self.round {
+            Round::Query => Message::Query(request, self.key),
+            Round::Update => Message::Update(request, self.key, self.latest),
         };
-        NodeId::all(cx.nodes()).filter(|node| !self.answers.has(*node)).for_each(|node| cx.send(node, message));
+        for node in NodeId::all(cx.nodes()) {
+            if !self.answers.has(node) {
+                cx.send(node, message);
+            }
+        }
+    }
+
+    /// Starts the second round. A write gets a higher tag than every operation that completed before it began.
+    fn begin_update(&mut self, request: RequestId, cx: &mut Context<Abd>) {
+        assert_eq!(self.round, Round::Query, "{request} has only two rounds");
+        if let Some(value) = self.written {
+            let number = self.latest.map_or(0, |(number, ..)| number);
+            self.latest = Some((number + 1, request, value));
+        }
+
+        self.round = Round::Update;
+        self.answers = Tally::default();
+        self.send(request, cx);
+    }
+
+    fn reply(&self) -> Reply {
+        match self.written {
+            Some(_) => Reply::written(),
+            None => Reply::read(self.latest.map(|(.., value)| value)),
+        }
     }
 }
 
@@ -75,34 +112,34 @@ pub struct Abd {
 }
 
 impl Abd {
-    fn on_answer(
-        &mut self,
-        from: NodeId,
-        request: RequestId,
-        tagged: Tagged,
-        is_updated: bool,
-        cx: &mut Context<Self>,
-    ) {
-        let Some(open) = self.open.get_mut(request).filter(|open| open.is_updating == is_updated) else { return };
+    /// Stores a value unless this node has a later one. The answer means "at least this tag" in both cases.
+    fn on_update(from: NodeId, request: RequestId, key: Key, tagged: Tagged, cx: &mut Context<Self>) {
+        if tagged > cx.stable().get(key) {
+            cx.write(Store(key, tagged));
+        }
+        cx.send(from, Message::Updated(request, key, tagged));
+    }
+
+    fn on_answer(&mut self, from: NodeId, request: RequestId, round: Round, tagged: Tagged, cx: &mut Context<Self>) {
+        let Some(open) = self.open.get_mut(request) else { return };
+
+        // A late answer to the query does not show that its sender has stored the value.
+        if open.round != round {
+            return;
+        }
+
         open.latest = open.latest.max(tagged);
         open.answers.add(from);
         if !open.answers.is_majority_of(cx.nodes()) {
             return;
         }
-        if is_updated || open.written.is_none() && cx.config().bugs.makes(Bug::ReadNotWrittenBack) {
-            let reply = if open.written.is_some() {
-                Reply::written()
-            } else {
-                Reply::read(open.latest.map(|(.., value)| value))
-            };
+
+        if round == Round::Update || open.written.is_none() && cx.config().bugs.makes(Bug::ReadNotWrittenBack) {
+            cx.reply(request, Outcome::Done(open.reply()));
             self.open.remove(request);
-            return cx.reply(request, Outcome::Done(reply));
+        } else {
+            open.begin_update(request, cx);
         }
-        if let Some(value) = open.written {
-            open.latest = Some((open.latest.map_or(0, |(number, ..)| number) + 1, request, value));
-        }
-        (open.is_updating, open.answers) = (true, Tally::default());
-        open.send(request, cx);
     }
 }
 
@@ -122,27 +159,25 @@ impl Node for Abd {
     fn on_message(&mut self, from: NodeId, message: Message, cx: &mut Context<Self>) {
         match message {
             Message::Query(request, key) => cx.send(from, Message::Current(request, cx.stable().get(key))),
-            Message::Update(request, key, tagged) => {
-                if tagged > cx.stable().get(key) {
-                    cx.write(Store(key, tagged));
-                }
-                cx.send(from, Message::Updated(request, key, tagged));
-            }
-            Message::Current(request, tagged) => self.on_answer(from, request, tagged, false, cx),
-            Message::Updated(request, _, tagged) => self.on_answer(from, request, tagged, true, cx),
+            Message::Update(request, key, tagged) => Self::on_update(from, request, key, tagged, cx),
+            Message::Current(request, tagged) => self.on_answer(from, request, Round::Query, tagged, cx),
+            Message::Updated(request, _, tagged) => self.on_answer(from, request, Round::Update, tagged, cx),
         }
     }
 
     fn on_timer(&mut self, timer: Timer, cx: &mut Context<Self>) {
         cx.set_timer(timer, cx.config().retry);
-        self.open.iter().for_each(|(request, open)| open.send(*request, cx));
+        for (request, open) in self.open.iter() {
+            open.send(*request, cx);
+        }
     }
 
     fn on_request(&mut self, request: RequestId, op: Op, cx: &mut Context<Self>) {
         let Some((key, written)) = op.action.on_register() else {
             return cx.reply(request, Outcome::Refused("registers have only `get` and `put`"));
         };
-        let open = Operation { key, written, latest: None, is_updating: false, answers: Tally::default() };
+
+        let open = Operation { key, written, latest: None, round: Round::Query, answers: Tally::default() };
         open.send(request, cx);
         self.open.insert(request, open);
     }
@@ -152,7 +187,8 @@ impl Node for Abd {
     }
 
     fn facts_of(Store(key, tagged): &Store, emit: &mut impl FnMut(ObjectFact)) {
-        tagged.iter().for_each(|(.., value)| emit(ObjectFact::ordered(*key, *value)));
+        let Some((.., value)) = *tagged else { return };
+        emit(ObjectFact::ordered(*key, value));
     }
 
     fn check_durable(message: &Message, _: NodeId, _: NodeId, disk: &Disk) -> Result<Requires<ObjectFact>, NotDurable> {

@@ -8,7 +8,7 @@ use super::{Bug, Config, Guarantee, Model};
 use crate::families::shared_objects::{ObjectFact, SharedObjects};
 use splitbrain_core::node::{Context, Node, NodeId, NotDurable, Outcome, RequestId, Requires, SortedMap, Stable};
 use splitbrain_families::store;
-use splitbrain_families::store::sessions::{Action, Op, Reply};
+use splitbrain_families::store::sessions::{Action, Op, Reply, Token};
 use splitbrain_families::store::{Element, Key};
 use splitbrain_families::version_vector::{Dot, VersionVector};
 use splitbrain_parts::gossip::Rounds;
@@ -78,31 +78,46 @@ pub struct Lazy {
     waiting: Waiting<(Op, VersionVector)>,
 }
 
+/// Adds a write to the log, and lets its register show the winner.
 fn apply(write: Arc<Write>, cx: &mut Context<Lazy>) {
     let Write { dot, key, value, time, .. } = *write;
     let by_arrival = matches!(cx.config().model, Model::Pram | Model::None);
+
+    // The name of a write breaks ties, so that all nodes choose the same winner.
     let mut register = match cx.stable().registers.get(&key).cloned() {
         Some(old) if !by_arrival && (old.time, old.dot) > (time, dot) => old,
-        old => Register { time, dot, value, updates: old.map(|old| old.updates).unwrap_or_default() },
+        Some(old) => Register { time, dot, value, updates: old.updates },
+        None => Register { time, dot, value, updates: VersionVector::default() },
     };
     register.updates.add(dot);
     cx.write(Apply(write, register));
 }
 
-fn serve(request: RequestId, Op { action, mut token }: Op, after: VersionVector, cx: &mut Context<Lazy>) {
+/// Returns the writes that a node must have before it serves an operation.
+fn needs(op: &Op, config: &Config) -> VersionVector {
+    let [after_writes, after_reads] = if op.action.reads_only() {
+        [Guarantee::ReadYourWrites, Guarantee::MonotonicReads]
+    } else {
+        [Guarantee::MonotonicWrites, Guarantee::WritesFollowReads]
+    };
+
+    let mut needed = VersionVector::default();
+    if config.gives(after_writes) {
+        needed.join(&op.token.wrote);
+    }
+    if config.gives(after_reads) {
+        needed.join(&op.token.read);
+    }
+    needed
+}
+
+/// Executes an operation and answers it. The node must have the writes in `needed`.
+fn serve(request: RequestId, Op { action, mut token }: Op, needed: VersionVector, cx: &mut Context<Lazy>) {
+    assert!(cx.stable().applied.includes(&needed), "{request} is served before the writes {needed}");
     let reply = match action.on_register() {
-        Some((key, None)) => {
-            let register = cx.stable().registers.get(&key);
-            register.iter().for_each(|register| token.read.add(register.dot));
-            store::Reply::Value(register.iter().map(|register| register.value).collect())
-        }
+        Some((key, None)) => store::Reply::Value(get(key, &mut token, cx.stable())),
         Some((key, Some(value))) => {
-            let tick = !cx.config().bugs.makes(Bug::ClockNotIncremented);
-            let (dot, time) = (cx.stable().applied.next(cx.id()), cx.stable().time.max(token.time) + u64::from(tick));
-            let write = Arc::new(Write { dot, key, value, time, after });
-            apply(write.clone(), cx);
-            cx.broadcast(Message::Writes(vec![write]));
-            token.wrote.add(dot);
+            put(key, value, needed, &mut token, cx);
             store::Reply::Written
         }
         None if action == Action::FinalRead => {
@@ -111,18 +126,79 @@ fn serve(request: RequestId, Op { action, mut token }: Op, after: VersionVector,
         }
         None => return cx.reply(request, Outcome::Refused("registers have only `get` and `put`")),
     };
+
+    // The client's next write must win against everything that it has seen, at whichever node it arrives.
     token.time = token.time.max(cx.stable().time);
     token.home = (cx.config().model == Model::Pram).then_some(cx.id());
     cx.reply(request, Outcome::Done(Reply::One(reply, token)));
 }
 
+/// Returns the value of a register, and notes its write in the token.
+fn get(key: Key, token: &mut Token, disk: &Disk) -> Vec<Element> {
+    let Some(register) = disk.registers.get(&key) else { return Vec::new() };
+    token.read.add(register.dot);
+    vec![register.value]
+}
+
+/// Applies a client's write, notes it in the token, and sends it to the other nodes.
+fn put(key: Key, value: Element, after: VersionVector, token: &mut Token, cx: &mut Context<Lazy>) {
+    let mut time = cx.stable().time.max(token.time);
+    if !cx.config().bugs.makes(Bug::ClockNotIncremented) {
+        time += 1;
+    }
+
+    let dot = cx.stable().applied.next(cx.id());
+    let write = Arc::new(Write { dot, key, value, time, after });
+    apply(write.clone(), cx);
+    token.wrote.add(dot);
+
+    cx.broadcast(Message::Writes(vec![write]));
+}
+
 impl Lazy {
+    /// Sends a node all writes that it lacks.
+    fn on_gossip(from: NodeId, theirs: &VersionVector, cx: &mut Context<Self>) {
+        let Disk { log, applied, .. } = cx.stable();
+        let mut writes = Vec::new();
+        for last in applied.dots().filter(|last| !theirs.contains(*last)) {
+            writes.extend(log.range(theirs.next(last.node)..=last).map(|(_, write)| write.clone()));
+        }
+
+        if !writes.is_empty() {
+            cx.send(from, Message::Writes(writes));
+        }
+    }
+
+    /// Applies the writes that are ready, and then serves the requests that have waited for them.
+    fn on_writes(&mut self, writes: Vec<Arc<Write>>, cx: &mut Context<Self>) {
+        for write in writes {
+            // A write that was applied before would never be the next one, and would stay in `early` for ever.
+            if !cx.stable().applied.contains(write.dot) {
+                self.early.insert(write.dot, write);
+            }
+        }
+
+        while let Some(write) = self.next_ready(cx) {
+            apply(write, cx);
+        }
+
+        while let Some((request, (op, needed))) = self.waiting.take(|(_, needed)| cx.stable().applied.includes(needed))
+        {
+            serve(request, op, needed, cx);
+        }
+    }
+
+    /// Takes a write that is the next one of its node, and whose dependencies are applied.
     fn next_ready(&mut self, cx: &Context<Self>) -> Option<Arc<Write>> {
         let applied = &cx.stable().applied;
-        let mut next = NodeId::all(cx.nodes()).filter_map(|node| self.early.get(&applied.next(node)));
-        let dot =
-            next.find(|write| applied.includes(&write.after) || cx.config().bugs.makes(Bug::DependenciesIgnored))?.dot;
-        self.early.remove(&dot)
+        for node in NodeId::all(cx.nodes()) {
+            let dot = applied.next(node);
+            let Some(write) = self.early.get(&dot) else { continue };
+            if applied.includes(&write.after) || cx.config().bugs.makes(Bug::DependenciesIgnored) {
+                return self.early.remove(&dot);
+            }
+        }
+        None
     }
 }
 
@@ -143,57 +219,28 @@ impl Node for Lazy {
     }
 
     fn on_message(&mut self, from: NodeId, message: Message, cx: &mut Context<Self>) {
-        let Disk { log, applied, .. } = cx.stable();
         match message {
-            Message::Gossip(theirs) => {
-                let missing = applied
-                    .dots()
-                    .filter(|last| !theirs.contains(*last))
-                    .flat_map(|last| log.range(theirs.next(last.node)..=last));
-                let writes: Vec<_> = missing.map(|(_, write)| write.clone()).collect();
-                if !writes.is_empty() {
-                    cx.send(from, Message::Writes(writes));
-                }
-            }
-            Message::Writes(writes) => {
-                self.early.extend(
-                    writes.into_iter().filter(|write| !applied.contains(write.dot)).map(|write| (write.dot, write)),
-                );
-                while let Some(write) = self.next_ready(cx) {
-                    apply(write, cx);
-                }
-                while let Some((request, (op, needed))) =
-                    self.waiting.take(|(_, needed)| cx.stable().applied.includes(needed))
-                {
-                    serve(request, op, needed, cx);
-                }
-            }
+            Message::Gossip(theirs) => Self::on_gossip(from, &theirs, cx),
+            Message::Writes(writes) => self.on_writes(writes, cx),
         }
     }
 
     fn on_timer(&mut self, timer: Timer, cx: &mut Context<Self>) {
-        if let Some(peer) = self.rounds.next(timer, cx.config().retry, cx) {
-            cx.send(peer, Message::Gossip(cx.stable().applied.clone()));
-        }
+        let Some(peer) = self.rounds.next(timer, cx.config().retry, cx) else { return };
+        cx.send(peer, Message::Gossip(cx.stable().applied.clone()));
     }
 
     fn on_request(&mut self, request: RequestId, op: Op, cx: &mut Context<Self>) {
+        // PRAM orders only the writes of one node, so a session must stay there.
         if let Some(home) = cx.peers().find(|peer| Some(*peer) == op.token.home) {
             return cx.reply(request, Outcome::Redirect(home));
         }
-        let guarantees = if op.action.reads_only() {
-            [Guarantee::ReadYourWrites, Guarantee::MonotonicReads]
-        } else {
-            [Guarantee::MonotonicWrites, Guarantee::WritesFollowReads]
-        };
-        let given = guarantees
-            .into_iter()
-            .zip([&op.token.wrote, &op.token.read])
-            .filter(|(guarantee, _)| cx.config().gives(*guarantee));
-        let needed: VersionVector = given.flat_map(|(_, writes)| writes.dots()).collect();
+
+        let needed = needs(&op, cx.config());
         if cx.stable().applied.includes(&needed) {
             return serve(request, op, needed, cx);
         }
+
         cx.fact(ObjectFact::Behind { request });
         self.waiting.insert(request, (op, needed));
     }

@@ -7,6 +7,7 @@
 use super::{Bug, Config, Model};
 use crate::families::shared_objects::{ObjectFact, SharedObjects};
 use splitbrain_core::node::{Context, Node, NodeId, NotDurable, Outcome, RequestId, Requires, SortedMap, Stable};
+use splitbrain_families::store::Op::{Get, Put};
 use splitbrain_families::store::sessions::{Action, Op, Reply};
 use splitbrain_families::store::{Element, Key};
 use splitbrain_parts::status::Status;
@@ -61,18 +62,35 @@ pub enum Timer {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Memory;
 
-/// Moves the oldest write of a processor to the memory. Returns false if its buffer is empty.
-fn flush(request: RequestId, cx: &mut Context<Memory>) -> bool {
-    let oldest = cx.stable().buffer(request).next();
-    oldest.inspect(|write| cx.write(Change::Store(*write))).is_some()
+/// Moves the oldest write of a processor to the memory. A test-and-set may have emptied the buffer already.
+fn flush_oldest(request: RequestId, cx: &mut Context<Memory>) {
+    let Some(oldest) = cx.stable().buffer(request).next() else { return };
+    cx.write(Change::Store(oldest));
 }
 
-fn store(write: Write, is_atomic: bool, cx: &mut Context<Memory>) {
-    if cx.config().model == Model::SharedMemory || is_atomic && !cx.config().bugs.makes(Bug::TestAndSetBuffered) {
+/// Writes a value. With store buffers, each write starts a timer that flushes one write.
+fn put(write: Write, cx: &mut Context<Memory>) {
+    if cx.config().model == Model::SharedMemory {
         return cx.write(Change::Store(write));
     }
     cx.write(Change::Buffer(write));
     cx.set_timer(Timer::Flush(write.0), cx.config().buffered);
+}
+
+/// Replaces a value in the memory itself, and returns the old one.
+fn test_and_set(write @ Write(request, key, _): Write, cx: &mut Context<Memory>) -> Reply {
+    // Other processors must see the earlier writes of this one first.
+    while cx.stable().buffer(request).next().is_some() {
+        flush_oldest(request, cx);
+    }
+
+    let old = cx.stable().read(request, key);
+    if cx.config().model == Model::StoreBuffers && cx.config().bugs.makes(Bug::TestAndSetBuffered) {
+        put(write, cx);
+    } else {
+        cx.write(Change::Store(write));
+    }
+    old
 }
 
 impl Node for Memory {
@@ -84,7 +102,10 @@ impl Node for Memory {
     type View = Status;
 
     fn start(cx: &mut Context<Self>) -> Self {
-        cx.stable().buffered.clone().into_iter().for_each(|write| cx.write(Change::Store(write)));
+        // A crash has cancelled the timers of the buffered writes.
+        for write in cx.stable().buffered.clone() {
+            cx.write(Change::Store(write));
+        }
         Memory
     }
 
@@ -93,24 +114,25 @@ impl Node for Memory {
     }
 
     fn on_timer(&mut self, Timer::Flush(request): Timer, cx: &mut Context<Self>) {
-        flush(request, cx);
+        flush_oldest(request, cx);
     }
 
     fn on_request(&mut self, request: RequestId, op: Op, cx: &mut Context<Self>) {
-        let outcome = match (op.action, op.action.on_register()) {
-            (..) if cx.id().index() > 0 => Outcome::Redirect(NodeId::new(0)),
-            (Action::TestAndSet(key, value), _) => {
-                while flush(request, cx) {}
-                let old = cx.stable().read(request, key);
-                store(Write(request, key, value), true, cx);
-                Outcome::Done(old)
-            }
-            (_, Some((key, Some(value)))) => {
-                store(Write(request, key, value), false, cx);
+        let machine = NodeId::new(0);
+        if cx.id() != machine {
+            return cx.reply(request, Outcome::Redirect(machine));
+        }
+
+        let outcome = match op.action {
+            Action::Store(Get(key)) => Outcome::Done(cx.stable().read(request, key)),
+            Action::Store(Put(key, value)) => {
+                put(Write(request, key, value), cx);
                 Outcome::Done(Reply::written())
             }
-            (_, Some((key, None))) => Outcome::Done(cx.stable().read(request, key)),
-            (_, None) => Outcome::Refused("the memory lacks this operation"),
+            Action::TestAndSet(key, value) => Outcome::Done(test_and_set(Write(request, key, value), cx)),
+            Action::Store(_) | Action::Increment(..) | Action::Add(..) | Action::Remove(..) | Action::FinalRead => {
+                Outcome::Refused("the memory lacks this operation")
+            }
         };
         cx.reply(request, outcome);
     }
