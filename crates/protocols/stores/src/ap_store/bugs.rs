@@ -18,4 +18,14 @@ planted_bugs! {
         caught_by: "no-lost-update",
         source: "DeCandia et al. 2007, section 4.4: deleted items return to the shopping cart",
     }
+    FirstValueKept = "first-value-kept" {
+        about: "a register acknowledges every write, but keeps the value that it has",
+        caught_by: "latest-write-wins",
+        source: "Shapiro et al. 2011, section 3.2: an assignment replaces the values that it has seen",
+    }
+    ReadReturnsOnePart = "read-returns-one-part" {
+        about: "a read returns one node's share of a counter, or one element of a set",
+        caught_by: "reads-match-state",
+        source: "Shapiro et al. 2011, sections 3.1 and 3.3: a query combines all entries",
+    }
 }

@@ -15,7 +15,7 @@ pub type State = Dotted<(u64, Element)>;
 /// Applies an update. Returns its name, or `None` if the data type has no such operation.
 pub fn update(state: &mut State, action: Action, me: NodeId, config: &Config) -> Option<Dot> {
     match (config.object, action) {
-        (Object::Register, Action::Store(Op::Put(_, value))) => Some(put(state, value, me)),
+        (Object::Register, Action::Store(Op::Put(_, value))) => Some(put(state, value, me, config)),
         (Object::Counter, Action::Increment(_, by)) => Some(increment(state, by, me)),
         (Object::Set, Action::Add(_, element)) => Some(add(state, element, me)),
         (Object::Set, Action::Remove(_, element)) => Some(remove(state, element, me)),
@@ -24,7 +24,13 @@ pub fn update(state: &mut State, action: Action, me: NodeId, config: &Config) ->
 }
 
 /// Replaces all values of a register. The new one has a later timestamp than each of them.
-fn put(state: &mut State, value: Element, me: NodeId) -> Dot {
+fn put(state: &mut State, mut value: Element, me: NodeId, config: &Config) -> Dot {
+    if let Some((_, first)) = state.values.values().next()
+        && config.bugs.makes(Bug::FirstValueKept)
+    {
+        value = *first;
+    }
+
     let latest = state.values.values().map(|(time, _)| *time).max().unwrap_or(0);
     state.values.clear();
     state.add(me, (latest + 1, value))

@@ -2,7 +2,9 @@
 
 use super::crdt::{self, State};
 use super::{Bug, bugs};
-use crate::families::shared_objects::{Object, ObjectFact, SharedObjects, checks_except};
+use crate::families::shared_objects::{
+    LOG_CHECKS, Object, ObjectFact, SharedObjects, checks_except, limits, log_checks_and,
+};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -109,7 +111,12 @@ impl ApStore {
     fn read(request: RequestId, key: Key, cx: &mut Context<Self>) {
         let empty = State::default();
         let state = cx.stable().0.get(&key).unwrap_or(&empty);
-        let value = crdt::value(state, cx.config().object);
+        let mut value = crdt::value(state, cx.config().object);
+
+        let has_parts = cx.config().object != Object::Register && state.values.len() > 1;
+        if has_parts && cx.config().bugs.makes(Bug::ReadReturnsOnePart) {
+            value = state.values.values().map(|(_, part)| *part).take(1).collect();
+        }
         cx.reply(request, Outcome::Done(Reply::read(value)));
     }
 
@@ -132,6 +139,7 @@ impl ApStore {
 
         if cx.config().push {
             cx.broadcast(Message::State(key, state));
+            cx.fact(ObjectFact::Pushed { dot });
         }
     }
 }
@@ -159,6 +167,7 @@ impl Node for ApStore {
         let Some(peer) = self.rounds.next(timer, cx.config().gossip, cx) else { return };
         let seen = cx.stable().0.iter().map(|(key, own)| (*key, own.seen.clone())).collect();
         cx.send(peer, Message::Gossip(seen));
+        cx.fact(ObjectFact::Gossiped { peer });
     }
 
     fn on_request(&mut self, request: RequestId, Op { action, .. }: Op, cx: &mut Context<Self>) {
@@ -174,7 +183,8 @@ impl Node for ApStore {
     }
 
     fn configuration(config: &Config) -> Option<serde_json::Value> {
-        Some(json!({ "object": config.object }))
+        let design = json!({ "model": "eventual", "period": config.gossip, "push": config.push });
+        Some(json!({ "object": config.object, "store_design": design }))
     }
 
     fn facts_of(Store { key, object, state, update }: &Store, emit: &mut impl FnMut(ObjectFact)) {
@@ -200,6 +210,17 @@ impl Protocol for ApStore {
         "the available side of CAP: every node answers, and registers, counters or sets converge";
     const SOURCE: &'static str = "Gilbert & Lynch 2002, section 3; Shapiro et al. 2011 (CRDTs), section 3";
     const BUGS: &'static [PlantedBug] = bugs::BUGS;
+    const INAPPLICABLE_CHECKS: &'static [&'static str] = &log_checks_and::<{ LOG_CHECKS + 4 }>(&[
+        "dependencies-first",
+        "session-tokens",
+        "tags-increase",
+        "buffers-in-order",
+    ]);
+    const FEATURE_SIGNS: &'static [(&'static str, &'static [&'static str])] = &[
+        ("counter", &["no-lost-update", "reads-match-state"]),
+        ("set", &["no-lost-update", "reads-match-state"]),
+        ("only-gossip", &["Gossiped", "eventual"]),
+    ];
     const STATE_CONSTRAINTS: &'static [StateConstraint<Self>] = &[StateConstraint {
         name: "updates",
         text: "one update from each node",
@@ -235,12 +256,17 @@ impl Protocol for ApStore {
         config.gossip
     }
 
-    /// A client finds a node, and each node gossips twice with every other one.
+    /// A client finds a node that answers, and its update reaches all other nodes.
     fn liveness_bound(config: &Config, nodes: u32, delays: &Delays) -> Nanos {
-        (config.gossip * 2 + delays.round_trip() * 2 + delays.retry_max) * u64::from(nodes + 4)
+        limits::search(nodes, delays) + delays.round_trip() + limits::convergence(config.gossip, nodes, delays)
     }
 
+    /// One round trip to any node, and the same again as a margin. No node needs time to recover.
     fn steady_bound(_: &Config, _: u32, delays: &Delays) -> Option<Nanos> {
         Some(delays.round_trip() * 2 + delays.refusal_max * 2)
+    }
+
+    fn average_bound(_: &Config, _: u32, delays: &Delays) -> Option<Nanos> {
+        limits::average_bound(delays.round_trip(), delays.round_trip(), delays)
     }
 }

@@ -8,4 +8,9 @@ planted_bugs! {
         caught_by: "linearizable",
         source: "Kingsbury 2014, Jepsen: etcd and Consul",
     }
+    ForwardedRequestRefused = "forwarded-request-refused" {
+        about: "a node that no longer leads refuses a forwarded request, although another copy of it can run",
+        caught_by: "true-refusals",
+        source: "Ongaro's thesis 2014, section 6.3: the network can duplicate a request",
+    }
 }

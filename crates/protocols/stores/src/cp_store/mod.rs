@@ -11,7 +11,9 @@
 //!
 //! **What is durable.** The term, vote, log and snapshot of Raft.
 //!
-//! **What is left out.** Changes of the members. The checks of replicated logs run in the protocol `raft`.
+//! **Checks.** The log passes all checks of replicated logs, as in the protocol `raft`.
+//!
+//! **What is left out.** Changes of the members.
 
 mod bugs;
 mod node;

@@ -1,11 +1,11 @@
 //! A node: Raft, and the requests that it passes to and from the leader.
 
 use super::{Bug, bugs};
-use crate::families::shared_objects::{ObjectFact, SharedObjects, checks_except};
+use crate::families::shared_objects::{ObjectFact, SharedObjects, checks_except, limits};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
-use splitbrain_consensus::raft::{self, Change, Disk, Raft, Timer};
+use splitbrain_consensus::raft::{self, Change, Disk, Raft, Reads, Timer};
 use splitbrain_core::node::{
     BugCount, Bugs, Context, Deadline, Delays, Feature, Hosts, Nanos, Need, Node, NodeId, NotDurable, Outcome,
     PlantedBug, Protocol, RequestId, Requires, schema_of,
@@ -98,7 +98,14 @@ impl CpStore {
         let Some((origin, op)) = self.open.remove(request) else { return };
 
         // A refusal proves nothing, because the network may deliver `Forward` again.
-        let Outcome::Done(reply) = outcome else { return };
+        let Outcome::Done(reply) = outcome else {
+            if matches!(outcome, Outcome::Refused(_) | Outcome::Redirect(_))
+                && cx.config().bugs.makes(Bug::ForwardedRequestRefused)
+            {
+                cx.reply(request, Outcome::Refused("it does not lead"));
+            }
+            return;
+        };
 
         if let store::Op::Put(key, value) = op {
             cx.fact(ObjectFact::ordered(key, value));
@@ -130,8 +137,8 @@ impl Hosts<Raft> for CpStore {
         change
     }
 
-    fn fact((): (), _: LogFact) -> Option<ObjectFact> {
-        None
+    fn fact((): (), fact: LogFact) -> Option<ObjectFact> {
+        Some(ObjectFact::Logged { fact })
     }
 }
 
@@ -179,6 +186,7 @@ impl Node for CpStore {
         let Some(leader) = self.raft.leader() else {
             return cx.reply(request, Outcome::Refused("no leader is known"));
         };
+        cx.fact(ObjectFact::Forwarded { request });
         cx.send(leader, Message::Forward(request, op));
     }
 
@@ -192,11 +200,12 @@ impl Node for CpStore {
     }
 
     fn configuration(_: &Config) -> Option<serde_json::Value> {
-        Some(json!({ "promises": "linearizable" }))
+        Some(json!({ "promises": "linearizable", "store_design": { "model": "linearizable-log" } }))
     }
 
-    /// An entry on disk changes no register until it is committed.
-    fn facts_of(_: &Change, _: &mut impl FnMut(ObjectFact)) {}
+    fn facts_of(change: &Change, emit: &mut impl FnMut(ObjectFact)) {
+        Raft::facts_of(change, &mut |fact| emit(ObjectFact::Logged { fact }));
+    }
 
     fn check_durable(
         message: &Message,
@@ -204,11 +213,21 @@ impl Node for CpStore {
         to: NodeId,
         disk: &Disk,
     ) -> Result<Requires<ObjectFact>, NotDurable> {
-        if let Message::Raft(message) = message {
-            Raft::check_durable(message, from, to, disk)?;
-        }
-        Ok(Requires::Nothing)
+        let Message::Raft(message) = message else { return Ok(Requires::Nothing) };
+        Ok(match Raft::check_durable(message, from, to, disk)? {
+            Requires::Nothing => Requires::Nothing,
+            Requires::FactOfSender(fact) => Requires::FactOfSender(ObjectFact::Logged { fact }),
+            Requires::FactOfAnyNode(fact) => Requires::FactOfAnyNode(ObjectFact::Logged { fact }),
+        })
     }
+}
+
+/// Returns the longest time for an operation while a leader is known: Raft's own limit without the pauses of clients,
+/// and a round trip between the follower and the leader.
+fn operation_max(config: &Config, nodes: u32, delays: &Delays) -> Nanos {
+    let without_pauses = Delays { refusal_max: Nanos::ZERO, ..*delays };
+    let at_leader = Raft::steady_bound(&config.raft, nodes, &without_pauses).expect("Raft has a steady bound");
+    at_leader + delays.round_trip()
 }
 
 impl Protocol for CpStore {
@@ -218,6 +237,26 @@ impl Protocol for CpStore {
     const BUGS: &'static [PlantedBug] = bugs::BUGS;
     const NOT_EXPLORED: Option<&'static str> =
         Some("its guarantee concerns whole histories, and the search keeps only states; explore `raft` instead");
+    const INAPPLICABLE_CHECKS: &'static [&'static str] = &[
+        // The members never change.
+        "one-change-at-a-time",
+        "settled-configuration",
+        "removed-leader-resigns",
+        "newcomers-caught-up",
+        // These concern the other algorithms. `replies-match-model` checks the reads of this one.
+        "strong-convergence",
+        "no-lost-update",
+        "latest-write-wins",
+        "reads-match-state",
+        "dependencies-first",
+        "tags-increase",
+        "buffers-in-order",
+        "push-as-configured",
+        "nothing-overdue",
+        "eventual",
+    ];
+    const FEATURE_SIGNS: &'static [(&'static str, &'static [&'static str])] =
+        &[("snapshots", &["snapshot-is-committed"])];
 
     fn features() -> Vec<Feature> {
         let raft = |name, raft| Feature::config(name, json!({ "raft": raft }));
@@ -240,6 +279,13 @@ impl Protocol for CpStore {
         Raft::check_config(&config.raft, nodes).map_err(|(key, why)| ("raft", format!("`{key}`: {why}")))
     }
 
+    fn unused_options(config: &Config) -> Vec<(&'static str, &'static str)> {
+        if config.raft.reads == Reads::Lease {
+            return Vec::new();
+        }
+        vec![("raft.clock_drift", "`raft.reads` is not `lease`")]
+    }
+
     fn needs(config: &Config, nodes: u32) -> Vec<Need> {
         Raft::needs(&config.raft, nodes)
     }
@@ -260,7 +306,35 @@ impl Protocol for CpStore {
         Raft::base_timeout(&config.raft)
     }
 
+    /// Raft elects a leader, and a client finds a node that works and completes an operation there.
     fn liveness_bound(config: &Config, nodes: u32, delays: &Delays) -> Nanos {
-        Raft::liveness_bound(&config.raft, nodes, delays) + delays.retry_max * 40
+        let operation = limits::completion(operation_max(config, nodes, delays), delays);
+        Self::recovery_bound(config, nodes, delays) + limits::search(nodes, delays) + operation
+    }
+
+    /// A single node has no rival, so it wins its first election. Otherwise votes can be split many times.
+    fn recovery_bound(config: &Config, nodes: u32, delays: &Delays) -> Nanos {
+        if nodes == 1 {
+            return config.raft.election_timeout.max + delays.round_trip() * 2;
+        }
+        Raft::recovery_bound(&config.raft, nodes, delays)
+    }
+
+    fn steady_bound(config: &Config, nodes: u32, delays: &Delays) -> Option<Nanos> {
+        // A request that is forwarded during a transfer of the leadership gets no answer.
+        if config.raft.transfer.is_some() {
+            return Some(Self::liveness_bound(config, nodes, delays) + delays.retry_max * 20);
+        }
+        Some(limits::steady_bound(operation_max(config, nodes, delays), delays))
+    }
+
+    /// Raft's own average, and a round trip between the follower and the leader.
+    fn average_bound(config: &Config, nodes: u32, delays: &Delays) -> Option<Nanos> {
+        let average = Raft::average_bound(&config.raft, nodes, delays)? + delays.round_trip();
+        limits::average_bound(average, operation_max(config, nodes, delays), delays)
+    }
+
+    fn batch(config: &Config) -> u64 {
+        Raft::batch(&config.raft)
     }
 }

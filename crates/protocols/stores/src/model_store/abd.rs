@@ -83,6 +83,7 @@ impl Operation {
                 cx.send(node, message);
             }
         }
+        cx.fact(ObjectFact::Polled { request });
     }
 
     /// Starts the second round. A write gets a higher tag than every operation that completed before it began.
@@ -187,7 +188,8 @@ impl Node for Abd {
     }
 
     fn facts_of(Store(key, tagged): &Store, emit: &mut impl FnMut(ObjectFact)) {
-        let Some((.., value)) = *tagged else { return };
+        let Some((number, request, value)) = *tagged else { return };
+        emit(ObjectFact::Tagged { key: *key, number, request, value: value.0 });
         emit(ObjectFact::ordered(*key, value));
     }
 

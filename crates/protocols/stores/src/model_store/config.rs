@@ -3,10 +3,11 @@
 use super::{Bug, ModelStore, bugs};
 use crate::ap_store::{self, ApStore};
 use crate::cp_store::{self, CpStore};
-use crate::families::shared_objects::{Object, Program, checks_except};
+use crate::families::shared_objects::{Object, Program, checks_except, limits};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use serde_json::json;
+use serde_json::{Value, json};
+use splitbrain_consensus::raft::Reads;
 use splitbrain_core::node::{
     BugCount, Bugs, Deadline, Delays, Feature, FinalReads, Nanos, Need, NodeId, PlantedBug, Protocol, Span, schema_of,
 };
@@ -120,6 +121,30 @@ impl Config {
         }
     }
 
+    /// Returns the options that the oracle needs in order to follow the algorithm.
+    pub(super) fn design(&self) -> Value {
+        let Config { model, guarantees, retry, buffered, eventual, .. } = self;
+        match model {
+            Model::Linearizable => json!({ "model": model, "period": retry }),
+            Model::LinearizableLog | Model::Sequential | Model::SharedMemory => json!({ "model": model }),
+            Model::Causal | Model::Pram | Model::Session | Model::None => {
+                json!({ "model": model, "guarantees": guarantees, "period": retry, "push": true })
+            }
+            Model::Eventual => json!({ "model": model, "period": eventual.gossip, "push": eventual.push }),
+            Model::StoreBuffers => json!({ "model": model, "buffered": buffered }),
+        }
+    }
+
+    fn is_lazy(&self) -> bool {
+        matches!(self.model, Model::Causal | Model::Pram | Model::Session | Model::None)
+    }
+
+    /// Returns the time for which a local read may wait for the log: a follower learns of a commit with the next
+    /// heartbeat.
+    fn local_read_max(&self, delays: &Delays) -> Nanos {
+        if self.model == Model::Sequential { self.log.raft.heartbeat + delays.round_trip() } else { Nanos::ZERO }
+    }
+
     fn has_log(&self) -> bool {
         matches!(self.model, Model::LinearizableLog | Model::Sequential)
     }
@@ -129,6 +154,16 @@ impl Config {
     }
 }
 
+/// Returns the longest time for an operation without a log. The first round trip is that of the client. ABD adds two
+/// rounds. The other algorithms add a redirect, and a wait for a write that is on its way.
+fn operation_max(delays: &Delays) -> Nanos {
+    delays.round_trip() * 3
+}
+
+/// The checks that notice a mistake in an algorithm before a client can see an anomaly.
+const EARLY_CHECKS: [&str; 5] =
+    ["latest-write-wins", "reads-match-state", "dependencies-first", "session-tokens", "buffers-in-order"];
+
 impl Protocol for ModelStore {
     const ABOUT: &'static str =
         "a store for each consistency model: ABD, a log, COPS, PRAM, sessions, gossip, shared memory";
@@ -137,6 +172,24 @@ impl Protocol for ModelStore {
     const BUGS: &'static [PlantedBug] = bugs::BUGS;
     const NOT_EXPLORED: Option<&'static str> =
         Some("consistency models concern whole histories, and the search keeps only states");
+    /// The members of the log never change.
+    const INAPPLICABLE_CHECKS: &'static [&'static str] =
+        &["one-change-at-a-time", "settled-configuration", "removed-leader-resigns", "newcomers-caught-up"];
+    const FEATURE_SIGNS: &'static [(&'static str, &'static [&'static str])] = &[
+        ("linearizable-log", &["replies-match-model"]),
+        ("sequential", &["Behind", "dependencies-first"]),
+        ("causal", &["Behind", "dependencies-first"]),
+        ("pram", &["dependencies-first", "pram"]),
+        ("session", &["Behind", "session-tokens"]),
+        ("eventual", &["latest-write-wins", "eventual"]),
+        ("none", &["latest-write-wins"]),
+        ("shared-memory", &["Flushed"]),
+        ("store-buffers", &["Buffered", "buffers-in-order"]),
+        ("ordered-writes", &["writes ordered by their session"]),
+        ("peterson", &["mutual-exclusion"]),
+        ("spin-lock", &["Buffered", "mutual-exclusion"]),
+        ("log-snapshots", &["snapshot-is-committed"]),
+    ];
 
     fn features() -> Vec<Feature> {
         let models = [
@@ -158,6 +211,7 @@ impl Protocol for ModelStore {
             Feature::config("spin-lock", json!({ "model": "store-buffers", "program": "test-and-set" }))
                 .one_of("model"),
         );
+        all.push(Feature::config("log-snapshots", json!({ "log": { "raft": { "snapshot_every": 10 } } })));
         all
     }
 
@@ -191,6 +245,21 @@ impl Protocol for ModelStore {
         ApStore::check_config(&config.eventual, nodes).map_err(|(key, why)| ("eventual", format!("`{key}`: {why}")))
     }
 
+    fn unused_options(config: &Config) -> Vec<(&'static str, &'static str)> {
+        let repeats = config.is_lazy() || config.model == Model::Linearizable;
+        let has_lease = config.log.raft.reads == Reads::Lease;
+        let options = [
+            ("guarantees", config.model == Model::Session, "`model` is not `session`"),
+            ("retry", repeats, "the algorithm of this `model` has no such timer"),
+            ("buffered", config.model == Model::StoreBuffers, "`model` is not `store-buffers`"),
+            ("log", config.has_log(), "`model` is neither `linearizable-log` nor `sequential`"),
+            ("log.raft.reads", config.model != Model::Sequential, "the model `sequential` reads locally"),
+            ("log.raft.clock_drift", !config.has_log() || has_lease, "`log.raft.reads` is not `lease`"),
+            ("eventual", config.model == Model::Eventual, "`model` is not `eventual`"),
+        ];
+        options.into_iter().filter(|(_, is_used, _)| !is_used).map(|(key, _, why)| (key, why)).collect()
+    }
+
     fn needs(config: &Config, nodes: u32) -> Vec<Need> {
         let votes = config.has_log() || config.model == Model::Linearizable;
         let among = if config.has_memory() { 1 } else { nodes };
@@ -207,6 +276,11 @@ impl Protocol for ModelStore {
         let mut others = checks_except(&promised);
         if config.program == Program::Peterson && !matches!(promised[..], ["linearizable" | "sequential"]) {
             others.push("mutual-exclusion");
+        }
+
+        // Each planted bug demonstrates an anomaly in the history, so its run must get that far.
+        if !config.bugs.is_empty() {
+            others.extend(EARLY_CHECKS);
         }
         others
     }
@@ -228,10 +302,56 @@ impl Protocol for ModelStore {
         if config.has_log() { CpStore::base_timeout(&config.log) } else { config.retry }
     }
 
+    /// A client finds a node that works and completes an operation. Lazy replicas must then converge.
     fn liveness_bound(config: &Config, nodes: u32, delays: &Delays) -> Nanos {
         if config.has_log() {
-            return CpStore::liveness_bound(&config.log, nodes, delays);
+            return CpStore::liveness_bound(&config.log, nodes, delays) + config.local_read_max(delays);
         }
-        ApStore::liveness_bound(&config.eventual, nodes, delays) + config.retry * u64::from(nodes) * 2
+        if config.model == Model::Eventual {
+            return ApStore::liveness_bound(&config.eventual, nodes, delays);
+        }
+
+        let operation = limits::completion(operation_max(delays), delays);
+        Self::recovery_bound(config, nodes, delays) + limits::search(nodes, delays) + operation
+    }
+
+    fn recovery_bound(config: &Config, nodes: u32, delays: &Delays) -> Nanos {
+        match config.model {
+            Model::LinearizableLog | Model::Sequential => CpStore::recovery_bound(&config.log, nodes, delays),
+            // Clients can wait for writes that only gossip brings.
+            Model::Causal | Model::Pram | Model::Session | Model::None => {
+                limits::convergence(config.retry, nodes, delays)
+            }
+            // An open operation repeats its round.
+            Model::Linearizable => config.retry,
+            Model::Eventual | Model::SharedMemory | Model::StoreBuffers => Nanos::ZERO,
+        }
+    }
+
+    fn steady_bound(config: &Config, nodes: u32, delays: &Delays) -> Option<Nanos> {
+        if config.has_log() {
+            let local_read = limits::completion(config.local_read_max(delays), delays);
+            return Some(CpStore::steady_bound(&config.log, nodes, delays)? + local_read);
+        }
+        if config.model == Model::Eventual {
+            return ApStore::steady_bound(&config.eventual, nodes, delays);
+        }
+        Some(limits::steady_bound(operation_max(delays), delays))
+    }
+
+    fn average_bound(config: &Config, nodes: u32, delays: &Delays) -> Option<Nanos> {
+        if config.has_log() {
+            let local_read = config.local_read_max(delays);
+            let average = CpStore::average_bound(&config.log, nodes, delays)? + local_read;
+            return limits::average_bound(average, local_read, delays);
+        }
+        if config.model == Model::Eventual {
+            return ApStore::average_bound(&config.eventual, nodes, delays);
+        }
+        limits::average_bound(operation_max(delays), operation_max(delays), delays)
+    }
+
+    fn batch(config: &Config) -> u64 {
+        if config.has_log() { CpStore::batch(&config.log) } else { 1 }
     }
 }

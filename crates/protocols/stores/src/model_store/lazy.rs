@@ -117,6 +117,7 @@ fn serve(request: RequestId, Op { action, mut token }: Op, needed: VersionVector
     let reply = match action.on_register() {
         Some((key, None)) => store::Reply::Value(get(key, &mut token, cx.stable())),
         Some((key, Some(value))) => {
+            cx.fact(ObjectFact::Executes { request });
             put(key, value, needed, &mut token, cx);
             store::Reply::Written
         }
@@ -153,6 +154,7 @@ fn put(key: Key, value: Element, after: VersionVector, token: &mut Token, cx: &m
     token.wrote.add(dot);
 
     cx.broadcast(Message::Writes(vec![write]));
+    cx.fact(ObjectFact::Pushed { dot });
 }
 
 impl Lazy {
@@ -228,6 +230,7 @@ impl Node for Lazy {
     fn on_timer(&mut self, timer: Timer, cx: &mut Context<Self>) {
         let Some(peer) = self.rounds.next(timer, cx.config().retry, cx) else { return };
         cx.send(peer, Message::Gossip(cx.stable().applied.clone()));
+        cx.fact(ObjectFact::Gossiped { peer });
     }
 
     fn on_request(&mut self, request: RequestId, op: Op, cx: &mut Context<Self>) {
@@ -253,7 +256,9 @@ impl Node for Lazy {
     }
 
     fn facts_of(Apply(write, register): &Apply, emit: &mut impl FnMut(ObjectFact)) {
-        emit(ObjectFact::Stored { key: write.key, updates: register.updates.clone(), value: vec![register.value] });
+        let Write { dot, key, value, time, .. } = **write;
+        emit(ObjectFact::Applied { dot, key, value: value.0, time });
+        emit(ObjectFact::Stored { key, updates: register.updates.clone(), value: vec![register.value] });
     }
 
     fn check_durable(message: &Message, _: NodeId, _: NodeId, disk: &Disk) -> Result<Requires<ObjectFact>, NotDurable> {

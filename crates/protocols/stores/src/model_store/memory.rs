@@ -142,8 +142,12 @@ impl Node for Memory {
     }
 
     fn facts_of(change: &Change, emit: &mut impl FnMut(ObjectFact)) {
-        if let Change::Store(Write(_, key, value)) = *change {
-            emit(ObjectFact::ordered(key, value));
+        match *change {
+            Change::Buffer(Write(request, key, value)) => emit(ObjectFact::Buffered { request, key, value: value.0 }),
+            Change::Store(Write(request, key, value)) => {
+                emit(ObjectFact::Flushed { request, key, value: value.0 });
+                emit(ObjectFact::ordered(key, value));
+            }
         }
     }
 

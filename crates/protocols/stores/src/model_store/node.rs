@@ -123,7 +123,12 @@ macro_rules! algorithms {
 
             fn configuration(config: &Config) -> Option<serde_json::Value> {
                 let promises = config.promises().0.first().copied();
-                Some(json!({ "object": config.eventual.object, "program": config.program, "promises": promises }))
+                Some(json!({
+                    "object": config.eventual.object,
+                    "program": config.program,
+                    "promises": promises,
+                    "store_design": config.design(),
+                }))
             }
 
             fn facts_of(change: &Change, emit: &mut impl FnMut(ObjectFact)) {

@@ -1,14 +1,17 @@
 //! The facts and checks of the family.
 
-use super::load::{Clients, Object, Program, Settings};
+use super::checks::INVARIANTS;
+use super::load::{Clients, Object, Program};
 use super::models::CHECKS;
 use super::oracle::ObjectOracle;
+use super::settings::Settings;
 use serde::Serialize;
 use serde_json::{Map, Value};
-use splitbrain_core::node::{Family, RequestId};
-use splitbrain_core::spec::family::{FactRoles, FactShape, FamilySpec, Invariant, Leadership, facts, invariant};
+use splitbrain_core::node::{Family, NodeId, RequestId};
+use splitbrain_core::spec::family::{FactRoles, FactShape, FamilySpec, Invariant, Leadership, facts};
 use splitbrain_core::spec::history_check::HistoryCheck;
 use splitbrain_core::spec::measure::Measure;
+use splitbrain_families::replicated_log::{LogFact, ReplicatedLog};
 use splitbrain_families::store::measures::{STALE_READS, stale_reads};
 use splitbrain_families::store::sessions::{Op, Reply, parse_op, plain_history};
 use splitbrain_families::store::{Element, Key};
@@ -39,6 +42,76 @@ facts! {
             /// The value.
             value: Vec<Element>,
         },
+        /// Something has happened in the replicated log that holds the registers.
+        Logged {
+            /// The fact of the log.
+            fact: LogFact,
+        },
+        /// The node has passed a request on to another node. The network may deliver it any number of times.
+        Forwarded {
+            /// The request.
+            request: RequestId,
+        },
+        /// The node has sent one of its updates to all other nodes.
+        Pushed {
+            /// The name of the update.
+            dot: Dot,
+        },
+        /// The node has asked another node for the updates that it lacks.
+        Gossiped {
+            /// The other node.
+            peer: NodeId,
+        },
+        /// The node executes a client's write. Its next `Applied` belongs to this request.
+        Executes {
+            /// The request.
+            request: RequestId,
+        },
+        /// The node has durably added a write to its log.
+        Applied {
+            /// The name of the write.
+            dot: Dot,
+            /// The key.
+            key: Key,
+            /// The value.
+            value: u64,
+            /// The logical time of the write.
+            time: u64,
+        },
+        /// The node has sent the current round of a request to the nodes that have not answered it.
+        Polled {
+            /// The request.
+            request: RequestId,
+        },
+        /// The node has durably stored a value with its tag.
+        Tagged {
+            /// The key.
+            key: Key,
+            /// The number in the tag.
+            number: u64,
+            /// The request that wrote the value. It breaks ties between equal numbers.
+            request: RequestId,
+            /// The value.
+            value: u64,
+        },
+        /// A write is durably in the store buffer of its client.
+        Buffered {
+            /// The request.
+            request: RequestId,
+            /// The key.
+            key: Key,
+            /// The value.
+            value: u64,
+        },
+        /// A write is durably in the memory, where all clients see it.
+        Flushed {
+            /// The request.
+            request: RequestId,
+            /// The key.
+            key: Key,
+            /// The value.
+            value: u64,
+        },
     }
 }
 
@@ -62,28 +135,13 @@ impl Family for SharedObjects {
 impl FamilySpec for SharedObjects {
     const NAME: &'static str = "shared-objects";
     const ABOUT: &'static str = "clients share registers, counters or sets under a chosen consistency model";
-    const INVARIANTS: &'static [Invariant] = &[
-        invariant(
-            "validity",
-            "a register or set returns only values that clients have written to it",
-            "Lamport 1986, part II, section 2",
-        ),
-        invariant(
-            "strong-convergence",
-            "replicas that have received the same updates have the same value",
-            "Shapiro et al. 2011 (Conflict-free Replicated Data Types), definition 3",
-        ),
-        invariant(
-            "no-lost-update",
-            "a replica keeps its updates, a counter is their sum, and a set has each addition that no removal has seen",
-            "Burckhardt et al. 2014 (Replicated Data Types), section 3",
-        ),
-    ];
+    const INVARIANTS: &'static [Invariant] = INVARIANTS;
     const FACTS: &'static [FactShape] = ObjectFact::SHAPES;
     const OPERATIONS: &'static [&'static str] = &["read", "write"];
     const PROVING: &'static [&'static str] = &["write"];
     const RETRIES: bool = false;
     const HAS_LEADERS: bool = false;
+    const READS_TIME: bool = true;
     const FACT_ROLES: FactRoles =
         FactRoles { append: Some("Stored"), promise: Some("Stored"), lead: None, suspect: None };
     const HISTORY_CHECKS: &'static [HistoryCheck<Self>] = CHECKS;
@@ -98,8 +156,12 @@ impl FamilySpec for SharedObjects {
         fact.kind()
     }
 
-    fn can_be_required(_: &ObjectFact) -> bool {
-        false
+    fn can_be_required(fact: &ObjectFact) -> bool {
+        matches!(fact, ObjectFact::Logged { fact } if ReplicatedLog::can_be_required(fact))
+    }
+
+    fn is_annotation(fact: &ObjectFact) -> bool {
+        !matches!(fact, ObjectFact::Accepted { .. } | ObjectFact::Behind { .. } | ObjectFact::Stored { .. })
     }
 
     fn leads(_: &ObjectFact) -> Option<Leadership> {

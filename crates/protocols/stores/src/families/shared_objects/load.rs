@@ -3,11 +3,13 @@
 //! Every written value is unique, so the lowest bit of a value is the truth value that a lock needs.
 
 use super::SharedObjects;
+use super::memory::MACHINE;
+use super::settings::{Model, Settings};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
-use splitbrain_core::node::{ClientId, NodeId, SortedMap, Stream};
-use splitbrain_core::spec::family::Generator;
+use splitbrain_core::node::{ClientId, NodeId, SortedMap, SortedSet, Stream};
+use splitbrain_core::spec::family::{Generator, ReadBack};
 use splitbrain_families::store::Op::{Get, Put};
 use splitbrain_families::store::sessions::{Action, Op, Reply, Token};
 use splitbrain_families::store::{Element, Key};
@@ -36,22 +38,6 @@ pub enum Program {
     Peterson,
     /// Each pair of clients shares a spin lock.
     TestAndSet,
-}
-
-/// What the family reads from the configuration of a protocol.
-#[derive(Default, Deserialize)]
-#[serde(default)]
-pub(super) struct Settings {
-    pub object: Object,
-    pub program: Program,
-    /// The strongest model that the protocol guarantees.
-    pub promises: Option<String>,
-}
-
-impl Settings {
-    pub fn of(config: Option<&Value>) -> Self {
-        config.and_then(|config| Self::deserialize(config).ok()).unwrap_or_default()
-    }
 }
 
 /// A lock has four keys: two flags, the turn, and the data that it guards.
@@ -88,6 +74,12 @@ pub struct Clients {
     /// The current lock of each pair.
     locks: SortedMap<usize, Lock>,
     locks_created: u32,
+    /// The keys that clients have tried to write.
+    written: SortedSet<Key>,
+    /// The highest position in a log that any client has seen.
+    position: u64,
+    /// The number of rounds of the read-back so far.
+    rounds: usize,
 }
 
 impl Clients {
@@ -143,6 +135,20 @@ impl Clients {
             Line::Acquire | Line::Release => Line::Acquire,
         };
     }
+
+    /// Returns the node for each round of the read-back. `None` is any node.
+    fn replicas(&self, survivors: &[bool]) -> Vec<Option<NodeId>> {
+        let surviving = NodeId::all(survivors.len() as u32).filter(|node| survivors[node.index()]);
+        match self.settings.design.as_ref().map(|design| design.model) {
+            Some(Model::Linearizable | Model::LinearizableLog | Model::Sequential) => surviving.map(Some).collect(),
+            Some(Model::SharedMemory | Model::StoreBuffers) => vec![Some(MACHINE)],
+            // The final reads have returned all keys of every survivor.
+            Some(Model::Causal | Model::Pram | Model::Session | Model::Eventual | Model::None) => Vec::new(),
+            None if self.settings.promises.as_deref() == Some("linearizable") => vec![None],
+            // A weaker model may need the token of the client that happens to get the read.
+            None => Vec::new(),
+        }
+    }
 }
 
 impl Generator<SharedObjects> for Clients {
@@ -160,6 +166,9 @@ impl Generator<SharedObjects> for Clients {
             Program::Random => self.random(kind == 0, draws),
             Program::Peterson | Program::TestAndSet => self.instruction(client),
         };
+        if !action.reads_only() {
+            self.written.extend(action.key());
+        }
         Op { action, token: self.tokens.get(&client).cloned().unwrap_or_default() }
     }
 
@@ -167,11 +176,25 @@ impl Generator<SharedObjects> for Clients {
         Some(Op { action: Action::FinalRead, token: Token::default() })
     }
 
+    /// Reads every key at one replica in each round. Any client can get any of these reads, so their token covers what
+    /// all clients have seen. That is enough within a round too, because one replica never goes back.
+    fn read_back(&mut self, survivors: &[bool]) -> Vec<ReadBack<Op>> {
+        let Some(node) = self.replicas(survivors).get(self.rounds).copied() else { return Vec::new() };
+        self.rounds += 1;
+
+        let token = Token { time: self.position, ..Token::default() };
+        let read = |key: &Key| ReadBack { op: Op { action: Action::Store(Get(*key)), token: token.clone() }, node };
+        self.written.iter().map(read).collect()
+    }
+
     fn learn_for(&mut self, client: ClientId, op: &Op, reply: Option<&Reply>) {
         self.advance(client, op.action, reply);
-        match reply {
-            Some(Reply::One(_, token)) => self.tokens.insert(client, token.clone()),
-            Some(Reply::All(_)) | None => self.tokens.remove(&client),
-        };
+
+        if let Some(Reply::One(_, token)) = reply {
+            self.position = self.position.max(token.time);
+            self.tokens.insert(client, token.clone());
+        } else {
+            self.tokens.remove(&client);
+        }
     }
 }

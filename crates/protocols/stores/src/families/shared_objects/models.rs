@@ -4,12 +4,12 @@ use super::SharedObjects;
 use super::load::{GUARDED, KEYS_PER_LOCK};
 use splitbrain_consistency::weak::{self, Budget, Ending, Model, Moment, Record, Registers, Verdict};
 use splitbrain_core::compact::Lookup;
-use splitbrain_core::node::{SortedMap, SortedSet};
+use splitbrain_core::node::SortedMap;
 use splitbrain_core::spec::family::invariant;
 use splitbrain_core::spec::history::{History, Stage};
 use splitbrain_core::spec::history_check::{Checked, Failure, HistoryCheck};
-use splitbrain_families::store::Key;
-use splitbrain_families::store::sessions::Reply;
+use splitbrain_families::store::sessions::{Action, Reply};
+use splitbrain_families::store::{Element, Key};
 
 macro_rules! models {
     ($($model:ident),+) => {
@@ -114,24 +114,49 @@ fn check(model: Model, history: &History<SharedObjects>) -> Checked {
     Checked { count: records.iter().filter(is_read).count() as u64, verdict }
 }
 
-/// Ignores keys with a write of unknown outcome, which may arrive between two final reads.
+/// Compares each final read with the one before it.
 fn final_reads_agree(history: &History<SharedObjects>) -> Checked {
-    let open: SortedSet<Key> =
-        history.iter().filter(|event| event.stage == Stage::Info).filter_map(|event| event.op.action.key()).collect();
-    let (mut first, mut count) = (None, 0);
+    let mut unknown: SortedMap<Key, Vec<Action>> = SortedMap::new();
+    for event in history.iter().filter(|event| event.stage == Stage::Info) {
+        if let Some(key) = event.op.action.key() {
+            unknown.entry(key).or_default().push(event.op.action);
+        }
+    }
+
+    let mut previous = None;
+    let mut count = 0;
     for (place, event) in history.iter().enumerate() {
         let Stage::Ok(Reply::All(other)) = &event.stage else { continue };
-        let Some(one) = first.replace(other) else { continue };
-        for key in one.keys().chain(other.keys()).filter(|key| !open.contains(*key)) {
+        let Some(one) = previous.replace(other) else { continue };
+        for key in one.keys().chain(other.keys()) {
             count += 1;
             let [one, other] = [one, other].map(|all| all.get(key).map_or(&[][..], Vec::as_slice));
-            if one != other {
+            if one != other && !unknown.get(key).is_some_and(|late| can_explain(late, one, other)) {
                 let evidence = format!("after the last update, {key} is {one:?} at one node and {other:?} at another");
                 return Checked { count, verdict: Err(Failure::Violated(evidence, place)) };
             }
         }
     }
     Checked { count, verdict: Ok(()) }
+}
+
+/// Returns whether updates of unknown outcome can explain two different values of their key. Such an update may arrive
+/// between two final reads.
+fn can_explain(late: &[Action], one: &[Element], other: &[Element]) -> bool {
+    let arguments = || late.iter().filter_map(|action| action.element());
+    let is_late = |element: &Element| arguments().any(|argument| argument == *element);
+    let mut differing = one.iter().chain(other).filter(|element| one.contains(element) != other.contains(element));
+
+    match late.first() {
+        Some(Action::Increment(..)) => {
+            let sum = |value: &[Element]| value.first().map_or(0, |sum| sum.0);
+            sum(one).abs_diff(sum(other)) <= arguments().map(|by| by.0).sum()
+        }
+        Some(Action::Add(..) | Action::Remove(..)) => differing.all(is_late),
+        // One of the two nodes shows the late write itself.
+        Some(Action::Store(_) | Action::TestAndSet(..)) => differing.any(is_late),
+        Some(Action::FinalRead) | None => false,
+    }
 }
 
 fn sections_take_turns(history: &History<SharedObjects>) -> Checked {

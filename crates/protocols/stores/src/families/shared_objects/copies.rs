@@ -1,0 +1,313 @@
+//! Stores in which each node has its own copy. The oracle knows every update, and computes what each copy must contain.
+
+use super::checks::{
+    ACKNOWLEDGED_IS_STORED, EXECUTED_ONCE, LATEST_WRITE_WINS, NO_LOST_UPDATE, READS_MATCH_STATE, STRONG_CONVERGENCE,
+};
+use super::requests::Answer;
+use splitbrain_core::node::{Digest, NodeId, RequestId, SortedMap, SortedSet};
+use splitbrain_core::spec::oracle::CheckResults;
+use splitbrain_families::store::sessions::{Action, Reply};
+use splitbrain_families::store::{Element, Key};
+use splitbrain_families::version_vector::{Dot, VersionVector};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// An update that a node has accepted.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+struct Update {
+    action: Action,
+    /// The updates that the node had at that time.
+    seen: VersionVector,
+    /// The sum of this node's increments up to this one.
+    total: u64,
+    is_acknowledged: bool,
+}
+
+/// An object on the disk of one node.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+struct Replica {
+    updates: VersionVector,
+    value: Vec<Element>,
+    /// The write that a register shows.
+    shown: Option<Dot>,
+}
+
+/// What has happened to one key.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+struct Object {
+    is_counter: bool,
+    is_set: bool,
+    /// The elements that were ever added, if the object is a set.
+    elements: SortedSet<Element>,
+    updates: BTreeMap<Dot, Update>,
+    replicas: SortedMap<NodeId, Replica>,
+    /// For the hash of each set of updates, the first node that had it, and the value there.
+    values: BTreeMap<u128, (NodeId, Vec<Element>)>,
+}
+
+impl Object {
+    /// Returns the value that these updates give a counter or set. A register can have several.
+    fn specified(&self, updates: &VersionVector) -> Option<Vec<Element>> {
+        if self.is_counter {
+            let sum = updates.dots().filter_map(|dot| self.updates.get(&dot)).map(|update| update.total).sum();
+            return Some(vec![Element(sum)]);
+        }
+
+        let stays = |element: &Element| {
+            let is_removed =
+                |added: Dot| self.last_ones(updates, *element, false).any(|(_, removal)| removal.seen.contains(added));
+            self.last_ones(updates, *element, true).any(|(added, _)| !is_removed(*added))
+        };
+        self.is_set.then(|| self.elements.iter().copied().filter(stays).collect())
+    }
+
+    /// Iterates over each node's last addition of an element among these updates, or over its last removal.
+    fn last_ones(
+        &self,
+        updates: &VersionVector,
+        element: Element,
+        adds: bool,
+    ) -> impl Iterator<Item = (&Dot, &Update)> {
+        let fits = move |action: Action| action.element() == Some(element) && matches!(action, Action::Add(..)) == adds;
+        updates.dots().filter_map(move |last| {
+            self.updates.range(Dot { counter: 0, ..last }..=last).rfind(|(_, update)| fits(update.action))
+        })
+    }
+
+    fn has_seen(&self, later: Dot, earlier: Dot) -> bool {
+        self.updates.get(&later).is_some_and(|update| update.seen.contains(earlier))
+    }
+
+    /// Returns a write that gives a register this value and may win. Only the last write of each node can.
+    fn winner(&self, updates: &VersionVector, value: &[Element], rule: Rule) -> Option<Dot> {
+        let has_value = |dot: &Dot| self.updates.get(dot).is_some_and(|put| put.action.element().as_slice() == value);
+        let may_win = |dot: &Dot| match rule {
+            Rule::Unknown | Rule::Latest => !updates.dots().any(|other| self.has_seen(other, *dot)),
+            Rule::Arrived(last) => *dot == last,
+        };
+        updates.dots().filter(has_value).find(may_win)
+    }
+
+    fn is_at(&self, node: NodeId, dot: Dot) -> bool {
+        self.replicas.get(&node).is_some_and(|replica| replica.updates.contains(dot))
+    }
+}
+
+/// The rule that says which write a register shows.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Rule {
+    /// Any write: the oracle does not know the algorithm, or a disk has lost data and names may be ambiguous.
+    Unknown,
+    /// A write that no other write in the copy has seen.
+    Latest,
+    /// This write, because it has arrived last.
+    Arrived(Dot),
+}
+
+/// A new version of a copy, as the fact `Stored` describes it.
+#[derive(Clone, Copy)]
+pub(super) struct Stored<'a> {
+    pub node: NodeId,
+    pub key: Key,
+    pub updates: &'a VersionVector,
+    pub value: &'a [Element],
+}
+
+impl Stored<'_> {
+    fn describe(&self) -> String {
+        format!("after the updates {}, {} is {:?} at {}", self.updates, self.key, self.value, self.node)
+    }
+}
+
+/// The updates and copies of all keys.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub(super) struct Copies {
+    objects: SortedMap<Key, Object>,
+    /// The updates that nodes have made for each request.
+    made: BTreeSet<(RequestId, Dot)>,
+    /// The acknowledged updates that no disk had when another update got their name.
+    forgotten: u64,
+    /// The writes that a concurrent write has replaced at their own node.
+    pub discarded: u64,
+}
+
+impl Copies {
+    pub fn is_counter(&self, key: Key) -> bool {
+        self.objects.get(&key).is_some_and(|object| object.is_counter)
+    }
+
+    /// Returns the write that a register shows at a node.
+    pub fn shown(&self, node: NodeId, key: Key) -> Option<Dot> {
+        self.objects.get(&key)?.replicas.get(&node)?.shown
+    }
+
+    fn value(&self, node: NodeId, key: Key) -> &[Element] {
+        let replica = self.objects.get(&key).and_then(|object| object.replicas.get(&node));
+        replica.map_or(&[], |replica| &replica.value)
+    }
+
+    /// Returns the last update that a node has made for a request.
+    pub fn made(&self, node: NodeId, request: RequestId) -> Option<Dot> {
+        let own = (request, Dot { node, counter: 0 })..=(request, Dot { node, counter: u64::MAX });
+        self.made.range(own).next_back().map(|(_, dot)| *dot)
+    }
+
+    pub fn accepted(&mut self, node: NodeId, request: RequestId, dot: Dot, action: Action) {
+        let Some(key) = action.key() else { return };
+        let object = self.objects.entry(key).or_default();
+        self.made.insert((request, dot));
+
+        let before = object.updates.range(Dot { counter: 0, ..dot }..dot).next_back();
+        let mut total = before.map_or(0, |(_, update)| update.total);
+        match action {
+            Action::Increment(_, by) => {
+                object.is_counter = true;
+                total += by.0;
+            }
+            Action::Add(_, element) => {
+                object.is_set = true;
+                object.elements.insert(element);
+            }
+            Action::Remove(..) => object.is_set = true,
+            Action::Store(_) | Action::TestAndSet(..) | Action::FinalRead => {}
+        }
+
+        // A node whose disk has lost an update gives the same name to its next one.
+        let seen = object.replicas.get(&node).map(|replica| replica.updates.clone()).unwrap_or_default();
+        let replaced = object.updates.insert(dot, Update { action, seen, total, is_acknowledged: false });
+        if replaced.is_some_and(|old| old.is_acknowledged) && !object.replicas.keys().any(|at| object.is_at(*at, dot)) {
+            self.forgotten += 1;
+        }
+    }
+
+    pub fn stored(&mut self, stored: Stored, rule: Rule, results: &mut CheckResults) {
+        let Stored { node, key, updates, value } = stored;
+        let object = self.objects.entry(key).or_default();
+        let before = object.replicas.remove(&node).unwrap_or_default();
+
+        results.require(NO_LOST_UPDATE, updates.includes(&before.updates), || {
+            format!("{node} had the updates {} of {key}, and now has {updates}", before.updates)
+        });
+        let specified = object.specified(updates);
+        if let Some(expected) = &specified {
+            results
+                .require(NO_LOST_UPDATE, value == expected, || format!("{}, expected {expected:?}", stored.describe()));
+        }
+
+        let (other, there) = object.values.entry(Digest::of(updates)).or_insert_with(|| (node, value.to_vec()));
+        results
+            .require(STRONG_CONVERGENCE, value == there, || format!("{}, but {there:?} at {other}", stored.describe()));
+
+        let mut shown = None;
+        if rule != Rule::Unknown {
+            let invented = updates.dots().find(|dot| !object.updates.contains_key(dot));
+            results.require(EXECUTED_ONCE, invented.is_none(), || {
+                format!("{}, but no node has accepted one of them for this key", stored.describe())
+            });
+
+            if specified.is_none() && invented.is_none() {
+                shown = Self::check_register(object, stored, rule, results);
+            }
+        }
+
+        // Each write is first shown at its own node, so this counts it once.
+        if let (Some(old), Some(new)) = (before.shown, shown)
+            && old.node == node
+            && old != new
+            && !object.has_seen(new, old)
+        {
+            self.discarded += 1;
+        }
+        object.replicas.insert(node, Replica { updates: updates.clone(), value: value.to_vec(), shown });
+    }
+
+    /// Checks the value of a register, and returns its write.
+    fn check_register(object: &Object, stored: Stored, rule: Rule, results: &mut CheckResults) -> Option<Dot> {
+        let winner = object.winner(stored.updates, stored.value, rule);
+        results.require(LATEST_WRITE_WINS, winner.is_some(), || match rule {
+            Rule::Arrived(last) => {
+                format!("{}, which is not the value of {last}, the last to arrive", stored.describe())
+            }
+            Rule::Unknown | Rule::Latest => {
+                format!("{}, which is not the value of a write that no other write has seen", stored.describe())
+            }
+        });
+        winner
+    }
+
+    /// Compares a reply with the node's copy. It leaves after all earlier records and before all later ones.
+    pub fn answered(&mut self, answer: &Answer, results: &mut CheckResults) {
+        match (answer.action().key(), answer.reply) {
+            (None, Reply::All(all)) => {
+                for key in self.objects.keys().chain(all.keys().filter(|key| !self.objects.contains_key(*key))) {
+                    self.check_read(answer, *key, all.get(key).map_or(&[], Vec::as_slice), results);
+                }
+            }
+            (Some(key), Reply::One(..)) if answer.action().reads_only() => {
+                self.check_read(answer, key, answer.reply.values(), results);
+            }
+            (Some(key), Reply::One(..)) => self.acknowledged(answer, key, results),
+            (None, Reply::One(..)) | (Some(_), Reply::All(_)) => {}
+        }
+    }
+
+    fn check_read(&self, answer: &Answer, key: Key, found: &[Element], results: &mut CheckResults) {
+        let expected = self.value(answer.node, key);
+        results.require(READS_MATCH_STATE, found == expected, || {
+            format!("{}, but its copy of {key} is {expected:?}", answer.describe())
+        });
+    }
+
+    fn acknowledged(&mut self, answer: &Answer, key: Key, results: &mut CheckResults) {
+        let dot = self.made(answer.node, answer.request);
+        let object = self.objects.entry(key).or_default();
+        let dot = dot.filter(|dot| object.is_at(answer.node, *dot));
+        results.require(ACKNOWLEDGED_IS_STORED, dot.is_some(), || {
+            format!("{}, but the update is not on its disk", answer.describe())
+        });
+
+        if let Some(update) = dot.and_then(|dot| object.updates.get_mut(&dot)) {
+            update.is_acknowledged = true;
+        }
+    }
+
+    /// Forgets the copies of a node whose disk has lost records.
+    pub fn lost(&mut self, node: NodeId) {
+        for object in self.objects.values_mut() {
+            object.replicas.remove(&node);
+        }
+    }
+
+    /// Restores a copy that such a disk still holds.
+    pub fn holds(&mut self, Stored { node, key, updates, value }: Stored) {
+        let replica = Replica { updates: updates.clone(), value: value.to_vec(), shown: None };
+        self.objects.entry(key).or_default().replicas.insert(node, replica);
+    }
+
+    /// Returns the number of acknowledged updates that no survivor has.
+    pub fn lost_updates(&self, survivors: &[bool]) -> u64 {
+        let mut lost = self.forgotten;
+        for object in self.objects.values() {
+            let kept = Self::kept(object, survivors);
+            let is_lost = |(dot, update): &(&Dot, &Update)| update.is_acknowledged && !kept.contains(**dot);
+            lost += object.updates.iter().filter(is_lost).count() as u64;
+        }
+        lost
+    }
+
+    /// Returns the updates of an object that some survivor has.
+    fn kept(object: &Object, survivors: &[bool]) -> VersionVector {
+        let replicas = object.replicas.iter().filter(|(node, _)| survivors[node.index()]);
+        replicas.flat_map(|(_, replica)| replica.updates.dots()).collect()
+    }
+
+    /// Iterates over the copies of survivors that lack updates of other survivors, with the number of these updates.
+    pub fn lagging(&self, survivors: &[bool]) -> impl Iterator<Item = (NodeId, Key, u64)> {
+        let nodes = NodeId::all(survivors.len() as u32).filter(|node| survivors[node.index()]);
+        let copies = self.objects.iter().flat_map(move |(key, object)| {
+            let all = Self::kept(object, survivors).count();
+            let has = |node: NodeId| object.replicas.get(&node).map_or(0, |replica| replica.updates.count());
+            nodes.clone().map(move |node| (node, *key, all - has(node)))
+        });
+        copies.filter(|(.., missing)| *missing > 0)
+    }
+}
