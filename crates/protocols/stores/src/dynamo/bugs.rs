@@ -49,7 +49,7 @@ planted_bugs! {
         source: "DeCandia et al. 2007, section 4.7",
     }
     SuspectsLeaveRing = "suspects-leave-ring" {
-        about: "a coordinator takes silent nodes off its own ring, so coordinators disagree about the replicas",
+        about: "reads and writes treat the first N healthy nodes as the replicas, so coordinators disagree about them",
         caught_by: "one-preference-list",
         source: "DeCandia et al. 2007, section 4.8.1: an outage must not change the ring",
     }
@@ -67,5 +67,20 @@ planted_bugs! {
         about: "a transaction that only reads ends after the promises, so an open proposal stays undecided",
         caught_by: "linearizable",
         source: "CASSANDRA-12126",
+    }
+    EarlierRoundCounted = "earlier-round-counted" {
+        about: "a coordinator counts a late `Accepted` of an earlier round for its current proposal",
+        caught_by: "answer-is-chosen",
+        source: "Lamport 2001 (Paxos Made Simple), section 2.3: a majority must accept the same proposal",
+    }
+    NewOwnerAnswersEarly = "new-owner-answers-early" {
+        about: "the new owner of a key answers coordinators before the old owner has handed the key over",
+        caught_by: "range-handed-over",
+        source: "DeCandia et al. 2007, section 4.9",
+    }
+    EarlierRingServed = "earlier-ring-served" {
+        about: "a node serves coordinators with an earlier ring, so writes reach an owner that has given its keys away",
+        caught_by: "one-preference-list",
+        source: "DeCandia et al. 2007, section 4.9",
     }
 }

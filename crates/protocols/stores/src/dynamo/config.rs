@@ -1,12 +1,20 @@
 //! The configuration, and what the store guarantees with it.
 
-use super::{Bug, Dynamo, bugs};
+use super::{Bug, Dynamo, bugs, limits};
 use crate::families::versioned_store::Versioning;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
-use splitbrain_core::node::{BugCount, Bugs, Deadline, Delays, Feature, Nanos, PlantedBug, Protocol, schema_of};
+use splitbrain_core::node::{
+    BugCount, Bugs, Deadline, Delays, Feature, Nanos, Need, NodeId, PlantedBug, Protocol, schema_of,
+};
 use splitbrain_parts::settings::{check_count, check_times};
+
+/// The maximum number of changes of the ring in a run.
+const CHANGES_MAX: u32 = 10_000;
+
+/// The plans whose outages and delays are much shorter than the grace period of the feature `grace`.
+const SHORT_OUTAGES: &[&str] = &["calm", "duplicate-everything", "priorities", "straggler"];
 
 /// The configuration, which is the same for all nodes.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
@@ -32,8 +40,54 @@ pub struct Config {
     pub anti_entropy: Nanos,
     /// The age at which a tombstone is removed, with `last-write-wins`. It must exceed every outage. Default: never.
     pub grace: Option<Nanos>,
+    /// Lets nodes join and leave the ring. Default: the ring never changes.
+    pub membership: Option<Membership>,
     /// The planted bugs that are switched on.
     pub bugs: Bugs<Bug>,
+}
+
+/// Changes of the ring. In each one, a random node joins, or leaves if more than `copies` nodes are on the ring.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, default)]
+pub struct Membership {
+    /// The number of changes in a run.
+    pub changes: u32,
+    /// The time before the first change, and between the end of a hand-over and the next change.
+    pub pause: Nanos,
+    /// The number of nodes, from the last one down, that are not on the ring at the start.
+    pub spares: u32,
+}
+
+impl Default for Membership {
+    fn default() -> Self {
+        Membership { changes: 8, pause: Nanos::from_millis(500), spares: 0 }
+    }
+}
+
+impl Config {
+    /// Returns the nodes on the ring at the start.
+    pub(super) fn first_members(&self, nodes: u32) -> Vec<NodeId> {
+        let spares = self.membership.as_ref().map_or(0, |membership| membership.spares);
+        NodeId::all(nodes - spares).skip(self.proxies as usize).collect()
+    }
+
+    fn check_membership(&self, nodes: u32) -> Result<(), (&'static str, String)> {
+        let Some(membership) = &self.membership else { return Ok(()) };
+        if self.versioning == Versioning::Paxos {
+            return Err(("membership", "the ring cannot change with `\"versioning\": \"paxos\"`".to_owned()));
+        }
+
+        let candidates = nodes - self.proxies;
+        if candidates == self.copies {
+            let why = format!("no node can join or leave: expected more than {candidates} nodes that are not proxies");
+            return Err(("membership", why));
+        }
+
+        let why = "each copy needs its own node on the ring";
+        check_count("membership.spares", membership.spares, 0..=candidates - self.copies, why)?;
+        check_count("membership.changes", membership.changes, 1..=CHANGES_MAX, "a run waits for all changes")?;
+        check_times(&[("membership.pause", membership.pause)])
+    }
 }
 
 impl Default for Config {
@@ -49,6 +103,7 @@ impl Default for Config {
             timeout: Nanos::from_millis(100),
             anti_entropy: Nanos::from_millis(300),
             grace: None,
+            membership: None,
             bugs: Bugs::default(),
         }
     }
@@ -61,18 +116,31 @@ impl Protocol for Dynamo {
     const BUGS: &'static [PlantedBug] = bugs::BUGS;
     const SIZES: &'static [u32] = &[5, 4, 3, 7];
     const NOT_EXPLORED: Option<&'static str> = Some("every version has a timestamp, and the search has no clocks");
+    const FEATURE_SIGNS: &'static [(&'static str, &'static [&'static str])] = &[
+        ("last-write-wins", &["overwritten without being read"]),
+        ("paxos", &["safe-proposals", "answer-is-chosen"]),
+        ("short-grace", &["Purged", "tombstones-expire"]),
+        ("strict", &["strict-quorum"]),
+        ("grace", &["Purged", "no-resurrection"]),
+        ("membership", &["Released", "ring-changes", "range-handed-over"]),
+    ];
 
     fn features() -> Vec<Feature> {
-        let versioning = |name| Feature::config(name, json!({ "versioning": name })).one_of("versioning");
+        let timestamps = |grace| json!({ "versioning": "last-write-wins", "grace": grace });
+        // Deleted values return after any outage that is longer than the grace period. All other rules still hold.
+        let short_grace =
+            json!({ "config": timestamps("400ms"), "expect": { "except": ["no-resurrection", "strict-quorum"] } });
         vec![
-            versioning("last-write-wins"),
-            versioning("paxos"),
+            Feature::config("last-write-wins", json!({ "versioning": "last-write-wins" })).one_of("versioning"),
+            Feature::config("paxos", json!({ "versioning": "paxos", "membership": null })).one_of("versioning"),
+            Feature::of("short-grace", short_grace).one_of("versioning"),
             Feature::config("strict", json!({ "sloppy": false })),
             Feature::config("no-read-repair", json!({ "read_repair": false })),
             Feature::config("read-one", json!({ "reads": 1, "writes": 3 })),
             Feature::config("write-one", json!({ "reads": 3, "writes": 1 })),
             Feature::config("proxy", json!({ "proxies": 1 })),
-            Feature::config("grace", json!({ "grace": "60s" })),
+            Feature::config("grace", timestamps("4s")).only_under(SHORT_OUTAGES),
+            Feature::config("membership", json!({ "membership": { "spares": 1 } })),
         ]
     }
 
@@ -95,7 +163,23 @@ impl Protocol for Dynamo {
         if config.grace.is_some() && config.versioning != Versioning::LastWriteWins {
             return Err(("grace", "tombstones expire only with `\"versioning\": \"last-write-wins\"`".to_owned()));
         }
+        config.check_membership(nodes)?;
         check_times(&[("timeout", config.timeout), ("anti_entropy", config.anti_entropy)])
+    }
+
+    fn unused_options(config: &Config) -> Vec<(&'static str, &'static str)> {
+        if config.versioning != Versioning::Paxos {
+            return Vec::new();
+        }
+        vec![
+            ("sloppy", "transactions always need a majority of the replicas"),
+            ("read_repair", "every transaction writes the latest state to the replicas"),
+            ("anti_entropy", "Merkle trees do not cover the state of transactions"),
+        ]
+    }
+
+    fn disk_groups(config: &Config, nodes: u32) -> Vec<Need> {
+        limits::disk_groups(config, nodes)
     }
 
     fn deadlines(config: &Config, _: u32) -> Vec<Deadline> {
@@ -116,16 +200,19 @@ impl Protocol for Dynamo {
         config.timeout
     }
 
-    /// Hints arrive, and each node compares its tree twice with every other one. Transactions may have to take turns.
     fn liveness_bound(config: &Config, nodes: u32, delays: &Delays) -> Nanos {
-        let turns = if config.versioning == Versioning::Paxos { 40 * delays.clients } else { 4 };
-        (config.anti_entropy + delays.round_trip() * 4) * u64::from(2 * nodes)
-            + (config.timeout + delays.retry_max) * u64::from(nodes + turns)
+        limits::liveness(config, nodes, delays)
     }
 
-    /// Paxos without a leader has no limit, because proposers can interrupt each other again and again.
-    fn steady_bound(config: &Config, nodes: u32, delays: &Delays) -> Option<Nanos> {
-        (config.versioning != Versioning::Paxos)
-            .then(|| config.timeout * u64::from(nodes) + delays.round_trip() * 4 + delays.refusal_max * 2)
+    fn recovery_bound(config: &Config, nodes: u32, _: &Delays) -> Nanos {
+        limits::recovery(config, nodes)
+    }
+
+    fn steady_bound(config: &Config, _: u32, delays: &Delays) -> Option<Nanos> {
+        limits::steady(config, delays)
+    }
+
+    fn average_bound(config: &Config, _: u32, delays: &Delays) -> Option<Nanos> {
+        limits::average(config, delays)
     }
 }

@@ -1,7 +1,9 @@
 //! Anti-entropy (section 4.7). Two nodes compare Merkle trees over their common keys, and descend where they differ.
 
 use super::Dynamo;
-use super::state::{Message, Timer};
+use super::membership::send;
+use super::replica::is_expired;
+use super::state::{Message, Siblings, Timer};
 use crate::families::versioned_store::VersionFact;
 use splitbrain_core::node::{Context, Digest, NodeId};
 use splitbrain_families::store::Key;
@@ -32,9 +34,10 @@ impl Dynamo {
     pub(super) fn compare(&mut self, cx: &mut Context<Self>) {
         self.purge_tombstones(cx);
         let Some(peer) = self.rounds.next(Timer::AntiEntropy, cx.config().anti_entropy, cx) else { return };
+
         let root = self.tree(peer, cx)[1];
         cx.fact(VersionFact::Compared { peer, root });
-        cx.send(peer, Message::Hashes(vec![(1, root)]));
+        send(peer, Message::Hashes(vec![(1, root)]), cx);
     }
 
     pub(super) fn on_hashes(&self, peer: NodeId, theirs: &[(usize, u64)], cx: &mut Context<Self>) {
@@ -45,20 +48,38 @@ impl Dynamo {
             Some(LEAVES..) => self.send_leaves(peer, &differing, differing.clone(), cx),
             Some(_) => {
                 let children = differing.iter().flat_map(|parent| [2 * parent, 2 * parent + 1]);
-                cx.send(peer, Message::Hashes(children.map(|at| (at, tree[at])).collect()));
+                send(peer, Message::Hashes(children.map(|at| (at, tree[at])).collect()), cx);
             }
         }
     }
 
-    pub(super) fn send_leaves(&self, peer: NodeId, leaves: &[usize], wanted: Vec<usize>, cx: &mut Context<Self>) {
-        let inside = cx
-            .stable()
-            .copies
-            .iter()
-            .filter(|(key, _)| leaves.contains(&leaf_of(**key)) && self.shares(**key, peer, cx));
-        let copies: Vec<_> = inside.map(|(key, copy)| (*key, copy.clone())).collect();
+    pub(super) fn on_leaves(
+        &mut self,
+        peer: NodeId,
+        copies: &[(Key, Siblings)],
+        wanted: &[usize],
+        cx: &mut Context<Self>,
+    ) {
+        for (key, copy) in copies {
+            // Replicas purge at different times. They would return the same tombstone to each other for ever.
+            if !cx.stable().copies.contains_key(key) && is_expired(copy, cx) {
+                continue;
+            }
+            self.store(*key, cx.id(), copy, cx);
+        }
+        self.send_leaves(peer, wanted, Vec::new(), cx);
+    }
+
+    fn send_leaves(&self, peer: NodeId, leaves: &[usize], wanted: Vec<usize>, cx: &mut Context<Self>) {
+        let mut copies = Vec::new();
+        for (key, copy) in &cx.stable().copies {
+            if leaves.contains(&leaf_of(*key)) && self.shares(*key, peer, cx) {
+                copies.push((*key, copy.clone()));
+            }
+        }
+
         if !copies.is_empty() || !wanted.is_empty() {
-            cx.send(peer, Message::Leaves { copies, wanted });
+            send(peer, Message::Leaves { copies, wanted }, cx);
         }
     }
 }

@@ -12,18 +12,23 @@
 //!   that a read sees the last write (`replica`).
 //! - Replicas compare Merkle trees level by level (`Hashes`), and exchange the leaves that differ (`Leaves`).
 //! - Lightweight transactions use `Prepare`, `Promise`, `Propose`, `Accepted` and `Rejected` (`paxos`).
+//! - An administrator lets nodes join and leave (`Announce`, `Done`). The old owners of the moved keys send them to the
+//!   new ones (`Ranges`, `Taken`). From the first change on, messages carry their sender's ring (`membership`).
 //!
-//! **What is durable.** Copies with their tombstones, hints, promises and accepted proposals. A coordinator also keeps
-//! its counter for each key, with its own versions that no client has replaced through it. A clock entry stands for all
-//! earlier writes of its node, so these versions must travel with each new one.
+//! **What is durable.** Copies with their tombstones, hints, promises, accepted proposals, and the ring with the state
+//! of its hand-over. A coordinator also keeps its counter for each key, with its own versions that no client has
+//! replaced through it. A clock entry stands for all earlier writes of its node, so these versions must travel with
+//! each new one.
 //!
-//! **What is left out.** The ring never changes; [`hash_table`](splitbrain_placement::hash_table) moves keys between
-//! nodes. With vector clocks, tombstones stay until a write replaces them. A cluster uses transactions for all
-//! operations or none.
+//! **What is left out.** A node leaves only by handing its keys over, so a change waits for nodes that are down;
+//! [`hash_table`](splitbrain_placement::hash_table) also replaces dead nodes. With vector clocks, tombstones stay until
+//! a write replaces them. A cluster uses transactions for all operations or none, and its ring is then fixed.
 
 mod bugs;
 mod config;
 mod coordinator;
+mod limits;
+mod membership;
 mod merkle;
 mod node;
 mod paxos;
@@ -31,5 +36,5 @@ mod replica;
 mod state;
 
 pub use bugs::Bug;
-pub use config::Config;
+pub use config::{Config, Membership};
 pub use state::Dynamo;

@@ -1,8 +1,11 @@
 //! The start of a node, the dispatch of events, and what must be on disk before a message is sent.
 
+use super::membership::{Epoch, VIRTUAL_NODES, ring_of, send};
+use super::paxos::ATTEMPTS_MAX;
 use super::state::{Change, Disk, Message, Siblings, Timer};
 use super::{Bug, Config, Dynamo};
 use crate::families::versioned_store::{VersionFact, VersionedStore, Versioning};
+use serde_json::json;
 use splitbrain_core::node::{
     Context, Digest, Node, NodeId, NotDurable, Outcome, RequestId, Requires, SortedMap, SortedSet,
 };
@@ -10,9 +13,6 @@ use splitbrain_families::store::sessions::{Action, Op};
 use splitbrain_parts::gossip::Rounds;
 use splitbrain_parts::status::Status;
 use splitbrain_parts::waiting::Waiting;
-use splitbrain_placement::parts::placement::{Member, Ring};
-
-const VIRTUAL_NODES: u32 = 8;
 
 impl Node for Dynamo {
     type Family = VersionedStore;
@@ -26,10 +26,15 @@ impl Node for Dynamo {
         let config = cx.config();
         cx.set_timer(Timer::Handoff, config.timeout);
         let rounds = Rounds::start(Timer::AntiEntropy, config.anti_entropy, cx);
-        let Disk { copies, issued, .. } = cx.stable();
+        Self::start_administrator(cx);
+
+        let disk = cx.stable();
+        let Disk { copies, issued, .. } = disk;
         let forgets = !issued.is_empty() && config.bugs.makes(Bug::CounterNotDurable);
         Dynamo {
-            ring: Ring::of(NodeId::all(cx.nodes()).skip(config.proxies as usize).map(Member::plain), VIRTUAL_NODES, 64),
+            ring: ring_of(&disk.members(config, cx.nodes())),
+            previous_ring: disk.previous_ring(),
+            done_givers: SortedSet::new(),
             open: SortedMap::new(),
             transactions: Waiting::default(),
             round: 0,
@@ -41,31 +46,14 @@ impl Node for Dynamo {
     }
 
     fn on_message(&mut self, from: NodeId, message: Message, cx: &mut Context<Self>) {
-        self.suspects.remove(&from);
-        match message {
-            Message::Get { request, key } => cx.send(from, Message::Copy { request, copy: Self::read(key, cx) }),
-            Message::Copy { request, copy } => self.on_answer(from, request, copy, cx),
-            Message::Put { request, key, replica, copy } => {
-                self.store(key, replica, &copy, cx);
-                cx.send(from, Message::Stored { request });
-            }
-            Message::Stored { request } => self.on_answer(from, request, Siblings::default(), cx),
-            Message::Repair { key, copy } => self.store(key, cx.id(), &copy, cx),
-            Message::Handoff { key, copy } => {
-                self.store(key, cx.id(), &copy, cx);
-                cx.send(from, Message::HandedOff { key, copy });
-            }
-            Message::HandedOff { key, copy } => Self::on_handed_off(from, key, &copy, cx),
-            Message::Hashes(hashes) => self.on_hashes(from, &hashes, cx),
-            Message::Leaves { copies, wanted } => {
-                copies.iter().for_each(|(key, copy)| self.store(*key, cx.id(), copy, cx));
-                self.send_leaves(from, &wanted, Vec::new(), cx);
-            }
-            Message::Prepare { key, ballot } => self.vote(from, key, ballot, None, cx),
-            Message::Propose { key, proposal } => self.vote(from, key, proposal.ballot, Some(proposal), cx),
-            Message::Promise { ballot, accepted, .. } => self.on_promise(from, ballot, accepted, cx),
-            Message::Accepted { ballot, .. } => self.on_accepted(from, ballot, cx),
-            Message::Rejected { ballot, promised } => self.on_rejected(ballot, promised, cx),
+        if self.suspects.remove(&from) {
+            cx.fact(VersionFact::Trusted { peer: from });
+        }
+
+        if let Message::InEpoch { epoch, message } = message {
+            self.receive(from, Some(epoch), *message, cx);
+        } else {
+            self.receive(from, None, message, cx);
         }
     }
 
@@ -73,8 +61,13 @@ impl Node for Dynamo {
         match timer {
             Timer::Replicas(request) => self.on_timeout(request, cx),
             Timer::Ballot(request) => self.try_again(request, cx),
-            Timer::Handoff => Self::deliver_hints(cx),
+            Timer::Handoff => {
+                cx.set_timer(Timer::Handoff, cx.config().timeout);
+                self.deliver_hints(cx);
+                self.give_ranges(cx);
+            }
             Timer::AntiEntropy => self.compare(cx),
+            Timer::Membership => self.administer(cx),
         }
     }
 
@@ -97,13 +90,18 @@ impl Node for Dynamo {
         )
     }
 
+    /// Adds the constants that the checks need, and promises the facts about single steps.
     fn configuration(config: &Config) -> Option<serde_json::Value> {
-        serde_json::to_value(config).ok()
+        let mut settings = json!(config);
+        settings["virtual_nodes"] = json!(VIRTUAL_NODES);
+        settings["attempts"] = json!(ATTEMPTS_MAX);
+        settings["reports_steps"] = json!(true);
+        Some(settings)
     }
 
     fn facts_of(change: &Change, emit: &mut impl FnMut(VersionFact)) {
         let versions = |copy: &Siblings| copy.values.values().copied().collect();
-        emit(match *change {
+        let fact = match *change {
             Change::Issue { request, version, ref replicas, .. } => {
                 VersionFact::Issued { request, version, replicas: replicas.clone() }
             }
@@ -111,18 +109,26 @@ impl Node for Dynamo {
             Change::Purge(key) => VersionFact::Purged { key },
             Change::Hint(key, target, ref copy) => VersionFact::Hinted { key, target, versions: versions(copy) },
             Change::DeleteHint(key, target) => VersionFact::HandedOff { key, target },
-            Change::Accept(key, _) => VersionFact::Accepted { key },
-            Change::Promise(..) => return,
-        });
+            Change::Promise(key, ballot) => VersionFact::Promised { key, ballot: ballot.into() },
+            Change::Accept(key, ref proposal) => {
+                emit(VersionFact::Accepted { key });
+                VersionFact::Voted { key, ballot: proposal.ballot.into(), value: proposal.value(key) }
+            }
+            Change::Adopt(ref epoch) => VersionFact::Adopted { epoch: epoch.number, members: epoch.members.clone() },
+            Change::Take(giver) => VersionFact::TookOver { giver },
+            Change::Give(taker, ref keys) => VersionFact::Released { taker, keys: keys.clone() },
+        };
+        emit(fact);
     }
 
-    /// The oracle checks `Stored` and `HandedOff`, because it knows which versions are still needed.
+    /// The oracle checks `Stored`, `HandedOff` and `Taken`, because it knows which versions are still needed.
     fn check_durable(
         message: &Message,
         from: NodeId,
         _: NodeId,
         disk: &Disk,
     ) -> Result<Requires<VersionFact>, NotDurable> {
+        let message = if let Message::InEpoch { message, .. } = message { message } else { message };
         if let Message::Put { key, copy, .. } = message
             && disk.issued.get(key).is_none_or(|own| own.seen.get(from) < copy.seen.get(from))
         {
@@ -134,5 +140,55 @@ impl Node for Dynamo {
             return Err("its vote is not on its disk");
         }
         Ok(Requires::Nothing)
+    }
+}
+
+impl Dynamo {
+    /// Handles a message if both nodes have the same ring. Otherwise the later ring spreads first.
+    fn receive(&mut self, from: NodeId, epoch: Option<Epoch>, message: Message, cx: &mut Context<Self>) {
+        let own = cx.stable().epoch_number();
+        let theirs = epoch.as_ref().map_or(0, |epoch| epoch.number);
+
+        // The sender may treat this node as the owner of keys that it has given away.
+        if theirs < own && !cx.config().bugs.makes(Bug::EarlierRingServed) {
+            return send(from, Message::Announce, cx);
+        }
+        if let Some(later) = epoch.filter(|_| theirs > own) {
+            self.adopt(later, cx);
+        }
+        self.dispatch(from, message, cx);
+    }
+
+    fn dispatch(&mut self, from: NodeId, message: Message, cx: &mut Context<Self>) {
+        match message {
+            Message::Get { request, key } => self.on_get(from, request, key, cx),
+            Message::Copy { request, copy } => self.on_answer(from, request, copy, cx),
+            Message::Put { request, key, replica, copy } => {
+                self.store(key, replica, &copy, cx);
+                self.acknowledge(from, request, key, cx);
+            }
+            Message::Stored { request } => self.on_answer(from, request, Siblings::default(), cx),
+            Message::Repair { key, copy } => self.store(key, cx.id(), &copy, cx),
+            Message::Handoff { key, copy } => {
+                self.store(key, cx.id(), &copy, cx);
+                send(from, Message::HandedOff { key, copy }, cx);
+            }
+            Message::HandedOff { key, copy } => Self::on_handed_off(from, key, &copy, cx),
+
+            Message::Hashes(hashes) => self.on_hashes(from, &hashes, cx),
+            Message::Leaves { copies, wanted } => self.on_leaves(from, &copies, &wanted, cx),
+
+            Message::Prepare { key, ballot } => self.vote(from, key, ballot, None, cx),
+            Message::Propose { key, proposal } => self.vote(from, key, proposal.ballot, Some(proposal), cx),
+            Message::Promise { ballot, accepted, .. } => self.on_promise(from, ballot, accepted, cx),
+            Message::Accepted { ballot, .. } => self.on_accepted(from, ballot, cx),
+            Message::Rejected { ballot, promised } => self.on_rejected(ballot, promised, cx),
+
+            Message::Announce => Self::report_if_done(cx),
+            Message::Ranges(copies) => self.on_ranges(from, &copies, cx),
+            Message::Taken => self.on_taken(from, cx),
+            Message::Done => self.on_done(from, cx),
+            Message::InEpoch { .. } => unreachable!("{from} has sent a message with two rings"),
+        }
     }
 }

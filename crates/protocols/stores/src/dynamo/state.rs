@@ -1,6 +1,7 @@
 //! Messages, timers, and the state in memory and on disk.
 
 use super::coordinator::Operation;
+use super::membership::Epoch;
 use super::paxos::{Acceptor, Ballot, Proposal, Transaction};
 use crate::families::versioned_store::Version;
 use crate::parts::dotted::Dotted;
@@ -73,6 +74,18 @@ pub enum Message {
         ballot: Ballot,
         promised: Ballot,
     },
+    /// Any other message, after the first change of the ring.
+    InEpoch {
+        epoch: Epoch,
+        message: Box<Message>,
+    },
+    /// Only carries the ring, and asks whether the receiver has handed its keys over.
+    Announce,
+    /// All keys that the latest change has moved from the sender to the receiver.
+    Ranges(Vec<(Key, Siblings)>),
+    Taken,
+    /// The sender has nothing left to hand over.
+    Done,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -81,6 +94,7 @@ pub enum Timer {
     Ballot(RequestId),
     Handoff,
     AntiEntropy,
+    Membership,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
@@ -90,6 +104,12 @@ pub struct Disk {
     /// For each key, this coordinator's counter and its own versions.
     pub issued: SortedMap<Key, Siblings>,
     pub acceptors: SortedMap<Key, Acceptor>,
+    /// The ring, once it has changed.
+    pub epoch: Option<Epoch>,
+    /// The nodes whose ranges this node has stored in this epoch.
+    pub taken: SortedSet<NodeId>,
+    /// The nodes that have stored the ranges of this node in this epoch.
+    pub given: SortedSet<NodeId>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -101,6 +121,9 @@ pub enum Change {
     DeleteHint(Key, NodeId),
     Promise(Key, Ballot),
     Accept(Key, Proposal),
+    Adopt(Epoch),
+    Take(NodeId),
+    Give(NodeId, Vec<Key>),
 }
 
 impl Stable for Disk {
@@ -117,6 +140,18 @@ impl Stable for Disk {
             Change::Accept(key, proposal) => {
                 self.acceptors.insert(key, Acceptor { promised: Some(proposal.ballot), accepted: Some(proposal) });
             }
+            Change::Adopt(epoch) => {
+                self.epoch = Some(epoch);
+                self.taken.clear();
+                self.given.clear();
+            }
+            Change::Take(giver) => drop(self.taken.insert(giver)),
+            Change::Give(taker, keys) => {
+                self.given.insert(taker);
+                for key in keys {
+                    self.copies.remove(&key);
+                }
+            }
         }
     }
 }
@@ -125,6 +160,10 @@ impl Stable for Disk {
 #[derive(Clone, Debug)]
 pub struct Dynamo {
     pub(super) ring: Ring,
+    /// The ring before the latest change.
+    pub(super) previous_ring: Option<Ring>,
+    /// At the administrator, the nodes that have handed their keys over in this epoch.
+    pub(super) done_givers: SortedSet<NodeId>,
     pub(super) open: SortedMap<RequestId, Operation>,
     pub(super) transactions: Waiting<Transaction>,
     /// The highest round of Paxos that this node has heard of.

@@ -1,12 +1,14 @@
-//! The facts and checks of the family.
+//! The facts and the description of the family.
 
+use super::checks::INVARIANTS;
 use super::load::{Clients, STALE_AFTER_WRITE};
 use super::oracle::VersionOracle;
+use super::rules::Rules;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 use splitbrain_core::node::{Family, Nanos, NodeId, RequestId, debug_is_display, serialised_as_text};
-use splitbrain_core::spec::family::{FactRoles, FactShape, FamilySpec, Invariant, Leadership, facts, invariant};
+use splitbrain_core::spec::family::{FactRoles, FactShape, FamilySpec, Invariant, Leadership, facts};
 use splitbrain_core::spec::field::field_values;
 use splitbrain_core::spec::history_check::{Checked, HistoryCheck};
 use splitbrain_core::spec::measure::Measure;
@@ -29,22 +31,6 @@ pub enum Versioning {
     Paxos,
 }
 
-/// What the family reads from the configuration of a protocol.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Deserialize)]
-#[serde(default)]
-pub(super) struct Rules {
-    pub versioning: Versioning,
-    pub copies: usize,
-    pub writes: usize,
-    pub sloppy: bool,
-}
-
-impl Rules {
-    pub fn of(config: Option<&Value>) -> Self {
-        config.and_then(|config| Self::deserialize(config).ok()).unwrap_or_default()
-    }
-}
-
 /// The result of one write. Versions are ordered by their timestamps.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Version {
@@ -63,9 +49,31 @@ impl fmt::Display for Version {
     }
 }
 
-debug_is_display!(Version);
-serialised_as_text!(Version);
+/// An attempt of a lightweight transaction, printed as `b3.c1#4`.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct Ballot {
+    /// The number that orders ballots first.
+    pub round: u64,
+    /// The request, which makes the ballot unique.
+    pub request: RequestId,
+}
+
+impl From<(u64, RequestId)> for Ballot {
+    fn from((round, request): (u64, RequestId)) -> Self {
+        Ballot { round, request }
+    }
+}
+
+impl fmt::Display for Ballot {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "b{}.{}", self.round, self.request)
+    }
+}
+
+debug_is_display!(Version, Ballot);
+serialised_as_text!(Version, Ballot);
 field_values! {
+    Ballot: ["b3.c1#4"];
     Version: [];
 }
 
@@ -127,21 +135,120 @@ facts! {
             /// The versions in the copy.
             versions: Vec<Version>,
         },
+        /// A coordinator asks the replicas of a key. It does so again after a change of the ring.
+        Coordinated {
+            /// The request of the client.
+            request: RequestId,
+            /// The replicas.
+            replicas: Vec<NodeId>,
+        },
+        /// The node answers a read with its copy and its hints.
+        Served {
+            /// The request of the client.
+            request: RequestId,
+            /// The node that has asked.
+            coordinator: NodeId,
+            /// The key.
+            key: Key,
+        },
+        /// A coordinator counts an answer.
+        Heard {
+            /// The request of the client.
+            request: RequestId,
+            /// The node that has answered.
+            from: NodeId,
+        },
+        /// The timer of a request has expired at its coordinator.
+        TimedOut {
+            /// The request of the client.
+            request: RequestId,
+        },
+        /// A coordinator asks another node instead of a silent replica.
+        Substituted {
+            /// The request of the client.
+            request: RequestId,
+            /// The silent replica.
+            replica: NodeId,
+            /// The other node.
+            substitute: NodeId,
+        },
+        /// The node has received a message from a node that it had suspected.
+        Trusted {
+            /// The sender.
+            peer: NodeId,
+        },
+        /// A coordinator sends the result of a read to a replica.
+        RepairSent {
+            /// The request of the client.
+            request: RequestId,
+            /// The replica.
+            replica: NodeId,
+        },
+        /// A coordinator waits for no further answers.
+        Closed {
+            /// The request of the client.
+            request: RequestId,
+        },
+        /// The node tries to deliver its hints.
+        Offered {
+            /// The number of hints.
+            hints: u64,
+        },
+        /// The node searches its keys for old tombstones.
+        Swept {
+            /// The time on its clock.
+            clock: Nanos,
+        },
+        /// A coordinator sets the timer for the next attempt of a transaction.
+        RetryScheduled {
+            /// The request of the client.
+            request: RequestId,
+        },
+        /// The node has durably promised to accept nothing below a ballot.
+        Promised {
+            /// The key.
+            key: Key,
+            /// The ballot.
+            ballot: Ballot,
+        },
+        /// A coordinator proposes the state after its transaction.
+        Proposed {
+            /// The key.
+            key: Key,
+            /// The ballot.
+            ballot: Ballot,
+            /// The ballot of the state before it, unless that is empty.
+            base: Option<Ballot>,
+        },
+        /// The node has durably accepted a proposal. Follows `Accepted`, with the details.
+        Voted {
+            /// The key.
+            key: Key,
+            /// The ballot.
+            ballot: Ballot,
+            /// The value of the key in the proposed state.
+            value: Vec<Element>,
+        },
+        /// The node has durably switched to a later ring.
+        Adopted {
+            /// The number of changes so far.
+            epoch: u32,
+            /// The nodes on the ring.
+            members: Vec<NodeId>,
+        },
+        /// The node has durably stored the keys that the latest change has moved to it from another node.
+        TookOver {
+            /// The old owner.
+            giver: NodeId,
+        },
+        /// The node has durably dropped the keys that the latest change has moved to another node.
+        Released {
+            /// The new owner.
+            taker: NodeId,
+            /// The keys.
+            keys: Vec<Key>,
+        },
     }
-}
-
-/// The checks, in the order of [`FamilySpec::INVARIANTS`].
-#[derive(Clone, Copy)]
-pub(super) enum Check {
-    UniqueVersions,
-    OnePreferenceList,
-    AcknowledgedIsDurable,
-    NoLostUpdate,
-    ExactContext,
-    StrictQuorum,
-    HintDelivered,
-    NoResurrection,
-    TreeMatchesData,
 }
 
 /// The family of stores with versions.
@@ -157,58 +264,13 @@ impl Family for VersionedStore {
 impl FamilySpec for VersionedStore {
     const NAME: &'static str = "versioned-store";
     const ABOUT: &'static str = "any node accepts writes, and the replicas of each key converge to the latest versions";
-    const INVARIANTS: &'static [Invariant] = &[
-        invariant(
-            "unique-versions",
-            "a coordinator's counter only grows, and a version never changes its value or timestamp",
-            "DeCandia et al. 2007 (Dynamo), section 4.4",
-        ),
-        invariant(
-            "one-preference-list",
-            "all nodes choose the same N distinct replicas for a key, and keep hints only for them",
-            "DeCandia et al. 2007 (Dynamo), section 4.3",
-        ),
-        invariant(
-            "acknowledged-is-durable",
-            "W nodes have stored an acknowledged write; hints count only in sloppy quorums",
-            "DeCandia et al. 2007 (Dynamo), sections 4.5 and 4.6",
-        ),
-        invariant(
-            "no-lost-update",
-            "a replica drops a version only if another write has replaced it",
-            "DeCandia et al. 2007 (Dynamo), section 4.4",
-        ),
-        invariant(
-            "exact-context",
-            "a client's context includes the versions that it receives, and no other live value",
-            "Preguiça et al. 2010 (Dotted Version Vectors)",
-        ),
-        invariant(
-            "strict-quorum",
-            "a read returns each write that was acknowledged before it began, or a version that replaces it",
-            "Gifford 1979; Bailis et al. 2012 (PBS), section 2",
-        ),
-        invariant(
-            "hint-delivered",
-            "a node deletes a hint only after the replica has stored it",
-            "DeCandia et al. 2007 (Dynamo), section 4.6",
-        ),
-        invariant(
-            "no-resurrection",
-            "a deleted value does not return after its tombstone is removed",
-            "Cassandra documentation, Tombstones",
-        ),
-        invariant(
-            "tree-matches-data",
-            "two Merkle trees have the same root if and only if they cover the same versions",
-            "DeCandia et al. 2007 (Dynamo), section 4.7",
-        ),
-    ];
+    const INVARIANTS: &'static [Invariant] = INVARIANTS;
     const FACTS: &'static [FactShape] = VersionFact::SHAPES;
     const OPERATIONS: &'static [&'static str] = &["get", "put", "delete", "cas"];
     const PROVING: &'static [&'static str] = &["put", "delete", "cas"];
     const RETRIES: bool = false;
     const HAS_LEADERS: bool = false;
+    const READS_TIME: bool = true;
     const FACT_ROLES: FactRoles =
         FactRoles { append: Some("Stored"), promise: Some("Issued"), lead: None, suspect: Some("Hinted") };
     const HISTORY_CHECKS: &'static [HistoryCheck<Self>] = &[HistoryCheck {
@@ -231,6 +293,26 @@ impl FamilySpec for VersionedStore {
         false
     }
 
+    fn is_annotation(fact: &VersionFact) -> bool {
+        use VersionFact::{Closed, Coordinated, Heard, Offered, Proposed, RepairSent, RetryScheduled};
+        use VersionFact::{Served, Substituted, Swept, TimedOut, Trusted};
+        matches!(
+            fact,
+            Coordinated { .. }
+                | Served { .. }
+                | Heard { .. }
+                | TimedOut { .. }
+                | Substituted { .. }
+                | Trusted { .. }
+                | RepairSent { .. }
+                | Closed { .. }
+                | Offered { .. }
+                | Swept { .. }
+                | RetryScheduled { .. }
+                | Proposed { .. }
+        )
+    }
+
     fn leads(_: &VersionFact) -> Option<Leadership> {
         None
     }
@@ -244,7 +326,7 @@ impl FamilySpec for VersionedStore {
     }
 
     fn exported_model(config: Option<&Value>) -> Option<&'static str> {
-        (Rules::of(config).versioning != Versioning::Paxos).then_some("convergent")
+        (!Rules::of(config).has_transactions()).then_some("convergent")
     }
 
     fn parse_op(text: &str) -> Result<Op, String> {

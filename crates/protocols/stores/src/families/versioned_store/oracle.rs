@@ -1,246 +1,244 @@
-//! The oracle of the family.
+//! The oracle of the family. It passes each event to the checks of its mechanism.
 
-use super::facts::{Check, Rules, Version, VersionFact, VersionedStore, Versioning};
+use super::facts::{Ballot, Version, VersionFact, VersionedStore};
+use super::operations::Coordinator;
+use super::rings::{Rings, clockwise};
+use super::rules::Rules;
+use super::timers::Timers;
+use super::transactions::Ballots;
 use super::versions::{Acknowledged, Versions};
-use splitbrain_core::node::{Digest, NodeId, Outcome, RequestId, SortedMap, SortedSet};
-use splitbrain_core::spec::oracle::{CheckResults, Observed, Oracle};
+use splitbrain_core::node::{Nanos, NodeId, Outcome, RequestId, SortedMap};
+use splitbrain_core::spec::oracle::{Backlog, CheckResults, Observed, Oracle};
 use splitbrain_families::store::Key;
 use splitbrain_families::store::sessions::{Op, Reply};
-use splitbrain_families::version_vector::Dot;
 use std::collections::BTreeMap;
 
+/// A request that has arrived at some node.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-struct Request {
-    key: Key,
-    op: Op,
-    due: Acknowledged,
-    version: Option<Version>,
+pub(super) struct Request {
+    pub key: Key,
+    pub op: Op,
+    /// The true time of its first arrival.
+    pub arrived: Option<Nanos>,
+    /// Whether it has arrived again. The answers to its attempts can then not be told apart.
+    pub is_repeated: bool,
+    pub due: Acknowledged,
+    /// The latest version or proposal that each coordinator has made for it.
+    pub versions: SortedMap<NodeId, Version>,
+    pub ballots: SortedMap<NodeId, Ballot>,
+}
+
+/// The numbers for the report.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub(super) struct Counts {
+    pub writes: u64,
+    /// Writes that lost against an earlier one, because of their timestamps.
+    pub discarded: u64,
+    /// Writes that lost against a later one whose client had not read them.
+    pub overwritten: u64,
+    pub siblings_max: usize,
+    /// Acknowledged writes that lost against one which was complete before they began.
+    pub lost: u64,
+    pub stale_reads: u64,
+    pub resurrected: u64,
 }
 
 /// The memory of the checks.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct VersionOracle {
-    rules: Rules,
-    requests: BTreeMap<RequestId, Request>,
-    keys: SortedMap<Key, Versions>,
+    pub(super) rules: Rules,
+    pub(super) requests: BTreeMap<RequestId, Request>,
+    pub(super) keys: SortedMap<Key, Versions>,
+    pub(super) ballots: SortedMap<Key, Ballots>,
+    pub(super) rings: Rings,
+    pub(super) coordinators: Vec<Coordinator>,
+    pub(super) timers: Timers,
+    /// The clock of each node at its latest search for old tombstones.
+    pub(super) swept: SortedMap<NodeId, Nanos>,
     /// For each root of a Merkle tree, the oracle's own hash of the data, and the other way round.
-    data_of_root: BTreeMap<u64, u128>,
-    root_of_data: BTreeMap<u128, u64>,
-    writes: u64,
-    /// Writes that lost against an earlier one, because of their timestamps.
-    discarded: u64,
-    /// Writes that lost against a later one whose client had not read them.
-    overwritten: u64,
-    siblings_max: usize,
+    pub(super) data_of_root: BTreeMap<u64, u128>,
+    pub(super) root_of_data: BTreeMap<u128, u64>,
+    pub(super) counts: Counts,
 }
 
 impl VersionOracle {
-    fn has_siblings(&self) -> bool {
-        self.rules.versioning == Versioning::VectorClocks
+    /// Returns what is known about a key, and places a new key on the ring.
+    pub(super) fn key(&mut self, key: Key) -> &mut Versions {
+        let nodes = self.coordinators.len() as u32;
+        let steps = self.rules.steps;
+        self.keys.entry(key).or_insert_with(|| Versions {
+            order: steps.map_or_else(Vec::new, |steps| clockwise(key, nodes, steps.virtual_nodes)),
+            ..Versions::default()
+        })
     }
 
-    fn issued(
-        &mut self,
-        node: NodeId,
-        request: RequestId,
-        version: Version,
-        replicas: &[NodeId],
-        results: &mut CheckResults,
-    ) {
-        let has_siblings = self.has_siblings();
-        let Some(Request { key, op, version: issued, .. }) = self.requests.get_mut(&request) else { return };
-        let known = self.keys.entry(*key).or_default();
-        if known.replicas.is_empty() {
-            known.replicas = replicas.to_vec();
-        }
-        let is_same =
-            known.replicas == replicas && replicas.iter().collect::<SortedSet<_>>().len() >= self.rules.copies;
-        results.require(Check::OnePreferenceList as usize, is_same, || {
-            format!("{node} stores {key} on {replicas:?}, expected {} nodes: {:?}", self.rules.copies, known.replicas)
-        });
-        let later = known.issued.range(version.dot..=Dot { counter: u64::MAX, ..version.dot }).next();
-        let reused =
-            later.map_or(Ok(()), |(_, other)| Err(format!("{node} created {version} for {key} after {other}")));
-        results.check(Check::UniqueVersions as usize, reused);
-        results.require(Check::UniqueVersions as usize, version.value == op.action.element(), || {
-            format!("{node} created {version} for `{op}`")
-        });
-        *issued = Some(version);
-        known.issued.insert(version.dot, version);
-        known.by_value.extend(version.value.map(|value| (value, version)));
-        self.writes += 1;
-        if has_siblings {
-            known.live.retain(|other, _| !op.token.read.contains(other.dot));
-        } else if known.live.keys().any(|winner| *winner > version) {
-            self.discarded += 1;
+    fn asked(&mut self, request: RequestId, op: &Op, results: &CheckResults) {
+        let Some(key) = op.action.key() else { return };
+        if let Some(known) = self.requests.get_mut(&request) {
+            known.is_repeated = true;
             return;
-        } else {
-            self.overwritten += known.live.keys().filter(|other| !op.token.read.contains(other.dot)).count() as u64;
-            known.live.clear();
         }
-        known.live.insert(version, SortedSet::new());
-    }
 
-    fn stored(&mut self, node: NodeId, key: Key, versions: &[Version], results: &mut CheckResults) {
-        let has_siblings = self.has_siblings();
-        let known = self.keys.entry(key).or_default();
-        self.siblings_max = self.siblings_max.max(versions.len());
-        for version in versions {
-            results.require(Check::UniqueVersions as usize, known.issued.get(&version.dot) == Some(version), || {
-                format!("{node} stored {version} for {key}, but no client's write has this version")
-            });
-            if let Some(tombstone) = known.purged.get(&node) {
-                results.require(Check::NoResurrection as usize, version.value.is_none() || version > tombstone, || {
-                    format!("{node} stored {version} for {key} after it had removed the later {tombstone}")
-                });
-            }
-        }
-        for old in known.copy(node).iter().filter(|old| !versions.contains(old)) {
-            let is_replaced = if has_siblings { !known.live.contains_key(old) } else { versions.first() > Some(old) };
-            results.require(Check::NoLostUpdate as usize, is_replaced, || {
-                format!("{node} dropped {old} from {key} and kept {versions:?}, but no write has replaced it")
-            });
-        }
-        known.held_by(node, versions);
-        known.copies.insert(node, versions.to_vec());
-    }
-
-    fn answered(&mut self, node: NodeId, request: RequestId, reply: &Reply, results: &mut CheckResults) {
-        let (has_siblings, values) = (self.has_siblings(), reply.values());
-        let (Some(Request { key, op, due, version }), Reply::One(_, token)) = (self.requests.remove(&request), reply)
-        else {
-            return;
+        let asked = Request {
+            key,
+            op: op.clone(),
+            arrived: results.time().map(|time| time.now),
+            is_repeated: false,
+            due: self.key(key).acknowledged.clone(),
+            versions: SortedMap::new(),
+            ballots: SortedMap::new(),
         };
-        let known = self.keys.entry(key).or_default();
-        let but = |why| format!("{node} returned {values:?} for {request} ({}), but {why}", op.action);
-        results
-            .check(Check::ExactContext as usize, known.check_context(values, &token.read, has_siblings).map_err(but));
-        if op.action.reads_only() {
-            return results.check(
-                Check::StrictQuorum as usize,
-                known.check_fresh(&due, values, &token.read, has_siblings).map_err(but),
-            );
-        }
-        let Some(version) = version else {
-            return results
-                .check(Check::AcknowledgedIsDurable as usize, Err(but("it has created no version".to_owned())));
-        };
-        if let Some(holders) = known.live.get(&version) {
-            let copies = holders.iter().filter(|holder| self.rules.sloppy || known.replicas.contains(holder)).count();
-            results.require(Check::AcknowledgedIsDurable as usize, copies >= self.rules.writes, || {
-                format!("{node} acknowledged {request} with {copies} of {} copies of {key}", self.rules.writes)
-            });
-        }
-        known.acknowledged.writes.add(version.dot);
-        known.acknowledged.replaced.join(&op.token.read);
-        known.acknowledged.latest = known.acknowledged.latest.max(Some(version));
-    }
-
-    fn compared(&mut self, node: NodeId, peer: NodeId, root: u64, results: &mut CheckResults) {
-        let common =
-            self.keys.iter().filter(|(_, known)| known.replicas.contains(&peer) && !known.copy(node).is_empty());
-        let data = common.fold(0, |hash, (key, known)| Digest::of(&(hash, key, known.copy(node))));
-        let fits = *self.data_of_root.entry(root).or_insert(data) == data
-            && *self.root_of_data.entry(data).or_insert(root) == root;
-        results.require(Check::TreeMatchesData as usize, fits, || {
-            format!("the Merkle tree that {node} shows to {peer} does not match the versions on its disk")
-        });
+        self.requests.insert(request, asked);
     }
 
     fn fact(&mut self, node: NodeId, fact: &VersionFact, results: &mut CheckResults) {
-        match fact {
-            VersionFact::Issued { request, version, replicas } => {
-                self.issued(node, *request, *version, replicas, results)
+        match *fact {
+            // The history check decides about transactions whose steps are unknown.
+            _ if self.rules.has_transactions() && self.rules.steps.is_none() => {}
+
+            VersionFact::Issued { request, version, ref replicas } => {
+                self.issued(node, request, version, replicas, results);
             }
-            VersionFact::Stored { key, versions } => self.stored(node, *key, versions, results),
-            VersionFact::Compared { peer, root } => self.compared(node, *peer, *root, results),
-            VersionFact::Hinted { key, target, versions } => {
-                let known = self.keys.entry(*key).or_default();
-                results.require(Check::OnePreferenceList as usize, known.replicas.contains(target), || {
-                    format!("{node} keeps a hint for {target}, which is not a replica of {key}")
-                });
-                known.held_by(node, versions);
-                known.hints.insert((node, *target), versions.clone());
+            VersionFact::Stored { key, ref versions } => self.stored(node, key, versions, results),
+            VersionFact::Hinted { key, target, ref versions } => self.hinted(node, key, target, versions, results),
+            VersionFact::HandedOff { key, target } => self.handed_off(node, key, target, results),
+            VersionFact::Swept { clock } => self.sweep_began(node, clock, results),
+            VersionFact::Purged { key } => self.purged(node, key, results),
+            VersionFact::Compared { peer, root } => self.compared(node, peer, root, results),
+
+            VersionFact::Coordinated { request, ref replicas } => self.coordinated(node, request, replicas, results),
+            VersionFact::Served { request, coordinator, key } => self.served(node, request, coordinator, key, results),
+            VersionFact::Heard { request, from } => self.heard(node, request, from, results),
+            VersionFact::TimedOut { request } => self.timed_out(node, request, results),
+            VersionFact::Substituted { request, replica, substitute } => {
+                self.substituted(node, request, replica, substitute, results);
             }
-            VersionFact::HandedOff { key, target } => {
-                let known = self.keys.entry(*key).or_default();
-                for version in known.hints.remove(&(node, *target)).unwrap_or_default() {
-                    let has_arrived = known.live.get(&version).is_none_or(|holders| holders.contains(target));
-                    results.require(Check::HintDelivered as usize, has_arrived, || {
-                        format!("{node} deleted its hint with {version} for {key} before {target} had stored it")
-                    });
+            VersionFact::Trusted { peer } => drop(self.coordinators[node.index()].suspects.remove(&peer)),
+            VersionFact::RepairSent { request, replica } => self.repair_sent(node, request, replica, results),
+            VersionFact::Closed { request } => self.closed(node, request, results),
+
+            VersionFact::Promised { key, ballot } => self.promised(node, key, ballot, results),
+            VersionFact::Proposed { key, ballot, base } => self.proposed(node, key, ballot, base, results),
+            VersionFact::Voted { key, ballot, ref value } => self.voted(node, key, ballot, value, results),
+
+            VersionFact::Adopted { epoch, ref members } => self.adopted(node, epoch, members, results),
+            VersionFact::TookOver { giver } => self.took_over(node, giver, results),
+            VersionFact::Released { taker, ref keys } => self.released(node, taker, keys, results),
+
+            VersionFact::Offered { .. }
+            | VersionFact::RetryScheduled { .. }
+            | VersionFact::Repaired { .. }
+            | VersionFact::Accepted { .. } => {}
+        }
+        self.timers.observe(node, fact, &self.rules, results);
+    }
+
+    fn answered(&mut self, node: NodeId, request: RequestId, outcome: &Outcome<Reply>, results: &mut CheckResults) {
+        if self.rules.has_transactions() {
+            return self.transaction_ended(node, request, outcome, results);
+        }
+        if let Outcome::Done(reply) = outcome {
+            self.completed(node, request, reply, results);
+        }
+        self.replied(node, request, outcome, results);
+    }
+
+    /// Forgets the disk of a node.
+    fn lost(&mut self, node: NodeId) {
+        for known in self.keys.values_mut() {
+            known.copies.remove(&node);
+            known.hints.retain(|(holder, _), _| *holder != node);
+        }
+        for ballots in self.ballots.values_mut() {
+            ballots.acceptors.remove(&node);
+        }
+        self.rings.lost(node);
+        self.timers.lost(node);
+    }
+
+    /// Rebuilds the disk of a node from the records that it still has.
+    fn holds(&mut self, node: NodeId, fact: &VersionFact) {
+        match *fact {
+            VersionFact::Stored { key, ref versions } => drop(self.key(key).copies.insert(node, versions.clone())),
+            VersionFact::Purged { key } => drop(self.key(key).copies.remove(&node)),
+            VersionFact::Hinted { key, target, ref versions } => {
+                self.key(key).hints.insert((node, target), versions.clone());
+            }
+            VersionFact::HandedOff { key, target } => drop(self.key(key).hints.remove(&(node, target))),
+            VersionFact::Promised { key, ballot } => self.ballots.entry(key).or_default().promise(node, ballot),
+            VersionFact::Voted { key, ballot, .. } => self.ballots.entry(key).or_default().accept(node, ballot),
+            VersionFact::Adopted { epoch, .. } => self.rings.switch(node, epoch),
+            VersionFact::Released { ref keys, .. } => {
+                for key in keys {
+                    self.key(*key).copies.remove(&node);
                 }
             }
-            VersionFact::Purged { key } => {
-                let known = self.keys.entry(*key).or_default();
-                for version in known.copies.remove(&node).unwrap_or_default() {
-                    results.require(Check::NoLostUpdate as usize, version.value.is_none(), || {
-                        format!("{node} removed {version} from {key} as if it were a tombstone")
-                    });
-                    let latest = known.purged.entry(node).or_insert(version);
-                    *latest = version.max(*latest);
-                }
-            }
-            VersionFact::Repaired { .. } | VersionFact::Accepted { .. } => {}
+            _ => {}
         }
     }
 }
 
 impl Oracle<VersionedStore> for VersionOracle {
-    fn new(_: u32) -> Self {
-        Self::default()
+    fn new(nodes: u32) -> Self {
+        VersionOracle {
+            rings: Rings::new(nodes, &Rules::default()),
+            coordinators: vec![Coordinator::default(); nodes as usize],
+            timers: Timers::new(nodes),
+            ..Self::default()
+        }
     }
 
     fn configured(&mut self, config: &serde_json::Value) {
         self.rules = Rules::of(Some(config));
+        self.rings = Rings::new(self.coordinators.len() as u32, &self.rules);
     }
 
     fn observe(&mut self, seen: &Observed<VersionedStore>, results: &mut CheckResults) {
         match *seen {
-            // The history check decides about transactions.
-            _ if self.rules.versioning == Versioning::Paxos => {}
             Observed::Fact(node, fact) => self.fact(node, fact, results),
-            Observed::Asked(request, op) => {
-                let Some(key) = op.action.key() else { return };
-                let due = self.keys.entry(key).or_default().acknowledged.clone();
-                self.requests.entry(request).or_insert(Request { key, op: op.clone(), due, version: None });
+            Observed::Asked(request, op) => self.asked(request, op, results),
+            Observed::Answered(node, request, outcome) => self.answered(node, request, outcome, results),
+            Observed::Crashed(node) => {
+                self.coordinators[node.index()] = Coordinator::default();
+                self.timers.crashed(node);
             }
-            Observed::Answered(node, request, Outcome::Done(reply)) => self.answered(node, request, reply, results),
-            Observed::Lost(node) => self.keys.values_mut().for_each(|known| {
-                known.copies.remove(&node);
-                known.hints.retain(|(holder, _), _| *holder != node);
-            }),
-            Observed::Holds(node, VersionFact::Stored { key, versions }) => {
-                self.keys.entry(*key).or_default().copies.insert(node, versions.clone());
-            }
-            Observed::Holds(node, VersionFact::Purged { key }) => {
-                self.keys.entry(*key).or_default().copies.remove(&node);
-            }
-            _ => {}
+            Observed::Restarted(_) => {}
+            Observed::Lost(node) => self.lost(node),
+            Observed::Holds(node, fact) => self.holds(node, fact),
         }
     }
 
+    fn at_end(&mut self, _: &[bool], results: &mut CheckResults) {
+        self.timers.report(results);
+    }
+
     fn counted(&self) -> Vec<(&'static str, u64)> {
-        if self.rules.versioning == Versioning::Paxos {
+        if self.rules.has_transactions() {
             return Vec::new();
         }
+
+        let vanished: usize = self.keys.values().map(|known| known.vanished(self.rules.has_siblings())).sum();
         vec![
-            ("writes", self.writes),
-            ("discarded for an earlier write", self.discarded),
-            ("overwritten without being read", self.overwritten),
-            ("most siblings", self.siblings_max as u64),
+            ("writes", self.counts.writes),
+            ("discarded for an earlier write", self.counts.discarded),
+            ("overwritten without being read", self.counts.overwritten),
+            ("most siblings", self.counts.siblings_max as u64),
+            ("acknowledged writes lost", self.counts.lost + vanished as u64),
+            ("stale reads", self.counts.stale_reads),
+            ("deleted values returned", self.counts.resurrected),
         ]
     }
 
     fn is_quiescent(&self, survivors: &[bool]) -> Result<(), String> {
-        self.keys.iter().try_for_each(|(key, known)| {
-            let mut hints =
-                known.hints.keys().filter(|(holder, target)| survivors[holder.index()] && survivors[target.index()]);
-            hints
-                .try_for_each(|(holder, target)| Err(format!("{holder} still has a hint about {key} for {target}")))?;
-            known.missing(survivors, self.has_siblings()).try_for_each(|(node, version)| {
-                Err(format!("the replicas of {key} have not converged: {node} lacks {version}"))
-            })
-        })
+        self.rings.check_complete(survivors)?;
+        for (key, known) in &self.keys {
+            self.check_converged(*key, known, survivors)?;
+        }
+        Ok(())
+    }
+
+    /// Only the changes of the ring happen one after another. Hints and Merkle trees carry all keys at once.
+    fn backlog(&self, survivors: &[bool]) -> Backlog {
+        Backlog { missing: self.rings.changes_left(survivors), unseen: 0 }
     }
 }

@@ -18,8 +18,11 @@ pub(super) struct Acknowledged {
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub(super) struct Versions {
-    pub replicas: Vec<NodeId>,
+    /// All nodes in the order of the preference list, or only the replicas if the ring is unknown.
+    pub order: Vec<NodeId>,
     pub issued: BTreeMap<Dot, Version>,
+    /// For each write, the contexts of it and of all earlier writes of its coordinator.
+    pub contexts: BTreeMap<Dot, VersionVector>,
     /// The version of each written value.
     pub by_value: BTreeMap<Element, Version>,
     /// The versions that no write has replaced, with the nodes that have ever stored them.
@@ -35,6 +38,40 @@ pub(super) struct Versions {
 impl Versions {
     pub fn copy(&self, node: NodeId) -> &[Version] {
         self.copies.get(&node).map_or(&[], Vec::as_slice)
+    }
+
+    pub fn hint(&self, holder: NodeId, target: NodeId) -> &[Version] {
+        self.hints.get(&(holder, target)).map_or(&[], Vec::as_slice)
+    }
+
+    /// Returns the versions in the copy and the hints of a node.
+    pub fn held(&self, node: NodeId) -> Vec<Version> {
+        let hints = self.hints.iter().filter(|((holder, _), _)| *holder == node).flat_map(|(_, hint)| hint);
+        self.copy(node).iter().chain(hints).copied().collect()
+    }
+
+    /// Returns whether a node has ever stored a version, or need not because a write has replaced it.
+    pub fn has_reached(&self, version: &Version, node: NodeId) -> bool {
+        self.live.get(version).is_none_or(|holders| holders.contains(&node))
+    }
+
+    pub fn issue(&mut self, version: Version, context: &VersionVector) {
+        let earlier = self.contexts.range(Dot { counter: 0, ..version.dot }..version.dot).next_back();
+        let mut replaced = earlier.map(|(_, replaced)| replaced.clone()).unwrap_or_default();
+        replaced.join(context);
+
+        self.contexts.insert(version.dot, replaced);
+        self.issued.insert(version.dot, version);
+        self.by_value.extend(version.value.map(|value| (value, version)));
+    }
+
+    /// Returns the versions that these writes, or earlier ones of their coordinators, have replaced.
+    pub fn replaced_by(&self, writes: impl Iterator<Item = Dot>) -> VersionVector {
+        let mut replaced = VersionVector::default();
+        for context in writes.filter_map(|dot| self.contexts.get(&dot)) {
+            replaced.join(context);
+        }
+        replaced
     }
 
     pub fn held_by(&mut self, node: NodeId, versions: &[Version]) {
@@ -83,23 +120,20 @@ impl Versions {
         missed.map_or(Ok(()), |version| Err(format!("{version} was acknowledged before the read began")))
     }
 
-    /// Iterates over the surviving replicas that lack a value which another one has, or a live acknowledged one.
-    pub fn missing(&self, survivors: &[bool], has_siblings: bool) -> impl Iterator<Item = (NodeId, Version)> {
-        let replicas = self.replicas.iter().copied().filter(|node| survivors[node.index()]);
-        let is_acknowledged = move |version: Version| {
+    /// Iterates over the live versions that clients can rely on.
+    pub fn acknowledged_live(&self, has_siblings: bool) -> impl Iterator<Item = &Version> {
+        self.live.keys().filter(move |version| {
             if has_siblings {
                 self.acknowledged.writes.contains(version.dot)
             } else {
-                self.acknowledged.latest == Some(version)
+                self.acknowledged.latest == Some(**version)
             }
-        };
-        let due = self.live.iter().filter(move |(version, holders)| {
-            is_acknowledged(**version) && holders.iter().all(|node| survivors[node.index()])
-        });
-        let all = replicas.clone().flat_map(|node| self.copy(node)).chain(due.map(|(version, _)| version));
-        let pairs = all
-            .filter(|version| version.value.is_some())
-            .flat_map(move |version| replicas.clone().map(|node| (node, *version)));
-        pairs.filter(|(node, version)| !self.copy(*node).contains(version))
+        })
+    }
+
+    /// Returns the number of such values that are on no disk.
+    pub fn vanished(&self, has_siblings: bool) -> usize {
+        let is_stored = |version| self.copies.values().chain(self.hints.values()).any(|copy| copy.contains(version));
+        self.acknowledged_live(has_siblings).filter(|version| version.value.is_some() && !is_stored(*version)).count()
     }
 }
