@@ -44,7 +44,7 @@ planted_bugs! {
         source: "Ghemawat et al. 2003, section 5.2",
     }
     CacheNeverExpires = "cache-never-expires" {
-        about: "a client keeps locations after their timeout, so it can read a stale replica for ever",
+        about: "each hit renews a cached location, so a busy client can read stale data for ever",
         caught_by: "fresh-locations",
         source: "Ghemawat et al. 2003, section 2.7.1",
     }

@@ -71,25 +71,32 @@ impl Client {
     }
 
     pub fn on_request(&mut self, request: RequestId, op: Op, cx: Cx) {
-        let (size, now) = (cx.config().chunk_size, cx.now());
-        self.cache
-            .retain(|_, (since, _)| now < *since + cx.config().cache || cx.config().bugs.makes(Bug::CacheNeverExpires));
+        let config = cx.config();
+        let now = cx.now();
+        // An old location can name a stale replica, or a chunk that the file no longer has.
+        self.cache.retain(|_, (since, _)| now < *since + config.cache);
+
         let index = match op {
             Op::Read(_, index) => index,
-            Op::Write(_, offset, _) => offset / size,
-            Op::Append(_, ref data) if data.len() > size as usize => {
+            Op::Write(_, offset, _) => offset / config.chunk_size,
+            Op::Append(_, ref data) if data.len() > config.chunk_size as usize => {
                 return cx.reply(request, Outcome::Refused("a record must fit into a chunk"));
             }
             Op::Append(..) => 0,
             Op::Create(path) | Op::Delete(path) | Op::Rename(path, _) | Op::Snapshot(path, _) => {
+                // Later operations through this node must see the change.
                 self.cache.retain(|(cached, ..), _| *cached != path);
                 0
             }
         };
+
         let mut call = Call { op, index, location: None, written: Vec::new(), attempts: 0 };
-        match call.place().and_then(|place| self.cache.get(&place)) {
+        match call.place().and_then(|place| self.cache.get_mut(&place)) {
             Some((since, location)) => {
                 cx.fact(FileFact::CacheUsed { age: now.saturating_sub(*since) });
+                if config.bugs.makes(Bug::CacheNeverExpires) {
+                    *since = now;
+                }
                 call.contact(request, location.clone(), cx);
             }
             None => ask_master(request, &mut call, cx),
@@ -129,6 +136,7 @@ impl Client {
             (ToClient::Result(_, reply), _) => self.finish(request, Outcome::Done(reply), cx),
             (ToClient::Location(piece, location), None) if piece == current => {
                 self.cache.extend(call.place().map(|place| (place, (cx.now(), location.clone()))));
+                cx.fact(FileFact::Cached { request, at: cx.now() });
                 call.contact(request, location, cx);
             }
             (ToClient::Pushed(piece), Some(Location { chunk, replicas, .. })) if piece == current => {

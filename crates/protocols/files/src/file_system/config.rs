@@ -1,6 +1,6 @@
 //! The configuration, and the time limits.
 
-use super::{Bug, FileSystem, bugs};
+use super::{Bug, FileSystem, bugs, limits};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -40,7 +40,8 @@ pub struct Config {
     pub clones: u32,
     /// The time that a clone takes, because its bandwidth is limited.
     pub clone_time: Nanos,
-    /// The probability that the disk of the first chunk server silently damages a chunk, at each heartbeat.
+    /// The probability that the disk of the first chunk server silently damages a chunk, at each heartbeat. Prefer the
+    /// fault `bit-rot`, which can hit any block on any server.
     pub bit_rot: Chance,
     /// The options of the masters' log. `snapshot_every` is the distance between checkpoints.
     pub raft: raft::Config,
@@ -50,6 +51,15 @@ pub struct Config {
 
 /// The number of heartbeats after which a node gives up on another one.
 pub const PATIENCE: u64 = 4;
+
+/// The checks of replicated logs that do not apply: the masters never change, and no client uses Raft's own store.
+pub(crate) const UNUSED_IN_LOG: &[&str] = &[
+    "replies-match-model",
+    "one-change-at-a-time",
+    "settled-configuration",
+    "removed-leader-resigns",
+    "newcomers-caught-up",
+];
 
 impl Default for Config {
     fn default() -> Self {
@@ -86,6 +96,16 @@ impl Protocol for FileSystem {
     const BUGS: &'static [PlantedBug] = bugs::BUGS;
     const SIZES: &'static [u32] = &[5, 4, 7, 8];
     const NOT_EXPLORED: Option<&'static str> = Some("its leases need clocks, and the search has none");
+    const INAPPLICABLE_CHECKS: &'static [&'static str] = UNUSED_IN_LOG;
+    const FEATURE_SIGNS: &'static [(&'static str, &'static [&'static str])] = &[
+        ("three-masters", &["one-vote-per-term", "TookOver"]),
+        ("shadow", &["Copied"]),
+        ("two-copies", &["replica-count", "Cloned"]),
+        ("bit-rot", &["Damaged", "only-garbage-collected"]),
+        ("long-cache", &["CacheUsed"]),
+        ("checkpoints", &["snapshot-is-committed"]),
+        ("slow-clones", &["clone-limits"]),
+    ];
 
     fn features() -> Vec<Feature> {
         vec![
@@ -99,6 +119,7 @@ impl Protocol for FileSystem {
                 json!({ "workload": { "mix": { "read": 3, "append": 3, "write": 3, "delete": 0, "rename": 0 } } }),
             ),
             Feature::config("checkpoints", json!({ "raft": { "snapshot_every": 5 } })),
+            Feature::config("slow-clones", json!({ "clones": 1, "clone_time": "150ms" })),
         ]
     }
 
@@ -134,6 +155,26 @@ impl Protocol for FileSystem {
         ]
     }
 
+    fn unused_options(config: &Config) -> Vec<(&'static str, &'static str)> {
+        let mut unused = vec![("raft.reads", "the masters do not read through their log")];
+        if config.copies == 1 {
+            unused.extend(["clones", "clone_time"].map(|key| (key, "`copies` is 1, so no chunk is cloned")));
+        }
+        unused
+    }
+
+    /// Each version of a chunk is on at least `min_copies` servers, and one of them must keep it.
+    fn disk_groups(config: &Config, nodes: u32) -> Vec<Need> {
+        // With the option `bit_rot`, the first server has a bad disk already.
+        let bad = u32::from(!config.bit_rot.is_never());
+        let servers: Vec<NodeId> = config.chunk_servers(nodes).skip(bad as usize).collect();
+        let intact = (servers.len() as u32).saturating_sub(config.min_copies.saturating_sub(1 + bad));
+        vec![
+            Need::of("masters", NodeId::all(config.masters), majority(config.masters)),
+            Need::of("chunk servers", servers, intact),
+        ]
+    }
+
     fn deadlines(config: &Config, _: u32) -> Vec<Deadline> {
         let own = [
             Deadline::of("heartbeat", config.heartbeat, 2, 2),
@@ -150,9 +191,20 @@ impl Protocol for FileSystem {
         config.heartbeat * 3
     }
 
-    /// A master is elected, old leases expire, and several attempts at a new version may fail.
+    /// The cluster recovers, and each client completes an operation. The limit starts again with each repaired replica.
     fn liveness_bound(config: &Config, nodes: u32, delays: &Delays) -> Nanos {
-        let version = config.lease + config.clone_time + config.heartbeat * PATIENCE * 2 + delays.round_trip() * 8;
-        Raft::liveness_bound(&config.raft, nodes, delays) + version * 4 + delays.retry_max * 20
+        limits::recovery(config, nodes, delays) + limits::client(config, delays)
+    }
+
+    fn recovery_bound(config: &Config, nodes: u32, delays: &Delays) -> Nanos {
+        limits::recovery(config, nodes, delays)
+    }
+
+    fn steady_bound(config: &Config, _: u32, delays: &Delays) -> Option<Nanos> {
+        Some(limits::client(config, delays))
+    }
+
+    fn average_bound(config: &Config, _: u32, delays: &Delays) -> Option<Nanos> {
+        limits::average(config, delays)
     }
 }

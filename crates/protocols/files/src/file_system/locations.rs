@@ -53,6 +53,11 @@ impl Locations {
         self.servers.keys().copied().filter(|server| self.is_alive(*server))
     }
 
+    /// Returns the number of heartbeat intervals since a server's last report.
+    pub fn silence(&self, server: NodeId) -> u64 {
+        self.ticks - self.servers[&server].heard
+    }
+
     /// Iterates over the live servers that have at least this version.
     pub fn of(&self, (chunk, version): Versioned) -> impl Iterator<Item = NodeId> {
         let replicas = self.replicas.range((chunk, NodeId::new(0))..=(chunk, NodeId::new(u32::MAX)));

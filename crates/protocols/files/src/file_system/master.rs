@@ -100,35 +100,51 @@ impl Master {
     }
 
     fn locate(&mut self, client: NodeId, lookup: Lookup, cx: Cx) {
-        let (Lookup { request, path, intent, .. }, shadow) = (lookup.clone(), self.log.is_none());
-        let (index, chunk, replicas) = match (find(&self.metadata, &lookup), intent) {
-            // Only the log can confirm that something is missing, because this master may have been replaced.
+        let Lookup { request, path, intent, .. } = lookup;
+
+        // Only the log can confirm that something is missing, because this master may have been replaced.
+        match (find(&self.metadata, &lookup), intent) {
             (None | Some((_, None)), Intent::Read) => {
-                return self.append(Command::Request(request, Op::Read(path, lookup.index), client), cx);
+                self.append(Command::Request(request, Op::Read(path, lookup.index), client), cx);
             }
-            (None, _) => return self.append(Command::Request(request, Op::Append(path, Vec::new()), client), cx),
-            (Some((index, Some(chunk))), Intent::Read) => match self.metadata.base(chunk) {
-                Some(base) => (index, base, self.locations.of(base).collect()),
+            (None, Intent::Write | Intent::Append) => {
+                self.append(Command::Request(request, Op::Append(path, Vec::new()), client), cx);
+            }
+            (Some((_, Some(chunk))), Intent::Read) => self.locate_for_read(client, &lookup, chunk, cx),
+            (Some((index, chunk)), Intent::Write | Intent::Append) => match self.lease_for(&lookup, index, chunk, cx) {
+                Some((chunk, replicas)) => self.send_location(client, &lookup, Location { index, chunk, replicas }, cx),
                 None => {
-                    return cx
-                        .send(client, Message::Client(ToClient::Result(request, Reply::Data(chunk, 0, Vec::new()))));
-                }
-            },
-            (Some((index, chunk)), _) => match self.lease_for(&lookup, index, chunk, cx) {
-                Some((chunk, replicas)) => (index, chunk, replicas),
-                None => {
+                    // A client has one open request, so it has given up the earlier ones.
                     self.lookups.retain(|(_, other)| other.request.client != request.client);
-                    return self.lookups.push((client, lookup));
+                    self.lookups.push((client, lookup));
                 }
             },
-        };
-        if !Vec::is_empty(&replicas) {
-            cx.fact(FileFact::Located { chunk: chunk.0, version: chunk.1, replicas: replicas.clone(), shadow });
-            cx.send(
-                client,
-                Message::Client(ToClient::Location((request, lookup.index), Location { index, chunk, replicas })),
-            );
         }
+    }
+
+    /// Names the servers that have the data of a chunk. Until a copy is complete, that is the data of its original.
+    fn locate_for_read(&self, client: NodeId, lookup: &Lookup, chunk: Chunk, cx: Cx) {
+        let Some(base) = self.metadata.base(chunk) else {
+            // The chunk has never had a lease, so it is empty.
+            cx.fact(FileFact::Consulted { request: lookup.request });
+            let empty = Reply::Data(chunk, 0, Vec::new());
+            return cx.send(client, Message::Client(ToClient::Result(lookup.request, empty)));
+        };
+
+        // If no server has reported the chunk yet, the client asks again.
+        let replicas: Vec<NodeId> = self.locations.of(base).collect();
+        if !replicas.is_empty() {
+            self.send_location(client, lookup, Location { index: lookup.index, chunk: base, replicas }, cx);
+        }
+    }
+
+    fn send_location(&self, client: NodeId, lookup: &Lookup, location: Location, cx: Cx) {
+        assert!(!location.replicas.is_empty(), "a location of {} has no replica", lookup.path);
+        let (chunk, version) = location.chunk;
+
+        cx.fact(FileFact::Consulted { request: lookup.request });
+        cx.fact(FileFact::Located { chunk, version, replicas: location.replicas.clone(), shadow: self.log.is_none() });
+        cx.send(client, Message::Client(ToClient::Location((lookup.request, lookup.index), location)));
     }
 
     /// Returns the replicas under a valid lease, or takes the next step towards one.
@@ -179,7 +195,10 @@ impl Master {
                 self.on_version_set(from, chunk, at, cx);
             }
             ToMaster::Released(chunk) if acts => self.on_released(from, chunk, cx),
-            ToMaster::Checkpoint(newer) if newer.index > self.metadata.index => self.metadata = *newer,
+            ToMaster::Checkpoint(newer) if newer.index > self.metadata.index => {
+                cx.fact(FileFact::Copied { index: newer.index });
+                self.metadata = *newer;
+            }
             ToMaster::Request(..)
             | ToMaster::Locate(_)
             | ToMaster::VersionSet { .. }
@@ -205,15 +224,26 @@ impl Master {
         if self.took_over.is_none() {
             return;
         }
+
+        for server in self.locations.alive() {
+            // One interval can pass between two reports that are both on time.
+            let heartbeats = self.locations.silence(server);
+            if heartbeats > 2 {
+                cx.fact(FileFact::Missed { server, heartbeats });
+            }
+        }
+
         self.leases.retain(|chunk, _| self.metadata.chunks.contains_key(chunk));
         self.repeat_renewals(cx);
         self.seal(cx);
+
         // A master that has just started must first hear from the servers.
         if self.locations.ticks > PATIENCE {
             self.replicate(cx);
         }
-        for shadow in (0..cx.config().shadows).map(|place| NodeId::new(cx.config().masters + place)).collect::<Vec<_>>()
-        {
+
+        let config = cx.config();
+        for shadow in (config.masters..config.masters + config.shadows).map(NodeId::new) {
             cx.send(shadow, Message::Master(ToMaster::Checkpoint(Box::new(self.metadata.clone()))));
         }
     }

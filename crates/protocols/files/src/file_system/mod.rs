@@ -22,6 +22,7 @@
 mod bugs;
 mod client;
 mod config;
+pub(crate) mod limits;
 mod locations;
 mod master;
 mod message;
@@ -33,4 +34,5 @@ mod versions;
 
 pub use bugs::Bug;
 pub use config::Config;
+pub(crate) use config::UNUSED_IN_LOG;
 pub use node::FileSystem;

@@ -7,10 +7,11 @@ use super::message::{Message, ToMaster, ToServer, Versioned};
 use super::metadata::Command;
 use super::server::{Replica, Server};
 use crate::families::chunked_files::{Block, Chunk, ChunkedFiles, FileFact, Op};
-use splitbrain_consensus::raft::{self, HostsLog, Log, LogChange, LogMessage};
+use splitbrain_consensus::raft::{self, HostsLog, Log, LogChange, LogMessage, Raft};
 use splitbrain_core::node::{
     Context, Nanos, Node, NodeId, NotDurable, RequestId, Requires, SortedMap, Span, Stable, debug_is_inner,
 };
+use splitbrain_families::replicated_log::LogFact;
 use splitbrain_parts::status::Status;
 use std::ops::Range;
 
@@ -63,8 +64,10 @@ pub enum Change {
         chunk: Chunk,
         corrupt: bool,
     },
-    /// Not the server's doing: the disk changes a block.
+    /// Not the server's doing: the disk changes the first block of a replica, because of the option `bit_rot`.
     Rot(Chunk),
+    /// The same for any block, because of the fault `bit-rot`.
+    Damage(Chunk, u32),
 }
 
 impl Disk {
@@ -76,6 +79,12 @@ impl Disk {
     /// Returns whether a version is higher than any that this server has had.
     pub fn is_new(&self, (chunk, version): Versioned) -> bool {
         version > self.version(chunk) && Some(&version) > self.dropped.get(&chunk)
+    }
+
+    fn spoil(&mut self, chunk: Chunk, place: u32) {
+        if let Some(block) = self.replicas.get_mut(&chunk).and_then(|replica| replica.blocks.get_mut(place as usize)) {
+            *block = "?".into();
+        }
     }
 
     pub fn exactly(&self, (chunk, version): Versioned) -> Option<&Replica> {
@@ -108,12 +117,19 @@ impl Stable for Disk {
             Change::Drop { chunk, .. } => {
                 self.dropped.extend(self.replicas.remove(&chunk).map(|old| (chunk, old.version)))
             }
-            Change::Rot(chunk) => {
-                if let Some(block) = self.replicas.get_mut(&chunk).and_then(|replica| replica.blocks.first_mut()) {
-                    *block = "?".into();
-                }
-            }
+            Change::Rot(chunk) => self.spoil(chunk, 0),
+            Change::Damage(chunk, place) => self.spoil(chunk, place),
         }
+    }
+
+    /// Selects one of all the blocks on this disk.
+    fn rot(&self, draw: u64) -> Option<Change> {
+        let count = self.replicas.values().map(|replica| replica.blocks.len() as u64).sum();
+        let mut blocks = self
+            .replicas
+            .iter()
+            .flat_map(|(chunk, replica)| (0..replica.blocks.len() as u32).map(|place| Change::Damage(*chunk, place)));
+        blocks.nth(draw.checked_rem(count)? as usize)
     }
 }
 
@@ -164,6 +180,10 @@ impl HostsLog for FileSystem {
 
     fn log_record((): (), change: LogChange<Command>) -> Change {
         Change::Log(change)
+    }
+
+    fn log_fact((): (), fact: LogFact) -> Option<FileFact> {
+        Some(FileFact::Logged { fact })
     }
 }
 
@@ -243,7 +263,10 @@ impl Node for FileSystem {
     }
 
     fn configuration(config: &Config) -> Option<serde_json::Value> {
-        serde_json::to_value(config).ok()
+        let mut rules = serde_json::to_value(config).ok()?;
+        rules["lease_margin"] = serde_json::json!(Nanos(config.lease.0 / 10));
+        rules["annotates"] = true.into();
+        Some(rules)
     }
 
     fn facts_of(change: &Change, emit: &mut impl FnMut(FileFact)) {
@@ -267,7 +290,12 @@ impl Node for FileSystem {
             }
             Change::Release((chunk, version)) => emit(FileFact::Released { chunk, version }),
             Change::Drop { chunk, corrupt } => emit(FileFact::Dropped { chunk, corrupt }),
-            Change::Start | Change::Log(_) | Change::Rot(_) => {}
+            Change::Rot(chunk) => emit(FileFact::Damaged { chunk, block: 0 }),
+            Change::Damage(chunk, block) => emit(FileFact::Damaged { chunk, block }),
+            Change::Log(LogChange::Entries(ref change)) => {
+                Raft::facts_of(change, &mut |fact| emit(FileFact::Logged { fact }));
+            }
+            Change::Start | Change::Log(LogChange::Command(..) | LogChange::Prune) => {}
         }
     }
 

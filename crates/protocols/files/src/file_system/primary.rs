@@ -1,10 +1,10 @@
 //! The primary of a chunk: it orders mutations while it has the lease (sections 3.1 and 3.3).
 
-use super::Bug;
 use super::config::PATIENCE;
 use super::message::{Message, Mutation, Piece, ToClient, ToMaster, ToServer, Versioned};
 use super::node::{Change, Cx};
-use super::server::Server;
+use super::server::{Replica, Server};
+use super::{Bug, Config};
 use splitbrain_core::node::{Nanos, NodeId, SortedMap};
 use splitbrain_parts::quorum::majority;
 use std::collections::{BTreeMap, VecDeque};
@@ -57,7 +57,10 @@ impl Server {
 
     /// Gives a mutation the next serial number. Returns `None` if the client must ask the master again.
     pub fn order(&mut self, client: NodeId, piece: Piece, chunk: Versioned, offset: Option<u32>, cx: Cx) -> Option<()> {
+        // After the lease, the master may have given the chunk to another primary.
         let primary = self.leases.get(&chunk).filter(|primary| cx.now() < primary.until)?;
+
+        // A client that asks again gets the same answer, so its mutation is not repeated under this lease.
         if let Some(mutation) = primary.done.get(&piece) {
             cx.send(client, Message::Client(ToClient::Mutated(piece, chunk, *mutation)));
             return Some(());
@@ -65,22 +68,16 @@ impl Server {
         if primary.open.iter().any(|open| open.piece == piece) {
             return Some(());
         }
-        let (replica, length) = (cx.stable().exactly(chunk)?, self.pushed.get(&piece)?.1.len() as u32);
-        let reused = || {
-            primary
-                .open
-                .front()
-                .filter(|_| cx.config().bugs.makes(Bug::AppendReusesOffset))
-                .map(|open| open.mutation.offset)
-        };
-        let offset = offset.or_else(reused).unwrap_or(replica.blocks.len() as u32);
-        let mutation = Mutation {
-            serial: replica.serial + 1,
-            offset,
-            data: (offset + length <= cx.config().chunk_size).then_some(piece),
-        };
+
+        // A record that does not fit is replaced by padding, and its client goes on to the next chunk.
+        let replica = cx.stable().exactly(chunk)?;
+        let length = self.pushed.get(&piece)?.1.len() as u32;
+        let offset = offset.unwrap_or_else(|| primary.append_offset(replica, cx.config()));
+        let fits = offset + length <= cx.config().chunk_size;
+        let mutation = Mutation { serial: replica.serial + 1, offset, data: fits.then_some(piece) };
         self.apply(chunk, mutation, Some(cx.now()), cx)?;
-        let primary = self.leases.get_mut(&chunk)?;
+
+        let primary = self.leases.get_mut(&chunk).expect("the lease was found above");
         primary.is_used = true;
         primary.open.push_back(Open { piece, mutation, client, began: self.ticks });
         primary.send(chunk, mutation, cx);
@@ -90,7 +87,10 @@ impl Server {
 
     pub fn on_applied(&mut self, from: NodeId, chunk: Versioned, serial: u32, cx: Cx) {
         let Some(primary) = self.leases.get_mut(&chunk) else { return };
-        primary.applied.get_mut(&from).into_iter().for_each(|last| *last = serial.max(*last));
+        if let Some(last) = primary.applied.get_mut(&from) {
+            // Answers can overtake each other.
+            *last = serial.max(*last);
+        }
         primary.answer(chunk, cx);
     }
 
@@ -113,6 +113,16 @@ impl Server {
 }
 
 impl Primary {
+    /// Returns the offset for the next record: the end of the replica, which includes all open mutations.
+    fn append_offset(&self, replica: &Replica, config: &Config) -> u32 {
+        if let Some(open) = self.open.front()
+            && config.bugs.makes(Bug::AppendReusesOffset)
+        {
+            return open.mutation.offset;
+        }
+        replica.blocks.len() as u32
+    }
+
     fn send(&self, chunk: Versioned, mutation: Mutation, cx: Cx) {
         for (secondary, _) in self.applied.iter().filter(|(_, last)| **last < mutation.serial) {
             cx.send(*secondary, Message::Server(ToServer::Apply(chunk, mutation)));

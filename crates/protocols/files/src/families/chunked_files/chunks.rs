@@ -1,6 +1,6 @@
 //! Everything that the oracle knows about one chunk.
 
-use super::Block;
+use super::{Block, Chunk};
 use splitbrain_core::node::{Nanos, NodeId, SortedMap, SortedSet};
 use splitbrain_core::spec::oracle::ensure;
 
@@ -11,6 +11,8 @@ pub(super) type Order = (u32, u32);
 pub(super) struct Mutation {
     pub offset: u32,
     pub blocks: Vec<Block>,
+    /// Whether it begins at the end of the primary's replica.
+    pub is_at_end: bool,
     pub applied_at: SortedSet<NodeId>,
     /// The number of the acknowledgement among all acknowledgements.
     pub acknowledged: Option<u64>,
@@ -22,16 +24,37 @@ impl Mutation {
     }
 }
 
+/// A version in the masters' log.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub(super) struct Version {
+    /// Its position in the log.
+    pub index: u64,
+    /// The servers that have it. The first one is the primary.
+    pub replicas: Vec<NodeId>,
+}
+
+/// What a server's disk holds.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub(super) struct Replica {
+    pub order: Order,
+    /// The blocks as the server wrote them.
+    pub blocks: Vec<Block>,
+    pub is_damaged: bool,
+}
+
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub(super) struct KnownChunk {
-    /// The logged versions with their replicas.
-    pub versions: SortedMap<u32, Vec<NodeId>>,
-    /// The position of the last version in the masters' log.
-    pub logged_at: u64,
+    pub versions: SortedMap<u32, Version>,
     pub mutations: SortedMap<Order, Mutation>,
-    pub replicas: SortedMap<NodeId, (Order, Vec<Block>)>,
+    pub replicas: SortedMap<NodeId, Replica>,
     /// The highest version that each server has ever had.
     pub reached: SortedMap<NodeId, u32>,
+    /// The true time at which each version was first on a disk.
+    pub announced: SortedMap<u32, Nanos>,
+    /// The versions that some server has given to a replica that it already had.
+    pub raised: SortedSet<u32>,
+    /// The versions that some server has received as a clone.
+    pub cloned: SortedSet<u32>,
     /// For each master, the version of its last lease, and the end by its clock.
     pub granted: SortedMap<NodeId, (u32, Nanos)>,
     /// For each version, the end of its lease by the primary's clock.
@@ -42,12 +65,35 @@ pub(super) struct KnownChunk {
     /// The number of files that contain the chunk.
     pub files: u32,
     /// The chunk that this one is a copy of. It answers reads until the copy has a version.
-    pub parent: Option<super::Chunk>,
+    pub parent: Option<Chunk>,
+    pub children: Vec<Chunk>,
 }
 
 impl KnownChunk {
+    /// Returns the last logged version, or 0 if the chunk has none.
     pub fn version(&self) -> u32 {
         self.versions.last_key_value().map_or(0, |(version, _)| *version)
+    }
+
+    /// Returns the same at an earlier position in the log.
+    pub fn version_at(&self, index: u64) -> u32 {
+        self.versions.iter().rev().find(|(_, logged)| logged.index <= index).map_or(0, |(version, _)| *version)
+    }
+
+    /// Returns the servers of a logged version.
+    pub fn servers_of(&self, version: u32) -> &[NodeId] {
+        self.versions.get(&version).map_or(&[], |logged| &logged.replicas)
+    }
+
+    /// Returns the blocks that the acknowledged mutations have written.
+    pub fn acknowledged_blocks(&self) -> Vec<Block> {
+        let mut blocks = Vec::new();
+        for mutation in self.mutations.values().filter(|mutation| mutation.acknowledged.is_some()) {
+            let changed = mutation.offset as usize..mutation.offset as usize + mutation.blocks.len();
+            blocks.resize(blocks.len().max(changed.end), Block::default());
+            blocks[changed].clone_from_slice(&mutation.blocks);
+        }
+        blocks
     }
 
     /// Checks blocks against the mutations up to a version, of which the first `acknowledged` ones must be visible.
@@ -69,10 +115,12 @@ impl KnownChunk {
 
     /// Checks that a replica has changed by exactly its next mutation.
     pub fn applied(&mut self, node: NodeId, order: Order, blocks: &[Block]) -> Result<(), String> {
-        let (before, old) = self.replicas.get(&node).map_or(((0, 0), &[][..]), |(order, old)| (*order, old));
+        let (before, old) = self.replicas.get(&node).map_or(((0, 0), &[][..]), |old| (old.order, &old.blocks));
         ensure(before == (order.0, order.1 - 1), || format!("its last one was {} of version {}", before.1, before.0))?;
+
         let mutation = self.mutations.get_mut(&order).ok_or("no primary has ordered it")?;
         mutation.applied_at.insert(node);
+
         let expected = (0..old.len().max(mutation.offset as usize + mutation.blocks.len()))
             .map(|place| mutation.block(place).or(old.get(place)).map_or("", |block| block));
         ensure(expected.eq(blocks.iter().map(|block| &**block)), || format!("it changed {old:?} to {blocks:?}"))

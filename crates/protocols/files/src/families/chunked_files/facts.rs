@@ -1,11 +1,14 @@
-//! The facts and checks of the family.
+//! The facts and the description of the family.
 
+use super::checks::INVARIANTS;
+use super::load::Clients;
 use super::oracle::FileOracle;
-use super::words::{Block, Chunk, Clients, Op, Path, Reply, parse};
+use super::words::{Block, Chunk, Op, Path, Reply, parse};
 use serde::Serialize;
 use serde_json::{Map, Value};
 use splitbrain_core::node::{Family, Nanos, NodeId, RequestId};
-use splitbrain_core::spec::family::{FactRoles, FactShape, FamilySpec, Invariant, Leadership, facts, invariant};
+use splitbrain_core::spec::family::{FactRoles, FactShape, FamilySpec, Invariant, Leadership, facts};
+use splitbrain_families::replicated_log::LogFact;
 
 facts! {
     /// An event at a node.
@@ -126,22 +129,43 @@ facts! {
             /// The time on the primary's clock.
             at: Nanos,
         },
+        /// An event in the log of the masters.
+        Logged {
+            /// The fact of the replicated log.
+            fact: LogFact,
+        },
+        /// A master or a shadow master has answered a client from its own metadata, without the log.
+        Consulted {
+            /// The request.
+            request: RequestId,
+        },
+        /// A client has put the location that it received for a request into its cache.
+        Cached {
+            /// The request.
+            request: RequestId,
+            /// The time on the client's clock.
+            at: Nanos,
+        },
+        /// A shadow master has copied the metadata of a master.
+        Copied {
+            /// The position in the log.
+            index: u64,
+        },
+        /// A disk has silently changed a block of a replica.
+        Damaged {
+            /// The chunk.
+            chunk: Chunk,
+            /// The place of the block in the chunk.
+            block: u32,
+        },
+        /// A master still relies on a chunk server that has been silent for several heartbeats.
+        Missed {
+            /// The server.
+            server: NodeId,
+            /// The number of heartbeats.
+            heartbeats: u64,
+        },
     }
-}
-
-/// The checks, in the order of [`FamilySpec::INVARIANTS`].
-#[derive(Clone, Copy)]
-pub(super) enum Check {
-    Namespace,
-    OneLease,
-    NoStaleReplica,
-    SerialOrder,
-    Everywhere,
-    AtomicAppend,
-    Regions,
-    CopyOnWrite,
-    Garbage,
-    FreshLocations,
 }
 
 /// The family of file systems with chunks.
@@ -157,62 +181,12 @@ impl Family for ChunkedFiles {
 impl FamilySpec for ChunkedFiles {
     const NAME: &'static str = "chunked-files";
     const ABOUT: &'static str = "a master keeps the names of files, and servers keep replicas of their chunks";
-    const INVARIANTS: &'static [Invariant] = &[
-        invariant(
-            "linearizable-namespace",
-            "each change of a name is logged once before its reply, with the result of a sequential model",
-            "Ghemawat et al. 2003 (GFS), section 2.7.1",
-        ),
-        invariant(
-            "one-lease",
-            "a master grants a lease only after the last one has ended, and no primary uses one for longer",
-            "Ghemawat et al. 2003 (GFS), section 3.1",
-        ),
-        invariant(
-            "no-stale-replica",
-            "each lease has a new, logged version, and masters name only replicas that have reached it",
-            "Ghemawat et al. 2003 (GFS), section 4.5",
-        ),
-        invariant(
-            "serial-order",
-            "each replica applies the primary's mutations in the order of their serial numbers",
-            "Ghemawat et al. 2003 (GFS), section 3.1",
-        ),
-        invariant(
-            "acknowledged-everywhere",
-            "every replica of the lease has an acknowledged mutation, at the returned offset",
-            "Ghemawat et al. 2003 (GFS), section 3.1",
-        ),
-        invariant(
-            "atomic-append",
-            "an appended record lies in one chunk, and replaces no acknowledged data",
-            "Ghemawat et al. 2003 (GFS), section 3.3",
-        ),
-        invariant(
-            "defined-regions",
-            "reads and current replicas have the last acknowledged mutation of each block, or a later one",
-            "Ghemawat et al. 2003 (GFS), section 2.7",
-        ),
-        invariant(
-            "copy-on-write",
-            "no mutation of a chunk succeeds after a snapshot has shared it",
-            "Ghemawat et al. 2003 (GFS), section 3.4",
-        ),
-        invariant(
-            "only-garbage-collected",
-            "a server deletes a replica only if it is stale, corrupt or in no file",
-            "Ghemawat et al. 2003 (GFS), section 4.4",
-        ),
-        invariant(
-            "fresh-locations",
-            "a client uses cached locations only until their timeout",
-            "Ghemawat et al. 2003 (GFS), section 2.7.1",
-        ),
-    ];
+    const INVARIANTS: &'static [Invariant] = INVARIANTS;
     const FACTS: &'static [FactShape] = FileFact::SHAPES;
     const OPERATIONS: &'static [&'static str] = &["read", "append", "write", "create", "delete", "rename", "snapshot"];
     const RETRIES: bool = false;
     const HAS_LEADERS: bool = false;
+    const READS_TIME: bool = true;
     const FACT_ROLES: FactRoles = FactRoles {
         append: Some("Ordered"),
         promise: Some("Granted"),
@@ -228,6 +202,18 @@ impl FamilySpec for ChunkedFiles {
 
     fn can_be_required(_: &FileFact) -> bool {
         false
+    }
+
+    fn is_annotation(fact: &FileFact) -> bool {
+        use FileFact::{Cached, Consulted, Copied, Damaged, Logged, Missed};
+        matches!(
+            fact,
+            Logged { .. } | Consulted { .. } | Cached { .. } | Copied { .. } | Damaged { .. } | Missed { .. }
+        )
+    }
+
+    fn suffice(oracle: &FileOracle, nodes: &[bool]) -> bool {
+        oracle.can_serve(nodes)
     }
 
     fn leads(_: &FileFact) -> Option<Leadership> {

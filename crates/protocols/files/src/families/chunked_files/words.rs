@@ -1,9 +1,6 @@
-//! Files, chunks and operations, and the workload.
+//! Files, chunks and operations.
 
-use super::ChunkedFiles;
-use splitbrain_core::node::{ClientId, NodeId, Stream, debug_is_display, serialised_as_text};
-use splitbrain_core::spec::family::FamilySpec;
-use splitbrain_core::spec::family::Generator;
+use splitbrain_core::node::{NodeId, debug_is_display, serialised_as_text};
 use splitbrain_core::spec::field::field_values;
 use std::fmt;
 use std::sync::Arc;
@@ -108,10 +105,12 @@ impl fmt::Display for Reply {
 }
 
 debug_is_display!(Path, Chunk, Op, Reply);
-serialised_as_text!(Path, Chunk, Reply);
+serialised_as_text!(Path, Chunk, Op, Reply);
 field_values! {
     Path: ["f1"];
     Chunk: ["h1"];
+    Op: [];
+    Reply: [];
 }
 
 pub(super) fn parse(text: &str) -> Option<Op> {
@@ -128,37 +127,4 @@ pub(super) fn parse(text: &str) -> Option<Op> {
         ["read", name, index] => Op::Read(path(name)?, number(index)?),
         _ => return None,
     })
-}
-
-/// Draws operations. Reads and writes stay near the start of a file, so that they meet. All blocks are unique.
-pub struct Clients {
-    files: u64,
-    chunk_size: u64,
-    drawn: u64,
-}
-
-impl Generator<ChunkedFiles> for Clients {
-    fn new(keys: u32) -> Self {
-        Clients { files: keys.into(), chunk_size: 1, drawn: 0 }
-    }
-
-    fn configured(&mut self, config: &serde_json::Value) {
-        self.chunk_size = config["chunk_size"].as_u64().unwrap_or(1);
-    }
-
-    fn draw(&mut self, kind: usize, _: ClientId, draws: &mut Stream) -> Op {
-        self.drawn += 1;
-        let [path, other] = [(); 2].map(|()| Path(1 + draws.below(self.files)));
-        let length = 1 + draws.below(self.chunk_size.min(3)) as usize;
-        let blocks = || ('a'..).take(length).map(|letter| format!("{}{letter}", self.drawn).into()).collect();
-        match ChunkedFiles::OPERATIONS[kind] {
-            "read" => Op::Read(path, draws.below(2) as u32),
-            "append" => Op::Append(path, blocks()),
-            "write" => Op::Write(path, draws.below(self.chunk_size + 2) as u32, blocks()),
-            "create" => Op::Create(path),
-            "delete" => Op::Delete(path),
-            "rename" => Op::Rename(path, other),
-            _ => Op::Snapshot(path, other),
-        }
-    }
 }
