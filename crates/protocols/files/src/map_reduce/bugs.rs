@@ -14,12 +14,12 @@ planted_bugs! {
         source: "Dean & Ghemawat 2004, section 3.3",
     }
     BothAttemptsCommit = "both-attempts-commit" {
-        about: "an attempt that loses the rename adds its output anyway",
-        caught_by: "output-equals-reference",
+        about: "an attempt that finds the output file deletes it as a leftover, and renames its own file again",
+        caught_by: "commit-once",
         source: "SPARK-4879",
     }
     StaleReportCounted = "stale-report-counted" {
-        about: "the report of an earlier attempt completes a map task, whose current file is still empty",
+        about: "a late report from an earlier job completes the reduce task with the same number",
         caught_by: "output-equals-reference",
         source: "Dean & Ghemawat 2004, section 3.3",
     }

@@ -1,6 +1,6 @@
 //! The configuration, and the time limits.
 
-use super::{Bug, MapReduce, bugs};
+use super::{Bug, MapReduce, bugs, limits};
 use crate::file_system::{self, FileSystem};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -65,6 +65,10 @@ impl Config {
     pub(super) fn maps_per_file(&self) -> u32 {
         self.file_system.chunk_size / self.records_per_map
     }
+
+    pub(super) fn input_files(&self) -> u32 {
+        self.maps.div_ceil(self.maps_per_file())
+    }
 }
 
 impl Protocol for MapReduce {
@@ -75,6 +79,21 @@ impl Protocol for MapReduce {
     const SIZES: &'static [u32] = &[5, 4, 7];
     const NOT_EXPLORED: Option<&'static str> =
         Some("the leases of its file system need clocks, and the search has none");
+    /// Jobs append no records.
+    const INAPPLICABLE_CHECKS: &'static [&'static str] = &{
+        let mut all = ["atomic-append"; file_system::UNUSED_IN_LOG.len() + 1];
+        all.split_at_mut(1).1.copy_from_slice(file_system::UNUSED_IN_LOG);
+        all
+    };
+    const FEATURE_SIGNS: &'static [(&'static str, &'static [&'static str])] = &[
+        ("no-backups", &["Idle", "backup-tasks"]),
+        ("no-combiner", &["map-output"]),
+        ("straggler", &["backup attempts"]),
+        ("bad-records", &["Skipped"]),
+        ("many-reduces", &["commit-once"]),
+        ("three-masters", &["one-vote-per-term"]),
+        ("few-copies", &["local-maps-first", "map attempts next to their input"]),
+    ];
 
     fn features() -> Vec<Feature> {
         vec![
@@ -84,6 +103,7 @@ impl Protocol for MapReduce {
             Feature::config("bad-records", json!({ "bad_records": [1, 9] })),
             Feature::config("many-reduces", json!({ "reduces": 5 })),
             Feature::config("three-masters", json!({ "file_system": { "masters": 3 } })),
+            Feature::config("few-copies", json!({ "file_system": { "copies": 2 } })),
         ]
     }
 
@@ -122,6 +142,21 @@ impl Protocol for MapReduce {
             .collect()
     }
 
+    fn unused_options(config: &Config) -> Vec<(&'static str, &'static str)> {
+        let mut unused = vec![("file_system.raft.reads", "the masters do not read through their log")];
+        if config.file_system.copies == 1 {
+            let keys = ["file_system.clones", "file_system.clone_time"];
+            unused.extend(keys.map(|key| (key, "`file_system.copies` is 1, so no chunk is cloned")));
+        }
+        unused
+    }
+
+    fn disk_groups(config: &Config, nodes: u32) -> Vec<Need> {
+        let mut groups = FileSystem::disk_groups(&config.file_system, nodes);
+        groups.push(Need::all("job masters", NodeId::all(1)));
+        groups
+    }
+
     fn deadlines(config: &Config, nodes: u32) -> Vec<Deadline> {
         let of_files = FileSystem::deadlines(&config.file_system, nodes)
             .into_iter()
@@ -137,15 +172,17 @@ impl Protocol for MapReduce {
         config.heartbeat * 3
     }
 
-    /// The file system recovers. Then the running job and one for each program take their turns.
+    /// The cluster recovers, completes a task or reads an output, and a client finds the master. The limit starts again
+    /// with each completed task and each repaired replica.
     fn liveness_bound(config: &Config, nodes: u32, delays: &Delays) -> Nanos {
-        let waves = config.maps.div_ceil(nodes - 1)
-            + config.reduces.div_ceil(nodes - 1)
-            + 2 * config.bad_records.len() as u32
-            + 1;
-        let chunks = config.maps.div_ceil(config.maps_per_file()) + config.reduces;
-        let task = config.work.max * config.slowdown.into() + config.heartbeat + delays.round_trip() * 4;
-        FileSystem::liveness_bound(&config.file_system, nodes, delays)
-            + (task * waves.into() + delays.round_trip() * 10 * chunks.into()) * 5
+        limits::recovery(config, nodes, delays) + limits::job(config, nodes, delays) + delays.retry_max * 2
+    }
+
+    fn recovery_bound(config: &Config, nodes: u32, delays: &Delays) -> Nanos {
+        limits::recovery(config, nodes, delays)
+    }
+
+    fn steady_bound(config: &Config, nodes: u32, delays: &Delays) -> Option<Nanos> {
+        Some(limits::client(config, nodes, delays) + delays.retry_max * 2)
     }
 }

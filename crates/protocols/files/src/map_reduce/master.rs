@@ -1,17 +1,22 @@
 //! The master: the queue of jobs, checkpoints, and the workers' heartbeats (sections 3.2 and 3.3).
 
 use super::Bug;
-use super::message::{Assignment, Attempt, End, Message, Sources, ToMaster, ToWorker, output_file, slot_of};
+use super::message::{Assignment, Attempt, End, Message, Sources, ToMaster, ToWorker, slot_of};
 use super::node::{Change, Cx, Files};
+use super::reader::Reader;
 use crate::families::batch_jobs::{JobFact, Output, Program, Task};
-use crate::families::chunked_files::{Op, Reply};
+use crate::families::chunked_files::Reply;
 use splitbrain_core::node::{Nanos, NodeId, Outcome, RequestId, SortedMap, SortedSet};
 use splitbrain_parts::waiting::Waiting;
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
 /// The number of heartbeats that a worker may miss.
-const PATIENCE: u32 = 5;
+pub const PATIENCE: u32 = 5;
+
+/// The slots of the file system in which the master reads the output of the current job and of earlier ones.
+const CURRENT: usize = 0;
+const EARLIER: usize = 1;
 
 /// What the master needs to continue after a crash.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
@@ -19,6 +24,8 @@ pub struct Checkpoint {
     pub job: u32,
     /// The program, while the job runs.
     pub program: Option<Program>,
+    /// The seed of its input.
+    pub seed: u64,
     pub began: Nanos,
     pub completed: BTreeMap<Task, (NodeId, Attempt)>,
     /// The input files on each server.
@@ -47,8 +54,11 @@ pub struct Master {
     pub sources: Option<Sources>,
     queue: VecDeque<Program>,
     clients: Waiting<Program>,
-    /// The partition and chunk that the master is reading, and the output before them.
-    pub reading: Option<(u32, u32, Output)>,
+    /// The read of the current job's output, once all reduce tasks are complete.
+    reading: Option<Reader>,
+    /// The clients that want the output of a finished job again, and the read for one of these jobs.
+    rereads: Waiting<u32>,
+    rereading: Option<Reader>,
 }
 
 impl Master {
@@ -66,28 +76,49 @@ impl Master {
         }
     }
 
+    /// Starts the tasks of the current job that are not complete.
     fn open(&mut self, resumed: bool, cx: Cx) {
-        let (Some(program), config) = (self.state.program, cx.config()) else { return };
-        cx.fact(JobFact::Began { job: self.state.job, program, resumed });
-        self.state.completed.keys().for_each(|task| cx.fact(JobFact::Completed { task: *task }));
-        let loads = (0..config.maps.div_ceil(config.maps_per_file())).map(Task::Load);
+        let Some(program) = self.state.program else { return };
+        let Checkpoint { job, seed, .. } = self.state;
+        cx.fact(JobFact::Drew { job, seed });
+        cx.fact(JobFact::Began { job, program, resumed });
+        for &task in self.state.completed.keys() {
+            cx.fact(JobFact::Completed { task });
+        }
+
+        let config = cx.config();
+        let loads = (0..config.input_files()).map(Task::Load);
         let all = loads.chain((0..config.maps).map(Task::Map)).chain((0..config.reduces).map(Task::Reduce));
         self.idle = all.filter(|task| !self.state.completed.contains_key(task)).collect();
         self.assign_all(cx);
     }
 
     fn next_job(&mut self, cx: Cx) {
-        self.state.program = self.queue.pop_front();
-        self.state.completed.split_off(&Task::Map(0));
+        assert!(self.running.is_empty(), "job {} ends while tasks run", self.state.job);
+        self.state.completed.clear();
+        self.state.stored.clear();
         self.state.failures.clear();
-        (self.state.began, self.sources) = (cx.now(), None);
-        self.state.job += u32::from(self.state.program.is_some());
-        // The names of the output files contain the job's number, so it must never be used again.
+        self.sources = None;
+
+        self.state.program = self.queue.pop_front();
+        if self.state.program.is_some() {
+            // The number of the last job keeps the inputs apart in schedules, where every choice is 0.
+            self.state.seed = cx.choose(1 << 31) + u64::from(self.state.job);
+            self.state.job += 1;
+            self.state.began = cx.now();
+        }
+
+        // The names of the files contain the job's number, so it must never be used again.
         self.checkpoint(cx);
         self.open(false, cx);
     }
 
     pub fn on_request(&mut self, request: RequestId, program: Program, cx: Cx) {
+        if let Program::Reread(job) = program {
+            return self.on_reread(request, job, cx);
+        }
+
+        // Clients that want the same program share a job.
         self.clients.insert(request, program);
         if self.state.program != Some(program) && !self.queue.contains(&program) {
             self.queue.push_back(program);
@@ -97,18 +128,38 @@ impl Master {
         }
     }
 
+    fn on_reread(&mut self, request: RequestId, job: u32, cx: Cx) {
+        // The files of a running job are incomplete.
+        let finished = self.state.job - u32::from(self.state.program.is_some());
+        if (1..=finished).contains(&job) {
+            self.rereads.insert(request, job);
+        } else {
+            cx.reply(request, Outcome::Done(Output::default()));
+        }
+    }
+
     pub fn on_message(&mut self, worker: NodeId, message: ToMaster, cx: Cx) {
         let (ToMaster::Heartbeat { life, .. } | ToMaster::Ended { life, .. }) = message;
         let before = self.state.lives.get(&worker).copied();
-        let was_given_up = before.is_some() && !self.workers.contains_key(&worker);
-        if before > Some(life) || was_given_up && cx.config().bugs.makes(Bug::SlowWorkerNeverReturns) {
+
+        // A message from an earlier life describes output that the worker has lost since.
+        if before > Some(life) {
             return;
         }
+        if before.is_some()
+            && !self.workers.contains_key(&worker)
+            && cx.config().bugs.makes(Bug::SlowWorkerNeverReturns)
+        {
+            return;
+        }
+
+        // A worker can restart without missing a heartbeat.
         if before.is_some_and(|before| before < life) {
             self.give_up(worker, cx);
         }
         self.state.lives.insert(worker, life);
         self.workers.entry(worker).or_default().missed = 0;
+
         match message {
             ToMaster::Heartbeat { running, is_stuck, .. } => self.correct(worker, running, is_stuck, cx),
             ToMaster::Ended { attempt, task, end, .. } => self.on_ended(worker, attempt, task, end, cx),
@@ -127,96 +178,125 @@ impl Master {
                 }
                 Some(_) => None,
             };
-            message.into_iter().for_each(|message| cx.send(worker, Message::Worker(message)));
+            if let Some(message) = message {
+                cx.send(worker, Message::Worker(message));
+            }
         }
     }
 
     fn on_ended(&mut self, worker: NodeId, attempt: Attempt, task: Task, end: End, cx: Cx) {
-        let attempt_at = |worker: NodeId| Some((worker, self.workers[&worker].slots[slot_of(task)].as_ref()?.attempt));
-        let current = || {
-            self.running
-                .get(&task)
-                .filter(|_| matches!(task, Task::Map(_)) && cx.config().bugs.makes(Bug::StaleReportCounted))
-        };
-        let source = attempt_at(worker).filter(|source| source.1 == attempt).or_else(|| attempt_at(current()?[0]));
-        match (source, end) {
-            (None, _) => {}
-            (Some(source), End::Done(servers)) => {
+        let slot = slot_of(task);
+        let Some(assigned) = &self.workers[&worker].slots[slot] else { return };
+
+        // Workers repeat their reports, and a copy can arrive after the master has reused the slot. Even the task can
+        // be the same, because every job has the same tasks.
+        let is_same_reduce = || assigned.task == task && matches!(task, Task::Reduce(_));
+        if assigned.attempt != attempt && !cx.config().bugs.makes_if(Bug::StaleReportCounted, is_same_reduce) {
+            return;
+        }
+
+        match end {
+            End::Done(servers) => {
                 if let Task::Load(file) = task {
                     self.state.stored.extend(servers.into_iter().map(|server| (server, file)));
                     self.state.began = cx.now();
                 }
-                self.complete(task, source, cx);
+                self.complete(task, (worker, attempt), cx);
             }
-            (Some((worker, _)), End::Failed(line)) => {
+            End::Failed(line) => {
+                // One failure can be an accident. After the second one, later attempts skip the record (section 4.6).
                 let failures = self.state.failures.entry(line).or_default();
                 *failures += 1;
                 if *failures == 2 {
                     cx.fact(JobFact::Skipped { line });
                 }
-                self.stop(worker, slot_of(task), cx);
+                self.stop(worker, slot, cx);
             }
         }
     }
 
     /// Makes a worker's tasks idle, including its completed map tasks. Completed reduce tasks are in the file system.
     fn give_up(&mut self, worker: NodeId, cx: Cx) {
-        (0..2).for_each(|slot| self.stop(worker, slot, cx));
+        for slot in 0..2 {
+            self.stop(worker, slot, cx);
+        }
         self.workers.remove(&worker);
+
+        // After the last reduce task, nothing needs the map output.
         if self.reading.is_some() {
             return;
         }
-        let is_lost = |_: &Task, source: &mut (NodeId, Attempt)| {
-            source.0 == worker && !cx.config().bugs.makes(Bug::LostMapsNotRepeated)
-        };
-        for (task, _) in self.state.completed.extract_if(Task::Map(0)..Task::Reduce(0), is_lost).collect::<Vec<_>>() {
-            cx.fact(JobFact::Reopened { task });
-            self.idle.insert(task);
-            self.sources = None;
+        let maps = self.state.completed.range(Task::Map(0)..Task::Reduce(0));
+        let lost: Vec<Task> = maps.filter(|(_, (at, _))| *at == worker).map(|(task, _)| *task).collect();
+        if lost.is_empty() || cx.config().bugs.makes(Bug::LostMapsNotRepeated) {
+            return;
         }
+
+        for task in lost {
+            cx.fact(JobFact::Reopened { task });
+            self.state.completed.remove(&task);
+            self.idle.insert(task);
+        }
+        self.sources = None;
     }
 
     pub fn tick(&mut self, cx: Cx) {
-        self.workers.values_mut().for_each(|known| known.missed += 1);
-        let silent = self.workers.iter().filter(|(_, known)| known.missed > PATIENCE).map(|(worker, _)| *worker);
-        silent.collect::<Vec<_>>().into_iter().for_each(|worker| self.give_up(worker, cx));
+        let mut silent = Vec::new();
+        for (&worker, known) in self.workers.iter_mut() {
+            known.missed += 1;
+            if known.missed > PATIENCE {
+                silent.push(worker);
+            } else if known.missed > 2 {
+                // One interval can pass between two heartbeats that are both on time.
+                cx.fact(JobFact::Missed { worker, heartbeats: known.missed.into() });
+            }
+        }
+
+        for worker in silent {
+            self.give_up(worker, cx);
+        }
     }
 
-    /// Starts to read the output when all reduce tasks are complete. Repeated map tasks are then no longer needed.
-    pub fn read_if_complete(&mut self, files: &mut Files, cx: Cx) {
-        if self.reading.is_some()
-            || self.state.completed.range(Task::Reduce(0)..).count() < cx.config().reduces as usize
+    /// Starts the reads that are due: for a client that wants an earlier output, and after the last reduce task.
+    pub fn start_reads(&mut self, files: &mut Files, cx: Cx) {
+        if self.rereading.is_none()
+            && let Some(&(_, job)) = self.rereads.iter().next()
         {
+            self.rereading = Some(Reader::start(job, EARLIER, files, cx));
+        }
+
+        let reduced = self.state.completed.range(Task::Reduce(0)..).count();
+        if self.reading.is_some() || reduced < cx.config().reduces as usize {
             return;
         }
-        self.running
-            .values()
-            .flatten()
-            .copied()
-            .collect::<Vec<_>>()
-            .into_iter()
-            .for_each(|worker| self.stop(worker, 0, cx));
+
+        // Map tasks that run again are no longer needed.
+        let busy: Vec<NodeId> = self.running.values().flatten().copied().collect();
+        for worker in busy {
+            self.stop(worker, slot_of(Task::Map(0)), cx);
+        }
         self.idle.clear();
-        self.reading = Some((0, 0, Output::default()));
-        files.call(0, Op::Read(output_file(self.state.job, 0), 0), cx);
+        self.reading = Some(Reader::start(self.state.job, CURRENT, files, cx));
     }
 
-    pub fn on_file(&mut self, reply: Reply, files: &mut Files, cx: Cx) {
-        let Some((partition, chunk, output)) = &mut self.reading else { return };
-        if let Reply::Data(_, _, lines) = reply {
-            output.0.extend(lines.into_iter().filter(|line| !line.is_empty()));
-            *chunk += 1;
-        } else {
-            (*partition, *chunk) = (*partition + 1, 0);
+    pub fn on_file(&mut self, slot: usize, reply: Reply, files: &mut Files, cx: Cx) {
+        let reading = if slot == CURRENT { &mut self.reading } else { &mut self.rereading };
+        let reader = reading.as_mut().expect("only a reader uses the files");
+        let Some(output) = reader.on_file(reply, files, cx) else { return };
+        let job = reader.job;
+        *reading = None;
+
+        if slot == EARLIER {
+            while let Some((request, _)) = self.rereads.take(|wanted| *wanted == job) {
+                cx.reply(request, Outcome::Done(output.clone()));
+            }
+            return self.start_reads(files, cx);
         }
-        if *partition < cx.config().reduces {
-            return files.call(0, Op::Read(output_file(self.state.job, *partition), *chunk), cx);
-        }
+
         cx.fact(JobFact::Finished { took: cx.now().saturating_sub(self.state.began) });
         while let Some((request, _)) = self.clients.take(|program| Some(*program) == self.state.program) {
             cx.reply(request, Outcome::Done(output.clone()));
         }
-        self.reading = None;
         self.next_job(cx);
     }
 }

@@ -1,8 +1,7 @@
-//! The messages between the master and the workers, and the names of the files.
+//! The messages between the master and the workers.
 
 use super::programs::Pair;
 use crate::families::batch_jobs::{Program, Task};
-use crate::families::chunked_files::Path;
 use crate::file_system::FileSystem;
 use splitbrain_core::node::{Node, NodeId, debug_is_inner};
 use std::fmt;
@@ -20,10 +19,12 @@ pub type Sources = Arc<[(NodeId, Attempt)]>;
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Assignment {
     pub attempt: Attempt,
-    /// The number of the worker's starts. After a restart, a late copy must not create an empty file for this attempt.
+    /// The number of the worker's starts. The master has given up the attempts of its earlier lives.
     pub life: u32,
     pub job: u32,
     pub program: Program,
+    /// The seed of the input.
+    pub seed: u64,
     pub task: Task,
     pub skip: Vec<u32>,
     pub sources: Sources,
@@ -75,17 +76,4 @@ impl<T: fmt::Debug> fmt::Debug for OfFiles<T> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "fs:{:?}", self.0)
     }
-}
-
-// The last digit of a name tells the three kinds of files apart.
-pub fn input_file(number: u32) -> Path {
-    Path(u64::from(number) * 10 + 1)
-}
-
-pub fn output_file(job: u32, partition: u32) -> Path {
-    Path((u64::from(job) * 100_000 + u64::from(partition)) * 10 + 2)
-}
-
-pub fn temporary_file(Attempt(life, number): Attempt) -> Path {
-    Path((u64::from(life) * 10_000_000_000 + u64::from(number)) * 10 + 3)
 }

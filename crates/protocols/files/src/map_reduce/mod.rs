@@ -3,7 +3,8 @@
 //! **The paper.** Dean & Ghemawat 2004, sections 3.1 to 3.6, 4.3 (combiners) and 4.6 (bad records).
 //!
 //! **Roles.** n1 is the `master`, and all other nodes are `worker`s. Every node also runs the
-//! [file system](super::file_system), which has the input and the output. The first job writes the input.
+//! [file system](super::file_system), which has the input and the output. Each job first writes its
+//! own input, which follows from a seed that the master draws.
 //!
 //! **Messages.**
 //!
@@ -15,14 +16,16 @@
 //! **What is durable.** The files, and the master's checkpoint of its job. A worker loses its map output in a crash.
 //!
 //! **What is left out.** Jobs run one at a time, and clients that want the same program share a job. Reduce tasks start
-//! after the last map task. Nobody deletes the output, or the temporary files of failed attempts.
+//! after the last map task. Nobody deletes the input, the output, or the temporary files of failed attempts.
 
 mod bugs;
 mod config;
+mod limits;
 mod master;
 mod message;
 mod node;
 mod programs;
+mod reader;
 mod scheduler;
 mod worker;
 

@@ -48,6 +48,10 @@ impl Stable for Disk {
             Change::Files(change) => self.files.apply(change),
         }
     }
+
+    fn rot(&self, draw: u64) -> Option<Change> {
+        self.files.rot(draw).map(Change::Files)
+    }
 }
 
 /// The file system on this node, with one open operation for each slot.
@@ -61,7 +65,13 @@ pub struct Files {
 
 impl Files {
     fn step(&mut self, cx: Cx, step: impl FnOnce(&mut FileSystem, &mut Context<FileSystem>)) {
-        self.answers.extend(cx.lend((), |cx| step(&mut self.system, cx)).1);
+        let ((), answers) = cx.lend((), |cx| step(&mut self.system, cx));
+        for (request, outcome) in answers {
+            if let Outcome::Done(reply) = &outcome {
+                cx.fact(JobFact::Returned { request, reply: reply.clone() });
+            }
+            self.answers.push_back((request, outcome));
+        }
     }
 
     pub fn call(&mut self, slot: usize, op: Op, cx: Cx) {
@@ -69,6 +79,8 @@ impl Files {
         let process = (cx.stable().life - 1) * cx.nodes() + cx.id().index() as u32;
         let request = RequestId::of_host(process * 2 + slot as u32, self.calls);
         self.open[slot] = Some((request, op.clone()));
+
+        cx.fact(JobFact::Called { request, op: op.clone(), at: cx.now() });
         self.step(cx, |system, cx| system.on_request(request, op, cx));
     }
 
@@ -101,11 +113,11 @@ pub struct MapReduce {
 impl MapReduce {
     fn proceed(&mut self, cx: Cx) {
         if let Some(master) = &mut self.master {
-            master.read_if_complete(&mut self.files, cx);
+            master.start_reads(&mut self.files, cx);
         }
         while let Some((slot, reply)) = self.files.next(cx) {
             match &mut self.master {
-                Some(master) => master.on_file(reply, &mut self.files, cx),
+                Some(master) => master.on_file(slot, reply, &mut self.files, cx),
                 None => self.worker.on_file(slot, reply, &mut self.files, cx),
             }
         }
@@ -135,8 +147,8 @@ impl Hosts<FileSystem> for MapReduce {
         Change::Files(change)
     }
 
-    fn fact((): (), _: FileFact) -> Option<JobFact> {
-        None
+    fn fact((): (), fact: FileFact) -> Option<JobFact> {
+        Some(JobFact::Files { fact })
     }
 }
 
@@ -193,6 +205,7 @@ impl Node for MapReduce {
             Some(master) => master.on_request(request, program, cx),
             None => cx.reply(request, Outcome::Redirect(MASTER)),
         }
+        self.proceed(cx);
     }
 
     fn view(&self, _: &Disk) -> Status {
@@ -218,11 +231,18 @@ impl Node for MapReduce {
     }
 
     fn configuration(config: &Config) -> Option<serde_json::Value> {
-        serde_json::to_value(config).ok()
+        let mut rules = serde_json::to_value(config).ok()?;
+        rules["file_system"] = FileSystem::configuration(&config.file_system)?;
+        Some(rules)
     }
 
-    /// The protocol `file-system` checks the records of files, and a checkpoint only repeats earlier facts.
-    fn facts_of(_: &Change, _: &mut impl FnMut(JobFact)) {}
+    fn facts_of(change: &Change, emit: &mut impl FnMut(JobFact)) {
+        match change {
+            Change::Files(change) => FileSystem::facts_of(change, &mut |fact| emit(JobFact::Files { fact })),
+            // A checkpoint only repeats earlier facts.
+            Change::Start | Change::Checkpoint(_) => {}
+        }
+    }
 
     fn check_durable(
         message: &Message,

@@ -19,6 +19,7 @@ pub fn map(program: Program, record: &str, emit: &mut Vec<Pair>) {
         Program::InvertedIndex => emit.extend(text.split(' ').map(|word| (word.into(), line))),
         Program::Sort => emit.push((text.into(), line)),
         Program::Join => emit.push((key.into(), line)),
+        Program::Reread(_) => unreachable!("`{program}` starts no job"),
     }
 }
 
@@ -58,6 +59,7 @@ pub fn reduce(program: Program, pairs: Vec<Pair>, config: &Config) -> Output {
                 let (left, right): (Vec<u32>, Vec<u32>) = values.iter().partition(|line| line.is_multiple_of(2));
                 left.iter().flat_map(|left| right.iter().map(move |right| format!("{left}+{right}"))).collect()
             }
+            Program::Reread(_) => unreachable!("`{program}` starts no job"),
         };
         (!parts.is_empty()).then(|| format!("{key}={}", parts.join(" ")).into())
     };

@@ -26,36 +26,54 @@ impl Master {
     }
 
     pub fn assign_all(&mut self, cx: Cx) {
-        self.workers.keys().copied().collect::<Vec<_>>().into_iter().for_each(|worker| self.assign(worker, cx));
+        let workers: Vec<NodeId> = self.workers.keys().copied().collect();
+        for worker in workers {
+            self.assign(worker, cx);
+        }
+    }
+
+    /// Returns an idle map task whose input the worker stores.
+    fn local_task(&self, worker: NodeId, cx: Cx) -> Option<Task> {
+        let per_file = cx.config().maps_per_file();
+        let maps_of = |file: u32| Task::Map(file * per_file)..Task::Map((file + 1) * per_file);
+        let mut files = self.state.stored.range((worker, 0)..(worker, u32::MAX));
+        files.find_map(|(_, file)| self.idle.range(maps_of(*file)).next().copied())
+    }
+
+    /// Returns a task of the stage that has only one attempt, which may be on a straggler.
+    fn backup_task(&self, stage: Range<Task>, cx: Cx) -> Option<Task> {
+        if !cx.config().backups {
+            return None;
+        }
+        self.running.range(stage).find(|(_, workers)| workers.len() == 1).map(|(task, _)| *task)
     }
 
     /// Gives a free worker a task: one whose input it stores, any idle one, or a backup.
     pub fn assign(&mut self, worker: NodeId, cx: Cx) {
         let (Some(stage), Some(program)) = (self.stage(), self.state.program) else { return };
-        let (slot, per_file) = (slot_of(stage.start), cx.config().maps_per_file());
+        let slot = slot_of(stage.start);
         if self.workers[&worker].slots[slot].is_some() {
             return;
         }
-        let mut files =
-            self.state.stored.range((worker, 0)..(worker, u32::MAX)).filter(|_| stage.start == Task::Map(0));
-        let local = files
-            .find_map(|(_, file)| self.idle.range(Task::Map(file * per_file)..Task::Map((file + 1) * per_file)).next());
-        let backup = || {
-            self.running
-                .range(stage.clone())
-                .find(|(_, workers)| cx.config().backups && workers.len() == 1)
-                .map(|(task, _)| task)
+
+        let local = if stage.start == Task::Map(0) { self.local_task(worker, cx) } else { None };
+        let idle = self.idle.range(stage.clone()).next().copied();
+        let Some(task) = local.or(idle).or_else(|| self.backup_task(stage, cx)) else {
+            return cx.fact(JobFact::Idle { worker });
         };
-        let Some(&task) = local.or(self.idle.range(stage.clone()).next()).or_else(backup) else { return };
-        cx.fact(JobFact::Started { task, worker, local: local.is_some(), backup: !self.idle.remove(&task) });
+
+        let was_idle = self.idle.remove(&task);
+        cx.fact(JobFact::Started { task, worker, local: local.is_some(), backup: !was_idle });
         self.running.entry(task).or_default().push(worker);
         self.attempts += 1;
+
         let skip = self.state.failures.iter().filter(|(_, failures)| **failures > 1).map(|(line, _)| *line).collect();
         let assignment = Assignment {
             attempt: Attempt(cx.stable().life, self.attempts),
             life: self.state.lives[&worker],
             job: self.state.job,
             program,
+            seed: self.state.seed,
             task,
             skip,
             sources: self.sources(cx).unwrap_or_default(),
@@ -85,7 +103,10 @@ impl Master {
         let stage = self.stage();
         cx.fact(JobFact::Completed { task });
         self.state.completed.insert(task, source);
-        self.running[&task].clone().into_iter().for_each(|worker| self.stop(worker, slot_of(task), cx));
+        for worker in self.running[&task].clone() {
+            self.stop(worker, slot_of(task), cx);
+        }
+
         if self.stage() != stage {
             self.assign_all(cx);
         }

@@ -1,13 +1,11 @@
 //! The worker: it reads, computes and writes for one task per slot (section 3.1).
 
 use super::Bug;
-use super::message::{
-    Assignment, Attempt, End, MASTER, Message, ToMaster, ToWorker, input_file, output_file, slot_of, temporary_file,
-};
+use super::message::{Assignment, Attempt, End, MASTER, Message, ToMaster, ToWorker, slot_of};
 use super::node::{Cx, Files, Timer};
 use super::programs::{self, Pair};
-use crate::families::batch_jobs::{JobFact, Output, Task, input_line};
-use crate::families::chunked_files::{Block, Op, Reply};
+use crate::families::batch_jobs::{Input, JobFact, Output, Task, input_file, output_file, temporary_file};
+use crate::families::chunked_files::{Block, Op, Path, Reply};
 use splitbrain_core::node::{NodeId, SortedMap, SortedSet, Span};
 use std::collections::VecDeque;
 
@@ -32,7 +30,7 @@ pub struct Worker {
     slots: [Option<Running>; 2],
     /// The latest attempt in each slot. Earlier assignments are late copies.
     latest: [Option<Attempt>; 2],
-    /// The local file of each map attempt, by job: pairs with their partitions. It is empty until the attempt ends.
+    /// The local file of each complete map attempt, with its job: pairs with their partitions.
     pub outputs: SortedMap<Attempt, (u32, Vec<(u32, Pair)>)>,
 }
 
@@ -87,13 +85,44 @@ impl Running {
     fn reduce(&mut self, partition: u32, cx: Cx) {
         let Assignment { attempt, job, program, .. } = self.assignment;
         self.lines = programs::reduce(program, std::mem::take(&mut self.pairs), cx.config()).0;
-        let (own, shared) = (temporary_file(attempt), output_file(job, partition));
+
+        let own = temporary_file(attempt.0, attempt.1);
+        let shared = output_file(job, partition);
         if cx.config().bugs.makes(Bug::OutputAppendedDirectly) {
             self.steps.push_back(Op::Create(shared));
             return self.steps.extend(self.lines.iter().map(|line| Op::Append(shared, vec![line.clone()])));
         }
         let write = (!self.lines.is_empty()).then(|| Op::Write(own, 0, self.lines.clone()));
         self.steps = [Op::Create(own)].into_iter().chain(write).chain([Op::Rename(own, shared)]).collect();
+    }
+
+    /// Takes the records of a map task from its input file, and starts to compute.
+    fn on_input(&mut self, map: u32, reply: &Reply, files: &mut Files, cx: Cx) {
+        let config = cx.config();
+        let count = config.records_per_map as usize;
+        let first = (map % config.maps_per_file()) as usize * count;
+
+        // A stale replica can lack the records.
+        let lines = if let Reply::Data(_, _, lines) = reply { lines.get(first..first + count) } else { None };
+        let Some(lines) = lines else { return self.next_step(files, cx) };
+        self.lines = lines.to_vec();
+        self.compute(cx);
+    }
+
+    /// Handles the result of the rename that commits a reduce task.
+    fn on_renamed(&mut self, own: Path, shared: Path, reply: &Reply, cx: Cx) {
+        // `NotFound` means that an earlier try of this rename has succeeded without an answer.
+        if *reply != Reply::Exists {
+            let Assignment { job, task, .. } = self.assignment;
+            let output = Output(self.lines.clone());
+            return cx.fact(JobFact::Committed { job, task, maps: self.fetched.clone(), output });
+        }
+        if cx.config().bugs.makes(Bug::BothAttemptsCommit) {
+            return self.steps.extend([Op::Delete(shared), Op::Rename(own, shared)]);
+        }
+
+        // Another attempt was faster. The master may already be reading its file, so that file must stay.
+        self.steps.push_back(Op::Delete(own));
     }
 }
 
@@ -113,25 +142,27 @@ impl Worker {
     }
 
     fn begin(&mut self, assignment: Assignment, files: &mut Files, cx: Cx) {
-        let (Assignment { attempt, job, task, .. }, config) = (assignment.clone(), cx.config());
+        let Assignment { attempt, job, seed, task, .. } = assignment;
+        let config = cx.config();
         let slot = slot_of(task);
+
+        // A late copy of an assignment must not replace the attempt that the master waits for.
         if self.latest[slot] >= Some(attempt) || assignment.life != cx.stable().life {
             return;
         }
         self.clear(slot, files, cx);
         self.latest[slot] = Some(attempt);
         self.outputs.retain(|_, (other, _)| *other >= job);
+
         let steps = match task {
             Task::Load(file) => {
-                let (size, all) =
-                    (config.maps_per_file() * config.records_per_map, config.maps * config.records_per_map);
-                let lines = (file * size..all.min((file + 1) * size)).map(|line| input_line(line, all).into());
-                [Op::Create(input_file(file)), Op::Write(input_file(file), 0, lines.collect())].into()
+                let input = Input { seed, lines: config.maps * config.records_per_map };
+                let size = config.maps_per_file() * config.records_per_map;
+                let lines = (file * size..input.lines.min((file + 1) * size)).map(|line| input.line(line).into());
+                let path = input_file(job, file);
+                [Op::Create(path), Op::Write(path, 0, lines.collect())].into()
             }
-            Task::Map(map) => {
-                self.outputs.insert(attempt, (job, Vec::new()));
-                [Op::Read(input_file(map / config.maps_per_file()), 0)].into()
-            }
+            Task::Map(map) => [Op::Read(input_file(job, map / config.maps_per_file()), 0)].into(),
             Task::Reduce(_) => VecDeque::new(),
         };
         let missing = (0..assignment.sources.len() as u32).collect();
@@ -164,43 +195,45 @@ impl Worker {
                 }
             }
             ToWorker::Fetch { attempt, partition, maps } => {
-                let part = |(map, source)| {
-                    Some((
-                        map,
-                        self.outputs
-                            .get(&source)?
-                            .1
-                            .iter()
-                            .filter(|(of, _)| *of == partition)
-                            .map(|(_, pair)| pair.clone())
-                            .collect(),
-                    ))
-                };
-                cx.send(from, Message::Worker(ToWorker::Fetched(attempt, maps.into_iter().filter_map(part).collect())));
+                let parts = maps.into_iter().filter_map(|(map, source)| Some((map, self.part(source, partition)?)));
+                cx.send(from, Message::Worker(ToWorker::Fetched(attempt, parts.collect())));
             }
-            ToWorker::Fetched(attempt, parts) => {
-                let Some(running) = self.running(attempt).filter(|running| !running.missing.is_empty()) else { return };
-                for (map, pairs) in parts {
-                    if running.missing.remove(&map)
-                        || !pairs.is_empty() && cx.config().bugs.makes(Bug::PartitionKeptTwice)
-                    {
-                        running.fetched.push(map);
-                        running.pairs.extend(pairs);
-                    }
-                }
-                if running.missing.is_empty() {
-                    running.compute(cx);
-                }
+            ToWorker::Fetched(attempt, parts) => self.on_fetched(attempt, parts, cx),
+        }
+    }
+
+    /// Returns one partition of the output of a map attempt, unless this worker has lost it.
+    fn part(&self, source: Attempt, partition: u32) -> Option<Vec<Pair>> {
+        let (_, pairs) = self.outputs.get(&source)?;
+        Some(pairs.iter().filter(|(of, _)| *of == partition).map(|(_, pair)| pair.clone()).collect())
+    }
+
+    fn on_fetched(&mut self, attempt: Attempt, parts: Vec<(u32, Vec<Pair>)>, cx: Cx) {
+        // Once it has all parts, the task is computing or committing, and must not start again.
+        let Some(running) = self.running(attempt).filter(|running| !running.missing.is_empty()) else { return };
+
+        for (map, pairs) in parts {
+            // A part arrives twice if the task has asked again, or if its map task has run again.
+            let is_new = running.missing.remove(&map);
+            if is_new || cx.config().bugs.makes_if(Bug::PartitionKeptTwice, || !pairs.is_empty()) {
+                running.fetched.push(map);
+                running.pairs.extend(pairs);
             }
+        }
+        if running.missing.is_empty() {
+            running.compute(cx);
         }
     }
 
     pub fn on_computed(&mut self, slot: usize, files: &mut Files, cx: Cx) {
         let Some(running) = &mut self.slots[slot] else { return };
-        match running.assignment.task {
+        let Assignment { attempt, job, task, .. } = running.assignment;
+
+        match task {
             Task::Map(map) => match running.map(map * cx.config().records_per_map, cx) {
                 Ok(pairs) => {
-                    self.outputs.insert(running.assignment.attempt, (running.assignment.job, pairs));
+                    cx.fact(JobFact::Mapped { job, task, pairs: pairs.len() as u32 });
+                    self.outputs.insert(attempt, (job, pairs));
                     running.report(End::Done(Vec::new()), cx);
                 }
                 Err(line) => running.report(End::Failed(line), cx),
@@ -209,43 +242,26 @@ impl Worker {
                 running.reduce(partition, cx);
                 running.next_step(files, cx);
             }
-            Task::Load(_) => {}
+            Task::Load(_) => unreachable!("{task} computes nothing"),
         }
     }
 
     pub fn on_file(&mut self, slot: usize, reply: Reply, files: &mut Files, cx: Cx) {
-        let (Some(running), config) = (&mut self.slots[slot], cx.config()) else { return };
-        let Assignment { job, task, .. } = running.assignment;
-        if let Task::Map(map) = task {
-            let (first, count) =
-                ((map % config.maps_per_file() * config.records_per_map) as usize, config.records_per_map as usize);
-            // A stale replica can lack the records.
-            let lines = if let Reply::Data(_, _, lines) = &reply { lines.get(first..first + count) } else { None };
-            let Some(lines) = lines else { return running.next_step(files, cx) };
-            running.lines = lines.to_vec();
-            return running.compute(cx);
+        let Some(running) = &mut self.slots[slot] else { return };
+        if let Task::Map(map) = running.assignment.task {
+            return running.on_input(map, &reply, files, cx);
         }
+
         if let Some(Op::Rename(own, shared)) = running.steps.pop_front() {
-            if reply != Reply::Exists {
-                cx.fact(JobFact::Committed {
-                    job,
-                    task,
-                    maps: running.fetched.clone(),
-                    output: Output(running.lines.clone()),
-                });
-            } else if !running.lines.is_empty() && config.bugs.makes(Bug::BothAttemptsCommit) {
-                running.steps.push_back(Op::Write(shared, running.lines.len() as u32, running.lines.clone()));
-            } else {
-                running.steps.push_back(Op::Delete(own));
-            }
+            running.on_renamed(own, shared, &reply, cx);
         }
         if !running.steps.is_empty() {
             return running.next_step(files, cx);
         }
-        running.report(
-            End::Done(if let Reply::Written(extents) = reply { extents[0].replicas.clone() } else { Vec::new() }),
-            cx,
-        );
+
+        // The master prefers the servers of an input file for its map tasks.
+        let servers = if let Reply::Written(extents) = reply { extents[0].replicas.clone() } else { Vec::new() };
+        running.report(End::Done(servers), cx);
     }
 
     pub fn tick(&mut self, cx: Cx) {

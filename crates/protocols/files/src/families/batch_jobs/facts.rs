@@ -1,12 +1,12 @@
-//! The operations, facts and checks of the family.
+//! The operations and facts of the family.
 
+use super::checks::INVARIANTS;
+use super::load::Clients;
 use super::oracle::JobOracle;
-use crate::families::chunked_files::Block;
+use crate::families::chunked_files::{Block, ChunkedFiles, FileFact, Op, Reply};
 use serde::Serialize;
-use splitbrain_core::node::{ClientId, Family, Nanos, NodeId, Stream, debug_is_display, serialised_as_text};
-use splitbrain_core::spec::family::{
-    FactRoles, FactShape, FamilySpec, Generator, Invariant, Leadership, facts, invariant,
-};
+use splitbrain_core::node::{ClientId, Family, Nanos, NodeId, RequestId, Stream, debug_is_display, serialised_as_text};
+use splitbrain_core::spec::family::{FactRoles, FactShape, FamilySpec, Generator, Invariant, Leadership, facts};
 use splitbrain_core::spec::field::field_values;
 use splitbrain_core::spec::names::unknown;
 use std::fmt;
@@ -22,14 +22,16 @@ pub enum Program {
     Sort,
     /// Pairs the records of two tables that have the same key.
     Join,
+    /// Returns the output of the job with this number again, or nothing if that job is not finished.
+    Reread(u32),
 }
 
-const PROGRAMS: [Program; 4] = [Program::WordCount, Program::InvertedIndex, Program::Sort, Program::Join];
+pub(super) const PROGRAMS: [Program; 4] = [Program::WordCount, Program::InvertedIndex, Program::Sort, Program::Join];
 
 /// A part of a job. All tasks of one kind must be complete before the next kind starts.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Task {
-    /// Writes an input file. Only the first job has such tasks.
+    /// Writes an input file of the job.
     Load(u32),
     /// Maps a part of the input.
     Map(u32),
@@ -43,7 +45,13 @@ pub struct Output(pub Vec<Block>);
 
 impl fmt::Display for Program {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(BatchJobs::OPERATIONS[*self as usize])
+        match self {
+            Program::WordCount => f.write_str("word-count"),
+            Program::InvertedIndex => f.write_str("inverted-index"),
+            Program::Sort => f.write_str("sort"),
+            Program::Join => f.write_str("join"),
+            Program::Reread(job) => write!(f, "reread {job}"),
+        }
     }
 }
 
@@ -69,6 +77,7 @@ field_values! {
     Program: ["word-count", "inverted-index", "sort", "join"];
     Task: ["load1", "map1", "reduce1"];
     Output: [];
+    FileFact: [];
 }
 
 facts! {
@@ -133,20 +142,59 @@ facts! {
             /// The time since the input was complete, by its clock.
             took: Nanos,
         },
+        /// The master has chosen the input of a job.
+        Drew {
+            /// The job.
+            job: u32,
+            /// The number from which all records follow.
+            seed: u64,
+        },
+        /// A worker has stored the output of a map task.
+        Mapped {
+            /// The job.
+            job: u32,
+            /// The task.
+            task: Task,
+            /// The number of pairs.
+            pairs: u32,
+        },
+        /// The master has no task for a free worker, although the job is not complete.
+        Idle {
+            /// The worker.
+            worker: NodeId,
+        },
+        /// The master still relies on a worker that has been silent for several heartbeats.
+        Missed {
+            /// The worker.
+            worker: NodeId,
+            /// The number of heartbeats.
+            heartbeats: u64,
+        },
+        /// An event in the file system.
+        Files {
+            /// The fact of the file system.
+            fact: FileFact,
+        },
+        /// A node has made a request to the file system.
+        Called {
+            /// The request.
+            request: RequestId,
+            /// Its operation.
+            op: Op,
+            /// The time on the node's clock.
+            at: Nanos,
+        },
+        /// The file system has answered a request of this node.
+        Returned {
+            /// The request.
+            request: RequestId,
+            /// Its result.
+            reply: Reply,
+        },
     }
 }
 
-/// The checks, in the order of [`FamilySpec::INVARIANTS`].
-#[derive(Clone, Copy)]
-pub(super) enum Check {
-    Reference,
-    ExactlyOnce,
-    CommitOnce,
-    Sorted,
-    TaskStates,
-}
-
-/// The family of batch jobs. It is also its own workload.
+/// The family of batch jobs. It is also a workload, which reads nothing back.
 #[derive(Clone, Copy, Debug)]
 pub struct BatchJobs;
 
@@ -170,40 +218,15 @@ impl FamilySpec for BatchJobs {
     const NAME: &'static str = "batch-jobs";
     const ABOUT: &'static str =
         "workers execute the tasks of a job, and the output equals that of a sequential program";
-    const INVARIANTS: &'static [Invariant] = &[
-        invariant(
-            "output-equals-reference",
-            "a job has the same keys and values as a sequential run, each key once",
-            "Dean & Ghemawat 2004, section 3.3",
-        ),
-        invariant(
-            "each-map-once",
-            "a reduce task uses the output of each map task exactly once",
-            "Dean & Ghemawat 2004, section 3.3",
-        ),
-        invariant(
-            "commit-once",
-            "only one attempt at a reduce task makes its output visible",
-            "Dean & Ghemawat 2004, section 3.3",
-        ),
-        invariant(
-            "sorted-output",
-            "each output file is sorted by key, and so is the whole output of `sort`",
-            "Dean & Ghemawat 2004, section 4.2",
-        ),
-        invariant(
-            "task-states",
-            "reduce tasks start after all maps, a task has at most one backup, and only completed maps run again",
-            "Dean & Ghemawat 2004, section 3.2",
-        ),
-    ];
+    const INVARIANTS: &'static [Invariant] = INVARIANTS;
     const FACTS: &'static [FactShape] = JobFact::SHAPES;
     const OPERATIONS: &'static [&'static str] = &["word-count", "inverted-index", "sort", "join"];
     const HAS_LEADERS: bool = false;
+    const READS_TIME: bool = ChunkedFiles::READS_TIME;
     const FACT_ROLES: FactRoles =
         FactRoles { append: Some("Committed"), promise: Some("Committed"), lead: None, suspect: Some("Reopened") };
     type Oracle = JobOracle;
-    type Generator = Self;
+    type Generator = Clients;
 
     fn fact_kind(fact: &JobFact) -> usize {
         fact.kind()
@@ -213,15 +236,30 @@ impl FamilySpec for BatchJobs {
         false
     }
 
+    fn is_annotation(fact: &JobFact) -> bool {
+        use JobFact::{Called, Drew, Files, Idle, Mapped, Missed, Returned};
+        matches!(
+            fact,
+            Drew { .. } | Mapped { .. } | Idle { .. } | Missed { .. } | Files { .. } | Called { .. } | Returned { .. }
+        )
+    }
+
+    fn suffice(oracle: &JobOracle, nodes: &[bool]) -> bool {
+        oracle.can_serve(nodes)
+    }
+
     fn leads(_: &JobFact) -> Option<Leadership> {
         None
     }
 
-    fn reads_only(_: &Program) -> bool {
-        false
+    fn reads_only(program: &Program) -> bool {
+        matches!(program, Program::Reread(_))
     }
 
     fn parse_op(text: &str) -> Result<Program, String> {
+        if let Some(Ok(job)) = text.strip_prefix("reread ").map(str::parse) {
+            return Ok(Program::Reread(job));
+        }
         PROGRAMS
             .into_iter()
             .find(|program| program.to_string() == text)

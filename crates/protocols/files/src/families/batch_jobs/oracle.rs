@@ -1,176 +1,202 @@
-//! The oracle of the family.
+//! The oracle: it passes each event to the checks of the file system, of the tasks, or of the output.
 
-use super::facts::Check;
-use super::reference::expected;
-use super::{BatchJobs, JobFact, Output, Program, Task};
-use serde::Deserialize;
-use splitbrain_core::compact::CompactSort;
-use splitbrain_core::node::{Outcome, RequestId, SortedMap, SortedSet};
-use splitbrain_core::spec::oracle::{CheckResults, Observed, Oracle, ensure};
+use super::checks::Check;
+use super::names::as_input;
+use super::outputs::Job;
+use super::reference::Input;
+use super::rules::Rules;
+use super::tasks::{Tasks, Work};
+use super::{BatchJobs, JobFact, Program};
+use crate::families::chunked_files::{FileFact, FileOracle, Op, Reply, check_silence};
+use splitbrain_core::node::{NodeId, Outcome, RequestId, SortedMap};
+use splitbrain_core::spec::oracle::{Backlog, CheckResults, Observed, Oracle, read_config};
 use std::collections::BTreeMap;
 
-/// What the family reads from the configuration of a protocol.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Deserialize)]
-struct Rules {
-    maps: u32,
-    records_per_map: u32,
-    bad_records: Vec<u32>,
-}
+/// The number of heartbeats that a worker may miss.
+const PATIENCE: u64 = 5;
+
+/// The number of jobs whose tasks are treated as progress after the faults. A client waits for one job of each program,
+/// and starts again if its deadline passes.
+const JOBS_OF_PROGRESS: u32 = 16;
 
 /// The memory of the checks.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct JobOracle {
-    rules: Rules,
-    references: SortedMap<Program, BTreeMap<String, String>>,
-    asked: SortedMap<RequestId, Program>,
-    /// The program of each job, and the output committed so far.
-    jobs: SortedMap<u32, (Program, BTreeMap<String, String>)>,
-    committed: SortedSet<(u32, Task)>,
-    running: SortedMap<Task, u32>,
-    completed: SortedSet<Task>,
-    completed_maps: u32,
+    pub(super) nodes: u32,
+    pub(super) rules: Rules,
+    pub(super) files: FileOracle,
+    pub(super) asked: BTreeMap<RequestId, Program>,
+    seeds: SortedMap<u32, u64>,
+    pub(super) jobs: SortedMap<u32, Job>,
+    /// The number of the latest job.
+    pub(super) job: u32,
+    pub(super) tasks: Tasks,
+    pub(super) work: Work,
+    /// The most tasks that have been complete together in each job.
+    progress: SortedMap<u32, usize>,
+    /// The latest job at the end of the faults.
+    settling_from: Option<u32>,
     counts: SortedMap<&'static str, u64>,
 }
 
-fn pairs(output: &Output) -> impl Iterator<Item = (&str, &str)> {
-    output.0.iter().map(|line| line.split_once('=').unwrap_or((line, "")))
-}
-
-/// Adds lines to the output so far, and describes the first one that the reference does not have.
-fn compare(
-    output: &Output,
-    so_far: &mut BTreeMap<String, String>,
-    reference: &BTreeMap<String, String>,
-) -> Result<(), String> {
-    pairs(output).try_for_each(|(key, found)| {
-        match (so_far.insert(key.to_owned(), found.to_owned()), reference.get(key)) {
-            (_, None) => Err(format!("key `{key}`: expected nothing, found `{found}`")),
-            (Some(first), Some(expected)) => {
-                Err(format!("key `{key}`: expected `{expected}` once, found `{first}` and `{found}`"))
-            }
-            (None, Some(expected)) => {
-                ensure(expected == found, || format!("key `{key}`: expected `{expected}`, found `{found}`"))
-            }
-        }
-    })
-}
-
 impl JobOracle {
-    fn count(&mut self, name: &'static str, happened: bool) {
+    pub(super) fn count(&mut self, name: &'static str, happened: bool) {
         *self.counts.entry(name).or_default() += u64::from(happened);
     }
 
-    fn prepare(&mut self, program: Program) {
-        let Rules { maps, records_per_map, bad_records } = &self.rules;
-        self.references.entry(program).or_insert_with(|| expected(program, maps * records_per_map, bad_records));
-    }
-
-    fn committed(&mut self, (job, task): (u32, Task), maps: &[u32], output: &Output, results: &mut CheckResults) {
-        let Some((program, so_far)) = self.jobs.get_mut(&job) else { return };
-        let name = format!("{task} of job {job} ({program})");
-        results.check(
-            Check::Reference as usize,
-            compare(output, so_far, &self.references[program]).map_err(|why| format!("{name}: {why}")),
-        );
-        let mut sorted = maps.to_vec();
-        sorted.compact_sort();
-        results.require(Check::ExactlyOnce as usize, sorted.iter().copied().eq(0..self.rules.maps), || {
-            format!("{name} has used the map tasks {sorted:?}")
-        });
-        results.require(Check::CommitOnce as usize, self.committed.insert((job, task)), || {
-            format!("{name} was committed twice")
-        });
-        results
-            .require(Check::Sorted as usize, pairs(output).is_sorted(), || format!("{name} is not sorted: {output}"));
-    }
-
-    fn answered(&self, request: RequestId, output: &Output, results: &mut CheckResults) {
-        let Some(program) = self.asked.get(&request) else { return };
-        let (reference, mut found) = (&self.references[program], BTreeMap::new());
-        let equal = compare(output, &mut found, reference).and_then(|()| {
-            reference.iter().try_for_each(|(key, value)| {
-                ensure(found.contains_key(key), || format!("key `{key}`: expected `{value}`, found nothing"))
-            })
-        });
-        results.check(Check::Reference as usize, equal.map_err(|why| format!("{request} ({program}): {why}")));
-        if *program == Program::Sort {
-            results.require(Check::Sorted as usize, pairs(output).is_sorted(), || {
-                format!("{request} is not sorted: {output}")
-            });
+    /// Returns whether these nodes can serve every request: the master, the file system, and all workers but one.
+    pub(super) fn can_serve(&self, nodes: &[bool]) -> bool {
+        match nodes.iter().filter(|works| !**works).count() {
+            0 => true,
+            1 => nodes[0] && nodes.len() > 2 && self.rules.file_system.is_some() && self.files.can_serve(nodes),
+            _ => false,
         }
     }
 
-    fn fact(&mut self, fact: &JobFact, results: &mut CheckResults) {
-        const STATES: usize = Check::TaskStates as usize;
+    fn began(&mut self, number: u32, program: Program, resumed: bool, results: &mut CheckResults) {
+        // The names of the files contain the number, so two jobs with the same one would mix their output.
+        let seed = self.seeds.get(&number).copied().unwrap_or(0);
+        let is_same = |job: &Job| number == self.job && job.program == program && job.input.seed == seed;
+        let is_right = if resumed { self.jobs.get(&number).is_none_or(is_same) } else { number > self.job };
+        results.require(Check::TaskStates as usize, is_right, || {
+            format!("job {number} ({program}) began, but an earlier job has had this number")
+        });
+
+        if number != self.job {
+            self.work = Work::default();
+        }
+        self.job = number;
+        self.tasks = Tasks::new(&self.rules);
+
+        let input = Input { seed, lines: self.rules.maps * self.rules.records_per_map };
+        self.jobs.entry(number).or_insert_with(|| Job::new(program, input, &self.rules.bad_records)).is_finished =
+            false;
+    }
+
+    /// Passes a fact to the checks of the file system, and looks at the changes of names that it causes.
+    fn in_files(&mut self, node: NodeId, fact: &FileFact, results: &mut CheckResults) {
+        let FileFact::Executed { request, .. } = *fact else {
+            return self.files.observe(&Observed::Fact(node, fact), results);
+        };
+
+        // Every master applies the request, and does so again after a restart.
+        let is_new = matches!(self.files.request(request), Some((_, None)));
+        self.files.observe(&Observed::Fact(node, fact), results);
+        if is_new && let Some((op, Some(Reply::Done))) = self.files.request(request) {
+            self.changed(&op.clone(), results);
+        }
+    }
+
+    fn returned(&mut self, node: NodeId, request: RequestId, reply: &Reply, results: &mut CheckResults) {
+        self.files.answered(node, request, reply, results);
+        let (Some((op, _)), Reply::Written(extents)) = (self.files.request(request), reply) else { return };
+
+        if let (Op::Write(path, ..), Some(extent)) = (op, extents.first())
+            && let Some((_, file)) = as_input(*path).filter(|(job, _)| *job == self.job)
+        {
+            self.work.loaded(file, &extent.replicas);
+        }
+        self.changed(&op.clone(), results);
+    }
+
+    fn fact(&mut self, node: NodeId, fact: &JobFact, results: &mut CheckResults) {
         match *fact {
-            JobFact::Began { job, program, .. } => {
-                self.prepare(program);
-                self.jobs.entry(job).or_insert((program, BTreeMap::new()));
-                (self.running, self.completed, self.completed_maps) = Default::default();
-            }
-            JobFact::Started { task, backup, local, .. } => {
-                let (attempts, is_early) = (
-                    self.running.entry(task).or_default(),
-                    matches!(task, Task::Reduce(_)) && self.completed_maps < self.rules.maps,
-                );
-                *attempts += 1;
-                results.require(STATES, *attempts <= 2, || format!("{task} runs on {attempts} workers"));
-                results.require(STATES, !self.completed.contains(&task), || {
-                    format!("{task} started although it is complete")
-                });
-                results.require(STATES, !is_early, || format!("{task} started before all map tasks were complete"));
-                self.count("map attempts", matches!(task, Task::Map(_)));
-                self.count("map attempts next to their input", local);
-                self.count("backup attempts", backup);
-            }
-            JobFact::Stopped { task, .. } => {
-                if let Some(attempts) = self.running.get_mut(&task) {
-                    *attempts = attempts.saturating_sub(1);
+            JobFact::Drew { job, seed } => drop(self.seeds.insert(job, seed)),
+            JobFact::Began { job, program, resumed } => self.began(job, program, resumed, results),
+            JobFact::Finished { took } => {
+                self.counts.entry("milliseconds of the first job").or_insert(took.0 / 1_000_000);
+                if let Some(job) = self.jobs.get_mut(&self.job) {
+                    job.is_finished = true;
                 }
             }
+
+            JobFact::Started { task, worker, backup, local } => self.started(task, worker, backup, local, results),
+            JobFact::Idle { worker } => self.idle(worker, results),
+            JobFact::Stopped { task, worker } => self.stopped(task, worker),
+            JobFact::Reopened { task } => self.reopened(task, results),
             JobFact::Completed { task } => {
-                self.completed_maps += u32::from(self.completed.insert(task) && matches!(task, Task::Map(_)))
+                self.completed(task);
+                let most = self.progress.entry(self.job).or_default();
+                *most = self.tasks.completed.len().max(*most);
             }
-            JobFact::Reopened { task } => {
-                let was_complete_map = self.completed.remove(&task) && matches!(task, Task::Map(_));
-                results.require(STATES, was_complete_map, || {
-                    format!("{task} was reopened, but it is not a completed map task")
+            JobFact::Missed { worker, heartbeats } => check_silence(node, worker, heartbeats, PATIENCE + 1, results),
+
+            JobFact::Mapped { job, task, pairs } => self.mapped(node, (job, task), pairs, results),
+            JobFact::Skipped { line } => {
+                results.require(Check::MapOutput as usize, self.rules.bad_records.contains(&line), || {
+                    format!("the master skips record {line}, which is not bad")
                 });
-                self.completed_maps -= u32::from(was_complete_map);
             }
             JobFact::Committed { job, task, ref maps, ref output } => {
                 self.committed((job, task), maps, output, results)
             }
-            JobFact::Finished { took } => {
-                self.counts.entry("milliseconds of the first job").or_insert(took.0 / 1_000_000);
+
+            JobFact::Files { ref fact } => self.in_files(node, fact, results),
+            JobFact::Called { request, ref op, at } => {
+                self.files.asked(request, op, results.time().and(Some(at)), results)
             }
-            JobFact::Skipped { .. } => {}
+            JobFact::Returned { request, ref reply } => self.returned(node, request, reply, results),
         }
     }
 }
 
 impl Oracle<BatchJobs> for JobOracle {
-    fn new(_: u32) -> Self {
-        Self::default()
+    fn new(nodes: u32) -> Self {
+        JobOracle {
+            nodes,
+            rules: Rules::default(),
+            files: FileOracle::new(nodes),
+            asked: BTreeMap::new(),
+            seeds: SortedMap::new(),
+            jobs: SortedMap::new(),
+            job: 0,
+            tasks: Tasks::default(),
+            work: Work::default(),
+            progress: SortedMap::new(),
+            settling_from: None,
+            counts: SortedMap::new(),
+        }
     }
 
     fn configured(&mut self, config: &serde_json::Value) {
-        self.rules = Rules::deserialize(config).unwrap_or_default();
+        self.rules = read_config(config);
+        if self.rules.file_system.is_some() {
+            self.files.configured(&config["file_system"]);
+        }
     }
 
     fn observe(&mut self, seen: &Observed<BatchJobs>, results: &mut CheckResults) {
         match *seen {
-            Observed::Fact(_, fact) => self.fact(fact, results),
-            Observed::Asked(request, program) => {
-                self.prepare(*program);
-                self.asked.insert(request, *program);
-            }
+            Observed::Fact(node, fact) => self.fact(node, fact, results),
+            Observed::Asked(request, program) => drop(self.asked.insert(request, *program)),
             Observed::Answered(_, request, Outcome::Done(output)) => self.answered(request, output, results),
-            _ => {}
+            Observed::Crashed(node) => self.files.observe(&Observed::Crashed(node), results),
+            Observed::Lost(node) => self.files.observe(&Observed::Lost(node), results),
+            Observed::Holds(node, JobFact::Files { fact }) => self.files.observe(&Observed::Holds(node, fact), results),
+            Observed::Answered(..) | Observed::Restarted(_) | Observed::Holds(..) => {}
         }
     }
 
     fn counted(&self) -> Vec<(&'static str, u64)> {
         self.counts.clone().into_iter().collect()
+    }
+
+    fn is_quiescent(&self, survivors: &[bool]) -> Result<(), String> {
+        self.files.is_quiescent(survivors)
+    }
+
+    fn begin_bound(&mut self) {
+        self.settling_from.get_or_insert(self.job);
+        self.files.begin_bound();
+    }
+
+    fn known(&self, survivors: &[bool]) -> u64 {
+        let first = self.settling_from.unwrap_or(self.job);
+        let tasks: usize = self.progress.range(first..first + JOBS_OF_PROGRESS).map(|(_, most)| most).sum();
+        tasks as u64 + self.files.known(survivors)
+    }
+
+    fn backlog(&self, survivors: &[bool]) -> Backlog {
+        self.files.backlog(survivors)
     }
 }
