@@ -53,4 +53,14 @@ planted_bugs! {
         caught_by: "copy-on-write",
         source: "Ghemawat et al. 2003, section 3.4",
     }
+    UnfinishedCopyReadAsEmpty = "unfinished-copy-read-as-empty" {
+        about: "the master treats a chunk without a version as empty, although it is the copy of a shared one",
+        caught_by: "defined-regions",
+        source: "Ghemawat et al. 2003, section 3.4",
+    }
+    RunningClonesNotCounted = "running-clones-not-counted" {
+        about: "the master starts as many clones as the limit allows, whatever is running already",
+        caught_by: "clone-limits",
+        source: "Ghemawat et al. 2003, section 4.3",
+    }
 }

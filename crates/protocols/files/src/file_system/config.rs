@@ -105,6 +105,7 @@ impl Protocol for FileSystem {
         ("long-cache", &["CacheUsed"]),
         ("checkpoints", &["snapshot-is-committed"]),
         ("slow-clones", &["clone-limits"]),
+        ("rotting-blocks", &["Damaged"]),
     ];
 
     fn features() -> Vec<Feature> {
@@ -120,6 +121,14 @@ impl Protocol for FileSystem {
             ),
             Feature::config("checkpoints", json!({ "raft": { "snapshot_every": 5 } })),
             Feature::config("slow-clones", json!({ "clones": 1, "clone_time": "150ms" })),
+            // Together with the option `bit_rot`, the fault could damage all replicas of a chunk.
+            Feature::of(
+                "rotting-blocks",
+                json!({
+                    "config": { "bit_rot": 0 },
+                    "faults": [{ "bit-rot": { "every": ["100ms", "500ms"], "target": "random" } }]
+                }),
+            ),
         ]
     }
 

@@ -124,7 +124,10 @@ impl Master {
 
     /// Names the servers that have the data of a chunk. Until a copy is complete, that is the data of its original.
     fn locate_for_read(&self, client: NodeId, lookup: &Lookup, chunk: Chunk, cx: Cx) {
-        let Some(base) = self.metadata.base(chunk) else {
+        let base = self.metadata.base(chunk);
+        let is_copy = || base.is_some_and(|(original, _)| original != chunk);
+        let is_overlooked = cx.config().bugs.makes_if(Bug::UnfinishedCopyReadAsEmpty, is_copy);
+        let Some(base) = base.filter(|_| !is_overlooked) else {
             // The chunk has never had a lease, so it is empty.
             cx.fact(FileFact::Consulted { request: lookup.request });
             let empty = Reply::Data(chunk, 0, Vec::new());

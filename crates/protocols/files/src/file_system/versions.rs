@@ -210,7 +210,8 @@ impl Master {
     /// Starts clones up to the limit. The chunks with the fewest replicas come first.
     pub fn replicate(&mut self, cx: Cx) {
         let goal = self.locations.alive().take(cx.config().copies as usize).count();
-        let (mut lacking, mut unfinished) = (Vec::new(), Vec::new());
+        let mut lacking = Vec::new();
+        let mut unfinished = Vec::new();
         for (chunk, info) in self.metadata.chunks.iter().filter(|(chunk, _)| !self.renewals.contains_key(chunk)) {
             let count = self.locations.of((*chunk, info.version)).count();
             if info.parent.is_some() {
@@ -220,11 +221,20 @@ impl Master {
             }
         }
         lacking.compact_sort();
-        let running = self.renewals.values().filter(|renewal| renewal.goal == Goal::Clone).count();
-        lacking
-            .into_iter()
-            .take(cx.config().clones as usize - running)
-            .for_each(|(_, chunk)| self.renew(chunk, Goal::Clone, cx));
-        unfinished.into_iter().for_each(|chunk| self.renew(chunk, Goal::Seal, cx));
+
+        // Clones must leave bandwidth for the clients.
+        let limit = cx.config().clones as usize;
+        let mut running = self.renewals.values().filter(|renewal| renewal.goal == Goal::Clone).count();
+        if running > 0 && !lacking.is_empty() && cx.config().bugs.makes(Bug::RunningClonesNotCounted) {
+            running = 0;
+        }
+        for (_, chunk) in lacking.into_iter().take(limit.saturating_sub(running)) {
+            self.renew(chunk, Goal::Clone, cx);
+        }
+
+        // A copy whose client has gone would keep its original for ever.
+        for chunk in unfinished {
+            self.renew(chunk, Goal::Seal, cx);
+        }
     }
 }
