@@ -3,8 +3,7 @@
 use super::Service;
 use super::node::{Attempt, Cx, Message, Timer};
 use crate::families::load_balancing::{BalancerFact, Policy};
-use splitbrain_core::node::NodeId;
-use splitbrain_core::node::exponential;
+use splitbrain_core::node::{Nanos, NodeId, exponential};
 use std::collections::{BTreeSet, VecDeque};
 
 #[derive(Clone, Debug, Default)]
@@ -16,24 +15,31 @@ pub struct Backend {
 }
 
 impl Backend {
+    /// Queues an attempt, or rejects it.
     pub fn on_request(&mut self, balancer: NodeId, attempt: Attempt, number: u64, cx: Cx) {
-        if !self.seen.insert(attempt) {
+        // A `post` must not be served twice.
+        let is_new = self.seen.insert(attempt);
+        if !is_new {
             return;
         }
+
         if cx.config().queue.is_some_and(|limit| self.queue.len() >= limit as usize) {
             return cx.send(balancer, Message::Rejected(attempt));
         }
+
+        // A longer queue already has a request in progress.
         self.queue.push_back((balancer, attempt, number));
         if self.queue.len() == 1 {
             self.work(cx);
         }
     }
 
+    /// Answers the request in progress.
     pub fn on_done(&mut self, cx: Cx) {
-        if let Some((balancer, attempt, number)) = self.queue.pop_front() {
-            cx.fact(BalancerFact::Served { request: attempt.0 });
-            cx.send(balancer, Message::Response(attempt, number));
-        }
+        let (balancer, attempt, number) = self.queue.pop_front().expect("the timer runs only for a request");
+        cx.fact(BalancerFact::Served { request: attempt.0 });
+        cx.send(balancer, Message::Response(attempt, number));
+
         self.work(cx);
     }
 
@@ -41,21 +47,23 @@ impl Backend {
     pub fn work(&self, cx: Cx) {
         let config = cx.config();
         if !self.queue.is_empty() {
-            let time = match config.service {
-                Service::Constant(time) => time,
-                Service::Exponential(mean) => exponential(cx.choose(1 << 32) << 32, mean),
-                Service::Bimodal { fast, slow, chance } => {
-                    if cx.sometimes(chance) {
-                        slow
-                    } else {
-                        fast
-                    }
-                }
-            };
+            let time = service_time(cx);
             cx.set_timer(Timer::Work, time);
         } else if config.policy == Policy::JoinIdleQueue {
             let balancer = NodeId::new(cx.choose(config.balancers.into()) as u32);
             cx.send(balancer, Message::Idle);
+        }
+    }
+}
+
+/// Draws the time for one request.
+fn service_time(cx: Cx) -> Nanos {
+    match cx.config().service {
+        Service::Constant(time) => time,
+        Service::Exponential(mean) => exponential(cx.choose(1 << 32) << 32, mean),
+        Service::Bimodal { fast, slow, chance } => {
+            let is_slow = cx.sometimes(chance);
+            if is_slow { slow } else { fast }
         }
     }
 }

@@ -52,58 +52,89 @@ impl Pool {
         self.backends.entry(backend).or_default()
     }
 
+    /// Returns the number of open attempts at a backend.
+    pub fn load(&self, backend: NodeId) -> u32 {
+        self.backends[&backend].in_flight
+    }
+
     pub fn is_healthy(&self, backend: NodeId) -> bool {
         self.backends[&backend].share > 0
     }
 
+    /// Gives a backend a share of its weight. With 0, it is unhealthy.
     fn rate(&mut self, backend: NodeId, share: u32, cx: Cx) {
+        assert!(share <= FULL_SHARE, "{backend} would get more than its weight");
+
+        // A change makes a weighted policy begin a new window.
         let known = self.known(backend);
         if known.share == share {
             return;
         }
+
         if known.share == 0 && known.weight > 1 && cx.config().bugs.makes(Bug::RecoveryForgetsWeight) {
             known.weight = 1;
         }
         known.share = share;
         cx.fact(BalancerFact::Rated { backend, share });
+
         self.healthy = self.backends.keys().copied().filter(|backend| self.is_healthy(*backend)).collect();
         self.has_changed = true;
     }
 
+    /// Ends a round of health checks, and removes the backends that have missed too many.
     pub fn next_round(&mut self, cx: Cx) {
-        let missed =
-            |backend: &NodeId| self.round - self.backends[backend].answered >= cx.config().unhealthy_after.into();
-        self.healthy
-            .iter()
-            .copied()
-            .filter(missed)
-            .collect::<Vec<_>>()
-            .into_iter()
-            .for_each(|backend| self.rate(backend, 0, cx));
+        for backend in self.healthy.clone() {
+            let missed = self.round - self.backends[&backend].answered;
+            if missed >= cx.config().unhealthy_after.into() {
+                self.rate(backend, 0, cx);
+            }
+        }
         self.round += 1;
     }
 
+    /// Handles the answer to a health check.
     pub fn on_alive(&mut self, backend: NodeId, round: u64, cx: Cx) {
-        let (is_current, is_needed) = (round == self.round, self.healthy.is_empty());
-        let known = self.known(backend);
-        if is_current
-            && std::mem::replace(&mut known.answered, round) < round
-            && (round >= known.ejected_until || is_needed)
-        {
-            let share = if cx.config().slow_start { FULL_SHARE.min(known.share + 1) } else { FULL_SHARE };
-            self.rate(backend, share, cx);
+        // A late answer says nothing about the present, and a duplicate must not speed up a slow start.
+        if round != self.round || self.backends[&backend].answered == round {
+            return;
         }
+        self.known(backend).answered = round;
+
+        // An outlier passes its health checks. It returns early only if the alternative is to refuse every request.
+        let known = &self.backends[&backend];
+        let is_ejected = round < known.ejected_until;
+        if is_ejected && !self.healthy.is_empty() {
+            return;
+        }
+
+        let share = if cx.config().slow_start { FULL_SHARE.min(known.share + 1) } else { FULL_SHARE };
+        self.rate(backend, share, cx);
     }
 
-    /// Counts errors in a row. At least half of the backends stay, because overload makes all of them look bad.
+    /// Counts errors in a row, and ejects a backend that has too many.
     pub fn on_result(&mut self, backend: NodeId, ok: bool, cx: Cx) {
-        let (may_eject, until) = (self.healthy.len() * 2 >= self.backends.len() + 2, self.round + EJECTED_FOR);
         let known = self.known(backend);
-        known.errors = if ok { 0 } else { known.errors + 1 };
-        if !ok && may_eject && known.share > 0 && cx.config().eject_after.is_some_and(|limit| known.errors >= limit) {
-            (known.errors, known.ejected_until) = (0, until);
-            cx.fact(BalancerFact::Ejected { backend });
-            self.rate(backend, 0, cx);
+        if ok {
+            known.errors = 0;
+            return;
         }
+
+        known.errors += 1;
+        let is_outlier = cx.config().eject_after.is_some_and(|limit| known.errors >= limit);
+        if !is_outlier || !self.is_healthy(backend) {
+            return;
+        }
+
+        // At least half of the backends stay, because overload makes all of them look bad.
+        if (self.healthy.len() - 1) * 2 < self.backends.len() {
+            return;
+        }
+
+        let until = self.round + EJECTED_FOR;
+        let known = self.known(backend);
+        known.errors = 0;
+        known.ejected_until = until;
+        cx.fact(BalancerFact::Ejected { backend });
+        self.rate(backend, 0, cx);
     }
 }

@@ -24,6 +24,7 @@ mod config;
 mod health;
 mod node;
 mod policies;
+mod weights;
 
 pub use bugs::Bug;
 pub use config::{Config, Service};

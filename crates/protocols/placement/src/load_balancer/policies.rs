@@ -3,6 +3,7 @@
 use super::Bug;
 use super::health::Pool;
 use super::node::Cx;
+use super::weights::window;
 use crate::families::load_balancing::Policy;
 use crate::parts::placement::{Member, Ring};
 use splitbrain_core::compact::CompactSort;
@@ -23,31 +24,12 @@ pub enum Picker {
     JoinIdleQueue(VecDeque<NodeId>),
 }
 
-fn any(backends: &[NodeId], cx: Cx) -> NodeId {
-    backends[cx.choose(backends.len() as u64) as usize]
-}
-
-/// Returns the choices of one window, as positions in `weights`.
-fn window(weights: &[u32], cx: Cx) -> Vec<usize> {
-    let (policy, least) = (cx.config().policy, weights.iter().copied().min().unwrap_or(1));
-    let divisor =
-        (1..=least).rfind(|divisor| weights.iter().all(|weight| weight.is_multiple_of(*divisor))).unwrap_or(1);
-    let weights: Vec<i64> = weights.iter().map(|weight| (weight / divisor).into()).collect();
-    let mut turns: Vec<(usize, i64)> =
-        weights.iter().enumerate().flat_map(|(place, weight)| (1..=*weight).map(move |turn| (place, turn))).collect();
-    if policy == Policy::EarliestDeadline {
-        // Turn k of a backend with weight w has the deadline k / w.
-        turns.compact_sort_by(|one, other| (one.1 * weights[other.0]).cmp(&(other.1 * weights[one.0])));
-    } else if policy == Policy::SmoothWeighted && !cx.config().bugs.makes(Bug::WeightsServedInBursts) {
-        // Every backend gains its weight. The richest one is chosen, and pays the sum of all weights.
-        let (mut credit, sum) = (vec![0; weights.len()], turns.len() as i64);
-        for (chosen, _) in &mut turns {
-            credit.iter_mut().zip(&weights).for_each(|(credit, weight)| *credit += weight);
-            *chosen = (0..credit.len()).rev().max_by_key(|place| credit[*place]).unwrap_or(0);
-            credit[*chosen] -= sum;
-        }
-    }
-    turns.into_iter().map(|(place, _)| place).collect()
+/// The result of a policy.
+#[derive(Clone, Copy, Debug)]
+pub struct Choice {
+    pub backend: NodeId,
+    /// The other one of two choices.
+    pub rival: Option<NodeId>,
 }
 
 impl Picker {
@@ -86,57 +68,105 @@ impl Picker {
         }
     }
 
-    /// Returns a backend, and the other one of two choices. At least one backend must be healthy.
-    pub fn pick(&mut self, pool: &Pool, key: Key, cx: Cx) -> (NodeId, Option<NodeId>) {
-        let (healthy, bugs, count) = (&pool.healthy[..], &cx.config().bugs, pool.healthy.len());
-        let load = |backend: &NodeId| pool.backends[backend].in_flight;
-        let chosen = match self {
-            Picker::Random if count < pool.backends.len() && bugs.makes(Bug::FilteredAfterPick) => {
-                any(&pool.backends.keys().copied().collect::<Vec<_>>(), cx)
-            }
-            Picker::Random if !count.is_power_of_two() && bugs.makes(Bug::ModuloBias) => {
-                healthy[cx.choose(count.next_power_of_two() as u64) as usize % count]
-            }
-            Picker::Random | Picker::RoundRobin(None) => any(healthy, cx),
-            Picker::RoundRobin(Some(last)) => healthy[healthy.partition_point(|backend| backend <= last) % count],
-            Picker::Weighted(order, next) => {
-                if order.is_empty() {
-                    let weights: Vec<u32> =
-                        healthy.iter().map(|backend| pool.backends[backend].current_weight()).collect();
-                    order.extend(window(&weights, cx).into_iter().map(|place| healthy[place]));
-                    *next =
-                        if bugs.makes(Bug::HeaviestAlwaysFirst) { 0 } else { cx.choose(order.len() as u64) as usize };
-                }
-                *next += 1;
-                order[(*next - 1) % order.len()]
-            }
-            Picker::LeastConnections => {
-                let least = healthy.iter().map(load).min();
-                let mut best = healthy.iter().filter(|backend| Some(load(backend)) == least);
-                let ties = if bugs.makes(Bug::TiesGoToFirst) { 1 } else { best.clone().count() };
-                *best.nth(cx.choose(ties as u64) as usize).expect("one has the least load")
-            }
-            Picker::TwoChoices => {
-                let (first, apart) =
-                    (cx.choose(count as u64) as usize, usize::from(count > 1 && !bugs.makes(Bug::SameBackendTwice)));
-                let mut both =
-                    [healthy[first], healthy[(first + apart + cx.choose((count - apart) as u64) as usize) % count]];
-                both.compact_sort_by_key(load);
-                return (both[0], Some(both[1]));
-            }
-            Picker::BoundedHashing(ring) => {
-                let capacity = ((healthy.iter().map(load).sum::<u32>() + 1) * 5).div_ceil(4 * count as u32);
-                ring.walk(key.0.into())
-                    .find(|backend| pool.is_healthy(*backend) && load(backend) < capacity)
-                    .expect("one is below the average")
-            }
-            Picker::JoinIdleQueue(idle) => std::iter::from_fn(|| idle.pop_front())
-                .find(|backend| pool.is_healthy(*backend))
-                .unwrap_or_else(|| any(healthy, cx)),
-        };
-        if let Picker::RoundRobin(last) = self {
-            *last = Some(chosen);
+    /// Chooses a healthy backend. Returns `None` if there is none.
+    pub fn pick(&mut self, pool: &Pool, key: Key, cx: Cx) -> Option<Choice> {
+        if pool.healthy.is_empty() {
+            return None;
         }
-        (chosen, None)
+
+        let backend = match self {
+            Picker::Random => random(pool, cx)?,
+            Picker::RoundRobin(last) => *last.insert(round_robin(*last, &pool.healthy, cx)),
+            Picker::Weighted(order, next) => weighted(order, next, pool, cx),
+            Picker::LeastConnections => least_connections(pool, cx),
+            Picker::TwoChoices => return Some(two_choices(pool, cx)),
+            Picker::BoundedHashing(ring) => bounded_hashing(ring, pool, key),
+            Picker::JoinIdleQueue(idle) => join_idle_queue(idle, pool, cx),
+        };
+        Some(Choice { backend, rival: None })
     }
+}
+
+fn any(backends: &[NodeId], cx: Cx) -> NodeId {
+    backends[cx.choose(backends.len() as u64) as usize]
+}
+
+fn random(pool: &Pool, cx: Cx) -> Option<NodeId> {
+    let bugs = &cx.config().bugs;
+    let count = pool.healthy.len();
+    if count < pool.backends.len() && bugs.makes(Bug::FilteredAfterPick) {
+        let all: Vec<NodeId> = pool.backends.keys().copied().collect();
+        return Some(any(&all, cx)).filter(|backend| pool.is_healthy(*backend));
+    }
+    if !count.is_power_of_two() && bugs.makes(Bug::ModuloBias) {
+        return Some(pool.healthy[cx.choose(count.next_power_of_two() as u64) as usize % count]);
+    }
+
+    Some(any(&pool.healthy, cx))
+}
+
+/// Takes the backend after the last one, which may have become unhealthy.
+fn round_robin(last: Option<NodeId>, healthy: &[NodeId], cx: Cx) -> NodeId {
+    // Balancers that start together must not all begin with the same backend.
+    let Some(last) = last else { return any(healthy, cx) };
+    healthy[healthy.partition_point(|backend| *backend <= last) % healthy.len()]
+}
+
+/// Takes the next turn of the window. After a change of the weights, computes the window first.
+fn weighted(order: &mut Vec<NodeId>, next: &mut usize, pool: &Pool, cx: Cx) -> NodeId {
+    let config = cx.config();
+    if order.is_empty() {
+        let weights: Vec<u32> = pool.healthy.iter().map(|backend| pool.backends[backend].current_weight()).collect();
+        order.extend(window(&weights, config).into_iter().map(|place| pool.healthy[place]));
+
+        // All balancers compute the same window, so each begins at a random turn.
+        *next = if config.bugs.makes(Bug::HeaviestAlwaysFirst) { 0 } else { cx.choose(order.len() as u64) as usize };
+    }
+
+    let backend = order[*next % order.len()];
+    *next += 1;
+    backend
+}
+
+fn least_connections(pool: &Pool, cx: Cx) -> NodeId {
+    let least = pool.healthy.iter().map(|backend| pool.load(*backend)).min();
+    let mut best = pool.healthy.iter().filter(|backend| Some(pool.load(**backend)) == least);
+
+    // With a fixed order among ties, all balancers would rush to the same backend.
+    let ties = if cx.config().bugs.makes(Bug::TiesGoToFirst) { 1 } else { best.clone().count() };
+    *best.nth(cx.choose(ties as u64) as usize).expect("one has the least load")
+}
+
+fn two_choices(pool: &Pool, cx: Cx) -> Choice {
+    let count = pool.healthy.len();
+    let first = cx.choose(count as u64) as usize;
+
+    // The second backend is one of the others, if there are any.
+    let skipped = usize::from(count > 1 && !cx.config().bugs.makes(Bug::SameBackendTwice));
+    let second = (first + skipped + cx.choose((count - skipped) as u64) as usize) % count;
+
+    let mut both = [pool.healthy[first], pool.healthy[second]];
+    both.compact_sort_by_key(|backend| pool.load(*backend));
+    Choice { backend: both[0], rival: Some(both[1]) }
+}
+
+/// Walks the ring from the key to the first backend with room.
+fn bounded_hashing(ring: &Ring, pool: &Pool, key: Key) -> NodeId {
+    // The capacity is 5/4 of the average load, including this attempt.
+    let total: u32 = pool.healthy.iter().map(|backend| pool.load(*backend)).sum();
+    let capacity = ((total + 1) * 5).div_ceil(4 * pool.healthy.len() as u32);
+
+    let has_room = |backend: &NodeId| pool.is_healthy(*backend) && pool.load(*backend) < capacity;
+    ring.walk(key.0.into()).find(has_room).expect("one is below the average")
+}
+
+/// Takes the backend that has been idle for the longest time, or else a random one.
+fn join_idle_queue(idle: &mut VecDeque<NodeId>, pool: &Pool, cx: Cx) -> NodeId {
+    while let Some(backend) = idle.pop_front() {
+        // The backend may have failed after its report.
+        if pool.is_healthy(backend) {
+            return backend;
+        }
+    }
+    any(&pool.healthy, cx)
 }
