@@ -51,6 +51,7 @@ impl Backend {
             cx.set_timer(Timer::Work, time);
         } else if config.policy == Policy::JoinIdleQueue {
             let balancer = NodeId::new(cx.choose(config.balancers.into()) as u32);
+            cx.fact(BalancerFact::Idled { balancer });
             cx.send(balancer, Message::Idle);
         }
     }

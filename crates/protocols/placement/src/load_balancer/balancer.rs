@@ -6,7 +6,6 @@ use super::node::{Attempt, Cx, Message, Timer};
 use super::policies::{Choice, Picker};
 use crate::families::load_balancing::{BalancerFact, Op, SPARE_RETRIES};
 use splitbrain_core::node::{Nanos, NodeId, Outcome, RequestId, Span};
-use splitbrain_families::store::Key;
 use std::collections::BTreeMap;
 
 /// The tokens that a retry or a hedge costs. A first attempt earns `retry_budget` of them.
@@ -65,6 +64,7 @@ impl Balancer {
         cx.set_timer(Timer::Probe, Span::new(Nanos::ZERO, cx.config().probe_every));
 
         let pool = Pool::start(cx);
+        cx.fact(BalancerFact::Began { round: pool.round });
         Balancer {
             picker: Picker::new(cx.config().policy, &pool),
             pool,
@@ -98,7 +98,7 @@ impl Balancer {
         self.requests.insert(request, Request { op, attempts: 0, parts });
 
         for part in 0..config.fan_out as usize {
-            let Some(choice) = self.route(request, op.key, cx) else {
+            let Some(choice) = self.route(request, op, cx) else {
                 return self.finish(request, Outcome::Refused("no backend is healthy"), cx);
             };
             self.send(request, part, Kind::First, choice, cx);
@@ -117,13 +117,13 @@ impl Balancer {
     }
 
     /// Chooses a healthy backend, if there is one.
-    fn route(&mut self, request: RequestId, key: Key, cx: Cx) -> Option<Choice> {
+    fn route(&mut self, request: RequestId, op: Op, cx: Cx) -> Option<Choice> {
         if self.pool.has_changed {
             self.pool.has_changed = false;
             self.picker.changed(cx);
         }
 
-        let choice = self.picker.pick(&self.pool, key, cx);
+        let choice = self.picker.pick(&self.pool, op, cx);
         if choice.is_none() {
             cx.fact(BalancerFact::Unrouted { request });
         }
@@ -156,7 +156,7 @@ impl Balancer {
             self.tokens = left;
         }
 
-        let Some(choice) = self.route(request, self.requests[&request].op.key, cx) else { return false };
+        let Some(choice) = self.route(request, self.requests[&request].op, cx) else { return false };
         self.send(request, part, kind, choice, cx);
         true
     }

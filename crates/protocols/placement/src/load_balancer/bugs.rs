@@ -39,7 +39,7 @@ planted_bugs! {
         source: "Envoy pull request 29873",
     }
     ModuloBias = "modulo-bias" {
-        about: "a random choice takes a few bits modulo the number of backends, which favours the first ones",
+        about: "a random choice takes a random byte modulo the number of backends, which favours the first ones",
         caught_by: "uniform-choice",
         source: "Lemire 2019, Fast Random Integer Generation in an Interval",
     }
@@ -52,5 +52,15 @@ planted_bugs! {
         about: "hedged requests do not count against the budget, so overload doubles the load",
         caught_by: "retry-budget",
         source: "gRPC proposal A6, Client Retries",
+    }
+    EjectionNeverEnds = "ejection-never-ends" {
+        about: "an ejected backend stays ejected, so every burst of errors costs a backend for good",
+        caught_by: "health-rating",
+        source: "Envoy documentation, Outlier detection: an ejected host returns after the ejection time",
+    }
+    RequestNumberHashed = "request-number-hashed" {
+        about: "consistent hashing uses the number of the request instead of its key, so a key meets every backend",
+        caught_by: "ring-order",
+        source: "Mirrokni, Thorup & Zadimoghaddam 2018",
     }
 }

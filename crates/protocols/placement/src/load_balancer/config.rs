@@ -1,10 +1,9 @@
-//! The configuration, and the time limits.
+//! The configuration, and its checks.
 
-use super::{Bug, LoadBalancer, bugs};
+use super::{Bug, LoadBalancer, bugs, features, limits};
 use crate::families::load_balancing::Policy;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use serde_json::json;
 use splitbrain_core::node::{
     BugCount, Bugs, Chance, Deadline, Delays, Feature, Nanos, Need, NodeId, PlantedBug, Protocol, schema_of,
 };
@@ -90,7 +89,7 @@ impl Default for Config {
 
 impl Config {
     /// Returns the mean time for one request.
-    fn work(&self) -> Nanos {
+    pub(super) fn work(&self) -> Nanos {
         match self.service {
             Service::Constant(time) | Service::Exponential(time) => time,
             Service::Bimodal { fast, slow, chance } => {
@@ -108,21 +107,10 @@ impl Protocol for LoadBalancer {
     const SIZES: &'static [u32] = &[4, 6, 3, 9];
     const NOT_EXPLORED: Option<&'static str> =
         Some("its checks are about long sequences of random choices, and not about orders of messages");
+    const FEATURE_SIGNS: &'static [(&'static str, &'static [&'static str])] = features::SIGNS;
 
     fn features() -> Vec<Feature> {
-        let policy = |name| Feature::config(name, json!({ "policy": name })).one_of("policy");
-        let weighted = |name| {
-            Feature::config(name, json!({ "policy": name, "weights": [7, 5, 1], "slow_start": true })).one_of("policy")
-        };
-        let mut all = vec![
-            Feature::config("two-balancers", json!({ "balancers": 2 })),
-            Feature::config("hedging", json!({ "hedge": "20ms" })),
-            Feature::config("short-queues", json!({ "queue": 8 })),
-            Feature::config("fan-out", json!({ "fan_out": 2, "service": { "constant": "1ms" } })),
-        ];
-        all.extend(["random", "least-connections", "two-choices", "bounded-hashing", "join-idle-queue"].map(policy));
-        all.extend(["classic-weighted", "smooth-weighted", "earliest-deadline"].map(weighted));
-        all
+        features::features()
     }
 
     fn bugs(config: &Config) -> Vec<BugCount> {
@@ -159,6 +147,17 @@ impl Protocol for LoadBalancer {
         check_times(&[("timeout", config.timeout), ("probe_every", config.probe_every), ("service", config.work())])
     }
 
+    fn unused_options(config: &Config) -> Vec<(&'static str, &'static str)> {
+        let mut unused = Vec::new();
+        if config.retries == 0 && config.hedge.is_none() {
+            unused.push(("retry_budget", "`retries` is 0 and `hedge` is not set"));
+        }
+        if config.hedge.is_some_and(|delay| delay > config.timeout * u64::from(config.retries + 1)) {
+            unused.push(("hedge", "a request ends earlier, after its `timeout` and `retries`"));
+        }
+        unused
+    }
+
     fn needs(config: &Config, nodes: u32) -> Vec<Need> {
         vec![
             Need::of("balancers", NodeId::all(config.balancers), config.balancers),
@@ -185,11 +184,19 @@ impl Protocol for LoadBalancer {
         config.timeout
     }
 
-    /// Ejections end, and the queues drain. Service times are random, so several attempts may fail.
     fn liveness_bound(config: &Config, nodes: u32, delays: &Delays) -> Nanos {
-        let queues = config.work() * u64::from(delays.clients) * u64::from(config.fan_out * (config.retries + 2)) * 10;
-        config.probe_every * u64::from(config.unhealthy_after + 12)
-            + queues
-            + (config.timeout + delays.retry_max) * u64::from(nodes + 20)
+        limits::liveness(config, nodes, delays)
+    }
+
+    fn recovery_bound(config: &Config, _: u32, delays: &Delays) -> Nanos {
+        limits::recovery(config, delays)
+    }
+
+    fn steady_bound(config: &Config, nodes: u32, delays: &Delays) -> Option<Nanos> {
+        Some(limits::steady(config, nodes, delays))
+    }
+
+    fn average_bound(config: &Config, _: u32, delays: &Delays) -> Option<Nanos> {
+        limits::average(config, delays)
     }
 }

@@ -2,11 +2,8 @@
 
 use super::Bug;
 use super::node::Cx;
-use crate::families::load_balancing::{BalancerFact, FULL_SHARE};
+use crate::families::load_balancing::{BalancerFact, EJECTED_FOR, FULL_SHARE};
 use splitbrain_core::node::{NodeId, SortedMap};
-
-/// The number of health checks for which an outlier is ejected.
-const EJECTED_FOR: u64 = 10;
 
 #[derive(Clone, Debug, Default)]
 pub struct Known {
@@ -130,7 +127,7 @@ impl Pool {
             return;
         }
 
-        let until = self.round + EJECTED_FOR;
+        let until = if cx.config().bugs.makes(Bug::EjectionNeverEnds) { u64::MAX } else { self.round + EJECTED_FOR };
         let known = self.known(backend);
         known.errors = 0;
         known.ejected_until = until;

@@ -3,7 +3,7 @@
 use super::Config;
 use super::backend::Backend;
 use super::balancer::Balancer;
-use crate::families::load_balancing::{LoadBalancing, Op};
+use crate::families::load_balancing::{BalancerFact, LoadBalancing, Op};
 use splitbrain_core::node::{Context, Node, NodeId, Outcome, RequestId};
 use splitbrain_parts::status::Status;
 
@@ -62,12 +62,27 @@ impl Node for LoadBalancer {
 
     fn on_message(&mut self, from: NodeId, message: Message, cx: &mut Context<Self>) {
         match message {
-            Message::Request(attempt, number) => self.backend.on_request(from, attempt, number, cx),
-            Message::Response(attempt, number) => self.balancer().end(attempt, Some(number), cx),
-            Message::Rejected(attempt) => self.balancer().end(attempt, None, cx),
+            Message::Request(attempt, number) => {
+                cx.fact(BalancerFact::Arrived { request: attempt.0, attempt: attempt.1 });
+                self.backend.on_request(from, attempt, number, cx);
+            }
+            Message::Response(attempt, number) => {
+                cx.fact(BalancerFact::Returned { request: attempt.0, attempt: attempt.1, ok: true });
+                self.balancer().end(attempt, Some(number), cx);
+            }
+            Message::Rejected(attempt) => {
+                cx.fact(BalancerFact::Returned { request: attempt.0, attempt: attempt.1, ok: false });
+                self.balancer().end(attempt, None, cx);
+            }
             Message::Probe(round) => cx.send(from, Message::Alive(round)),
-            Message::Alive(round) => self.balancer().pool.on_alive(from, round, cx),
-            Message::Idle => self.balancer().picker.on_idle(from),
+            Message::Alive(round) => {
+                cx.fact(BalancerFact::Heard { backend: from, round });
+                self.balancer().pool.on_alive(from, round, cx);
+            }
+            Message::Idle => {
+                cx.fact(BalancerFact::Offered { backend: from });
+                self.balancer().picker.on_idle(from);
+            }
         }
     }
 
@@ -75,16 +90,25 @@ impl Node for LoadBalancer {
         match timer {
             Timer::Probe => self.balancer().probe(cx),
             Timer::Work => self.backend.on_done(cx),
-            Timer::Timeout(attempt) => self.balancer().end(attempt, None, cx),
-            Timer::Hedge(request) => self.balancer().hedge(request, cx),
+            Timer::Timeout(attempt) => {
+                cx.fact(BalancerFact::TimedOut { request: attempt.0, attempt: attempt.1 });
+                self.balancer().end(attempt, None, cx);
+            }
+            Timer::Hedge(request) => {
+                cx.fact(BalancerFact::Waited { request });
+                self.balancer().hedge(request, cx);
+            }
         }
     }
 
     fn on_request(&mut self, request: RequestId, op: Op, cx: &mut Context<Self>) {
-        match &mut self.balancer {
-            Some(balancer) => balancer.on_request(request, op, cx),
-            None => cx.reply(request, Outcome::Redirect(NodeId::new(cx.id().index() as u32 % cx.config().balancers))),
-        }
+        let Some(balancer) = &mut self.balancer else {
+            let balancer = NodeId::new(cx.id().index() as u32 % cx.config().balancers);
+            return cx.reply(request, Outcome::Redirect(balancer));
+        };
+
+        cx.fact(BalancerFact::Received { request });
+        balancer.on_request(request, op, cx);
     }
 
     fn view(&self, (): &()) -> Status {

@@ -4,11 +4,10 @@ use super::Bug;
 use super::health::Pool;
 use super::node::Cx;
 use super::weights::window;
-use crate::families::load_balancing::Policy;
+use crate::families::load_balancing::{Op, Policy, RING_POINTS};
 use crate::parts::placement::{Member, Ring};
 use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::NodeId;
-use splitbrain_families::store::Key;
 use std::collections::VecDeque;
 
 /// The state of a policy.
@@ -42,9 +41,11 @@ impl Picker {
             }
             Policy::LeastConnections => Picker::LeastConnections,
             Policy::TwoChoices => Picker::TwoChoices,
-            Policy::BoundedHashing => {
-                Picker::BoundedHashing(Ring::of(pool.healthy.iter().copied().map(Member::plain), 16, 64))
-            }
+            Policy::BoundedHashing => Picker::BoundedHashing(Ring::of(
+                pool.healthy.iter().copied().map(Member::plain),
+                RING_POINTS,
+                u64::BITS,
+            )),
             Policy::JoinIdleQueue => Picker::JoinIdleQueue(VecDeque::new()),
         }
     }
@@ -69,7 +70,7 @@ impl Picker {
     }
 
     /// Chooses a healthy backend. Returns `None` if there is none.
-    pub fn pick(&mut self, pool: &Pool, key: Key, cx: Cx) -> Option<Choice> {
+    pub fn pick(&mut self, pool: &Pool, op: Op, cx: Cx) -> Option<Choice> {
         if pool.healthy.is_empty() {
             return None;
         }
@@ -80,7 +81,7 @@ impl Picker {
             Picker::Weighted(order, next) => weighted(order, next, pool, cx),
             Picker::LeastConnections => least_connections(pool, cx),
             Picker::TwoChoices => return Some(two_choices(pool, cx)),
-            Picker::BoundedHashing(ring) => bounded_hashing(ring, pool, key),
+            Picker::BoundedHashing(ring) => bounded_hashing(ring, pool, op, cx),
             Picker::JoinIdleQueue(idle) => join_idle_queue(idle, pool, cx),
         };
         Some(Choice { backend, rival: None })
@@ -98,8 +99,9 @@ fn random(pool: &Pool, cx: Cx) -> Option<NodeId> {
         let all: Vec<NodeId> = pool.backends.keys().copied().collect();
         return Some(any(&all, cx)).filter(|backend| pool.is_healthy(*backend));
     }
-    if !count.is_power_of_two() && bugs.makes(Bug::ModuloBias) {
-        return Some(pool.healthy[cx.choose(count.next_power_of_two() as u64) as usize % count]);
+    if bugs.makes_if(Bug::ModuloBias, || !256_usize.is_multiple_of(count)) {
+        let byte = cx.choose(256) as usize;
+        return Some(pool.healthy[byte % count]);
     }
 
     Some(any(&pool.healthy, cx))
@@ -151,13 +153,15 @@ fn two_choices(pool: &Pool, cx: Cx) -> Choice {
 }
 
 /// Walks the ring from the key to the first backend with room.
-fn bounded_hashing(ring: &Ring, pool: &Pool, key: Key) -> NodeId {
+fn bounded_hashing(ring: &Ring, pool: &Pool, op: Op, cx: Cx) -> NodeId {
+    let key = if cx.config().bugs.makes(Bug::RequestNumberHashed) { op.number } else { op.key.0.into() };
+
     // The capacity is 5/4 of the average load, including this attempt.
     let total: u32 = pool.healthy.iter().map(|backend| pool.load(*backend)).sum();
     let capacity = ((total + 1) * 5).div_ceil(4 * pool.healthy.len() as u32);
 
     let has_room = |backend: &NodeId| pool.is_healthy(*backend) && pool.load(*backend) < capacity;
-    ring.walk(key.0.into()).find(has_room).expect("one is below the average")
+    ring.walk(key).find(has_room).expect("one is below the average")
 }
 
 /// Takes the backend that has been idle for the longest time, or else a random one.

@@ -1,13 +1,12 @@
-//! The operations, facts and checks of the family.
+//! The operations and facts of the family.
 
+use super::checks::INVARIANTS;
 use super::oracle::BalancerOracle;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 use splitbrain_core::node::{ClientId, Family, NodeId, RequestId, Stream, debug_is_display};
-use splitbrain_core::spec::family::{
-    FactRoles, FactShape, FamilySpec, Generator, Invariant, Leadership, facts, invariant,
-};
+use splitbrain_core::spec::family::{FactRoles, FactShape, FamilySpec, Generator, Invariant, Leadership, facts};
 use splitbrain_families::store::Key;
 use std::fmt;
 
@@ -16,6 +15,12 @@ pub const FULL_SHARE: u32 = 4;
 
 /// The number of retries that a budget can save up.
 pub const SPARE_RETRIES: u64 = 10;
+
+/// The number of health checks for which an outlier is ejected.
+pub const EJECTED_FOR: u64 = 10;
+
+/// The number of points that a backend has on the ring of [`Policy::BoundedHashing`].
+pub const RING_POINTS: u32 = 16;
 
 /// How a balancer chooses a backend.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
@@ -135,24 +140,63 @@ facts! {
             /// The request.
             request: RequestId,
         },
+        /// A balancer has started. This fact and the following ones report the inputs of a node, before it acts on
+        /// them. A protocol emits all of them or none.
+        Began {
+            /// The number before that of its first round of health checks.
+            round: u64,
+        },
+        /// The answer to a health check has arrived at a balancer.
+        Heard {
+            /// The backend.
+            backend: NodeId,
+            /// The round that the backend answers.
+            round: u64,
+        },
+        /// A request has arrived at a balancer.
+        Received {
+            /// The request.
+            request: RequestId,
+        },
+        /// The answer to an attempt has arrived at a balancer.
+        Returned {
+            /// The request.
+            request: RequestId,
+            /// The number of the attempt among those at this request, from 1.
+            attempt: u32,
+            /// Whether it is a result, and not a rejection.
+            ok: bool,
+        },
+        /// The timeout of an attempt has expired.
+        TimedOut {
+            /// The request.
+            request: RequestId,
+            /// The number of the attempt.
+            attempt: u32,
+        },
+        /// The time after which a request is hedged has passed.
+        Waited {
+            /// The request.
+            request: RequestId,
+        },
+        /// The report of an idle backend has arrived at a balancer.
+        Offered {
+            /// The backend.
+            backend: NodeId,
+        },
+        /// An attempt has arrived at a backend.
+        Arrived {
+            /// The request.
+            request: RequestId,
+            /// The number of the attempt.
+            attempt: u32,
+        },
+        /// A backend has run out of work, and reports this to a balancer.
+        Idled {
+            /// The balancer.
+            balancer: NodeId,
+        },
     }
-}
-
-/// The checks, in the order of [`FamilySpec::INVARIANTS`].
-#[derive(Clone, Copy)]
-pub(super) enum Check {
-    FairTurns,
-    Window,
-    ShortRuns,
-    Healthy,
-    Counters,
-    Distinct,
-    LeastLoaded,
-    Uniform,
-    NoHerd,
-    Conservation,
-    Budget,
-    Served,
 }
 
 /// The family of load balancers.
@@ -168,60 +212,12 @@ impl Family for LoadBalancing {
 impl FamilySpec for LoadBalancing {
     const NAME: &'static str = "load-balancing";
     const ABOUT: &'static str = "balancers spread requests over backends that have queues and can fail";
-    const INVARIANTS: &'static [Invariant] = &[
-        invariant(
-            "fair-turns",
-            "round-robin takes the next healthy backend, also after the backends have changed",
-            "Envoy pull request 3271",
-        ),
-        invariant(
-            "weights-per-window",
-            "in each window as long as the sum of the weights, every backend gets exactly its weight",
-            "nginx, smooth weighted round-robin",
-        ),
-        invariant(
-            "short-runs",
-            "smooth weighted round-robin repeats a backend at most ⌈its weight / the other weights⌉ + 2 times",
-            "Envoy issue 3284",
-        ),
-        invariant(
-            "healthy-backend",
-            "an attempt goes to a healthy backend if there is one, and a crashed backend becomes unhealthy",
-            "Beyer et al. 2016 (Site Reliability Engineering), chapter 20",
-        ),
-        invariant(
-            "in-flight-counters",
-            "the counter of a backend equals the number of its open attempts",
-            "Beyer et al. 2016 (Site Reliability Engineering), chapter 20",
-        ),
-        invariant("distinct-choices", "the two choices are different healthy backends", "Envoy issue 11004"),
-        invariant(
-            "least-loaded",
-            "a policy that looks at loads takes the least loaded candidate, or one below its bound",
-            "Mitzenmacher 2001; Mirrokni et al. 2018",
-        ),
-        invariant("uniform-choice", "a random choice prefers no backend", "Hoeffding 1963, theorem 1"),
-        invariant(
-            "no-herd",
-            "balancers that are free to choose do not always take the first backend",
-            "Envoy pull request 29873",
-        ),
-        invariant("conservation", "the attempts sent equal those completed, failed and in flight", "Little 1961"),
-        invariant(
-            "retry-budget",
-            "retries and hedges stay within their limits, and repeat only idempotent requests",
-            "Bronson et al. 2021 (Metastable Failures), section 3",
-        ),
-        invariant(
-            "served-before-answer",
-            "a client gets the answer to its own request, after backends have served all its parts",
-            "Dean & Barroso 2013",
-        ),
-    ];
+    const INVARIANTS: &'static [Invariant] = INVARIANTS;
     const FACTS: &'static [FactShape] = BalancerFact::SHAPES;
     const OPERATIONS: &'static [&'static str] = &["get", "post"];
     const RETRIES: bool = false;
     const HAS_LEADERS: bool = false;
+    const READS_TIME: bool = true;
     const FACT_ROLES: FactRoles =
         FactRoles { append: Some("Served"), promise: Some("Served"), lead: None, suspect: Some("Rated") };
     type Oracle = BalancerOracle;
@@ -235,8 +231,26 @@ impl FamilySpec for LoadBalancing {
         false
     }
 
+    fn is_annotation(fact: &BalancerFact) -> bool {
+        use BalancerFact::{Ejected, Ended, Picked, Probed, Rated, Served, Unrouted};
+        !matches!(
+            fact,
+            Probed { .. }
+                | Rated { .. }
+                | Ejected { .. }
+                | Unrouted { .. }
+                | Picked { .. }
+                | Ended { .. }
+                | Served { .. }
+        )
+    }
+
     fn leads(_: &BalancerFact) -> Option<Leadership> {
         None
+    }
+
+    fn suffice(oracle: &BalancerOracle, nodes: &[bool]) -> bool {
+        oracle.suffice(nodes)
     }
 
     /// The protocol adds a balancer and a backend.

@@ -32,8 +32,14 @@ fn digest(bytes: impl IntoIterator<Item = u8>) -> u64 {
     mix(word)
 }
 
-fn of_key(key: u32) -> u64 {
+/// Returns the position of a key on a ring with 64 bits.
+pub(crate) fn key_position(key: u32) -> u64 {
     digest(u64::from(key).to_le_bytes())
+}
+
+/// Returns the position of one of a node's points on a ring with 64 bits.
+pub(crate) fn point_position(node: NodeId, number: u32) -> u64 {
+    digest(format!("{node}#{number}").into_bytes())
 }
 
 impl ExpectedOwners {
@@ -55,8 +61,7 @@ impl ExpectedOwners {
 
     fn points_of(&self, node: NodeId) -> Vec<u64> {
         let count = self.rules.virtual_nodes.saturating_mul(self.of(node).weight);
-        let label = |number| format!("{node}#{number}").into_bytes();
-        (0..count).map(|number| digest(label(number)) >> (64 - self.rules.hash_bits)).collect()
+        (0..count).map(|number| point_position(node, number) >> (64 - self.rules.hash_bits)).collect()
     }
 
     /// Returns the owner of a key. `members` must not be empty.
@@ -81,7 +86,7 @@ impl ExpectedOwners {
     fn preference(&self, node: NodeId, key: u32) -> (u64, NodeId) {
         let little = match self.rules.scheme {
             Scheme::Rendezvous => self.rank(node, key),
-            _ => self.distance(node, of_key(key) >> (64 - self.rules.hash_bits)),
+            _ => self.distance(node, key_position(key) >> (64 - self.rules.hash_bits)),
         };
         (little, node)
     }
@@ -107,8 +112,8 @@ impl ExpectedOwners {
             buckets.resize(buckets.len() + self.of(*node).weight as usize, *node);
         }
         let first = match self.rules.scheme {
-            Scheme::Jump => jumps(of_key(key), buckets.len() as u64),
-            _ => of_key(key) % buckets.len() as u64,
+            Scheme::Jump => jumps(key_position(key), buckets.len() as u64),
+            _ => key_position(key) % buckets.len() as u64,
         };
         (buckets, first as usize)
     }

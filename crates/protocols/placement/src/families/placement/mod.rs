@@ -32,6 +32,7 @@ mod words;
 
 #[doc(hidden)]
 pub use deprecated::*;
+pub(crate) use expected::{key_position, point_position};
 pub use facts::{Placement, PlacementFact};
 pub use load::Lookups;
 pub use oracle::PlacementOracle;
