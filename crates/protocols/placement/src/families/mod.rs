@@ -3,3 +3,4 @@
 pub mod load_balancing;
 pub mod placement;
 pub mod replicated_store;
+mod rounds;

@@ -32,11 +32,15 @@ impl HashRing {
     /// Takes over higher counters, and restarts the timers of their members.
     pub(super) fn hear_beats(&mut self, beats: &SortedMap<NodeId, Beat>, cx: &mut Context<Self>) {
         for (node, beat) in beats {
-            if self.beats.get(node).is_none_or(|known| known < beat) {
-                self.beats.insert(*node, *beat);
-                if self.has(*node, cx) {
-                    self.watch(*node, cx);
-                }
+            // The counter of a crashed node goes on circulating, and must not keep it alive.
+            if self.beats.get(node).is_some_and(|known| known >= beat) {
+                continue;
+            }
+
+            cx.fact(PlacementFact::Heard { about: *node });
+            self.beats.insert(*node, *beat);
+            if self.has(*node, cx) {
+                self.watch(*node, cx);
             }
         }
     }

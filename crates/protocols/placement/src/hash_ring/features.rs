@@ -3,6 +3,15 @@
 use serde_json::json;
 use splitbrain_core::node::Feature;
 
+/// The checks that show that a feature has acted.
+pub(super) const SIGNS: &[(&str, &[&str])] = &[
+    ("modulo", &["one-owner", "balanced"]),
+    ("rendezvous", &["one-owner", "monotone"]),
+    ("jump", &["one-owner", "monotone"]),
+    ("bounded-load", &["one-owner", "balanced"]),
+    ("evictions", &["timely-eviction"]),
+];
+
 /// Returns all features.
 pub(super) fn features() -> Vec<Feature> {
     vec![

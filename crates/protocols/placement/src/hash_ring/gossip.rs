@@ -4,7 +4,7 @@
 //! membership change histories" (DeCandia et al. 2007, 4.8.1). Each node contacts its peers in random order, and every
 //! peer once per round. This ensures "time-bounded completeness" (Das, Gupta & Motivala 2002, 4.3).
 
-use crate::families::placement::View;
+use crate::families::placement::{PlacementFact, View};
 use crate::hash_ring::{Beat, HashRing, Message, Timer};
 use splitbrain_core::node::{Context, Nanos, NodeId, SortedMap, Span};
 impl HashRing {
@@ -16,7 +16,9 @@ impl HashRing {
     /// Sends the view to the next peer.
     pub(super) fn on_gossip_timer(&mut self, cx: &mut Context<Self>) {
         cx.set_timer(Timer::Gossip, cx.config().gossip);
+        cx.fact(PlacementFact::Gossiped { changed: self.view.0.len() as u32 });
         self.beat(cx);
+
         if self.turns.is_empty() {
             self.turns.extend(cx.peers());
         }

@@ -108,6 +108,7 @@ impl Protocol for HashRing {
         "Karger et al. 1997, sections 3 and 4; DeCandia et al. 2007 (Dynamo), sections 4.2, 4.3 and 4.8.1";
     const BUGS: &'static [PlantedBug] = bugs::BUGS;
     const SIZES: &'static [u32] = &[5, 4, 7];
+    const FEATURE_SIGNS: &'static [(&'static str, &'static [&'static str])] = features::SIGNS;
 
     fn features() -> Vec<Feature> {
         features::features()
@@ -150,6 +151,21 @@ impl Protocol for HashRing {
         }
     }
 
+    fn unused_options(config: &Config) -> Vec<(&'static str, &'static str)> {
+        let mut unused = Vec::new();
+        if !matches!(config.placement, Scheme::Ring | Scheme::BoundedLoad) {
+            unused.push(("virtual_nodes", "`placement` uses no ring"));
+            unused.push(("hash_bits", "`placement` uses no ring"));
+        }
+        if config.placement != Scheme::BoundedLoad {
+            unused.push(("slack", "`placement` is not `bounded-load`"));
+        }
+        if config.replicas == 1 {
+            unused.push(("zones", "`replicas` is 1"));
+        }
+        unused
+    }
+
     fn config_schema() -> Option<serde_json::Value> {
         Some(schema_of::<Config>())
     }
@@ -160,12 +176,13 @@ impl Protocol for HashRing {
 
     /// After two rounds of gossip, all nodes have the same view. Before that, crashed members must be evicted. A member
     /// that was evicted by mistake learns this within two rounds, and within two more rounds all nodes know that it is
-    /// back.
+    /// back. Meanwhile, each client tries the nodes until it finds a survivor.
     fn liveness_bound(config: &Config, nodes: u32, delays: &Delays) -> Nanos {
         let exchange = delays.message_max * 2 + delays.sync_max * 2;
         let two_rounds = (config.gossip + exchange) * u64::from(2 * nodes);
         let eviction = config.evict_after.unwrap_or(Nanos::ZERO) * 2;
-        two_rounds * 3 + eviction + exchange + delays.retry_max * u64::from(nodes + 4)
+        let search = delays.retry_max * u64::from(nodes + 1);
+        (two_rounds * 3 + eviction).max(search) + exchange
     }
 
     /// Each node answers from its own view.

@@ -132,6 +132,10 @@ impl HashTable {
     fn answer_read(&mut self, request: RequestId, cx: &mut Context<Self>) {
         let pending = self.pending.remove(&request).expect("it has just been answered");
         cx.cancel_timer(Timer::Patience(request));
+
+        let found = pending.found.iter().map(|(owner, copy)| (*owner, copy.writes().collect())).collect();
+        cx.fact(StoreFact::Collected { key: pending.op.key(), writes: pending.copy.writes().collect(), found });
+
         let value = pending.copy.value().flatten();
         cx.reply(request, Outcome::Done(Reply::Value(value.into_iter().collect())));
         if cx.config().read_repair {
@@ -146,8 +150,8 @@ impl HashTable {
             if *copy == pending.copy {
                 continue;
             }
-            let copy = pending.copy.clone();
-            if *to == cx.id() { self.absorb(key, &copy, cx) } else { cx.send(*to, Message::Repair { ring, key, copy }) }
+            cx.fact(StoreFact::Repairing { key, owner: *to });
+            self.send_or_handle(*to, Message::Repair { ring, key, copy: pending.copy.clone() }, cx);
         }
     }
 

@@ -3,6 +3,14 @@
 use serde_json::json;
 use splitbrain_core::node::Feature;
 
+/// The checks and facts that show that a feature has acted.
+pub(super) const SIGNS: &[(&str, &[&str])] = &[
+    ("back-and-forth", &["Wanted", "handed-over-whole"]),
+    ("write-back", &["written-back"]),
+    ("changes", &["Wanted", "handed-over-whole", "no-lost-key"]),
+    ("small-changes", &["Wanted", "handed-over-whole", "no-lost-key"]),
+];
+
 /// Returns all features. Those with members name nodes, so they fix the size of the cluster.
 pub(super) fn features() -> Vec<Feature> {
     let changes = |name, nodes: u32, members: serde_json::Value, sets: serde_json::Value| {

@@ -8,7 +8,7 @@
 //!
 //! To measure silence, a node counts its own rounds and needs no clock.
 
-use crate::families::replicated_store::RingVersion;
+use crate::families::replicated_store::{RingVersion, StoreFact};
 use crate::hash_table::{Bug, Change, HashTable, Heard, Message, RingView, Timer};
 use splitbrain_core::node::{Context, NodeId};
 use std::sync::Arc;
@@ -38,11 +38,18 @@ impl HashTable {
     }
 
     pub(super) fn on_gossip(&mut self, from: NodeId, ring: RingVersion, beats: &[u64], cx: &mut Context<Self>) {
-        for (heard, beat) in self.heard.iter_mut().zip(beats) {
-            if *beat > heard.beat {
-                *heard = Heard { beat: *beat, silent: 0 };
+        for ((node, heard), beat) in NodeId::all(cx.nodes()).zip(&mut self.heard).zip(beats) {
+            // The heartbeat of a crashed node goes on circulating, and must not keep it alive.
+            if *beat <= heard.beat {
+                continue;
+            }
+
+            *heard = Heard { beat: *beat, silent: 0 };
+            if cx.id() == cx.config().master {
+                cx.fact(StoreFact::Heard { node });
             }
         }
+
         self.compare_rings(from, ring, cx);
     }
 

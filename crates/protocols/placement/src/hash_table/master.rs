@@ -64,7 +64,10 @@ impl HashTable {
         if cx.id() != cx.config().master {
             return;
         }
+
+        cx.fact(StoreFact::Reviewed { ring: self.view.ring });
         self.review_dead(cx);
+
         let target = self.target(cx);
         let view = self.view.clone();
         match &view.joining {

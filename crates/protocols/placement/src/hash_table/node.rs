@@ -9,7 +9,7 @@ use splitbrain_core::node::{
     Record, RequestId, Requires, SortedMap, SortedSet, schema_of,
 };
 use splitbrain_families::store::Op;
-use splitbrain_parts::quorum::Tally;
+use splitbrain_parts::quorum::{Tally, majority};
 use std::sync::Arc;
 
 impl Node for HashTable {
@@ -57,7 +57,10 @@ impl Node for HashTable {
             Message::ReadReply { request, ring, copy, .. } => self.on_read_reply(from, request, ring, copy, cx),
             Message::Write { request, ring, key, copy } => self.on_write(from, request, ring, (key, &copy), cx),
             Message::Written { request, ring, .. } => self.on_written(from, request, ring, cx),
-            Message::Repair { ring, key, copy } => self.on_repair(ring, key, &copy, cx),
+            Message::Repair { ring, key, copy } => {
+                self.on_repair(ring, key, &copy, cx);
+                cx.fact(StoreFact::Repaired { key, ring, writes: copy.writes().collect() });
+            }
             Message::Pull { ring, partitions } => self.on_pull(from, ring, partitions, cx),
             Message::Transfer { ring, partitions, copies } => self.on_transfer(from, ring, &partitions, &copies, cx),
             Message::Complete { ring } => self.on_complete(from, ring),
@@ -94,8 +97,13 @@ impl Node for HashTable {
 
     fn facts_of(record: &Record<Self>, emit: &mut impl FnMut(Fact<Self>)) {
         match record {
-            Change::Start { .. } | Change::Want(_) => {}
-            Change::Adopt(view) => emit(StoreFact::Adopted { ring: view.ring, table: view.table.clone() }),
+            Change::Start { .. } => {}
+            Change::Want(members) => emit(StoreFact::Wanted { members: members.iter().copied().collect() }),
+            Change::Adopt(view) => {
+                emit(StoreFact::Adopted { ring: view.ring, table: view.table.clone() });
+                let members = view.joining.as_ref().unwrap_or(&view.members);
+                emit(StoreFact::Aimed { ring: view.ring, members: members.iter().copied().collect() });
+            }
             Change::Transferred { ring } => emit(StoreFact::Transferred { ring: *ring }),
             Change::Store { key, partition, copy } => {
                 emit(StoreFact::Stored { key: *key, partition: *partition, writes: copy.writes().collect() });
@@ -180,6 +188,7 @@ impl Protocol for HashTable {
         "DeCandia et al. 2007 (Dynamo), section 4; Attiya, Bar-Noy & Dolev 1995; van Renesse et al. 1998";
     const BUGS: &'static [PlantedBug] = bugs::BUGS;
     const SIZES: &'static [u32] = &[5, 4, 3, 7];
+    const FEATURE_SIGNS: &'static [(&'static str, &'static [&'static str])] = features::SIGNS;
 
     fn features() -> Vec<Feature> {
         features::features()
@@ -191,6 +200,26 @@ impl Protocol for HashTable {
 
     fn check_config(config: &Config, nodes: u32) -> Result<(), (&'static str, String)> {
         config.check(nodes)
+    }
+
+    fn unused_options(config: &Config) -> Vec<(&'static str, &'static str)> {
+        let mut unused = Vec::new();
+        if config.reads + config.writes > config.copies {
+            unused.push(("allow_stale_reads", "`reads` and `writes` together exceed `copies`"));
+        }
+        if config.write_back {
+            unused.push(("read_repair", "with `write_back`, a read writes to all owners anyway"));
+        }
+        if config.copies == 1 {
+            unused.push(("zones", "`copies` is 1"));
+        }
+        unused
+    }
+
+    /// An acknowledged write is on W disks. As the ring changes, these can be any W, so fewer may lose data.
+    fn disk_groups(config: &Config, nodes: u32) -> Vec<Need> {
+        let intact = (nodes + 1 - config.writes).max(majority(nodes));
+        vec![Need::of("nodes", NodeId::all(nodes), intact)]
     }
 
     /// As many nodes as the larger quorum. With fewer, no partition could serve both reads and writes.
@@ -213,14 +242,21 @@ impl Protocol for HashTable {
 
     /// Crashed nodes are detected and removed from the ring, and the ring changes again when they return. Each version
     /// spreads in a number of rounds that grows with the logarithm of the number of nodes. Then each owner compares its
-    /// copies twice with every other owner.
+    /// copies with every other owner. The limit starts again whenever the backlog has shrunk.
     fn liveness_bound(config: &Config, nodes: u32, delays: &Delays) -> Nanos {
         let trip = delays.message_max + delays.sync_max;
         let spread = config.gossip * (2 * rounds_to_all(nodes)) + trip * 2;
         let suspicion = config.gossip * u64::from(config.suspect_after) + spread;
         let change = (spread + config.patience * 2 + trip * 6 + config.gossip) * 2;
-        let compared = (config.anti_entropy.unwrap_or(Nanos::ZERO) + trip) * (2 * u64::from(nodes) + 4);
-        (suspicion + change * 2) * 3 + compared + (config.patience + delays.retry_max) * u64::from(nodes + 4)
+        let compared = (config.anti_entropy.unwrap_or(Nanos::ZERO) + trip) * u64::from(nodes + 1);
+
+        // An administrator never stops, so the cluster must find a gap between two changes.
+        let tries = if config.administrator.is_some() { 3 } else { 1 };
+        let repair = (suspicion + change * 2) * tries + compared;
+
+        // Meanwhile, each client tries the nodes until it finds a survivor.
+        let search = (config.patience + delays.retry_max) * u64::from(nodes + 1);
+        repair.max(suspicion + search)
     }
 
     /// Two rounds, to read and to write, after the coordinator and the owners have the same ring. A change of the ring

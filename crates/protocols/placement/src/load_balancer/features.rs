@@ -50,8 +50,8 @@ pub(super) fn features() -> Vec<Feature> {
 /// About 3,000 random choices among about 170 backends, which show a small bias. Faults would spread the choices over
 /// different sets of backends.
 fn many_backends() -> Feature {
+    let config = json!({ "policy": "random", "probe_every": "500ms" });
     let workload = json!({ "clients": 40, "operations": 1_000_000, "think": "0s", "bound": 0 });
-    let scenario =
-        json!({ "nodes": 171, "config": { "policy": "random" }, "workload": workload, "run": { "for": "2s" } });
+    let scenario = json!({ "nodes": 171, "config": config, "workload": workload, "run": { "for": "2s" } });
     Feature::of("many-backends", scenario).only_under(&["calm"])
 }

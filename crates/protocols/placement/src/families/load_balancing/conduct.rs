@@ -8,8 +8,9 @@ use super::policies::Policies;
 use super::queues::{Queue, Trail, Trails};
 use super::requests::{AttemptId, Requests};
 use super::rules::{Mechanisms, Rules};
-use super::timers::{Timeline, Timer, now};
+use super::timers::{Timeline, Timer};
 use super::uniform::Uniformity;
+use crate::families::rounds::true_time;
 use splitbrain_core::node::{Nanos, NodeId, Outcome, RequestId, SortedMap, Span};
 use splitbrain_core::spec::oracle::CheckResults;
 
@@ -168,7 +169,7 @@ impl Conduct {
 
         let timeout = self.mechanisms.timeout;
         if let Some(id) = balancer.requests.picked((request, kind), choice.backend, timeout, &self.rules, results) {
-            self.trails.insert(id, Trail::new(choice.backend, now(results)));
+            self.trails.insert(id, Trail::new(choice.backend, true_time(results)));
         }
 
         if let Some(op) = balancer.requests.op(request)

@@ -4,13 +4,9 @@
 //! handles its events in order, so a timer is wrong if the node has handled a later event before it.
 
 use super::checks::Check;
+use crate::families::rounds::true_time;
 use splitbrain_core::node::{Nanos, NodeId, Span};
 use splitbrain_core::spec::oracle::CheckResults;
-
-/// Returns the true time, as long as all timers have followed it.
-pub(super) fn now(results: &CheckResults) -> Option<Nanos> {
-    results.time().filter(|time| time.clocks_are_true).map(|time| time.now)
-}
 
 /// A timer that must be running.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -23,7 +19,7 @@ pub(super) struct Timer {
 impl Timer {
     /// Starts a timer now. `what` names its event, such as `timeout`.
     pub fn start(what: &'static str, length: impl Into<Span>, results: &CheckResults) -> Self {
-        Timer { what, since: now(results), length: length.into() }
+        Timer { what, since: true_time(results), length: length.into() }
     }
 
     /// Returns when the timer has started.
@@ -51,7 +47,7 @@ impl Timeline {
     pub fn reach(&mut self, time: Option<Nanos>, results: &CheckResults) {
         // A slow clock may delay any timer that is running.
         if let Some(time) = time
-            && now(results).is_some()
+            && true_time(results).is_some()
         {
             self.reached = self.reached.max(time);
         }
@@ -61,7 +57,7 @@ impl Timeline {
     pub fn expire(&mut self, timer: Timer, results: &mut CheckResults) {
         self.review(timer);
         let Some(since) = timer.since else { return };
-        let Some(now) = now(results) else { return };
+        let Some(now) = true_time(results) else { return };
 
         let earliest = since + timer.length.min;
         results.require(Check::Timers as usize, now >= earliest, || {

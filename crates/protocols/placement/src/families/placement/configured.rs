@@ -5,28 +5,9 @@
 
 use crate::families::placement::expected::Traits;
 use crate::families::placement::{Rules, Scheme};
-use serde::Deserialize;
 use splitbrain_core::node::NodeId;
+use splitbrain_core::spec::oracle::read_setting;
 use std::collections::BTreeMap;
-
-/// The relevant keys of the configuration. The others are ignored.
-#[derive(Deserialize)]
-struct Keys {
-    placement: Scheme,
-    virtual_nodes: u32,
-    hash_bits: u32,
-    keys: u32,
-    slack: u32,
-    replicas: u32,
-    #[serde(default)]
-    members: Option<Vec<NodeId>>,
-    #[serde(default)]
-    weights: BTreeMap<NodeId, u32>,
-    #[serde(default)]
-    zones: BTreeMap<String, Vec<NodeId>>,
-    #[serde(default)]
-    evict_after: serde_json::Value,
-}
 
 /// The relevant part of the configuration.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -39,25 +20,36 @@ pub(super) struct Configured {
 }
 
 impl Configured {
-    /// Reads a configuration. Returns `None` if it lacks a required key.
+    /// Reads a configuration. Returns `None` if it lacks a required key, because the nodes then state the rules.
+    ///
+    /// # Panics
+    /// Panics if a key has the wrong type.
     pub fn read(config: &serde_json::Value, nodes: u32) -> Option<Self> {
-        let keys = Keys::deserialize(config).ok()?;
+        let number = |key| read_setting::<Option<u32>>(config, key);
         let rules = Rules {
-            scheme: keys.placement,
-            virtual_nodes: keys.virtual_nodes,
-            hash_bits: keys.hash_bits,
-            keys: keys.keys,
-            slack: keys.slack,
-            replicas: keys.replicas,
-            evicts: !keys.evict_after.is_null(),
+            scheme: read_setting::<Option<Scheme>>(config, "placement")?,
+            virtual_nodes: number("virtual_nodes")?,
+            hash_bits: number("hash_bits")?,
+            keys: number("keys")?,
+            slack: number("slack")?,
+            replicas: number("replicas")?,
+            evicts: !config["evict_after"].is_null(),
         };
+
         // Zones become numbers. Nodes without a zone share the next free number.
-        let mut traits = vec![Traits { weight: 1, zone: keys.zones.len() as u32 }; nodes as usize];
-        for (zone, inside) in (0..).zip(keys.zones.values()) {
-            inside.iter().for_each(|node| traits[node.index()].zone = zone);
+        let zones = read_setting::<Option<BTreeMap<String, Vec<NodeId>>>>(config, "zones").unwrap_or_default();
+        let mut traits = vec![Traits { weight: 1, zone: zones.len() as u32 }; nodes as usize];
+        for (zone, inside) in (0..).zip(zones.values()) {
+            for node in inside {
+                traits[node.index()].zone = zone;
+            }
         }
-        keys.weights.iter().for_each(|(node, weight)| traits[node.index()].weight = *weight);
-        let member = |node: NodeId| keys.members.as_ref().is_none_or(|members| members.contains(&node));
+        for (node, weight) in read_setting::<Option<BTreeMap<NodeId, u32>>>(config, "weights").unwrap_or_default() {
+            traits[node.index()].weight = weight;
+        }
+
+        let members: Option<Vec<NodeId>> = read_setting(config, "members");
+        let member = |node: NodeId| members.as_ref().is_none_or(|members| members.contains(&node));
         Some(Configured { rules, traits, members: NodeId::all(nodes).map(member).collect() })
     }
 }

@@ -6,14 +6,14 @@ use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::{NodeId, SortedMap, mix};
 /// The properties of a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub(super) struct Traits {
+pub(crate) struct Traits {
     pub weight: u32,
     pub zone: u32,
 }
 
 /// Computes the correct owners in a cluster.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub(super) struct ExpectedOwners {
+pub(crate) struct ExpectedOwners {
     rules: Rules,
     traits: Vec<Traits>,
     /// The positions of each node's points. Only for schemes with a ring.

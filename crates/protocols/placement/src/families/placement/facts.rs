@@ -45,6 +45,16 @@ facts! {
             /// The member that is considered dead.
             about: NodeId,
         },
+        /// The node has begun a round of gossip. A protocol that emits this fact also emits `Heard`.
+        Gossiped {
+            /// The number of nodes whose membership has changed in its view.
+            changed: u32,
+        },
+        /// The node has learned of a higher heartbeat of another one.
+        Heard {
+            /// The other node.
+            about: NodeId,
+        },
     }
 }
 
@@ -70,6 +80,9 @@ pub(super) mod place {
     pub const OWN_VIEW: usize = 7;
     pub const ORDERED_CHANGES: usize = 8;
     pub const VIEWS_GROW: usize = 9;
+    pub const CHANGES_ACCEPTED: usize = 10;
+    pub const TIMELY_EVICTION: usize = 11;
+    pub const GOSSIP_INTERVAL: usize = 12;
 }
 
 impl FamilySpec for Placement {
@@ -127,10 +140,26 @@ impl FamilySpec for Placement {
             "a node never forgets a membership change, even across restarts",
             "DeCandia et al. 2007, section 4.8.1: membership changes form a history",
         ),
+        invariant(
+            "changes-accepted",
+            "a node refuses a membership change only for an unknown node, or for the last member of its view",
+            "DeCandia et al. 2007, section 4.8.1: an administrator connects to any node",
+        ),
+        invariant(
+            "timely-eviction",
+            "a member is evicted when its heartbeat has not grown for the configured time",
+            "van Renesse, Minsky & Hayden 1998, section 2",
+        ),
+        invariant(
+            "gossip-interval",
+            "after the faults, every node gossips at the configured interval",
+            "van Renesse, Minsky & Hayden 1998, section 2",
+        ),
     ];
     const FACTS: &'static [FactShape] = PlacementFact::SHAPES;
     const OPERATIONS: &'static [&'static str] = OPERATIONS;
     const HAS_LEADERS: bool = false;
+    const READS_TIME: bool = true;
     const FACT_ROLES: FactRoles =
         FactRoles { append: Some("Ordered"), promise: Some("Noted"), lead: None, suspect: None };
 
@@ -145,6 +174,10 @@ impl FamilySpec for Placement {
 
     fn can_be_required(_: &PlacementFact) -> bool {
         false
+    }
+
+    fn is_annotation(fact: &PlacementFact) -> bool {
+        matches!(fact, PlacementFact::Gossiped { .. } | PlacementFact::Heard { .. })
     }
 
     fn leads(_: &PlacementFact) -> Option<Leadership> {
@@ -210,6 +243,8 @@ mod tests {
             PlacementFact::Ordered { about, standing },
             PlacementFact::Noted { about, standing },
             PlacementFact::Suspected { about },
+            PlacementFact::Gossiped { changed: 0 },
+            PlacementFact::Heard { about },
         ];
         assert_eq!(one_of_each.len(), Placement::FACTS.len());
         for (kind, fact) in one_of_each.into_iter().enumerate() {

@@ -2,7 +2,7 @@
 
 use crate::families::placement::{Answer, Op, Placement, Said};
 use splitbrain_core::node::{ClientId, NodeId, SortedSet, Stream};
-use splitbrain_core::spec::family::Generator;
+use splitbrain_core::spec::family::{Generator, ReadBack};
 use splitbrain_families::store::Key;
 /// The names of the operations. [`Lookups`] receives an index into this list.
 pub(super) const OPERATIONS: &[&str] = &["lookup", "survey", "join", "leave"];
@@ -23,6 +23,8 @@ pub struct Lookups {
     members: SortedSet<NodeId>,
     outside: SortedSet<NodeId>,
     changing: SortedSet<NodeId>,
+    /// Whether a change has ended that no final survey has shown yet.
+    has_changed: bool,
 }
 
 /// Draws a node from the set and removes it.
@@ -35,7 +37,13 @@ fn take(nodes: &mut SortedSet<NodeId>, draws: &mut Stream) -> NodeId {
 
 impl Generator<Placement> for Lookups {
     fn new(keys: u32) -> Self {
-        Lookups { keys, members: SortedSet::new(), outside: SortedSet::new(), changing: SortedSet::new() }
+        Lookups {
+            keys,
+            members: SortedSet::new(),
+            outside: SortedSet::new(),
+            changing: SortedSet::new(),
+            has_changed: false,
+        }
     }
 
     fn draw(&mut self, kind: usize, _client: ClientId, draws: &mut Stream) -> Op {
@@ -53,6 +61,12 @@ impl Generator<Placement> for Lookups {
             }
             _ => Op::Lookup(Key(draws.below(u64::from(self.keys)) as u32)),
         }
+    }
+
+    /// All survivors have the same view by now, so one survey shows all changes.
+    fn read_back(&mut self, _: &[bool]) -> Vec<ReadBack<Op>> {
+        let has_changed = std::mem::take(&mut self.has_changed);
+        if has_changed { vec![ReadBack::anywhere(Op::Survey)] } else { Vec::new() }
     }
 
     /// A node whose change has an unknown result is treated as removed. A survey will show the truth.
@@ -77,6 +91,7 @@ impl Generator<Placement> for Lookups {
 
 impl Lookups {
     fn settle(&mut self, node: NodeId, member: bool) {
+        self.has_changed = true;
         self.changing.remove(&node);
         if member {
             self.members.insert(node)

@@ -15,7 +15,7 @@
 //! **Checks.** The oracle reads each node's view from the records on disk. It compares every answer with a reference
 //! implementation that scans all points and shares no code with the protocols. Other checks would find mistakes in the
 //! reference too: all nodes must give the same answer for the same members, and if two sets of members differ by one
-//! node, keys may move only to or from this node.
+//! node, keys may move only to or from this node. Evictions and rounds of gossip must keep their configured times.
 
 mod answers;
 mod balance;
@@ -27,12 +27,13 @@ mod load;
 mod measures;
 mod oracle;
 mod ownership_snapshot;
+mod silence;
 mod views;
 mod words;
 
 #[doc(hidden)]
 pub use deprecated::*;
-pub(crate) use expected::{key_position, point_position};
+pub(crate) use expected::{ExpectedOwners, Traits, key_position, point_position};
 pub use facts::{Placement, PlacementFact};
 pub use load::Lookups;
 pub use oracle::PlacementOracle;

@@ -5,10 +5,11 @@ use crate::families::placement::balance::balanced;
 use crate::families::placement::configured::Configured;
 use crate::families::placement::expected::{ExpectedOwners, Traits};
 use crate::families::placement::facts::place;
+use crate::families::placement::silence::{Silence, Times};
 use crate::families::placement::views::Views;
 use crate::families::placement::{Answer, Op, Placement, PlacementFact, Rules, Said, Standing, Status};
 use splitbrain_core::node::{NodeId, Outcome, RequestId, SortedMap, SortedSet};
-use splitbrain_core::spec::oracle::{Backlog, CheckResults, Observed, Oracle};
+use splitbrain_core::spec::oracle::{Backlog, CheckResults, Observed, Oracle, ensure, read_config};
 use splitbrain_families::store::Key;
 /// The reference implementation checks one of this many keys in a survey. The other checks cover all keys.
 const SAMPLE: usize = 64;
@@ -26,6 +27,10 @@ pub struct PlacementOracle {
     answers: Answers,
     /// The requested operations, to check the answers.
     asked: SortedMap<RequestId, Op>,
+    config: serde_json::Value,
+    /// `None` until a node reports a round of gossip.
+    times: Option<Times>,
+    silence: Silence,
 }
 
 impl Oracle<Placement> for PlacementOracle {
@@ -38,10 +43,14 @@ impl Oracle<Placement> for PlacementOracle {
             expected: None,
             answers: Answers::default(),
             asked: SortedMap::new(),
+            config: serde_json::Value::Null,
+            times: None,
+            silence: Silence::new(nodes),
         }
     }
 
     fn configured(&mut self, config: &serde_json::Value) {
+        self.config = config.clone();
         self.configured = Configured::read(config, self.traits.len() as u32);
         if let Some(configured) = &self.configured {
             (self.rules, self.traits) = (Some(configured.rules), configured.traits.clone());
@@ -59,16 +68,29 @@ impl Oracle<Placement> for PlacementOracle {
                 let Some(op) = self.asked.get(&request).copied() else { return };
                 match outcome {
                     Outcome::Done(answer) => self.answered(node, op, answer, results),
+                    // A change may also be passed on to another node, or take effect later.
+                    Outcome::Unknown | Outcome::Redirect(_) if matches!(op, Op::Join(_) | Op::Leave(_)) => {}
                     Outcome::Refused(_) | Outcome::Unknown | Outcome::Redirect(_) => self.refused(node, op, results),
                 }
             }
-            Observed::Crashed(_) | Observed::Restarted(_) => {}
+            Observed::Crashed(_) => {}
+            Observed::Restarted(node) => self.silence.restarted(node, results),
             Observed::Lost(node) => self.views.lost(node),
             Observed::Holds(
                 node,
                 PlacementFact::Ordered { about, standing } | PlacementFact::Noted { about, standing },
             ) => self.views.holds(node, *about, *standing),
-            Observed::Holds(_, PlacementFact::Configured { .. } | PlacementFact::Suspected { .. }) => {}
+            Observed::Holds(..) => {}
+        }
+    }
+
+    fn begin_bound(&mut self) {
+        self.silence.rounds.end_faults();
+    }
+
+    fn at_end(&mut self, survivors: &[bool], results: &mut CheckResults) {
+        if let Some(times) = self.times {
+            self.silence.at_end(survivors, times, results);
         }
     }
 
@@ -98,27 +120,45 @@ impl PlacementOracle {
             }
             PlacementFact::Ordered { about, standing } => {
                 results.check(place::ORDERED_CHANGES, self.views.ordered(node, about, standing));
+                if let Some(times) = self.times.filter(|_| standing.status == Status::Evicted) {
+                    self.silence.evicted(node, about, times, results);
+                }
                 self.grows(node, about, standing, results);
             }
             PlacementFact::Noted { about, standing } => {
                 results.check(place::ORDERED_CHANGES, self.views.heard(node, about, standing));
                 self.grows(node, about, standing, results);
             }
-            // A crash may delete this fact and keep the resulting order, so no check can rely on it.
+            // The eviction that follows is checked.
             PlacementFact::Suspected { .. } => {}
+            PlacementFact::Gossiped { .. } => {
+                let times = *self.times.get_or_insert_with(|| read_config(&self.config));
+                self.silence.gossiped(node, || self.views.members(self.views.of(node)), times, results);
+            }
+            PlacementFact::Heard { about } => self.silence.heard(node, about, results),
         }
     }
 
     fn grows(&mut self, node: NodeId, about: NodeId, standing: Standing, results: &mut CheckResults) {
         results.check(place::VIEWS_GROW, self.views.grows(node, about, standing));
+        self.silence.changed(node, about, results);
     }
 
-    /// Checks that a node refuses a lookup only if its view has no members.
+    /// Checks that a node has a reason to refuse an operation.
     fn refused(&self, node: NodeId, op: Op, results: &mut CheckResults) {
-        let (Op::Lookup(_) | Op::Survey) = op else { return };
         let view = self.views.of(node);
-        let found = || format!("{node} found no owner for `{op}`, although its view {view} has members");
-        results.check(place::TOTAL, if self.views.has_members(view) { Err(found()) } else { Ok(()) });
+        match op {
+            Op::Lookup(_) | Op::Survey => results.require(place::TOTAL, !self.views.has_members(view), || {
+                format!("{node} found no owner for `{op}`, although its view {view} has members")
+            }),
+            Op::Join(about) | Op::Leave(about) => {
+                let is_unknown = about.index() >= self.traits.len();
+                let is_last = op == Op::Leave(about) && self.views.members(view) == [about];
+                results.require(place::CHANGES_ACCEPTED, is_unknown || is_last, || {
+                    format!("{node} refused `{op}`, which is possible in its view {view}")
+                });
+            }
+        }
     }
 
     fn answered(&mut self, node: NodeId, op: Op, answer: &Answer, results: &mut CheckResults) {
@@ -135,14 +175,15 @@ impl PlacementOracle {
                     self.lookup(members, key.0, replicas, results);
                 }
             }
-            (Op::Survey, Said::Owners { owners, .. }) => {
+            (Op::Survey, Said::Owners { owners, outside }) => {
+                results.check(place::OWN_VIEW, self.all_outside(node, outside, &members));
                 results.check(place::TOTAL, all_found(node, owners, &members));
                 let all: Option<Vec<NodeId>> = owners.iter().copied().collect();
                 if let Some(owners) = all.filter(|all| !all.is_empty() && !members.is_empty()) {
                     self.survey(members, &owners, results);
                 }
             }
-            (Op::Join(_) | Op::Leave(_), Said::Changed) => {}
+            (Op::Join(_) | Op::Leave(_), Said::Changed) => results.met(place::CHANGES_ACCEPTED, 1),
             (Op::Lookup(_) | Op::Survey | Op::Join(_) | Op::Leave(_), said) => {
                 results.check(place::OWN_VIEW, Err(format!("{node} answered `{op}` by {said:?}")));
             }
@@ -168,6 +209,15 @@ impl PlacementOracle {
             return Ok(());
         }
         Err(format!("{node} confirmed `{op}` with the view {view}, which does not include that change"))
+    }
+
+    /// Checks that a survey lists exactly the nodes that are not members.
+    fn all_outside(&self, node: NodeId, outside: &[NodeId], members: &[NodeId]) -> Result<(), String> {
+        let all = NodeId::all(self.traits.len() as u32);
+        let right: SortedSet<NodeId> = all.filter(|other| members.binary_search(other).is_err()).collect();
+        ensure(outside.iter().copied().collect::<SortedSet<_>>() == right, || {
+            format!("{node} says that {outside:?} could join, but its view lacks {right:?}")
+        })
     }
 
     fn lookup(&mut self, members: Vec<NodeId>, key: u32, replicas: &[NodeId], results: &mut CheckResults) {

@@ -2,16 +2,16 @@
 
 use crate::families::replicated_store::Partition;
 use splitbrain_core::node::{NodeId, RequestId, SortedMap, SortedSet};
-use splitbrain_families::store::{Key, Op};
+use splitbrain_families::store::{Element, Key, Op};
+use std::collections::BTreeMap;
+
 /// A node's copy of a key: the last write of each client that it includes.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 struct Copy(Vec<RequestId>);
 
-impl Copy {
-    /// Returns whether the copy includes the write, or a later one of the same client, which replaces it.
-    fn has(&self, write: RequestId) -> bool {
-        self.0.iter().any(|other| other.client == write.client && other.sequence >= write.sequence)
-    }
+/// Returns whether the writes of a copy include this write, or a later one of the same client, which replaces it.
+pub(super) fn includes(writes: &[RequestId], write: RequestId) -> bool {
+    writes.iter().any(|other| other.client == write.client && other.sequence >= write.sequence)
 }
 
 /// The state of a key.
@@ -30,6 +30,8 @@ pub(super) struct Copies {
     by_partition: SortedMap<Partition, SortedSet<Key>>,
     /// All requests, with the time at which each first arrived.
     asked: SortedMap<RequestId, (Op, u64)>,
+    /// The requests that put each element. A schedule can use an element twice.
+    puts: BTreeMap<(Key, Element), SortedSet<RequestId>>,
     /// A logical clock that advances with every request and acknowledgement.
     moment: u64,
 }
@@ -39,6 +41,19 @@ impl Copies {
     pub fn asked(&mut self, request: RequestId, op: Op) {
         self.moment += 1;
         self.asked.entry(request).or_insert((op, self.moment));
+        if let Op::Put(key, element) = op {
+            self.puts.entry((key, element)).or_default().insert(request);
+        }
+    }
+
+    /// Returns the key of a request.
+    pub fn key_of(&self, request: RequestId) -> Option<Key> {
+        self.asked.get(&request).map(|(op, _)| op.key())
+    }
+
+    /// Iterates over the requests that put an element.
+    pub fn puts(&self, key: Key, element: Element) -> impl Iterator<Item = RequestId> {
+        self.puts.get(&(key, element)).into_iter().flatten().copied()
     }
 
     /// Returns the key that a request writes, or `None` for a read.
@@ -95,10 +110,15 @@ impl Copies {
         self.keys.get(&key).map(|of_key| of_key.partition)
     }
 
+    /// Returns whether a node's copy of a key includes the write.
+    pub fn has(&self, node: NodeId, key: Key, write: RequestId) -> bool {
+        let copy = self.keys.get(&key).and_then(|of_key| of_key.copies.get(&node));
+        copy.is_some_and(|copy| includes(&copy.0, write))
+    }
+
     /// Checks that at least `least` of the nodes have the write.
     pub fn is_held(&self, key: Key, write: RequestId, nodes: &[NodeId], least: u32) -> Result<(), String> {
-        let copies = self.keys.get(&key).map(|of_key| &of_key.copies);
-        let has = |node: &&NodeId| copies.and_then(|copies| copies.get(*node)).is_some_and(|copy| copy.has(write));
+        let has = |node: &&NodeId| self.has(**node, key, write);
         let holders: Vec<String> = nodes.iter().filter(has).map(NodeId::to_string).collect();
         if holders.len() >= least as usize {
             return Ok(());

@@ -79,6 +79,54 @@ facts! {
             /// The key that it writes.
             key: Key,
         },
+        /// The version that the node has just adopted leads to these members. A protocol that emits this fact also
+        /// emits `Wanted`, `Reviewed` and `Heard`.
+        Aimed {
+            /// The version.
+            ring: RingVersion,
+            /// The members after its moves, in ascending order.
+            members: Vec<NodeId>,
+        },
+        /// The master has durably stored a wish of the administrator.
+        Wanted {
+            /// The members that the ring should have.
+            members: Vec<NodeId>,
+        },
+        /// The master has begun a round in which it looks for dead nodes.
+        Reviewed {
+            /// The version of its ring.
+            ring: RingVersion,
+        },
+        /// The master has learned of a higher heartbeat of a node.
+        Heard {
+            /// The node.
+            node: NodeId,
+        },
+        /// A coordinator is about to answer a read.
+        Collected {
+            /// The key.
+            key: Key,
+            /// The writes in its merged copy.
+            writes: Vec<RequestId>,
+            /// The owners that have sent a copy, each with the writes in it.
+            found: Vec<(NodeId, Vec<RequestId>)>,
+        },
+        /// A coordinator sends its merged copy to an owner with an outdated one.
+        Repairing {
+            /// The key.
+            key: Key,
+            /// The owner.
+            owner: NodeId,
+        },
+        /// The node has handled a copy from a read repair.
+        Repaired {
+            /// The key.
+            key: Key,
+            /// The version of the coordinator's ring.
+            ring: RingVersion,
+            /// The writes in the copy.
+            writes: Vec<RequestId>,
+        },
     }
 }
 
@@ -102,6 +150,12 @@ pub(super) mod place {
     pub const ACKNOWLEDGED_IS_DURABLE: usize = 5;
     pub const HANDED_OVER_WHOLE: usize = 6;
     pub const NO_LOST_KEY: usize = 7;
+    pub const SILENT_ARE_SUSPECTED: usize = 8;
+    pub const WANTED_MEMBERS: usize = 9;
+    pub const OWNERS_ON_RING: usize = 10;
+    pub const READ_REPAIR: usize = 11;
+    pub const WRITTEN_BACK: usize = 12;
+    pub const GOSSIP_INTERVAL: usize = 13;
 }
 
 impl FamilySpec for ReplicatedStore {
@@ -149,12 +203,43 @@ impl FamilySpec for ReplicatedStore {
             "when a node drops a copy, every acknowledged write to it is on the configured number of owners",
             "DeCandia et al. 2007 (Dynamo), section 4.9: transferred and confirmed, then removed",
         ),
+        invariant(
+            "silent-are-suspected",
+            "the master suspects exactly the nodes whose heartbeat has not grown for the configured number of rounds",
+            "van Renesse, Minsky & Hayden 1998, section 2",
+        ),
+        invariant(
+            "wanted-members",
+            "the master changes the members to the nodes that the administrator wants and that are alive",
+            "DeCandia et al. 2007 (Dynamo), section 4.8.1",
+        ),
+        invariant(
+            "owners-on-ring",
+            "each partition goes to its preference list on the ring of the members, in as many zones as possible",
+            "DeCandia et al. 2007 (Dynamo), sections 4.3 and 6.2",
+        ),
+        invariant(
+            "read-repair",
+            "with read repair, an owner that answers a read with an outdated copy gets the newer one and stores it",
+            "DeCandia et al. 2007 (Dynamo), section 5",
+        ),
+        invariant(
+            "written-back",
+            "with write-back, a read returns a value only when as many owners have it as a write needs",
+            "Attiya, Bar-Noy & Dolev 1995, section 3",
+        ),
+        invariant(
+            "gossip-interval",
+            "after the faults, the master reviews the ring at the configured interval of gossip",
+            "van Renesse, Minsky & Hayden 1998, section 2",
+        ),
     ];
     const FACTS: &'static [FactShape] = StoreFact::SHAPES;
     const OPERATIONS: &'static [&'static str] = OPERATIONS;
     /// If a read needs only one copy, an owner can answer `get` alone, so it is missing here.
     const PROVING: &'static [&'static str] = &["put", "delete"];
     const HAS_LEADERS: bool = false;
+    const READS_TIME: bool = true;
     const FACT_ROLES: FactRoles =
         FactRoles { append: Some("Stored"), promise: Some("Transferred"), lead: None, suspect: None };
     const HISTORY_CHECKS: &'static [HistoryCheck<Self>] = &[regular_check(true), linearizable_check(false)];
@@ -169,6 +254,11 @@ impl FamilySpec for ReplicatedStore {
 
     fn can_be_required(fact: &StoreFact) -> bool {
         matches!(fact, StoreFact::Transferred { .. })
+    }
+
+    fn is_annotation(fact: &StoreFact) -> bool {
+        use StoreFact::{Collected, Heard, Repaired, Repairing, Reviewed};
+        matches!(fact, Reviewed { .. } | Heard { .. } | Collected { .. } | Repairing { .. } | Repaired { .. })
     }
 
     fn leads(_: &StoreFact) -> Option<Leadership> {

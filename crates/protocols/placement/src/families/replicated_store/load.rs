@@ -2,8 +2,8 @@
 //! one step, and quorums of copies cannot decide that.
 
 use crate::families::replicated_store::ReplicatedStore;
-use splitbrain_core::node::{ClientId, Stream};
-use splitbrain_core::spec::family::Generator;
+use splitbrain_core::node::{ClientId, SortedSet, Stream};
+use splitbrain_core::spec::family::{Generator, ReadBack};
 use splitbrain_families::store::{self, Element, Key, Op, Reply, UNKNOWN_WRITES_MAX};
 
 /// The names of the operations. [`Requests`] receives an index into this list.
@@ -19,11 +19,18 @@ pub struct Requests {
     element: u64,
     /// The next new key.
     next: u32,
+    /// The keys that clients have written and not read back, including those that are no longer in use.
+    written: SortedSet<Key>,
 }
 
 impl Generator<ReplicatedStore> for Requests {
     fn new(keys: u32) -> Self {
-        Requests { keys: (0..keys).map(|key| (Key(key), 0)).collect(), element: 1, next: keys }
+        Requests {
+            keys: (0..keys).map(|key| (Key(key), 0)).collect(),
+            element: 1,
+            next: keys,
+            written: SortedSet::new(),
+        }
     }
 
     fn draw(&mut self, kind: usize, _client: ClientId, draws: &mut Stream) -> Op {
@@ -38,10 +45,19 @@ impl Generator<ReplicatedStore> for Requests {
         }
     }
 
+    fn read_back(&mut self, _: &[bool]) -> Vec<ReadBack<Op>> {
+        std::mem::take(&mut self.written).iter().map(|key| ReadBack::anywhere(Op::Get(*key))).collect()
+    }
+
     fn learn(&mut self, op: &Op, reply: Option<&Reply>) {
-        if reply.is_some() || matches!(op, Op::Get(_)) {
+        if matches!(op, Op::Get(_)) {
             return;
         }
+        self.written.insert(op.key());
+        if reply.is_some() {
+            return;
+        }
+
         let fresh = Key(self.next);
         let Some(slot) = self.keys.iter_mut().find(|(key, _)| *key == op.key()) else { return };
         slot.1 += 1;
@@ -78,6 +94,8 @@ mod tests {
             load.learn(&Op::Put(Key(0), Element(1)), None);
         }
         assert_eq!(load.draw(2, ClientId::new(0), &mut draws), Op::Delete(Key(1)));
+        assert_eq!(load.read_back(&[]), [ReadBack::anywhere(Op::Get(Key(0)))]);
+        assert_eq!(load.read_back(&[]), []);
     }
 
     #[test]

@@ -14,8 +14,8 @@
 //! **Checks.** The oracle reads from the scenario how many copies a key has, and how many of them a read and a write
 //! need. It keeps track of the copies on every disk, based on the records there, and of the writes that clients know to
 //! be complete. At three moments it checks that enough owners have these writes: when a client receives the reply, when
-//! a partition changes its owners, and when a node deletes a copy. Only the content of a ring version is checked, not
-//! how it was computed.
+//! a partition changes its owners, and when a node deletes a copy. It works out from the heartbeats and the
+//! configuration which members and owners each version must have. After the faults, clients read every written key.
 //!
 //! **Sources.** Giuseppe DeCandia et al., *Dynamo* (2007), sections 4.2 to 4.8 (preference lists, quorums, membership).
 //! Nancy Lynch & Alexander Shvartsman, *RAMBO* (2002), and Leslie Lamport, Dahlia Malkhi & Lidong Zhou, *Vertical
@@ -25,7 +25,9 @@ mod copies;
 mod deprecated;
 mod facts;
 mod load;
+mod master;
 mod oracle;
+mod repairs;
 mod survivors;
 mod tables;
 mod words;

@@ -2,16 +2,19 @@
 
 use crate::families::replicated_store::copies::Copies;
 use crate::families::replicated_store::facts::place;
+use crate::families::replicated_store::master::Master;
+use crate::families::replicated_store::repairs::Repairs;
 use crate::families::replicated_store::tables::{Tables, distinct};
 use crate::families::replicated_store::{Partition, ReplicatedStore, RingVersion, StoreFact, Table};
-use serde::Deserialize;
+use crate::families::rounds::Rounds;
+use serde_json::Value;
 use splitbrain_core::node::{NodeId, Outcome, RequestId};
-use splitbrain_core::spec::oracle::{Backlog, CheckResults, Observed, Oracle};
-use splitbrain_families::store::{Key, Reply};
+use splitbrain_core::spec::oracle::{Backlog, CheckResults, Observed, Oracle, read_config, read_setting};
+use splitbrain_families::store::{Element, Key, Reply};
 
 /// The configuration of the cluster. It comes from the scenario if it is there, and otherwise from the nodes at their
 /// start.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Rules {
     pub copies: u32,
     pub reads: u32,
@@ -20,6 +23,13 @@ pub(super) struct Rules {
 }
 
 impl Rules {
+    /// Reads a configuration. Returns `None` if it lacks a key, and panics if a key has the wrong type.
+    fn read(config: &Value) -> Option<Self> {
+        let number = |key| read_setting::<Option<u32>>(config, key);
+        let master = read_setting::<Option<NodeId>>(config, "master");
+        Some(Rules { copies: number("copies")?, reads: number("reads")?, writes: number("writes")?, master: master? })
+    }
+
     /// Returns how many owners of a partition must work, so that clients can read and write it, and so that it can move
     /// to new owners. Before a move, enough of the old owners must stop to prevent reads and writes there.
     pub fn needed_of_owners(&self) -> u32 {
@@ -36,39 +46,82 @@ pub struct StoreOracle {
     configured: bool,
     pub(super) tables: Tables,
     copies: Copies,
+    nodes: u32,
+    config: Value,
+    writes_back: bool,
+    /// `None` without read repair.
+    repairs: Option<Repairs>,
+    /// `None` until a node names the members of a version, and after the master's disk has lost records.
+    master: Option<Master>,
+    is_master_damaged: bool,
+    rounds: Rounds,
 }
 
 impl Oracle<ReplicatedStore> for StoreOracle {
     fn new(nodes: u32) -> Self {
         let rules = Rules { copies: 1, reads: 1, writes: 1, master: NodeId::default() };
-        StoreOracle { rules, configured: false, tables: Tables::new(nodes), copies: Copies::default() }
+        StoreOracle {
+            rules,
+            configured: false,
+            tables: Tables::new(nodes),
+            copies: Copies::default(),
+            nodes,
+            config: Value::Null,
+            writes_back: false,
+            repairs: None,
+            master: None,
+            is_master_damaged: false,
+            rounds: Rounds::new(nodes),
+        }
     }
 
-    fn configured(&mut self, config: &serde_json::Value) {
-        if let Ok(rules) = Rules::deserialize(config) {
-            (self.rules, self.configured) = (rules, true);
+    fn configured(&mut self, config: &Value) {
+        if let Some(rules) = Rules::read(config) {
+            self.rules = rules;
+            self.configured = true;
         }
+
+        let is_on = |key| read_setting::<Option<bool>>(config, key) == Some(true);
+        self.writes_back = is_on("write_back");
+        self.repairs = is_on("read_repair").then(Repairs::default);
+        self.config = config.clone();
     }
 
     fn observe(&mut self, seen: &Observed<ReplicatedStore>, results: &mut CheckResults) {
         match *seen {
-            Observed::Fact(node, fact) => self.fact(node, fact, results),
+            Observed::Fact(node, fact) => {
+                self.fact(node, fact, results);
+                self.repair_fact(node, fact, results);
+                self.master_fact(node, fact, results);
+            }
             Observed::Asked(request, op) => self.copies.asked(request, *op),
             Observed::Answered(_, request, Outcome::Done(Reply::Written)) => self.answered(request, results),
-            Observed::Answered(
-                _,
-                _,
-                Outcome::Done(Reply::Value(_) | Reply::Swapped(_))
-                | Outcome::Refused(_)
-                | Outcome::Unknown
-                | Outcome::Redirect(_),
-            ) => {}
-            Observed::Crashed(_) | Observed::Restarted(_) => {}
+            Observed::Answered(node, request, Outcome::Done(Reply::Value(value))) => {
+                self.read(node, request, value, results);
+            }
+            Observed::Answered(..) => {}
+            Observed::Crashed(node) => self.crashed(node),
+            Observed::Restarted(node) => self.rounds.restarted(node),
             Observed::Lost(node) => {
                 self.tables.lost(node);
                 self.copies.lost(node);
+                // The master may have forgotten a wish or a version, which is not its mistake.
+                if node == self.rules.master {
+                    self.master = None;
+                    self.is_master_damaged = true;
+                }
             }
             Observed::Holds(node, fact) => self.holds(node, fact),
+        }
+    }
+
+    fn begin_bound(&mut self) {
+        self.rounds.end_faults();
+    }
+
+    fn at_end(&mut self, survivors: &[bool], results: &mut CheckResults) {
+        if let Some(master) = &self.master {
+            results.check(place::GOSSIP_INTERVAL, self.rounds.check(survivors, master.gossip()));
         }
     }
 
@@ -127,10 +180,78 @@ impl StoreOracle {
                 let left = self.copies.all_held(*key, self.tables.owners(*partition), self.rules.writes);
                 results.check(place::NO_LOST_KEY, left.map_err(|why| format!("{node} dropped its copy: {why}")));
             }
-            // Nothing to check here. A wrong `Transferred` shows when the partition changes its owners, a wrong
-            // suspicion loses no data, and acknowledged writes are checked when the client receives the reply.
-            StoreFact::Transferred { .. } | StoreFact::Suspected { .. } | StoreFact::Acknowledged { .. } => {}
+            // A wrong `Transferred` shows when the partition changes its owners, and acknowledged writes are checked
+            // when the client receives the reply. The other facts concern repairs and the master.
+            _ => {}
         }
+    }
+
+    fn repair_fact(&mut self, node: NodeId, fact: &StoreFact, results: &mut CheckResults) {
+        let Some(repairs) = &mut self.repairs else { return };
+        match fact {
+            StoreFact::Collected { key, writes, found } => {
+                results.check(place::READ_REPAIR, repairs.collected(node, *key, writes, found));
+            }
+            StoreFact::Repairing { key, owner } => repairs.sent(node, *key, *owner),
+            StoreFact::Repaired { key, ring, writes } => {
+                // Under another version of the ring, the node may no longer own the key.
+                let may_serve = |partition| self.tables.may_serve(node, partition, *ring).is_ok();
+                if self.copies.partition_of(*key).is_some_and(may_serve) {
+                    let is_stored = writes.iter().all(|write| self.copies.has(node, *key, *write));
+                    results.require(place::READ_REPAIR, is_stored, || {
+                        format!("{node} got a newer copy of {key} with {writes:?}, but did not store it")
+                    });
+                }
+            }
+            _ => {}
+        }
+    }
+
+    fn master_fact(&mut self, node: NodeId, fact: &StoreFact, results: &mut CheckResults) {
+        use StoreFact::{Adopted, Dropped, Stored, Transferred, Wanted};
+        if matches!(fact, Adopted { .. } | Dropped { .. } | Stored { .. } | Transferred { .. } | Wanted { .. }) {
+            self.rounds.synced(node, results);
+        }
+        if matches!(fact, StoreFact::Aimed { .. }) && self.master.is_none() && !self.is_master_damaged {
+            self.master = Some(Master::new(self.nodes, read_config(&self.config)));
+        }
+
+        let Some(master) = &mut self.master else { return };
+        match fact {
+            StoreFact::Aimed { ring, members } => {
+                if let Some(table) = self.tables.get(*ring) {
+                    master.aimed(*ring, members, table, results);
+                }
+            }
+            StoreFact::Wanted { members } => master.wanted(members, results),
+            StoreFact::Reviewed { .. } => {
+                self.rounds.round(node, results);
+                master.reviewed(results);
+            }
+            StoreFact::Heard { node } => master.heard(*node),
+            StoreFact::Suspected { node, dead } => master.suspected(*node, *dead),
+            _ => {}
+        }
+    }
+
+    fn crashed(&mut self, node: NodeId) {
+        if let Some(repairs) = &mut self.repairs {
+            repairs.crashed(node);
+        }
+        if let Some(master) = self.master.as_mut().filter(|_| node == self.rules.master) {
+            master.crashed();
+        }
+    }
+
+    /// Checks that a read has written its value back. Whether it is the right value is a matter of the history.
+    fn read(&self, node: NodeId, request: RequestId, value: &[Element], results: &mut CheckResults) {
+        let Some(key) = self.copies.key_of(request).filter(|_| self.writes_back) else { return };
+        let [element] = value else { return };
+
+        let is_held = |write| self.copies.is_held(key, write, self.owners_of(key), self.rules.writes).is_ok();
+        results.require(place::WRITTEN_BACK, self.copies.puts(key, *element).any(is_held), || {
+            format!("{node} read {element} from {key}, which fewer than {} of its owners have", self.rules.writes)
+        });
     }
 
     fn adopted(&mut self, node: NodeId, ring: RingVersion, table: &Table, results: &mut CheckResults) {
@@ -179,11 +300,7 @@ impl StoreOracle {
             StoreFact::Adopted { ring, .. } => self.tables.holds(node, *ring),
             StoreFact::Stored { key, partition, writes } => self.copies.stored(node, *key, *partition, writes),
             StoreFact::Dropped { key, .. } => self.copies.dropped(node, *key),
-            StoreFact::Configured { .. }
-            | StoreFact::Served { .. }
-            | StoreFact::Transferred { .. }
-            | StoreFact::Suspected { .. }
-            | StoreFact::Acknowledged { .. } => {}
+            _ => {}
         }
     }
 }

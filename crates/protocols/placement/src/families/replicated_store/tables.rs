@@ -57,6 +57,11 @@ impl Tables {
         self.known.last_key_value().map(|(ring, (_, table))| (*ring, table))
     }
 
+    /// Returns the content of a version.
+    pub fn get(&self, ring: RingVersion) -> Option<&Table> {
+        self.known.get(&ring).map(|(_, table)| table)
+    }
+
     /// Returns the version before `ring`.
     pub fn before(&self, ring: RingVersion) -> Option<&Table> {
         self.known.range(..ring).next_back().map(|(_, (_, table))| table)
