@@ -1,12 +1,15 @@
 //! Forged and valid runs for atomic commitment.
 
+use super::case::{Case, in_turn, judged, names, rejects};
 use super::forger::{Act, Move, done, line, request, stage, step, violated};
-use super::{Case, judged, names, votes};
-use splitbrain::node::RequestId;
+use super::{commit_claims, votes};
+use splitbrain::node::{Family, RequestId};
 use splitbrain::spec::atomic_commit::{
     AtomicCommit, CommitFact, Decision, Element, Op, Part, Reply, Site, Step, Txn, Value,
 };
 use splitbrain::spec::family::FamilySpec;
+use splitbrain::spec::history::History;
+use std::collections::BTreeSet;
 
 type CommitMove = Move<AtomicCommit>;
 
@@ -17,7 +20,7 @@ pub(super) fn txn(number: u32) -> Txn {
     Txn { epoch: 1, number }
 }
 
-fn op(text: &str) -> Op {
+pub(super) fn op(text: &str) -> Op {
     AtomicCommit::parse_op(text).unwrap()
 }
 
@@ -25,7 +28,7 @@ fn steps(text: &str) -> Vec<Step> {
     op(text).steps
 }
 
-fn list(elements: &[u64]) -> Value {
+pub(super) fn list(elements: &[u64]) -> Value {
     Value::List(elements.iter().copied().map(Element).collect())
 }
 
@@ -89,7 +92,7 @@ fn alone(number: u32, request: RequestId, site: u32, text: &str, reads: &[Value]
     ]
 }
 
-fn story(parts: impl IntoIterator<Item = Vec<CommitMove>>) -> Vec<CommitMove> {
+pub(super) fn story(parts: impl IntoIterator<Item = Vec<CommitMove>>) -> Vec<CommitMove> {
     configured().into_iter().chain(parts.into_iter().flatten()).collect()
 }
 
@@ -97,13 +100,47 @@ pub(super) fn after_prepared(moves: impl IntoIterator<Item = CommitMove>) -> Vec
     prepared().into_iter().chain(moves).collect()
 }
 
+/// Plays the forged runs and histories, and returns the checks that they violate.
+pub fn covered() -> BTreeSet<&'static str> {
+    let mut covered = judged(|| {
+        let own = [decisions(), third_phase(), isolation(), forgetting(), clients(), workloads()];
+        let all = own.into_iter().flatten().chain(votes::cases()).chain(commit_claims::cases());
+        let cases = all.map(|case| Case { moves: requested(case.moves), ..case });
+        cases.chain(commit_claims::unrequested()).collect()
+    });
+    let history = appended_then_read::<AtomicCommit>;
+    covered.insert(rejects::<AtomicCommit>("strict-serializable", &history(&[]), &history(&[1])));
+    covered
+}
+
+/// Creates a history in which one client appends 1 to k1, and then another one reads these elements.
+pub(super) fn appended_then_read<F: Family<Op = Op, Reply = Reply>>(found: &[u64]) -> History<F> {
+    in_turn::<F>([
+        (1, op("append k1 1"), committed(&[])),
+        (2, op("read k1"), committed(&[list(found)])),
+        (2, op("read k1"), committed(&[list(&[1])])),
+    ])
+}
+
+/// Lets a client make the request of each transaction before it begins.
+pub(super) fn requested(moves: Vec<CommitMove>) -> Vec<CommitMove> {
+    let mut all = Vec::new();
+    let mut made = BTreeSet::new();
+    for one in moves {
+        if let Move::Step(node, acts) = &one
+            && let [Act::Tell(CommitFact::Began { request, op, .. })] = acts.as_slice()
+            && made.insert(*request)
+        {
+            all.push(line(format!("request n{node} {request} {op}").leak()));
+        }
+        all.push(one);
+    }
+    all
+}
+
 #[test]
 fn every_invariant_of_atomic_commit_is_violated_by_its_own_forgery() {
-    let covered = judged(|| {
-        let own = [decisions(), third_phase(), isolation(), forgetting(), clients(), workloads()];
-        own.into_iter().flatten().chain(votes::cases()).collect()
-    });
-    assert_eq!(covered, names(AtomicCommit::INVARIANTS));
+    assert!(covered().is_superset(&names(AtomicCommit::INVARIANTS)));
 }
 
 fn decisions() -> Vec<Case<AtomicCommit>> {
@@ -322,7 +359,7 @@ fn a_story_with_crashes_and_repetitions_accuses_nobody() {
         decides(3, Commit),
         told(request(2, 1), committed(&[list(&[1]), list(&[])])),
     ]);
-    let summary = stage(3, true, moves, &[]);
+    let summary = stage(3, true, requested(moves), &[]);
     assert_eq!(violated(&summary), None);
     assert!(summary.checked.iter().filter(|(_, times)| *times > 0).count() >= 9, "{:?}", summary.checked);
 }

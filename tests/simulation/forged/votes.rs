@@ -1,7 +1,7 @@
 //! Forged and valid runs for commit protocols whose votes are stored by acceptors.
 
-use super::Case;
-use super::atomic_commit::{after_prepared, begins, configured, decides, finishes, prepares, told, txn};
+use super::atomic_commit::{after_prepared, begins, configured, decides, finishes, prepares, requested, told, txn};
+use super::case::Case;
 use super::forger::{Act, Move, line, request, stage, step, violated};
 use splitbrain::node::NodeId;
 use splitbrain::spec::atomic_commit::{AtomicCommit, CommitFact, Decision, Element, Part, Reply, Site, Value};
@@ -136,7 +136,7 @@ fn a_story_with_two_leaders_accuses_nobody() {
         step(3, [Act::Tell(CommitFact::Decided { txn: txn(2), decision: Abort })]),
         finishes(1, 2, Abort),
     ]);
-    let summary = stage(3, true, moves, &[]);
+    let summary = stage(3, true, requested(moves), &[]);
     assert_eq!(violated(&summary), None);
     let checked = |name: &str| summary.checked.iter().any(|(known, times)| *known == name && *times > 0);
     assert!(["vote-durable", "ballot-fence", "votes-safe", "decision-chosen"].into_iter().all(checked));

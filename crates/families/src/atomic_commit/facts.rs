@@ -1,13 +1,15 @@
 //! The facts and checks of the family.
 
+use crate::atomic_commit::invariants::INVARIANTS;
 use crate::atomic_commit::load::OPERATIONS;
 use crate::atomic_commit::strict_serializable::STRICT_SERIALIZABLE;
 use crate::atomic_commit::words::parse_op;
 use crate::atomic_commit::{CommitOracle, Decision, Op, Reply, Site, Step, Transactions, Txn, Value};
 use crate::consensus::Ballot;
+use crate::replicated_log::LogFact;
 use serde::Serialize;
 use splitbrain_core::node::{Family, NodeId, RequestId, Stream, debug_is_display, serialised_as_text};
-use splitbrain_core::spec::family::{Doubt, FactRoles, FactShape, FamilySpec, Invariant, Leadership, facts, invariant};
+use splitbrain_core::spec::family::{Doubt, FactRoles, FactShape, FamilySpec, Invariant, Leadership, facts};
 use splitbrain_core::spec::field::field_values;
 use splitbrain_core::spec::history_check::HistoryCheck;
 use std::fmt;
@@ -38,6 +40,9 @@ serialised_as_text!(Part);
 field_values! {
     Part: ["coordinator", "coordinator group", "s1"];
 }
+
+/// The reason in [`CommitFact::VotedNo`] if a step cannot be executed on the site's data. The oracle verifies it.
+pub const IMPOSSIBLE: &str = "its part cannot be done";
 
 facts! {
     /// An event at a node. A fact about a site concerns the site as a whole: if the site is a group, the fact is
@@ -142,6 +147,13 @@ facts! {
             /// `Commit` if the site has prepared, and `Abort` if it has aborted.
             vote: Decision,
         },
+        /// Something has happened in the log of a group that has a replica on every node.
+        Logged {
+            /// The role of the group.
+            part: Part,
+            /// The fact of the log.
+            fact: LogFact,
+        },
     }
 }
 
@@ -155,113 +167,10 @@ impl Family for AtomicCommit {
     type Fact = CommitFact;
 }
 
-/// Indexes into [`FamilySpec::INVARIANTS`].
-pub(super) mod place {
-    pub const AGREEMENT: usize = 0;
-    pub const IRREVOCABILITY: usize = 1;
-    pub const COMMIT_VALIDITY: usize = 2;
-    pub const ABORT_NON_TRIVIALITY: usize = 3;
-    pub const NO_COMMIT_WHILE_UNCERTAIN: usize = 4;
-    pub const IN_DOUBT_HOLDS_LOCKS: usize = 5;
-    pub const READS_CURRENT: usize = 6;
-    pub const FORGET_SAFE: usize = 7;
-    pub const EXACTLY_ONCE: usize = 8;
-    pub const FAITHFUL_REPLY: usize = 9;
-    pub const BANK_TOTAL: usize = 10;
-    pub const ONE_CYCLE: usize = 11;
-    pub const VOTE_DURABLE: usize = 12;
-    pub const BALLOT_FENCE: usize = 13;
-    pub const VOTES_SAFE: usize = 14;
-    pub const DECISION_CHOSEN: usize = 15;
-}
-
 impl FamilySpec for AtomicCommit {
     const NAME: &'static str = "atomic-commit";
     const ABOUT: &'static str = "all sites of a transaction commit it, or none does";
-    const INVARIANTS: &'static [Invariant] = &[
-        invariant(
-            "agreement",
-            "all sites and coordinators reach the same decision on a transaction",
-            "Bernstein, Hadzilacos & Goodman 1987, section 7.3: all processes that reach a decision reach the same one",
-        ),
-        invariant(
-            "irrevocability",
-            "a site never reverses a decision that it has executed, even across restarts",
-            "Bernstein, Hadzilacos & Goodman 1987, section 7.3: a process cannot reverse its decision",
-        ),
-        invariant(
-            "commit-validity",
-            "a transaction commits only after every site that it touches has durably prepared its part",
-            "Bernstein, Hadzilacos & Goodman 1987, section 7.3: commit only if all processes voted yes",
-        ),
-        invariant(
-            "abort-non-triviality",
-            "a transaction aborts only after a no vote, a failure or a timeout",
-            "Bernstein, Hadzilacos & Goodman 1987, section 7.3; Babaoglu & Toueg 1993",
-        ),
-        invariant(
-            "no-commit-while-uncertain",
-            "in protocols with a pre-commit, no transaction commits while a site that is up lacks the pre-commit",
-            "Skeen 1981; Bernstein, Hadzilacos & Goodman 1987, section 7.5: property NB",
-        ),
-        invariant(
-            "in-doubt-holds-locks",
-            "no site prepares a transaction that conflicts with one in doubt there, even across restarts",
-            "Bernstein, Hadzilacos & Goodman 1987, chapter 3: strict two-phase locking",
-        ),
-        invariant(
-            "reads-current",
-            "a prepared transaction has read exactly the committed data of the site, and the site can execute its part",
-            "Bernstein, Hadzilacos & Goodman 1987, chapter 3: strict executions",
-        ),
-        invariant(
-            "forget-safe",
-            "the coordinator forgets a commit only after every site has durably executed it",
-            "Mohan, Lindsay & Obermarck 1986, section 3; Bernstein, Hadzilacos & Goodman 1987, section 7.4",
-        ),
-        invariant(
-            "exactly-once",
-            "at most one transaction commits for each request, and none after the client was told that it was aborted",
-            "the clients' contract; Gray 1978: a transaction happens once or not at all",
-        ),
-        invariant(
-            "faithful-reply",
-            "a reply reports the actual decision, with the values that the sites have read",
-            "the clients' contract",
-        ),
-        invariant(
-            "bank-total",
-            "a transaction that reads all accounts finds the initial total",
-            "the bank workload of Jepsen",
-        ),
-        invariant(
-            "one-cycle",
-            "a transaction that reads a whole ring finds a single circle through all places",
-            "the Cycle workload of FoundationDB; Zhou et al. 2021, section 4",
-        ),
-        invariant(
-            "vote-durable",
-            "if acceptors store the votes, they accept a yes vote only after the site has durably prepared",
-            "Gray & Lamport 2006, section 4: a prepared resource manager is an input of its instance",
-        ),
-        invariant(
-            "ballot-fence",
-            "an acceptor ignores all ballots lower than its promise, even across restarts",
-            "Gray & Lamport 2006, section 4; Lamport 2001, section 2.2, condition P1a",
-        ),
-        invariant(
-            "votes-safe",
-            "a vote is accepted in a ballot only if no other vote can be chosen in a lower ballot, and each ballot has \
-             only one value",
-            "Gray & Lamport 2006, section 4; Voting.tla: ShowsSafeAt, OneValuePerBallot",
-        ),
-        invariant(
-            "decision-chosen",
-            "if acceptors store the votes, a commit needs a yes vote of every site, accepted by a majority in one \
-             ballot",
-            "Gray & Lamport 2006, section 4: committed if every instance chooses prepared",
-        ),
-    ];
+    const INVARIANTS: &'static [Invariant] = INVARIANTS;
     const FACTS: &'static [FactShape] = CommitFact::SHAPES;
     const OPERATIONS: &'static [&'static str] = OPERATIONS;
     const HAS_LEADERS: bool = false;
@@ -285,6 +194,10 @@ impl FamilySpec for AtomicCommit {
         matches!(fact, CommitFact::Decided { .. })
     }
 
+    fn is_annotation(fact: &CommitFact) -> bool {
+        matches!(fact, CommitFact::Logged { .. })
+    }
+
     fn leads(_: &CommitFact) -> Option<Leadership> {
         None
     }
@@ -303,7 +216,8 @@ impl FamilySpec for AtomicCommit {
             | CommitFact::Decided { .. }
             | CommitFact::Forgotten { .. }
             | CommitFact::Promised { .. }
-            | CommitFact::Accepted { .. } => None,
+            | CommitFact::Accepted { .. }
+            | CommitFact::Logged { .. } => None,
         }
     }
 
@@ -355,6 +269,7 @@ mod tests {
             CommitFact::Forgotten { txn },
             CommitFact::Promised { txn, ballot: Ballot::default() },
             CommitFact::Accepted { txn, site, ballot: Ballot::default(), vote: decision },
+            CommitFact::Logged { part: Part::Site(site), fact: LogFact::Elected { term: Default::default() } },
         ];
         assert_eq!(one_of_each.len(), AtomicCommit::FACTS.len());
         for fact in one_of_each {

@@ -1,8 +1,8 @@
 //! The workload: transactions on lists, transfers between accounts, and changes to a ring.
 
 use crate::atomic_commit::{AtomicCommit, Element, Key, Op, Reply, Step, Value};
-use splitbrain_core::node::{ClientId, Stream};
-use splitbrain_core::spec::family::Generator;
+use splitbrain_core::node::{ClientId, SortedSet, Stream};
+use splitbrain_core::spec::family::{Generator, ReadBack};
 
 /// The names of the operations. [`Transactions`] receives an index into this list.
 pub const OPERATIONS: &[&str] = &["update", "read", "transfer", "audit", "swap", "walk"];
@@ -28,6 +28,8 @@ pub struct Transactions {
     /// The ring as last seen: the next place after each place, counted from 0. `None` if it is unknown.
     ring: Option<Vec<u32>>,
     places: u32,
+    /// The keys that may have been written and are not read back yet.
+    written: SortedSet<Key>,
 }
 
 impl Transactions {
@@ -135,11 +137,12 @@ impl Generator<AtomicCommit> for Transactions {
             accounts: keys,
             ring: Some((0..places).map(|place| (place + 1) % places).collect()),
             places,
+            written: SortedSet::new(),
         }
     }
 
     fn draw(&mut self, kind: usize, _client: ClientId, draws: &mut Stream) -> Op {
-        match OPERATIONS[kind] {
+        let op = match OPERATIONS[kind] {
             "update" => self.update(draws),
             "read" => self.read(draws),
             "transfer" => self.transfer(draws),
@@ -147,7 +150,25 @@ impl Generator<AtomicCommit> for Transactions {
             "swap" => self.swap(draws),
             "walk" => self.walk(),
             other => unreachable!("there is no transaction {other}"),
+        };
+        self.written.extend(op.steps.iter().filter(|step| !step.only_reads()).map(|step| step.key()));
+        op
+    }
+
+    /// Reads each list alone. Reads all accounts together, and the whole ring, because only this shows their total and
+    /// its circle.
+    fn read_back(&mut self, _: &[bool]) -> Vec<ReadBack<Op>> {
+        let written = std::mem::take(&mut self.written);
+        let lists = written.iter().filter(|key| matches!(key, Key::List(_)));
+        let mut reads: Vec<Op> = lists.map(|list| Op { steps: vec![Step::Read(*list)] }).collect();
+
+        if written.iter().any(|key| matches!(key, Key::Account(_))) {
+            reads.push(self.audit());
         }
+        if written.iter().any(|key| matches!(key, Key::Ring { .. })) {
+            reads.push(self.walk());
+        }
+        reads.into_iter().map(ReadBack::anywhere).collect()
     }
 
     fn learn(&mut self, op: &Op, reply: Option<&Reply>) {
@@ -195,6 +216,17 @@ mod tests {
         }
         let mut alone = Transactions::new(1);
         assert_eq!(draw(&mut alone, "transfer", &mut draws).sites(1).len(), 1, "from itself to itself");
+    }
+
+    #[test]
+    fn everything_written_is_read_back_once() {
+        let (mut draws, mut load) = (Stream::new(1, Purpose::Client, 0), Transactions::new(2));
+        let ops: Vec<Op> = (0..600).map(|turn| draw(&mut load, OPERATIONS[turn % 6], &mut draws)).collect();
+        let reads = load.read_back(&[]);
+        for step in ops.iter().flat_map(|op| &op.steps).filter(|step| !step.only_reads()) {
+            assert!(reads.iter().any(|read| read.op.steps.contains(&Step::Read(step.key()))), "{step}");
+        }
+        assert_eq!(load.read_back(&[]), []);
     }
 
     #[test]

@@ -16,28 +16,34 @@
 //! **Checks.** The oracle has its own copy of the data of every site, implemented as simply as possible. When a site
 //! finishes a transaction that it has prepared, the oracle executes the same steps. It therefore knows what each
 //! transaction must have read, where transactions are in doubt, and what each client must be told, without asking a
-//! node.
+//! node. If the [configuration](splitbrain_core::node::Node::configuration) has `"retries_conflicts": true`, a client
+//! may be told "aborted" only if a site could not execute its part.
 //!
 //! **Workload.** There are three kinds of data. Clients read *lists* and append to them; the complete history of the
 //! lists is checked at the end. Transfers move money between *accounts*, and the total must stay the same. Each place
 //! in a *ring* refers to the next place. Transactions change the order of three places, and the ring must remain a
-//! single circle, as in the Cycle workload of FoundationDB.
+//! single circle, as in the Cycle workload of FoundationDB. At the end, clients read everything back.
 
 mod audits;
 mod deprecated;
 mod facts;
+mod group_logs;
+mod invariants;
 mod load;
 mod model;
 mod oracle;
 mod progress;
 pub mod recorded;
+mod requests;
 pub mod strict_serializable;
+mod survivors;
 mod votes;
 mod words;
 
 #[doc(hidden)]
 pub use deprecated::*;
-pub use facts::{AtomicCommit, CommitFact, Part};
+pub use facts::{AtomicCommit, CommitFact, IMPOSSIBLE, Part};
+pub use invariants::OF_TRANSACTIONS;
 pub use load::{OPERATIONS, Transactions};
 pub use oracle::CommitOracle;
 pub use words::{Decision, Element, Key, OPENING_BALANCE, Op, Reply, Site, Step, Txn, Value};

@@ -1,27 +1,30 @@
 //! The oracle of the family: it passes each fact to the checks that need it.
 
 use crate::atomic_commit::audits::{account, bank_total, one_cycle};
-use crate::atomic_commit::facts::place;
+use crate::atomic_commit::group_logs::GroupLogs;
+use crate::atomic_commit::invariants::{Findings, INVARIANTS, OF_TRANSACTIONS, place};
 use crate::atomic_commit::model::Model;
 use crate::atomic_commit::progress::Progress;
+use crate::atomic_commit::requests::Requests;
 use crate::atomic_commit::votes::Votes;
-use crate::atomic_commit::{AtomicCommit, CommitFact, Decision, Part, Reply, Site, Step, Txn, Value};
-use splitbrain_core::node::{NodeId, Outcome, RequestId, SortedMap, SortedSet, Stream};
-use splitbrain_core::spec::oracle::{Backlog, CheckResults, Observed, Oracle};
+use crate::atomic_commit::{AtomicCommit, CommitFact, Decision, IMPOSSIBLE, Op, Part, Reply, Site, Step, Txn, Value};
+use splitbrain_core::node::{NodeId, Outcome, RequestId, SortedMap, SortedSet};
+use splitbrain_core::spec::oracle::{Backlog, CheckResults, Observed, Oracle, ensure, read_setting};
+use std::collections::BTreeMap;
 
 /// The memory of all checks of the family.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct CommitOracle {
     /// The nodes with each role, as they state at their start.
-    members: SortedMap<Part, SortedSet<NodeId>>,
+    pub(super) members: SortedMap<Part, SortedSet<NodeId>>,
     /// The number of sites.
     sites: u32,
-    transactions: SortedMap<Txn, Progress>,
+    transactions: BTreeMap<Txn, Progress>,
     stores: SortedMap<Site, Model>,
     /// Committed transactions that some site has not executed yet.
     unfinished: SortedSet<Txn>,
     /// The committed transaction of each request.
-    committed: SortedMap<RequestId, Txn>,
+    committed: BTreeMap<RequestId, Txn>,
     /// Requests whose clients were told that they had no effect and never will.
     told_aborted: SortedSet<RequestId>,
     /// The number of crashes so far.
@@ -30,6 +33,8 @@ pub struct CommitOracle {
     accounts: u32,
     /// The votes that acceptors store.
     votes: Votes,
+    requests: Requests,
+    logs: GroupLogs,
 }
 
 impl Oracle<AtomicCommit> for CommitOracle {
@@ -37,53 +42,25 @@ impl Oracle<AtomicCommit> for CommitOracle {
         CommitOracle {
             members: SortedMap::new(),
             sites: 1,
-            transactions: SortedMap::new(),
+            transactions: BTreeMap::new(),
             stores: SortedMap::new(),
             unfinished: SortedSet::new(),
-            committed: SortedMap::new(),
+            committed: BTreeMap::new(),
             told_aborted: SortedSet::new(),
             crashes: 0,
             accounts: 0,
             votes: Votes::new(nodes),
+            requests: Requests::default(),
+            logs: GroupLogs::new(nodes),
         }
     }
 
+    fn configured(&mut self, config: &serde_json::Value) {
+        self.requests.retries_conflicts = read_setting::<Option<bool>>(config, "retries_conflicts") == Some(true);
+    }
+
     fn observe(&mut self, seen: &Observed<AtomicCommit>, results: &mut CheckResults) {
-        match *seen {
-            Observed::Fact(node, fact) => self.fact(node, fact, results),
-            Observed::Answered(node, request, Outcome::Done(reply)) => self.answered(node, request, reply, results),
-            // A refused attempt says nothing about the other attempts. The operation arrives with the fact that its
-            // transaction begins.
-            Observed::Answered(_, _, Outcome::Refused(_) | Outcome::Unknown | Outcome::Redirect(_))
-            | Observed::Asked(..)
-            | Observed::Restarted(_) => {}
-            Observed::Crashed(node) => self.crashed(node),
-            Observed::Lost(node) => {
-                for site in self.sites_of_alone(node) {
-                    self.stores.entry(site).or_default().clear();
-                }
-            }
-            Observed::Holds(_, CommitFact::Prepared { site, txn, steps, .. }) => {
-                self.stores.entry(*site).or_default().prepare(*txn, steps.clone());
-            }
-            Observed::Holds(_, CommitFact::Finished { site, txn, decision }) => {
-                self.stores.entry(*site).or_default().finish(*txn, *decision);
-            }
-            Observed::Holds(
-                _,
-                CommitFact::Configured { .. }
-                | CommitFact::Began { .. }
-                | CommitFact::VotedNo { .. }
-                | CommitFact::Precommitted { .. }
-                | CommitFact::TimedOut { .. }
-                | CommitFact::InDoubt { .. }
-                | CommitFact::Decided { .. }
-                | CommitFact::Forgotten { .. }
-                // An acceptor remains bound by its promises and votes, whatever its disk has lost.
-                | CommitFact::Promised { .. }
-                | CommitFact::Accepted { .. },
-            ) => {}
-        }
+        self.event(seen, &mut Findings { results, first: 0, count: INVARIANTS.len() });
     }
 
     /// Checks that no surviving site is in doubt, and that each has executed all commits that concern it.
@@ -122,35 +99,42 @@ impl Oracle<AtomicCommit> for CommitOracle {
 }
 
 impl CommitOracle {
-    /// Draws a majority or more of the nodes of each site, and of the coordinator.
-    pub(super) fn survivors(&self, nodes: u32, lost: &[bool], draws: &mut Stream) -> Vec<NodeId> {
-        let mut chosen = SortedSet::new();
-        for members in self.members.values() {
-            let needed = members.len() / 2 + 1;
-            let size = needed + draws.below((members.len() - needed) as u64 + 1) as usize;
-            let mut left: Vec<NodeId> = members.iter().copied().collect();
-            for place in 0..left.len() {
-                let other = place + draws.below((left.len() - place) as u64) as usize;
-                left.swap(place, other);
+    /// Observes an event for another family, whose invariants include [`OF_TRANSACTIONS`] from the index `first` on.
+    pub fn observe_within(&mut self, first: usize, seen: &Observed<AtomicCommit>, results: &mut CheckResults) {
+        self.event(seen, &mut Findings { results, first, count: OF_TRANSACTIONS.len() });
+    }
+
+    fn event(&mut self, seen: &Observed<AtomicCommit>, results: &mut Findings) {
+        match *seen {
+            Observed::Fact(node, fact) => self.fact(node, fact, results),
+            Observed::Asked(request, op) => self.requests.arrived(request, op, self.crashes),
+            Observed::Answered(node, request, Outcome::Done(reply)) => self.answered(node, request, reply, results),
+            // A refused attempt says nothing about the other attempts.
+            Observed::Answered(_, _, Outcome::Refused(_) | Outcome::Unknown | Outcome::Redirect(_))
+            | Observed::Restarted(_) => {}
+            Observed::Crashed(node) => {
+                self.crashed(node);
+                self.logs.observe_in_all(&Observed::Crashed(node), results);
             }
-            chosen.extend(left.into_iter().filter(|node| !lost[node.index()]).take(size));
+            Observed::Lost(node) => {
+                for site in self.sites_of_alone(node) {
+                    self.stores.entry(site).or_default().clear();
+                }
+                self.requests.are_ambiguous = true;
+                self.logs.observe_in_all(&Observed::Lost(node), results);
+            }
+            Observed::Holds(_, CommitFact::Prepared { site, txn, steps, .. }) => {
+                self.stores.entry(*site).or_default().prepare(*txn, steps.clone());
+            }
+            Observed::Holds(_, CommitFact::Finished { site, txn, decision }) => {
+                self.stores.entry(*site).or_default().finish(*txn, *decision);
+            }
+            Observed::Holds(node, CommitFact::Logged { part, fact }) => {
+                self.logs.observe(*part, &Observed::Holds(node, fact), results);
+            }
+            // An acceptor remains bound by its promises and votes, whatever its disk has lost.
+            Observed::Holds(..) => {}
         }
-        NodeId::all(nodes).filter(|node| chosen.contains(node)).collect()
-    }
-
-    /// Returns whether these nodes include a majority of the coordinator's nodes and of each site's nodes.
-    pub(super) fn suffice(&self, nodes: &[bool]) -> bool {
-        let well = |members: &SortedSet<NodeId>| members.iter().filter(|node| nodes[node.index()]).count();
-        !self.members.is_empty() && self.members.values().all(|members| well(members) * 2 > members.len())
-    }
-
-    /// Returns whether a majority of the site's nodes survives.
-    fn serves(&self, site: Site, survivors: &[bool]) -> bool {
-        let members = self.members.get(&Part::Site(site));
-        members.is_some_and(|members| {
-            let within = members.iter().filter(|node| survivors[node.index()]).count();
-            within * 2 > members.len()
-        })
     }
 
     /// Returns the sites that consist of this node alone.
@@ -177,7 +161,7 @@ impl CommitOracle {
         self.transactions.entry(txn).or_default()
     }
 
-    fn fact(&mut self, node: NodeId, fact: &CommitFact, results: &mut CheckResults) {
+    fn fact(&mut self, node: NodeId, fact: &CommitFact, results: &mut Findings) {
         match fact {
             CommitFact::Configured { part, sites } => {
                 self.sites = *sites;
@@ -186,17 +170,10 @@ impl CommitOracle {
                     self.votes.configured(node);
                 }
             }
-            CommitFact::Began { txn, request, op } => {
-                let accounts = op.steps.iter().filter_map(|step| account(step.key()));
-                self.accounts = accounts.fold(self.accounts, |most, account| most.max(account + 1));
-                let crashes = self.crashes;
-                let progress = self.of(*txn);
-                if progress.begun.is_none() {
-                    (progress.begun, progress.crashes_before) = (Some((*request, op.clone())), crashes);
-                }
-            }
+            CommitFact::Began { txn, request, op } => self.began(*txn, *request, op, results),
             CommitFact::Prepared { site, txn, steps, reads } => self.prepared(*site, *txn, steps, reads, results),
-            CommitFact::VotedNo { txn, .. } | CommitFact::TimedOut { txn } | CommitFact::InDoubt { txn, .. } => {
+            CommitFact::VotedNo { site, txn, why } => self.voted_no(*site, *txn, why, results),
+            CommitFact::TimedOut { txn } | CommitFact::InDoubt { txn, .. } => {
                 self.of(*txn).excused = true;
             }
             CommitFact::Precommitted { site, txn } => {
@@ -213,13 +190,45 @@ impl CommitOracle {
                 let prepared = self.of(*txn).shares.get(site).is_some_and(|share| share.prepared.is_some());
                 self.votes.accepted(node, (*txn, *site), (*ballot, *vote), prepared, results);
             }
+            CommitFact::Logged { part, fact } => self.logs.observe(*part, &Observed::Fact(node, fact), results),
         }
     }
 
-    fn prepared(&mut self, site: Site, txn: Txn, steps: &[Step], reads: &[Value], results: &mut CheckResults) {
-        let share = self.of(txn).shares.entry(site).or_default();
-        if share.prepared.is_some() {
-            // This comes from another node of the site, or from a site whose disk had lost the record.
+    fn began(&mut self, txn: Txn, request: RequestId, op: &Op, results: &mut Findings) {
+        results.check(place::AS_REQUESTED, self.requests.began(txn, request, op));
+
+        let accounts = op.steps.iter().filter_map(|step| account(step.key()));
+        self.accounts = accounts.fold(self.accounts, |most, account| most.max(account + 1));
+
+        let progress = self.transactions.entry(txn).or_default();
+        if progress.begun.is_none() {
+            progress.begun = Some((request, op.clone()));
+            progress.crashes_before = self.crashes;
+        }
+    }
+
+    /// Records a vote against a commit. Of all reasons, only an impossible part shows in the data of the site.
+    fn voted_no(&mut self, site: Site, txn: Txn, why: &str, results: &mut Findings) {
+        let progress = self.transactions.entry(txn).or_default();
+        progress.excused = true;
+        let Some((request, op)) = progress.begun.as_ref().filter(|_| why == IMPOSSIBLE) else { return };
+
+        let steps = op.part(site, self.sites);
+        let is_possible = self.stores.entry(site).or_default().reads(&steps).is_ok();
+        let is_justified = self.requests.refused(*request, is_possible, self.crashes);
+        let evidence = || format!("{site} refuses {txn} as impossible, but it can execute {steps:?}");
+        results.check(place::ABORT_NON_TRIVIALITY, ensure(is_justified, evidence));
+    }
+
+    fn prepared(&mut self, site: Site, txn: Txn, steps: &[Step], reads: &[Value], results: &mut Findings) {
+        let share = self.transactions.entry(txn).or_default().shares.entry(site).or_default();
+        if let Some((_, first)) = &share.prepared {
+            // This comes from another node of the site, or from a site whose disk had lost the record. Only the latter
+            // may have read something else.
+            if self.members.get(&Part::Site(site)).is_some_and(|members| members.len() > 1) {
+                let evidence = || format!("the replicas of {site} have read both {first:?} and {reads:?} for {txn}");
+                results.check(place::READS_CURRENT, ensure(first == reads, evidence));
+            }
             if share.finished.is_none() {
                 self.stores.entry(site).or_default().prepare(txn, steps.to_vec());
             }
@@ -243,7 +252,7 @@ impl CommitOracle {
         store.prepare(txn, steps.to_vec());
     }
 
-    fn decided(&mut self, node: NodeId, txn: Txn, decision: Decision, results: &mut CheckResults) {
+    fn decided(&mut self, node: NodeId, txn: Txn, decision: Decision, results: &mut Findings) {
         if decision == Decision::Commit {
             let touched = self.transactions.get(&txn).map_or(Vec::new(), |progress| progress.sites(self.sites));
             self.votes.chosen(node, txn, &touched, results);
@@ -266,7 +275,7 @@ impl CommitOracle {
         }
     }
 
-    fn finished(&mut self, site: Site, txn: Txn, decision: Decision, results: &mut CheckResults) {
+    fn finished(&mut self, site: Site, txn: Txn, decision: Decision, results: &mut Findings) {
         let progress = self.of(txn);
         let before = progress.shares.entry(site).or_default().finished;
         if before == Some(decision) {
@@ -293,7 +302,7 @@ impl CommitOracle {
 
     /// Checks whether this decision is allowed at all. This comes before the check for agreement, because a decision
     /// without the necessary votes is wrong whatever the others decide.
-    fn comes_to(&mut self, txn: Txn, decision: Decision, results: &mut CheckResults) {
+    fn comes_to(&mut self, txn: Txn, decision: Decision, results: &mut Findings) {
         let (sites, crashes) = (self.sites, self.crashes);
         let progress = self.of(txn);
         match decision {
@@ -308,7 +317,7 @@ impl CommitOracle {
     }
 
     /// Handles the first sign that a transaction has committed, at a site or at the coordinator.
-    fn has_committed(&mut self, txn: Txn, results: &mut CheckResults) {
+    fn has_committed(&mut self, txn: Txn, results: &mut Findings) {
         if let Some((request, _)) = self.of(txn).begun {
             results.check(place::EXACTLY_ONCE, self.once(txn, request));
             self.committed.entry(request).or_insert(txn);
@@ -340,12 +349,12 @@ impl CommitOracle {
         }
     }
 
-    fn answered(&mut self, node: NodeId, request: RequestId, reply: &Reply, results: &mut CheckResults) {
+    fn answered(&mut self, node: NodeId, request: RequestId, reply: &Reply, results: &mut Findings) {
         let committed = self.committed.get(&request).copied();
         let faithful = match (reply, committed) {
             (Reply::Aborted, None) => {
                 self.told_aborted.insert(request);
-                Ok(())
+                self.requests.may_give_up(node, request)
             }
             (Reply::Aborted, Some(txn)) => {
                 Err(format!("{node} answered {request} with `aborted`, but {txn} has committed for it"))

@@ -3,11 +3,11 @@
 //! Each vote of a site on a transaction is an instance of consensus (Gray & Lamport 2006, section 4). The value is
 //! either prepared or aborted. The rules for safe votes and for chosen values are those of the consensus family.
 
-use crate::atomic_commit::facts::place;
+use crate::atomic_commit::invariants::{Findings, place};
 use crate::atomic_commit::{Decision, Site, Txn};
 use crate::consensus::{Ballot, Progress, Rules, Value, Vote};
 use splitbrain_core::node::{NodeId, SortedMap, SortedSet};
-use splitbrain_core::spec::oracle::CheckResults;
+
 /// The promises and votes of all acceptors.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Votes {
@@ -53,7 +53,7 @@ impl Votes {
     }
 
     /// Checks a promise to ignore lower ballots for a transaction. The promise covers the votes of all sites.
-    pub fn promised(&mut self, node: NodeId, txn: Txn, ballot: Ballot, results: &mut CheckResults) {
+    pub fn promised(&mut self, node: NodeId, txn: Txn, ballot: Ballot, results: &mut Findings) {
         for ((_, site), instance) in self.instances.range_mut((txn, Site(0))..=(txn, Site(u32::MAX))) {
             results.check(place::BALLOT_FENCE, instance.promised(node, ballot).map_err(|why| of(*site, txn, &why)));
         }
@@ -74,7 +74,7 @@ impl Votes {
         (txn, site): (Txn, Site),
         (ballot, decision): (Ballot, Decision),
         prepared: bool,
-        results: &mut CheckResults,
+        results: &mut Findings,
     ) {
         if decision == Decision::Commit {
             let durable = if prepared {
@@ -102,7 +102,7 @@ impl Votes {
 
     /// Checks a decision to commit: for each site, the value "prepared" must be chosen. A single coordinator without
     /// acceptors has nothing to choose, so there is nothing to check.
-    pub fn chosen(&mut self, node: NodeId, txn: Txn, sites: &[Site], results: &mut CheckResults) {
+    pub fn chosen(&mut self, node: NodeId, txn: Txn, sites: &[Site], results: &mut Findings) {
         if self.acceptors.len() < 2 && self.instances.is_empty() {
             return;
         }

@@ -3,7 +3,7 @@
 use crate::parts::locks::{Asked, Locks};
 use crate::parts::resource::{Effects, Resource, Work};
 use splitbrain_core::node::{RequestId, SortedMap};
-use splitbrain_families::atomic_commit::{Decision, Txn, Value};
+use splitbrain_families::atomic_commit::{Decision, IMPOSSIBLE, Txn, Value};
 /// The vote of a site on a transaction.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Vote {
@@ -35,7 +35,7 @@ impl Refusal {
     pub fn words(self) -> &'static str {
         match self {
             Refusal::Dies => "an older transaction is in the way",
-            Refusal::Impossible => "its part cannot be done",
+            Refusal::Impossible => IMPOSSIBLE,
             Refusal::Aborted => "it was aborted before",
         }
     }

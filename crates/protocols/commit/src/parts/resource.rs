@@ -123,17 +123,7 @@ impl Resource {
     /// # Errors
     /// Returns the reason if a step cannot be executed.
     pub fn execute(&self, steps: &[Step]) -> Result<Effects, &'static str> {
-        let Effects { mut reads, mut writes } = Effects::default();
-        for step in steps {
-            let key = step.key();
-            let stored = || self.values.get(&key).cloned().unwrap_or_else(|| key.initial());
-            if step.only_reads() {
-                reads.push(writes.get(&key).cloned().unwrap_or_else(stored));
-            } else {
-                change(*step, writes.entry(key).or_insert_with(stored))?;
-            }
-        }
-        Ok(Effects { reads, writes })
+        execute(steps, |key| self.values.get(&key).cloned().unwrap_or_else(|| key.initial()))
     }
 
     /// Returns a prepared part and its results.
@@ -155,6 +145,23 @@ impl Resource {
     pub fn finished_count(&self) -> usize {
         self.finished.len()
     }
+}
+
+/// Returns the results of these steps on the values that `stored` returns. A read sees the writes before it.
+///
+/// # Errors
+/// Returns the reason if a step cannot be executed.
+pub(crate) fn execute(steps: &[Step], stored: impl Fn(Key) -> Value) -> Result<Effects, &'static str> {
+    let Effects { mut reads, mut writes } = Effects::default();
+    for step in steps {
+        let key = step.key();
+        if step.only_reads() {
+            reads.push(writes.get(&key).cloned().unwrap_or_else(|| stored(key)));
+        } else {
+            change(*step, writes.entry(key).or_insert_with(|| stored(key)))?;
+        }
+    }
+    Ok(Effects { reads, writes })
 }
 
 /// Executes a step that changes a value.

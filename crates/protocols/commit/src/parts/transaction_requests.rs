@@ -1,7 +1,7 @@
 //! The requests that a coordinator has received from clients, with their transactions.
 
 use splitbrain_core::node::{ClientId, RequestId, SortedMap};
-use splitbrain_families::atomic_commit::{Op, Site, Txn, Value};
+use splitbrain_families::atomic_commit::{Op, Site, Step, Txn, Value};
 /// The requests for which transactions are running. They are lost in a crash, and clients then repeat them.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct TransactionRequests {
@@ -39,16 +39,17 @@ impl TransactionRequests {
 /// Values that no site has reported are omitted. This can happen after a disk has lost the epoch of a coordinator:
 /// votes may then belong to another transaction with the same id.
 pub fn gather(op: &Op, sites: u32, read: &SortedMap<Site, Vec<Value>>) -> Vec<Value> {
-    let mut next: SortedMap<Site, usize> = SortedMap::new();
-    let reading = op.steps.iter().filter(|step| step.only_reads());
-    reading
-        .filter_map(|step| {
-            let site = step.key().site(sites);
-            let place = next.entry(site).or_default();
-            *place += 1;
-            read.get(&site)?.get(*place - 1).cloned()
-        })
-        .collect()
+    gather_from(op.steps.iter().map(|step| (*step, step.key().site(sites))), read)
+}
+
+/// Does the same for any kind of participant. Each step comes with the participant that has executed it.
+pub(crate) fn gather_from<P: Ord + Copy>(
+    steps: impl Iterator<Item = (Step, P)>,
+    read: &SortedMap<P, Vec<Value>>,
+) -> Vec<Value> {
+    let mut left: SortedMap<P, _> = read.iter().map(|(participant, values)| (*participant, values.iter())).collect();
+    let reading = steps.filter(|(step, _)| step.only_reads());
+    reading.filter_map(|(_, participant)| left.get_mut(&participant)?.next().cloned()).collect()
 }
 
 /// Lists groups of transactions in the view of a node, such as `collects votes on t1.3; in doubt about t1.1, t1.2`.

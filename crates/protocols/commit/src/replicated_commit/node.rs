@@ -65,6 +65,10 @@ impl Node for ReplicatedCommit {
         Some(self.waits(disk))
     }
 
+    fn configuration(_: &Config) -> Option<serde_json::Value> {
+        Some(serde_json::json!({ "retries_conflicts": true }))
+    }
+
     fn facts_of(record: &Record<Self>, emit: &mut impl FnMut(Fact<Self>)) {
         match record {
             Change::Promise { txn, ballot } => emit(CommitFact::Promised { txn: *txn, ballot: *ballot }),
@@ -75,8 +79,8 @@ impl Node for ReplicatedCommit {
                 }
             }
             Change::Prepare { resource, .. } | Change::Finish(resource) => resource.facts(emit),
-            // An entry in a group's log has no effect before it is committed. Its facts are emitted when it is applied.
-            Change::Life { .. } | Change::GiveUp { .. } | Change::Group(_) => {}
+            Change::Group(change) => change.facts(emit),
+            Change::Life { .. } | Change::GiveUp { .. } => {}
         }
     }
 
@@ -208,6 +212,14 @@ impl Protocol for ReplicatedCommit {
         "Gray & Lamport 2006, section 4, sites vote in ballot 0; Corbett et al. 2012 (Spanner), 4.2.1";
     const BUGS: &'static [PlantedBug] = bugs::BUGS;
     const SIZES: &'static [u32] = &[5, 4, 7, 3];
+    /// There is no third phase, and decisions are kept forever.
+    const INAPPLICABLE_CHECKS: &'static [&'static str] = &["no-commit-while-uncertain", "forget-safe"];
+    const FEATURE_SIGNS: &'static [(&'static str, &'static [&'static str])] = &[
+        ("one-acceptor", &["vote-durable"]),
+        ("five-acceptors", &["decision-chosen", "Promised"]),
+        ("via-raft", &["group-logs"]),
+        ("one-site", &["group-logs"]),
+    ];
     const STATE_CONSTRAINTS: &'static [StateConstraint<Self>] = &[StateConstraint {
         name: "one-ballot",
         text: "first lives, and ballots of round 1",
@@ -273,6 +285,19 @@ impl Protocol for ReplicatedCommit {
         }
         let sites = NodeId::all(nodes).filter(|node| config.site_of(*node).is_some());
         vec![Need::of("acceptors", config.acceptors(), majority(config.acceptors)), Need::all("sites", sites)]
+    }
+
+    /// The same quorums. With Paxos Commit, a site has the only copy of its keys, so its disk must stay intact.
+    fn disk_groups(config: &Config, nodes: u32) -> Vec<Need> {
+        Self::needs(config, nodes)
+    }
+
+    fn unused_options(config: &Config) -> Vec<(&'static str, &'static str)> {
+        match config.via {
+            Via::Raft => vec![("raft.reads", "reads use the log")],
+            // `check_config` rejects the options of the other variant.
+            Via::PaxosCommit => Vec::new(),
+        }
     }
 
     /// Sites must vote, and acceptors must accept the votes, before the leader starts a higher ballot.

@@ -14,7 +14,7 @@ planted_bugs! {
         source: "MIT 6.5840, lab on a sharded key/value service",
     }
     NewLeaderReclaims = "new-leader-reclaims" {
-        about: "a new leader takes back a shard that its group has frozen",
+        about: "a new leader serves every shard whose data it finds, including those that its group has frozen",
         caught_by: "one-serving-owner",
         source: "ArangoDB pull request 12476",
     }
@@ -49,13 +49,23 @@ planted_bugs! {
         source: "MIT 6.5840, lab on a sharded key/value service",
     }
     RestartForgetsMove = "restart-forgets-move" {
-        about: "after a restart, a leader does not continue a move whose message was lost",
+        about: "a snapshot omits the shards that the group has given away, so a restart forgets their moves",
         caught_by: "stalls",
         source: "MIT 6.5840, lab on a sharded key/value service",
     }
     TransactionSpansMove = "transaction-spans-move" {
         about: "a group prepares a transaction that began in another configuration",
         caught_by: "one-configuration",
+        source: "Michael et al. 2019 (DSLabs), lab 4",
+    }
+    LeaveKeepsLeaver = "leave-keeps-leaver" {
+        about: "`leave` keeps the group that leaves, and removes all others",
+        caught_by: "requested-change",
+        source: "MIT 6.5840, lab on a sharded key/value service",
+    }
+    SplitDropsSessions = "split-drops-sessions" {
+        about: "the upper half of a split range starts without sessions, so a repeated request is executed again",
+        caught_by: "exact-hand-off",
         source: "Michael et al. 2019 (DSLabs), lab 4",
     }
 }

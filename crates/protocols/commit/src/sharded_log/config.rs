@@ -1,6 +1,7 @@
-//! The configuration of the protocol, and its time limits.
+//! The configuration of the protocol, and what splitbrain needs to know about it.
 
-use super::{Bug, ShardedLog, bugs};
+use super::limits::Limits;
+use super::{Bug, Edit, ShardedLog, bugs};
 use crate::families::sharded_store::{Assignment, Group, Placement, Shard};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -22,22 +23,6 @@ pub enum Via {
     Raft,
     /// Multi-Paxos, with the options in `multi_paxos`.
     MultiPaxos,
-}
-
-/// A request to the configuration service.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "kebab-case")]
-pub enum Edit {
-    /// Adds a group, and balances.
-    Join(Group),
-    /// Removes a group, and balances.
-    Leave(Group),
-    /// Gives a shard to a group.
-    Move(Shard, Group),
-    /// Divides a range, so that this shard exists.
-    Split(Shard),
-    /// Gives all groups the same number of shards.
-    Balance,
 }
 
 /// The configuration, which is the same for all nodes.
@@ -123,9 +108,40 @@ impl Protocol for ShardedLog {
     const SIZES: &'static [u32] = &[5, 3, 7, 12];
     const NOT_EXPLORED: Option<&'static str> =
         Some("repeated messages make its logs grow without a limit; explore `raft` or `multi-paxos` instead");
+    /// Groups keep their nodes, and `faithful-reply` checks the replies.
+    const INAPPLICABLE_CHECKS: &'static [&'static str] = &[
+        "replies-match-model",
+        "one-change-at-a-time",
+        "settled-configuration",
+        "removed-leader-resigns",
+        "newcomers-caught-up",
+    ];
+    const FEATURE_SIGNS: &'static [(&'static str, &'static [&'static str])] = &[
+        ("snapshots", &["snapshot-is-committed"]),
+        ("ranges", &["split-when-large", "exact-hand-off"]),
+        ("spare-group", &["requested-change", "shards moved"]),
+        ("two-groups", &["shards moved", "commit-validity"]),
+        ("quick-changes", &["shards moved"]),
+        ("fixed-shards", &["throughput"]),
+        ("late-changes", &["progress", "shards moved"]),
+    ];
 
     fn features() -> Vec<Feature> {
         let snapshots = json!({ "snapshot_every": 8 });
+        // Without moves and losses, no request needs a timer, so the average wait has a tight limit.
+        let fixed_shards = json!({
+            "config": { "random_changes": 0 },
+            "network": { "latency": { "uniform": ["500us", "1ms"] }, "loss": 0 },
+            "workload": { "clients": 3, "operations": 1_000_000, "think": ["0s", "100ms"] },
+        });
+        // Shards go on moving long after the faults. On a fast network, only the timers decide how long clients wait.
+        let late_changes = json!({
+            "config": { "random_changes": 20, "change_every": ["1s", "2500ms"] },
+            "network": { "latency": { "uniform": ["500us", "1ms"] }, "loss": 0 },
+            "disk": { "sync": ["0s", "500us"] },
+            "workload": { "clients": 2, "operations": 1_000_000, "keys": 8, "think": ["0s", "200ms"] },
+            "run": { "after_faults": "25s" },
+        });
         vec![
             Feature::config("multi-paxos", json!({ "via": "multi-paxos" })),
             Feature::config("snapshots", json!({ "raft": snapshots, "multi_paxos": snapshots })),
@@ -133,6 +149,8 @@ impl Protocol for ShardedLog {
             Feature::config("spare-group", json!({ "spare_groups": 1 })),
             Feature::config("two-groups", json!({ "groups": 2 })),
             Feature::config("quick-changes", json!({ "random_changes": 40, "change_every": ["20ms", "300ms"] })),
+            Feature::of("fixed-shards", fixed_shards).only_under(&["calm"]).tested_by(&["calm"]),
+            Feature::of("late-changes", late_changes).only_under(&["rolling-restart"]),
         ]
     }
 
@@ -172,6 +190,25 @@ impl Protocol for ShardedLog {
             .collect()
     }
 
+    fn disk_groups(config: &Config, nodes: u32) -> Vec<Need> {
+        Self::needs(config, nodes)
+    }
+
+    fn unused_options(config: &Config) -> Vec<(&'static str, &'static str)> {
+        let mut unused = vec![match config.via {
+            Via::Raft => ("multi_paxos", "`via` is `raft`"),
+            Via::MultiPaxos => ("raft", "`via` is `multi-paxos`"),
+        }];
+        if config.changes.is_empty() && config.random_changes == 0 {
+            unused.push(("change_every", "the administrator has no requests"));
+        }
+        unused.push(match config.via {
+            Via::Raft => ("raft.reads", "reads use the log"),
+            Via::MultiPaxos => ("multi_paxos.reads", "reads use the log"),
+        });
+        unused
+    }
+
     fn deadlines(config: &Config, _: u32) -> Vec<Deadline> {
         let of_paxos = MultiPaxos::deadlines(&config.multi_paxos, config.replicas).into_iter();
         match config.via {
@@ -193,13 +230,26 @@ impl Protocol for ShardedLog {
         }
     }
 
-    /// The groups elect leaders and catch up with every configuration. Then the transactions take turns.
     fn liveness_bound(config: &Config, nodes: u32, delays: &Delays) -> Nanos {
-        let elections = match config.via {
-            Via::Raft => Raft::liveness_bound(&config.raft, nodes, delays),
-            Via::MultiPaxos => MultiPaxos::liveness_bound(&config.multi_paxos, nodes, delays),
-        };
-        let steps = config.changes.len() as u64 + u64::from(config.random_changes) + u64::from(delays.clients) * 2;
-        elections + (config.retry * 3 + delays.round_trip() * 8) * steps
+        Limits::new(config, delays).liveness(nodes)
+    }
+
+    fn recovery_bound(config: &Config, _: u32, delays: &Delays) -> Nanos {
+        Limits::new(config, delays).recovery()
+    }
+
+    fn steady_bound(config: &Config, _: u32, delays: &Delays) -> Option<Nanos> {
+        Some(Limits::new(config, delays).steady())
+    }
+
+    fn average_bound(config: &Config, _: u32, delays: &Delays) -> Option<Nanos> {
+        Limits::new(config, delays).average()
+    }
+
+    fn batch(config: &Config) -> u64 {
+        match config.via {
+            Via::Raft => Raft::batch(&config.raft),
+            Via::MultiPaxos => MultiPaxos::batch(&config.multi_paxos),
+        }
     }
 }

@@ -2,12 +2,12 @@
 
 use super::message::{Command, In, Message};
 use super::{Config, ShardedLog};
-use crate::families::sharded_store::{Group, ShardFact};
+use crate::families::sharded_store::{CommandId, Group, ShardFact};
 use splitbrain_consensus::multi_paxos::{self, MultiPaxos};
-use splitbrain_consensus::raft::{self, HostsLog, Log, LogChange, LogMessage, Raft, Replica};
+use splitbrain_consensus::raft::{self, Consensus, HostsLog, Log, LogChange, LogMessage, Raft, Replica};
 use splitbrain_core::node::Record;
 use splitbrain_core::node::{NodeId, SortedMap, Stable, debug_is_inner};
-use splitbrain_families::replicated_log::LogFact;
+use splitbrain_families::replicated_log::{self, LogFact};
 
 /// The first record of each life. It also keeps the layout, which `check_durable` needs.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
@@ -57,6 +57,28 @@ impl Stable for Disk {
             Change::Paxos(In(group, change)) => self.multi_paxos.entry(group).or_default().apply(change),
         }
     }
+}
+
+/// Emits the facts that follow from a record of a group's log.
+pub fn facts_of<P: Consensus>(group: Group, change: &LogChange<Command, Record<P>>, emit: &mut impl FnMut(ShardFact)) {
+    match change {
+        LogChange::Command(name, command) => {
+            emit(ShardFact::Stored { group, id: CommandId(*name), command: command.summary() });
+        }
+        LogChange::Entries(change) => P::facts_of(change, &mut |fact| emit(ShardFact::of_log(group, with_id(fact)))),
+        LogChange::Prune => {}
+    }
+}
+
+/// Makes the entry in a fact refer to its stored command. The operation that the log itself has there means nothing.
+fn with_id(mut fact: LogFact) -> LogFact {
+    if let LogFact::Appended { entry, .. } | LogFact::Accepted { entry, .. } | LogFact::Decided { entry, .. } =
+        &mut fact
+        && let replicated_log::Command::Apply(name, _) = entry.command
+    {
+        entry.command = CommandId(name).in_entry();
+    }
+    fact
 }
 
 #[derive(Clone, Debug)]

@@ -3,17 +3,29 @@
 use super::service::Service;
 use super::shards::{Content, Shards};
 use super::{Config, Edit};
-use crate::families::sharded_store::{Assignment, Group, Shard, ShardFact};
+use crate::families::sharded_store::{Assignment, Group, GroupCommand, Shard, ShardFact};
 use splitbrain_consensus::multi_paxos::MultiPaxos;
 use splitbrain_consensus::raft::LogMessage;
 use splitbrain_core::node::{NodeId, RequestId, debug_is_inner};
-use splitbrain_families::atomic_commit::{Op, Reply, Step, Value};
+use splitbrain_families::atomic_commit::{self, Decision, Op, Reply, Step, Value};
 use std::fmt;
 use std::sync::Arc;
 
 /// The name of a transaction: its configuration, its coordinator, and a number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Txn(pub u32, pub Group, pub u64);
+
+impl Txn {
+    /// Returns the name of the transaction in facts.
+    pub fn id(self) -> atomic_commit::Txn {
+        let Txn(_, coordinator, number) = self;
+        atomic_commit::Txn { epoch: coordinator.0, number: number as u32 }
+    }
+}
+
+pub fn decision(commit: bool) -> Decision {
+    if commit { Decision::Commit } else { Decision::Abort }
+}
 
 /// A request, with the node at which its client waits.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -47,6 +59,25 @@ pub enum Command {
     Finished(Txn, Group),
     /// A snapshot.
     Restore(Box<State>),
+}
+
+impl Command {
+    /// Returns the command as facts show it.
+    pub fn summary(&self) -> GroupCommand {
+        match self {
+            Command::Edit(edit, _) => GroupCommand::Edit(*edit),
+            Command::Configure(next) => GroupCommand::Configure(next.number),
+            Command::Install { shard, from, .. } => GroupCommand::Install(*shard, *from),
+            Command::Installed { shard, .. } => GroupCommand::Installed(*shard),
+            Command::Collect => GroupCommand::Collect,
+            Command::Execute(Request(id, op, _)) => GroupCommand::Execute(*id, op.clone()),
+            Command::Prepare(txn, steps) => GroupCommand::Prepare(txn.id(), steps.clone()),
+            Command::Vote(txn, from, reads) => GroupCommand::Vote(txn.id(), *from, decision(reads.is_some())),
+            Command::Finish { txn, commit } => GroupCommand::Finish(txn.id(), decision(*commit)),
+            Command::Finished(txn, from) => GroupCommand::Finished(txn.id(), *from),
+            Command::Restore(_) => GroupCommand::Restore,
+        }
+    }
 }
 
 /// The replicated state of a group.

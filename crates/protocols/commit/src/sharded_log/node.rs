@@ -1,124 +1,90 @@
 //! A node: its replicas of some groups, and the router for its clients.
 
-use super::logs::{AnyLog, Change, Disk, Duty, Start, Timer, either};
+use super::Config;
+use super::logs::{self, AnyLog, Change, Disk, Duty, Start, Timer};
+use super::member::{Member, start_log, tell};
 use super::message::{Command, Direct, In, Message, Output, Request, State};
 use super::service::Service;
 use super::shards::{Phase, Shards};
-use super::{Config, Via};
 use crate::families::sharded_store::{Assignment, Group, ShardFact, ShardedStore};
 use splitbrain_consensus::multi_paxos::MultiPaxos;
-use splitbrain_consensus::raft::{Log, LogChange, Next, Raft, Replica};
+use splitbrain_consensus::raft::{Log, Raft};
 use splitbrain_core::node::{Context, Nanos, Node, NodeId, NotDurable, Outcome, RequestId, Requires, SortedMap, Span};
 use splitbrain_families::atomic_commit::{Op, Reply};
 use splitbrain_parts::status::Status;
 use splitbrain_parts::waiting::Waiting;
 use std::sync::Arc;
 
-/// A node's replica of one group.
+/// A request whose client waits at this node.
 #[derive(Clone, Debug)]
-struct Member {
-    log: AnyLog,
-    state: State,
-    /// The leader's commands that are not applied yet. It does not append repetitions of them.
-    proposed: Vec<Command>,
-    /// Whether the node was the leader at the previous `Retry`.
-    has_led: bool,
+struct Open {
+    op: Op,
+    /// Whether it was already open at the previous `Retry`, so that its group has had a whole period to answer.
+    is_overdue: bool,
 }
 
 /// A node of the cluster.
 #[derive(Clone, Debug)]
 pub struct ShardedLog {
     members: SortedMap<Group, Member>,
-    /// The configurations that the node has heard of.
+    /// The configurations that the node has heard of. The index of each is its number.
     known: Vec<Arc<Assignment>>,
-    /// The requests of its clients, and whether they were already open at the previous `Retry`.
-    open: Waiting<(Op, bool)>,
+    open: Waiting<Open>,
+    /// How many times the node has asked for new configurations.
     queries: u32,
 }
 
-fn tell(In(group, command): In<Command>, cx: &mut Context<ShardedLog>) {
-    for node in group.members(cx.config().replicas, cx.nodes()) {
-        cx.send(node, Message::Propose(In(group, command.clone())));
-    }
-}
-
-impl Member {
-    fn leads(&self) -> bool {
-        either!(&self.log, log => log.leads())
-    }
-
-    /// Appends a command, unless it is certain to have no effect now.
-    fn propose(&mut self, group: Group, command: Command, cx: &mut Context<ShardedLog>) {
-        if !self.leads() || self.proposed.contains(&command) {
-            return;
-        }
-        if let State::Shards(shards) = &self.state {
-            let is_elsewhere = |op: &Op| shards.phase_of(op.steps[0].key(), cx.config()) != Some(Phase::Serving);
-            if shards.transactions.has(&command)
-                || matches!(&command, Command::Execute(request) if is_elsewhere(&request.1))
-            {
-                return;
-            }
-        }
-        self.proposed.push(command.clone());
-        either!(&mut self.log, log => log.append(group, cx.stable().start.life, command, cx));
-    }
-
-    /// Applies the committed commands.
-    fn apply(&mut self, group: Group, cx: &mut Context<ShardedLog>) {
-        let mut out = Output::new(cx.config());
-        while let Some(Next::Execute(command)) = either!(&mut self.log, log => log.next(group, cx)) {
-            self.proposed.retain(|other| *other != *command);
-            match (&mut self.state, &*command) {
-                (state, Command::Restore(snapshot)) => state.clone_from(snapshot),
-                (State::Shards(shards), command) => shards.apply(command, &mut out),
-                (State::Service(service), Command::Edit(edit, number)) => {
-                    service.apply(*edit, *number, cx.id(), &mut out)
-                }
-                (State::Service(_), other) => unreachable!("{other:?} is not a command for the service"),
-            }
-        }
-        out.facts.into_iter().for_each(|fact| cx.fact(fact));
-        if self.leads() {
-            out.commands.into_iter().for_each(|command| tell(command, cx));
-            for (origin, request, reply) in out.results {
-                cx.send(origin, Message::Direct(Direct::Result(request, reply)));
-            }
-        } else {
-            self.proposed.clear();
-        }
-        either!(&mut self.log, log => log.compact(group, cx, || Command::Restore(Box::new(self.state.clone()))));
-    }
-}
-
 impl ShardedLog {
-    fn step(&mut self, group: Group, cx: &mut Context<Self>, step: impl FnOnce(&mut Member, &mut Context<Self>)) {
-        let member = self.members.get_mut(&group).expect("only members hear from a group");
-        step(member, cx);
-        member.apply(group, cx);
+    fn step(&mut self, group: Group, cx: &mut Context<Self>, handle: impl FnOnce(&mut Member, &mut Context<Self>)) {
+        self.members.get_mut(&group).expect("only members hear from a group").step(cx, handle);
     }
 
+    /// Sends a request to the owner of its first key in the latest known configuration.
     fn route(&self, request: RequestId, op: &Op, cx: &mut Context<Self>) {
-        let (_, owner) = self.known[self.known.len() - 1].find(cx.config().position(op.steps[0].key()));
+        let latest = self.known.last().expect("there is a first configuration");
+        let (_, owner) = latest.find(cx.config().position(op.steps[0].key()));
         tell(In(owner, Command::Execute(Request(request, op.clone(), cx.id()))), cx);
     }
 
-    fn retry(&mut self, cx: &mut Context<Self>) {
+    fn on_retry(&mut self, cx: &mut Context<Self>) {
         cx.set_timer(Timer::Own(Duty::Retry), cx.config().retry);
+        self.ask_for_configurations(cx);
+        self.repeat_requests(cx);
+        self.drive_groups(cx);
+    }
+
+    /// Asks the replicas of the service in turn, because some of them may be down.
+    fn ask_for_configurations(&mut self, cx: &mut Context<Self>) {
         self.queries += 1;
-        cx.send(NodeId::new(self.queries % cx.config().replicas), Message::Direct(Direct::Query(self.known.len())));
-        self.open.iter().filter(|(_, (_, is_old))| *is_old).for_each(|(request, (op, _))| self.route(*request, op, cx));
-        self.open.states_mut().for_each(|(_, is_old)| *is_old = true);
-        let mut out = Output::new(cx.config());
-        for member in self.members.values_mut() {
-            if let State::Shards(shards) = &member.state
-                && member.leads()
-            {
-                shards.drive(&self.known, !member.has_led, cx.stable().start.life > 1, &mut out);
-            }
-            member.has_led = member.leads();
+        let replica = NodeId::new(self.queries % cx.config().replicas);
+        cx.send(replica, Message::Direct(Direct::Query(self.known.len())));
+    }
+
+    /// Routes overdue requests again. A group drops a request without an answer if it cannot serve it now.
+    fn repeat_requests(&mut self, cx: &mut Context<Self>) {
+        for (request, open) in self.open.iter().filter(|(_, open)| open.is_overdue) {
+            self.route(*request, &open.op, cx);
         }
-        out.commands.into_iter().for_each(|command| tell(command, cx));
+        for open in self.open.states_mut() {
+            open.is_overdue = true;
+        }
+    }
+
+    /// Does the periodic work of the groups that this node leads.
+    fn drive_groups(&self, cx: &mut Context<Self>) {
+        let mut out = Output::new(cx.config());
+        for member in self.members.values().filter(|member| member.leads()) {
+            if let State::Shards(shards) = &member.state {
+                shards.drive(&self.known, &mut out);
+            }
+        }
+
+        for fact in out.facts {
+            cx.fact(fact);
+        }
+        for command in out.commands {
+            tell(command, cx);
+        }
     }
 
     fn on_direct(&mut self, from: NodeId, message: Direct, cx: &mut Context<Self>) {
@@ -131,12 +97,15 @@ impl ShardedLog {
                 }
             }
             Direct::Configurations(new) => {
+                // A late answer may begin with configurations that the node has already.
                 let next = self.known.len();
                 self.known.extend(new.into_iter().skip_while(|one| one.number as usize != next));
+                assert_eq!(self.known.last().map(|last| last.number as usize + 1), Some(self.known.len()));
             }
             Direct::Result(request, reply) => {
+                let was_open = self.open.remove(request).is_some();
                 // `Aborted` means here that the client has already sent a later request.
-                if self.open.remove(request).is_some() && reply != Reply::Aborted {
+                if was_open && reply != Reply::Aborted {
                     cx.reply(request, Outcome::Done(reply));
                 }
             }
@@ -159,29 +128,28 @@ impl Node for ShardedLog {
     type View = Status;
 
     fn start(cx: &mut Context<Self>) -> Self {
-        let (config, nodes, me) = (cx.config(), cx.nodes(), cx.id());
-        cx.write(Change::Start(Start { life: cx.stable().start.life + 1, replicas: config.replicas, nodes }));
+        let config = cx.config();
+        let life = cx.stable().start.life + 1;
+        cx.write(Change::Start(Start { life, replicas: config.replicas, nodes: cx.nodes() }));
         cx.set_timer(Timer::Own(Duty::Retry), Span::new(Nanos::ZERO, config.retry));
-        let (known, mut members) = (vec![Arc::new(config.first())], SortedMap::new());
-        for group in
-            (0..=config.groups).map(Group).filter(|group| group.members(config.replicas, nodes).any(|node| node == me))
-        {
-            let log = match config.via {
-                Via::Raft => AnyLog::Raft(Box::new(Replica::start(group, cx))),
-                Via::MultiPaxos => AnyLog::Paxos(Box::new(Replica::start(group, cx))),
-            };
+
+        let first = Arc::new(config.first());
+        let mut members = SortedMap::new();
+        for group in (0..=config.groups).map(Group) {
+            if !group.members(config.replicas, cx.nodes()).any(|node| node == cx.id()) {
+                continue;
+            }
+
+            let log = start_log(group, cx);
             let state = if group == Group::SERVICE {
                 cx.set_timer(Timer::Own(Duty::Administrator), config.change_every);
-                State::Service(Service { configurations: known.clone(), requests: 0 })
+                State::Service(Service { configurations: vec![first.clone()], requests: 0 })
             } else {
-                State::Shards(Box::new(Shards::new(group, known[0].clone())))
+                State::Shards(Box::new(Shards::new(group, first.clone())))
             };
-            members
-                .entry(group)
-                .or_insert(Member { log, state, proposed: Vec::new(), has_led: false })
-                .apply(group, cx);
+            members.insert(group, Member::new(group, log, state, cx));
         }
-        ShardedLog { members, known, open: Waiting::default(), queries: 0 }
+        ShardedLog { members, known: vec![first], open: Waiting::default(), queries: 0 }
     }
 
     fn on_message(&mut self, from: NodeId, message: Message, cx: &mut Context<Self>) {
@@ -196,9 +164,7 @@ impl Node for ShardedLog {
                     log.on_message(group, from, message, cx);
                 }
             }),
-            Message::Propose(In(group, command)) => {
-                self.step(group, cx, |member, cx| member.propose(group, command, cx))
-            }
+            Message::Propose(In(group, command)) => self.step(group, cx, |member, cx| member.propose(command, cx)),
             Message::Direct(message) => self.on_direct(from, message, cx),
         }
     }
@@ -215,14 +181,14 @@ impl Node for ShardedLog {
                     log.on_timer(group, timer, cx);
                 }
             }),
-            Timer::Own(Duty::Retry) => self.retry(cx),
+            Timer::Own(Duty::Retry) => self.on_retry(cx),
             Timer::Own(Duty::Administrator) => self.step(Group::SERVICE, cx, |member, cx| {
                 cx.set_timer(timer, cx.config().change_every);
                 if let State::Service(service) = &member.state
                     && member.leads()
                     && let Some(request) = service.next_request(cx)
                 {
-                    member.propose(Group::SERVICE, request, cx);
+                    member.propose(request, cx);
                 }
             }),
         }
@@ -230,7 +196,7 @@ impl Node for ShardedLog {
 
     fn on_request(&mut self, request: RequestId, op: Op, cx: &mut Context<Self>) {
         self.route(request, &op, cx);
-        self.open.insert(request, (op, false));
+        self.open.insert(request, Open { op, is_overdue: false });
     }
 
     fn view(&self, _: &Disk) -> Status {
@@ -262,18 +228,16 @@ impl Node for ShardedLog {
     }
 
     fn configuration(config: &Config) -> Option<serde_json::Value> {
-        serde_json::to_value(config).ok()
+        let mut described = serde_json::to_value(config).expect("a configuration has a JSON form");
+        described["reports_transactions"] = true.into();
+        Some(described)
     }
 
     fn facts_of(change: &Change, emit: &mut impl FnMut(ShardFact)) {
         match change {
-            Change::Raft(In(group, LogChange::Entries(change))) => {
-                Raft::facts_of(change, &mut |fact| emit(ShardFact::of_log(*group, fact)));
-            }
-            Change::Paxos(In(group, LogChange::Entries(change))) => {
-                MultiPaxos::facts_of(change, &mut |fact| emit(ShardFact::of_log(*group, fact)));
-            }
-            Change::Start(_) | Change::Raft(_) | Change::Paxos(_) => {}
+            Change::Raft(In(group, change)) => logs::facts_of::<Raft>(*group, change, emit),
+            Change::Paxos(In(group, change)) => logs::facts_of::<MultiPaxos>(*group, change, emit),
+            Change::Start(_) => {}
         }
     }
 

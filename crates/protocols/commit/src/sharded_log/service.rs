@@ -2,7 +2,7 @@
 
 use super::message::{Command, Output};
 use super::{Bug, Config, Edit, ShardedLog};
-use crate::families::sharded_store::{Assignment, Group, Placement, Shard, ShardFact};
+use crate::families::sharded_store::{Assignment, Group, Placement, ShardFact};
 use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::{Context, Digest, NodeId};
 use std::cmp::Reverse;
@@ -29,11 +29,14 @@ pub fn edited(old: &Assignment, edit: Edit, config: &Config) -> Result<Assignmen
         Edit::Split(_) if config.placement != Placement::Range => return Err("only ranges can be split".to_owned()),
         Edit::Split(shard) if old.owners.contains_key(&shard) => return Err(format!("{shard} exists already")),
         Edit::Join(group) => new.groups.push(group),
+        Edit::Leave(group) if config.bugs.makes(Bug::LeaveKeepsLeaver) => new.groups.retain(|other| *other == group),
         Edit::Leave(group) => new.groups.retain(|other| *other != group),
         Edit::Move(shard, group) => drop(new.owners.insert(shard, group)),
         Edit::Split(shard) => drop(new.owners.insert(shard, old.find(shard).1)),
         Edit::Balance => {}
     }
+
+    // The administrator chooses the owner in a move, and a split leaves both halves where they are.
     if !matches!(edit, Edit::Move(..) | Edit::Split(_)) {
         balance(&mut new, config);
     }
@@ -43,9 +46,11 @@ pub fn edited(old: &Assignment, edit: Edit, config: &Config) -> Result<Assignmen
 
 /// Gives each group its share. The largest groups get the remainder, so that as few shards as possible move.
 fn balance(assignment: &mut Assignment, config: &Config) {
-    let (mut groups, shards) = (assignment.groups.clone(), assignment.owners.len());
+    let mut groups = assignment.groups.clone();
     groups.sort_by_cached_key(|group| Reverse(assignment.shards_of(*group).count()));
-    let mut places: Vec<Group> = groups.into_iter().cycle().take(shards).collect();
+    let mut places: Vec<Group> = groups.into_iter().cycle().take(assignment.owners.len()).collect();
+
+    // A shard stays if its owner has a place left.
     let mut moving = Vec::new();
     for owner in assignment.owners.values_mut() {
         match places.iter().position(|group| group == owner).filter(|_| !config.bugs.makes(Bug::BalanceStartsAfresh)) {
@@ -53,7 +58,11 @@ fn balance(assignment: &mut Assignment, config: &Config) {
             None => moving.push(owner),
         }
     }
-    moving.into_iter().zip(places).for_each(|(owner, group)| *owner = group);
+
+    assert_eq!(moving.len(), places.len(), "there is one place for each shard");
+    for (owner, group) in moving.into_iter().zip(places) {
+        *owner = group;
+    }
 }
 
 impl Service {
@@ -61,16 +70,22 @@ impl Service {
         self.configurations.last().expect("there is a first configuration")
     }
 
+    /// Executes a request. An impossible one has no effect.
     pub fn apply(&mut self, edit: Edit, number: Option<usize>, node: NodeId, out: &mut Output) {
+        out.facts.push(ShardFact::Requested { edit, number });
+
+        // Successive leaders may each have appended a request with the same number.
         if number.is_some_and(|number| number != self.requests) {
             return;
         }
         self.requests += usize::from(number.is_some());
+
         let mut old = self.latest().clone();
         if out.config.bugs.makes(Bug::BalanceUsesHashOrder) {
             old.groups.compact_sort_by_key(|group| Digest::fingerprint(&(node, group)));
         }
         let Ok(assignment) = edited(&old, edit, out.config) else { return };
+
         let change = match edit {
             Edit::Join(_) => "join",
             Edit::Leave(_) => "leave",
@@ -89,17 +104,24 @@ impl Service {
 
     /// Returns the next request of the administrator, if it has one left.
     pub fn next_request(&self, cx: &mut Context<ShardedLog>) -> Option<Command> {
-        let (config, latest) = (cx.config(), self.latest());
+        let config = cx.config();
         if self.requests >= config.changes.len() + config.random_changes as usize {
             return None;
         }
-        let edit = config.changes.get(self.requests).copied().unwrap_or_else(|| {
-            let group = Group(cx.choose(config.groups.into()) as u32 + 1);
-            let shard =
-                latest.owners.keys().nth(cx.choose(latest.owners.len() as u64) as usize).copied().unwrap_or(Shard(0));
-            let edits = [Edit::Leave(group), Edit::Leave(group), Edit::Move(shard, group), Edit::Balance];
-            if latest.groups.contains(&group) { edits[cx.choose(4) as usize] } else { Edit::Join(group) }
-        });
+        let edit = config.changes.get(self.requests).copied().unwrap_or_else(|| self.draw_edit(cx));
         Some(Command::Edit(edit, Some(self.requests)))
+    }
+
+    /// Draws a request for a random group. Half of those for a joined group make it leave, which moves many shards.
+    fn draw_edit(&self, cx: &mut Context<ShardedLog>) -> Edit {
+        let Assignment { groups, owners, .. } = self.latest();
+        let group = Group(cx.choose(cx.config().groups.into()) as u32 + 1);
+        let shard = *owners.keys().nth(cx.choose(owners.len() as u64) as usize).expect("the position is in range");
+        if !groups.contains(&group) {
+            return Edit::Join(group);
+        }
+
+        let edits = [Edit::Leave(group), Edit::Leave(group), Edit::Move(shard, group), Edit::Balance];
+        edits[cx.choose(edits.len() as u64) as usize]
     }
 }

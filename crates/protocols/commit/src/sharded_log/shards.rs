@@ -1,10 +1,10 @@
-//! The state machine of a group: its shards, and how they move.
+//! The state machine of a group: its shards, and the commands that it applies.
 
-use super::message::{Command, Output};
+use super::message::{Command, Output, Request};
 use super::transactions::Transactions;
 use super::{Bug, Config, Edit};
 use crate::families::sharded_store::{Assignment, Group, Shard, ShardFact};
-use splitbrain_core::node::{Digest, SortedMap};
+use splitbrain_core::node::SortedMap;
 use splitbrain_families::atomic_commit::{Key, Reply};
 use splitbrain_families::store::Element;
 use splitbrain_parts::session::Sessions;
@@ -26,9 +26,13 @@ impl fmt::Debug for Content {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Phase {
+    /// The group executes requests for the shard.
     Serving,
+    /// The group waits for the content from the previous owner.
     Pulling,
+    /// The shard is frozen, and the group sends it to the next owner.
     Pushing,
+    /// The next owner has installed the shard, so this copy can be deleted.
     Garbage,
 }
 
@@ -40,7 +44,8 @@ pub struct Shards {
     pub next: Option<Arc<Assignment>>,
     pub shards: SortedMap<Shard, (Phase, Content)>,
     pub transactions: Transactions,
-    events: u64,
+    /// The number of the latest event that the group has reported.
+    pub events: u64,
 }
 
 impl Shards {
@@ -49,6 +54,7 @@ impl Shards {
         Shards { group, current, next: None, shards, transactions: Transactions::default(), events: 0 }
     }
 
+    /// Reports the next event of the group.
     pub fn emit(&mut self, out: &mut Output, fact: impl FnOnce(Group, u64) -> ShardFact) {
         self.events += 1;
         out.facts.push(fact(self.group, self.events));
@@ -62,132 +68,73 @@ impl Shards {
         self.shards.iter().filter(|(_, (phase, _))| *phase == wanted).map(|(shard, _)| *shard).collect()
     }
 
-    fn is_moving(&self) -> bool {
+    pub fn is_moving(&self) -> bool {
         self.shards.values().any(|(phase, _)| *phase != Phase::Serving)
+    }
+
+    /// Returns whether a command need not enter the log, because the group works on it already or cannot serve it.
+    pub fn would_ignore(&self, command: &Command, config: &Config) -> bool {
+        let is_elsewhere =
+            matches!(command, Command::Execute(Request(_, op, _)) if !self.serves(&op.steps[..1], config));
+        is_elsewhere || self.transactions.has(command)
+    }
+
+    /// Returns everything that the group needs after a restart.
+    pub fn snapshot(&self, config: &Config) -> Shards {
+        let mut snapshot = self.clone();
+        if config.bugs.makes_if(Bug::RestartForgetsMove, || self.is_moving()) {
+            snapshot.shards.retain(|shard, _| self.current.find(*shard).1 == self.group);
+        }
+        snapshot
     }
 
     pub fn apply(&mut self, command: &Command, out: &mut Output) {
         match *command {
-            Command::Configure(ref next) => {
-                if next.number > self.current.number && !self.is_moving() {
-                    self.next = Some(next.clone());
-                }
-            }
+            Command::Configure(ref next) => self.configure(next, out.config),
             Command::Install { config, shard, from, ref content } => self.install(config, shard, from, content, out),
-            Command::Installed { config, shard } => {
-                if let Some((phase @ Phase::Pushing, _)) = self.shards.get_mut(&shard)
-                    && config == self.current.number
-                {
-                    *phase = Phase::Garbage;
-                    out.tell(self.group, Command::Collect);
-                }
-            }
-            Command::Collect => self.in_phase(Phase::Garbage).into_iter().for_each(|shard| self.delete(shard, out)),
+            Command::Installed { config, shard } => self.installed(config, shard, out),
+            Command::Collect => self.collect(out),
             Command::Execute(ref request) => self.execute(request, out),
             Command::Prepare(txn, ref steps) => self.prepare(txn, steps, out),
             Command::Vote(txn, from, ref reads) => self.count_vote(txn, from, reads.as_deref(), out),
             Command::Finish { txn, commit } => self.finish(txn, commit, out),
-            Command::Finished(txn, from) => self.transactions.finished_at(txn, from),
+            Command::Finished(txn, from) => self.finished_at(txn, from, out),
             Command::Edit(..) | Command::Restore(_) => unreachable!("{command:?} is not a command for {}", self.group),
         }
+
+        // Locks do not move with their shards, so the next configuration waits for the last transaction.
         if let Some(next) = self.next.take_if(|_| self.transactions.is_idle()) {
             self.adopt(next, out);
         }
     }
 
-    fn adopt(&mut self, next: Arc<Assignment>, out: &mut Output) {
-        let old = std::mem::replace(&mut self.current, next.clone());
-        self.emit(out, |group, event| ShardFact::Adopted { group, event, config: next.number });
-        self.transactions.forget_before(next.number);
-        for (shard, owner) in next.owners.iter().map(|(shard, owner)| (*shard, *owner)) {
-            let (parent, _) = old.find(shard);
-            match (self.shards.get_mut(&parent), owner == self.group) {
-                (Some((_, lower)), true) if parent != shard => {
-                    let upper = Content {
-                        values: lower.values.split_off(&Key::List(shard.0)),
-                        sessions: lower.sessions.clone(),
-                    };
-                    self.shards.insert(shard, (Phase::Serving, upper));
-                }
-                (Some((phase, content)), false) => {
-                    *phase = Phase::Pushing;
-                    let digest = Digest::fingerprint(content);
-                    self.emit(out, |group, event| ShardFact::Frozen { group, event, shard, digest });
-                    self.push(parent, (next.number, owner), out);
-                    if out.config.bugs.makes(Bug::DeletedWhenSent) {
-                        self.delete(shard, out);
-                    }
-                }
-                (None, true) => drop(self.shards.insert(shard, (Phase::Pulling, Content::default()))),
-                (Some(_), true) | (None, false) => {}
-            }
-        }
-    }
-
-    fn push(&self, shard: Shard, (config, to): (u32, Group), out: &mut Output) {
-        let mut content = self.shards[&shard].1.clone();
-        if content.sessions != Sessions::default() && out.config.bugs.makes(Bug::SessionsStayBehind) {
-            content.sessions = Sessions::default();
-        }
-        out.tell(to, Command::Install { config, shard, from: self.group, content });
-    }
-
-    fn install(&mut self, config: u32, shard: Shard, from: Group, content: &Content, out: &mut Output) {
-        if config > self.current.number {
-            return;
-        }
-        let is_awaited = from == self.group || matches!(self.shards.get(&shard), Some((Phase::Pulling, _)));
-        if is_awaited && (config == self.current.number || out.config.bugs.makes(Bug::OldInstallAccepted)) {
-            self.shards.insert(shard, (Phase::Serving, content.clone()));
-            self.emit(out, |group, event| ShardFact::Received {
-                group,
-                event,
-                shard,
-                digest: Digest::fingerprint(content),
-            });
-        }
-        out.tell(from, Command::Installed { config, shard });
-    }
-
-    fn delete(&mut self, shard: Shard, out: &mut Output) {
-        self.shards.remove(&shard);
-        self.emit(out, |group, event| ShardFact::Deleted { group, event, shard });
-    }
-
     /// Does the periodic work of the leader. `known` contains the configurations that its node has heard of.
-    pub fn drive(&self, known: &[Arc<Assignment>], is_new_leader: bool, has_restarted: bool, out: &mut Output) {
-        let (config, number) = (out.config, self.current.number);
+    pub fn drive(&self, known: &[Arc<Assignment>], out: &mut Output) {
         self.transactions.repeat(out);
+
+        // A later configuration may have split the range already.
+        let is_up_to_date = known.len() == self.current.number as usize + 1;
         for (shard, (phase, content)) in &self.shards {
             match phase {
-                Phase::Pushing if has_restarted && config.bugs.makes(Bug::RestartForgetsMove) => {}
-                Phase::Pushing if is_new_leader && config.bugs.makes(Bug::NewLeaderReclaims) => {
-                    self.push(*shard, (number, self.group), out)
-                }
-                Phase::Pushing => self.push(*shard, (number, self.current.find(*shard).1), out),
+                Phase::Pushing => self.push(*shard, &self.current, out),
                 Phase::Garbage => out.tell(self.group, Command::Collect),
-                Phase::Serving
-                    if config.split_above.is_some_and(|most| content.values.len() > most as usize)
-                        && known.len() == number as usize + 1 =>
-                {
-                    let middle = content.values.keys().nth(usize::midpoint(0, content.values.len()));
-                    middle.into_iter().for_each(|key| {
-                        out.tell(Group::SERVICE, Command::Edit(Edit::Split(config.position(*key)), None))
-                    });
-                }
+                Phase::Serving if is_up_to_date => self.split_if_large(content, out),
                 Phase::Serving | Phase::Pulling => {}
             }
         }
-        let Some([next, later @ ..]) =
-            known.get(number as usize + 1..).filter(|_| !self.is_moving() && self.next.is_none())
-        else {
+
+        self.propose_next(known, out);
+    }
+
+    /// Asks the service to split a range in the middle if it has too many keys.
+    fn split_if_large(&self, content: &Content, out: &mut Output) {
+        if out.config.split_above.is_none_or(|most| content.values.len() <= most as usize) {
             return;
-        };
-        let next = later.last().filter(|_| config.bugs.makes(Bug::ConfigurationsSkipped)).unwrap_or(next);
-        out.tell(self.group, Command::Configure(next.clone()));
-        let leaving = self.shards.keys().map(|shard| (*shard, next.find(*shard).1)).filter(|(_, to)| *to != self.group);
-        for (shard, to) in leaving.filter(|_| config.bugs.makes(Bug::CopiedBeforeFreeze)) {
-            self.push(shard, (next.number, to), out);
         }
+
+        let keys: Vec<Key> = content.values.keys().copied().collect();
+        let split = out.config.position(keys[usize::midpoint(0, keys.len())]);
+        out.facts.push(ShardFact::Oversized { group: self.group, keys, split });
+        out.tell(Group::SERVICE, Command::Edit(Edit::Split(split), None));
     }
 }

@@ -1,18 +1,16 @@
-//! Requests, and two-phase commit between groups (Gray & Lamport 2006, section 1; Corbett et al. 2012, section 2.1).
+//! Two-phase commit between groups (Gray & Lamport 2006, section 1; Corbett et al. 2012, section 2.1).
 //!
 //! The coordinator asks the groups one after the other, in the order of their numbers. A group takes all its locks at
 //! once or waits, so there are no deadlocks. It votes no unless it serves the keys in the transaction's configuration.
 //! The client's node then repeats the request. Votes, locks and decisions are replicated, so no crash blocks them.
 
-use super::message::{Command, Output, Request, Txn};
-use super::shards::{Content, Phase, Shards};
-use super::{Bug, Config};
-use crate::families::sharded_store::{Group, ShardFact};
+use super::Bug;
+use super::message::{Command, Output, Request, Txn, decision};
+use super::shards::Shards;
+use crate::families::sharded_store::{Group, ShardFact, Stage};
+use crate::parts::transaction_requests::gather_from;
 use splitbrain_core::node::{RequestId, SortedMap, SortedSet};
-use splitbrain_families::atomic_commit::{Key, Reply, Step, Value};
-use splitbrain_families::store::Element;
-use splitbrain_parts::session::Standing;
-use std::collections::VecDeque;
+use splitbrain_families::atomic_commit::{Step, Value};
 
 /// A transaction at its coordinator.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -21,21 +19,32 @@ struct Coordinated {
     /// The group of each step.
     groups: Vec<Group>,
     /// The groups that have prepared and not finished, with the values that they have read.
-    prepared: SortedMap<Group, VecDeque<Value>>,
+    prepared: SortedMap<Group, Vec<Value>>,
+    /// The decision, once there is one.
     commit: Option<bool>,
 }
 
 impl Coordinated {
+    /// Iterates over the steps, each with its group.
+    fn steps(&self) -> impl Iterator<Item = (Step, Group)> {
+        let Request(_, op, _) = &self.request;
+        op.steps.iter().copied().zip(self.groups.iter().copied())
+    }
+
+    /// Returns the group whose vote the coordinator waits for.
     fn next_voter(&self) -> Option<Group> {
         self.groups.iter().copied().filter(|group| self.commit.is_none() && !self.prepared.contains_key(group)).min()
     }
 
+    /// Sends the decision to the groups that hold locks, or else asks for the next vote.
     fn send(&self, txn: Txn, out: &mut Output) {
         if let Some(commit) = self.commit {
-            self.prepared.keys().for_each(|group| out.tell(*group, Command::Finish { txn, commit }));
+            for group in self.prepared.keys() {
+                out.tell(*group, Command::Finish { txn, commit });
+            }
         } else if let Some(voter) = self.next_voter() {
-            let steps = self.request.1.steps.iter().zip(&self.groups).filter(|(_, group)| **group == voter);
-            out.tell(voter, Command::Prepare(txn, steps.map(|(step, _)| *step).collect()));
+            let part = self.steps().filter(|(_, group)| *group == voter).map(|(step, _)| step);
+            out.tell(voter, Command::Prepare(txn, part.collect()));
         }
     }
 }
@@ -57,12 +66,16 @@ impl Transactions {
         self.coordinated.is_empty() && self.prepared.is_empty()
     }
 
+    /// Forgets the transactions of earlier configurations. The group refuses them anyway.
     pub fn forget_before(&mut self, config: u32) {
-        self.ended.retain(|txn| txn.0 >= config);
+        self.ended.retain(|Txn(begun_in, ..)| *begun_in >= config);
     }
 
+    /// Repeats the last message of each transaction that the group coordinates.
     pub fn repeat(&self, out: &mut Output) {
-        self.coordinated.iter().for_each(|(txn, open)| open.send(*txn, out));
+        for (txn, open) in &self.coordinated {
+            open.send(*txn, out);
+        }
     }
 
     /// Returns whether the group works on this command already.
@@ -74,143 +87,150 @@ impl Transactions {
         self.coordinated.values().any(|open| open.request.0 == request)
     }
 
-    pub fn finished_at(&mut self, txn: Txn, group: Group) {
-        let Some(open) = self.coordinated.get_mut(&txn) else { return };
-        open.prepared.remove(&group);
-        if open.prepared.is_empty() {
-            self.coordinated.remove(&txn);
-        }
+    /// Returns whether a prepared transaction has locked a key of these steps.
+    pub fn is_locked(&self, steps: &[Step]) -> bool {
+        self.prepared.values().flatten().any(|held| steps.iter().any(|step| step.key() == held.key()))
     }
 
-    /// Puts a command into the queue if another transaction has locked one of its keys.
-    fn blocks(&mut self, steps: &[Step], command: impl FnOnce() -> Command) -> bool {
-        let is_locked = self.prepared.values().flatten().any(|held| steps.iter().any(|step| step.key() == held.key()));
-        let new = is_locked.then(command).filter(|command| !self.blocked.contains(command));
-        self.blocked.extend(new);
-        is_locked
+    /// Makes a command wait until some transaction releases its locks.
+    pub fn block(&mut self, command: Command) {
+        if !self.blocked.contains(&command) {
+            self.blocked.push(command);
+        }
     }
 }
 
 impl Shards {
-    fn content(&mut self, key: Key, config: &Config) -> &mut Content {
-        let (shard, _) = self.current.find(config.position(key));
-        &mut self.shards.get_mut(&shard).expect("no shard leaves during a transaction").1
+    fn report(&self, txn: Txn, stage: Stage, out: &mut Output) {
+        out.facts.push(ShardFact::Transaction { group: self.group, after: self.events, txn: txn.id(), stage });
     }
 
-    fn serves(&self, steps: &[Step], config: &Config) -> bool {
-        steps.iter().all(|step| self.phase_of(step.key(), config) == Some(Phase::Serving))
-    }
+    /// Begins a transaction for a request with keys that the group does not serve.
+    pub fn begin(&mut self, request: &Request, out: &mut Output) {
+        let Request(id, op, _) = request;
+        let owner = |step: &Step| self.current.find(out.config.position(step.key())).1;
+        let groups: Vec<Group> = op.steps.iter().map(owner).collect();
 
-    /// Returns what the reads among these steps find, including the appends before them.
-    fn read(&mut self, steps: &[Step], config: u32, out: &mut Output) -> Vec<Value> {
-        let mut reads = Vec::new();
-        for (place, key) in steps.iter().map(|step| step.key()).enumerate() {
-            self.emit(out, |group, event| ShardFact::Served { group, event, key, config });
-            if steps[place].only_reads() {
-                let mut list = self.content(key, out.config).values.get(&key).cloned().unwrap_or_default();
-                list.extend(appends(&steps[..place]).filter(|(other, _)| *other == key).map(|(_, element)| element));
-                reads.push(Value::List(list));
-            }
-        }
-        reads
-    }
-
-    fn write(&mut self, steps: &[Step], config: &Config) {
-        appends(steps)
-            .for_each(|(key, element)| self.content(key, config).values.entry(key).or_default().push(element));
-    }
-
-    fn answer(&mut self, Request(id, op, origin): &Request, reads: Vec<Value>, out: &mut Output) {
-        let sessions = &mut self.content(op.steps[0].key(), out.config).sessions;
-        if sessions.standing(*id) == Standing::Fresh {
-            sessions.executed(*id, Reply::Committed(reads.clone()));
-        }
-        out.results.push((*origin, *id, Reply::Committed(reads)));
-    }
-
-    /// Handles a request. Its session is in the shard of its first key.
-    pub fn execute(&mut self, request: &Request, out: &mut Output) {
-        let (Request(id, op, origin), config) = (request, out.config);
-        let (steps, first) = (&op.steps[..], op.steps[0].key());
-        let is_late = steps.len() == 1
-            && self.phase_of(first, config) == Some(Phase::Pushing)
-            && config.bugs.makes(Bug::OwnerCheckedAtProposal);
-        if !self.serves(&steps[..1], config) && !is_late {
+        // The missing shards are on their way to this group, which can then execute the request alone.
+        if groups.iter().all(|group| *group == self.group) {
             return;
         }
-        match self.content(first, config).sessions.standing(*id) {
-            Standing::Executed(reply) => return out.results.push((*origin, *id, reply.clone())),
-            Standing::Stale => return out.results.push((*origin, *id, Reply::Aborted)),
-            Standing::Fresh => {}
+        // New transactions would delay the next configuration forever.
+        if self.next.is_some() {
+            return;
         }
-        let groups: Vec<Group> = steps.iter().map(|step| self.current.find(config.position(step.key())).1).collect();
-        if self.serves(steps, config) || is_late {
-            if !self.transactions.blocks(steps, || Command::Execute(request.clone())) {
-                let reads = self.read(steps, self.current.number, out);
-                self.write(steps, config);
-                self.answer(request, reads, out);
-            }
-        } else if groups.iter().any(|group| *group != self.group)
-            && self.next.is_none()
-            && !self.transactions.coordinates(*id)
-        {
-            self.transactions.begun += 1;
-            let txn = Txn(self.current.number, self.group, self.transactions.begun);
-            let open = Coordinated { request: request.clone(), groups, prepared: SortedMap::new(), commit: None };
-            open.send(txn, out);
-            self.transactions.coordinated.insert(txn, open);
+        // The session knows the request only after the decision, so both transactions could commit.
+        if self.transactions.coordinates(*id) {
+            return;
         }
+
+        self.transactions.begun += 1;
+        let txn = Txn(self.current.number, self.group, self.transactions.begun);
+        self.report(txn, Stage::Began(*id, op.clone()), out);
+
+        let open = Coordinated { request: request.clone(), groups, prepared: SortedMap::new(), commit: None };
+        open.send(txn, out);
+        self.transactions.coordinated.insert(txn, open);
     }
 
+    /// Locks the keys of the group's part and votes. The same `Prepare` may arrive several times.
     pub fn prepare(&mut self, txn: Txn, steps: &[Step], out: &mut Output) {
         let Txn(config, coordinator, _) = txn;
-        if !self.transactions.prepared.contains_key(&txn) {
-            let is_able =
-                self.next.is_none() && self.serves(steps, out.config) && !self.transactions.ended.contains(&txn);
-            if !is_able || config != self.current.number && !out.config.bugs.makes(Bug::TransactionSpansMove) {
-                self.transactions.ended.insert(txn);
-                return out.tell(coordinator, Command::Vote(txn, self.group, None));
-            }
-            if self.transactions.blocks(steps, || Command::Prepare(txn, steps.to_vec())) {
-                return;
-            }
-            self.transactions.prepared.insert(txn, steps.to_vec());
+        let is_new = !self.transactions.prepared.contains_key(&txn);
+
+        // The refusal is final, because the coordinator would never release the locks of a second vote.
+        if is_new && !self.can_prepare(txn, steps, out) {
+            self.transactions.ended.insert(txn);
+            self.report(txn, Stage::Refused, out);
+            return out.tell(coordinator, Command::Vote(txn, self.group, None));
         }
+        if is_new && self.transactions.is_locked(steps) {
+            return self.transactions.block(Command::Prepare(txn, steps.to_vec()));
+        }
+
+        // The locks keep the values as they are, so a repeated vote reads the same.
         let reads = self.read(steps, config, out);
+        if is_new {
+            self.transactions.prepared.insert(txn, steps.to_vec());
+            self.report(txn, Stage::Prepared(steps.to_vec(), reads.clone()), out);
+        }
         out.tell(coordinator, Command::Vote(txn, self.group, Some(reads)));
     }
 
-    pub fn count_vote(&mut self, txn: Txn, from: Group, reads: Option<&[Value]>, out: &mut Output) {
-        let Some(open) = self.transactions.coordinated.get_mut(&txn).filter(|open| open.next_voter() == Some(from))
-        else {
-            return;
-        };
-        open.prepared.extend(reads.map(|reads| (from, reads.iter().cloned().collect())));
-        if reads.is_none() || open.next_voter().is_none() {
-            open.commit = Some(reads.is_some());
+    fn can_prepare(&self, txn: Txn, steps: &[Step], out: &Output) -> bool {
+        let Txn(config, ..) = txn;
+        if self.next.is_some() || !self.serves(steps, out.config) || self.transactions.ended.contains(&txn) {
+            return false;
         }
-        open.send(txn, out);
-        let Some(commit) = open.commit else { return };
-        let Coordinated { request, groups, mut prepared, .. } = open.clone();
-        self.emit(out, |group, event| ShardFact::Decided { group, event, commit });
-        if !commit {
-            return self.transactions.finished_at(txn, from);
-        }
-        let readers = request.1.steps.iter().zip(groups).filter(|(step, _)| step.only_reads());
-        self.answer(&request, readers.filter_map(|(_, group)| prepared.get_mut(&group)?.pop_front()).collect(), out);
+        // In another configuration, the coordinator's choice of groups means nothing.
+        config == self.current.number || out.config.bugs.makes(Bug::TransactionSpansMove)
     }
 
+    /// Counts a vote, and decides after the last one or after a refusal. `reads` is `None` for a refusal.
+    pub fn count_vote(&mut self, txn: Txn, from: Group, reads: Option<&[Value]>, out: &mut Output) {
+        let Some(open) = self.transactions.coordinated.get_mut(&txn) else { return };
+        // The vote is a repetition, and may even be the refusal of a group that has finished the transaction.
+        if open.next_voter() != Some(from) {
+            return;
+        }
+
+        match reads {
+            Some(reads) => drop(open.prepared.insert(from, reads.to_vec())),
+            None => open.commit = Some(false),
+        }
+        if open.commit.is_none() && open.next_voter().is_none() {
+            open.commit = Some(true);
+        }
+        open.send(txn, out);
+
+        if let Some(commit) = open.commit {
+            self.decided(txn, commit, out);
+        }
+    }
+
+    /// Answers the client after a commit. After an abort, its node repeats the request.
+    fn decided(&mut self, txn: Txn, commit: bool, out: &mut Output) {
+        self.emit(out, |group, event| ShardFact::Decided { group, event, commit });
+        self.report(txn, Stage::Decided(decision(commit)), out);
+
+        if commit {
+            let open = &self.transactions.coordinated[&txn];
+            let reads = gather_from(open.steps(), &open.prepared);
+            self.answer(&open.request.clone(), reads, out);
+        }
+        self.forget_if_finished(txn, out);
+    }
+
+    /// Carries out a decision, and continues the commands that have waited for locks.
     pub fn finish(&mut self, txn: Txn, commit: bool, out: &mut Output) {
-        out.tell(txn.1, Command::Finished(txn, self.group));
+        // The first confirmation may have been lost, so every `Finish` gets one.
+        let Txn(_, coordinator, _) = txn;
+        out.tell(coordinator, Command::Finished(txn, self.group));
         let Some(steps) = self.transactions.prepared.remove(&txn) else { return };
+
         self.transactions.ended.insert(txn);
         if commit {
             self.write(&steps, out.config);
         }
-        std::mem::take(&mut self.transactions.blocked).iter().for_each(|command| self.apply(command, out));
-    }
-}
+        self.report(txn, Stage::Finished(decision(commit)), out);
 
-fn appends(steps: &[Step]) -> impl Iterator<Item = (Key, Element)> {
-    steps.iter().filter_map(|step| if let Step::Append(key, element) = *step { Some((key, element)) } else { None })
+        for command in std::mem::take(&mut self.transactions.blocked) {
+            self.apply(&command, out);
+        }
+    }
+
+    /// Notes at the coordinator that a group has carried out the decision.
+    pub fn finished_at(&mut self, txn: Txn, group: Group, out: &mut Output) {
+        let Some(open) = self.transactions.coordinated.get_mut(&txn) else { return };
+        assert!(open.commit.is_some(), "{group} has finished {txn:?} before the decision");
+        open.prepared.remove(&group);
+        self.forget_if_finished(txn, out);
+    }
+
+    fn forget_if_finished(&mut self, txn: Txn, out: &mut Output) {
+        if self.transactions.coordinated[&txn].prepared.is_empty() {
+            self.transactions.coordinated.remove(&txn);
+            self.report(txn, Stage::Forgotten, out);
+        }
+    }
 }

@@ -86,6 +86,10 @@ impl Node for ThreePhaseCommit {
         kept.map(|(txn, _)| format!("the coordinator has not forgotten {txn}, which has ended"))
     }
 
+    fn configuration(_: &Config) -> Option<serde_json::Value> {
+        Some(json!({ "retries_conflicts": true }))
+    }
+
     fn facts_of(record: &Record<Self>, emit: &mut impl FnMut(Fact<Self>)) {
         match record {
             Change::Commit { txn } => emit(CommitFact::Decided { txn: *txn, decision: Decision::Commit }),
@@ -151,6 +155,11 @@ impl Protocol for ThreePhaseCommit {
         "Skeen 1981; Skeen & Stonebraker 1983; Bernstein, Hadzilacos & Goodman 1987, section 7.5";
     const BUGS: &'static [PlantedBug] = bugs::BUGS;
     const SIZES: &'static [u32] = &[4, 5, 3, 2];
+    /// Nothing is replicated.
+    const INAPPLICABLE_CHECKS: &'static [&'static str] =
+        &["vote-durable", "ballot-fence", "votes-safe", "decision-chosen", "group-logs"];
+    const FEATURE_SIGNS: &'static [(&'static str, &'static [&'static str])] =
+        &[("all-sites", &["InDoubt", "bank-total"])];
     const STATE_CONSTRAINTS: &'static [StateConstraint<Self>] =
         &[StateConstraint { name: "two-epochs", text: "epochs up to 2", within: |_, disk| disk.epoch() <= 2 }];
     const SAFE_ONLY_IN_TIME: bool = true;

@@ -16,11 +16,7 @@ impl TwoPhaseCommit {
         self.intake.end(voting.request);
         cx.cancel_timer(Timer::Votes(txn));
         let request = voting.request;
-        let reads = voting.sites.iter().map(|site| (*site, voting.yes.get(site).cloned().unwrap_or_default()));
-        let enough = voting.sites.iter().all(|site| voting.yes.contains_key(site));
-        // Only a planted bug can commit without all votes. The values read are then incomplete.
-        let returned = if enough { gather(&voting.op, sites(cx.nodes()), &reads.collect()) } else { Vec::new() };
-        let reply = Reply::Committed(returned);
+        let reply = Reply::Committed(gather(&voting.op, sites(cx.nodes()), &voting.yes));
         let record = Change::Commit { txn, request, sites: voting.sites.clone(), reply: reply.clone() };
         if cx.config().bugs.makes(Bug::DecisionSentFirst) {
             cx.write_lazy(record)

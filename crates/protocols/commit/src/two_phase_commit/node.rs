@@ -74,6 +74,10 @@ impl Node for TwoPhaseCommit {
         kept.map(|(txn, _)| format!("the coordinator has not forgotten {txn}, which has ended"))
     }
 
+    fn configuration(_: &Config) -> Option<serde_json::Value> {
+        Some(serde_json::json!({ "retries_conflicts": true }))
+    }
+
     fn facts_of(record: &Record<Self>, emit: &mut impl FnMut(Fact<Self>)) {
         match record {
             Change::Commit { txn, .. } => emit(CommitFact::Decided { txn: *txn, decision: Decision::Commit }),
@@ -148,6 +152,10 @@ impl Protocol for TwoPhaseCommit {
         "Gray 1978; Mohan, Lindsay & Obermarck 1986, section 3; Bernstein, Hadzilacos & Goodman 1987, section 7.4";
     const BUGS: &'static [PlantedBug] = bugs::BUGS;
     const SIZES: &'static [u32] = &[4, 3, 6, 2];
+    /// There is no third phase, and nothing is replicated.
+    const INAPPLICABLE_CHECKS: &'static [&'static str] =
+        &["no-commit-while-uncertain", "vote-durable", "ballot-fence", "votes-safe", "decision-chosen", "group-logs"];
+    const FEATURE_SIGNS: &'static [(&'static str, &'static [&'static str])] = &[("coordinator-only", &["InDoubt"])];
     const STATE_CONSTRAINTS: &'static [StateConstraint<Self>] =
         &[StateConstraint { name: "two-epochs", text: "epochs up to 2", within: |_, disk| disk.epoch() <= 2 }];
 

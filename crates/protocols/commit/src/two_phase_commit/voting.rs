@@ -57,9 +57,10 @@ impl TwoPhaseCommit {
     /// "The coordinator collects the vote messages from all participants. If all of them were Yes and the coordinator's
     /// vote is also Yes, then the coordinator decides Commit." (section 7.4)
     pub(super) fn on_vote(&mut self, from: NodeId, txn: Txn, request: RequestId, vote: Vote, cx: &mut Context<Self>) {
-        let running = self.intake.running(request).filter(|_| matches!(vote, Vote::Yes { .. }));
-        let other = running.filter(|running| *running != txn);
-        let txn = other.filter(|_| cx.config().bugs.makes(Bug::VotesOfEarlierAttempts)).unwrap_or(txn);
+        let running = self.intake.running(request).unwrap_or(txn);
+        let is_earlier_yes = || running != txn && matches!(vote, Vote::Yes { .. });
+        let txn = if cx.config().bugs.makes_if(Bug::VotesOfEarlierAttempts, is_earlier_yes) { running } else { txn };
+
         let Some(voting) = self.voting.get_mut(&txn) else {
             // The transaction was decided without this vote, or before the coordinator's last restart.
             return if matches!(vote, Vote::Yes { .. }) {
@@ -70,7 +71,11 @@ impl TwoPhaseCommit {
             Vote::Yes { reads } => {
                 voting.yes.extend(site_of(from).map(|site| (site, reads)));
                 let (count, all) = (voting.yes.len() as u32, voting.sites.len() as u32);
-                if count >= all || count >= majority(all) && cx.config().bugs.makes(Bug::MajorityCommits) {
+                if count >= all {
+                    self.commit(txn, cx);
+                } else if count >= majority(all) && cx.config().bugs.makes(Bug::MajorityCommits) {
+                    // Some values are missing, so the client gets none.
+                    voting.yes.clear();
                     self.commit(txn, cx);
                 }
             }

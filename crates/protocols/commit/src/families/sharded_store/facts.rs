@@ -1,15 +1,16 @@
-//! The facts and checks of the family.
+//! The facts of the family.
 
+use super::invariants::INVARIANTS;
 use super::load::{Clients, MEASURES, PER_KEY};
 use super::oracle::ShardOracle;
-use super::{Assignment, Group, Shard};
+use super::{Assignment, CommandId, Edit, Group, GroupCommand, Shard, Stage};
 use serde::Serialize;
-use splitbrain_core::node::{Family, NodeId, Stream};
-use splitbrain_core::spec::family::{FactRoles, FactShape, FamilySpec, Invariant, Leadership, facts, invariant};
+use splitbrain_core::node::{Family, NodeId, RequestId, Stream};
+use splitbrain_core::spec::family::{FactRoles, FactShape, FamilySpec, Invariant, Leadership, facts};
 use splitbrain_core::spec::history_check::HistoryCheck;
 use splitbrain_core::spec::measure::Measure;
 use splitbrain_families::atomic_commit::strict_serializable::STRICT_SERIALIZABLE;
-use splitbrain_families::atomic_commit::{AtomicCommit, Key, Op, Reply};
+use splitbrain_families::atomic_commit::{AtomicCommit, Key, Op, Reply, Txn, Value};
 use splitbrain_families::replicated_log::{LogFact, ReplicatedLog, Term};
 
 facts! {
@@ -101,6 +102,68 @@ facts! {
             /// The configuration in which the operation began.
             config: u32,
         },
+        /// The node has durably stored the command of an entry in the log of a group.
+        Stored {
+            /// The group.
+            group: Group,
+            /// The name of the command in the entry.
+            id: CommandId,
+            /// The command.
+            command: GroupCommand,
+        },
+        /// The configuration service has found a request in its log. If it creates a configuration, that follows at
+        /// once.
+        Requested {
+            /// The request.
+            edit: Edit,
+            /// Its position among the requests of the administrator, from 0. `None` if it comes from a group.
+            number: Option<usize>,
+        },
+        /// The leader of a group asks the service to split a range.
+        Oversized {
+            /// The group.
+            group: Group,
+            /// The keys of the range that have values, in order.
+            keys: Vec<Key>,
+            /// The shard to create.
+            split: Shard,
+        },
+        /// A group serves a shard that has moved or was split off, and recognises these requests if they come again.
+        /// A request belongs to the shard of its first key.
+        Remembers {
+            /// The group.
+            group: Group,
+            /// The number of the group's latest event.
+            after: u64,
+            /// The shard.
+            shard: Shard,
+            /// The last request of each client.
+            requests: Vec<RequestId>,
+        },
+        /// A group has executed a request without other groups.
+        Executed {
+            /// The group.
+            group: Group,
+            /// The number of the group's latest event.
+            after: u64,
+            /// The request.
+            request: RequestId,
+            /// Its steps.
+            op: Op,
+            /// The results of its reads, in order.
+            reads: Vec<Value>,
+        },
+        /// A group has done its part in a stage of two-phase commit.
+        Transaction {
+            /// The group.
+            group: Group,
+            /// The number of the group's latest event.
+            after: u64,
+            /// The transaction. Its epoch is the number of the coordinator's group.
+            txn: Txn,
+            /// What the group has done.
+            stage: Stage,
+        },
     }
 }
 
@@ -123,44 +186,6 @@ impl ShardFact {
     }
 }
 
-/// The checks of the family. They follow those of replicated logs.
-#[derive(Clone, Copy)]
-pub(super) enum Check {
-    Deterministic = OF_LOGS.len() as isize,
-    MinimalMoves,
-    InOrder,
-    OneOwner,
-    Frozen,
-    HandOff,
-    Deletion,
-    OneConfiguration,
-}
-
-const OF_LOGS: &[Invariant] = ReplicatedLog::INVARIANTS;
-const LAB: &str = "MIT 6.5840, lab on a sharded key/value service";
-const OWN: [Invariant; 8] = [
-    invariant(
-        "deterministic-groups",
-        "all replicas of a group derive the same events from their log",
-        "Schneider 1990",
-    ),
-    invariant("minimal-moves", "balancing leaves groups at most one shard apart, with as few moves as possible", LAB),
-    invariant(
-        "configurations-in-order",
-        "a group adopts configurations one at a time, each after its earlier moves",
-        LAB,
-    ),
-    invariant("one-serving-owner", "only one group serves a shard, and its configuration assigns the shard to it", LAB),
-    invariant("nothing-after-freeze", "a group serves no key of a shard that it has frozen", LAB),
-    invariant("exact-hand-off", "a frozen shard is installed once, with the same values and sessions", LAB),
-    invariant("deleted-after-install", "a group deletes a shard only after the new owner has committed its copy", LAB),
-    invariant(
-        "one-configuration",
-        "all parts of an operation run in the same configuration",
-        "Michael et al. 2019 (DSLabs), lab 4",
-    ),
-];
-
 /// The family of sharded stores.
 #[derive(Clone, Copy, Debug)]
 pub struct ShardedStore;
@@ -174,13 +199,7 @@ impl Family for ShardedStore {
 impl FamilySpec for ShardedStore {
     const NAME: &'static str = "sharded-store";
     const ABOUT: &'static str = "replicated groups divide the keys among them, and shards move while clients use them";
-    const INVARIANTS: &'static [Invariant] = &{
-        let mut all = [OWN[0]; OF_LOGS.len() + OWN.len()];
-        let (of_logs, own) = all.split_at_mut(OF_LOGS.len());
-        of_logs.copy_from_slice(OF_LOGS);
-        own.copy_from_slice(&OWN);
-        all
-    };
+    const INVARIANTS: &'static [Invariant] = INVARIANTS;
     const FACTS: &'static [FactShape] = ShardFact::SHAPES;
     const OPERATIONS: &'static [&'static str] = &["read", "append", "transaction"];
     const HAS_LEADERS: bool = false;
@@ -201,6 +220,19 @@ impl FamilySpec for ShardedStore {
 
     fn can_be_required(_: &ShardFact) -> bool {
         false
+    }
+
+    fn is_annotation(fact: &ShardFact) -> bool {
+        use ShardFact::*;
+        matches!(
+            fact,
+            Stored { .. }
+                | Requested { .. }
+                | Oversized { .. }
+                | Remembers { .. }
+                | Executed { .. }
+                | Transaction { .. }
+        )
     }
 
     fn leads(_: &ShardFact) -> Option<Leadership> {

@@ -1,8 +1,8 @@
 //! The clients, and what is checked and measured in their history.
 
 use super::ShardedStore;
-use splitbrain_core::node::{ClientId, Stream};
-use splitbrain_core::spec::family::{FamilySpec, Generator};
+use splitbrain_core::node::{ClientId, SortedSet, Stream};
+use splitbrain_core::spec::family::{FamilySpec, Generator, ReadBack};
 use splitbrain_core::spec::history::{Event, History, Stage};
 use splitbrain_core::spec::history_check::{Checked, Failure, HistoryCheck};
 use splitbrain_core::spec::measure::Arguments;
@@ -12,21 +12,31 @@ use splitbrain_families::store;
 use splitbrain_families::store::linearizable::{LINEARIZABLE, linearizable};
 
 /// Draws reads of lists, appends, and transactions that consist of both.
-pub struct Clients(Transactions);
+pub struct Clients {
+    transactions: Transactions,
+    /// The keys that are not read back yet. Those that were only read count too, because their locks must be free.
+    used: SortedSet<Key>,
+}
 
 impl Generator<ShardedStore> for Clients {
     fn new(keys: u32) -> Self {
-        Clients(Transactions::new(keys))
+        Clients { transactions: Transactions::new(keys), used: SortedSet::new() }
     }
 
     fn draw(&mut self, kind: usize, _: ClientId, draws: &mut Stream) -> Op {
         let name = ShardedStore::OPERATIONS[kind];
-        let mut op = if name == "read" { self.0.read(draws) } else { self.0.update(draws) };
+        let mut op = if name == "read" { self.transactions.read(draws) } else { self.transactions.update(draws) };
         if name != "transaction" {
             op.steps.retain(|step| step.only_reads() == (name == "read"));
             op.steps.truncate(1);
         }
+        self.used.extend(op.steps.iter().map(|step| step.key()));
         op
+    }
+
+    fn read_back(&mut self, _: &[bool]) -> Vec<ReadBack<Op>> {
+        let read = |key: &Key| ReadBack::anywhere(Op { steps: vec![Step::Read(*key)] });
+        std::mem::take(&mut self.used).iter().map(read).collect()
     }
 }
 

@@ -1,22 +1,72 @@
-//! The oracle: it passes facts to the checks of each group's log, and new events to the checks of ownership.
+//! The oracle: it passes facts to the checks of each group's log, and new events to the checks of the family.
 
-use super::facts::Check;
+use super::changes::Changes;
+use super::invariants::Check;
 use super::ownership::Ownership;
-use super::{Assignment, Group, Placement, ShardFact, ShardedStore};
+use super::transactions::Transactions;
+use super::{Assignment, Edit, Group, Placement, Shard, ShardFact, ShardedStore};
 use serde::Deserialize;
 use splitbrain_core::node::{Digest, NodeId, SortedMap};
-use splitbrain_core::spec::oracle::{CheckResults, Observed, Oracle};
+use splitbrain_core::spec::oracle::{Backlog, CheckResults, Observed, Oracle, read_config};
+use splitbrain_families::atomic_commit::Key;
 use splitbrain_families::replicated_log::{LogOracle, ReplicatedLog};
 use std::collections::BTreeMap;
+use std::mem::discriminant;
 
 /// What the family reads from the configuration of a protocol.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Deserialize)]
-struct Rules {
-    groups: u32,
-    spare_groups: u32,
-    replicas: u32,
-    shards: u32,
-    placement: Placement,
+pub(super) struct Rules {
+    pub groups: u32,
+    #[serde(default)]
+    pub spare_groups: u32,
+    pub replicas: u32,
+    pub shards: u32,
+    pub placement: Placement,
+    pub split_above: Option<usize>,
+    /// The first requests of the administrator.
+    #[serde(default)]
+    pub changes: Vec<Edit>,
+    /// Whether the nodes emit `Executed` and `Transaction`. If not, only the checks of the history judge replies.
+    #[serde(default)]
+    pub reports_transactions: bool,
+}
+
+impl Rules {
+    pub fn position(&self, key: Key) -> Shard {
+        self.placement.position(key, self.shards)
+    }
+}
+
+/// What makes the reports of several replicas the same event.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+struct EventId {
+    group: Group,
+    number: u64,
+    /// Tells apart the facts that follow the event with this number, and have none of their own. 0 for the event.
+    detail: u64,
+}
+
+impl EventId {
+    /// Returns `None` for a fact that concerns only one replica.
+    fn of(fact: &ShardFact) -> Option<Self> {
+        use ShardFact::*;
+        let id = |group, number, detail| Some(EventId { group, number, detail });
+        match *fact {
+            Published { group, event, .. }
+            | Adopted { group, event, .. }
+            | Frozen { group, event, .. }
+            | Received { group, event, .. }
+            | Deleted { group, event, .. }
+            | Decided { group, event, .. }
+            | Served { group, event, .. } => id(group, event, 0),
+            Executed { group, after, .. } => id(group, after, 1),
+            Remembers { group, after, shard, .. } => id(group, after, Digest::fingerprint(&shard)),
+            Transaction { group, after, txn, ref stage } => {
+                id(group, after, Digest::fingerprint(&(txn, discriminant(stage))))
+            }
+            Logged { .. } | Elected { .. } | Stored { .. } | Requested { .. } | Oversized { .. } => None,
+        }
+    }
 }
 
 /// The memory of the checks.
@@ -26,28 +76,42 @@ pub struct ShardOracle {
     rules: Rules,
     logs: SortedMap<Group, LogOracle>,
     /// For each event, the node that reported it first, and its hash.
-    events: BTreeMap<(Group, u64), (NodeId, u64)>,
+    events: BTreeMap<EventId, (NodeId, u64)>,
     ownership: Ownership,
+    changes: Changes,
+    transactions: Transactions,
+}
+
+/// Returns a text in which each word is replaced by the result of `replace`, if there is one.
+pub(super) fn with_words_replaced(text: &str, replace: impl Fn(&str) -> Option<String>) -> String {
+    let is_separator = |c: char| !c.is_alphanumeric();
+    let replaced = |piece: &str| {
+        let word = piece.trim_end_matches(is_separator);
+        replace(word).map_or_else(|| piece.to_owned(), |new| piece.replace(word, &new))
+    };
+    text.split_inclusive(is_separator).map(replaced).collect()
 }
 
 impl ShardOracle {
     fn with(nodes: u32, rules: Rules) -> Self {
-        let ownership = Ownership::new(Assignment::first(rules.shards, rules.groups - rules.spare_groups));
-        ShardOracle { nodes, rules, logs: SortedMap::new(), events: BTreeMap::new(), ownership }
+        ShardOracle {
+            nodes,
+            logs: SortedMap::new(),
+            events: BTreeMap::new(),
+            ownership: Ownership::new(Assignment::first(rules.shards, rules.groups - rules.spare_groups)),
+            changes: Changes::default(),
+            transactions: Transactions::new(nodes),
+            rules,
+        }
     }
 
     /// Adds the group to a sentence about its log, and replaces positions in the group by the names of the nodes.
     fn in_group(&self, group: Group, text: &str) -> String {
-        let is_separator = |c: char| !c.is_alphanumeric();
-        let renamed = |piece: &str| {
-            let word = piece.trim_end_matches(is_separator);
-            let node = word
-                .parse::<NodeId>()
-                .ok()
-                .and_then(|place| group.members(self.rules.replicas, self.nodes).nth(place.index()));
-            node.map_or_else(|| piece.to_owned(), |node| piece.replace(word, &node.to_string()))
+        let name = |word: &str| {
+            let place = word.parse::<NodeId>().ok()?;
+            group.members(self.rules.replicas, self.nodes).nth(place.index()).map(|node| node.to_string())
         };
-        format!("in {group}: {}", text.split_inclusive(is_separator).map(renamed).collect::<String>())
+        format!("in {group}: {}", with_words_replaced(text, name))
     }
 
     fn in_log<'f>(
@@ -67,41 +131,56 @@ impl ShardOracle {
         }
     }
 
+    /// Returns whether another report of this event has come first, and checks that the two are equal.
+    fn is_repeated(&mut self, node: NodeId, fact: &ShardFact, results: &mut CheckResults) -> bool {
+        let Some(id) = EventId::of(fact) else { return false };
+        let hash = Digest::fingerprint(fact);
+        let Some((first, other)) = self.events.get(&id) else {
+            self.events.insert(id, (node, hash));
+            return false;
+        };
+
+        results.require(Check::Deterministic as usize, *other == hash, || {
+            format!("event {} of {} differs between {first} and {node}, which has {fact:?}", id.number, id.group)
+        });
+        true
+    }
+
     fn event(&mut self, node: NodeId, fact: &ShardFact, results: &mut CheckResults) {
         use ShardFact::*;
-        let (Published { group, event, .. }
-        | Adopted { group, event, .. }
-        | Frozen { group, event, .. }
-        | Received { group, event, .. }
-        | Deleted { group, event, .. }
-        | Decided { group, event, .. }
-        | Served { group, event, .. }) = *fact
-        else {
+        if self.is_repeated(node, fact, results) {
             return;
-        };
-        let hash = Digest::fingerprint(fact);
-        if let Some((first, other)) = self.events.get(&(group, event)) {
-            return results.require(Check::Deterministic as usize, *other == hash, || {
-                format!("event {event} of {group} differs between {first} and {node}, which has {fact:?}")
-            });
         }
-        self.events.insert((group, event), (node, hash));
+
+        let ShardOracle { rules, ownership, changes, transactions, .. } = self;
         match *fact {
-            Published { ref assignment, change, .. } => self.ownership.published(assignment, change, results),
-            Adopted { config, .. } => self.ownership.adopted(group, config, results),
-            Frozen { shard, digest, .. } => self.ownership.frozen(group, shard, digest, results),
-            Received { shard, digest, .. } => self.ownership.received(group, shard, digest, results),
-            Deleted { shard, .. } => self.ownership.deleted(group, shard, results),
-            Served { key, config, .. } => {
-                self.ownership.served(
-                    group,
-                    (key, self.rules.placement.position(key, self.rules.shards)),
-                    config,
-                    results,
-                );
+            Requested { edit, number } => changes.requested(edit, number, ownership.latest(), rules, results),
+            Published { ref assignment, change, .. } => self.published(assignment, change, results),
+            Adopted { group, config, .. } => ownership.adopted(group, config, results),
+            Frozen { group, shard, digest, .. } => ownership.frozen(group, shard, digest, results),
+            Received { group, shard, digest, .. } => ownership.received(group, shard, digest, results),
+            Deleted { group, shard, .. } => ownership.deleted(group, shard, results),
+            Served { group, key, config, .. } => ownership.served(group, (key, rules.position(key)), config, results),
+            Oversized { group, ref keys, split } => {
+                results.check(Check::SplitWhenLarge as usize, transactions.ranges.oversized(group, keys, split, rules));
             }
-            Decided { .. } | Logged { .. } | Elected { .. } => {}
+            Remembers { group, shard, ref requests, .. } => {
+                let remembers = transactions.ranges.remembers(shard, requests, ownership.of(group));
+                results.check(Check::HandOff as usize, remembers.map_err(|why| format!("in {group}, {why}")));
+            }
+            Executed { request, ref op, ref reads, .. } => transactions.executed(request, op, reads, rules, results),
+            Transaction { group, txn, ref stage, .. } => transactions.reached(group, txn, stage, rules, results),
+            Decided { .. } | Stored { .. } | Logged { .. } | Elected { .. } => {}
         }
+    }
+
+    fn published(&mut self, new: &Assignment, change: &str, results: &mut CheckResults) {
+        let old = self.ownership.latest();
+        results.check(Check::RequestedChange as usize, self.changes.published(old, new, change, &self.rules));
+        if self.changes.is_from_group() {
+            results.check(Check::SplitWhenLarge as usize, self.transactions.ranges.were_wanted(old, new));
+        }
+        self.ownership.published(new, change, results);
     }
 
     /// Iterates over the logs, each with the survivors among its replicas.
@@ -114,13 +193,21 @@ impl ShardOracle {
 
 impl Oracle<ShardedStore> for ShardOracle {
     fn new(nodes: u32) -> Self {
-        Self::with(nodes, Rules { groups: 2, spare_groups: 0, replicas: nodes, shards: 2, placement: Placement::Range })
+        let rules = Rules {
+            groups: 2,
+            spare_groups: 0,
+            replicas: nodes,
+            shards: 2,
+            placement: Placement::Range,
+            split_above: None,
+            changes: Vec::new(),
+            reports_transactions: false,
+        };
+        Self::with(nodes, rules)
     }
 
     fn configured(&mut self, config: &serde_json::Value) {
-        if let Ok(rules) = Rules::deserialize(config) {
-            *self = Self::with(self.nodes, rules);
-        }
+        *self = Self::with(self.nodes, read_config(config));
     }
 
     fn observe(&mut self, seen: &Observed<ShardedStore>, results: &mut CheckResults) {
@@ -137,8 +224,16 @@ impl Oracle<ShardedStore> for ShardOracle {
             }
             Observed::Crashed(node) => groups.for_each(|group| self.in_log(group, node, Observed::Crashed, results)),
             Observed::Lost(node) => groups.for_each(|group| self.in_log(group, node, Observed::Lost, results)),
-            Observed::Restarted(_) | Observed::Asked(..) | Observed::Answered(..) => {}
+            Observed::Asked(request, op) => self.transactions.observe(&Observed::Asked(request, op), results),
+            Observed::Answered(node, request, outcome) if self.rules.reports_transactions => {
+                self.transactions.observe(&Observed::Answered(node, request, outcome), results);
+            }
+            Observed::Answered(..) | Observed::Restarted(_) => {}
         }
+    }
+
+    fn at_end(&mut self, _: &[bool], results: &mut CheckResults) {
+        results.check(Check::RequestedChange as usize, self.changes.owes_nothing());
     }
 
     fn counted(&self) -> Vec<(&'static str, u64)> {
@@ -147,8 +242,21 @@ impl Oracle<ShardedStore> for ShardOracle {
 
     fn is_quiescent(&self, survivors: &[bool]) -> Result<(), String> {
         self.ownership.is_quiescent()?;
+        self.transactions.ranges.is_quiescent(self.ownership.latest(), &self.rules)?;
         self.among(survivors)
             .try_for_each(|(group, log, among)| log.is_quiescent(&among).map_err(|why| self.in_group(group, &why)))
+    }
+
+    /// Counts the entries that replicas lack. Each configuration also waits for timers, so the protocol's limits allow
+    /// for those.
+    fn backlog(&self, survivors: &[bool]) -> Backlog {
+        let mut sum = Backlog::default();
+        for (_, log, among) in self.among(survivors) {
+            let backlog = log.backlog(&among);
+            sum.missing += backlog.missing;
+            sum.unseen = sum.unseen.max(backlog.unseen);
+        }
+        sum
     }
 
     fn begin_bound(&mut self) {

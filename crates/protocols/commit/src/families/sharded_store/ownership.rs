@@ -1,6 +1,6 @@
 //! The configurations, and the group that has each shard.
 
-use super::facts::Check;
+use super::invariants::Check;
 use super::{Assignment, Group, Shard};
 use splitbrain_core::node::SortedMap;
 use splitbrain_core::spec::oracle::{CheckResults, ensure};
@@ -29,11 +29,12 @@ impl Ownership {
         Ownership { configurations: vec![first], holders, ..Ownership::default() }
     }
 
-    fn latest(&self) -> &Assignment {
+    pub fn latest(&self) -> &Assignment {
         self.configurations.last().expect("there is a first configuration")
     }
 
-    fn of(&self, group: Group) -> &Assignment {
+    /// Returns the configuration that a group has adopted last.
+    pub fn of(&self, group: Group) -> &Assignment {
         &self.configurations[self.adopted.get(&group).map_or(0, |number| *number as usize)]
     }
 

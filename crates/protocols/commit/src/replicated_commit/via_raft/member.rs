@@ -4,11 +4,13 @@
 use crate::parts::participant::Ready;
 use crate::replicated_commit::via_raft::coordinator::Coordinator;
 use crate::replicated_commit::via_raft::site::Replica;
-use crate::replicated_commit::via_raft::storage::{COORDINATOR, Command, Group, GroupChange, group_of, site_of};
+use crate::replicated_commit::via_raft::storage::{
+    COORDINATOR, Command, Group, GroupChange, group_of, part_of, site_of,
+};
 use crate::replicated_commit::{Bug, Change, Config, Message, ReplicatedCommit, Timer, View};
 use splitbrain_consensus::raft::{self, Next as InLog, Raft, Replica as LogReplica};
 use splitbrain_core::node::{Context, Deadline, Delays, Nanos, NodeId, Protocol, SortedSet};
-use splitbrain_families::atomic_commit::{CommitFact, Part, Site, Txn};
+use splitbrain_families::atomic_commit::{CommitFact, Site, Txn};
 use std::collections::VecDeque;
 
 /// The maximum number of sites. Each node has a replica of every site's group.
@@ -44,9 +46,8 @@ impl Member {
     /// Starts Raft in every group. The other state returns when the logs are applied.
     pub(in crate::replicated_commit) fn start(cx: &mut Context<ReplicatedCommit>) -> Self {
         let sites = cx.config().sites;
-        let part = |group| site_of(group).map_or(Part::CoordinatorGroup, Part::Site);
         for group in 0..=sites {
-            cx.fact(CommitFact::Configured { part: part(group), sites });
+            cx.fact(CommitFact::Configured { part: part_of(group), sites });
         }
         cx.write(Change::Life { life: cx.stable().life + 1 });
         cx.write(Change::Group(GroupChange::Made(sites + 1)));

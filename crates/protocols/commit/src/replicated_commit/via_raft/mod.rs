@@ -39,8 +39,8 @@
 //!
 //! **Facts.** `Prepared`, `VotedNo`, `Decided` and `Finished` are facts about committed entries. Every replica emits
 //! them when it applies the entry, and again after a restart, so no crash can hide one. If replicas applied different
-//! entries, they would emit contradictory facts. Raft's own facts are not emitted, because this family has no logs. The
-//! protocol `raft` is checked separately.
+//! entries, they would emit contradictory facts. `Logged` carries Raft's own facts, so the log of each group must pass
+//! the checks of a replicated log.
 //!
 //! **What is left out.** Snapshots shorten the logs, but they keep every decision.
 //! Groups always include all nodes. There are no membership changes, leadership transfers or lazy appends. A read-only

@@ -2,9 +2,10 @@
 
 use crate::parts::resource::Work;
 use crate::replicated_commit::{Change, Config, Disk, Message, ReplicatedCommit, Timer, Why};
-use splitbrain_consensus::raft::{self, HostsLog, Log, LogChange, LogMessage};
-use splitbrain_core::node::{NodeId, NotDurable, RequestId, SortedMap, Stable};
-use splitbrain_families::atomic_commit::{Decision, Site, Txn};
+use splitbrain_consensus::raft::{self, HostsLog, Log, LogChange, LogMessage, Raft};
+use splitbrain_core::node::{Node, NodeId, NotDurable, RequestId, SortedMap, Stable};
+use splitbrain_families::atomic_commit::{CommitFact, Decision, Part, Site, Txn};
+use splitbrain_families::replicated_log::LogFact;
 
 /// The number of a group: 0 is the coordinator, and the sites start from 1.
 pub type Group = u32;
@@ -20,6 +21,11 @@ pub(super) fn group_of(site: Site) -> Group {
 /// Returns the site of a group, or `None` for the coordinator.
 pub(super) fn site_of(group: Group) -> Option<Site> {
     group.checked_sub(1).map(Site)
+}
+
+/// Returns the role of a group.
+pub(super) fn part_of(group: Group) -> Part {
+    site_of(group).map_or(Part::CoordinatorGroup, Part::Site)
 }
 
 /// A command in a group's log.
@@ -76,6 +82,15 @@ pub enum GroupChange {
     Log(Group, LogChange<Command>),
 }
 
+impl GroupChange {
+    /// Emits the facts of Raft. Those of a command follow only when it is committed and applied.
+    pub(crate) fn facts(&self, emit: &mut impl FnMut(CommitFact)) {
+        if let GroupChange::Log(group, LogChange::Entries(change)) = self {
+            Raft::facts_of(change, &mut |fact| emit(CommitFact::Logged { part: part_of(*group), fact }));
+        }
+    }
+}
+
 impl Groups {
     /// Applies a change.
     pub fn apply(&mut self, change: GroupChange) {
@@ -118,6 +133,9 @@ impl HostsLog for ReplicatedCommit {
     }
     fn log_record(group: Group, change: LogChange<Command>) -> Change {
         Change::Group(GroupChange::Log(group, change))
+    }
+    fn log_fact(group: Group, fact: LogFact) -> Option<CommitFact> {
+        Some(CommitFact::Logged { part: part_of(group), fact })
     }
 }
 
