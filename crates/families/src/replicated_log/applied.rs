@@ -111,6 +111,16 @@ impl Applied {
         }
     }
 
+    /// Makes all later reads include the whole committed log, and not only the part that clients know.
+    pub fn publish(&mut self) {
+        self.reads.settled(self.executed);
+    }
+
+    /// Returns the index that a read outside of the log must include. `None` for all other requests.
+    pub fn read_must_include(&self, request: RequestId) -> Option<Index> {
+        self.reads.must_include(request).filter(|_| self.replied(request).is_none())
+    }
+
     /// Checks a reply to a client. It must match the reply of the model to the same log entry. A read that bypasses the
     /// log must return a value that was current at some time between the request and the reply.
     pub fn answered(

@@ -13,13 +13,18 @@
 //! **Compaction and membership.** When a node replaces entries with a snapshot, the oracle keeps the entries. It
 //! compares the snapshot with the committed log, and its state with that of every node that has applied the same
 //! entries. Configurations are entries of the log, and the oracle reads them there.
+//!
+//! **In-sync sets.** The key `in_sync_sets` in the configuration adds the rules of primary-backup and chain replication
+//! (see `in_sync.rs`).
 
 mod applied;
 mod committed;
 mod configuration;
 mod deprecated;
+mod early;
 mod elections;
 mod facts;
+mod in_sync;
 mod invariants;
 mod logs;
 mod oracle;

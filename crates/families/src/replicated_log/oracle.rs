@@ -3,12 +3,15 @@
 use crate::replicated_log::applied::Applied;
 use crate::replicated_log::committed::{Claim, Committed};
 use crate::replicated_log::elections::Elections;
+use crate::replicated_log::in_sync::{Disks, InSync, Rules};
 use crate::replicated_log::invariants::place;
 use crate::replicated_log::logs::Logs;
 use crate::replicated_log::slots::Slots;
 use crate::replicated_log::{Command, Configuration, Entry, Index, LogFact, ReplicatedLog, Term};
-use splitbrain_core::node::{NodeId, Outcome, SortedSet};
-use splitbrain_core::spec::oracle::{Backlog, CheckResults, Observed, Oracle};
+use crate::store::{Op, Reply};
+use splitbrain_core::node::{NodeId, Outcome, RequestId, SortedSet};
+use splitbrain_core::spec::oracle::{Backlog, CheckResults, Observed, Oracle, read_setting};
+
 /// The memory of all checks of the family.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct LogOracle {
@@ -25,6 +28,8 @@ pub struct LogOracle {
     due: Index,
     /// The last index in any log when the first of these time limits began.
     end: Option<Index>,
+    /// The further rules of primary-backup and chain replication, if the configuration names them.
+    in_sync: Option<Box<InSync>>,
 }
 
 impl Oracle<ReplicatedLog> for LogOracle {
@@ -39,23 +44,36 @@ impl Oracle<ReplicatedLog> for LogOracle {
             may_change: false,
             due: Index(0),
             end: None,
+            in_sync: None,
         }
     }
 
     fn configured(&mut self, config: &serde_json::Value) {
-        self.may_change = config.get("membership").is_some_and(|membership| !membership.is_null());
-        if config.get("quorums").is_some_and(|quorums| quorums == "all") {
+        self.may_change = read_setting::<Option<serde_json::Value>>(config, "membership").is_some();
+        if read_setting::<Option<String>>(config, "quorums").as_deref() == Some("all") {
             self.committed.need_all();
         }
+        let rules: Option<Rules> = read_setting(config, "in_sync_sets");
+        self.in_sync = rules.map(|rules| Box::new(InSync::new(rules, self.committed.nodes())));
     }
 
     fn observe(&mut self, seen: &Observed<ReplicatedLog>, results: &mut CheckResults) {
         match *seen {
-            Observed::Fact(node, fact) => self.fact(node, *fact, results),
-            Observed::Asked(request, op) => self.applied.asked(request, op),
+            Observed::Fact(node, fact) => {
+                if let Some(in_sync) = &mut self.in_sync {
+                    let disks = Disks { logs: &self.logs, committed: &self.committed, lost: &self.lost };
+                    in_sync.fact(node, *fact, disks, results);
+                }
+                self.fact(node, *fact, results);
+            }
+            Observed::Asked(request, op) => {
+                if matches!(op, Op::Get(_)) && self.in_sync.as_ref().is_some_and(|rules| rules.confirms_reads()) {
+                    self.applied.publish();
+                }
+                self.applied.asked(request, op);
+            }
             Observed::Answered(node, request, Outcome::Done(reply)) => {
-                let answered = self.applied.answered(node, request, reply, &self.committed, &self.logs);
-                results.check(place::REPLIES_MATCH_MODEL, answered);
+                results.check(place::REPLIES_MATCH_MODEL, self.answered(node, request, reply));
             }
             Observed::Answered(_, _, Outcome::Refused(_) | Outcome::Unknown | Outcome::Redirect(_)) => {}
             Observed::Crashed(node) => {
@@ -69,7 +87,9 @@ impl Oracle<ReplicatedLog> for LogOracle {
                 self.logs.truncate(node, Index(0));
                 self.slots.lost(node);
                 self.lost.insert(node);
+                self.reset_view(node, Term(0));
             }
+            Observed::Holds(node, LogFact::TermAdopted { term }) => self.reset_view(node, *term),
             Observed::Holds(node, LogFact::Appended { index, entry }) => self.logs.hold(node, *index, *entry),
             Observed::Holds(node, LogFact::Truncated { last }) => self.logs.truncate(node, *last),
             Observed::Holds(node, LogFact::Accepted { index, entry } | LogFact::Decided { index, entry }) => {
@@ -82,7 +102,6 @@ impl Oracle<ReplicatedLog> for LogOracle {
             Observed::Holds(
                 _,
                 LogFact::Elected { .. }
-                | LogFact::TermAdopted { .. }
                 | LogFact::Voted { .. }
                 | LogFact::Committed { .. }
                 | LogFact::Applied { .. }
@@ -91,6 +110,11 @@ impl Oracle<ReplicatedLog> for LogOracle {
                 | LogFact::HandedOver { .. },
             ) => {}
         }
+    }
+
+    fn counted(&self) -> Vec<(&'static str, u64)> {
+        let disks = Disks { logs: &self.logs, committed: &self.committed, lost: &self.lost };
+        self.in_sync.as_ref().map_or_else(Vec::new, |in_sync| in_sync.counted(disks))
     }
 
     fn is_quiescent(&self, survivors: &[bool]) -> Result<(), String> {
@@ -158,6 +182,26 @@ impl LogOracle {
     /// faults.
     pub(super) fn members_change(&self) -> bool {
         self.may_change || self.logs.members_change() || self.slots.members_change()
+    }
+
+    fn reset_view(&mut self, node: NodeId, term: Term) {
+        if let Some(in_sync) = &mut self.in_sync {
+            in_sync.reset_term(node, term);
+        }
+    }
+
+    /// Checks a reply. A primary that answers early is compared with its own log, and not with the committed one.
+    fn answered(&mut self, node: NodeId, request: RequestId, reply: &Reply) -> Result<(), String> {
+        if let Some(in_sync) = &mut self.in_sync {
+            let disks = Disks { logs: &self.logs, committed: &self.committed, lost: &self.lost };
+            if let Some(verdict) = in_sync.answered_early(node, request, reply, disks) {
+                return verdict;
+            }
+            if let Some(known) = self.applied.read_must_include(request) {
+                in_sync.may_read(node, request, known, disks)?;
+            }
+        }
+        self.applied.answered(node, request, reply, &self.committed, &self.logs)
     }
 
     fn fact(&mut self, node: NodeId, fact: LogFact, results: &mut CheckResults) {

@@ -36,6 +36,12 @@ impl Reads {
         }
     }
 
+    /// Returns the index that a read must include, or `None` if its client has moved on.
+    pub fn must_include(&self, request: RequestId) -> Option<Index> {
+        let (sequence, _, known) = self.open.get(request.client.index()).copied().flatten()?;
+        (sequence == request.sequence).then_some(known)
+    }
+
     /// Records that a client has received the result of the entry at this index.
     pub fn settled(&mut self, index: Index) {
         self.known = self.known.max(index);

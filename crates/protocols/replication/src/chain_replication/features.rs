@@ -3,6 +3,9 @@
 use serde_json::json;
 use splitbrain_core::node::Feature;
 
+/// The facts that show that a feature has acted.
+pub(super) const SIGNS: &[(&str, &[&str])] = &[("frequent-snapshots", &["Compacted", "Installed"])];
+
 pub(super) fn features() -> Vec<Feature> {
     vec![
         busy_readers(),

@@ -2,6 +2,7 @@
 
 use crate::chain_replication::{Bug, Config, bugs, features};
 use crate::views::{Layout, Mistake, Reads, Shared, Successor, View, ViewNode};
+use serde_json::{Value, json};
 use splitbrain_consensus::raft;
 use splitbrain_core::node::{Bugs, Feature, NodeId, PlantedBug};
 
@@ -18,6 +19,7 @@ impl Layout for Chain {
     const SOURCE: &'static str = "van Renesse & Schneider 2004; Terrace & Freedman 2009 (CRAQ), section 2";
     const BUGS: &'static [PlantedBug] = bugs::BUGS;
     const PASSES_ON: bool = true;
+    const FEATURE_SIGNS: &'static [(&'static str, &'static [&'static str])] = features::SIGNS;
 
     type Config = Config;
     type Bug = Bug;
@@ -45,6 +47,10 @@ impl Layout for Chain {
     }
     fn features() -> Vec<Feature> {
         features::features()
+    }
+
+    fn guarantees(config: &Config) -> Value {
+        json!({ "min_in_sync": 1, "early_copies": null, "confirms_reads": !config.fail_stop })
     }
 
     /// A server copies its predecessor, and a server outside of the chain copies the tail.

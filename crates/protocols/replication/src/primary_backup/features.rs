@@ -3,6 +3,13 @@
 use serde_json::json;
 use splitbrain_core::node::Feature;
 
+/// The facts and counters that show that a feature has acted.
+pub(super) const SIGNS: &[(&str, &[&str])] = &[
+    ("frequent-snapshots", &["Compacted", "Installed"]),
+    ("semi-sync", &["replies before the commit"]),
+    ("async", &["replies before the commit", "lost acknowledged writes"]),
+];
+
 pub(super) fn features() -> Vec<Feature> {
     let replication = |name, value| Feature::config(name, json!({ "replication": value })).one_of("replication");
     vec![

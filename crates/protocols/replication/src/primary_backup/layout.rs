@@ -2,6 +2,7 @@
 
 use crate::primary_backup::{Bug, Config, Replication, bugs, features};
 use crate::views::{Answers, Layout, Mistake, Reads, Shared, View, ViewNode};
+use serde_json::{Value, json};
 use splitbrain_consensus::raft;
 use splitbrain_core::node::{Bugs, Feature, NodeId, PlantedBug};
 use splitbrain_parts::settings::check_count;
@@ -18,6 +19,7 @@ impl Layout for PrimaryToBackups {
     const SOURCE: &'static str = "Budhiraja et al. 1993; Lin et al. 2008 (PacificA), section 2; KIP-101 and KIP-279";
     const BUGS: &'static [PlantedBug] = bugs::BUGS;
     const PASSES_ON: bool = false;
+    const FEATURE_SIGNS: &'static [(&'static str, &'static [&'static str])] = features::SIGNS;
 
     type Config = Config;
     type Bug = Bug;
@@ -49,7 +51,16 @@ impl Layout for PrimaryToBackups {
 
     /// A failover can lose writes that were answered early.
     fn not_guaranteed(config: &Config) -> Vec<&'static str> {
-        if config.replication == Replication::Sync { Vec::new() } else { vec!["linearizable", "replies-match-model"] }
+        if config.replication == Replication::Sync { Vec::new() } else { vec!["linearizable"] }
+    }
+
+    fn guarantees(config: &Config) -> Value {
+        let early_copies = match config.replication {
+            Replication::Sync => None,
+            Replication::SemiSync(copies) => Some(copies),
+            Replication::Async => Some(0),
+        };
+        json!({ "min_in_sync": config.min_in_sync, "early_copies": early_copies, "confirms_reads": false })
     }
 
     fn check(config: &Config, servers: u32) -> Result<(), (&'static str, String)> {

@@ -4,7 +4,7 @@
 //! not enter the cache. The cache therefore gives a lease to the first request that misses a key, and takes it back
 //! when the key is deleted. The others wait, so that the database does not receive the same question from everyone.
 
-use crate::families::asynchronous_replication::Write;
+use crate::families::asynchronous_replication::{ReplicationFact, Write};
 use crate::redis_cache::node::Cx;
 use crate::redis_cache::server::{Role, Server};
 use crate::redis_cache::wait::{Answer, Waiting};
@@ -27,15 +27,23 @@ impl Server {
             self.touch(key, cx);
             return cx.send(from, Message::Found { request, value });
         }
+
+        // Another request is already reading the database.
         if cx.config().leases && self.leases.open.contains_key(&key) {
-            return cx.send(from, Message::Missed { request, lease: None });
+            return Self::report_miss(from, request, key, None, cx);
         }
+
         self.leases.count += 1;
         let lease = Lease { id: position.id, number: self.leases.count };
         self.leases.open.insert(key, lease);
         // The application may never return.
         cx.set_timer(Timer::Lease(key), cx.config().retry * 4);
-        cx.send(from, Message::Missed { request, lease: Some(lease) });
+        Self::report_miss(from, request, key, Some(lease), cx);
+    }
+
+    fn report_miss(to: NodeId, request: RequestId, key: Key, lease: Option<Lease>, cx: Cx<'_, '_>) {
+        cx.fact(ReplicationFact::Missed { key, lease: lease.map(|lease| lease.number) });
+        cx.send(to, Message::Missed { request, lease });
     }
 
     pub(super) fn on_lease_end(&mut self, key: Key) {

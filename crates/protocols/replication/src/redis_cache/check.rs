@@ -44,4 +44,26 @@ impl Config {
         }
         Ok(())
     }
+
+    /// Returns the settings that have no effect, each with the reason.
+    pub(super) fn unused_options(&self) -> Vec<(&'static str, &'static str)> {
+        let mut unused = Vec::new();
+        if self.wait == 0 {
+            unused.push(("wait_timeout", "`wait` is 0"));
+        }
+        if self.min_replicas == 0 && self.max_lag <= self.down_after {
+            unused.push(("max_lag", "`min_replicas` is 0"));
+        }
+        if self.max_keys.is_none() {
+            unused.push(("samples", "`max_keys` is not set"));
+        }
+        if self.applications == 0 {
+            unused.push(("leases", "`applications` is 0"));
+            unused.push(("retry", "`applications` is 0"));
+        }
+        if self.servers == 1 {
+            unused.push(("backlog", "`servers` is 1"));
+        }
+        unused
+    }
 }

@@ -4,7 +4,7 @@ use crate::families::asynchronous_replication::{ReplicationFact, Write};
 use crate::redis_cache::node::Cx;
 use crate::redis_cache::server::{Role, Server};
 use crate::redis_cache::wait::{Answer, Waiting};
-use crate::redis_cache::{Bug, Timer};
+use crate::redis_cache::{Bug, Config, Timer};
 use splitbrain_core::node::{Nanos, Outcome, RequestId};
 use splitbrain_families::store::{Key, Op, Reply};
 use splitbrain_parts::session::Standing;
@@ -20,10 +20,13 @@ impl Server {
             };
             return cx.reply(request, outcome);
         }
+
         self.touch(op.key(), cx);
         if let Op::Get(key) = op {
             return cx.reply(request, Outcome::Done(Reply::Value(self.data.value(key))));
         }
+
+        // A repeated write is not executed again, but it needs the same confirmations as the first attempt.
         if self.waiting.contains_key(&request) {
             return;
         }
@@ -36,6 +39,7 @@ impl Server {
             Standing::Stale => return,
             Standing::Fresh => {}
         }
+
         if !self.accepts_writes(cx) {
             return cx.reply(request, Outcome::Refused("not enough good replicas to write"));
         }
@@ -53,7 +57,7 @@ impl Server {
 
     /// Sets the timer for a key that expires, after its value has changed. Only the master removes such keys, and the
     /// replicas follow.
-    pub(super) fn watch(&mut self, key: Key, cx: Cx<'_, '_>) {
+    pub(super) fn watch(&self, key: Key, cx: Cx<'_, '_>) {
         let Some(time) = self.data.expires(key) else { return cx.cancel_timer(Timer::Expiry(key)) };
         if self.role == Role::Master || cx.config().bugs.makes(Bug::ReplicaExpiresKeys) {
             let left = Nanos(time.0.saturating_sub(cx.now().0));
@@ -61,16 +65,16 @@ impl Server {
         }
     }
 
-    /// Removes an expired key.
-    pub(super) fn on_expiry(&mut self, key: Key, cx: Cx<'_, '_>) {
-        let write = Write::Expire { key, now: cx.now() };
-        if self.role == Role::Master {
-            self.append(write, cx);
-        } else if let Some(position) = self.history.position() {
-            // Only the planted bug sets this timer on a replica.
-            self.data.apply(&write);
-            cx.fact(ReplicationFact::Replicated { position, state: self.data.hash() });
+    /// Sets the timers for all keys that expire.
+    pub(super) fn watch_all(&self, cx: Cx<'_, '_>) {
+        for (key, _) in self.data.expiring() {
+            self.watch(key, cx);
         }
+    }
+
+    /// Removes an expired key. A master cancels these timers when it gives up its role.
+    pub(super) fn on_expiry(&mut self, key: Key, cx: Cx<'_, '_>) {
+        self.append(Write::Expire { key, now: cx.now() }, cx);
     }
 
     /// Notes that a key is used.
@@ -81,24 +85,25 @@ impl Server {
         }
     }
 
-    /// Evicts keys while there are too many. Of some random keys, it chooses the least recently used one. Replicas wait
-    /// for the decision of the master.
+    /// Returns whether there are more keys than the configuration allows.
+    pub(super) fn is_over_limit(&self, config: &Config) -> bool {
+        config.max_keys.is_some_and(|limit| self.data.len() > limit)
+    }
+
+    /// Evicts keys while there are too many. Of some random keys, it chooses the least recently used one.
     pub(super) fn evict(&mut self, cx: Cx<'_, '_>) {
-        let Some(limit) = cx.config().max_keys else { return };
-        while self.data.len() > limit {
-            let is_master = self.role == Role::Master;
-            if !is_master && !cx.config().bugs.makes(Bug::ReplicaEvictsKeys) {
-                return;
+        while self.is_over_limit(cx.config()) {
+            let mut keys = Vec::new();
+            for _ in 0..cx.config().samples {
+                let place = cx.choose(u64::from(self.data.len()));
+                keys.push(self.data.key(place as usize).expect("the place is below the number of keys"));
             }
-            let (data, used, count) = (&self.data, &self.used, u64::from(self.data.len()));
-            let samples = (0..cx.config().samples).filter_map(|_| data.key(cx.choose(count) as usize));
-            let Some(victim) = samples.min_by_key(|key| used.get(key).copied()) else { return };
+
+            // A key that was last used at another master counts as the oldest.
+            let victim = *keys.iter().min_by_key(|key| self.used.get(key)).expect("`samples` is at least 1");
+            cx.fact(ReplicationFact::Sampled { keys });
             self.used.remove(&victim);
-            if is_master {
-                self.append(Write::Evict(victim), cx);
-            } else {
-                self.data.apply(&Write::Evict(victim));
-            }
+            self.append(Write::Evict(victim), cx);
         }
     }
 }

@@ -177,8 +177,8 @@ pub(super) fn fact_of(change: &Change) -> Option<ReplicationFact> {
         Change::Stored { request, op, version } => {
             Some(ReplicationFact::Stored { write: Write::Execute { request, op, expires: None }, version })
         }
+        Change::Configured(Configuration { epoch, master }) => Some(ReplicationFact::Configured { epoch, master }),
         Change::Started { .. }
-        | Change::Configured(_)
         | Change::Voted { .. }
         | Change::Written(_)
         | Change::Renamed(_)

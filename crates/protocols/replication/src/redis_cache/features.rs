@@ -3,6 +3,21 @@
 use serde_json::json;
 use splitbrain_core::node::Feature;
 
+/// The facts, checks and counters that show that a feature has acted.
+pub(super) const SIGNS: &[(&str, &[&str])] = &[
+    ("no-persistence", &["Copied", "lost acknowledged writes"]),
+    ("lazy-persistence", &["Restored", "kept-on-disk"]),
+    ("wait-for-one", &["confirmed-by-replicas"]),
+    ("min-replicas", &["enough-replicas-to-write"]),
+    ("expiry", &["expires-after-ttl", "removed-for-a-reason"]),
+    ("eviction", &["evicts-least-used"]),
+    ("short-backlog", &["partial-resync", "Copied"]),
+    ("cache-aside", &["no-late-fill", "one-lease-per-key", "invalidated-before-answer"]),
+    ("quorum-of-one", &["failover-by-quorum"]),
+    ("quorum-of-all", &["failover-by-quorum"]),
+    ("wait-for-two", &["confirmed-by-replicas"]),
+];
+
 pub(super) fn features() -> Vec<Feature> {
     let persistence = |name, value: &str| Feature::config(name, json!({ "persistence": value })).one_of("persistence");
     vec![
@@ -17,5 +32,9 @@ pub(super) fn features() -> Vec<Feature> {
             "cache-aside",
             json!({ "nodes": 8, "config": { "applications": 2, "servers": 2, "ttl": "500ms" } }),
         ),
+        // With three sentinels, the default quorum is also the majority. These two features tell them apart.
+        Feature::config("quorum-of-one", json!({ "quorum": 1 })).one_of("quorum"),
+        Feature::config("quorum-of-all", json!({ "quorum": 3 })).one_of("quorum"),
+        Feature::config("wait-for-two", json!({ "wait": 2, "servers": 3 })),
     ]
 }

@@ -39,6 +39,7 @@
 //!
 //! **What is left out.** Reads from replicas, chained replicas, priorities, transactions, and Redis Cluster.
 
+mod annotations;
 mod application;
 mod bugs;
 mod cache;
@@ -50,6 +51,7 @@ mod database;
 mod disk;
 mod features;
 mod history;
+mod limits;
 mod message;
 mod node;
 mod replication;

@@ -5,7 +5,7 @@ use crate::redis_cache::config::Task;
 use crate::redis_cache::database;
 use crate::redis_cache::disk::fact_of;
 use crate::redis_cache::{
-    Application, Change, Config, Disk, Message, Persistence, Sentinel, Server, View, bugs, features,
+    Application, Change, Config, Disk, Message, Persistence, Sentinel, Server, View, annotations, bugs, features,
 };
 use serde_json::json;
 use splitbrain_core::node::{
@@ -67,6 +67,10 @@ impl Node for RedisCache {
     }
 
     fn on_message(&mut self, from: NodeId, message: Message, cx: &mut Context<Self>) {
+        if let Some(annotation) = annotations::of_message(from, &message, cx.config()) {
+            cx.fact(annotation);
+        }
+
         match self {
             RedisCache::Server(server) => server.on_message(from, message, cx),
             RedisCache::Sentinel(sentinel) => sentinel.on_message(from, message, cx),
@@ -76,6 +80,10 @@ impl Node for RedisCache {
     }
 
     fn on_timer(&mut self, timer: Timer, cx: &mut Context<Self>) {
+        if let Some(annotation) = annotations::of_timer(timer, cx.stable()) {
+            cx.fact(annotation);
+        }
+
         match (self, timer) {
             (RedisCache::Server(server), Timer::Tick) => server.on_tick(cx),
             (RedisCache::Server(server), Timer::Expiry(key)) => server.on_expiry(key, cx),
@@ -96,7 +104,12 @@ impl Node for RedisCache {
                 let chosen = cx.choose(applications.len() as u64) as usize;
                 cx.reply(request, Outcome::Redirect(applications[chosen]));
             }
-            RedisCache::Server(server) => server.on_request(request, op, cx),
+            RedisCache::Server(server) => {
+                if let Some(annotation) = annotations::of_use(op.key(), cx.config()) {
+                    cx.fact(annotation);
+                }
+                server.on_request(request, op, cx);
+            }
             RedisCache::Sentinel(_) | RedisCache::Database => {
                 cx.reply(request, Outcome::Redirect(cx.stable().configuration.master));
             }
@@ -112,12 +125,34 @@ impl Node for RedisCache {
     }
 
     fn configuration(config: &Config) -> Option<serde_json::Value> {
-        let Config { servers, wait, max_keys, .. } = config;
-        Some(json!({ "servers": servers, "wait": wait, "max_keys": max_keys, "is_cache": config.applications > 0 }))
+        let mechanisms = json!({
+            "applications": config.applications,
+            "quorum": config.quorum,
+            "ping": config.ping,
+            "down_after": config.down_after,
+            "failover_timeout": config.failover_timeout,
+            "persistence": config.persistence,
+            "backlog": config.backlog,
+            "wait_timeout": config.wait_timeout,
+            "min_replicas": config.min_replicas,
+            "max_lag": config.max_lag,
+            "ttl": config.ttl,
+            "samples": config.samples,
+            "lease": config.leases.then_some(config.retry * 4),
+        });
+        Some(json!({
+            "servers": config.servers,
+            "wait": config.wait,
+            "max_keys": config.max_keys,
+            "is_cache": config.applications > 0,
+            "mechanisms": mechanisms,
+        }))
     }
 
     fn facts_of(record: &Record<Self>, emit: &mut impl FnMut(Fact<Self>)) {
-        fact_of(record).into_iter().for_each(emit);
+        if let Some(fact) = fact_of(record) {
+            emit(fact);
+        }
     }
 
     fn check_durable(
@@ -135,6 +170,7 @@ impl Protocol for RedisCache {
         "Redis as a store or cache: asynchronous replication, sentinels, expiry, eviction, WAIT";
     const SOURCE: &'static str = "Redis documentation: Redis replication, High availability with Redis Sentinel, WAIT";
     const BUGS: &'static [PlantedBug] = bugs::BUGS;
+    const FEATURE_SIGNS: &'static [(&'static str, &'static [&'static str])] = features::SIGNS;
     const SIZES: &'static [u32] = &[6, 5, 8];
     const STATE_CONSTRAINTS: &'static [StateConstraint<Self>] = &[StateConstraint {
         name: "two-epochs",
@@ -154,9 +190,20 @@ impl Protocol for RedisCache {
         config.check(nodes)
     }
 
-    /// Without leases, an old value can enter the cache.
+    /// A failover can lose writes. Without leases, an old value can enter the cache.
     fn not_guaranteed(config: &Config) -> Vec<&'static str> {
-        if config.leases { Vec::new() } else { vec!["no-late-fill"] }
+        if config.leases { vec!["linearizable"] } else { vec!["linearizable", "no-late-fill"] }
+    }
+
+    fn unused_options(config: &Config) -> Vec<(&'static str, &'static str)> {
+        config.unused_options()
+    }
+
+    /// Each role keeps its own data. The applications have none, but one of them must be able to start.
+    fn disk_groups(config: &Config, nodes: u32) -> Vec<Need> {
+        let mut groups = Self::needs(config, nodes);
+        groups.push(Need::of("Redis servers:", config.servers(), majority(config.servers)));
+        groups
     }
 
     fn needs(config: &Config, nodes: u32) -> Vec<Need> {
@@ -199,19 +246,19 @@ impl Protocol for RedisCache {
         config.down_after
     }
 
-    /// A few failovers, and then the values in a cache must expire.
     fn liveness_bound(config: &Config, nodes: u32, delays: &Delays) -> Nanos {
-        let old_values = if config.applications > 0 { config.ttl.unwrap_or_default() } else { Nanos::ZERO };
-        Self::recovery_bound(config, nodes, delays) + old_values + delays.retry_max * u64::from(nodes + 4)
+        config.liveness_bound(nodes, delays)
     }
 
     fn recovery_bound(config: &Config, _: u32, delays: &Delays) -> Nanos {
-        let failover = config.down_after + config.failover_timeout * 2 + config.ping * 4;
-        (failover + (delays.message_max + delays.sync_max) * 8) * 4 + config.retry * 4
+        config.recovery_bound(delays)
     }
 
     fn steady_bound(config: &Config, nodes: u32, delays: &Delays) -> Option<Nanos> {
-        let rounds = (delays.message_max + delays.sync_max) * u64::from(nodes + delays.clients) * 4;
-        Some(rounds + delays.refusal_max * 2 + config.ping * 8 + config.retry * 8 + config.wait_timeout)
+        Some(config.steady_bound(nodes, delays))
+    }
+
+    fn average_bound(config: &Config, _: u32, delays: &Delays) -> Option<Nanos> {
+        Some(config.average_bound(delays))
     }
 }

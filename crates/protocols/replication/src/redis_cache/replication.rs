@@ -66,27 +66,30 @@ impl Server {
 
     /// Sends a replica what it misses: the last writes, or all data.
     pub(super) fn on_psync(&mut self, from: NodeId, epoch: Epoch, position: Option<Position>, cx: Cx<'_, '_>) {
-        let end = self.history.position().filter(|_| self.role == Role::Master);
-        let Some(end) = end.filter(|_| epoch == cx.stable().configuration.epoch) else { return };
-        let shares = |from: &Position| {
-            let same = self.history.shares(*from);
-            let could = || self.history.since(from.offset).is_some();
-            same || cx.config().bugs.makes_if(Bug::DivergedReplicaContinued, could)
-        };
-        let common = position.filter(shares);
+        // A replica that follows another epoch would ignore the answer, or mistake it for that of its own master.
+        if self.role != Role::Master || epoch != cx.stable().configuration.epoch {
+            return;
+        }
+        let end = self.history.position().expect("a master has a position");
+
+        // The data of the replica counts only if it is a part of this history.
+        let common = position.filter(|position| {
+            let is_in_backlog = || self.history.since(position.offset).is_some();
+            self.history.shares(*position) || cx.config().bugs.makes_if(Bug::DivergedReplicaContinued, is_in_backlog)
+        });
         self.followers.insert(from, Follower { confirmed: common.map_or(0, |at| at.offset), silent: 0 });
+
         let missing = common.and_then(|after| Some((after, self.history.since(after.offset)?)));
-        cx.send(
-            from,
-            match missing {
-                Some((after, writes)) => Message::Continue { after, id: end.id, writes },
-                None => Message::Copy { position: end, data: Arc::new(self.data.clone()) },
-            },
-        );
+        cx.fact(ReplicationFact::Resynced { position, is_full: missing.is_none() });
+        match missing {
+            Some((after, writes)) => cx.send(from, Message::Continue { after, id: end.id, writes }),
+            None => cx.send(from, Message::Copy { position: end, data: Arc::new(self.data.clone()) }),
+        }
     }
 
     /// Notes how far a replica is, and answers the clients that have waited for it.
     pub(super) fn on_ack(&mut self, from: NodeId, position: Position, cx: Cx<'_, '_>) {
+        // An offset of another history says nothing about the writes of this one.
         let is_current = self.role == Role::Master && self.history.shares(position);
         let Some(follower) = self.followers.get_mut(&from).filter(|_| is_current) else { return };
         follower.silent = 0;
@@ -114,12 +117,8 @@ impl Server {
     }
 
     /// Returns whether a message comes from the master that this replica follows.
-    fn follows(&mut self, from: NodeId, cx: Cx<'_, '_>) -> bool {
-        let follows = self.role == Role::Replica && cx.stable().configuration.master == from;
-        if follows {
-            self.inbox.silent = 0;
-        }
-        follows
+    fn follows(&self, from: NodeId, cx: Cx<'_, '_>) -> bool {
+        self.role == Role::Replica && cx.stable().configuration.master == from
     }
 
     /// Receives the missing writes. The data then belongs to the history of the master.
@@ -130,7 +129,13 @@ impl Server {
         writes: Vec<Write>,
         cx: Cx<'_, '_>,
     ) {
-        if !self.follows(from, cx) || self.history.position() != Some(after) {
+        if !self.follows(from, cx) {
+            return;
+        }
+        self.inbox.silent = 0;
+
+        // The answer to an earlier question does not fit the data any more.
+        if self.history.position() != Some(after) {
             return;
         }
         if after.id != id
@@ -139,22 +144,31 @@ impl Server {
             Self::save(Change::Renamed(position), cx);
             cx.fact(ReplicationFact::Replicated { position, state: self.data.hash() });
         }
-        writes.into_iter().for_each(|write| self.execute(write, cx));
+
+        for write in writes {
+            self.execute(write, cx);
+        }
         self.execute_early(cx);
         self.confirm(cx);
     }
 
     /// Replaces the data with that of the master, unless the copy is older.
     pub(super) fn on_copy(&mut self, from: NodeId, position: Position, data: Arc<Data>, cx: Cx<'_, '_>) {
-        if !self.follows(from, cx) || self.history.position() >= Some(position) {
+        if !self.follows(from, cx) {
+            return;
+        }
+        self.inbox.silent = 0;
+
+        // A late copy would undo writes that this replica has confirmed.
+        if self.history.position() >= Some(position) {
             return;
         }
         self.data = (*data).clone();
         self.history = History::at(Some(position));
         Self::save(Change::Copied(position, data), cx);
         cx.fact(ReplicationFact::Copied { position, state: self.data.hash() });
-        let expiring: Vec<_> = self.data.expiring().collect();
-        expiring.into_iter().for_each(|(key, _)| self.watch(key, cx));
+        self.watch_all(cx);
+
         self.execute_early(cx);
         self.confirm(cx);
     }
@@ -171,6 +185,8 @@ impl Server {
         if !self.follows(from, cx) {
             return;
         }
+        self.inbox.silent = 0;
+
         let end = if write.is_some() { after.next() } else { after };
         // After a restart or a failover, the master begins a new history.
         let known = self.inbox.newest.max(self.history.position());
@@ -213,7 +229,11 @@ impl Server {
         let position = self.history.push(write.clone(), cx.config().backlog);
         Self::save(Change::Written(write), cx);
         self.watch(key, cx);
-        self.evict(cx);
         cx.fact(ReplicationFact::Replicated { position, state: self.data.hash() });
+
+        // A replica keeps surplus keys until the master's eviction arrives.
+        if cx.config().bugs.makes_if(Bug::ReplicaEvictsKeys, || self.is_over_limit(cx.config())) {
+            self.evict(cx);
+        }
     }
 }

@@ -128,8 +128,15 @@ impl Sentinel {
     fn adopt(&mut self, configuration: Configuration, cx: Cx<'_, '_>) {
         cx.write(Change::Configured(configuration));
         cx.cancel_timer(Timer::Election);
-        (self.down, self.agreeing, self.waits) = (0, Tally::default(), false);
-        (self.votes, self.promotes) = (None, None);
+        self.down = 0;
+        self.agreeing = Tally::default();
+        self.waits = false;
+        self.abandon_failover();
+    }
+
+    fn abandon_failover(&mut self) {
+        self.votes = None;
+        self.promotes = None;
     }
 
     fn on_is_down(&self, from: NodeId, epoch: Epoch, cx: Cx<'_, '_>) {
@@ -137,11 +144,13 @@ impl Sentinel {
         if epoch < ours.epoch {
             cx.send(from, Message::Known(ours));
         } else if epoch == ours.epoch && self.is_down(cx) {
+            cx.fact(ReplicationFact::Agreed { epoch });
             cx.send(from, Message::Down { epoch });
         }
     }
 
     fn on_down(&mut self, from: NodeId, epoch: Epoch, cx: Cx<'_, '_>) {
+        // A late answer may concern an earlier master, or one that has returned.
         if epoch == cx.stable().configuration.epoch && self.is_down(cx) {
             self.agreeing.add(from);
             self.prepare(cx);
@@ -175,7 +184,10 @@ impl Sentinel {
 
     /// Starts a failover: asks the other sentinels for their votes. Gives up its last attempt, if there was one.
     pub(super) fn on_election(&mut self, cx: Cx<'_, '_>) {
-        (self.waits, self.votes, self.promotes) = (false, None, None);
+        self.waits = false;
+        self.abandon_failover();
+
+        // The master may have answered during the wait.
         if self.all_agree(cx) {
             let epoch = self.highest_epoch(cx).next();
             cx.write(Change::Voted { epoch, candidate: cx.id() });
@@ -199,15 +211,18 @@ impl Sentinel {
                 cx.write(Change::Voted { epoch, candidate: from });
             }
             self.vote_for(from, epoch, cx);
-            (self.votes, self.promotes) = (None, None);
+            self.abandon_failover();
             self.wait_for_failover(cx);
         }
+
+        // The first answer may have been lost.
         if self.vote == Some((epoch, from)) {
             cx.send(from, Message::Vote { epoch });
         }
     }
 
     fn on_vote(&mut self, from: NodeId, epoch: Epoch, cx: Cx<'_, '_>) {
+        // A vote counts only in its own epoch.
         if let Some((ours, votes)) = &mut self.votes
             && *ours == epoch
         {

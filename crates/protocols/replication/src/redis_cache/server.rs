@@ -90,11 +90,14 @@ impl Server {
         let (epoch, start) = (cx.stable().configuration.epoch, cx.stable().starts);
         let (position, continues) = self.history.begin(ReplicationId { epoch, start });
         Self::save(Change::Renamed(position), cx);
-        (self.role, self.leases) = (Role::Master, Leases::default());
+
+        // Leases and confirmations belong to the history in which they were given.
+        self.role = Role::Master;
+        self.leases = Leases::default();
         self.followers.clear();
         cx.fact(ReplicationFact::Began { epoch, position, continues, state: self.data.hash() });
-        let expiring: Vec<_> = self.data.expiring().collect();
-        expiring.into_iter().for_each(|(key, _)| self.watch(key, cx));
+        self.watch_all(cx);
+
         // The replicas notice the new history, and ask for what they miss.
         let me = cx.id();
         for replica in cx.config().servers().filter(|server| *server != me) {
@@ -104,6 +107,7 @@ impl Server {
 
     /// Follows the order of a sentinel to become the master.
     fn on_promote(&mut self, epoch: Epoch, cx: Cx<'_, '_>) {
+        // A repeated or late order must not begin a second history in an epoch.
         if epoch > cx.stable().configuration.epoch {
             cx.write(Change::Configured(Configuration { epoch, master: cx.id() }));
             self.give_up(cx);
@@ -114,6 +118,7 @@ impl Server {
     /// Follows another master, which was promoted later than the one that it knows.
     fn on_known(&mut self, configuration: Configuration, cx: Cx<'_, '_>) {
         let Configuration { epoch, master } = configuration;
+        // Only `Promote` makes a server the master, and the news of an earlier failover may arrive late.
         if epoch > cx.stable().configuration.epoch && master != cx.id() {
             cx.write(Change::Configured(configuration));
             self.give_up(cx);
@@ -129,7 +134,9 @@ impl Server {
             cx.cancel_timer(Timer::Wait(*request));
             waiting.give_up(*request, cx);
         }
-        self.data.expiring().for_each(|(key, _)| cx.cancel_timer(Timer::Expiry(key)));
+        for (key, _) in self.data.expiring() {
+            cx.cancel_timer(Timer::Expiry(key));
+        }
         self.inbox = Inbox::default();
     }
 
@@ -152,8 +159,10 @@ impl Server {
 
     /// Answers a sentinel.
     fn on_ping(&self, from: NodeId, cx: Cx<'_, '_>) {
-        let (configuration, is_master) = (cx.stable().configuration, self.role == Role::Master);
-        cx.send(from, Message::Pong { configuration, is_master, position: self.history.position() });
+        let is_master = self.role == Role::Master;
+        let position = self.history.position();
+        cx.fact(ReplicationFact::Reported { is_master, position });
+        cx.send(from, Message::Pong { configuration: cx.stable().configuration, is_master, position });
     }
 
     pub(super) fn on_tick(&mut self, cx: Cx<'_, '_>) {

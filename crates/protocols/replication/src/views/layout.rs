@@ -5,6 +5,7 @@ use crate::views::{View, ViewNode};
 use schemars::JsonSchema;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
 use splitbrain_consensus::raft;
 use splitbrain_core::node::{Bugs, Context, Feature, Nanos, NodeId, PlantedBug};
 use splitbrain_families::replicated_log::Term;
@@ -101,6 +102,8 @@ pub trait Layout: Copy + Debug + Eq + Hash + 'static {
     const BUGS: &'static [PlantedBug];
     /// Whether servers pass requests on to the right one. If not, they redirect the client.
     const PASSES_ON: bool;
+    /// See [`Protocol::FEATURE_SIGNS`](splitbrain_core::node::Protocol::FEATURE_SIGNS).
+    const FEATURE_SIGNS: &'static [(&'static str, &'static [&'static str])] = &[];
 
     /// The settings of the protocol.
     type Config: Clone + Serialize + DeserializeOwned + JsonSchema + Send + Sync;
@@ -146,6 +149,23 @@ pub trait Layout: Copy + Debug + Eq + Hash + 'static {
     fn trusts_detector(config: &Self::Config) -> bool {
         let _ = config;
         false
+    }
+
+    /// Describes what the configuration guarantees, as the checks of the family read it.
+    ///
+    /// Derive this directly from the configuration. The default uses the functions that also steer the servers, so the
+    /// checks cannot notice a mistake in those.
+    fn guarantees(config: &Self::Config) -> Value {
+        let early_copies = match Self::answers(config) {
+            Answers::Committed => None,
+            Answers::Copied(copies) => Some(copies),
+            Answers::Appended => Some(0),
+        };
+        json!({
+            "min_in_sync": Self::shared(config).min_in_sync,
+            "early_copies": early_copies,
+            "confirms_reads": Self::reads(config) != Reads::Log && !Self::trusts_detector(config),
+        })
     }
 
     /// Returns whether a mistake is planted, and counts that it acts now.

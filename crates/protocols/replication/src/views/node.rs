@@ -75,8 +75,8 @@ impl<L: Layout> Node for ViewNode<L> {
     }
 
     /// All servers in sync must have an entry, and they change during the run.
-    fn configuration(_: &L::Config) -> Option<serde_json::Value> {
-        Some(json!({ "quorums": "all", "membership": "by views" }))
+    fn configuration(config: &L::Config) -> Option<serde_json::Value> {
+        Some(json!({ "quorums": "all", "membership": "by views", "in_sync_sets": L::guarantees(config) }))
     }
 
     fn facts_of(record: &Record<Self>, emit: &mut impl FnMut(Fact<Self>)) {

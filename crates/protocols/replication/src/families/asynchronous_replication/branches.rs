@@ -1,8 +1,11 @@
 //! The histories of the data, as their masters have written them.
 
+use crate::families::asynchronous_replication::database::hash_of;
 use crate::families::asynchronous_replication::{Position, ReplicationId, Write};
-use splitbrain_core::node::{ClientId, Nanos, NodeId, SortedMap};
+use splitbrain_core::node::{ClientId, Nanos, NodeId, RequestId, SortedMap};
+use splitbrain_core::spec::oracle::ensure;
 use splitbrain_families::store::{Key, Model, Op, Reply};
+use std::collections::BTreeSet;
 
 /// The data at the end of a history, according to a simple model.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
@@ -12,8 +15,17 @@ pub(super) struct Content {
     pub(super) executed: SortedMap<ClientId, (u32, u64)>,
     /// The keys with a value, each with the time at which it expires.
     pub(super) keys: SortedMap<Key, Option<Nanos>>,
-    /// The keys that came from the database, each with the version of the value.
-    pub(super) cached: SortedMap<Key, u64>,
+    /// The keys that came from the database.
+    pub(super) cached: SortedMap<Key, Cached>,
+}
+
+/// A value from the database.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub(super) struct Cached {
+    /// The version of the database that returned it.
+    pub(super) version: u64,
+    /// The hash of the key and the value.
+    pub(super) hash: u64,
 }
 
 impl Content {
@@ -33,9 +45,9 @@ impl Content {
                 self.keys.remove(key);
                 self.cached.remove(key);
             }
-            Write::Fill { key, version, expires, .. } => {
+            Write::Fill { key, value, version, expires } => {
                 self.keys.insert(*key, *expires);
-                self.cached.insert(*key, *version);
+                self.cached.insert(*key, Cached { version: *version, hash: hash_of(*key, value) });
             }
         }
     }
@@ -49,6 +61,7 @@ impl Content {
                 Some(None) => Err(format!("{key} expired at {now}, but it has no expiry time")),
                 None => Err(format!("{key} expired at {now}, but it has no value")),
             },
+            Write::Evict(key) if !self.keys.contains_key(key) => Err(format!("{key} was evicted, but it has no value")),
             Write::Evict(key) => match most {
                 Some(most) if self.keys.len() > most as usize => Ok(()),
                 Some(most) => Err(format!("{key} was evicted, although no more than {most} keys are there")),
@@ -64,7 +77,7 @@ impl Content {
 pub(super) struct Branch {
     pub(super) master: NodeId,
     /// The position of an earlier history that this one continues.
-    continues: Option<Position>,
+    pub(super) continues: Option<Position>,
     /// The offset and the hash of the data at the beginning.
     begins: (u64, u64),
     /// The writes, each with the hash of the data afterwards.
@@ -129,25 +142,26 @@ impl Branches {
         self.all.insert(position.id, branch);
     }
 
-    /// Adds a write to the end of a history.
-    ///
-    /// # Errors
-    /// Returns evidence if another node has begun the history, or if it ends elsewhere.
-    pub(super) fn write(&mut self, node: NodeId, at: Position, write: &Write, state: u64) -> Result<(), String> {
-        let Some(branch) = self.all.get_mut(&at.id).filter(|branch| branch.master == node) else {
+    /// Checks that a node has begun the history of a position, and that the position is the next one there.
+    pub(super) fn may_write(&self, node: NodeId, at: Position) -> Result<(), String> {
+        let Some(branch) = self.get(at.id).filter(|branch| branch.master == node) else {
             return Err(format!("{node} executed a write at {at}, but it has not begun that history"));
         };
         let end = branch.end();
-        if at.offset != end + 1 {
-            return Err(format!("{node} executed a write at {at}, but the last one was at {}:{end}", at.id));
-        }
+        ensure(at.offset == end + 1, || {
+            format!("{node} executed a write at {at}, but the last one was at {}:{end}", at.id)
+        })
+    }
+
+    /// Adds a write that has passed [`Self::may_write`] to the end of its history.
+    pub(super) fn write(&mut self, at: Position, write: &Write, state: u64) {
+        let branch = self.get_mut(at.id).expect("the history has begun");
         branch.content.apply(at.offset, write);
         if let Write::Invalidate { key, version } = write {
             let highest = branch.invalid.entry(*key).or_insert(0);
             *highest = (*highest).max(*version);
         }
         branch.writes.push((write.clone(), state));
-        Ok(())
     }
 
     /// Returns the position in the history in which its write took place. `None` if there is no such position.
@@ -200,21 +214,44 @@ impl Branches {
         }
     }
 
-    /// Executes all writes up to a position again.
-    fn replay(&self, at: Position) -> Content {
-        let mut parts: Vec<(u64, &[(Write, u64)])> = Vec::new();
+    /// Returns the writes up to a position: for each history, its first offset and its writes, the oldest one first.
+    fn past(&self, at: Position) -> Vec<(u64, &[(Write, u64)])> {
+        let mut parts = Vec::new();
         let mut next = Some(at);
         while let Some((at, branch)) = next.and_then(|at| Some((at, self.get(at.id)?))) {
             let count = at.offset.saturating_sub(branch.begins.0).min(branch.writes.len() as u64);
             parts.push((branch.begins.0, &branch.writes[..count as usize]));
-            next = branch.continues.map(|earlier| Position { offset: at.offset.min(earlier.offset), ..earlier });
+
+            // A disk that loses records can make a history continue itself.
+            let earlier = branch.continues.filter(|earlier| earlier.id < at.id);
+            next = earlier.map(|earlier| Position { offset: at.offset.min(earlier.offset), ..earlier });
         }
+        parts.reverse();
+        parts
+    }
+
+    /// Executes all writes up to a position again.
+    fn replay(&self, at: Position) -> Content {
         let mut content = Content::default();
-        for (first, writes) in parts.into_iter().rev() {
-            for (place, (write, _)) in writes.iter().enumerate() {
-                content.apply(first + place as u64 + 1, write);
+        for (first, writes) in self.past(at) {
+            for (offset, (write, _)) in (first + 1..).zip(writes) {
+                content.apply(offset, write);
             }
         }
         content
+    }
+
+    /// Returns the requests that the latest history has executed, including those that it has inherited.
+    pub(super) fn latest_requests(&self) -> BTreeSet<RequestId> {
+        let mut requests = BTreeSet::new();
+        let Some((id, branch)) = self.all.last_key_value() else { return requests };
+        for (_, writes) in self.past(Position { id: *id, offset: branch.end() }) {
+            for (write, _) in writes {
+                if let Write::Execute { request, .. } = write {
+                    requests.insert(*request);
+                }
+            }
+        }
+        requests
     }
 }

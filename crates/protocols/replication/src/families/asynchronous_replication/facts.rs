@@ -1,9 +1,10 @@
 //! The facts of the family and its description.
 
-use crate::families::asynchronous_replication::{Epoch, Position, ReplicationOracle, Write};
+use crate::families::asynchronous_replication::invariants::INVARIANTS;
+use crate::families::asynchronous_replication::{Epoch, Position, ReplicationId, ReplicationOracle, Write};
 use serde::Serialize;
 use splitbrain_core::node::{Family, NodeId};
-use splitbrain_core::spec::family::{FactRoles, FactShape, FamilySpec, Invariant, Leadership, facts, invariant};
+use splitbrain_core::spec::family::{FactRoles, FactShape, FamilySpec, Invariant, Leadership, facts};
 use splitbrain_core::spec::history_check::HistoryCheck;
 use splitbrain_core::spec::measure::Measure;
 use splitbrain_families::store::linearizable::linearizable_check;
@@ -22,6 +23,9 @@ impl Family for AsynchronousReplication {
 
 facts! {
     /// The facts of the family.
+    ///
+    /// `Configured` and all later facts are annotations. They show the inputs and the decisions of the nodes, for the
+    /// checks that the key `mechanisms` of the configuration switches on.
     #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
     pub enum ReplicationFact {
         /// The node is the master from now on, and begins a new history.
@@ -111,77 +115,111 @@ facts! {
             /// The number of writes that it has executed.
             version: u64,
         },
+        /// A server or a sentinel has durably adopted another master.
+        Configured {
+            /// The epoch of the master.
+            epoch: Epoch,
+            /// The master.
+            master: NodeId,
+        },
+        /// The heartbeat timer of a server or a sentinel has expired.
+        Ticked {
+            /// The epoch of the master that the node knows.
+            epoch: Epoch,
+        },
+        /// A server answers a sentinel.
+        Reported {
+            /// Whether it claims to be the master.
+            is_master: bool,
+            /// The position that it claims.
+            position: Option<Position>,
+        },
+        /// A sentinel has received the answer of a server.
+        HeardServer {
+            /// The server.
+            server: NodeId,
+            /// The epoch in which it claims to be the master.
+            leads: Option<Epoch>,
+            /// The position that it claims.
+            position: Option<Position>,
+        },
+        /// A sentinel tells another one that it also considers the master down.
+        Agreed {
+            /// The epoch of the master.
+            epoch: Epoch,
+        },
+        /// A sentinel has received such an agreement.
+        HeardDown {
+            /// The sender.
+            sentinel: NodeId,
+            /// The epoch of the master.
+            epoch: Epoch,
+        },
+        /// A sentinel has received a vote.
+        HeardVote {
+            /// The sender.
+            voter: NodeId,
+            /// The epoch of the failover.
+            epoch: Epoch,
+        },
+        /// A server that needs replicas for its writes has received a message from one.
+        HeardReplica {
+            /// The sender.
+            replica: NodeId,
+        },
+        /// The master sends a replica what it lacks.
+        Resynced {
+            /// The position of the replica.
+            position: Option<Position>,
+            /// Whether the replica gets all data, and not only the missing writes.
+            is_full: bool,
+        },
+        /// A server that evicts keys has received a command or a lookup.
+        Requested {
+            /// The key.
+            key: Key,
+        },
+        /// The master has drawn keys at random, to evict one of them.
+        Sampled {
+            /// The keys.
+            keys: Vec<Key>,
+        },
+        /// The master of a cache tells an application that it lacks a key.
+        Missed {
+            /// The key.
+            key: Key,
+            /// The number of the lease, if the application gets one.
+            lease: Option<u32>,
+        },
+        /// A server has received the result of a read of the database.
+        Offered {
+            /// The key.
+            key: Key,
+            /// The history of the master that gave the lease.
+            id: ReplicationId,
+            /// The number of the lease.
+            lease: u32,
+            /// The number of writes that the database had executed. `None` if it had no value.
+            version: Option<u64>,
+        },
+        /// The timer of a lease has expired.
+        LeaseEnded {
+            /// The key.
+            key: Key,
+        },
     }
-}
-
-/// Indexes into [`FamilySpec::INVARIANTS`].
-pub(super) mod place {
-    pub const ONE_VOTE_PER_EPOCH: usize = 0;
-    pub const ONE_MASTER_PER_EPOCH: usize = 1;
-    pub const MOST_RECENT_PROMOTED: usize = 2;
-    pub const SAME_DATA: usize = 3;
-    pub const LOST_ONLY_BY_FAILOVER: usize = 4;
-    pub const REPLIES_MATCH_DATA: usize = 5;
-    pub const CONFIRMED_BY_REPLICAS: usize = 6;
-    pub const NO_LATE_FILL: usize = 7;
-    pub const REMOVED_FOR_A_REASON: usize = 8;
 }
 
 impl FamilySpec for AsynchronousReplication {
     const NAME: &'static str = "asynchronous-replication";
     const ABOUT: &'static str =
         "replicas follow a master without delaying it, and a failover loses only what the new master had not received";
-    const INVARIANTS: &'static [Invariant] = &[
-        invariant(
-            "one-vote-per-epoch",
-            "a sentinel votes for at most one candidate in each epoch",
-            "Redis documentation, High availability with Redis Sentinel: configuration epochs",
-        ),
-        invariant(
-            "one-master-per-epoch",
-            "each epoch has at most one master",
-            "Redis documentation, High availability with Redis Sentinel: configuration epochs",
-        ),
-        invariant(
-            "most-recent-promoted",
-            "a failover promotes the server with the most recent data among those that answer",
-            "Redis documentation, High availability with Redis Sentinel: replica selection and priority",
-        ),
-        invariant(
-            "same-data-at-position",
-            "two servers at the same position have the same data",
-            "Redis documentation, Redis replication: how Redis replication works",
-        ),
-        invariant(
-            "lost-only-by-failover",
-            "a master that restarts without a failover still has every acknowledged write",
-            "Redis documentation, Redis replication: safety when the master has persistence turned off",
-        ),
-        invariant(
-            "replies-match-data",
-            "the master answers as a single store with its data would, and applications return values of the database",
-            "Schneider 1990, section 2: the outputs of a state machine",
-        ),
-        invariant(
-            "confirmed-by-replicas",
-            "with WAIT, a write is acknowledged only after the configured number of replicas have received it",
-            "Redis documentation of WAIT: the number of replicas that acknowledged the writes",
-        ),
-        invariant(
-            "no-late-fill",
-            "after the cache deletes a changed key, no older value of that key enters the cache",
-            "Nishtala et al. 2013 (Scaling Memcache at Facebook), section 3.2.1: stale sets",
-        ),
-        invariant(
-            "removed-for-a-reason",
-            "the master removes a key without a request only if the key has expired, or if there are too many keys",
-            "Redis documentation of EXPIRE; Redis documentation, Key eviction",
-        ),
-    ];
+    const INVARIANTS: &'static [Invariant] = INVARIANTS;
     const FACTS: &'static [FactShape] = ReplicationFact::SHAPES;
     const OPERATIONS: &'static [&'static str] = OPERATIONS;
     const PROVING: &'static [&'static str] = &["put", "delete", "append", "cas"];
     const HAS_LEADERS: bool = true;
+    const READS_TIME: bool = true;
     const FACT_ROLES: FactRoles =
         FactRoles { append: Some("Changed"), promise: Some("Voted"), lead: Some("Began"), suspect: Some("Suspected") };
     const HISTORY_CHECKS: &'static [HistoryCheck<Self>] = &[linearizable_check(false)];
@@ -196,19 +234,15 @@ impl FamilySpec for AsynchronousReplication {
     fn can_be_required(_: &ReplicationFact) -> bool {
         false
     }
+    fn is_annotation(fact: &ReplicationFact) -> bool {
+        let first = ReplicationFact::Configured { epoch: Epoch(1), master: NodeId::new(0) };
+        fact.kind() >= first.kind()
+    }
     fn leads(fact: &ReplicationFact) -> Option<Leadership> {
         match fact {
             ReplicationFact::Began { epoch, .. } => Some(Leadership::Begins(epoch.0)),
             ReplicationFact::Demoted { epoch, .. } => Some(Leadership::Ends(epoch.0)),
-            ReplicationFact::Changed { .. }
-            | ReplicationFact::Replicated { .. }
-            | ReplicationFact::Copied { .. }
-            | ReplicationFact::Restored { .. }
-            | ReplicationFact::Voted { .. }
-            | ReplicationFact::Suspected { .. }
-            | ReplicationFact::Chosen { .. }
-            | ReplicationFact::Stored { .. }
-            | ReplicationFact::Loaded { .. } => None,
+            _ => None,
         }
     }
     fn is_progress(op: &Op) -> bool {

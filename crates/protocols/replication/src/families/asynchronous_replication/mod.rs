@@ -21,13 +21,21 @@
 //!
 //! **Checks.** The oracle keeps each history as its master has written it, and knows the position of every server. It
 //! compares the data of a replica with that of the master at the same position, and the answers to clients with those
-//! of a simple model.
+//! of a simple model. From the messages that each node receives, it works out whom a sentinel may suspect and promote,
+//! which key a master must evict, and which lease is valid. It also counts the acknowledged writes that are lost.
 
 mod branches;
 mod database;
 mod facts;
+mod invariants;
+mod leases;
+mod masters;
 mod oracle;
+mod replies;
+mod rules;
+mod sentinels;
 mod servers;
+mod timers;
 mod words;
 
 pub use facts::{AsynchronousReplication, ReplicationFact};

@@ -2,76 +2,104 @@
 
 use crate::families::asynchronous_replication::branches::Branches;
 use crate::families::asynchronous_replication::database::Database;
-use crate::families::asynchronous_replication::facts::place;
-use crate::families::asynchronous_replication::servers::Servers;
+use crate::families::asynchronous_replication::invariants::place;
+use crate::families::asynchronous_replication::replies::Asked;
+use crate::families::asynchronous_replication::rules::Rules;
+use crate::families::asynchronous_replication::sentinels::{Sentinel, describe};
+use crate::families::asynchronous_replication::servers::{Known, Servers};
+use crate::families::asynchronous_replication::timers::Timers;
 use crate::families::asynchronous_replication::{AsynchronousReplication, Epoch, Position, ReplicationFact, Write};
-use serde::Deserialize;
-use splitbrain_core::node::{ClientId, NodeId, Outcome, RequestId, SortedMap};
-use splitbrain_core::spec::oracle::{Backlog, CheckResults, Observed, Oracle};
-use splitbrain_families::store::{Key, Model, Op, Reply};
+use splitbrain_core::node::{ClientId, NodeId, SortedMap};
+use splitbrain_core::spec::oracle::{Backlog, CheckResults, Observed, Oracle, read_config};
 
-/// Follows the histories of the masters, and the data of each server.
+/// Follows the histories of the masters, the data of each server, and the knowledge of each sentinel.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct ReplicationOracle {
-    rules: Rules,
-    branches: Branches,
-    servers: Servers,
-    masters: SortedMap<Epoch, NodeId>,
-    votes: SortedMap<(NodeId, Epoch), NodeId>,
-    /// The last operation of each client.
-    asked: SortedMap<ClientId, (u32, Op)>,
+    pub(super) nodes: u32,
+    pub(super) rules: Rules,
+    pub(super) branches: Branches,
+    pub(super) servers: Servers,
+    pub(super) sentinels: SortedMap<NodeId, Sentinel>,
+    /// The master that each node has on its disk.
+    pub(super) known: SortedMap<NodeId, Known>,
+    /// The master of each epoch.
+    pub(super) masters: SortedMap<Epoch, NodeId>,
+    /// The server that a sentinel has chosen in each epoch.
+    pub(super) promoted: SortedMap<Epoch, NodeId>,
+    /// The candidate of each sentinel in each epoch.
+    pub(super) votes: SortedMap<(NodeId, Epoch), NodeId>,
+    /// The last request of each client.
+    pub(super) asked: SortedMap<ClientId, Asked>,
+    /// The sequence numbers of each client's acknowledged writes.
+    pub(super) acknowledged: SortedMap<ClientId, Vec<u32>>,
     /// The database behind a cache.
-    database: Database,
+    pub(super) database: Database,
+    pub(super) timers: Timers,
     /// The last position when the current time limit began, after the faults.
     due: Option<Position>,
 }
 
-/// What the scenario says about the servers.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Deserialize)]
-#[serde(default)]
-struct Rules {
-    /// The number of servers: the first nodes.
-    servers: u32,
-    /// The number of replicas that must have a write before the client gets its answer.
-    wait: u32,
-    /// The largest number of keys.
-    max_keys: Option<u32>,
-    /// Whether applications answer the clients.
-    is_cache: bool,
-}
-
 impl Oracle<AsynchronousReplication> for ReplicationOracle {
-    fn new(_: u32) -> Self {
+    fn new(nodes: u32) -> Self {
         ReplicationOracle {
+            nodes,
             rules: Rules::default(),
             branches: Branches::default(),
             servers: Servers::new(),
+            sentinels: SortedMap::new(),
+            known: SortedMap::new(),
             masters: SortedMap::new(),
+            promoted: SortedMap::new(),
             votes: SortedMap::new(),
             asked: SortedMap::new(),
+            acknowledged: SortedMap::new(),
             database: Database::default(),
+            timers: Timers::default(),
             due: None,
         }
     }
 
     fn configured(&mut self, config: &serde_json::Value) {
-        self.rules = Rules::deserialize(config).unwrap_or_default();
+        // A protocol without settings describes its configuration as `null`.
+        self.rules = read_config::<Option<Rules>>(config).unwrap_or_default();
     }
 
     fn observe(&mut self, seen: &Observed<AsynchronousReplication>, results: &mut CheckResults) {
         match *seen {
             Observed::Fact(node, fact) => self.fact(node, fact, results),
             Observed::Asked(request, op) => self.ask(request, *op),
-            Observed::Answered(node, request, Outcome::Done(reply)) => self.answered(node, request, reply, results),
-            Observed::Answered(_, _, Outcome::Refused(_) | Outcome::Unknown | Outcome::Redirect(_)) => {}
+            Observed::Answered(node, request, outcome) => {
+                self.timers.note_time(results);
+                self.answered(node, request, outcome, results);
+            }
             Observed::Crashed(node) => {
+                self.step_down(node);
+                self.sentinels.remove(&node);
                 if let Some(server) = self.servers.get_mut(&node) {
                     server.crash();
                 }
             }
-            Observed::Restarted(_) | Observed::Holds(..) => {}
-            Observed::Lost(node) => self.servers.entry(node).or_default().has_lost = true,
+            Observed::Restarted(node) => self.timers.restarted(node, results),
+            Observed::Lost(node) => {
+                self.servers.entry(node).or_default().has_lost = true;
+                self.known.remove(&node);
+            }
+            Observed::Holds(node, &ReplicationFact::Configured { epoch, master }) => {
+                self.known.insert(node, Known { epoch, master });
+            }
+            Observed::Holds(..) => {}
         }
+    }
+
+    fn at_end(&mut self, survivors: &[bool], results: &mut CheckResults) {
+        if let Some(settings) = self.rules.mechanisms {
+            self.timers.check_at_end(survivors, settings.ping, results);
+        }
+    }
+
+    /// The database behind a cache never loses a write.
+    fn counted(&self) -> Vec<(&'static str, u64)> {
+        if self.rules.is_cache { Vec::new() } else { vec![("lost acknowledged writes", self.lost_writes())] }
     }
 
     fn is_quiescent(&self, survivors: &[bool]) -> Result<(), String> {
@@ -90,15 +118,16 @@ impl Oracle<AsynchronousReplication> for ReplicationOracle {
                 None => return Err(format!("{node} has no data, but {master} has that of {end}")),
             }
         }
-        let cached = self.branches.get(end.id).map(|branch| &branch.content.cached);
-        let is_old = |(key, version): &(&Key, &u64)| self.database.is_newer(**key, **version);
-        match cached.and_then(|cached| cached.iter().find(is_old)) {
+
+        let Some(branch) = self.branches.get(end.id) else { return Ok(()) };
+        match branch.content.cached.iter().find(|(key, cached)| self.database.is_newer(**key, cached.version)) {
             Some((key, _)) => Err(format!("the value of {key} in the cache is older than in the database")),
             None => Ok(()),
         }
     }
 
     fn begin_bound(&mut self) {
+        self.timers.end_faults();
         self.due = self.current(&[]).map(|(_, end)| end);
     }
 
@@ -134,145 +163,80 @@ impl ReplicationOracle {
         Some((master, Position { id, offset: self.branches.get(id)?.end() }))
     }
 
-    /// Notes the last operation of a client. A late copy of an earlier request changes nothing.
-    fn ask(&mut self, request: RequestId, op: Op) {
-        let last = self.asked.entry(request.client).or_insert((0, op));
-        if last.0 < request.sequence {
-            *last = (request.sequence, op);
-        }
-    }
-
+    /// Passes a fact to the checks that need it.
     fn fact(&mut self, node: NodeId, fact: &ReplicationFact, results: &mut CheckResults) {
-        match fact {
+        let duty = self.take_duty(node, fact, results);
+        match *fact {
             ReplicationFact::Began { epoch, position, continues, state } => {
-                results.check(place::ONE_MASTER_PER_EPOCH, self.master(node, *epoch));
-                self.begin(node, *position, *continues, *state, results);
+                self.began(node, epoch, (position, continues), state, results);
             }
-            ReplicationFact::Changed { position, write, state } => {
-                match write {
-                    Write::Fill { key, version, .. } => {
-                        results.check(place::NO_LATE_FILL, self.fill(*position, *key, *version));
-                    }
-                    Write::Expire { .. } | Write::Evict(_) => {
-                        let may = self.branches.may_remove(*position, write, self.rules.max_keys);
-                        results.check(place::REMOVED_FOR_A_REASON, may.map_err(|why| format!("{node}: {why}")));
-                    }
-                    Write::Execute { .. } | Write::Invalidate { .. } => {}
-                }
-                results.check(place::SAME_DATA, self.branches.write(node, *position, write, *state));
-                self.servers.entry(node).or_default().at(*position);
+            ReplicationFact::Changed { position, ref write, state } => {
+                self.changed(node, (position, state), write, duty, results);
             }
-            ReplicationFact::Replicated { position, state }
-            | ReplicationFact::Copied { position, state }
-            | ReplicationFact::Restored { position, state } => {
-                results.check(place::SAME_DATA, self.branches.check(node, *position, *state));
-                self.servers.entry(node).or_default().at(*position);
+            ReplicationFact::Replicated { position, state } | ReplicationFact::Copied { position, state } => {
+                results.check(place::SAME_DATA, self.branches.check(node, position, state));
+                self.received(node, position, matches!(fact, ReplicationFact::Copied { .. }), results);
             }
-            ReplicationFact::Demoted { .. } => self.servers.entry(node).or_default().leads = None,
-            ReplicationFact::Voted { epoch, candidate } => {
-                results.check(place::ONE_VOTE_PER_EPOCH, self.vote(node, *epoch, *candidate));
+            ReplicationFact::Restored { position, state } => {
+                results.check(place::SAME_DATA, self.branches.check(node, position, state));
+                self.restored(node, position, results);
             }
+            ReplicationFact::Demoted { .. } => self.step_down(node),
+            ReplicationFact::Configured { epoch, master } => {
+                self.configured_master(node, Known { epoch, master }, results);
+            }
+            ReplicationFact::Ticked { .. } => self.ticked(node, results),
+            ReplicationFact::Reported { is_master, position } => self.reported(node, is_master, position, results),
+            ReplicationFact::HeardReplica { replica } => self.heard_replica(node, replica),
+            ReplicationFact::Resynced { position, is_full } => self.resynced(node, position, is_full, results),
+
+            ReplicationFact::HeardServer { server, leads, position } => {
+                self.heard_server(node, server, leads, position, results);
+            }
+            ReplicationFact::Suspected { epoch, master } => self.suspected(node, epoch, master, results),
+            ReplicationFact::Agreed { epoch } => self.agreed(node, epoch, results),
+            ReplicationFact::HeardDown { sentinel, epoch } => self.heard_down(node, sentinel, epoch),
+            ReplicationFact::Voted { epoch, candidate } => self.voted(node, epoch, candidate, results),
+            ReplicationFact::HeardVote { voter, epoch } => self.heard_vote(node, voter, epoch, results),
             ReplicationFact::Chosen { epoch, server, position, highest } => {
-                let words = |position: &Option<Position>| position.map_or("no data".to_owned(), |at| at.to_string());
-                let worse = || {
-                    let (has, best) = (words(position), words(highest));
+                results.require(place::MOST_RECENT_PROMOTED, position >= highest, || {
+                    let (has, best) = (describe(position), describe(highest));
                     format!("in {epoch}, {node} promoted {server}, which has {has}, but another server has {best}")
-                };
-                results.check(place::MOST_RECENT_PROMOTED, (position >= highest).then_some(()).ok_or_else(worse));
+                });
+                results.check(place::MOST_RECENT_PROMOTED, self.has_reached(server, position));
+                self.chosen(node, epoch, server, results);
             }
-            ReplicationFact::Stored { write, version } => self.database.execute(write, *version),
-            ReplicationFact::Suspected { .. } | ReplicationFact::Loaded { .. } => {}
+
+            ReplicationFact::Requested { key } => self.requested(node, key),
+            ReplicationFact::Sampled { ref keys } => self.sampled(node, keys, results),
+            ReplicationFact::Missed { key, lease } => self.missed(node, key, lease, results),
+            ReplicationFact::Offered { key, id, lease, version } => {
+                self.offered(node, key, (id, lease), version, results);
+            }
+            ReplicationFact::LeaseEnded { key } => self.lease_ended(node, key, results),
+            ReplicationFact::Stored { ref write, version } => self.stored(node, write, version, results),
+            ReplicationFact::Loaded { version, .. } => {
+                results.require(place::REPLIES_MATCH_DATA, version == self.database.version(), || {
+                    format!("{node} returned a value of v{version}, but it is at v{}", self.database.version())
+                });
+            }
         }
     }
 
-    fn master(&mut self, node: NodeId, epoch: Epoch) -> Result<(), String> {
-        let master = *self.masters.entry(epoch).or_insert(node);
-        if master == node { Ok(()) } else { Err(format!("{node} is the master of {epoch}, but so is {master}")) }
-    }
-
-    fn vote(&mut self, node: NodeId, epoch: Epoch, candidate: NodeId) -> Result<(), String> {
-        let first = *self.votes.entry((node, epoch)).or_insert(candidate);
-        let twice = || format!("{node} voted for {candidate} in {epoch}, but had already voted for {first}");
-        (first == candidate).then_some(()).ok_or_else(twice)
-    }
-
-    /// Begins a history. If the same master has begun one before in this epoch, there was no failover.
-    fn begin(&mut self, node: NodeId, at: Position, from: Option<Position>, state: u64, results: &mut CheckResults) {
-        if let Some(from) = from {
-            results.check(place::SAME_DATA, self.branches.check(node, from, state));
-        }
-        let server = self.servers.entry(node).or_default();
-        if let Some((id, before)) = self.branches.before(at.id)
-            && !server.has_lost
-        {
-            let kept = from.map_or(0, |from| from.offset);
-            let known = before.acknowledged;
-            let lost = || {
-                format!(
-                    "{node} restarted with {kept} writes as the master, but the write at {id}:{known} was acknowledged"
-                )
-            };
-            results.check(place::LOST_ONLY_BY_FAILOVER, (kept >= known).then_some(()).ok_or_else(lost));
-        }
-        self.branches.begin(node, at, from, state);
-        server.at(at);
-        server.leads = Some(at.id);
-    }
-
-    /// Checks that a value from the database is not older than one that has already become invalid.
-    fn fill(&self, position: Position, key: Key, version: u64) -> Result<(), String> {
-        let invalid = self.branches.get(position.id).and_then(|branch| branch.invalid.get(&key));
-        match invalid {
-            Some(since) if *since > version => Err(format!(
-                "the value of {key} from v{version} entered the cache at {position}, but v{since} had changed it"
-            )),
-            Some(_) | None => Ok(()),
+    fn ticked(&mut self, node: NodeId, results: &mut CheckResults) {
+        let Some(settings) = self.rules.mechanisms else { return };
+        self.timers.ticked(node, settings.ping, results);
+        if node.index() < self.rules.servers as usize {
+            self.server_ticked(node, &settings, results);
+        } else {
+            self.sentinel_ticked(node, &settings, results);
         }
     }
 
-    /// Checks the answer of a master or of an application.
-    fn answered(&mut self, node: NodeId, request: RequestId, reply: &Reply, results: &mut CheckResults) {
-        let Some((sequence, op)) = self.asked.get(&request.client).copied() else { return };
-        if sequence != request.sequence {
-            return;
-        }
-        if self.rules.is_cache {
-            let answer = self.database.check(node, request, &op, reply);
-            return results.check(place::REPLIES_MATCH_DATA, answer);
-        }
-        let Some(id) = self.servers.get(&node).and_then(|server| server.leads) else { return };
-        let Some(branch) = self.branches.get_mut(id) else { return };
-        results.check(place::REPLIES_MATCH_DATA, matches(node, request, &op, reply, &branch.content.model));
-        let Some(offset) = branch.content.executed.get(&request.client).map(|(_, offset)| *offset) else { return };
-        if matches!(op, Op::Get(_)) {
-            return;
-        }
-        branch.acknowledged = branch.acknowledged.max(offset);
-        if self.rules.wait > 0
-            && let Some(write) = self.branches.origin(Position { id, offset })
-        {
-            let replicas = self.servers.iter().filter(|(other, _)| **other != node);
-            let count = replicas.filter(|(_, server)| server.had(write, &self.branches)).count();
-            let wait = self.rules.wait;
-            let few = || format!("{node} acknowledged {request}, but only {count} of {wait} required replicas have it");
-            let enough = count >= wait as usize;
-            results.check(place::CONFIRMED_BY_REPLICAS, enough.then_some(()).ok_or_else(few));
-        }
-    }
-}
-
-/// Compares an answer with that of the model.
-fn matches(node: NodeId, request: RequestId, op: &Op, reply: &Reply, model: &Model) -> Result<(), String> {
-    let read;
-    let expected = if let Op::Get(key) = op {
-        read = Reply::Value(model.value(*key).to_vec());
-        Some(&read)
-    } else {
-        model.answer(request)
-    };
-    match expected {
-        Some(expected) if expected == reply => Ok(()),
-        Some(expected) => Err(format!("{node} answered {request} with {reply}, but its data says {expected}")),
-        None => Err(format!("{node} answered {request} with {reply}, but has not executed it")),
+    /// Handles a write that is on the disk of the database.
+    fn stored(&mut self, node: NodeId, write: &Write, version: u64, results: &mut CheckResults) {
+        let Write::Execute { request, op, .. } = write else { return };
+        results.check(place::REPLIES_MATCH_DATA, self.was_asked(node, *request, op));
+        results.check(place::REPLIES_MATCH_DATA, self.database.execute(node, *request, op, version));
     }
 }

@@ -1,0 +1,247 @@
+//! The rules of in-sync sets, for primary-backup and chain replication. A service outside of the log names the primary
+//! and the servers in sync. Each term is one of its views, and the primary's first entry lists the members.
+
+use crate::replicated_log::committed::{Claim, Committed};
+use crate::replicated_log::early::EarlyReplies;
+use crate::replicated_log::invariants::place;
+use crate::replicated_log::logs::Logs;
+use crate::replicated_log::{Command, Entry, Index, LogFact, NodeSet, Term};
+use crate::store::Reply;
+use serde::Deserialize;
+use splitbrain_core::node::{NodeId, RequestId, SortedMap, SortedSet};
+use splitbrain_core::spec::oracle::{CheckResults, ensure};
+
+/// The value of the key `in_sync_sets` in the configuration.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct Rules {
+    /// The smallest in-sync set that may accept operations and commit entries.
+    min_in_sync: u32,
+    /// The number of backups that must have an entry before its reply. `None` if replies wait for the commit.
+    early_copies: Option<u32>,
+    /// Whether a server confirms its view before it answers a read that bypasses the log.
+    confirms_reads: bool,
+}
+
+/// What the other checks know about the disks.
+#[derive(Clone, Copy)]
+pub(super) struct Disks<'a> {
+    pub logs: &'a Logs,
+    pub committed: &'a Committed,
+    /// The nodes whose disks have lost synced records.
+    pub lost: &'a SortedSet<NodeId>,
+}
+
+/// A view that its primary has begun.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+struct View {
+    primary: NodeId,
+    members: NodeSet,
+}
+
+/// The views of a run, and the view that each node is in.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub(super) struct InSync {
+    rules: Rules,
+    views: SortedMap<Term, View>,
+    terms: Vec<Term>,
+    early: EarlyReplies,
+}
+
+impl InSync {
+    pub fn new(rules: Rules, nodes: u32) -> Self {
+        InSync { rules, views: SortedMap::new(), terms: vec![Term(0); nodes as usize], early: EarlyReplies::default() }
+    }
+
+    /// Returns whether a read must see every entry that was committed before it arrived.
+    pub fn confirms_reads(&self) -> bool {
+        self.rules.confirms_reads
+    }
+
+    /// Sets the view of a node whose disk has lost records.
+    pub fn reset_term(&mut self, node: NodeId, term: Term) {
+        self.terms[node.index()] = term;
+    }
+
+    /// Checks a fact before the copies of the logs reflect it.
+    pub fn fact(&mut self, node: NodeId, fact: LogFact, disks: Disks, results: &mut CheckResults) {
+        match fact {
+            LogFact::TermAdopted { term } => self.terms[node.index()] = term,
+            LogFact::Appended { index, entry } => self.appended(node, index, entry, disks, results),
+            LogFact::Truncated { last } | LogFact::Installed { index: last, kept: false, .. } => {
+                results.check(place::COMMITTED_NEVER_TRUNCATED, self.may_delete(node, last.next(), disks));
+            }
+            LogFact::Committed { index, entry_term, term } if index > disks.committed.last() => {
+                let claim = Claim { node, index, entry_term, term };
+                results.check(place::COMMITTED_IS_DURABLE, self.is_large_enough(node, term, index));
+                results.check(place::COMMITTED_IS_DURABLE, self.is_in_later_views(claim, disks));
+            }
+            _ => {}
+        }
+    }
+
+    fn appended(&mut self, node: NodeId, index: Index, entry: Entry, disks: Disks, results: &mut CheckResults) {
+        let term = self.terms[node.index()];
+        let primary = self.views.get(&term).map(|view| view.primary);
+
+        match (primary, entry.command) {
+            // Backups copy from the disk of the primary, so its own copy of the first entry is the earliest.
+            (None, Command::Configure(configuration)) if entry.term == term => {
+                let members = configuration.voters;
+                self.views.insert(term, View { primary: node, members });
+                results.check(place::LEADER_COMPLETENESS, are_complete(members, term, disks));
+            }
+            (Some(primary), _) if primary == node => {
+                results.check(place::COMMITTED_IS_DURABLE, self.is_large_enough(node, term, index));
+            }
+            _ => results.check(place::LOG_TERMS_MONOTONE, self.is_from_primary(node, index, entry, disks)),
+        }
+    }
+
+    /// Returns the primary of a view, if its disk still shows the log that it had in this view.
+    fn witness(&self, term: Term, disks: Disks) -> Option<NodeId> {
+        let primary = self.views.get(&term)?.primary;
+        (self.terms[primary.index()] == term && !disks.lost.contains(&primary)).then_some(primary)
+    }
+
+    /// Checks that a backup copies only the log of the primary of its own view.
+    fn is_from_primary(&self, node: NodeId, index: Index, entry: Entry, disks: Disks) -> Result<(), String> {
+        let term = self.terms[node.index()];
+        ensure(entry.term <= term, || format!("{node} wrote {entry} at {index}, but it has only entered {term}"))?;
+
+        let Some(primary) = self.witness(term, disks) else { return Ok(()) };
+        ensure(disks.logs.term_at(primary, index) == Some(entry.term), || {
+            format!("{node} wrote {entry} at {index} in {term}, but its primary {primary} has no such entry")
+        })
+    }
+
+    /// Checks that a server in sync deletes an entry only if it is neither committed nor in the log of the primary.
+    fn may_delete(&self, node: NodeId, index: Index, disks: Disks) -> Result<(), String> {
+        let term = self.terms[node.index()];
+        let is_member = self.views.get(&term).is_some_and(|view| view.members.has(node));
+        let Some(deleted) = disks.logs.term_at(node, index) else { return Ok(()) };
+
+        // The server that this one copies may be the one whose disk has lost the entry.
+        if !is_member || !disks.lost.is_empty() {
+            return Ok(());
+        }
+
+        ensure(disks.committed.term_at(index) != Some(deleted), || {
+            format!("{node} is in sync in {term}, but it deleted {index} of {deleted}, which is committed")
+        })?;
+        let Some(primary) = self.witness(term, disks).filter(|primary| *primary != node) else { return Ok(()) };
+        ensure(disks.logs.term_at(primary, index) != Some(deleted), || {
+            format!("{node} is in sync in {term}, but it deleted {index} of {deleted}, which its primary {primary} has")
+        })
+    }
+
+    /// Checks that a view in which a node appends or commits an entry has `min_in_sync` members.
+    fn is_large_enough(&self, node: NodeId, term: Term, index: Index) -> Result<(), String> {
+        let Some(View { members, .. }) = self.views.get(&term) else { return Ok(()) };
+        let least = self.rules.min_in_sync;
+        ensure(members.count() >= least, || {
+            format!("{node} accepted {index} in {term} with only {members} in sync, but `min_in_sync` is {least}")
+        })
+    }
+
+    /// Checks that an entry which is committed late is on all members of the views that have begun since.
+    fn is_in_later_views(&self, claim: Claim, disks: Disks) -> Result<(), String> {
+        let Claim { node, index, entry_term, term } = claim;
+        for (later, view) in self.views.range(term.next()..) {
+            for member in view.members.nodes().filter(|member| !disks.lost.contains(member)) {
+                ensure(disks.logs.term_at(member, index) == Some(entry_term), || {
+                    format!("{node} committed {index} in {term}, but {member} is in sync in {later} without it")
+                })?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Checks that the server which answers a read has not missed a view that had committed `known` before the read.
+    pub fn may_read(&self, node: NodeId, request: RequestId, known: Index, disks: Disks) -> Result<(), String> {
+        let term = self.terms[node.index()];
+        let is_member = self.views.get(&term).is_none_or(|view| view.members.has(node));
+        ensure(is_member, || format!("{node} answered the read {request}, but it is not in sync in {term}"))?;
+
+        let Some(newest) = disks.committed.term_at(known).filter(|_| self.rules.confirms_reads) else { return Ok(()) };
+        ensure(newest <= term, || {
+            format!("{node} answered the read {request} in {term}, but {known} of {newest} was committed before it")
+        })
+    }
+
+    /// Checks a reply that does not wait for the commit. Returns `None` if replies must wait.
+    ///
+    /// A failover can lose such a write. But the reply must still follow from the log on the disk of the primary.
+    pub fn answered_early(
+        &mut self,
+        node: NodeId,
+        request: RequestId,
+        reply: &Reply,
+        disks: Disks,
+    ) -> Option<Result<(), String>> {
+        let copies = self.rules.early_copies?;
+        Some(self.check_early(node, request, reply, copies, disks))
+    }
+
+    fn check_early(
+        &mut self,
+        node: NodeId,
+        request: RequestId,
+        reply: &Reply,
+        copies: u32,
+        disks: Disks,
+    ) -> Result<(), String> {
+        let term = self.terms[node.index()];
+        let Some(view) = self.views.get(&term).filter(|view| view.primary == node) else {
+            return Err(format!("{node} answered {request} with `{reply}`, but it is not the primary of {term}"));
+        };
+        let backups = view.members.without(NodeSet::default().with(node));
+
+        // The entries of an earlier view were counted against its members, and a repeated reply needs no new copies.
+        let Some(index) = self.early.answered(node, request, reply, disks)? else { return Ok(()) };
+        if disks.logs.term_at(node, index) != Some(term) {
+            return Ok(());
+        }
+
+        // If fewer backups are enough, the reply leaves before the last one has acknowledged the entry.
+        let (commit, _) = disks.committed.reached(node);
+        if index <= commit {
+            return ensure(backups.count() <= copies, || {
+                format!("{node} answered {request} only after the commit, but it should wait for {copies} of {backups}")
+            });
+        }
+
+        // A backup in a later view may have deleted the entry since it acknowledged it.
+        let may_have_had = |backup: &NodeId| {
+            let has_left = self.terms[backup.index()] > term || disks.lost.contains(backup);
+            has_left || disks.logs.term_at(*backup, index) == Some(term)
+        };
+        let holders = backups.nodes().filter(may_have_had).count() as u32;
+        ensure(holders >= copies, || {
+            format!("{node} answered {request}, but only {holders} of {copies} required backups have {index} on disk")
+        })
+    }
+
+    /// Returns the numbers for the report, if replies do not wait for the commit.
+    pub fn counted(&self, disks: Disks) -> Vec<(&'static str, u64)> {
+        if self.rules.early_copies.is_none() {
+            return Vec::new();
+        }
+        let primary = self.views.last_key_value().map(|(_, view)| view.primary);
+        vec![
+            ("replies before the commit", self.early.count()),
+            ("lost acknowledged writes", self.early.lost(primary, disks)),
+        ]
+    }
+}
+
+/// Checks that every member of a new view has all entries that earlier views have committed.
+fn are_complete(members: NodeSet, term: Term, disks: Disks) -> Result<(), String> {
+    for member in members.nodes().filter(|member| !disks.lost.contains(member)) {
+        ensure(disks.committed.complete(member, term, disks.logs).is_ok(), || {
+            let last = disks.logs.last(member);
+            format!("{member} is in sync in {term}, but its log up to {last} lacks an entry that was committed before")
+        })?;
+    }
+    Ok(())
+}
