@@ -8,6 +8,7 @@ use splitbrain::spec::asynchronous_replication::{
 };
 use splitbrain::spec::family::FamilySpec;
 use splitbrain::spec::store::{Element, Key, Op, Reply};
+use std::collections::BTreeSet;
 
 type Copied = Move<AsynchronousReplication>;
 type CopyAct = Act<AsynchronousReplication>;
@@ -61,10 +62,13 @@ fn acknowledged(moves: impl IntoIterator<Item = Copied>) -> Vec<Copied> {
     replicated().into_iter().chain([step(1, [written()])]).chain(moves).collect()
 }
 
+pub fn covered() -> BTreeSet<&'static str> {
+    judged(|| [failovers(), data(), clients()].into_iter().flatten().collect())
+}
+
 #[test]
 fn every_invariant_of_asynchronous_replication_is_violated_by_its_own_forgery() {
-    let covered = judged(|| [failovers(), data(), clients()].into_iter().flatten().collect());
-    assert_eq!(covered, names(AsynchronousReplication::INVARIANTS));
+    assert_eq!(covered(), names(AsynchronousReplication::INVARIANTS));
 }
 
 fn failovers() -> Vec<Case<AsynchronousReplication>> {

@@ -66,7 +66,11 @@ fn leases() -> Cases {
             after_append([step(3, [raises(1, 2)]), step(1, [logs(3, 1, 2, &[3])])]),
         ),
         // The primary uses its margin.
-        Case::new(LEASE, &["n2", "ended"], after_append([Move::At(ms(550)), append(), step(2, [orders(2, 1, &["b"], 550)])])),
+        Case::new(
+            LEASE,
+            &["n2", "ended"],
+            after_append([Move::At(ms(550)), append(), step(2, [orders(2, 1, &["b"], 550)])]),
+        ),
         // The primary claims a time within its lease, but the request came later.
         Case::new(
             LEASE,
@@ -214,7 +218,11 @@ fn repair() -> Cases {
         Case::new("clone-limits", &["n1", "2 clones", "at most 1"], cloning(both)),
         Case::new("clone-limits", &["n3", "5ms"], cloning(vec![Move::At(ms(5)), step(3, [stores(1, 2, 0, &[])])])),
         Case::new("replica-count", &["[n2, n2]"], cloning(vec![step(1, [logs(5, 1, 2, &[2, 2])])])),
-        Case::new("replica-count", &["h1", "[]"], after_append([step(2, [releases(1)]), step(1, [logs(3, 1, 2, &[])])])),
+        Case::new(
+            "replica-count",
+            &["h1", "[]"],
+            after_append([step(2, [releases(1)]), step(1, [logs(3, 1, 2, &[])])]),
+        ),
         Case::new("failure-detected", &["n1", "n3", "4 silent"], after_start([step(1, [misses])])),
     ]
 }

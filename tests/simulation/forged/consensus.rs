@@ -63,12 +63,13 @@ fn after_chosen(moves: impl IntoIterator<Item = ConsensusMove>) -> Vec<Consensus
     chosen().into_iter().chain(moves).collect()
 }
 
+pub fn covered() -> std::collections::BTreeSet<&'static str> {
+    judged(|| [chosen_values(), ballots(), learning()].into_iter().flatten().collect())
+}
+
 #[test]
 fn every_invariant_of_consensus_is_violated_by_its_own_forgery() {
-    assert_eq!(
-        judged(|| [chosen_values(), ballots(), learning()].into_iter().flatten().collect()),
-        names(Consensus::INVARIANTS)
-    );
+    assert_eq!(covered(), names(Consensus::INVARIANTS));
 }
 
 fn chosen_values() -> Vec<Case<Consensus>> {

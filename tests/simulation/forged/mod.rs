@@ -7,18 +7,32 @@
 
 mod asynchronous_replication;
 mod atomic_commit;
+mod batch_jobs;
 mod beyond;
 mod case;
+mod chunked_files;
+mod chunked_files_words;
+mod commit_claims;
 mod consensus;
 mod deep;
 mod forger;
 mod lazy;
 mod legal;
+mod load_balancing;
 mod mutual_exclusion;
+mod mutual_exclusion_decisions;
 mod naive;
 mod placement;
+mod registry;
+mod sharded_store;
+mod sharded_store_logs;
+mod sharded_store_transactions;
+mod shared_objects;
+mod shared_objects_end;
+mod shared_objects_log;
 mod slots;
 mod store;
+mod versioned_store;
 mod votes;
 mod words;
 
@@ -30,17 +44,21 @@ use splitbrain::spec::echo::{Echo, EchoFact};
 use splitbrain::spec::family::FamilySpec;
 use splitbrain::spec::replicated_log::{Entry, LogFact, ReplicatedLog, Term};
 use splitbrain::spec::store::{Element, Reply};
+use std::collections::BTreeSet;
 use words::{
     LogMove, adopts, appends, applies, asked, commits, cuts, elected, election, entry, get, noop, replicate, votes,
 };
 
-#[test]
-fn every_invariant_of_the_replicated_log_is_violated_by_its_own_forgery() {
-    let covered = judged(|| {
+fn replicated_log() -> BTreeSet<&'static str> {
+    judged(|| {
         let all = [elections(), logs(), completeness(), commitment(), application(), beyond::cases(), slots::members()];
         all.into_iter().flatten().collect()
-    });
-    assert_eq!(covered, names(ReplicatedLog::INVARIANTS));
+    })
+}
+
+#[test]
+fn every_invariant_of_the_replicated_log_is_violated_by_its_own_forgery() {
+    assert_eq!(replicated_log(), names(ReplicatedLog::INVARIANTS));
 }
 
 #[test]

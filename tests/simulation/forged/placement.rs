@@ -6,6 +6,7 @@ use splitbrain::node::{NodeId, Outcome};
 use splitbrain::parts::placement::{Member, Placed};
 use splitbrain::spec::family::FamilySpec;
 use splitbrain::spec::placement::{Answer, Placement, PlacementFact, Rules, Said, Scheme, Standing, Status, View};
+use std::collections::BTreeSet;
 
 type PlacementMove = Move<Placement>;
 type PlacementAct = Act<Placement>;
@@ -96,10 +97,13 @@ fn forged_owners(members: &[u32]) -> Vec<NodeId> {
     owners
 }
 
+pub fn covered() -> BTreeSet<&'static str> {
+    judged(|| [lookups(), surveys(), views()].into_iter().flatten().collect())
+}
+
 #[test]
 fn every_invariant_of_placement_is_violated_by_its_own_forgery() {
-    let covered = judged(|| [lookups(), surveys(), views()].into_iter().flatten().collect());
-    assert_eq!(covered, names(Placement::INVARIANTS));
+    assert_eq!(covered(), names(Placement::INVARIANTS));
 }
 
 fn lookups() -> Vec<Case<Placement>> {

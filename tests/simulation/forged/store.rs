@@ -6,6 +6,7 @@ use splitbrain::node::RequestId;
 use splitbrain::spec::family::FamilySpec;
 use splitbrain::spec::replicated_store::{Partition, Placement, ReplicatedStore, RingVersion, StoreFact, Table};
 use splitbrain::spec::store::{Element, Key, Reply};
+use std::collections::BTreeSet;
 
 type StoreMove = Move<ReplicatedStore>;
 type StoreAct = Act<ReplicatedStore>;
@@ -59,10 +60,13 @@ fn after_acknowledged(moves: impl IntoIterator<Item = StoreMove>) -> Vec<StoreMo
     acknowledged().into_iter().chain(moves).collect()
 }
 
+pub fn covered() -> BTreeSet<&'static str> {
+    judged(|| [rings(), copies()].into_iter().flatten().collect())
+}
+
 #[test]
 fn every_invariant_of_the_replicated_store_is_violated_by_its_own_forgery() {
-    let covered = judged(|| [rings(), copies()].into_iter().flatten().collect());
-    assert_eq!(covered, names(ReplicatedStore::INVARIANTS));
+    assert_eq!(covered(), names(ReplicatedStore::INVARIANTS));
 }
 
 fn rings() -> Vec<Case<ReplicatedStore>> {

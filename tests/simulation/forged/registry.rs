@@ -1,0 +1,61 @@
+//! Walks the registry, and demands a forged run or a planted bug that violates each check.
+
+use super::case::judged;
+use crate::sabotage::violated_limits;
+use splitbrain::registry::{Entry, built_in};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// Plays the forged runs of a family, and returns the checks that they violate.
+fn forged(family: &str) -> BTreeSet<&'static str> {
+    match family {
+        "asynchronous-replication" => super::asynchronous_replication::covered(),
+        "atomic-commit" => super::atomic_commit::covered(),
+        "batch-jobs" => super::batch_jobs::covered(),
+        "chunked-files" => super::chunked_files::covered(),
+        "consensus" => super::consensus::covered(),
+        "echo" => judged(super::echoes),
+        "load-balancing" => super::load_balancing::covered(),
+        "mutual-exclusion" => super::mutual_exclusion::covered(),
+        "placement" => super::placement::covered(),
+        "replicated-log" => super::replicated_log(),
+        "replicated-store" => super::store::covered(),
+        "sharded-store" => super::sharded_store::covered(),
+        "shared-objects" => super::shared_objects::covered(),
+        "versioned-store" => super::versioned_store::covered(),
+        other => panic!("the family {other} has no forged runs"),
+    }
+}
+
+/// Returns the checks that catch the planted bugs of a protocol. The tests in `bugs.rs` see each of them do so.
+fn planted(entry: &Entry) -> impl Iterator<Item = &'static str> {
+    entry.bugs.iter().map(|bug| bug.caught_by)
+}
+
+#[test]
+fn every_check_is_seen_to_fail() {
+    let entries = built_in();
+
+    // The engine makes the same checks for all families, so a failure in any of them is enough.
+    let mut anywhere = judged(super::generic);
+    anywhere.extend(violated_limits());
+    anywhere.extend(entries.iter().flat_map(planted));
+
+    // Two families can have different checks with the same name.
+    let mut in_family: BTreeMap<&str, BTreeSet<&str>> = BTreeMap::new();
+    for entry in &entries {
+        in_family.entry(entry.family.name).or_insert_with(|| forged(entry.family.name)).extend(planted(entry));
+    }
+
+    let mut unproven = BTreeSet::new();
+    for entry in &entries {
+        for check in entry.invariants() {
+            let is_own = entry.family.checks().any(|own| own.name == check.name);
+            let (scope, failed) =
+                if is_own { (entry.family.name, &in_family[entry.family.name]) } else { ("engine", &anywhere) };
+            if !failed.contains(check.name) {
+                unproven.insert(format!("{scope}: {}", check.name));
+            }
+        }
+    }
+    assert!(unproven.is_empty(), "nothing violates {unproven:#?}");
+}

@@ -1,0 +1,5 @@
+//! TODO
+
+pub fn covered() -> std::collections::BTreeSet<&'static str> {
+    Default::default()
+}

@@ -1,0 +1,5 @@
+//! TODO
+
+pub fn victims() -> Vec<super::victim::Victim> {
+    Vec::new()
+}
