@@ -150,7 +150,7 @@ impl Expect {
     }
 
     /// Removes the limits that apply only to the scenario as it is written. Call this after changing a scenario.
-    pub(crate) fn forget_as_written(&mut self) {
+    pub fn forget_as_written(&mut self) {
         if std::mem::take(&mut self.as_written) {
             self.done_at_least = None;
             self.settles_within = None;

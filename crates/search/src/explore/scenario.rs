@@ -115,6 +115,10 @@ fn conclude(report: Report, constraint: &'static str, file: &ScenarioFile, bugs:
 
 /// Returns an error for each expectation that a search cannot check.
 fn not_searched(expect: &Expect) -> Vec<Problem> {
+    // A search ignores the faults, the workload and the times that such limits were measured for.
+    let mut expect = expect.clone();
+    expect.forget_as_written();
+
     let about_time = expect.about_time().into_iter().map(|key| {
         let why = format!("`explore` does not simulate time: leave this out with `--set expect.{key}=null`");
         Problem::at(format!("expect.{key}"), why)

@@ -270,7 +270,7 @@ impl Fault {
         }
     }
 
-    /// Returns whether the fault affects syncs or records. If so, the engine runs each sync separately and keeps all records.
+    /// Returns whether the fault affects syncs or records. The engine then runs syncs one by one, and keeps records.
     pub fn is_on_disks(&self) -> bool {
         match self {
             Fault::DiskStall(_)
