@@ -21,6 +21,8 @@ pub(super) struct Rules {
     early_copies: Option<u32>,
     /// Whether a server confirms its view before it answers a read that bypasses the log.
     confirms_reads: bool,
+    /// Whether each backup copies the primary itself. In a chain, it copies its predecessor.
+    copies_primary: bool,
 }
 
 /// What the other checks know about the disks.
@@ -129,6 +131,11 @@ impl InSync {
         ensure(disks.committed.term_at(index) != Some(deleted), || {
             format!("{node} is in sync in {term}, but it deleted {index} of {deleted}, which is committed")
         })?;
+
+        // A predecessor can lack an entry that the head has. Its successor then deletes the entry, and gets it again.
+        if !self.rules.copies_primary {
+            return Ok(());
+        }
         let Some(primary) = self.witness(term, disks).filter(|primary| *primary != node) else { return Ok(()) };
         ensure(disks.logs.term_at(primary, index) != Some(deleted), || {
             format!("{node} is in sync in {term}, but it deleted {index} of {deleted}, which its primary {primary} has")

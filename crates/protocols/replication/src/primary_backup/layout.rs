@@ -60,7 +60,12 @@ impl Layout for PrimaryToBackups {
             Replication::SemiSync(copies) => Some(copies),
             Replication::Async => Some(0),
         };
-        json!({ "min_in_sync": config.min_in_sync, "early_copies": early_copies, "confirms_reads": false })
+        json!({
+            "min_in_sync": config.min_in_sync,
+            "early_copies": early_copies,
+            "confirms_reads": false,
+            "copies_primary": true,
+        })
     }
 
     fn check(config: &Config, servers: u32) -> Result<(), (&'static str, String)> {

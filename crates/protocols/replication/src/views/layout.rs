@@ -165,6 +165,7 @@ pub trait Layout: Copy + Debug + Eq + Hash + 'static {
             "min_in_sync": Self::shared(config).min_in_sync,
             "early_copies": early_copies,
             "confirms_reads": Self::reads(config) != Reads::Log && !Self::trusts_detector(config),
+            "copies_primary": false,
         })
     }
 
