@@ -44,8 +44,7 @@ fn every_protocol_is_a_victim() {
 pub fn violated_limits() -> BTreeSet<&'static str> {
     let raft = consensus::victims().swap_remove(0).entry;
     let mut violated = BTreeSet::new();
-    for (sabotage, limit) in
-        [(Sabotage::TenTimesSlower, "leader-elected"), (Sabotage::IgnoreWrites, "every-kind-served")]
+    for (sabotage, limit) in [(Sabotage::IgnoreTimers, "leader-elected"), (Sabotage::IgnoreWrites, "every-kind-served")]
     {
         let text = json!({
             "about": "The leader crashes again and again",
@@ -59,7 +58,7 @@ pub fn violated_limits() -> BTreeSet<&'static str> {
         });
         let ready = raft.load(Scenario::parse(&text.to_string(), "limit.json", &[]).unwrap()).unwrap();
 
-        // A cluster that ignores writes also stalls in the end, so look at the limits themselves.
+        // Such a cluster also stalls in the end, so look at the limits themselves.
         let violates = |seed| {
             let summary = ready.run(seed, false).summary;
             assert!(!matches!(&summary.ending, Ending::Violated(other) if other.invariant != limit));

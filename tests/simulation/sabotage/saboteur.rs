@@ -28,6 +28,8 @@ pub enum Sabotage {
     TenTimesSlower,
     /// Never answers a write.
     IgnoreWrites,
+    /// Never acts on a timer.
+    IgnoreTimers,
 }
 
 /// What a saboteur must know about the operations of a family.
@@ -222,6 +224,10 @@ impl<N: Protocol<Family: FamilySpec>, V: Vocabulary<N::Family>> Node for Saboteu
         Self::pass_on(cx, &mut |cx| self.inner.on_message(from, message.clone(), cx));
     }
     fn on_timer(&mut self, timer: N::Timer, cx: &mut Context<Self>) {
+        if cx.config().sabotage == Some(Sabotage::IgnoreTimers) {
+            cx.config().memory().acted += 1;
+            return;
+        }
         Self::pass_on(cx, &mut |cx| self.inner.on_timer(timer, cx));
     }
     fn on_synced(&mut self, durable: &N::Stable, cx: &mut Context<Self>) {
