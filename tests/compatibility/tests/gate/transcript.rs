@@ -8,6 +8,7 @@ use std::path::Path;
 pub fn check(release: &Release, name: &str) {
     let folder = release.copy_files(name);
     let file = format!("transcripts/{name}.txt");
+    let changed = changed_runs(release);
     let mut latest = None;
     let mut failures = Vec::new();
 
@@ -18,12 +19,33 @@ pub fn check(release: &Release, name: &str) {
         }
 
         let outcome = latest.as_mut().expect("a transcript starts with a command");
-        if let Err(problem) = outcome.check(&line, &folder) {
+        let mut result = outcome.check(&line, &folder);
+        if changed.contains(&outcome.command) {
+            result = of_changed_run(&line, result);
+        }
+
+        if let Err(problem) = result {
             failures.push(format!("{}/{file}:{number}: {}\n  `{line}`: {problem}", release.name, outcome.command));
         }
     }
 
     assert!(failures.is_empty(), "{}", failures.join("\n"));
+}
+
+/// Returns the commands whose seeds now give other runs on purpose.
+fn changed_runs(release: &Release) -> Vec<String> {
+    let lines = read_lines(&release.folder().join("changed-runs.txt"));
+    lines.into_iter().map(|(_, command)| command).collect()
+}
+
+/// Judges a line about such a run. Its verdict, its exit code and its keys must still be the same.
+fn of_changed_run(line: &str, result: Result<(), String>) -> Result<(), String> {
+    match line.split(" = ").next() {
+        // An exception that is not needed would hide the next change.
+        Some("values .digest") if result.is_ok() => Err("remove this command from `changed-runs.txt`".to_owned()),
+        Some("values .digest" | "values .steps") => Ok(()),
+        _ => result,
+    }
 }
 
 /// The result of one command.
