@@ -259,7 +259,13 @@ impl Locking for Sessions {
     fn features() -> Vec<Feature> {
         let raft = |name, raft: serde_json::Value| Feature::config(name, json!({ "raft": raft }));
         // Clients repeat their watches so seldom that the queue moves only if the service wakes them.
-        let patient = json!({ "config": { "retry": "3s" }, "network": { "loss": 0 }, "workload": { "keys": 1 } });
+        // All of them want one lock, so their deadline must cover a round of the longest sections. Otherwise each one
+        // gives up in the middle of its turn, and none ever finishes.
+        let patient = json!({
+            "config": { "retry": "3s" },
+            "network": { "loss": 0 },
+            "workload": { "keys": 1, "deadline": "200s" },
+        });
         vec![
             raft("pre-vote", json!({ "pre_vote": true })),
             raft("check-quorum", json!({ "check_quorum": true })),
