@@ -188,6 +188,8 @@ impl Locking for Redis {
     fn check_durable(message: &Message, _: NodeId, _: NodeId, disk: &Keys) -> Result<(), NotDurable> {
         match message {
             Message::SetReply { lock, owner, fence: Some(_) } => disk.check_grant(*lock, *owner),
+            // A master that forgot its epoch would announce the same one again after a restart.
+            Message::Copy { epoch, .. } if *epoch > disk.epoch() => Err("the epoch is not on its disk"),
             Message::Set { .. }
             | Message::Copy { .. }
             | Message::SetReply { .. }

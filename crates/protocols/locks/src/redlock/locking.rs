@@ -113,6 +113,7 @@ impl Locking for Majority {
         ("fencing", &["Raised", "holder-tokens-rise", "tokens-enforced"]),
         ("fenced-and-lossy", &["Raised", "holder-tokens-rise"]),
         ("in-memory", &["Expired", "lease-kept"]),
+        ("slow-disks", &["durable-before-send"]),
         ("three-servers", &["token-granted"]),
         ("four-servers", &["token-granted"]),
         ("late-messages", &["lease-not-overrun"]),
@@ -222,11 +223,14 @@ impl Locking for Majority {
         });
         // Servers that miss requests count different tokens, and a repeated answer must not count twice.
         let lossy = json!({ "config": { "fencing": true }, "network": { "loss": 0.1, "duplication": 0.1 } });
+        // A swarm leaves the disks of Redlock alone, and without a delay, every record is durable at once.
+        let slow_disks = json!({ "config": { "retry": ["140ms", "280ms"] }, "disk": { "sync": ["0s", "12ms"] } });
         vec![
             Feature::of("late-messages", late_messages).reserved_for(&["calm"]),
             Feature::config("fencing", json!({ "fencing": true })).one_of("tokens"),
             Feature::config("in-memory", json!({ "persistent": false })).one_of("tokens"),
             Feature::of("fenced-and-lossy", lossy).one_of("tokens"),
+            Feature::of("slow-disks", slow_disks),
             Feature::config("three-servers", json!({ "servers": 3 })),
             // Two clients can each get exactly half of the servers.
             Feature::config("four-servers", json!({ "servers": 4 })),
