@@ -70,7 +70,7 @@ fn a_search_in_which_nothing_happens_is_vacuous() {
 fn locks_are_searched_completely() {
     for (protocol, settings, states) in [
         ("redis-lock", &["nodes=4", "config.renew=false"][..], "31,232"),
-        ("lock-service", &["nodes=4", "config.servers=1"], "44,168"),
+        ("lock-service", &["nodes=4", "config.servers=1"], "47,152"),
         ("compare-and-swap-lock", &["nodes=3", "config.servers=1"], "1,760"),
     ] {
         let path = format!("scenarios/{protocol}/happy-path.json");

@@ -15,7 +15,7 @@ type LockMove = Move<MutualExclusion>;
 type LockCase = Case<MutualExclusion>;
 
 pub fn covered() -> BTreeSet<&'static str> {
-    [tokens, releases_and_leases, sessions, replicas, failover].into_iter().flat_map(judged).collect()
+    [tokens, releases_and_leases, sessions, endings, replicas, failover].into_iter().flat_map(judged).collect()
 }
 
 /// Configures leases of 900 ms with a renewal every 300 ms, and these changes.
@@ -212,6 +212,31 @@ fn sessions() -> Vec<LockCase> {
             in_session([step(1, [queued(1), leaves_queue(1), queued(1)])]),
         ),
         Case::new("session-bound", &["has not ended"], holding_in_session([at(2000), step(1, [expires(1)])])),
+    ]
+}
+
+fn endings() -> Vec<LockCase> {
+    let refuses = |to, renews| Act::Tell(LockFact::Refused { lock: LOCK, owner: owner(to), renews });
+    let gives_up = |by| Act::Tell(LockFact::GaveUp { owner: owner(by) });
+    let withdraws = || Act::Tell(LockFact::Withdrawn { owner: owner(1) });
+    let case = |says, moves| Case::new("attempts-end-cleanly", says, moves);
+    vec![
+        case(&["refused l1", "no other client"], vec![redis(), step(1, [refuses(1, false)])]),
+        case(&["refused l1", "no other client"], holding([step(1, [refuses(1, true)])])),
+        // The other two servers are still a majority.
+        case(
+            &["gave up", "only 1 of 3"],
+            vec![
+                terms(false, json!({ "independent": true, "servers": 3 })),
+                step(3, [begins(2)]),
+                step(1, [grants(1, 1), refuses(2, false)]),
+                step(3, [gives_up(2)]),
+            ],
+        ),
+        case(&["gave up", "nothing has expired"], holding_in_session([step(3, [gives_up(1)])])),
+        case(&["still has its lock"], holding([step(3, [leaves(1), withdraws()])])),
+        // The request was still on its way.
+        case(&["has withdrawn"], vec![service(), step(3, [begins(1), withdraws()]), step(1, [grants(1, 1)])]),
     ]
 }
 

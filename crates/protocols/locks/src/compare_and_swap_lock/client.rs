@@ -107,7 +107,10 @@ impl CompareAndSwap {
                 self.wait_for(owner.number, before, is_new, cx);
                 None
             }
-            (Stage::Holding, _) => Some(Event::Lost(owner)),
+            (Stage::Holding, _) => {
+                cx.fact(LockFact::GaveUp { owner });
+                Some(Event::Lost(owner))
+            }
             (Stage::Leaving, holder) => {
                 self.leave(owner, holder, cx);
                 None
@@ -204,7 +207,7 @@ impl CompareAndSwap {
     pub(super) fn end(&mut self, owner: Owner, cx: Cx<'_, '_, Self>) {
         let Some(attempt) = self.attempts.get_mut(&owner.number) else { return };
         if attempt.claimed.is_none() {
-            return self.forget(owner, cx);
+            return self.withdraw(owner, cx);
         }
         attempt.stage = Stage::Leaving;
         cx.cancel_timer(Timer::lease(owner.number));
@@ -227,8 +230,14 @@ impl CompareAndSwap {
             // else.
             self.swap(owner.number, holder, cx);
         } else {
-            self.forget(owner, cx);
+            self.withdraw(owner, cx);
         }
+    }
+
+    /// Ends an attempt whose name is not in the register and can no longer get there.
+    fn withdraw(&mut self, owner: Owner, cx: Cx<'_, '_, Self>) {
+        cx.fact(LockFact::Withdrawn { owner });
+        self.forget(owner, cx);
     }
 
     /// Ends an attempt without a message to the servers.

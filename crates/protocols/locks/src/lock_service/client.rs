@@ -144,13 +144,25 @@ impl Sessions {
         let session = attempt.session;
         let connection = self.connections.get_mut(&session);
         let is_connected = connection.map(|connection| connection.user = None).is_some();
-        if is_connected && has_asked { self.go_on(owner.number, cx) } else { self.forget(owner, cx) }
+
+        match (is_connected, has_asked) {
+            (true, true) => self.go_on(owner.number, cx),
+            (true, false) => self.withdraw(owner, cx),
+            // The service deletes the node together with its session.
+            (false, _) => self.forget(owner, cx),
+        }
     }
 
     pub(super) fn on_deleted(&mut self, owner: Owner, cx: Cx<'_, '_, Self>) {
         if self.attempt(owner).is_some_and(|attempt| attempt.is_leaving()) {
-            self.forget(owner, cx);
+            self.withdraw(owner, cx);
         }
+    }
+
+    /// Ends an attempt that has no node and can no longer get one.
+    fn withdraw(&mut self, owner: Owner, cx: Cx<'_, '_, Self>) {
+        cx.fact(LockFact::Withdrawn { owner });
+        self.forget(owner, cx);
     }
 
     /// Ends an attempt together with its session, which runs out at the service.

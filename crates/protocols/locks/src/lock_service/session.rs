@@ -141,6 +141,8 @@ impl Sessions {
             self.attempts.get_mut(&owner.number)?.session = session;
             return None;
         }
+
+        cx.fact(LockFact::GaveUp { owner });
         Some(Event::Lost(owner))
     }
 

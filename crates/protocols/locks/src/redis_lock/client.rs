@@ -115,6 +115,7 @@ impl Redis {
     ) -> Option<Event> {
         let attempt = self.attempt(owner).filter(|attempt| attempt.state != State::Abandoned)?;
         if !extended {
+            cx.fact(LockFact::GaveUp { owner });
             return Some(Event::Lost(owner));
         }
         // The client has sent this request less than a third of the time to live ago.

@@ -1,6 +1,6 @@
 //! The clients: steps 1 to 5 of the Redlock algorithm.
 
-use crate::families::mutual_exclusion::{Fence, Lessee, Lock, Owner};
+use crate::families::mutual_exclusion::{Fence, Lessee, Lock, LockFact, Owner};
 use crate::parts::critical_section::{Cx, Event, Locking};
 use crate::redlock::{Bug, Config, Majority, Message, Timer};
 use splitbrain_core::node::{Nanos, NodeId};
@@ -87,6 +87,7 @@ impl Majority {
         let Some(attempt) = self.attempt(owner).filter(is_open) else { return };
         attempt.refusals.add(server);
         if cx.config().servers - attempt.refusals.count() < majority(cx.config().servers) {
+            cx.fact(LockFact::GaveUp { owner });
             attempt.fail(cx);
         }
     }

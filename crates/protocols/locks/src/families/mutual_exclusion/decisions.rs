@@ -2,10 +2,11 @@
 //!
 //! A wrong decision seldom does harm, because other mechanisms cover it up. These checks need no such luck.
 
+use crate::families::mutual_exclusion::endings::Endings;
 use crate::families::mutual_exclusion::failover::Failover;
 use crate::families::mutual_exclusion::holders::Holders;
 use crate::families::mutual_exclusion::invariants::place;
-use crate::families::mutual_exclusion::leases::Leases;
+use crate::families::mutual_exclusion::leases::{Leases, true_time};
 use crate::families::mutual_exclusion::replicas::Replicas;
 use crate::families::mutual_exclusion::servers::Servers;
 use crate::families::mutual_exclusion::sessions::Sessions;
@@ -22,6 +23,7 @@ pub(super) struct Decisions {
     holders: Holders,
     leases: Leases,
     sessions: Sessions,
+    endings: Endings,
     replicas: Replicas,
     failover: Option<Failover>,
 }
@@ -34,6 +36,7 @@ impl Decisions {
             holders: Holders::default(),
             leases: Leases::new(terms),
             sessions: Sessions::default(),
+            endings: Endings::new(terms),
             replicas: Replicas::new(terms.servers),
             failover: terms.failover.map(Failover::new),
         }
@@ -57,20 +60,29 @@ impl Decisions {
             }
         }
 
+        // The exhaustive search has no time, and each thing that the checks remember multiplies its states. So they
+        // remember what concerns delays only while they know the time. A run that has lost it never gets it back.
+        let is_timed = true_time(results).is_some();
+        if is_timed {
+            self.endings.check(node, fact, servers, &self.sessions, results);
+        }
+
         match *fact {
             LockFact::Began { lock, owner } => {
-                self.holders.began(lock, owner);
+                self.holders.began(lock, owner, results);
                 self.leases.began(owner, results);
             }
             LockFact::Granted { lock, owner, fence, .. } => self.holders.granted(node, lock, owner, fence),
             LockFact::Acquired { lock, owner, fence } => self.acquired(lock, owner, fence, servers, results),
             LockFact::Accessed { owner, writes, .. } => {
-                self.holders.accessed(owner, writes);
+                if is_timed {
+                    self.holders.accessed(owner, writes);
+                }
                 self.sessions.accessed(owner, results);
                 self.leases.accessed(owner, self.sessions.lessee_of(owner), results);
             }
             LockFact::Entered { lock, owner, fence } => self.holders.entered(lock, owner, fence, results),
-            LockFact::Served { owner, is_final, .. } => self.holders.served(owner, is_final),
+            LockFact::Served { owner, is_final, .. } if is_timed => self.holders.served(owner, is_final),
             LockFact::Left { owner, .. } => self.holders.left(owner),
             LockFact::Released { owner, by, .. } if owner == by => {
                 let lease_runs = self.leases.runs(self.sessions.lessee_of(owner), results);
@@ -127,7 +139,7 @@ impl Decisions {
             Lessee::Session(session) => self.sessions.renewed(server, session, number, &self.replicas, results),
             Lessee::Attempt(owner) => {
                 let Some(lock) = self.holders.lock_of(owner) else { return };
-                results.require(place::RENEWAL_AUTHORIZED, servers.holds_for(server, lock, owner), || {
+                results.require(place::RENEWAL_AUTHORIZED, servers.holder(server, lock) == Some(owner), || {
                     format!("{server} renewed {lock} for {owner}, which does not hold it there")
                 });
             }

@@ -235,6 +235,25 @@ facts! {
             /// The attempt.
             owner: Owner,
         },
+        /// A lock server has refused to give a lock to a client, or to renew it.
+        Refused {
+            /// The lock.
+            lock: Lock,
+            /// The attempt.
+            owner: Owner,
+            /// Whether the client has asked for a renewal.
+            renews: bool,
+        },
+        /// A client has learnt that an attempt cannot get its lock or keep it.
+        GaveUp {
+            /// The attempt.
+            owner: Owner,
+        },
+        /// A client has ended an attempt, and knows that the servers keep nothing for it, now or later.
+        Withdrawn {
+            /// The attempt.
+            owner: Owner,
+        },
     }
 }
 

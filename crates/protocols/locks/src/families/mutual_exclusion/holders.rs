@@ -20,8 +20,8 @@ pub(super) struct Holders {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 struct Attempt {
     lock: Lock,
-    /// The highest token that a client had acquired when the attempt began.
-    floor: Fence,
+    /// The highest token that a client had acquired when the attempt began. `None` in a run without time.
+    floor: Option<Fence>,
     /// The grants that the client has not given back, until it acquires the lock.
     grants: SortedSet<(NodeId, Fence)>,
     /// The token with which the client has acquired the lock.
@@ -41,10 +41,14 @@ enum Access {
 }
 
 impl Holders {
-    pub(super) fn began(&mut self, lock: Lock, owner: Owner) {
+    pub(super) fn began(&mut self, lock: Lock, owner: Owner, results: &CheckResults) {
+        // The exhaustive search would have to tell apart all orders in which clients begin and others acquire. It loses
+        // nothing without them: tokens rise if the grants do, and if a quorum knows each token before its use.
+        let floor = results.time().map(|_| self.highest.get(&lock).copied().unwrap_or_default());
+
         let attempt = Attempt {
             lock,
-            floor: self.highest.get(&lock).copied().unwrap_or_default(),
+            floor,
             grants: SortedSet::new(),
             token: None,
             has_left: false,
@@ -96,7 +100,7 @@ impl Holders {
             )
         });
 
-        if terms.orders_tokens() {
+        if let Some(floor) = floor.filter(|_| terms.orders_tokens()) {
             results.require(place::HOLDER_TOKENS_RISE, token > floor, || {
                 format!("{owner} uses {lock} with the token {token}, but a client had used {floor} before it asked")
             });

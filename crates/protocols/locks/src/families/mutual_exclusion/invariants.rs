@@ -24,14 +24,15 @@ pub(super) mod place {
     pub const RENEWAL_AUTHORIZED: usize = 17;
     pub const SESSION_BOUND: usize = 18;
     pub const VERSIONS_COMPARED: usize = 19;
-    pub const ORDERLY_FAILOVER: usize = 20;
-    pub const REPLICAS_AGREE: usize = 21;
-    pub const LOG_IS_SAFE: usize = 22;
+    pub const ATTEMPTS_END_CLEANLY: usize = 20;
+    pub const ORDERLY_FAILOVER: usize = 21;
+    pub const REPLICAS_AGREE: usize = 22;
+    pub const LOG_IS_SAFE: usize = 23;
 }
 
 /// Returns the names of the checks that judge a single decision, before it has done any harm.
 pub(crate) fn checks_of_decisions() -> Vec<&'static str> {
-    INVARIANTS[place::TOKENS_ENFORCED..=place::VERSIONS_COMPARED].iter().map(|invariant| invariant.name).collect()
+    INVARIANTS[place::TOKENS_ENFORCED..=place::ATTEMPTS_END_CLEANLY].iter().map(|invariant| invariant.name).collect()
 }
 
 pub(super) const INVARIANTS: &[Invariant] = &[
@@ -127,13 +128,18 @@ pub(super) const INVARIANTS: &[Invariant] = &[
     ),
     invariant(
         "session-bound",
-        "a session opens once, an attempt queues once and only in an open session, and its lock expires only after that",
+        "a session opens once, an attempt queues once and in an open session, and its lock lasts until that ends",
         "Hunt et al. 2010 (ZooKeeper), section 2.1: ephemeral nodes and sessions",
     ),
     invariant(
         "versions-compared",
         "a swap succeeds only if the register has the version that the client expects",
         "Herlihy 1991, Wait-Free Synchronization: compare-and-swap",
+    ),
+    invariant(
+        "attempts-end-cleanly",
+        "servers refuse and clients give up only with a reason, and a client that withdraws leaves no lock behind",
+        "Redis documentation, the Redlock algorithm, step 5; Hunt et al. 2010 (ZooKeeper), section 2.4",
     ),
     invariant(
         "orderly-failover",

@@ -22,6 +22,7 @@
 mod counters;
 mod counts;
 mod decisions;
+mod endings;
 mod facts;
 mod failover;
 mod holders;

@@ -88,9 +88,9 @@ impl Servers {
         }
     }
 
-    /// Returns whether a server has a lock for this owner.
-    pub(super) fn holds_for(&self, server: NodeId, lock: Lock, owner: Owner) -> bool {
-        self.locks.get(&(server, lock)).is_some_and(|served| served.held.or(served.inherited) == Some(owner))
+    /// Returns the owner of a lock at a server.
+    pub(super) fn holder(&self, server: NodeId, lock: Lock) -> Option<Owner> {
+        self.locks.get(&(server, lock)).and_then(|served| served.held.or(served.inherited))
     }
 
     /// Returns the number of servers that have stored this token of a lock, or a higher one.

@@ -80,7 +80,10 @@ impl Sessions {
     }
 
     pub(super) fn renewing(&mut self, session: Session, number: u64, replicas: &Replicas) {
-        self.sessions.entry(session).or_default().keep_alive = (number, replicas.latest_term());
+        // The leader of the first term has replaced no other. If the checks noted it, the exhaustive search would have
+        // to tell apart the requests before and after its election.
+        let latest = Some(replicas.latest_term()).filter(|term| *term > Term(1)).unwrap_or_default();
+        self.sessions.entry(session).or_default().keep_alive = (number, latest);
     }
 
     /// Checks that a server may answer a keep-alive.
@@ -115,6 +118,12 @@ impl Sessions {
 
     pub(super) fn set_lapsed(&mut self, session: Session, has_lapsed: bool) {
         self.sessions.entry(session).or_default().has_lapsed = has_lapsed;
+    }
+
+    /// Returns whether the session of an attempt is not open, or its client has lost contact with the servers.
+    pub(super) fn is_cut_off(&self, owner: Owner) -> bool {
+        let known = self.users.get(&owner).map(|user| self.known(user.session));
+        known.is_some_and(|known| !known.is_opened || known.ended_with.is_some() || known.has_lapsed)
     }
 
     /// Checks that a client in jeopardy leaves the resource alone.

@@ -200,7 +200,10 @@ impl Server {
         match cx.stable().lock.key(lock) {
             // The answer to an earlier attempt of the same owner was lost.
             Some(key) if key.owner == owner => Some(key.fence),
-            Some(_) if !L::makes_at_server(cx.config(), KeyBug::SetWithoutNx) => None,
+            Some(_) if !L::makes_at_server(cx.config(), KeyBug::SetWithoutNx) => {
+                cx.fact(LockFact::Refused { lock, owner, renews: false });
+                None
+            }
             Some(_) | None => Some(self.grant::<L>(lock, owner, cx)),
         }
     }
@@ -223,7 +226,11 @@ impl Server {
 
     /// Extends the time to live if the key still has this value. Returns whether it has.
     pub fn extend<L: KeyServer>(&mut self, lock: Lock, owner: Owner, cx: Cx<'_, '_, L>) -> bool {
-        let Some(key) = cx.stable().lock.key(lock).filter(|key| key.owner == owner) else { return false };
+        let Some(key) = cx.stable().lock.key(lock).filter(|key| key.owner == owner) else {
+            cx.fact(LockFact::Refused { lock, owner, renews: true });
+            return false;
+        };
+
         if !key.expires {
             cx.write(Change::Lock(KeyChange::Expires { lock }));
         }
