@@ -79,7 +79,7 @@ planted_bugs! {
         source: "DeCandia et al. 2007, section 4.9",
     }
     EarlierRingServed = "earlier-ring-served" {
-        about: "a node serves coordinators with an earlier ring, so writes reach an owner that has given its keys away",
+        about: "a node accepts writes from an earlier ring, so they reach an owner that has given its keys away",
         caught_by: "one-preference-list",
         source: "DeCandia et al. 2007, section 4.9",
     }

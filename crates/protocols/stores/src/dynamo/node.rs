@@ -150,7 +150,8 @@ impl Dynamo {
         let theirs = epoch.as_ref().map_or(0, |epoch| epoch.number);
 
         // The sender may treat this node as the owner of keys that it has given away.
-        if theirs < own && !cx.config().bugs.makes(Bug::EarlierRingServed) {
+        let is_write = matches!(message, Message::Put { .. });
+        if theirs < own && !(is_write && cx.config().bugs.makes(Bug::EarlierRingServed)) {
             return send(from, Message::Announce, cx);
         }
         if let Some(later) = epoch.filter(|_| theirs > own) {
