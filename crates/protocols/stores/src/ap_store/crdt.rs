@@ -49,7 +49,7 @@ fn add(state: &mut State, element: Element, me: NodeId) -> Dot {
     state.add(me, (0, element))
 }
 
-/// Removes the additions that this node has seen. The removal has a name too, so that other nodes see that they lack it.
+/// Removes the additions that this node has seen. The removal has a name too, so other nodes see that they lack it.
 fn remove(state: &mut State, element: Element, me: NodeId) -> Dot {
     state.values.retain(|_, (_, other)| *other != element);
 

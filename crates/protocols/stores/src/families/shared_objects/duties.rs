@@ -1,7 +1,7 @@
 //! What nodes must do without a new request: push updates, gossip, repeat messages, and serve clients that wait.
 //!
-//! Faults can delay a timer for any time, and the oracle does not see them. It therefore judges times only at the end of
-//! a run. A survivor that has answered a client after the faults has handled all timers that were due before.
+//! Faults can delay a timer for any time, and the oracle does not see them. It therefore checks times only at the end
+//! of a run. A survivor that has answered a client after the faults has handled all timers that were due before.
 
 use super::checks::{NOTHING_OVERDUE, PUSH_AS_CONFIGURED};
 use super::settings::Design;

@@ -33,8 +33,8 @@ pub(crate) fn search(nodes: u32, delays: &Delays) -> Nanos {
     delays.retry_max * u64::from(nodes + 4)
 }
 
-/// Returns the time in which gossip brings all updates to all nodes. A node asks each other node in turn, and one answer
-/// contains all that it lacks. The last round trip covers an update that was still on its way from a client.
+/// Returns the time in which gossip brings all updates to all nodes. A node asks each other node in turn, and one
+/// answer contains all that it lacks. The last round trip covers an update that was still on its way from a client.
 pub(crate) fn convergence(period: Nanos, nodes: u32, delays: &Delays) -> Nanos {
     period * u64::from(nodes) + delays.round_trip() * 2
 }

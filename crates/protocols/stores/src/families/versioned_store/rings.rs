@@ -178,8 +178,8 @@ impl VersionOracle {
         self.coordinators[node.index()].own_repairs.clear();
     }
 
-    /// Checks that the new owner of a key counts for no quorum before it has the key. `viewer` is the node that uses the
-    /// answer or gives it.
+    /// Checks that the new owner of a key counts for no quorum before it has the key. `viewer` is the node that uses
+    /// the answer or gives it.
     pub(super) fn check_may_answer(&self, node: NodeId, viewer: NodeId, key: Key, results: &mut CheckResults) {
         let rings = &self.rings;
         let moved = self.keys.get(&key).and_then(|known| rings.move_of(known));
