@@ -100,6 +100,12 @@ fn values() -> Vec<ObjectCase> {
         line("request n2 c2#1 put k1 6"),
         step(2, [accepts(2, dot(2, 1)), stores("n1:1,n2:1", &[5])]),
     ];
+    let loser_returns = [
+        merges(1, &[2]),
+        line("request n2 c3#1 put k1 3"),
+        step(2, [accepts(3, dot(2, 2)), stores("n2:2", &[3])]),
+        step(1, [stores("n1:1,n2:2", &[1])]),
+    ];
     vec![
         Case::new(
             "validity",
@@ -118,6 +124,7 @@ fn values() -> Vec<ObjectCase> {
         Case::new("latest-write-wins", &["n1:2", "[5]"], after_put(second_put)),
         Case::new("latest-write-wins", &["n1:1,n2:1", "[5]"], after_put(later_put)),
         Case::new("latest-write-wins", &["[]"], concurrent(PUTS, [merges(1, &[])])),
+        Case::new("latest-write-wins", &["[1] at n1", "lost against [2]"], concurrent(PUTS, loser_returns)),
     ]
 }
 

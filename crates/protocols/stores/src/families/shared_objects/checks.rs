@@ -38,8 +38,8 @@ const OWN: [Invariant; 14] = [
     ),
     invariant(
         "latest-write-wins",
-        "a copy of a register shows a write that none of its other writes has seen, or the last to arrive if the \
-         model says so",
+        "a copy of a register shows a write that none of its other writes has seen or beaten, or the last to arrive \
+         if the model says so",
         "Burckhardt et al. 2014 (Replicated Data Types), section 3",
     ),
     invariant(

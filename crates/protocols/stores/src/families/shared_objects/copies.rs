@@ -77,14 +77,17 @@ impl Object {
         self.updates.get(&later).is_some_and(|update| update.seen.contains(earlier))
     }
 
+    fn has_value(&self, write: Dot, value: &[Element]) -> bool {
+        self.updates.get(&write).is_some_and(|put| put.action.element().as_slice() == value)
+    }
+
     /// Returns a write that gives a register this value and may win. Only the last write of each node can.
     fn winner(&self, updates: &VersionVector, value: &[Element], rule: Rule) -> Option<Dot> {
-        let has_value = |dot: &Dot| self.updates.get(dot).is_some_and(|put| put.action.element().as_slice() == value);
         let may_win = |dot: &Dot| match rule {
             Rule::Unknown | Rule::Latest => !updates.dots().any(|other| self.has_seen(other, *dot)),
             Rule::Arrived(last) => *dot == last,
         };
-        updates.dots().filter(has_value).find(may_win)
+        updates.dots().filter(|dot| self.has_value(*dot, value)).find(may_win)
     }
 
     fn is_at(&self, node: NodeId, dot: Dot) -> bool {
@@ -206,6 +209,9 @@ impl Copies {
 
             if specified.is_none() && invented.is_none() {
                 shown = Self::check_register(object, stored, rule, results);
+                if rule == Rule::Latest && shown.is_some() {
+                    Self::check_loser_stays_hidden(object, stored, &before, results);
+                }
             }
         }
 
@@ -232,6 +238,15 @@ impl Copies {
             }
         });
         winner
+    }
+
+    /// Checks that only a write that has just arrived changes a register. All writes have one order, so a write that
+    /// has lost against another one also loses against the successors of that one.
+    fn check_loser_stays_hidden(object: &Object, stored: Stored, before: &Replica, results: &mut CheckResults) {
+        let is_new = |dot: Dot| !before.updates.contains(dot) && object.has_value(dot, stored.value);
+        results.require(LATEST_WRITE_WINS, stored.value == before.value || stored.updates.dots().any(is_new), || {
+            format!("{}, although this write had already lost against {:?}", stored.describe(), before.value)
+        });
     }
 
     /// Compares a reply with the node's copy. It leaves after all earlier records and before all later ones.
