@@ -140,10 +140,12 @@ impl Clients {
     fn replicas(&self, survivors: &[bool]) -> Vec<Option<NodeId>> {
         let surviving = NodeId::all(survivors.len() as u32).filter(|node| survivors[node.index()]);
         match self.settings.design.as_ref().map(|design| design.model) {
-            Some(Model::Linearizable | Model::LinearizableLog | Model::Sequential) => surviving.map(Some).collect(),
+            Some(Model::Linearizable | Model::LinearizableLog | Model::Sequential | Model::Eventual) => {
+                surviving.map(Some).collect()
+            }
             Some(Model::SharedMemory | Model::StoreBuffers) => vec![Some(MACHINE)],
-            // The final reads have returned all keys of every survivor.
-            Some(Model::Causal | Model::Pram | Model::Session | Model::Eventual | Model::None) => Vec::new(),
+            // A `get` would need the token of its client. The final reads have returned all keys of every survivor.
+            Some(Model::Causal | Model::Pram | Model::Session | Model::None) => Vec::new(),
             None if self.settings.promises.as_deref() == Some("linearizable") => vec![None],
             // A weaker model may need the token of the client that happens to get the read.
             None => Vec::new(),
