@@ -33,6 +33,8 @@ mod shared_objects_log;
 mod slots;
 mod store;
 mod versioned_store;
+mod versioned_store_paxos;
+mod versioned_store_rings;
 mod votes;
 mod words;
 
