@@ -292,3 +292,20 @@ fn a_refusal_concerns_only_its_own_attempt() {
     let moves = after_put([line("request n2 c1#1 put k1 5"), step(2, [refuses(1)]), step(1, [acknowledges(1, "")])]);
     assert_eq!(violated(&stage(3, true, moves, &[])), None);
 }
+
+/// A node can serve several waiting requests in one step, and their answers leave after all of its records.
+#[test]
+fn a_resumed_read_returns_the_copy_of_that_moment() {
+    let violation = |values, token| {
+        let resumes = Act::Tell(ObjectFact::Resumed { request: request(2, 1) });
+        let answer = returns(2, values, token);
+        let moves = [
+            line("request n1 c2#1 get k1"),
+            line("request n1 c3#1 put k1 6"),
+            step(1, [resumes, executes(3), applies(dot(1, 2), 6, 2), stores("n1:2", &[6]), answer]),
+        ];
+        violated(&stage(3, true, after_write("causal", moves), &[])).map(|(check, _)| check)
+    };
+    assert_eq!(violation(&[5], "read=n1:1 time=1"), None);
+    assert_eq!(violation(&[6], "read=n1:2 time=2"), Some("reads-match-state"));
+}

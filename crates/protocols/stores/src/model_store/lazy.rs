@@ -186,6 +186,7 @@ impl Lazy {
 
         while let Some((request, (op, needed))) = self.waiting.take(|(_, needed)| cx.stable().applied.includes(needed))
         {
+            cx.fact(ObjectFact::Resumed { request });
             serve(request, op, needed, cx);
         }
     }

@@ -127,6 +127,8 @@ pub(super) struct Copies {
     objects: SortedMap<Key, Object>,
     /// The updates that nodes have made for each request.
     made: BTreeSet<(RequestId, Dot)>,
+    /// The copies that resumed reads have found, until their answers leave.
+    resumed: SortedMap<(NodeId, RequestId), Replica>,
     /// The acknowledged updates that no disk had when another update got their name.
     forgotten: u64,
     /// The writes that a concurrent write has replaced at their own node.
@@ -138,14 +140,34 @@ impl Copies {
         self.objects.get(&key).is_some_and(|object| object.is_counter)
     }
 
-    /// Returns the write that a register shows at a node.
-    pub fn shown(&self, node: NodeId, key: Key) -> Option<Dot> {
-        self.objects.get(&key)?.replicas.get(&node)?.shown
+    /// Returns the write that a read of a register has found.
+    pub fn shown(&self, answer: &Answer, key: Key) -> Option<Dot> {
+        self.read_by(answer, key)?.shown
     }
 
-    fn value(&self, node: NodeId, key: Key) -> &[Element] {
-        let replica = self.objects.get(&key).and_then(|object| object.replicas.get(&node));
-        replica.map_or(&[], |replica| &replica.value)
+    fn current(&self, node: NodeId, key: Key) -> Option<&Replica> {
+        self.objects.get(&key)?.replicas.get(&node)
+    }
+
+    /// Returns the copy that a read has found.
+    fn read_by(&self, answer: &Answer, key: Key) -> Option<&Replica> {
+        self.resumed.get(&(answer.node, answer.request)).or_else(|| self.current(answer.node, key))
+    }
+
+    /// Remembers the copy for a read that has waited. The same step can serve writes before the answer leaves.
+    pub fn resumed(&mut self, node: NodeId, request: RequestId, key: Key) {
+        let found = self.current(node, key).cloned().unwrap_or_default();
+        self.resumed.insert((node, request), found);
+    }
+
+    /// Forgets that copy, after all checks of the answer.
+    pub fn ended(&mut self, node: NodeId, request: RequestId) {
+        self.resumed.remove(&(node, request));
+    }
+
+    /// Forgets the reads whose answers a crash has dropped.
+    pub fn crashed(&mut self, node: NodeId) {
+        self.resumed.retain(|(other, _), _| *other != node);
     }
 
     /// Returns the last update that a node has made for a request.
@@ -249,7 +271,7 @@ impl Copies {
         });
     }
 
-    /// Compares a reply with the node's copy. It leaves after all earlier records and before all later ones.
+    /// Compares a reply with the node's copy. It leaves after all records of its step and before all later ones.
     pub fn answered(&mut self, answer: &Answer, results: &mut CheckResults) {
         match (answer.action().key(), answer.reply) {
             (None, Reply::All(all)) => {
@@ -266,7 +288,7 @@ impl Copies {
     }
 
     fn check_read(&self, answer: &Answer, key: Key, found: &[Element], results: &mut CheckResults) {
-        let expected = self.value(answer.node, key);
+        let expected = self.read_by(answer, key).map_or(&[][..], |replica| &replica.value);
         results.require(READS_MATCH_STATE, found == expected, || {
             format!("{}, but its copy of {key} is {expected:?}", answer.describe())
         });

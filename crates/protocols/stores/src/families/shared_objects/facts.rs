@@ -112,6 +112,11 @@ facts! {
             /// The value.
             value: u64,
         },
+        /// The node serves a request that it has made wait. A read returns the copy as it is now.
+        Resumed {
+            /// The request.
+            request: RequestId,
+        },
     }
 }
 

@@ -181,6 +181,7 @@ impl ObjectOracle {
             Algorithm::Sessions(sessions) => {
                 self.copies.answered(&answer, results);
                 sessions.answered(&answer, &self.copies, self.nodes, results);
+                self.copies.ended(node, request);
             }
             Algorithm::Quorums(quorums) => quorums.answered(&answer, results),
             Algorithm::Log(log) => log.answered(&answer, results),
@@ -199,6 +200,7 @@ impl ObjectOracle {
                 self.stored(Stored { node, key, updates, value }, results);
             }
             ObjectFact::Behind { request } => self.behind(node, request, results),
+            ObjectFact::Resumed { request } => self.resumed(node, request),
             ObjectFact::Forwarded { request } => self.requests.forwarded(request, results),
             ObjectFact::Polled { request } => self.duties.polled(node, request),
             ObjectFact::Gossiped { .. } => self.duties.gossiped(node),
@@ -272,8 +274,16 @@ impl ObjectOracle {
         }
     }
 
+    fn resumed(&mut self, node: NodeId, request: RequestId) {
+        let read = self.requests.get(request).map(|asked| asked.op.action).filter(|action| action.reads_only());
+        if let Some(key) = read.and_then(Action::key) {
+            self.copies.resumed(node, request, key);
+        }
+    }
+
     fn crashed(&mut self, node: NodeId, results: &mut CheckResults) {
         self.duties.reset(node);
+        self.copies.crashed(node);
         match &mut self.algorithm {
             Algorithm::Sessions(sessions) => sessions.crashed(node),
             Algorithm::Log(log) => log.crashed(node, results),

@@ -181,7 +181,7 @@ impl Sessions {
         let is_away = asked.op.token.home.is_some_and(|home| home != node && home.index() < nodes as usize);
         results.require(SESSION_TOKENS, !is_away, || format!("{}, but is not the client's home", answer.describe()));
 
-        let touched = if answer.action().reads_only() { copies.shown(node, key) } else { copies.made(node, request) };
+        let touched = if answer.action().reads_only() { copies.shown(answer, key) } else { copies.made(node, request) };
         let least = self.least_token(node, &asked.op, touched);
         let covers = token.read.includes(&least.read) && token.wrote.includes(&least.wrote) && token.time >= least.time;
         results.require(SESSION_TOKENS, covers && token.home == least.home, || {
