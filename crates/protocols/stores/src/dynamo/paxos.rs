@@ -167,7 +167,7 @@ impl Dynamo {
     pub(super) fn on_accepted(&mut self, from: NodeId, (round, request): Ballot, cx: &mut Context<Self>) {
         let Some(open) = self.transactions.get_mut(request) else { return };
         // The replica has accepted an earlier proposal, which may have had another result.
-        if open.round != round && !cx.config().bugs.makes(Bug::EarlierRoundCounted) {
+        if open.round != round && !(open.outcome.is_some() && cx.config().bugs.makes(Bug::EarlierRoundCounted)) {
             return;
         }
 
