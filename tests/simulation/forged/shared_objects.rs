@@ -175,6 +175,12 @@ fn after_write(name: &str, moves: impl IntoIterator<Item = ObjectMove>) -> Vec<O
 }
 
 fn dependencies() -> Vec<ObjectCase> {
+    let keeps_waiting = [
+        line("request n2 c2#1 get k1 read=n1:1"),
+        step(2, [Act::Tell(ObjectFact::Behind { request: request(2, 1) })]),
+        step(2, [applies(dot(1, 1), 5, 1), stores("n1:1", &[5])]),
+        step(2, [Act::Tell(ObjectFact::Gossiped { peer: n(1) })]),
+    ];
     let overtakes = [
         step(2, [applies(dot(1, 1), 5, 1)]),
         line("request n2 c2#1 put k1 6 read=n1:1"),
@@ -199,6 +205,7 @@ fn dependencies() -> Vec<ObjectCase> {
         Case::new("dependencies-first", &["n2", "n1:2", "out of order"], after_write("pram", skips)),
         Case::new("dependencies-first", &["c2#1", "before it had"], after_write("causal", reads_early)),
         Case::new("dependencies-first", &["c2#1", "wait"], after_write("none", waits)),
+        Case::new("nothing-overdue", &["n2 has the writes", "c2#1"], after_write("causal", keeps_waiting)),
         Case::new("latest-write-wins", &["n1:1, the last to arrive"], after_write("pram", keeps_own)),
         Case::new(
             "executed-once",

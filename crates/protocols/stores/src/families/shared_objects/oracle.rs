@@ -203,7 +203,11 @@ impl ObjectOracle {
             ObjectFact::Resumed { request } => self.resumed(node, request),
             ObjectFact::Forwarded { request } => self.requests.forwarded(request, results),
             ObjectFact::Polled { request } => self.duties.polled(node, request),
-            ObjectFact::Gossiped { .. } => self.duties.gossiped(node),
+            ObjectFact::Gossiped { .. } => {
+                self.duties.gossiped(node);
+                // Gossip is a step of its own, so the answers of all earlier steps have left.
+                self.check_waiting(node, results);
+            }
             ObjectFact::Pushed { dot } => {
                 if let Some(design) = &self.design {
                     self.duties.pushed(node, dot, design, results);
