@@ -68,7 +68,11 @@ fn read_returns(reply: Reply) -> Vec<VersionMove> {
 fn cases() -> Vec<VersionCase> {
     let ignores_vote = [step(2, [promises(2)]), step(1, [promises(2), proposes(2, None)])];
     let answers = |client, outcome| proposed([step(1, [Act::Answer(request(client, 1), outcome)])]);
+    let prepares = |client| Act::Tell(VersionFact::Prepared { ballot: ballot(client) });
+    let rejected = Act::Tell(VersionFact::Rejected { promised: ballot(2) });
     vec![
+        Case::new("ballots-increase", &["b1.c1#1", "round 1"], asked([step(1, [prepares(1), prepares(1)])])),
+        Case::new("ballots-increase", &["b1.c1#1", "round 2"], asked([step(1, [rejected, prepares(1)])])),
         Case::new("promises-kept", &["n2 promised b1.c1#1"], asked([step(2, [promises(2), promises(1)])])),
         Case::new("promises-kept", &["n2 accepted b1.c1#1"], proposed([step(2, [promises(2), votes(1, 5)])])),
         Case::new("one-preference-list", &["n3 promised"], asked([step(3, [promises(1)])])),

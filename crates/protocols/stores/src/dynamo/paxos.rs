@@ -71,6 +71,7 @@ impl Dynamo {
         self.transactions.insert(request, transaction);
 
         let key = op.key();
+        cx.fact(VersionFact::Prepared { ballot: (round, request).into() });
         for replica in self.preferred(key, cx.config().copies) {
             send(replica, Message::Prepare { key, ballot: (round, request) }, cx);
         }
@@ -179,6 +180,7 @@ impl Dynamo {
 
     /// Waits for a random time, so that the other transaction can finish.
     pub(super) fn on_rejected(&mut self, (round, request): Ballot, promised: Ballot, cx: &mut Context<Self>) {
+        cx.fact(VersionFact::Rejected { promised: promised.into() });
         self.round = self.round.max(promised.0);
         if self.transactions.get_mut(request).is_some_and(|open| open.round == round) {
             Self::retry_after(request, Span::new(Nanos::ZERO, cx.config().timeout), cx);

@@ -26,6 +26,7 @@ pub(super) enum Check {
     AnswerIsChosen,
     RingChanges,
     RangeHandedOver,
+    BallotsIncrease,
 }
 
 pub(super) const INVARIANTS: &[Invariant] = &[
@@ -133,5 +134,10 @@ pub(super) const INVARIANTS: &[Invariant] = &[
         "range-handed-over",
         "a new owner has the old owner's versions before it counts for a quorum and before the old owner drops them",
         "DeCandia et al. 2007 (Dynamo), section 4.9",
+    ),
+    invariant(
+        "ballots-increase",
+        "a coordinator's next round is higher than its earlier ones, and than each that a rejection has named",
+        "Lamport 2001 (Paxos Made Simple), section 2.4",
     ),
 ];

@@ -248,6 +248,16 @@ facts! {
             /// The keys.
             keys: Vec<Key>,
         },
+        /// A coordinator asks the replicas for promises.
+        Prepared {
+            /// The ballot.
+            ballot: Ballot,
+        },
+        /// A coordinator has received a rejection.
+        Rejected {
+            /// The higher ballot that the replica has promised.
+            promised: Ballot,
+        },
     }
 }
 
@@ -294,8 +304,8 @@ impl FamilySpec for VersionedStore {
     }
 
     fn is_annotation(fact: &VersionFact) -> bool {
-        use VersionFact::{Closed, Coordinated, Heard, Offered, Proposed, RepairSent, RetryScheduled};
-        use VersionFact::{Served, Substituted, Swept, TimedOut, Trusted};
+        use VersionFact::{Closed, Coordinated, Heard, Offered, Prepared, Proposed, Rejected, RepairSent};
+        use VersionFact::{RetryScheduled, Served, Substituted, Swept, TimedOut, Trusted};
         matches!(
             fact,
             Coordinated { .. }
@@ -310,6 +320,8 @@ impl FamilySpec for VersionedStore {
                 | Swept { .. }
                 | RetryScheduled { .. }
                 | Proposed { .. }
+                | Prepared { .. }
+                | Rejected { .. }
         )
     }
 

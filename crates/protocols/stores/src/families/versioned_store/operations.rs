@@ -22,6 +22,8 @@ pub(super) struct Coordinator {
     begun: u64,
     /// The repairs that the node has sent to itself, each with `begun` at that time. Only these cannot get lost.
     pub own_repairs: Vec<(u64, Key, Version)>,
+    /// The highest round of Paxos that the node has used, or has seen in a rejection.
+    pub round: u64,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

@@ -117,6 +117,8 @@ impl VersionOracle {
             VersionFact::RepairSent { request, replica } => self.repair_sent(node, request, replica, results),
             VersionFact::Closed { request } => self.closed(node, request, results),
 
+            VersionFact::Prepared { ballot } => self.prepared(node, ballot, results),
+            VersionFact::Rejected { promised } => self.learned_round(node, promised),
             VersionFact::Promised { key, ballot } => self.promised(node, key, ballot, results),
             VersionFact::Proposed { key, ballot, base } => self.proposed(node, key, ballot, base, results),
             VersionFact::Voted { key, ballot, ref value } => self.voted(node, key, ballot, value, results),

@@ -70,6 +70,20 @@ impl Round {
 }
 
 impl VersionOracle {
+    /// Checks that an attempt is not certain to fail. A lower round is safe, but it can starve the coordinator.
+    pub(super) fn prepared(&mut self, node: NodeId, ballot: Ballot, results: &mut CheckResults) {
+        let known = self.coordinators[node.index()].round;
+        results.require(Check::BallotsIncrease as usize, ballot.round > known, || {
+            format!("{node} prepared {ballot}, although it knew of round {known}")
+        });
+        self.learned_round(node, ballot);
+    }
+
+    pub(super) fn learned_round(&mut self, node: NodeId, ballot: Ballot) {
+        let coordinator = &mut self.coordinators[node.index()];
+        coordinator.round = coordinator.round.max(ballot.round);
+    }
+
     /// Checks that a replica takes part in no ballot below its promise.
     fn check_acceptor(&mut self, node: NodeId, key: Key, ballot: Ballot, verb: &str, results: &mut CheckResults) {
         self.key(key);
