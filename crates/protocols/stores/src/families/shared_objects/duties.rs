@@ -96,6 +96,11 @@ impl Duties {
         }
     }
 
+    /// Ends the wait of a request. Its answer cannot do that, because a crash can drop it and keep later facts.
+    pub fn resumed(&mut self, node: NodeId, request: RequestId) {
+        self.nodes[node.index()].waiting.retain(|_, waiting| *waiting != request);
+    }
+
     pub fn answered(&mut self, node: NodeId, request: RequestId) {
         let node = &mut self.nodes[node.index()];
         node.has_answered = self.settling.is_some();

@@ -205,7 +205,7 @@ impl ObjectOracle {
             ObjectFact::Polled { request } => self.duties.polled(node, request),
             ObjectFact::Gossiped { .. } => {
                 self.duties.gossiped(node);
-                // Gossip is a step of its own, so the answers of all earlier steps have left.
+                // Gossip is a step of its own, so the step that brought the writes is over.
                 self.check_waiting(node, results);
             }
             ObjectFact::Pushed { dot } => {
@@ -279,6 +279,8 @@ impl ObjectOracle {
     }
 
     fn resumed(&mut self, node: NodeId, request: RequestId) {
+        self.duties.resumed(node, request);
+
         let read = self.requests.get(request).map(|asked| asked.op.action).filter(|action| action.reads_only());
         if let Some(key) = read.and_then(Action::key) {
             self.copies.resumed(node, request, key);
