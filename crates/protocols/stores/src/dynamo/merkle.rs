@@ -2,7 +2,6 @@
 
 use super::Dynamo;
 use super::membership::send;
-use super::replica::is_expired;
 use super::state::{Message, Siblings, Timer};
 use crate::families::versioned_store::VersionFact;
 use splitbrain_core::node::{Context, Digest, NodeId};
@@ -61,10 +60,6 @@ impl Dynamo {
         cx: &mut Context<Self>,
     ) {
         for (key, copy) in copies {
-            // Replicas purge at different times. They would return the same tombstone to each other for ever.
-            if !cx.stable().copies.contains_key(key) && is_expired(copy, cx) {
-                continue;
-            }
             self.store(*key, cx.id(), copy, cx);
         }
         self.send_leaves(peer, wanted, Vec::new(), cx);

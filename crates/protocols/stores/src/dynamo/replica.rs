@@ -28,7 +28,7 @@ fn is_tombstone(copy: &Siblings) -> bool {
 }
 
 /// Returns whether a copy is a tombstone whose grace period is over.
-pub fn is_expired(copy: &Siblings, cx: &Context<Dynamo>) -> bool {
+fn is_expired(copy: &Siblings, cx: &Context<Dynamo>) -> bool {
     let Some(grace) = cx.config().grace else { return false };
     is_tombstone(copy) && copy.values.values().all(|version| version.time + grace < cx.now())
 }
