@@ -24,7 +24,7 @@ impl Backend {
         }
 
         if cx.config().queue.is_some_and(|limit| self.queue.len() >= limit as usize) {
-            return cx.send(balancer, Message::Rejected(attempt));
+            return send(balancer, Message::Rejected(attempt), cx);
         }
 
         // A longer queue already has a request in progress.
@@ -38,7 +38,7 @@ impl Backend {
     pub fn on_done(&mut self, cx: Cx) {
         let (balancer, attempt, number) = self.queue.pop_front().expect("the timer runs only for a request");
         cx.fact(BalancerFact::Served { request: attempt.0 });
-        cx.send(balancer, Message::Response(attempt, number));
+        send(balancer, Message::Response(attempt, number), cx);
 
         self.work(cx);
     }
@@ -51,10 +51,23 @@ impl Backend {
             cx.set_timer(Timer::Work, time);
         } else if config.policy == Policy::JoinIdleQueue {
             let balancer = NodeId::new(cx.choose(config.balancers.into()) as u32);
-            cx.fact(BalancerFact::Idled { balancer });
-            cx.send(balancer, Message::Idle);
+            send(balancer, Message::Idle, cx);
         }
     }
+}
+
+/// Sends a message to a balancer. The fact follows from the message, so the checks can tell a message that was never
+/// sent from one that the network has lost.
+fn send(balancer: NodeId, message: Message, cx: Cx) {
+    let replied = |(request, attempt), ok| BalancerFact::Replied { balancer, request, attempt, ok };
+    match message {
+        Message::Response(attempt, _) => cx.fact(replied(attempt, true)),
+        Message::Rejected(attempt) => cx.fact(replied(attempt, false)),
+        Message::Idle => cx.fact(BalancerFact::Idled { balancer }),
+        Message::Request(..) | Message::Probe(_) | Message::Alive(_) => {}
+    }
+
+    cx.send(balancer, message);
 }
 
 /// Draws the time for one request.

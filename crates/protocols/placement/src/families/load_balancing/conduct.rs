@@ -5,7 +5,7 @@ use super::choices::{Choice, Choices};
 use super::facts::{BalancerFact, Op, Policy};
 use super::health::Health;
 use super::policies::Policies;
-use super::queues::{Queue, Trail, Trails};
+use super::queues::{Queue, Reply, Trail, Trails};
 use super::requests::{AttemptId, Requests};
 use super::rules::{Mechanisms, Rules};
 use super::timers::{Timeline, Timer};
@@ -80,6 +80,9 @@ impl Conduct {
             }
             BalancerFact::Served { request } => {
                 queue.served(request, &mut self.trails, &self.mechanisms, timeline, results);
+            }
+            BalancerFact::Replied { balancer, request, attempt, ok } => {
+                queue.replied(Reply { balancer, id: (request, attempt), ok }, results);
             }
             BalancerFact::Idled { balancer } => {
                 queue.idled(results);
@@ -169,7 +172,7 @@ impl Conduct {
 
         let timeout = self.mechanisms.timeout;
         if let Some(id) = balancer.requests.picked((request, kind), choice.backend, timeout, &self.rules, results) {
-            self.trails.insert(id, Trail::new(choice.backend, true_time(results)));
+            self.trails.insert(id, Trail::new(node, choice.backend, true_time(results)));
         }
 
         if let Some(op) = balancer.requests.op(request)
@@ -242,13 +245,14 @@ impl Conduct {
         }
     }
 
-    /// Checks the last step of each balancer, and that no timer was late.
+    /// Checks the last step of each node, and that no timer was late.
     pub fn at_end(&mut self, results: &mut CheckResults) {
         for balancer in self.balancers.values_mut() {
             balancer.close_step(results);
         }
 
         for node in NodeId::all(self.nodes) {
+            self.queues[node.index()].close_step(results);
             self.review_timers(node);
             if let Some(evidence) = self.timelines[node.index()].late.take() {
                 results.check(Check::Timers as usize, Err(evidence));

@@ -191,6 +191,17 @@ facts! {
             /// The number of the attempt.
             attempt: u32,
         },
+        /// A backend sends the answer to an attempt.
+        Replied {
+            /// The receiver.
+            balancer: NodeId,
+            /// The request.
+            request: RequestId,
+            /// The number of the attempt.
+            attempt: u32,
+            /// Whether it is a result, and not a rejection.
+            ok: bool,
+        },
         /// A backend has run out of work, and reports this to a balancer.
         Idled {
             /// The balancer.

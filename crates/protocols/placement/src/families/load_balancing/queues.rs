@@ -7,10 +7,12 @@ use super::timers::{Timeline, Timer};
 use splitbrain_core::node::{Nanos, NodeId, RequestId};
 use splitbrain_core::spec::oracle::CheckResults;
 use std::collections::{BTreeMap, VecDeque};
+use std::fmt;
 
 /// What has happened to an attempt that a balancer has sent.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Trail {
+    pub balancer: NodeId,
     pub backend: NodeId,
     pub sent: Option<Nanos>,
     /// The life of the backend in which the attempt has last arrived.
@@ -20,12 +22,27 @@ pub(super) struct Trail {
 }
 
 impl Trail {
-    pub fn new(backend: NodeId, sent: Option<Nanos>) -> Self {
-        Trail { backend, sent, arrived_in: None, is_served: false, is_rejected: false }
+    pub fn new(balancer: NodeId, backend: NodeId, sent: Option<Nanos>) -> Self {
+        Trail { balancer, backend, sent, arrived_in: None, is_served: false, is_rejected: false }
     }
 }
 
 pub(super) type Trails = BTreeMap<AttemptId, Trail>;
+
+/// The answer of a backend to an attempt.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub(super) struct Reply {
+    pub balancer: NodeId,
+    pub id: AttemptId,
+    pub ok: bool,
+}
+
+impl fmt::Display for Reply {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let what = if self.ok { "result" } else { "rejection" };
+        write!(f, "the {what} of attempt {} at {} to {}", self.id.1, self.id.0, self.balancer)
+    }
+}
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Queue {
@@ -37,11 +54,13 @@ pub(super) struct Queue {
     pub work: Option<Timer>,
     /// Whether the backend has run out of work since its last report.
     may_report: bool,
+    /// The answer that the backend must send in its current step.
+    owed: Option<Reply>,
 }
 
 impl Queue {
     pub fn new(node: NodeId) -> Self {
-        Queue { node, life: 0, attempts: VecDeque::new(), work: None, may_report: true }
+        Queue { node, life: 0, attempts: VecDeque::new(), work: None, may_report: true, owed: None }
     }
 
     pub fn len(&self) -> usize {
@@ -61,6 +80,8 @@ impl Queue {
         timeline: &mut Timeline,
         results: &mut CheckResults,
     ) {
+        self.close_step(results);
+
         let trail = trails.get_mut(&id).filter(|trail| trail.backend == self.node);
         results.require(Check::Conservation as usize, trail.is_some(), || {
             format!("attempt {} at {} arrived at {}, which no balancer has chosen for it", id.1, id.0, self.node)
@@ -76,6 +97,7 @@ impl Queue {
 
         if mechanisms.queue.is_some_and(|limit| self.attempts.len() >= limit) {
             trail.is_rejected = true;
+            self.owed = Some(Reply { balancer: trail.balancer, id, ok: false });
             return;
         }
 
@@ -94,19 +116,40 @@ impl Queue {
         timeline: &mut Timeline,
         results: &mut CheckResults,
     ) {
+        self.close_step(results);
+
         let first = self.attempts.pop_front();
         results.require(Check::QueueOrder as usize, first.is_some_and(|(first, _)| first == request), || {
             let expected = first.map_or("its queue is empty".to_owned(), |(first, _)| format!("{first} comes first"));
             format!("{} served {request}, but {expected}", self.node)
         });
 
-        if let Some(trail) = first.and_then(|id| trails.get_mut(&id)) {
+        if let Some(id) = first
+            && let Some(trail) = trails.get_mut(&id)
+        {
             trail.is_served = true;
+            self.owed = Some(Reply { balancer: trail.balancer, id, ok: true });
         }
         if let Some(timer) = self.work {
             timeline.expire(timer, results);
         }
         self.start_next(mechanisms, results);
+    }
+
+    /// Checks that an answer is due.
+    pub fn replied(&mut self, reply: Reply, results: &mut CheckResults) {
+        let owed = self.owed.take();
+        results.require(Check::QueueOrder as usize, owed == Some(reply), || {
+            let expected = owed.map_or("no answer".to_owned(), |owed| owed.to_string());
+            format!("{} sent {reply}, expected {expected}", self.node)
+        });
+    }
+
+    /// Checks that the previous step has sent its answer. Without it, the balancer waits for its timeout.
+    pub fn close_step(&mut self, results: &mut CheckResults) {
+        if let Some(owed) = self.owed.take() {
+            results.check(Check::QueueOrder as usize, Err(format!("{} had to send {owed}, but did not", self.node)));
+        }
     }
 
     fn start_next(&mut self, mechanisms: &Mechanisms, results: &CheckResults) {
