@@ -150,7 +150,6 @@ impl HashTable {
             if *copy == pending.copy {
                 continue;
             }
-            cx.fact(StoreFact::Repairing { key, owner: *to });
             self.send_or_handle(*to, Message::Repair { ring, key, copy: pending.copy.clone() }, cx);
         }
     }

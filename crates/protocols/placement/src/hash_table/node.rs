@@ -59,7 +59,8 @@ impl Node for HashTable {
             Message::Written { request, ring, .. } => self.on_written(from, request, ring, cx),
             Message::Repair { ring, key, copy } => {
                 self.on_repair(ring, key, &copy, cx);
-                cx.fact(StoreFact::Repaired { key, ring, writes: copy.writes().collect() });
+                let kept = cx.stable().copy(key).map_or_else(Vec::new, |own| own.writes().collect());
+                cx.fact(StoreFact::Repaired { key, ring, writes: copy.writes().collect(), kept });
             }
             Message::Pull { ring, partitions } => self.on_pull(from, ring, partitions, cx),
             Message::Transfer { ring, partitions, copies } => self.on_transfer(from, ring, &partitions, &copies, cx),
@@ -177,6 +178,10 @@ impl Node for HashTable {
 impl HashTable {
     /// Sends a message to one node. If it is this node, the message is handled at once.
     pub(super) fn send_or_handle(&mut self, to: NodeId, message: Message, cx: &mut Context<Self>) {
+        if let Message::Repair { key, .. } = message {
+            cx.fact(StoreFact::Repairing { key, owner: to });
+        }
+
         if to == cx.id() { self.on_message(to, message, cx) } else { cx.send(to, message) }
     }
 }

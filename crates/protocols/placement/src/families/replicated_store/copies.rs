@@ -111,7 +111,7 @@ impl Copies {
     }
 
     /// Returns whether a node's copy of a key includes the write.
-    pub fn has(&self, node: NodeId, key: Key, write: RequestId) -> bool {
+    fn has(&self, node: NodeId, key: Key, write: RequestId) -> bool {
         let copy = self.keys.get(&key).and_then(|of_key| of_key.copies.get(&node));
         copy.is_some_and(|copy| includes(&copy.0, write))
     }

@@ -126,6 +126,8 @@ facts! {
             ring: RingVersion,
             /// The writes in the copy.
             writes: Vec<RequestId>,
+            /// The writes in the node's own copy afterwards. They need not be durable yet, because no client waits.
+            kept: Vec<RequestId>,
         },
     }
 }
@@ -157,6 +159,31 @@ pub(super) mod place {
     pub const WRITTEN_BACK: usize = 12;
     pub const GOSSIP_INTERVAL: usize = 13;
 }
+
+/// The position of [`StoreFact::Acknowledged`] among the variants. Digests depend on it.
+const ACKNOWLEDGED: usize = 7;
+
+/// Returns the position of a variant in the table of facts. `Acknowledged` comes last there, because a new scenario
+/// expects the last fact that it reaches.
+const fn listed_at(variant: usize) -> usize {
+    if variant < ACKNOWLEDGED {
+        variant
+    } else if variant == ACKNOWLEDGED {
+        StoreFact::SHAPES.len() - 1
+    } else {
+        variant - 1
+    }
+}
+
+const SHAPES: [FactShape; StoreFact::SHAPES.len()] = {
+    let mut shapes = [StoreFact::SHAPES[0]; StoreFact::SHAPES.len()];
+    let mut variant = 0;
+    while variant < shapes.len() {
+        shapes[listed_at(variant)] = StoreFact::SHAPES[variant];
+        variant += 1;
+    }
+    shapes
+};
 
 impl FamilySpec for ReplicatedStore {
     const NAME: &'static str = "replicated-store";
@@ -234,7 +261,7 @@ impl FamilySpec for ReplicatedStore {
             "van Renesse, Minsky & Hayden 1998, section 2",
         ),
     ];
-    const FACTS: &'static [FactShape] = StoreFact::SHAPES;
+    const FACTS: &'static [FactShape] = &SHAPES;
     const OPERATIONS: &'static [&'static str] = OPERATIONS;
     /// If a read needs only one copy, an owner can answer `get` alone, so it is missing here.
     const PROVING: &'static [&'static str] = &["put", "delete"];
@@ -249,7 +276,7 @@ impl FamilySpec for ReplicatedStore {
     type Generator = Requests;
 
     fn fact_kind(fact: &StoreFact) -> usize {
-        fact.kind()
+        listed_at(fact.kind())
     }
 
     fn can_be_required(fact: &StoreFact) -> bool {

@@ -1,6 +1,6 @@
 //! The oracle of the family: it passes each fact to the checks that need it.
 
-use crate::families::replicated_store::copies::Copies;
+use crate::families::replicated_store::copies::{Copies, includes};
 use crate::families::replicated_store::facts::place;
 use crate::families::replicated_store::master::Master;
 use crate::families::replicated_store::repairs::Repairs;
@@ -193,11 +193,11 @@ impl StoreOracle {
                 results.check(place::READ_REPAIR, repairs.collected(node, *key, writes, found));
             }
             StoreFact::Repairing { key, owner } => repairs.sent(node, *key, *owner),
-            StoreFact::Repaired { key, ring, writes } => {
+            StoreFact::Repaired { key, ring, writes, kept } => {
                 // Under another version of the ring, the node may no longer own the key.
                 let may_serve = |partition| self.tables.may_serve(node, partition, *ring).is_ok();
                 if self.copies.partition_of(*key).is_some_and(may_serve) {
-                    let is_stored = writes.iter().all(|write| self.copies.has(node, *key, *write));
+                    let is_stored = writes.iter().all(|write| includes(kept, *write));
                     results.require(place::READ_REPAIR, is_stored, || {
                         format!("{node} got a newer copy of {key} with {writes:?}, but did not store it")
                     });
