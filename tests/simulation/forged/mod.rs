@@ -24,6 +24,7 @@ mod mutual_exclusion_decisions;
 mod naive;
 mod placement;
 mod registry;
+mod rounds;
 mod sharded_store;
 mod sharded_store_logs;
 mod sharded_store_transactions;

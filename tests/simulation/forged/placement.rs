@@ -1,8 +1,10 @@
 //! Forged and valid runs for placement.
 
 use super::forger::{Act, Move, done, line, n, request, stage, step, violated};
+use super::rounds::{at_end, slow_gossip};
 use super::{Case, judged, names};
-use splitbrain::node::{NodeId, Outcome};
+use serde_json::json;
+use splitbrain::node::{Nanos, NodeId, Outcome};
 use splitbrain::parts::placement::{Member, Placed};
 use splitbrain::spec::family::FamilySpec;
 use splitbrain::spec::placement::{Answer, Placement, PlacementFact, Rules, Said, Scheme, Standing, Status, View};
@@ -17,6 +19,8 @@ const UNSEEN: usize = 1;
 
 const RULES: Rules =
     Rules { scheme: Scheme::Ring, virtual_nodes: 200, hash_bits: 64, keys: KEYS, slack: 0, replicas: 2, evicts: false };
+
+const GOSSIPED: PlacementFact = PlacementFact::Gossiped { changed: 0 };
 
 fn placed(members: &[u32]) -> Placed {
     Placed::of(&RULES, members.iter().map(|number| Member::plain(n(*number))))
@@ -64,12 +68,10 @@ fn keepers(client: u32, changes: &[(NodeId, Standing)], replicas: Vec<NodeId>) -
 }
 
 fn survey(client: u32, changes: &[(NodeId, Standing)], owners: Vec<NodeId>) -> PlacementAct {
+    let outside = changes.iter().filter(|(_, standing)| standing.status != Status::In).map(|(node, _)| *node).collect();
     done(
         request(client, 1),
-        Answer {
-            view: view(changes),
-            said: Said::Owners { owners: owners.into_iter().map(Some).collect(), outside: Vec::new() },
-        },
+        Answer { view: view(changes), said: Said::Owners { owners: owners.into_iter().map(Some).collect(), outside } },
     )
 }
 
@@ -98,7 +100,9 @@ fn forged_owners(members: &[u32]) -> Vec<NodeId> {
 }
 
 pub fn covered() -> BTreeSet<&'static str> {
-    judged(|| [lookups(), surveys(), views()].into_iter().flatten().collect())
+    let mut covered = judged(|| [lookups(), surveys(), views(), changes()].into_iter().flatten().collect());
+    covered.insert(slow_gossip::<Placement>(&json!({ "gossip": "50ms" }), &[], &GOSSIPED));
+    covered
 }
 
 #[test]
@@ -216,6 +220,47 @@ fn views() -> Vec<Case<Placement>> {
             ]),
         ),
     ]
+}
+
+fn changes() -> Vec<Case<Placement>> {
+    let evicted = (n(3), Standing { incarnation: 1, status: Status::Evicted });
+    let all_inside = Said::Owners { owners: owners(&[1, 2]).into_iter().map(Some).collect(), outside: Vec::new() };
+    vec![
+        Case::new(
+            "changes-accepted",
+            &["n1", "refused `leave n3`"],
+            asked([step(1, [Act::Answer(request(5, 1), Outcome::Refused("busy"))])]),
+        ),
+        Case::new(
+            "own-view",
+            &["n1", "could join", "n3"],
+            asked([step(1, [orders(left()), done(request(3, 1), Answer { view: view(&[left()]), said: all_inside })])]),
+        ),
+        // The time counts from the last heartbeat, and not from the start.
+        Case::new(
+            "timely-eviction",
+            &["n1 evicted n3", "200ms", "600ms"],
+            asked([
+                Move::Configured(json!({ "gossip": "50ms", "evict_after": "600ms" })),
+                evicting(),
+                step(1, [Act::Tell(GOSSIPED)]),
+                Move::At(Nanos::from_millis(500)),
+                step(1, [Act::Tell(PlacementFact::Heard { about: n(3) })]),
+                Move::At(Nanos::from_millis(700)),
+                step(1, [orders(evicted)]),
+            ]),
+        ),
+    ]
+}
+
+#[test]
+fn a_silent_member_must_be_evicted() {
+    let config = json!({ "gossip": "50ms", "evict_after": "600ms" });
+    let start = [PlacementFact::Configured { rules: RULES, member: true, weight: 1, zone: 0 }];
+    let after = |rounds| at_end::<Placement>(&config, &start, &GOSSIPED, rounds, Nanos::from_millis(50));
+
+    assert_eq!(after(12), None);
+    assert_eq!(after(14), Some("timely-eviction"));
 }
 
 /// These runs look suspicious but are valid: an answer from an old view after a change elsewhere, two nodes that order
