@@ -2,7 +2,7 @@
 
 use super::case::{in_turn, rejects};
 use super::forger::{Act, Move, done, line, n, request, stage, step, violated};
-use super::rounds::slow_gossip;
+use super::rounds::{at_end, slow_gossip};
 use super::{Case, judged, names};
 use serde_json::{Value, json};
 use splitbrain::node::{Nanos, RequestId};
@@ -90,6 +90,7 @@ fn after_acknowledged(moves: impl IntoIterator<Item = StoreMove>) -> Vec<StoreMo
 pub fn covered() -> BTreeSet<&'static str> {
     let mut covered = judged(|| [rings(), copies(), master(), reads()].into_iter().flatten().collect());
     covered.extend(histories());
+    covered.insert(late_timers());
 
     let start = [adopted(1, &on_ring(), &[]), aimed(1, &[1, 2, 3])];
     let mut config = config();
@@ -256,8 +257,33 @@ fn reads() -> Vec<Case<ReplicatedStore>> {
     vec![
         Case::new("read-repair", &["n3", "k1 on n2"], during_a_write([step(3, [collects(), collects()])])),
         Case::new("read-repair", &["n2", "did not store"], during_a_write([step(2, [repaired(request(1, 1))])])),
+        Case::new(
+            "owners-serve",
+            &["n3 counted a copy of k1 from n1", "v2"],
+            during_a_write([step(3, [adopts(2, &[1, 2], &[1, 3]), collects()])]),
+        ),
         Case::new("written-back", &["n3 read 6 from k1"], during_a_write([returns_the_second_write()])),
     ]
+}
+
+/// A timer of two rounds never expires.
+fn late_timers() -> &'static str {
+    let ring = RingVersion(1);
+    let plain = json!({ "gossip": "50ms", "patience": "100ms" });
+    let comparing = json!({ "gossip": "50ms", "patience": "100ms", "anti_entropy": "100ms" });
+    let starts = [
+        (&plain, StoreFact::Coordinating { request: request(1, 1) }),
+        (&plain, StoreFact::Pulling { ring }),
+        (&comparing, StoreFact::Comparing { ring }),
+    ];
+
+    let (round, interval) = (StoreFact::Gossiped { ring }, Nanos::from_millis(50));
+    for (config, fact) in starts {
+        let start = [fact];
+        let after = |rounds| at_end::<ReplicatedStore>(config, &start, &round, rounds, interval);
+        assert_eq!((after(6), after(7)), (None, Some("timers-kept")), "{start:?}");
+    }
+    "timers-kept"
 }
 
 fn histories() -> [&'static str; 2] {
@@ -368,5 +394,5 @@ fn an_honest_story_asks_every_invariant_of_the_store() {
     }
 
     // A schedule never reaches the checks at the end of a run.
-    assert_eq!(idle, BTreeSet::from(["gossip-interval"]));
+    assert_eq!(idle, BTreeSet::from(["gossip-interval", "timers-kept"]));
 }

@@ -58,6 +58,7 @@ impl HashTable {
             pending.phase = Phase::Write;
         }
         self.pending.insert(request, pending);
+        cx.fact(StoreFact::Coordinating { request });
         cx.set_timer(Timer::Patience(request), cx.config().patience);
         self.ask_owners(request, cx);
     }
@@ -132,6 +133,7 @@ impl HashTable {
     fn answer_read(&mut self, request: RequestId, cx: &mut Context<Self>) {
         let pending = self.pending.remove(&request).expect("it has just been answered");
         cx.cancel_timer(Timer::Patience(request));
+        cx.fact(StoreFact::Finished { request });
 
         let found = pending.found.iter().map(|(owner, copy)| (*owner, copy.writes().collect())).collect();
         cx.fact(StoreFact::Collected { key: pending.op.key(), writes: pending.copy.writes().collect(), found });
@@ -182,6 +184,7 @@ impl HashTable {
     fn give_up(&mut self, request: RequestId, outcome: Outcome<Reply>, cx: &mut Context<Self>) {
         self.pending.remove(&request);
         cx.cancel_timer(Timer::Patience(request));
+        cx.fact(StoreFact::Finished { request });
         cx.reply(request, outcome);
     }
 

@@ -24,6 +24,8 @@ impl HashTable {
     /// Runs one round of gossip.
     pub(super) fn gossip(&mut self, cx: &mut Context<Self>) {
         cx.set_timer(Timer::Gossip, cx.config().gossip);
+        cx.fact(StoreFact::Gossiped { ring: self.view.ring });
+
         let me = cx.id();
         self.heard.iter_mut().for_each(|heard| heard.silent = heard.silent.saturating_add(1));
         let own = &mut self.heard[me.index()];

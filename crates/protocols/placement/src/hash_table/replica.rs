@@ -87,6 +87,8 @@ impl HashTable {
     pub(super) fn compare_copies(&mut self, cx: &mut Context<Self>) {
         let Some(interval) = cx.config().anti_entropy else { return };
         cx.set_timer(Timer::AntiEntropy, interval);
+        cx.fact(StoreFact::Comparing { ring: self.view.ring });
+
         let me = cx.id();
         let mine = self.view.table.iter().filter(|(_, placement)| placement.has(me));
         let others: SortedSet<NodeId> =

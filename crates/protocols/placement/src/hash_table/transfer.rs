@@ -4,7 +4,7 @@
 //! nodes transfer those keys to X. By adding a confirmation round between the source and the destination, it is made
 //! sure that the destination node does not receive any duplicate transfers." (Dynamo, section 4.9)
 
-use crate::families::replicated_store::{Partition, Placement, RingVersion};
+use crate::families::replicated_store::{Partition, Placement, RingVersion, StoreFact};
 use crate::hash_table::{Bug, Change, HashTable, Message, Timer, Value};
 use crate::parts::register::Register;
 use splitbrain_core::node::{Context, NodeId, SortedMap};
@@ -26,6 +26,8 @@ impl HashTable {
     /// repeats this.
     pub(super) fn pull(&mut self, cx: &mut Context<Self>) {
         cx.set_timer(Timer::Pull, cx.config().patience);
+        cx.fact(StoreFact::Pulling { ring: self.view.ring });
+
         if self.has_pulled(cx) {
             return self.report_complete(cx);
         }

@@ -102,6 +102,31 @@ facts! {
             /// The node.
             node: NodeId,
         },
+        /// The node has begun a round of gossip. A protocol that emits this fact also emits the next four.
+        Gossiped {
+            /// The version of its ring.
+            ring: RingVersion,
+        },
+        /// The node compares its copies with those of another owner, if there is one.
+        Comparing {
+            /// The version of its ring.
+            ring: RingVersion,
+        },
+        /// A new owner asks for its missing partitions, or reports that it has all of them.
+        Pulling {
+            /// The version of its ring.
+            ring: RingVersion,
+        },
+        /// The node has begun to coordinate a request.
+        Coordinating {
+            /// The request.
+            request: RequestId,
+        },
+        /// The node no longer coordinates a request.
+        Finished {
+            /// The request.
+            request: RequestId,
+        },
         /// A coordinator is about to answer a read.
         Collected {
             /// The key.
@@ -158,6 +183,7 @@ pub(super) mod place {
     pub const READ_REPAIR: usize = 11;
     pub const WRITTEN_BACK: usize = 12;
     pub const GOSSIP_INTERVAL: usize = 13;
+    pub const TIMERS_KEPT: usize = 14;
 }
 
 /// The position of [`StoreFact::Acknowledged`] among the variants. Digests depend on it.
@@ -260,6 +286,11 @@ impl FamilySpec for ReplicatedStore {
             "after the faults, the master reviews the ring at the configured interval of gossip",
             "van Renesse, Minsky & Hayden 1998, section 2",
         ),
+        invariant(
+            "timers-kept",
+            "a node ends requests, repeats transfers and compares copies within twice the configured times",
+            "DeCandia et al. 2007 (Dynamo), sections 4.7 and 5",
+        ),
     ];
     const FACTS: &'static [FactShape] = &SHAPES;
     const OPERATIONS: &'static [&'static str] = OPERATIONS;
@@ -284,8 +315,13 @@ impl FamilySpec for ReplicatedStore {
     }
 
     fn is_annotation(fact: &StoreFact) -> bool {
-        use StoreFact::{Collected, Heard, Repaired, Repairing, Reviewed};
+        use StoreFact::{Collected, Comparing, Coordinating, Finished, Gossiped, Heard, Pulling};
+        use StoreFact::{Repaired, Repairing, Reviewed};
         matches!(fact, Reviewed { .. } | Heard { .. } | Collected { .. } | Repairing { .. } | Repaired { .. })
+            || matches!(
+                fact,
+                Gossiped { .. } | Comparing { .. } | Pulling { .. } | Coordinating { .. } | Finished { .. }
+            )
     }
 
     fn leads(_: &StoreFact) -> Option<Leadership> {

@@ -30,6 +30,7 @@ mod oracle;
 mod repairs;
 mod survivors;
 mod tables;
+mod timers;
 mod words;
 
 #[doc(hidden)]

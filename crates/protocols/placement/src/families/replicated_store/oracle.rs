@@ -5,12 +5,14 @@ use crate::families::replicated_store::facts::place;
 use crate::families::replicated_store::master::Master;
 use crate::families::replicated_store::repairs::Repairs;
 use crate::families::replicated_store::tables::{Tables, distinct};
+use crate::families::replicated_store::timers::Timers;
 use crate::families::replicated_store::{Partition, ReplicatedStore, RingVersion, StoreFact, Table};
 use crate::families::rounds::Rounds;
 use serde_json::Value;
 use splitbrain_core::node::{NodeId, Outcome, RequestId};
 use splitbrain_core::spec::oracle::{Backlog, CheckResults, Observed, Oracle, read_config, read_setting};
 use splitbrain_families::store::{Element, Key, Reply};
+use std::collections::BTreeSet;
 
 /// The configuration of the cluster. It comes from the scenario if it is there, and otherwise from the nodes at their
 /// start.
@@ -55,6 +57,9 @@ pub struct StoreOracle {
     master: Option<Master>,
     is_master_damaged: bool,
     rounds: Rounds,
+    timers: Timers,
+    /// The versions of the ring under which each node has served each key.
+    served: BTreeSet<(RingVersion, Key, NodeId)>,
 }
 
 impl Oracle<ReplicatedStore> for StoreOracle {
@@ -72,6 +77,8 @@ impl Oracle<ReplicatedStore> for StoreOracle {
             master: None,
             is_master_damaged: false,
             rounds: Rounds::new(nodes),
+            timers: Timers::new(nodes),
+            served: BTreeSet::new(),
         }
     }
 
@@ -93,6 +100,8 @@ impl Oracle<ReplicatedStore> for StoreOracle {
                 self.fact(node, fact, results);
                 self.repair_fact(node, fact, results);
                 self.master_fact(node, fact, results);
+                self.quorum_fact(node, fact, results);
+                self.timers.fact(node, fact, &self.config, results);
             }
             Observed::Asked(request, op) => self.copies.asked(request, *op),
             Observed::Answered(_, request, Outcome::Done(Reply::Written)) => self.answered(request, results),
@@ -123,6 +132,7 @@ impl Oracle<ReplicatedStore> for StoreOracle {
         if let Some(master) = &self.master {
             results.check(place::GOSSIP_INTERVAL, self.rounds.check(survivors, master.gossip()));
         }
+        self.timers.at_end(results);
     }
 
     /// Checks that no partition moves, that all survivors use the latest version of the ring, and that they own all
@@ -186,6 +196,28 @@ impl StoreOracle {
         }
     }
 
+    /// Checks that a read counts only answers under its coordinator's version of the ring. Under an earlier one, a new
+    /// owner may have answered before its transfer.
+    fn quorum_fact(&mut self, node: NodeId, fact: &StoreFact, results: &mut CheckResults) {
+        // In the exhaustive search, this memory would keep equal states apart.
+        if results.time().is_none() {
+            return;
+        }
+
+        match fact {
+            StoreFact::Served { key, ring, .. } => _ = self.served.insert((*ring, *key, node)),
+            StoreFact::Collected { key, found, .. } => {
+                let ring = self.tables.adopted(node);
+                for (owner, _) in found {
+                    results.require(place::OWNERS_SERVE, self.served.contains(&(ring, *key, *owner)), || {
+                        format!("{node} counted a copy of {key} from {owner}, which has not served it under {ring}")
+                    });
+                }
+            }
+            _ => {}
+        }
+    }
+
     fn repair_fact(&mut self, node: NodeId, fact: &StoreFact, results: &mut CheckResults) {
         let Some(repairs) = &mut self.repairs else { return };
         match fact {
@@ -235,6 +267,7 @@ impl StoreOracle {
     }
 
     fn crashed(&mut self, node: NodeId) {
+        self.timers.crashed(node);
         if let Some(repairs) = &mut self.repairs {
             repairs.crashed(node);
         }
