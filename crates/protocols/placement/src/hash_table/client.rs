@@ -157,15 +157,30 @@ impl HashTable {
     }
 
     /// Counts an owner that has the write on disk.
-    pub(super) fn on_written(&mut self, from: NodeId, request: RequestId, ring: RingVersion, cx: &mut Context<Self>) {
+    pub(super) fn on_written(
+        &mut self,
+        from: NodeId,
+        request: RequestId,
+        ring: RingVersion,
+        writes: &[RequestId],
+        cx: &mut Context<Self>,
+    ) {
         let is_current = |pending: &&mut Pending| pending.phase == Phase::Write && ring == self.view.ring;
         let Some(pending) = self.pending.get_mut(&request).filter(is_current) else { return };
+
+        // An earlier attempt at the same read may have written back another copy. Its answers prove nothing about this
+        // one. All attempts at a write contain that write, so their answers count.
+        let is_read = Config::written(&pending.op).is_none();
+        if is_read && !pending.copy.writes().eq(writes.iter().copied()) {
+            return;
+        }
+
         pending.answers.add(from);
         let pending = &self.pending[&request];
         if !self.is_quorum(pending, cx.config().writes, cx.config()) {
             return;
         }
-        if Config::written(&pending.op).is_none() {
+        if is_read {
             return self.answer_read(request, cx);
         }
         cx.fact(StoreFact::Acknowledged { request, key: pending.op.key() });

@@ -56,7 +56,7 @@ impl Node for HashTable {
             Message::Read { request, ring, key } => self.on_read(from, request, ring, key, cx),
             Message::ReadReply { request, ring, copy, .. } => self.on_read_reply(from, request, ring, copy, cx),
             Message::Write { request, ring, key, copy } => self.on_write(from, request, ring, (key, &copy), cx),
-            Message::Written { request, ring, .. } => self.on_written(from, request, ring, cx),
+            Message::Written { request, ring, writes, .. } => self.on_written(from, request, ring, &writes, cx),
             Message::Repair { ring, key, copy } => {
                 self.on_repair(ring, key, &copy, cx);
                 let kept = cx.stable().copy(key).map_or_else(Vec::new, |own| own.writes().collect());
