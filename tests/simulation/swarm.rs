@@ -96,3 +96,22 @@ fn correct_protocols_survive_every_plan() {
         assert_eq!(hunted.count, count, "{}", entry.name);
     }
 }
+
+/// A hunt selects each plan with overrides that clear the faults.
+#[test]
+fn a_feature_adds_its_faults_only_to_those_of_a_plan() {
+    let entry = built_in().into_iter().find(|entry| entry.name == "file-system").unwrap();
+    let rotting = |overrides: &[&str]| {
+        let swarm = swarm(&entry, r#", "faults": [{ "crash": { "at": "1s", "target": "n2" } }]"#, overrides);
+        let rots = |seed: &u64| {
+            let variant = swarm.draw(*seed);
+            let scenario = variant.scenario();
+            let rots = scenario.file.faults.iter().any(|fault| fault.headline().starts_with("bit-rot"));
+            assert_eq!(rots, scenario.drawn.as_ref().unwrap().contains(&"rotting-blocks"));
+            rots
+        };
+        (0..40).filter(rots).count()
+    };
+    assert!(rotting(&["faults=[]", "plan=default"]) > 0);
+    assert_eq!(rotting(&[]), 0);
+}

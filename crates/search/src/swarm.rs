@@ -29,7 +29,7 @@ pub struct Choices {
 
 /// A scenario of which each seed runs a different variant.
 ///
-/// It keeps the faults of the scenario, and everything that overrides set.
+/// It keeps the faults of the scenario, and everything that overrides set. A feature can add faults to those of a plan.
 pub struct Swarm {
     scenario: Scenario,
     /// The scenario without changes, ready to run. It runs if no variant is valid.
@@ -95,7 +95,10 @@ impl Swarm {
 
     /// Returns the features that the plan of the scenario permits.
     pub(crate) fn features(&self) -> impl Iterator<Item = &Feature> {
-        self.choices.features.iter().filter(|feature| feature.fits(self.scenario.file.plan.as_deref()))
+        let plan = self.scenario.file.plan.as_deref();
+        // A scenario without a plan lists exactly the faults that it wants.
+        let keeps_faults = move |feature: &Feature| plan.is_some() || feature.scenario.get("faults").is_none();
+        self.choices.features.iter().filter(move |feature| feature.fits(plan) && keeps_faults(feature))
     }
 
     /// Draws the scenario for a seed with one of its features left out. Returns `None` if the rest is invalid.
@@ -107,11 +110,9 @@ impl Swarm {
 
     fn attempt(&self, draws: &Draws, redraw: &[Redraw], left_out: Option<&str>) -> Option<Box<dyn Runnable>> {
         let (mut changes, mut features) = (Map::new(), Vec::new());
-        let plan = self.scenario.file.plan.as_deref();
-        for feature in &self.choices.features {
+        for feature in self.features() {
             let mut with = changes.clone();
-            if feature.fits(plan)
-                && left_out != Some(feature.name)
+            if left_out != Some(feature.name)
                 && self.selects(feature, draws)
                 && merge(&mut with, feature.scenario.as_object()?, false)
             {
@@ -137,6 +138,7 @@ impl Swarm {
                 network(pace, draws, &mut set)?;
             }
         }
+        let more_faults = changes.remove("faults");
         merge(scenario.as_object_mut()?, &changes, true);
         for (path, values) in &self.scenario.file.swarm {
             let value = &values[draws.of(path).below(values.len() as u64) as usize];
@@ -148,6 +150,10 @@ impl Swarm {
         }
         for change in &overrides {
             apply_override(&mut scenario, change).ok()?;
+        }
+        // This follows the overrides, because a hunt selects each plan with an override that clears the faults.
+        if let Some(Value::Array(more)) = more_faults {
+            scenario.as_object_mut()?.entry("faults").or_insert(json!([])).as_array_mut()?.extend(more);
         }
         let mut file = ScenarioFile::from_json(&scenario).ok()?;
         file.expect = file.expect.of_variants();

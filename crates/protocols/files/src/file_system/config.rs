@@ -128,7 +128,8 @@ impl Protocol for FileSystem {
                     "config": { "bit_rot": 0 },
                     "faults": [{ "bit-rot": { "every": ["100ms", "500ms"], "target": "random" } }]
                 }),
-            ),
+            )
+            .not_under(&["calm"]),
         ]
     }
 
