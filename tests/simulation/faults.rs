@@ -53,7 +53,7 @@ const EFFECTS: &[(&str, &str, &str)] = &[
         "n1 finds record 1 of its disk damaged and recovers without it",
         "n1 disk has synced up to record 2",
     ),
-    ("bit-rot", "XX", "YY"),
+    ("bit-rot", "n2 fact Dropped { chunk: h1, corrupt: true }", "0.556000000  c1#2 is done: written to h1+1"),
     ("clock-jump", "0.060000000  n2 repeat(c1#1) timer fires", "0.040000000  c1#1 is done: 1"),
     ("clock-offset", "0.130000000  n2 repeat(c1#1) timer fires", "0.040000000  c1#1 is done: 1"),
     ("clock-drift", "0.076666667  n2 repeat(c1#1) timer fires", "0.040000000  c1#1 is done: 1"),
