@@ -350,14 +350,14 @@ fn a_story_with_crashes_and_repetitions_accuses_nobody() {
         finishes(1, 2, Abort),
         again(1, 2, 2, "append k1 2"),
         line("restart n1"),
-        begins(3, request(2, 1), "read k1; read k2"),
+        begins(3, request(3, 1), "read k1; read k2"),
         prepares(1, 3, "read k1", &[list(&[1])]),
         prepares(2, 3, "read k2", &[list(&[])]),
         precommits(1, 3),
         line("crash n3"),
         // A crashed node does not have to know the decision.
         decides(3, Commit),
-        told(request(2, 1), committed(&[list(&[1]), list(&[])])),
+        told(request(3, 1), committed(&[list(&[1]), list(&[])])),
     ]);
     let summary = stage(3, true, requested(moves), &[]);
     assert_eq!(violated(&summary), None);
