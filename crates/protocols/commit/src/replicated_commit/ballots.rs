@@ -6,7 +6,7 @@ use splitbrain_families::atomic_commit::{CommitFact, Op, Site, Txn};
 use splitbrain_families::consensus::Ballot;
 use splitbrain_parts::quorum::{Tally, majority};
 /// How many times the timeout of a ballot can double.
-const DOUBLINGS: u32 = 2;
+pub(super) const DOUBLINGS: u32 = 2;
 
 /// Returns the outcome of the accepted votes if `quorum` acceptors are enough to choose one: commit, or abort with the
 /// reason. Returns `None` if the votes are not sufficient yet.

@@ -3,12 +3,18 @@
 use serde_json::json;
 use splitbrain_core::node::Feature;
 
-/// Returns all features. The number of acceptors belongs to Paxos Commit, and everything else to Raft.
+/// Returns all features. The number of acceptors belongs to Paxos Commit, and the options of logs to Raft.
 pub(super) fn features() -> Vec<Feature> {
     let acceptors = |name, nodes: u32, acceptors: u32| {
         Feature::of(name, json!({ "nodes": nodes, "config": { "via": "paxos-commit", "acceptors": acceptors } }))
     };
     let raft = |name, raft: serde_json::Value| Feature::config(name, json!({ "via": "raft", "raft": raft }));
+    // If messages and syncs take no time and nobody competes for locks, only the timers decide how long a client waits.
+    let fast_network = json!({
+        "network": { "latency": { "uniform": ["500us", "1ms"] }, "loss": 0 },
+        "disk": { "sync": ["0s", "500us"] },
+        "workload": { "clients": 2, "operations": 1_000_000, "think": ["0s", "50ms"], "timeout": "100ms" },
+    });
     vec![
         acceptors("one-acceptor", 3, 1),
         acceptors("five-acceptors", 7, 5),
@@ -19,5 +25,6 @@ pub(super) fn features() -> Vec<Feature> {
         raft("fast-backtracking", json!({ "fast_backtracking": true })),
         raft("snapshots", json!({ "snapshot_every": 8 })),
         raft("pipelining", json!({ "batch": 3, "max_inflight": 2 })),
+        Feature::of("fast-network", fast_network).only_under(&["default", "rolling-restart", "crash-inside-steps"]),
     ]
 }

@@ -63,7 +63,7 @@
 //! **Files, by phase.** `client` and `voting` (ballot 0), `acceptor`, `ballots` (phases 1 and 2 of higher ballots),
 //! `decision` and `termination` (sites in doubt). `state` contains the configuration and the disk, and `message` the
 //! messages. `node` dispatches events and handles restarts, `waits` explains why a node makes no progress, and `bugs`
-//! lists the planted bugs. `via_raft` contains the other variant.
+//! lists the planted bugs. `limits` derives the time limits. `via_raft` contains the other variant.
 //!
 //! **What is left out.** Acceptors and sites keep everything, so their logs grow. An acceptor could forget a
 //! transaction after all sites have carried it out. The set of sites is known when a transaction starts, so there is no
@@ -76,6 +76,7 @@ mod bugs;
 mod client;
 mod decision;
 mod features;
+mod limits;
 mod message;
 mod node;
 mod state;

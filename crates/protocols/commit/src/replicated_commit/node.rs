@@ -5,7 +5,8 @@ use crate::parts::participant::{Participant, Ready};
 use crate::parts::resource::Work;
 use crate::parts::transaction_requests::TransactionRequests;
 use crate::replicated_commit::{
-    Bug, Change, Config, Disk, Member, Message, ReplicatedCommit, Timer, Via, View, Vote, bugs, features, via_raft,
+    Bug, Change, Config, Disk, Member, Message, ReplicatedCommit, Timer, Via, View, Vote, bugs, features, limits,
+    via_raft,
 };
 use splitbrain_core::node::{
     BugCount, Context, Deadline, Delays, Fact, Feature, Nanos, Need, Node, NodeId, NotDurable, PlantedBug, Protocol,
@@ -219,6 +220,7 @@ impl Protocol for ReplicatedCommit {
         ("five-acceptors", &["decision-chosen", "Promised"]),
         ("via-raft", &["group-logs"]),
         ("one-site", &["group-logs"]),
+        ("fast-network", &["progress"]),
     ];
     const STATE_CONSTRAINTS: &'static [StateConstraint<Self>] = &[StateConstraint {
         name: "one-ballot",
@@ -316,27 +318,12 @@ impl Protocol for ReplicatedCommit {
         config.decision_timeout
     }
 
-    /// A site in doubt asks one acceptor after the other. A running acceptor finds the decision, after a few ballots if
-    /// several acceptors try at once. Then the oldest transaction gets its locks and commits within four messages and
-    /// three syncs. A transaction that dies is retried, so a few rounds serve all clients.
     fn liveness_bound(config: &Config, nodes: u32, delays: &Delays) -> Nanos {
-        if config.via == Via::Raft {
-            return via_raft::liveness_bound(config, nodes, delays);
-        }
-        let round = delays.message_max * 6 + delays.sync_max * 6;
-        let ballots = config.ballot_timeout.max * 16 + round;
-        let attempt = config.vote_timeout + delays.retry_max + round;
-        config.decision_timeout * u64::from(config.acceptors + 1) + ballots + attempt * u64::from(nodes + 20)
+        limits::liveness(config, nodes, delays)
     }
 
-    /// A site in doubt asks one acceptor after the other. Via Raft, all groups first elect leaders.
-    fn recovery_bound(config: &Config, _: u32, delays: &Delays) -> Nanos {
-        if config.via == Via::Raft {
-            return via_raft::recovery_bound(config, delays);
-        }
-        let round = delays.message_max * 6 + delays.sync_max * 6;
-        let ballots = config.ballot_timeout.max * 16 + round;
-        config.decision_timeout * u64::from(config.acceptors + 1) + ballots + config.vote_timeout
+    fn recovery_bound(config: &Config, nodes: u32, delays: &Delays) -> Nanos {
+        limits::recovery(config, nodes, delays)
     }
 
     /// The oldest transaction gets its locks and commits in one round. Each client may have to wait for all others.

@@ -45,6 +45,14 @@ pub struct Coordinator {
     begun: u32,
 }
 
+impl Coordinator {
+    /// Returns whether the replica has requests, transactions or inquiries in progress.
+    pub(super) fn has_leader_state(&self) -> bool {
+        let Coordinator { decided: _, intake, under_way, inquiries, begun: _ } = self;
+        *intake != TransactionRequests::default() || !under_way.is_empty() || !inquiries.is_empty()
+    }
+}
+
 impl Member {
     /// Starts a transaction for a request, unless one is already running for it. Other nodes redirect the client to the
     /// leader.

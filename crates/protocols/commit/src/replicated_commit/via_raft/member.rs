@@ -8,8 +8,8 @@ use crate::replicated_commit::via_raft::storage::{
     COORDINATOR, Command, Group, GroupChange, group_of, part_of, site_of,
 };
 use crate::replicated_commit::{Bug, Change, Config, Message, ReplicatedCommit, Timer, View};
-use splitbrain_consensus::raft::{self, Next as InLog, Raft, Replica as LogReplica};
-use splitbrain_core::node::{Context, Deadline, Delays, Nanos, NodeId, Protocol, SortedSet};
+use splitbrain_consensus::raft::{self, Next as InLog, Replica as LogReplica};
+use splitbrain_core::node::{Context, Deadline, NodeId, SortedSet};
 use splitbrain_families::atomic_commit::{CommitFact, Site, Txn};
 use std::collections::VecDeque;
 
@@ -156,6 +156,10 @@ impl Member {
             self.lay_down(group, cx);
         }
         self.carry_out(group, cx);
+
+        // Other leaders may overwrite this node's proposals. If it remembered them, it would never repeat them.
+        assert!(self.acts_for(group) || !self.has_leader_state(group), "a follower keeps the state of a leader");
+
         let seat = &mut self.seats[group as usize];
         let hasty = || seat.log.leads() && cx.config().bugs.makes(Bug::ActsBeforeApplied);
         if !seat.acts && (seat.log.leads_up_to_date() || hasty()) {
@@ -171,6 +175,14 @@ impl Member {
         match site_of(group) {
             Some(site) => self.lay_down_site(site),
             None => self.lay_down_coordinator(cx),
+        }
+    }
+
+    /// Returns whether this node has any of the state that only the leader of a group needs.
+    fn has_leader_state(&self, group: Group) -> bool {
+        match site_of(group) {
+            Some(site) => self.sites[site.0 as usize].has_leader_state(),
+            None => self.coordinator.has_leader_state(),
         }
     }
 
@@ -238,19 +250,4 @@ pub(crate) fn check_config(config: &Config, nodes: u32) -> Result<(), (&'static 
 /// Every group has the deadlines of Raft.
 pub(crate) fn deadlines(config: &Config) -> Vec<Deadline> {
     raft::hosted_deadlines(&config.raft)
-}
-
-/// All groups elect leaders in parallel. Then sites in doubt ask for decisions, and unknown transactions are aborted.
-/// Finally clients retry, and the oldest transaction gets its locks.
-pub(crate) fn liveness_bound(config: &Config, nodes: u32, delays: &Delays) -> Nanos {
-    let round = delays.message_max * 12 + delays.sync_max * 12;
-    let attempt = config.vote_timeout * 4 + delays.retry_max + round;
-    let doubts = config.decision_timeout * 4 + round;
-    Raft::liveness_bound(&config.raft, nodes, delays) * 2 + doubts + attempt * u64::from(nodes + 20)
-}
-
-/// All groups elect leaders in parallel. Then sites in doubt ask for decisions, and unknown transactions are aborted.
-pub(crate) fn recovery_bound(config: &Config, delays: &Delays) -> Nanos {
-    let round = delays.message_max * 12 + delays.sync_max * 12;
-    Raft::recovery_bound(&config.raft, 0, delays) + config.decision_timeout * 4 + config.vote_timeout * 4 + round
 }

@@ -52,6 +52,6 @@ mod site;
 mod storage;
 
 pub use member::Member;
-pub(crate) use member::{check_config, deadlines, liveness_bound, recovery_bound};
+pub(crate) use member::{check_config, deadlines};
 pub(crate) use storage::check_durable;
 pub use storage::{Command, Group, GroupChange, Groups};

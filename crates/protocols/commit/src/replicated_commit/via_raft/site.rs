@@ -30,6 +30,14 @@ pub struct Replica {
     finishing: SortedSet<Txn>,
 }
 
+impl Replica {
+    /// Returns whether the replica has locks or proposals.
+    pub(super) fn has_leader_state(&self) -> bool {
+        let Replica { state: _, participant, voting, finishing } = self;
+        *participant != Participant::default() || !voting.is_empty() || !finishing.is_empty()
+    }
+}
+
 impl State {
     /// Returns the site's keys and transactions.
     pub(super) fn resource(&self) -> &Resource {
