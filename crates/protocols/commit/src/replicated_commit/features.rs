@@ -9,11 +9,15 @@ pub(super) fn features() -> Vec<Feature> {
         Feature::of(name, json!({ "nodes": nodes, "config": { "via": "paxos-commit", "acceptors": acceptors } }))
     };
     let raft = |name, raft: serde_json::Value| Feature::config(name, json!({ "via": "raft", "raft": raft }));
-    // If messages and syncs take no time and nobody competes for locks, only the timers decide how long a client waits.
+    // If everything else is quick, the limit of a recovery consists mostly of the time that sites stay in doubt.
     let fast_network = json!({
+        "config": { "via": "paxos-commit", "vote_timeout": "20ms", "ballot_timeout": ["10ms", "30ms"] },
         "network": { "latency": { "uniform": ["500us", "1ms"] }, "loss": 0 },
         "disk": { "sync": ["0s", "500us"] },
-        "workload": { "clients": 2, "operations": 1_000_000, "think": ["0s", "50ms"], "timeout": "100ms" },
+        "workload": {
+            "clients": 2, "operations": 1_000_000, "think": ["0s", "30ms"],
+            "timeout": "100ms", "backoff": ["1ms", "10ms"]
+        },
     });
     vec![
         acceptors("one-acceptor", 3, 1),
@@ -25,6 +29,6 @@ pub(super) fn features() -> Vec<Feature> {
         raft("fast-backtracking", json!({ "fast_backtracking": true })),
         raft("snapshots", json!({ "snapshot_every": 8 })),
         raft("pipelining", json!({ "batch": 3, "max_inflight": 2 })),
-        Feature::of("fast-network", fast_network).only_under(&["default", "rolling-restart", "crash-inside-steps"]),
+        Feature::of("fast-network", fast_network),
     ]
 }
