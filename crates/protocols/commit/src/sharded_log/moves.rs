@@ -13,19 +13,23 @@ impl Shards {
     /// Returns whether the group can go to this configuration now. It must take part in the moves of every
     /// configuration, because other groups wait for them.
     fn can_adopt(&self, next: &Assignment, config: &Config) -> bool {
-        if self.is_moving() || next.number <= self.current.number {
+        if self.is_moving() {
             return false;
         }
-        next.number == self.current.number + 1 || config.bugs.makes(Bug::ConfigurationsSkipped)
+        next.number == self.current.number + 1
+            || config.bugs.makes_if(Bug::ConfigurationsSkipped, || next.number > self.current.number)
     }
 
-    /// Lets the leader append the newest configuration that the group can adopt, unless one is waiting already.
+    /// Lets the leader append the next configuration if the group can adopt it, unless one is waiting already.
     pub fn propose_next(&self, known: &[Arc<Assignment>], out: &mut Output) {
         if self.next.is_some() {
             return;
         }
-        let mut later = known.iter().skip(self.current.number as usize + 1);
-        let Some(next) = later.rfind(|next| self.can_adopt(next, out.config)) else { return };
+
+        let later = known.get(self.current.number as usize + 1..).unwrap_or_default();
+        let skips = out.config.bugs.makes_if(Bug::ConfigurationsSkipped, || later.len() > 1);
+        let next = if skips { later.last() } else { later.first() };
+        let Some(next) = next.filter(|next| self.can_adopt(next, out.config)) else { return };
         out.tell(self.group, Command::Configure(next.clone()));
 
         let mut leaving = self.shards.keys().filter(|shard| next.find(**shard).1 != self.group).peekable();
