@@ -12,6 +12,7 @@ mod golden;
 mod golden_file;
 mod hunts;
 mod liveness;
+mod lost_acknowledged;
 mod matrix;
 mod models;
 mod multi_paxos;

@@ -1,7 +1,8 @@
 //! Forged runs for asynchronous replication.
 
 use super::forger::{Act, Move, done, line, n, request, step};
-use super::{Case, judged, names};
+use super::store_histories::lost_write;
+use super::{Case, asynchronous_replication_mechanisms as mechanisms, judged, names};
 use splitbrain::node::Nanos;
 use splitbrain::spec::asynchronous_replication::{
     AsynchronousReplication, Epoch, Position, ReplicationFact, ReplicationId, Write,
@@ -10,23 +11,23 @@ use splitbrain::spec::family::FamilySpec;
 use splitbrain::spec::store::{Element, Key, Op, Reply};
 use std::collections::BTreeSet;
 
-type Copied = Move<AsynchronousReplication>;
-type CopyAct = Act<AsynchronousReplication>;
+pub type Copied = Move<AsynchronousReplication>;
+pub type CopyAct = Act<AsynchronousReplication>;
 
-const K: Key = Key(0);
+pub const K: Key = Key(0);
 
 /// Returns a position in the history that the master of an epoch began at this start.
-fn at(epoch: u64, start: u32, offset: u64) -> Position {
+pub fn at(epoch: u64, start: u32, offset: u64) -> Position {
     Position { id: ReplicationId { epoch: Epoch(epoch), start }, offset }
 }
 
 /// In these runs, the hash of the data is simply the number of writes.
-fn begins(position: Position, continues: Option<Position>) -> CopyAct {
+pub fn begins(position: Position, continues: Option<Position>) -> CopyAct {
     let state = continues.map_or(0, |at| at.offset);
     Act::Tell(ReplicationFact::Began { epoch: position.id.epoch, position, continues, state })
 }
 
-fn changes(position: Position, write: Write) -> CopyAct {
+pub fn changes(position: Position, write: Write) -> CopyAct {
     Act::Tell(ReplicationFact::Changed { position, write, state: position.offset })
 }
 
@@ -34,12 +35,12 @@ fn replicates(position: Position, state: u64) -> CopyAct {
     Act::Tell(ReplicationFact::Replicated { position, state })
 }
 
-fn puts(position: Position) -> CopyAct {
+pub fn puts(position: Position) -> CopyAct {
     let op = Op::Put(K, Element(5));
     changes(position, Write::Execute { request: request(1, 1), op, expires: None })
 }
 
-fn written() -> CopyAct {
+pub fn written() -> CopyAct {
     done(request(1, 1), Reply::Written)
 }
 
@@ -63,12 +64,14 @@ fn acknowledged(moves: impl IntoIterator<Item = Copied>) -> Vec<Copied> {
 }
 
 pub fn covered() -> BTreeSet<&'static str> {
-    judged(|| [failovers(), data(), clients()].into_iter().flatten().collect())
+    let mut covered = judged(|| [failovers(), data(), clients(), mechanisms::cases()].into_iter().flatten().collect());
+    covered.insert(lost_write::<AsynchronousReplication>());
+    covered
 }
 
 #[test]
 fn every_invariant_of_asynchronous_replication_is_violated_by_its_own_forgery() {
-    assert_eq!(covered(), names(AsynchronousReplication::INVARIANTS));
+    assert_eq!(covered(), &names(AsynchronousReplication::INVARIANTS) | &BTreeSet::from(["linearizable"]));
 }
 
 fn failovers() -> Vec<Case<AsynchronousReplication>> {

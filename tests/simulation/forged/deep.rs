@@ -42,8 +42,10 @@ fn shifted(mut fact: LogFact) -> LogFact {
         | LogFact::Decided { index, .. }
         | LogFact::Compacted { index, .. }
         | LogFact::Installed { index, .. }
+        | LogFact::Pinged { index, .. }
         | LogFact::Reconfigured { from: index } => *index = Index(index.0.saturating_add(DEPTH)),
         LogFact::Elected { .. } | LogFact::TermAdopted { .. } | LogFact::Voted { .. } | LogFact::HandedOver { .. } => {}
+        LogFact::Heard { .. } | LogFact::Ticked { .. } | LogFact::Suspected { .. } | LogFact::Replaced { .. } => {}
     }
     fact
 }

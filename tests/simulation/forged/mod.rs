@@ -6,6 +6,7 @@
 //! wrong.
 
 mod asynchronous_replication;
+mod asynchronous_replication_mechanisms;
 mod atomic_commit;
 mod batch_jobs;
 mod beyond;
@@ -16,6 +17,7 @@ mod commit_claims;
 mod consensus;
 mod deep;
 mod forger;
+mod in_sync;
 mod lazy;
 mod legal;
 mod load_balancing;
@@ -33,6 +35,7 @@ mod shared_objects_end;
 mod shared_objects_log;
 mod slots;
 mod store;
+mod store_histories;
 mod versioned_store;
 mod versioned_store_paxos;
 mod versioned_store_rings;
@@ -53,15 +56,17 @@ use words::{
 };
 
 fn replicated_log() -> BTreeSet<&'static str> {
-    judged(|| {
+    let mut covered = judged(|| {
         let all = [elections(), logs(), completeness(), commitment(), application(), beyond::cases(), slots::members()];
         all.into_iter().flatten().collect()
-    })
+    });
+    covered.insert(store_histories::lost_write::<ReplicatedLog>());
+    covered
 }
 
 #[test]
 fn every_invariant_of_the_replicated_log_is_violated_by_its_own_forgery() {
-    assert_eq!(replicated_log(), names(ReplicatedLog::INVARIANTS));
+    assert_eq!(replicated_log(), &names(ReplicatedLog::INVARIANTS) | &BTreeSet::from(["linearizable"]));
 }
 
 #[test]

@@ -124,6 +124,11 @@ impl Naive<'_> {
             LogFact::Accepted { .. } | LogFact::Decided { .. } | LogFact::Reconfigured { .. } => {
                 unreachable!("random stories have no slots")
             }
+            LogFact::Pinged { .. }
+            | LogFact::Heard { .. }
+            | LogFact::Ticked { .. }
+            | LogFact::Suspected { .. }
+            | LogFact::Replaced { .. } => unreachable!("random stories have no views"),
             LogFact::Compacted { .. } | LogFact::Installed { .. } => unreachable!("random stories have no snapshots"),
             LogFact::Applied { index, state } => {
                 let other = |fact| matches!(fact, LogFact::Applied { index: i, state: s } if i == index && s != state);

@@ -119,7 +119,7 @@ impl fmt::Display for Configuration {
 }
 
 debug_is_display!(NodeSet, Configuration);
-serialised_as_text!(Configuration);
+serialised_as_text!(NodeSet, Configuration);
 
 #[cfg(test)]
 mod tests {

@@ -2,7 +2,7 @@
 
 use crate::quorum_core::majority_and_rest;
 use crate::replicated_log::invariants::INVARIANTS;
-use crate::replicated_log::{Configuration, LogOracle};
+use crate::replicated_log::{Configuration, LogOracle, NodeSet};
 use crate::store::linearizable::linearizable_check;
 use crate::store::measures::{lost_appends_measure, lost_writes_measure, stale_reads_measure};
 use crate::store::{self, Load, Op, Reply};
@@ -107,6 +107,7 @@ field_values! {
     Term: ["3", "t3"];
     Index: ["5", "i5"];
     Entry: [];
+    NodeSet: [];
     LogFact: [];
 }
 
@@ -213,6 +214,43 @@ facts! {
             /// The term of the leader.
             term: Term,
         },
+        /// A view server has received a ping. This fact and all later ones are annotations of protocols with views.
+        Pinged {
+            /// The sender.
+            server: NodeId,
+            /// The last entry of its log.
+            index: Index,
+            /// The term of that entry.
+            entry_term: Term,
+        },
+        /// A server that copies the node's log has answered a heartbeat.
+        Heard {
+            /// The sender.
+            server: NodeId,
+        },
+        /// The heartbeat timer of a failure detector has expired.
+        Ticked {
+            /// Whether the node counts missed signs of life. If not, it starts again from zero.
+            watches: bool,
+        },
+        /// The node proposes a view without a server that copies its log.
+        Suspected {
+            /// The server.
+            server: NodeId,
+        },
+        /// A view server proposes a view with another primary.
+        Replaced {
+            /// The number of the proposed view.
+            term: Term,
+            /// The current primary.
+            old: NodeId,
+            /// The proposed primary.
+            new: NodeId,
+            /// The current in-sync set.
+            before: NodeSet,
+            /// The proposed in-sync set.
+            after: NodeSet,
+        },
     }
 }
 
@@ -256,6 +294,11 @@ impl FamilySpec for ReplicatedLog {
         matches!(fact, LogFact::Elected { .. })
     }
 
+    fn is_annotation(fact: &LogFact) -> bool {
+        use LogFact::{Heard, Pinged, Replaced, Suspected, Ticked};
+        matches!(fact, Pinged { .. } | Heard { .. } | Ticked { .. } | Suspected { .. } | Replaced { .. })
+    }
+
     fn leads(fact: &LogFact) -> Option<Leadership> {
         match fact {
             LogFact::Elected { term } => Some(Leadership::Begins(term.0)),
@@ -270,7 +313,12 @@ impl FamilySpec for ReplicatedLog {
             | LogFact::Compacted { .. }
             | LogFact::Installed { .. }
             | LogFact::Reconfigured { .. }
-            | LogFact::HandedOver { .. } => None,
+            | LogFact::HandedOver { .. }
+            | LogFact::Pinged { .. }
+            | LogFact::Heard { .. }
+            | LogFact::Ticked { .. }
+            | LogFact::Suspected { .. }
+            | LogFact::Replaced { .. } => None,
         }
     }
 
@@ -303,7 +351,12 @@ impl FamilySpec for ReplicatedLog {
             | LogFact::Decided { .. }
             | LogFact::Compacted { .. }
             | LogFact::Installed { .. }
-            | LogFact::Reconfigured { .. } => None,
+            | LogFact::Reconfigured { .. }
+            | LogFact::Pinged { .. }
+            | LogFact::Heard { .. }
+            | LogFact::Ticked { .. }
+            | LogFact::Suspected { .. }
+            | LogFact::Replaced { .. } => None,
         }
     }
 

@@ -3,6 +3,7 @@
 
 use crate::replicated_log::committed::{Claim, Committed};
 use crate::replicated_log::early::EarlyReplies;
+use crate::replicated_log::failover::{self, Detectors, Replacement};
 use crate::replicated_log::invariants::place;
 use crate::replicated_log::logs::Logs;
 use crate::replicated_log::{Command, Entry, Index, LogFact, NodeSet, Term};
@@ -23,6 +24,8 @@ pub(super) struct Rules {
     confirms_reads: bool,
     /// Whether each backup copies the primary itself. In a chain, it copies its predecessor.
     copies_primary: bool,
+    /// The settings of the failure detectors, if the protocol emits their annotations.
+    failover: Option<failover::Rules>,
 }
 
 /// What the other checks know about the disks.
@@ -35,10 +38,12 @@ pub(super) struct Disks<'a> {
 }
 
 /// A view that its primary has begun.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 struct View {
     primary: NodeId,
     members: NodeSet,
+    /// The members in the order in which they joined.
+    line: Vec<NodeId>,
 }
 
 /// The views of a run, and the view that each node is in.
@@ -48,11 +53,25 @@ pub(super) struct InSync {
     views: SortedMap<Term, View>,
     terms: Vec<Term>,
     early: EarlyReplies,
+    detectors: Option<Detectors>,
 }
 
 impl InSync {
     pub fn new(rules: Rules, nodes: u32) -> Self {
-        InSync { rules, views: SortedMap::new(), terms: vec![Term(0); nodes as usize], early: EarlyReplies::default() }
+        InSync {
+            rules,
+            views: SortedMap::new(),
+            terms: vec![Term(0); nodes as usize],
+            early: EarlyReplies::default(),
+            detectors: rules.failover.map(|rules| Detectors::new(rules, nodes)),
+        }
+    }
+
+    /// Forgets what was in the memory of a node.
+    pub fn crashed(&mut self, node: NodeId) {
+        if let Some(detectors) = &mut self.detectors {
+            detectors.crashed(node);
+        }
     }
 
     /// Returns whether a read must see every entry that was committed before it arrived.
@@ -78,8 +97,36 @@ impl InSync {
                 results.check(place::COMMITTED_IS_DURABLE, self.is_large_enough(node, term, index));
                 results.check(place::COMMITTED_IS_DURABLE, self.is_in_later_views(claim, disks));
             }
+            _ => self.annotation(node, fact, results),
+        }
+    }
+
+    /// Follows the inputs of the failure detectors, and checks their decisions.
+    fn annotation(&mut self, node: NodeId, fact: LogFact, results: &mut CheckResults) {
+        let Some(detectors) = &mut self.detectors else { return };
+        match fact {
+            LogFact::Pinged { server, index, entry_term } => detectors.heard(node, server, Some((entry_term, index))),
+            LogFact::Heard { server } => detectors.heard(node, server, None),
+            LogFact::Ticked { watches } => detectors.ticked(node, watches),
+            LogFact::Suspected { server } => {
+                results.check(place::LEADER_COMPLETENESS, detectors.may_remove(node, server));
+            }
+            LogFact::Replaced { term, old, new, before, after } => {
+                // The primary may have died before it began its view.
+                let last = self.views.get(&Term(term.0.saturating_sub(1)));
+                let line = last.filter(|view| view.members == before).map_or(&[][..], |view| &view.line);
+                let replacement = Replacement { old, new, before, after };
+                results.check(place::LEADER_COMPLETENESS, detectors.may_replace(node, replacement, line));
+            }
             _ => {}
         }
+    }
+
+    /// Orders the members of a new view by the time at which they joined, and then by their numbers.
+    fn line_of(&self, members: NodeSet, term: Term) -> Vec<NodeId> {
+        let earlier = self.views.range(..term).next_back().map_or(&[][..], |(_, view)| &view.line);
+        let staying = earlier.iter().copied().filter(|member| members.has(*member));
+        staying.chain(members.nodes().filter(|member| !earlier.contains(member))).collect()
     }
 
     fn appended(&mut self, node: NodeId, index: Index, entry: Entry, disks: Disks, results: &mut CheckResults) {
@@ -90,7 +137,8 @@ impl InSync {
             // Backups copy from the disk of the primary, so its own copy of the first entry is the earliest.
             (None, Command::Configure(configuration)) if entry.term == term => {
                 let members = configuration.voters;
-                self.views.insert(term, View { primary: node, members });
+                let line = self.line_of(members, term);
+                self.views.insert(term, View { primary: node, members, line });
                 results.check(place::LEADER_COMPLETENESS, are_complete(members, term, disks));
             }
             (Some(primary), _) if primary == node => {

@@ -15,7 +15,7 @@
 //! entries. Configurations are entries of the log, and the oracle reads them there.
 //!
 //! **In-sync sets.** The key `in_sync_sets` in the configuration adds the rules of primary-backup and chain replication
-//! (see `in_sync.rs`).
+//! (see `in_sync.rs` and `failover.rs`).
 
 mod applied;
 mod committed;
@@ -24,6 +24,7 @@ mod deprecated;
 mod early;
 mod elections;
 mod facts;
+mod failover;
 mod in_sync;
 mod invariants;
 mod logs;

@@ -79,6 +79,9 @@ impl Oracle<ReplicatedLog> for LogOracle {
             Observed::Crashed(node) => {
                 self.elections.crashed(node);
                 self.committed.crashed(node);
+                if let Some(in_sync) = &mut self.in_sync {
+                    in_sync.crashed(node);
+                }
             }
             Observed::Restarted(_) => {}
             // The lost entries are no longer durable. But other nodes already rely on the node's terms, votes and
@@ -99,16 +102,8 @@ impl Oracle<ReplicatedLog> for LogOracle {
                 self.logs.install(node, *index, *kept, &self.committed);
                 self.slots.install(node, *index);
             }
-            Observed::Holds(
-                _,
-                LogFact::Elected { .. }
-                | LogFact::Voted { .. }
-                | LogFact::Committed { .. }
-                | LogFact::Applied { .. }
-                | LogFact::Compacted { .. }
-                | LogFact::Reconfigured { .. }
-                | LogFact::HandedOver { .. },
-            ) => {}
+            // The other facts do not change the copy of a log.
+            Observed::Holds(..) => {}
         }
     }
 
@@ -247,6 +242,12 @@ impl LogOracle {
             }
             // The oracle reads the members from the log itself, and it does not measure time.
             LogFact::Reconfigured { .. } | LogFact::HandedOver { .. } => {}
+            // Only the rules of in-sync sets read the annotations.
+            LogFact::Pinged { .. }
+            | LogFact::Heard { .. }
+            | LogFact::Ticked { .. }
+            | LogFact::Suspected { .. }
+            | LogFact::Replaced { .. } => {}
         }
     }
 

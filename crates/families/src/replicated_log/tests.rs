@@ -50,6 +50,7 @@ fn a_pattern_matches_what_its_fields_say() {
 fn the_table_of_facts_is_right() {
     let entry = Entry { term: Term(1), command: Command::Noop };
     let (index, term, state, members) = (Index(1), Term(1), 1, Some(Configuration::default()));
+    let (server, nobody) = (NodeId::new(0), super::NodeSet::default());
     let one_of_each = [
         LogFact::Elected { term },
         LogFact::TermAdopted { term },
@@ -64,6 +65,11 @@ fn the_table_of_facts_is_right() {
         LogFact::Installed { index, entry_term: term, state, members, kept: true },
         LogFact::Reconfigured { from: index },
         LogFact::HandedOver { term },
+        LogFact::Pinged { server, index, entry_term: term },
+        LogFact::Heard { server },
+        LogFact::Ticked { watches: true },
+        LogFact::Suspected { server },
+        LogFact::Replaced { term, old: server, new: server, before: nobody, after: nobody },
     ];
     assert_eq!(one_of_each.len(), ReplicatedLog::FACTS.len());
     for fact in one_of_each {

@@ -1,14 +1,19 @@
 //! The optional parts that a swarm combines.
 
+use crate::views::rare_heartbeats;
 use serde_json::json;
 use splitbrain_core::node::Feature;
 
-/// The facts that show that a feature has acted.
-pub(super) const SIGNS: &[(&str, &[&str])] = &[("frequent-snapshots", &["Compacted", "Installed"])];
+/// The facts and checks that show that a feature has acted.
+pub(super) const SIGNS: &[(&str, &[&str])] =
+    &[("frequent-snapshots", &["Compacted", "Installed"]), ("rare-heartbeats", &["throughput"])];
 
 pub(super) fn features() -> Vec<Feature> {
     vec![
         busy_readers(),
+        fail_stop("fail-stop", false),
+        fail_stop("fail-stop-apportioned", true),
+        rare_heartbeats(),
         Feature::config("apportioned", json!({ "apportioned": true })),
         Feature::config("one-view-server", json!({ "view_servers": 1 })),
         Feature::of("spares", json!({ "nodes": 7, "config": { "spares": 2 } })),
@@ -16,6 +21,17 @@ pub(super) fn features() -> Vec<Feature> {
         Feature::config("small-batches", json!({ "batch": 2 })),
         Feature::config("impatient", json!({ "ping": "25ms", "misses": 2 })),
     ]
+}
+
+/// Reads need no confirmation, while many clients use few keys. A fault or a lost message could remove a live server,
+/// which `fail_stop` rules out.
+fn fail_stop(name: &'static str, apportioned: bool) -> Feature {
+    let scenario = json!({
+        "config": { "fail_stop": true, "apportioned": apportioned, "ping": "50ms", "misses": 8 },
+        "network": { "loss": 0 },
+        "workload": { "clients": 8, "operations": 4000, "keys": 2, "mix": { "get": 4, "put": 1 }, "think": "5ms" },
+    });
+    Feature::of(name, scenario).reserved_for(&["calm"]).one_of("calm")
 }
 
 /// Many clients read one key at all servers while it changes.

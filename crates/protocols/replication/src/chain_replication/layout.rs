@@ -50,7 +50,13 @@ impl Layout for Chain {
     }
 
     fn guarantees(config: &Config) -> Value {
-        json!({ "min_in_sync": 1, "early_copies": null, "confirms_reads": !config.fail_stop, "copies_primary": false })
+        json!({
+            "min_in_sync": 1,
+            "early_copies": null,
+            "confirms_reads": !config.fail_stop,
+            "copies_primary": false,
+            "failover": { "misses": config.misses, "most_recent": false },
+        })
     }
 
     /// A server copies its predecessor, and a server outside of the chain copies the tail.

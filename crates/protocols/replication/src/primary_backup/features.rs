@@ -1,5 +1,6 @@
 //! The optional parts that a swarm combines.
 
+use crate::views::rare_heartbeats;
 use serde_json::json;
 use splitbrain_core::node::Feature;
 
@@ -7,12 +8,16 @@ use splitbrain_core::node::Feature;
 pub(super) const SIGNS: &[(&str, &[&str])] = &[
     ("frequent-snapshots", &["Compacted", "Installed"]),
     ("semi-sync", &["replies before the commit"]),
+    ("semi-sync-two", &["replies before the commit"]),
+    ("rare-heartbeats", &["throughput"]),
+    ("first-in-line", &["Replaced"]),
     ("async", &["replies before the commit", "lost acknowledged writes"]),
 ];
 
 pub(super) fn features() -> Vec<Feature> {
     let replication = |name, value| Feature::config(name, json!({ "replication": value })).one_of("replication");
     vec![
+        rare_heartbeats(),
         Feature::config("one-view-server", json!({ "view_servers": 1 })),
         Feature::of("spares", json!({ "nodes": 7, "config": { "spares": 2 } })),
         Feature::config("two-in-sync", json!({ "min_in_sync": 2 })),
@@ -22,5 +27,6 @@ pub(super) fn features() -> Vec<Feature> {
         Feature::config("impatient", json!({ "ping": "25ms", "misses": 2 })),
         replication("semi-sync", json!({ "semi-sync": 1 })),
         replication("async", json!("async")),
+        replication("semi-sync-two", json!({ "semi-sync": 2 })),
     ]
 }

@@ -1,7 +1,7 @@
 //! Every server copies the log of the primary, which also commits entries and answers clients.
 
 use crate::primary_backup::{Bug, Config, Replication, bugs, features};
-use crate::views::{Answers, Layout, Mistake, Reads, Shared, View, ViewNode};
+use crate::views::{Answers, Layout, Mistake, Reads, Shared, Successor, View, ViewNode};
 use serde_json::{Value, json};
 use splitbrain_consensus::raft;
 use splitbrain_core::node::{Bugs, Feature, NodeId, PlantedBug};
@@ -65,6 +65,7 @@ impl Layout for PrimaryToBackups {
             "early_copies": early_copies,
             "confirms_reads": false,
             "copies_primary": true,
+            "failover": { "misses": config.misses, "most_recent": config.successor == Successor::MostRecent },
         })
     }
 

@@ -36,5 +36,10 @@ pub(super) fn features() -> Vec<Feature> {
         Feature::config("quorum-of-one", json!({ "quorum": 1 })).one_of("quorum"),
         Feature::config("quorum-of-all", json!({ "quorum": 3 })).one_of("quorum"),
         Feature::config("wait-for-two", json!({ "wait": 2, "servers": 3 })),
+        Feature::of(
+            "cache-without-leases",
+            json!({ "nodes": 8, "config": { "applications": 2, "servers": 2, "ttl": "500ms", "leases": false } }),
+        )
+        .only_under(&["calm", "default"]),
     ]
 }

@@ -49,7 +49,8 @@ impl Config {
 
     /// Returns the longest average wait of the clients.
     pub(super) fn average_bound(&self, delays: &Delays) -> Nanos {
-        // Twice the normal case: to the master, to a replica, and back. A cache adds the database and a wait for a lease.
+        // Twice the normal case: to the master, to a replica, and back.
+        // A cache adds the database and a wait for a lease.
         let rounds = if self.applications > 0 { hop(delays) * 16 + self.retry * 2 } else { hop(delays) * 8 };
         // The first operations after a failover also wait for the heartbeats that announce the master.
         rounds + self.ping * 2

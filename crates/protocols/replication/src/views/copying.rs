@@ -2,7 +2,7 @@
 
 use crate::views::{Change, Copies, Cx, End, Layout, Message, Mistake, Progress, Role, Server, ViewNode};
 use splitbrain_core::node::{Context, NodeId};
-use splitbrain_families::replicated_log::{Command, Entry, Index};
+use splitbrain_families::replicated_log::{Command, Entry, Index, LogFact};
 
 impl<L: Layout> Server<L> {
     /// Returns the servers that copy this log.
@@ -61,6 +61,8 @@ impl<L: Layout> Server<L> {
     pub(super) fn send_heartbeats(&mut self, cx: Cx<'_, '_, L>) {
         let shared = L::shared(cx.config());
         self.review_in_sync(cx);
+
+        cx.fact(LogFact::Ticked { watches: true });
         for progress in &mut self.copies.progress {
             progress.next = progress.next.map(|_| progress.matched.next());
             progress.missed = (progress.missed + 1).min(shared.misses);
@@ -71,6 +73,13 @@ impl<L: Layout> Server<L> {
             for server in shared.view_servers() {
                 cx.send(server, Message::Propose(proposed.clone()));
             }
+        }
+    }
+
+    /// Annotates the first answer of a server after a heartbeat.
+    pub(super) fn annotate_answer(&self, from: NodeId, cx: Cx<'_, '_, L>) {
+        if self.copies.progress[from.index()].missed > 0 {
+            cx.fact(LogFact::Heard { server: from });
         }
     }
 
@@ -162,6 +171,10 @@ impl<L: Layout> Server<L> {
         let needs_others = self.copies.needed.nodes().any(|server| !view.in_sync.contains(&server));
         if wanted == view.in_sync && !needs_others || !is_new {
             return;
+        }
+
+        for server in view.without(|server| wanted.contains(&server)) {
+            cx.fact(LogFact::Suspected { server });
         }
         let needed = copied_by.into_iter().filter(|server| wanted.contains(server)).collect();
         self.copies.needed = self.copies.needed.union(needed);

@@ -17,6 +17,10 @@ impl<L: Layout> Server<L> {
         {
             return;
         }
+
+        if matches!(message, Message::Follow { .. } | Message::Appended { .. }) {
+            self.annotate_answer(from, cx);
+        }
         match message {
             Message::NewView(view) => self.on_new_view(view, cx),
             Message::Request(request, op) => self.on_request(request, op, false, cx),

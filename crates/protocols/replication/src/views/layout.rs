@@ -161,11 +161,13 @@ pub trait Layout: Copy + Debug + Eq + Hash + 'static {
             Answers::Copied(copies) => Some(copies),
             Answers::Appended => Some(0),
         };
+        let shared = Self::shared(config);
         json!({
-            "min_in_sync": Self::shared(config).min_in_sync,
+            "min_in_sync": shared.min_in_sync,
             "early_copies": early_copies,
             "confirms_reads": Self::reads(config) != Reads::Log && !Self::trusts_detector(config),
             "copies_primary": false,
+            "failover": { "misses": shared.misses, "most_recent": shared.successor == Successor::MostRecent },
         })
     }
 

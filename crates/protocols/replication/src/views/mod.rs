@@ -44,6 +44,7 @@
 
 mod copying;
 mod disk;
+mod features;
 mod joining;
 mod layout;
 mod message;
@@ -56,6 +57,7 @@ mod view_server;
 mod waits;
 
 pub use disk::{Change, Disk};
+pub(crate) use features::rare_heartbeats;
 pub use layout::{Answers, Cx, Layout, Mistake, Reads, Shared, Successor};
 pub use message::{End, Message};
 pub use state::{Copies, Progress, Role, Server, Shown, Timer, ViewNode};

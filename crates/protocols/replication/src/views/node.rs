@@ -34,7 +34,10 @@ impl<L: Layout> Node for ViewNode<L> {
         match self {
             ViewNode::ViewServer(server) => match message {
                 Message::Log(message) => server.on_log(from, message, cx),
-                Message::Ping { view, end } => server.on_ping(from, view, end, cx),
+                Message::Ping { view, end } => {
+                    cx.fact(LogFact::Pinged { server: from, index: end.1, entry_term: end.0 });
+                    server.on_ping(from, view, end, cx);
+                }
                 Message::Propose(view) => server.on_propose(view, cx),
                 Message::NewView(_)
                 | Message::Follow { .. }
@@ -94,7 +97,9 @@ impl<L: Layout> Node for ViewNode<L> {
         }
         match message {
             Message::Log(message) => disk.views.check_durable(message, from, to)?,
-            Message::Follow { end, .. } if *end != disk.end() => return Err("its log on disk ends elsewhere"),
+            Message::Follow { end, .. } | Message::Ping { end, .. } if *end != disk.end() => {
+                return Err("its log on disk ends elsewhere");
+            }
             Message::Appended { index, .. } if disk.log.last_index() < *index => {
                 return Err("the entries that it acknowledges are not on its disk");
             }
@@ -147,6 +152,10 @@ impl<L: Layout> Protocol for ViewNode<L> {
     const ABOUT: &'static str = L::ABOUT;
     const SOURCE: &'static str = L::SOURCE;
     const BUGS: &'static [PlantedBug] = L::BUGS;
+    const FEATURE_SIGNS: &'static [(&'static str, &'static [&'static str])] = L::FEATURE_SIGNS;
+    /// The servers neither vote nor change their members through the log: the view service decides.
+    const INAPPLICABLE_CHECKS: &'static [&'static str] =
+        &["one-vote-per-term", "one-change-at-a-time", "settled-configuration"];
     const SIZES: &'static [u32] = &[6, 5, 7, 4];
     const STATE_CONSTRAINTS: &'static [StateConstraint<Self>] = &[StateConstraint {
         name: "two-views",
@@ -180,6 +189,13 @@ impl<L: Layout> Protocol for ViewNode<L> {
         vec![view_servers, Need::of("servers", shared.servers(nodes), shared.min_in_sync)]
     }
 
+    fn disk_groups(config: &L::Config, nodes: u32) -> Vec<Need> {
+        let shared = L::shared(config);
+        let mut groups = Self::needs(config, nodes);
+        groups.push(Need::of("servers", shared.servers(nodes), majority(nodes - shared.view_servers)));
+        groups
+    }
+
     fn deadlines(config: &L::Config, _: u32) -> Vec<Deadline> {
         let Shared { ping, .. } = L::shared(config);
         let ping = Deadline { delay: ping, ..Deadline::of("ping", L::shared(config).dead_after(), 2, 4) };
@@ -210,6 +226,17 @@ impl<L: Layout> Protocol for ViewNode<L> {
     fn steady_bound(config: &L::Config, nodes: u32, delays: &Delays) -> Option<Nanos> {
         let rounds = (delays.message_max + delays.sync_max) * u64::from(nodes + 4) * 4;
         Some(rounds + delays.refusal_max * 2 + L::shared(config).change(nodes, delays) * 4)
+    }
+
+    /// Twice the way to a server, on to the primary, through all servers, and back.
+    ///
+    /// The limit applies only to a single client. The entries of several clients overtake each other, and a server then
+    /// waits for the next heartbeat. It also needs a network that is fast enough to keep the view.
+    fn average_bound(config: &L::Config, nodes: u32, delays: &Delays) -> Option<Nanos> {
+        let shared = L::shared(config);
+        let keeps_view = delays.round_trip() + shared.ping < shared.ping * u64::from(shared.misses);
+        let hops = u64::from(nodes - shared.view_servers + 3);
+        (delays.clients == 1 && keeps_view).then(|| (delays.message_max + delays.sync_max * 2) * hops * 2)
     }
 
     fn batch(config: &L::Config) -> u64 {

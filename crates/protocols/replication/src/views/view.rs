@@ -1,7 +1,7 @@
 //! Views, and the part of the view service that its log determines.
 
 use splitbrain_core::node::{NodeId, debug_is_display};
-use splitbrain_families::replicated_log::{Configuration, NodeSet, Term};
+use splitbrain_families::replicated_log::{Configuration, LogFact, NodeSet, Term};
 use std::fmt;
 
 /// A view: the primary, and the servers that have everything that is committed.
@@ -32,6 +32,12 @@ impl View {
     /// Returns the in-sync set without these servers.
     pub fn without(&self, gone: impl Fn(NodeId) -> bool) -> Vec<NodeId> {
         self.in_sync.iter().copied().filter(|server| !gone(*server)).collect()
+    }
+
+    /// Returns the annotation for the proposal of a view with another primary.
+    pub(super) fn replaced_by(&self, next: &View) -> LogFact {
+        let [before, after] = [self, next].map(|view| view.in_sync.iter().copied().collect());
+        LogFact::Replaced { term: next.number, old: self.primary(), new: next.primary(), before, after }
     }
 
     /// Returns the entry with which a primary begins the view. All servers outside the in-sync set are learners.

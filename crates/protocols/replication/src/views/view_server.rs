@@ -3,7 +3,7 @@
 use crate::views::{Cx, End, Layout, Message, Mistake, Successor, Timer, View, ViewNode};
 use splitbrain_consensus::raft::{self, LogMessage, Next, Replica};
 use splitbrain_core::node::{Context, NodeId};
-use splitbrain_families::replicated_log::Term;
+use splitbrain_families::replicated_log::{LogFact, Term};
 
 /// What a view server knows about a server.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
@@ -72,6 +72,8 @@ impl ViewServer {
         if led && self.leads && self.is_dead(self.view.primary(), cx) {
             self.replace_primary(cx);
         }
+
+        cx.fact(LogFact::Ticked { watches: self.leads });
         let most = L::shared(cx.config()).misses;
         for known in &mut self.known {
             known.missed = if self.leads { (known.missed + 1).min(most) } else { 0 };
@@ -97,7 +99,9 @@ impl ViewServer {
         };
         if let Some(place) = place {
             live[..=place].rotate_right(1);
-            self.agree(self.view.next(live), cx);
+            let next = self.view.next(live);
+            cx.fact(self.view.replaced_by(&next));
+            self.agree(next, cx);
         }
     }
 

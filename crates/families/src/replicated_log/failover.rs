@@ -1,0 +1,127 @@
+//! The failure detectors of primary-backup and chain replication, and the choice of the next primary.
+//!
+//! The oracle follows what each node has heard, and works out which servers it may consider dead.
+
+use crate::replicated_log::{Index, NodeSet, Term};
+use serde::Deserialize;
+use splitbrain_core::node::{NodeId, SortedMap};
+use splitbrain_core::spec::oracle::ensure;
+
+/// The value of the key `failover` among the rules of in-sync sets.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct Rules {
+    /// The number of heartbeats after which a silent server is dead.
+    misses: u32,
+    /// Whether the backup with the most recent log becomes the primary, and not the one that is first in line.
+    most_recent: bool,
+}
+
+/// What a node has heard from a server.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+struct Heard {
+    /// The number of heartbeats since the last sign of life, up to `misses`.
+    silent: u32,
+    /// The term and the index of the server's last entry, according to its last ping.
+    end: (Term, Index),
+}
+
+/// A view that a view server proposes because the primary is dead.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Replacement {
+    pub old: NodeId,
+    pub new: NodeId,
+    pub before: NodeSet,
+    pub after: NodeSet,
+}
+
+/// What each node has heard since its start.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub(super) struct Detectors {
+    rules: Rules,
+    nodes: u32,
+    /// Indexed by the listener, and then by the server.
+    heard: SortedMap<NodeId, Vec<Heard>>,
+}
+
+impl Detectors {
+    pub fn new(rules: Rules, nodes: u32) -> Self {
+        Detectors { rules, nodes, heard: SortedMap::new() }
+    }
+
+    fn of(&mut self, node: NodeId) -> &mut [Heard] {
+        let nodes = self.nodes as usize;
+        self.heard.entry(node).or_insert_with(|| vec![Heard::default(); nodes])
+    }
+
+    /// Forgets what a node has heard.
+    pub fn crashed(&mut self, node: NodeId) {
+        self.heard.remove(&node);
+    }
+
+    /// Notes a sign of life. Only a ping names the end of a log.
+    pub fn heard(&mut self, node: NodeId, server: NodeId, end: Option<(Term, Index)>) {
+        if let Some(heard) = self.of(node).get_mut(server.index()) {
+            *heard = Heard { silent: 0, end: end.unwrap_or(heard.end) };
+        }
+    }
+
+    /// Counts a heartbeat, or starts again from zero if the node does not watch the servers.
+    pub fn ticked(&mut self, node: NodeId, watches: bool) {
+        let most = self.rules.misses;
+        for heard in self.of(node) {
+            heard.silent = if watches { (heard.silent + 1).min(most) } else { 0 };
+        }
+    }
+
+    fn known(&self, node: NodeId, server: NodeId) -> Heard {
+        self.heard.get(&node).and_then(|heard| heard.get(server.index())).copied().unwrap_or_default()
+    }
+
+    /// Checks that a server has been silent for long enough before a node removes it.
+    pub fn may_remove(&self, node: NodeId, server: NodeId) -> Result<(), String> {
+        let (silent, misses) = (self.known(node, server).silent, self.rules.misses);
+        ensure(silent >= misses, || format!("{node} removes {server} after {silent} of {misses} missed heartbeats"))
+    }
+
+    /// Checks the members and the primary of the view that follows a dead primary. `line` lists the earlier members in
+    /// the order in which they joined, and is empty if the oracle does not know it.
+    pub fn may_replace(&self, node: NodeId, replacement: Replacement, line: &[NodeId]) -> Result<(), String> {
+        let Replacement { old, new, before, after } = replacement;
+        self.may_remove(node, old)?;
+
+        // Without a live member, any choice is an unclean election. The log of the new primary shows what it has lost.
+        let live: NodeSet = before.nodes().filter(|server| self.may_remove(node, *server).is_err()).collect();
+        if live.is_empty() {
+            return Ok(());
+        }
+        ensure(after == live && live.has(new), || {
+            format!("{node} makes {new} the primary of {after}, but the live servers in sync are {live}")
+        })?;
+
+        if self.rules.most_recent {
+            return self.is_most_recent(node, new, live);
+        }
+        match line.iter().find(|server| live.has(**server)) {
+            Some(first) if *first != new => {
+                Err(format!("{node} makes {new} the primary, but {first} is first in line"))
+            }
+            Some(_) | None => Ok(()),
+        }
+    }
+
+    fn is_most_recent(&self, node: NodeId, new: NodeId, live: NodeSet) -> Result<(), String> {
+        let (term, index) = self.known(node, new).end;
+        for other in live.nodes() {
+            let theirs = self.known(node, other).end;
+            ensure(theirs <= (term, index), || {
+                let (their_term, their_index) = theirs;
+                format!(
+                    "{node} makes {new} the primary, whose log ends at {index} of {term}, but {other} has reported \
+                     {their_index} of {their_term}"
+                )
+            })?;
+        }
+        Ok(())
+    }
+}
