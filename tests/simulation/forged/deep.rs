@@ -45,7 +45,11 @@ fn shifted(mut fact: LogFact) -> LogFact {
         | LogFact::Pinged { index, .. }
         | LogFact::Reconfigured { from: index } => *index = Index(index.0.saturating_add(DEPTH)),
         LogFact::Elected { .. } | LogFact::TermAdopted { .. } | LogFact::Voted { .. } | LogFact::HandedOver { .. } => {}
-        LogFact::Heard { .. } | LogFact::Ticked { .. } | LogFact::Suspected { .. } | LogFact::Replaced { .. } => {}
+        LogFact::Heard { .. }
+        | LogFact::Ticked { .. }
+        | LogFact::Suspected { .. }
+        | LogFact::Watched { .. }
+        | LogFact::Replaced { .. } => {}
     }
     fact
 }

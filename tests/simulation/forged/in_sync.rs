@@ -2,7 +2,7 @@
 
 use super::beyond::members;
 use super::forger::{Act, Move, done, line, n, request, stage, step, violated};
-use super::words::{LogAct, LogMove, adopts, appends, asked, commits, cuts, elected, noop, replicate};
+use super::words::{LogAct, LogMove, adopts, appends, asked, commits, cuts, elected, entry, noop, put, replicate};
 use super::{Case, judged};
 use serde_json::{Value, json};
 use splitbrain::spec::replicated_log::{Index, LogFact, NodeSet, ReplicatedLog, Term};
@@ -91,13 +91,16 @@ fn written() -> LogAct {
 
 /// The `holders` have the entry of a write, and a reply must wait for this number of backups.
 fn early(copies: u32, holders: &[u32], moves: impl IntoIterator<Item = LogMove>) -> Vec<LogMove> {
-    run(json!({ "early_copies": copies }), &[1, 2, 3], replicate(holders, 1, &[asked(1)]).into_iter().chain(moves))
+    let write = [line("request n1 c1#1 put k1 5")].into_iter().chain(replicate(holders, 1, &[asked(1)]));
+    run(json!({ "early_copies": copies }), &[1, 2, 3], write.chain(moves))
 }
 
 fn early_replies() -> Cases {
     let model = "replies-match-model";
+    let invented = entry(1, request(1, 1), put(6));
     let swapped = done(request(1, 1), Reply::Swapped(true));
     vec![
+        Case::new(model, &["n1", "put k1 6", "no client"], early(0, &[], [step(1, [appends(2, invented)])])),
         Case::new(model, &["n1", "0 of 1"], early(1, &[1], [step(1, [written()])])),
         Case::new(model, &["n1", "1 of 2"], early(2, &[1, 2], [step(1, [written()])])),
         Case::new(model, &["n2", "not the primary"], early(1, &[1, 2], [step(2, [written()])])),
@@ -140,11 +143,13 @@ fn failovers() -> Cases {
     let (tick, idle) = (LogFact::Ticked { watches: true }, LogFact::Ticked { watches: false });
     let failover = |most_recent, last| watches(most_recent, vec![tick, tick, ping(2, 1), ping(3, 2), last]);
     let (answer, removal) = (LogFact::Heard { server: n(2) }, LogFact::Suspected { server: n(2) });
+    let watch = LogFact::Watched { primary: n(1), in_sync: set(&[1, 2, 3]) };
 
     let complete = "leader-completeness";
     vec![
         Case::new(complete, &["removes n2", "1 of 2"], watches(true, vec![tick, answer, tick, removal])),
         Case::new(complete, &["removes n1", "1 of 2"], watches(true, vec![tick, idle, tick, replaces(2, &[2, 3])])),
+        Case::new(complete, &["keeps the primary n1"], watches(true, vec![tick, tick, ping(2, 1), watch, tick])),
         Case::new(complete, &["{n3}", "{n2,n3}"], failover(true, replaces(3, &[3]))),
         Case::new(complete, &["makes n2", "n3 has reported i2"], failover(true, replaces(2, &[2, 3]))),
         Case::new(complete, &["makes n3", "n2 is first in line"], failover(false, replaces(3, &[2, 3]))),

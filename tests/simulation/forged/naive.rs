@@ -128,6 +128,7 @@ impl Naive<'_> {
             | LogFact::Heard { .. }
             | LogFact::Ticked { .. }
             | LogFact::Suspected { .. }
+            | LogFact::Watched { .. }
             | LogFact::Replaced { .. } => unreachable!("random stories have no views"),
             LogFact::Compacted { .. } | LogFact::Installed { .. } => unreachable!("random stories have no snapshots"),
             LogFact::Applied { index, state } => {

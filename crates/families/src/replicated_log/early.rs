@@ -3,7 +3,7 @@
 use crate::replicated_log::in_sync::Disks;
 use crate::replicated_log::logs::Logs;
 use crate::replicated_log::{Command, Index};
-use crate::store::{Model, Reply};
+use crate::store::{Model, Op, Reply};
 use splitbrain_core::node::{ClientId, NodeId, RequestId, SortedMap};
 use splitbrain_core::spec::oracle::ensure;
 use std::collections::BTreeSet;
@@ -12,6 +12,8 @@ use std::collections::BTreeSet;
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub(super) struct EarlyReplies {
     replicas: SortedMap<NodeId, Replica>,
+    /// The sequence number and the operation of each client's last request.
+    asked: SortedMap<ClientId, (u32, Op)>,
     /// The number of replies that left before the commit.
     count: u64,
     /// The writes among them.
@@ -69,6 +71,20 @@ impl Replica {
 }
 
 impl EarlyReplies {
+    /// Notes the last operation of a client. A late copy of an earlier request changes nothing.
+    pub fn asked(&mut self, request: RequestId, op: Op) {
+        if self.asked.get(&request.client).is_none_or(|(sequence, _)| *sequence < request.sequence) {
+            self.asked.insert(request.client, (request.sequence, op));
+        }
+    }
+
+    /// Checks that a client has made the request that a primary appends. The client has given up all but its last one.
+    pub fn was_asked(&self, node: NodeId, request: RequestId, op: Op) -> Result<(), String> {
+        let last = self.asked.get(&request.client);
+        let was_asked = last.is_some_and(|last| request.sequence < last.0 || (request.sequence, op) == *last);
+        ensure(was_asked, || format!("{node} appended `{op}` for {request}, but no client has made that request"))
+    }
+
     /// Compares a reply with the log of its sender. Returns the index of the request, unless the reply is a repetition.
     pub fn answered(
         &mut self,

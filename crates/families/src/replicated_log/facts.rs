@@ -238,6 +238,13 @@ facts! {
             /// The server.
             server: NodeId,
         },
+        /// The leading view server looks for a silent primary.
+        Watched {
+            /// The primary of the view that it knows.
+            primary: NodeId,
+            /// The in-sync set of that view.
+            in_sync: NodeSet,
+        },
         /// A view server proposes a view with another primary.
         Replaced {
             /// The number of the proposed view.
@@ -295,8 +302,11 @@ impl FamilySpec for ReplicatedLog {
     }
 
     fn is_annotation(fact: &LogFact) -> bool {
-        use LogFact::{Heard, Pinged, Replaced, Suspected, Ticked};
-        matches!(fact, Pinged { .. } | Heard { .. } | Ticked { .. } | Suspected { .. } | Replaced { .. })
+        use LogFact::{Heard, Pinged, Replaced, Suspected, Ticked, Watched};
+        matches!(
+            fact,
+            Pinged { .. } | Heard { .. } | Ticked { .. } | Suspected { .. } | Watched { .. } | Replaced { .. }
+        )
     }
 
     fn leads(fact: &LogFact) -> Option<Leadership> {
@@ -318,6 +328,7 @@ impl FamilySpec for ReplicatedLog {
             | LogFact::Heard { .. }
             | LogFact::Ticked { .. }
             | LogFact::Suspected { .. }
+            | LogFact::Watched { .. }
             | LogFact::Replaced { .. } => None,
         }
     }
@@ -356,6 +367,7 @@ impl FamilySpec for ReplicatedLog {
             | LogFact::Heard { .. }
             | LogFact::Ticked { .. }
             | LogFact::Suspected { .. }
+            | LogFact::Watched { .. }
             | LogFact::Replaced { .. } => None,
         }
     }

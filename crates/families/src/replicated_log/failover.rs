@@ -42,11 +42,13 @@ pub(super) struct Detectors {
     nodes: u32,
     /// Indexed by the listener, and then by the server.
     heard: SortedMap<NodeId, Vec<Heard>>,
+    /// The primary that each view server must replace in its current step.
+    due: SortedMap<NodeId, NodeId>,
 }
 
 impl Detectors {
     pub fn new(rules: Rules, nodes: u32) -> Self {
-        Detectors { rules, nodes, heard: SortedMap::new() }
+        Detectors { rules, nodes, heard: SortedMap::new(), due: SortedMap::new() }
     }
 
     fn of(&mut self, node: NodeId) -> &mut [Heard] {
@@ -57,6 +59,7 @@ impl Detectors {
     /// Forgets what a node has heard.
     pub fn crashed(&mut self, node: NodeId) {
         self.heard.remove(&node);
+        self.due.remove(&node);
     }
 
     /// Notes a sign of life. Only a ping names the end of a log.
@@ -74,6 +77,24 @@ impl Detectors {
         }
     }
 
+    /// Notes that a view server must replace a dead primary, if another server in sync is alive.
+    pub fn watched(&mut self, node: NodeId, primary: NodeId, in_sync: NodeSet) {
+        let live = self.live(node, in_sync);
+        if !live.has(primary) && !live.is_empty() {
+            self.due.insert(node, primary);
+        }
+    }
+
+    /// Checks that a view server has replaced a dead primary by the end of its step.
+    pub fn has_replaced(&mut self, node: NodeId) -> Result<(), String> {
+        let Some(primary) = self.due.remove(&node) else { return Ok(()) };
+        Err(format!("{node} keeps the primary {primary}, which has missed {} heartbeats", self.rules.misses))
+    }
+
+    fn live(&self, node: NodeId, servers: NodeSet) -> NodeSet {
+        servers.nodes().filter(|server| self.known(node, *server).silent < self.rules.misses).collect()
+    }
+
     fn known(&self, node: NodeId, server: NodeId) -> Heard {
         self.heard.get(&node).and_then(|heard| heard.get(server.index())).copied().unwrap_or_default()
     }
@@ -86,12 +107,13 @@ impl Detectors {
 
     /// Checks the members and the primary of the view that follows a dead primary. `line` lists the earlier members in
     /// the order in which they joined, and is empty if the oracle does not know it.
-    pub fn may_replace(&self, node: NodeId, replacement: Replacement, line: &[NodeId]) -> Result<(), String> {
+    pub fn may_replace(&mut self, node: NodeId, replacement: Replacement, line: &[NodeId]) -> Result<(), String> {
         let Replacement { old, new, before, after } = replacement;
+        self.due.remove(&node);
         self.may_remove(node, old)?;
 
         // Without a live member, any choice is an unclean election. The log of the new primary shows what it has lost.
-        let live: NodeSet = before.nodes().filter(|server| self.may_remove(node, *server).is_err()).collect();
+        let live = self.live(node, before);
         if live.is_empty() {
             return Ok(());
         }

@@ -7,7 +7,7 @@ use crate::replicated_log::failover::{self, Detectors, Replacement};
 use crate::replicated_log::invariants::place;
 use crate::replicated_log::logs::Logs;
 use crate::replicated_log::{Command, Entry, Index, LogFact, NodeSet, Term};
-use crate::store::Reply;
+use crate::store::{Op, Reply};
 use serde::Deserialize;
 use splitbrain_core::node::{NodeId, RequestId, SortedMap, SortedSet};
 use splitbrain_core::spec::oracle::{CheckResults, ensure};
@@ -67,6 +67,13 @@ impl InSync {
         }
     }
 
+    /// Handles the arrival of a request.
+    pub fn asked(&mut self, request: RequestId, op: Op) {
+        if self.rules.early_copies.is_some() {
+            self.early.asked(request, op);
+        }
+    }
+
     /// Forgets what was in the memory of a node.
     pub fn crashed(&mut self, node: NodeId) {
         if let Some(detectors) = &mut self.detectors {
@@ -107,7 +114,11 @@ impl InSync {
         match fact {
             LogFact::Pinged { server, index, entry_term } => detectors.heard(node, server, Some((entry_term, index))),
             LogFact::Heard { server } => detectors.heard(node, server, None),
-            LogFact::Ticked { watches } => detectors.ticked(node, watches),
+            LogFact::Watched { primary, in_sync } => detectors.watched(node, primary, in_sync),
+            LogFact::Ticked { watches } => {
+                results.check(place::LEADER_COMPLETENESS, detectors.has_replaced(node));
+                detectors.ticked(node, watches);
+            }
             LogFact::Suspected { server } => {
                 results.check(place::LEADER_COMPLETENESS, detectors.may_remove(node, server));
             }
@@ -141,8 +152,13 @@ impl InSync {
                 self.views.insert(term, View { primary: node, members, line });
                 results.check(place::LEADER_COMPLETENESS, are_complete(members, term, disks));
             }
-            (Some(primary), _) if primary == node => {
+            (Some(primary), command) if primary == node => {
                 results.check(place::COMMITTED_IS_DURABLE, self.is_large_enough(node, term, index));
+
+                // With early replies, `linearizable` is off and cannot notice an invented operation.
+                if let (Command::Apply(request, op), Some(_)) = (command, self.rules.early_copies) {
+                    results.check(place::REPLIES_MATCH_MODEL, self.early.was_asked(node, request, op));
+                }
             }
             _ => results.check(place::LOG_TERMS_MONOTONE, self.is_from_primary(node, index, entry, disks)),
         }

@@ -70,6 +70,9 @@ impl Oracle<ReplicatedLog> for LogOracle {
                 if matches!(op, Op::Get(_)) && self.in_sync.as_ref().is_some_and(|rules| rules.confirms_reads()) {
                     self.applied.publish();
                 }
+                if let Some(in_sync) = &mut self.in_sync {
+                    in_sync.asked(request, *op);
+                }
                 self.applied.asked(request, op);
             }
             Observed::Answered(node, request, Outcome::Done(reply)) => {
@@ -247,6 +250,7 @@ impl LogOracle {
             | LogFact::Heard { .. }
             | LogFact::Ticked { .. }
             | LogFact::Suspected { .. }
+            | LogFact::Watched { .. }
             | LogFact::Replaced { .. } => {}
         }
     }

@@ -69,6 +69,7 @@ fn the_table_of_facts_is_right() {
         LogFact::Heard { server },
         LogFact::Ticked { watches: true },
         LogFact::Suspected { server },
+        LogFact::Watched { primary: server, in_sync: nobody },
         LogFact::Replaced { term, old: server, new: server, before: nobody, after: nobody },
     ];
     assert_eq!(one_of_each.len(), ReplicatedLog::FACTS.len());

@@ -230,13 +230,23 @@ impl<L: Layout> Protocol for ViewNode<L> {
 
     /// Twice the way to a server, on to the primary, through all servers, and back.
     ///
-    /// The limit applies only to a single client. The entries of several clients overtake each other, and a server then
-    /// waits for the next heartbeat. It also needs a network that is fast enough to keep the view.
+    /// The limit needs a network that is fast enough to keep the view, and a heartbeat that repeats all open entries.
     fn average_bound(config: &L::Config, nodes: u32, delays: &Delays) -> Option<Nanos> {
         let shared = L::shared(config);
         let keeps_view = delays.round_trip() + shared.ping < shared.ping * u64::from(shared.misses);
+        if !keeps_view || delays.clients * 2 > shared.batch {
+            return None;
+        }
         let hops = u64::from(nodes - shared.view_servers + 3);
-        (delays.clients == 1 && keeps_view).then(|| (delays.message_max + delays.sync_max * 2) * hops * 2)
+        let normal = (delays.message_max + delays.sync_max * 2) * hops * 2;
+        if delays.clients == 1 {
+            return Some(normal);
+        }
+
+        // The entries of several clients can overtake each other. Each link then waits for its next heartbeat.
+        let full = View { in_sync: shared.servers(nodes).collect(), ..View::default() };
+        let links = std::iter::successors(full.in_sync.last().copied(), |server| L::source(&full, *server)).skip(1);
+        Some(normal + shared.ping * links.count() as u64)
     }
 
     fn batch(config: &L::Config) -> u64 {

@@ -69,8 +69,12 @@ impl ViewServer {
     pub(super) fn check<L: Layout>(&mut self, cx: Cx<'_, '_, L>) {
         cx.set_timer(Timer::Ping, L::shared(cx.config()).ping);
         let led = std::mem::replace(&mut self.leads, self.replica.leads_up_to_date());
-        if led && self.leads && self.is_dead(self.view.primary(), cx) {
-            self.replace_primary(cx);
+        if led && self.leads {
+            let primary = self.view.primary();
+            cx.fact(LogFact::Watched { primary, in_sync: self.view.in_sync.iter().copied().collect() });
+            if self.is_dead(primary, cx) {
+                self.replace_primary(cx);
+            }
         }
 
         cx.fact(LogFact::Ticked { watches: self.leads });
