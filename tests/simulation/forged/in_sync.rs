@@ -15,7 +15,7 @@ fn every_rule_of_in_sync_sets_is_violated_by_its_own_forgery() {
     judged(|| [views(), copies(), reads(), early_replies(), failovers()].into_iter().flatten().collect());
 }
 
-/// Begins a run in which n1 is the primary of t1, and all `in_sync` have its first entry. `changed` replaces some rules.
+/// Begins a run in which all `in_sync` have the first entry of n1, the primary of t1. `changed` replaces some rules.
 fn run(changed: Value, in_sync: &[u32], moves: impl IntoIterator<Item = LogMove>) -> Vec<LogMove> {
     let mut rules = json!({ "min_in_sync": 1, "early_copies": null, "confirms_reads": true, "copies_primary": true });
     for (key, value) in changed.as_object().expect("rules") {
