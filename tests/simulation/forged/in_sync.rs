@@ -71,6 +71,13 @@ fn copies() -> Cases {
     ]
 }
 
+#[test]
+fn a_removed_server_of_a_chain_may_delete_what_a_later_view_has_committed() {
+    let moves = [begins(1, 2, 2, &[1]), step(1, [commits(2, 2, 2)]), step(2, [cuts(0)])];
+    let summary = stage(3, true, run(json!({ "copies_primary": false }), &[1, 2], moves), &[]);
+    assert_eq!(violated(&summary), None);
+}
+
 fn reads() -> Cases {
     let empty = || done(request(1, 1), Reply::Value(Vec::new()));
     let replaced =

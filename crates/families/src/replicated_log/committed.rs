@@ -70,6 +70,12 @@ impl Committed {
         self.log.get((index.0 as usize).checked_sub(1)?).map(|chosen| chosen.term)
     }
 
+    /// Returns the term of the entry at `index`, if it was committed in `term` or earlier.
+    pub fn known_in(&self, term: Term, index: Index) -> Option<Term> {
+        let chosen = self.log.get((index.0 as usize).checked_sub(1)?)?;
+        (chosen.since <= term).then_some(chosen.term)
+    }
+
     /// Records a claim that only repeats what is known, about an entry that the node has. Most claims are like this,
     /// and no check can fail for them. Returns false if the claim is different, and then records nothing.
     #[inline]

@@ -192,7 +192,8 @@ impl InSync {
             return Ok(());
         }
 
-        ensure(disks.committed.term_at(index) != Some(deleted), || {
+        // A later view can commit the entry without this server, which does not know yet that it was removed.
+        ensure(disks.committed.known_in(term, index) != Some(deleted), || {
             format!("{node} is in sync in {term}, but it deleted {index} of {deleted}, which is committed")
         })?;
 
