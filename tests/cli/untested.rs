@@ -60,3 +60,20 @@ fn a_limit_for_the_scenario_as_written_ends_with_an_override() {
     assert_eq!(splitbrain(&["run", &path, "--set", "nodes=5"]).code, 0);
     assert_eq!(splitbrain(&["run", HAPPY_PATH, "--set", "expect.done-at-least=100000"]).code, 1);
 }
+
+#[test]
+fn a_sweep_that_passes_counts_the_writes_that_it_has_lost() {
+    let outage = r#"faults=[{ "crash": { "at": "2s", "target": "n1", "for": "2s" } }]"#;
+    let settings =
+        ["--set", r#"config={ "servers": 1, "persistence": "none" }"#, "--set", outage, "--set", "run.for=5s"];
+    let lost = |seed: &str| {
+        let ran = splitbrain(&[&["run", "redis-cache", "--json", "--seed", seed], &settings[..]].concat());
+        let report: serde_json::Value = serde_json::from_str(&ran.out).unwrap();
+        report["counted"]["lost acknowledged writes"].as_u64().unwrap()
+    };
+    let most = lost("0").max(lost("1"));
+
+    let swept = splitbrain(&[&["sweep", "redis-cache", "--seeds", "0..2"], &settings[..]].concat());
+    assert_eq!(swept.code, 0);
+    assert!(swept.out.contains(&format!("lost acknowledged writes: up to {most}, in 2 of 2 seeds")), "{}", swept.out);
+}

@@ -11,7 +11,7 @@ use splitbrain_experiment::may_differ;
 use splitbrain_registry::Entry;
 use splitbrain_scenario::{Scenario, VerdictKind};
 use splitbrain_search::outcomes::Outcome;
-use splitbrain_search::sweep::{BugTotal, Group, Operations, Repeated, SweepReport};
+use splitbrain_search::sweep::{BugTotal, Counted, Group, Operations, Repeated, SweepReport};
 
 /// Formats the report on a sweep: the number of seeds, and each kind of failure with its shortest run and the command
 /// to repeat it.
@@ -47,6 +47,7 @@ pub fn text(entry: &Entry, scenario: &Scenario, report: &SweepReport) -> String 
     let (steps, begun) = (count(report.steps, "step"), count(begun, "operation"));
     lines.push(format!("ran        {steps}, {begun} of which {} done", number(done)));
     lines.extend(faults_and_bugs(report));
+    lines.extend(counted(report));
     for (place, (reach, seeds)) in report.reached.iter().enumerate() {
         let name = if place == 0 { "reached" } else { "" };
         lines.push(format!("{name:<10} {reach} in {} of {} seeds", number(*seeds), number(report.count)));
@@ -95,6 +96,20 @@ fn faults_and_bugs(report: &SweepReport) -> Vec<String> {
     };
     for (place, line) in columns(&report.bugs.iter().map(bug).collect::<Vec<_>>()).iter().enumerate() {
         lines.push(format!("{:<10} {line}", if place == 0 { "bugs" } else { "" }));
+    }
+    lines
+}
+
+/// Lists the numbers that the checks have counted. A sweep can pass although it has lost writes.
+fn counted(report: &SweepReport) -> Vec<String> {
+    let mut lines = Vec::new();
+    for (name, Counted { most, seeds }) in &report.counted {
+        let label = if lines.is_empty() { "counted" } else { "" };
+        let amount = match seeds {
+            0 => "0".to_owned(),
+            _ => format!("up to {}, in {} of {} seeds", number(*most), number(*seeds), number(report.count)),
+        };
+        lines.push(format!("{label:<10} {name}: {amount}"));
     }
     lines
 }

@@ -37,6 +37,7 @@ struct SeedResult {
     watched: Vec<u64>,
     reached_at_start: Vec<bool>,
     bugs: Vec<BugCount>,
+    counted: Vec<(&'static str, u64)>,
     /// The expectation that was not met, if there is one.
     unmet: Option<&'static str>,
     shown: Shown,
@@ -52,6 +53,15 @@ pub struct BugTotal {
     /// The number of times that it acted.
     pub acted: u64,
     /// The number of seeds in which it acted.
+    pub seeds: u64,
+}
+
+/// A number that the checks count in each run, such as that of lost writes.
+#[derive(Clone, Copy, Debug, Default, Serialize)]
+pub struct Counted {
+    /// The highest value in any seed.
+    pub most: u64,
+    /// The number of seeds in which it is not 0.
     pub seeds: u64,
 }
 
@@ -125,6 +135,8 @@ pub struct SweepReport {
     pub faults: Vec<FaultCount>,
     /// The totals of each planted bug over all seeds.
     pub bugs: Vec<BugTotal>,
+    /// The numbers that the checks count, by name.
+    pub counted: BTreeMap<&'static str, Counted>,
     /// For each fact that must be reached, the number of seeds that reached it.
     pub reached: BTreeMap<String, u64>,
     /// The seeds that were run twice.
@@ -232,6 +244,7 @@ fn one(ready: &dyn Seeded, seed: u64, twice: bool, interrupted: &AtomicBool) -> 
         shown,
         reached_at_start: summary.reached_at_start,
         bugs: summary.bugs,
+        counted: summary.counted,
         sometimes: summary.sometimes,
         kind: finished.verdict.kind,
         cause,

@@ -1,6 +1,6 @@
 //! Adds up the results of seeds.
 
-use super::{BugTotal, Group, Operations, Repeated, SEEDS_NAMED, SeedResult, SweepReport};
+use super::{BugTotal, Counted, Group, Operations, Repeated, SEEDS_NAMED, SeedResult, SweepReport};
 use crate::measured::Measured;
 use crate::outcomes::{Outcomes, Shown};
 use splitbrain_core::compact::CompactSort;
@@ -8,6 +8,7 @@ use splitbrain_core::node::{BugCount, Digest, SortedMap};
 use splitbrain_core::spec::sometimes::Sometimes;
 use splitbrain_engine::observe::summary::FaultCount;
 use splitbrain_scenario::{Expect, SeedRange, Twice, VerdictKind};
+use std::collections::BTreeMap;
 use std::hash::Hasher;
 
 /// The totals of all seeds so far.
@@ -24,6 +25,7 @@ pub(super) struct Total {
     pub operations: Operations,
     pub faults: Vec<FaultCount>,
     pub bugs: Vec<BugTotal>,
+    pub counted: BTreeMap<&'static str, Counted>,
     pub reached: Vec<u64>,
     pub sometimes: Sometimes,
     /// For each entry in `reaches`, whether a seed had already reached it when its nodes had started.
@@ -46,6 +48,7 @@ impl Total {
             operations: Operations::default(),
             faults: Vec::new(),
             bugs: Vec::new(),
+            counted: BTreeMap::new(),
             reached: vec![0; expect.reaches.len()],
             reached_at_start: vec![false; expect.reaches.len()],
             sometimes: Sometimes::default(),
@@ -90,6 +93,11 @@ impl Total {
         for (sum, bug) in self.bugs.iter_mut().zip(&result.bugs) {
             sum.acted += bug.acted;
             sum.seeds += u64::from(bug.acted > 0);
+        }
+        for (name, count) in &result.counted {
+            let counted = self.counted.entry(name).or_default();
+            counted.most = counted.most.max(*count);
+            counted.seeds += u64::from(*count > 0);
         }
         if expect.violates.is_some() {
             self.outcomes.add(result.shown, result.seed, result.steps);
@@ -167,6 +175,7 @@ impl Total {
             operations: self.operations,
             faults: self.faults,
             bugs: self.bugs,
+            counted: self.counted,
             reached,
             twice: self.twice,
             digest: self.digest.to_string(),
