@@ -16,8 +16,12 @@ impl Shards {
         if self.is_moving() {
             return false;
         }
-        next.number == self.current.number + 1
-            || config.bugs.makes_if(Bug::ConfigurationsSkipped, || next.number > self.current.number)
+        next.number == self.current.number + 1 || Self::skips_to(next, &self.current, config)
+    }
+
+    /// Returns whether the planted bug goes straight to a configuration that is not the next one.
+    fn skips_to(later: &Assignment, current: &Assignment, config: &Config) -> bool {
+        config.bugs.makes_if(Bug::ConfigurationsSkipped, || later.number > current.number + 1)
     }
 
     /// Lets the leader append the next configuration if the group can adopt it, unless one is waiting already.
@@ -27,8 +31,7 @@ impl Shards {
         }
 
         let later = known.get(self.current.number as usize + 1..).unwrap_or_default();
-        let skips = out.config.bugs.makes_if(Bug::ConfigurationsSkipped, || later.len() > 1);
-        let next = if skips { later.last() } else { later.first() };
+        let next = later.last().filter(|last| Self::skips_to(last, &self.current, out.config)).or(later.first());
         let Some(next) = next.filter(|next| self.can_adopt(next, out.config)) else { return };
         out.tell(self.group, Command::Configure(next.clone()));
 
