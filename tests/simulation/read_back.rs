@@ -42,7 +42,8 @@ fn a_loss_that_the_workload_never_reads_is_found() {
 
 #[test]
 fn every_written_key_is_read_after_the_last_write() {
-    let scenario = json!({ "about": "Only writes", "protocol": "raft", "nodes": 3, "workload": { "keys": 40, "operations": 60, "mix": { "put": 1 } } });
+    let workload = json!({ "keys": 40, "operations": 60, "mix": { "put": 1 } });
+    let scenario = json!({ "about": "Only writes", "protocol": "raft", "nodes": 3, "workload": workload });
     let finished = run(&scenario, &[], 1);
 
     let mut unread = BTreeSet::new();

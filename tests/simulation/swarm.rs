@@ -63,7 +63,11 @@ fn every_feature_can_be_drawn() {
     for entry in built_in() {
         let features = (entry.features)();
         let mut missing: Vec<&str> = features.iter().map(|feature| feature.name).collect();
-        let plans: BTreeSet<Option<&str>> = features.iter().map(|one| one.only_under.first().copied()).collect();
+        let mut plans: BTreeSet<Option<&str>> = features.iter().map(|one| one.only_under.first().copied()).collect();
+        // A feature can add faults only to those of a plan.
+        if features.iter().any(|feature| feature.scenario.get("faults").is_some()) {
+            plans.insert(Some("default"));
+        }
         for plan in plans {
             let more = plan.map_or_else(String::new, |plan| format!(r#", "plan": "{plan}""#));
             let swarm = swarm(&entry, &more, &[]);

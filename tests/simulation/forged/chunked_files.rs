@@ -181,7 +181,7 @@ fn locations() -> Cases {
     let copies = |index| tells(FileFact::Copied { index });
     vec![
         Case::new(FRESH, &["c3#1", "h1 is not at this place", "500ms old"], stale_read(1, 500)),
-        Case::new(FRESH, &["c3#1", "20ms old"], stale_read(2, 20)),
+        Case::new(FRESH, &["c3#1", "20.0ms old"], stale_read(2, 20)),
         Case::new(FRESH, &["n2", "501ms"], after_start([step(2, [tells(FileFact::CacheUsed { age: ms(501) })])])),
         Case::new(FRESH, &["n2", "position 5", "position 4"], after_start([step(2, [copies(5), copies(4)])])),
         Case::new(

@@ -25,8 +25,6 @@ const DRAWS: u64 = 2_000;
 /// A sabotage that a protocol need not notice.
 pub struct Exemption {
     pub sabotage: Sabotage,
-    /// The feature with which it goes unnoticed, or `None` for all variants.
-    pub feature: Option<&'static str>,
     /// The guarantee that the protocol does not give.
     pub because: &'static str,
 }
@@ -42,18 +40,9 @@ impl Victim {
         Victim { entry: entry::<Saboteur<N, V>>(name), exemptions: Vec::new() }
     }
 
-    /// Exempts all variants from a sabotage, `because` the protocol does not give some guarantee.
+    /// Exempts the protocol from a sabotage, `because` the protocol does not give some guarantee.
     pub fn exempt(mut self, sabotage: Sabotage, because: &'static str) -> Self {
-        self.exemptions.push(Exemption { sabotage, feature: None, because });
-        self
-    }
-
-    /// Does the same for the variants with one of these features.
-    pub fn exempt_with(mut self, features: &[&'static str], sabotage: Sabotage, because: &'static str) -> Self {
-        for feature in features {
-            assert!((self.entry.features)().iter().any(|known| known.name == *feature), "unknown feature {feature}");
-            self.exemptions.push(Exemption { sabotage, feature: Some(feature), because });
-        }
+        self.exemptions.push(Exemption { sabotage, because });
         self
     }
 
@@ -68,10 +57,7 @@ impl Victim {
         let mut unnoticed = Vec::new();
         for (sabotage, feature) in cases {
             let case = format!("{} with {}: {sabotage:?}", self.entry.name, feature.unwrap_or("any feature"));
-            let exempts = |exemption: &&Exemption| {
-                exemption.sabotage == sabotage && (exemption.feature.is_none() || exemption.feature == feature)
-            };
-            if let Some(exemption) = self.exemptions.iter().find(exempts) {
+            if let Some(exemption) = self.exemptions.iter().find(|exemption| exemption.sabotage == sabotage) {
                 println!("{case}: exempt, because {}", exemption.because);
                 continue;
             }
@@ -130,7 +116,9 @@ impl Victim {
         let swarm = |plan: &str| {
             self.entry.sizes.iter().find_map(|nodes| {
                 let config = json!({ "sabotage": sabotage });
-                let text = json!({ "about": "sabotage", "protocol": self.entry.name, "nodes": nodes, "plan": plan, "config": config });
+                let text = json!({
+                    "about": "sabotage", "protocol": self.entry.name, "nodes": nodes, "plan": plan, "config": config
+                });
                 self.entry.swarm(Scenario::parse(&text.to_string(), "sabotage.json", &[]).unwrap()).ok()
             })
         };

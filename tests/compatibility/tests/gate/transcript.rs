@@ -34,7 +34,8 @@ pub fn check(release: &Release, name: &str) {
 
 /// Returns the commands whose seeds now give other runs on purpose.
 fn changed_runs(release: &Release) -> Vec<String> {
-    let lines = read_lines(&release.folder().join("changed-runs.txt"));
+    let path = release.folder().join("changed-runs.txt");
+    let lines = if path.exists() { read_lines(&path) } else { Vec::new() };
     lines.into_iter().map(|(_, command)| command).collect()
 }
 
