@@ -2,7 +2,7 @@
 
 use super::case::{Case, judged};
 use super::chunked_files_words::{self as files, FileMove, blocks, lifted, ms};
-use super::forger::{Act, Move, done, line, n, request, step};
+use super::forger::{Act, Move, done, line, n, request, stage, step, violated};
 use serde_json::{Value, json};
 use splitbrain::node::RequestId;
 use splitbrain::spec::batch_jobs::{BatchJobs, JobFact, Output, Program, Task, input_line};
@@ -19,7 +19,7 @@ const OUTPUT: u64 = 1_000_002;
 const TEMPORARY: u64 = 2;
 
 pub fn covered() -> BTreeSet<&'static str> {
-    judged(|| [of_files(), outputs(), replies(), states(), choices()].into_iter().flatten().collect())
+    judged(|| [of_files(), outputs(), replies(), states(), choices(), attempts()].into_iter().flatten().collect())
 }
 
 fn config(file_system: Value) -> JobMove {
@@ -153,7 +153,6 @@ fn outputs() -> Cases {
 /// The file shows a map task that was used twice, although no worker says so.
 #[test]
 fn a_repeated_map_task_shows_in_the_file() {
-    use super::forger::{stage, violated};
     let doubled: Vec<String> = sorted().iter().map(|line| line.replace("=1", "=1 1")).collect();
     let summary = stage(3, true, after_rename(&doubled, []), &["output-equals-reference"]);
     let (invariant, evidence) = violated(&summary).expect("a violation");
@@ -200,7 +199,7 @@ fn states() -> Cases {
         Case::new(STATES, &["load0", "is complete"], after_load([starts(Task::Load(0), 2, false)])),
         Case::new(STATES, &["load0", "reopened"], after_load([Act::Tell(JobFact::Reopened { task: Task::Load(0) })])),
         Case::new(STATES, &["job 1", "earlier job"], after_load([begins(1)])),
-        Case::new(STATES, &["n2", "5ms", "20ms"], hasty),
+        Case::new(STATES, &["n2", "5.00ms", "20ms"], hasty),
         Case::new("map-output", &["map0", "2 pairs, expected 1"], after_load([maps(2)])),
         Case::new("map-output", &["record 1"], after_load([Act::Tell(JobFact::Skipped { line: 1 })])),
         Case::new(
@@ -231,4 +230,66 @@ fn choices() -> Cases {
         Case::new("local-maps-first", &["n2", "does not store"], after_load([claims_local])),
         Case::new("local-maps-first", &["n2 got map4", "map0"], remote),
     ]
+}
+
+fn registers(life: u32) -> JobAct {
+    Act::Tell(JobFact::Registered { worker: n(2), life })
+}
+
+/// A worker in its second life begins an attempt.
+fn accepts(task: Task, number: u32, meant: u32) -> JobAct {
+    Act::Tell(JobFact::Accepted { task, epoch: 1, number, meant, life: 2 })
+}
+
+/// n2 finds that the output file exists, goes on with `more`, and ends its attempt.
+fn loses_race(more: impl IntoIterator<Item = JobMove>) -> Vec<JobMove> {
+    let own = Path(TEMPORARY);
+    let race = [changes(1, Op::Create(Path(OUTPUT))), changes(2, Op::Rename(own, Path(OUTPUT)))];
+
+    let mut moves = after_begin(race.into_iter().flatten());
+    moves.push(step(2, [returns(request(9, 2), Reply::Exists)]));
+    moves.extend(more);
+    moves.push(step(2, [Act::Tell(JobFact::Reduced { file: own })]));
+    moves
+}
+
+/// Record 0 is bad and crashes an attempt in each of these jobs. Then n2 skips it in job 2.
+fn skips_after(jobs: [u32; 2]) -> Vec<JobMove> {
+    let mut moves = after_begin([
+        step(1, [begins(2)]),
+        step(2, jobs.map(|job| Act::Tell(JobFact::Failed { job, line: 0 }))),
+        step(2, [Act::Tell(JobFact::Mapped { job: 2, task: Task::Map(0), pairs: 0 })]),
+    ]);
+    let Move::Configured(rules) = &mut moves[0] else { panic!("the configuration comes first") };
+    rules["bad_records"] = json!([0]);
+    moves
+}
+
+fn attempts() -> Cases {
+    const STATES: &str = "task-states";
+    let maps = |number, meant| accepts(Task::Map(0), number, meant);
+    vec![
+        Case::new(STATES, &["life 1 of n2", "knows life 2"], after_begin([step(1, [registers(2), registers(1)])])),
+        Case::new(STATES, &["n2", "for life 1"], after_begin([step(2, [maps(1, 1)])])),
+        Case::new(STATES, &["(1, 1)", "not after (1, 2)"], after_begin([step(2, [maps(2, 2), maps(1, 2)])])),
+        Case::new(STATES, &["not after (1, 2)"], after_begin([step(2, [maps(2, 2), maps(2, 2)])])),
+        Case::new("commit-once", &["n2", "temporary file f2"], loses_race([])),
+        Case::new("map-output", &["record 0", "1 of 2 failures in job 2"], skips_after([1, 2])),
+    ]
+}
+
+#[test]
+fn correct_attempts_pass() {
+    let deletes = changes(3, Op::Delete(Path(TEMPORARY)));
+    let runs = [
+        loses_race(deletes.into_iter().chain([step(2, [returns(request(9, 3), Reply::Done)])])),
+        skips_after([2, 2]),
+        // The assignments for the two slots overtake each other.
+        after_begin([step(2, [accepts(Task::Reduce(0), 2, 2), accepts(Task::Map(0), 1, 2)])]),
+        // The checkpoint lacks the worker's restart.
+        after_begin([step(1, [registers(2)]), line("crash n1"), line("restart n1"), step(1, [registers(1)])]),
+    ];
+    for moves in runs {
+        assert_eq!(violated(&stage(3, true, moves, &[])), None);
+    }
 }

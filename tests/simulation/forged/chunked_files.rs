@@ -125,6 +125,7 @@ fn mutations() -> Cases {
     vec![
         Case::new("serial-order", &["n3", "mutation 3"], after_append([step(3, [stores(1, 1, 3, &["a"])])])),
         Case::new("serial-order", &["two mutations"], after_append([step(2, [orders(1, 1, &["a"], 0)])])),
+        Case::new("serial-order", &["n2", "c1#1 twice"], after_append([step(2, [admits(1), admits(1)])])),
         Case::new(EVERYWHERE, &["c1#2", "n3"], after_append(only_primary)),
         Case::new(EVERYWHERE, &["c1#2", "names [n2]"], applied(append, 1, &["a", "b"], written(2, 1, &[2]))),
         Case::new(
@@ -183,6 +184,11 @@ fn locations() -> Cases {
         Case::new(FRESH, &["c3#1", "h1 is not at this place", "500ms old"], stale_read(1, 500)),
         Case::new(FRESH, &["c3#1", "20.0ms old"], stale_read(2, 20)),
         Case::new(FRESH, &["n2", "501ms"], after_start([step(2, [tells(FileFact::CacheUsed { age: ms(501) })])])),
+        Case::new(
+            FRESH,
+            &["n2 from report 9 of life 1", "report 1 of life 2"],
+            after_start([step(1, [hears(2, 1, false), hears(1, 9, true)])]),
+        ),
         Case::new(FRESH, &["n2", "position 5", "position 4"], after_start([step(2, [copies(5), copies(4)])])),
         Case::new(
             FRESH,
@@ -195,6 +201,18 @@ fn locations() -> Cases {
 #[test]
 fn a_read_may_be_stale_within_the_timeout_of_the_cache() {
     assert_eq!(violated(&stage(3, true, stale_read(1, 499), &[])), None);
+}
+
+#[test]
+fn a_new_lease_or_a_restart_lets_a_primary_repeat_a_request() {
+    let moves = [step(2, [admits(1), admits(2)]), line("crash n2"), line("restart n2"), step(2, [admits(2)])];
+    assert_eq!(violated(&stage(3, true, after_start(moves), &[])), None);
+}
+
+#[test]
+fn a_late_report_may_add_a_replica() {
+    let moves = after_start([step(1, [hears(1, 5, true), hears(1, 4, false)])]);
+    assert_eq!(violated(&stage(3, true, moves, &[])), None);
 }
 
 fn repair() -> Cases {
@@ -214,9 +232,11 @@ fn repair() -> Cases {
         step(1, [logs(5, 1, 2, &[2, 3]), logs(6, 2, 2, &[2, 3])]),
     ];
     let misses = tells(FileFact::Missed { server: n(3), heartbeats: 4 });
+    let prefers = tells(FileFact::Preferred { chunk: Chunk(1), replicas: 2, fewest: 1 });
     vec![
+        Case::new("clone-limits", &["h1", "2 replicas", "with 1 waits"], after_start([step(1, [prefers])])),
         Case::new("clone-limits", &["n1", "2 clones", "at most 1"], cloning(both)),
-        Case::new("clone-limits", &["n3", "5ms"], cloning(vec![Move::At(ms(5)), step(3, [stores(1, 2, 0, &[])])])),
+        Case::new("clone-limits", &["n3", "5.00ms"], cloning(vec![Move::At(ms(5)), step(3, [stores(1, 2, 0, &[])])])),
         Case::new("replica-count", &["[n2, n2]"], cloning(vec![step(1, [logs(5, 1, 2, &[2, 2])])])),
         Case::new(
             "replica-count",

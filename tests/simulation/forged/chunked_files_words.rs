@@ -67,6 +67,16 @@ pub fn orders(serial: u32, offset: u32, words: &[&str], at: u64) -> FileAct {
     Act::Write(FileFact::Ordered { chunk: Chunk(1), version: 1, serial, offset, blocks: blocks(words), at: ms(at) })
 }
 
+/// Turns c1#1 into a mutation of h1.
+pub fn admits(version: u32) -> FileAct {
+    tells(FileFact::Admitted { chunk: Chunk(1), version, request: request(1, 1), position: 0 })
+}
+
+/// Uses a report of n2.
+pub fn hears(life: u32, number: u64, complete: bool) -> FileAct {
+    tells(FileFact::Heard { server: n(2), life, number, complete })
+}
+
 pub fn written(serial: u32, offset: u32, servers: &[u32]) -> Reply {
     let replicas = servers.iter().map(|server| n(*server)).collect();
     Reply::Written(vec![Extent { chunk: Chunk(1), order: (1, serial), offset, replicas }])

@@ -2,7 +2,8 @@
 
 use super::config::PATIENCE;
 use super::message::{Stamp, Versioned};
-use crate::families::chunked_files::Chunk;
+use super::node::Cx;
+use crate::families::chunked_files::{Chunk, FileFact};
 use splitbrain_core::node::{NodeId, SortedMap};
 
 #[derive(Clone, Debug, Default)]
@@ -24,8 +25,10 @@ pub struct Locations {
 
 impl Locations {
     /// Takes in a report. If it is complete, the server has no other replicas.
-    pub fn report(&mut self, server: NodeId, stamp: Stamp, chunks: &[Versioned], is_complete: bool) {
+    pub fn report(&mut self, server: NodeId, stamp: Stamp, chunks: &[Versioned], is_complete: bool, cx: Cx) {
         let known = self.servers.entry(server).or_default();
+
+        // A heartbeat that was overtaken lacks the server's newest replicas.
         if is_complete && stamp <= known.stamp {
             return;
         }
@@ -33,6 +36,8 @@ impl Locations {
         if known.chunks == chunks {
             return;
         }
+
+        cx.fact(FileFact::Heard { server, life: stamp.0, number: stamp.1, complete: is_complete });
         if is_complete {
             for (chunk, _) in known.chunks.drain(..) {
                 self.replicas.remove(&(chunk, server));

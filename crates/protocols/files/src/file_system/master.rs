@@ -187,14 +187,14 @@ impl Master {
             }
             ToMaster::Locate(lookup) if acts || self.log.is_none() => self.locate(from, lookup, cx),
             ToMaster::Heartbeat { stamp, at, chunks, extend } => {
-                self.locations.report(from, stamp, &chunks, true);
+                self.locations.report(from, stamp, &chunks, true, cx);
                 if acts {
                     self.collect_garbage(from, &chunks, cx);
                     extend.into_iter().for_each(|chunk| self.append(Command::Extend(chunk, at), cx));
                 }
             }
             ToMaster::VersionSet { stamp, at, chunk } if acts => {
-                self.locations.report(from, stamp, &[chunk], false);
+                self.locations.report(from, stamp, &[chunk], false, cx);
                 self.on_version_set(from, chunk, at, cx);
             }
             ToMaster::Released(chunk) if acts => self.on_released(from, chunk, cx),

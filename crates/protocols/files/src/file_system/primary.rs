@@ -5,6 +5,7 @@ use super::message::{Message, Mutation, Piece, ToClient, ToMaster, ToServer, Ver
 use super::node::{Change, Cx};
 use super::server::{Replica, Server};
 use super::{Bug, Config};
+use crate::families::chunked_files::FileFact;
 use splitbrain_core::node::{Nanos, NodeId, SortedMap};
 use splitbrain_parts::quorum::majority;
 use std::collections::{BTreeMap, VecDeque};
@@ -76,6 +77,7 @@ impl Server {
         let fits = offset + length <= cx.config().chunk_size;
         let mutation = Mutation { serial: replica.serial + 1, offset, data: fits.then_some(piece) };
         self.apply(chunk, mutation, Some(cx.now()), cx)?;
+        cx.fact(FileFact::Admitted { chunk: chunk.0, version: chunk.1, request: piece.0, position: piece.1 });
 
         let primary = self.leases.get_mut(&chunk).expect("the lease was found above");
         primary.is_used = true;

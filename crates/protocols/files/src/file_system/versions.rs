@@ -207,6 +207,11 @@ impl Master {
         revoking.into_iter().for_each(|chunk| self.revoke(chunk, cx));
     }
 
+    /// Counts the current replicas of a chunk on live servers.
+    fn replicas_of(&self, chunk: Chunk) -> u32 {
+        self.locations.of((chunk, self.metadata.chunks[&chunk].version)).count() as u32
+    }
+
     /// Starts clones up to the limit. The chunks with the fewest replicas come first.
     pub fn replicate(&mut self, cx: Cx) {
         let goal = self.locations.alive().take(cx.config().copies as usize).count();
@@ -228,7 +233,11 @@ impl Master {
         if running > 0 && !lacking.is_empty() && cx.config().bugs.makes(Bug::RunningClonesNotCounted) {
             running = 0;
         }
-        for (_, chunk) in lacking.into_iter().take(limit.saturating_sub(running)) {
+        let (chosen, waiting) = lacking.split_at(limit.saturating_sub(running).min(lacking.len()));
+        for &(_, chunk) in chosen {
+            if let Some(fewest) = waiting.iter().map(|(_, other)| self.replicas_of(*other)).min() {
+                cx.fact(FileFact::Preferred { chunk, replicas: self.replicas_of(chunk), fewest });
+            }
             self.renew(chunk, Goal::Clone, cx);
         }
 

@@ -157,6 +157,9 @@ impl Master {
         if before.is_some_and(|before| before < life) {
             self.give_up(worker, cx);
         }
+        if before != Some(life) {
+            cx.fact(JobFact::Registered { worker, life });
+        }
         self.state.lives.insert(worker, life);
         self.workers.entry(worker).or_default().missed = 0;
 

@@ -150,6 +150,8 @@ impl Worker {
         if self.latest[slot] >= Some(attempt) || assignment.life != cx.stable().life {
             return;
         }
+        let Attempt(epoch, number) = attempt;
+        cx.fact(JobFact::Accepted { task, epoch, number, meant: assignment.life, life: cx.stable().life });
         self.clear(slot, files, cx);
         self.latest[slot] = Some(attempt);
         self.outputs.retain(|_, (other, _)| *other >= job);
@@ -236,7 +238,10 @@ impl Worker {
                     self.outputs.insert(attempt, (job, pairs));
                     running.report(End::Done(Vec::new()), cx);
                 }
-                Err(line) => running.report(End::Failed(line), cx),
+                Err(line) => {
+                    cx.fact(JobFact::Failed { job, line });
+                    running.report(End::Failed(line), cx);
+                }
             },
             Task::Reduce(partition) => {
                 running.reduce(partition, cx);
@@ -257,6 +262,9 @@ impl Worker {
         }
         if !running.steps.is_empty() {
             return running.next_step(files, cx);
+        }
+        if let Assignment { task: Task::Reduce(_), attempt, .. } = running.assignment {
+            cx.fact(JobFact::Reduced { file: temporary_file(attempt.0, attempt.1) });
         }
 
         // The master prefers the servers of an input file for its map tasks.

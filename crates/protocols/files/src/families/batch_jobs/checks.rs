@@ -31,7 +31,7 @@ const OWN: [Invariant; 8] = [
     ),
     invariant(
         "commit-once",
-        "only one attempt at a reduce task makes its output visible, and nothing changes that file later",
+        "one attempt at a reduce task makes its output visible, nothing changes it later, and losers delete theirs",
         "Dean & Ghemawat 2004, section 3.3",
     ),
     invariant(
@@ -41,7 +41,7 @@ const OWN: [Invariant; 8] = [
     ),
     invariant(
         "task-states",
-        "reduce tasks start after all maps, a task has at most one backup, and only completed maps run again",
+        "reduces follow all maps, a task has at most one backup, only completed maps reopen, late messages are ignored",
         "Dean & Ghemawat 2004, section 3.2",
     ),
     invariant(
@@ -56,7 +56,7 @@ const OWN: [Invariant; 8] = [
     ),
     invariant(
         "map-output",
-        "a map task emits the pairs of its records, combined if `combiner` is on, and only bad records are skipped",
+        "a map task emits its records' pairs, combined if `combiner` is on, and skips only those that failed twice",
         "Dean & Ghemawat 2004, sections 4.3 and 4.6",
     ),
 ];

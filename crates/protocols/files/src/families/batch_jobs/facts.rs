@@ -3,7 +3,7 @@
 use super::checks::INVARIANTS;
 use super::load::Clients;
 use super::oracle::JobOracle;
-use crate::families::chunked_files::{Block, ChunkedFiles, FileFact, Op, Reply};
+use crate::families::chunked_files::{Block, ChunkedFiles, FileFact, Op, Path, Reply};
 use serde::Serialize;
 use splitbrain_core::node::{ClientId, Family, Nanos, NodeId, RequestId, Stream, debug_is_display, serialised_as_text};
 use splitbrain_core::spec::family::{FactRoles, FactShape, FamilySpec, Generator, Invariant, Leadership, facts};
@@ -191,6 +191,38 @@ facts! {
             /// Its result.
             reply: Reply,
         },
+        /// The master has heard from a worker for the first time, or from another life of it.
+        Registered {
+            /// The worker.
+            worker: NodeId,
+            /// The number of its starts.
+            life: u32,
+        },
+        /// A worker has begun an attempt at a task.
+        Accepted {
+            /// The task.
+            task: Task,
+            /// The number of the master's starts when it made the assignment.
+            epoch: u32,
+            /// The number of the attempt since that start.
+            number: u32,
+            /// The life of the worker that the master meant.
+            meant: u32,
+            /// The number of the worker's starts.
+            life: u32,
+        },
+        /// The map function has crashed on a record.
+        Failed {
+            /// The job.
+            job: u32,
+            /// The number of the record.
+            line: u32,
+        },
+        /// A worker has ended an attempt at a reduce task, whether or not another one was faster.
+        Reduced {
+            /// The temporary file of the attempt.
+            file: Path,
+        },
     }
 }
 
@@ -237,10 +269,20 @@ impl FamilySpec for BatchJobs {
     }
 
     fn is_annotation(fact: &JobFact) -> bool {
-        use JobFact::{Called, Drew, Files, Idle, Mapped, Missed, Returned};
+        use JobFact::{Accepted, Called, Drew, Failed, Files, Idle, Mapped, Missed, Reduced, Registered, Returned};
         matches!(
             fact,
-            Drew { .. } | Mapped { .. } | Idle { .. } | Missed { .. } | Files { .. } | Called { .. } | Returned { .. }
+            Drew { .. }
+                | Mapped { .. }
+                | Idle { .. }
+                | Missed { .. }
+                | Files { .. }
+                | Called { .. }
+                | Returned { .. }
+                | Registered { .. }
+                | Accepted { .. }
+                | Failed { .. }
+                | Reduced { .. }
         )
     }
 

@@ -4,6 +4,7 @@
 //! the file system, so it knows what each output file holds when it gets its name. It compares each such file, and the
 //! whole output when a client receives it. It also follows the state of each task, and checks the master's choices.
 
+mod attempts;
 mod checks;
 mod facts;
 mod load;

@@ -1,5 +1,6 @@
 //! The oracle: it passes each event to the checks of the file system, of the tasks, or of the output.
 
+use super::attempts::Attempts;
 use super::checks::Check;
 use super::names::as_input;
 use super::outputs::Job;
@@ -32,6 +33,9 @@ pub struct JobOracle {
     pub(super) job: u32,
     pub(super) tasks: Tasks,
     pub(super) work: Work,
+    attempts: SortedMap<NodeId, Attempts>,
+    /// How often the map function has crashed, by job and record.
+    pub(super) failures: SortedMap<(u32, u32), u32>,
     /// The most tasks that have been complete together in each job.
     progress: SortedMap<u32, usize>,
     /// The latest job at the end of the faults.
@@ -51,6 +55,10 @@ impl JobOracle {
             1 => nodes[0] && nodes.len() > 2 && self.rules.file_system.is_some() && self.files.can_serve(nodes),
             _ => false,
         }
+    }
+
+    fn attempts(&mut self, node: NodeId) -> &mut Attempts {
+        self.attempts.entry(node).or_default()
     }
 
     fn began(&mut self, number: u32, program: Program, resumed: bool, results: &mut CheckResults) {
@@ -89,7 +97,9 @@ impl JobOracle {
 
     fn returned(&mut self, node: NodeId, request: RequestId, reply: &Reply, results: &mut CheckResults) {
         self.files.answered(node, request, reply, results);
-        let (Some((op, _)), Reply::Written(extents)) = (self.files.request(request), reply) else { return };
+        let Some((op, _)) = self.files.request(request) else { return };
+        self.attempts.entry(node).or_default().returned(op, reply);
+        let Reply::Written(extents) = reply else { return };
 
         if let (Op::Write(path, ..), Some(extent)) = (op, extents.first())
             && let Some((_, file)) = as_input(*path).filter(|(job, _)| *job == self.job)
@@ -121,6 +131,13 @@ impl JobOracle {
             }
             JobFact::Missed { worker, heartbeats } => check_silence(node, worker, heartbeats, PATIENCE + 1, results),
 
+            JobFact::Registered { worker, life } => self.attempts(node).registered(worker, life, results),
+            JobFact::Accepted { task, epoch, number, meant, life } => {
+                self.attempts(node).accepted(node, task, (epoch, number), (meant, life), results);
+            }
+            JobFact::Reduced { file } => self.attempts(node).reduced(node, file, results),
+
+            JobFact::Failed { job, line } => *self.failures.entry((job, line)).or_default() += 1,
             JobFact::Mapped { job, task, pairs } => self.mapped(node, (job, task), pairs, results),
             JobFact::Skipped { line } => {
                 results.require(Check::MapOutput as usize, self.rules.bad_records.contains(&line), || {
@@ -152,6 +169,8 @@ impl Oracle<BatchJobs> for JobOracle {
             job: 0,
             tasks: Tasks::default(),
             work: Work::default(),
+            attempts: SortedMap::new(),
+            failures: SortedMap::new(),
             progress: SortedMap::new(),
             settling_from: None,
             counts: SortedMap::new(),
@@ -170,7 +189,10 @@ impl Oracle<BatchJobs> for JobOracle {
             Observed::Fact(node, fact) => self.fact(node, fact, results),
             Observed::Asked(request, program) => drop(self.asked.insert(request, *program)),
             Observed::Answered(_, request, Outcome::Done(output)) => self.answered(request, output, results),
-            Observed::Crashed(node) => self.files.observe(&Observed::Crashed(node), results),
+            Observed::Crashed(node) => {
+                self.attempts.remove(&node);
+                self.files.observe(&Observed::Crashed(node), results);
+            }
             Observed::Lost(node) => self.files.observe(&Observed::Lost(node), results),
             Observed::Holds(node, JobFact::Files { fact }) => self.files.observe(&Observed::Holds(node, fact), results),
             Observed::Answered(..) | Observed::Restarted(_) | Observed::Holds(..) => {}

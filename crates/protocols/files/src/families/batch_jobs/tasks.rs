@@ -169,12 +169,21 @@ impl JobOracle {
         self.tasks.idle.insert(task);
     }
 
-    /// Checks the size of a map task's output, and that the worker has taken the time to compute it.
+    /// Checks a map task's skipped records, the size of its output, and that the worker has taken the time for it.
     pub(super) fn mapped(&self, worker: NodeId, (number, task): (u32, Task), pairs: u32, results: &mut CheckResults) {
         let (Some(job), Task::Map(map)) = (self.jobs.get(&number), task) else { return };
         let Rules { records_per_map, ref bad_records, combiner, work, slowdown, .. } = self.rules;
 
-        let records = (map * records_per_map..(map + 1) * records_per_map).filter(|line| !bad_records.contains(line));
+        let lines = map * records_per_map..(map + 1) * records_per_map;
+        for &line in bad_records.iter().filter(|line| lines.contains(line)) {
+            // The count comes from the workers, so it does not depend on what the master remembers.
+            let failures = self.failures.get(&(number, line)).copied().unwrap_or(0);
+            results.require(Check::MapOutput as usize, failures >= 2, || {
+                format!("{task} skipped record {line} after {failures} of 2 failures in job {number}")
+            });
+        }
+
+        let records = lines.filter(|line| !bad_records.contains(line));
         let keys: Vec<String> = records.flat_map(|line| job.input.keys(job.program, line)).collect();
         let is_combined = combiner == Some(true) && job.program == Program::WordCount;
         let expected = if is_combined { keys.iter().collect::<BTreeSet<_>>().len() } else { keys.len() };

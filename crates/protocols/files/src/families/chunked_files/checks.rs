@@ -41,7 +41,7 @@ const OWN: [Invariant; 13] = [
     ),
     invariant(
         "serial-order",
-        "each replica applies the primary's mutations in the order of their serial numbers",
+        "a primary orders a request once per lease, and replicas apply mutations in the order of their serial numbers",
         "Ghemawat et al. 2003 (GFS), section 3.1",
     ),
     invariant(
@@ -81,7 +81,7 @@ const OWN: [Invariant; 13] = [
     ),
     invariant(
         "clone-limits",
-        "a master runs at most `clones` clones at a time, and each of them takes at least `clone_time`",
+        "a master runs at most `clones` clones at a time, fewest replicas first, and each takes at least `clone_time`",
         "Ghemawat et al. 2003 (GFS), section 4.3",
     ),
     invariant(

@@ -165,6 +165,37 @@ facts! {
             /// The number of heartbeats.
             heartbeats: u64,
         },
+        /// A report of a chunk server has changed what a master knows about its replicas.
+        Heard {
+            /// The server.
+            server: NodeId,
+            /// The number of the server's starts.
+            life: u32,
+            /// The number of the report since the last start.
+            number: u64,
+            /// Whether it replaces all earlier reports.
+            complete: bool,
+        },
+        /// A master has begun a clone, while other chunks must wait for theirs.
+        Preferred {
+            /// The chunk.
+            chunk: Chunk,
+            /// The number of its replicas that the master knows.
+            replicas: u32,
+            /// The lowest such number among the chunks that wait.
+            fewest: u32,
+        },
+        /// A primary has turned a client's request into a mutation.
+        Admitted {
+            /// The chunk.
+            chunk: Chunk,
+            /// Its version.
+            version: u32,
+            /// The request.
+            request: RequestId,
+            /// The index of the chunk in the file.
+            position: u32,
+        },
     }
 }
 
@@ -205,10 +236,18 @@ impl FamilySpec for ChunkedFiles {
     }
 
     fn is_annotation(fact: &FileFact) -> bool {
-        use FileFact::{Cached, Consulted, Copied, Damaged, Logged, Missed};
+        use FileFact::{Admitted, Cached, Consulted, Copied, Damaged, Heard, Logged, Missed, Preferred};
         matches!(
             fact,
-            Logged { .. } | Consulted { .. } | Cached { .. } | Copied { .. } | Damaged { .. } | Missed { .. }
+            Logged { .. }
+                | Consulted { .. }
+                | Cached { .. }
+                | Copied { .. }
+                | Damaged { .. }
+                | Missed { .. }
+                | Heard { .. }
+                | Preferred { .. }
+                | Admitted { .. }
         )
     }
 

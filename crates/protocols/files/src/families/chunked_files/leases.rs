@@ -7,8 +7,17 @@ use super::checks::Check;
 use super::chunks::{Mutation, Order};
 use super::oracle::{FileOracle, true_time};
 use super::{Block, Chunk};
-use splitbrain_core::node::{Nanos, NodeId, SortedSet};
+use splitbrain_core::node::{Nanos, NodeId, RequestId, SortedSet};
 use splitbrain_core::spec::oracle::CheckResults;
+
+/// The part of a request that concerns one chunk, under one lease.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(super) struct Admission {
+    pub chunk: Chunk,
+    pub version: u32,
+    pub request: RequestId,
+    pub position: u32,
+}
 
 /// Checks that a time in a fact lies between an earlier event and the true time.
 pub(super) fn check_claim(node: NodeId, claimed: Nanos, earliest: Nanos, results: &mut CheckResults) {
@@ -91,6 +100,15 @@ impl FileOracle {
         });
         results.require(Check::CopyOnWrite as usize, !known.shared.contains(&version), || {
             format!("{node} changes {chunk}, which a snapshot shares")
+        });
+    }
+
+    /// Checks that a primary recognises a repeated request. Only a new lease or a restart makes it forget one.
+    pub(super) fn admitted(&mut self, node: NodeId, admission: Admission, results: &mut CheckResults) {
+        let Admission { chunk, version, request, .. } = admission;
+        let is_new = self.admitted.entry(node).or_default().insert(admission);
+        results.require(Check::SerialOrder as usize, is_new, || {
+            format!("{node} ordered {request} twice under its lease for version {version} of {chunk}")
         });
     }
 

@@ -2,7 +2,7 @@
 
 use super::checks::Check;
 use super::oracle::FileOracle;
-use splitbrain_core::node::{Nanos, NodeId, RequestId};
+use splitbrain_core::node::{Nanos, NodeId, RequestId, SortedMap};
 use splitbrain_core::spec::oracle::{CheckResults, Observed, Oracle};
 use splitbrain_families::replicated_log::{LogFact, ReplicatedLog};
 
@@ -25,6 +25,8 @@ pub(super) struct Master {
     elected_at: Option<u64>,
     /// The time on its clock and its position in the log when it began to act. `None` unless it acts.
     pub took_over: Option<(Nanos, u64)>,
+    /// The life and the number of the latest report that it has used from each server.
+    heard: SortedMap<NodeId, (u32, u64)>,
 }
 
 impl FileOracle {
@@ -75,6 +77,24 @@ impl FileOracle {
         results.require(Check::FreshLocations as usize, is_shadow && index >= before, || {
             format!("{node} replaced its metadata of position {before} with a copy of position {index}")
         });
+    }
+
+    /// Checks that a master does not go back to an older list of replicas. It would leave a good replica out of the
+    /// next version, or count one that is gone.
+    pub(super) fn heard(
+        &mut self,
+        node: NodeId,
+        server: NodeId,
+        stamp: (u32, u64),
+        is_complete: bool,
+        results: &mut CheckResults,
+    ) {
+        let latest = self.master(node).heard.entry(server).or_default();
+        results.require(Check::FreshLocations as usize, !is_complete || stamp >= *latest, || {
+            let [old, new] = [stamp, *latest].map(|(life, number)| format!("report {number} of life {life}"));
+            format!("{node} took the replicas of {server} from {old}, although it knows {new}")
+        });
+        *latest = stamp.max(*latest);
     }
 
     /// Notes how old the metadata is from which a request got its answer.

@@ -3,16 +3,16 @@
 use super::checks::Check;
 use super::chunks::KnownChunk;
 use super::freshness::Caches;
-use super::leases::check_claim;
+use super::leases::{Admission, check_claim};
 use super::masters::{Master, PATIENCE, check_silence};
 use super::namespace::Namespace;
-use super::replicas::{Clones, Unsettled};
+use super::replicas::{Clones, Unsettled, check_priority};
 use super::rules::Rules;
 use super::{Block, Chunk, ChunkedFiles, FileFact, Op, Path, Reply};
 use splitbrain_core::node::{Nanos, NodeId, Outcome, RequestId, SortedMap};
 use splitbrain_core::spec::oracle::{Backlog, CheckResults, Observed, Oracle, read_config};
 use splitbrain_families::replicated_log::LogOracle;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// A request, with the state of the system when it first arrived.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -41,6 +41,8 @@ pub struct FileOracle {
     pub(super) chunks: SortedMap<Chunk, KnownChunk>,
     pub(super) clones: SortedMap<NodeId, Clones>,
     pub(super) caches: Caches,
+    /// What each server has ordered as a primary since its last start.
+    pub(super) admitted: SortedMap<NodeId, BTreeSet<Admission>>,
     pub(super) requests: BTreeMap<RequestId, Request>,
     /// The true time at which a client first asked to write each block.
     pub(super) requested: BTreeMap<Block, Nanos>,
@@ -102,6 +104,13 @@ impl FileOracle {
         is_first
     }
 
+    fn check_age(&self, node: NodeId, age: Nanos, results: &mut CheckResults) {
+        let limit = self.rules.cache;
+        results.require(Check::FreshLocations as usize, age <= limit, || {
+            format!("{node} used locations that were {} old, expected at most {limit}", age.rounded())
+        });
+    }
+
     fn fact(&mut self, node: NodeId, fact: &FileFact, results: &mut CheckResults) {
         if let FileFact::Executed { index, .. }
         | FileFact::Allocated { index, .. }
@@ -121,6 +130,10 @@ impl FileOracle {
             }
             FileFact::Copied { index } => self.copied(node, index, results),
             FileFact::Missed { server, heartbeats } => check_silence(node, server, heartbeats, PATIENCE, results),
+            FileFact::Heard { server, life, number, complete } => {
+                self.heard(node, server, (life, number), complete, results)
+            }
+            FileFact::Preferred { chunk, replicas, fewest } => check_priority(node, chunk, replicas, fewest, results),
             FileFact::Executed { request, .. } => self.executed(request, results),
             FileFact::Allocated { path, position, chunk, .. } => self.allocated((path, position), chunk, results),
             FileFact::Versioned { chunk, version, ref replicas, .. } => {
@@ -137,6 +150,9 @@ impl FileOracle {
                 self.check_primary(node, (chunk, version), at, results);
                 self.ordered(node, (chunk, (version, serial)), (offset, blocks), at, results);
             }
+            FileFact::Admitted { chunk, version, request, position } => {
+                self.admitted(node, Admission { chunk, version, request, position }, results);
+            }
 
             FileFact::Consulted { request } => self.consulted(node, request, results),
             FileFact::Located { chunk, version, ref replicas, .. } => {
@@ -148,12 +164,7 @@ impl FileOracle {
                     self.caches.add(node, request, at);
                 }
             }
-            FileFact::CacheUsed { age } => {
-                let limit = self.rules.cache;
-                results.require(Check::FreshLocations as usize, age <= limit, || {
-                    format!("{node} used locations that were {} old, expected at most {limit}", age.rounded())
-                });
-            }
+            FileFact::CacheUsed { age } => self.check_age(node, age, results),
 
             FileFact::Stored { chunk, version, serial, ref blocks } => {
                 self.stored(node, (chunk, (version, serial)), blocks.as_ref(), results);
@@ -197,6 +208,7 @@ impl Oracle<ChunkedFiles> for FileOracle {
             chunks: SortedMap::new(),
             clones: SortedMap::new(),
             caches: Caches::default(),
+            admitted: SortedMap::new(),
             requests: BTreeMap::new(),
             requested: BTreeMap::new(),
             acknowledged: 0,
@@ -227,6 +239,7 @@ impl Oracle<ChunkedFiles> for FileOracle {
             Observed::Crashed(node) => {
                 self.in_log(node, &Observed::Crashed(node), results);
                 self.masters.remove(&node);
+                self.admitted.remove(&node);
             }
             Observed::Lost(node) => {
                 self.in_log(node, &Observed::Lost(node), results);

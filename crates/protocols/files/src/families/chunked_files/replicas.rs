@@ -36,6 +36,14 @@ impl Clones {
     }
 }
 
+/// Checks that the chunk that is closest to being lost is cloned first. A master can only go by the reports that have
+/// reached it, so the numbers are its own.
+pub(super) fn check_priority(master: NodeId, chunk: Chunk, replicas: u32, fewest: u32, results: &mut CheckResults) {
+    results.require(Check::CloneLimits as usize, replicas <= fewest, || {
+        format!("{master} clones {chunk}, which has {replicas} replicas, while a chunk with {fewest} waits")
+    });
+}
+
 /// A chunk with too few current replicas, or with replicas that should be deleted.
 pub(super) struct Unsettled {
     pub chunk: Chunk,
