@@ -155,7 +155,7 @@ fn the_order_of_faults_changes_no_digest() {
 fn asked(recording: &Recording) -> BTreeMap<String, Vec<String>> {
     let mut asked: BTreeMap<String, Vec<String>> = BTreeMap::new();
     // The read-back depends on how much each protocol has written.
-    for line in recording.lines.iter().take_while(|line| !matches!(line.what, TraceEvent::ReadBack { .. })) {
+    for line in recording.lines.iter().take_while(|line| !matches!(line.what, TraceEvent::ReadBack)) {
         if let TraceEvent::Begun { request, op } = &line.what {
             let kind_and_key = op.split(' ').take(2).collect::<Vec<_>>().join(" ");
             asked.entry(request.client.to_string()).or_default().push(kind_and_key);
