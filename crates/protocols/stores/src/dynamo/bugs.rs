@@ -84,3 +84,18 @@ planted_bugs! {
         source: "DeCandia et al. 2007, section 4.9",
     }
 }
+
+/// Returns the checks of single steps that would end a run before this bug does the harm that its scenario shows. With
+/// the bug, they count only if a scenario names them.
+pub(super) fn checks_before_harm(bug: &str) -> &'static [&'static str] {
+    const CHECKS: [(&str, &[&str]); 7] = [
+        ("clock-truncated", &["quorum-heard"]),
+        ("first-answer-returned", &["quorum-heard", "read-repair"]),
+        ("grace-ignored", &["tombstones-expire"]),
+        ("hints-counted-as-strict", &["quorum-heard"]),
+        ("latest-sibling-wins", &["quorum-heard"]),
+        ("quorums-only-add-up", &["quorum-heard"]),
+        ("serial-read-proposes-nothing", &["answer-is-chosen"]),
+    ];
+    CHECKS.iter().find(|(name, _)| *name == bug).map_or(&[], |(_, checks)| checks)
+}

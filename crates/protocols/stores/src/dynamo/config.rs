@@ -188,8 +188,20 @@ impl Protocol for Dynamo {
 
     fn not_guaranteed(config: &Config) -> Vec<&'static str> {
         let may_miss = config.sloppy || config.reads + config.writes <= config.copies;
-        let weak = may_miss.then_some("strict-quorum").into_iter().chain(["linearizable"]);
-        weak.filter(|_| config.versioning != Versioning::Paxos).collect()
+        let mut checks = Vec::new();
+        if config.versioning != Versioning::Paxos {
+            checks.extend(may_miss.then_some("strict-quorum"));
+            checks.push("linearizable");
+        }
+
+        for planted in config.bugs.counts() {
+            for check in bugs::checks_before_harm(&planted.bug) {
+                if !checks.contains(check) {
+                    checks.push(check);
+                }
+            }
+        }
+        checks
     }
 
     fn config_schema() -> Option<serde_json::Value> {
