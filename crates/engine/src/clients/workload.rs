@@ -198,6 +198,7 @@ impl Clients {
             request,
             op,
             kind,
+            first: client.asks,
             begun: now,
             deadline,
             attempts: 1,
@@ -329,7 +330,7 @@ impl Clients {
         }
         let counts = done || client.waiting.is_some();
         let waiting = if done { client.waiting.take() } else { None };
-        let ended = Ended { client: id.index() as u32, kind: open.kind, begun: open.begun, done };
+        let ended = Ended { client: id.index() as u32, kind: open.kind, begun: open.begun, first: open.first, done };
         self.ended = counts.then_some((ended, waiting));
         match stage {
             Stage::Ok(reply) => {

@@ -113,6 +113,8 @@ pub(crate) struct Ended {
     pub client: u32,
     pub kind: usize,
     pub begun: Nanos,
+    /// The node that the client has asked first.
+    pub first: NodeId,
     pub done: bool,
 }
 
@@ -165,6 +167,8 @@ pub(crate) struct LivenessMonitor {
     period: Option<StablePeriod>,
     /// For each client, whether an operation of it has completed in this stable period.
     served: Vec<bool>,
+    /// For each client, the operations that it has begun at a silent node and given up, since it last completed one.
+    detours: Vec<u64>,
     /// The number of operations that began after the recovery and completed, and the total time that clients waited for
     /// them.
     done: u64,
@@ -217,6 +221,7 @@ impl LivenessMonitor {
             has_leaders,
             period: None,
             served: vec![false; clients as usize],
+            detours: vec![0; clients as usize],
             done: 0,
             waited: Nanos::ZERO,
             unserved: vec![Unserved::default(); names.len()],
@@ -257,6 +262,7 @@ impl LivenessMonitor {
         self.period = period;
         self.obligations.clear();
         self.served.fill(false);
+        self.detours.fill(0);
         (self.done, self.waited) = (0, Nanos::ZERO);
         self.unserved.fill(Unserved::default());
         (self.leads, self.leads_since) = (self.led_by(moment), moment.now);

@@ -12,6 +12,8 @@ pub(super) struct Open {
     /// The index of the operation in the family's table.
     pub(super) kind: usize,
     pub(super) begun: Nanos,
+    /// The node that the client has asked first.
+    pub(super) first: NodeId,
     pub(super) deadline: Nanos,
     /// The number of attempts so far. Timeouts and retries carry this number, so outdated ones can be recognized.
     pub(super) attempts: u32,

@@ -23,7 +23,10 @@ impl LivenessMonitor {
     /// not need to search for a node again.
     fn longest_allowed(&self, client: u32, bounds: &LivenessBounds, period: &StablePeriod) -> Nanos {
         let searches = !self.served[client as usize] || !period.is_whole();
-        if searches { bounds.steady + bounds.search(period) } else { bounds.steady }
+        let search = if searches { bounds.search(period) } else { Nanos::ZERO };
+
+        // A client that roams and does not retry can pick the same silent node for one operation after another.
+        bounds.steady + search + bounds.attempt * self.detours[client as usize]
     }
 
     /// Returns the waiting time that came closest to its limit, and this limit. Returns `None` if no limit applied.
@@ -59,8 +62,12 @@ impl LivenessMonitor {
     /// Registers the end of an operation. For a completed operation, `since` is the start of the client's waiting time.
     pub fn ended(&mut self, ended: Ended, since: Option<Nanos>, moment: Moment) {
         let Some(serves) = self.serves_since(moment) else { return };
+        if !ended.done && self.nodes().is_some_and(|nodes| !nodes[ended.first.index()]) {
+            self.detours[ended.client as usize] += 1;
+        }
         if let Some(since) = since {
             self.waits(Wait { client: ended.client, since }, moment);
+            self.detours[ended.client as usize] = 0;
             self.served[ended.client as usize] = true;
             if since >= serves {
                 self.done += 1;

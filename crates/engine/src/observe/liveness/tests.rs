@@ -55,7 +55,7 @@ fn wait(client: u32, since: u64) -> Wait {
 }
 
 fn done(client: u32, begun: u64) -> Ended {
-    Ended { client, kind: 0, begun: ms(begun), done: true }
+    Ended { client, kind: 0, begun: ms(begun), first: NodeId::new(0), done: true }
 }
 
 #[test]
@@ -105,10 +105,27 @@ fn what_nodes_lack_takes_time_batch_by_batch() {
 }
 
 #[test]
+fn only_operations_at_silent_nodes_extend_a_wait() {
+    for (first, expected) in [(2, vec![]), (0, vec!["progress"])] {
+        let mut liveness = liveness();
+        for begun in [1000, 1020] {
+            let ended = Ended { first: NodeId::new(first), done: false, ..done(0, begun) };
+            liveness.ended(ended, None, at(begun + 20, None));
+        }
+        liveness.ended(done(0, 1040), Some(ms(1000)), at(1180, None));
+        assert_eq!(found(&liveness), expected);
+
+        // The next wait has the usual limit again.
+        liveness.waits(wait(0, 1180), at(1321, None));
+        assert_eq!(found(&liveness), ["progress"]);
+    }
+}
+
+#[test]
 fn a_kind_that_is_given_up_again_and_again_is_starved() {
     let mut liveness = liveness();
     // Each of the two clients may wait for the limit and a deadline, 380 ms in total.
-    let ended = |begun, done, kind| Ended { client: 0, kind, begun: ms(begun), done };
+    let ended = |begun, done, kind| Ended { client: 0, kind, begun: ms(begun), first: NodeId::new(0), done };
     for round in 0..7 {
         let begun = 2000 + round * 50;
         liveness.ended(ended(begun, false, 1), None, at(begun + 50, None));
