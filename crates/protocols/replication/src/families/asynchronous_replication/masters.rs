@@ -242,7 +242,8 @@ impl ReplicationOracle {
         for (request, started) in master.waiting.iter_mut() {
             started.ticks += 1;
             if started.ticks > settings.overdue_after(settings.wait_timeout) {
-                self.timers.note_overdue(results, || format!("{request} was waiting at {node} after `wait_timeout`"));
+                let evidence = || format!("{request} was waiting at {node} after `wait_timeout`");
+                self.timers.note_unanswered(node, results, evidence);
             }
         }
         for (key, lease) in master.leases.iter_mut() {

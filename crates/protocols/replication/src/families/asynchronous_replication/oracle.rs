@@ -73,6 +73,7 @@ impl Oracle<AsynchronousReplication> for ReplicationOracle {
                 self.answered(node, request, outcome, results);
             }
             Observed::Crashed(node) => {
+                self.timers.crashed(node, results);
                 self.step_down(node);
                 self.sentinels.remove(&node);
                 if let Some(server) = self.servers.get_mut(&node) {

@@ -26,6 +26,8 @@ pub(super) struct Timers {
     /// The evidence of the first timer that was overdue. A schedule may delay any timer, so only the end of a timed run
     /// reports it.
     overdue: Option<String>,
+    /// The node and the time of that evidence, if it is about an answer that the node has not given.
+    unanswered: Option<(NodeId, Nanos)>,
     /// Whether the faults have ended.
     is_calm: bool,
     /// The time of the first heartbeat or reply after that.
@@ -72,6 +74,22 @@ impl Timers {
             && self.overdue.is_none()
         {
             self.overdue = Some(format!("at {}, {}", time.now.rounded(), evidence()));
+        }
+    }
+
+    /// Notes that a timer should have made a node answer by now.
+    pub fn note_unanswered(&mut self, node: NodeId, results: &CheckResults, evidence: impl FnOnce() -> String) {
+        if self.overdue.is_none() {
+            self.unanswered = results.time().map(|time| (node, time.now));
+        }
+        self.note_overdue(results, evidence);
+    }
+
+    /// A crash inside a step drops the remaining answers, but not the remaining facts. The answer may have been one.
+    pub fn crashed(&mut self, node: NodeId, results: &CheckResults) {
+        if results.time().is_some_and(|time| self.unanswered == Some((node, time.now))) {
+            self.overdue = None;
+            self.unanswered = None;
         }
     }
 
