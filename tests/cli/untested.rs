@@ -69,11 +69,11 @@ fn a_sweep_that_passes_counts_the_writes_that_it_has_lost() {
     let lost = |seed: &str| {
         let ran = splitbrain(&[&["run", "redis-cache", "--json", "--seed", seed], &settings[..]].concat());
         let report: serde_json::Value = serde_json::from_str(&ran.out).unwrap();
-        report["counted"]["lost acknowledged writes"].as_u64().unwrap()
+        report["counted"]["acknowledged writes lost"].as_u64().unwrap()
     };
     let most = lost("0").max(lost("1"));
 
     let swept = splitbrain(&[&["sweep", "redis-cache", "--seeds", "0..2"], &settings[..]].concat());
     assert_eq!(swept.code, 0);
-    assert!(swept.out.contains(&format!("lost acknowledged writes: up to {most}, in 2 of 2 seeds")), "{}", swept.out);
+    assert!(swept.out.contains(&format!("acknowledged writes lost: up to {most}, in 2 of 2 seeds")), "{}", swept.out);
 }

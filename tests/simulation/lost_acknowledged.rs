@@ -48,7 +48,7 @@ fn assert_counted(protocol: &str, config: &Value, faults: &Value) {
         let finished = ready.run(seed, true);
         let lost = missing(&finished.history);
         let summary = finished.summary;
-        assert!(summary.counted.contains(&("lost acknowledged writes", lost)), "{lost}: {:?}", summary.counted);
+        assert!(summary.counted.contains(&("acknowledged writes lost", lost)), "{lost}: {:?}", summary.counted);
 
         let is_reported = matches!(&summary.ending, Ending::Violated(found) if found.invariant == "linearizable");
         assert_eq!(is_reported, lost > 0, "{protocol}, seed {seed}: {:?}", summary.ending);

@@ -128,7 +128,7 @@ fn an_early_reply_is_lost_if_the_next_primary_lacks_its_write() {
         let summary = stage(3, true, moves, &[]);
 
         assert_eq!(violated(&summary), None);
-        assert_eq!(summary.counted, [("replies before the commit", 1), ("lost acknowledged writes", lost)]);
+        assert_eq!(summary.counted, [("replies before the commit", 1), ("acknowledged writes lost", lost)]);
     }
 }
 

@@ -302,7 +302,7 @@ impl InSync {
         let primary = self.views.last_key_value().map(|(_, view)| view.primary);
         vec![
             ("replies before the commit", self.early.count()),
-            ("lost acknowledged writes", self.early.lost(primary, disks)),
+            ("acknowledged writes lost", self.early.lost(primary, disks)),
         ]
     }
 }

@@ -11,7 +11,7 @@ pub(super) const SIGNS: &[(&str, &[&str])] = &[
     ("semi-sync-two", &["replies before the commit"]),
     ("rare-heartbeats", &["throughput"]),
     ("first-in-line", &["Replaced"]),
-    ("async", &["replies before the commit", "lost acknowledged writes"]),
+    ("async", &["replies before the commit", "acknowledged writes lost"]),
 ];
 
 pub(super) fn features() -> Vec<Feature> {

@@ -5,7 +5,7 @@ use splitbrain_core::node::Feature;
 
 /// The facts, checks and counters that show that a feature has acted.
 pub(super) const SIGNS: &[(&str, &[&str])] = &[
-    ("no-persistence", &["Copied", "lost acknowledged writes"]),
+    ("no-persistence", &["Copied", "acknowledged writes lost"]),
     ("lazy-persistence", &["Restored", "kept-on-disk"]),
     ("wait-for-one", &["confirmed-by-replicas"]),
     ("min-replicas", &["enough-replicas-to-write"]),

@@ -100,7 +100,7 @@ impl Oracle<AsynchronousReplication> for ReplicationOracle {
 
     /// The database behind a cache never loses a write.
     fn counted(&self) -> Vec<(&'static str, u64)> {
-        if self.rules.is_cache { Vec::new() } else { vec![("lost acknowledged writes", self.lost_writes())] }
+        if self.rules.is_cache { Vec::new() } else { vec![("acknowledged writes lost", self.lost_writes())] }
     }
 
     fn is_quiescent(&self, survivors: &[bool]) -> Result<(), String> {
