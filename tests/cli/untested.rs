@@ -58,6 +58,7 @@ fn a_limit_for_the_scenario_as_written_ends_with_an_override() {
     let path = file("as-written", raft(r#""expect": { "done-at-least": 100000, "as-written": true }"#));
     assert_eq!(splitbrain(&["run", &path]).code, 1);
     assert_eq!(splitbrain(&["run", &path, "--set", "nodes=5"]).code, 0);
+    assert_eq!(splitbrain(&["run", &path, "--set", "nodes=5", "--set", "expect.as-written=false"]).code, 1);
     assert_eq!(splitbrain(&["run", HAPPY_PATH, "--set", "expect.done-at-least=100000"]).code, 1);
 }
 

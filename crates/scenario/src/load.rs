@@ -343,7 +343,9 @@ fn byte_at(text: &str, line: usize, column: usize) -> usize {
 fn overridden(text: &str, overrides: &[String]) -> Result<Parsed, Problem> {
     let mut value: Value = serde_json::from_str(text).map_err(|error| Problem::at("", error.to_string()))?;
     // These limits were measured for other settings. They go first, so that an override can set new ones.
-    if let Some(Value::Object(expect)) = value.get_mut("expect")
+    let keeps_limits = overrides.iter().any(|change| change == "expect.as-written=false");
+    if !keeps_limits
+        && let Some(Value::Object(expect)) = value.get_mut("expect")
         && expect.get("as-written") == Some(&Value::Bool(true))
     {
         expect.remove("as-written");
