@@ -78,3 +78,13 @@ fn a_sweep_that_passes_counts_the_writes_that_it_has_lost() {
     assert_eq!(swept.code, 0);
     assert!(swept.out.contains(&format!("acknowledged writes lost: up to {most}, in 2 of 2 seeds")), "{}", swept.out);
 }
+
+#[test]
+fn a_planted_bug_of_the_raft_inside_another_protocol_is_found() {
+    let bug = r#"config.raft.bugs=["no-up-to-date-check"]"#;
+    for protocol in ["compare-and-swap-lock", "cp-store", "lock-service"] {
+        let ran = splitbrain(&["hunt", protocol, "--seeds", "0..100", "--no-shrink", "--set", bug]);
+        assert_eq!(ran.code, 1, "{protocol}: {}{}", ran.out, ran.err);
+        assert!(ran.out.contains("was committed"), "{protocol}: {}", ran.out);
+    }
+}

@@ -278,7 +278,8 @@ impl Locking for Sessions {
     }
 
     fn bugs(config: &Config) -> Vec<BugCount> {
-        config.bugs.counts()
+        let of_raft = config.raft.bugs.counts().into_iter().map(|count| count.of_part("raft"));
+        config.bugs.counts().into_iter().chain(of_raft).collect()
     }
 
     fn check_config(config: &Config, nodes: u32) -> Result<(), (&'static str, String)> {
