@@ -88,3 +88,13 @@ fn a_planted_bug_of_the_raft_inside_another_protocol_is_found() {
         assert!(ran.out.contains("was committed"), "{protocol}: {}", ran.out);
     }
 }
+
+#[test]
+fn an_unused_option_of_an_inner_raft_causes_a_warning() {
+    let hosts = ["chain-replication", "compare-and-swap-lock", "cp-store", "file-system", "lock-service"];
+    for protocol in hosts.into_iter().chain(["primary-backup", "sharded-log"]) {
+        let ran = splitbrain(&["validate", protocol, "--set", "config.raft.clock_drift=100"]);
+        assert_eq!(ran.code, 0, "{protocol}: {}", ran.err);
+        assert!(ran.err.contains("`config.raft.clock_drift` has no effect"), "{protocol}: {}", ran.err);
+    }
+}

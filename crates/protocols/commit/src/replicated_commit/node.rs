@@ -296,7 +296,7 @@ impl Protocol for ReplicatedCommit {
 
     fn unused_options(config: &Config) -> Vec<(&'static str, &'static str)> {
         match config.via {
-            Via::Raft => vec![("raft.reads", "reads use the log")],
+            Via::Raft => vec![("raft.reads", "reads use the log"), ("raft.clock_drift", "reads use the log")],
             // `check_config` rejects the options of the other variant.
             Via::PaxosCommit => Vec::new(),
         }

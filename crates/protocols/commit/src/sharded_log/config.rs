@@ -202,10 +202,11 @@ impl Protocol for ShardedLog {
         if config.changes.is_empty() && config.random_changes == 0 {
             unused.push(("change_every", "the administrator has no requests"));
         }
-        unused.push(match config.via {
-            Via::Raft => ("raft.reads", "reads use the log"),
-            Via::MultiPaxos => ("multi_paxos.reads", "reads use the log"),
-        });
+        let of_reads = match config.via {
+            Via::Raft => ["raft.reads", "raft.clock_drift"],
+            Via::MultiPaxos => ["multi_paxos.reads", "multi_paxos.clock_drift"],
+        };
+        unused.extend(of_reads.map(|key| (key, "reads use the log")));
         unused
     }
 

@@ -166,7 +166,8 @@ impl Protocol for FileSystem {
     }
 
     fn unused_options(config: &Config) -> Vec<(&'static str, &'static str)> {
-        let mut unused = vec![("raft.reads", "the masters do not read through their log")];
+        let why = "the masters do not read through their log";
+        let mut unused = vec![("raft.reads", why), ("raft.clock_drift", why)];
         if config.copies == 1 {
             unused.extend(["clones", "clone_time"].map(|key| (key, "`copies` is 1, so no chunk is cloned")));
         }

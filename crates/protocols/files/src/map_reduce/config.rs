@@ -143,7 +143,9 @@ impl Protocol for MapReduce {
     }
 
     fn unused_options(config: &Config) -> Vec<(&'static str, &'static str)> {
-        let mut unused = vec![("file_system.raft.reads", "the masters do not read through their log")];
+        let why = "the masters do not read through their log";
+        let mut unused = vec![("file_system.raft.reads", why), ("file_system.raft.clock_drift", why)];
+        unused.push(("file_system.files", "each job creates its own files"));
         if config.file_system.copies == 1 {
             let keys = ["file_system.clones", "file_system.clone_time"];
             unused.extend(keys.map(|key| (key, "`file_system.copies` is 1, so no chunk is cloned")));

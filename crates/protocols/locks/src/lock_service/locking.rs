@@ -143,6 +143,10 @@ impl Locking for Sessions {
         };
         election + config.retry * u64::from(config.servers)
     }
+    fn unused_options(_: &Config) -> Vec<(&'static str, &'static str)> {
+        let why = "clients read the leader's tree, and not through Raft";
+        vec![("raft.reads", why), ("raft.clock_drift", why)]
+    }
     fn lease_terms(config: &Config) -> Option<LeaseTerms> {
         Some(LeaseTerms {
             servers: config.servers,

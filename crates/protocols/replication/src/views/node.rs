@@ -172,6 +172,11 @@ impl<L: Layout> Protocol for ViewNode<L> {
         L::bugs(config).counts().into_iter().chain(of_raft).collect()
     }
 
+    fn unused_options(_: &L::Config) -> Vec<(&'static str, &'static str)> {
+        let why = "the view service does not read through Raft";
+        vec![("raft.reads", why), ("raft.clock_drift", why)]
+    }
+
     fn check_config(config: &L::Config, nodes: u32) -> Result<(), (&'static str, String)> {
         let shared = L::shared(config);
         shared.check(nodes)?;
