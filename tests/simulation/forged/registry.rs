@@ -52,7 +52,14 @@ fn every_check_is_seen_to_fail() {
             let is_own = entry.family.checks().any(|own| own.name == check.name);
             let (scope, failed) =
                 if is_own { (entry.family.name, &in_family[entry.family.name]) } else { ("engine", &anywhere) };
-            if !failed.contains(check.name) {
+
+            // A log inside another protocol brings the whole table of its family, but no client reads from it.
+            // `hunts.rs` shows that a check which a protocol lists as inapplicable is never made there.
+            let is_of_inner_log = check.name == "replies-match-model"
+                && entry.inapplicable_checks.contains(&check.name)
+                && in_family["replicated-log"].contains(check.name);
+
+            if !failed.contains(check.name) && !is_of_inner_log {
                 unproven.insert(format!("{scope}: {}", check.name));
             }
         }
