@@ -21,10 +21,15 @@ impl ReplicatedCommit {
     /// Announces an abort. Only if a retry could never succeed does the client get "aborted" as the final answer. If
     /// another transaction for the same request exists, this node finishes that one.
     pub(super) fn abort(&mut self, txn: Txn, why: Why, cx: &mut Context<Self>) {
+        let was_decided = self.decided.contains_key(&txn);
         let Some(Lead { sites, asked, .. }) = self.conclude(txn, Decision::Abort, cx) else { return };
         let Some((request, op)) = asked else { return };
         match why {
             Why::Refused(Refusal::Impossible) => cx.reply(request, Outcome::Done(Reply::Aborted)),
+            // Two transactions can each abort because of the other one. Finishing them in turn would never end.
+            Why::Repeated { other } if was_decided && self.decided.get(&other) == Some(&Decision::Abort) => {
+                cx.reply(request, Outcome::Refused("aborted: try again"));
+            }
             Why::Repeated { other } => {
                 self.intake.begin(request, other);
                 self.take_over(other, sites, Some((request, op)), cx);
