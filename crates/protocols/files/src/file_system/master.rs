@@ -238,12 +238,14 @@ impl Master {
 
         self.leases.retain(|chunk, _| self.metadata.chunks.contains_key(chunk));
         self.repeat_renewals(cx);
-        self.seal(cx);
 
         // A master that has just started must first hear from the servers.
         if self.locations.ticks > PATIENCE {
             self.replicate(cx);
         }
+
+        // Clones come first: a chunk with too few replicas cannot be sealed, and the attempt would keep its clone away.
+        self.seal(cx);
 
         let config = cx.config();
         for shadow in (config.masters..config.masters + config.shadows).map(NodeId::new) {
