@@ -34,6 +34,9 @@ impl Caches {
 
         // If the clock has jumped back, the entry seems to last longer. That can only excuse a client.
         let at = received.last().map_or(at, |(last, _)| at.max(*last));
+        // Nor may such a jump make the entry look older than a change that has come before it.
+        let at = self.changed.get(&(node, key.1)).map_or(at, |(began, _)| at.max(*began));
+
         while received.last().is_some_and(|(_, newer)| *newer >= index) {
             received.pop();
         }
