@@ -111,6 +111,7 @@ impl Locking for Redis {
     }
 
     fn start(cx: Cx<'_, '_, Self>) -> Self {
+        Redis::finish_demotion(cx);
         if Redis::is_master(cx) {
             Server::recover(cx);
         }

@@ -25,6 +25,20 @@ impl Redis {
         master_of(cx.stable().lock.epoch()) == cx.id()
     }
 
+    /// Steps down if a crash has come between the tokens of a new master and its epoch. As a master, this server would
+    /// count on from these tokens, and grant the same ones as the new master.
+    pub(super) fn finish_demotion(cx: Cx<'_, '_, Self>) {
+        if !Self::is_master(cx) {
+            return;
+        }
+        let disk = &cx.stable().lock;
+        let epoch = disk.epoch() + 1;
+        if disk.fences().any(|(_, fence)| fence > Fence::before(epoch)) {
+            let keys = disk.keys().collect();
+            cx.write(Change::Lock(KeyChange::Copied { epoch, keys, dropped: Vec::new() }));
+        }
+    }
+
     /// Starts to send copies, or to wait for them.
     pub(super) fn start_replication(cx: Cx<'_, '_, Self>) {
         let Some(failover) = cx.config().failover else { return };
