@@ -202,11 +202,11 @@ impl Protocol for ShardedLog {
         if config.changes.is_empty() && config.random_changes == 0 {
             unused.push(("change_every", "the administrator has no requests"));
         }
-        let of_reads = match config.via {
-            Via::Raft => ["raft.reads", "raft.clock_drift"],
-            Via::MultiPaxos => ["multi_paxos.reads", "multi_paxos.clock_drift"],
+        let of_reads: &[&str] = match config.via {
+            Via::Raft => &["raft.reads", "raft.clock_drift"],
+            Via::MultiPaxos => &["multi_paxos.reads"],
         };
-        unused.extend(of_reads.map(|key| (key, "reads use the log")));
+        unused.extend(of_reads.iter().map(|key| (*key, "reads use the log")));
         unused
     }
 
