@@ -98,3 +98,13 @@ fn an_unused_option_of_an_inner_raft_causes_a_warning() {
         assert!(ran.err.contains("`config.raft.clock_drift` has no effect"), "{protocol}: {}", ran.err);
     }
 }
+
+#[test]
+fn a_hunt_says_how_to_repeat_a_run_without_a_result() {
+    let ran = splitbrain(&["hunt", "raft", "--seeds", "0..2", "--set", "run.events=50"]);
+    assert_eq!(ran.code, 4, "{}", ran.out);
+    assert!(ran.out.contains("undecided: 2 seeds"), "{}", ran.out);
+
+    let command = ran.out.lines().find_map(|line| line.strip_prefix("  repeat   ")).expect("a command");
+    assert_eq!(splitbrain(&command.split(' ').skip(1).collect::<Vec<_>>()).code, 4, "{command}");
+}

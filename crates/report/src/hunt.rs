@@ -63,6 +63,13 @@ pub fn text(entry: &Entry, scenario: &Scenario, candidates: &[Candidate], hunt: 
         lines.push(String::new());
         lines.extend(failure(candidates, found));
     }
+    // An interrupt also ends runs without a result.
+    if let Some(undecided) = hunt.undecided.as_ref().filter(|_| !hunt.is_interrupted) {
+        lines.push(String::new());
+        lines.push(format!("undecided: {}", count(hunt.tallies.iter().map(|tally| tally.undecided).sum(), "seed")));
+        lines.push(format!("  seen     {}", undecided.why));
+        lines.push(format!("  repeat   {}", run_command("run", undecided.drawn.scenario(), undecided.seed)));
+    }
     // After the first failure, most plans have hardly been tried.
     if all || hunt.found.is_empty() {
         lines.push(String::new());

@@ -68,6 +68,16 @@ pub struct Found {
     pub by_plan: Vec<u64>,
 }
 
+/// A run that has ended without a result.
+pub struct Undecided {
+    /// The seed from which the scenario was drawn.
+    pub seed: u64,
+    /// The scenario that was drawn for this seed.
+    pub drawn: Box<dyn Runnable>,
+    /// The limit that the run has reached.
+    pub why: String,
+}
+
 /// The state or the result of a hunt.
 pub struct Hunt {
     /// For each plan, what its seeds have shown.
@@ -76,6 +86,8 @@ pub struct Hunt {
     pub count: u64,
     /// The different failures, in the order in which they were found.
     pub found: Vec<Found>,
+    /// The first run that has ended without a result.
+    pub undecided: Option<Undecided>,
     /// The planted bugs, each with the number of seeds in which it took effect.
     pub bugs: Vec<(String, u64)>,
     /// The assertions that must be true in some run.
@@ -108,7 +120,7 @@ struct Origin {
 struct Ran {
     covered: Coverage,
     length: Nanos,
-    undecided: bool,
+    undecided: Option<Undecided>,
     sometimes: Sometimes,
     bugs: Vec<BugCount>,
     signs: Signs,
@@ -133,6 +145,7 @@ pub fn hunt(
     let mut hunt = Hunt {
         tallies,
         count: 0,
+        undecided: None,
         found: Vec::new(),
         bugs: Vec::new(),
         sometimes: Sometimes::default(),
@@ -185,7 +198,12 @@ fn one(swarm: &Swarm, job: &Job) -> Ran {
     let finished = if drawn.may_differ() { drawn.run_twice(job.seed, false) } else { drawn.run(job.seed, false) };
     let summary = finished.summary;
     let file = &drawn.scenario().file;
-    let undecided = matches!(summary.ending, Ending::Undecided(_));
+    let undecided = match &summary.ending {
+        Ending::Undecided(why) => {
+            Some(Undecided { seed: job.seed, drawn: swarm.draw_again(job.seed, &job.redraw), why: why.clone() })
+        }
+        Ending::Completed | Ending::Violated(_) | Ending::Stalled(_) | Ending::Unplayable(_) => None,
+    };
     let length = file.run.length.min(summary.time);
     let reason = match finished.twice {
         Some(Twice::Differs(difference)) => Some((Reason::nondeterminism(), difference.sentence())),
@@ -220,7 +238,8 @@ impl Hunt {
         self.exercised.add(plan, seed, &ran.signs);
         let tally = &mut self.tallies[plan];
         tally.seeds += 1;
-        tally.undecided += u64::from(ran.undecided);
+        tally.undecided += u64::from(ran.undecided.is_some());
+        self.undecided = self.undecided.take().or(ran.undecided);
         for situation in ran.covered.situations() {
             let (count, origin) = &mut self.reached[situation];
             *count += 1;
