@@ -1,5 +1,6 @@
 //! Tests the command line as a user sees it: the program, its output and its exit codes.
 
+mod alarms;
 mod bad_input;
 mod browser;
 mod built_in;

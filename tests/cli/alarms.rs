@@ -1,0 +1,20 @@
+//! Repeats runs in which a hunt has failed without a planted bug. Either the check or the protocol was wrong.
+
+use crate::splitbrain;
+
+#[test]
+fn corrected_runs_pass() {
+    let runs = [
+        ("chain-replication", "32", "crash-inside-steps"),
+        ("chain-replication", "5547", "deaf-candidate"),
+        ("file-system", "2001211", "default"),
+        ("file-system", "2003691", "skew-one"),
+        ("load-balancer", "1001451", "churn"),
+        ("redis-cache", "1000923", "swarm"),
+        ("redis-lock", "2000243", "crash-inside-steps"),
+    ];
+    for (protocol, seed, plan) in runs {
+        let ran = splitbrain(&["run", protocol, "--seed", seed, "--swarm", "--only-plan", plan]);
+        assert_eq!(ran.code, 0, "{}", ran.out);
+    }
+}
