@@ -90,7 +90,7 @@ fn locks_are_searched_completely() {
 #[test]
 #[ignore = "a long campaign: `.ci/run` runs it"]
 fn a_crash_of_two_servers_is_searched_completely() {
-    for (protocol, states) in [("primary-backup", "5,447,612"), ("chain-replication", "3,533,165")] {
+    for (protocol, states) in [("primary-backup", "6,892,653"), ("chain-replication", "4,430,272")] {
         let path = format!("scenarios/{protocol}/happy-path.json");
         let settings = ["nodes=3", "config.view_servers=1", "config.misses=1"];
         let settings = settings.iter().flat_map(|setting| ["--set", setting]);
@@ -112,7 +112,7 @@ fn a_crash_of_a_cache_is_searched_completely() {
     let args = ["explore", "scenarios/redis-cache/happy-path.json", "--states", "20000000"].into_iter().chain(settings);
     let ran = splitbrain(&args.collect::<Vec<_>>());
     assert_eq!(ran.value("verdict"), "pass: no violation within the state constraint");
-    assert!(ran.value("found").starts_with("12,003,478 distinct states"), "{}", ran.out);
+    assert!(ran.value("found").starts_with("12,033,256 distinct states"), "{}", ran.out);
 }
 
 /// Without a violation, the output must not contain this word.
