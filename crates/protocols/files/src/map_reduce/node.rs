@@ -188,7 +188,7 @@ impl Node for MapReduce {
                 cx.set_timer(timer, cx.config().heartbeat);
                 match &mut self.master {
                     Some(master) => master.tick(cx),
-                    None => self.worker.tick(cx),
+                    None => self.worker.tick(&mut self.files, cx),
                 }
             }
             Timer::Checkpoint => {

@@ -21,6 +21,8 @@ struct Running {
     pairs: Vec<Pair>,
     /// The remaining operations on files.
     steps: VecDeque<Op>,
+    /// Whether a map task has read a stale replica, and waits to read again.
+    lacks_input: bool,
     ticks: u32,
     end: Option<End>,
 }
@@ -97,14 +99,17 @@ impl Running {
     }
 
     /// Takes the records of a map task from its input file, and starts to compute.
-    fn on_input(&mut self, map: u32, reply: &Reply, files: &mut Files, cx: Cx) {
+    fn on_input(&mut self, map: u32, reply: &Reply, cx: Cx) {
         let config = cx.config();
         let count = config.records_per_map as usize;
         let first = (map % config.maps_per_file()) as usize * count;
 
-        // A stale replica can lack the records.
+        // A stale replica can lack the records. To read again at once would only ask the same replica.
         let lines = if let Reply::Data(_, _, lines) = reply { lines.get(first..first + count) } else { None };
-        let Some(lines) = lines else { return self.next_step(files, cx) };
+        let Some(lines) = lines else {
+            self.lacks_input = true;
+            return;
+        };
         self.lines = lines.to_vec();
         self.compute(cx);
     }
@@ -175,6 +180,7 @@ impl Worker {
             fetched: Vec::new(),
             pairs: Vec::new(),
             steps,
+            lacks_input: false,
             ticks: 0,
             end: None,
         });
@@ -254,7 +260,7 @@ impl Worker {
     pub fn on_file(&mut self, slot: usize, reply: Reply, files: &mut Files, cx: Cx) {
         let Some(running) = &mut self.slots[slot] else { return };
         if let Task::Map(map) = running.assignment.task {
-            return running.on_input(map, &reply, files, cx);
+            return running.on_input(map, &reply, cx);
         }
 
         if let Some(Op::Rename(own, shared)) = running.steps.pop_front() {
@@ -272,11 +278,14 @@ impl Worker {
         running.report(End::Done(servers), cx);
     }
 
-    pub fn tick(&mut self, cx: Cx) {
+    pub fn tick(&mut self, files: &mut Files, cx: Cx) {
         let mut is_stuck = false;
         for running in self.slots.iter_mut().flatten() {
             running.ticks += 1;
             is_stuck |= running.ticks > 1 && !running.missing.is_empty();
+            if std::mem::take(&mut running.lacks_input) {
+                running.next_step(files, cx);
+            }
             if let Some(end) = running.end.take() {
                 running.report(end, cx);
             }
