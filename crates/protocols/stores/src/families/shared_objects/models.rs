@@ -100,8 +100,11 @@ fn check(model: Model, history: &History<SharedObjects>) -> Checked {
     let check = |model| weak::check(model, &registers, &Budget::default());
     // Linearizability is quick to decide and implies all other models.
     let verdict = if check(Model::Linearizable) == Verdict::Holds { Verdict::Holds } else { check(model) };
+    // A weaker model can cost more: causal memory needs a view for each process, and each timeout starts a process.
+    let mut stronger = MODELS.iter().filter(|other| **other != model && other.implies(model));
     let verdict = match verdict {
         Verdict::Holds => Ok(()),
+        Verdict::Undecided(_) if stronger.any(|other| check(*other) == Verdict::Holds) => Ok(()),
         Verdict::Undecided(why) => Err(Failure::Undecided(why)),
         Verdict::Violated(violation) => {
             let story: Vec<&str> = violation.story.iter().map(|line| line.trim()).collect();
