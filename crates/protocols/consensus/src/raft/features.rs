@@ -10,6 +10,7 @@ pub(super) fn features() -> Vec<Feature> {
     let single = json!([["n2"], ["n3", "n4", "n5"], all]);
     vec![
         lease_and_transfer(),
+        pre_vote_of_three(),
         stable_leader("check-quorum-alone", false),
         stable_leader("check-quorum-and-pre-vote", true),
         Feature::config("pre-vote", json!({ "pre_vote": true })).tested_by(&["one-link", "deaf-candidate"]),
@@ -75,6 +76,13 @@ fn stable_leader(name: &'static str, pre_vote: bool) -> Feature {
     let config = json!({ "check_quorum": true, "pre_vote": pre_vote });
     let scenario = json!({ "nodes": 5, "config": config, "network": { "loss": 0 } });
     Feature::of(name, scenario).one_of("elections").reserved_for(&["deaf-candidate"])
+}
+
+/// If a link of the leader breaks, a single pre-vote decides whether the follower behind it deposes the leader.
+fn pre_vote_of_three() -> Feature {
+    let config = json!({ "check_quorum": true, "pre_vote": true });
+    let scenario = json!({ "nodes": 3, "config": config, "network": { "loss": 0 } });
+    Feature::of("pre-vote-of-three", scenario).only_under(&["one-link"])
 }
 
 /// A leader hands over its role while it holds a lease.

@@ -10,7 +10,8 @@ pub(super) const SIGNS: &[(&str, &[&str])] =
 
 pub(super) fn features() -> Vec<Feature> {
     vec![
-        busy_readers(),
+        busy_readers("busy-readers").reserved_for(&["restart-storm"]),
+        restless_middle(),
         fail_stop("fail-stop", false),
         fail_stop("fail-stop-apportioned", true),
         rare_heartbeats(),
@@ -35,12 +36,20 @@ fn fail_stop(name: &'static str, apportioned: bool) -> Feature {
 }
 
 /// Many clients read one key at all servers while it changes.
-fn busy_readers() -> Feature {
+fn busy_readers(name: &'static str) -> Feature {
     let config = json!({ "apportioned": true, "view_servers": 1, "ping": "50ms", "misses": 8 });
     let mix = json!({ "get": 4, "put": 1, "append": 0, "cas": 0, "delete": 0 });
     let workload = json!({
         "clients": 12, "operations": 100_000, "keys": 1, "mix": mix, "think": "0s", "roam": 0.5, "timeout": "50ms",
     });
     let scenario = json!({ "nodes": 4, "config": config, "workload": workload });
-    Feature::of("busy-readers", scenario).reserved_for(&["restart-storm"])
+    Feature::of(name, scenario)
+}
+
+/// Only the server in the middle restarts. Unlike the head and the tail it stays in its view, in which the answers to
+/// its earlier life are still valid messages.
+fn restless_middle() -> Feature {
+    let mut feature = busy_readers("restless-middle");
+    feature.scenario["faults"] = json!([{ "crash": { "every": ["20ms", "100ms"], "target": "n3", "for": "0s" } }]);
+    feature.reserved_for(&["duplicate-everything"])
 }
