@@ -11,6 +11,8 @@ use splitbrain::engine::run::scripted::{Script, play};
 use splitbrain::node::{ClientId, NodeId, Protocol, RequestId};
 use splitbrain::parts::membership::Membership;
 use splitbrain::protocols::multi_paxos::{Bug, Config, Disk, MultiPaxos, Reads};
+use splitbrain::registry::{built_in, find};
+use splitbrain::scenario::Scenario;
 use splitbrain::search::explore::{Ended, Report, Search, Violation, explore};
 use splitbrain::spec::replicated_log::ReplicatedLog;
 use splitbrain::spec::store::{Element, Key, Op};
@@ -137,4 +139,13 @@ fn what_makes_no_sense_is_refused() {
     let (key, why) = refused(Config { voters: Some(vec![NodeId::new(3)]), ..Config::default() });
     assert_eq!((key, why.as_str()), ("voters", "unknown node n4, expected n1 to n3"));
     assert_eq!(MultiPaxos::check_config(&changing(&[], 2), 3), Ok(()));
+}
+
+/// The last two lines of the schedule are skipped, because n2 has stepped down and has no heartbeat timer.
+#[test]
+fn a_leader_steps_down_when_it_learns_what_its_successor_has_chosen() {
+    let scenario = Scenario::parse(include_str!("late_decision.json"), "late-decision", &[]).unwrap();
+    let finished = find(&built_in(), &scenario).unwrap().load(scenario).unwrap().run(0, false);
+    assert!(finished.shows_no_violation(), "{:?}", finished.verdict.reasons);
+    assert!(finished.summary.reached.contains(&("Decided", 2)), "{:?}", finished.summary.reached);
 }

@@ -72,10 +72,11 @@ impl MultiPaxos {
         }
     }
 
-    /// Stops leading when a command of a higher term was chosen. With changing members, a new leader can be elected by
-    /// nodes that this one has never asked.
+    /// Stops leading when a command of a higher term was chosen. A late answer to `CatchUp` can be the first news of
+    /// that term. If this node went on, its followers would take its commit index for a proof that its own proposals
+    /// were chosen.
     pub(super) fn heed(&mut self, term: Term, cx: &mut Context<Self>) {
-        if let (true, true, Role::Leader { .. }) = (self.members.is_some(), term > cx.stable().promised, &self.role) {
+        if term > cx.stable().promised && matches!(self.role, Role::Leader { .. }) {
             self.heard = self.heard.max(term);
             self.follow(cx);
         }
