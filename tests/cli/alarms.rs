@@ -11,6 +11,7 @@ fn corrected_runs_pass() {
         ("file-system", "2003691", "skew-one"),
         ("load-balancer", "1001451", "churn"),
         ("map-reduce", "2003231", "default"),
+        ("multi-paxos", "3000473", "old-copies"),
         ("redis-cache", "1000923", "swarm"),
         ("redis-lock", "2000243", "crash-inside-steps"),
     ];

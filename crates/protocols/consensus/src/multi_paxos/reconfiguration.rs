@@ -70,13 +70,17 @@ impl MultiPaxos {
         let known = self.commit.next();
         if let Some(members) = &mut self.members {
             members.forget_before(known);
-            if let Role::Leader { next, votes, phase1, .. } = &mut self.role {
-                // The leader may have learned these slots from other nodes, so its own records may lag behind.
-                *next = known.max(*next);
-                *votes = votes.split_off(&known);
-                phase1.reported = phase1.reported.split_off(next);
-            }
         }
+
+        // The leader may have learned these slots from other nodes before its window let it propose them again.
+        if let Role::Leader { next, votes, phase1, .. } = &mut self.role
+            && (self.members.is_some() || *next < known)
+        {
+            *next = known.max(*next);
+            *votes = votes.split_off(&known);
+            phase1.reported = phase1.reported.split_off(next);
+        }
+
         self.lead_if_promised(cx);
         if let Role::Leader { .. } = self.role {
             if !self.belongs(cx.id()) {
