@@ -121,7 +121,8 @@ fn changes(name: &'static str, voters: &[&str], every: Value, sets: Value, singl
     Feature::of(name, json!({ "nodes": 5, "config": config })).one_of("members")
 }
 
-/// The cluster moves to another data centre and back.
+/// The cluster moves to another data centre and back. With frequent transfers and small batches, each leader would add
+/// more entries than it can send over that distance, and none would ever commit.
 fn moves() -> Feature {
     let (old, new) = (["n1", "n2", "n3"], ["n4", "n5", "n6"]);
     let config = json!({
@@ -130,6 +131,7 @@ fn moves() -> Feature {
         "check_quorum": true,
         "election_timeout": ["300ms", "600ms"],
         "heartbeat": "50ms",
+        "transfer": null,
     });
     let far = json!([{ "between": ["old", "new"], "network": { "latency": { "uniform": ["30ms", "90ms"] } } }]);
     let network = json!({ "zones": { "old": old, "new": new }, "overrides": far });
