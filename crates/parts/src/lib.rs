@@ -1,6 +1,7 @@
 //! Building blocks that several groups of protocols share. They know neither the protocols nor the engine.
 
 pub mod connections;
+pub mod features;
 pub mod gossip;
 pub mod leader_timeouts;
 pub mod log;

@@ -8,6 +8,7 @@ use splitbrain_consensus::raft::{self, Raft};
 use splitbrain_core::node::{
     BugCount, Bugs, Chance, Deadline, Delays, Feature, Nanos, Need, NodeId, PlantedBug, Protocol, schema_of,
 };
+use splitbrain_parts::features::lost_node;
 use splitbrain_parts::quorum::majority;
 use splitbrain_parts::settings::{check_count, check_times};
 
@@ -110,6 +111,7 @@ impl Protocol for FileSystem {
 
     fn features() -> Vec<Feature> {
         vec![
+            lost_node("lost-server", "n7", json!({ "nodes": 7, "config": { "copies": 3, "bit_rot": 0 } })),
             Feature::config("three-masters", json!({ "masters": 3 })),
             Feature::config("shadow", json!({ "shadows": 1 })),
             Feature::config("two-copies", json!({ "copies": 2 })),
@@ -130,6 +132,7 @@ impl Protocol for FileSystem {
                 }),
             )
             .not_under(&["calm"]),
+            lost_node("lost-master", "n1", json!({ "nodes": 7, "config": { "masters": 3 } })),
         ]
     }
 

@@ -11,6 +11,7 @@ use serde_json::json;
 use splitbrain_core::node::{
     BugCount, Deadline, Delays, Feature, Nanos, Need, NodeId, NotDurable, PlantedBug, SortedMap,
 };
+use splitbrain_parts::features::lost_node;
 use splitbrain_parts::settings::check_times;
 
 /// The state of the master, or of the clients on a node.
@@ -219,6 +220,7 @@ impl Locking for Redis {
             Feature::config("long-sections", json!({ "work": "150ms" })),
             // A client finishes only if its extensions work.
             Feature::config("outlasting-sections", json!({ "renew": true, "work": "700ms" })),
+            lost_node("lost-master", "n1", json!({ "config": { "failover": "400ms" } })),
         ]
     }
 

@@ -11,6 +11,7 @@ use serde_json::json;
 use splitbrain_core::node::{
     BugCount, Deadline, Delays, Feature, Nanos, Need, NodeId, NotDurable, PlantedBug, SortedMap,
 };
+use splitbrain_parts::features::lost_node;
 use splitbrain_parts::quorum::majority;
 use splitbrain_parts::settings::check_times;
 
@@ -237,6 +238,7 @@ impl Locking for Majority {
             Feature::config("long-sections", json!({ "work": "500ms" })),
             // The lock has almost expired when the client has finished its work.
             Feature::config("longest-sections", json!({ "work": "700ms" })).tested_by(&["calm"]),
+            lost_node("lost-server", "n1", json!({})).only_under(&["rolling-restart"]),
         ]
     }
 

@@ -2,6 +2,7 @@
 
 use serde_json::json;
 use splitbrain_core::node::Feature;
+use splitbrain_parts::features::lost_node;
 
 /// The facts, checks and counters that show that a feature has acted.
 pub(super) const SIGNS: &[(&str, &[&str])] = &[
@@ -41,5 +42,6 @@ pub(super) fn features() -> Vec<Feature> {
             json!({ "nodes": 8, "config": { "applications": 2, "servers": 2, "ttl": "500ms", "leases": false } }),
         )
         .only_under(&["calm", "default"]),
+        lost_node("lost-master", "n1", json!({ "nodes": 6, "config": { "servers": 3, "wait": 0, "applications": 0 } })),
     ]
 }

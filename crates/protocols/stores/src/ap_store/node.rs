@@ -15,6 +15,7 @@ use splitbrain_core::node::{
 use splitbrain_families::store::Key;
 use splitbrain_families::store::sessions::{Action, Op, Reply};
 use splitbrain_families::version_vector::{Dot, VersionVector};
+use splitbrain_parts::features::lost_node;
 use splitbrain_parts::gossip::Rounds;
 use splitbrain_parts::settings::check_times;
 use splitbrain_parts::status::Status;
@@ -229,7 +230,12 @@ impl Protocol for ApStore {
 
     fn features() -> Vec<Feature> {
         let object = |name| Feature::config(name, json!({ "object": name })).one_of("object");
-        vec![object("counter"), object("set"), Feature::config("only-gossip", json!({ "push": false }))]
+        vec![
+            object("counter"),
+            object("set"),
+            Feature::config("only-gossip", json!({ "push": false })),
+            lost_node("lost-node", "n1", json!({ "nodes": 3 })),
+        ]
     }
 
     fn bugs(config: &Config) -> Vec<BugCount> {

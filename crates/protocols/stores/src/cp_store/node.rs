@@ -14,6 +14,7 @@ use splitbrain_families::replicated_log::LogFact;
 use splitbrain_families::store;
 use splitbrain_families::store::Key;
 use splitbrain_families::store::sessions::{Action, Op, Reply, Token};
+use splitbrain_parts::features::lost_node;
 use splitbrain_parts::status::Status;
 use splitbrain_parts::waiting::Waiting;
 use std::fmt;
@@ -264,6 +265,7 @@ impl Protocol for CpStore {
             raft("read-index", json!({ "reads": "read-index" })),
             raft("snapshots", json!({ "snapshot_every": 10 })),
             raft("check-quorum", json!({ "check_quorum": true, "pre_vote": true })),
+            lost_node("lost-node", "n1", json!({ "nodes": 3 })),
         ]
     }
 

@@ -8,6 +8,7 @@ use serde_json::json;
 use splitbrain_core::node::{
     BugCount, Bugs, Deadline, Delays, Feature, Nanos, Need, NodeId, PlantedBug, Protocol, schema_of,
 };
+use splitbrain_parts::features::lost_node;
 use splitbrain_parts::settings::{check_count, check_times};
 
 /// The maximum number of changes of the ring in a run.
@@ -131,6 +132,11 @@ impl Protocol for Dynamo {
         let short_grace =
             json!({ "config": timestamps("400ms"), "expect": { "except": ["no-resurrection", "strict-quorum"] } });
         vec![
+            lost_node(
+                "lost-node",
+                "n2",
+                json!({ "nodes": 5, "config": { "reads": 2, "writes": 2, "membership": null } }),
+            ),
             Feature::config("last-write-wins", json!({ "versioning": "last-write-wins" })).one_of("versioning"),
             Feature::config("paxos", json!({ "versioning": "paxos", "membership": null })).one_of("versioning"),
             Feature::of("short-grace", short_grace).one_of("versioning"),
