@@ -265,6 +265,7 @@ impl Protocol for CpStore {
             raft("read-index", json!({ "reads": "read-index" })),
             raft("snapshots", json!({ "snapshot_every": 10 })),
             raft("check-quorum", json!({ "check_quorum": true, "pre_vote": true })),
+            raft("lazy-append", json!({ "lazy_append": true })),
             lost_node("lost-node", "n1", json!({ "nodes": 3 })),
         ]
     }

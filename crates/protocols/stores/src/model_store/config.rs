@@ -187,6 +187,8 @@ impl Protocol for ModelStore {
         ("shared-memory", &["Flushed"]),
         ("store-buffers", &["Buffered", "buffers-in-order"]),
         ("ordered-writes", &["writes ordered by their session"]),
+        ("own-writes-ordered", &["writes ordered by their session"]),
+        ("read-writes-ordered", &["writes ordered by their session"]),
         ("peterson", &["mutual-exclusion"]),
         ("spin-lock", &["Buffered", "mutual-exclusion"]),
         ("log-snapshots", &["snapshot-is-committed"]),
@@ -207,12 +209,17 @@ impl Protocol for ModelStore {
         let mut all = Vec::from(models.map(|name| Feature::config(name, json!({ "model": name })).one_of("model")));
         let ordered = ["monotonic-reads", "monotonic-writes", "writes-follow-reads"];
         all.push(Feature::config("ordered-writes", json!({ "guarantees": ordered })));
+        // With only one of the two guarantees for writes, their dependencies differ.
+        for (name, guarantee) in [("own-writes-ordered", ordered[1]), ("read-writes-ordered", ordered[2])] {
+            all.push(Feature::config(name, json!({ "guarantees": [ordered[0], guarantee] })));
+        }
         all.push(Feature::config("peterson", json!({ "program": "peterson" })));
         all.push(
             Feature::config("spin-lock", json!({ "model": "store-buffers", "program": "test-and-set" }))
                 .one_of("model"),
         );
         all.push(Feature::config("log-snapshots", json!({ "log": { "raft": { "snapshot_every": 10 } } })));
+        all.push(Feature::config("lazy-append", json!({ "log": { "raft": { "lazy_append": true } } })));
         all.push(lost_node("lost-node", "n1", json!({ "nodes": 3, "config": { "model": "linearizable" } })));
         all
     }
