@@ -1,7 +1,7 @@
 //! The optional parts that a swarm combines.
 
 use crate::views::rare_heartbeats;
-use serde_json::json;
+use serde_json::{Value, json};
 use splitbrain_core::node::Feature;
 
 /// The facts and checks that show that a feature has acted.
@@ -12,6 +12,7 @@ pub(super) fn features() -> Vec<Feature> {
     vec![
         busy_readers("busy-readers").reserved_for(&["restart-storm"]),
         restless_middle(),
+        unseen_newcomer(),
         fail_stop("fail-stop", false),
         fail_stop("fail-stop-apportioned", true),
         rare_heartbeats(),
@@ -51,5 +52,18 @@ fn busy_readers(name: &'static str) -> Feature {
 fn restless_middle() -> Feature {
     let mut feature = busy_readers("restless-middle");
     feature.scenario["faults"] = json!([{ "crash": { "every": ["20ms", "100ms"], "target": "n3", "for": "0s" } }]);
-    feature.reserved_for(&["duplicate-everything"])
+    feature.reserved_for(&["duplicate-everything"]).one_of("staged")
+}
+
+/// A server joins the chain, but the others never hear of that view. It goes on alone, while they still answer reads.
+fn unseen_newcomer() -> Feature {
+    let cut = |at: Value, links: Value| json!({ "partition": { "at": at, "shape": { "links": links }, "for": "3s" } });
+    let old = ["n2", "n3"];
+    let mut feature = busy_readers("unseen-newcomer");
+    feature.scenario["faults"] = json!([
+        { "partition": { "at": "500ms", "shape": { "isolate": "n4" }, "for": "1s" } },
+        cut(json!("1400ms"), json!([{ "from": ["n1"], "to": old }])),
+        cut(json!(["1500ms", "1900ms"]), json!([{ "from": old, "to": ["n1"] }, { "from": ["n4"], "to": old }])),
+    ]);
+    feature.reserved_for(&["duplicate-everything"]).one_of("staged")
 }
