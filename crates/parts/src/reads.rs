@@ -66,6 +66,11 @@ impl PendingReads {
         self.answered.count() > 0
     }
 
+    /// Returns whether a read waits for a round that nobody has started.
+    pub fn lacks_round(&self) -> bool {
+        !self.is_under_way() && self.waiting.iter().any(|reading| reading.round > self.round)
+    }
+
     /// Adds a read. It waits until the log is applied up to `index` and the next round is answered. Returns true if the
     /// caller must start a round now, and false if one is in progress and the next one will follow.
     pub fn wait(&mut self, request: RequestId, key: Key, index: Index) -> bool {
@@ -158,6 +163,7 @@ mod tests {
         assert!(ready(&mut readings, 9).is_empty(), "nobody has answered");
         assert!(readings.answer(other, 1) && readings.answered().count() == 2);
         assert!(readings.end_round(Nanos::ZERO), "the second question waits for another round");
+        assert!(readings.lacks_round());
         assert!(ready(&mut readings, 2).is_empty(), "the read index is not applied");
         assert_eq!(ready(&mut readings, 3), [1]);
         assert_eq!(readings.begin_round(me, Nanos::ZERO), 2);

@@ -177,7 +177,7 @@ impl CompareAndSwap {
     /// Renews a lock, or asks again.
     pub(super) fn on_retry(&mut self, number: u32, cx: Cx<'_, '_, Self>) {
         let Some(attempt) = self.attempts.get_mut(&number) else { return };
-        let is_silent = attempt.is_open;
+        let is_silent = std::mem::take(&mut attempt.is_open);
         attempt.is_fresh = false;
         if is_silent {
             self.asks = attempt.search.next(self.asks, Self::shared(cx.config()).servers);
@@ -188,6 +188,7 @@ impl CompareAndSwap {
             Stage::Waiting | Stage::Holding => self.inquire(number, cx),
             Stage::Leaving => self.read(number, cx),
         }
+        assert!(self.attempts[&number].is_open, "without a message, no timer runs and the attempt never ends");
     }
 
     /// Reads the register, which also shows what has become of the client's last claim.

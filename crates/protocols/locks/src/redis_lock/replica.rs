@@ -28,15 +28,17 @@ impl Redis {
     /// Steps down if a crash has come between the tokens of a new master and its epoch. As a master, this server would
     /// count on from these tokens, and grant the same ones as the new master.
     pub(super) fn finish_demotion(cx: Cx<'_, '_, Self>) {
-        if !Self::is_master(cx) {
-            return;
-        }
-        let disk = &cx.stable().lock;
-        let epoch = disk.epoch() + 1;
-        if disk.fences().any(|(_, fence)| fence > Fence::before(epoch)) {
-            let keys = disk.keys().collect();
+        if Self::is_master(cx) && Self::has_later_tokens(cx) {
+            let disk = &cx.stable().lock;
+            let (epoch, keys) = (disk.epoch() + 1, disk.keys().collect());
             cx.write(Change::Lock(KeyChange::Copied { epoch, keys, dropped: Vec::new() }));
         }
+    }
+
+    /// Returns whether this server has stored a token of a later epoch than its own.
+    fn has_later_tokens(cx: Cx<'_, '_, Self>) -> bool {
+        let disk = &cx.stable().lock;
+        disk.fences().any(|(_, fence)| fence > Fence::before(disk.epoch() + 1))
     }
 
     /// Starts to send copies, or to wait for them.
@@ -46,6 +48,7 @@ impl Redis {
             return;
         }
         if Self::is_master(cx) {
+            assert!(!Self::has_later_tokens(cx), "a master would count on from the tokens of its successor");
             Self::copy(cx);
             cx.set_timer(At::Lock(Timer::Copy), cx.config().copy_interval());
         } else {

@@ -89,6 +89,7 @@ impl<L: Layout> Server<L> {
 
     /// Asks the servers that have not answered yet.
     pub(super) fn repeat_round(&mut self, cx: Cx<'_, '_, L>) {
+        assert!(!self.reads.lacks_round(), "a read waits, but no round is under way");
         let (view, start, round) = (cx.stable().view.number, cx.stable().life, self.reads.round());
         if self.reads.is_under_way() {
             for server in self.asked_in_round(cx) {
