@@ -115,7 +115,7 @@ pub(super) const INVARIANTS: &[Invariant] = &[
     invariant(
         "decision-chosen",
         "if acceptors store the votes, a commit needs a yes vote of every site, accepted by a majority in one \
-         ballot",
+         ballot; so does a no vote that a leader proposes for a site",
         "Gray & Lamport 2006, section 4: committed if every instance chooses prepared",
     ),
     invariant(

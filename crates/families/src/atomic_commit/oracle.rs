@@ -256,6 +256,8 @@ impl CommitOracle {
         if decision == Decision::Commit {
             let touched = self.transactions.get(&txn).map_or(Vec::new(), |progress| progress.sites(self.sites));
             self.votes.chosen(node, txn, &touched, results);
+        } else if self.of(txn).shares.values().all(|share| share.finished.is_none()) {
+            self.votes.abort_chosen(node, txn, results);
         }
         let progress = self.of(txn);
         // The coordinator may repeat a decision, after a restart or from another of its nodes.

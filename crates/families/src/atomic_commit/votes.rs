@@ -112,4 +112,26 @@ impl Votes {
             results.check(place::DECISION_CHOSEN, chosen.map_err(|why| of(*site, txn, &why)));
         }
     }
+
+    /// Checks a decision to abort that rests on a vote which a leader has proposed in place of a site. A later leader
+    /// can still find the site's own vote, unless a majority has accepted the replacement.
+    pub fn abort_chosen(&self, node: NodeId, txn: Txn, results: &mut Findings) {
+        let rules = Rules::majorities(self.nodes, &self.acceptors);
+        let aborted = value(Decision::Abort);
+        let mut unchosen = None;
+        for ((_, site), instance) in self.instances.range((txn, Site(0))..=(txn, Site(u32::MAX))) {
+            // Only the site itself proposes in ballot 0, so nothing else can be chosen after its vote to abort.
+            if instance.first_vote().is_some_and(|vote| vote.ballot.round == 0 && vote.value == aborted) {
+                return;
+            }
+            match instance.is_chosen(node, aborted, &rules) {
+                Ok(()) => return results.check(place::DECISION_CHOSEN, Ok(())),
+                Err(why) if instance.has_vote_for(aborted) => unchosen = Some(of(*site, txn, &why)),
+                Err(_) => {}
+            }
+        }
+        if let Some(evidence) = unchosen {
+            results.check(place::DECISION_CHOSEN, Err(evidence));
+        }
+    }
 }

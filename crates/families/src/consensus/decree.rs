@@ -172,6 +172,16 @@ impl Progress {
         }
     }
 
+    /// Returns the lowest ballot with a vote, and its value.
+    pub fn first_vote(&self) -> Option<Vote> {
+        self.ballots.iter().next().map(|(ballot, value)| Vote { ballot: *ballot, value: *value })
+    }
+
+    /// Returns whether an acceptor has voted for the value.
+    pub fn has_vote_for(&self, value: Value) -> bool {
+        self.ballots.values().any(|voted| *voted == value)
+    }
+
     /// Checks that a learned value is chosen.
     pub fn is_chosen(&self, node: NodeId, value: Value, rules: &Rules) -> Result<(), String> {
         if self.chosen.contains(&value) {
