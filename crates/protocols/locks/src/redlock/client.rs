@@ -124,8 +124,9 @@ impl Majority {
     pub(super) fn end(&mut self, owner: Owner, lock: Lock, cx: Cx<'_, '_, Self>) {
         let is_held = self.forget(owner, cx).is_some_and(|attempt| attempt.phase == Phase::Held);
         if is_held || !keeps_its_keys(cx.config()) {
-            Self::tell_all(&Message::Delete { lock, owner }, cx);
+            unlock(lock, owner, cx);
         }
+        cx.fact(LockFact::Ended { owner });
     }
 
     /// Ends an attempt without messages to the servers.
@@ -165,10 +166,15 @@ impl Attempt {
     fn fail(&mut self, cx: Cx<'_, '_, Majority>) {
         self.phase = Phase::Failed;
         if !keeps_its_keys(cx.config()) {
-            Majority::tell_all(&Message::Delete { lock: self.lock, owner: self.owner }, cx);
+            unlock(self.lock, self.owner, cx);
         }
         cx.set_timer(Timer::retry(self.owner), cx.config().retry);
     }
+}
+
+fn unlock(lock: Lock, owner: Owner, cx: Cx<'_, '_, Majority>) {
+    Majority::tell_all(&Message::Delete { lock, owner }, cx);
+    cx.fact(LockFact::Unlocked { owner });
 }
 
 fn is_majority(servers: &Tally, config: &Config) -> bool {

@@ -119,7 +119,8 @@ impl Locking for Majority {
         ("four-servers", &["token-granted"]),
         ("late-messages", &["lease-not-overrun"]),
     ];
-    const SHOWN_BY_HARM: &'static [&'static str] = &["half-is-a-majority", "elapsed-time-ignored"];
+    const SHOWN_BY_HARM: &'static [&'static str] =
+        &["half-is-a-majority", "elapsed-time-ignored", "kept-after-failure"];
 
     type Config = Config;
     type Disk = Keys;

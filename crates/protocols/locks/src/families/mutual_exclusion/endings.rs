@@ -4,10 +4,11 @@
 //! lease repairs it. But all clients wait for that, and limits of time are too coarse to notice it.
 
 use crate::families::mutual_exclusion::invariants::place;
+use crate::families::mutual_exclusion::leases::true_time;
 use crate::families::mutual_exclusion::servers::Servers;
 use crate::families::mutual_exclusion::sessions::Sessions;
 use crate::families::mutual_exclusion::{LeaseTerms, Lock, LockFact, Owner};
-use splitbrain_core::node::{NodeId, SortedSet};
+use splitbrain_core::node::{Nanos, NodeId, SortedSet};
 use splitbrain_core::spec::oracle::CheckResults;
 use std::collections::BTreeMap;
 
@@ -28,6 +29,8 @@ struct Attempt {
     /// Whether the servers have let its lock expire.
     has_expired: bool,
     is_withdrawn: bool,
+    /// The time at which its client has last asked the servers to delete its keys.
+    unlocked: Option<Nanos>,
 }
 
 impl Endings {
@@ -56,6 +59,8 @@ impl Endings {
             LockFact::Refused { lock, owner, renews } => self.refused(node, lock, owner, renews, servers, results),
             LockFact::GaveUp { owner } => self.gave_up(owner, sessions, results),
             LockFact::Withdrawn { owner } => self.withdrawn(owner, results),
+            LockFact::Unlocked { owner } => self.unlocked(owner, results),
+            LockFact::Ended { owner } => self.ended(owner, results),
             _ => {}
         }
     }
@@ -108,6 +113,21 @@ impl Endings {
         results.require(place::ATTEMPTS_END_CLEANLY, is_hopeless, || {
             let servers = self.terms.servers;
             format!("{owner} gave up, but nothing has expired, and only {refusals} of {servers} servers refused it")
+        });
+    }
+
+    fn unlocked(&mut self, owner: Owner, results: &CheckResults) {
+        if let Some(attempt) = self.attempts.get_mut(&owner) {
+            attempt.unlocked = true_time(results);
+        }
+    }
+
+    /// Checks that a client deletes its keys when it ends an attempt. An earlier request to delete them is not enough,
+    /// because it may have overtaken the request that sets them.
+    fn ended(&self, owner: Owner, results: &mut CheckResults) {
+        let Some(attempt) = self.attempts.get(&owner) else { return };
+        results.require(place::ATTEMPTS_END_CLEANLY, attempt.unlocked == true_time(results), || {
+            format!("{owner} has ended without asking the servers to delete its keys")
         });
     }
 

@@ -254,6 +254,16 @@ facts! {
             /// The attempt.
             owner: Owner,
         },
+        /// A client has asked all of the independent servers to delete its key.
+        Unlocked {
+            /// The attempt.
+            owner: Owner,
+        },
+        /// A client of independent servers has ended an attempt, and does not want its keys to stay.
+        Ended {
+            /// The attempt.
+            owner: Owner,
+        },
     }
 }
 
