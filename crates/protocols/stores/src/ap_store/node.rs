@@ -103,9 +103,12 @@ impl ApStore {
             }
         }
 
+        let mut keys = 0;
         for message in newer {
             cx.send(from, message);
+            keys += 1;
         }
+        cx.fact(ObjectFact::Supplied { peer: from, keys });
     }
 
     /// Answers from this node's copy, however old it is.
@@ -139,9 +142,15 @@ impl ApStore {
         cx.reply(request, Outcome::Done(Reply::written()));
 
         if cx.config().push {
-            cx.broadcast(Message::State(key, state));
-            cx.fact(ObjectFact::Pushed { dot });
+            Self::push(key, state, cx);
         }
+    }
+
+    /// Sends a copy to all other nodes, and names the latest own update in it.
+    fn push(key: Key, state: State, cx: &mut Context<Self>) {
+        let dot = Dot { node: cx.id(), counter: state.seen.get(cx.id()) };
+        cx.broadcast(Message::State(key, state));
+        cx.fact(ObjectFact::Pushed { dot });
     }
 }
 

@@ -6,7 +6,9 @@
 
 use super::{Bug, Config, Guarantee, Model};
 use crate::families::shared_objects::{ObjectFact, SharedObjects};
-use splitbrain_core::node::{Context, Node, NodeId, NotDurable, Outcome, RequestId, Requires, SortedMap, Stable};
+use splitbrain_core::node::{
+    Context, Node, NodeId, NotDurable, Outcome, RequestId, Requires, SortedMap, SortedSet, Stable,
+};
 use splitbrain_families::store;
 use splitbrain_families::store::sessions::{Action, Op, Reply, Token};
 use splitbrain_families::store::{Element, Key};
@@ -166,9 +168,11 @@ impl Lazy {
             writes.extend(log.range(theirs.next(last.node)..=last).map(|(_, write)| write.clone()));
         }
 
+        let keys: SortedSet<Key> = writes.iter().map(|write| write.key).collect();
         if !writes.is_empty() {
             cx.send(from, Message::Writes(writes));
         }
+        cx.fact(ObjectFact::Supplied { peer: from, keys: keys.len() as u32 });
     }
 
     /// Applies the writes that are ready, and then serves the requests that have waited for them.

@@ -89,8 +89,8 @@ const OWN: [Invariant; 14] = [
     ),
     invariant(
         "nothing-overdue",
-        "gossip, repeated messages and flushes happen within their configured times, and no request waits for writes \
-         that have arrived",
+        "gossip, repeated messages, flushes and snapshots happen as configured, gossip brings all that is missing, and \
+         no request waits for writes that have arrived",
         "the protocol's own timeouts",
     ),
 ];

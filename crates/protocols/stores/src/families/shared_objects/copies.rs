@@ -1,7 +1,8 @@
 //! Stores in which each node has its own copy. The oracle knows every update, and computes what each copy must contain.
 
 use super::checks::{
-    ACKNOWLEDGED_IS_STORED, EXECUTED_ONCE, LATEST_WRITE_WINS, NO_LOST_UPDATE, READS_MATCH_STATE, STRONG_CONVERGENCE,
+    ACKNOWLEDGED_IS_STORED, EXECUTED_ONCE, LATEST_WRITE_WINS, NO_LOST_UPDATE, NOTHING_OVERDUE, READS_MATCH_STATE,
+    STRONG_CONVERGENCE,
 };
 use super::requests::Answer;
 use splitbrain_core::node::{Digest, NodeId, RequestId, SortedMap, SortedSet};
@@ -305,6 +306,18 @@ impl Copies {
         if let Some(update) = dot.and_then(|dot| object.updates.get_mut(&dot)) {
             update.is_acknowledged = true;
         }
+    }
+
+    /// Checks that an answer to gossip covers all keys in which the other node is behind. That node can only have
+    /// gained updates since it asked.
+    pub fn supplied(&self, node: NodeId, peer: NodeId, keys: u32, results: &mut CheckResults) {
+        let is_behind = |object: &&Object| {
+            object.replicas.get(&node).is_some_and(|own| own.updates.dots().any(|dot| !object.is_at(peer, dot)))
+        };
+        let behind = self.objects.values().filter(is_behind).count();
+        results.require(NOTHING_OVERDUE, keys as usize >= behind, || {
+            format!("{node} answered the gossip of {peer} with {keys} keys, but {peer} lacks its updates of {behind}")
+        });
     }
 
     /// Forgets the copies of a node whose disk has lost records.

@@ -117,6 +117,13 @@ facts! {
             /// The request.
             request: RequestId,
         },
+        /// The node has answered the gossip of another node.
+        Supplied {
+            /// The other node.
+            peer: NodeId,
+            /// The number of keys of which the answer contains updates.
+            keys: u32,
+        },
     }
 }
 

@@ -213,6 +213,8 @@ impl ObjectOracle {
                     self.duties.pushed(node, dot, design, results);
                 }
             }
+            ObjectFact::Supplied { peer, keys } if !self.is_damaged => self.copies.supplied(node, peer, keys, results),
+            ObjectFact::Supplied { .. } => {}
             ObjectFact::Logged { .. }
             | ObjectFact::Executes { .. }
             | ObjectFact::Applied { .. }
