@@ -200,8 +200,9 @@ impl Node for CpStore {
         self.raft.waits_for(id, nodes, disk)
     }
 
-    fn configuration(_: &Config) -> Option<serde_json::Value> {
-        Some(json!({ "promises": "linearizable", "store_design": { "model": "linearizable-log" } }))
+    fn configuration(config: &Config) -> Option<serde_json::Value> {
+        let design = json!({ "model": "linearizable-log", "snapshot_every": config.raft.snapshot_every });
+        Some(json!({ "promises": "linearizable", "store_design": design }))
     }
 
     fn facts_of(change: &Change, emit: &mut impl FnMut(ObjectFact)) {
@@ -253,7 +254,6 @@ impl Protocol for CpStore {
         "tags-increase",
         "buffers-in-order",
         "push-as-configured",
-        "nothing-overdue",
         "eventual",
     ];
     const FEATURE_SIGNS: &'static [(&'static str, &'static [&'static str])] =

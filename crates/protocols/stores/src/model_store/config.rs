@@ -127,7 +127,10 @@ impl Config {
         let Config { model, guarantees, retry, buffered, eventual, .. } = self;
         match model {
             Model::Linearizable => json!({ "model": model, "period": retry }),
-            Model::LinearizableLog | Model::Sequential | Model::SharedMemory => json!({ "model": model }),
+            Model::LinearizableLog | Model::Sequential => {
+                json!({ "model": model, "snapshot_every": self.log.raft.snapshot_every })
+            }
+            Model::SharedMemory => json!({ "model": model }),
             Model::Causal | Model::Pram | Model::Session | Model::None => {
                 json!({ "model": model, "guarantees": guarantees, "period": retry, "push": true })
             }

@@ -3,8 +3,9 @@
 //! The oracle of replicated logs checks the log itself, and the replies to the requests that went through it. This file
 //! adds what the store builds on top: the positions in tokens, and reads from a node's own copy.
 
-use super::checks::{ACKNOWLEDGED_IS_STORED, DEPENDENCIES_FIRST, READS_MATCH_STATE, SESSION_TOKENS};
+use super::checks::{ACKNOWLEDGED_IS_STORED, DEPENDENCIES_FIRST, NOTHING_OVERDUE, READS_MATCH_STATE, SESSION_TOKENS};
 use super::requests::{Answer, Requests};
+use super::settings::{Design, Model};
 use splitbrain_core::node::{NodeId, Outcome, RequestId, SortedMap};
 use splitbrain_core::spec::oracle::{CheckResults, Observed, Oracle};
 use splitbrain_families::replicated_log::{Command, Entry, Index, LogFact, LogOracle, Term};
@@ -18,6 +19,9 @@ pub(super) struct Log {
     pub oracle: LogOracle,
     /// Whether clients rely on the positions in their tokens.
     is_sequential: bool,
+    snapshot_every: Option<u64>,
+    /// The last entry in the snapshot of each node.
+    snapshots: SortedMap<NodeId, Index>,
     /// The entries on each disk.
     entries: SortedMap<NodeId, BTreeMap<Index, Entry>>,
     /// The last committed entry.
@@ -33,10 +37,12 @@ pub(super) struct Log {
 }
 
 impl Log {
-    pub fn new(nodes: u32, is_sequential: bool) -> Self {
+    pub fn new(nodes: u32, design: &Design) -> Self {
         Log {
             oracle: LogOracle::new(nodes),
-            is_sequential,
+            is_sequential: design.model == Model::Sequential,
+            snapshot_every: design.snapshot_every,
+            snapshots: SortedMap::new(),
             entries: SortedMap::new(),
             committed: Index(0),
             model: store::Model::default(),
@@ -78,10 +84,25 @@ impl Log {
                 }
                 entries.insert(index, entry);
             }
-            LogFact::Committed { index, entry_term, .. } => self.commit(index, entry_term),
+            LogFact::Committed { index, entry_term, .. } => {
+                self.check_compacted(node, results);
+                self.commit(index, entry_term);
+            }
+            LogFact::Compacted { index, .. } | LogFact::Installed { index, .. } => {
+                _ = self.snapshots.insert(node, index)
+            }
             LogFact::Applied { index, .. } => _ = self.applied.insert(node, index),
             _ => {}
         }
+    }
+
+    /// Checks that a node has taken the snapshot that was due after its previous commit.
+    fn check_compacted(&self, node: NodeId, results: &mut CheckResults) {
+        let (Some(every), Some(applied)) = (self.snapshot_every, self.applied.get(&node)) else { return };
+        let snapshot = self.snapshots.get(&node).copied().unwrap_or_default();
+        results.require(NOTHING_OVERDUE, applied.0.saturating_sub(snapshot.0) < every, || {
+            format!("{node} has applied {applied} and its snapshot ends at {snapshot}, but `snapshot_every` is {every}")
+        });
     }
 
     /// Executes the entries up to a newly committed one. A leader may commit before its own disk has them, so they come

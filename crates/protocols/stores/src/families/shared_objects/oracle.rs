@@ -37,8 +37,7 @@ impl Algorithm {
                 Algorithm::Sessions(Sessions::new(design).into())
             }
             Model::Linearizable => Algorithm::Quorums(Quorums::new(nodes).into()),
-            Model::LinearizableLog => Algorithm::Log(Log::new(nodes, false).into()),
-            Model::Sequential => Algorithm::Log(Log::new(nodes, true).into()),
+            Model::LinearizableLog | Model::Sequential => Algorithm::Log(Log::new(nodes, design).into()),
             Model::SharedMemory => Algorithm::Memory(Memory::new(None).into()),
             Model::StoreBuffers => {
                 let stay = design.buffered.expect("the design `store-buffers` needs the key `buffered`");

@@ -47,6 +47,8 @@ pub(super) struct Design {
     pub push: bool,
     /// The time for which a write stays in a store buffer.
     pub buffered: Option<Span>,
+    /// The number of entries after which a node with a log takes a snapshot.
+    pub snapshot_every: Option<u64>,
 }
 
 /// The algorithms that the oracle knows, under the names of `model-store`.
