@@ -213,7 +213,18 @@ impl Locking for Redis {
     }
 
     fn features() -> Vec<Feature> {
+        // The first master is replaced again and again, and crashes while it stores the keys of its successor.
+        let links = json!([{ "from": ["n1"], "to": ["n2"] }, { "from": ["n2"], "to": ["n1"] }]);
+        let inside = json!({ "after-effects": [1, 2] });
+        let demotions = json!({
+            "config": { "failover": "400ms" },
+            "faults": [
+                { "partition": { "every": "1500ms", "shape": { "links": links }, "for": "1s" } },
+                { "crash": { "every": ["20ms", "200ms"], "target": "n1", "inside": inside, "for": "0s" } },
+            ],
+        });
         vec![
+            Feature::of("interrupted-demotions", demotions).only_under(&["crash-inside-steps"]),
             Feature::config("failover", json!({ "failover": "400ms" })),
             Feature::config("no-renewal", json!({ "renew": false })),
             Feature::config("short-leases", json!({ "ttl": "200ms" })),
