@@ -53,6 +53,9 @@ impl Shards {
     /// Switches to a configuration, and begins its moves.
     pub fn adopt(&mut self, next: Arc<Assignment>, out: &mut Output) {
         assert!(self.transactions.is_idle(), "{} changes its configuration during a transaction", self.group);
+        let is_settled = self.in_phase(Phase::Serving).len() == self.shards.len();
+        assert!(is_settled, "{} changes its configuration during a move", self.group);
+
         let old = std::mem::replace(&mut self.current, next.clone());
         self.emit(out, |group, event| ShardFact::Adopted { group, event, config: next.number });
         self.transactions.forget_before(next.number);

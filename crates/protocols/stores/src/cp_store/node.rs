@@ -63,7 +63,10 @@ impl CpStore {
     /// Reads from this node's own copy, as soon as it has applied the log up to `seen`. This is sequentially consistent
     /// (Attiya & Welch 1994, section 3.2), like a read in ZooKeeper.
     pub fn read_locally(&mut self, request: RequestId, key: Key, seen: u64, cx: &mut Context<Self>) {
-        if self.raft.applied().0 < seen {
+        let applied = self.raft.applied().0;
+        assert!(self.reads.iter().all(|(_, (_, other))| *other > applied), "a read waits for an applied entry");
+
+        if applied < seen {
             cx.fact(ObjectFact::Behind { request });
         }
         self.reads.insert(request, (key, seen));
