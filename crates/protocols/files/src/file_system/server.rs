@@ -177,6 +177,7 @@ impl Server {
             }
         }
         let (extend, stamp) = (self.review_leases(cx), self.stamp(cx));
+        cx.fact(FileFact::Extending { leases: extend.len() as u32 });
         let chunks = cx.stable().replicas.iter().map(|(chunk, replica)| (*chunk, replica.version)).collect();
         let heartbeat = Message::Master(ToMaster::Heartbeat { stamp, at: cx.now(), chunks, extend });
         NodeId::all(config.masters + config.shadows).for_each(|master| cx.send(master, heartbeat.clone()));

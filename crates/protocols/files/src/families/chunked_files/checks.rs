@@ -31,7 +31,7 @@ const OWN: [Invariant; 13] = [
     ),
     invariant(
         "one-lease",
-        "a master grants a lease only after the last one has ended, and no primary uses one for longer",
+        "a lease begins only after the last one has ended, and a primary extends it while it uses it, or stops in time",
         "Ghemawat et al. 2003 (GFS), section 3.1",
     ),
     invariant(

@@ -196,6 +196,11 @@ facts! {
             /// The index of the chunk in the file.
             position: u32,
         },
+        /// A chunk server has sent a heartbeat that asks the master to extend leases.
+        Extending {
+            /// The number of these leases.
+            leases: u32,
+        },
     }
 }
 
@@ -236,7 +241,7 @@ impl FamilySpec for ChunkedFiles {
     }
 
     fn is_annotation(fact: &FileFact) -> bool {
-        use FileFact::{Admitted, Cached, Consulted, Copied, Damaged, Heard, Logged, Missed, Preferred};
+        use FileFact::{Admitted, Cached, Consulted, Copied, Damaged, Extending, Heard, Logged, Missed, Preferred};
         matches!(
             fact,
             Logged { .. }
@@ -248,6 +253,7 @@ impl FamilySpec for ChunkedFiles {
                 | Heard { .. }
                 | Preferred { .. }
                 | Admitted { .. }
+                | Extending { .. }
         )
     }
 

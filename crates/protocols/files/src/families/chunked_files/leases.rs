@@ -110,6 +110,21 @@ impl FileOracle {
         results.require(Check::SerialOrder as usize, is_new, || {
             format!("{node} ordered {request} twice under its lease for version {version} of {chunk}")
         });
+        self.used.entry(node).or_default().insert((chunk, version));
+    }
+
+    pub(super) fn released(&mut self, node: NodeId, chunk: Chunk, version: u32) {
+        self.chunk(chunk).released.insert(version);
+        self.used.entry(node).or_default().remove(&(chunk, version));
+    }
+
+    /// Checks that a primary asks to keep exactly the leases that it uses. Without that, a busy chunk stops at the end
+    /// of each lease.
+    pub(super) fn extending(&mut self, node: NodeId, leases: u32, results: &mut CheckResults) {
+        let used = self.used.remove(&node).map_or(0, |used| used.len());
+        results.require(Check::OneLease as usize, leases as usize == used, || {
+            format!("{node} asks to extend {leases} leases, but it has used {used} since its last heartbeat")
+        });
     }
 
     /// Checks that a mutation contains the data of a client, or pads the free rest of the chunk, and remembers it.

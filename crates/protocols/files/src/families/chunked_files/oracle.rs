@@ -43,6 +43,8 @@ pub struct FileOracle {
     pub(super) caches: Caches,
     /// What each server has ordered as a primary since its last start.
     pub(super) admitted: SortedMap<NodeId, BTreeSet<Admission>>,
+    /// The leases that each server has used since its last heartbeat, and still has.
+    pub(super) used: SortedMap<NodeId, BTreeSet<(Chunk, u32)>>,
     pub(super) requests: BTreeMap<RequestId, Request>,
     /// The true time at which a client first asked to write each block.
     pub(super) requested: BTreeMap<Block, Nanos>,
@@ -145,7 +147,8 @@ impl FileOracle {
                 self.reclaimed(node, chunk, at, results);
                 self.clones.entry(node).or_default().start(chunk);
             }
-            FileFact::Released { chunk, version } => drop(self.chunk(chunk).released.insert(version)),
+            FileFact::Released { chunk, version } => self.released(node, chunk, version),
+            FileFact::Extending { leases } => self.extending(node, leases, results),
             FileFact::Ordered { chunk, version, serial, offset, ref blocks, at } => {
                 self.check_primary(node, (chunk, version), at, results);
                 self.ordered(node, (chunk, (version, serial)), (offset, blocks), at, results);
@@ -209,6 +212,7 @@ impl Oracle<ChunkedFiles> for FileOracle {
             clones: SortedMap::new(),
             caches: Caches::default(),
             admitted: SortedMap::new(),
+            used: SortedMap::new(),
             requests: BTreeMap::new(),
             requested: BTreeMap::new(),
             acknowledged: 0,
@@ -240,6 +244,7 @@ impl Oracle<ChunkedFiles> for FileOracle {
                 self.in_log(node, &Observed::Crashed(node), results);
                 self.masters.remove(&node);
                 self.admitted.remove(&node);
+                self.used.remove(&node);
             }
             Observed::Lost(node) => {
                 self.in_log(node, &Observed::Lost(node), results);
