@@ -97,7 +97,11 @@ impl Protocol for MapReduce {
     ];
 
     fn features() -> Vec<Feature> {
+        // The shadow master is cut off from the master, so a worker that has to ask it does not find its input.
+        let stale_inputs =
+            json!({ "config": { "backups": false, "file_system": { "shadows": 1 } }, "network": { "loss": 0.1 } });
         vec![
+            Feature::of("stale-inputs", stale_inputs).only_under(&["one-link"]),
             Feature::config("no-backups", json!({ "backups": false })),
             Feature::config("no-combiner", json!({ "combiner": false })),
             Feature::config("straggler", json!({ "slowdown": 8 })),

@@ -193,7 +193,9 @@ impl Node for MapReduce {
             }
             Timer::Checkpoint => {
                 cx.set_timer(timer, cx.config().checkpoint);
-                self.master.iter().for_each(|master| master.checkpoint(cx));
+                let master = self.master.as_ref().expect("only the master has this timer");
+                master.checkpoint(cx);
+                cx.fact(JobFact::Checkpointed { job: master.state.job });
             }
             Timer::Work(slot) => self.worker.on_computed(slot, &mut self.files, cx),
         }

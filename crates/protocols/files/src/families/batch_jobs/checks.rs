@@ -41,7 +41,8 @@ const OWN: [Invariant; 8] = [
     ),
     invariant(
         "task-states",
-        "reduces follow all maps, a task has at most one backup, only completed maps reopen, late messages are ignored",
+        "reduces follow all maps, a task has at most one backup, only completed maps reopen, late messages are \
+         ignored, and the master keeps taking checkpoints",
         "Dean & Ghemawat 2004, section 3.2",
     ),
     invariant(

@@ -223,6 +223,11 @@ facts! {
             /// The temporary file of the attempt.
             file: Path,
         },
+        /// The time between two checkpoints is over, and the master has saved its state if it has changed.
+        Checkpointed {
+/// The number of the current job.
+job: u32,
+},
     }
 }
 
@@ -269,7 +274,9 @@ impl FamilySpec for BatchJobs {
     }
 
     fn is_annotation(fact: &JobFact) -> bool {
-        use JobFact::{Accepted, Called, Drew, Failed, Files, Idle, Mapped, Missed, Reduced, Registered, Returned};
+        use JobFact::{
+            Accepted, Called, Checkpointed, Drew, Failed, Files, Idle, Mapped, Missed, Reduced, Registered, Returned,
+        };
         matches!(
             fact,
             Drew { .. }
@@ -283,6 +290,7 @@ impl FamilySpec for BatchJobs {
                 | Accepted { .. }
                 | Failed { .. }
                 | Reduced { .. }
+                | Checkpointed { .. }
         )
     }
 

@@ -5,6 +5,7 @@
 //! whole output when a client receives it. It also follows the state of each task, and checks the master's choices.
 
 mod attempts;
+mod checkpoints;
 mod checks;
 mod facts;
 mod load;

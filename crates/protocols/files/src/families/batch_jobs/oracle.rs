@@ -1,6 +1,7 @@
 //! The oracle: it passes each event to the checks of the file system, of the tasks, or of the output.
 
 use super::attempts::Attempts;
+use super::checkpoints::Checkpoints;
 use super::checks::Check;
 use super::names::as_input;
 use super::outputs::Job;
@@ -34,6 +35,7 @@ pub struct JobOracle {
     pub(super) tasks: Tasks,
     pub(super) work: Work,
     attempts: SortedMap<NodeId, Attempts>,
+    checkpoints: Checkpoints,
     /// How often the map function has crashed, by job and record.
     pub(super) failures: SortedMap<(u32, u32), u32>,
     /// The most tasks that have been complete together in each job.
@@ -119,6 +121,7 @@ impl JobOracle {
                     job.is_finished = true;
                 }
             }
+            JobFact::Checkpointed { .. } => self.checkpoints.taken(node),
 
             JobFact::Started { task, worker, backup, local } => self.started(task, worker, backup, local, results),
             JobFact::Idle { worker } => self.idle(worker, results),
@@ -170,6 +173,7 @@ impl Oracle<BatchJobs> for JobOracle {
             tasks: Tasks::default(),
             work: Work::default(),
             attempts: SortedMap::new(),
+            checkpoints: Checkpoints::default(),
             failures: SortedMap::new(),
             progress: SortedMap::new(),
             settling_from: None,
@@ -185,17 +189,28 @@ impl Oracle<BatchJobs> for JobOracle {
     }
 
     fn observe(&mut self, seen: &Observed<BatchJobs>, results: &mut CheckResults) {
+        if let Some(time) = results.time() {
+            self.checkpoints.now = time.now;
+        }
+
         match *seen {
             Observed::Fact(node, fact) => self.fact(node, fact, results),
             Observed::Asked(request, program) => drop(self.asked.insert(request, *program)),
             Observed::Answered(_, request, Outcome::Done(output)) => self.answered(request, output, results),
             Observed::Crashed(node) => {
                 self.attempts.remove(&node);
+                self.checkpoints.crashed(node);
                 self.files.observe(&Observed::Crashed(node), results);
             }
             Observed::Lost(node) => self.files.observe(&Observed::Lost(node), results),
             Observed::Holds(node, JobFact::Files { fact }) => self.files.observe(&Observed::Holds(node, fact), results),
             Observed::Answered(..) | Observed::Restarted(_) | Observed::Holds(..) => {}
+        }
+    }
+
+    fn at_end(&mut self, _: &[bool], results: &mut CheckResults) {
+        if let Some(period) = self.rules.checkpoint {
+            self.checkpoints.at_end(period, results);
         }
     }
 
@@ -209,6 +224,7 @@ impl Oracle<BatchJobs> for JobOracle {
 
     fn begin_bound(&mut self) {
         self.settling_from.get_or_insert(self.job);
+        self.checkpoints.begin_bound();
         self.files.begin_bound();
     }
 

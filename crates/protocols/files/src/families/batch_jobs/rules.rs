@@ -1,7 +1,7 @@
 //! What the family reads from the configuration of a protocol.
 
 use serde::Deserialize;
-use splitbrain_core::node::Span;
+use splitbrain_core::node::{Nanos, Span};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Deserialize)]
 pub(super) struct Rules {
@@ -15,6 +15,7 @@ pub(super) struct Rules {
     pub combiner: Option<bool>,
     pub work: Option<Span>,
     pub slowdown: Option<u32>,
+    pub checkpoint: Option<Nanos>,
     pub file_system: Option<FileRules>,
 }
 
