@@ -155,6 +155,7 @@ impl Locking for Sessions {
             length: config.session_timeout,
             renewal: Some(Nanos(config.session_timeout.0 / 3)),
             lock_delay: config.lock_delay,
+            grace: config.grace,
             ..LeaseTerms::default()
         })
     }

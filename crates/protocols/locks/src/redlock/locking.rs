@@ -227,7 +227,11 @@ impl Locking for Majority {
         let lossy = json!({ "config": { "fencing": true }, "network": { "loss": 0.1, "duplication": 0.1 } });
         // A swarm leaves the disks of Redlock alone, and without a delay, every record is durable at once.
         let slow_disks = json!({ "config": { "retry": ["140ms", "280ms"] }, "disk": { "sync": ["0s", "12ms"] } });
+        // Only the resource can stop a client that has slept beyond the end of its lock.
+        let pause = json!({ "whenever": "Entered", "chance": 0.05, "target": "random", "for": ["1s", "2s"] });
+        let pauses = json!({ "config": { "fencing": true, "persistent": true }, "faults": [{ "pause": pause }] });
         vec![
+            Feature::of("fenced-pauses", pauses).only_under(&["one-link"]),
             Feature::of("late-messages", late_messages).reserved_for(&["calm"]),
             Feature::config("fencing", json!({ "fencing": true })).one_of("tokens"),
             Feature::config("in-memory", json!({ "persistent": false })).one_of("tokens"),

@@ -149,7 +149,7 @@ impl Decisions {
     fn trusted(&mut self, lessee: Lessee, length: Nanos, results: &mut CheckResults) {
         self.leases.trusted(lessee, length, results);
         if let Lessee::Session(session) = lessee {
-            self.sessions.set_lapsed(session, false);
+            self.sessions.set_lapsed(session, None);
         }
     }
 
@@ -168,7 +168,9 @@ impl Decisions {
             LockFact::Attached { owner, session } => self.sessions.attached(owner, session),
             LockFact::SessionOpened { session } => self.sessions.opened(node, session, results),
             LockFact::Queued { owner, .. } => self.sessions.queued(node, owner, results),
-            LockFact::Lapsed { session } => self.sessions.set_lapsed(session, true),
+            LockFact::Lapsed { session } => {
+                self.sessions.set_lapsed(session, Some(true_time(results).unwrap_or_default()))
+            }
             LockFact::SessionEnded { session } => {
                 let lessee = Lessee::Session(session);
                 self.sessions.ended(node, session, &self.replicas);

@@ -108,7 +108,8 @@ impl Endings {
         // Servers that are not independent speak with one voice, so a single refusal is final.
         let dispensable = if self.terms.independent { self.terms.servers as usize - self.terms.quorum() } else { 0 };
         let refusals = attempt.refusals.len();
-        let is_hopeless = refusals > dispensable || attempt.has_expired || sessions.is_cut_off(owner);
+        let is_cut_off = sessions.is_cut_off(owner, self.terms.grace, true_time(results).unwrap_or_default());
+        let is_hopeless = refusals > dispensable || attempt.has_expired || is_cut_off;
 
         results.require(place::ATTEMPTS_END_CLEANLY, is_hopeless, || {
             let servers = self.terms.servers;

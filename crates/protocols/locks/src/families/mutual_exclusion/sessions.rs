@@ -3,7 +3,7 @@
 use crate::families::mutual_exclusion::invariants::place;
 use crate::families::mutual_exclusion::replicas::Replicas;
 use crate::families::mutual_exclusion::{Lessee, Owner, Session};
-use splitbrain_core::node::NodeId;
+use splitbrain_core::node::{Nanos, NodeId};
 use splitbrain_core::spec::oracle::CheckResults;
 use splitbrain_families::replicated_log::Term;
 use std::collections::BTreeMap;
@@ -23,8 +23,8 @@ struct Known {
     ended_with: Option<usize>,
     /// The number of the last keep-alive, and the highest term with a leader when the client sent it.
     keep_alive: (u64, Term),
-    /// Whether the client knows that its lease has run out.
-    has_lapsed: bool,
+    /// Since when the client knows that its lease has run out. The time is 0 if the checks do not know it.
+    lapsed: Option<Nanos>,
 }
 
 /// An attempt in a session.
@@ -116,20 +116,21 @@ impl Sessions {
         });
     }
 
-    pub(super) fn set_lapsed(&mut self, session: Session, has_lapsed: bool) {
-        self.sessions.entry(session).or_default().has_lapsed = has_lapsed;
+    pub(super) fn set_lapsed(&mut self, session: Session, lapsed: Option<Nanos>) {
+        self.sessions.entry(session).or_default().lapsed = lapsed;
     }
 
-    /// Returns whether the session of an attempt is not open, or its client has lost contact with the servers.
-    pub(super) fn is_cut_off(&self, owner: Owner) -> bool {
+    /// Returns whether the session of an attempt is not open, or its client has been in jeopardy for `grace`.
+    pub(super) fn is_cut_off(&self, owner: Owner, grace: Nanos, now: Nanos) -> bool {
+        let is_over = |lapsed: Nanos| lapsed + grace <= now;
         let known = self.users.get(&owner).map(|user| self.known(user.session));
-        known.is_some_and(|known| !known.is_opened || known.ended_with.is_some() || known.has_lapsed)
+        known.is_some_and(|known| !known.is_opened || known.ended_with.is_some() || known.lapsed.is_some_and(is_over))
     }
 
     /// Checks that a client in jeopardy leaves the resource alone.
     pub(super) fn accessed(&self, owner: Owner, results: &mut CheckResults) {
         let Some(&User { session, .. }) = self.users.get(&owner) else { return };
-        results.require(place::LEASE_NOT_OVERRUN, !self.known(session).has_lapsed, || {
+        results.require(place::LEASE_NOT_OVERRUN, self.known(session).lapsed.is_none(), || {
             format!("{owner} uses its lock, but the lease of its session {session} has run out")
         });
     }

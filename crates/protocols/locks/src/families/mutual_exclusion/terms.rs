@@ -28,6 +28,9 @@ pub struct LeaseTerms {
     pub lock_delay: Nanos,
     /// The time after which a replica takes over from a silent master, if servers replicate asynchronously.
     pub failover: Option<Nanos>,
+    /// How long a client tries to save its session after the end of its lease.
+    #[serde(default)]
+    pub grace: Nanos,
 }
 
 impl LeaseTerms {
