@@ -8,7 +8,7 @@ use splitbrain_consensus::raft::{self, Raft};
 use splitbrain_core::node::{
     BugCount, Bugs, Chance, Deadline, Delays, Feature, Nanos, Need, NodeId, PlantedBug, Protocol, schema_of,
 };
-use splitbrain_parts::features::lost_node;
+use splitbrain_parts::features::{lost_node, other_settings};
 use splitbrain_parts::quorum::majority;
 use splitbrain_parts::settings::{check_count, check_times};
 
@@ -132,6 +132,7 @@ impl Protocol for FileSystem {
                 }),
             )
             .not_under(&["calm"]),
+            other_settings(json!({ "chunk_size": 6, "files": 3, "lease": "900ms", "heartbeat": "130ms" })),
             lost_node("lost-master", "n1", json!({ "nodes": 7, "config": { "masters": 3 } })),
         ]
     }

@@ -8,7 +8,7 @@ use serde_json::json;
 use splitbrain_core::node::{
     BugCount, Bugs, Deadline, Delays, Feature, Nanos, Need, NodeId, PlantedBug, Protocol, Span, schema_of,
 };
-use splitbrain_parts::features::lost_node;
+use splitbrain_parts::features::{lost_node, other_settings};
 use splitbrain_parts::settings::{check_count, check_times};
 
 /// The configuration, which is the same for all nodes.
@@ -109,6 +109,7 @@ impl Protocol for MapReduce {
             Feature::config("many-reduces", json!({ "reduces": 5 })),
             Feature::config("three-masters", json!({ "file_system": { "masters": 3 } })),
             Feature::config("few-copies", json!({ "file_system": { "copies": 2 } })),
+            other_settings(json!({ "maps": 5, "records_per_map": 3, "heartbeat": "130ms", "checkpoint": "70ms" })),
             lost_node("lost-worker", "n7", json!({ "nodes": 7, "config": { "file_system": { "copies": 3 } } })),
         ]
     }

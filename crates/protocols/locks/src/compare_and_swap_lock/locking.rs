@@ -13,7 +13,7 @@ use splitbrain_core::node::{
     BugCount, Deadline, Delays, Feature, Nanos, Need, Node, NodeId, NotDurable, PlantedBug, Protocol, Record, SortedMap,
 };
 use splitbrain_families::replicated_log::LogFact;
-use splitbrain_parts::features::lost_node;
+use splitbrain_parts::features::{lost_node, other_settings};
 use splitbrain_parts::quorum::majority;
 use splitbrain_parts::settings::check_times;
 
@@ -212,6 +212,7 @@ impl Locking for CompareAndSwap {
             Feature::config("one-server", json!({ "servers": 1 })),
             Feature::config("long-sections", json!({ "work": "500ms" })),
             unfenced("no-fencing", json!({ "work": "1s" })),
+            other_settings(json!({ "ttl": "1200ms", "renew_deadline": "700ms", "resend": "130ms" })),
             lost_node("lost-server", "n1", json!({ "config": { "servers": 3 } })),
         ]
     }

@@ -14,7 +14,7 @@ use splitbrain_core::node::{
     BugCount, Deadline, Delays, Feature, Nanos, Need, Node, NodeId, NotDurable, PlantedBug, Protocol, Record, SortedMap,
 };
 use splitbrain_families::replicated_log::LogFact;
-use splitbrain_parts::features::lost_node;
+use splitbrain_parts::features::{lost_node, other_settings};
 use splitbrain_parts::quorum::majority;
 use splitbrain_parts::settings::check_times;
 
@@ -280,6 +280,7 @@ impl Locking for Sessions {
             Feature::of("patient-clients", patient).reserved_for(&["calm"]),
             unfenced("no-fencing", json!({ "work": "2s" })),
             unfenced("long-sessions", json!({ "session_timeout": "3s", "lock_delay": "0s", "work": "500ms" })),
+            other_settings(json!({ "grace": "700ms", "retry": "400ms", "resend": "130ms" })),
             lost_node("lost-server", "n1", json!({ "config": { "servers": 3 } })),
         ]
     }

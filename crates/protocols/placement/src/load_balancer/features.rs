@@ -2,6 +2,7 @@
 
 use serde_json::json;
 use splitbrain_core::node::Feature;
+use splitbrain_parts::features::other_settings;
 
 /// The checks, facts and counters that show that a feature has acted.
 pub(super) const SIGNS: &[(&str, &[&str])] = &[
@@ -26,6 +27,7 @@ pub(super) fn features() -> Vec<Feature> {
     let stragglers = json!({ "bimodal": { "fast": "2ms", "slow": "200ms", "chance": 0.01 } });
     let mut all = vec![
         many_backends(),
+        other_settings(json!({ "timeout": "220ms", "retries": 1 })),
         Feature::config("two-balancers", json!({ "balancers": 2 })),
         Feature::config("hedging", json!({ "hedge": "20ms" })),
         Feature::config("short-queues", json!({ "queue": 8 })),

@@ -2,7 +2,7 @@
 
 use serde_json::json;
 use splitbrain_core::node::Feature;
-use splitbrain_parts::features::lost_node;
+use splitbrain_parts::features::{lost_node, other_settings};
 
 /// The facts, checks and counters that show that a feature has acted.
 pub(super) const SIGNS: &[(&str, &[&str])] = &[
@@ -42,6 +42,7 @@ pub(super) fn features() -> Vec<Feature> {
             json!({ "nodes": 8, "config": { "applications": 2, "servers": 2, "ttl": "500ms", "leases": false } }),
         )
         .only_under(&["calm", "default"]),
+        other_settings(json!({ "min_replicas": 1, "max_lag": "150ms", "retry": "70ms" })),
         lost_node("lost-master", "n1", json!({ "nodes": 6, "config": { "servers": 3, "wait": 0, "applications": 0 } })),
     ]
 }

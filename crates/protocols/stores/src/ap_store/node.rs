@@ -15,7 +15,7 @@ use splitbrain_core::node::{
 use splitbrain_families::store::Key;
 use splitbrain_families::store::sessions::{Action, Op, Reply};
 use splitbrain_families::version_vector::{Dot, VersionVector};
-use splitbrain_parts::features::lost_node;
+use splitbrain_parts::features::{lost_node, other_settings};
 use splitbrain_parts::gossip::Rounds;
 use splitbrain_parts::settings::check_times;
 use splitbrain_parts::status::Status;
@@ -243,6 +243,7 @@ impl Protocol for ApStore {
             object("counter"),
             object("set"),
             Feature::config("only-gossip", json!({ "push": false })),
+            other_settings(json!({ "gossip": "70ms" })),
             lost_node("lost-node", "n1", json!({ "nodes": 3 })),
         ]
     }

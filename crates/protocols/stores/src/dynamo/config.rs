@@ -8,7 +8,7 @@ use serde_json::json;
 use splitbrain_core::node::{
     BugCount, Bugs, Deadline, Delays, Feature, Nanos, Need, NodeId, PlantedBug, Protocol, schema_of,
 };
-use splitbrain_parts::features::lost_node;
+use splitbrain_parts::features::{lost_node, other_settings};
 use splitbrain_parts::settings::{check_count, check_times};
 
 /// The maximum number of changes of the ring in a run.
@@ -132,6 +132,7 @@ impl Protocol for Dynamo {
         let short_grace =
             json!({ "config": timestamps("400ms"), "expect": { "except": ["no-resurrection", "strict-quorum"] } });
         vec![
+            other_settings(json!({ "copies": 4, "timeout": "130ms", "anti_entropy": "200ms" })),
             lost_node(
                 "lost-node",
                 "n2",

@@ -11,7 +11,7 @@ use splitbrain_consensus::raft::Reads;
 use splitbrain_core::node::{
     BugCount, Bugs, Deadline, Delays, Feature, FinalReads, Nanos, Need, NodeId, PlantedBug, Protocol, Span, schema_of,
 };
-use splitbrain_parts::features::lost_node;
+use splitbrain_parts::features::{lost_node, other_settings};
 use splitbrain_parts::quorum::majority;
 use splitbrain_parts::settings::check_times;
 
@@ -223,6 +223,7 @@ impl Protocol for ModelStore {
         );
         all.push(Feature::config("log-snapshots", json!({ "log": { "raft": { "snapshot_every": 10 } } })));
         all.push(Feature::config("lazy-append", json!({ "log": { "raft": { "lazy_append": true } } })));
+        all.push(other_settings(json!({ "retry": "70ms", "eventual": { "gossip": "130ms", "push": false } })));
         all.push(lost_node("lost-node", "n1", json!({ "nodes": 3, "config": { "model": "linearizable" } })));
         all
     }
