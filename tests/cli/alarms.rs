@@ -9,6 +9,7 @@ fn corrected_runs_pass() {
         ("chain-replication", "5547", "deaf-candidate"),
         ("file-system", "2001211", "default"),
         ("file-system", "2003691", "skew-one"),
+        ("file-system", "4002807", "rolling-restart"),
         ("load-balancer", "1001451", "churn"),
         ("map-reduce", "2003231", "default"),
         ("multi-paxos", "3000473", "old-copies"),

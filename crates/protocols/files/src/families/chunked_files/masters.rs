@@ -50,6 +50,9 @@ impl FileOracle {
             let master = self.master(node);
             master.elected_at = None;
             master.took_over = None;
+
+            // A former master can be the first to apply the result of a clone that its successor has started.
+            self.clones.remove(&node);
         }
     }
 
