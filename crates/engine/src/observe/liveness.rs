@@ -257,8 +257,12 @@ impl LivenessMonitor {
 
     /// Starts a new stable period, or none.
     pub fn begin(&mut self, period: Option<StablePeriod>, moment: Moment) {
-        let cuts_links = period.as_ref().is_some_and(|period| period.only_leader);
-        self.known_to_all = self.known_to_all(moment).filter(|_| cuts_links);
+        // A node that returns from a fault has not heard from the leader, nor the leader from it.
+        let only_shrinks = match (&self.period, &period) {
+            (Some(old), Some(new)) => new.only_leader && new.nodes.iter().zip(&old.nodes).all(|(is, was)| is <= was),
+            (None, _) | (_, None) => false,
+        };
+        self.known_to_all = self.known_to_all(moment).filter(|_| only_shrinks);
         self.period = period;
         self.obligations.clear();
         self.served.fill(false);

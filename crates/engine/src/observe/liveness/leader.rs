@@ -10,7 +10,7 @@ impl LivenessMonitor {
         moment.led.filter(|(leader, _)| period.nodes[leader.index()])
     }
 
-    /// Returns the leader if all nodes have heard from it, and only links have been cut since.
+    /// Returns the leader if all nodes have heard from it, and the group around it has only lost nodes since.
     pub(super) fn known_to_all(&self, moment: Moment) -> Option<NodeId> {
         let (bounds, period, (leader, _)) = (self.bounds.as_ref()?, self.period.as_ref()?, self.leads?);
         let heard = period.is_whole() && self.in_calm(period, bounds, moment) > bounds.heard?;
