@@ -13,6 +13,7 @@ fn corrected_runs_pass() {
         ("load-balancer", "1001451", "churn"),
         ("map-reduce", "2003231", "default"),
         ("multi-paxos", "3000473", "old-copies"),
+        ("multi-paxos", "4004961", "old-copies"),
         ("raft", "4000739", "slow-disk-one"),
         ("redis-cache", "1000923", "swarm"),
         ("redis-lock", "2000243", "crash-inside-steps"),

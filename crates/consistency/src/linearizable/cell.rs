@@ -2,11 +2,17 @@
 //!
 //! A register is a cell whose lists have at most one symbol. If only one operation adds an element and some read has
 //! seen it, the read shows which list the element was appended to. The append is then illegal in every other state.
+//!
+//! All lists that no operation mentions, not even as a prefix, are one state. No operation can tell them apart, and an
+//! append leads from one of them only to another. So the search does not try each order of appends that nobody has seen.
 
 use crate::linearizable::model::{Object, Span, Traits};
 use crate::linearizable::sequences::{EMPTY, Sequences};
 use splitbrain_core::compact::Lookup;
 use std::collections::BTreeMap;
+
+/// The state for all lists that no operation mentions.
+const UNMENTIONED: u32 = u32::MAX;
 
 /// An operation on a cell, with its outcome if it is known.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -169,8 +175,8 @@ impl Object for Cell {
         match &self.codes[operation as usize] {
             Code::Read(seen) => (state == *seen).then_some(state),
             Code::Put(new) => Some(*new),
-            Code::Append(new, None) => Some(self.lists.extend(state, new)),
-            Code::Append(new, Some(list)) => (state == *list).then(|| self.lists.extend(state, new)),
+            Code::Append(_, Some(list)) if state != *list => None,
+            Code::Append(new, _) => Some(self.lists.find(state, new).unwrap_or(UNMENTIONED)),
             Code::Swapped(expected, new) => (state == *expected).then_some(*new),
             Code::NotSwapped(expected, _) => (state != *expected).then_some(state),
             Code::DecidedOther(other, _) => (state == *other).then_some(state),

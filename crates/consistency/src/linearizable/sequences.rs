@@ -43,6 +43,14 @@ impl Sequences {
         symbols.iter().fold(list, |list, symbol| self.push(list, *symbol))
     }
 
+    /// Returns the number of `list` with `symbols` appended, if the tree contains that list.
+    pub fn find(&self, list: u32, symbols: &[u64]) -> Option<u32> {
+        symbols.iter().try_fold(list, |list, symbol| {
+            let wanted = (list, *symbol);
+            self.children.find(hash(wanted), |child| self.lists[*child as usize] == wanted).copied()
+        })
+    }
+
     /// Returns the number of lists, including the empty one.
     pub fn count(&self) -> usize {
         self.lists.len()
