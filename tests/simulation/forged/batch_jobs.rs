@@ -8,6 +8,7 @@ use splitbrain::node::RequestId;
 use splitbrain::spec::batch_jobs::{BatchJobs, JobFact, Output, Program, Task, input_line};
 use splitbrain::spec::chunked_files::{ChunkedFiles, Op, Path, Reply};
 use splitbrain::spec::family::FamilySpec;
+use splitbrain::spec::oracle::{CheckResults, Observed, Oracle, Time};
 use std::collections::BTreeSet;
 
 type JobAct = Act<BatchJobs>;
@@ -291,5 +292,23 @@ fn correct_attempts_pass() {
     ];
     for moves in runs {
         assert_eq!(violated(&stage(3, true, moves, &[])), None);
+    }
+}
+
+/// The events go straight to the oracle, because a schedule never reaches the end of a run.
+#[test]
+fn a_master_must_keep_taking_checkpoints() {
+    for (settles_at, is_overdue) in [(250, false), (251, true)] {
+        let mut oracle = <BatchJobs as FamilySpec>::Oracle::new(3);
+        oracle.configured(&json!({ "maps": 2, "records_per_map": 1, "bad_records": [], "checkpoint": "200ms" }));
+        let mut results = CheckResults::new(BatchJobs::INVARIANTS, &[]);
+
+        for (at, fact) in [(50, JobFact::Checkpointed { job: 1 }), (settles_at, JobFact::Drew { job: 1, seed: 0 })] {
+            results.set_time(Some(Time::new(ms(at), ms(at), true)));
+            oracle.observe(&Observed::Fact(n(1), &fact), &mut results);
+        }
+        oracle.begin_bound();
+        oracle.at_end(&[true; 3], &mut results);
+        assert_eq!(results.violated.is_some(), is_overdue, "{:?}", results.violated);
     }
 }

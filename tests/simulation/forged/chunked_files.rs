@@ -122,10 +122,12 @@ fn mutations() -> Cases {
         step(1, [done(request(1, 2), written(2, 1, &[2, 3]))]),
     ];
     let refuses = Act::Answer(request(1, 2), Outcome::Refused("too long"));
+    let extends_none = Act::Tell(FileFact::Extending { leases: 0 });
     vec![
         Case::new("serial-order", &["n3", "mutation 3"], after_append([step(3, [stores(1, 1, 3, &["a"])])])),
         Case::new("serial-order", &["two mutations"], after_append([step(2, [orders(1, 1, &["a"], 0)])])),
         Case::new("serial-order", &["n2", "c1#1 twice"], after_append([step(2, [admits(1), admits(1)])])),
+        Case::new("one-lease", &["extend 0 leases", "used 1"], after_append([step(2, [admits(1), extends_none])])),
         Case::new(EVERYWHERE, &["c1#2", "n3"], after_append(only_primary)),
         Case::new(EVERYWHERE, &["c1#2", "names [n2]"], applied(append, 1, &["a", "b"], written(2, 1, &[2]))),
         Case::new(

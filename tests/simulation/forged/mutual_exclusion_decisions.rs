@@ -215,10 +215,25 @@ fn sessions() -> Vec<LockCase> {
     ]
 }
 
+/// The lease of the session runs out at its client, which has a grace period of 2 s. It acts `millis` later.
+fn in_jeopardy(millis: u64, act: LockAct) -> Vec<LockMove> {
+    let lapses = Act::Tell(LockFact::Lapsed { session: session() });
+    let mut moves = holding_in_session([at(600), step(3, [lapses]), at(600 + millis), step(3, [act])]);
+    moves[0] = terms(true, json!({ "grace": "2s" }));
+    moves
+}
+
+#[test]
+fn a_client_may_give_up_after_its_grace_period() {
+    let moves = in_jeopardy(2000, Act::Tell(LockFact::GaveUp { owner: owner(1) }));
+    assert_eq!(violated(&stage(3, true, moves, &[])), None);
+}
+
 fn endings() -> Vec<LockCase> {
     let refuses = |to, renews| Act::Tell(LockFact::Refused { lock: LOCK, owner: owner(to), renews });
     let gives_up = |by| Act::Tell(LockFact::GaveUp { owner: owner(by) });
     let withdraws = || Act::Tell(LockFact::Withdrawn { owner: owner(1) });
+    let unlocks = Act::Tell(LockFact::Unlocked { owner: owner(1) });
     let case = |says, moves| Case::new("attempts-end-cleanly", says, moves);
     vec![
         case(&["refused l1", "no other client"], vec![redis(), step(1, [refuses(1, false)])]),
@@ -234,6 +249,17 @@ fn endings() -> Vec<LockCase> {
             ],
         ),
         case(&["gave up", "nothing has expired"], holding_in_session([step(3, [gives_up(1)])])),
+        case(&["gave up", "nothing has expired"], in_jeopardy(1999, gives_up(1))),
+        // The request that sets the key may arrive after the first one that deletes it.
+        case(
+            &["without asking the servers to delete"],
+            vec![
+                redlock(),
+                step(3, [begins(1), unlocks]),
+                at(50),
+                step(3, [Act::Tell(LockFact::Ended { owner: owner(1) })]),
+            ],
+        ),
         case(&["still has its lock"], holding([step(3, [leaves(1), withdraws()])])),
         // The request was still on its way.
         case(&["has withdrawn"], vec![service(), step(3, [begins(1), withdraws()]), step(1, [grants(1, 1)])]),

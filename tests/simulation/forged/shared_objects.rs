@@ -149,6 +149,7 @@ fn requests() -> Vec<ObjectCase> {
     let pushing = |moves: Vec<ObjectMove>| of(json!({ "model": "eventual", "push": true }), moves.into_iter().skip(1));
     let second_put = [line("request n1 c2#1 put k1 6"), step(1, [accepts(2, dot(1, 2))])];
     let pushes = step(1, [Act::Tell(ObjectFact::Pushed { dot: dot(1, 1) })]);
+    let supplies_nothing = step(1, [Act::Tell(ObjectFact::Supplied { peer: n(2), keys: 0 })]);
     vec![
         Case::new("executed-once", &["c1#1", "again"], after_put([step(1, [accepts(1, dot(1, 2))])])),
         Case::new("executed-once", &["c2#1", "asked for none"], after_put([step(1, [accepts(2, dot(1, 2))])])),
@@ -156,6 +157,7 @@ fn requests() -> Vec<ObjectCase> {
         Case::new("true-refusals", &["c1#1", "has run"], after_put([step(1, [refuses(1)])])),
         Case::new("push-as-configured", &["n1 has not sent n1:1"], pushing(after_put(second_put))),
         Case::new("push-as-configured", &["n1:1", "off"], after_put([pushes])),
+        Case::new("nothing-overdue", &["gossip of n2 with 0 keys"], after_put([supplies_nothing])),
     ]
 }
 

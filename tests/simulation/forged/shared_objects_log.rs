@@ -2,7 +2,8 @@
 
 use super::case::Case;
 use super::forger::{Act, line, n, request, step};
-use super::shared_objects::{ObjectAct, ObjectCase, ObjectMove, acknowledges, model, refuses, returns};
+use super::shared_objects::{ObjectAct, ObjectCase, ObjectMove, acknowledges, model, of, refuses, returns};
+use serde_json::json;
 use splitbrain::spec::replicated_log::{Command, Configuration, Entry, Index, LogFact, NodeSet, Term};
 use splitbrain::spec::shared_objects::ObjectFact;
 use splitbrain::spec::store::{Element, Key, Op};
@@ -78,7 +79,13 @@ fn of_the_store() -> Vec<ObjectCase> {
         step(2, [forwards(2), returns(2, &[], "time=1")]),
     ];
     let dropped = [line("request n1 c1#1 put k1 5"), step(1, [acknowledges(1, "")])];
+    let compacting = |moves: Vec<ObjectMove>| of(json!({ "model": "sequential", "snapshot_every": 1 }), moves);
+    let no_snapshot = vec![
+        step(2, [noop(1, 1), noop(2, 1)]),
+        step(1, [noop(1, 1), noop(2, 1), commits(1, 1), applies(0), commits(2, 1)]),
+    ];
     vec![
+        Case::new("nothing-overdue", &["n1 has applied i1", "`snapshot_every` is 1"], compacting(no_snapshot)),
         Case::new("true-refusals", &["c1#1", "can still run"], forwarded([step(2, [refuses(1)])])),
         Case::new("executed-once", &["put k1 6", "no client"], forwarded([step(1, [put(1, 6)])])),
         Case::new("acknowledged-is-stored", &["not in the committed log"], log(dropped)),

@@ -92,6 +92,19 @@ pub fn cases() -> Vec<Case<AtomicCommit>> {
                 decides(1, Commit),
             ]),
         ),
+        // A later leader can still find the vote of s1 at n2, and commit.
+        Case::new(
+            "decision-chosen",
+            &["s1's vote on t1.1", "n1 learned 0, which is not chosen: it has 1 of the 2 votes"],
+            voted([
+                accepts(2, 1, OWN, Commit),
+                promises(1, ballot(1, 1)),
+                promises(3, ballot(1, 1)),
+                accepts(1, 1, ballot(1, 1), Abort),
+                step(1, [Act::Tell(CommitFact::TimedOut { txn: txn(1) })]),
+                decides(1, Abort),
+            ]),
+        ),
         // No acceptor has accepted a vote.
         Case::new("decision-chosen", &["s1's vote on t1.1", "0 of the 2 votes"], voted([decides(1, Commit)])),
     ]

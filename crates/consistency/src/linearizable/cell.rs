@@ -190,3 +190,19 @@ impl Object for Cell {
         self.lists.count()
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn orders_of_appends_differ_only_if_an_operation_mentions_the_result() {
+        let actions = [Action::Append(vec![1]), Action::Append(vec![2]), Action::Cas(vec![1, 2], vec![3], None)];
+        let mut cell = Cell::new(actions.iter().map(|action| (action, Span { call: 0, ret: None })));
+        let mut after = |order: &[u32]| order.iter().try_fold(EMPTY, |state, operation| cell.step(state, *operation));
+
+        assert!(after(&[0, 1, 2]).is_some(), "the swap finds [1, 2]");
+        assert_eq!(after(&[1, 0, 2]), None);
+        assert_eq!([after(&[1]), after(&[1, 0]), after(&[0, 0, 1])], [Some(UNMENTIONED); 3]);
+    }
+}
