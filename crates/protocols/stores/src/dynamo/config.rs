@@ -133,10 +133,11 @@ impl Protocol for Dynamo {
             json!({ "config": timestamps("400ms"), "expect": { "except": ["no-resurrection", "strict-quorum"] } });
         vec![
             other_settings(json!({ "copies": 4, "timeout": "130ms", "anti_entropy": "200ms" })),
+            // A node that never returns is down for longer than any grace period.
             lost_node(
                 "lost-node",
                 "n2",
-                json!({ "nodes": 5, "config": { "reads": 2, "writes": 2, "membership": null } }),
+                json!({ "nodes": 5, "config": { "reads": 2, "writes": 2, "membership": null, "grace": null } }),
             ),
             Feature::config("last-write-wins", json!({ "versioning": "last-write-wins" })).one_of("versioning"),
             Feature::config("paxos", json!({ "versioning": "paxos", "membership": null })).one_of("versioning"),
