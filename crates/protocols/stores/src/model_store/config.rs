@@ -194,6 +194,7 @@ impl Protocol for ModelStore {
         ("read-writes-ordered", &["writes ordered by their session"]),
         ("peterson", &["mutual-exclusion"]),
         ("spin-lock", &["Buffered", "mutual-exclusion"]),
+        ("lazy-append", &["replies-match-model"]),
         ("log-snapshots", &["snapshot-is-committed"]),
     ];
 
