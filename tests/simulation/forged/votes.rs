@@ -35,6 +35,22 @@ fn voted(moves: impl IntoIterator<Item = CommitMove>) -> Vec<CommitMove> {
     after_prepared(three_acceptors().into_iter().chain(moves))
 }
 
+/// A later leader can still find the vote of s1 at n2, and commit.
+fn abort_without_majority() -> Case<AtomicCommit> {
+    Case::new(
+        "decision-chosen",
+        &["s1's vote on t1.1", "n1 learned 0, which is not chosen: it has 1 of the 2 votes"],
+        voted([
+            accepts(2, 1, OWN, Decision::Commit),
+            promises(1, ballot(1, 1)),
+            promises(3, ballot(1, 1)),
+            accepts(1, 1, ballot(1, 1), Decision::Abort),
+            step(1, [Act::Tell(CommitFact::TimedOut { txn: txn(1) })]),
+            decides(1, Decision::Abort),
+        ]),
+    )
+}
+
 pub fn cases() -> Vec<Case<AtomicCommit>> {
     use Decision::{Abort, Commit};
     let unprepared = [begins(1, request(1, 1), "append k1 1; read k2"), prepares(1, 1, "append k1 1", &[])];
@@ -92,19 +108,7 @@ pub fn cases() -> Vec<Case<AtomicCommit>> {
                 decides(1, Commit),
             ]),
         ),
-        // A later leader can still find the vote of s1 at n2, and commit.
-        Case::new(
-            "decision-chosen",
-            &["s1's vote on t1.1", "n1 learned 0, which is not chosen: it has 1 of the 2 votes"],
-            voted([
-                accepts(2, 1, OWN, Commit),
-                promises(1, ballot(1, 1)),
-                promises(3, ballot(1, 1)),
-                accepts(1, 1, ballot(1, 1), Abort),
-                step(1, [Act::Tell(CommitFact::TimedOut { txn: txn(1) })]),
-                decides(1, Abort),
-            ]),
-        ),
+        abort_without_majority(),
         // No acceptor has accepted a vote.
         Case::new("decision-chosen", &["s1's vote on t1.1", "0 of the 2 votes"], voted([decides(1, Commit)])),
     ]

@@ -4,7 +4,7 @@
 //! seen it, the read shows which list the element was appended to. The append is then illegal in every other state.
 //!
 //! All lists that no operation mentions, not even as a prefix, are one state. No operation can tell them apart, and an
-//! append leads from one of them only to another. So the search does not try each order of appends that nobody has seen.
+//! append leads from one of them only to another. So the search does not try each order of unseen appends.
 
 use crate::linearizable::model::{Object, Span, Traits};
 use crate::linearizable::sequences::{EMPTY, Sequences};
