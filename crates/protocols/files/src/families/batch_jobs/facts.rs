@@ -225,9 +225,9 @@ facts! {
         },
         /// The time between two checkpoints is over, and the master has saved its state if it has changed.
         Checkpointed {
-/// The number of the current job.
-job: u32,
-},
+            /// The number of the current job.
+            job: u32,
+        },
     }
 }
 
