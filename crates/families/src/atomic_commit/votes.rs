@@ -113,8 +113,8 @@ impl Votes {
         }
     }
 
-    /// Checks a decision to abort that rests on a vote which a leader has proposed in place of a site. A later leader
-    /// can still find the site's own vote, unless a majority has accepted the replacement.
+    /// Checks an abort. A leader may propose "aborted" for a silent site, but must wait until a majority accepts it.
+    /// Until then, a later leader can find the site's own vote and commit.
     pub fn abort_chosen(&self, node: NodeId, txn: Txn, results: &mut Findings) {
         let rules = Rules::majorities(self.nodes, &self.acceptors);
         let aborted = value(Decision::Abort);
