@@ -47,6 +47,12 @@ impl Timers {
 
     pub fn observe(&mut self, node: NodeId, fact: &VersionFact, rules: &Rules, results: &mut CheckResults) {
         let Some(steps) = rules.steps else { return };
+
+        // A clock that jumps back delays the timers that are set. A timer that is set after the jump overtakes them.
+        if results.time().is_some_and(|time| !time.clocks_are_true) {
+            return;
+        }
+
         let own = &mut self.nodes[node.index()];
         match *fact {
             VersionFact::TimedOut { request } if rules.has_transactions() => drop(own.requests.remove(&request)),
@@ -92,7 +98,7 @@ impl Timers {
 
         // The first round after each start can come at once.
         let period = steps.anti_entropy;
-        if let Some(time) = results.time().filter(|time| time.clocks_are_true) {
+        if let Some(time) = results.time() {
             let is_early = exceeds(own.rounds.saturating_sub(own.crashes), period, time.now);
             results.require(Check::TimersOnTime as usize, !is_early, || {
                 format!("{node} compared Merkle trees {} times in {}, expected one per {period}", own.rounds, time.now)
