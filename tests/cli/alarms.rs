@@ -7,11 +7,13 @@ fn corrected_runs_pass() {
     let runs = [
         ("chain-replication", "32", "crash-inside-steps"),
         ("chain-replication", "5547", "deaf-candidate"),
+        ("dynamo", "5001849", "swarm"),
         ("file-system", "2001211", "default"),
         ("file-system", "2003691", "skew-one"),
         ("file-system", "4002807", "rolling-restart"),
         ("load-balancer", "1001451", "churn"),
         ("map-reduce", "2003231", "default"),
+        ("model-store", "5001672", "pause-and-restart"),
         ("multi-paxos", "3000473", "old-copies"),
         ("multi-paxos", "4004961", "old-copies"),
         ("raft", "4000739", "slow-disk-one"),

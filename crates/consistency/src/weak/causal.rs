@@ -28,7 +28,7 @@ use super::story::Story;
 /// # Errors
 /// Returns the first violation of the patterns CyclicCO, WriteCOInitRead and WriteCORead.
 pub(super) fn causal_order(history: &Registers) -> Result<Order, Violation> {
-    let mut order = Order::of_sessions(history, |_| true);
+    let mut order = Order::of_sessions(history);
     if let Err(cycle) = order.settle(history) {
         return Err(told_cycle(history, &order, &cycle, Pattern::CyclicCo));
     }
@@ -67,34 +67,52 @@ pub(super) fn convergence(history: &Registers) -> Verdict {
 /// Checks causal memory (CM).
 pub(super) fn memory(history: &Registers, work: &mut u64) -> Verdict {
     match causal_order(history) {
-        Ok(order) => views(history, work, |_| order.clone()),
+        Ok(order) => each_reader(history, |session| view(history, session, order.clone(), work)),
         Err(violation) => Verdict::Violated(violation),
     }
 }
 
 /// Checks PRAM.
+///
+/// No write of another session precedes a read of this one, unless this one reads from that session. Each view is
+/// therefore checked on a small part of the history. This matters because each timeout of a client starts a session.
 pub(super) fn pram(history: &Registers, work: &mut u64) -> Verdict {
-    views(history, work, |session| Order::of_sessions(history, |read| history.ops[read].session == session))
+    each_reader(history, |session| {
+        let (part, session) = history.seen_by(session);
+        let Some(left) = work.checked_sub(part.len() as u64) else { return spent() };
+        *work = left;
+        view(&part, session, Order::of_sessions(&part), work)
+    })
 }
 
-/// Checks for each session whether one view in the given order explains all its reads.
-fn views(history: &Registers, work: &mut u64, order_of: impl Fn(u32) -> Order) -> Verdict {
-    let mut spent = None;
+/// Checks each session that has a read.
+fn each_reader(history: &Registers, mut check: impl FnMut(usize) -> Verdict) -> Verdict {
+    let mut result = Verdict::Holds;
     for (session, ops) in history.sessions.iter().enumerate() {
-        let reads: Vec<usize> = ops.iter().copied().filter(|op| !history.ops[*op].is_write).collect();
-        if reads.is_empty() {
+        if ops.iter().all(|op| history.ops[*op].is_write) {
             continue;
         }
-        let mut order = order_of(session as u32);
-        if let Err(conflict) = saturate(history, &mut order, &reads, Rules::Overwritten, work) {
-            match violated_by(history, &order, conflict, Pattern::CyclicHb) {
-                // Another session may still show a violation.
-                Verdict::Undecided(why) => spent = Some(why),
-                verdict => return verdict,
-            }
+        match check(session) {
+            Verdict::Holds => {}
+            // Another session may still show a violation.
+            undecided @ Verdict::Undecided(_) => result = undecided,
+            violated @ Verdict::Violated(_) => return violated,
         }
     }
-    spent.map_or(Verdict::Holds, Verdict::Undecided)
+    result
+}
+
+/// Checks whether one view in the given order explains all reads of a session.
+fn view(history: &Registers, session: usize, mut order: Order, work: &mut u64) -> Verdict {
+    let reads: Vec<usize> = history.sessions[session].iter().copied().filter(|op| !history.ops[*op].is_write).collect();
+    match saturate(history, &mut order, &reads, Rules::Overwritten, work) {
+        Ok(()) => Verdict::Holds,
+        Err(conflict) => violated_by(history, &order, conflict, Pattern::CyclicHb),
+    }
+}
+
+fn spent() -> Verdict {
+    Verdict::Undecided("what follows from the history is more than the budget".into())
 }
 
 /// Converts a conflict to a result. A cycle violates the pattern `cyclic`, a read of the initial value WriteHBInitRead.
@@ -102,7 +120,7 @@ pub(super) fn violated_by(history: &Registers, order: &Order, conflict: Conflict
     Verdict::Violated(match conflict {
         Conflict::Cycle(cycle) => told_cycle(history, order, &cycle, cyclic),
         Conflict::Initial { write, read } => told_initial(history, order, write, read, Pattern::WriteHbInitRead),
-        Conflict::Spent => return Verdict::Undecided("what follows from the history is more than the budget".into()),
+        Conflict::Spent => return spent(),
     })
 }
 

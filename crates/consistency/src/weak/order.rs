@@ -63,15 +63,15 @@ impl Order {
         Order { edges: Vec::new(), clocks: Vec::new(), width: history.sessions.len(), counted }
     }
 
-    /// Creates an order from the sessions. Each read that `sees` selects also follows the write that it returned.
-    pub fn of_sessions(history: &Registers, sees: impl Fn(usize) -> bool) -> Self {
+    /// Creates an order from the sessions. Each read also follows the write that it returned.
+    pub fn of_sessions(history: &Registers) -> Self {
         let mut order = Order::new(history, Counted::All);
         for session in &history.sessions {
             for pair in session.windows(2) {
                 order.add(pair[0], pair[1], Why::Session);
             }
         }
-        for read in history.reads().filter(|read| sees(*read)) {
+        for read in history.reads() {
             order.add_source(history, read);
         }
         order

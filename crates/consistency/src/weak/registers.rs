@@ -235,6 +235,39 @@ impl Registers {
         (0..self.ops.len()).filter(|op| !self.ops[*op].is_write)
     }
 
+    /// Returns the operations of a session, with all writes of the sessions from which it reads. Also returns the number
+    /// of the session in this part of the history.
+    pub(super) fn seen_by(&self, session: usize) -> (Registers, usize) {
+        let mut writers = SortedSet::new();
+        for op in &self.sessions[session] {
+            if let Source::Write(write) = self.source[*op] {
+                writers.insert(self.ops[write].session as usize);
+            }
+        }
+        writers.remove(&session);
+
+        let mut records: Vec<Record> = self.sessions[session].iter().map(|op| self.record(*op)).collect();
+        for writer in writers.iter() {
+            let writes = self.sessions[*writer].iter().filter(|op| self.ops[**op].is_write);
+            records.extend(writes.map(|write| self.record(*write)));
+        }
+        let part = Registers::new(&records);
+        let own = part.processes.iter().position(|process| *process == self.processes[session]);
+        (part, own.unwrap_or_default())
+    }
+
+    fn record(&self, op: usize) -> Record {
+        let op = &self.ops[op];
+        Record {
+            process: self.processes[op.session as usize],
+            key: self.keys[op.key as usize].clone(),
+            action: if op.is_write { Action::Write(op.value.clone()) } else { Action::Read(op.value.clone()) },
+            call: op.call,
+            end: op.ret.map_or(Ending::Open, Ending::Returned),
+            line: op.line,
+        }
+    }
+
     /// Returns whether `b` follows `a` in the same session.
     pub(super) fn is_later(&self, a: usize, b: usize) -> bool {
         let (a, b) = (&self.ops[a], &self.ops[b]);
