@@ -45,6 +45,11 @@ impl Paxos {
         if ballot < promised && !cx.config().bugs.makes(Bug::PromiseIgnored) {
             return self.send_or_handle(from, Message::Nack { decree, ballot, promised }, cx);
         }
+        // An earlier vote for another value is no reason to refuse. If the votes are split, some must change.
+        let conflicts = || accepted.is_some_and(|earlier| earlier.value != value);
+        if cx.config().bugs.makes_if(Bug::ConflictingValueRefused, conflicts) {
+            return self.send_or_handle(from, Message::Nack { decree, ballot, promised }, cx);
+        }
         if !cx.config().bugs.makes_if(Bug::VotePromisesNothing, || promised < ballot) {
             self.promise(decree, ballot, cx);
         }

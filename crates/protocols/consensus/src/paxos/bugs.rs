@@ -87,4 +87,10 @@ planted_bugs! {
         caught_by: "learned-is-chosen",
         source: "sample code in overviews that takes the maximum without a quorum; Lamport 2001, section 2.3",
     }
+    ConflictingValueRefused = "conflicting-value-refused" {
+        about: "an acceptor refuses every value other than the first that it has accepted, so a split vote is final",
+        caught_by: "stalls",
+        source: "the acceptor of an overview; Lamport 2001, section 2.2: an acceptor must be allowed to accept more \
+            than one proposal",
+    }
 }
