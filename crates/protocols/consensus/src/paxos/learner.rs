@@ -12,6 +12,7 @@ impl Paxos {
     /// to one.
     pub(super) fn on_client_request(&mut self, request: RequestId, op: Op, cx: &mut Context<Self>) {
         cx.fact(ConsensusFact::Asked { request, op });
+        self.toss_again_if_leaderless(cx);
         let decree = op.decree();
         if let Some(value) = cx.stable().learnt(decree) {
             return cx.reply(request, Outcome::Done(Decided { decree, value }));

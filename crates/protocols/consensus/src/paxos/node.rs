@@ -24,6 +24,7 @@ impl Node for Paxos {
         });
         let mut node = Paxos {
             leads: !config.leader_by_first_head && (!config.leaders_by_coin || cx.choose(2) == 1),
+            all_tails: false,
             proposals: SortedMap::new(),
             asked: SortedMap::new(),
             acceptors: cx.stable().all_promises().clone(),
@@ -182,7 +183,7 @@ impl Protocol for Paxos {
         if config.leader_by_first_head {
             return vec![("leaders_by_coin", "`leader_by_first_head` decides who proposes")];
         }
-        Vec::new()
+        vec![("toss_again", "`leader_by_first_head` is off")]
     }
 
     fn check_config(config: &Config, nodes: u32) -> Result<(), (&'static str, String)> {

@@ -54,10 +54,21 @@ impl Paxos {
     /// Tosses this node's coin for `leader_by_first_head`. On tails, it is the turn of the next node.
     pub(super) fn toss(&mut self, cx: &mut Context<Self>) {
         self.leads = cx.choose(2) == 1;
-        if !self.leads
-            && let Some(next) = NodeId::all(cx.nodes()).find(|node| *node > cx.id())
-        {
-            cx.send(next, Message::Toss);
+        if self.leads {
+            return;
+        }
+        match NodeId::all(cx.nodes()).find(|node| *node > cx.id()) {
+            Some(next) => cx.send(next, Message::Toss),
+            None => self.all_tails = cx.config().toss_again,
+        }
+    }
+
+    /// Starts another round of tosses if the last one has found no leader. Only the last node knows that, so two rounds
+    /// never overlap. A client that the other nodes refuse gets here too.
+    pub(super) fn toss_again_if_leaderless(&mut self, cx: &mut Context<Self>) {
+        if self.all_tails {
+            self.all_tails = false;
+            self.send_or_handle(NodeId::default(), Message::Toss, cx);
         }
     }
 

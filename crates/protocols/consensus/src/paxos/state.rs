@@ -33,6 +33,9 @@ pub struct Config {
     /// The nodes toss in order until the first head, and only that node proposes, as in the sample code of some
     /// overviews. Node k leads with probability 2^-k, and none of n nodes with 2^-n.
     pub leader_by_first_head: bool,
+    /// With `leader_by_first_head`: if all coins show tails, a request starts another round of tosses, as in that
+    /// sample code. A leader that crashes is not replaced.
+    pub toss_again: bool,
     /// The planted bugs that are switched on.
     pub bugs: Bugs<Bug>,
 }
@@ -49,6 +52,7 @@ impl Default for Config {
             catch_up: Some(Nanos::from_millis(100)),
             leaders_by_coin: false,
             leader_by_first_head: false,
+            toss_again: false,
             bugs: Bugs::default(),
         }
     }
@@ -204,6 +208,8 @@ pub struct Proposal {
 pub struct Paxos {
     /// Proposer: whether the node considers itself a leader. Other nodes do not propose.
     pub(super) leads: bool,
+    /// Last node, with `toss_again`: whether the latest round of tosses has ended without a leader.
+    pub(super) all_tails: bool,
     /// Proposer: the open proposals.
     pub(super) proposals: SortedMap<Decree, Proposal>,
     /// The client requests that wait for the value of a decree.
