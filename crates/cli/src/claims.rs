@@ -38,7 +38,9 @@ pub(crate) fn run(catalog: &Catalog, args: &ClaimsArgs, quiet: bool) -> Result<u
         let holds = tested.iter().all(|one| one.confirmed);
         confirmed.extend(holds.then_some(&claim.verdict));
         if args.json {
-            print_data(&format!("{}\n", json!({ "name": name, "claim": claim, "confirmed": holds, "runs": tested })))?;
+            let has_runs = claim.verdict.is_tested();
+            let line = json!({ "name": name, "claim": claim, "tested": has_runs, "confirmed": holds, "runs": tested });
+            print_data(&format!("{line}\n"))?;
         } else {
             print(&joined(rows(name, claim, &tested, args.claim.is_some())))?;
         }

@@ -13,6 +13,9 @@ pub struct Claim {
     pub sentence: String,
     /// The claim in English.
     pub gloss: String,
+    /// The text that makes the claim, such as `overview 1, section 6.4`.
+    #[serde(default)]
+    pub origin: Option<String>,
     /// What we would see if the claim were true.
     pub implies: String,
     /// The verdict that the runs must confirm.
@@ -44,6 +47,18 @@ pub enum Truth {
     TrueOnlyIf(String),
     /// No run can decide the claim, for this reason.
     NotTestable(String),
+    /// The claim is false for this reason, which needs no run: for example, the cited paper contradicts it.
+    FalseWithoutRun(String),
+}
+
+impl Truth {
+    /// Returns whether the verdict rests on runs.
+    pub fn is_tested(&self) -> bool {
+        match self {
+            Truth::True | Truth::False | Truth::TrueOnlyIf(_) => true,
+            Truth::NotTestable(_) | Truth::FalseWithoutRun(_) => false,
+        }
+    }
 }
 
 impl fmt::Display for Truth {
@@ -53,6 +68,7 @@ impl fmt::Display for Truth {
             Truth::False => f.write_str("false"),
             Truth::TrueOnlyIf(condition) => write!(f, "true only if {condition}"),
             Truth::NotTestable(why) => write!(f, "not testable: {why}"),
+            Truth::FalseWithoutRun(why) => write!(f, "false without a run: {why}"),
         }
     }
 }
@@ -91,7 +107,9 @@ impl Claim {
             Truth::True => ((true, false), "`examples` and no `counterexamples`"),
             Truth::False => ((false, true), "`counterexamples` and no `examples`"),
             Truth::TrueOnlyIf(_) => ((true, true), "both `examples` and `counterexamples`"),
-            Truth::NotTestable(_) => ((false, false), "neither `examples` nor `counterexamples`"),
+            Truth::NotTestable(_) | Truth::FalseWithoutRun(_) => {
+                ((false, false), "neither `examples` nor `counterexamples`")
+            }
         };
         if needed != (!strict.file.examples.is_empty(), !strict.file.counterexamples.is_empty()) {
             return Err(

@@ -33,13 +33,15 @@ pub fn of_run(scenario: &Scenario, run: &Finished) -> String {
     }
 }
 
-/// Returns the rows of a claim. With `in_full`, they include its wording, explanation and source.
+/// Returns the rows of a claim. With `in_full`, they include its wording, origin, explanation and source.
 pub fn rows(name: &str, claim: &Claim, tested: &[Tested], in_full: bool) -> Vec<String> {
     let doubt = if tested.iter().all(|one| one.confirmed) { "" } else { "NOT CONFIRMED, expected: " };
     let verdict = format!("{doubt}{}", claim.verdict);
     let mut rows = Vec::new();
     if in_full {
-        rows.extend([("sentence", &claim.sentence), ("if true", &claim.implies)]);
+        rows.push(("sentence", &claim.sentence));
+        rows.extend(claim.origin.iter().map(|text| ("origin", text)));
+        rows.push(("if true", &claim.implies));
     }
     rows.push(("verdict", &verdict));
     rows.extend(tested.iter().flat_map(|one| [(one.side, &one.evidence), ("command", &one.command)]));
@@ -52,15 +54,19 @@ pub fn rows(name: &str, claim: &Claim, tested: &[Tested], in_full: bool) -> Vec<
     [format!("{name}: {}", claim.gloss)].into_iter().chain(rows).chain([String::new()]).collect()
 }
 
-/// Counts the verdicts that were confirmed, of `all` claims.
+/// Counts the verdicts that were confirmed, of `all` claims. Only a verdict that rests on runs counts as tested.
 pub fn totals(confirmed: &[&Truth], all: usize) -> String {
     let with = |is: fn(&Truth) -> bool| confirmed.iter().filter(|truth| is(truth)).count();
     format!(
-        "{}: {} false, {} true, {} true only under a condition, {} not testable, {} not confirmed",
+        "{}: {} tested ({} false, {} true, {} true only under a condition), \
+         {} not tested ({} false without a run, {} not testable), {} not confirmed",
         count(all as u64, "claim"),
+        with(Truth::is_tested),
         with(|truth| *truth == Truth::False),
         with(|truth| *truth == Truth::True),
         with(|truth| matches!(truth, Truth::TrueOnlyIf(_))),
+        with(|truth| !truth.is_tested()),
+        with(|truth| matches!(truth, Truth::FalseWithoutRun(_))),
         with(|truth| matches!(truth, Truth::NotTestable(_))),
         all - confirmed.len(),
     )
