@@ -1,15 +1,88 @@
 //! `claims`, and charts without an experiment file.
 
 use super::{file, folder, splitbrain};
-use std::fs::{read, read_to_string};
+use serde_json::Value;
+use std::fs::{read, read_dir, read_to_string};
+use std::path::PathBuf;
 
 const THIRD: &str = include_str!("../../scenarios/claims/58-a-third-is-a-quorum.json");
+
+/// Returns the built-in claims in the order of their numbers.
+fn claims() -> Vec<Value> {
+    let entries = read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios/claims")).unwrap();
+    let mut paths: Vec<PathBuf> = entries.map(|entry| entry.unwrap().path()).collect();
+    paths.sort();
+    paths.iter().map(|path| serde_json::from_str(&read_to_string(path).unwrap()).unwrap()).collect()
+}
+
+/// Returns the numbers of built-in claims with and without evidence.
+fn tested_and_untested() -> (usize, usize) {
+    let all = claims();
+    let tested = all.iter().filter(|claim| claim["examples"][0].is_object() || claim["counterexamples"][0].is_object());
+    let tested = tested.count();
+    (tested, all.len() - tested)
+}
 
 #[test]
 fn the_runs_confirm_the_verdict_of_every_claim() {
     let ran = splitbrain(&["claims"]);
     assert_eq!(ran.code, 0, "{}{}", ran.out, ran.err);
-    assert!(ran.out.contains("\n72 claims: ") && ran.out.ends_with(" 0 not confirmed\n"), "{}", ran.out);
+    let (tested, untested) = tested_and_untested();
+    let last = ran.out.lines().last().unwrap();
+    assert!(last.starts_with(&format!("72 claims: {tested} tested (")), "{last}");
+    assert!(last.contains(&format!("), {untested} not tested (")) && last.ends_with(" 0 not confirmed"), "{last}");
+}
+
+#[test]
+fn the_documents_count_only_claims_with_evidence_as_tested() {
+    let (tested, untested) = tested_and_untested();
+    for (text, phrases) in [
+        (include_str!("../../README.md"), [format!("tests {tested} of their"), format!("lists {untested} more")]),
+        (include_str!("../../README.zh-CN.md"), [format!("检验其中的 {tested} 种"), format!("列出 {untested} 种")]),
+    ] {
+        let text = text.replace('\n', " ");
+        assert!(phrases.iter().all(|phrase| text.contains(phrase.as_str())), "a README lacks {phrases:?}");
+    }
+}
+
+#[test]
+fn the_table_of_verdicts_matches_the_files() {
+    let page = include_str!("../../docs/claims.md");
+    for (index, claim) in claims().into_iter().enumerate() {
+        let claim: splitbrain::experiment::Claim = serde_json::from_value(claim).unwrap();
+        let overview = claim.origin.as_deref().and_then(|origin| origin.strip_prefix("overview ")).unwrap();
+        assert!(overview.starts_with(['1', '2', '3', '4', '5']), "{overview}");
+        let row = format!("| {} | {overview} | {} | {} |", index + 1, claim.gloss, claim.verdict);
+        assert!(page.contains(&row), "docs/claims.md lacks the row {row}");
+    }
+}
+
+#[test]
+fn a_claim_shows_its_origin_if_it_has_one() {
+    assert!(splitbrain(&["claims", "64"]).out.contains("\n  origin   overview 4, references\n"));
+
+    let mut claim = claims().swap_remove(63);
+    claim.as_object_mut().unwrap().remove("origin");
+    let ran = splitbrain(&["claims", &file("claim-from-nowhere", claim.to_string())]);
+    assert!(ran.code == 0 && !ran.out.contains("  origin "), "{}{}", ran.out, ran.err);
+}
+
+#[test]
+fn a_claim_that_is_false_without_a_run_is_not_tested() {
+    assert!(splitbrain(&["claims", "38"]).out.contains("verdict  false without a run: "));
+    for (claim, tested) in [("38", false), ("60", false), ("4", true)] {
+        assert_eq!(splitbrain(&["claims", claim, "--json"]).json()["tested"].as_bool(), Some(tested), "{claim}");
+    }
+}
+
+/// Both of two coins show tails in a quarter of the seeds. Without another toss, these runs stall with exit code 3.
+#[test]
+fn only_tossing_again_always_finds_a_leader() {
+    let text = r#"{ "about": "x", "protocol": "paxos", "nodes": 2, "config": { "leader_by_first_head": true },
+        "workload": { "clients": 1, "operations": 2, "mix": { "propose": 1 } }, "run": { "for": "1s" } }"#;
+    let path = file("first-head", text);
+    let sweep = |setting| splitbrain(&["sweep", &path, "--seeds", "0..40", "--set", setting]).code;
+    assert_eq!((sweep("config.toss_again=false"), sweep("config.toss_again=true")), (3, 0));
 }
 
 #[test]
@@ -37,6 +110,7 @@ fn a_counterexample_that_shows_nothing_confirms_nothing() {
 fn mistakes_in_a_claim_are_named() {
     for (from, to, message) in [
         ("\"false\"", "\"true\"", "must have `examples`"),
+        ("\"false\"", r#"{ "false-without-run": "a paper says so" }"#, "must have neither"),
         ("claim: ", "clam: ", "unknown law"),
         ("accept-quorum", "nothing", "there is no file"),
     ] {
