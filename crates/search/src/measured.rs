@@ -24,7 +24,7 @@ pub struct Measured {
     pub median_latency: Option<u64>,
     /// The duration that 99 % of the completed operations did not exceed.
     pub latency_99: Option<u64>,
-    /// The longest time in which operations were open but none was completed, before the faults ended.
+    /// The longest time in which clients waited and none was served, between the start-up and the end of the faults.
     pub unavailable: u64,
     /// The time that the cluster took to recover after the faults.
     pub recovery: Option<u64>,
@@ -47,7 +47,7 @@ impl Measured {
             done: clients.done,
             median_latency: clients.percentile(50).map(nanos),
             latency_99: clients.percentile(99).map(nanos),
-            unavailable: clients.longest_gap.0.0,
+            unavailable: clients.service.longest_gap(clients.service.start).0.0,
             recovery: summary.settled.map(|(took, _)| took.0),
             messages: summary.traffic.sent,
             leader_changes: summary.leader_changes,

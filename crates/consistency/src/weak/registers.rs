@@ -235,8 +235,8 @@ impl Registers {
         (0..self.ops.len()).filter(|op| !self.ops[*op].is_write)
     }
 
-    /// Returns the operations of a session, with all writes of the sessions from which it reads. Also returns the number
-    /// of the session in this part of the history.
+    /// Returns the operations of a session, with all writes of the sessions from which it reads. Also returns the
+    /// number of the session in this part of the history.
     pub(super) fn seen_by(&self, session: usize) -> (Registers, usize) {
         let mut writers = SortedSet::new();
         for op in &self.sessions[session] {

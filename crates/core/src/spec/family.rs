@@ -169,6 +169,8 @@ pub trait FamilySpec: Family<Fact: Serialize, Op: Display, Reply: Serialize + Di
     const HISTORY_CHECKS: &'static [HistoryCheck<Self>] = &[];
     /// The numbers that charts can measure only in this family.
     const MEASURES: &'static [Measure<Self>] = &[];
+    /// The names of the measures that also see the read-back, because they ask what is left at the end.
+    const MEASURED_WITH_READ_BACK: &'static [&'static str] = &[];
 
     /// The memory of the checks.
     type Oracle: Oracle<Self>;

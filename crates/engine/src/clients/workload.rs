@@ -8,6 +8,7 @@ use crate::clients::operations::{NumberedEvent, OpId, Operations, ReplyId};
 use crate::clients::timeouts::RequestTimeout;
 use crate::config::WorkloadConfig;
 use crate::observe::liveness::Ended;
+use crate::observe::service::Call;
 use crate::observe::summary::{Blocked, ClientCount};
 use crate::observe::trace::TraceEvent;
 use crate::overrides::Draws;
@@ -19,6 +20,7 @@ use std::collections::VecDeque;
 use std::rc::Rc;
 
 mod arrivals;
+mod calls;
 mod client;
 mod read_back;
 mod settling;
@@ -54,8 +56,7 @@ pub(crate) struct Clients {
     retries: bool,
     pub operations: Rc<dyn Operations>,
     clients: Vec<Client>,
-    /// Whether the faults have ended. Clients may then exceed the configured number of operations, and gaps in progress
-    /// are no longer measured.
+    /// Whether the faults have ended. Clients may then exceed the configured number of operations.
     faults_ended: Option<Nanos>,
     /// The start of the settling phase. Each client must complete one operation that begins after this time.
     settled_from: Option<Nanos>,
@@ -63,7 +64,10 @@ pub(crate) struct Clients {
     final_read: Option<OpId>,
     /// The reads that no client has begun. `None` before the read-back.
     unread: Option<VecDeque<ReadBack<OpId>>>,
-    last_done: Nanos,
+    /// The operations that have ended.
+    calls: Vec<Call>,
+    /// The time at which the last operation of the workload began, if that was before the faults ended.
+    used_up: Option<Nanos>,
     /// In an open workload: the clients without an operation, the number of arrivals, and their random stream.
     idle: VecDeque<ClientId>,
     arrived: u64,
@@ -130,7 +134,8 @@ impl Clients {
             settled_from: None,
             final_read: None,
             unread: None,
-            last_done: Nanos::ZERO,
+            calls: Vec::new(),
+            used_up: None,
             idle: VecDeque::new(),
             arrived: 0,
             arrival_times: Stream::new(seed, Purpose::Client, u32::MAX.into()),
@@ -189,6 +194,9 @@ impl Clients {
             log.push(TraceEvent::Begun { request, op: self.operations.op_text(op) });
         }
         self.count.begun += 1;
+        if self.faults_ended.is_none() && self.count.begun + self.count.dropped >= self.config.operations {
+            self.used_up = Some(now);
+        }
         self.blocked.begun += u64::from(self.blockade.is_some());
         // No limit applies if the client asks only one node, which may redirect every request, or if the operation
         // needs another client to change something first. An open workload can overload any cluster.
@@ -347,9 +355,6 @@ impl Clients {
                 let is_extra = self.faults_ended.is_some_and(|ended| open.begun >= ended)
                     && self.settled_from.is_none_or(|from| open.begun < from);
                 self.count.after_faults += u64::from(is_extra);
-                if !self.has_progress || self.operations.is_progress(open.op) {
-                    self.note_progress(now);
-                }
             }
             Stage::Fail => self.count.refused += 1,
             Stage::Info => {
@@ -365,6 +370,7 @@ impl Clients {
     /// Records the end of an operation, and returns what its client does next.
     fn leave(&mut self, id: ClientId, process: u32, open: Open, stage: Stage<ReplyId>, now: Nanos) -> ClientAction {
         let is_done = matches!(stage, Stage::Ok(_));
+        self.calls.extend(self.call(&open, &stage, now));
         // A read with an unknown outcome proves nothing about the store, so it is removed from the history.
         if stage == Stage::Info && self.operations.reads_only(open.op) {
             let invoked = self.history.iter().rposition(|event| event.request == open.request);
@@ -381,16 +387,6 @@ impl Clients {
         }
         let think = self.clients[id.index()].wait(id, 0, self.config.think, (now, &mut self.draws));
         ClientAction::BeginAt(now + think)
-    }
-
-    fn note_progress(&mut self, now: Nanos) {
-        if self.faults_ended.is_none() {
-            let gap = now - self.last_done;
-            if gap > self.count.longest_gap.0 {
-                self.count.longest_gap = (gap, self.last_done);
-            }
-        }
-        self.last_done = now;
     }
 }
 

@@ -10,7 +10,7 @@ use std::collections::BTreeMap;
 #[derive(Clone, Debug)]
 pub(crate) struct Measures {
     /// The start of the current time without a leader.
-    leaderless_since: Option<Nanos>,
+    pub leaderless_since: Option<Nanos>,
     /// The longest time without a leader, and its start.
     pub longest_leaderless: (Nanos, Nanos),
     /// The start and end of each completed time without a leader.

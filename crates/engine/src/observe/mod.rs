@@ -4,5 +4,6 @@ pub mod checks;
 pub mod coverage;
 pub mod liveness;
 pub(crate) mod measures;
+pub mod service;
 pub mod summary;
 pub mod trace;

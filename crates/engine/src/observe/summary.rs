@@ -3,6 +3,7 @@
 use crate::network::state::Traffic;
 use crate::observe::checks::Violation;
 use crate::observe::coverage::Coverage;
+use crate::observe::service::Service;
 use crate::overrides::Draw;
 use serde::{Serialize, Serializer};
 use splitbrain_core::node::{BugCount, Nanos, NodeId};
@@ -152,10 +153,13 @@ pub struct ClientCount {
     /// The start of each read with an unknown outcome. The history does not contain these reads.
     #[serde(skip)]
     pub unknown_reads: Vec<Nanos>,
-    /// The longest time in which operations were open but none completed, and its start. Covers only the time before
-    /// the faults ended.
+    /// The longest time in which clients waited and none was served, and its start. Covers the time before the faults
+    /// ended, including the start-up.
     #[serde(skip)]
     pub longest_gap: (Nanos, Nanos),
+    /// The times of all operations. Empty in schedules.
+    #[serde(skip)]
+    pub service: Service,
 }
 
 impl ClientCount {
@@ -241,6 +245,8 @@ pub struct Summary {
     pub leaderless: Option<(Nanos, Nanos)>,
     /// The start and end of each time without a leader that ended before the faults did.
     pub leaderless_spells: Vec<(Nanos, Nanos)>,
+    /// The start of a time without a leader that lasted until the faults ended.
+    pub leaderless_since: Option<Nanos>,
     /// The number of times that the highest term rose between the first election and the end of the faults. `None` in
     /// families without leaders.
     pub term_bumps: Option<u64>,

@@ -6,9 +6,12 @@ use crate::cluster::panic_origin::record_ending;
 use crate::cluster::panics::{Panic, catch_panic};
 use crate::cluster::state::Cluster;
 use crate::erased::{AnyHistory, AnyOutcome};
+use crate::faults::declared::Fault;
 use crate::network::state::Traffic;
 use crate::observe::checks::outside_of_steps;
 use crate::observe::coverage::Coverage;
+use crate::observe::service::Service;
+use crate::observe::service::usual::Conditions;
 use crate::observe::summary::{ClientCount, Ending, Summary};
 use crate::observe::trace::{Line, Recording, TraceEvent};
 use crate::overrides::{Draw, Draws};
@@ -50,6 +53,7 @@ impl TimedRun<'_> {
         measures.close(self.cluster.now.min(self.setup.run_for));
         self.clients.count.latencies.sort_unstable();
         let doubts = self.transport.doubts.clone().times(self.cluster.now);
+        let service = self.service();
         let has_leaders = self.cluster.judge.family.has_leaders;
 
         let mut summary = Summary {
@@ -58,18 +62,46 @@ impl TimedRun<'_> {
             blocked: self.setup.blocks.map(|_| self.clients.blocked),
             leaderless: has_leaders.then_some(measures.longest_leaderless),
             leaderless_spells: measures.leaderless,
+            leaderless_since: measures.leaderless_since.filter(|_| has_leaders),
             term_bumps: has_leaders.then_some(measures.bumps),
             leader_changes: has_leaders.then_some(measures.leader_changes),
             doubts: Some(doubts).filter(|doubts| !doubts.times.is_empty()),
             traffic: self.transport.network.traffic,
             faults: self.faults.clone(),
-            clients: self.clients.count.clone(),
+            clients: ClientCount {
+                longest_gap: service.longest_gap(Nanos::ZERO),
+                service,
+                ..self.clients.count.clone()
+            },
             longest_wait_when_stable: self.transport.liveness.longest(),
             late: self.transport.liveness.found(self.cluster.steps),
             ..self.cluster.summary(ending, self.nodes.oracle())
         };
         summary.checked.extend(self.transport.liveness.counts());
         summary
+    }
+
+    fn service(&self) -> Service {
+        let (now, traffic) = (self.cluster.now, &self.transport.network.traffic);
+        let (first_fault, lost_before) = self.first_fault.unwrap_or((now, traffic.lost));
+
+        // A lossy network is a fault without a start. It may delay the start-up by a few timeouts, but no more.
+        let (start_max, healthy_until) = if lost_before > 0 {
+            (Nanos(self.setup.liveness_bound.0 / 5), Nanos::ZERO)
+        } else {
+            (self.setup.liveness_bound, first_fault)
+        };
+
+        // The losses of `degrade` show in the traffic.
+        let only_slows =
+            |fault: &Fault| matches!(fault, Fault::Slow(_) | Fault::DiskSlow(_) | Fault::Clock(_) | Fault::Degrade(_));
+        let mut applied = self.setup.faults.iter().zip(&self.faults).filter(|(_, count)| count.applied > 0);
+        let is_broken =
+            traffic.lost + traffic.corrupted + traffic.overflowed > 0 || applied.any(|(fault, _)| !only_slows(fault));
+
+        let conditions = Conditions { start_max: start_max.min(first_fault), healthy_until, is_broken };
+        let service = self.clients.service(now, self.setup.run_for, conditions);
+        Service { first_fault: self.first_fault.map(|(time, _)| time), ..service }
     }
 
     /// Moves the draws into the trace, if there is one. Returns the changes of draws that were never made.
@@ -192,6 +224,7 @@ impl Summary {
             blocked: None,
             leaderless: None,
             leaderless_spells: Vec::new(),
+            leaderless_since: None,
             term_bumps: None,
             leader_changes: None,
             doubts: None,

@@ -24,6 +24,7 @@ impl TimedRun<'_> {
             }
         };
         self.faults[fault].applied += 1;
+        self.first_fault.get_or_insert((self.cluster.now, self.transport.network.traffic.lost));
         if let Some(recording) = &mut self.cluster.recording {
             let (planned, count) = (&self.plan[planned], self.setup.nodes);
             recording.faults.extend(frozen(&self.setup.faults[fault], planned, &nodes, self.cluster.now, count));

@@ -75,6 +75,8 @@ pub(crate) struct TimedRun<'s> {
     ahead: Vec<(Nanos, u64, usize)>,
     /// The counters of each declared fault.
     pub faults: Vec<FaultCount>,
+    /// The time at which the first fault was applied, and the number of messages that were lost before it.
+    pub first_fault: Option<(Nanos, u64)>,
     /// For each node, the occurrences that have corrupted records on its disk.
     pub corrupted: Vec<Vec<usize>>,
     /// For each node, whether its disk may have lost synced records.
@@ -134,6 +136,7 @@ impl<'s> TimedRun<'s> {
             transport: TimedTransport::new(setup, family),
             clients: Clients::new(family, operations, workload.clone(), setup.nodes, setup.seed, client_draws),
             faults: setup.faults.iter().enumerate().map(count).collect(),
+            first_fault: None,
             inboxes: Inboxes::new(setup.nodes, setup.seed),
             plan,
             draws,

@@ -15,7 +15,9 @@ impl<F: FamilySpec> FamilyHistory for TypedHistory<F> {
     }
 
     fn sample(&self, place: usize, events: usize, arguments: &Arguments) -> Sample {
-        (F::MEASURES[place].sample)(&self.0[..events].to_vec(), arguments)
+        let measure = &F::MEASURES[place];
+        let events = if F::MEASURED_WITH_READ_BACK.contains(&measure.info.name) { self.0.len() } else { events };
+        (measure.sample)(&self.0[..events].to_vec(), arguments)
     }
 
     fn json_line(&self, event: usize) -> String {

@@ -289,6 +289,7 @@ impl FamilySpec for ReplicatedLog {
 
     const HISTORY_CHECKS: &'static [HistoryCheck<Self>] = &[linearizable_check(true)];
     const MEASURES: &'static [Measure<Self>] = &[stale_reads_measure(), lost_writes_measure(), lost_appends_measure()];
+    const MEASURED_WITH_READ_BACK: &'static [&'static str] = &["lost-writes", "lost-appends"];
 
     type Oracle = LogOracle;
     type Generator = Load;

@@ -7,9 +7,6 @@ use splitbrain_core::node::{ClientId, Nanos, NodeId};
 impl Clients {
     /// Handles the end of the faults. Returns the idle clients, which had reached the limit of the workload.
     pub fn end_faults(&mut self, now: Nanos) -> Vec<ClientId> {
-        if self.clients.iter().any(|client| client.open.is_some()) {
-            self.note_progress(now);
-        }
         self.faults_ended = Some(now);
         for id in std::mem::take(&mut self.idle) {
             self.put_back(id);

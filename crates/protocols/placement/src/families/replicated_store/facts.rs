@@ -302,6 +302,7 @@ impl FamilySpec for ReplicatedStore {
         FactRoles { append: Some("Stored"), promise: Some("Transferred"), lead: None, suspect: None };
     const HISTORY_CHECKS: &'static [HistoryCheck<Self>] = &[regular_check(true), linearizable_check(false)];
     const MEASURES: &'static [Measure<Self>] = &[stale_reads_measure(), lost_writes_measure()];
+    const MEASURED_WITH_READ_BACK: &'static [&'static str] = &["lost-writes"];
 
     type Oracle = StoreOracle;
     type Generator = Requests;

@@ -224,6 +224,7 @@ impl FamilySpec for AsynchronousReplication {
         FactRoles { append: Some("Changed"), promise: Some("Voted"), lead: Some("Began"), suspect: Some("Suspected") };
     const HISTORY_CHECKS: &'static [HistoryCheck<Self>] = &[linearizable_check(false)];
     const MEASURES: &'static [Measure<Self>] = &[stale_reads_measure(), lost_writes_measure(), lost_appends_measure()];
+    const MEASURED_WITH_READ_BACK: &'static [&'static str] = &["lost-writes", "lost-appends"];
 
     type Oracle = ReplicationOracle;
     type Generator = Load;
