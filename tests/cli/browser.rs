@@ -1,4 +1,4 @@
-//! Opens pages of `splitbrain view` in a real browser without a window, presses keys and clicks, and looks at the
+//! Opens pages of `view` and `profile` in a real browser without a window, presses keys and clicks, and looks at the
 //! result.
 //!
 //! These tests need Chromium: `cargo test --release --test cli -- --ignored browser`. With `UPDATE_SCREENSHOT=1`
@@ -296,4 +296,48 @@ fn a_proof_is_shown_in_steps_with_the_names_of_its_transactions() {
     let found = evaluate(&page, r##"return { proof: texts("#proof li"), story: texts("#story li") };"##);
     assert!(found["proof"][1].as_str().unwrap().ends_with("T2 came before T1"), "{found:#}");
     assert!(found["story"][2].as_str().unwrap().contains("T3 txn"), "{found:#}");
+}
+
+/// The page works without the files next to it. A click on a point leads to its command.
+#[test]
+#[ignore = "needs Chromium"]
+fn a_profile_shows_its_charts_limits_and_commands() {
+    let folder = Path::new(env!("CARGO_TARGET_TMPDIR"));
+    let (scenario, out) = (folder.join("<img src=x>.json"), folder.join("profile"));
+    std::fs::write(&scenario, r#"{ "about": "x", "protocol": "raft", "nodes": 3 }"#).unwrap();
+    splitbrain(&["profile", scenario.to_str().unwrap(), "echo", "--seeds", "0..3", "--out", out.to_str().unwrap()]);
+
+    // The page has no script that could say when it is ready.
+    let alone = folder.join("profile-alone.html");
+    let text = std::fs::read_to_string(out.join("profile.html")).unwrap();
+    std::fs::write(&alone, text.replace("<body>", "<body data-ready=\"true\">")).unwrap();
+    let found = evaluate(
+        &alone,
+        r##"const all = (selector) => [...document.querySelectorAll(selector)];
+        const point = document.querySelector('#crashes svg a[href="#crashes-0-2-availability"]');
+        point.scrollIntoView({ block: "center" });
+        const box = point.getBoundingClientRect();
+        const hit = document.elementFromPoint(box.x + 2, box.y + box.height / 2).closest("a");
+        hit.dispatchEvent(new MouseEvent("click", { bubbles: true, cancelable: true }));
+        const row = document.querySelector("tr:target");
+        const link = (name) => atob(document.querySelector(`a[download="${name}"]`).href.split(",")[1]);
+        return {
+            pictures: all("svg").filter((svg) => svg.getBoundingClientRect().height > 300).length,
+            images: document.images.length,
+            external: all("[href], [src]").filter((each) => !/^(#|data:)/.test(each.getAttribute("href"))).length,
+            dangling: all('a[href^="#"]').filter((each) => !document.querySelector(each.getAttribute("href"))).length,
+            overflows: document.documentElement.scrollWidth > innerWidth,
+            limits: texts("#limits tr").length, first: texts("#limits tr")[2],
+            row: row.id, shown: row.checkVisibility(), command: row.querySelector("code").textContent,
+            csv: link("profile.csv").split("\n")[0], png: link("overview.png").slice(1, 4),
+        };"##,
+    );
+    let numbers = ["pictures", "images", "external", "dangling", "limits"].map(|key| found[key].as_u64().unwrap());
+    assert_eq!(numbers, [6, 0, 0, 0, 11], "{found:#}");
+    assert_eq!((&found["shown"], &found["overflows"], &found["png"]), (&true.into(), &false.into(), &"PNG".into()));
+    let has = |key: &str, text: &str| assert!(found[key].as_str().unwrap().contains(text), "{key}: {found:#}");
+    has("first", "crashed nodesat 2");
+    has("row", "crashes-0-2-availability");
+    has("command", "<img src=x>.json' --seed ");
+    has("csv", "worst_seed,command");
 }

@@ -93,7 +93,7 @@ fn a_claim_has_a_chart_or_a_page() {
         assert!(ran.code == 0 && ran.out.contains("if true") && out.join(picture).exists(), "{}", ran.err);
     }
     let svg = read_to_string(out.join("replication-cost.svg")).unwrap();
-    for text in ["<title>Does replication", "<desc>", "(refuted)", "1 to 5 nodes", "12 seeds", "99.9"] {
+    for text in ["<title>Does replication", "<desc>", "(refuted)", "1 to 5 nodes", "12 seeds", "all runs were equal"] {
         assert!(svg.contains(text), "{text}");
     }
 }
@@ -132,7 +132,7 @@ fn a_chart_needs_no_file() {
     assert!(page.contains("src=\"echo.svg\"") && page.contains("--measure latency-p99") && !page.contains("http"));
     assert!(chart("network.los=0,0.1", "throughput").err.contains("--vary"));
     assert!(chart("network.loss=0,0.1", "thruput").err.contains("--measure"));
-    assert!(chart("nodes=3,5", "windows").err.contains("an argument of `windows` is missing"));
+    assert!(chart("nodes=3,5", "facts").err.contains("an argument of `facts` is missing"));
     let new = file("new-experiment", splitbrain(&["new", "--experiment"]).out);
     assert!(splitbrain(&["validate", &new]).out.contains("an experiment of 6 points"));
 }

@@ -74,3 +74,15 @@ fn a_mistake_in_a_family_of_ones_own_is_found() {
     let (_, explained, _) = example("own_family", &["explain", "unique-tickets"]);
     assert!(explained.contains("no ticket is handed out for two requests"), "{explained}");
 }
+
+#[test]
+fn a_profile_works_for_a_protocol_and_a_family_of_the_user() {
+    for (name, protocol) in [("mirror", "mirror"), ("own_family", "tickets")] {
+        let out = Path::new(env!("CARGO_TARGET_TMPDIR")).join("examples").join(format!("profile-of-{name}"));
+        let args = ["profile", protocol, "--seeds", "0..2", "--scale", "1", "--out", out.to_str().unwrap()];
+        let (code, printed, err) = example(name, &args);
+        assert!(code == 0 && printed.contains("crashed nodes     at "), "{printed}{err}");
+        let csv = std::fs::read_to_string(out.join("profile.csv")).unwrap();
+        assert!(csv.contains(",crashes,0,availability,2,1,") && csv.contains(&format!("{name} run {protocol} --seed")));
+    }
+}

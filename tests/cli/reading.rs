@@ -36,8 +36,9 @@ fn a_dash_is_standard_input_wherever_a_file_is_read() {
     let experiment = text("scenarios/charts/keys-moved.json");
     let validated = with_input(&["validate", "-"], &experiment);
     assert_eq!(validated.out, "-: valid: an experiment of 20 points\n", "{}", validated.err);
+    // Two seeds test no law.
     let drawn = with_input(&["chart", "-q", "-", "--seeds", "0..2", "--out", out.to_str().unwrap()], &experiment);
-    assert!(drawn.code < 2 && out.join("stdin.svg").exists(), "{}", drawn.err);
+    assert!(drawn.code == 5 && out.join("stdin.svg").exists(), "{}", drawn.err);
     let history = text("tests/histories/etcd/etcd_018.log");
     let checked = with_input(&["check", "-"], &history);
     assert!(checked.code == 0 && checked.out.starts_with("-: jepsen-log"), "{}{}", checked.out, checked.err);

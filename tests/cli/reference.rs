@@ -5,6 +5,7 @@ use serde_json::Value;
 use snapbox::{Data, assert_data_eq};
 use splitbrain::engine::observe::checks::GENERIC;
 use splitbrain::engine::observe::liveness::LIVENESS;
+use splitbrain::experiment::general_metrics;
 use splitbrain::registry::{Entry, built_in, scenario_schema};
 use splitbrain::scenario::plans;
 use splitbrain::spec::family::Invariant;
@@ -12,8 +13,8 @@ use std::fmt::Write;
 use std::path::Path;
 
 const HEAD: &str = "# Reference\n\n<!-- Generated: see tests/cli/reference.rs. -->\n\n\
-    This page lists the keys of scenarios, all plans, and the checks and facts of each family. `splitbrain explain`\n\
-    prints the same descriptions.\n";
+    This page lists the keys of scenarios, all plans, and the metrics, checks and facts of each family.\n\
+    `splitbrain explain` prints the same descriptions.\n";
 
 /// Escapes a text for a cell of a table.
 fn cell(text: &str) -> String {
@@ -48,12 +49,23 @@ fn checks(checks: &mut dyn Iterator<Item = &'static Invariant>, text: &mut Strin
     }
 }
 
+/// Adds a table of metrics, each with its name, its definition and its arguments.
+fn metrics(rows: Vec<(&str, &str, String)>, text: &mut String) {
+    if !rows.is_empty() {
+        text.push_str("\n| metric | definition | arguments |\n|---|---|---|\n");
+    }
+    for (name, about, arguments) in rows {
+        writeln!(text, "| `{name}` | {} | {arguments} |", cell(about)).unwrap();
+    }
+}
+
 fn family(entry: &Entry, protocols: &[&str], text: &mut String) {
     let family = &entry.family;
     let operations = family.operations.join("`, `");
     writeln!(text, "\n## The family `{}`\n\n| problem | protocols | operations |\n|---|---|---|", family.name).unwrap();
     writeln!(text, "| {} | `{}` | `{operations}` |", cell(family.about), protocols.join("`, `")).unwrap();
     checks(&mut family.checks(), text);
+    metrics(family.measures.iter().map(|one| (one.name, one.about, one.times.join(", "))).collect(), text);
     text.push_str("\n| fact | fields | when a node emits it |\n|---|---|---|\n");
     for fact in family.facts {
         writeln!(text, "| `{}` | `{}` | {} |", fact.name, fact.fields.join("`, `"), cell(fact.about)).unwrap();
@@ -70,6 +82,12 @@ fn reference() -> String {
     for plan in plans() {
         writeln!(text, "| `{}` | {} | {} |", plan.name, cell(&plan.about), cell(&plan.source)).unwrap();
     }
+    text.push_str("\n## Metrics of every family\n\n[Charts](charts.md#metrics) defines outages and the start-up.\n");
+    let general = general_metrics();
+    metrics(
+        general.iter().map(|one| (one.name.as_str(), one.about.as_str(), one.arguments.join(", "))).collect(),
+        &mut text,
+    );
     text.push_str("\n## Checks of every family\n");
     checks(&mut GENERIC.iter().chain(LIVENESS), &mut text);
     let mut seen: Vec<&str> = Vec::new();

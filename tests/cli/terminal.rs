@@ -54,7 +54,7 @@ fn a_closed_pipe_ends_every_command_quietly() {
     drop(reader);
     let args = ["chart", "-q", CHART, "--seeds", "0..2", "--out", out.to_str().unwrap()];
     let ran = program().args(args).stdout(writer).stderr(Stdio::piped()).output().unwrap();
-    assert!(ran.status.code() < Some(2) && ran.stderr.is_empty() && out.join("keys-moved.csv").exists());
+    assert!(ran.status.code() == Some(5) && ran.stderr.is_empty() && out.join("keys-moved.csv").exists());
     for args in [&["new", "echo"][..], &["explore", VOTE_NOT_PERSISTED, "--set", "nodes=3"]] {
         let (reader, writer) = std::io::pipe().unwrap();
         drop(reader);

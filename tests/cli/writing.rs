@@ -210,7 +210,7 @@ fn a_chart_forgets_its_samples_only_when_its_files_are_there() {
     let mut odd = Checkpoint::in_file(&out.join(".keys-moved.partial"), Some(program)).unwrap();
     odd.keep(&experiment, &experiment.points[0], &[Sample::Share(77, 100); 2]).unwrap();
     let ran = chart(&out);
-    assert!(ran.code < 2, "{}{}", ran.out, ran.err);
+    assert_eq!(ran.code, 5, "two seeds test no law: {}{}", ran.out, ran.err);
     assert_eq!(names(&out), ["keys-moved.csv", "keys-moved.png", "keys-moved.svg"]);
     let csv = fs::read_to_string(out.join("keys-moved.csv")).unwrap();
     assert!(csv.lines().nth(1).unwrap().contains(",0.77,"), "{csv}");

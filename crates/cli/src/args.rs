@@ -1,6 +1,6 @@
 //! The command-line arguments. Doc comments on commands and options are the text of `--help`.
 
-pub(crate) use chart::{ChartArgs, ClaimsArgs};
+pub(crate) use chart::{ChartArgs, ClaimsArgs, ProfileArgs};
 pub(crate) use check::{CheckArgs, Consistency, Converted, DataType};
 use clap::{Args, Parser, Subcommand, ValueEnum};
 pub(crate) use scenario::{Changes, OneRun, ScenarioArgs};
@@ -40,8 +40,12 @@ pub(crate) enum Command {
     /// Run many seeds in parallel and group the failures
     #[command(after_help = EXIT_CODES)]
     Sweep(SweepArgs),
+    /// Measure how much failure protocols tolerate, and write a web page with charts
+    #[command(after_help = format!("{}\n\n{EXIT_CODES}", chart::PROFILE_EXAMPLES))]
+    #[cfg_attr(not(feature = "charts"), command(hide = true))]
+    Profile(ProfileArgs),
     /// Measure an experiment and draw a chart as SVG, PNG and CSV
-    #[command(after_help = EXIT_CODES)]
+    #[command(after_help = format!("{}\n\n{EXIT_CODES}", chart::CHART_EXAMPLES))]
     #[cfg_attr(not(feature = "charts"), command(hide = true))]
     Chart(ChartArgs),
     /// Test what textbooks and blog posts claim
@@ -90,7 +94,7 @@ pub(crate) enum Command {
     Validate(ValidateArgs),
     /// Write a scenario to start from, or copy a built-in scenario, experiment or claim
     New(NewArgs),
-    /// List protocols, faults, plans, facts, checks, bugs or scenarios
+    /// List protocols, faults, plans, facts, checks, bugs, metrics or scenarios
     #[command(after_help = EXIT_CODES)]
     List(ListArgs),
     /// Explain a name in scenarios and reports, or a general term such as `quorum`
@@ -233,6 +237,8 @@ pub(crate) enum Listed {
     Checks,
     /// Planted bugs, by protocol
     Bugs,
+    /// Metrics for charts
+    Metrics,
     /// Built-in scenarios and experiments, and those in ./scenarios
     Scenarios,
 }

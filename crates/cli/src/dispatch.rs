@@ -9,7 +9,7 @@ use crate::{
     validate, view,
 };
 #[cfg(feature = "charts")]
-use crate::{chart, claims};
+use crate::{chart, claims, profile};
 use clap::{CommandFactory, Parser};
 use splitbrain_core::spec::escape;
 use splitbrain_engine::cluster::panics::{catch_panic, quiet_panics};
@@ -117,8 +117,10 @@ fn dispatch(catalog: &Catalog, cli: &Cli) -> Result<u8, Failure> {
         Command::Chart(args) => chart::run(catalog, args, cli.quiet),
         #[cfg(feature = "charts")]
         Command::Claims(args) => claims::run(catalog, args, cli.quiet),
+        #[cfg(feature = "charts")]
+        Command::Profile(args) => profile::run(catalog, args, cli.quiet),
         #[cfg(not(feature = "charts"))]
-        Command::Chart(_) | Command::Claims(_) => Err(Failure::Bad(
+        Command::Chart(_) | Command::Claims(_) | Command::Profile(_) => Err(Failure::Bad(
             "this program was built without charts: enable the feature `charts` of splitbrain-base".to_owned(),
         )),
         Command::Trace(args) => trace::run(catalog, args),

@@ -2,7 +2,7 @@
 //!
 //! `dispatch` calls the commands. Code that several commands share has its own module, which imports no command.
 
-#![cfg_attr(not(feature = "charts"), expect(dead_code, reason = "some shared code serves only `chart` and `claims`"))]
+#![cfg_attr(not(feature = "charts"), expect(dead_code, reason = "some shared code serves only the commands that draw"))]
 
 mod advice;
 mod args;
@@ -13,11 +13,14 @@ mod catalog;
 mod cause;
 #[cfg(feature = "charts")]
 mod chart;
+#[cfg(feature = "charts")]
+mod chart_input;
 mod check;
 mod claim_file;
 #[cfg(feature = "charts")]
 mod claims;
 mod compare;
+mod countdown;
 mod crash_points;
 mod described;
 mod dispatch;
@@ -38,6 +41,8 @@ mod maelstrom;
 mod new;
 mod open;
 mod output;
+#[cfg(feature = "charts")]
+mod profile;
 mod read;
 mod replay;
 mod run;

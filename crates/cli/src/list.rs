@@ -1,4 +1,4 @@
-//! `list`: lists protocols, faults, plans, facts, invariants, bugs and scenarios.
+//! `list`: lists protocols, faults, plans, facts, invariants, bugs, metrics and scenarios.
 
 use crate::args::{ListArgs, Listed};
 use crate::catalog::Catalog;
@@ -11,6 +11,7 @@ use splitbrain_core::spec::names::unknown;
 use splitbrain_engine::faults::declared::{Fault, Shape, Target};
 use splitbrain_engine::observe::checks::GENERIC;
 use splitbrain_engine::observe::liveness::LIVENESS;
+use splitbrain_experiment::general_metrics;
 use splitbrain_registry::{Entry, FamilyInfo};
 use splitbrain_scenario::plans;
 use std::collections::BTreeMap;
@@ -21,7 +22,15 @@ pub(crate) fn run(catalog: &Catalog, args: &ListArgs) -> Result<u8, Failure> {
     let entries = catalog.entries;
     let listed = match args.what {
         Some(what) => vec![what],
-        None => vec![Listed::Protocols, Listed::Faults, Listed::Plans, Listed::Facts, Listed::Checks, Listed::Bugs],
+        None => vec![
+            Listed::Protocols,
+            Listed::Faults,
+            Listed::Plans,
+            Listed::Facts,
+            Listed::Checks,
+            Listed::Bugs,
+            Listed::Metrics,
+        ],
     };
     let chosen = match (&args.of, args.what) {
         (None, _) => entries.to_vec(),
@@ -48,6 +57,7 @@ pub(crate) fn run(catalog: &Catalog, args: &ListArgs) -> Result<u8, Failure> {
             Listed::Facts => facts(&chosen),
             Listed::Checks => invariants(&chosen),
             Listed::Bugs => bugs(&chosen),
+            Listed::Metrics => metrics(&chosen),
             Listed::Scenarios => scenarios(catalog, names.as_deref())?,
         };
         let gap = if place > 0 { "\n" } else { "" };
@@ -150,6 +160,25 @@ fn bugs(entries: &[Entry]) -> Vec<String> {
         lines.push(format!("{}:", entry.name));
         let source = |bug: &PlantedBug| format!("caught by {}; {}", bug.caught_by, bug.source);
         lines.extend(with_sources(entry.bugs.iter().map(|bug| (bug.name, bug.about, source(bug)))));
+    }
+    lines
+}
+
+fn metrics(entries: &[Entry]) -> Vec<String> {
+    let rows = |name: &str, about: &str, arguments: String| {
+        let arguments = (!arguments.is_empty()).then(|| format!("  {:<17} arguments: {arguments}", ""));
+        [format!("  {name:<17} {about}")].into_iter().chain(arguments)
+    };
+    let mut lines =
+        vec!["METRICS for `chart --measure` and experiments, by family".to_owned(), "every family:".to_owned()];
+    lines.extend(
+        general_metrics().iter().flat_map(|metric| rows(&metric.name, &metric.about, metric.arguments.join(", "))),
+    );
+    for (name, family) in families(entries).into_iter().filter(|(_, family)| !family.measures.is_empty()) {
+        lines.push(format!("{name}:"));
+        lines.extend(
+            family.measures.iter().flat_map(|measure| rows(measure.name, measure.about, measure.times.join(", "))),
+        );
     }
     lines
 }

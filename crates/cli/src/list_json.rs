@@ -9,6 +9,7 @@ use splitbrain_core::spec::family::{FactShape, Invariant};
 use splitbrain_engine::faults::declared::Fault;
 use splitbrain_engine::observe::checks::GENERIC;
 use splitbrain_engine::observe::liveness::LIVENESS;
+use splitbrain_experiment::{MetricInfo, general_metrics};
 use splitbrain_registry::Entry;
 use splitbrain_scenario::plans;
 use std::path::PathBuf;
@@ -38,6 +39,7 @@ pub(crate) fn of(catalog: &Catalog, entries: &[Entry], what: Listed, names: Opti
             own.as_array().into_iter().flatten().cloned().chain(general).collect()
         }
         Listed::Bugs => entries.iter().flat_map(bugs).collect(),
+        Listed::Metrics => metrics(entries),
         Listed::Scenarios => {
             let file = |(path, about): &(PathBuf, String)| json!({ "file": path, "about": about });
             let [scenarios, experiments] = described(catalog, names)?;
@@ -61,6 +63,20 @@ fn by_family(entries: &[Entry], list: impl Fn(&Entry) -> Vec<Value>) -> Value {
         }
     }
     Value::Array(joined)
+}
+
+fn metrics(entries: &[Entry]) -> Value {
+    let general = general_metrics().into_iter().map(|MetricInfo { name, about, arguments }| {
+        json!({ "family": null, "name": name, "about": about, "arguments": arguments })
+    });
+    let own = by_family(entries, |entry| {
+        let family = entry.family.name;
+        let measures = entry.family.measures.iter();
+        measures
+            .map(|one| json!({ "family": family, "name": one.name, "about": one.about, "arguments": one.times }))
+            .collect()
+    });
+    general.chain(own.as_array().into_iter().flatten().cloned()).collect()
 }
 
 fn protocol(entry: &Entry) -> Value {

@@ -3,7 +3,7 @@
 use crate::advice::advice;
 use crate::args::NewArgs;
 use crate::catalog::Catalog;
-use crate::experiment;
+use crate::experiment::Sketch;
 use crate::output::{Failure, print, print_data};
 use crate::read::{self, Kind};
 use crate::write::write_new;
@@ -26,7 +26,15 @@ pub(crate) fn run(catalog: &Catalog, args: &NewArgs) -> Result<u8, Failure> {
         return write(entries, &scenario(entry), args.out.as_deref());
     }
     let scenario = serde_json::from_str(&text(entry, "")).map_err(|error| Failure::Internal(error.to_string()))?;
-    let text = experiment::text(scenario, "Own measurement", "network.loss=0:0.1:0.02", "latency-p90")?;
+    let text = Sketch {
+        scenarios: vec![(entry.name.to_owned(), scenario)],
+        source: "Own measurement",
+        vary: &["network.loss=0:0.1:0.02".to_owned()],
+        measure: &["latency-p90".to_owned()],
+        set: &[],
+        seeds: Sketch::SEEDS,
+    }
+    .text()?;
     write_as(Kind::Experiment, &text, args.out.as_deref())
 }
 

@@ -1,12 +1,12 @@
 //! `--vary` of `sweep` and `chart`: several values of a setting.
 
 use crate::output::Failure;
+use splitbrain_experiment::POINTS_MAX;
 
 /// Returns the overrides of all combinations of values. Each element of `vary` has the form `path=value,value,…`.
 pub(crate) fn combinations(vary: &[String]) -> Result<Vec<Vec<String>>, Failure> {
     let mut all = vec![Vec::new()];
-    for text in vary {
-        let (path, values) = axis(text)?;
+    for (path, values) in axes(vary)? {
         let overrides: Vec<String> = values.iter().map(|value| format!("{path}={value}")).collect();
         let extend = |before: &Vec<String>| {
             let with = |last: &String| before.iter().cloned().chain([last.clone()]).collect();
@@ -17,8 +17,23 @@ pub(crate) fn combinations(vary: &[String]) -> Result<Vec<Vec<String>>, Failure>
     Ok(all)
 }
 
+/// Returns the paths with their values. Rejects a grid that is too large before anything is built from it.
+pub(crate) fn axes(vary: &[String]) -> Result<Vec<(&str, Vec<String>)>, Failure> {
+    let axes = vary.iter().map(|text| axis(text)).collect::<Result<Vec<_>, _>>()?;
+    if let Some((_, (path, _))) =
+        axes.iter().enumerate().find(|(place, (path, _))| axes[..*place].iter().any(|(other, _)| other == path))
+    {
+        return Err(Failure::Bad(format!("--vary: `{path}` is varied twice: list all its values in one --vary")));
+    }
+    let count = axes.iter().fold(1_u128, |count, (_, values)| count.saturating_mul(values.len() as u128));
+    if count > POINTS_MAX as u128 {
+        return Err(Failure::Bad(format!("--vary: found {count} combinations, expected at most {POINTS_MAX}")));
+    }
+    Ok(axes)
+}
+
 /// Returns the path and the values of `path=value,value,…` or `path=first:last:step`.
-pub(crate) fn axis(text: &str) -> Result<(&str, Vec<String>), Failure> {
+fn axis(text: &str) -> Result<(&str, Vec<String>), Failure> {
     let bad = |why: &str| Failure::Bad(format!("--vary: `{text}`: {why}"));
     let Some((path, list)) = text.split_once('=').filter(|(path, list)| !path.is_empty() && !list.is_empty()) else {
         return Err(bad("expected a path and its values, such as `network.loss=0,0.01,0.1`"));

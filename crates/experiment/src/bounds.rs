@@ -57,6 +57,6 @@ fn kind(sample: Sample) -> u8 {
         Sample::Outcome(true) => 1,
         Sample::Share(0, 1) => 2,
         Sample::Share(1, 1) => 3,
-        Sample::Share(..) | Sample::Ratio(..) | Sample::Amount(_) | Sample::Nothing => 4,
+        Sample::Share(..) | Sample::Ratio(..) | Sample::Amount(_) | Sample::AtLeast(_) | Sample::Nothing => 4,
     }
 }

@@ -38,6 +38,10 @@ pub struct ExperimentFile {
     /// The value to measure in each run.
     #[serde(deserialize_with = "metric::deserialize")]
     pub metric: Metric,
+    /// The time at which the measurement begins, for all metrics that cover a period. The paths `crashed` and `down`
+    /// crash their nodes at this time.
+    #[serde(default, skip_serializing_if = "is_zero")]
+    pub from: Nanos,
     /// The title of the measured value in the chart. By default, this is the name of the metric.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub measured: Option<String>,
@@ -55,12 +59,42 @@ pub struct ExperimentFile {
     /// Laws that theory predicts, and claims to test.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub laws: Vec<LawLine>,
+    /// For each law with `within`, by its name: the approximation of the theory that needs this tolerance.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub tolerances: BTreeMap<String, String>,
+    /// Changes that must change the result. They show that the chart measures what it claims to.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub controls: Vec<Control>,
     /// A second plot below the first one, with the same series and the same x axis.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub below: Option<Plot>,
 }
 
-/// The keys in which the second plot of a chart differs from the first one.
+fn is_zero(time: &Nanos) -> bool {
+    *time == Nanos::ZERO
+}
+
+/// A change of every point, such as no fault or no safety margin. It must change the result of each of its series.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct Control {
+    /// What is changed, such as `no partition`.
+    pub name: String,
+    /// Paths in the scenario, with the values to set there. They apply after those of the series and the axes.
+    pub set: Map<String, Value>,
+    /// The series whose results must change. By default, these are all.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub series: Vec<String>,
+}
+
+impl Control {
+    /// Returns whether the control applies to a series.
+    pub fn is_about(&self, series: &str) -> bool {
+        self.series.is_empty() || self.series.iter().any(|name| name == series)
+    }
+}
+
+/// The keys in which a further plot of a chart differs from the first one.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Plot {
@@ -70,9 +104,15 @@ pub struct Plot {
     /// The title of the measured value.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub measured: Option<String>,
+    /// How the amounts of many runs are combined, if not as in the plot above.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub statistic: Option<Statistic>,
     /// The laws and claims about this value.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub laws: Vec<LawLine>,
+    /// The next plot.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub below: Option<Box<Plot>>,
 }
 
 /// A series of points that are drawn alike.
@@ -81,7 +121,7 @@ pub struct Plot {
 pub struct Series {
     /// The name in the legend.
     pub name: String,
-    /// Paths in the scenario, with the values to set there.
+    /// Paths in the scenario, with the values to set there. `null` removes a key of the scenario itself.
     #[serde(default, skip_serializing_if = "Map::is_empty")]
     pub set: Map<String, Value>,
     /// The smallest position on the x axis. Use this if smaller ones make no sense for the series.
@@ -99,7 +139,7 @@ pub struct Series {
 pub struct DrawnNodes {
     /// The path in the scenario.
     pub path: String,
-    /// The number of nodes to choose.
+    /// The number of nodes to choose. With 0, it is the number of names that the scenario of the point has at the path.
     pub nodes: u32,
 }
 
@@ -115,7 +155,8 @@ pub struct Axis {
     /// Whether the axis is logarithmic.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub log: bool,
-    /// The path in the scenario at which the values are set.
+    /// The path in the scenario at which the values are set. `crashed` is a number of nodes that the seed chooses, and
+    /// `down` the probability for each node. They crash at the time `from` and stay down.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub path: Option<String>,
     /// The time at which nodes crash and stay down. The values are the numbers of crashed nodes, starting with the last
@@ -160,6 +201,8 @@ pub enum Statistic {
     Median,
     /// The sum divided by the number of amounts.
     Mean,
+    /// The largest amount: the worst run. It has no confidence interval.
+    Max,
 }
 
 /// A unit for times.

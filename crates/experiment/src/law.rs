@@ -133,16 +133,15 @@ pub enum Direction {
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "kebab-case")]
 pub enum Expectation {
-    /// Every point equals the law.
+    /// Every single run equals the law.
     Exactly,
-    /// The law lies within the 99.9 % confidence interval of every point. (The chart shows the 95 % interval, which one
-    /// point in twenty misses by chance.)
+    /// The law lies within the 99.9 % confidence interval of every point. Where it is 0, every run must be.
     Agrees,
     /// Every point differs from the law by no more than this share of it.
     Within(f64),
-    /// Some value below the cliff is above 0, and all values from the cliff on are 0.
+    /// Every run from the cliff on gives 0, and some run just below it gives more.
     Falls,
-    /// All values up to the cliff are 0, and some value beyond it is above 0.
+    /// Every run up to the cliff gives 0, and some run just beyond it gives more.
     Rises,
     /// The law is a wrong claim, and at least one point clearly contradicts it. A cliff is contradicted by a value
     /// above 0 on the side where nothing should happen.

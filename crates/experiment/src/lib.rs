@@ -3,39 +3,49 @@
 //! An experiment file (`scenarios/charts/*.json`) contains a scenario, the values to vary in it (the axes and the
 //! series), the seeds of each point, the metric, and the laws that theory predicts. [`Experiment::read`] creates the
 //! scenarios of all points and checks them before the first run. [`measure()`] runs them, [`estimate()`] computes a
-//! value with confidence intervals from the samples of a point, and [`judge()`] compares the values with the laws.
+//! value with confidence intervals from the samples of a point, and [`findings()`] compares them with the laws.
+//! A [`profile`] needs no such file.
 //!
 //! Laws (`law.rs`) are computed from the position of a point alone and cannot see the measurement. All results depend
-//! only on the file and the version. The samples are integers, and computations with them use only additions,
-//! multiplications, divisions and square roots, which give the same bits on every platform.
+//! only on the file and the version. The samples are integers, and computations with them use only basic operations and
+//! the functions of `libm`, which give the same bits on every platform.
 
 mod bounds;
+mod caveat;
+mod chosen;
 mod claim;
+mod control;
 mod deprecated;
 mod estimate;
 mod file;
+mod interval;
 mod judge;
 mod law;
 mod load;
 mod measurable;
 mod measure;
 mod metric;
+pub mod profile;
 mod resume;
 mod schema;
 mod testable;
 mod vary;
 
 pub use bounds::{Bound, bounds};
+pub use caveat::{caveats, caveats_of};
 pub use claim::{Claim, Evidence, Truth};
+pub use control::{ControlFinding, controls};
 #[doc(hidden)]
 pub use deprecated::*;
-pub use estimate::{Estimate, estimate, may_differ, quantile};
-pub use file::{Axis, ChartKind, DrawnNodes, ExperimentFile, LawLine, Multiple, PointAt, Series, Statistic};
-pub use judge::{Drawn, Finding, drawn, findings, judge, law_at};
+pub use estimate::{Estimate, are_equal, estimate, is_lower_bound, may_differ, quantile, value_of};
+pub use file::{Axis, ChartKind, Control, DrawnNodes, ExperimentFile, LawLine, Multiple, PointAt, Series, Statistic};
+#[expect(deprecated, reason = "earlier releases export it")]
+pub use judge::judge;
+pub use judge::{Drawn, Finding, drawn, findings, findings_of_plot, law_at};
 pub use law::{ChartPoint, Direction, Expectation, Law};
-pub use load::{Experiment, Point};
+pub use load::{Experiment, POINTS_MAX, Point};
 pub use measure::{Measured, Unmeasured, measure, timeline};
-pub use metric::Metric;
+pub use metric::{Metric, MetricInfo, general_metrics};
 pub use resume::{Checkpoint, Identity};
 pub use schema::schema;
 pub use splitbrain_core::spec::measure::{Sample, Unit};

@@ -1,11 +1,12 @@
 //! Loads experiments. The scenarios of all points are checked against their protocols before the first run.
 
-use crate::file::{Axis, ChartKind, DrawnNodes, ExperimentFile, Plot, Series};
+use crate::chosen::for_seed;
+use crate::file::{Axis, ChartKind, ExperimentFile, LawLine, Plot, Series};
+use crate::law::Expectation;
 use crate::metric::Metric;
-use crate::vary::{Place, places};
-use crate::{measurable, testable};
+use crate::vary::{Place, complete, places};
+use crate::{control, measurable, testable};
 use serde_json::{Map, Value};
-use splitbrain_core::node::{NodeId, Purpose, SortedSet, Stream};
 use splitbrain_core::spec::measure::MeasureInfo;
 use splitbrain_core::spec::names::unknown;
 use splitbrain_registry::{Entry, find};
@@ -46,7 +47,23 @@ pub struct Point {
 }
 
 /// The maximum number of points in an experiment.
-const POINTS_MAX: usize = 10_000;
+pub const POINTS_MAX: usize = 10_000;
+/// The maximum numbers of seeds per point and of all runs. The samples of all runs are kept in memory.
+const SEEDS_MAX: u128 = 1_000_000;
+const RUNS_MAX: u128 = 10_000_000;
+
+/// Returns the reason if so many points and seeds are too many.
+pub fn too_large(points: usize, seeds: SeedRange) -> Option<String> {
+    let (each, runs) = (seeds.count(), seeds.count().saturating_mul(points as u128));
+    if points > POINTS_MAX {
+        Some(format!("found {points} points, expected at most {POINTS_MAX}"))
+    } else if each > SEEDS_MAX {
+        Some(format!("found {each} seeds per point ({seeds}), expected at most {SEEDS_MAX}"))
+    } else {
+        (runs > RUNS_MAX)
+            .then(|| format!("found {runs} runs ({points} points with {each} seeds), expected at most {RUNS_MAX}"))
+    }
+}
 
 impl Experiment {
     /// Reads an experiment file. `seeds` replaces the seeds in the file.
@@ -66,6 +83,9 @@ impl Experiment {
         mut strict: Strict<ExperimentFile>,
         seeds: Option<SeedRange>,
     ) -> Result<Self, ScenarioError> {
+        if let Some(seeds) = seeds {
+            strict.file.seeds = seeds;
+        }
         let mut problems = check(&strict.file);
         if let Metric::OfFamily(family) = &strict.file.metric {
             let offered: Vec<MeasureInfo> = entries.iter().flat_map(|entry| entry.family.measures.clone()).collect();
@@ -101,31 +121,46 @@ impl Experiment {
         if !problems.is_empty() {
             return Err(strict.error(problems));
         }
-        if let Some(seeds) = seeds {
-            strict.file.seeds = seeds;
-        }
         let shown = |places: Vec<Place>| places.into_iter().map(|place| (place.at, place.label)).collect();
         let (id, origin) = (id_of(Path::new(&strict.origin)), strict.origin.clone());
-        Ok(Experiment {
+        let experiment = Experiment {
             below: below(entries, &strict)?,
             id,
             origin,
-            file: strict.file,
+            file: strict.file.clone(),
             xs: shown(xs),
             ys: shown(ys),
             points,
             entries: entries.to_vec(),
-        })
+        };
+        let problems = control::problems(&experiment);
+        if problems.is_empty() { Ok(experiment) } else { Err(strict.error(problems)) }
     }
 
-    /// Returns the scenario of a point with the nodes that a seed chooses; `None` if the series does not choose nodes.
+    /// Returns the experiments of all plots, from top to bottom.
+    pub fn plots(&self) -> impl Iterator<Item = &Experiment> {
+        std::iter::successors(Some(self), |plot| plot.below.as_deref())
+    }
+
+    /// Returns a point with further changes of its scenario.
+    pub(crate) fn changed(&self, point: &Point, set: &Map<String, Value>) -> Result<Point, String> {
+        let mut scenario: Value = serde_json::from_str(&point.text).map_err(|error| error.to_string())?;
+        for (path, value) in set {
+            apply_value(&mut scenario, path, value.clone())?;
+        }
+        let text = scenario.to_string();
+        let checked = for_seed(&text, &self.file, point.series, self.file.seeds.first)?.unwrap_or_else(|| text.clone());
+        let first = |error: ScenarioError| format!("`{}`: {}", error.problems[0].key, error.problems[0].message);
+        Ok(Point { ready: ready(&self.entries, &checked, &self.origin).map_err(first)?, text, ..*point })
+    }
+
+    /// Returns the scenario of a point with the nodes that a seed chooses; `None` if the seed chooses none.
     ///
     /// # Errors
     /// Returns an error if the scenario is invalid with these nodes, although it was valid with those of the first
     /// seed.
     pub fn with_drawn(&self, point: &Point, seed: u64) -> Result<Option<Box<dyn Runnable>>, String> {
-        let Some(draw) = &self.file.series[point.series].draw else { return Ok(None) };
-        let text = drawn(&point.text, draw, seed)?;
+        let Some(text) = for_seed(&point.text, &self.file, point.series, seed)? else { return Ok(None) };
         ready(&self.entries, &text, &self.origin).map(Some).map_err(|error| error.to_string())
     }
 
@@ -137,15 +172,25 @@ impl Experiment {
 
 /// Creates the experiment of the second plot, if the file has one.
 fn below(entries: &[Entry], strict: &Strict<ExperimentFile>) -> Result<Option<Box<Experiment>>, ScenarioError> {
-    let Some(Plot { metric, measured, laws }) = strict.file.below.clone() else { return Ok(None) };
+    let Some(Plot { metric, measured, statistic, laws, below }) = strict.file.below.clone() else { return Ok(None) };
     if !matches!(strict.file.chart, ChartKind::Line | ChartKind::Step | ChartKind::Bars) {
         return Err(strict.error(vec![Problem::at("below", "a second plot needs a chart of lines, steps or bars")]));
     }
-    let file = ExperimentFile { metric, measured, laws, below: None, ..strict.file.clone() };
+    let mut file = ExperimentFile { metric, measured, laws, below: below.map(|plot| *plot), ..strict.file.clone() };
+    file.statistic = statistic.unwrap_or(file.statistic);
+    file.controls.clear();
+    let kept: Vec<String> = all_laws(&file).map(|line| line.name.clone()).collect();
+    file.tolerances.retain(|name, _| kept.contains(name));
     let moved = |found| Problem { at: None, ..found }.under("below");
     Experiment::of(entries, Strict { file, ..strict.clone() }, None)
         .map(|experiment| Some(Box::new(experiment)))
         .map_err(|error| strict.error(error.problems.into_iter().map(moved).collect()))
+}
+
+/// Returns the laws of all plots.
+fn all_laws(file: &ExperimentFile) -> impl Iterator<Item = &LawLine> {
+    let plots = std::iter::successors(file.below.as_ref(), |plot| plot.below.as_deref());
+    file.laws.iter().chain(plots.flat_map(|plot| &plot.laws))
 }
 
 /// Creates the points of an experiment.
@@ -155,23 +200,21 @@ fn points(
     xs: &[Place],
     ys: &[Place],
 ) -> Result<Vec<Point>, ScenarioError> {
-    let series = strict.file.series.len();
-    if series.saturating_mul(xs.len()).saturating_mul(ys.len()) > POINTS_MAX {
-        let why = format!("more than {POINTS_MAX} points");
-        return Err(strict.error(vec![Problem::at("x", why)]));
+    let count = strict.file.series.len().saturating_mul(xs.len()).saturating_mul(ys.len());
+    if let Some(why) = too_large(count, strict.file.seeds) {
+        return Err(strict.error(vec![Problem::at(if count > POINTS_MAX { "x" } else { "seeds" }, why)]));
     }
     let mut points = Vec::new();
     for (series, each) in strict.file.series.iter().enumerate() {
         for (x, x_place) in xs.iter().enumerate() {
             for (y, y_place) in ys.iter().enumerate() {
                 let where_it_is = || format!("series `{}`{}{}", each.name, spot("x", x_place), spot("y", y_place));
-                let made = scenario_of(&strict.file.scenario, each, [x_place, y_place]);
+                let made = scenario_of(&strict.file, each, [x_place, y_place]);
                 let made = made.map_err(|problem| strict.error(vec![at_point(&problem, series, &where_it_is())]))?;
                 let Some(text) = made else { continue };
-                let first = strict.file.seeds.first;
-                let checked = each.draw.as_ref().map_or(Ok(text.clone()), |draw| drawn(&text, draw, first));
-                let checked =
-                    checked.map_err(|why| strict.error(vec![Problem::at(format!("series[{series}].draw"), why)]))?;
+                let checked = for_seed(&text, &strict.file, series, strict.file.seeds.first)
+                    .map_err(|why| strict.error(vec![Problem::at(format!("series[{series}].draw"), why)]))?
+                    .unwrap_or_else(|| text.clone());
                 let ready = ready(entries, &checked, &strict.origin)
                     .map_err(|error| strict.error(at_points(&error, series, &where_it_is())))?;
                 points.push(Point { series, x, y, ready, text });
@@ -181,6 +224,9 @@ fn points(
             let why = format!("no value on the x axis is {from} or more, so nothing would be drawn");
             return Err(strict.error(vec![Problem::at(format!("series[{series}].from"), why)]));
         }
+    }
+    if points.is_empty() {
+        return Err(strict.error(vec![Problem::at("x", "every value crashes more nodes than the scenario has")]));
     }
     Ok(points)
 }
@@ -195,38 +241,23 @@ fn ready(entries: &[Entry], text: &str, origin: &str) -> Result<Box<dyn Runnable
 }
 
 /// Returns the scenario of a point as JSON; `None` if the series has no such point.
-fn scenario_of(base: &Map<String, Value>, series: &Series, places: [&Place; 2]) -> Result<Option<String>, Problem> {
+fn scenario_of(file: &ExperimentFile, series: &Series, places: [&Place; 2]) -> Result<Option<String>, Problem> {
     if series.from.is_some_and(|from| places[0].at < from) {
         return Ok(None);
     }
-    let mut scenario = Value::Object(base.clone());
+    let mut scenario = Value::Object(file.scenario.clone());
     for (path, value) in &series.set {
         apply_value(&mut scenario, path, value.clone()).map_err(|why| Problem::at("", why))?;
+        if let Some(keys) = scenario.as_object_mut().filter(|_| value.is_null()) {
+            keys.remove(path);
+        }
     }
     for place in places {
         if !place.apply(&mut scenario, &series.name)? {
             return Ok(None);
         }
     }
-    Ok(Some(scenario.to_string()))
-}
-
-/// Returns the scenario with the nodes that a seed chooses.
-fn drawn(text: &str, draw: &DrawnNodes, seed: u64) -> Result<String, String> {
-    let mut scenario: Value = serde_json::from_str(text).map_err(|error| error.to_string())?;
-    let nodes = scenario["nodes"].as_u64().unwrap_or(0) as u32;
-    let count = draw.nodes;
-    if count > nodes {
-        return Err(format!("found {count}, expected at most {nodes}, the number of nodes"));
-    }
-    let mut draws = Stream::new(seed, Purpose::Members, 0);
-    let mut chosen = SortedSet::new();
-    while (chosen.len() as u32) < count {
-        chosen.insert(NodeId::new(draws.below(u64::from(nodes)) as u32));
-    }
-    let names: Vec<Value> = chosen.into_iter().map(|node| Value::from(node.to_string())).collect();
-    apply_value(&mut scenario, &draw.path, Value::from(names))?;
-    Ok(scenario.to_string())
+    Ok(complete(&mut scenario, file.from)?.then(|| scenario.to_string()))
 }
 
 /// Converts an error in a point's scenario to an error in the scenario or in the series, depending on which one sets
@@ -283,7 +314,15 @@ fn check(file: &ExperimentFile) -> Vec<Problem> {
             point.only.keys().map(move |name| (format!("{axis}.points[{place}].only"), name.as_str()))
         })
     });
-    for (key, name) in of_laws.chain(of_points).filter(|(_, name)| !names.contains(name)) {
+    let of_controls = file.controls.iter().enumerate().flat_map(|(place, control)| {
+        control.series.iter().map(move |name| (format!("controls[{place}].series"), name.as_str()))
+    });
+    let tolerant = all_laws(file).filter(|line| matches!(line.holds, Expectation::Within(_)));
+    let tolerant: Vec<&str> = tolerant.map(|line| line.name.as_str()).collect();
+    for name in file.tolerances.keys().filter(|name| !tolerant.contains(&name.as_str())) {
+        wrong("tolerances".to_owned(), unknown("law with `within`", name, &tolerant));
+    }
+    for (key, name) in of_laws.chain(of_points).chain(of_controls).filter(|(_, name)| !names.contains(name)) {
         wrong(key, unknown("series", name, &names));
     }
     problems

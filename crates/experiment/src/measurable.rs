@@ -23,11 +23,15 @@ pub(super) fn problems(file: &ExperimentFile, points: &[Point], entries: &[Entry
     let too_late = |from: Nanos| {
         (from >= longest).then(|| ("", format!("{from} is after the end of the runs, which last {longest}")))
     };
+    found.extend(too_late(file.from).filter(|_| file.from > Nanos::ZERO).map(|(_, why)| Problem::at("from", why)));
     let wrong = match &file.metric {
-        Metric::Availability { from, grace } | Metric::AllDone { from, grace } | Metric::Tolerated { from, grace } => {
+        Metric::SuccessRate { from, grace } | Metric::AllDone { from, grace } | Metric::Tolerated { from, grace } => {
             too_late(*from + *grace)
         }
-        Metric::Leaderless { from } | Metric::MeanLatency { from } => too_late(*from),
+        Metric::Availability { from, grace } => too_late(*from + *grace),
+        Metric::Leaderless { from } | Metric::MeanLatency { from } | Metric::UnavailableFrom { from } => {
+            too_late(*from)
+        }
         Metric::OfFamily(family) => family.arguments(0).times.values().max().and_then(|time| too_late(*time)),
         Metric::Windows { length } if *length == Nanos::ZERO || *length > longest => {
             Some((".length", format!("found {length}, expected more than 0s and at most {longest}")))

@@ -19,6 +19,13 @@ pub struct Measured {
     pub below: Option<Box<Measured>>,
 }
 
+impl Measured {
+    /// Returns the measurements of all plots, from top to bottom.
+    pub fn plots(&self) -> impl Iterator<Item = &Measured> {
+        std::iter::successors(Some(self), |plot| plot.below.as_deref())
+    }
+}
+
 /// The reason why an experiment ended without a result.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Unmeasured {
@@ -43,35 +50,42 @@ pub fn measure(
     interrupted: &AtomicBool,
     mut progress: impl FnMut(u64, u64),
 ) -> Result<Measured, Unmeasured> {
-    let pool = rayon::ThreadPoolBuilder::new().num_threads(jobs).build();
-    let pool = pool.map_err(|error| Unmeasured::Failed(error.to_string()))?;
+    let pool = workers(jobs)?;
     let each = u64::try_from(experiment.file.seeds.count()).unwrap_or(u64::MAX);
     let all = each.saturating_mul(experiment.points.len() as u64);
-    let mut samples = Vec::new();
-    for point in &experiment.points {
-        progress(each * samples.len() as u64, all);
-        if let Some(found) = kept.get(experiment, point) {
-            samples.push(found);
-            continue;
-        }
-        let stopped = || Unmeasured::Interrupted(samples.len(), experiment.points.len());
-        let found = pool.install(|| at_point(experiment, point, interrupted))?.ok_or_else(stopped)?;
-        kept.keep(experiment, point, &found).map_err(Unmeasured::Failed)?;
-        samples.push(found);
+    let mut plots: Vec<Vec<Vec<Sample>>> = experiment.plots().map(|_| Vec::new()).collect();
+    for (done, point) in experiment.points.iter().enumerate() {
+        progress(each * done as u64, all);
+        let found = match experiment.plots().map(|plot| kept.get(plot, point)).collect::<Option<Vec<_>>>() {
+            Some(found) => found,
+            None => {
+                let stopped = || Unmeasured::Interrupted(done, experiment.points.len());
+                let found = pool.install(|| at_point(experiment, point, interrupted))?.ok_or_else(stopped)?;
+                for (plot, samples) in experiment.plots().zip(&found) {
+                    kept.keep(plot, point, samples).map_err(Unmeasured::Failed)?;
+                }
+                found
+            }
+        };
+        plots.iter_mut().zip(found).for_each(|(plot, samples)| plot.push(samples));
     }
     progress(all, all);
-    let progress: &mut dyn FnMut(u64, u64) = &mut progress;
-    let below = experiment.below.as_ref().map(|below| measure(below, kept, jobs, interrupted, progress));
-    Ok(Measured { samples, below: below.transpose()?.map(Box::new) })
+
+    let stacked = plots.into_iter().rfold(None, |below, samples| Some(Box::new(Measured { samples, below })));
+    Ok(*stacked.expect("an experiment has a plot"))
 }
 
-/// Returns the samples of a point in the order of the seeds; `None` after an interrupt. Of several failures, returns
-/// the one with the lowest seed, so that the result does not depend on the timing of the workers.
-fn at_point(
+pub(crate) fn workers(jobs: usize) -> Result<rayon::ThreadPool, Unmeasured> {
+    rayon::ThreadPoolBuilder::new().num_threads(jobs).build().map_err(|error| Unmeasured::Failed(error.to_string()))
+}
+
+/// Returns the samples of a point for each plot, in the order of the seeds; `None` after an interrupt. Of several
+/// failures, returns the one with the lowest seed, so that the result does not depend on the timing of the workers.
+pub(crate) fn at_point(
     experiment: &Experiment,
     point: &Point,
     interrupted: &AtomicBool,
-) -> Result<Option<Vec<Sample>>, Unmeasured> {
+) -> Result<Option<Vec<Vec<Sample>>>, Unmeasured> {
     let is_over = || interrupted.load(Ordering::Relaxed);
     let lowest = AtomicU64::new(u64::MAX);
     let one = |seed: u64| {
@@ -90,11 +104,13 @@ fn at_point(
         Some(found)
     };
     let all: Vec<_> = experiment.file.seeds.all().into_par_iter().map(one).collect();
-    let failed = all.iter().flatten().find_map(|found| found.as_ref().err());
-    match failed {
-        Some(failed) => Err(failed.clone()),
-        None => Ok(all.into_iter().map(|found| found.and_then(Result::ok)).collect()),
+    if let Some(failed) = all.iter().flatten().find_map(|found| found.as_ref().err()) {
+        return Err(failed.clone());
     }
+
+    let runs: Option<Vec<Vec<Sample>>> = all.into_iter().map(|found| found.and_then(Result::ok)).collect();
+    let of_plot = |runs: &[Vec<Sample>], plot: usize| runs.iter().map(|samples| samples[plot]).collect();
+    Ok(runs.map(|runs| (0..experiment.plots().count()).map(|plot| of_plot(&runs, plot)).collect()))
 }
 
 /// Runs the first seed for a timeline.
@@ -113,35 +129,51 @@ pub fn timeline(experiment: &Experiment) -> Result<Finished, Unmeasured> {
     Ok(finished)
 }
 
-fn run(experiment: &Experiment, point: &Point, seed: u64) -> Result<Sample, Unmeasured> {
-    let metric = &experiment.file.metric;
-    let name = &experiment.file.series[point.series].name;
+/// Runs one seed, and returns its sample for each plot.
+fn run(experiment: &Experiment, point: &Point, seed: u64) -> Result<Vec<Sample>, Unmeasured> {
     let drawn = experiment.with_drawn(point, seed).map_err(Unmeasured::Failed)?;
     let ready = drawn.as_ref().unwrap_or(&point.ready);
-    let file = &point.ready.scenario().file;
-    let finished = match metric {
-        Metric::OfFamily(family) => ready.measure(seed, false, Some((family.name(), &family.arguments(file.nodes)))),
+    let scenario = &point.ready.scenario().file;
+    let run_for = |metric: &Metric| match metric {
+        Metric::OfFamily(family) => {
+            ready.measure(seed, false, Some((family.name(), &family.arguments(scenario.nodes))))
+        }
         _ => ready.measure(seed, false, None),
     };
-    let spot = format!("series `{name}`, x = {}, seed {seed}", experiment.xs[point.x].1);
-    check(experiment, &finished, &spot)?;
-    Ok(metric.sample(&finished, file.run.length))
+
+    // One run serves all plots, but it can take only one measure of the family.
+    let mut metrics = experiment.plots().map(|plot| &plot.file.metric);
+    let first = metrics.find(|metric| matches!(metric, Metric::OfFamily(_))).unwrap_or(&experiment.file.metric);
+    let finished = run_for(first);
+    let (series, x) = (&experiment.file.series[point.series].name, &experiment.xs[point.x].1);
+    check(experiment, &finished, &format!("series `{series}`, x = {x}, seed {seed}"))?;
+
+    let sample = |plot: &Experiment| match &plot.file.metric {
+        // A violation ends the run, so its other measurements are incomplete.
+        metric if !finished.shows_no_violation() && !metric.counts_violations() => Sample::Nothing,
+        metric @ Metric::OfFamily(_) if metric != first => {
+            metric.sample_from(&run_for(metric), scenario, plot.file.from)
+        }
+        metric => metric.sample_from(&finished, scenario, plot.file.from),
+    };
+    Ok(experiment.plots().map(sample).collect())
 }
 
 /// Returns an error if a run cannot be measured.
 fn check(experiment: &Experiment, finished: &Finished, spot: &str) -> Result<(), Unmeasured> {
+    let metrics = || experiment.plots().map(|plot| &plot.file.metric);
     match &finished.summary.ending {
-        Ending::Violated(violation) if !experiment.file.metric.counts_violations() => {
+        Ending::Violated(violation) if !metrics().any(Metric::counts_violations) => {
             let (invariant, evidence) = (violation.invariant, &violation.evidence);
             Err(Unmeasured::Wrong(format!("{spot}: {invariant} is violated: {evidence}")))
         }
         // The run ended before the violation to measure could occur.
-        Ending::Violated(violation) if is_another(&experiment.file.metric, violation.invariant) => {
+        Ending::Violated(violation) if metrics().any(|metric| is_another(metric, violation.invariant)) => {
             let (invariant, evidence) = (violation.invariant, &violation.evidence);
             let why = "is violated first, which ends the run: leave it out with `except`";
             Err(Unmeasured::Wrong(format!("{spot}: {invariant} {why}: {evidence}")))
         }
-        Ending::Completed if finished.summary.clients.dropped > 0 => {
+        Ending::Completed | Ending::Stalled(_) if finished.summary.clients.dropped > 0 => {
             let why = "arrivals were dropped, so the load was lower than stated: raise `workload.clients`";
             Err(Unmeasured::Wrong(format!("{spot}: {why}")))
         }

@@ -1,85 +1,111 @@
 //! Metrics: the values to measure in a run. They are integers or pairs of integers, and therefore the same on every
 //! platform.
 
+mod sample;
+
 use schemars::JsonSchema;
 use serde::de::{Deserializer, Error as _};
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
-use splitbrain_core::node::Nanos;
-use splitbrain_core::spec::history::Operation;
-use splitbrain_core::spec::measure::{Arguments, MeasureInfo, Sample, Unit};
+use splitbrain_core::node::{Nanos, SortedSet, schema_of};
+use splitbrain_core::spec::measure::{Arguments, MeasureInfo, Unit};
 use splitbrain_core::spec::names::unknown;
-use splitbrain_engine::observe::summary::{DoubtTimes, Ending, Summary};
-use splitbrain_scenario::Finished;
 use std::collections::BTreeMap;
 
 /// The value to measure in each run.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "kebab-case")]
 pub enum Metric {
-    /// The share of operations that were completed before the faults ended. Operations count if they began at `from` or
-    /// later, and more than `grace` before the end of the faults.
+    /// The share of the time in which the service is not in an outage. The start-up and idle time are no outage, and
+    /// the time after the workload does not count.
     Availability {
-        /// The time from which operations count.
+        /// The time from which the measurement counts.
         #[serde(default)]
         from: Nanos,
-        /// The time that an operation may take.
+        /// The time for which clients may wait before it is an outage. By default, it follows their usual latency.
         #[serde(default)]
         grace: Nanos,
     },
-    /// The share of runs in which all these operations were completed.
+    /// The share of the operations that were completed before the faults ended, however late. This hides outages: waiting
+    /// clients begin no operations, and they retry until `workload.deadline`.
+    SuccessRate {
+        /// The time from which operations count.
+        #[serde(default)]
+        from: Nanos,
+        /// Operations do not count if they began within this time before the end of the faults.
+        #[serde(default)]
+        grace: Nanos,
+    },
+    /// The share of the runs in which all operations were completed before the faults ended.
     AllDone {
-        /// The time from which operations count.
+        /// The time from which operations count, including those that are still waiting then.
         #[serde(default)]
         from: Nanos,
-        /// The time that an operation may take.
+        /// Operations do not count if they began within this time before the end of the faults.
         #[serde(default)]
         grace: Nanos,
     },
-    /// The largest y up to which all these operations were completed in every run.
+    /// The largest value on the y axis up to which every run completes all operations.
     Tolerated {
-        /// The time from which operations count.
+        /// The time from which operations count, including those that are still waiting then.
         #[serde(default)]
         from: Nanos,
-        /// The time that an operation may take.
+        /// Operations do not count if they began within this time before the end of the faults.
         #[serde(default)]
         grace: Nanos,
     },
-    /// The share of time windows in which an operation was completed, before the faults end.
+    /// The share of the time windows in which an operation was served. A window without one counts only if clients
+    /// waited throughout it, after the start-up.
     Windows {
         /// The length of a window.
+        #[serde(default = "usual_window")]
         length: Nanos,
     },
-    /// A percentile of the time that completed operations took.
+    /// A percentile of the latency after the start-up. An operation that fails in an outage counts until the outage
+    /// ends, and a slow one also stands for those that its client could not begin meanwhile.
     Latency {
         /// The percentile, from 1 to 100.
         percentile: u64,
     },
-    /// The mean time of the completed operations that began at `from` or later, and before the faults ended.
+    /// The mean of the same latencies as for `latency`.
     MeanLatency {
         /// The time from which operations count, after queues have filled.
         #[serde(default)]
         from: Nanos,
     },
-    /// The number of completed operations per second.
+    /// The number of served operations per second, from the start-up to the end of the workload or of the faults.
+    /// Aborted transactions do not count.
     Throughput {},
-    /// The longest time during which operations were open but none was completed.
+    /// [`Metric::UnavailableFrom`] for the whole run.
+    #[serde(skip_deserializing)]
     Unavailable {},
-    /// The longest time without a leader that began at `from` or later, and ended.
-    Leaderless {
-        /// The time from which leaderless periods count.
+    /// The longest time after the start-up in which clients waited and none was served. In a healthy cluster,
+    /// this is about the latency.
+    #[serde(rename = "unavailable")]
+    UnavailableFrom {
+        /// The time from which the measurement counts.
         #[serde(default)]
         from: Nanos,
     },
-    /// The longest time that a site was in doubt. If it still is when the run ends, the time until then counts.
+    /// The longest time without a leader, apart from the first election. If there is still none when the faults end,
+    /// the result is a lower bound.
+    Leaderless {
+        /// The time from which the measurement counts.
+        #[serde(default)]
+        from: Nanos,
+    },
+    /// The longest time that a site was in doubt. If it still is when the run ends, the result is a lower bound.
     InDoubt {},
-    /// The time from the end of the faults until the cluster had recovered.
+    /// The time from the end of the faults until the cluster had recovered. If it stalls, the result is a lower bound.
     Recovery {},
+    /// The number of acknowledged writes that are lost at the end. If the protocol promises to lose none, this is 0 for
+    /// a run that reads everything back and passes all checks.
+    DataLoss {},
     /// The number of times that the highest term rose after the first election.
     TermBumps {},
     /// The number of times that a different node was elected than before.
     LeaderChanges {},
-    /// The number of messages between nodes for each completed operation.
+    /// The number of messages between nodes in the whole run, including heartbeats, for each served operation.
     Messages {},
     /// The number of times that a fact was emitted.
     Facts {
@@ -94,9 +120,9 @@ pub enum Metric {
         #[serde(default)]
         of: Option<String>,
     },
-    /// The share of runs that violate no invariant and complete all operations.
+    /// The share of the runs that violate no invariant and recover after the faults.
     Flawless {},
-    /// The share of runs that violate an invariant.
+    /// The share of the runs that violate an invariant.
     Violations {
         /// The name of the invariant. By default, every invariant counts.
         #[serde(default)]
@@ -105,6 +131,35 @@ pub enum Metric {
     /// A metric of the scenario's family, by name: `{"stale-reads": {"written_before": "1s"}}`.
     #[serde(untagged)]
     OfFamily(FamilyMetric),
+}
+
+fn usual_window() -> Nanos {
+    Nanos::from_millis(100)
+}
+
+/// The definition of a metric that works for every family.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct MetricInfo {
+    /// The name in experiment files and for `--measure`.
+    pub name: String,
+    /// What it measures.
+    pub about: String,
+    /// The names of its arguments.
+    pub arguments: Vec<String>,
+}
+
+/// Returns the definitions of the metrics that work for every family. They are the doc comments of [`Metric`].
+pub fn general_metrics() -> Vec<MetricInfo> {
+    let schema = schema_of::<Metric>();
+    let mut metrics = Vec::new();
+    for variant in schema["anyOf"].as_array().into_iter().flatten() {
+        for (name, arguments) in variant["properties"].as_object().into_iter().flatten() {
+            let about = variant["description"].as_str().unwrap_or_default().replace('\n', " ");
+            let arguments = arguments["properties"].as_object().into_iter().flatten().map(|(key, _)| key.clone());
+            metrics.push(MetricInfo { name: name.clone(), about, arguments: arguments.collect() });
+        }
+    }
+    metrics
 }
 
 /// A metric that only the scenario's family has, with its times as arguments.
@@ -135,7 +190,8 @@ impl FamilyMetric {
     /// Returns an error if the family has no such metric, or if the metric has no argument of a given name.
     pub(super) fn resolve(&mut self, offered: &[MeasureInfo]) -> Result<(), String> {
         let Some(info) = offered.iter().find(|info| info.name == self.name()) else {
-            let names: Vec<&str> = GENERAL.iter().copied().chain(offered.iter().map(|info| info.name)).collect();
+            let own: SortedSet<&str> = offered.iter().map(|info| info.name).collect();
+            let names: Vec<&str> = GENERAL.iter().copied().chain(own).collect();
             return Err(unknown("metric", self.name(), &names));
         };
         let given = self.written.values().flat_map(BTreeMap::keys);
@@ -158,6 +214,7 @@ impl FamilyMetric {
 /// The names of the metrics that work for every family.
 const GENERAL: &[&str] = &[
     "availability",
+    "success-rate",
     "all-done",
     "tolerated",
     "windows",
@@ -168,6 +225,7 @@ const GENERAL: &[&str] = &[
     "leaderless",
     "in-doubt",
     "recovery",
+    "data-loss",
     "term-bumps",
     "leader-changes",
     "messages",
@@ -188,10 +246,13 @@ pub(super) fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<
         return Err(D::Error::custom(format!("found {} keys, expected the name of one metric", map.len())));
     };
     if GENERAL.contains(&name.as_str()) {
-        let why = format!("an argument of `{name}` is missing or wrong: `schema experiments` lists them");
-        // With wrong arguments, serde falls back to the untagged variant.
-        let found = Metric::deserialize(Value::Object(map)).ok();
-        return found.filter(|metric| !matches!(metric, Metric::OfFamily(_))).ok_or_else(|| D::Error::custom(why));
+        let why = format!("an argument of `{name}` is missing or wrong: `list metrics` shows them");
+        return match Metric::deserialize(Value::Object(map)) {
+            // With wrong arguments, serde falls back to the untagged variant.
+            Ok(Metric::OfFamily(_)) | Err(_) => Err(D::Error::custom(why)),
+            Ok(Metric::UnavailableFrom { from: Nanos::ZERO }) => Ok(Metric::Unavailable {}),
+            Ok(metric) => Ok(metric),
+        };
     }
     serde_json::from_value(Value::Object(map)).map(Metric::OfFamily).map_err(D::Error::custom)
 }
@@ -202,6 +263,7 @@ impl Metric {
         match self {
             Metric::OfFamily(family) => family.info().unit,
             Metric::Availability { .. }
+            | Metric::SuccessRate { .. }
             | Metric::AllDone { .. }
             | Metric::Windows { .. }
             | Metric::Flawless {}
@@ -210,11 +272,13 @@ impl Metric {
             Metric::Latency { .. }
             | Metric::MeanLatency { .. }
             | Metric::Unavailable {}
+            | Metric::UnavailableFrom { .. }
             | Metric::Leaderless { .. }
             | Metric::InDoubt {}
             | Metric::Recovery {} => Unit::Time,
             Metric::Tolerated { .. }
             | Metric::Throughput {}
+            | Metric::DataLoss {}
             | Metric::TermBumps {}
             | Metric::LeaderChanges {}
             | Metric::Messages {}
@@ -226,15 +290,17 @@ impl Metric {
     /// Returns the title to show on the axis.
     pub fn title(&self) -> String {
         match self {
-            Metric::Availability { .. } => "operations done".to_owned(),
+            Metric::Availability { .. } => "availability".to_owned(),
+            Metric::SuccessRate { .. } => "operations done".to_owned(),
             Metric::AllDone { .. } => "runs in which all operations completed".to_owned(),
             Metric::Tolerated { .. } => "highest tolerated value".to_owned(),
-            Metric::Windows { length } => format!("windows of {length} with a completed operation"),
+            Metric::Windows { length } => format!("windows of {length} with a served operation"),
             Metric::Latency { percentile: 50 } => "latency, median".to_owned(),
-            Metric::Latency { percentile } => format!("latency, percentile {percentile}"),
+            Metric::Latency { percentile } => format!("latency, p{percentile}"),
             Metric::MeanLatency { .. } => "mean latency".to_owned(),
             Metric::Throughput {} => "operations per second".to_owned(),
-            Metric::Unavailable {} => "longest outage".to_owned(),
+            Metric::DataLoss {} => "writes lost".to_owned(),
+            Metric::Unavailable {} | Metric::UnavailableFrom { .. } => "longest time without service".to_owned(),
             Metric::Leaderless { .. } => "time without a leader".to_owned(),
             Metric::InDoubt {} => "longest time in doubt".to_owned(),
             Metric::Recovery {} => "time to recover".to_owned(),
@@ -260,97 +326,23 @@ impl Metric {
         matches!(self, Metric::OfFamily(family) if family.info().is_root)
     }
 
+    /// Returns whether the metric measures the service over time, so that it needs clients who are still busy.
+    pub(crate) fn needs_demand(&self) -> bool {
+        matches!(
+            self,
+            Metric::Availability { .. }
+                | Metric::SuccessRate { .. }
+                | Metric::Windows { .. }
+                | Metric::Latency { .. }
+                | Metric::MeanLatency { .. }
+                | Metric::Throughput {}
+                | Metric::Unavailable {}
+                | Metric::UnavailableFrom { .. }
+        )
+    }
+
     /// Returns whether the metric measures violations. Otherwise no run may have any.
     pub fn counts_violations(&self) -> bool {
         matches!(self, Metric::Violations { .. } | Metric::Flawless {})
     }
-
-    /// Returns the sample of a run whose faults lasted for `length`.
-    pub fn sample(&self, run: &Finished, length: Nanos) -> Sample {
-        let summary = &run.summary;
-        match self {
-            Metric::Availability { from, grace } => availability(&run.operations, *from, *grace, length),
-            Metric::AllDone { from, grace } | Metric::Tolerated { from, grace } => {
-                match availability(&run.operations, *from, *grace, length) {
-                    Sample::Share(done, all) => Sample::Outcome(done == all),
-                    nothing => nothing,
-                }
-            }
-            Metric::Windows { length: window } => windows(&run.operations, *window, length),
-            Metric::Latency { percentile } => time(summary.clients.percentile(*percentile)),
-            Metric::MeanLatency { from } => {
-                let within = run.operations.iter().filter(|operation| (*from..length).contains(&operation.begun));
-                let took = within.filter_map(|operation| Some(u128::from((operation.done? - operation.begun).0)));
-                time(took.clone().sum::<u128>().checked_div(took.count() as u128).map(|mean| Nanos(mean as u64)))
-            }
-            Metric::Throughput {} => {
-                let done = run.operations.iter().filter(|operation| done_before(operation, length)).count() as u64;
-                Sample::Ratio(done * 1_000_000_000, length.0)
-            }
-            Metric::Unavailable {} => Sample::Amount(summary.clients.longest_gap.0.0),
-            Metric::Leaderless { from } => {
-                let late = summary.leaderless_spells.iter().filter(|(begun, _)| begun >= from);
-                time(late.map(|(begun, ended)| ended.saturating_sub(*begun)).max())
-            }
-            Metric::InDoubt {} => time(summary.doubts.as_ref().and_then(DoubtTimes::longest)),
-            Metric::Recovery {} => time(summary.settled.map(|(took, _)| took)),
-            Metric::TermBumps {} => summary.term_bumps.map_or(Sample::Nothing, Sample::Amount),
-            Metric::LeaderChanges {} => summary.leader_changes.map_or(Sample::Nothing, Sample::Amount),
-            Metric::Messages {} if summary.clients.done == 0 => Sample::Nothing,
-            Metric::Messages {} => Sample::Ratio(summary.traffic.sent, summary.clients.done),
-            Metric::Facts { fact } => facts(summary, fact),
-            Metric::Counted { name, of } => counted(summary, name, of.as_deref()).unwrap_or(Sample::Nothing),
-            Metric::Flawless {} => Sample::Outcome(summary.ending == Ending::Completed),
-            Metric::OfFamily(_) => run.measured.unwrap_or(Sample::Nothing),
-            Metric::Violations { invariant } => Sample::Outcome(violates(summary, invariant.as_deref())),
-        }
-    }
-}
-
-fn time(found: Option<Nanos>) -> Sample {
-    found.map_or(Sample::Nothing, |time| Sample::Amount(time.0))
-}
-
-fn counted(summary: &Summary, name: &str, of: Option<&str>) -> Option<Sample> {
-    let count = |name: &str| summary.counted.iter().find(|(other, _)| *other == name).map(|(_, count)| *count);
-    let Some(of) = of else { return count(name).map(Sample::Amount) };
-    let (part, whole) = (count(name)?, count(of)?);
-    (whole > 0 && part <= whole).then_some(Sample::Share(part, whole))
-}
-
-fn facts(summary: &Summary, fact: &str) -> Sample {
-    let found = summary.reached.iter().find(|(name, _)| *name == fact);
-    found.map_or(Sample::Nothing, |(_, count)| Sample::Amount(*count))
-}
-
-/// Returns whether a run violated this invariant; without a name, any invariant.
-fn violates(summary: &Summary, invariant: Option<&str>) -> bool {
-    match &summary.ending {
-        Ending::Violated(violation) => invariant.is_none_or(|name| name == violation.invariant),
-        Ending::Completed | Ending::Stalled(_) | Ending::Undecided(_) | Ending::Unplayable(_) => false,
-    }
-}
-
-fn done_before(operation: &Operation, end: Nanos) -> bool {
-    operation.done.is_some_and(|done| done < end)
-}
-
-fn availability(operations: &[Operation], from: Nanos, grace: Nanos, end: Nanos) -> Sample {
-    let counts = |operation: &&Operation| operation.begun >= from && operation.begun + grace < end;
-    let (done, all) = operations
-        .iter()
-        .filter(counts)
-        .fold((0, 0), |(done, all), operation| (done + u64::from(done_before(operation, end)), all + 1));
-    if all == 0 { Sample::Nothing } else { Sample::Share(done, all) }
-}
-
-fn windows(operations: &[Operation], window: Nanos, end: Nanos) -> Sample {
-    let count = end.0 / window.0.max(1);
-    let mut seen = vec![false; count as usize];
-    for done in operations.iter().filter_map(|operation| operation.done) {
-        if let Some(seen) = seen.get_mut((done.0 / window.0.max(1)) as usize) {
-            *seen = true;
-        }
-    }
-    Sample::Share(seen.iter().filter(|seen| **seen).count() as u64, count)
 }

@@ -168,7 +168,10 @@ fn opened(path: &Path) -> io::Result<File> {
 /// Returns a fingerprint of everything that the samples of a point depend on.
 fn fingerprint(program: Identity, experiment: &Experiment, point: &Point) -> String {
     let file = &experiment.file;
-    let metric = serde_json::to_string(&file.metric).unwrap_or_default();
+    let mut metric = serde_json::to_string(&file.metric).unwrap_or_default();
+    if file.from.0 > 0 {
+        metric += &file.from.to_string();
+    }
     let draw = serde_json::to_string(&file.series[point.series].draw).unwrap_or_default();
     let all = (program, (&point.text, draw), file.seeds.first, file.seeds.last, metric);
     format!("{:032x}", Digest::of(&all))

@@ -1,5 +1,6 @@
 //! The positions on an axis, and what each changes in the scenario.
 
+use crate::chosen::CRASHED;
 use crate::file::{Axis, PointAt};
 use serde_json::{Value, json};
 use splitbrain_core::node::Nanos;
@@ -65,7 +66,26 @@ impl Place {
     }
 }
 
-fn add_faults(scenario: &mut Value, more: impl Iterator<Item = Value>) -> Result<(), Problem> {
+/// Completes the scenario of a point: checks the key `crashed`, and replaces the key `down` with crashes at the time
+/// `at`. Returns false if the scenario has fewer nodes than are to crash.
+///
+/// # Errors
+/// Returns an error if `crashed` is not a whole number, or if `down` is not a probability.
+pub fn complete(scenario: &mut Value, at: Nanos) -> Result<bool, Problem> {
+    let wrong = |key, value: &Value, what| Problem::at("", format!("found {value} for `{key}`, expected {what}"));
+    if let Some(value) = scenario.as_object_mut().and_then(|keys| keys.remove("down")) {
+        if !value.as_f64().is_some_and(|share| (0.0..=1.0).contains(&share)) {
+            return Err(wrong("down", &value, "a probability"));
+        }
+        Place { change: Change::Down(value, at), ..Place::only() }.apply(scenario, "")?;
+    }
+
+    let Some(value) = scenario.get(CRASHED) else { return Ok(true) };
+    let count = value.as_u64().ok_or_else(|| wrong(CRASHED, value, "a whole number"))?;
+    Ok(scenario["nodes"].as_u64().is_none_or(|nodes| count <= nodes))
+}
+
+pub fn add_faults(scenario: &mut Value, more: impl Iterator<Item = Value>) -> Result<(), Problem> {
     let whole = scenario.as_object_mut().ok_or_else(|| Problem::at("scenario", "found no object"))?;
     let faults = whole.entry("faults").or_insert_with(|| json!([]));
     let list = faults.as_array_mut().ok_or_else(|| Problem::at("scenario.faults", "found no list"))?;

@@ -72,7 +72,7 @@ pub fn csv(row: Option<&Row>) -> String {
         list(without),
         number(row.steps),
     ];
-    columns.join(",")
+    columns.map(|cell| crate::measured::field(&cell)).join(",")
 }
 
 #[cfg(test)]

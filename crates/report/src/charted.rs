@@ -5,17 +5,107 @@ use crate::table::count;
 use serde_json::{Value, json};
 use splitbrain_core::spec::escape::joined;
 use splitbrain_core::spec::measure::Sample;
-use splitbrain_experiment::{Bound, Expectation, Experiment, Finding};
+use splitbrain_experiment::{
+    Bound, ControlFinding, Expectation, Experiment, Finding, Measured, bounds, caveats, findings,
+};
 use std::path::PathBuf;
 
-/// Formats the results: the question, the test of each law, bounds for results that were the same in every run, and the
-/// files written.
+/// Everything that an experiment has shown, apart from its numbers.
+#[derive(Clone, Debug, Default)]
+#[non_exhaustive]
+pub struct Results {
+    /// The tests of the laws.
+    pub findings: Vec<Finding>,
+    /// The results that were the same in every run.
+    pub bounds: Vec<Bound>,
+    /// The limits of the samples.
+    pub caveats: Vec<String>,
+    /// The results of the controls.
+    pub controls: Vec<ControlFinding>,
+}
+
+impl Results {
+    /// Evaluates the samples of an experiment.
+    pub fn of(experiment: &Experiment, measured: &Measured, controls: Vec<ControlFinding>) -> Self {
+        let plots = experiment.plots().zip(measured.plots());
+        Results {
+            findings: findings(experiment, measured),
+            bounds: plots
+                .flat_map(|(plot, measured)| {
+                    bounds(plot, measured).into_iter().map(|bound| titled(experiment, plot, bound))
+                })
+                .collect(),
+            caveats: caveats(experiment, measured),
+            controls,
+        }
+    }
+
+    /// Formats the question, the results and the files written.
+    pub fn text(&self, experiment: &Experiment, written: &[PathBuf]) -> String {
+        let mut lines = vec![format!("chart      {}: {}", experiment.id, experiment.file.question)];
+        lines.extend(self.findings.iter().map(|finding| format!("law        {}", of_law(finding))));
+        lines.extend(self.controls.iter().map(|control| format!("control    {}", of_control(control))));
+        lines.extend(self.bounds.iter().map(|bound| format!("bound      {}", of_bound(bound))));
+        lines.extend(self.caveats.iter().map(|caveat| format!("note       {caveat}")));
+        lines.extend(written.iter().map(|path| format!("written    {}", path.display())));
+        joined(lines)
+    }
+
+    /// Formats the same as one line of JSON.
+    pub fn json(&self, experiment: &Experiment, written: &[PathBuf]) -> String {
+        let law = |finding: &Finding| {
+            let Finding { law, expectation: _, kept, tested, evidence } = finding;
+            json!({ "law": law, "kept": kept, "tested": tested, "evidence": evidence })
+        };
+        let bound = |bound: &Bound| {
+            json!({
+                "series": bound.series,
+                "runs": bound.runs,
+                "points": bound.points,
+                "may_differ_at_most": bound.most,
+                "meaning": of_bound(bound),
+            })
+        };
+        let control =
+            |one: &ControlFinding| json!({ "control": one.control, "changed": one.changed, "evidence": one.evidence });
+        let line = json!({
+            "engine": ENGINE,
+            "experiment": experiment.id,
+            "laws": self.findings.iter().map(law).collect::<Value>(),
+            "controls": self.controls.iter().map(control).collect::<Value>(),
+            "bounds": self.bounds.iter().map(bound).collect::<Value>(),
+            "notes": self.caveats,
+            "written": written.iter().map(|path| path.display().to_string()).collect::<Value>(),
+        });
+        format!("{line}\n")
+    }
+
+    fn of_laws(findings: &[Finding], bounds: &[Bound]) -> Self {
+        Results { findings: findings.to_vec(), bounds: bounds.to_vec(), ..Results::default() }
+    }
+}
+
+/// Adds the title of its plot to a bound, unless this is the first plot.
+fn titled(experiment: &Experiment, plot: &Experiment, bound: Bound) -> Bound {
+    if std::ptr::eq(experiment, plot) {
+        return bound;
+    }
+    Bound { series: format!("{}, {}", bound.series, plot.file.measured_title()), ..bound }
+}
+
+/// Formats the question, the test of each law, the bounds and the files written.
 pub fn text(experiment: &Experiment, findings: &[Finding], bounds: &[Bound], written: &[PathBuf]) -> String {
-    let mut lines = vec![format!("chart      {}: {}", experiment.id, experiment.file.question)];
-    lines.extend(findings.iter().map(|finding| format!("law        {}", of_law(finding))));
-    lines.extend(bounds.iter().map(|bound| format!("bound      {}", of_bound(bound))));
-    lines.extend(written.iter().map(|path| format!("written    {}", path.display())));
-    joined(lines)
+    Results::of_laws(findings, bounds).text(experiment, written)
+}
+
+/// Formats the same as one line of JSON.
+pub fn json(experiment: &Experiment, findings: &[Finding], bounds: &[Bound], written: &[PathBuf]) -> String {
+    Results::of_laws(findings, bounds).json(experiment, written)
+}
+
+/// Describes the result of a control in one line.
+pub fn of_control(ControlFinding { control, changed, evidence, .. }: &ControlFinding) -> String {
+    format!("{control}: {}: {evidence}", if *changed { "changes the result" } else { "DOES NOT CHANGE THE RESULT" })
 }
 
 /// Describes the test of a law in one line.
@@ -49,28 +139,4 @@ fn of_bound(bound: &Bound) -> String {
         }
         _ => format!("{series}: the same in {runs_text} {at}: otherwise in at most {most} of runs (95 % confidence)"),
     }
-}
-
-/// Formats the results as one line of JSON.
-pub fn json(experiment: &Experiment, findings: &[Finding], bounds: &[Bound], written: &[PathBuf]) -> String {
-    let law = |finding: &Finding| {
-        let Finding { law, expectation: _, kept, tested, evidence } = finding;
-        json!({ "law": law, "kept": kept, "tested": tested, "evidence": evidence })
-    };
-    let bound = |bound: &Bound| {
-        json!({
-            "series": bound.series,
-            "runs": bound.runs,
-            "points": bound.points,
-            "may_differ_at_most": bound.most,
-            "meaning": of_bound(bound),
-        })
-    };
-    let laws: Vec<Value> = findings.iter().map(law).collect();
-    let bounds: Vec<Value> = bounds.iter().map(bound).collect();
-    let written: Vec<String> = written.iter().map(|path| path.display().to_string()).collect();
-    let line = json!({
-        "engine": ENGINE, "experiment": experiment.id, "laws": laws, "bounds": bounds, "written": written,
-    });
-    format!("{line}\n")
 }

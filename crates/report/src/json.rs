@@ -94,6 +94,8 @@ fn clients_of(clients: &ClientCount) -> Value {
     let at = |percent| clients.percentile(percent).map(|time: Nanos| time.0);
     let mut json = json!(clients);
     json["latency_ns"] = json!({ "p50": at(50), "p90": at(90), "p99": at(99), "max": at(100) });
+    let (down, measured) = clients.service.downtime(Nanos::ZERO, None);
+    (json["downtime_ns"], json["measured_ns"]) = (json!(down.0), json!(measured.0));
     json["longest_gap_ns"] = json!(clients.longest_gap.0.0);
     json["longest_gap_from_ns"] = json!(clients.longest_gap.1.0);
     json

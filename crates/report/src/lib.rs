@@ -21,6 +21,7 @@ pub mod junit;
 pub mod measured;
 pub mod page;
 pub mod problems;
+pub mod profiled;
 pub mod run;
 pub mod scenario;
 pub mod selection;

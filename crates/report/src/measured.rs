@@ -72,8 +72,27 @@ fn row(cells: impl IntoIterator<Item = impl AsRef<str>>) -> String {
     format!("{}\n", cells.join(","))
 }
 
-/// Formats a text as a CSV field on one line. Adds quotes if the text contains a comma or quotes.
+/// Formats a text as a CSV field on one line. Adds quotes if the text contains a separator or quotes.
+///
+/// A spreadsheet would evaluate a text that begins like a formula, even in quotes. Such a text gets an apostrophe in
+/// front. Numbers with a sign stay numbers.
 pub fn field(text: &str) -> String {
-    let text = escape::line(text);
-    if text.contains([',', '"']) { format!("\"{}\"", text.replace('"', "\"\"")) } else { text.into_owned() }
+    let mut text = escape::line(text).into_owned();
+    let is_number = text.parse::<f64>().is_ok_and(f64::is_finite) && !text.starts_with('+');
+    if text.trim_start().starts_with(['=', '+', '-', '@', '＝', '＋', '－', '＠']) && !is_number {
+        text.insert(0, '\'');
+    }
+    if text.contains([',', ';', '"']) { format!("\"{}\"", text.replace('"', "\"\"")) } else { text }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::field;
+
+    #[test]
+    fn text_stays_text_and_numbers_stay_numbers() {
+        let cells = ["=1+1", "+A1", "-2ms", "@SUM(A1)", " =1", "=1,2", "a;=1", "-inf"].map(field);
+        assert_eq!(cells, ["'=1+1", "'+A1", "'-2ms", "'@SUM(A1)", "' =1", "\"'=1,2\"", "\"a;=1\"", "'-inf"]);
+        assert_eq!(["-2", "-0.5", "a=b", "3"].map(field), ["-2", "-0.5", "a=b", "3"]);
+    }
 }

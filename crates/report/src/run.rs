@@ -279,6 +279,13 @@ fn clients(summary: &Summary) -> Vec<String> {
     if gap > Nanos::ZERO {
         lines.push(format!("longest time without progress {}, {}", gap.rounded(), starting(since)));
     }
+    if let (down, all) = clients.service.downtime(Nanos::ZERO, None)
+        && down > Nanos::ZERO
+    {
+        let permille = u128::from((all - down).0) * 1000 / u128::from(all.0);
+        let (down, all) = (down.rounded(), all.rounded());
+        lines.push(format!("available {}.{} % of the time: down for {down} of {all}", permille / 10, permille % 10));
+    }
     if let Some((wait, bound)) = summary.longest_wait_when_stable {
         let (wait, bound) = (wait.rounded(), bound.rounded());
         lines.push(format!("longest wait without active faults {wait}; the limit is {bound}"));

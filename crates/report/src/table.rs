@@ -29,6 +29,16 @@ pub fn columns(rows: &[Vec<String>]) -> Vec<String> {
     rows.iter().map(line).collect()
 }
 
+/// Aligns cells in columns with two spaces in between, all to the left.
+pub fn left_aligned(rows: &[Vec<String>]) -> Vec<String> {
+    let width = |column: usize| rows.iter().filter_map(|row| row.get(column)).map(|c| c.chars().count()).max();
+    let line = |row: &Vec<String>| {
+        let cells = row.iter().enumerate().map(|(column, cell)| format!("{cell:<0$}", width(column).unwrap_or(0)));
+        cells.collect::<Vec<_>>().join("  ").trim_end().to_owned()
+    };
+    rows.iter().map(line).collect()
+}
+
 /// Aligns terms and their descriptions in two columns, both on the left.
 pub fn definitions(rows: &[Vec<String>]) -> Vec<String> {
     let width = rows.iter().map(|row| row[0].chars().count()).max().unwrap_or(0);

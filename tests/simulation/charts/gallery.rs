@@ -1,7 +1,8 @@
 //! The laws that are formulas, and the pages of the gallery.
 
 use super::{experiment, measured, path};
-use splitbrain::experiment::{Law, findings};
+use splitbrain::experiment::{Expectation, Experiment, Law, findings};
+use splitbrain::registry::built_in;
 
 #[test]
 #[cfg_attr(debug_assertions, ignore = "takes minutes in a debug build")]
@@ -34,6 +35,21 @@ fn the_gallery_shows_every_experiment_with_its_current_caption() {
         let [question, about] = ["question", "about"].map(|key| file[key].as_str().unwrap());
         let svg = read(&format!("output/gallery/{name}.svg")).replace("&gt;", ">").replace("&lt;", "<");
         assert!(page.contains(question) && index.contains(question), "{name} is missing");
-        assert!(svg.contains(about) && !svg.contains("NOT "), "{name}: run `chart --all --html`");
+        assert!(
+            svg.contains(about) && !svg.contains("NOT ") && !svg.contains("too few"),
+            "{name}: run `chart --all --html`"
+        );
+    }
+}
+
+#[test]
+fn every_experiment_has_a_control_and_a_reason_for_each_tolerance() {
+    for entry in std::fs::read_dir(path("x").parent().unwrap()).unwrap() {
+        let one = Experiment::read(&built_in(), &entry.unwrap().path(), None).unwrap();
+        assert!(!one.file.controls.is_empty(), "{} has no control", one.id);
+        for line in one.plots().flat_map(|plot| &plot.file.laws) {
+            let is_tolerant = matches!(line.holds, Expectation::Within(_));
+            assert!(!is_tolerant || one.file.tolerances.contains_key(&line.name), "{}: {}", one.id, line.name);
+        }
     }
 }

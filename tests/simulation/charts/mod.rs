@@ -1,13 +1,16 @@
 //! Tests experiments and charts: every file loads, a chart always has the same bytes, and its statement is true. Runs
 //! provide the measurements, and laws depend only on the position on the axis. So a wrong law must fail here.
 
+mod coverage;
 mod gallery;
+mod laws;
+mod metrics;
 mod promises;
 mod redis;
 
 use splitbrain::experiment::{
     Checkpoint, Direction, Expectation, Experiment, ExperimentFile, Finding, Identity, Law, Measured, Unmeasured,
-    drawn, judge, measure,
+    drawn, measure,
 };
 use splitbrain::registry::built_in;
 use splitbrain::report::chart::{Files, Style, of_measured, of_run};
@@ -23,6 +26,9 @@ fn path(name: &str) -> PathBuf {
 /// Loads an experiment with these seeds and applies `change`.
 fn experiment(name: &str, seeds: &str, change: impl FnOnce(&mut ExperimentFile)) -> Experiment {
     let mut strict: Strict<ExperimentFile> = Strict::read(&path(name)).unwrap_or_else(|error| panic!("{error}"));
+    // Tests change series and laws, to which these two refer.
+    strict.file.controls.clear();
+    strict.file.tolerances.clear();
     change(&mut strict.file);
     let seeds: SeedRange = seeds.parse().unwrap();
     Experiment::of(&built_in(), strict, Some(seeds)).unwrap_or_else(|error| panic!("{error}"))
@@ -33,7 +39,7 @@ fn measured(experiment: &Experiment) -> Measured {
 }
 
 fn findings(experiment: &Experiment) -> Vec<Finding> {
-    judge(experiment, &drawn(experiment, &measured(experiment)))
+    splitbrain::experiment::findings(experiment, &measured(experiment))
 }
 
 fn files(experiment: &Experiment) -> Files {
@@ -82,7 +88,7 @@ fn a_chart_is_the_same_bytes_twice() {
     let (first, second) = (files(&one), files(&one));
     assert!(first == second, "the bytes differ");
     assert!(first.png.starts_with(b"\x89PNG") && first.svg.contains("How many crashed nodes"));
-    assert!(first.csv.starts_with("kind,name,x,y,samples,value,low,high\nmeasured,Raft,1,"), "{}", first.csv);
+    assert!(first.csv.starts_with("kind,name,x,y,samples,value,low,high,series\nmeasured,Raft,1,"), "{}", first.csv);
     let other = files(&experiment("tolerated-crashes", "0..2", |file| file.question = "How many then?".to_owned()));
     assert!(other.svg != first.svg && other.png != first.png, "another title draws the same");
     assert_eq!(other.csv, first.csv);
@@ -140,8 +146,8 @@ fn a_leader_by_coin_toss_is_as_rare_as_the_law_says() {
 #[cfg_attr(debug_assertions, ignore = "takes minutes in a debug build")]
 fn a_failover_loses_what_was_answered_early() {
     let kept = |one: &Experiment| findings(one).iter().map(|finding| finding.kept).collect::<Vec<_>>();
-    assert_eq!(kept(&experiment("replication-lag", "0..5", |_| ())), [true, true]);
-    let swapped = experiment("replication-lag", "0..5", |file| {
+    assert_eq!(kept(&experiment("replication-lag", "0..30", |_| ())), [true, true]);
+    let swapped = experiment("replication-lag", "0..30", |file| {
         let early = std::mem::take(&mut file.laws[0].series);
         file.laws[0].series = std::mem::replace(&mut file.laws[1].series, early);
     });
@@ -163,7 +169,8 @@ fn clients_wait_until_the_view_service_misses_the_primary() {
 fn a_lock_without_fencing_does_not_survive_a_pause() {
     let right = experiment("pause-and-lock", "0..40", |_| ());
     let found = measured(&right);
-    let kept = |one: &Experiment| judge(one, &drawn(one, &found)).iter().map(|law| law.kept).collect::<Vec<_>>();
+    let kept =
+        |one: &Experiment| splitbrain::experiment::findings(one, &found).iter().map(|law| law.kept).collect::<Vec<_>>();
     assert_eq!(kept(&right), [true; 4]);
     let wrong = experiment("pause-and-lock", "0..40", |file| file.laws[1].law = Law::Ramp { from: 1.0, to: 1.5 });
     assert_eq!(kept(&wrong), [true, false, true, true]);
@@ -171,8 +178,9 @@ fn a_lock_without_fencing_does_not_survive_a_pause() {
 
 #[test]
 fn other_locks_are_as_their_laws_say() {
-    for name in ["lock-hand-off", "clock-jump-and-redlock"] {
-        let right = findings(&experiment(name, "0..20", |_| ()));
+    // A single clock does harm in only one run of fourteen.
+    for (name, seeds) in [("lock-hand-off", "0..20"), ("clock-jump-and-redlock", "0..60")] {
+        let right = findings(&experiment(name, seeds, |_| ()));
         assert!(right.iter().all(|finding| finding.kept), "{name}: {right:?}");
     }
 }
@@ -296,6 +304,8 @@ fn farthest(experiment: &Experiment, law: impl Fn(f64) -> f64) -> f64 {
 fn only(file: &mut ExperimentFile, series: &str) {
     file.series.retain(|each| each.name == series);
     file.laws.retain(|law| law.series.iter().any(|name| name == series));
+    let points = file.x.iter_mut().flat_map(|axis| &mut axis.points);
+    points.for_each(|point| point.only.retain(|name, _| name == series));
     file.laws.iter_mut().for_each(|law| law.series.retain(|name| name == series));
     assert!(file.series.len() == 1 && !file.laws.is_empty());
 }
@@ -323,7 +333,7 @@ fn load_on_a_ring_is_as_uneven_as_its_points() {
 #[ignore = "a long campaign: `.ci/run` runs it"]
 fn placements_without_points_are_even_and_the_ring_of_tutorials_is_not() {
     for (series, right) in [("rendezvous", true), ("jump", true), ("modulo", true), ("ring as in tutorials", false)] {
-        let one = experiment("load-imbalance", "0..15", |file| only(file, series));
+        let one = experiment("load-imbalance", "0..30", |file| only(file, series));
         let even = (9.0f64 / 4000.0).sqrt();
         assert_eq!(farthest(&one, |_| even) < 0.2, right, "{series}");
         assert!(findings(&one)[0].kept, "{series}");
@@ -335,34 +345,32 @@ fn placements_without_points_are_even_and_the_ring_of_tutorials_is_not() {
 #[test]
 #[cfg_attr(debug_assertions, ignore = "takes minutes in a debug build")]
 fn a_newcomer_takes_its_share_and_modulo_moves_the_rest_too() {
-    for series in ["ring", "rendezvous", "jump"] {
-        let one = experiment("keys-moved", "0..5", |file| only(file, series));
+    // A law that must agree needs 30 runs that measure something.
+    for (series, seeds) in [("ring", "0..60"), ("rendezvous", "0..60"), ("jump", "0..5")] {
+        let mut one = experiment("keys-moved", seeds, |file| only(file, series));
         assert!(farthest(&one, |n| 1.0 / (n + 1.0)) < 0.15, "{series}");
-        assert!(findings(&one)[0].kept, "{series}: {:?}", findings(&one));
-        let wrong = experiment("keys-moved", "0..5", |file| {
-            only(file, series);
-            file.laws[0].law = Law::Rehashed { members: 10 };
-        });
-        assert!(!findings(&wrong)[0].kept, "{series} moves ten of eleven");
+        let found = measured(&one);
+        let is_kept = |one: &Experiment| splitbrain::experiment::findings(one, &found)[0].kept;
+        assert!(is_kept(&one), "{series}");
+        one.file.laws[0].law = Law::Rehashed { members: 10 };
+        assert!(!is_kept(&one), "{series} moves ten of eleven");
     }
     let modulo = experiment("keys-moved", "0..10", |file| only(file, "modulo"));
     assert!(farthest(&modulo, |n| n / (n + 1.0)) < 0.03 && findings(&modulo)[0].kept);
 }
 
-/// To save time, this test uses only one point and fewer nodes than the chart. With 100 nodes, few of them own a key.
-/// This matters because a client that asks an owner reads its own copy first, which the law ignores.
+/// To save time, this test uses only one point.
 #[test]
 #[cfg_attr(debug_assertions, ignore = "takes minutes in a debug build")]
 fn reads_miss_writes_as_often_as_copies_drawn_at_random() {
     let small = |file: &mut ExperimentFile| {
-        file.scenario.insert("nodes".to_owned(), 100.into());
         file.x.as_mut().expect("it has an axis").values = vec![2.into()];
     };
-    let right = findings(&experiment("stale-reads", "0..12", small));
+    let right = findings(&experiment("stale-reads", "0..30", small));
     assert!(right.len() == 4 && right.iter().all(|finding| finding.kept), "{right:?}");
     // With the law for a different W, no series agrees. W = 4 is excluded: no read misses a write then, and with so few
     // runs the small share predicted for W = 3 is also possible.
-    let wrong = experiment("stale-reads", "0..12", |file| {
+    let wrong = experiment("stale-reads", "0..30", |file| {
         small(file);
         file.laws.retain(|line| !matches!(line.law, Law::MissedByReads { writes: 4, .. }));
         for line in &mut file.laws {
@@ -386,6 +394,6 @@ fn each_seed_draws_nodes_of_its_own() {
     assert_ne!(members(1), members(2));
     let mut many: Strict<ExperimentFile> = Strict::read(&path("load-imbalance")).unwrap();
     many.file.series[0].draw.as_mut().unwrap().nodes = 1001;
-    let error = Experiment::of(&built_in(), many, None).err().expect("there are 1000").to_string();
-    assert!(error.contains("found 1001, expected at most 1000"), "{error}");
+    let error = Experiment::of(&built_in(), many, None).err().expect("there are 200").to_string();
+    assert!(error.contains("found 1001, expected at most 200"), "{error}");
 }

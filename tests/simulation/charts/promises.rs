@@ -3,8 +3,7 @@
 
 use crate::charts::{experiment, findings, measured, path};
 use splitbrain::experiment::{
-    Direction, Drawn, Estimate, Expectation, Experiment, ExperimentFile, Law, LawLine, Metric, Multiple, Sample,
-    bounds, drawn, judge,
+    Direction, Drawn, Estimate, Expectation, Experiment, ExperimentFile, Law, LawLine, Metric, Multiple, Sample, bounds,
 };
 use splitbrain::node::Nanos;
 use splitbrain::registry::built_in;
@@ -80,11 +79,11 @@ fn exactly_none_of_some_runs_is_told_with_its_bound() {
     let none = bounds.iter().find(|bound| bound.sample == Sample::Outcome(false)).expect("nothing from 3 on");
     // The bound for 0 of 20, from Newcombe (1998, table I).
     assert!((none.most - 0.1611).abs() < 5e-5 && none.runs == 20, "{none:?}");
-    let text = charted::text(&one, &judge(&one, &drawn(&one, &measured)), &bounds, &[]);
+    let text = charted::text(&one, &splitbrain::experiment::findings(&one, &measured), &bounds, &[]);
     assert!(text.contains("exactly 0 of 20 runs at each of ") && text.contains("at most 16.11 % (95 %"), "{text}");
     assert!(text.contains("claim: ⌈n/3⌉ = 2: REFUTED (as expected): ") && text.contains("it predicts 0"), "{text}");
     let reference = experiment("two-decisions", "0..1", |_| ());
-    let text = charted::text(&reference, &judge(&reference, &[]), &[], &[]);
+    let text = charted::text(&reference, &findings(&reference), &[], &[]);
     assert!(text.contains("shortest timeout (100 ms): shown for reference, not tested\n"), "{text}");
     // Any result of ten runs is compatible with 0.5, so this does not count as agreement.
     let few = experiment("accept-quorum", "0..10", |file| {
@@ -134,7 +133,10 @@ fn a_metric_that_can_measure_nothing_is_refused() {
 
 /// Points without any sample agree with no law.
 #[test]
+#[expect(deprecated, reason = "only `judge` takes made-up values")]
 fn points_without_samples_agree_with_nothing() {
+    use splitbrain::experiment::judge;
+
     let one = experiment("accept-quorum", "0..1", |file| {
         file.laws.truncate(1);
         file.laws[0].law = Law::Cliff { place: 3.0, direction: None };

@@ -7,8 +7,8 @@ use splitbrain::experiment::{Direction, Experiment, Law, drawn};
 #[cfg_attr(debug_assertions, ignore = "takes minutes in a debug build")]
 fn a_partition_loses_what_the_old_master_has_accepted() {
     let kept = |one: &Experiment| findings(one).iter().map(|finding| finding.kept).collect::<Vec<_>>();
-    assert_eq!(kept(&experiment("partition-length", "0..2", |_| ())), [true, true]);
-    let unlimited = experiment("partition-length", "0..2", |file| file.laws[1].series = vec!["default".to_owned()]);
+    assert_eq!(kept(&experiment("partition-length", "0..30", |_| ())), [true, true]);
+    let unlimited = experiment("partition-length", "0..30", |file| file.laws[1].series = vec!["default".to_owned()]);
     assert_eq!(kept(&unlimited), [true, false]);
 }
 
@@ -27,8 +27,8 @@ fn one_more_replica_must_confirm_than_crashes() {
 #[test]
 #[cfg_attr(debug_assertions, ignore = "takes minutes in a debug build")]
 fn clients_wait_until_the_sentinels_miss_the_master() {
-    assert!(findings(&experiment("sentinel-failover", "0..10", |_| ()))[0].kept);
-    let wrong = experiment("sentinel-failover", "0..10", |file| file.laws[0].law = Law::Proportional { factor: 1.5 });
+    assert!(findings(&experiment("sentinel-failover", "0..20", |_| ()))[0].kept);
+    let wrong = experiment("sentinel-failover", "0..20", |file| file.laws[0].law = Law::Proportional { factor: 1.5 });
     assert!(!findings(&wrong)[0].kept, "half as long again is also right");
 }
 

@@ -1,23 +1,48 @@
-//! The arguments of `chart` and `claims`.
+//! The arguments of `chart`, `profile` and `claims`.
 
 use clap::Args;
 use std::path::PathBuf;
 
+pub(super) const CHART_EXAMPLES: &str = "Examples:
+  splitbrain chart cap
+  splitbrain chart raft multi-paxos --compare --vary network.loss=0:0.3:0.05 --measure availability
+  splitbrain chart raft --set nodes=5 --vary crashed=0:4:1 --measure availability --measure latency-p99
+  splitbrain chart raft --vary disk.sync=1ms,5ms,20ms --vary nodes=3,5 --measure throughput --save mine.json";
+
+pub(super) const PROFILE_EXAMPLES: &str = "Examples:
+  splitbrain profile raft multi-paxos two-phase-commit
+  splitbrain profile my-scenario.json --set nodes=5 --out report";
+
 #[derive(Debug, Default, Args)]
 pub(crate) struct ChartArgs {
-    /// Experiment files, built-in names, or - for standard input. With --vary: scenarios, or the name of a protocol
+    /// Experiment files, built-in names, or - for standard input. With --vary or --measure: scenarios, or names of
+    /// protocols
     #[arg(required_unless_present = "all", value_name = "EXPERIMENT")]
     pub experiments: Vec<PathBuf>,
     /// Draw every experiment in ./scenarios/charts, or the built-in ones if that folder does not exist
-    #[arg(long, conflicts_with = "experiments")]
+    #[arg(long, conflicts_with_all = ["experiments", "vary", "measure", "compare", "set", "save", "name"])]
     pub all: bool,
-    /// Vary a value of a scenario: a range with its step, `network.loss=0:0.3:0.05`, or a list, `nodes=3,5,7`
-    #[arg(long, value_name = "PATH=VALUES", requires = "measure", conflicts_with = "all")]
-    pub vary: Option<String>,
-    /// Metric for --vary, such as `latency-p99`, `throughput`, `availability`, `unavailable` or `violations`, or JSON
-    /// as in an experiment
-    #[arg(long, value_name = "METRIC", requires = "vary")]
-    pub measure: Option<String>,
+    /// Vary a value of a scenario: a range with its step, `network.loss=0:0.3:0.05`, or a list, `nodes=3,5,7`.
+    /// `crashed` is a number of crashed nodes, and `down` the probability that each has crashed. The first --vary is
+    /// the x axis, and further ones give a series for each value
+    #[arg(long, value_name = "PATH=VALUES")]
+    pub vary: Vec<String>,
+    /// A name from `list metrics`, `latency-p99`, or JSON as in an experiment. Each --measure has its own plot
+    /// [default: availability]
+    #[arg(long, value_name = "METRIC")]
+    pub measure: Vec<String>,
+    /// Draw the scenarios as series of one chart
+    #[arg(long)]
+    pub compare: bool,
+    /// Override a value of each scenario with JSON or a plain string, such as `nodes=5`
+    #[arg(long, value_name = "PATH=VALUE")]
+    pub set: Vec<String>,
+    /// Also write the experiment to this new file, from which `chart` draws the same again
+    #[arg(long, value_name = "FILE")]
+    pub save: Option<PathBuf>,
+    /// Name of the chart's files, without a folder or an extension [default: that of the experiment or the scenarios]
+    #[arg(long)]
+    pub name: Option<String>,
     /// Also write index.html, a page with all charts that needs no network
     #[arg(long)]
     pub html: bool,
@@ -29,11 +54,14 @@ pub(crate) struct ChartArgs {
     #[arg(long)]
     pub dark: bool,
     /// Output directory [default: output/charts; output/gallery with --all]
-    #[arg(long, value_name = "DIR")]
+    #[arg(long, short, value_name = "DIR")]
     pub out: Option<PathBuf>,
     /// Seeds of each point, instead of those in the experiment: A to B-1; A..=B includes B
     #[arg(long, value_name = "A..B")]
     pub seeds: Option<splitbrain_scenario::SeedRange>,
+    /// Repeat with fresh seeds: skip N times as many seeds as each point has
+    #[arg(long, value_name = "N", default_value_t = 0)]
+    pub block: u32,
     /// Number of worker threads [default: one per core]
     #[arg(long, short, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=1024))]
     pub jobs: Option<u32>,
@@ -44,6 +72,35 @@ pub(crate) struct ChartArgs {
 
 impl ChartArgs {
     pub const DEFAULT_SCALE: u8 = 2;
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct ProfileArgs {
+    /// Scenario files, built-in names, or names of protocols
+    #[arg(required = true, value_name = "SCENARIO")]
+    pub scenarios: Vec<PathBuf>,
+    /// Override a value of each scenario with JSON or a plain string, such as `nodes=5`
+    #[arg(long, value_name = "PATH=VALUE")]
+    pub set: Vec<String>,
+    /// Seeds of each point: A to B-1; A..=B includes B
+    #[arg(long, value_name = "A..B", default_value = "0..30")]
+    pub seeds: splitbrain_scenario::SeedRange,
+    /// Output directory
+    #[arg(long, short, value_name = "DIR", default_value = "output/profile")]
+    pub out: PathBuf,
+    /// Width of the PNG files, in multiples of 960 pixels
+    #[arg(long, value_name = "N", default_value_t = ChartArgs::DEFAULT_SCALE)]
+    #[arg(value_parser = clap::value_parser!(u8).range(1..=8))]
+    pub scale: u8,
+    /// Draw on a dark background. Without this, PNG files are light, and the rest follows the reader's preference
+    #[arg(long)]
+    pub dark: bool,
+    /// Number of worker threads [default: one per core]
+    #[arg(long, short, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=1024))]
+    pub jobs: Option<u32>,
+    /// Print JSON instead of text
+    #[arg(long)]
+    pub json: bool,
 }
 
 #[derive(Debug, Args)]

@@ -29,6 +29,8 @@ pub enum Sample {
     Amount(u64),
     /// The run contains nothing to measure. For example, no operation was completed.
     Nothing,
+    /// A lower bound of a time in nanoseconds, because the run ended first. For example, the cluster never recovered.
+    AtLeast(u64),
 }
 
 /// The arguments of a measure.

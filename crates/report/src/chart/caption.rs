@@ -1,44 +1,89 @@
 //! The text below a chart: what it shows, the verdicts, the set-up and the source.
 
 use crate::chart::picture::{CLAIM, Colour, FAINT, LAW};
-use crate::charted::of_law;
+use crate::chart::scale::percent;
+use crate::charted::{Results, of_control, of_law};
 use crate::json::ENGINE;
 use crate::table::{count, number};
 use serde_json::{Value, json};
-use splitbrain_experiment::{ChartKind, Expectation, Experiment, Finding, Measured, Sample, Statistic};
+use splitbrain_experiment::{
+    ChartKind, Expectation, Experiment, Measured, Sample, Statistic, are_equal, estimate, is_lower_bound,
+};
 
 /// Returns the paragraphs with their colours. A chart of a single run has no `measured` samples.
-pub fn caption(experiment: &Experiment, measured: Option<&Measured>, findings: &[Finding]) -> Vec<(String, Colour)> {
+pub fn caption(experiment: &Experiment, measured: Option<&Measured>, results: &Results) -> Vec<(String, Colour)> {
     let file = &experiment.file;
     let mut lines = vec![(file.about.clone(), LAW)];
-    // For a law that agrees, the legend says enough.
-    let differs = |finding: &&Finding| !finding.kept || finding.expectation == Expectation::Refuted;
-    lines.extend(findings.iter().filter(differs).map(|finding| (of_law(finding), CLAIM)));
+    for finding in &results.findings {
+        // For a law that agrees, the legend says enough. A distribution has no laws in its legend.
+        if !finding.kept || finding.expectation == Expectation::Refuted {
+            lines.push((of_law(finding), CLAIM));
+        } else if let (None, Expectation::Within(share)) = (&file.x, finding.expectation) {
+            lines.push((format!("{}: agrees within {}", finding.law, percent(share)), LAW));
+        }
+    }
+    lines.extend(file.tolerances.iter().map(|(law, why)| (format!("Tolerance of “{law}”: {why}"), FAINT)));
+    for control in &results.controls {
+        lines.push((format!("Control, {}", of_control(control)), if control.changed { FAINT } else { CLAIM }));
+    }
+    lines.extend(results.caveats.iter().map(|caveat| (format!("Note: {caveat}."), LAW)));
+
     let mut parts = set_up(experiment);
-    parts.extend(file.x.iter().chain(&file.y).map(|axis| format!("varied: {}", axis.name)));
-    parts.push(measured.map_or_else(|| format!("one run, seed {}", file.seeds.first), |all| sample(experiment, all)));
+    parts.extend((file.from.0 > 0).then(|| format!("measured from {} on", file.from)));
+    match measured {
+        Some(measured) => parts.extend(sample(experiment, measured, results)),
+        None => parts.push(format!("one run, seed {}", file.seeds.first)),
+    }
     lines.push((parts.join(" · "), FAINT));
     lines.push((format!("{} · {} · {ENGINE}", file.source, experiment.id), FAINT));
     lines
 }
 
-fn sample(experiment: &Experiment, measured: &Measured) -> String {
+/// Describes the seeds, how their samples are combined, and how certain the result is.
+fn sample(experiment: &Experiment, measured: &Measured, results: &Results) -> Vec<String> {
     let file = &experiment.file;
     let seeds = format!("{} ({})", count(u64::try_from(file.seeds.count()).unwrap_or(u64::MAX), "seed"), file.seeds);
-    let statistic = match file.statistic {
-        _ if !measured.samples.iter().flatten().any(|sample| matches!(sample, Sample::Amount(_))) => "",
-        Statistic::Median => "median of ",
-        Statistic::Mean => "mean of ",
-    };
-    let has_interval = !file.metric.finds_maximum() && file.chart != ChartKind::Heat;
-    let interval = if has_interval { " · intervals and verdicts at 99.9 % confidence" } else { "" };
-    match file.chart {
-        ChartKind::Cumulative | ChartKind::Histogram => format!("{seeds} per series"),
-        _ => format!("{statistic}{seeds} per point{interval}"),
+    if matches!(file.chart, ChartKind::Cumulative | ChartKind::Histogram) {
+        return vec![format!("{seeds} per series")];
     }
+
+    let (mut statistics, mut has_interval, mut has_arrow) = (Vec::new(), false, false);
+    for (plot, measured) in experiment.plots().zip(measured.plots()) {
+        let statistic = plot.file.statistic;
+        let is_amount = |sample: &Sample| matches!(sample, Sample::Amount(_) | Sample::AtLeast(_));
+        statistics.push(match statistic {
+            _ if !measured.samples.iter().flatten().any(is_amount) => "total",
+            Statistic::Median => "median",
+            Statistic::Mean => "mean",
+            Statistic::Max => "worst",
+        });
+        for samples in &measured.samples {
+            has_interval |= !are_equal(samples) && estimate(samples, statistic).is_some_and(|found| found.sure);
+            has_arrow |= is_lower_bound(samples, statistic);
+        }
+    }
+
+    let mut parts = vec![match statistics[0] {
+        first if statistics.iter().any(|other| *other != first) => {
+            format!("{seeds} per point; from the top: {}", statistics.join(", "))
+        }
+        "total" => format!("{seeds} per point"),
+        first => format!("{first} of {seeds} per point"),
+    }];
+    if has_interval && !file.metric.finds_maximum() && file.chart != ChartKind::Heat {
+        parts.push("intervals at 99.9 % confidence".to_owned());
+    }
+    parts.extend(has_arrow.then(|| "an arrow marks a lower bound".to_owned()));
+    if let Some(most) = results.bounds.iter().filter(|bound| bound.runs > 1).map(|bound| bound.most).reduce(f64::max) {
+        parts.push(format!(
+            "where all runs were equal, up to {} of other runs may differ (95 % confidence)",
+            percent(most)
+        ));
+    }
+    parts
 }
 
-/// Describes the scenarios that ran. This comes from the points, so no author can forget a planted bug.
+/// Describes the scenarios that ran. This comes from the points, so no author can forget a fault or a planted bug.
 fn set_up(experiment: &Experiment) -> Vec<String> {
     let files: Vec<Value> = experiment.points.iter().map(|point| json!(point.ready.scenario().file)).collect();
     let values = |path: &str| {
@@ -63,6 +108,12 @@ fn set_up(experiment: &Experiment) -> Vec<String> {
         }
     }
     parts.extend(values("/network/overrides").first().map(|_| "some links have their own settings".to_owned()));
+    let mut faults: Vec<&str> = Vec::new();
+    for fault in files.iter().filter_map(|file| file["faults"].as_array()).flatten() {
+        let kind = fault.as_object().and_then(|keys| keys.keys().next());
+        faults.extend(kind.map(String::as_str).filter(|kind| !faults.contains(kind)));
+    }
+    parts.push(if faults.is_empty() { "no faults".to_owned() } else { format!("faults: {}", faults.join(", ")) });
     parts.extend(values("/config/bugs").iter().map(|bugs| format!("planted bug: {bugs}")));
     parts
 }

@@ -1,21 +1,36 @@
 //! Turns the numbers of an experiment into a picture with lines, steps, bars or a heat map.
 
-use crate::chart::picture::{
-    CLAIM, Colour, Entry, LAW, Layer, Look, MARKS, PALETTE, PAPER, Panel, Picture, Ruler, Stroke,
-};
+use crate::chart::picture::{CLAIM, Colour, Entry, LAW, Layer, Look, PALETTE, PAPER, Panel, Picture, Ruler, Stroke};
 use crate::chart::scale::{linear, logarithm, logarithmic, percent, short, whole};
+use crate::chart::series::{self, Dot, Lines, Series, in_legend, look_of, stairs};
 use splitbrain_core::compact::CompactSort;
 use splitbrain_core::spec::measure::Unit;
 use splitbrain_experiment::{
-    Axis, ChartKind, Drawn, Estimate, Expectation, Experiment, Finding, LawLine, judge, law_at,
+    Axis, ChartKind, Drawn, Expectation, Experiment, Finding, LawLine, Measured, findings_of_plot, law_at,
 };
 
+/// What a plot shows.
+struct Plot<'a> {
+    experiment: &'a Experiment,
+    numbers: &'a [Drawn],
+    /// One for each of the numbers.
+    dots: Vec<Option<Dot>>,
+    findings: Vec<Finding>,
+}
+
 /// Returns the picture of an experiment whose points lie on axes.
-pub fn compose(experiment: &Experiment, numbers: &[Drawn]) -> Picture {
+pub fn compose(experiment: &Experiment, measured: &Measured, numbers: &[Drawn]) -> Picture {
+    let dot = |(place, number): (usize, &Drawn)| {
+        // The values of `tolerated` come from several points.
+        let samples = if experiment.file.metric.finds_maximum() { &[] } else { &measured.samples[place][..] };
+        Some(Dot::of(number.estimate?, samples, experiment.file.statistic))
+    };
+    let dots = numbers.iter().enumerate().map(dot).collect();
+    let plot = Plot { experiment, numbers, dots, findings: findings_of_plot(experiment, measured) };
     match experiment.file.chart {
-        ChartKind::Heat => heat(experiment, numbers),
-        ChartKind::Bars => bars(experiment, numbers),
-        _ => lines(experiment, numbers),
+        ChartKind::Heat => heat(&plot),
+        ChartKind::Bars => bars(&plot),
+        _ => lines(&plot),
     }
 }
 
@@ -31,7 +46,9 @@ pub fn measured_axis(experiment: &Experiment, highest: f64) -> Ruler {
 }
 
 fn title_of(axis: &Axis) -> String {
-    axis.unit.as_ref().map_or_else(|| axis.name.clone(), |unit| format!("{} [{unit}]", axis.name))
+    // Values that are texts are times.
+    let unit = axis.unit.as_deref().or(axis.values.iter().any(serde_json::Value::is_string).then_some("ms"));
+    unit.map_or_else(|| axis.name.clone(), |unit| format!("{} [{unit}]", axis.name))
 }
 
 /// Returns the x axis and the position of each point on it.
@@ -66,14 +83,21 @@ pub fn around(title: String, lowest: f64, highest: f64, show: impl Fn(f64) -> St
 
 /// Returns the axis for the measured values, and a function from a value to its position. The axis is logarithmic if
 /// the experiment says so. The value 0 is then at its lower end.
-fn y_axis(experiment: &Experiment, numbers: &[Drawn], highest: f64) -> (Ruler, impl Fn(f64) -> f64) {
-    let log = experiment.file.log;
-    let found = numbers.iter().filter_map(|number| number.estimate);
-    let laws =
-        experiment.file.laws.iter().flat_map(|line| numbers.iter().filter_map(|at| law_at(experiment, line, at)));
-    let all = found.flat_map(|found| [found.value, found.interval.0]).chain(laws).filter(|value| *value > 0.0);
-    let lowest = all.fold(f64::MAX, f64::min);
-    let log = log && lowest < f64::MAX;
+fn y_axis(Plot { experiment, numbers, dots, .. }: &Plot<'_>) -> (Ruler, impl Fn(f64) -> f64 + use<>) {
+    let mut all: Vec<f64> = dots.iter().flatten().flat_map(|dot| <[f64; 2]>::from(dot.ends())).collect();
+    for number in *numbers {
+        let laws =
+            experiment.file.laws.iter().filter(|line| line.is_about(&experiment.file.series[number.series].name));
+        all.extend(laws.filter_map(|line| law_at(experiment, line, number)));
+    }
+    // The sign of a lower bound needs room above its point.
+    let room = if dots.iter().flatten().any(|dot| dot.is_lower_bound) { 1.05 } else { 1.0 };
+    let highest = all.iter().copied().fold(0.0, f64::max) * room;
+
+    // An interval that reaches down to almost 0 must not stretch a logarithmic axis.
+    let least = dots.iter().flatten().map(|dot| dot.value).filter(|value| *value > 0.0).fold(f64::MAX, f64::min);
+    let lowest = all.into_iter().filter(|value| *value > least / 10.0).fold(f64::MAX, f64::min);
+    let log = experiment.file.log && lowest < f64::MAX;
     let ruler = match experiment.file.metric.unit() {
         _ if !log => measured_axis(experiment, highest),
         Unit::Share => around(experiment.file.measured_title(), lowest, highest, percent),
@@ -87,42 +111,27 @@ fn y_axis(experiment: &Experiment, numbers: &[Drawn], highest: f64) -> (Ruler, i
     })
 }
 
-/// Returns the colour and the mark of a series, by index.
-pub fn look_of(series: usize) -> (Colour, crate::chart::picture::Mark) {
-    (PALETTE[series % PALETTE.len()], MARKS[series % MARKS.len()])
-}
-
-fn lines(experiment: &Experiment, numbers: &[Drawn]) -> Picture {
+fn lines(plot: &Plot<'_>) -> Picture {
+    let Plot { experiment, numbers, .. } = *plot;
     let axis = experiment.file.x.as_ref().expect("a chart of lines has an x axis");
     let (x, places) = x_axis(experiment, axis);
     let step = experiment.file.chart == ChartKind::Step;
-    let (y, up) = y_axis(experiment, numbers, highest_of(experiment, numbers));
+    let (y, up) = y_axis(plot);
     let shaped = |line: Vec<(f64, f64)>| if step { stairs(&line) } else { line };
     let (width, height) = (x.high - x.low, y.high - y.low);
-    let [mut bands, mut layers, mut marks] = [const { Vec::new() }; 3];
-    let mut legend = Vec::new();
-    for (series, each) in experiment.file.series.iter().enumerate() {
-        let (colour, mark) = look_of(series);
-        let mine: Vec<&Drawn> = numbers.iter().filter(|number| number.series == series).collect();
-        let aside = shift(numbers, series, |value| up(value) / height);
-        for run in unbroken(&mine) {
-            let at = |number: &Drawn| places[number.x] + aside * width;
-            let ends = run.iter().map(|(number, found)| (at(number), up(found.interval.0), up(found.interval.1)));
-            if step || aside != 0.0 || run.len() == 1 {
-                bands.extend(ends.map(|(at, low, high)| Layer::Whisker(at, low, high, colour)));
-            } else {
-                bands.push(Layer::Band(ends.collect(), colour));
-            }
-            let line = run.iter().map(|(number, found)| (at(number), up(found.value)));
-            layers.push(Layer::Line(shaped(line.collect()), colour, Stroke::Solid));
-            let middle = run.iter().map(|(number, found)| (at(number), up(found.value)));
-            marks.push(Layer::Marks(middle.collect(), colour, mark));
-        }
-        legend.push(Entry { name: each.name.clone(), colour, sample: Look::Line(Stroke::Solid, Some(mark)) });
+
+    let mut all: Vec<Series> = vec![Vec::new(); experiment.file.series.len()];
+    for (number, dot) in numbers.iter().zip(&plot.dots) {
+        all[number.series].push((places[number.x], dot.map(|dot| dot.map(&up))));
     }
-    for (line, finding) in experiment.file.laws.iter().zip(judge(experiment, numbers)) {
+    all.iter_mut().for_each(|series| series.compact_sort_by(|one, other| one.0.total_cmp(&other.0)));
+    let Lines { behind: mut layers, mut marks, .. } = series::lines(&all, &x, &y, step);
+    let mut legend: Vec<Entry> =
+        experiment.file.series.iter().enumerate().map(|(series, each)| in_legend(series, &each.name)).collect();
+
+    for (line, finding) in experiment.file.laws.iter().zip(&plot.findings) {
         for (series, law) in law_lines(experiment, line, numbers, &places) {
-            let (stroke, colour) = stroke_of(&experiment.file.laws, line, series);
+            let (stroke, colour) = stroke_of(&experiment.file.laws, line, finding, series);
             let law: Curve = match line.law.cliff() {
                 Some(cliff) => {
                     let at = if axis.log { logarithm(cliff) } else { cliff };
@@ -134,14 +143,14 @@ fn lines(experiment: &Experiment, numbers: &[Drawn]) -> Picture {
                 // The label is to the left of the middle, on the side that the line leaves free.
                 let (at, value) = law[law.len() / 2];
                 let above = if law[0].1 < value { 0.04 } else { -0.04 };
-                marks.push(Layer::Label((at - 0.05 * width, value + above * height), verdict(&finding), CLAIM));
+                marks.push(Layer::Label((at - 0.05 * width, value + above * height), verdict(finding), CLAIM));
             }
             layers.push(Layer::Line(law, colour, stroke));
-            add_to_legend(&mut legend, &finding, stroke, colour);
+            add_to_legend(&mut legend, finding, stroke, colour);
         }
     }
-    let panels = vec![Panel { y, layers: [bands, layers, marks].concat() }];
-    Picture { title: experiment.file.question.clone(), x, panels, legend, caption: Vec::new() }
+    let panels = vec![Panel { y, layers: [layers, marks].concat() }];
+    Picture::stacked(&experiment.file.question, x, panels, legend)
 }
 
 fn verdict(finding: &Finding) -> String {
@@ -165,59 +174,12 @@ fn add_to_legend(legend: &mut Vec<Entry>, finding: &Finding, stroke: Stroke, col
     }
 }
 
-/// Returns how far a series moves aside, as a share of the plot. Only series that would hide each other at several
-/// points move. `height` converts a value to such a share.
-fn shift(numbers: &[Drawn], series: usize, height: impl Fn(f64) -> f64) -> f64 {
-    let of = |series| {
-        let mine = numbers.iter().filter(move |number| number.series == series);
-        mine.filter_map(|number| Some((number.x, height(number.estimate?.value))))
-    };
-    let covers = |other: &usize| {
-        of(*other).filter(|(x, y)| of(series).any(|mine| mine.0 == *x && (mine.1 - y).abs() < 0.01)).count() >= 2
-    };
-    let last = numbers.last().map_or(0, |number| number.series);
-    let (before, after) = ((0..series).filter(covers).count(), (series + 1..=last).filter(covers).count());
-    (before as f64 - after as f64) * 0.006
-}
-
-/// Splits the numbers of a series at points without a measurement.
-fn unbroken<'a>(numbers: &[&'a Drawn]) -> Vec<Vec<(&'a Drawn, Estimate)>> {
-    let mut runs = vec![Vec::new()];
-    for number in numbers {
-        match number.estimate {
-            Some(found) => runs.last_mut().expect("there is a run").push((*number, found)),
-            None => runs.push(Vec::new()),
-        }
+/// Returns the style for a law. Laws are dashed, in the colour of their series, or red if they fail. Claims that must
+/// be refuted are dotted and red, with wider gaps after the first.
+fn stroke_of(laws: &[LawLine], line: &LawLine, finding: &Finding, series: Option<usize>) -> (Stroke, Colour) {
+    if line.holds != Expectation::Refuted && finding.tested && !finding.kept {
+        return (Stroke::Dashed, CLAIM);
     }
-    runs.retain(|run| !run.is_empty());
-    runs
-}
-
-/// Returns a line of steps. It is level around each point and changes halfway between two points.
-fn stairs(places: &[(f64, f64)]) -> Vec<(f64, f64)> {
-    let mut line = Vec::new();
-    for (place, (x, y)) in places.iter().enumerate() {
-        let before = place.checked_sub(1).map_or(*x, |before| (places[before].0 + x) / 2.0);
-        let after = places.get(place + 1).map_or(*x, |after| (after.0 + x) / 2.0);
-        line.extend([(before, *y), (after, *y)]);
-    }
-    line
-}
-
-/// Returns the highest end of an interval, or the highest prediction.
-fn highest_of(experiment: &Experiment, numbers: &[Drawn]) -> f64 {
-    let at = |number: &Drawn| {
-        let laws =
-            experiment.file.laws.iter().filter(|line| line.is_about(&experiment.file.series[number.series].name));
-        let measured = number.estimate.map_or(0.0, |found| found.interval.1);
-        laws.filter_map(|line| law_at(experiment, line, number)).fold(measured, f64::max)
-    };
-    numbers.iter().map(at).fold(0.0, f64::max)
-}
-
-/// Returns the style for a law. Laws are dashed, in the colour of their series. Claims that must be refuted are dotted
-/// and red, with wider gaps after the first.
-fn stroke_of(laws: &[LawLine], line: &LawLine, series: Option<usize>) -> (Stroke, Colour) {
     if line.holds != Expectation::Refuted {
         return (Stroke::Dashed, series.map_or(LAW, |series| look_of(series).0));
     }
@@ -251,48 +213,64 @@ fn law_lines(
     found
 }
 
-fn bars(experiment: &Experiment, numbers: &[Drawn]) -> Picture {
+/// Draws bars. On a logarithmic axis, the length of a bar would mean nothing, so it draws marks instead.
+fn bars(plot: &Plot<'_>) -> Picture {
+    let Plot { experiment, numbers, .. } = *plot;
     let axis = experiment.file.x.as_ref().expect("a chart of bars has an x axis");
     let series = experiment.file.series.len();
     let width = 0.8 / series as f64;
     let ticks = experiment.xs.iter().enumerate().map(|(place, (_, label))| (place as f64, label.clone())).collect();
     let x = Ruler { title: title_of(axis), low: -0.5, high: experiment.xs.len() as f64 - 0.5, ticks };
-    let (y, up) = y_axis(experiment, numbers, highest_of(experiment, numbers));
+    let (y, up) = y_axis(plot);
     let mut layers = Vec::new();
-    for number in numbers {
-        let Some(found) = number.estimate else { continue };
+    for (number, dot) in numbers.iter().zip(&plot.dots) {
+        let Some(dot) = dot.map(|dot| dot.map(&up)) else { continue };
         let left = number.x as f64 - 0.4 + width * number.series as f64;
-        let (colour, _) = look_of(number.series);
-        layers.push(Layer::Field((left, y.low), (left + width * 0.92, up(found.value)), colour, 85));
-        layers.push(Layer::Whisker(left + width * 0.46, up(found.interval.0), up(found.interval.1), LAW));
+        let (middle, (colour, mark)) = (left + width * 0.46, look_of(number.series));
+        if experiment.file.log {
+            layers.push(Layer::Marks(vec![(middle, dot.value)], colour, mark));
+        } else {
+            layers.push(Layer::Field((left, y.low), (left + width * 0.92, dot.value), colour, 85));
+            // A bar that is too short to see is still a measurement.
+            let is_tiny =
+                dot.value < 0.1 * y.high && dot.interval.is_none_or(|(_, high)| high < dot.value + 0.02 * y.high);
+            layers.extend(
+                is_tiny.then(|| Layer::Label((middle, dot.value + 0.05 * y.high), show(experiment, dot.value), LAW)),
+            );
+        }
+        layers.extend(dot.interval.map(|(low, high)| Layer::Whisker(middle, low, high, LAW)));
+        layers.extend(dot.is_lower_bound.then_some(Layer::AtLeast((middle, dot.value), LAW)));
     }
-    let mut legend: Vec<Entry> = experiment.file.series.iter().enumerate().map(field_entry).collect();
-    for (line, finding) in experiment.file.laws.iter().zip(judge(experiment, numbers)) {
+
+    let entry = |(series, each): (usize, &splitbrain_experiment::Series)| {
+        let entry = in_legend(series, &each.name);
+        if experiment.file.log { entry } else { Entry { sample: Look::Field(85), ..entry } }
+    };
+    let mut legend: Vec<Entry> = experiment.file.series.iter().enumerate().map(entry).collect();
+    for (line, finding) in experiment.file.laws.iter().zip(&plot.findings) {
         // In the colour of its bar, a law would be invisible.
-        let (stroke, colour) = stroke_of(&experiment.file.laws, line, None);
+        let (stroke, colour) = stroke_of(&experiment.file.laws, line, finding, None);
         for number in numbers {
             let mine = line.is_about(&experiment.file.series[number.series].name);
             let Some(law) = law_at(experiment, line, number).filter(|_| mine).map(&up) else { continue };
             let left = number.x as f64 - 0.4 + width * number.series as f64;
             layers.push(Layer::Line(vec![(left, law), (left + width * 0.92, law)], colour, stroke));
         }
-        add_to_legend(&mut legend, &finding, stroke, colour);
+        add_to_legend(&mut legend, finding, stroke, colour);
     }
-    Picture {
-        title: experiment.file.question.clone(),
-        x,
-        panels: vec![Panel { y, layers }],
-        legend,
-        caption: Vec::new(),
-    }
+    Picture::stacked(&experiment.file.question, x, vec![Panel { y, layers }], legend)
 }
 
-fn field_entry((series, each): (usize, &splitbrain_experiment::Series)) -> Entry {
-    Entry { name: each.name.clone(), colour: look_of(series).0, sample: Look::Field(85) }
+fn show(experiment: &Experiment, value: f64) -> String {
+    match experiment.file.metric.unit() {
+        Unit::Share => percent(value),
+        Unit::Time | Unit::Number => short(value),
+    }
 }
 
 /// Draws a rectangle for each pair of x and y values, with its number. Higher values are darker.
-fn heat(experiment: &Experiment, numbers: &[Drawn]) -> Picture {
+fn heat(plot: &Plot<'_>) -> Picture {
+    let Plot { experiment, numbers, .. } = *plot;
     let along = experiment.file.x.as_ref().expect("a heat map has an x axis");
     let up = experiment.file.y.as_ref().expect("a heat map has a y axis");
     let ruler = |axis: &Axis, places: &[(f64, String)]| Ruler {
@@ -302,28 +280,19 @@ fn heat(experiment: &Experiment, numbers: &[Drawn]) -> Picture {
         ticks: places.iter().enumerate().map(|(place, (_, label))| (place as f64, label.clone())).collect(),
     };
     let highest = numbers.iter().filter_map(|number| number.estimate).map(|found| found.value).fold(0.0, f64::max);
-    let show = |value: f64| match experiment.file.metric.unit() {
-        Unit::Share => percent(value),
-        Unit::Time | Unit::Number => short(value),
-    };
     let mut layers = Vec::new();
-    for number in numbers {
-        let Some(found) = number.estimate else { continue };
+    for (number, dot) in numbers.iter().zip(&plot.dots) {
+        let Some(found) = dot else { continue };
         let (x, y) = (number.x as f64, number.y as f64);
         let share = if highest > 0.0 { found.value / highest } else { 0.0 };
         // Zero is white, to distinguish it from low values.
         let opaque = if found.value > 0.0 { 12 + (share * 83.0) as u8 } else { 0 };
         layers.push(Layer::Field((x - 0.48, y - 0.46), (x + 0.48, y + 0.46), PALETTE[0], opaque));
         let ink = if opaque > 55 { PAPER } else { LAW };
-        layers.push(Layer::Label((x, y), show(found.value), ink));
+        let sign = if found.is_lower_bound { "≥ " } else { "" };
+        layers.push(Layer::Label((x, y), format!("{sign}{}", show(experiment, found.value)), ink));
     }
     let legend = vec![Entry { name: experiment.file.measured_title(), colour: PALETTE[0], sample: Look::Field(85) }];
     let (x, y) = (ruler(along, &experiment.xs), ruler(up, &experiment.ys));
-    Picture {
-        title: experiment.file.question.clone(),
-        x,
-        panels: vec![Panel { y, layers }],
-        legend,
-        caption: Vec::new(),
-    }
+    Picture::stacked(&experiment.file.question, x, vec![Panel { y, layers }], legend)
 }

@@ -8,14 +8,42 @@ use splitbrain_experiment::Measured;
 use splitbrain_experiment::{Drawn, Experiment, law_at};
 
 /// Formats a number with up to nine decimal places. Further places are only rounding errors.
-fn number(value: f64) -> String {
+pub fn number(value: f64) -> String {
     let text = format!("{value:.9}");
     text.trim_end_matches('0').trim_end_matches('.').to_owned()
 }
 
+/// The columns that only some charts need.
+#[derive(Clone, Copy)]
+struct Extra {
+    /// The series to which a law applies.
+    series: bool,
+    /// The metric, if the chart has several plots.
+    metric: bool,
+}
+
+impl Extra {
+    fn cells(self, series: &str, metric: &str) -> String {
+        let cell =
+            |(is_needed, text): (bool, &str)| if is_needed { format!(",{}", field(text)) } else { String::new() };
+        [(self.series, series), (self.metric, metric)].map(cell).concat()
+    }
+}
+
+/// Writes the numbers of all plots. The kinds of those below the first begin with `below-`.
+pub fn of_plots(plots: &[(&Experiment, Vec<Drawn>)]) -> String {
+    let extra = Extra { series: plots.iter().any(|(plot, _)| !plot.file.laws.is_empty()), metric: plots.len() > 1 };
+    let mut text = format!("kind,name,x,y,samples,value,low,high{}\n", extra.cells("series", "metric"));
+    for (place, (plot, numbers)) in plots.iter().enumerate() {
+        text += &of_points(plot, numbers, if place == 0 { "" } else { "below-" }, extra);
+    }
+    text
+}
+
 /// Writes one line per measured number, then one per predicted value of each law.
-pub fn of_points(experiment: &Experiment, numbers: &[Drawn]) -> String {
-    let mut text = "kind,name,x,y,samples,value,low,high\n".to_owned();
+fn of_points(experiment: &Experiment, numbers: &[Drawn], prefix: &str, extra: Extra) -> String {
+    let mut text = String::new();
+    let last = |series: usize| extra.cells(&experiment.file.series[series].name, &experiment.file.measured_title());
     let spot = |drawn: &Drawn| (&experiment.xs[drawn.x].1, &experiment.ys[drawn.y].1);
     for drawn in numbers {
         let (x, y) = spot(drawn);
@@ -29,24 +57,21 @@ pub fn of_points(experiment: &Experiment, numbers: &[Drawn]) -> String {
                 format!("{},{},{low},{high}", found.samples, number(found.value))
             },
         );
-        text.push_str(&format!("measured,{name},{},{},{rest}\n", field(x), field(y)));
+        let series = last(drawn.series);
+        text.push_str(&format!("{prefix}measured,{name},{},{},{rest}{series}\n", field(x), field(y)));
     }
+
     for line in &experiment.file.laws {
-        if let Some(cliff) = line.law.cliff() {
-            text.push_str(&format!("law,{},{},,,,,\n", field(&line.name), number(cliff)));
-        }
-        let mut said = Vec::new();
-        for drawn in numbers {
-            if !line.is_about(&experiment.file.series[drawn.series].name) {
-                continue;
+        let name = field(&line.name);
+        for (place, _) in experiment.file.series.iter().enumerate().filter(|(_, each)| line.is_about(&each.name)) {
+            let series = last(place);
+            if let Some(cliff) = line.law.cliff() {
+                text.push_str(&format!("{prefix}law,{name},{},,,,,{series}\n", number(cliff)));
             }
-            let Some(law) = law_at(experiment, line, drawn) else { continue };
-            let (x, y) = spot(drawn);
-            let row = format!("law,{},{},{},,{},,\n", field(&line.name), field(x), field(y), number(law));
-            // If a law predicts the same for several series, it is written only once.
-            if !said.contains(&row) {
-                text.push_str(&row);
-                said.push(row);
+            for drawn in numbers.iter().filter(|drawn| drawn.series == place) {
+                let Some(law) = law_at(experiment, line, drawn) else { continue };
+                let (x, y) = spot(drawn);
+                text.push_str(&format!("{prefix}law,{name},{},{},,{},,{series}\n", field(x), field(y), number(law)));
             }
         }
     }
@@ -69,18 +94,19 @@ pub fn of_samples(experiment: &Experiment, measured: &Measured) -> String {
 
 /// Writes one line per time interval, then one per fault, then one per election.
 pub fn of_timeline(intervals: &[Interval], events: &Events) -> String {
-    let mut text = "kind,from_ns,to_ns,done,median_ns,node\n".to_owned();
+    let mut text = "kind,from_ns,to_ns,done,median_ns,node,longest_ns\n".to_owned();
     let mut from = Nanos::ZERO;
     for interval in intervals {
-        let median = interval.median.map_or_else(String::new, |median| median.0.to_string());
-        text.push_str(&format!("interval,{},{},{},{median},\n", from.0, interval.end.0, interval.done));
+        let [median, longest] =
+            [interval.median, interval.longest].map(|time| time.map_or_else(String::new, |time| time.0.to_string()));
+        text.push_str(&format!("interval,{},{},{},{median},,{longest}\n", from.0, interval.end.0, interval.done));
         from = interval.end;
     }
     for (from, to) in &events.faults {
-        text.push_str(&format!("fault,{},{},,,\n", from.0, to.0));
+        text.push_str(&format!("fault,{},{},,,,\n", from.0, to.0));
     }
     for (at, node) in &events.elected {
-        text.push_str(&format!("elected,{0},{0},,,{node}\n", at.0));
+        text.push_str(&format!("elected,{0},{0},,,{node},\n", at.0));
     }
     text
 }

@@ -1,26 +1,23 @@
 //! Pictures of the distribution of samples: cumulative curves and histograms.
 
-use crate::chart::compose::{around, look_of};
+use crate::chart::compose::around;
 use crate::chart::picture::{Entry, Layer, Look, Panel, Picture, Ruler, Stroke};
 use crate::chart::scale::{linear, logarithm, percent, short};
+use crate::chart::series::look_of;
 use splitbrain_core::compact::CompactSort;
 use splitbrain_core::spec::measure::Sample;
-use splitbrain_experiment::{ChartKind, Experiment, Measured};
+use splitbrain_experiment::{ChartKind, Experiment, Measured, value_of};
 
 /// The number of bars in a histogram.
 const BARS: usize = 24;
 
-/// Returns the samples of a series in ascending order, in the unit of the chart.
+/// Returns the samples of a series in ascending order, in the unit of the chart. Leaves out unfinished runs.
 pub fn sorted(experiment: &Experiment, measured: &Measured, series: usize) -> Vec<f64> {
     let mine = experiment.points.iter().zip(&measured.samples).filter(|(point, _)| point.series == series);
     let mut values: Vec<f64> = mine
         .flat_map(|(_, samples)| samples)
-        .filter_map(|sample| match sample {
-            Sample::Amount(amount) => Some(experiment.file.shown(*amount as f64)),
-            Sample::Outcome(so) => Some(f64::from(u8::from(*so))),
-            Sample::Share(of, all) | Sample::Ratio(of, all) => Some(experiment.file.shown(*of as f64 / *all as f64)),
-            Sample::Nothing => None,
-        })
+        .filter(|sample| !matches!(sample, Sample::AtLeast(_)))
+        .filter_map(|sample| Some(experiment.file.shown(value_of(*sample)?)))
         .collect();
     values.compact_sort_by(f64::total_cmp);
     values
@@ -72,7 +69,7 @@ fn cumulative(experiment: &Experiment, measured: &Measured, by_series: &[Vec<f64
         }
         line.push((x.high, share));
         if values.is_empty() {
-            line.clear();
+            line.insert(0, (x.low, share));
         }
         // Marks at 25, 50 and 75 % distinguish the lines without colours.
         let at = |percent: usize| {
@@ -86,18 +83,19 @@ fn cumulative(experiment: &Experiment, measured: &Measured, by_series: &[Vec<f64
             name += &format!(": median {}", short(*median));
         }
         if share < 1.0 {
-            name += &format!(" (no value in {} of the runs)", percent(1.0 - share));
+            let mine = experiment.points.iter().zip(&measured.samples).filter(|(point, _)| point.series == series);
+            let is_unfinished =
+                mine.flat_map(|(_, samples)| samples).any(|sample| matches!(sample, Sample::AtLeast(_)));
+            name += &format!(
+                " ({} in {} of the runs)",
+                if is_unfinished { "no end" } else { "no value" },
+                percent(1.0 - share)
+            );
         }
         legend.push(Entry { name, colour, sample: Look::Line(Stroke::Solid, Some(mark)) });
     }
     let y = linear("share of the runs".to_owned(), 1.0, percent);
-    Picture {
-        title: experiment.file.question.clone(),
-        x,
-        panels: vec![Panel { y, layers }],
-        legend,
-        caption: Vec::new(),
-    }
+    Picture::stacked(&experiment.file.question, x, vec![Panel { y, layers }], legend)
 }
 
 fn histogram(experiment: &Experiment, by_series: &[Vec<f64>]) -> Picture {
@@ -122,11 +120,5 @@ fn histogram(experiment: &Experiment, by_series: &[Vec<f64>]) -> Picture {
         legend.push(Entry { name, colour, sample: Look::Field(50) });
     }
     let y: Ruler = linear("runs".to_owned(), most, short);
-    Picture {
-        title: experiment.file.question.clone(),
-        x,
-        panels: vec![Panel { y, layers }],
-        legend,
-        caption: Vec::new(),
-    }
+    Picture::stacked(&experiment.file.question, x, vec![Panel { y, layers }], legend)
 }

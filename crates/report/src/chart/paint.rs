@@ -1,7 +1,9 @@
 //! Draws a picture as SVG and PNG, with the same calls for both.
 
 use crate::chart::canvas::{Canvas, Font, Painted, Pixel, Style, failed, width_of, wrapped};
-use crate::chart::picture::{Colour, Entry, FAINT, GRID, IN_THE_DARK, LAW, Layer, Look, PAPER, Panel, Picture, Ruler};
+use crate::chart::picture::{
+    Colour, Entry, FAINT, GRID, IN_THE_DARK, LAW, Layer, Look, PAPER, Panel, Picture, Ruler, Stroke,
+};
 use crate::junit::escaped;
 use plotters::coord::Shift;
 use plotters::coord::ranged1d::{KeyPointHint, NoDefaultFormatting, Ranged, ValueFormatter};
@@ -13,12 +15,17 @@ const MARGIN: i32 = 20;
 /// The room for the sample of an entry in the legend, and between two entries.
 const SAMPLE: i32 = 46;
 const GAP: i32 = 24;
+/// The room for the labels and the title of the x axis.
+const X_LABELS: i32 = 58;
 const TITLE: Font = (27, FontStyle::Bold);
 const AXIS: Font = (20, FontStyle::Normal);
 const LABEL: Font = (18, FontStyle::Normal);
 const CAPTION: Font = (16, FontStyle::Normal);
 /// The heights of a line in the title, the legend and the caption.
 const LINES: [i32; 3] = [34, 25, 19];
+/// The number of columns and the height of a row, if the panels form a grid.
+const GRID_COLUMNS: usize = 3;
+const GRID_ROW: i32 = 260;
 
 /// An axis for plotters, with the positions and labels of our own ticks.
 struct Scale {
@@ -82,7 +89,15 @@ impl<'p> Layout<'p> {
         let caption = picture.caption.iter().flat_map(|(text, ink)| lines(text, CAPTION).map(|line| (line, *ink)));
         let caption: Vec<_> = caption.collect();
         let top = MARGIN + title.len() as i32 * LINES[0] + legend.len() as i32 * LINES[1];
-        let bottom = top + 300 + 160 * picture.panels.len() as i32;
+        let count = picture.panels.len();
+        let plots = if picture.x.len() > 1 {
+            GRID_ROW * count.div_ceil(GRID_COLUMNS) as i32
+        } else {
+            // Each panel is at least as tall as its title is long.
+            let longest = picture.panels.iter().map(|panel| width_of(&panel.y.title, AXIS)).max().unwrap_or(0);
+            i32::max(300 + 160 * count as i32, (longest.min(WIDTH) + 30) * count as i32 + X_LABELS)
+        };
+        let bottom = top + plots;
         let height = bottom + caption.len() as i32 * LINES[2] + MARGIN + 8;
         Layout { title, legend, caption, top, bottom, height }
     }
@@ -95,7 +110,14 @@ impl<'p> Layout<'p> {
 pub fn svg(picture: &Picture, style: Style) -> Painted<String> {
     let (layout, mut text) = (Layout::of(picture), String::new());
     let root = SVGBackend::with_string(&mut text, (WIDTH as u32, layout.height as u32)).into_drawing_area();
-    paint(&Canvas { root, style: Style { scale: 1, ..style } }, picture, &layout)?;
+    let links = paint(&Canvas { root, style: Style { scale: 1, ..style } }, picture, &layout)?;
+    let link = |((x, y), id, tooltip): &Link<'_>| {
+        let circle = format!("<circle cx=\"{x}\" cy=\"{y}\" r=\"8\" fill=\"transparent\"/>");
+        format!("<a href=\"#{id}\"><title>{}</title>{circle}</a>\n", escaped(tooltip))
+    };
+    let end = text.rfind("</svg>").unwrap_or(text.len());
+    text.insert_str(end, &links.iter().map(link).collect::<String>());
+
     let description: Vec<&str> = picture.caption.iter().map(|(text, _)| text.as_str()).collect();
     let (title, description) = (escaped(&picture.title), escaped(&description.join(" · ")));
     let mut head = format!(" role=\"img\">\n<title>{title}</title>\n<desc>{description}</desc>\n<style>\n");
@@ -129,7 +151,15 @@ pub fn png(picture: &Picture, style: Style) -> Painted<Vec<u8>> {
     Ok(bytes)
 }
 
-fn paint<B: DrawingBackend>(canvas: &Canvas<B>, picture: &Picture, layout: &Layout<'_>) -> Painted<()> {
+/// The position of a link, the id of its target, and its tooltip.
+type Link<'p> = (Pixel, &'p str, &'p str);
+
+/// Draws a picture, and returns its links.
+fn paint<'p, B: DrawingBackend>(
+    canvas: &Canvas<B>,
+    picture: &'p Picture,
+    layout: &Layout<'_>,
+) -> Painted<Vec<Link<'p>>> {
     let at = |right, down| canvas.moved((0, 0), right, down);
     canvas.root.fill(&canvas.ink(PAPER)).map_err(failed)?;
     let mut down = MARGIN + 6;
@@ -148,12 +178,52 @@ fn paint<B: DrawingBackend>(canvas: &Canvas<B>, picture: &Picture, layout: &Layo
     for (row, (line, ink)) in (0..).zip(&layout.caption) {
         canvas.text(line, at(MARGIN, layout.bottom + MARGIN + row * LINES[2]), CAPTION, *ink, HPos::Left)?;
     }
-    let [top, bottom, left, right] = [layout.top, layout.height - layout.bottom, 8, 40].map(|gap| canvas.scaled(gap));
-    let (plots, count) = (canvas.root.margin(top, bottom, left, right), picture.panels.len());
-    for (place, (area, shown)) in plots.split_evenly((count, 1)).iter().zip(&picture.panels).enumerate() {
-        panel(canvas, area, &picture.x, shown, place + 1 == count)?;
+    let links = panels(canvas, picture, layout)?;
+    canvas.root.present().map_err(failed)?;
+    Ok(links)
+}
+
+fn panels<'p, B: DrawingBackend>(
+    canvas: &Canvas<B>,
+    picture: &'p Picture,
+    layout: &Layout<'_>,
+) -> Painted<Vec<Link<'p>>> {
+    let (count, is_grid) = (picture.panels.len(), picture.x.len() > 1);
+    let gaps = [layout.top, layout.height - layout.bottom, 8, if is_grid { 8 } else { 40 }];
+    let [top, bottom, left, right] = gaps.map(|gap| canvas.scaled(gap));
+    let plots = canvas.root.margin(top, bottom, left, right);
+
+    let mut links = Vec::new();
+    if is_grid {
+        let cells = plots.split_evenly((count.div_ceil(GRID_COLUMNS), GRID_COLUMNS));
+        for ((area, x), shown) in cells.iter().zip(&picture.x).zip(&picture.panels) {
+            links.extend(panel(
+                canvas,
+                &area.margin(0, canvas.scaled(12), 0, canvas.scaled(16)),
+                x,
+                shown,
+                Frame::Cell,
+            )?);
+        }
+        return Ok(links);
     }
-    canvas.root.present().map_err(failed)
+
+    // The lowest panel also has the labels of the x axis.
+    let height = (plots.dim_in_pixel().1 as i32 - canvas.scaled(X_LABELS - 8)) / count as i32;
+    let breaks: Vec<i32> = (1..count as i32).map(|place| place * height).collect();
+    for (place, (area, shown)) in plots.split_by_breakpoints([0; 0], breaks).iter().zip(&picture.panels).enumerate() {
+        let frame = if place + 1 == count { Frame::Lowest } else { Frame::Upper };
+        links.extend(panel(canvas, area, &picture.x[0], shown, frame)?);
+    }
+    Ok(links)
+}
+
+/// The place of a panel in its picture.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Frame {
+    Upper,
+    Lowest,
+    Cell,
 }
 
 fn in_legend<B: DrawingBackend>(canvas: &Canvas<B>, entry: &Entry, start: Pixel) -> Painted<()> {
@@ -168,21 +238,24 @@ fn in_legend<B: DrawingBackend>(canvas: &Canvas<B>, entry: &Entry, start: Pixel)
     }
 }
 
-/// Draws one panel. Only the last one has labels on the x axis.
-fn panel<B: DrawingBackend>(
+/// Draws one panel, and returns its links.
+fn panel<'p, B: DrawingBackend>(
     canvas: &Canvas<B>,
     area: &DrawingArea<B, Shift>,
     x: &Ruler,
-    panel: &Panel,
-    last: bool,
-) -> Painted<()> {
+    panel: &'p Panel,
+    frame: Frame,
+) -> Painted<Vec<Link<'p>>> {
+    let last = frame != Frame::Upper;
+    let (label, axis, x_labels, y_labels) =
+        if frame == Frame::Cell { (CAPTION, LABEL, 48, 76) } else { (LABEL, AXIS, X_LABELS, 96) };
     // Values at the ends of the axis stay clear of the frame.
     let room = 0.03 * (panel.y.high - panel.y.low);
     let y = Ruler { low: panel.y.low - room, high: panel.y.high + room, ..panel.y.clone() };
     let mut chart = ChartBuilder::on(area)
         .margin_top(canvas.scaled(6))
-        .x_label_area_size(canvas.scaled(if last { 58 } else { 8 }))
-        .y_label_area_size(canvas.scaled(96))
+        .x_label_area_size(canvas.scaled(if last { x_labels } else { 8 }))
+        .y_label_area_size(canvas.scaled(y_labels))
         .build_cartesian_2d(Scale { ruler: x.clone(), names: last }, Scale { ruler: y, names: true })
         .map_err(failed)?;
     chart
@@ -193,13 +266,21 @@ fn panel<B: DrawingBackend>(
         .set_all_tick_mark_size(canvas.scaled(5))
         .x_labels(x.ticks.len())
         .y_labels(panel.y.ticks.len())
-        .label_style(canvas.font(LABEL, LAW))
-        .axis_desc_style(canvas.font(AXIS, LAW))
+        .label_style(canvas.font(label, LAW))
+        .axis_desc_style(canvas.font(axis, LAW))
         .x_desc(if last { x.title.as_str() } else { "" })
         .y_desc(panel.y.title.as_str())
         .draw()
         .map_err(failed)?;
-    panel.layers.iter().try_for_each(|each| layer(canvas, &|place| chart.backend_coord(place), each))
+
+    let mut links = Vec::new();
+    for each in &panel.layers {
+        layer(canvas, &|place| chart.backend_coord(place), each)?;
+        if let Layer::Link(place, id, tooltip) = each {
+            links.push((chart.backend_coord(place), id.as_str(), tooltip.as_str()));
+        }
+    }
+    Ok(links)
 }
 
 fn layer<B: DrawingBackend>(canvas: &Canvas<B>, at: &dyn Fn(&(f64, f64)) -> Pixel, layer: &Layer) -> Painted<()> {
@@ -219,5 +300,13 @@ fn layer<B: DrawingBackend>(canvas: &Canvas<B>, at: &dyn Fn(&(f64, f64)) -> Pixe
             bars.into_iter().chain([ends]).filter(|[from, to]| from != to).try_for_each(thin)
         }
         Layer::Label(place, text, ink) => canvas.text(text, at(place), LABEL, *ink, HPos::Center),
+        Layer::AtLeast(place, ink) => {
+            let arrow = |corners: &[Pixel]| {
+                corners.iter().map(|(right, down)| canvas.moved(at(place), *right, *down)).collect()
+            };
+            canvas.line(arrow(&[(0, 0), (0, -18)]), *ink, Stroke::Solid)?;
+            canvas.line(arrow(&[(-4, -13), (0, -18), (4, -13)]), *ink, Stroke::Solid)
+        }
+        Layer::Link(..) => Ok(()),
     }
 }

@@ -77,6 +77,10 @@ pub enum Layer {
     Whisker(f64, f64, f64, Colour),
     /// A text centred at a point.
     Label((f64, f64), String, Colour),
+    /// A sign above a point, which says that its value is a lower bound.
+    AtLeast((f64, f64), Colour),
+    /// A link at a point, with the id of its target in the page and a tooltip. Only an SVG has it.
+    Link((f64, f64), String, String),
 }
 
 /// An entry of the legend.
@@ -126,9 +130,9 @@ pub struct Panel {
 pub struct Picture {
     /// The question that the chart answers.
     pub title: String,
-    /// The x axis, which all panels share.
-    pub x: Ruler,
-    /// The panels from top to bottom.
+    /// The x axis that all panels share, from top to bottom. If each panel has its own, they form a grid.
+    pub x: Vec<Ruler>,
+    /// The panels.
     pub panels: Vec<Panel>,
     /// The entries of the legend, in order.
     pub legend: Vec<Entry>,
@@ -137,6 +141,11 @@ pub struct Picture {
 }
 
 impl Picture {
+    /// Creates a picture whose panels share the x axis. It has no caption yet.
+    pub fn stacked(title: &str, x: Ruler, panels: Vec<Panel>, legend: Vec<Entry>) -> Picture {
+        Picture { title: title.to_owned(), x: vec![x], panels, legend, caption: Vec::new() }
+    }
+
     /// Returns the same picture with `change` applied to every text.
     pub fn with_texts(&self, change: &dyn Fn(&str) -> String) -> Picture {
         let Picture { title, x, panels, legend, caption } = self;
@@ -144,7 +153,7 @@ impl Picture {
             |Entry { name, colour, sample }: &Entry| Entry { name: change(name), colour: *colour, sample: *sample };
         Picture {
             title: change(title),
-            x: x.with_texts(change),
+            x: x.iter().map(|ruler| ruler.with_texts(change)).collect(),
             panels: panels.iter().map(|panel| panel.with_texts(change)).collect(),
             legend: legend.iter().map(entry).collect(),
             caption: caption.iter().map(|(line, colour)| (change(line), *colour)).collect(),
@@ -164,9 +173,13 @@ impl Panel {
     fn with_texts(&self, change: &dyn Fn(&str) -> String) -> Panel {
         let layer = |layer: &Layer| match layer {
             Layer::Label(place, text, colour) => Layer::Label(*place, change(text), *colour),
-            Layer::Band(..) | Layer::Line(..) | Layer::Marks(..) | Layer::Field(..) | Layer::Whisker(..) => {
-                layer.clone()
-            }
+            Layer::Link(place, id, text) => Layer::Link(*place, id.clone(), change(text)),
+            Layer::AtLeast(..)
+            | Layer::Band(..)
+            | Layer::Line(..)
+            | Layer::Marks(..)
+            | Layer::Field(..)
+            | Layer::Whisker(..) => layer.clone(),
         };
         Panel { y: self.y.with_texts(change), layers: self.layers.iter().map(layer).collect() }
     }

@@ -34,6 +34,8 @@ pub struct Interval {
     pub done: u64,
     /// Their median latency. `None` if no operation completed.
     pub median: Option<Nanos>,
+    /// Their longest latency. The median would hide the few operations that have waited through an outage.
+    pub longest: Option<Nanos>,
 }
 
 /// Returns when the last operation of the workload ended, if that was before the end of the run. The silence after it
@@ -58,7 +60,12 @@ pub fn intervals(run: &Finished, workload: u64, length: Nanos) -> Vec<Interval> 
     let interval = |(place, mut took): (usize, Vec<Nanos>)| {
         took.compact_sort();
         let end = Nanos(width * (place as u64 + 1));
-        Interval { end, done: took.len() as u64, median: took.get(took.len() / 2).copied() }
+        Interval {
+            end,
+            done: took.len() as u64,
+            median: took.get(took.len() / 2).copied(),
+            longest: took.last().copied(),
+        }
     };
     let last = used_up(run, workload, length).unwrap_or(length);
     took.into_iter().enumerate().map(interval).take_while(|interval| interval.end.0 - width <= last.0).collect()
@@ -112,14 +119,14 @@ pub fn timeline(experiment: &Experiment, run: &Finished, length: Nanos) -> Pictu
     let events = run.recording.as_ref().map(|recording| events(recording, length)).unwrap_or_default();
     let per_second = |interval: &Interval| interval.done as f64 * INTERVALS as f64 / seconds(length);
     let most = counted.iter().map(per_second).fold(0.0, f64::max);
-    let took = |interval: &Interval| interval.median.map(|median| median.0 as f64 / 1e6);
+    let took = |interval: &Interval| interval.longest.map(|longest| longest.0 as f64 / 1e6);
     let longest = counted.iter().filter_map(took).fold(0.0, f64::max);
     let width = seconds(length) / INTERVALS as f64;
     let middle = |interval: &Interval| seconds(interval.end) - width / 2.0;
 
     // Leaves room for the names of the leaders above the line.
     let throughput = linear("operations / s".to_owned(), most * 1.25, short);
-    let latency = linear("median latency [ms]".to_owned(), longest * 1.15, short);
+    let latency = linear("longest latency [ms]".to_owned(), longest * 1.15, short);
     let shade = |ruler: &Ruler| {
         let fields = events
             .faults
@@ -157,10 +164,10 @@ pub fn timeline(experiment: &Experiment, run: &Finished, length: Nanos) -> Pictu
         |name: &str, colour, stroke, mark| Entry { name: name.to_owned(), colour, sample: Look::Line(stroke, mark) };
     let legend = vec![
         line("operations done", DONE, Stroke::Solid, None),
-        line("latency", TOOK, Stroke::Solid, Some(Mark::Diamond)),
+        line("slowest operation", TOOK, Stroke::Solid, Some(Mark::Diamond)),
         Entry { name: "a fault".to_owned(), colour: FAULTS, sample: Look::Field(16) },
         line("elected", LAW, Stroke::Dotted, None),
     ];
     let panels = vec![Panel { y: throughput, layers: upper }, Panel { y: latency, layers: lower }];
-    Picture { title: experiment.file.question.clone(), x, panels, legend, caption: Vec::new() }
+    Picture::stacked(&experiment.file.question, x, panels, legend)
 }

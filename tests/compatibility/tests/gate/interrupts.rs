@@ -29,7 +29,12 @@ pub fn check_stored_checkpoint(release: &Release) {
     assert_eq!(read(&file).lines().count(), points, "each point must be measured exactly once");
 
     let fresh = measure(&experiment, &mut Checkpoint::disabled(), 1, &AtomicBool::new(false), |_, _| {}).unwrap();
-    assert_eq!(resumed.samples, fresh.samples);
+    assert_eq!(resumed.samples[stored_points..], fresh.samples[stored_points..]);
+
+    // The stored samples have the release's definition of `latency`, so they cannot equal new ones.
+    for (line, samples) in read(&file).lines().zip(&resumed.samples) {
+        assert!(line.contains(&serde_json::to_string(samples).unwrap()), "{samples:?} are not those of the file");
+    }
 }
 
 /// Interrupts a long measurement as Ctrl-C does.

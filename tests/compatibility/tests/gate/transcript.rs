@@ -21,7 +21,10 @@ pub fn check(release: &Release, name: &str) {
         let outcome = latest.as_mut().expect("a transcript starts with a command");
         let mut result = outcome.check(&line, &folder);
         if changed.contains(&outcome.command) {
-            result = of_changed_run(&line, result);
+            result = match line.strip_prefix("same ") {
+                Some(files) => compare_corrected_chart(outcome, release, files, &folder),
+                None => of_changed_run(&line, result),
+            };
         }
 
         if let Err(problem) = result {
@@ -47,6 +50,24 @@ fn of_changed_run(line: &str, result: Result<(), String>) -> Result<(), String> 
         Some("values .digest" | "values .steps") => Ok(()),
         _ => result,
     }
+}
+
+/// Judges the CSV of a chart whose values were corrected. It must have the columns and points of the stored file, and
+/// the values of the same command in a new output folder.
+fn compare_corrected_chart(outcome: &Outcome, release: &Release, files: &str, folder: &Path) -> Result<(), String> {
+    let (written, stored) = files.split_once(' ').ok_or("expected two files")?;
+    let points = |file: &str| -> Vec<String> {
+        let text = read(&folder.join(file));
+        let rows = text.lines().map(|row| row.split(',').take(5).collect::<String>());
+        text.lines().take(1).map(str::to_owned).chain(rows).collect()
+    };
+    if points(written) != points(stored) {
+        return Err(format!("found {:?}", points(written)));
+    }
+
+    let (out, name) = written.split_once('/').ok_or("expected a file in a folder")?;
+    Outcome::of(release, &outcome.command.replace(&format!("--out {out}"), "--out fresh"), folder);
+    compare_files(&format!("{written} fresh/{name}"), folder)
 }
 
 /// The result of one command.

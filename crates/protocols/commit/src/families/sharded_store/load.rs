@@ -1,7 +1,7 @@
 //! The clients, and what is checked and measured in their history.
 
 use super::ShardedStore;
-use splitbrain_core::node::{ClientId, SortedSet, Stream};
+use splitbrain_core::node::{ClientId, SortedMap, SortedSet, Stream};
 use splitbrain_core::spec::family::{FamilySpec, Generator, ReadBack};
 use splitbrain_core::spec::history::{Event, History, Stage};
 use splitbrain_core::spec::history_check::{Checked, Failure, HistoryCheck};
@@ -90,16 +90,22 @@ fn steps(event: &Event<Op, Reply>, longest: u32) -> impl Iterator<Item = Event<s
 }
 
 const fn slowest_info(name: &'static str, about: &'static str) -> MeasureInfo {
-    MeasureInfo { name, about, title: "longest latency", unit: Unit::Time, is_root: false, times: &["from"] }
+    MeasureInfo { name, about, title: "longest latency", unit: Unit::Time, is_root: false, times: &["from", "until"] }
 }
 
 pub(super) const MEASURES: &[Measure<ShardedStore>] = &[
     Measure {
-        info: slowest_info("slowest-on-k1", "The longest latency of an operation on k1 that begins after `from`"),
+        info: slowest_info(
+            "slowest-on-k1",
+            "The longest latency of an operation on k1 that begins between `from` and `until`",
+        ),
         sample: |history, arguments| slowest(history, arguments, true),
     },
     Measure {
-        info: slowest_info("slowest-elsewhere", "The same for operations that do not use k1"),
+        info: slowest_info(
+            "slowest-elsewhere",
+            "The longest latency of an operation without k1 that begins between `from` and `until`",
+        ),
         sample: |history, arguments| slowest(history, arguments, false),
     },
 ];
@@ -107,9 +113,24 @@ pub(super) const MEASURES: &[Measure<ShardedStore>] = &[
 fn slowest(history: &History<ShardedStore>, arguments: &Arguments, on_first: bool) -> Sample {
     let counts = |event: &&Event<Op, Reply>| {
         Some(event.time) >= arguments.time("from")
+            && arguments.time("until").is_none_or(|until| event.time < until)
             && event.op.steps.iter().any(|step| step.key() == Key::List(0)) == on_first
     };
-    let operations =
-        splitbrain_core::spec::history::operations(&history.iter().filter(counts).cloned().collect::<Vec<_>>(), &[]);
-    operations.iter().filter_map(|one| Some((one.done? - one.begun).0)).max().map_or(Sample::Nothing, Sample::Amount)
+    let (mut open, mut longest, mut has_failed) = (SortedMap::new(), None, false);
+    for event in history {
+        if event.stage == Stage::Invoke && counts(&event) {
+            open.insert(event.request, event.time);
+        } else if let Some(begun) = open.remove(&event.request) {
+            longest = longest.max(Some(event.time - begun));
+            has_failed |= !matches!(event.stage, Stage::Ok(_));
+        }
+    }
+
+    // An operation that never completed has taken at least as long as its client waited.
+    let unfinished = open.values().filter_map(|begun| Some(history.last()?.time - *begun)).max();
+    match longest.max(unfinished) {
+        None => Sample::Nothing,
+        Some(time) if has_failed || unfinished.is_some() => Sample::AtLeast(time.0),
+        Some(time) => Sample::Amount(time.0),
+    }
 }

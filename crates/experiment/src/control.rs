@@ -1,0 +1,118 @@
+//! Runs the controls of an experiment. A chart that looks the same without its fault does not measure that fault.
+
+use crate::estimate::{estimate, value_of};
+use crate::file::{Control, ExperimentFile};
+use crate::interval::is_lopsided;
+use crate::judge::amount;
+use crate::load::Experiment;
+use crate::measure::{Measured, Unmeasured, at_point, workers};
+use splitbrain_core::spec::measure::Sample;
+use splitbrain_scenario::Problem;
+use std::sync::atomic::AtomicBool;
+
+/// The smallest difference that counts as a change, as a share of the larger value.
+const CHANGE_MIN: f64 = 0.05;
+
+/// The result of a control.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct ControlFinding {
+    /// The name of the control.
+    pub control: String,
+    /// Whether it has changed the result of each of its series.
+    pub changed: bool,
+    /// An example of the change, or the series that have not changed.
+    pub evidence: String,
+}
+
+/// Returns the errors in the controls of an experiment.
+pub(super) fn problems(experiment: &Experiment) -> Vec<Problem> {
+    let mut found = Vec::new();
+    for (place, control) in experiment.file.controls.iter().enumerate() {
+        let mut points =
+            experiment.points.iter().filter(|point| control.is_about(&experiment.file.series[point.series].name));
+        let why = if control.set.is_empty() {
+            Some("found no change, expected at least one path with its value".to_owned())
+        } else {
+            points.find_map(|point| experiment.changed(point, &control.set).err())
+        };
+        found.extend(why.map(|why| Problem::at(format!("controls[{place}].set"), why)));
+    }
+    found
+}
+
+/// Runs each control with the seeds of the experiment, and compares its samples with `measured`.
+///
+/// # Errors
+/// Returns an error for the same reasons as [`measure()`](crate::measure()).
+pub fn controls(
+    experiment: &Experiment,
+    measured: &Measured,
+    jobs: usize,
+    interrupted: &AtomicBool,
+) -> Result<Vec<ControlFinding>, Unmeasured> {
+    let pool = workers(jobs)?;
+    let mut findings = Vec::new();
+    for control in &experiment.file.controls {
+        let (mut example, mut unchanged) = (None, Vec::new());
+        for (series, each) in experiment.file.series.iter().enumerate().filter(|(_, each)| control.is_about(&each.name))
+        {
+            match pool.install(|| first_change(experiment, measured, control, series, interrupted))? {
+                Some(change) => example = example.or(Some(change)),
+                None => unchanged.push(each.name.as_str()),
+            }
+        }
+
+        let changed = unchanged.is_empty();
+        let evidence =
+            example.filter(|_| changed).unwrap_or_else(|| format!("no clear difference for {}", unchanged.join(", ")));
+        findings.push(ControlFinding { control: control.name.clone(), changed, evidence });
+    }
+    Ok(findings)
+}
+
+/// Describes a point of a series that the control changes. It tries the last point first, where faults are harshest.
+fn first_change(
+    experiment: &Experiment,
+    measured: &Measured,
+    control: &Control,
+    series: usize,
+    interrupted: &AtomicBool,
+) -> Result<Option<String>, Unmeasured> {
+    let count = experiment.points.len();
+    for (place, point) in experiment.points.iter().enumerate().rev().filter(|(_, point)| point.series == series) {
+        let changed = experiment.changed(point, &control.set).map_err(Unmeasured::Failed)?;
+        let found = match at_point(experiment, &changed, interrupted) {
+            Err(Unmeasured::Wrong(why)) => Err(Unmeasured::Wrong(format!("control `{}`, {why}", control.name))),
+            found => found?.ok_or(Unmeasured::Interrupted(count, count)),
+        };
+
+        for ((plot, before), after) in experiment.plots().zip(measured.plots()).zip(found?) {
+            if let Some(change) = change(&plot.file, &before.samples[place], &after) {
+                let (name, x) = (&experiment.file.series[series].name, &experiment.xs[point.x].1);
+                let at = if x.is_empty() { String::new() } else { format!(" at {x}") };
+                return Ok(Some(format!("{change} for {name}{at}")));
+            }
+        }
+    }
+    Ok(None)
+}
+
+/// Describes the difference between two sets of samples from the same seeds, if it is both large and systematic.
+fn change(file: &ExperimentFile, before: &[Sample], after: &[Sample]) -> Option<String> {
+    let [old, new] =
+        [before, after].map(|samples| estimate(samples, file.statistic).map(|found| file.shown(found.value)));
+    let (old, new) = (old?, new?);
+
+    // The sign test: if the control had no effect, a run would rise as often as fall.
+    let (mut rises, mut falls) = (0, 0);
+    for (one, other) in before.iter().zip(after) {
+        let Some((one, other)) = value_of(*one).zip(value_of(*other)) else { continue };
+        rises += usize::from(other > one);
+        falls += usize::from(other < one);
+    }
+    let is_systematic = rises.max(falls) == before.len() || is_lopsided(rises.min(falls), rises + falls);
+
+    let is_large = (new - old).abs() > CHANGE_MIN * old.max(new);
+    (is_systematic && is_large).then(|| format!("{} instead of {}", amount(file, new), amount(file, old)))
+}

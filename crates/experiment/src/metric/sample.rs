@@ -1,0 +1,161 @@
+//! Takes the sample of a metric from a finished run.
+
+use super::Metric;
+use splitbrain_core::node::Nanos;
+use splitbrain_core::spec::history::Operation;
+use splitbrain_core::spec::measure::Sample;
+use splitbrain_engine::observe::service::{Answer, Measurement, Service};
+use splitbrain_engine::observe::summary::{Ending, Summary};
+use splitbrain_scenario::{Finished, ScenarioFile};
+
+/// The name under which the report of a run counts lost writes.
+const LOST: &str = "acknowledged writes lost";
+
+impl Metric {
+    /// Returns the sample of a run whose faults lasted for `length`.
+    pub fn sample(&self, run: &Finished, length: Nanos) -> Sample {
+        self.sample_between(run, Nanos::ZERO, length)
+    }
+
+    /// Returns the sample of a run of this scenario. Metrics that cover a period ignore the time before `from`.
+    pub fn sample_from(&self, run: &Finished, scenario: &ScenarioFile, from: Nanos) -> Sample {
+        // Without all checks, a run that passes may still have lost writes.
+        let is_checked = scenario.expect.except.is_empty() && scenario.expect.holds.iter().any(|name| name == "all");
+        if *self == (Metric::DataLoss {}) && !is_checked {
+            return counted(&run.summary, LOST, None).unwrap_or(Sample::Nothing);
+        }
+        self.sample_between(run, from, scenario.run.length)
+    }
+
+    fn sample_between(&self, run: &Finished, start: Nanos, end: Nanos) -> Sample {
+        let (summary, service) = (&run.summary, &run.summary.clients.service);
+        let since = |from: &Nanos| start.max(*from);
+        match self {
+            Metric::Availability { from, grace } => {
+                let (down, all) = service.downtime(since(from), Some(*grace).filter(|grace| *grace > Nanos::ZERO));
+                if service.calls.is_empty() { Sample::Nothing } else { share((all - down).0, all.0) }
+            }
+            Metric::SuccessRate { from, grace } => success_rate(&run.operations, since(from), *grace, end),
+            Metric::AllDone { from, grace } | Metric::Tolerated { from, grace } => {
+                all_done(service, since(from), *grace, end)
+            }
+            Metric::Windows { length } => {
+                let (served, silent) = service.windows(*length, start);
+                share(served, served + silent)
+            }
+            Metric::Latency { percentile } => time(service.latencies(start).percentile(*percentile)),
+            Metric::MeanLatency { from } => time(service.latencies(since(from)).mean()),
+            Metric::Throughput {} => match service.throughput(start) {
+                (_, Nanos::ZERO) => Sample::Nothing,
+                (served, time) => Sample::Ratio(served * 1_000_000_000, time.0),
+            },
+            Metric::Unavailable {} => longest_gap(service, start),
+            Metric::UnavailableFrom { from } => longest_gap(service, since(from)),
+            Metric::Leaderless { from } => leaderless(summary, since(from), end),
+            Metric::InDoubt {} => match &summary.doubts {
+                Some(doubts) => {
+                    time(doubts.longest().map(|time| Measurement { time, is_lower_bound: doubts.lasting > 0 }))
+                }
+                None => Sample::Nothing,
+            },
+            Metric::Recovery {} => recovery(summary, end),
+            Metric::DataLoss {} => {
+                let is_read_back = summary.ending == Ending::Completed && summary.read_back.is_some();
+                counted(summary, LOST, None).unwrap_or(if is_read_back { Sample::Amount(0) } else { Sample::Nothing })
+            }
+            Metric::TermBumps {} => summary.term_bumps.map_or(Sample::Nothing, Sample::Amount),
+            Metric::LeaderChanges {} => summary.leader_changes.map_or(Sample::Nothing, Sample::Amount),
+            Metric::Messages {} => {
+                let served = service.calls.iter().filter(|call| call.answer == Answer::Served).count();
+                Sample::Ratio(summary.traffic.sent, served as u64)
+            }
+            Metric::Facts { fact } => facts(summary, fact),
+            Metric::Counted { name, of } => counted(summary, name, of.as_deref()).unwrap_or(Sample::Nothing),
+            Metric::Flawless {} => Sample::Outcome(summary.ending == Ending::Completed),
+            Metric::OfFamily(_) => run.measured.unwrap_or(Sample::Nothing),
+            Metric::Violations { invariant } => Sample::Outcome(violates(summary, invariant.as_deref())),
+        }
+    }
+}
+
+fn share(part: u64, whole: u64) -> Sample {
+    if whole == 0 { Sample::Nothing } else { Sample::Share(part, whole) }
+}
+
+fn time(found: Option<Measurement>) -> Sample {
+    match found {
+        Some(Measurement { time, is_lower_bound: true }) => Sample::AtLeast(time.0),
+        Some(Measurement { time, is_lower_bound: false }) => Sample::Amount(time.0),
+        None => Sample::Nothing,
+    }
+}
+
+fn success_rate(operations: &[Operation], from: Nanos, grace: Nanos, end: Nanos) -> Sample {
+    let (mut done, mut all) = (0, 0);
+    for operation in operations.iter().filter(|operation| operation.begun >= from && operation.begun + grace < end) {
+        done += u64::from(operation.done.is_some_and(|done| done < end));
+        all += 1;
+    }
+    share(done, all)
+}
+
+fn all_done(service: &Service, from: Nanos, grace: Nanos, end: Nanos) -> Sample {
+    // A client that has been stuck since before `from` begins nothing later, so its open operation must count.
+    let calls = service.calls.iter().filter(|call| call.ended >= from && call.begun + grace < end);
+    let done = calls.map(|call| call.answer != Answer::Failed && call.ended < end).reduce(|all, one| all && one);
+    done.map_or(Sample::Nothing, Sample::Outcome)
+}
+
+fn longest_gap(service: &Service, from: Nanos) -> Sample {
+    if service.calls.is_empty() {
+        return Sample::Nothing;
+    }
+    let (length, begun) = service.longest_gap(from.max(service.start));
+    let is_served_later = service.calls.iter().any(|call| call.answer == Answer::Served && call.ended > begun);
+    time(Some(Measurement { time: length, is_lower_bound: length > Nanos::ZERO && !is_served_later }))
+}
+
+fn leaderless(summary: &Summary, from: Nanos, end: Nanos) -> Sample {
+    if summary.leaderless.is_none() {
+        return Sample::Nothing;
+    }
+
+    // The first election is part of the start-up, unless a fault came first.
+    let is_start_up =
+        |(begun, ended): &&(Nanos, Nanos)| *begun == Nanos::ZERO && *ended <= summary.clients.service.start;
+    let spells = summary.leaderless_spells.iter().filter(|spell| !is_start_up(spell));
+    let longest = spells.map(|(begun, ended)| ended.saturating_sub(from.max(*begun))).max().unwrap_or_default();
+
+    match summary.leaderless_since.map(|begun| end.min(summary.time).saturating_sub(from.max(begun))) {
+        Some(lasting) if lasting > longest => Sample::AtLeast(lasting.0),
+        Some(_) | None => Sample::Amount(longest.0),
+    }
+}
+
+fn recovery(summary: &Summary, end: Nanos) -> Sample {
+    match (&summary.ending, summary.settled) {
+        (Ending::Stalled(_), _) => Sample::AtLeast(summary.time.saturating_sub(end).0),
+        (_, Some((took, _))) => Sample::Amount(took.0),
+        (_, None) => Sample::Nothing,
+    }
+}
+
+fn counted(summary: &Summary, name: &str, of: Option<&str>) -> Option<Sample> {
+    let count = |name: &str| summary.counted.iter().find(|(other, _)| *other == name).map(|(_, count)| *count);
+    let Some(of) = of else { return count(name).map(Sample::Amount) };
+    let (part, whole) = (count(name)?, count(of)?);
+    (whole > 0 && part <= whole).then_some(Sample::Share(part, whole))
+}
+
+fn facts(summary: &Summary, fact: &str) -> Sample {
+    let found = summary.reached.iter().find(|(name, _)| *name == fact);
+    found.map_or(Sample::Nothing, |(_, count)| Sample::Amount(*count))
+}
+
+/// Returns whether a run violated this invariant; without a name, any invariant.
+fn violates(summary: &Summary, invariant: Option<&str>) -> bool {
+    match &summary.ending {
+        Ending::Violated(violation) => invariant.is_none_or(|name| name == violation.invariant),
+        Ending::Completed | Ending::Stalled(_) | Ending::Undecided(_) | Ending::Unplayable(_) => false,
+    }
+}

@@ -1,0 +1,272 @@
+//! Profiles: how much of each kind of fault a protocol tolerates, measured without an experiment file.
+//!
+//! A profile replaces the faults of a scenario with one [`Stress`] at a time, at rising levels. All changes are
+//! overrides, so `run` can repeat every run.
+
+mod limits;
+mod stress;
+
+pub use limits::{Limits, SERVING_MIN};
+pub use stress::Stress;
+
+use crate::estimate::{Estimate, estimate, value_of};
+use crate::file::Statistic;
+use crate::load::too_large;
+use crate::measure::{Unmeasured, workers};
+use crate::metric::Metric;
+use rayon::prelude::*;
+use serde_json::json;
+use splitbrain_core::node::Nanos;
+use splitbrain_core::spec::measure::{Sample, Unit};
+use splitbrain_engine::observe::liveness::LIVENESS;
+use splitbrain_engine::observe::summary::Ending;
+use splitbrain_registry::{Entry, find};
+use splitbrain_scenario::{Runnable, Scenario, ScenarioFile, SeedRange};
+use std::sync::atomic::{AtomicBool, Ordering};
+
+/// What a profile measures in each run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Gauge {
+    /// The metric `availability`.
+    Availability,
+    /// The 99th percentile of the metric `latency`.
+    TailLatency,
+    /// The metric `recovery`.
+    Recovery,
+    /// The metric `data-loss`.
+    LostWrites,
+    /// Whether the run violates a check of safety.
+    Violations,
+}
+
+impl Gauge {
+    /// All gauges, in the order of the panels.
+    pub const ALL: [Gauge; 5] =
+        [Gauge::Availability, Gauge::TailLatency, Gauge::Recovery, Gauge::LostWrites, Gauge::Violations];
+
+    /// Returns the name for `chart --measure`.
+    pub fn name(self) -> &'static str {
+        ["availability", "latency-p99", "recovery", "data-loss", "violations"][self as usize]
+    }
+
+    /// Returns the title of the panel, without a unit.
+    pub fn title(self) -> &'static str {
+        ["availability", "p99 latency", "recovery time", "lost writes", "violations"][self as usize]
+    }
+
+    /// Returns the unit.
+    pub fn unit(self) -> Unit {
+        self.metric().unit()
+    }
+
+    /// Returns how the amounts of many runs are combined. A single run that loses a write must show.
+    pub fn statistic(self) -> Statistic {
+        if self == Gauge::LostWrites { Statistic::Max } else { Statistic::Median }
+    }
+
+    fn metric(self) -> Metric {
+        match self {
+            Gauge::Availability => Metric::Availability { from: Nanos::ZERO, grace: Nanos::ZERO },
+            Gauge::TailLatency => Metric::Latency { percentile: 99 },
+            Gauge::Recovery => Metric::Recovery {},
+            Gauge::LostWrites => Metric::DataLoss {},
+            Gauge::Violations => Metric::Violations { invariant: None },
+        }
+    }
+}
+
+/// A scenario that a profile stresses.
+#[derive(Clone, Debug)]
+pub struct Subject {
+    /// The name in legends and tables.
+    pub name: String,
+    /// The scenario with the user's overrides.
+    pub scenario: Scenario,
+}
+
+/// The result of one run.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct ProfiledRun {
+    /// The seed.
+    pub seed: u64,
+    /// One sample for each of [`Gauge::ALL`].
+    pub samples: Vec<Sample>,
+    /// The check of safety that the run violates.
+    pub violates: Option<&'static str>,
+    /// Whether the run or one of its checks reached a limit.
+    pub is_undecided: bool,
+    /// Whether a fault has changed anything.
+    pub is_affected: bool,
+}
+
+/// All runs of one subject at one level of a stress.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct ProfilePoint {
+    /// The index of the subject.
+    pub subject: usize,
+    /// The kind of fault.
+    pub stress: Stress,
+    /// Its strength, in the unit of the stress.
+    pub level: u64,
+    /// The runs, in the order of their seeds.
+    pub runs: Vec<ProfiledRun>,
+}
+
+impl ProfilePoint {
+    /// Returns the samples of a gauge.
+    pub fn samples(&self, gauge: Gauge) -> Vec<Sample> {
+        self.runs.iter().map(|run| run.samples[gauge as usize]).collect()
+    }
+
+    /// Returns the value of a gauge. Times are in nanoseconds.
+    pub fn estimate(&self, gauge: Gauge) -> Option<Estimate> {
+        estimate(&self.samples(gauge), gauge.statistic())
+    }
+
+    /// Returns the first run with the worst value of a gauge, and this value.
+    pub fn worst(&self, gauge: Gauge) -> Option<(&ProfiledRun, f64)> {
+        let badness = |(run, value): &(&ProfiledRun, f64)| {
+            let is_unfinished = matches!(run.samples[gauge as usize], Sample::AtLeast(_));
+            (is_unfinished, if gauge == Gauge::Availability { -value } else { *value })
+        };
+        let measured = self.runs.iter().filter_map(|run| Some((run, value_of(run.samples[gauge as usize])?)));
+        measured.reduce(|worst, run| if badness(&run) > badness(&worst) { run } else { worst })
+    }
+}
+
+/// A profile of some scenarios.
+#[non_exhaustive]
+pub struct Profile {
+    /// The scenarios.
+    pub subjects: Vec<Subject>,
+    /// The seeds of each point.
+    pub seeds: SeedRange,
+    /// The time at which the faults and the measurement begin.
+    pub from: Nanos,
+    /// The time at which the faults end and all nodes heal.
+    pub length: Nanos,
+    /// The points by stress, then by subject, then by level. They have no runs before [`Profile::measure`].
+    pub points: Vec<ProfilePoint>,
+    entries: Vec<Entry>,
+}
+
+impl Profile {
+    /// Plans the points, and checks the scenario of each one.
+    ///
+    /// # Errors
+    /// Returns an error if a subject is a schedule or cannot take the faults, or if there are too many runs.
+    pub fn plan(entries: &[Entry], subjects: Vec<Subject>, seeds: SeedRange) -> Result<Self, String> {
+        if let Some(subject) = subjects.iter().find(|subject| subject.scenario.file.schedule.is_some()) {
+            return Err(format!("{} is a schedule, which takes no faults: expected a timed scenario", subject.name));
+        }
+
+        let mut points = Vec::new();
+        for stress in Stress::ALL {
+            for (subject, Subject { scenario, .. }) in subjects.iter().enumerate() {
+                let levels = stress.levels(scenario.file.nodes).into_iter();
+                points.extend(levels.map(|level| ProfilePoint { subject, stress, level, runs: Vec::new() }));
+            }
+        }
+        if let Some(why) = too_large(points.len(), seeds) {
+            return Err(why);
+        }
+
+        let length = subjects.iter().map(|subject| subject.scenario.file.run.length).max().unwrap_or_default();
+        let profile = Profile { subjects, seeds, from: Nanos(length.0 / 5), length, points, entries: entries.to_vec() };
+        profile.points.iter().try_for_each(|point| profile.ready(point, seeds.first).map(drop))?;
+        Ok(profile)
+    }
+
+    /// Runs all points on `jobs` workers. Calls `progress` with the numbers of finished and of all runs.
+    ///
+    /// # Errors
+    /// Returns an error after an interrupt.
+    pub fn measure(
+        &mut self,
+        jobs: usize,
+        interrupted: &AtomicBool,
+        progress: &mut dyn FnMut(u64, u64),
+    ) -> Result<(), Unmeasured> {
+        let pool = workers(jobs)?;
+        let (count, each) = (self.points.len(), self.seeds.count() as u64);
+        for place in 0..count {
+            progress(place as u64 * each, count as u64 * each);
+            let one = |seed| (!interrupted.load(Ordering::Relaxed)).then(|| self.run(&self.points[place], seed));
+            let runs: Vec<_> = pool.install(|| self.seeds.all().into_par_iter().map(one).collect());
+            // An interrupt may have ended a run early.
+            if interrupted.load(Ordering::Relaxed) {
+                return Err(Unmeasured::Interrupted(place, count));
+            }
+            self.points[place].runs =
+                runs.into_iter().flatten().collect::<Result<_, _>>().map_err(Unmeasured::Failed)?;
+        }
+        Ok(())
+    }
+
+    /// Returns the points of a subject under a stress, by level.
+    pub fn curve(&self, subject: usize, stress: Stress) -> impl Iterator<Item = &ProfilePoint> {
+        self.points.iter().filter(move |point| point.subject == subject && point.stress == stress)
+    }
+
+    /// Returns the overrides that turn the file of a subject into the scenario of one run.
+    pub fn overrides(&self, point: &ProfilePoint, seed: u64) -> Vec<String> {
+        let scenario = &self.subjects[point.subject].scenario;
+        let faults = point.stress.faults(point.level, scenario.file.nodes, self.from, seed);
+        [scenario.overrides.clone(), self.set_up(&scenario.file), vec![format!("faults={}", json!(faults))]].concat()
+    }
+
+    /// Returns the overrides that give a scenario steady demand, and nothing but the stress to cope with.
+    fn set_up(&self, file: &ScenarioFile) -> Vec<String> {
+        const THINK_MIN: Nanos = Nanos::from_millis(20);
+        let checks = json!({ "holds": file.expect.holds, "except": file.expect.except });
+        let has_expectations = serde_json::from_value(checks.clone()).ok().as_ref() != Some(&file.expect);
+        let changes = [
+            (true, "workload.operations=1000000".to_owned()),
+            // Without a pause, clients on a fast network would use up any number of operations.
+            (file.workload.think.max < THINK_MIN, format!("workload.think={THINK_MIN}")),
+            (file.workload.arrivals.is_some(), "workload.arrivals=null".to_owned()),
+            (true, "run.survivors=all".to_owned()),
+            (file.run.length != self.length, format!("run.for={}", self.length)),
+            (file.run.after_faults.is_some_and(|time| time > Nanos::ZERO), "run.after_faults=0s".to_owned()),
+            (file.plan.is_some(), "plan=null".to_owned()),
+            (has_expectations, format!("expect={checks}")),
+        ];
+        changes.into_iter().filter_map(|(is_needed, change)| is_needed.then_some(change)).collect()
+    }
+
+    fn ready(&self, point: &ProfilePoint, seed: u64) -> Result<Box<dyn Runnable>, String> {
+        let Subject { name, scenario } = &self.subjects[point.subject];
+        let changed = Scenario::parse(&scenario.text, &scenario.origin, &self.overrides(point, seed));
+        changed.and_then(|changed| find(&self.entries, &changed)?.load(changed)).map_err(|error| {
+            let (problem, stress) = (&error.problems[0], point.stress.describe(point.level));
+            format!("{name} cannot run with {stress}: `{}`: {}", problem.key, problem.message)
+        })
+    }
+
+    fn run(&self, point: &ProfilePoint, seed: u64) -> Result<ProfiledRun, String> {
+        let ready = self.ready(point, seed)?;
+        let finished = ready.measure(seed, false, None);
+        let is_undecided = matches!(finished.summary.ending, Ending::Undecided(_) | Ending::Unplayable(_));
+
+        // A cluster that is too slow is not unsafe. The other gauges show it.
+        let violates = match &finished.summary.ending {
+            Ending::Violated(violation) if LIVENESS.iter().all(|check| check.name != violation.invariant) => {
+                Some(violation.invariant)
+            }
+            _ => None,
+        };
+
+        let sample = |gauge: Gauge| match gauge {
+            _ if is_undecided => Sample::Nothing,
+            Gauge::Violations => Sample::Outcome(violates.is_some()),
+            // A violation ends the run, so its times are incomplete.
+            Gauge::Availability | Gauge::TailLatency | Gauge::Recovery if violates.is_some() => Sample::Nothing,
+            _ => gauge.metric().sample_from(&finished, &ready.scenario().file, self.from),
+        };
+        let is_affected = finished.summary.faults.iter().any(|fault| fault.effective > 0);
+        Ok(ProfiledRun { seed, samples: Gauge::ALL.map(sample).to_vec(), violates, is_undecided, is_affected })
+    }
+}
