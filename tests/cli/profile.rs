@@ -53,9 +53,10 @@ fn the_command_of_a_point_repeats_its_worst_run() {
         let (worst, command) =
             (cells[9].parse::<f64>().unwrap_or(0.0), cells[11].trim_matches('"').replace("\"\"", "\""));
         if cells[3] == "availability" {
-            // The faults and the measurement last 8 s.
+            // The faults and the measurement last 8 s. An outage can begin earlier by one operation of up to 20 ms.
             let down = repeat(&here, &command).json()["clients"]["downtime_ns"].as_f64().unwrap();
-            assert!((1.0 - down / 8e9 - worst).abs() < 1e-6 && worst <= cells[5].parse().unwrap(), "{line}: {down}");
+            let earlier = down - (1.0 - worst) * 8e9;
+            assert!((-1e3..20e6).contains(&earlier) && worst <= cells[5].parse().unwrap(), "{line}: {down}");
             outages += usize::from(down > 0.0);
         } else if cells[3] == "data-loss" && worst > 0.0 {
             assert_eq!(repeat(&here, &command).json()["counted"]["acknowledged writes lost"].as_f64(), Some(worst));
