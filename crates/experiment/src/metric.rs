@@ -26,8 +26,8 @@ pub enum Metric {
         #[serde(default)]
         grace: Nanos,
     },
-    /// The share of the operations that were completed before the faults ended, however late. This hides outages: waiting
-    /// clients begin no operations, and they retry until `workload.deadline`.
+    /// The share of the operations that were completed before the faults ended, however late. This hides outages:
+    /// waiting clients begin no operations, and they retry until `workload.deadline`.
     SuccessRate {
         /// The time from which operations count.
         #[serde(default)]

@@ -19,6 +19,7 @@ pub fn repeat(profile: &Profile, point: &ProfilePoint, run: &ProfiledRun) -> Str
 pub(crate) struct Limit<'p> {
     pub text: String,
     /// The point at which the limit is reached, with the gauge that shows it.
+    #[cfg_attr(not(feature = "charts"), expect(dead_code, reason = "only the page links to points"))]
     pub at: Option<(&'p ProfilePoint, Gauge)>,
 }
 
