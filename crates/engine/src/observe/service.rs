@@ -54,6 +54,8 @@ pub struct Service {
     pub calls: Vec<Call>,
     /// The end of the start-up. Until then, waiting is not an outage.
     pub start: Nanos,
+    /// The time before which the service counts neither as up nor as down.
+    pub known_from: Nanos,
     /// The end of the faults, or of the workload if its operations were used up earlier.
     pub end: Nanos,
     /// The time of the last step of the run.
@@ -77,7 +79,7 @@ impl Service {
         for outage in self.outages(grace.unwrap_or(self.grace)) {
             down += self.measured_part(&outage, from.max(self.start));
         }
-        (down, self.end.saturating_sub(from))
+        (down, self.end.saturating_sub(from.max(self.known_from)))
     }
 
     /// Returns the length and the start of the longest gap from `from` on, whether or not it is an outage.

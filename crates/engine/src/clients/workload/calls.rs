@@ -39,7 +39,10 @@ impl Clients {
         let (grace, slow) = (grace(usual, timeout, conditions.is_broken), unusual_after(usual, timeout));
         let think = Nanos(self.config.think.min.0.midpoint(self.config.think.max.0));
         let cycle = self.config.arrivals.is_none().then_some(usual + think);
-        Service { calls, start, end, last_step: now, demand_until, grace, slow, first_fault: None, cycle }
+
+        // On a lossy network, a long start-up is no sign of health. It must not put a floor under the availability.
+        let known_from = if conditions.healthy_until == Nanos::ZERO && start < end { start } else { Nanos::ZERO };
+        Service { calls, start, known_from, end, last_step: now, demand_until, grace, slow, first_fault: None, cycle }
     }
 }
 

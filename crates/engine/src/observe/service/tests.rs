@@ -16,6 +16,7 @@ fn service(calls: impl IntoIterator<Item = (u64, u64, Answer)>) -> Service {
     Service {
         calls,
         start: Nanos::ZERO,
+        known_from: Nanos::ZERO,
         end,
         last_step: end,
         demand_until: end,
@@ -148,4 +149,11 @@ fn the_usual_latency_is_that_of_the_healthy_cluster() {
 fn the_grace_is_short_only_if_something_is_broken() {
     let grace = |usual| [true, false].map(|is_broken| usual::grace(ms(usual), ms(500), is_broken));
     assert_eq!([20, 60, 2000].map(grace), [[100, 500], [180, 500], [6000, 10_000]].map(|both| both.map(ms)));
+}
+
+#[test]
+fn an_unknown_start_is_not_time_in_which_the_service_was_up() {
+    let dead =
+        Service { start: ms(2000), known_from: ms(2000), ..service([(0, 2000, Served), (2000, 10_000, Failed)]) };
+    assert_eq!(dead.downtime(Nanos::ZERO, None), (ms(8000), ms(8000)));
 }
