@@ -68,10 +68,17 @@ impl Service {
         }
 
         // Giving up does not shorten an outage. The operation could not have been served before its end.
-        let later = outages.partition_point(|outage| outage.until.is_some_and(|until| until < call.ended));
-        let outage = outages.get(later).filter(|outage| call.answer != Answer::Served && outage.from < call.ended);
-        let answered = outage.map_or(call.ended, |outage| outage.until.unwrap_or(self.last_step));
-        let is_unanswered = outage.is_some_and(|outage| outage.until.is_none());
+        let stopped = call.ended.min(self.end);
+        let later = outages.partition_point(|outage| outage.until.is_some_and(|until| until < stopped));
+        let outage = outages.get(later).filter(|outage| call.answer != Answer::Served && outage.from < stopped);
+
+        // If the outage outlasts the measurement, the rest of the wait would only show how soon the run ends.
+        let is_unanswered = outage.is_some_and(|outage| outage.until.is_none_or(|until| until > self.end));
+        let answered = match outage {
+            Some(_) if is_unanswered => self.end,
+            Some(Gap { until: Some(until), .. }) => call.ended.max(*until),
+            Some(_) | None => call.ended,
+        };
 
         // The client would have begun further operations until its next real one, or until the end of the workload.
         let step = self.cycle.map_or(1, |cycle| cycle.0.max(1));
@@ -83,7 +90,8 @@ impl Service {
         let count = (omitted + 1).checked_sub(too_early).filter(|count| *count > 0)?;
         let latency = (answered - call.begun).0;
         let shortest = if omitted > 0 { self.latency_around(call.begun, call.ended).0.min(latency) } else { 0 };
-        Some(Waits { longest: shortest.max(latency - too_early * step), step, shortest, count, is_unanswered })
+        let longest = shortest.max(latency.saturating_sub(too_early * step));
+        Some(Waits { longest, step, shortest, count, is_unanswered })
     }
 }
 

@@ -102,6 +102,16 @@ fn an_outage_without_an_end_gives_lower_bounds() {
 }
 
 #[test]
+fn what_happens_after_the_faults_does_not_change_the_bound_of_an_unanswered_operation() {
+    let stuck = |last_step, more: &[(u64, u64, Answer)]| {
+        let calls = healthy(0, 6000).chain([(6000, last_step, Failed)]).chain(more.iter().copied());
+        Service { last_step: ms(last_step), ..service(calls) }.latencies(Nanos::ZERO).percentile(100)
+    };
+    let bounds = [stuck(20_000, &[]), stuck(27_000, &[]), stuck(20_000, &[(11_000, 11_020, Served)])];
+    assert_eq!(bounds, [Some(Measurement { time: ms(4000), is_lower_bound: true }); 3]);
+}
+
+#[test]
 fn local_reads_do_not_hide_an_outage_of_writes_and_stuck_reads_are_one() {
     let mut writes_stuck = service(healthy(0, 10_000).chain([(1010, 4010, Served)]));
     writes_stuck.calls.iter_mut().for_each(|call| call.is_progress = call.begun == ms(1010));
