@@ -191,7 +191,8 @@ impl FamilyMetric {
     pub(super) fn resolve(&mut self, offered: &[MeasureInfo]) -> Result<(), String> {
         let Some(info) = offered.iter().find(|info| info.name == self.name()) else {
             let own: SortedSet<&str> = offered.iter().map(|info| info.name).collect();
-            let names: Vec<&str> = GENERAL.iter().copied().chain(own).collect();
+            let general = general_metrics();
+            let names: Vec<&str> = general.iter().map(|info| info.name.as_str()).chain(own).collect();
             return Err(unknown("metric", self.name(), &names));
         };
         let given = self.written.values().flat_map(BTreeMap::keys);
@@ -211,30 +212,6 @@ impl FamilyMetric {
     }
 }
 
-/// The names of the metrics that work for every family.
-const GENERAL: &[&str] = &[
-    "availability",
-    "success-rate",
-    "all-done",
-    "tolerated",
-    "windows",
-    "latency",
-    "mean-latency",
-    "throughput",
-    "unavailable",
-    "leaderless",
-    "in-doubt",
-    "recovery",
-    "data-loss",
-    "term-bumps",
-    "leader-changes",
-    "messages",
-    "facts",
-    "counted",
-    "flawless",
-    "violations",
-];
-
 /// Reads a metric. An unknown name may be a metric of the family, which is only known later.
 ///
 /// # Errors
@@ -245,7 +222,7 @@ pub(super) fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<
     let (Some(name), None) = (names.next(), names.next()) else {
         return Err(D::Error::custom(format!("found {} keys, expected the name of one metric", map.len())));
     };
-    if GENERAL.contains(&name.as_str()) {
+    if general_metrics().iter().any(|info| info.name == *name) {
         let why = format!("an argument of `{name}` is missing or wrong: `list metrics` shows them");
         return match Metric::deserialize(Value::Object(map)) {
             // With wrong arguments, serde falls back to the untagged variant.
