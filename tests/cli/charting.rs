@@ -185,3 +185,15 @@ fn the_seed_chooses_the_crashed_nodes() {
     let found = values(&here, "redis-cache");
     assert!(found[0].3 == 1.0 && found[1].3 > 0.0 && found[1].3 < 0.5, "{found:?}");
 }
+
+#[test]
+fn a_violation_comes_with_the_command_that_repeats_it() {
+    let here = folder("chart-violated");
+    let bug = r#"config.bugs=["vote-not-persisted"]"#;
+    let chart = in_folder(&here, &format!("chart raft --set {bug} --vary crashed=1,2 --seeds 3..6"));
+    assert!(chart.code == 1 && chart.err.contains("measure `violations`"), "{}", chart.err);
+
+    let (_, options) = chart.err.split_once(" run output").unwrap();
+    let again = in_folder(&here, &format!("run output{}", options.lines().next().unwrap()));
+    assert!(again.code == 1 && again.out.contains("--seed 3") && again.out.contains("durable-before-send"));
+}

@@ -9,7 +9,8 @@ use crate::signals::{EXIT_CODE, listen};
 use crate::write::{NewFile, make_folder, write_files, write_new};
 use splitbrain_engine::run::interrupt;
 use splitbrain_experiment::{
-    ChartKind, Checkpoint, Expectation, Experiment, Identity, Sample, Unmeasured, controls, drawn, measure, timeline,
+    ChartKind, Checkpoint, Expectation, Experiment, Identity, Sample, Unmeasured, controls, drawn, failed_run, measure,
+    timeline,
 };
 use splitbrain_report::chart::{Files, Gallery, Style, of_results, of_run};
 use splitbrain_report::charted::Results;
@@ -47,6 +48,7 @@ pub(crate) fn run(catalog: &Catalog, args: &ChartArgs, quiet: bool) -> Result<u8
             Err(Unmeasured::Failed(why)) => return Err(Failure::Bad(why)),
             Err(Unmeasured::Wrong(why)) => {
                 say(&format!("error: {}: {why}", experiment.origin));
+                write_failed_run(experiment, &kept, &folder.join(format!("{stem}.failed.json")))?;
                 verdicts.push(VerdictKind::Violated);
                 missing.push(stem.as_str());
                 continue;
@@ -77,6 +79,14 @@ pub(crate) fn run(catalog: &Catalog, args: &ChartArgs, quiet: bool) -> Result<u8
         write_page(&gallery, &folder, args.json)?;
     }
     Ok(verdicts.into_iter().max_by_key(|kind| kind.badness()).map_or(0, VerdictKind::exit_code))
+}
+
+/// Writes the scenario of the run that has stopped a chart, and prints the command that repeats it.
+fn write_failed_run(experiment: &Experiment, kept: &Checkpoint, path: &Path) -> Result<(), Failure> {
+    let Some((scenario, seed)) = failed_run(experiment, kept) else { return Ok(()) };
+    write_files(&[NewFile::text(path.to_owned(), &scenario)])?;
+    say(&format!("repeat: {} run {} --seed {seed}", program(), quoted_path(&path.to_string_lossy())));
+    Ok(())
 }
 
 fn failures(results: &Results) -> Vec<VerdictKind> {

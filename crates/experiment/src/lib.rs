@@ -44,7 +44,7 @@ pub use judge::judge;
 pub use judge::{Drawn, Finding, drawn, findings, findings_of_plot, law_at};
 pub use law::{ChartPoint, Direction, Expectation, Law};
 pub use load::{Experiment, POINTS_MAX, Point};
-pub use measure::{Measured, Unmeasured, measure, timeline};
+pub use measure::{Measured, Unmeasured, failed_run, measure, timeline};
 pub use metric::{Metric, MetricInfo, general_metrics};
 pub use resume::{Checkpoint, Identity};
 pub use schema::schema;

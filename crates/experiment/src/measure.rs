@@ -1,5 +1,6 @@
 //! Runs experiments point by point, with the seeds of each point in parallel.
 
+use crate::chosen::for_seed;
 use crate::load::{Experiment, Point};
 use crate::metric::Metric;
 use crate::resume::Checkpoint;
@@ -113,6 +114,14 @@ pub(crate) fn at_point(
     Ok(runs.map(|runs| (0..experiment.plots().count()).map(|plot| of_plot(&runs, plot)).collect()))
 }
 
+/// Returns the scenario and the seed of the run that has stopped [`measure`]; `None` if no run has.
+pub fn failed_run(experiment: &Experiment, kept: &Checkpoint) -> Option<(String, u64)> {
+    let point = experiment.points.iter().find(|point| kept.get(experiment, point).is_none())?;
+    let seed = experiment.file.seeds.all().find(|seed| run(experiment, point, *seed).is_err())?;
+    let drawn = for_seed(&point.text, &experiment.file, point.series, seed).ok()?;
+    Some((drawn.unwrap_or_else(|| point.text.clone()), seed))
+}
+
 /// Runs the first seed for a timeline.
 ///
 /// # Errors
@@ -165,7 +174,8 @@ fn check(experiment: &Experiment, finished: &Finished, spot: &str) -> Result<(),
     match &finished.summary.ending {
         Ending::Violated(violation) if !metrics().any(Metric::counts_violations) => {
             let (invariant, evidence) = (violation.invariant, &violation.evidence);
-            Err(Unmeasured::Wrong(format!("{spot}: {invariant} is violated: {evidence}")))
+            let hint = "to chart how often this happens, measure `violations`";
+            Err(Unmeasured::Wrong(format!("{spot}: {invariant} is violated: {evidence}; {hint}")))
         }
         // The run ended before the violation to measure could occur.
         Ending::Violated(violation) if metrics().any(|metric| is_another(metric, violation.invariant)) => {
