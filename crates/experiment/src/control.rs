@@ -114,5 +114,12 @@ fn change(file: &ExperimentFile, before: &[Sample], after: &[Sample]) -> Option<
     let is_systematic = rises.max(falls) == before.len() || is_lopsided(rises.min(falls), rises + falls);
 
     let is_large = (new - old).abs() > CHANGE_MIN * old.max(new);
-    (is_systematic && is_large).then(|| format!("{} instead of {}", amount(file, new), amount(file, old)))
+    if !is_systematic || !is_large {
+        None
+    } else if file.metric.finds_maximum() {
+        // These samples are outcomes at one height of the y axis, and not the value that the chart shows.
+        Some(format!("{:.0} % instead of {:.0} % of the runs complete in the worst case", new * 100.0, old * 100.0))
+    } else {
+        Some(format!("{} instead of {}", amount(file, new), amount(file, old)))
+    }
 }

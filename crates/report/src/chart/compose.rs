@@ -125,7 +125,7 @@ fn lines(plot: &Plot<'_>) -> Picture {
         all[number.series].push((places[number.x], dot.map(|dot| dot.map(&up))));
     }
     all.iter_mut().for_each(|series| series.compact_sort_by(|one, other| one.0.total_cmp(&other.0)));
-    let Lines { behind: mut layers, mut marks, .. } = series::lines(&all, &x, &y, step);
+    let Lines { behind: mut layers, mut marks } = series::lines(&all, &x, &y, step);
     let mut legend: Vec<Entry> =
         experiment.file.series.iter().enumerate().map(|(series, each)| in_legend(series, &each.name)).collect();
 

@@ -101,7 +101,7 @@ fn caption(profile: &Profile, about: &str, cells: &[(Stress, Gauge)]) -> Vec<(St
     let mut parts = vec![sizes.join(", "), method(profile), "times are medians of the runs".to_owned()];
     parts.extend(dots.iter().any(|dot| dot.interval.is_some()).then(|| "intervals at 99.9 % confidence".to_owned()));
     parts.extend(dots.iter().any(|dot| dot.is_lower_bound).then(|| "an arrow marks a lower bound".to_owned()));
-    parts.extend((profile.subjects.len() > 1).then(|| "overlapping lines are shifted sideways".to_owned()));
+    parts.extend((profile.subjects.len() > 1).then(|| "equal marks stand side by side".to_owned()));
     let samples: Vec<_> = points(profile, cells[0].0).map(|point| point.samples(Gauge::Availability)).collect();
     let caveats = caveats_of(&samples, Gauge::Availability.statistic(), true);
     parts.extend(caveats.into_iter().filter(|caveat| caveat.starts_with("too few")));
@@ -183,7 +183,7 @@ fn panel(profile: &Profile, stress: Stress, gauge: Gauge, x: &Ruler) -> Panel {
     let mut layers = [lines.behind, lines.marks].concat();
     for point in points(profile, stress) {
         let Some((dot, (run, _))) = dot(point, gauge).zip(point.worst(gauge)) else { continue };
-        let at = (position(stress, point.level) + lines.shifts[point.subject], up(dot.value));
+        let at = (series::mark_at(&all, point.subject, position(stress, point.level), x, &y), up(dot.value));
         let (name, level) = (&profile.subjects[point.subject].name, stress.describe(point.level));
         let tooltip =
             format!("{name}, {level}: {}. Worst run: {}", amount(gauge, dot.value), repeat(profile, point, run));
