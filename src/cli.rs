@@ -1,6 +1,8 @@
 //! The command line, with the built-in protocols, scenarios, experiments and claims.
 
 use crate::registry::{Entry, built_in};
+use splitbrain_base::report::scenario::text;
+use splitbrain_programs::{NativeOnly, Translation, translate};
 use std::ffi::OsString;
 use std::process::ExitCode;
 
@@ -9,7 +11,7 @@ pub use splitbrain_base::cli::write_scenario;
 /// The path and the text of each file in `scenarios/`. `build.rs` writes the table.
 static FILES: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/scenarios.rs"));
 
-/// Runs the command line for the built-in protocols and for `own`.
+/// Runs the command line for the built-in protocols, for Maelstrom programs and for `own`.
 ///
 /// A protocol in `own` replaces a built-in one with the same name.
 pub fn main(own: &[Entry]) -> ExitCode {
@@ -18,8 +20,13 @@ pub fn main(own: &[Entry]) -> ExitCode {
 
 /// Runs the command line like [`main`], but with these arguments. The first one is the name of the program.
 pub fn main_with(own: &[Entry], args: Vec<OsString>) -> ExitCode {
-    let mut entries = built_in();
+    let mut entries = [built_in(), splitbrain_programs::entries::<NativeOnly>().into()].concat();
     entries.retain(|entry| own.iter().all(|mine| mine.name != entry.name));
     entries.extend(own.iter().cloned());
-    splitbrain_base::cli::main_with_files(&entries, FILES, args)
+
+    let has_wasi = own.iter().any(|entry| entry.name == "maelstrom");
+    match translate(&entries, has_wasi, args) {
+        Translation::Run(args) => splitbrain_base::cli::main_with_files(&entries, FILES, args),
+        Translation::Write(scenario, out) => write_scenario(&entries, &text(&scenario), out.as_deref()),
+    }
 }

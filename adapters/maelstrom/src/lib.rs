@@ -1,28 +1,22 @@
-//! Programs in any language as nodes of splitbrain.
+//! Splitbrain with a runtime for Maelstrom programs that are compiled to WASI.
 //!
-//! A program speaks [Maelstrom's protocol](https://github.com/jepsen-io/maelstrom/blob/main/doc/protocol.md): one JSON
-//! message per line on standard input and output. If it is compiled to WASI, its clock, random numbers and files
-//! are simulated, and every run is deterministic. A native process is deterministic only if it just reacts to messages.
-//!
-//! | module | content |
-//! |---|---|
-//! | `options` | the command `maelstrom`, which translates Maelstrom's options into a scenario |
-//! | `node` | connects a process to the simulated network, timers and disk; Maelstrom's services |
-//! | `family` | workloads, facts and checks |
-//! | `program` | loads a program, and starts a process of it |
-//! | `wasi`, `native` | the two kinds of processes |
-//! | `process`, `files`, `config` | what all of them share |
+//! The clock, the random numbers and the files of a module are simulated, on every platform. Everything else about
+//! Maelstrom programs is in `splitbrain-programs`.
 
-mod config;
-mod family;
-mod files;
-#[cfg(target_os = "linux")]
-mod native;
-mod node;
-mod options;
-mod process;
-mod program;
 mod wasi;
 
-pub use node::{Host, entries};
-pub use options::main;
+use splitbrain::registry::Entry;
+use std::process::ExitCode;
+
+/// A node that runs a Maelstrom program. With `LOG`, the program also reports the facts of a replicated log.
+pub type Host<const LOG: bool> = splitbrain_programs::Host<LOG, wasi::Wasmtime>;
+
+/// Returns the protocols `maelstrom` and `maelstrom-log`.
+pub fn entries() -> [Entry; 2] {
+    splitbrain_programs::entries::<wasi::Wasmtime>()
+}
+
+/// Runs the command line: all commands of splitbrain, with these protocols.
+pub fn main() -> ExitCode {
+    splitbrain::main(&entries())
+}

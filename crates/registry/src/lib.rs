@@ -239,9 +239,7 @@ pub fn find<'e>(entries: &'e [Entry], scenario: &Scenario) -> Result<&'e Entry, 
     entries.iter().find(|entry| entry.name == name).ok_or_else(|| {
         let names: Vec<&str> = entries.iter().map(|entry| entry.name).collect();
         let why = match name {
-            "maelstrom" | "maelstrom-log" => {
-                "this protocol is in a separate program: use `splitbrain-maelstrom`".into()
-            }
+            "maelstrom" | "maelstrom-log" => "this program was built without that protocol: use `splitbrain`".into(),
             _ => unknown("protocol", name, &names),
         };
         scenario.error(vec![Problem::at("protocol", why)])

@@ -1,6 +1,6 @@
 //! Error numbers, and access to the memory of a module.
 
-use crate::process::Wait;
+use splitbrain_programs::process::Wait;
 
 /// Why a call does not succeed now.
 pub enum Stop {

@@ -3,8 +3,8 @@
 use super::abi::{Buffer, Call, INVAL, Memory, Stop};
 use super::descriptors::Target;
 use super::system::System;
-use crate::process::Wait;
 use splitbrain::node::{LONGEST, Nanos};
+use splitbrain_programs::process::Wait;
 
 /// What the real-time clock shows at the start of a run: 2025-01-01 00:00:00 UTC.
 const EPOCH: u64 = 1_735_689_600_000_000_000;

@@ -2,8 +2,8 @@
 
 use super::abi::{AGAIN, BADF, Buffer, Call, FBIG, INVAL, IO, ISDIR, Memory, NOSPC, NOTDIR, SPIPE, Stop};
 use super::system::System;
-use crate::files::{Change, Inode, ROOT};
-use crate::process::{Output, Wait};
+use splitbrain_programs::files::{Change, Inode, ROOT};
+use splitbrain_programs::process::{Output, Wait};
 use std::collections::BTreeMap;
 
 /// The descriptor of the root directory.

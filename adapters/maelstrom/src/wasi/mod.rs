@@ -13,4 +13,4 @@ mod paths;
 mod runtime;
 mod system;
 
-pub use runtime::Module;
+pub use runtime::Wasmtime;

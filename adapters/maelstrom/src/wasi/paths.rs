@@ -3,7 +3,7 @@
 use super::abi::{BADF, Buffer, Call, EXIST, INVAL, ISDIR, MFILE, Memory, NOENT, NOTDIR, NOTEMPTY, PERM};
 use super::descriptors::{Descriptor, MAY_WRITE, PREOPENED, Target};
 use super::system::System;
-use crate::files::{Change, Inode, Name, ROOT};
+use splitbrain_programs::files::{Change, Inode, Name, ROOT};
 
 const CREATE: u64 = 1;
 const DIRECTORY: u64 = 2;

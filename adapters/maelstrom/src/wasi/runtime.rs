@@ -2,10 +2,11 @@
 
 use super::abi::{Memory, Stop};
 use super::system::{Arguments, System};
-use crate::config::Config;
-use crate::files::Tree;
-use crate::process::{Output, Process, Wait, Wake};
 use splitbrain::node::{Nanos, Stream};
+use splitbrain_programs::Runtime;
+use splitbrain_programs::config::Config;
+use splitbrain_programs::files::Tree;
+use splitbrain_programs::process::{Output, Process, Wait, Wake};
 use std::pin::Pin;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::task::{Context, Poll, Waker};
@@ -18,7 +19,7 @@ const WASI: &str = "wasi_snapshot_preview1";
 const FRAMES_MAX: usize = 12;
 
 /// A compiled module.
-pub struct Module {
+struct Module {
     linked: InstancePre<Data>,
     /// Go has one thread, so a read that blocks would stop all goroutines. Its runtime polls an input that does not
     /// block. The libraries of other languages expect one that does.
@@ -45,18 +46,21 @@ impl Shared {
     }
 }
 
-impl Module {
-    /// Compiles a module, or says why it is not a WASI command.
-    pub fn compile(bytes: &[u8]) -> Result<Module, String> {
+/// The runtime.
+pub struct Wasmtime;
+
+impl Runtime for Wasmtime {
+    fn compile(bytes: &[u8]) -> Result<Arc<dyn splitbrain_programs::Module>, String> {
         if !bytes.starts_with(b"\0asm\x01") {
             return Err("it is not a WebAssembly module for WASI preview 1".to_owned());
         }
         let linked = link(bytes).map_err(|error| format!("{error:#}"))?;
-        Ok(Module { linked, input_blocks: !bytes.windows(14).any(|part| part == b"runtime.gopark") })
+        Ok(Arc::new(Module { linked, input_blocks: !bytes.windows(14).any(|part| part == b"runtime.gopark") }))
     }
+}
 
-    /// Creates a process that sees these files. It starts when it is resumed for the first time.
-    pub fn start(&self, config: &Config, tree: Tree, random: Stream) -> Box<dyn Process> {
+impl splitbrain_programs::Module for Module {
+    fn start(&self, config: &Config, tree: Tree, random: Stream) -> Box<dyn Process> {
         let system = Shared(Arc::new(Mutex::new(System::new(config, tree, random, self.input_blocks))));
         let limits = StoreLimitsBuilder::new().memory_size(config.memory.0 as usize).build();
         let data = Data { system: system.clone(), memory: None, limits, fuel: config.fuel, fuel_left: config.fuel };

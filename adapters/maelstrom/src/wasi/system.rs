@@ -3,10 +3,10 @@
 use super::abi::{BADF, Call, INVAL, Memory, NOSYS, Stop};
 use super::clocks::Clocks;
 use super::descriptors::{Descriptor, PREOPENED};
-use crate::config::Config;
-use crate::files::Tree;
-use crate::process::{FLOOD, Lines, OUTPUTS_MAX, Output, Wait, Wake};
 use splitbrain::node::{Nanos, Stream};
+use splitbrain_programs::config::Config;
+use splitbrain_programs::files::Tree;
+use splitbrain_programs::process::{FLOOD, Lines, OUTPUTS_MAX, Output, Wait, Wake};
 use std::collections::BTreeMap;
 
 /// The arguments of a call, as unsigned numbers. `path_open` has the most.

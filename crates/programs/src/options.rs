@@ -1,19 +1,17 @@
 //! The commands `maelstrom` and `new --maelstrom`, which translate Maelstrom's options into a scenario.
 
 use crate::config::{Topology, Workload};
-use crate::node::{NEEDS_LOG, NEEDS_SERVICES, entries};
+use crate::node::{NEEDS_LOG, NEEDS_SERVICES};
+use crate::program::is_module;
 use clap::error::ErrorKind;
 use clap::{CommandFactory, Parser, ValueEnum, value_parser};
 use serde_json::{Value, json};
-use splitbrain::cli::{main_with, write_scenario};
-use splitbrain::engine::observe::summary::Ending;
-use splitbrain::node::Nanos;
-use splitbrain::registry::{built_in, find};
-use splitbrain::report::scenario::text;
-use splitbrain::scenario::{Runnable, Scenario, apply_override};
+use splitbrain_core::node::Nanos;
+use splitbrain_engine::observe::summary::Ending;
+use splitbrain_registry::{Entry, find};
+use splitbrain_scenario::{Runnable, Scenario, apply_override};
 use std::ffi::OsString;
 use std::path::PathBuf;
-use std::process::ExitCode;
 
 /// Run a Maelstrom program under a seed. `new --maelstrom` takes the same options and writes a scenario instead
 #[derive(Parser)]
@@ -179,13 +177,13 @@ impl Options {
     }
 
     /// Runs the program briefly to see whether it reports facts or uses services.
-    fn detected(&self) -> Settings {
+    fn detected(&self, entries: &[Entry]) -> Settings {
         let (mut has_log, mut has_services) = (false, false);
         loop {
             let mut trial = self.settings(has_log, has_services);
             trial.overrides.retain(|change| !change.starts_with("faults") && !change.starts_with("plan="));
             trial.overrides.extend(["run.for=1s", "workload.operations=20"].map(str::to_owned));
-            match trial.ready().map(|ready| ready.run(0, false).summary.ending) {
+            match trial.ready(entries).map(|ready| ready.run(0, false).summary.ending) {
                 Some(Ending::Violated(found)) if !has_log && found.evidence.contains(NEEDS_LOG) => has_log = true,
                 Some(Ending::Violated(found)) if !has_services && found.evidence.contains(NEEDS_SERVICES) => {
                     has_services = true
@@ -222,15 +220,23 @@ impl Settings {
         Some(scenario)
     }
 
-    fn ready(&self) -> Option<Box<dyn Runnable>> {
+    fn ready(&self, entries: &[Entry]) -> Option<Box<dyn Runnable>> {
         let scenario = Scenario::parse(&self.scenario()?.to_string(), self.protocol, &[]).ok()?;
-        find(&entries(), &scenario).ok()?.load(scenario).ok()
+        find(entries, &scenario).ok()?.load(scenario).ok()
     }
 }
 
-/// Runs the command line: all commands of splitbrain, with the protocols for Maelstrom programs.
-pub fn main() -> ExitCode {
-    let all: Vec<OsString> = std::env::args_os().collect();
+/// What a command line with Maelstrom's options comes to.
+pub enum Translation {
+    /// This other command line.
+    Run(Vec<OsString>),
+    /// A scenario to write to this file, or else to print.
+    Write(Value, Option<PathBuf>),
+}
+
+/// Translates the commands `maelstrom` and `new --maelstrom`. Other command lines stay as they are, and so does one
+/// that names a WASI module although `entries` cannot run it. Exits if the options are invalid.
+pub fn translate(entries: &[Entry], has_wasi: bool, all: Vec<OsString>) -> Translation {
     let mut args: Vec<&OsString> = all.iter().skip(1).collect();
     let verb = args.iter().position(|arg| *arg != "--quiet" && *arg != "-q").map(|place| args.remove(place));
     let flag = args.iter().position(|arg| ["--maelstrom", "maelstrom", "maelstrom-log"].iter().any(|name| arg == name));
@@ -240,7 +246,7 @@ pub fn main() -> ExitCode {
             args.remove(flag);
             true
         }
-        _ => return main_with(&entries(), all),
+        _ => return Translation::Run(all),
     };
     // Maelstrom's own command is `maelstrom test`.
     let options = Options::parse_from(args.into_iter().skip_while(|arg| *arg == "test"));
@@ -249,13 +255,17 @@ pub fn main() -> ExitCode {
             .error(ErrorKind::ArgumentConflict, "`new` runs nothing: omit --seed, --seeds and --hunt")
             .exit();
     }
-    let settings = options.detected();
+    if !has_wasi && is_module(&options.bin) {
+        return Translation::Run(all);
+    }
+
+    let settings = options.detected(entries);
     // If the scenario is invalid, `run` explains why.
-    match settings.scenario().filter(|_| is_new && settings.ready().is_some()) {
+    match settings.scenario().filter(|_| is_new && settings.ready(entries).is_some()) {
         Some(mut scenario) => {
             scenario["$schema"] = json!("./scenario.schema.json");
-            write_scenario(&[built_in(), entries().into()].concat(), &text(&scenario), options.out.as_deref())
+            Translation::Write(scenario, options.out)
         }
-        None => main_with(&entries(), options.arguments(&settings)),
+        None => Translation::Run(options.arguments(&settings)),
     }
 }

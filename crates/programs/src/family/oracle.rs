@@ -1,11 +1,11 @@
 //! The checks after every step. Facts of a replicated log go to the oracle that checks our own Raft.
 
 use super::{Fact, Maelstrom, Request};
-use splitbrain::node::{NodeId, Outcome, RequestId};
-use splitbrain::spec::family::{FamilySpec, Invariant, invariant};
-use splitbrain::spec::oracle::{CheckResults, Observed, Oracle};
-use splitbrain::spec::replicated_log::{Entry, Index, LogFact, LogOracle, ReplicatedLog, Term};
-use splitbrain::spec::sometimes::Sometimes;
+use splitbrain_core::node::{NodeId, Outcome, RequestId};
+use splitbrain_core::spec::family::{FamilySpec, Invariant, invariant};
+use splitbrain_core::spec::oracle::{CheckResults, Observed, Oracle};
+use splitbrain_core::spec::sometimes::Sometimes;
+use splitbrain_families::replicated_log::{Entry, Index, LogFact, LogOracle, ReplicatedLog, Term};
 use std::collections::BTreeMap;
 
 /// The checks of this file. With a log, they follow those of the log. Without one, the last is left out.

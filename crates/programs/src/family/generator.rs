@@ -4,8 +4,8 @@ use super::{Body, Maelstrom, Request};
 use crate::config::{Config, Workload};
 use serde::Deserialize;
 use serde_json::{Value, json};
-use splitbrain::node::{ClientId, NodeId, Stream};
-use splitbrain::spec::family::Generator;
+use splitbrain_core::node::{ClientId, NodeId, Stream};
+use splitbrain_core::spec::family::Generator;
 
 /// The kinds of operations in `workload.mix`. `other` is compare-and-set, or a request about committed offsets. In the
 /// remaining workloads, it is a write.

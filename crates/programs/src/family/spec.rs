@@ -3,10 +3,10 @@
 use super::generator::{OPERATIONS, Requests};
 use super::{Body, Fact, Request, facts, history, oracle};
 use serde_json::{Map, Value, json};
-use splitbrain::node::Family;
-use splitbrain::spec::family::{FactRoles, FactShape, FamilySpec, Invariant, Leadership};
-use splitbrain::spec::history_check::HistoryCheck;
-use splitbrain::spec::replicated_log::ReplicatedLog;
+use splitbrain_core::node::Family;
+use splitbrain_core::spec::family::{FactRoles, FactShape, FamilySpec, Invariant, Leadership};
+use splitbrain_core::spec::history_check::HistoryCheck;
+use splitbrain_families::replicated_log::ReplicatedLog;
 
 /// The family. With `LOG`, programs also report the facts of a replicated log.
 #[derive(Clone, Copy, Debug)]

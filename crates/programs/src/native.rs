@@ -10,7 +10,7 @@ use crate::process::{FLOOD, Lines, OUTPUTS_MAX, Output, Process, Wait, Wake};
 use rustix::event::{PollFd, PollFlags, Timespec, poll};
 use rustix::io::{ioctl_fionbio, ioctl_fionread};
 use rustix::process::{Pid, Signal, kill_process, kill_process_group};
-use splitbrain::node::Nanos;
+use splitbrain_core::node::Nanos;
 use std::collections::VecDeque;
 use std::fs;
 use std::io::{self, PipeReader, PipeWriter, Read, Write};

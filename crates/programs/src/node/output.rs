@@ -1,14 +1,14 @@
 //! Interprets the lines that a program prints. Each error completes a sentence that starts with the node's name.
 
-use super::host::Cx;
+use super::host::Hosting;
 use super::message::{Message, Timer};
 use super::running::{CONTROL, Running};
 use super::services::{self, Call};
 use crate::config::{Config, Workload};
 use crate::family::{Body, Fact};
 use serde_json::{Map, Value, json};
-use splitbrain::node::{Digest, LONGEST, Nanos, NodeId, Outcome, RequestId};
-use splitbrain::spec::replicated_log::LogFact;
+use splitbrain_core::node::{Context, Digest, LONGEST, Nanos, NodeId, Outcome, RequestId};
+use splitbrain_families::replicated_log::LogFact;
 
 pub const NEEDS_SERVICES: &str = "uses a service: set `config.services` to true, and add a node for the services";
 pub const NEEDS_LOG: &str = "reports a fact: set `protocol` to `maelstrom-log`";
@@ -30,7 +30,7 @@ const DEFINITE: [(u64, &str); 9] = [
 ];
 
 impl Running {
-    pub fn interpret<const LOG: bool>(&mut self, line: &str, cx: &mut Cx<LOG>) -> Result<(), String> {
+    pub fn interpret<H: Hosting>(&mut self, line: &str, cx: &mut Context<H>) -> Result<(), String> {
         let mut message: Map<String, Value> = serde_json::from_str(line)
             .map_err(|_| "prints a line that is not a JSON object: write logs to standard error")?;
         let receiver = message.remove("dest").unwrap_or_default();
@@ -68,14 +68,14 @@ impl Running {
         }
     }
 
-    pub fn assert<const LOG: bool>(&mut self, fact: Fact, cx: &mut Cx<LOG>) {
+    pub fn assert<H: Hosting>(&mut self, fact: Fact, cx: &mut Context<H>) {
         if self.asserted.insert(Digest::fingerprint(&fact)) {
             cx.fact(fact);
         }
     }
 
-    fn report<const LOG: bool>(&mut self, body: &Body, cx: &mut Cx<LOG>) -> Result<(), String> {
-        if !LOG {
+    fn report<H: Hosting>(&mut self, body: &Body, cx: &mut Context<H>) -> Result<(), String> {
+        if !H::HAS_LOG {
             return Err(NEEDS_LOG.to_owned());
         }
         let fact = Fact::of_log(&body.0).map_err(|why| format!("reports an invalid fact: {why}"))?;
@@ -87,7 +87,7 @@ impl Running {
     }
 
     /// Handles the answer to `init` or `topology`.
-    fn initialized<const LOG: bool>(&mut self, answer: &Body, cx: &mut Cx<LOG>) -> Result<(), String> {
+    fn initialized<H: Hosting>(&mut self, answer: &Body, cx: &mut Context<H>) -> Result<(), String> {
         let Some(asked) = self.unanswered else { return Ok(()) };
         match answer.kind() {
             kind if kind.strip_suffix("_ok") == Some(asked) => self.unanswered = None,
@@ -102,7 +102,7 @@ impl Running {
         Ok(())
     }
 
-    fn reply<const LOG: bool>(&mut self, client: &str, mut body: Body, cx: &mut Cx<LOG>) -> Result<(), String> {
+    fn reply<H: Hosting>(&mut self, client: &str, mut body: Body, cx: &mut Context<H>) -> Result<(), String> {
         let request: RequestId = format!("{client}#{}", body.0["in_reply_to"])
             .parse()
             .map_err(|_| "sends an invalid reply: expected a client in `dest`, and its `msg_id` in `in_reply_to`")?;
@@ -124,7 +124,7 @@ impl Running {
         Ok(())
     }
 
-    fn call<const LOG: bool>(&mut self, service: &'static str, body: Body, cx: &mut Cx<LOG>) -> Result<(), String> {
+    fn call<H: Hosting>(&mut self, service: &'static str, body: Body, cx: &mut Context<H>) -> Result<(), String> {
         if !cx.config().services {
             return Err(NEEDS_SERVICES.to_owned());
         }
@@ -137,7 +137,7 @@ impl Running {
         Ok(())
     }
 
-    pub fn resend<const LOG: bool>(&mut self, cx: &mut Cx<LOG>) {
+    pub fn resend<H: Hosting>(&mut self, cx: &mut Context<H>) {
         for call in self.calls.values() {
             cx.send(NodeId::new(cx.nodes() - 1), Message::Call(call.clone()));
         }
@@ -146,7 +146,7 @@ impl Running {
         }
     }
 
-    fn ask_clock<const LOG: bool>(&mut self, request: &Body, cx: &mut Cx<LOG>) -> Result<(), String> {
+    fn ask_clock<H: Hosting>(&mut self, request: &Body, cx: &mut Context<H>) -> Result<(), String> {
         let mut answer = json!({ "type": format!("{}_ok", request.kind()), "in_reply_to": request.0["msg_id"] });
         match (request.kind(), request.0["ms"].as_u64()) {
             ("now", _) => answer["ns"] = json!(cx.now().0),
@@ -166,13 +166,13 @@ impl Running {
         Ok(())
     }
 
-    fn set_sleep_timer<const LOG: bool>(&self, cx: &mut Cx<LOG>) {
+    fn set_sleep_timer<H: Hosting>(&self, cx: &mut Context<H>) {
         if let Some(due) = self.sleeps.keys().next() {
             cx.set_timer(Timer::Sleep, due.saturating_sub(cx.now()));
         }
     }
 
-    pub fn end_sleep<const LOG: bool>(&mut self, cx: &mut Cx<LOG>) {
+    pub fn end_sleep<H: Hosting>(&mut self, cx: &mut Context<H>) {
         let (_, answers) = self.sleeps.pop_first().unwrap_or_default();
         self.set_sleep_timer(cx);
         answers.into_iter().for_each(|answer| self.receive(CLOCK, answer, cx));

@@ -5,23 +5,36 @@ use super::message::{Message, Timer};
 use super::running::Running;
 use super::services::Call;
 use crate::config::Config;
-use crate::family::{Fact, Maelstrom, Request};
+use crate::family::{Body, Fact, Maelstrom, Request};
 use crate::process::{Wait, Wake};
+use crate::program::Runtime;
 use serde::Serialize;
 use serde_json::{Value, json};
-use splitbrain::node::{Purpose, Stream};
-use splitbrain::prelude::{Context, Nanos, Node, NodeId, NotDurable, Outcome, RequestId, Requires};
+use splitbrain_core::node::{
+    Context, Family, Nanos, Node, NodeId, NotDurable, Outcome, Purpose, RequestId, Requires, Stream,
+};
 use std::fmt;
+use std::marker::PhantomData;
 
-pub type Cx<'a, const LOG: bool> = Context<'a, Host<LOG>>;
+/// Any [`Host`].
+pub trait Hosting:
+    Node<Config = Config, Stable = Disk, Message = Message, Timer = Timer, Family: Family<Reply = Body, Fact = Fact>>
+{
+    const HAS_LOG: bool;
+}
+
+impl<const LOG: bool, R: Runtime> Hosting for Host<LOG, R> {
+    const HAS_LOG: bool = LOG;
+}
 
 /// The process starts in a step of its own, so that a crash can interrupt its very first writes.
 const START_DELAY: Nanos = Nanos(1_000);
 
 /// A node that runs a Maelstrom program. With `LOG`, the program also reports the facts of a replicated log.
-pub struct Host<const LOG: bool> {
+pub struct Host<const LOG: bool, R> {
     state: State,
     random: Stream,
+    runtime: PhantomData<R>,
 }
 
 enum State {
@@ -45,9 +58,9 @@ impl fmt::Display for View {
     }
 }
 
-impl<const LOG: bool> Host<LOG> {
+impl<const LOG: bool, R: Runtime> Host<LOG, R> {
     /// Handles an event with the running process, which is started first if necessary.
-    fn with_process(&mut self, cx: &mut Cx<LOG>, handle: impl FnOnce(&mut Running, &mut Cx<LOG>)) {
+    fn with_process(&mut self, cx: &mut Context<Self>, handle: impl FnOnce(&mut Running, &mut Context<Self>)) {
         if matches!(self.state, State::New) {
             cx.cancel_timer(Timer::Start);
             let life = self.random.next_word();
@@ -64,7 +77,7 @@ impl<const LOG: bool> Host<LOG> {
         }
     }
 
-    fn serve(&mut self, from: NodeId, call: Call, cx: &mut Cx<LOG>) {
+    fn serve(&mut self, from: NodeId, call: Call, cx: &mut Context<Self>) {
         if cx.stable().services.answer(from, &call).is_none() {
             cx.write(Record::Call(from, call.clone(), self.random.at(call.id)));
         }
@@ -73,7 +86,7 @@ impl<const LOG: bool> Host<LOG> {
     }
 }
 
-impl<const LOG: bool> Node for Host<LOG> {
+impl<const LOG: bool, R: Runtime> Node for Host<LOG, R> {
     type Family = Maelstrom<LOG>;
     type Config = Config;
     type Stable = Disk;
@@ -87,7 +100,7 @@ impl<const LOG: bool> Node for Host<LOG> {
         // One choice seeds everything, so that a schedule needs only one line for it.
         let mut random = Stream::new(cx.choose(1 << 48), Purpose::Choices, cx.id().index() as u64);
         if cx.id().index() as u32 >= cx.config().programs(cx.nodes()) {
-            return Host { state: State::Services, random };
+            return Host { state: State::Services, random, runtime: PhantomData };
         }
         if let Some(fates) = cx.stable().files.draw_fates(&mut random, cx.config().sector as usize) {
             cx.stable().files.describe(&fates).into_iter().for_each(|sentence| cx.log(|| sentence));
@@ -97,7 +110,7 @@ impl<const LOG: bool> Node for Host<LOG> {
             cx.log(|| format!("a bit has flipped in the {write}"));
         }
         cx.set_timer(Timer::Start, START_DELAY);
-        Host { state: State::New, random }
+        Host { state: State::New, random, runtime: PhantomData }
     }
 
     fn on_message(&mut self, from: NodeId, message: Message, cx: &mut Context<Self>) {

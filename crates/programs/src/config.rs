@@ -3,8 +3,8 @@
 use clap::ValueEnum;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use splitbrain::engine::units::Size;
-use splitbrain::node::{Chance, Nanos};
+use splitbrain_core::node::{Chance, Nanos};
+use splitbrain_engine::units::Size;
 use std::collections::BTreeMap;
 
 /// A workload of Maelstrom.

@@ -3,15 +3,15 @@
 use super::{Body, Maelstrom, Request};
 use crate::config::{Config, Workload};
 use serde::Deserialize;
-use splitbrain::consistency::history::{self, BadLine, History, Kind};
-use splitbrain::consistency::linearizable::translate::{self, translate};
-use splitbrain::consistency::linearizable::turns::{Limits, Verdict, judge};
-use splitbrain::consistency::order::Budget;
-use splitbrain::consistency::transactions::{Assume, Builder, Model, Standing, judge_models};
-use splitbrain::consistency::workloads::{Options, Workload as Checker};
-use splitbrain::spec::family::invariant;
-use splitbrain::spec::history::{Event, Stage};
-use splitbrain::spec::history_check::{Checked, Failure, HistoryCheck};
+use splitbrain_consistency::history::{self, BadLine, History, Kind};
+use splitbrain_consistency::linearizable::translate::{self, translate};
+use splitbrain_consistency::linearizable::turns::{Limits, Verdict, judge};
+use splitbrain_consistency::order::Budget;
+use splitbrain_consistency::transactions::{Assume, Builder, Model, Standing, judge_models};
+use splitbrain_consistency::workloads::{Options, Workload as Checker};
+use splitbrain_core::spec::family::invariant;
+use splitbrain_core::spec::history::{Event, Stage};
+use splitbrain_core::spec::history_check::{Checked, Failure, HistoryCheck};
 
 type Events = [Event<Request, Body>];
 

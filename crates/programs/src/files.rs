@@ -4,7 +4,7 @@
 //! each pending write on its own. Changes of names reach the disk in their order, as in a journal, and a rename is
 //! atomic (Pillai et al. 2014, "All File Systems Are Not Created Equal").
 
-use splitbrain::node::Stream;
+use splitbrain_core::node::Stream;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The identity of a file or a directory.
@@ -215,7 +215,7 @@ impl Files {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use splitbrain::node::Purpose;
+    use splitbrain_core::node::Purpose;
 
     const FILE: Inode = Inode { number: 1, is_directory: false };
 

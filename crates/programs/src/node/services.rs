@@ -7,7 +7,7 @@
 
 use crate::family::Body;
 use serde_json::{Value, json};
-use splitbrain::node::NodeId;
+use splitbrain_core::node::NodeId;
 use std::collections::BTreeMap;
 
 pub const NAMES: [&str; 4] = ["lin-kv", "seq-kv", "lww-kv", "lin-tso"];
@@ -118,7 +118,7 @@ impl Services {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use splitbrain::node::mix;
+    use splitbrain_core::node::mix;
 
     /// One node writes 1, 2, 3, … Returns what another one reads after each write.
     fn reads(service: &'static str) -> Vec<u64> {

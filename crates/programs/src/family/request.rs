@@ -2,8 +2,8 @@
 
 use serde::Serialize;
 use serde_json::{Map, Value, json};
-use splitbrain::consistency::workloads::FINAL_READ;
-use splitbrain::node::NodeId;
+use splitbrain_consistency::workloads::FINAL_READ;
+use splitbrain_core::node::NodeId;
 use std::fmt;
 
 /// The body of a message: a JSON object, usually with a `type`. It prints as `write {"key":1,"value":2}`.

@@ -1,7 +1,7 @@
 //! The interface between a node and its running program.
 
 use crate::files::{Change, Inode};
-use splitbrain::node::Nanos;
+use splitbrain_core::node::Nanos;
 
 /// A running program. Dropping it kills it.
 pub trait Process {

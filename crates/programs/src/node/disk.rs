@@ -5,7 +5,7 @@
 
 use super::services::{Call, Services};
 use crate::files::{Change, Fate, Files, Inode};
-use splitbrain::node::{Digest, NodeId, Stable};
+use splitbrain_core::node::{Digest, NodeId, Stable};
 use std::fmt;
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;

@@ -1,14 +1,14 @@
 //! Drives a process: passes it its input, and turns its waits into timers and syncs.
 
 use super::disk::{Directory, Record};
-use super::host::Cx;
+use super::host::Hosting;
 use super::message::Timer;
 use super::services::Call;
 use crate::family::{Fact, short};
 use crate::process::{Output, Process, Wait, Wake};
 use crate::program::{Program, spawn};
 use serde_json::{Value, json};
-use splitbrain::node::{Nanos, NodeId, Stream};
+use splitbrain_core::node::{Context, Nanos, NodeId, Stream};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
@@ -53,9 +53,9 @@ impl Running {
     ///
     /// # Panics
     /// Panics if the operating system cannot create a directory or a process.
-    pub fn start<const LOG: bool>(random: Stream, cx: &mut Cx<LOG>) -> Running {
+    pub fn start<H: Hosting>(random: Stream, cx: &mut Context<H>) -> Running {
         let config = cx.config();
-        let process = match Program::of(config).expect("the configuration has been checked") {
+        let process = match Program::of(config) {
             Program::Wasi(module) => module.start(config, cx.stable().files.cached.clone(), random.part(0)),
             Program::Native(path) => working_directory(cx)
                 .and_then(|directory| spawn(&path, config, directory.0.path()))
@@ -89,7 +89,7 @@ impl Running {
         matches!(self.wait, Wait::Ended(_) | Wait::Killed(_))
     }
 
-    pub fn receive<const LOG: bool>(&mut self, source: &str, body: Value, cx: &mut Cx<LOG>) {
+    pub fn receive<H: Hosting>(&mut self, source: &str, body: Value, cx: &mut Context<H>) {
         self.inbox.push_back((source.to_owned(), body));
         if self.feed(cx.id()) {
             self.run(Wake::Input, cx);
@@ -112,12 +112,12 @@ impl Running {
         reads && !due.is_empty()
     }
 
-    pub fn on_wake<const LOG: bool>(&mut self, cx: &mut Cx<LOG>) {
+    pub fn on_wake<H: Hosting>(&mut self, cx: &mut Context<H>) {
         if matches!(self.wait, Wait::Sync(..)) { self.sync(cx) } else { self.run(Wake::Time, cx) }
     }
 
     /// Lets the process run until it needs another event.
-    pub fn run<const LOG: bool>(&mut self, mut wake: Wake, cx: &mut Cx<LOG>) {
+    pub fn run<H: Hosting>(&mut self, mut wake: Wake, cx: &mut Context<H>) {
         let (had_timer, mut log) = (matches!(self.wait, Wait::Input(Some(_))), Vec::new());
         for round in 1.. {
             let (mut outputs, wait) = self.process.resume(cx.now(), wake);
@@ -153,7 +153,7 @@ impl Running {
         }
     }
 
-    fn carry_out<const LOG: bool>(&mut self, output: Output, log: &mut Vec<String>, cx: &mut Cx<LOG>) {
+    fn carry_out<H: Hosting>(&mut self, output: Output, log: &mut Vec<String>, cx: &mut Context<H>) {
         match output {
             Output::Line(line) => {
                 self.has_printed = true;
@@ -172,7 +172,7 @@ impl Running {
         }
     }
 
-    fn has_space<const LOG: bool>(&mut self, cx: &mut Cx<LOG>) -> bool {
+    fn has_space<H: Hosting>(&mut self, cx: &mut Context<H>) -> bool {
         let is_full = cx.disk_is_full();
         if is_full {
             self.disk_has_failed = true;
@@ -181,7 +181,7 @@ impl Running {
         !is_full
     }
 
-    fn sync<const LOG: bool>(&mut self, cx: &mut Cx<LOG>) {
+    fn sync<H: Hosting>(&mut self, cx: &mut Context<H>) {
         let Wait::Sync(path, inode) = self.wait.clone() else { return };
         self.syncs = (cx.now(), if self.syncs.0 == cx.now() { self.syncs.1 % SYNCS_MAX + 1 } else { 1 });
         let succeeds = !cx.config().sync_failures.happens(self.random.next_word() as u32);
@@ -203,7 +203,7 @@ fn sync_fails(is_true: bool) -> Fact {
     Fact::Asserted { name: "a sync fails".to_owned(), is_true, must_occur: true, details: None }
 }
 
-fn working_directory<const LOG: bool>(cx: &mut Cx<LOG>) -> std::io::Result<Directory> {
+fn working_directory<H: Hosting>(cx: &mut Context<H>) -> std::io::Result<Directory> {
     if let Some(directory) = &cx.stable().directory {
         return Ok(directory.clone());
     }

@@ -3,21 +3,20 @@
 use super::Host;
 use crate::config::Config;
 use crate::family::transaction_models;
-use crate::program::Program;
-use splitbrain::node::FinalReads;
-use splitbrain::prelude::{Delays, Nanos, NodeId, PlantedBug, Protocol, entry, schema_of};
-use splitbrain::registry::Entry;
-use splitbrain::spec::names::unknown;
+use crate::program::{Program, Runtime};
+use splitbrain_core::node::{Delays, FinalReads, Nanos, NodeId, PlantedBug, Protocol, schema_of};
+use splitbrain_core::spec::names::unknown;
+use splitbrain_registry::{Entry, entry};
 
 /// Each node is a process, or reserves 4 GiB of addresses.
 const NODES_MAX: u32 = 200;
 
 /// Returns the protocols `maelstrom` and `maelstrom-log`.
-pub fn entries() -> [Entry; 2] {
-    [entry::<Host<false>>("maelstrom"), entry::<Host<true>>("maelstrom-log")]
+pub fn entries<R: Runtime>() -> [Entry; 2] {
+    [entry::<Host<false, R>>("maelstrom"), entry::<Host<true, R>>("maelstrom-log")]
 }
 
-impl<const LOG: bool> Protocol for Host<LOG> {
+impl<const LOG: bool, R: Runtime> Protocol for Host<LOG, R> {
     const ABOUT: &'static str = match LOG {
         false => "a program that speaks Maelstrom's protocol, as a WASI module or a native process",
         true => "a Maelstrom program that also reports the facts of a replicated log",
@@ -57,7 +56,7 @@ impl<const LOG: bool> Protocol for Host<LOG> {
             ("recovery", config.recovery.0),
         ];
         amounts.into_iter().try_for_each(|(key, amount)| require(amount > 0, key, "must be more than 0, found 0"))?;
-        if let Program::Native(_) = Program::of(config).map_err(|why| ("bin", why))? {
+        if let Program::Native(_) = Program::load::<R>(config).map_err(|why| ("bin", why))? {
             let why = "has no effect on a native program: remove it, or compile the program to WASI";
             require(config.cost == Nanos::ZERO, "cost", why)?;
             require(config.sync_failures.is_never(), "sync_failures", why)?;
@@ -74,7 +73,7 @@ impl<const LOG: bool> Protocol for Host<LOG> {
     }
 
     fn may_differ(config: &Config) -> bool {
-        matches!(Program::of(config), Ok(Program::Native(_)))
+        matches!(Program::of(config), Program::Native(_))
     }
 
     fn final_reads(config: &Config, nodes: u32) -> Option<FinalReads> {

@@ -2,9 +2,9 @@
 
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
-use splitbrain::node::{Digest, NodeId, RequestId};
-use splitbrain::spec::family::{FactShape, fact};
-use splitbrain::spec::replicated_log::{Command, Entry, Index, LogFact, Term};
+use splitbrain_core::node::{Digest, NodeId, RequestId};
+use splitbrain_core::spec::family::{FactShape, fact};
+use splitbrain_families::replicated_log::{Command, Entry, Index, LogFact, Term};
 use std::fmt;
 
 #[derive(Clone, PartialEq, Eq, Hash, Serialize)]

@@ -1,0 +1,112 @@
+//! Loads the file that `config.bin` names.
+
+use crate::config::Config;
+use crate::files::Tree;
+use crate::process::Process;
+use splitbrain_core::node::Stream;
+use std::collections::BTreeMap;
+use std::io::{Read, Write};
+use std::path::{Path, PathBuf};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+
+/// A compiled WASI module.
+pub trait Module: Send + Sync {
+    /// Creates a process that sees these files. It starts when it is resumed for the first time.
+    fn start(&self, config: &Config, tree: Tree, random: Stream) -> Box<dyn Process>;
+}
+
+/// A runtime for WebAssembly. It takes long to build, so another crate provides it.
+pub trait Runtime: 'static {
+    /// Compiles a module.
+    ///
+    /// # Errors
+    /// Returns the reason why the bytes cannot run.
+    fn compile(bytes: &[u8]) -> Result<Arc<dyn Module>, String>;
+}
+
+/// The lack of a runtime.
+pub struct NativeOnly;
+
+impl Runtime for NativeOnly {
+    fn compile(_: &[u8]) -> Result<Arc<dyn Module>, String> {
+        Err("it is a WASI module, which needs a separate program: use `splitbrain-maelstrom`".to_owned())
+    }
+}
+
+/// Returns whether a file is meant to be a WASI module.
+pub fn is_module(path: &str) -> bool {
+    let mut start = [0; 4];
+    let is_read = std::fs::File::open(path).and_then(|mut file| file.read_exact(&mut start)).is_ok();
+    path.ends_with(".wasm") || (is_read && start == *b"\0asm")
+}
+
+/// A program that nodes can start.
+#[derive(Clone)]
+pub enum Program {
+    Wasi(Arc<dyn Module>),
+    /// The absolute path of an executable file.
+    Native(PathBuf),
+}
+
+/// Searches prepare a scenario for every seed, so each module is compiled only once.
+static LOADED: Mutex<BTreeMap<(String, bool), Program>> = Mutex::new(BTreeMap::new());
+
+fn loaded() -> MutexGuard<'static, BTreeMap<(String, bool), Program>> {
+    LOADED.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+fn key(config: &Config) -> (String, bool) {
+    (config.bin.clone(), config.isolate)
+}
+
+impl Program {
+    /// Loads the program of a configuration, or says why it cannot run.
+    pub fn load<R: Runtime>(config: &Config) -> Result<Program, String> {
+        if let Some(program) = loaded().get(&key(config)) {
+            return Ok(program.clone());
+        }
+        // The compiler shares its threads with searches, so it must not run under the lock.
+        let program = load::<R>(config).map_err(|why| format!("`{}` cannot run: {why}", config.bin))?;
+        Ok(loaded().entry(key(config)).or_insert(program).clone())
+    }
+
+    /// Returns the program of a configuration that has been checked.
+    pub fn of(config: &Config) -> Program {
+        loaded().get(&key(config)).expect("the check has loaded it").clone()
+    }
+}
+
+fn load<R: Runtime>(config: &Config) -> Result<Program, String> {
+    let path = std::path::absolute(&config.bin).ok().filter(|path| path.is_file());
+    let path = path.ok_or("expected the path of a WASI module or an executable file, but no such file exists")?;
+    if is_module(&config.bin) {
+        return R::compile(&std::fs::read(&path).map_err(|error| error.to_string())?).map(Program::Wasi);
+    }
+    native::check(&path, config.isolate)?;
+    // A correct program can fail because of this, and nothing in the run would show why.
+    let note = "note: the program runs natively, so its own timers are not simulated; use `sim-clock` or WASI";
+    let _ = writeln!(std::io::stderr(), "{note}");
+    Ok(Program::Native(path))
+}
+
+/// Starts a native process in `directory`.
+pub fn spawn(path: &Path, config: &Config, directory: &Path) -> std::io::Result<Box<dyn Process>> {
+    native::spawn(path, config, directory)
+}
+
+#[cfg(target_os = "linux")]
+use crate::native;
+
+/// Only Linux shows whether a process waits.
+#[cfg(not(target_os = "linux"))]
+mod native {
+    use super::{Config, Path, Process};
+
+    pub fn check(_: &Path, _: bool) -> Result<(), String> {
+        Err("native programs need Linux; compile it to WASI".to_owned())
+    }
+
+    pub fn spawn(_: &Path, _: &Config, _: &Path) -> std::io::Result<Box<dyn Process>> {
+        Err(std::io::ErrorKind::Unsupported.into())
+    }
+}
