@@ -1,0 +1,235 @@
+//! Finds the handler of a call, and describes calls for logs.
+
+use super::files::Layout;
+use crate::descriptor::Descriptor;
+use crate::memory::Memory;
+use crate::supervisor::{Output, Status, Supervisor};
+use crate::table::{self, Treatment};
+use crate::thread::{Blocker, Pending, Reason};
+use nix::errno::Errno;
+use nix::libc::{self, user_regs_struct};
+use nix::sys::ptrace;
+use nix::unistd::Pid;
+use std::rc::Rc;
+
+/// What a handler has decided.
+pub enum Action {
+    /// The call is not executed, and has this result.
+    Return(i64),
+    /// The kernel executes the call.
+    Run(After),
+    /// The thread waits, but at most until this time.
+    Park(Blocker, Option<u64>),
+    /// The program cannot continue.
+    End(Status),
+}
+
+/// What remains to be done when the kernel has executed a call.
+pub enum After {
+    /// Nothing, so the thread need not stop again.
+    Nothing,
+    /// It may have sent a signal.
+    Signal,
+    /// `exec` may have ended other threads.
+    Execute,
+    /// It has written the status of a file to this address.
+    Status(u64, Layout),
+    /// It has tried to open the path at this address for writing.
+    Open(u64),
+    /// It has created the descriptor of a timer with this clock.
+    Timer(i32),
+    /// It has duplicated this descriptor.
+    Duplicate(Rc<Descriptor>),
+    /// It has looked for a child that has ended, without waiting.
+    Child,
+}
+
+/// The result of a handler. An error is that of the call.
+pub type Handled = Result<Action, Errno>;
+
+pub const RUN: Handled = Ok(Action::Run(After::Nothing));
+pub const DONE: Handled = Ok(Action::Return(0));
+
+pub fn unsupported(what: &str) -> Handled {
+    Ok(Action::End(Status::Unsupported(format!("{what}, which the supervisor cannot simulate"))))
+}
+
+/// A call, as its handler sees it.
+pub struct Call {
+    /// The place of its thread.
+    pub place: usize,
+    pub process: Pid,
+    pub memory: Memory,
+    pub number: i64,
+    pub arguments: [u64; 6],
+    /// The time of its first attempt.
+    pub began: u64,
+    pub woken_by: Option<Reason>,
+}
+
+impl Call {
+    pub fn is_interrupted(&self) -> bool {
+        self.woken_by == Some(Reason::Signal)
+    }
+
+    /// Waits without a timeout. With a signal pending, the real call returns at once, and the kernel decides whether to
+    /// repeat it after the signal's handler.
+    pub fn wait(&self, blocker: Blocker) -> Handled {
+        if self.is_interrupted() { RUN } else { Ok(Action::Park(blocker, None)) }
+    }
+}
+
+fn arguments(registers: &user_regs_struct) -> [u64; 6] {
+    [registers.rdi, registers.rsi, registers.rdx, registers.r10, registers.r8, registers.r9]
+}
+
+pub fn name(call: &Pending) -> &'static str {
+    table::find(call.registers.orig_rax as i64).0
+}
+
+impl Supervisor {
+    fn call(&self, place: usize, registers: &user_regs_struct) -> Call {
+        let thread = &self.threads[place];
+        Call {
+            place,
+            process: thread.process,
+            memory: Memory(thread.id),
+            number: registers.orig_rax as i64,
+            arguments: arguments(registers),
+            began: thread.call.and_then(|call| call.began).unwrap_or(self.clock.now()),
+            woken_by: thread.call.and_then(|call| call.woken_by),
+        }
+    }
+
+    /// Handles the call before which a thread has stopped.
+    pub(crate) fn handle(&mut self, place: usize) -> Action {
+        let pending = self.threads[place].call.expect("the thread has stopped before a call");
+        let call = self.call(place, &pending.registers);
+        self.threads[place].call = Some(Pending { began: Some(call.began), woken_by: None, ..pending });
+
+        let outputs = self.outputs.len();
+        let action = self.dispatch(&call).unwrap_or_else(|error| Action::Return(-(error as i64)));
+        if self.describes_calls {
+            let description = self.describe(&call, &action, self.outputs.get(outputs));
+            self.outputs.insert(outputs, Output::Called(description));
+        }
+        action
+    }
+
+    fn dispatch(&mut self, call: &Call) -> Handled {
+        match call.number {
+            libc::SYS_futex => self.futex(call),
+            libc::SYS_read | libc::SYS_readv => self.read(call),
+            libc::SYS_recvfrom | libc::SYS_recvmsg | libc::SYS_accept | libc::SYS_accept4 => self.read(call),
+            libc::SYS_write | libc::SYS_writev | libc::SYS_sendto | libc::SYS_sendmsg => self.write(call),
+            libc::SYS_socket | libc::SYS_bind | libc::SYS_connect => self.socket(call),
+
+            libc::SYS_poll | libc::SYS_ppoll => self.poll(call),
+            libc::SYS_select | libc::SYS_pselect6 => self.select(call),
+            libc::SYS_epoll_wait | libc::SYS_epoll_pwait | libc::SYS_epoll_pwait2 => self.epoll(call),
+
+            libc::SYS_clock_gettime | libc::SYS_clock_getres | libc::SYS_gettimeofday => self.read_clock(call),
+            libc::SYS_time | libc::SYS_times => self.read_clock(call),
+            libc::SYS_nanosleep | libc::SYS_clock_nanosleep => self.sleep(call),
+            libc::SYS_sched_yield => self.in_vain(call, DONE),
+
+            libc::SYS_timerfd_create => self.create_timer_descriptor(call),
+            libc::SYS_timerfd_settime | libc::SYS_timerfd_gettime => self.timer_descriptor(call),
+            libc::SYS_alarm | libc::SYS_setitimer | libc::SYS_getitimer => self.alarm(call),
+            libc::SYS_timer_create => self.create_posix_timer(call),
+            libc::SYS_timer_settime | libc::SYS_timer_gettime => self.posix_timer(call),
+            libc::SYS_timer_getoverrun | libc::SYS_timer_delete => self.posix_timer(call),
+
+            libc::SYS_open | libc::SYS_openat => Self::open(call),
+            libc::SYS_close | libc::SYS_close_range => self.close(call),
+            libc::SYS_dup | libc::SYS_dup2 | libc::SYS_dup3 | libc::SYS_fcntl => self.duplicate(call),
+            libc::SYS_stat | libc::SYS_fstat | libc::SYS_lstat | libc::SYS_newfstatat => Self::status(call),
+            libc::SYS_statx => Self::status(call),
+
+            libc::SYS_clone => Self::create(call),
+            libc::SYS_execve | libc::SYS_execveat => Ok(Action::Run(After::Execute)),
+            libc::SYS_exit => self.exit_thread(call),
+            libc::SYS_wait4 | libc::SYS_waitid => self.await_child(call),
+            libc::SYS_pause | libc::SYS_rt_sigsuspend | libc::SYS_rt_sigtimedwait => self.await_signal(call),
+            libc::SYS_kill | libc::SYS_tkill | libc::SYS_tgkill => Ok(Action::Run(After::Signal)),
+            libc::SYS_rt_sigqueueinfo | libc::SYS_rt_tgsigqueueinfo => Ok(Action::Run(After::Signal)),
+            libc::SYS_pidfd_send_signal => Ok(Action::Run(After::Signal)),
+
+            libc::SYS_getrandom => self.fill_randomly(call.memory, &[(call.arguments[0], call.arguments[1] as usize)]),
+            libc::SYS_getcpu | libc::SYS_sched_getaffinity | libc::SYS_sched_setaffinity => self.processors(call),
+            libc::SYS_getrusage | libc::SYS_sysinfo => self.resources(call),
+
+            number => match table::find(number) {
+                // It is enough that these stop: they can make a descriptor ready, begin or end a process, or be polled.
+                (_, Treatment::Simulated | Treatment::Passed) => RUN,
+                (_, Treatment::Refused(error)) => Err(error),
+                (name, Treatment::Unsupported) => unsupported(&format!("makes the system call `{name}`")),
+            },
+        }
+    }
+
+    /// Completes a call that the kernel has executed. `registers` are those before the call.
+    pub(crate) fn finish(&mut self, place: usize, registers: &user_regs_struct, after: After) -> nix::Result<()> {
+        let call = self.call(place, registers);
+        let result = ptrace::getregs(call.memory.0)?.rax as i64;
+        match after {
+            After::Signal => self.has_signalled = true,
+            After::Status(address, layout) if result == 0 => self.disguise(call.memory, address, &layout)?,
+            After::Open(path) if result == -(Errno::EROFS as i64) => {
+                let path = Some(call.memory.text(path)).filter(|path| !path.starts_with("/proc/"));
+                self.read_only_path = path.or(self.read_only_path.take());
+            }
+            After::Duplicate(descriptor) if result >= 0 => {
+                self.descriptors(call.process).insert(result as i32, descriptor)
+            }
+            After::Timer(clock) => self.add_timer_descriptor(&call, registers, clock, result)?,
+            After::Child => self.looked_for_child(&call, registers, result)?,
+            After::Nothing | After::Execute | After::Status(..) | After::Open(_) | After::Duplicate(_) => {}
+        }
+        Ok(())
+    }
+
+    /// Changes the registers with which the kernel executes a call. [`Supervisor::finish`] must restore them.
+    pub(super) fn rewrite(&self, call: &Call, change: impl FnOnce(&mut user_regs_struct)) -> nix::Result<()> {
+        let mut registers = ptrace::getregs(call.memory.0)?;
+        change(&mut registers);
+        ptrace::setregs(call.memory.0, registers)
+    }
+
+    /// Counts a call that has achieved nothing.
+    pub(super) fn in_vain(&mut self, call: &Call, result: Handled) -> Handled {
+        self.threads[call.place].vain_calls += 1;
+        result
+    }
+
+    pub(super) fn descriptor(&mut self, call: &Call, number: u64) -> nix::Result<Rc<Descriptor>> {
+        let machine = self.machine.clone();
+        self.descriptors(call.process).get(number as i32, &machine)
+    }
+
+    /// Describes a call, as in `thread 2 calls write(0x1, 0x4c5000, 0x3): returns 3, with "ok\n"`.
+    fn describe(&self, call: &Call, action: &Action, output: Option<&Output>) -> String {
+        let [a, b, c, ..] = call.arguments;
+        let arguments = match call.number {
+            libc::SYS_open | libc::SYS_stat | libc::SYS_access | libc::SYS_execve => {
+                format!("{:?}", call.memory.text(a))
+            }
+            libc::SYS_openat | libc::SYS_newfstatat | libc::SYS_statx => format!("{:?}", call.memory.text(b)),
+            _ => format!("{a:#x}, {b:#x}, {c:#x}"),
+        };
+        let outcome = match action {
+            Action::Return(result) if *result < 0 => format!("fails with {:?}", Errno::from_raw(-result as i32)),
+            Action::Return(result) => format!("returns {result}"),
+            Action::Run(_) => "goes to the kernel".to_owned(),
+            Action::Park(_, Some(deadline)) => format!("waits, at most until {}", self.clock.on_node(*deadline)),
+            Action::Park(_, None) => "waits".to_owned(),
+            Action::End(_) => "ends the run".to_owned(),
+        };
+        let data = match output {
+            Some(Output::Written(_, bytes)) => format!(", with {:?}", String::from_utf8_lossy(bytes)),
+            Some(Output::Called(_)) | None => String::new(),
+        };
+        let (thread, name) = (self.threads[call.place].number, table::find(call.number).0);
+        format!("thread {thread} calls {name}({arguments}): {outcome}{data}")
+    }
+}

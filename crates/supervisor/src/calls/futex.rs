@@ -1,0 +1,101 @@
+//! Futexes, on which all locks and condition variables wait. The kernel never sees a waiter.
+
+use super::dispatch::{Action, Call, DONE, Handled, unsupported};
+use crate::supervisor::Supervisor;
+use crate::thread::{Blocker, Futex, Reason};
+use nix::errno::Errno;
+use nix::libc::{self, CLOCK_MONOTONIC, CLOCK_REALTIME, FUTEX_CLOCK_REALTIME, FUTEX_PRIVATE_FLAG};
+use nix::unistd::Pid;
+
+const ALL_BITS: u32 = u32::MAX;
+
+impl Supervisor {
+    pub(super) fn futex(&mut self, call: &Call) -> Handled {
+        let [address, operation, value, fourth, other, last] = call.arguments;
+        let (flags, value, last) = (operation as i32, value as u32, last as u32);
+        let futex = |bits| Futex { address, expected: value, bits, is_shared: flags & FUTEX_PRIVATE_FLAG == 0 };
+
+        match flags & !(FUTEX_PRIVATE_FLAG | FUTEX_CLOCK_REALTIME) {
+            libc::FUTEX_WAIT => {
+                let deadline = call.memory.time(fourth, 1)?.map(|time| call.began + time);
+                Self::await_futex(call, futex(ALL_BITS), deadline)
+            }
+            libc::FUTEX_WAIT_BITSET => {
+                let clock = if flags & FUTEX_CLOCK_REALTIME == 0 { CLOCK_MONOTONIC } else { CLOCK_REALTIME };
+                let deadline = call.memory.time(fourth, 1)?.map(|time| self.clock.when(clock, time));
+                Self::await_futex(call, futex(last), deadline)
+            }
+
+            libc::FUTEX_WAKE => Ok(Action::Return(self.wake_futex(call, futex(ALL_BITS), value.max(1)))),
+            libc::FUTEX_WAKE_BITSET => Ok(Action::Return(self.wake_futex(call, futex(last), value.max(1)))),
+
+            libc::FUTEX_CMP_REQUEUE if call.memory.half_word(address)? != last => Err(Errno::EAGAIN),
+            libc::FUTEX_REQUEUE | libc::FUTEX_CMP_REQUEUE => {
+                let mut count = self.wake_futex(call, futex(ALL_BITS), value);
+                for place in self.waiters(call, futex(ALL_BITS)).into_iter().take(fourth as u32 as usize) {
+                    if let Some((Blocker::Futex(futex), _)) = &mut self.threads[place].parked {
+                        futex.address = other;
+                        count += 1;
+                    }
+                }
+                Ok(Action::Return(count))
+            }
+
+            operation => unsupported(&format!("makes the system call `futex` with the operation {operation}")),
+        }
+    }
+
+    fn await_futex(call: &Call, futex: Futex, deadline: Option<u64>) -> Handled {
+        match call.woken_by {
+            Some(Reason::Event) => DONE,
+            Some(Reason::Timeout) => Err(Errno::ETIMEDOUT),
+            Some(Reason::Signal) if deadline.is_some() => Err(Errno::EINTR),
+            Some(Reason::Signal) => call.wait(Blocker::Futex(futex)),
+            None if call.memory.half_word(futex.address)? != futex.expected => Err(Errno::EAGAIN),
+            None => Ok(Action::Park(Blocker::Futex(futex), deadline)),
+        }
+    }
+
+    /// Wakes up to `most` random waiters, and returns their number.
+    fn wake_futex(&mut self, call: &Call, futex: Futex, most: u32) -> i64 {
+        let mut waiters = self.waiters(call, futex);
+        let count = waiters.len().min(most as usize);
+        for _ in 0..count {
+            let chosen = waiters.swap_remove(self.choices.below(waiters.len() as u64) as usize);
+            self.threads[chosen].wake(Reason::Event);
+        }
+        count as i64
+    }
+
+    /// Returns the places of the threads that wait for a futex.
+    fn waiters(&self, call: &Call, futex: Futex) -> Vec<usize> {
+        let mut found = Vec::new();
+        for (place, thread) in self.threads.iter().enumerate() {
+            let Some((Blocker::Futex(awaited), _)) = thread.parked else { continue };
+            let is_same = if thread.process == call.process {
+                awaited.address == futex.address
+            } else if futex.is_shared && awaited.is_shared {
+                let origin = origin(call.process, futex.address);
+                origin.is_some() && origin == self::origin(thread.process, awaited.address)
+            } else {
+                false
+            };
+            found.extend((is_same && awaited.bits & futex.bits != 0).then_some(place));
+        }
+        found
+    }
+}
+
+/// Returns the device, the inode and the offset of an address, if processes can share it.
+fn origin(process: Pid, address: u64) -> Option<(String, String, u64)> {
+    let maps = std::fs::read(format!("/proc/{process}/maps")).ok()?;
+    let number = |text| u64::from_str_radix(text, 16).ok();
+    let maps = String::from_utf8_lossy(&maps);
+    maps.lines().find_map(|line| {
+        let [range, access, offset, device, inode, ..] = line.split(' ').collect::<Vec<_>>()[..] else { return None };
+        let (start, end) = range.split_once('-')?;
+        let (start, end, offset) = (number(start)?, number(end)?, number(offset)?);
+        let is_shared = (start..end).contains(&address) && access.ends_with('s');
+        is_shared.then(|| (device.to_owned(), inode.to_owned(), offset + address - start))
+    })
+}

@@ -1,0 +1,17 @@
+//! The simulated system calls. `dispatch` passes each one to its handler.
+//!
+//! A handler answers the call itself, or lets the kernel execute it once it is certain not to block. If the call must
+//! wait, the handler parks the thread, and runs again when the thread wakes.
+
+mod dispatch;
+mod files;
+mod futex;
+mod io;
+mod poll;
+mod processes;
+mod system;
+mod time;
+mod timers;
+
+pub use dispatch::{Action, After, name};
+pub use timers::Timer;

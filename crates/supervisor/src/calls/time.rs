@@ -1,0 +1,51 @@
+//! Reading clocks, and sleeping.
+
+use super::dispatch::{Action, Call, DONE, Handled};
+use crate::memory::SECOND;
+use crate::supervisor::Supervisor;
+use crate::thread::{Blocker, Reason};
+use nix::errno::Errno;
+use nix::libc::{self, CLOCK_MONOTONIC, CLOCK_REALTIME, TIMER_ABSTIME};
+
+impl Supervisor {
+    pub(super) fn read_clock(&mut self, call: &Call) -> Handled {
+        let ([first, second, ..], memory) = (call.arguments, call.memory);
+        let mut result = 0;
+        match call.number {
+            libc::SYS_clock_gettime => memory.put_time(second, self.clock.read(first as i32), 1)?,
+            libc::SYS_clock_getres => memory.put_time(second, 1, 1)?,
+            libc::SYS_gettimeofday => {
+                memory.put_time(first, self.clock.read(CLOCK_REALTIME), 1000)?;
+                memory.put_words(second, [0])?;
+            }
+            libc::SYS_time => {
+                result = self.clock.read(CLOCK_REALTIME) / SECOND;
+                memory.put_words(first, [result])?;
+            }
+            // `times` counts hundredths of a second.
+            _ => {
+                result = self.clock.read(CLOCK_MONOTONIC) / (SECOND / 100);
+                memory.put_words(first, [0; 4])?;
+            }
+        }
+        self.in_vain(call, Ok(Action::Return(result as i64)))
+    }
+
+    pub(super) fn sleep(&mut self, call: &Call) -> Handled {
+        if call.woken_by == Some(Reason::Timeout) {
+            return DONE;
+        }
+        let (clock, is_absolute, time, rest) = match call.arguments {
+            [time, rest, ..] if call.number == libc::SYS_nanosleep => (CLOCK_MONOTONIC, false, time, rest),
+            [clock, flags, time, rest, ..] => (clock as i32, flags as i32 & TIMER_ABSTIME != 0, time, rest),
+        };
+        let time = call.memory.time(time, 1)?.ok_or(Errno::EFAULT)?;
+        let deadline = if is_absolute { self.clock.when(clock, time) } else { call.began + time };
+
+        if call.is_interrupted() {
+            call.memory.put_time(if is_absolute { 0 } else { rest }, deadline.saturating_sub(self.clock.now()), 1)?;
+            return Err(Errno::EINTR);
+        }
+        Ok(Action::Park(Blocker::Time, Some(deadline)))
+    }
+}

@@ -1,0 +1,126 @@
+//! The open files of a process. The supervisor has a duplicate of each one that can block, and polls that instead.
+
+use crate::machine::Machine;
+use crate::supervisor::Channel;
+use crate::sys;
+use nix::errno::Errno;
+use nix::fcntl::{FcntlArg, OFlag, fcntl};
+use nix::libc::{S_IFCHR, S_IFDIR, S_IFMT, S_IFREG};
+use nix::poll::{PollFd, PollFlags, PollTimeout, poll};
+use nix::sys::stat::{fstat, makedev};
+use nix::unistd::Pid;
+use std::collections::BTreeMap;
+use std::ops::RangeInclusive;
+use std::os::fd::{AsFd, AsRawFd, OwnedFd, RawFd};
+use std::rc::Rc;
+
+/// What a descriptor refers to.
+pub enum Descriptor {
+    /// A file that is always ready.
+    File,
+    /// An output that the supervisor collects.
+    Output(Channel),
+    /// `/dev/random` or `/dev/urandom`.
+    Entropy,
+    /// A file of `/proc` with a random UUID. The duplicate has the position.
+    Uuid(OwnedFd),
+    /// A pipe, a socket or another object that can block.
+    Stream(OwnedFd),
+    /// The eventfd that stands in for a timerfd. A read of either returns a count.
+    Timer(OwnedFd),
+}
+
+impl Descriptor {
+    fn of(duplicate: OwnedFd, machine: &Machine) -> nix::Result<Self> {
+        let status = fstat(&duplicate)?;
+        if let Some((_, channel)) = machine.outputs.iter().find(|(file, _)| *file == (status.st_dev, status.st_ino)) {
+            return Ok(Descriptor::Output(*channel));
+        }
+        let path = || std::fs::read_link(format!("/proc/self/fd/{}", duplicate.as_raw_fd())).unwrap_or_default();
+        Ok(match status.st_mode & S_IFMT {
+            S_IFCHR if [makedev(1, 8), makedev(1, 9)].contains(&status.st_rdev) => Descriptor::Entropy,
+            S_IFREG if status.st_dev == machine.devices[1] => {
+                let is_uuid = ["random/uuid", "random/boot_id"].iter().any(|name| path().ends_with(name));
+                if is_uuid { Descriptor::Uuid(duplicate) } else { Descriptor::File }
+            }
+            // Some kernels report objects such as an eventfd as empty regular files. They have no path.
+            S_IFREG if status.st_size == 0 && !path().is_absolute() => Descriptor::Stream(duplicate),
+            S_IFREG | S_IFDIR | S_IFCHR => Descriptor::File,
+            _ => Descriptor::Stream(duplicate),
+        })
+    }
+
+    /// Returns the duplicate, if the descriptor can block.
+    pub fn stream(&self) -> Option<&OwnedFd> {
+        match self {
+            Descriptor::Stream(duplicate) | Descriptor::Timer(duplicate) => Some(duplicate),
+            Descriptor::File | Descriptor::Output(_) | Descriptor::Entropy | Descriptor::Uuid(_) => None,
+        }
+    }
+
+    /// Returns the events that `poll` would report.
+    pub fn poll(&self, events: PollFlags) -> PollFlags {
+        let Some(stream) = self.stream() else {
+            let reads = if matches!(self, Descriptor::Output(_)) { PollFlags::empty() } else { PollFlags::POLLIN };
+            return events & (reads | PollFlags::POLLOUT);
+        };
+        let mut polled = [PollFd::new(stream.as_fd(), events)];
+        // A signal to the supervisor must not change the answer.
+        while poll(&mut polled, PollTimeout::ZERO) == Err(Errno::EINTR) {}
+        polled[0].revents().unwrap_or(events | PollFlags::POLLHUP)
+    }
+
+    pub fn is_ready(&self, events: PollFlags) -> bool {
+        !self.poll(events).is_empty()
+    }
+
+    pub fn blocks(&self) -> bool {
+        let flags = self.stream().and_then(|stream| fcntl(stream, FcntlArg::F_GETFL).ok());
+        flags.is_some_and(|flags| flags & OFlag::O_NONBLOCK.bits() == 0)
+    }
+}
+
+/// The descriptors of a process that have been looked at. A duplicate keeps its file open, so it must be dropped when
+/// the process closes the original.
+pub struct Descriptors {
+    process: OwnedFd,
+    known: BTreeMap<RawFd, Rc<Descriptor>>,
+}
+
+impl Descriptors {
+    pub fn new(process: Pid, parent: Option<&Descriptors>) -> nix::Result<Self> {
+        let known = parent.map(|parent| parent.known.clone()).unwrap_or_default();
+        Ok(Descriptors { process: sys::open_process(process)?, known })
+    }
+
+    pub fn get(&mut self, number: RawFd, machine: &Machine) -> nix::Result<Rc<Descriptor>> {
+        if let Some(known) = self.known.get(&number) {
+            return Ok(known.clone());
+        }
+        let descriptor = Rc::new(Descriptor::of(self.duplicate(number)?, machine)?);
+        self.insert(number, descriptor.clone());
+        Ok(descriptor)
+    }
+
+    pub fn duplicate(&self, number: RawFd) -> nix::Result<OwnedFd> {
+        sys::copy_descriptor(self.process.as_fd(), number)
+    }
+
+    /// Returns the descriptor if it is a timer, which cannot be recognized later.
+    pub fn timer(&self, number: RawFd) -> Option<Rc<Descriptor>> {
+        self.known.get(&number).filter(|known| matches!(***known, Descriptor::Timer(..))).cloned()
+    }
+
+    pub fn insert(&mut self, number: RawFd, descriptor: Rc<Descriptor>) {
+        self.known.insert(number, descriptor);
+    }
+
+    pub fn forget(&mut self, numbers: RangeInclusive<u32>) {
+        self.known.retain(|number, _| !numbers.contains(&(*number as u32)));
+    }
+
+    /// Forgets those that `exec` has closed.
+    pub fn forget_closed(&mut self) {
+        self.known.retain(|number, _| sys::copy_descriptor(self.process.as_fd(), *number).is_ok());
+    }
+}

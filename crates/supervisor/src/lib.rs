@@ -1,0 +1,41 @@
+//! Runs an unmodified Linux program in simulated time.
+//!
+//! A [`Machine`] is a set of namespaces with a few private folders and no network. A [`Supervisor`] starts the program
+//! on it and traces all its threads and children. Only one thread runs at a time, from one system call to the next, and
+//! a random stream picks it. The supervisor answers the calls that involve time, chance or waiting. What the program
+//! does therefore depends only on this stream, on its input and the times of that input, and on the files that it reads.
+//!
+//! | module | content |
+//! |---|---|
+//! | `table` | what happens with each system call |
+//! | `machine` | the namespaces, their mounts and their first process |
+//! | `supervisor`, `wake` | the scheduler |
+//! | `stops` | lets a thread run to its next call; follows `clone`, `exec` and `exit` |
+//! | `calls` | the simulated calls |
+//! | `clock`, `vdso` | the time, and how a program reads it without a call |
+//! | `thread`, `descriptor`, `memory` | what the supervisor knows of a program |
+//! | `pin`, `watchdog` | the real processor and the real time, which never affect a result |
+//! | `sys` | all unsafe code |
+//!
+//! On other platforms than Linux on x86-64, this crate is empty.
+
+#![cfg(all(target_os = "linux", target_arch = "x86_64"))]
+
+mod calls;
+mod clock;
+mod descriptor;
+mod machine;
+mod memory;
+mod pin;
+mod stops;
+mod supervisor;
+mod sys;
+mod table;
+mod thread;
+mod vdso;
+mod wake;
+mod watchdog;
+
+pub use machine::{Machine, Options, REPORT_FILE, StartError};
+pub use supervisor::{Channel, Exit, Output, Status, Supervisor};
+pub use table::{SYSTEM_CALLS, Treatment};

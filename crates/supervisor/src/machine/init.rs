@@ -1,0 +1,111 @@
+//! The first process of a machine, and the start of the program.
+//!
+//! Both run in a copy of the supervisor's process and must not allocate, so [`Plan::new`] prepares everything.
+
+use super::mounts::{self, Step};
+use super::{Options, StartError};
+use crate::sys::{self, Strings};
+use crate::table;
+use nix::errno::Errno;
+use nix::libc::SIGCHLD;
+use nix::poll::{PollFd, PollFlags, PollTimeout, poll};
+use nix::sys::personality::{self, Persona};
+use nix::sys::resource::{Resource, getrlimit, setrlimit};
+use nix::sys::signal::{SigSet, Signal, kill};
+use nix::sys::stat::{Mode, umask};
+use nix::sys::{prctl, ptrace};
+use nix::unistd::{getpid, setsid, write};
+use seccompiler::BpfProgram;
+use std::ffi::{CString, OsStr};
+use std::os::fd::{AsFd, BorrowedFd};
+use std::os::unix::ffi::OsStrExt;
+
+pub struct Plan {
+    steps: Vec<Step>,
+    command: Strings,
+    /// The command for a script without a `#!` line.
+    in_shell: Strings,
+    environment: Strings,
+    filter: BpfProgram,
+}
+
+impl Plan {
+    pub fn new(options: &Options) -> Result<Plan, StartError> {
+        let strings = |texts: Vec<Vec<u8>>| {
+            let texts: Result<_, _> = texts.into_iter().map(CString::new).collect();
+            texts
+                .map(Strings::new)
+                .map_err(|_| StartError::Program("an argument or variable has a null byte".to_owned()))
+        };
+        let bytes = |text: &OsStr| text.as_bytes().to_vec();
+        let mut command = vec![bytes(options.program.as_os_str())];
+        command.extend(options.arguments.iter().map(|argument| bytes(argument)));
+        let variables = options.environment.iter().map(|(name, value)| [bytes(name), bytes(value)].join(&b'='));
+        Ok(Plan {
+            steps: mounts::steps(options),
+            in_shell: strings([vec![b"/bin/sh".to_vec()], command.clone()].concat())?,
+            command: strings(command)?,
+            environment: strings(variables.collect())?,
+            filter: table::filter(),
+        })
+    }
+
+    /// Explains what [`Plan::run`] has reported.
+    pub fn failure(&self, step: usize, error: Errno) -> StartError {
+        match self.steps.get(step) {
+            Some(step) => StartError::of_namespaces(&step.to_string(), error),
+            None => StartError::of_tracing(error),
+        }
+    }
+
+    /// Is the first process. If a step fails, writes its number and its error to `report`, and returns.
+    pub fn run(&self, streams: [BorrowedFd; 3], report: BorrowedFd) -> u8 {
+        let Ok(report) = sys::keep_only(streams, report) else { return 1 };
+
+        // If the supervisor has died before this setting, nobody reads the pipe any more.
+        let _ = prctl::set_pdeathsig(Signal::SIGKILL);
+        if poll(&mut [PollFd::new(report.as_fd(), PollFlags::empty())], PollTimeout::ZERO) == Ok(1) {
+            return 1;
+        }
+
+        // Signals from the terminal are for splitbrain, and the kernel collects the children.
+        let _ = setsid();
+        let _ = SigSet::empty().thread_set_mask();
+        sys::reset_signals(Some(SIGCHLD));
+        umask(Mode::from_bits_truncate(0o022));
+
+        let results = self.steps.iter().map(Step::take).chain(std::iter::once_with(ptrace::traceme));
+        if let Some((step, Err(error))) = results.enumerate().find(|(_, result)| result.is_err()) {
+            let _ = write(&report, [step as i32, error as i32].map(i32::to_le_bytes).as_flattened());
+            return 1;
+        }
+        drop(report);
+
+        let _ = kill(getpid(), Signal::SIGSTOP);
+        while sys::fork(0, &mut || self.execute().err().map_or(0, |error| error as u8)).is_ok() {}
+        1
+    }
+
+    /// Becomes the program. The error is the exit code.
+    fn execute(&self) -> nix::Result<()> {
+        setsid()?;
+        sys::reset_signals(None);
+
+        // The limit of the stack decides where libraries lie. A core limit of 1 also keeps crash reporters away.
+        for (resource, limit) in
+            [(Resource::RLIMIT_STACK, 8 << 20), (Resource::RLIMIT_NOFILE, 4096), (Resource::RLIMIT_CORE, 1)]
+        {
+            let most = getrlimit(resource)?.1;
+            let may_rise = resource == Resource::RLIMIT_STACK;
+            setrlimit(resource, most.min(limit), if may_rise { most } else { most.min(limit) })?;
+        }
+        personality::set(Persona::ADDR_NO_RANDOMIZE)?;
+        sys::trap_time_stamps()?;
+        seccompiler::apply_filter(&self.filter).map_err(|_| Errno::last())?;
+
+        match sys::execute(&self.command, &self.environment) {
+            Errno::ENOEXEC => Err(sys::execute(&self.in_shell, &self.environment)),
+            error => Err(error),
+        }
+    }
+}

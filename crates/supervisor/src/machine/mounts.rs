@@ -1,0 +1,162 @@
+//! What a program sees of the file system: the host's files, read-only, and private folders in memory.
+
+use super::{CLOCK_FILE, Options, REPORT_FILE};
+use crate::sys;
+use nix::fcntl::{AT_FDCWD, OFlag, open};
+use nix::mount::{MsFlags, mount};
+use nix::sys::stat::Mode;
+use nix::unistd::{chdir, getegid, geteuid, mkdir, sethostname, symlinkat, write};
+use std::collections::BTreeSet;
+use std::ffi::CString;
+use std::fmt;
+use std::os::unix::ffi::OsStrExt;
+use std::path::{Path, PathBuf};
+
+/// The folders that are empty and writable. `/run` has the sockets of the host's services.
+const PRIVATE: [&str; 4] = ["/dev/shm", "/tmp", "/var/tmp", "/run"];
+/// Where the private folders are built. They can replace those of the host only after the visible paths are bound.
+const STAGE: &str = "/sys/.private";
+
+/// One step of the set-up of a machine.
+pub enum Step {
+    Write(CString, Vec<u8>),
+    Folder(CString),
+    /// A symbolic link, and its target.
+    Link(CString, CString),
+    /// A new file system of a type, with its options.
+    Mount(CString, &'static str, &'static str),
+    /// A place, and the file or folder that appears there.
+    Bind(CString, CString),
+    ReadOnly(CString),
+    /// Stops mounts of the host from appearing later.
+    Detach,
+    Name(String),
+    Enter(CString),
+}
+
+impl Step {
+    pub fn take(&self) -> nix::Result<()> {
+        const NONE: Option<&str> = None;
+        match self {
+            Step::Write(path, bytes) => {
+                let file = open(&**path, OFlag::O_WRONLY | OFlag::O_CREAT, Mode::from_bits_truncate(0o644))?;
+                write(file, bytes).map(drop)
+            }
+            Step::Folder(path) => mkdir(&**path, Mode::from_bits_truncate(0o755)),
+            Step::Link(path, target) => symlinkat(&**target, AT_FDCWD, &**path),
+            Step::Mount(path, kind, options) => {
+                let flags = MsFlags::MS_NOSUID | MsFlags::MS_NODEV;
+                let flags = if *kind == "proc" { flags | MsFlags::MS_NOEXEC } else { flags };
+                mount(Some(*kind), &**path, Some(*kind), flags, Some(*options))
+            }
+            Step::Bind(path, source) => mount(Some(&**source), &**path, NONE, MsFlags::MS_BIND | MsFlags::MS_REC, NONE),
+            Step::ReadOnly(path) => sys::make_read_only(path),
+            Step::Detach => mount(NONE, "/", NONE, MsFlags::MS_PRIVATE | MsFlags::MS_REC, NONE),
+            Step::Name(name) => sethostname(name),
+            Step::Enter(path) => chdir(&**path),
+        }
+    }
+}
+
+/// Completes the sentence "the supervisor cannot …".
+impl fmt::Display for Step {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Step::Write(path, _) => write!(f, "write {path:?}"),
+            Step::Folder(path) | Step::Link(path, _) => write!(f, "create {path:?}"),
+            Step::Mount(path, ..) | Step::Bind(_, path) => write!(f, "mount {path:?}"),
+            Step::ReadOnly(path) => write!(f, "make {path:?} read-only"),
+            Step::Detach => f.write_str("make its mounts private"),
+            Step::Name(_) => f.write_str("set the host name"),
+            Step::Enter(path) => write!(f, "enter {path:?}"),
+        }
+    }
+}
+
+fn text(path: impl AsRef<Path>) -> CString {
+    CString::new(path.as_ref().as_os_str().as_bytes()).expect("these paths exist or are constants")
+}
+
+fn staged(path: impl AsRef<Path>) -> CString {
+    text(Path::new(STAGE).join(path.as_ref().strip_prefix("/").unwrap_or(path.as_ref())))
+}
+
+/// Returns all steps in their order.
+pub fn steps(options: &Options) -> Vec<Step> {
+    let (user, group) = (geteuid(), getegid());
+    let mut steps = vec![
+        Step::Write(text("/proc/self/setgroups"), "deny".into()),
+        Step::Write(text("/proc/self/uid_map"), format!("{user} {user} 1").into()),
+        Step::Write(text("/proc/self/gid_map"), format!("{group} {group} 1").into()),
+        Step::Name(options.host_name.clone()),
+        Step::Detach,
+        Step::ReadOnly(text("/")),
+        Step::Mount(text("/sys"), "tmpfs", "size=1g"),
+    ];
+    let folders = ["", "dev", "proc", "var"].into_iter().chain(PRIVATE);
+    steps.extend(folders.map(|folder| Step::Folder(staged(folder))));
+    steps.push(Step::Write(staged(CLOCK_FILE), vec![0; 4096]));
+    steps.push(Step::Write(staged(REPORT_FILE), Vec::new()));
+
+    let devices = ["null", "zero", "full", "random", "urandom"].map(|name| Path::new("/dev").join(name));
+    for path in devices.into_iter().filter(|path| path.exists()).chain(kept(&options.visible)) {
+        steps.push(if path.is_dir() { Step::Folder(staged(&path)) } else { Step::Write(staged(&path), Vec::new()) });
+        steps.push(Step::Bind(staged(&path), text(&path)));
+    }
+    for (name, target) in [("fd", ""), ("stdin", "/0"), ("stdout", "/1"), ("stderr", "/2")] {
+        steps.push(Step::Link(staged(format!("dev/{name}")), text(format!("/proc/self/fd{target}"))));
+    }
+    let replaced = ["/dev"].iter().chain(&PRIVATE[1..]).filter(|folder| Path::new(folder).is_dir());
+    steps.extend(replaced.map(|folder| Step::Bind(text(folder), staged(folder))));
+
+    steps.extend(description(options));
+    steps.push(Step::Enter(text("/tmp")));
+    steps
+}
+
+/// Returns the entries of the host's private folders that contain a visible path. Sockets never stay.
+fn kept(visible: &[PathBuf]) -> BTreeSet<PathBuf> {
+    let mut kept = BTreeSet::new();
+    for path in visible.iter().flat_map(|path| [Some(path.clone()), path.canonicalize().ok()]).flatten() {
+        let is_entry = |entry: &&Path| PRIVATE.iter().any(|folder| entry.parent() == Some(Path::new(folder)));
+        let entry = path.ancestors().find(is_entry).filter(|entry| entry.file_name().is_some());
+        // Of `/run`, only the links to installed software stay, as on NixOS. Its folders contain sockets.
+        let may_stay =
+            |entry: &&Path| !entry.starts_with("/run") || entry.is_symlink() || path.starts_with("/run/media");
+        kept.extend(entry.filter(|entry| entry.is_dir() || entry.is_file()).filter(may_stay).map(Path::to_owned));
+    }
+    kept
+}
+
+/// Returns the steps that describe the same hardware on every host, in `/sys` and `/proc`.
+fn description(options: &Options) -> Vec<Step> {
+    let processors = options.processors;
+    let folders = ["/sys/devices", "/sys/devices/system", "/sys/devices/system/cpu"];
+    let mut steps: Vec<Step> = folders.map(|folder| Step::Folder(text(folder))).into();
+    for name in ["online", "possible", "present"] {
+        let range = if processors == 1 { "0\n".to_owned() } else { format!("0-{}\n", processors - 1) };
+        steps.push(Step::Write(text(format!("/sys/devices/system/cpu/{name}")), range.into()));
+    }
+
+    steps.push(Step::Mount(text("/proc"), "proc", ""));
+    const LAST_PROCESS: &str = "/proc/sys/kernel/ns_last_pid";
+    if Path::new(LAST_PROCESS).exists() {
+        steps.push(Step::Write(text(LAST_PROCESS), (options.first_process - 1).to_string().into()));
+    }
+
+    let each = |line: &dyn Fn(u32) -> String| (0..processors).map(line).collect::<String>();
+    let idle = "0 0 0 0 0 0 0 0 0 0";
+    let files = [
+        ("cpuinfo", each(&|cpu| format!("processor\t: {cpu}\nmodel name\t: simulated\ncpu MHz\t\t: 1000.000\n\n"))),
+        ("stat", format!("cpu  {idle}\n{}btime 1735589600\n", each(&|cpu| format!("cpu{cpu} {idle}\n")))),
+        ("meminfo", "MemTotal: 4194304 kB\nMemFree: 4194304 kB\nMemAvailable: 4194304 kB\n".to_owned()),
+        ("loadavg", "0.00 0.00 0.00 1/1 1\n".to_owned()),
+        ("uptime", "100000.00 0.00\n".to_owned()),
+    ];
+    for (name, content) in files {
+        let path = format!("/proc/{name}");
+        steps.extend([Step::Write(staged(&path), content.into()), Step::Bind(text(&path), staged(&path))]);
+    }
+    steps.push(Step::ReadOnly(text("/proc")));
+    steps
+}

@@ -1,0 +1,101 @@
+//! The threads and processes of a program.
+//!
+//! Their IDs here are those of the host, which differ between runs. They serve as names, and never decide an order.
+
+use crate::descriptor::{Descriptor, Descriptors};
+use nix::libc::user_regs_struct;
+use nix::poll::PollFlags;
+use nix::unistd::Pid;
+use std::rc::Rc;
+
+pub struct Process {
+    pub id: Pid,
+    pub descriptors: Descriptors,
+}
+
+/// A thread. Whenever the scheduler decides something, all threads are stopped.
+pub struct Thread {
+    pub id: Pid,
+    pub process: Pid,
+    /// Its name in logs: the threads are numbered from 1 in the order of their creation.
+    pub number: u32,
+    /// The call before which it has stopped. `None` if it has stopped elsewhere.
+    pub call: Option<Pending>,
+    /// What it waits for, and the time at which it stops waiting. `None` if it is ready to run.
+    pub parked: Option<(Blocker, Option<u64>)>,
+    /// The number of calls that achieved nothing since it has last done some work or waited.
+    pub vain_calls: u64,
+    /// Whether its `wait` has found no child that has ended.
+    pub lacks_child: bool,
+}
+
+impl Thread {
+    pub fn new(id: Pid, process: Pid, number: u32) -> Self {
+        Thread { id, process, number, call: None, parked: None, vain_calls: 0, lacks_child: false }
+    }
+}
+
+/// A call that has not been answered. Its handler runs again each time that the thread wakes.
+#[derive(Clone, Copy)]
+pub struct Pending {
+    pub registers: user_regs_struct,
+    /// The time of the first attempt, from which a relative timeout counts.
+    pub began: Option<u64>,
+    pub woken_by: Option<Reason>,
+    /// The number of bytes that a blocking write has written so far.
+    pub written: usize,
+}
+
+impl Pending {
+    pub fn new(registers: user_regs_struct) -> Self {
+        Pending { registers, began: None, woken_by: None, written: 0 }
+    }
+}
+
+/// Why a parked thread has become ready.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Reason {
+    /// What it waited for has happened.
+    Event,
+    Timeout,
+    /// A signal will be delivered as soon as it runs.
+    Signal,
+}
+
+/// What a parked thread waits for.
+pub enum Blocker {
+    /// Only its deadline or a signal.
+    Time,
+    Futex(Futex),
+    /// An event of one of these descriptors. Meanwhile, the mask of signals may be another one.
+    Descriptors(Vec<(Rc<Descriptor>, PollFlags)>, Option<u64>),
+    /// One of this set of signals.
+    Signals(u64),
+    /// The end of a process.
+    Child,
+    /// The `exec` or the end of this child, which uses the thread's memory.
+    Vfork(Pid),
+    /// The end of the other threads of its process.
+    Siblings,
+    /// The end of a pause for a thread that spins.
+    Throttle,
+}
+
+#[derive(Clone, Copy)]
+pub struct Futex {
+    pub address: u64,
+    pub expected: u32,
+    pub bits: u32,
+    /// Whether another process can wake the thread.
+    pub is_shared: bool,
+}
+
+/// Returns the values of some lines of a thread's status in `/proc`. Of a list, it returns the last value.
+pub fn status<const N: usize>(thread: Pid, keys: [&str; N], radix: u32) -> [u64; N] {
+    let text = std::fs::read(format!("/proc/{thread}/status")).unwrap_or_default();
+    let text = String::from_utf8_lossy(&text);
+    keys.map(|key| {
+        let value = text.lines().find_map(|line| line.strip_prefix(key)?.split_whitespace().last());
+        value.and_then(|value| u64::from_str_radix(value, radix).ok()).unwrap_or(0)
+    })
+}

@@ -1,0 +1,113 @@
+//! Parks threads, and wakes them when their time has come, a descriptor is ready, or a signal is pending.
+
+use crate::supervisor::{LEAD_MAX, Supervisor};
+use crate::thread::{self, Blocker, Reason, Thread};
+use nix::libc::{SIGCHLD, SIGCONT, SIGURG, SIGWINCH};
+use std::io::Write;
+
+const fn bit(signal: i32) -> u64 {
+    1 << (signal - 1)
+}
+
+const IGNORED_BY_DEFAULT: u64 = bit(SIGCHLD) | bit(SIGCONT) | bit(SIGURG) | bit(SIGWINCH);
+
+impl Thread {
+    pub fn wake(&mut self, reason: Reason) {
+        let was_in_call = !matches!(self.parked.take(), Some((Blocker::Throttle, _)));
+        if let Some(call) = self.call.as_mut().filter(|_| was_in_call) {
+            call.woken_by = Some(reason);
+        }
+    }
+
+    /// Returns whether any signal is pending, and how the signals end the thread's wait, if they do.
+    fn signals(&self) -> (bool, Option<Reason>) {
+        let keys = ["SigPnd:", "ShdPnd:", "SigBlk:", "SigIgn:", "SigCgt:"];
+        let [own, shared, blocked, ignored, caught] = thread::status(self.id, keys, 16);
+
+        // The kernel queues even ignored signals for a traced thread.
+        let pending = own | shared;
+        let effective = pending & !ignored & (caught | !IGNORED_BY_DEFAULT);
+        let reason = match &self.parked {
+            None | Some((Blocker::Vfork(_) | Blocker::Siblings | Blocker::Throttle, _)) => None,
+            Some((Blocker::Signals(awaited), _)) if pending & awaited != 0 => Some(Reason::Event),
+            Some((Blocker::Descriptors(_, Some(mask)), _)) => (effective & !mask != 0).then_some(Reason::Signal),
+            Some(_) => (effective & !blocked != 0).then_some(Reason::Signal),
+        };
+        (effective | pending & blocked != 0, reason)
+    }
+}
+
+impl Supervisor {
+    pub(crate) fn park(&mut self, place: usize, blocker: Blocker, deadline: Option<u64>) {
+        // A loop of tiny sleeps spins as much as one without them.
+        let thread = &mut self.threads[place];
+        let is_short = deadline.is_some_and(|deadline| deadline < self.clock.after(LEAD_MAX));
+        thread.vain_calls = if is_short { thread.vain_calls + 1 } else { 0 };
+        thread.parked = Some((blocker, deadline));
+
+        // A signal may have arrived while the thread was ready, or been blocked until this call.
+        self.has_signalled |= self.has_pending_signals && thread.signals().1.is_some();
+    }
+
+    /// Wakes the threads that can continue. Returns the place of one that must run next to receive its signal.
+    pub(crate) fn wake(&mut self) -> Option<usize> {
+        self.fill_input();
+        self.fire_timers();
+
+        let (now, has_moved_data) = (self.clock.now(), std::mem::take(&mut self.has_moved_data));
+        for thread in &mut self.threads {
+            match &thread.parked {
+                Some((Blocker::Descriptors(all, _), _))
+                    if has_moved_data && all.iter().any(|(descriptor, events)| descriptor.is_ready(*events)) =>
+                {
+                    thread.wake(Reason::Event);
+                }
+                Some((_, Some(deadline))) if *deadline <= now => thread.wake(Reason::Timeout),
+                Some(_) | None => {}
+            }
+        }
+
+        if self.has_signalled { self.wake_for_signal() } else { None }
+    }
+
+    /// Wakes the first thread that a signal interrupts. The kernel gives a signal for a process to the first thread
+    /// that runs, so no other may come between.
+    fn wake_for_signal(&mut self) -> Option<usize> {
+        self.has_pending_signals = false;
+        for (place, thread) in self.threads.iter_mut().enumerate() {
+            let (is_pending, reason) = thread.signals();
+            self.has_pending_signals |= is_pending;
+            if let Some(reason) = reason {
+                thread.wake(reason);
+                return Some(place);
+            }
+        }
+        self.has_signalled = false;
+        None
+    }
+
+    /// Wakes the threads whose wait this function selects.
+    pub(crate) fn wake_all(&mut self, is_over: impl Fn(&Thread, &Blocker) -> bool) {
+        for thread in &mut self.threads {
+            if thread.parked.as_ref().is_some_and(|(blocker, _)| is_over(thread, blocker)) {
+                thread.wake(Reason::Event);
+            }
+        }
+    }
+
+    fn fill_input(&mut self) {
+        if self.input.is_empty() {
+            return;
+        }
+        // A full pipe gives an error.
+        if let Ok(count) = (&self.machine.input.1).write(self.input.make_contiguous()) {
+            self.input.drain(..count);
+            self.has_moved_data = true;
+        }
+    }
+
+    pub(crate) fn next_deadline(&self) -> Option<u64> {
+        let of_threads = self.threads.iter().filter_map(|thread| thread.parked.as_ref()?.1);
+        of_threads.chain(self.timers.iter().filter_map(|timer| timer.due)).min()
+    }
+}

@@ -1,0 +1,194 @@
+//! Runs `probe.c` and shell scripts under the supervisor. Needs the C compiler that links Rust programs.
+#![cfg(all(target_os = "linux", target_arch = "x86_64"))]
+
+use splitbrain_core::node::{Nanos, Purpose, Stream};
+use splitbrain_supervisor::{Channel, Exit, Machine, Options, Output, StartError, Status, Supervisor};
+use std::collections::BTreeSet;
+use std::os::unix::fs::PermissionsExt;
+use std::path::{Path, PathBuf};
+use std::sync::{Arc, LazyLock};
+
+static PROBE: LazyLock<PathBuf> = LazyLock::new(|| {
+    let probe = Path::new(env!("CARGO_TARGET_TMPDIR")).join("supervisor-probe");
+    let source = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/probe.c");
+    let mut compiler = std::process::Command::new("cc");
+    assert!(
+        compiler.args(["-Wall", "-Wextra", "-pthread", source, "-lrt", "-o"]).arg(&probe).status().unwrap().success()
+    );
+    probe
+});
+
+fn options(program: &Path, arguments: &[&str]) -> Options {
+    Options {
+        program: program.to_owned(),
+        arguments: arguments.iter().map(Into::into).collect(),
+        environment: [("PATH".into(), "/usr/bin:/bin".into())].into(),
+        visible: arguments.iter().map(PathBuf::from).chain([program.to_owned()]).collect(),
+        host_name: "n7".to_owned(),
+        first_process: 700,
+        processors: 3,
+        patience: 1,
+        output_max: 1 << 20,
+    }
+}
+
+fn machine(program: &Path, arguments: &[&str]) -> Arc<Machine> {
+    Arc::new(Machine::new(options(program, arguments)).unwrap())
+}
+
+fn start(machine: &Arc<Machine>, seed: u64, now: Nanos) -> Supervisor {
+    Supervisor::start(machine.clone(), Stream::new(seed, Purpose::Choices, 0), now).unwrap()
+}
+
+/// Runs a program until it ends, waits for input, or has reached `until`. Returns its standard output.
+fn run(supervisor: &mut Supervisor, mut now: Nanos, until: Nanos) -> (String, Status) {
+    let mut text = String::new();
+    loop {
+        let (outputs, status) = supervisor.run(now);
+        for output in outputs {
+            if let Output::Written(Channel::Out, bytes) = output {
+                text += &String::from_utf8_lossy(&bytes);
+            }
+        }
+        match status {
+            Status::Waits(Some(due)) if due <= until => now = due,
+            status => return (text.trim().to_owned(), status),
+        }
+    }
+}
+
+const NEVER: Nanos = Nanos(u64::MAX);
+const SUCCESS: Status = Status::Ended(Exit::Code(0));
+
+fn outcome(arguments: &[&str], seed: u64) -> (String, Status) {
+    run(&mut start(&machine(&PROBE, arguments), seed, Nanos::ZERO), Nanos::ZERO, NEVER)
+}
+
+/// Requires the same output for several seeds.
+#[track_caller]
+fn prints(case: &str, expected: &str) {
+    for seed in 0..10 {
+        assert_eq!(outcome(&[case], seed), (expected.to_owned(), SUCCESS), "seed {seed}");
+    }
+}
+
+#[test]
+fn clocks_show_the_simulated_time() {
+    prints("clocks", "1735689600 sleep=0@3600000 until=0@50 1735693200 cycles=7@7");
+}
+
+#[test]
+fn a_clock_that_is_put_back_does_not_move_the_monotonic_one() {
+    let (before, after) = (Nanos::from_secs(9), Nanos::from_secs(5));
+    let mut probe = start(&machine(&PROBE, &["jumps"]), 0, before);
+    assert_eq!(run(&mut probe, before, NEVER).1, Status::Waits(None));
+    probe.give(b"x");
+    assert_eq!(run(&mut probe, after, NEVER), ("real=0@0".to_owned(), SUCCESS));
+}
+
+#[test]
+fn time_passes_for_a_program_that_spins() {
+    let (mut probe, later) = (start(&machine(&PROBE, &["spins"]), 0, Nanos::ZERO), Nanos::from_secs(10));
+    assert!(matches!(run(&mut probe, Nanos::ZERO, later).1, Status::Waits(Some(_))));
+    probe.give(b"x");
+    assert_eq!(run(&mut probe, later, NEVER), ("clock input".to_owned(), SUCCESS));
+}
+
+#[test]
+fn polls_wait_for_their_timeout_or_a_descriptor() {
+    prints("polls", "poll=0@10 ppoll=0@20 select=0@30 epoll=0@40 poll=1@0 ppoll=1@0 select=11@0 epoll=1@0");
+}
+
+#[test]
+fn timers_expire() {
+    prints("timers", "first=9@1000 later=13@55 pause=-4@2000 left=4@300 early=-11@30 value=77@40");
+}
+
+#[test]
+fn the_seed_decides_the_order_of_threads() {
+    let orders: Vec<String> = (0..20).map(|seed| outcome(&["threads"], seed).0).collect();
+    for (seed, order) in (0..).zip(&orders) {
+        assert_eq!(*order, outcome(&["threads"], seed).0);
+        let (turns, wait) = order.split_once(' ').unwrap();
+        assert!(turns.len() == 30 && turns.as_bytes().chunks(2).all(|pair| pair[0] == pair[1]), "{order}");
+        assert_eq!(wait, "wait=110@900");
+    }
+    assert!(orders.iter().collect::<BTreeSet<_>>().len() > 15, "{orders:?}");
+}
+
+#[test]
+fn signals_interrupt_calls_as_in_linux() {
+    prints("signals", "interrupted=-4@200 restarted=1@300 blocked=0@10 unblocked=-4@0");
+}
+
+#[test]
+fn children_share_pipes_and_memory_and_end() {
+    prints("children", "posted=0@20 1048576 7 9 3");
+}
+
+#[test]
+fn a_thread_outlives_the_first_one_and_executes_a_program() {
+    prints("executes", "2025-01-01T00:00:06");
+}
+
+#[test]
+fn random_bytes_come_from_the_seed() {
+    let [first, again, other] = [1, 1, 2].map(|seed| outcome(&["chance"], seed).0);
+    assert_eq!((&first, first.split(' ').count()), (&again, 4));
+    assert!(first.split(' ').zip(other.split(' ')).all(|(one, other)| one != other), "{first}, {other}");
+}
+
+#[test]
+fn nothing_identifies_the_host_or_the_run() {
+    // While this machine exists, the kernel gives the next one other numbers.
+    let kept = machine(&PROBE, &["identity"]);
+    let first = run(&mut start(&kept, 0, Nanos::ZERO), Nanos::ZERO, NEVER).0;
+    assert!(first.starts_with("n7 700 3 3 0; "), "{first}");
+    prints("identity", &first);
+}
+
+#[test]
+fn the_sockets_and_files_of_the_host_are_out_of_reach() {
+    let folder = tempfile::tempdir().unwrap();
+    let tcp = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
+    let _unix = std::os::unix::net::UnixListener::bind(folder.path().join("socket")).unwrap();
+    let port = tcp.local_addr().unwrap().port().to_string();
+
+    let mut probe = start(&machine(&PROBE, &["reaches", &port, folder.path().to_str().unwrap()]), 0, Nanos::ZERO);
+    assert_eq!(run(&mut probe, Nanos::ZERO, NEVER).0, "tcp=-101@0 unix=-2@0 file=-30@0");
+    assert_eq!(probe.read_only_path(), folder.path().join("new").to_str());
+}
+
+#[test]
+fn what_cannot_be_simulated_is_named() {
+    for (case, cause) in [("unsupported", "`signalfd4`"), ("loops", "without a system call"), ("blocks", "`openat`")] {
+        let status = outcome(&[case], 0).1;
+        assert!(matches!(&status, Status::Unsupported(why) if why.contains(cause)), "{case}: {status:?}");
+    }
+    assert_eq!(outcome(&["crashes"], 0).1, Status::Ended(Exit::Signal(11)));
+}
+
+#[test]
+fn a_restart_finds_the_files_but_not_the_input_or_the_children() {
+    let script =
+        "echo life >>lives; read line; echo $line $(wc -l <lives) $(ls -d /proc/[0-9]* | wc -l); sleep 9 & sleep 9";
+    let machine = machine(Path::new("/bin/sh"), &["-c", script]);
+    let life = |input: &str| {
+        let mut shell = start(&machine, 0, Nanos::ZERO);
+        shell.give(input.as_bytes());
+        run(&mut shell, Nanos::ZERO, Nanos::from_secs(1)).0
+    };
+    let (first, second) = (life("one\nunread\n"), life("two\n"));
+    assert!(first.starts_with("one 1 "), "{first}");
+    assert_eq!(second, first.replace("one 1", "two 2"));
+}
+
+#[test]
+fn a_file_that_cannot_be_executed_is_an_error_of_the_program() {
+    let folder = tempfile::tempdir().unwrap();
+    let script = folder.path().join("script");
+    std::fs::write(&script, "#!/no/such/interpreter\n").unwrap();
+    std::fs::set_permissions(&script, std::fs::Permissions::from_mode(0o755)).unwrap();
+    let started = Supervisor::start(machine(&script, &[]), Stream::new(0, Purpose::Choices, 0), Nanos::ZERO);
+    assert!(matches!(started.err(), Some(StartError::Program(why)) if why.contains("interpreter")));
+}
