@@ -8,7 +8,7 @@ use crate::run::timed::Outcome;
 use crate::typed::history::TypedHistory;
 use crate::typed::nodes::Typed;
 use crate::typed::operations::Ledger;
-use splitbrain_core::node::{Nanos, Need, Node};
+use splitbrain_core::node::{Harness, Nanos, Need, Node};
 use splitbrain_core::spec::family::FamilySpec;
 use splitbrain_core::spec::history::{History, Operation, operations};
 use splitbrain_core::spec::history_check::Checked;
@@ -31,6 +31,8 @@ pub struct Blueprint {
     /// The groups of nodes that hold the same data, each with the number of disks that must stay intact. They replace
     /// the budget of the whole cluster.
     pub disk_groups: Vec<Need>,
+    /// The surroundings that the nodes expect.
+    pub harness: Harness,
 }
 
 /// The settings of a run that determine how its nodes are created.
@@ -52,6 +54,7 @@ impl Blueprint {
             build: Box::new(move |layout| Box::new(Typed::<N>::new(config, ledger, layout))),
             read_back: true,
             disk_groups: Vec::new(),
+            harness: Harness::default(),
         }
     }
 }
@@ -85,6 +88,7 @@ pub struct AnyHistory {
 pub(crate) trait FamilyHistory: Any {
     fn check(&self, place: usize) -> Checked;
     fn sample(&self, place: usize, events: usize, arguments: &Arguments) -> Sample;
+    fn counted(&self, config: Option<&serde_json::Value>) -> Vec<(&'static str, u64)>;
     fn json_line(&self, event: usize) -> String;
     fn equals(&self, other: &dyn Any) -> bool;
 }
@@ -107,6 +111,11 @@ impl AnyHistory {
     /// Takes a sample of the measure at this index of [`FamilySpec::MEASURES`].
     pub fn sample(&self, place: usize, arguments: &Arguments) -> Sample {
         self.values.sample(place, self.workload, arguments)
+    }
+
+    /// Returns [`FamilySpec::counted`].
+    pub fn counted(&self, config: Option<&serde_json::Value>) -> Vec<(&'static str, u64)> {
+        self.values.counted(config)
     }
 
     /// Returns the time of the event with this index.

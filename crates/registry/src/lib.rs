@@ -175,6 +175,11 @@ impl Entry {
         Ok(swarm.with_signs(self.feature_signs))
     }
 
+    /// Returns [`Protocol::IS_EXTERNAL`].
+    pub fn is_external(&self) -> bool {
+        self.protocol.is_external
+    }
+
     /// Returns whether the exhaustive search supports the protocol.
     pub fn is_explorable(&self) -> bool {
         self.explore.is_some()

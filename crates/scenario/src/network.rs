@@ -4,15 +4,17 @@
 use crate::Problem;
 use crate::quantiles::resolve;
 use splitbrain_core::compact::Lookup;
-use splitbrain_core::node::NodeId;
+use splitbrain_core::node::{Harness, Nanos, NodeId};
 use splitbrain_core::spec::names::unknown;
 use splitbrain_engine::config::{LinkChange, NetworkConfig, Override};
 use splitbrain_engine::faults::declared::Fault;
-use splitbrain_engine::network::latency::Latency;
+use splitbrain_engine::network::latency::{Draw, Latency};
 use splitbrain_engine::network::model::{LinkModel, ModelChange, NetworkModel, client_model};
 
 /// The maximum number of pairs of node classes. Each pair can have a link model of its own.
 const PAIRS_MAX: usize = 1 << 20;
+/// The delay between a node and a client next to it. Without any, a client could keep time from passing.
+const LOCAL_LATENCY: Nanos = Nanos(100_000);
 /// The name for all nodes in an override.
 const ALL: &str = "all";
 
@@ -20,14 +22,23 @@ const ALL: &str = "all";
 ///
 /// # Errors
 /// If the network section contains an error.
-pub(super) fn resolve_network(config: &NetworkConfig, faults: &[Fault], nodes: u32) -> Result<NetworkModel, Problem> {
+pub(super) fn resolve_network(
+    config: &NetworkConfig,
+    faults: &[Fault],
+    nodes: u32,
+    harness: &Harness,
+) -> Result<NetworkModel, Problem> {
     check_latency(&config.latency, "network.latency")?;
     check_zones(config, nodes)?;
     let base = base_model(config);
     let sides = config.overrides.iter().enumerate();
     let sides = sides.map(|(place, change)| Sides::of(config, place, change, nodes)).collect::<Result<Vec<_>, _>>()?;
     let mut network = NetworkModel::uniform(base.clone(), nodes);
-    network.clients = client_model(&base);
+    network.clients = if harness.has_local_clients {
+        LinkModel { latency: Draw::Constant(LOCAL_LATENCY), ..LinkModel::default() }
+    } else {
+        client_model(&base)
+    };
     classify(&mut network, &sides)?;
     let no_change = LinkChange::default();
     for (place, fault) in faults.iter().enumerate() {

@@ -49,9 +49,12 @@ impl Prepared {
         mut found: Vec<Problem>,
     ) -> Result<Self, ScenarioError> {
         let declared = scenario.clone();
+        // A panic here is reported below.
+        let harness = config.as_deref().and_then(|config| catch_panic(|| config.harness(scenario.file.nodes)).ok());
+        let harness = harness.unwrap_or_default();
+        let members = scenario.file.nodes - harness.helpers;
         if let (Some(config), Some(plan)) = (config.as_deref(), scenario.file.plan.take()) {
-            let (nodes, run_for) = (scenario.file.nodes, scenario.file.run.length);
-            match catch_panic(|| faults_of(&plan, config, nodes, run_for)) {
+            match catch_panic(|| faults_of(&plan, config, members, scenario.file.run.length)) {
                 Ok(Ok(faults)) => scenario.file.faults.extend(faults),
                 Ok(Err(why)) => found.push(Problem::at("plan", why)),
                 Err(panic) => found.push(panicked(&scenario.file, "plan", "makes the plan to its measure", panic)),
@@ -68,10 +71,10 @@ impl Prepared {
         if let Err(why) = file.run.survivors.check(file.nodes, &needs.unwrap_or_default()) {
             found.push(Problem::at("run.survivors", why));
         }
-        let network = resolve_network(&file.network, &file.faults, file.nodes);
+        let network = resolve_network(&file.network, &file.faults, file.nodes, &harness);
         let network = network.map_err(|problem| found.push(problem));
         for (place, fault) in file.faults.iter().enumerate() {
-            if let Err((key, why)) = fault.check_in(protocol.family, file.nodes, file.run.length) {
+            if let Err((key, why)) = fault.check_in(protocol.family, members, file.run.length) {
                 found.push(Problem::at(format!("faults[{place}].{key}"), why));
             }
         }
@@ -138,7 +141,8 @@ fn panicked(file: &ScenarioFile, key: impl Into<String>, does: &str, panic: Pani
 /// so if they do not panic now, they will not panic later.
 fn panics_before_a_run(file: &ScenarioFile, config: &dyn Configured, network: &NetworkModel) -> Option<Problem> {
     let delays = delays(file, network);
-    let asked: [(&str, &dyn Fn()); 9] = [
+    let asked: [(&str, &dyn Fn()); 10] = [
+        ("describes its surroundings", &|| _ = config.harness(file.nodes)),
         ("lists its groups of disks", &|| _ = config.disk_groups(file.nodes)),
         ("lists its unused options", &|| _ = config.unused_options()),
         ("describes its final reads", &|| _ = config.final_reads(file.nodes)),

@@ -2,7 +2,7 @@
 
 use crate::load::{ReadError, read};
 use serde_json::Value;
-use splitbrain_core::node::{BugCount, Deadline, Delays, FinalReads, Nanos, Need, PlantedBug, Protocol};
+use splitbrain_core::node::{BugCount, Deadline, Delays, FinalReads, Harness, Nanos, Need, PlantedBug, Protocol};
 use splitbrain_core::spec::family::{FamilySpec, Invariant};
 use splitbrain_core::spec::measure::MeasureInfo;
 use splitbrain_core::spec::outline::Outline;
@@ -15,7 +15,7 @@ pub struct ProtocolType {
     pub family: &'static Outline,
     pub(crate) bugs: &'static [PlantedBug],
     pub(crate) append: Option<&'static str>,
-    pub(crate) is_external: bool,
+    pub is_external: bool,
     pub(crate) safe_only_in_time: bool,
     pub(crate) applies: fn(&str, Option<&Value>, bool) -> bool,
     pub(crate) exported_model: fn(Option<&Value>) -> Option<&'static str>,
@@ -78,6 +78,7 @@ pub(crate) trait Configured: Any + Send + Sync {
     fn stronger_model(&self) -> Option<&'static str>;
     fn survives_crashes(&self) -> bool;
     fn may_differ(&self) -> bool;
+    fn harness(&self, nodes: u32) -> Harness;
     fn final_reads(&self, nodes: u32) -> Option<FinalReads>;
     fn base_timeout(&self) -> Nanos;
     fn liveness_bound(&self, nodes: u32, delays: &Delays) -> Nanos;
@@ -148,6 +149,10 @@ impl<N: Protocol<Family: FamilySpec>> Configured for ConfigOf<N> {
 
     fn may_differ(&self) -> bool {
         N::may_differ(&self.0)
+    }
+
+    fn harness(&self, nodes: u32) -> Harness {
+        N::harness(&self.0, nodes)
     }
 
     fn final_reads(&self, nodes: u32) -> Option<FinalReads> {

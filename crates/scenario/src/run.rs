@@ -1,11 +1,12 @@
 //! Runs a prepared scenario and compares the result with its expectations.
 
-use crate::Verdict;
 use crate::history;
 use crate::liveness::{judge_liveness, liveness_bounds, too_short};
 use crate::names::not_promised;
 use crate::prepared::{Prepared, delays};
-use splitbrain_core::node::{Delays, Nanos, Need, within};
+use crate::{Verdict, VerdictKind};
+use serde_json::json;
+use splitbrain_core::node::{Chance, Delays, Nanos, Need, within};
 use splitbrain_engine::cluster::panics::catch_panic;
 use splitbrain_engine::erased::{AnyHistory, AnyOp, AnyOutcome, Blueprint};
 use splitbrain_engine::network::model::NetworkModel;
@@ -49,6 +50,7 @@ impl Prepared {
         let judged = catch_panic(|| {
             history::check(self.protocol(), &mut summary, &history, selection, may_stall);
             history::check_stronger(self.protocol(), &mut summary, &history, self.config.stronger_model());
+            summary.counted.extend(history.counted(described.as_ref()));
         });
         if let Err(panic) = judged {
             summary.ending = outside_of_steps(self.protocol().family, panic, summary.steps, summary.time);
@@ -62,12 +64,28 @@ impl Prepared {
         }
         judge_liveness(&mut summary, &self.scenario.file.expect, &self.except);
         let mut verdict = Verdict::on(&summary, &self.scenario.file.expect);
+        if let Some(unmet) =
+            self.unavailable(&summary).filter(|_| verdict.kind.badness() <= VerdictKind::Vacuous.badness())
+        {
+            verdict = Verdict { kind: VerdictKind::Unmet, reasons: vec![unmet], unmet: Some("availability") };
+        }
         if let Ending::Unplayable(line) = &summary.ending {
             let place = self.scenario.place_of(&format!("schedule[{}]", line.place));
             let place = place.map_or(String::new(), |(line, column)| format!(":{line}:{column}"));
             verdict.reasons = vec![format!("{}{place}: {line}", self.scenario.origin)];
         }
         AnyRun { verdict, summary, history, recording }
+    }
+
+    /// Says if too few operations have completed. The limit does not apply to variants, which have other faults.
+    fn unavailable(&self, summary: &Summary) -> Option<String> {
+        let applies = summary.ending == Ending::Completed && self.scenario.drawn.is_none() && self.schedule.is_none();
+        let least = self.config.harness(self.scenario.file.nodes).availability.filter(|_| applies)?;
+        let (done, begun) = (summary.clients.done, summary.clients.begun);
+        // The limit has been rounded to parts of 2^32, so the share is rounded up.
+        let share = Chance::from_parts((u128::from(done) << 32).div_ceil(begun.max(1).into()) as u64);
+        let why = || format!("{done} of {begun} operations completed, but the availability must be {}", json!(least));
+        (begun > 0 && share < least).then(why)
     }
 
     pub(crate) fn script(&self, lines: &[Line<AnyOp>], record: bool) -> Script<AnyOp> {
@@ -134,6 +152,7 @@ impl Prepared {
     pub(crate) fn timed_blueprint(&self) -> Blueprint {
         let mut blueprint = self.config.blueprint();
         blueprint.read_back = self.scenario.file.run.read_back;
+        blueprint.harness = self.config.harness(self.scenario.file.nodes);
         blueprint.disk_groups = self.disk_groups();
         blueprint
     }

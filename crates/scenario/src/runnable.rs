@@ -2,7 +2,7 @@
 
 use crate::run::AnyRun;
 use crate::{Parting, Prepared, Replay, Scenario, Twice, Verdict};
-use splitbrain_core::node::Nanos;
+use splitbrain_core::node::{Harness, Nanos};
 use splitbrain_core::spec::history::Operation;
 use splitbrain_core::spec::measure::{Arguments, MeasureInfo, Sample};
 use splitbrain_engine::cluster::panics::catch_panic;
@@ -71,6 +71,10 @@ pub trait Runnable: Seeded {
     fn is_external(&self) -> bool;
     /// Returns [`Protocol::may_differ`](splitbrain_core::node::Protocol::may_differ).
     fn may_differ(&self) -> bool;
+    /// Returns [`Protocol::harness`](splitbrain_core::node::Protocol::harness).
+    fn harness(&self) -> Harness {
+        Harness::default()
+    }
     /// Returns a sentence for each option that the scenario sets although it has no effect.
     fn warnings(&self) -> Vec<String> {
         Vec::new()
@@ -133,6 +137,10 @@ impl Runnable for Prepared {
 
     fn may_differ(&self) -> bool {
         self.config.may_differ()
+    }
+
+    fn harness(&self) -> Harness {
+        self.config.harness(self.scenario.file.nodes)
     }
 
     fn warnings(&self) -> Vec<String> {

@@ -203,6 +203,10 @@ impl<N: Protocol<Family: FamilySpec>> Runnable for Simulation<N> {
         self.prepared.is_external()
     }
 
+    fn harness(&self) -> splitbrain_core::node::Harness {
+        self.prepared.harness()
+    }
+
     fn may_differ(&self) -> bool {
         self.prepared.may_differ()
     }

@@ -3,6 +3,8 @@
 
 use crate::run::AnyRun;
 use crate::{Finished, Prepared, Verdict, VerdictKind};
+use splitbrain_core::node::details;
+use splitbrain_engine::observe::summary::Ending;
 use splitbrain_engine::observe::trace::{Line, TraceEvent};
 use splitbrain_engine::run::{interrupt, setup::Setup, timed::run_any};
 
@@ -71,14 +73,31 @@ impl Prepared {
         if parts.is_empty() {
             return (first, Twice::Same);
         }
-        let parting = first.recording.as_ref().zip(second.recording.as_ref());
+        let traces = first.recording.as_ref().zip(second.recording.as_ref());
+        let in_detail = traces.filter(|_| self.config.may_differ()).and_then(|_| self.parting_in_detail(seed));
         let difference = Difference {
             parts,
             digests: [first.summary.digest.clone(), second.summary.digest.clone()],
             verdicts: [first.verdict.kind, second.verdict.kind],
-            parting: parting.and_then(|(first, second)| parting_of(&first.lines, &second.lines)),
+            parting: in_detail.or_else(|| traces.and_then(|(first, second)| parting_of(&first.lines, &second.lines))),
         };
-        (if worse_is_second { second } else { first }, Twice::Differs(Box::new(difference)))
+
+        // What has escaped the simulation may also have caused the failure, so such a run accuses nobody.
+        let mut run = if worse_is_second { second } else { first };
+        if self.config.may_differ() && matches!(run.summary.ending, Ending::Violated(_) | Ending::Stalled(_)) {
+            run.summary.ending = Ending::Undecided("a run that cannot be repeated is not judged".to_owned());
+            run.verdict = Verdict::on(&run.summary, &self.scenario.file.expect);
+        } else if self.config.may_differ() && run.verdict.kind == VerdictKind::Unmet {
+            run.verdict.kind = VerdictKind::Undecided;
+        }
+        (run, Twice::Differs(Box::new(difference)))
+    }
+
+    /// Compares two more runs in which the nodes log every detail, such as each system call of a program.
+    fn parting_in_detail(&self, seed: u64) -> Option<Parting> {
+        let lines = || details::wanted_in(|| self.run_from(seed, true)).recording.map(|recording| recording.lines);
+        let (first, second) = (lines()?, lines()?);
+        first_difference(&first, &second, |one, other| one != other).filter(|_| !interrupt::is_set())
     }
 
     /// Records pairs of runs from `seed` until two traces differ. Returns `None` if all pairs are identical.
@@ -114,11 +133,17 @@ impl Parting {
 }
 
 fn parting_of(first: &[Line], second: &[Line]) -> Option<Parting> {
-    let length = first.len().max(second.len());
     // The log of a native process may contain the real time.
     let is_log = |line: Option<&Line>| matches!(line, Some(Line { what: TraceEvent::Logged { .. }, .. }));
-    let differ = |one, other| one != other && !(is_log(one) && is_log(other));
-    let place = (0..length).find(|place| differ(first.get(*place), second.get(*place)))?;
+    first_difference(first, second, |one, other| one != other && !(is_log(one) && is_log(other)))
+}
+
+fn first_difference(
+    first: &[Line],
+    second: &[Line],
+    differ: impl Fn(Option<&Line>, Option<&Line>) -> bool,
+) -> Option<Parting> {
+    let place = (0..first.len().max(second.len())).find(|place| differ(first.get(*place), second.get(*place)))?;
     Some(Parting { entry: place + 1, lines: [first.get(place).cloned(), second.get(place).cloned()] })
 }
 

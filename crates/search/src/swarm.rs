@@ -186,6 +186,9 @@ impl Swarm {
     fn workload(&self, pace: Nanos, draws: &Draws, set: &mut impl FnMut(&str, Value) -> Option<()>) -> Option<()> {
         let is_external = self.plain.is_external();
         let clients = draws.pick("clients", if is_external { &[3, 5, 1, 2] } else { &[4, 8, 1, 2, 12] });
+        // A program may rely on the number of clients next to each node.
+        let clients =
+            if self.plain.harness().has_local_clients { self.scenario.file.workload.clients } else { clients };
         set("workload.clients", json!(clients))?;
         set("workload.keys", json!(draws.pick("keys", &[2, 1, 4, 16])))?;
         // The clients must not run out of operations, or most faults would come too late. They can be slow, though.

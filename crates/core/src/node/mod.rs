@@ -17,6 +17,8 @@
 mod choices;
 mod context;
 mod deprecated;
+#[doc(hidden)]
+pub mod details;
 mod digest;
 mod feature;
 mod foreign;
@@ -49,7 +51,7 @@ pub use id::{ClientId, NodeId, RequestId};
 pub use id::{debug_is_display, debug_is_inner, deserialised_from_text, parse_numbered, serialised_as_text};
 pub use part::{Answers, Hosts};
 pub use planted::{BugCount, Bugs, PlantedBug, planted_bugs};
-pub use protocol::{Deadline, Delays, FinalReads, Need, Protocol, StateConstraint, schema_of};
+pub use protocol::{Deadline, Delays, FinalReads, Harness, Need, Protocol, StateConstraint, schema_of};
 pub use random::{Chance, Purpose, Stream, below, exponential, mix, within};
 pub use replayed::{Replayed, Seen};
 pub use rng::NodeRng;

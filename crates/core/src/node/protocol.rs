@@ -1,6 +1,6 @@
 //! The trait [`Protocol`]: everything splitbrain needs to know about a node besides its behaviour.
 
-use crate::node::{BugCount, Feature, Nanos, Node, NodeId, PlantedBug, deprecated};
+use crate::node::{BugCount, Chance, Feature, Nanos, Node, NodeId, PlantedBug, deprecated};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
@@ -100,6 +100,21 @@ pub struct FinalReads {
     pub after: Nanos,
     /// The nodes to read from, if they have survived.
     pub nodes: Vec<NodeId>,
+}
+
+/// The surroundings for which an external program was written, if they differ from the usual ones.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Harness {
+    /// The number of nodes at the end of the cluster that only provide services to the others. No client asks them, and
+    /// no fault chooses them or cuts their links.
+    pub helpers: u32,
+    /// Whether each client runs next to one node. It then asks no other, and its messages are quick and never lost.
+    pub has_local_clients: bool,
+    /// The lowest share of the operations that must complete.
+    pub availability: Option<Chance>,
+    /// The name by which the program knows each node. Empty if these are the usual names.
+    pub names: Vec<String>,
 }
 
 /// A state constraint, as in TLC: it limits the states from which the exhaustive search continues, so that the search
@@ -235,6 +250,12 @@ pub trait Protocol: Node<Config: Clone + Serialize + DeserializeOwned + Send + S
     fn may_differ(config: &Self::Config) -> bool {
         let _ = config;
         false
+    }
+
+    /// Returns the surroundings that the nodes expect.
+    fn harness(config: &Self::Config, nodes: u32) -> Harness {
+        let _ = (config, nodes);
+        Harness::default()
     }
 
     /// Returns the reads with which a run ends if the protocol is only eventually consistent.

@@ -1,6 +1,7 @@
 //! The interface of families: [`FamilySpec`] and its parts.
 
 use crate::node::{ClientId, Family, NodeId, Stream};
+use crate::spec::history::History;
 use crate::spec::history_check::HistoryCheck;
 use crate::spec::measure::Measure;
 use crate::spec::oracle::Oracle;
@@ -249,6 +250,11 @@ pub trait FamilySpec: Family<Fact: Serialize, Op: Display, Reply: Serialize + Di
     fn applies(check: &str, config: Option<&Value>, has_settled: bool) -> bool {
         let _ = (check, config, has_settled);
         true
+    }
+    /// Returns named numbers about a whole history, which reports list after those of [`Oracle::counted`].
+    fn counted(history: &History<Self>, config: Option<&Value>) -> Vec<(&'static str, u64)> {
+        let _ = (history, config);
+        Vec::new()
     }
     /// Returns the fields `f`, `value` and perhaps `key` of an event in Jepsen's notation. With `None`, the default,
     /// exported histories contain the text of the operation.

@@ -225,6 +225,16 @@ impl CheckResults {
         self.check(place, ensure(condition, evidence));
     }
 
+    /// Ends the run as undecided, unless a check has already failed. The exhaustive search does not support this.
+    #[doc(hidden)]
+    pub fn give_up(&mut self, why: String) {
+        self.violated.get_or_insert((Self::GIVEN_UP, why));
+    }
+
+    /// The index in [`CheckResults::violated`] after [`CheckResults::give_up`].
+    #[doc(hidden)]
+    pub const GIVEN_UP: usize = usize::MAX;
+
     /// Adds successful checks of the invariant at index `place` that were counted elsewhere.
     #[inline]
     pub fn met(&mut self, place: usize, times: u64) {

@@ -54,6 +54,8 @@ pub(crate) struct Clients {
     has_progress: bool,
     /// Whether clients repeat a request that fails or gets no answer.
     retries: bool,
+    /// Whether each client stays with its node even after the faults.
+    are_local: bool,
     pub operations: Rc<dyn Operations>,
     clients: Vec<Client>,
     /// Whether the faults have ended. Clients may then exceed the configured number of operations.
@@ -128,6 +130,7 @@ impl Clients {
             proving: family.operations.iter().map(proves).collect(),
             has_progress,
             retries: family.retries,
+            are_local: false,
             operations,
             clients: (0..config.clients).map(client).collect(),
             faults_ended: None,

@@ -50,6 +50,9 @@ const NO_PANIC: usize = 2;
 const UNREQUESTED: usize = 3;
 const TIME_ADVANCES: usize = 4;
 
+/// Stands in for the check of an oracle that has given up. That ends a run at once, as a violation does.
+const GIVEN_UP: Invariant = Invariant { name: "", meaning: "", source: "" };
+
 /// The first failed check.
 #[derive(Clone, Debug, PartialEq, Eq, serde::Serialize)]
 pub struct Violation {
@@ -64,6 +67,16 @@ pub struct Violation {
     pub time: Nanos,
     /// The node at which the check failed, or `None` if it concerns no single node.
     pub node: Option<NodeId>,
+}
+
+impl Violation {
+    pub(crate) fn ending(&self) -> Ending {
+        if self.invariant == GIVEN_UP.name {
+            Ending::Undecided(self.evidence.clone())
+        } else {
+            Ending::Violated(self.clone())
+        }
+    }
 }
 
 fn nanos<S: serde::Serializer>(time: &Nanos, serializer: S) -> Result<S::Ok, S::Error> {
@@ -208,7 +221,8 @@ impl Judge {
     #[cold]
     pub fn note_findings(&mut self, context: CheckContext) {
         if let Some((place, evidence)) = self.results.violated.take() {
-            self.violate(context, &self.family.invariants[place], evidence);
+            let invariant = if place == CheckResults::GIVEN_UP { &GIVEN_UP } else { &self.family.invariants[place] };
+            self.violate(context, invariant, evidence);
         }
         if let Some((place, evidence)) = self.generic.violated.take() {
             self.violate(context, &GENERIC[place], evidence);

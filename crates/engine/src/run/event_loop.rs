@@ -54,7 +54,7 @@ impl TimedRun<'_> {
 
     #[inline]
     pub fn ending_so_far(&self) -> Option<Ending> {
-        self.cluster.judge.violation.as_ref().map(|violation| Ending::Violated(violation.clone()))
+        self.cluster.judge.violation.as_ref().map(|violation| violation.ending())
     }
 
     /// Ends a run that takes too much time or memory. Returns `None` if the run can continue.

@@ -182,7 +182,7 @@ impl TimedRun<'_> {
         if let Links::Swizzled(windows) = &links {
             return self.swizzle(by, windows);
         }
-        for (from, to) in links.ends(self.setup.nodes, nodes) {
+        for (from, to) in links.ends(self.members, nodes) {
             self.cluster.links(false, &from, &to);
             self.transport.network.cut(Cut { by, from, to, effective: false });
         }
@@ -192,13 +192,13 @@ impl TimedRun<'_> {
         if let Links::Swizzled(windows) = &links {
             return self.swizzle(by, windows);
         }
-        for (from, to) in links.ends(self.setup.nodes, nodes) {
+        for (from, to) in links.ends(self.members, nodes) {
             self.transport.holds.hold(Cut { by, from, to, effective: false });
         }
     }
 
     fn degrade(&mut self, by: usize, links: Option<Links>, nodes: &[NodeId]) {
-        let sides = links.map(|links| links.ends(self.setup.nodes, nodes));
+        let sides = links.map(|links| links.ends(self.members, nodes));
         let fault = self.plan[by].fault;
         let kinds =
             if let Fault::Degrade(degrade) = &self.setup.faults[fault] { degrade.messages.clone() } else { Vec::new() };
@@ -216,7 +216,7 @@ impl TimedRun<'_> {
     /// Isolates or reconnects one node of a swizzle.
     pub fn swizzled(&mut self, by: usize, node: NodeId, gone: bool) {
         let cuts = matches!(self.plan[by].action, Action::Cut(_));
-        for (from, to) in links_around(self.setup.nodes, &[node], true, true) {
+        for (from, to) in links_around(self.members, &[node], true, true) {
             match (cuts, gone) {
                 (true, true) => {
                     self.cluster.links(false, &from, &to);

@@ -114,7 +114,7 @@ impl ScriptedRun {
         let ScriptedRun { mut cluster, mut nodes, transport, before_read_back } = self;
         cluster.drop_nodes(&mut *nodes);
         let ending = match (&cluster.judge.violation, unplayable) {
-            (Some(violation), _) => Ending::Violated(violation.clone()),
+            (Some(violation), _) => violation.ending(),
             (None, Some(why)) => Ending::Unplayable(why),
             (None, None) => Ending::Completed,
         };

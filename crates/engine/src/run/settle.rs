@@ -70,7 +70,7 @@ impl TimedRun<'_> {
         self.survivors = Some(survivors.as_slice().into());
         self.heal_links(&survivors);
         self.transport.awaiting_leader.clear();
-        let resting = self.clients.end_faults(began);
+        let resting = self.clients.end_faults(began, &survivors);
         self.clients.block(false, began);
         self.transport.measures.close(began);
         for id in NodeId::all(self.setup.nodes) {

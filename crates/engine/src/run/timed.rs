@@ -73,6 +73,8 @@ pub(crate) struct TimedRun<'s> {
     /// The planned faults that are not in the event queue yet, latest first: time, sequence number and index in the
     /// plan.
     ahead: Vec<(Nanos, u64, usize)>,
+    /// The number of nodes without the helpers, which no fault chooses.
+    pub members: u32,
     /// The counters of each declared fault.
     pub faults: Vec<FaultCount>,
     /// The time at which the first fault was applied, and the number of messages that were lost before it.
@@ -103,12 +105,14 @@ pub(crate) struct TimedRun<'s> {
 }
 
 impl<'s> TimedRun<'s> {
-    fn new(setup: &'s Setup, Blueprint { family, operations, build, read_back, disk_groups }: Blueprint) -> Self {
+    fn new(setup: &'s Setup, blueprint: Blueprint) -> Self {
+        let Blueprint { family, operations, build, read_back, disk_groups, harness } = blueprint;
+        let members = setup.nodes - harness.helpers;
         let choices = NodeId::all(setup.nodes).map(|node| setup.choices(node)).collect();
         let on_disks = setup.faults.iter().any(Fault::is_on_disks);
         let immediate = setup.disk.sync.max == Nanos::ZERO && !on_disks;
         let workload = &setup.workload;
-        let mut draws = Draws::new(&setup.faults, setup.nodes, family.has_leaders, setup.run_for, setup.seed);
+        let mut draws = Draws::new(&setup.faults, members, family.has_leaders, setup.run_for, setup.seed);
         let plan = draws.ahead(&setup.faults);
         let count_of_nodes = setup.nodes as usize;
         let count = |(place, fault): (usize, &Fault)| FaultCount {
@@ -129,12 +133,17 @@ impl<'s> TimedRun<'s> {
 
         let judge = Judge::new(family, &setup.except, &setup.watched, &setup.faults);
         let client_draws = setup.draws(Draw::is_of_clients);
+        let mut clients = Clients::new(family, operations, workload.clone(), members, setup.seed, client_draws);
+        if harness.has_local_clients {
+            clients.make_local();
+        }
         TimedRun {
             setup,
             cluster: Cluster::new(judge, choices, immediate, setup.record),
             nodes,
             transport: TimedTransport::new(setup, family),
-            clients: Clients::new(family, operations, workload.clone(), setup.nodes, setup.seed, client_draws),
+            members,
+            clients,
             faults: setup.faults.iter().enumerate().map(count).collect(),
             first_fault: None,
             inboxes: Inboxes::new(setup.nodes, setup.seed),

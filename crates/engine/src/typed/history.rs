@@ -20,6 +20,10 @@ impl<F: FamilySpec> FamilyHistory for TypedHistory<F> {
         (measure.sample)(&self.0[..events].to_vec(), arguments)
     }
 
+    fn counted(&self, config: Option<&serde_json::Value>) -> Vec<(&'static str, u64)> {
+        F::counted(&self.0, config)
+    }
+
     fn json_line(&self, event: usize) -> String {
         json_line::<F>(&self.0[event])
     }

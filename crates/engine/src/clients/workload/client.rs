@@ -80,6 +80,15 @@ impl Client {
 }
 
 impl Clients {
+    /// Binds every client to a node for the whole run.
+    pub fn make_local(&mut self) {
+        self.are_local = true;
+        for (client, place) in self.clients.iter_mut().zip(0..) {
+            client.asks = NodeId::new(place % self.nodes);
+            (client.turn, client.bound) = (client.asks, true);
+        }
+    }
+
     /// Changes the operations and the waiting times from now on.
     pub fn rekey(&mut self, salt: u64) {
         self.arrival_times.rekey(salt);

@@ -6,13 +6,15 @@ use splitbrain_core::node::{ClientId, Nanos, NodeId};
 
 impl Clients {
     /// Handles the end of the faults. Returns the idle clients, which had reached the limit of the workload.
-    pub fn end_faults(&mut self, now: Nanos) -> Vec<ClientId> {
+    pub fn end_faults(&mut self, now: Nanos, survivors: &[bool]) -> Vec<ClientId> {
         self.faults_ended = Some(now);
         for id in std::mem::take(&mut self.idle) {
             self.put_back(id);
         }
         // The node of a bound client may be down for good.
-        self.clients.iter_mut().for_each(|client| client.bound = false);
+        for client in &mut self.clients {
+            client.bound = self.are_local && survivors[client.asks.index()];
+        }
         let rests = |client: &Client| client.rests && client.open.is_none();
         self.ids().filter(|id| rests(&self.clients[id.index()])).collect()
     }
