@@ -82,7 +82,7 @@ pub(crate) enum Command {
     /// Check recorded histories against a consistency model
     #[command(after_help = EXIT_CODES)]
     Check(CheckArgs),
-    /// Run a Maelstrom program in any language under a seed; needs `splitbrain-maelstrom`
+    /// Run a Maelstrom program in any language under a seed
     #[command(disable_help_flag = true)]
     Maelstrom {
         /// Options of the program: see `splitbrain maelstrom --help`
@@ -140,9 +140,23 @@ pub(crate) struct RunArgs {
     #[arg(long, value_name = "TIME", alias = "reseed-at")]
     #[arg(conflicts_with_all = ["seeds", "twice", "json", "compare_without_faults", "out"])]
     pub redraw_from: Option<splitbrain_core::node::Nanos>,
-    /// Write verdict.json, trace.txt, history.jsonl and schedule.json to DIR/SCENARIO/SEED/
+    /// Write verdict.json, trace.txt, history.jsonl, schedule.json and the logs of programs to DIR/SCENARIO/SEED/
     #[arg(long, value_name = "DIR")]
     pub out: Option<PathBuf>,
+    /// Print these lines of the trace to standard error
+    #[arg(long, value_name = "LINES", value_delimiter = ',')]
+    pub show: Vec<Shown>,
+}
+
+/// The lines of a trace that `run` can print.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+pub(crate) enum Shown {
+    /// What nodes log
+    Logs,
+    /// Messages and replies when they are sent
+    Sent,
+    /// Messages and requests when they are received
+    Received,
 }
 
 /// The kind of file that a schema describes.

@@ -1,6 +1,6 @@
 //! `run`: runs one seed, or several until the first failure.
 
-use crate::args::{RunArgs, ScenarioArgs};
+use crate::args::{RunArgs, ScenarioArgs, Shown};
 use crate::baseline::{with_baseline, without_faults};
 use crate::catalog::Catalog;
 use crate::compare::what_if;
@@ -10,18 +10,23 @@ use crate::open::{Opened, no_seed_for_a_schedule, open};
 use crate::output::{Failure, print, print_data, print_report, say};
 use crate::signals::{EXIT_CODE, listen};
 use crate::write::{NewFile, write_files};
+use splitbrain_core::node::NodeId;
 use splitbrain_core::spec::escape::joined;
 use splitbrain_engine::observe::summary::{Ending, Summary};
+use splitbrain_engine::observe::trace::{Line, TraceEvent};
 use splitbrain_engine::run::interrupt;
 use splitbrain_registry::Entry;
 use splitbrain_report::{compare, json, run as text, trace};
-use splitbrain_scenario::{Finished, Scenario, ScenarioFile, Seed, SeedRange};
+use splitbrain_scenario::{Finished, Runnable, Scenario, ScenarioFile, Seed, SeedRange};
 use splitbrain_search::first::first;
 use std::path::{Path, PathBuf};
 
 pub(crate) fn run(catalog: &Catalog, args: &RunArgs, quiet: bool) -> Result<u8, Failure> {
     let opened = open(catalog, &as_given(args))?;
     let (entry, scenario) = (opened.entry, &opened.scenario);
+    if !quiet {
+        note_names(&opened.ready.harness().names);
+    }
     no_seed_for_a_schedule(scenario, args.seed.is_some() || args.seeds.is_some())?;
     let seeds = seeds(args, &scenario.file);
     if let Some(folder) = &args.out {
@@ -46,8 +51,8 @@ pub(crate) fn run(catalog: &Catalog, args: &RunArgs, quiet: bool) -> Result<u8, 
         latest = seed;
     };
     // With `--twice` both runs are recorded, so that the report can show the first difference.
-    let seeded = opened.seeded();
-    let run = |seed| if runs_twice { seeded.run_twice(seed, true) } else { seeded.run(seed, args.out.is_some()) };
+    let (seeded, records) = (opened.seeded(), args.out.is_some() || !args.show.is_empty());
+    let run = |seed| if runs_twice { seeded.run_twice(seed, true) } else { seeded.run(seed, records) };
     let listening = listen();
     let found = first(&scenario.file.expect, seeds, run, interrupt::flag(), begins);
     begun?;
@@ -75,6 +80,7 @@ pub(crate) fn run(catalog: &Catalog, args: &RunArgs, quiet: bool) -> Result<u8, 
     if several && !args.json {
         print(&joined([&text::command_with("run", &scenario, seed, twice), ""]))?;
     }
+    show_lines(&finished, &args.show);
     // Print the report before writing files. It must not be lost if the disk is full.
     let shown = several.then_some((seeds, latest));
     let summary = compared.as_ref().map(|compared| &compared.summary);
@@ -82,12 +88,21 @@ pub(crate) fn run(catalog: &Catalog, args: &RunArgs, quiet: bool) -> Result<u8, 
     let worse = |compared: Finished| with_baseline(finished.verdict.kind, compared.verdict.kind, &scenario).exit_code();
     let code = compared.map_or(code, worse);
     if let Some(folder) = args.out.as_ref().filter(|_| is_whole) {
-        let folder = write_all(folder, &scenario, seed, &finished)?;
+        let folder = write_all(folder, &*ready, &scenario, seed, &finished)?;
         if !quiet {
             say(&format!("written to {}", folder.display()));
         }
     }
     Ok(if interrupt::is_set() { EXIT_CODE } else { code })
+}
+
+/// Says which nodes a program knows by other names than the report.
+fn note_names(names: &[String]) {
+    let pairs = names.iter().zip((0..).map(NodeId::new)).filter(|(name, node)| **name != node.to_string());
+    let pairs: Vec<String> = pairs.map(|(name, node)| format!("{name} is {node}")).collect();
+    if !pairs.is_empty() {
+        say(&format!("note: in reports and faults, the program's {}", pairs.join(", ")));
+    }
 }
 
 /// Returns the scenario with all overrides.
@@ -144,8 +159,26 @@ fn show(
     Ok(finished.verdict.kind.exit_code())
 }
 
+fn show_lines(finished: &Finished, shown: &[Shown]) {
+    let is_shown = |line: &&Line| match line.what {
+        TraceEvent::Logged { .. } => shown.contains(&Shown::Logs),
+        TraceEvent::Sent { .. } | TraceEvent::Replied { .. } => shown.contains(&Shown::Sent),
+        TraceEvent::Delivered { .. } | TraceEvent::Requested { .. } => shown.contains(&Shown::Received),
+        _ => false,
+    };
+    for line in finished.recording.iter().flat_map(|recording| &recording.lines).filter(is_shown) {
+        say(&trace::entry(line));
+    }
+}
+
 /// Writes all files about a run, and returns their folder.
-fn write_all(folder: &Path, scenario: &Scenario, seed: u64, finished: &Finished) -> Result<PathBuf, Failure> {
+fn write_all(
+    folder: &Path,
+    ready: &dyn Runnable,
+    scenario: &Scenario,
+    seed: u64,
+    finished: &Finished,
+) -> Result<PathBuf, Failure> {
     let folder = folder.join(&scenario.id).join(seed.to_string());
     let history: String = finished.history.iter().map(|line| format!("{line}\n")).collect();
     let mut files = vec![
@@ -155,6 +188,10 @@ fn write_all(folder: &Path, scenario: &Scenario, seed: u64, finished: &Finished)
     if let Some(recording) = &finished.recording {
         files.push(NewFile::text(folder.join("trace.txt"), &trace::text(recording)));
         files.push(NewFile::data(folder.join("schedule.json"), &as_schedule(scenario, seed, finished)));
+        for (name, node) in ready.harness().names.iter().zip(0..) {
+            let log = trace::standard_error(recording, NodeId::new(node));
+            files.push(NewFile::text(folder.join("node-logs").join(format!("{name}.log")), &log));
+        }
     }
     write_files(&files)?;
     Ok(folder)

@@ -8,7 +8,7 @@ use splitbrain_engine::units::Size;
 use std::collections::BTreeMap;
 
 /// A workload of Maelstrom.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema, ValueEnum)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema, ValueEnum)]
 #[serde(rename_all = "kebab-case")]
 pub enum Workload {
     Echo,
@@ -83,6 +83,14 @@ pub struct Config {
     pub max_writes_per_key: u32,
     /// Whether the last node runs the services lin-kv, seq-kv, lww-kv and lin-tso instead of the program.
     pub services: bool,
+    /// Whether clients, services and the checks of messages are as in Maelstrom. `maelstrom` and `new` set this.
+    pub as_maelstrom: bool,
+    /// The lowest share of the operations that must succeed.
+    pub availability: Option<Chance>,
+    /// The number in the name of the first node, as the program sees it: 0 or 1.
+    pub first_node: u32,
+    /// The names of the nodes as the program sees them, instead of n1, n2 and so on.
+    pub names: Vec<String>,
     /// Whether the program keeps its data on disk. If not, plans of faults crash no nodes.
     pub durable: bool,
     /// The program's main timeout, such as its election timeout. Plans scale their faults to it.
@@ -103,8 +111,16 @@ pub struct Config {
     pub sync_failures: Chance,
     /// WASI: a crash tears a write only at multiples of this number of bytes.
     pub sector: u32,
-    /// Native: whether the process gets its own namespaces, without a network. This needs `unshare`.
+    /// Native: whether the process gets its own namespaces, without a network. The supervisor needs them.
     pub isolate: bool,
+    /// Native: whether the supervisor simulates the clocks, threads and random numbers of the process.
+    pub supervise: bool,
+    /// Supervised: the number of processors that the program sees. Only one thread runs at a time anyway.
+    pub processors: u32,
+    /// Supervised: the real time for which a thread may compute without a system call. The run is then undecided.
+    pub patience: Nanos,
+    /// Supervised: whether traces show each system call that the supervisor handles.
+    pub trace_calls: bool,
 }
 
 impl Default for Config {
@@ -119,6 +135,10 @@ impl Default for Config {
             max_txn_length: 4,
             max_writes_per_key: 16,
             services: false,
+            as_maelstrom: false,
+            availability: None,
+            first_node: 1,
+            names: Vec::new(),
             durable: true,
             timeout: Nanos::from_millis(150),
             recovery: Nanos::from_secs(30),
@@ -130,6 +150,10 @@ impl Default for Config {
             sync_failures: Chance::NEVER,
             sector: 1,
             isolate: true,
+            supervise: true,
+            processors: 1,
+            patience: Nanos::from_secs(10),
+            trace_calls: false,
         }
     }
 }
@@ -138,6 +162,11 @@ impl Config {
     /// Returns the workload. A configuration without one is rejected before any run.
     pub fn workload(&self) -> Workload {
         self.workload.unwrap_or_default()
+    }
+
+    /// Returns whether a native program runs under the supervisor.
+    pub fn is_supervised(&self) -> bool {
+        self.supervise && self.isolate
     }
 
     /// Returns how many of the nodes run the program.

@@ -5,15 +5,17 @@
 //!
 //! | module | content |
 //! |---|---|
-//! | `options` | the command `maelstrom`, which translates Maelstrom's options into a scenario |
+//! | `options`, `translate` | the command `maelstrom`, which turns Maelstrom's options into a scenario |
 //! | `node` | connects a process to the simulated network, timers and disk; Maelstrom's services |
 //! | `family` | workloads, facts and checks |
 //! | `program` | loads a program, and starts a process of it |
-//! | `native` | native processes; the crate `splitbrain-maelstrom` adds WASI modules |
+//! | `supervised`, `native` | native processes with and without the supervisor; `splitbrain-maelstrom` adds WASI |
 //! | `process`, `files`, `config` | what all kinds of processes share |
 
 #[doc(hidden)]
 pub mod config;
+#[cfg(not(all(target_os = "linux", target_arch = "x86_64")))]
+mod elsewhere;
 mod family;
 #[doc(hidden)]
 pub mod files;
@@ -24,7 +26,15 @@ mod options;
 #[doc(hidden)]
 pub mod process;
 mod program;
+#[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+mod supervised;
+mod translate;
+
+#[cfg(not(target_os = "linux"))]
+use elsewhere::native;
+#[cfg(not(all(target_os = "linux", target_arch = "x86_64")))]
+use elsewhere::supervised;
 
 pub use node::{Host, entries};
-pub use options::{Translation, translate};
 pub use program::{Module, NativeOnly, Runtime};
+pub use translate::{Translation, translate};

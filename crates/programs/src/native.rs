@@ -1,4 +1,4 @@
-//! A native process on Linux.
+//! A native process on Linux, without the supervisor.
 //!
 //! The process gets one line at a time. It has handled the line when its input is empty and all threads of all its
 //! descendants sleep. `/proc` cannot show them all at once, so it is read twice. If no thread has run in between, there
@@ -6,7 +6,7 @@
 #![expect(clippy::disallowed_types, reason = "the real time limits how long a native process may compute")]
 
 use crate::config::Config;
-use crate::process::{FLOOD, Lines, OUTPUTS_MAX, Output, Process, Wait, Wake};
+use crate::process::{ASSERTIONS_VARIABLE, FLOOD, Lines, OUTPUTS_MAX, Output, Process, Wait, Wake};
 use rustix::event::{PollFd, PollFlags, Timespec, poll};
 use rustix::io::{ioctl_fionbio, ioctl_fionread};
 use rustix::process::{Pid, Signal, kill_process, kill_process_group};
@@ -14,7 +14,6 @@ use splitbrain_core::node::Nanos;
 use std::collections::VecDeque;
 use std::fs;
 use std::io::{self, PipeReader, PipeWriter, Read, Write};
-use std::os::unix::fs::PermissionsExt;
 use std::os::unix::process::{CommandExt, ExitStatusExt};
 use std::path::Path;
 use std::process::{Child, Command};
@@ -31,14 +30,11 @@ fn isolated(program: &Path) -> Command {
 }
 
 /// Checks that the file can run as a native process.
-pub fn check(path: &Path, isolate: bool) -> Result<(), String> {
-    if !fs::metadata(path).is_ok_and(|file| file.permissions().mode() & 0o111 != 0) {
-        return Err("it is neither a WASI module nor executable; a script needs a `#!` line and `chmod +x`".to_owned());
-    }
+pub fn check(_: &Path, config: &Config) -> Result<(), String> {
     if !Path::new("/proc/thread-self/children").exists() {
         return Err("this kernel does not list the children of processes in /proc".to_owned());
     }
-    if isolate && !isolated(Path::new("true")).output().is_ok_and(|ran| ran.status.success()) {
+    if config.isolate && !isolated(Path::new("true")).output().is_ok_and(|ran| ran.status.success()) {
         return Err(
             "`unshare` cannot create namespaces here; `--set config.isolate=false` does without them".to_owned()
         );
@@ -52,6 +48,8 @@ pub fn spawn(path: &Path, config: &Config, directory: &Path) -> io::Result<Box<d
     ioctl_fionbio(&stdout, true)?;
     ioctl_fionbio(&stderr, true)?;
     let mut command = if config.isolate { isolated(path) } else { Command::new(path) };
+    let assertions = tempfile::NamedTempFile::new_in(directory)?;
+    command.env(ASSERTIONS_VARIABLE, assertions.path());
     command.args(&config.args).env("PYTHONHASHSEED", "0").env("PYTHONDONTWRITEBYTECODE", "1").envs(&config.env);
     let child = command.current_dir(directory).process_group(0).stdin(input).stdout(output).stderr(error).spawn()?;
     Ok(Box::new(Native {
@@ -59,6 +57,7 @@ pub fn spawn(path: &Path, config: &Config, directory: &Path) -> io::Result<Box<d
         is_isolated: config.isolate,
         stdin,
         streams: [(stderr, Lines::default()), (stdout, Lines::default())],
+        assertions: (assertions, Lines::default()),
         input: VecDeque::new(),
         limit: config.output.0,
     }))
@@ -70,6 +69,7 @@ struct Native {
     stdin: PipeWriter,
     /// Standard error and standard output.
     streams: [(PipeReader, Lines); 2],
+    assertions: (tempfile::NamedTempFile, Lines),
     input: VecDeque<String>,
     /// The maximum number of bytes of output for one line of input.
     limit: u64,
@@ -91,6 +91,9 @@ impl Process for Native {
             // The order between two pipes is unknown, so the log always comes first.
             outputs.extend(self.streams[0].1.add(&written[0]).into_iter().map(Output::Log));
             outputs.extend(self.streams[1].1.add(&written[1]).into_iter().map(Output::Line));
+            let mut asserted = Vec::new();
+            let _ = self.assertions.0.read_to_end(&mut asserted);
+            outputs.extend(self.assertions.1.add(&asserted).into_iter().map(Output::Assertion));
             if outputs.len() > OUTPUTS_MAX {
                 return (Vec::new(), Wait::Killed(FLOOD.to_owned()));
             }

@@ -9,7 +9,14 @@ pub trait Process {
     fn give(&mut self, line: &str);
     /// Lets the program run until it waits again. `now` is the time on the node's clock.
     fn resume(&mut self, now: Nanos, wake: Wake) -> (Vec<Output>, Wait);
+    /// Returns whether the program waits only because its work takes time, so that its last output may be incomplete.
+    fn is_busy(&self) -> bool {
+        false
+    }
 }
+
+/// The variable that tells the SDKs of Antithesis to which file they write their assertions.
+pub const ASSERTIONS_VARIABLE: &str = "ANTITHESIS_SDK_LOCAL_OUTPUT";
 
 /// Something that a program has done.
 pub enum Output {
@@ -17,6 +24,10 @@ pub enum Output {
     Line(String),
     /// It wrote a line to its standard error.
     Log(String),
+    /// It wrote a line to the file in [`ASSERTIONS_VARIABLE`].
+    Assertion(String),
+    /// It made the system call with this description.
+    Called(String),
     /// It changed the file with this path.
     Changed(String, Change),
 }
@@ -36,6 +47,8 @@ pub enum Wait {
     Ended(String),
     /// Nothing, because it has exceeded a limit. The text has the same form.
     Killed(String),
+    /// Nothing, because it cannot be simulated. The text has the same form.
+    Unsupported(String),
 }
 
 /// Why a program runs again.

@@ -3,11 +3,16 @@
 use crate::config::Config;
 use crate::files::Tree;
 use crate::process::Process;
+use crate::{native, supervised};
 use splitbrain_core::node::Stream;
 use std::collections::BTreeMap;
 use std::io::{Read, Write};
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+
+/// What users can do where the supervisor does not work.
+pub const WITHOUT_SUPERVISOR: &str = "Otherwise compile the program to WASI, or on Linux do without simulated timers \
+    and threads: `--set config.supervise=false`, or without namespaces `--set config.isolate=false`";
 
 /// A compiled WASI module.
 pub trait Module: Send + Sync {
@@ -45,18 +50,20 @@ pub fn is_module(path: &str) -> bool {
 pub enum Program {
     Wasi(Arc<dyn Module>),
     /// The absolute path of an executable file.
+    Supervised(PathBuf),
+    /// The same without the supervisor.
     Native(PathBuf),
 }
 
 /// Searches prepare a scenario for every seed, so each module is compiled only once.
-static LOADED: Mutex<BTreeMap<(String, bool), Program>> = Mutex::new(BTreeMap::new());
+static LOADED: Mutex<BTreeMap<(String, bool, bool), Program>> = Mutex::new(BTreeMap::new());
 
-fn loaded() -> MutexGuard<'static, BTreeMap<(String, bool), Program>> {
+fn loaded() -> MutexGuard<'static, BTreeMap<(String, bool, bool), Program>> {
     LOADED.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-fn key(config: &Config) -> (String, bool) {
-    (config.bin.clone(), config.isolate)
+fn key(config: &Config) -> (String, bool, bool) {
+    (config.bin.clone(), config.isolate, config.supervise)
 }
 
 impl Program {
@@ -82,31 +89,28 @@ fn load<R: Runtime>(config: &Config) -> Result<Program, String> {
     if is_module(&config.bin) {
         return R::compile(&std::fs::read(&path).map_err(|error| error.to_string())?).map(Program::Wasi);
     }
-    native::check(&path, config.isolate)?;
+    if !is_executable(&path) {
+        return Err("it is neither a WASI module nor executable; a script needs a `#!` line and `chmod +x`".to_owned());
+    }
+    if config.is_supervised() {
+        supervised::check(&path, config)?;
+        return Ok(Program::Supervised(path));
+    }
+
+    native::check(&path, config)?;
     // A correct program can fail because of this, and nothing in the run would show why.
-    let note = "note: the program runs natively, so its own timers are not simulated; use `sim-clock` or WASI";
+    let note = "note: without the supervisor, the program's own timers are not simulated; use `sim-clock`";
     let _ = writeln!(std::io::stderr(), "{note}");
     Ok(Program::Native(path))
 }
 
-/// Starts a native process in `directory`.
-pub fn spawn(path: &Path, config: &Config, directory: &Path) -> std::io::Result<Box<dyn Process>> {
-    native::spawn(path, config, directory)
+#[cfg(unix)]
+fn is_executable(path: &Path) -> bool {
+    use std::os::unix::fs::PermissionsExt;
+    std::fs::metadata(path).is_ok_and(|file| file.permissions().mode() & 0o111 != 0)
 }
 
-#[cfg(target_os = "linux")]
-use crate::native;
-
-/// Only Linux shows whether a process waits.
-#[cfg(not(target_os = "linux"))]
-mod native {
-    use super::{Config, Path, Process};
-
-    pub fn check(_: &Path, _: bool) -> Result<(), String> {
-        Err("native programs need Linux; compile it to WASI".to_owned())
-    }
-
-    pub fn spawn(_: &Path, _: &Config, _: &Path) -> std::io::Result<Box<dyn Process>> {
-        Err(std::io::ErrorKind::Unsupported.into())
-    }
+#[cfg(not(unix))]
+fn is_executable(_: &Path) -> bool {
+    true
 }

@@ -120,6 +120,7 @@ pub fn text(
     section(&mut lines, "faults", faults(summary));
     section(&mut lines, "bugs", bugs(summary));
     section(&mut lines, "clients", clients(summary));
+    section(&mut lines, "messages", messages(summary).filter(|_| entry.is_external()).into_iter().collect());
     section(&mut lines, "leaders", leaders(summary));
     section(&mut lines, "in doubt", doubts(summary));
     section(&mut lines, "reached", reached(scenario, summary, verbose));
@@ -291,6 +292,12 @@ fn clients(summary: &Summary) -> Vec<String> {
         lines.push(format!("longest wait without active faults {wait}; the limit is {bound}"));
     }
     lines
+}
+
+/// Describes the cost of an operation, as Maelstrom's `msgs-per-op` does for servers.
+fn messages(summary: &Summary) -> Option<String> {
+    let hundredths = (summary.traffic.sent * 100).checked_div(summary.clients.begun)?;
+    Some(format!("{}.{:02} per operation between servers (msgs-per-op)", hundredths / 100, hundredths % 100))
 }
 
 fn leaders(summary: &Summary) -> Vec<String> {

@@ -31,6 +31,15 @@ pub fn selected(lines: &[&Line]) -> String {
     text
 }
 
+/// Returns what the program of a node has written to its standard error, each line with its time.
+pub fn standard_error(recording: &Recording, node: NodeId) -> String {
+    let written = |line: &Line| match &line.what {
+        TraceEvent::Logged { text } => text.strip_prefix("logs: ").map(|text| format!("{} {text}", seconds(line.time))),
+        _ => None,
+    };
+    escape::joined(recording.lines.iter().filter(|line| line.node == Some(node)).filter_map(written))
+}
+
 /// Returns all random draws of a run, one per line: the time, and the draw as an element of `run.draws`.
 pub fn draws(recording: &Recording) -> String {
     let text = |draw| serde_json::to_string(draw).expect("a draw is plain data");
@@ -43,7 +52,7 @@ pub(crate) fn seconds(time: Nanos) -> String {
 }
 
 /// Formats a single event without time and step.
-pub(crate) fn entry(line: &Line) -> String {
+pub fn entry(line: &Line) -> String {
     let node = line.node.map_or(String::new(), |node| format!("{node} "));
     format!("{node}{}", words(&line.what))
 }

@@ -183,13 +183,15 @@ fn check_order(all: &Operations, parsed: &[Vec<(String, Step)>], logs: &BTreeMap
     }
 }
 
-/// Checks that some client has committed each offset that is listed as committed. 0 or less can mean "none".
+/// Checks that some client has committed each offset that is listed as committed. 0 or less can mean "none", and the
+/// offset after a committed one is where a consumer continues.
 fn check_commits(all: &Operations, report: &mut Report) {
     let commits = all.iter().filter(|(_, operation)| operation.f == "commit" && !operation.has_failed());
     let committed: BTreeSet<_> = commits.filter_map(|(_, commit)| commit.asked.pairs()).flatten().collect();
     for (index, list) in all.iter().filter(|(_, operation)| operation.f == "committed") {
         for pair @ (key, offset) in list.result().and_then(Value::pairs).unwrap_or_default() {
-            if offset.int() > Some(0) && !committed.contains(pair) {
+            let before = offset.int().filter(|offset| *offset > 0).map(|offset| (key.clone(), Value::Int(offset - 1)));
+            if before.is_some_and(|before| !committed.contains(pair) && !committed.contains(&before)) {
                 let sentence =
                     || format!("offset {offset} of log {} is listed, but no client committed it", key.name());
                 report.note("unexpected-commit", &[*index], sentence);

@@ -21,6 +21,9 @@ pub enum Fact {
     Recovered { term: Term, vote: Option<NodeId>, first: Index, entries: Vec<Entry> },
     #[serde(untagged)]
     Log(LogFact),
+    /// The program has done something that cannot be simulated. The run is undecided.
+    #[serde(untagged)]
+    Unsupported { why: String },
 }
 
 /// The variants before [`Fact::Log`], in their order.
@@ -30,7 +33,10 @@ pub const SHAPES: &[FactShape] = &[
         about: "The program has declared or evaluated an assertion.",
         ..fact("Asserted", &["name", "is_true"])
     },
-    FactShape { about: "The program has exited, trapped or exceeded a limit.", ..fact("Ended", &[]) },
+    FactShape {
+        about: "The program has exited, trapped or exceeded a limit, or cannot be simulated.",
+        ..fact("Ended", &[])
+    },
     FactShape { about: "The program has broken a rule of Maelstrom's protocol.", ..fact("Malformed", &[]) },
     FactShape { about: "The program has read its term, its vote and its log.", ..fact("Recovered", &["term"]) },
 ];
@@ -40,7 +46,7 @@ impl fmt::Debug for Fact {
         match self {
             Fact::Acknowledged { request } => write!(f, "Acknowledged {{ request: {request} }}"),
             Fact::Asserted { name, is_true, .. } => write!(f, "Asserted {{ name: {name:?}, is_true: {is_true} }}"),
-            Fact::Ended { .. } => f.write_str("Ended"),
+            Fact::Ended { .. } | Fact::Unsupported { .. } => f.write_str("Ended"),
             Fact::Malformed { .. } => f.write_str("Malformed"),
             Fact::Recovered { term, vote, entries, .. } => {
                 let vote = vote.map_or("none".to_owned(), |vote| vote.to_string());

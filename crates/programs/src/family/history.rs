@@ -74,6 +74,33 @@ pub fn applies(check: &str, config: &serde_json::Value, has_settled: bool) -> bo
     }
 }
 
+/// Returns Maelstrom's statistics: how long it took until all reads had an element, and the records that no poll had.
+pub fn counted(events: &Events, config: &serde_json::Value) -> Vec<(&'static str, u64)> {
+    let checker = match Config::deserialize(config).expect("the node has written it").workload() {
+        Workload::Broadcast | Workload::GSet => Checker::Set,
+        Workload::Kafka => Checker::Kafka,
+        _ => return Vec::new(),
+    };
+    let history = History::of_events(events.iter().zip(1..).map(converted).collect());
+    let Ok(report) = history.and_then(|history| checker.check(&history, Options::default())) else { return Vec::new() };
+
+    let mut counted = Vec::new();
+    for (name, shown) in [("never polled", "unobserved records"), ("stale", "stale elements")] {
+        counted.extend(report.counts.iter().find(|(other, _)| *other == name).map(|(_, count)| (shown, *count)));
+    }
+    let latencies = &report.visible_after;
+    let quantiles = [
+        ("stable latency in ms, median", 50),
+        ("stable latency in ms, p95", 95),
+        ("stable latency in ms, p99", 99),
+        ("stable latency in ms, maximum", 100),
+    ];
+    for (name, percent) in quantiles.into_iter().filter(|_| !latencies.is_empty()) {
+        counted.push((name, latencies[(latencies.len() * percent / 100).min(latencies.len() - 1)] / 1_000_000));
+    }
+    counted
+}
+
 /// What a checker has found.
 enum Found {
     Nothing,

@@ -7,6 +7,7 @@ mod generator;
 mod history;
 mod oracle;
 mod request;
+mod schema;
 mod spec;
 
 pub use facts::Fact;

@@ -1,9 +1,10 @@
 //! The checks after every step. Facts of a replicated log go to the oracle that checks our own Raft.
 
-use super::{Fact, Maelstrom, Request};
+use super::{Body, Fact, Maelstrom, Request, schema, short};
+use crate::config::{Config, Workload};
 use splitbrain_core::node::{NodeId, Outcome, RequestId};
 use splitbrain_core::spec::family::{FamilySpec, Invariant, invariant};
-use splitbrain_core::spec::oracle::{CheckResults, Observed, Oracle};
+use splitbrain_core::spec::oracle::{CheckResults, Observed, Oracle, read_config};
 use splitbrain_core::spec::sometimes::Sometimes;
 use splitbrain_families::replicated_log::{Entry, Index, LogFact, LogOracle, ReplicatedLog, Term};
 use std::collections::BTreeMap;
@@ -32,6 +33,8 @@ const VOTE_RECOVERED: usize = 3;
 pub struct Checks {
     /// The index of the first of [`INVARIANTS`] among those of the family.
     first: usize,
+    /// The workload, if replies must be exactly as Maelstrom demands.
+    strict: Option<Workload>,
     requests: BTreeMap<RequestId, Request>,
     sometimes: Sometimes,
     log: LogOracle,
@@ -50,6 +53,7 @@ impl<const LOG: bool> Oracle<Maelstrom<LOG>> for Checks {
     fn new(nodes: u32) -> Self {
         Checks {
             first: if LOG { ReplicatedLog::INVARIANTS.len() } else { 0 },
+            strict: None,
             requests: BTreeMap::new(),
             sometimes: Sometimes::default(),
             log: LogOracle::new(nodes),
@@ -57,14 +61,31 @@ impl<const LOG: bool> Oracle<Maelstrom<LOG>> for Checks {
         }
     }
 
+    fn configured(&mut self, config: &serde_json::Value) {
+        let config: Config = read_config(config);
+        self.strict = config.as_maelstrom.then(|| config.workload());
+    }
+
     fn observe(&mut self, seen: &Observed<Maelstrom<LOG>>, results: &mut CheckResults) {
         match *seen {
             Observed::Fact(node, fact) => self.fact(node, fact, results),
-            Observed::Asked(id, request) => _ = self.requests.insert(id, request.clone()),
+            Observed::Asked(id, request) => {
+                if self.requests.insert(id, request.clone()).is_none() && self.strict.is_some() {
+                    expect_success(&mut self.sometimes, request, None);
+                }
+            }
             Observed::Answered(node, id, Outcome::Done(reply)) => {
                 let Some(request) = self.requests.get(&id) else { return };
                 let wrong = |expected| format!("{node} sends a wrong reply: `{reply}` to `{request}` lacks {expected}");
-                results.check(self.first + FOLLOWS_PROTOCOL, request.accepts(reply).map_err(wrong));
+                let mut result = request.accepts(reply).map_err(wrong);
+                if let (Some(workload), Ok(())) = (self.strict, &result) {
+                    let wrong = |why| {
+                        format!("{node} sends a wrong reply: `{}` to `{request}` {why}", short(&reply.to_string()))
+                    };
+                    result = schema::check(workload, reply).map_err(wrong);
+                    expect_success(&mut self.sometimes, request, Some(reply));
+                }
+                results.check(self.first + FOLLOWS_PROTOCOL, result);
                 results.met(self.first + KEEPS_RUNNING, 1);
             }
             Observed::Crashed(node) => self.log.observe(&Observed::Crashed(node), results),
@@ -79,6 +100,17 @@ impl<const LOG: bool> Oracle<Maelstrom<LOG>> for Checks {
 
     fn sometimes(&self) -> Sometimes {
         self.sometimes.clone()
+    }
+}
+
+/// Notes that some request of this kind must succeed, as in Maelstrom. A program that refuses all reads is never wrong.
+fn expect_success(sometimes: &mut Sometimes, request: &Request, reply: Option<&Body>) {
+    let kind = request.body.kind();
+    sometimes.note(&format!("some {kind} succeeds"), reply.is_some());
+    if kind == "poll" {
+        let logs = reply.and_then(|reply| reply.0["msgs"].as_object());
+        sometimes
+            .note("some poll returns a record", logs.is_some_and(|logs| logs.values().any(|log| !log[0].is_null())));
     }
 }
 
@@ -99,6 +131,7 @@ impl Checks {
                     .check(self.first + KEEPS_RUNNING, if *is_allowed { Ok(()) } else { Err(format!("{node} {how}")) });
             }
             Fact::Malformed { how } => results.check(self.first + FOLLOWS_PROTOCOL, Err(format!("{node} {how}"))),
+            Fact::Unsupported { why } => results.give_up(format!("{node} {why}")),
             Fact::Recovered { term, vote, first, entries } => {
                 self.recover_vote(node, *term, *vote, results);
                 self.recover_log(node, *first, entries, results);

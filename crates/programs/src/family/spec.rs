@@ -5,6 +5,7 @@ use super::{Body, Fact, Request, facts, history, oracle};
 use serde_json::{Map, Value, json};
 use splitbrain_core::node::Family;
 use splitbrain_core::spec::family::{FactRoles, FactShape, FamilySpec, Invariant, Leadership};
+use splitbrain_core::spec::history::History;
 use splitbrain_core::spec::history_check::HistoryCheck;
 use splitbrain_families::replicated_log::ReplicatedLog;
 
@@ -57,7 +58,7 @@ impl<const LOG: bool> FamilySpec for Maelstrom<LOG> {
         match fact {
             Fact::Acknowledged { .. } => 0,
             Fact::Asserted { .. } => 1,
-            Fact::Ended { .. } => 2,
+            Fact::Ended { .. } | Fact::Unsupported { .. } => 2,
             Fact::Malformed { .. } => 3,
             Fact::Recovered { .. } => 4,
             Fact::Log(fact) => facts::SHAPES.len() + ReplicatedLog::fact_kind(fact),
@@ -82,6 +83,10 @@ impl<const LOG: bool> FamilySpec for Maelstrom<LOG> {
 
     fn applies(check: &str, config: Option<&Value>, has_settled: bool) -> bool {
         config.is_some_and(|config| history::applies(check, config, has_settled))
+    }
+
+    fn counted(events: &History<Self>, config: Option<&Value>) -> Vec<(&'static str, u64)> {
+        config.map_or_else(Vec::new, |config| history::counted(events, config))
     }
 
     fn exported(request: &Request, reply: Option<&Body>) -> Option<Map<String, Value>> {

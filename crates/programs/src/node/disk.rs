@@ -5,6 +5,7 @@
 
 use super::services::{Call, Services};
 use crate::files::{Change, Fate, Files, Inode};
+use crate::supervised::Machine;
 use splitbrain_core::node::{Digest, NodeId, Stable};
 use std::fmt;
 use std::hash::{Hash, Hasher};
@@ -22,9 +23,12 @@ pub struct Disk {
     pub services: Services,
 }
 
-/// The working directory of a native process. It is deleted at the end of the run.
+/// Where a native process has its files. They are deleted at the end of the run.
 #[derive(Clone)]
-pub struct Directory(pub Arc<TempDir>);
+pub enum Directory {
+    Temporary(Arc<TempDir>),
+    Machine(Arc<Machine>),
+}
 
 /// The name is random, so it must not be part of the digest.
 impl Hash for Directory {
@@ -49,6 +53,8 @@ pub enum Record {
     Directory(Directory),
     /// A service executes the call of a node, with a random number for its choices.
     Call(NodeId, Call, u64),
+    /// The same, but as in Maelstrom, `seq-kv` may execute any call that changes nothing on an old state.
+    LaxCall(NodeId, Call, u64),
 }
 
 /// Completes the sentence "n1 writes …".
@@ -61,7 +67,7 @@ impl fmt::Debug for Record {
             Record::Mark(why) => write!(f, "nothing ({why})"),
             Record::Crash(_) => f.write_str("what the crash has left of its cache"),
             Record::Directory(_) => f.write_str("an empty working directory"),
-            Record::Call(_, call, _) => write!(f, "the new state of {}", call.service),
+            Record::Call(_, call, _) | Record::LaxCall(_, call, _) => write!(f, "the new state of {}", call.service),
         }
     }
 }
@@ -82,7 +88,8 @@ impl Stable for Disk {
             Record::Mark(_) => {}
             Record::Crash(fates) => self.files.crash(&fates),
             Record::Directory(directory) => self.directory = Some(directory),
-            Record::Call(node, call, random) => self.services.execute(node, &call, random),
+            Record::Call(node, call, random) => self.services.execute(node, &call, random, false),
+            Record::LaxCall(node, call, random) => self.services.execute(node, &call, random, true),
         }
     }
 

@@ -1,6 +1,6 @@
 //! The start of a node, and the dispatch of its events.
 
-use super::disk::{Disk, Record};
+use super::disk::{Directory, Disk, Record};
 use super::message::{Message, Timer};
 use super::running::Running;
 use super::services::Call;
@@ -79,7 +79,8 @@ impl<const LOG: bool, R: Runtime> Host<LOG, R> {
 
     fn serve(&mut self, from: NodeId, call: Call, cx: &mut Context<Self>) {
         if cx.stable().services.answer(from, &call).is_none() {
-            cx.write(Record::Call(from, call.clone(), self.random.at(call.id)));
+            let record = if cx.config().as_maelstrom { Record::LaxCall } else { Record::Call };
+            cx.write(record(from, call.clone(), self.random.at(call.id)));
         }
         let body = cx.stable().services.answer(from, &call).expect("the call has been executed").clone();
         cx.send(from, Message::Return(Call { body, ..call }));
@@ -116,6 +117,11 @@ impl<const LOG: bool, R: Runtime> Node for Host<LOG, R> {
     fn on_message(&mut self, from: NodeId, message: Message, cx: &mut Context<Self>) {
         match message {
             Message::Program { source, body } => {
+                // Maelstrom sends no request before all nodes are ready, so none can reach a node through another one.
+                let must_wait = cx.config().as_maelstrom && body.0.get("in_reply_to").is_none_or(Value::is_null);
+                self.with_process(cx, |running, cx| running.enqueue(&source, body.0, must_wait, cx))
+            }
+            Message::Early { source, body } => {
                 self.with_process(cx, |running, cx| running.receive(&source, body.0, cx))
             }
             Message::Call(call) => self.serve(from, call, cx),
@@ -136,6 +142,7 @@ impl<const LOG: bool, R: Runtime> Node for Host<LOG, R> {
             Timer::Wake => running.on_wake(cx),
             Timer::Sleep => running.end_sleep(cx),
             Timer::Resend => running.resend(cx),
+            Timer::Init => running.end_patience(cx),
         });
     }
 
@@ -169,7 +176,9 @@ impl<const LOG: bool, R: Runtime> Node for Host<LOG, R> {
     fn waits_for(&self, _: NodeId, _: u32, disk: &Disk) -> Option<String> {
         let State::Running(running) = &self.state else { return None };
         let what = match &running.wait {
-            Wait::Input(None) if disk.directory.is_some() => "input; a native program's own timers are not simulated",
+            Wait::Input(None) if matches!(disk.directory, Some(Directory::Temporary(_))) => {
+                "input; without the supervisor, its own timers are not simulated"
+            }
             Wait::Input(None) => "input",
             Wait::Input(Some(_)) => "input or a timer",
             Wait::Time(_) => "a timer, and does not read its input",

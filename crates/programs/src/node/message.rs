@@ -12,12 +12,15 @@ pub enum Message {
     Call(Call),
     /// The answer to the call with the same ID.
     Return(Call),
+    /// A message that a program sends before it has answered `init` and `topology`. The receiver gets it even if it has
+    /// not answered them either.
+    Early { source: String, body: Body },
 }
 
 impl fmt::Debug for Message {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Message::Program { body, .. } => write!(f, "{body}"),
+            Message::Program { body, .. } | Message::Early { body, .. } => write!(f, "{body}"),
             Message::Call(call) => write!(f, "{} to {}", call.body, call.service),
             Message::Return(call) => write!(f, "{} from {}", call.body, call.service),
         }
@@ -34,4 +37,6 @@ pub enum Timer {
     Sleep,
     /// Repeats the open calls to services.
     Resend,
+    /// Ends the time for the answer to `init` or `topology`.
+    Init,
 }

@@ -9,7 +9,9 @@
 
 mod disk;
 mod host;
+mod launch;
 mod message;
+mod names;
 mod output;
 mod protocol;
 mod running;

@@ -2,10 +2,11 @@
 
 use super::host::Hosting;
 use super::message::{Message, Timer};
+use super::names::Names;
 use super::running::{CONTROL, Running};
 use super::services::{self, Call};
 use crate::config::{Config, Workload};
-use crate::family::{Body, Fact};
+use crate::family::{Body, Fact, short};
 use serde_json::{Map, Value, json};
 use splitbrain_core::node::{Context, Digest, LONGEST, Nanos, NodeId, Outcome, RequestId};
 use splitbrain_families::replicated_log::LogFact;
@@ -31,41 +32,84 @@ const DEFINITE: [(u64, &str); 9] = [
 
 impl Running {
     pub fn interpret<H: Hosting>(&mut self, line: &str, cx: &mut Context<H>) -> Result<(), String> {
+        // The Python SDK of Antithesis prints this because of a variable that we have set.
+        if line.starts_with("Assertion output will be sent to: ") {
+            return Ok(());
+        }
         let mut message: Map<String, Value> = serde_json::from_str(line)
             .map_err(|_| "prints a line that is not a JSON object: write logs to standard error")?;
+        if message.keys().any(|key| key.starts_with("antithesis_")) {
+            return self.interpret_assertion(line, cx);
+        }
+
         let receiver = message.remove("dest").unwrap_or_default();
         let body = message.remove("body").unwrap_or_default();
-        let wrapped = body.get("antithesis_assert").filter(|_| receiver == "checker");
-        if let Some(assertion) = message.get("antithesis_assert").or(wrapped) {
-            let fact = Fact::of_assertion(assertion).map_err(|why| format!("prints an invalid assertion: {why}"))?;
-            self.assert(fact, cx);
-            return Ok(());
-        }
-        if message.keys().any(|key| key.starts_with("antithesis_")) {
-            return Ok(());
-        }
         let (Some(receiver), true) = (receiver.as_str(), body.is_object()) else {
             return Err("prints an invalid message: expected a string in `dest` and an object in `body`".to_owned());
         };
-        let (body, programs) = (Body(body), cx.config().programs(cx.nodes()));
+        let body = Body(body);
+        match receiver {
+            CLOCK => return self.ask_clock(&body, cx),
+            "checker" => return self.report(body, cx),
+            _ => {}
+        }
+
         if let Some(service) = services::NAMES.into_iter().find(|name| *name == receiver) {
-            return self.call(service, body, cx);
+            self.call(service, body, cx)?;
+        } else if let Some(node) = self.names.node(receiver) {
+            self.send(node, message.get("src").and_then(Value::as_str), body, cx)?;
+        } else if receiver == CONTROL {
+            self.initialized(&body, cx)?;
+        } else if receiver.starts_with('c') {
+            self.reply(receiver, body, cx)?;
+        } else {
+            let nodes = short(&self.names.all().join(", "));
+            return Err(format!("sends to an unknown receiver: expected {nodes}, a client or a service"));
         }
-        match (receiver, receiver.parse::<NodeId>()) {
-            (CONTROL, _) => self.initialized(&body, cx),
-            (CLOCK, _) => self.ask_clock(&body, cx),
-            ("checker", _) => self.report(&body, cx),
-            (_, Ok(node)) if node.index() < programs as usize => {
-                let source = message.get("src").and_then(Value::as_str).map_or(cx.id().to_string(), str::to_owned);
-                if source == CONTROL {
-                    return Err("repeats its input: expected a reply with its own ID in `src`".to_owned());
-                }
-                cx.send(node, Message::Program { source, body });
-                Ok(())
+        if cx.config().as_maelstrom { self.check_envelope(&message) } else { Ok(()) }
+    }
+
+    /// Checks the fields of a message other than `dest` and `body`, as Maelstrom does.
+    fn check_envelope(&self, fields: &Map<String, Value>) -> Result<(), String> {
+        let is_known =
+            |name: &str| name.starts_with('c') || self.names.node(name).is_some() || services::NAMES.contains(&name);
+        if !fields.get("src").and_then(Value::as_str).is_some_and(is_known) {
+            return Err("prints an invalid message: expected its own ID in `src`".to_owned());
+        }
+        match fields.iter().find(|(name, value)| *name != "src" && (*name != "id" || !value.is_i64())) {
+            Some((name, _)) => {
+                Err(format!("prints an invalid message: found `{name}`, expected only `src`, `dest` and `body`"))
             }
-            _ if receiver.starts_with('c') => self.reply(receiver, body, cx),
-            _ => Err(format!("sends to an unknown receiver: expected n1 to n{programs}, a client or a service")),
+            None => Ok(()),
         }
+    }
+
+    fn send<H: Hosting>(
+        &self,
+        to: NodeId,
+        source: Option<&str>,
+        body: Body,
+        cx: &mut Context<H>,
+    ) -> Result<(), String> {
+        let source = source.unwrap_or(self.names.name(cx.id())).to_owned();
+        if source == CONTROL {
+            return Err("repeats its input: expected a reply with its own ID in `src`".to_owned());
+        }
+        let is_early = cx.config().as_maelstrom && self.unanswered.is_some();
+        cx.send(to, if is_early { Message::Early { source, body } } else { Message::Program { source, body } });
+        Ok(())
+    }
+
+    /// Interprets a line in the format of the SDKs of Antithesis. They also write events, which mean nothing here.
+    pub fn interpret_assertion<H: Hosting>(&mut self, line: &str, cx: &mut Context<H>) -> Result<(), String> {
+        let line: Value = serde_json::from_str(line).map_err(|_| "writes an assertion that is not JSON")?;
+        line.get("antithesis_assert").map_or(Ok(()), |assertion| self.evaluate(assertion, cx))
+    }
+
+    fn evaluate<H: Hosting>(&mut self, assertion: &Value, cx: &mut Context<H>) -> Result<(), String> {
+        let fact = Fact::of_assertion(assertion).map_err(|why| format!("prints an invalid assertion: {why}"))?;
+        self.assert(fact, cx);
+        Ok(())
     }
 
     pub fn assert<H: Hosting>(&mut self, fact: Fact, cx: &mut Context<H>) {
@@ -74,9 +118,18 @@ impl Running {
         }
     }
 
-    fn report<H: Hosting>(&mut self, body: &Body, cx: &mut Context<H>) -> Result<(), String> {
+    fn report<H: Hosting>(&mut self, mut body: Body, cx: &mut Context<H>) -> Result<(), String> {
+        if let Some(assertion) = body.0.get("antithesis_assert") {
+            return self.evaluate(assertion, cx);
+        }
         if !H::HAS_LOG {
             return Err(NEEDS_LOG.to_owned());
+        }
+
+        for field in ["candidate", "vote"] {
+            if let Some(node) = body.0[field].as_str().and_then(|name| self.names.node(name)) {
+                body.0[field] = json!(node);
+            }
         }
         let fact = Fact::of_log(&body.0).map_err(|why| format!("reports an invalid fact: {why}"))?;
         if let Fact::Log(change @ (LogFact::Elected { .. } | LogFact::TermAdopted { .. })) = &fact {
@@ -97,12 +150,28 @@ impl Running {
         }
         if asked == "init" && cx.config().workload() == Workload::Broadcast {
             self.unanswered = Some("topology");
-            self.inbox.push_front((CONTROL.to_owned(), topology(cx.config(), cx.nodes())));
+            self.inbox.push_front((CONTROL.to_owned(), topology(cx.config(), &self.names), false));
+        } else if cx.config().as_maelstrom {
+            cx.cancel_timer(Timer::Init);
         }
         Ok(())
     }
 
     fn reply<H: Hosting>(&mut self, client: &str, mut body: Body, cx: &mut Context<H>) -> Result<(), String> {
+        // Maelstrom's clients ignore what is not a reply, such as gossip that reaches them by mistake.
+        let is_reply =
+            body.0.get("in_reply_to").is_some() || body.0["type"].as_str().is_none_or(|kind| kind.ends_with("_ok"));
+        if cx.config().as_maelstrom && !is_reply {
+            cx.log(|| format!("sends {body} to {client}, which ignores it"));
+            return Ok(());
+        }
+        if cx.config().as_maelstrom
+            && body.kind() != "error"
+            && body.0.get("msg_id").is_some_and(|id| !id.is_i64() && !id.is_u64())
+        {
+            return Err("sends an invalid reply: expected an integer in `msg_id`, or no such field".to_owned());
+        }
+
         let request: RequestId = format!("{client}#{}", body.0["in_reply_to"])
             .parse()
             .map_err(|_| "sends an invalid reply: expected a client in `dest`, and its `msg_id` in `in_reply_to`")?;
@@ -129,7 +198,7 @@ impl Running {
             return Err(NEEDS_SERVICES.to_owned());
         }
         if self.calls.is_empty() {
-            cx.set_timer(Timer::Resend, cx.config().timeout);
+            cx.set_timer(Timer::Resend, resend_after(cx.config()));
         }
         let call = Call { id: self.random.next_word(), service, body };
         self.calls.insert(call.id, call.clone());
@@ -142,7 +211,7 @@ impl Running {
             cx.send(NodeId::new(cx.nodes() - 1), Message::Call(call.clone()));
         }
         if !self.calls.is_empty() {
-            cx.set_timer(Timer::Resend, cx.config().timeout);
+            cx.set_timer(Timer::Resend, resend_after(cx.config()));
         }
     }
 
@@ -162,7 +231,7 @@ impl Running {
                 return Err(format!("misuses `{CLOCK}`: expected `now`, `random`, or `sleep` with an integer in `ms`"));
             }
         }
-        self.inbox.push_back((CLOCK.to_owned(), answer));
+        self.inbox.push_back((CLOCK.to_owned(), answer, false));
         Ok(())
     }
 
@@ -179,12 +248,17 @@ impl Running {
     }
 }
 
-fn topology(config: &Config, nodes: u32) -> Value {
-    let count = config.programs(nodes);
-    let neighbours = |one: NodeId| {
-        let near =
-            NodeId::all(count).filter(|other| config.topology.connects(one.index(), other.index(), count as usize));
-        (one.to_string(), json!(near.collect::<Vec<_>>()))
+/// Returns the time after which a call to a service is repeated. Maelstrom's services lose nothing, so a repetition
+/// would mostly add to the count of messages.
+fn resend_after(config: &Config) -> Nanos {
+    if config.as_maelstrom { config.timeout.max(Nanos::from_secs(1)) } else { config.timeout }
+}
+
+fn topology(config: &Config, names: &Names) -> Value {
+    let names = names.all();
+    let neighbours = |one: usize| {
+        let near = (0..names.len()).filter(|other| config.topology.connects(one, *other, names.len()));
+        (names[one].to_owned(), json!(near.map(|other| names[other]).collect::<Vec<_>>()))
     };
-    json!({ "type": "topology", "msg_id": 2, "topology": NodeId::all(count).map(neighbours).collect::<Map<_, _>>() })
+    json!({ "type": "topology", "msg_id": 2, "topology": (0..names.len()).map(neighbours).collect::<Map<_, _>>() })
 }

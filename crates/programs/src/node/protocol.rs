@@ -1,10 +1,11 @@
 //! What splitbrain needs to know to run a program from a scenario.
 
 use super::Host;
-use crate::config::Config;
+use super::names::{self, Names};
+use crate::config::{Config, Workload};
 use crate::family::transaction_models;
 use crate::program::{Program, Runtime};
-use splitbrain_core::node::{Delays, FinalReads, Nanos, NodeId, PlantedBug, Protocol, schema_of};
+use splitbrain_core::node::{Delays, FinalReads, Harness, Nanos, NodeId, PlantedBug, Protocol, schema_of};
 use splitbrain_core::spec::names::unknown;
 use splitbrain_registry::{Entry, entry};
 
@@ -54,9 +55,22 @@ impl<const LOG: bool, R: Runtime> Protocol for Host<LOG, R> {
             ("fuel", config.fuel),
             ("timeout", config.timeout.0),
             ("recovery", config.recovery.0),
+            ("patience", config.patience.0),
         ];
         amounts.into_iter().try_for_each(|(key, amount)| require(amount > 0, key, "must be more than 0, found 0"))?;
-        if let Program::Native(_) = Program::load::<R>(config).map_err(|why| ("bin", why))? {
+        let (first, processors) = (config.first_node, config.processors);
+        require(first <= 1, "first_node", &format!("must be 0 or 1, found {first}"))?;
+        require(
+            (1..=64).contains(&processors),
+            "processors",
+            &format!("must be between 1 and 64, found {processors}"),
+        )?;
+        names::check(config, nodes).map_err(|why| ("names", why))?;
+        let has_null =
+            config.args.iter().chain(config.env.keys()).chain(config.env.values()).any(|text| text.contains('\0'));
+        require(!has_null, "args", "or `env` contains a null character, which no program can receive")?;
+
+        if let Program::Supervised(_) | Program::Native(_) = Program::load::<R>(config).map_err(|why| ("bin", why))? {
             let why = "has no effect on a native program: remove it, or compile the program to WASI";
             require(config.cost == Nanos::ZERO, "cost", why)?;
             require(config.sync_failures.is_never(), "sync_failures", why)?;
@@ -73,10 +87,24 @@ impl<const LOG: bool, R: Runtime> Protocol for Host<LOG, R> {
     }
 
     fn may_differ(config: &Config) -> bool {
-        matches!(Program::of(config), Program::Native(_))
+        !matches!(Program::of(config), Program::Wasi(_))
+    }
+
+    fn harness(config: &Config, nodes: u32) -> Harness {
+        let mut harness = Harness::default();
+        harness.helpers = u32::from(config.as_maelstrom && config.services);
+        harness.has_local_clients = config.as_maelstrom;
+        harness.availability = config.availability;
+        let names = Names::of(config, nodes);
+        harness.names = NodeId::all(config.programs(nodes)).map(|node| names.name(node).to_owned()).collect();
+        harness
     }
 
     fn final_reads(config: &Config, nodes: u32) -> Option<FinalReads> {
+        // The final polls are the read-back, which follows after the same pause.
+        if config.as_maelstrom && config.workload() == Workload::Kafka {
+            return Some(FinalReads { after: config.convergence, nodes: Vec::new() });
+        }
         let nodes = NodeId::all(config.programs(nodes)).collect();
         config.workload().is_eventual().then_some(FinalReads { after: config.convergence, nodes })
     }

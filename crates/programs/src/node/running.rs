@@ -1,19 +1,23 @@
 //! Drives a process: passes it its input, and turns its waits into timers and syncs.
 
-use super::disk::{Directory, Record};
+use super::disk::Record;
 use super::host::Hosting;
+use super::launch::launch;
 use super::message::Timer;
+use super::names::Names;
+use super::output::{NEEDS_LOG, NEEDS_SERVICES};
 use super::services::Call;
 use crate::family::{Fact, short};
 use crate::process::{Output, Process, Wait, Wake};
-use crate::program::{Program, spawn};
 use serde_json::{Value, json};
 use splitbrain_core::node::{Context, Nanos, NodeId, Stream};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
-use std::sync::Arc;
 
 /// The client that sends `init` and `topology`.
 pub const CONTROL: &str = "c0";
+
+/// The time that Maelstrom waits for the answer to `init`.
+pub const INIT_TIMEOUT: Nanos = Nanos::from_secs(10);
 
 /// The maximum number of syncs without time passing. Syncs can take no time, and a program can sync in a loop.
 const SYNCS_MAX: u32 = 200;
@@ -29,8 +33,11 @@ pub struct Running {
     pub random: Stream,
     /// The request of [`CONTROL`] that the program has not answered yet. Requests of clients wait for the answer.
     pub unanswered: Option<&'static str>,
-    /// The senders and bodies of messages that the process has not received yet.
-    pub inbox: VecDeque<(String, Value)>,
+    /// The messages that the process has not received yet: the sender, the body, and whether it waits for that answer.
+    pub inbox: VecDeque<(String, Value, bool)>,
+    pub names: Names,
+    /// The standard error since the program has last waited.
+    log: Vec<String>,
     /// The result of the sync that the process waits for.
     pub syncing: Option<bool>,
     /// The time of the last sync, and the number of syncs at that time.
@@ -50,23 +57,18 @@ pub struct Running {
 
 impl Running {
     /// Starts the program and sends it `init`.
-    ///
-    /// # Panics
-    /// Panics if the operating system cannot create a directory or a process.
     pub fn start<H: Hosting>(random: Stream, cx: &mut Context<H>) -> Running {
-        let config = cx.config();
-        let process = match Program::of(config) {
-            Program::Wasi(module) => module.start(config, cx.stable().files.cached.clone(), random.part(0)),
-            Program::Native(path) => working_directory(cx)
-                .and_then(|directory| spawn(&path, config, directory.0.path()))
-                .unwrap_or_else(|error| panic!("`{}` cannot start: {error}", config.bin)),
-        };
+        let (config, names) = (cx.config(), Names::of(cx.config(), cx.nodes()));
+        let init = json!({ "type": "init", "msg_id": 1, "node_id": names.name(cx.id()), "node_ids": names.all() });
+        let process = launch(names.name(cx.id()), random.part(0), cx);
         let mut running = Running {
             process,
             wait: Wait::Input(None),
             random,
             unanswered: Some("init"),
             inbox: VecDeque::new(),
+            names,
+            log: Vec::new(),
             syncing: None,
             syncs: (Nanos::ZERO, 0),
             has_replied: false,
@@ -80,17 +82,33 @@ impl Running {
         if !config.sync_failures.is_never() {
             running.assert(sync_fails(false), cx);
         }
-        let all: Vec<NodeId> = NodeId::all(config.programs(cx.nodes())).collect();
-        running.receive(CONTROL, json!({ "type": "init", "msg_id": 1, "node_id": cx.id(), "node_ids": all }), cx);
+        if config.as_maelstrom {
+            cx.set_timer(Timer::Init, INIT_TIMEOUT);
+        }
+        running.receive(CONTROL, init, cx);
         running
     }
 
     pub fn has_ended(&self) -> bool {
-        matches!(self.wait, Wait::Ended(_) | Wait::Killed(_))
+        matches!(self.wait, Wait::Ended(_) | Wait::Killed(_) | Wait::Unsupported(_))
+    }
+
+    /// Reports a program that is not ready in time.
+    pub fn end_patience<H: Hosting>(&self, cx: &mut Context<H>) {
+        if let Some(kind) = self.unanswered {
+            let expected = format!("expected `{kind}_ok` on standard output, with a newline and flushed");
+            cx.fact(Fact::Malformed { how: format!("does not answer `{kind}` within {INIT_TIMEOUT}: {expected}") });
+        }
     }
 
     pub fn receive<H: Hosting>(&mut self, source: &str, body: Value, cx: &mut Context<H>) {
-        self.inbox.push_back((source.to_owned(), body));
+        self.enqueue(source, body, false, cx);
+    }
+
+    /// Does the same. With `must_wait`, the program gets the message only when it has answered `init` and `topology`.
+    pub fn enqueue<H: Hosting>(&mut self, source: &str, body: Value, must_wait: bool, cx: &mut Context<H>) {
+        let is_request = source != CONTROL && source.starts_with('c');
+        self.inbox.push_back((source.to_owned(), body, must_wait || is_request));
         if self.feed(cx.id()) {
             self.run(Wake::Input, cx);
         }
@@ -102,11 +120,12 @@ impl Running {
         let due = match self.unanswered {
             None => 0..self.inbox.len(),
             Some(_) => {
-                let next = self.inbox.iter().position(|(source, _)| source == CONTROL || !source.starts_with('c'));
+                let next = self.inbox.iter().position(|(.., must_wait)| !must_wait);
                 next.filter(|_| reads).map_or(0..0, |next| next..next + 1)
             }
         };
-        for (source, body) in self.inbox.drain(due.clone()) {
+        let id = self.names.name(id);
+        for (source, body, _) in self.inbox.drain(due.clone()) {
             self.process.give(&format!(r#"{{"src":{},"dest":"{id}","body":{body}}}"#, json!(source)));
         }
         reads && !due.is_empty()
@@ -118,7 +137,10 @@ impl Running {
 
     /// Lets the process run until it needs another event.
     pub fn run<H: Hosting>(&mut self, mut wake: Wake, cx: &mut Context<H>) {
-        let (had_timer, mut log) = (matches!(self.wait, Wait::Input(Some(_))), Vec::new());
+        let had_timer = matches!(self.wait, Wait::Input(Some(_)));
+        if !self.process.is_busy() {
+            self.log.clear();
+        }
         for round in 1.. {
             let (mut outputs, wait) = self.process.resume(cx.now(), wake);
             let spins = || Wait::Killed("asks `sim-clock` again and again without waiting".to_owned());
@@ -127,7 +149,7 @@ impl Running {
                 outputs.retain(|output| matches!(output, Output::Log(_)));
                 outputs.drain(..outputs.len().saturating_sub(LAST_LINES));
             }
-            outputs.into_iter().for_each(|output| self.carry_out(output, &mut log, cx));
+            outputs.into_iter().for_each(|output| self.carry_out(output, cx));
             wake = match (self.feed(cx.id()), &self.wait) {
                 (true, _) => Wake::Input,
                 (_, Wait::Space) => Wake::Disk(self.has_space(cx)),
@@ -148,23 +170,37 @@ impl Running {
             Wait::Sync(..) => self.sync(cx),
             Wait::Ended(how) | Wait::Killed(how) => {
                 let is_allowed = self.disk_has_failed && matches!(self.wait, Wait::Ended(_));
-                cx.fact(Fact::Ended { how: format!("{how}{}", excerpt(&log)), is_allowed });
+                cx.fact(Fact::Ended { how: format!("{how}{}", excerpt(&self.log)), is_allowed });
             }
+            Wait::Unsupported(why) => cx.fact(Fact::Unsupported { why: format!("{why}{}", excerpt(&self.log)) }),
         }
     }
 
-    fn carry_out<H: Hosting>(&mut self, output: Output, log: &mut Vec<String>, cx: &mut Context<H>) {
+    fn carry_out<H: Hosting>(&mut self, output: Output, cx: &mut Context<H>) {
         match output {
             Output::Line(line) => {
                 self.has_printed = true;
-                if let Err(why) = self.interpret(&line, cx) {
-                    cx.fact(Fact::Malformed { how: format!("{why}; it wrote `{}`", short(&line)) });
+                match self.interpret(&line, cx) {
+                    Ok(()) => {}
+                    // The scenario is to blame for these, and not the program.
+                    Err(why) if why == NEEDS_SERVICES || why == NEEDS_LOG => cx.fact(Fact::Unsupported { why }),
+                    Err(why) => cx.fact(Fact::Malformed { how: format!("{why}; it wrote `{}`", short(&line)) }),
                 }
             }
             Output::Log(line) => {
                 cx.log(|| format!("logs: {}", line.replace('\t', "  ")));
-                log.push(line);
+                // Only both ends appear in a report.
+                if self.log.len() > 2 * LAST_LINES {
+                    self.log.remove(LAST_LINES);
+                }
+                self.log.push(line);
             }
+            Output::Assertion(line) => {
+                if let Err(why) = self.interpret_assertion(&line, cx) {
+                    cx.fact(Fact::Malformed { how: format!("{why}; it wrote `{}`", short(&line)) });
+                }
+            }
+            Output::Called(call) => cx.log(|| call),
             Output::Changed(path, change) => {
                 self.has_replied = false;
                 cx.write_lazy(Record::Change { path, change, is_damaged: false });
@@ -201,15 +237,6 @@ impl Running {
 /// Returns the assertion that makes a run vacuous if `config.sync_failures` has no effect.
 fn sync_fails(is_true: bool) -> Fact {
     Fact::Asserted { name: "a sync fails".to_owned(), is_true, must_occur: true, details: None }
-}
-
-fn working_directory<H: Hosting>(cx: &mut Context<H>) -> std::io::Result<Directory> {
-    if let Some(directory) = &cx.stable().directory {
-        return Ok(directory.clone());
-    }
-    let directory = Directory(Arc::new(tempfile::tempdir()?));
-    cx.write(Record::Directory(directory.clone()));
-    Ok(directory)
 }
 
 /// Quotes the standard error of a program's last step. Go prints the cause first and Python last, so both ends stay.

@@ -33,7 +33,19 @@ struct Store {
 }
 
 impl Store {
-    /// Executes a request on the state at `time`. Only reads may use an old state.
+    /// Returns whether a request would leave the state at `time` as it is.
+    fn ignores(&self, request: &Body, time: u64) -> bool {
+        let (fields, key) = (&request.0, request.0["key"].to_string());
+        let current = self.versions.get(&key).into_iter().flatten().rfind(|(written, _)| *written <= time);
+        match (request.kind(), current.map(|(_, value)| value)) {
+            ("write", current) => current == Some(&fields["value"]),
+            ("cas", Some(value)) => *value != fields["from"] || *value == fields["to"],
+            ("cas", None) => fields["create_if_not_exists"] != true,
+            _ => true,
+        }
+    }
+
+    /// Executes a request on the state at `time`. Only a request that changes nothing may use an old state.
     fn execute(&mut self, request: &Body, time: u64) -> Value {
         let fields = &request.0;
         let versions = self.versions.entry(fields["key"].to_string()).or_default();
@@ -47,8 +59,10 @@ impl Store {
             ("read" | "cas", None) => return error(20, "key does not exist"),
             _ => return error(10, "expected read, write or cas"),
         };
-        self.time += 1;
-        versions.push((self.time, new.clone()));
+        if time >= self.time {
+            self.time += 1;
+            versions.push((self.time, new.clone()));
+        }
         json!({ "type": format!("{}_ok", request.kind()) })
     }
 }
@@ -74,11 +88,11 @@ impl Services {
         self.answers.get(&(node, call.id))
     }
 
-    pub fn execute(&mut self, node: NodeId, call: &Call, random: u64) {
+    pub fn execute(&mut self, node: NodeId, call: &Call, random: u64, is_lax: bool) {
         let request = &call.body;
         let mut answer = match call.service {
             "lin-kv" => self.linearizable.execute(request, u64::MAX),
-            "seq-kv" => self.sequentially(node, request, random),
+            "seq-kv" => self.sequentially(node, request, random, is_lax),
             "lww-kv" => {
                 if random & 2 == 0 {
                     self.exchange(&request.0["key"].to_string());
@@ -95,10 +109,12 @@ impl Services {
         self.answers.insert((node, call.id), Body(answer));
     }
 
-    fn sequentially(&mut self, node: NodeId, request: &Body, random: u64) -> Value {
+    fn sequentially(&mut self, node: NodeId, request: &Body, random: u64, is_lax: bool) -> Value {
         let (store, seen) = (&mut self.sequential, self.seen.entry(node).or_default());
         let choices = (store.time - *seen + 1).min(STATES);
-        let age = if request.kind() == "read" { random % choices } else { 0 };
+        let may_be_stale =
+            request.kind() == "read" || (is_lax && store.ignores(request, store.time - random % choices));
+        let age = if may_be_stale { random % choices } else { 0 };
         let answer = store.execute(request, store.time - age);
         *seen = store.time - age;
         answer
@@ -125,7 +141,7 @@ mod tests {
         let mut services = Services::default();
         let mut ask = |node: u32, id: u64, body: Value| {
             let call = Call { id, service, body: Body(body) };
-            services.execute(NodeId::new(node), &call, mix(id * 2 + u64::from(node)));
+            services.execute(NodeId::new(node), &call, mix(id * 2 + u64::from(node)), false);
             services.answer(NodeId::new(node), &call).unwrap().0["value"].as_u64().unwrap_or(0)
         };
         let round = |value| {
@@ -133,6 +149,31 @@ mod tests {
             ask(1, value, json!({ "type": "read", "key": "k" }))
         };
         (1..=200).map(round).collect()
+    }
+
+    #[test]
+    fn a_write_that_changes_nothing_may_leave_its_node_behind() {
+        let reads = |is_lax| -> std::collections::BTreeSet<u64> {
+            let one = |seed: u64| {
+                let mut services = Services::default();
+                let write = |key, value| json!({ "type": "write", "key": key, "value": value });
+                let requests = [
+                    (1, write("own", 0)),
+                    (0, write("k", 1)),
+                    (1, write("own", 0)),
+                    (1, json!({ "type": "read", "key": "k" })),
+                ];
+                let mut answer = Value::Null;
+                for ((node, body), id) in requests.into_iter().zip(0..) {
+                    let (node, call) = (NodeId::new(node), Call { id, service: "seq-kv", body: Body(body) });
+                    services.execute(node, &call, mix(seed * 4 + id), is_lax);
+                    answer = services.answer(node, &call).unwrap().0["value"].clone();
+                }
+                answer.as_u64().unwrap_or(0)
+            };
+            (0..50).map(one).collect()
+        };
+        assert_eq!((reads(false), reads(true)), ([1].into(), [0, 1].into()));
     }
 
     #[test]

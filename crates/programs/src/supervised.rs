@@ -1,0 +1,142 @@
+//! A native process under the supervisor, which simulates its clocks, threads and random numbers.
+
+use crate::config::Config;
+use crate::process::{ASSERTIONS_VARIABLE, FLOOD, Lines, Output, Process, Wait, Wake};
+use splitbrain_core::node::{Nanos, NodeId, Purpose, Stream, details};
+use splitbrain_supervisor::{self as supervisor, Channel, Exit, Options, REPORT_FILE, StartError, Status, Supervisor};
+use std::collections::BTreeMap;
+use std::ffi::OsString;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+pub use splitbrain_supervisor::Machine;
+
+/// The variables of the user that a program gets unchanged are all but these. They differ between two terminals, and
+/// the size of the environment decides the addresses on the stack.
+const VOLATILE: [&str; 12] =
+    ["_", "OLDPWD", "SHLVL", "DISPLAY", "WINDOWID", "COLUMNS", "LINES", "TMUX", "TMUX_PANE", "STY", "GPG_TTY", "TERM"];
+const VOLATILE_PREFIXES: [&str; 4] = ["SSH_", "XDG_SESSION", "DBUS_", "TERM_"];
+
+/// A wait up to this long is part of the program's work.
+const BUSY: Nanos = Nanos::from_millis(1);
+
+fn environment(config: &Config) -> BTreeMap<OsString, OsString> {
+    let is_volatile =
+        |name: &str| VOLATILE.contains(&name) || VOLATILE_PREFIXES.iter().any(|start| name.starts_with(start));
+    let mut variables: BTreeMap<_, _> =
+        std::env::vars_os().filter(|(name, _)| !is_volatile(&name.to_string_lossy())).collect();
+    let own =
+        [("PWD", "/tmp"), ("TMPDIR", "/tmp"), ("PYTHONDONTWRITEBYTECODE", "1"), (ASSERTIONS_VARIABLE, REPORT_FILE)];
+    variables.extend(own.map(|(name, value)| (name.into(), value.into())));
+    variables.extend(config.env.iter().map(|(name, value)| (name.into(), value.into())));
+    variables
+}
+
+/// Creates the machine of a node.
+pub fn machine(path: &Path, config: &Config, node: NodeId, name: &str) -> Result<Arc<Machine>, StartError> {
+    let environment = environment(config);
+
+    // The program may need whatever the user has named, even if that is in a folder such as /tmp.
+    let texts = environment.values().map(|value| value.to_string_lossy()).chain(config.args.iter().map(Into::into));
+    let mut visible: Vec<PathBuf> = [path.to_owned()].into_iter().chain(std::env::current_dir()).collect();
+    for text in texts {
+        visible.extend(text.split([':', '=', ' ']).filter(|part| part.starts_with('/')).map(PathBuf::from));
+    }
+
+    let options = Options {
+        program: path.to_owned(),
+        arguments: config.args.iter().map(Into::into).collect(),
+        environment,
+        visible,
+        host_name: name.to_owned(),
+        // Programs use their process ID to make values unique among the nodes.
+        first_process: 1000 + 128 * node.index() as u32,
+        processors: config.processors,
+        patience: u32::try_from(config.patience.0.div_ceil(1_000_000_000)).unwrap_or(u32::MAX),
+        output_max: config.output.0,
+    };
+    Machine::new(options).map(Arc::new)
+}
+
+/// Checks that the program can start. None of its instructions runs.
+pub fn check(path: &Path, config: &Config) -> Result<(), String> {
+    let machine = machine(path, config, NodeId::new(0), "n1");
+    match machine.and_then(|machine| Supervisor::start(machine, Stream::new(0, Purpose::Choices, 0), Nanos::ZERO)) {
+        Ok(_) => Ok(()),
+        Err(StartError::Program(why)) => Err(why),
+        Err(StartError::System(why)) => Err(format!("{why}. {}", crate::program::WITHOUT_SUPERVISOR)),
+    }
+}
+
+pub fn start(
+    machine: Arc<Machine>,
+    config: &Config,
+    random: Stream,
+    now: Nanos,
+) -> Result<Box<dyn Process>, StartError> {
+    let mut supervisor = Supervisor::start(machine, random, now)?;
+    supervisor.describe_calls(config.trace_calls || details::are_wanted());
+    Ok(Box::new(Supervised { supervisor, lines: Default::default(), due: None, is_busy: false }))
+}
+
+struct Supervised {
+    supervisor: Supervisor,
+    /// The unfinished line of each channel.
+    lines: [Lines; 3],
+    due: Option<Nanos>,
+    is_busy: bool,
+}
+
+impl Process for Supervised {
+    fn give(&mut self, line: &str) {
+        self.supervisor.give(line.as_bytes());
+        self.supervisor.give(b"\n");
+    }
+
+    fn resume(&mut self, now: Nanos, wake: Wake) -> (Vec<Output>, Wait) {
+        // A schedule can fire a timer before it is due, and the program must still find it expired.
+        let now = self.due.filter(|_| wake == Wake::Time).map_or(now, |due| due.max(now));
+        let (mut happened, status) = self.supervisor.run(now);
+        if matches!(status, Status::Ended(_)) {
+            happened.push(supervisor::Output::Written(Channel::Error, b"\n".to_vec()));
+        }
+
+        let mut outputs = Vec::new();
+        for output in happened {
+            match output {
+                supervisor::Output::Called(call) => outputs.push(Output::Called(call)),
+                supervisor::Output::Written(channel, bytes) => {
+                    outputs.extend(self.lines[channel as usize].add(&bytes).into_iter().map(match channel {
+                        Channel::Out => Output::Line,
+                        Channel::Error => Output::Log,
+                        Channel::Report => Output::Assertion,
+                    }));
+                }
+            }
+        }
+
+        self.due = if let Status::Waits(due) = status { due } else { None };
+        self.is_busy = self.due.is_some_and(|due| due <= now + BUSY);
+        (outputs, self.wait(status))
+    }
+
+    fn is_busy(&self) -> bool {
+        self.is_busy
+    }
+}
+
+impl Supervised {
+    fn wait(&self, status: Status) -> Wait {
+        let how = match status {
+            Status::Waits(due) => return Wait::Input(due),
+            Status::Floods => return Wait::Killed(FLOOD.to_owned()),
+            Status::Unsupported(why) => return Wait::Unsupported(why),
+            Status::Ended(Exit::Code(code)) => format!("exits with code {code}"),
+            Status::Ended(Exit::Signal(signal)) => format!("dies of signal {signal}"),
+        };
+        match self.supervisor.read_only_path() {
+            Some(path) => Wait::Unsupported(format!("{how} after it could not write to {path}: only /tmp is writable")),
+            None => Wait::Ended(how),
+        }
+    }
+}

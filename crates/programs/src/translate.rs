@@ -1,0 +1,276 @@
+//! Translates Maelstrom's options into a scenario, and into the command that runs it.
+
+use crate::config::Workload;
+use crate::node::{NEEDS_LOG, NEEDS_SERVICES};
+use crate::options::{Distribution, Nemesis, Options};
+use crate::program::is_module;
+use clap::error::ErrorKind;
+use clap::{CommandFactory, Parser};
+use serde_json::{Value, json};
+use splitbrain_core::node::Nanos;
+use splitbrain_engine::observe::summary::Ending;
+use splitbrain_registry::{Entry, find};
+use splitbrain_scenario::{Runnable, Scenario, apply_override};
+use std::ffi::OsString;
+use std::path::PathBuf;
+
+/// The values of the options that are not given.
+struct Defaults {
+    nodes: u32,
+    time_limit: u32,
+    rate: f64,
+    latency: Option<u32>,
+    nemesis_interval: Nanos,
+    key_count: Option<u32>,
+    /// Whether the services exist even if a short trial has not used them.
+    has_services: bool,
+    out: Option<&'static str>,
+}
+
+/// Those of `maelstrom test`.
+const OF_MAELSTROM: Defaults = Defaults {
+    nodes: 5,
+    time_limit: 60,
+    rate: 5.0,
+    latency: Some(0),
+    nemesis_interval: Nanos::from_secs(10),
+    key_count: Some(10),
+    has_services: true,
+    out: Some("store"),
+};
+
+/// Those without `test`: a short run with frequent faults.
+const SHORT: Defaults = Defaults {
+    nodes: 3,
+    time_limit: 10,
+    rate: 30.0,
+    latency: None,
+    nemesis_interval: Nanos::from_secs(1),
+    key_count: None,
+    has_services: false,
+    out: None,
+};
+
+/// The delays of `--latency 0`. Maelstrom's threads and pipes take about as long, and time must pass while nodes talk.
+const NO_LATENCY: [Nanos; 2] = [Nanos(100_000), Nanos(500_000)];
+
+/// A protocol, and the overrides that turn its default scenario into the requested one.
+struct Settings {
+    protocol: &'static str,
+    overrides: Vec<String>,
+}
+
+/// The options, with their defaults.
+struct Test(Options, &'static Defaults);
+
+impl Test {
+    fn names(&self) -> Vec<&str> {
+        let given = self.0.nodes.iter().chain(self.0.nodes_file.iter().flatten()).map(|name| name.trim());
+        given.filter(|_| self.0.node_count.is_none()).collect()
+    }
+
+    fn nodes(&self) -> u32 {
+        self.0.node_count.or(Some(self.names().len() as u32).filter(|count| *count > 0)).unwrap_or(self.1.nodes)
+    }
+
+    fn length(&self) -> Nanos {
+        Nanos::from_secs(self.0.time_limit.unwrap_or(self.1.time_limit).into())
+    }
+
+    fn mean_latency(&self) -> Option<Nanos> {
+        self.0.latency.or(self.1.latency).map(|mean| Nanos::from_millis(mean.into()))
+    }
+
+    fn latency(&self) -> Option<Value> {
+        self.mean_latency().map(|mean| match self.0.latency_dist {
+            _ if mean == Nanos::ZERO => json!({ "uniform": NO_LATENCY }),
+            Distribution::Constant => json!({ "constant": mean }),
+            Distribution::Uniform => json!({ "uniform": [NO_LATENCY[0], mean * 2 - NO_LATENCY[0]] }),
+            Distribution::Exponential => json!({ "exponential": { "min": NO_LATENCY[0], "mean": mean } }),
+        })
+    }
+
+    /// Each kind of fault begins soon after the start, as in Maelstrom, and is then active half of the time.
+    fn faults(&self) -> Vec<Value> {
+        let half = Nanos(self.0.nemesis_interval.unwrap_or(self.1.nemesis_interval).0 / 2);
+        let first = [Nanos::ZERO, Nanos(half.min(self.length()).0 / 5)];
+        let mut faults = Vec::new();
+        for nemesis in &self.0.nemesis {
+            let (kind, fault) = match nemesis {
+                Nemesis::Partition if self.nodes() == 1 => continue,
+                Nemesis::Partition => ("partition", json!({ "shape": "any" })),
+                Nemesis::Kill => ("crash", json!({ "target": "random", "unsynced": "any" })),
+                Nemesis::Pause => ("pause", json!({ "target": "random" })),
+            };
+            let repeats = (half * 3 < self.length()).then_some(("every", [half * 3, half * 5]));
+            for (key, times) in [("at", first)].into_iter().chain(repeats) {
+                let mut fault = fault.clone();
+                // A partition need not cut a message: many programs send none.
+                (fault[key], fault["for"], fault["chance"]) = (json!(times), json!([half, half * 3]), json!(1));
+                faults.push(json!({ kind: fault }));
+            }
+        }
+        faults
+    }
+
+    /// Returns the settings of the clients.
+    fn workload(&self) -> Vec<(&'static str, Value)> {
+        let Test(options, defaults) = self;
+        let clients = options.concurrency.0 * if options.concurrency.1 { self.nodes() } else { 1 };
+        let rate = options.rate.unwrap_or(defaults.rate).max(1e-7);
+        let every = Nanos((1e9 / rate) as u64);
+        let timeout = match options.workload {
+            Workload::LinKv => (self.mean_latency().unwrap_or_default() * 10).max(Nanos::from_secs(1)),
+            _ => Nanos::from_secs(5),
+        };
+        // `other` is a second kind of write in these workloads, and Maelstrom reads as often as it writes.
+        let has_two_kinds = !matches!(options.workload, Workload::LinKv | Workload::Kafka);
+        vec![
+            ("workload.clients", json!(clients)),
+            ("workload.keys", json!(options.key_count.or(defaults.key_count))),
+            ("workload.mix", json!(has_two_kinds.then(|| json!({ "read": 1, "write": 1 })))),
+            ("workload.operations", json!(100 + 2 * self.length().0 / every.0)),
+            ("workload.arrivals", json!({ "every": every })),
+            // This pause applies after the faults, when nothing arrives any more.
+            ("workload.think", json!(every.clamp(Nanos::from_millis(10), Nanos::from_millis(100)))),
+            ("workload.timeout", json!(timeout)),
+            ("workload.deadline", json!(timeout)),
+        ]
+    }
+
+    fn settings(&self, has_log: bool, has_services: bool) -> Settings {
+        let (options, names, faults) = (&self.0, self.names(), self.faults());
+        let values = [
+            ("config.bin", json!(options.bin)),
+            ("config.args", json!((!options.args.is_empty()).then_some(&options.args))),
+            ("config.workload", json!(options.workload)),
+            ("config.as_maelstrom", json!(true)),
+            ("config.services", json!(has_services.then_some(true))),
+            ("config.first_node", json!(options.node_count.map(|_| 0))),
+            ("config.names", json!((!names.is_empty()).then_some(names))),
+            ("config.availability", json!(options.availability)),
+            ("config.durable", json!(options.no_crashes.then_some(false))),
+            ("config.topology", json!(options.topology)),
+            ("config.consistency_models", json!(options.consistency_models)),
+            ("config.max_txn_length", json!(options.max_txn_length)),
+            ("config.max_writes_per_key", json!(options.max_writes_per_key)),
+            ("nodes", json!(self.nodes() + u32::from(has_services))),
+            ("network.latency", json!(self.latency())),
+            ("faults", json!((!faults.is_empty()).then_some(faults))),
+            ("plan", json!(options.plan)),
+            ("run.for", json!(self.length())),
+        ];
+        let given = values.into_iter().chain(self.workload()).filter(|(_, value)| !value.is_null());
+        let overrides = given.map(|(path, value)| match value.as_str() {
+            Some(text) if serde_json::from_str::<Value>(text).is_err() => format!("{path}={text}"),
+            _ => format!("{path}={value}"),
+        });
+        let protocol = if has_log { "maelstrom-log" } else { "maelstrom" };
+        Settings { protocol, overrides: overrides.chain(options.set.iter().cloned()).collect() }
+    }
+
+    /// Runs the program briefly to see whether it reports facts or uses services.
+    fn detected(&self, entries: &[Entry]) -> Settings {
+        let (mut has_log, mut has_services) = (false, self.1.has_services);
+        loop {
+            let mut trial = self.settings(has_log, has_services);
+            trial.overrides.retain(|change| !change.starts_with("faults") && !change.starts_with("plan="));
+            let short =
+                ["run.for=1s", "workload.operations=20", "workload.arrivals.every=30ms", "config.convergence=0s"];
+            trial.overrides.extend(short.map(str::to_owned));
+            match trial.ready(entries).map(|ready| ready.run(0, false).summary.ending) {
+                Some(Ending::Undecided(why)) if !has_log && why.contains(NEEDS_LOG) => has_log = true,
+                Some(Ending::Undecided(why)) if !has_services && why.contains(NEEDS_SERVICES) => has_services = true,
+                _ => return self.settings(has_log, has_services),
+            }
+        }
+    }
+
+    /// Returns the arguments of the command that runs the scenario.
+    fn arguments(&self, settings: &Settings) -> Vec<OsString> {
+        let Test(options, defaults) = self;
+        let verb = match (options.hunt, &options.seeds) {
+            (true, _) => "hunt",
+            (false, Some(_)) => "sweep",
+            (false, None) => "run",
+        };
+        let mut args: Vec<OsString> = ["splitbrain", verb, settings.protocol].map(Into::into).into();
+        args.extend(settings.overrides.iter().map(|change| format!("--set={change}").into()));
+
+        let seeds = options.seeds.clone().or(options.test_count.map(|count| format!("0..{count}")));
+        let jobs = options.jobs.clone().filter(|_| verb != "run");
+        for (option, value) in [("--seed", &options.seed), ("--seeds", &seeds), ("--jobs", &jobs)] {
+            args.extend(value.iter().map(|value| format!("{option}={value}").into()));
+        }
+        let out = options.out.clone().or(defaults.out.filter(|_| verb == "run").map(PathBuf::from));
+        args.extend(out.into_iter().flat_map(|out| ["--out".into(), out.into()]));
+
+        let flags = [
+            (options.log_stderr, "--show=logs"),
+            (options.log_net_send, "--show=sent"),
+            (options.log_net_recv, "--show=received"),
+            (options.json, "--json"),
+            (options.quiet, "--quiet"),
+        ];
+        args.extend(flags.into_iter().filter(|(is_set, _)| *is_set).map(|(_, flag)| flag.into()));
+        args
+    }
+}
+
+impl Settings {
+    fn scenario(&self) -> Option<Value> {
+        let mut scenario = json!({ "about": "A Maelstrom program serves its workload", "protocol": self.protocol });
+        self.overrides.iter().try_for_each(|change| apply_override(&mut scenario, change)).ok()?;
+        Some(scenario)
+    }
+
+    fn ready(&self, entries: &[Entry]) -> Option<Box<dyn Runnable>> {
+        let scenario = Scenario::parse(&self.scenario()?.to_string(), self.protocol, &[]).ok()?;
+        find(entries, &scenario).ok()?.load(scenario).ok()
+    }
+}
+
+/// What a command line with Maelstrom's options comes to.
+pub enum Translation {
+    /// This other command line.
+    Run(Vec<OsString>),
+    /// A scenario to write to this file, or else to print.
+    Write(Value, Option<PathBuf>),
+}
+
+/// Translates the commands `maelstrom` and `new --maelstrom`. Other command lines stay as they are, and so does one
+/// that names a WASI module although `entries` cannot run it. Exits if the options are invalid.
+pub fn translate(entries: &[Entry], has_wasi: bool, all: Vec<OsString>) -> Translation {
+    let mut args: Vec<&OsString> = all.iter().skip(1).collect();
+    let verb = args.iter().position(|arg| *arg != "--quiet" && *arg != "-q").map(|place| args.remove(place));
+    let flag = args.iter().position(|arg| ["--maelstrom", "maelstrom", "maelstrom-log"].iter().any(|name| arg == name));
+    let is_new = match (verb.and_then(|verb| verb.to_str()), flag) {
+        (Some("maelstrom"), _) => false,
+        (Some("new"), Some(flag)) => {
+            args.remove(flag);
+            true
+        }
+        _ => return Translation::Run(all),
+    };
+    let is_test = args.first().is_some_and(|arg| *arg == "test");
+    let options = Options::parse_from(args.into_iter().skip(is_test.into()));
+    if is_new && (options.hunt || options.seed.is_some() || options.seeds.is_some() || options.test_count.is_some()) {
+        Options::command()
+            .error(ErrorKind::ArgumentConflict, "`new` runs nothing: omit --seed, --seeds, --test-count and --hunt")
+            .exit();
+    }
+    if !has_wasi && is_module(&options.bin) {
+        return Translation::Run(all);
+    }
+
+    let test = Test(options, if is_test { &OF_MAELSTROM } else { &SHORT });
+    let settings = test.detected(entries);
+    // If the scenario is invalid, `run` explains why.
+    match settings.scenario().filter(|_| is_new && settings.ready(entries).is_some()) {
+        Some(mut scenario) => {
+            scenario["$schema"] = json!("./scenario.schema.json");
+            Translation::Write(scenario, test.0.out)
+        }
+        None => Translation::Run(test.arguments(&settings)),
+    }
+}
