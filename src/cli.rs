@@ -27,6 +27,12 @@ pub fn main_with(own: &[Entry], args: Vec<OsString>) -> ExitCode {
     let has_wasi = own.iter().any(|entry| entry.name == "maelstrom");
     match translate(&entries, has_wasi, args) {
         Translation::Run(args) => splitbrain_base::cli::main_with_files(&entries, FILES, args),
+        Translation::WriteAndRun(args, scenario, file) => {
+            match splitbrain_base::cli::replace_file(&file, &text(&scenario)) {
+                Ok(()) => splitbrain_base::cli::main_with_files(&entries, FILES, args),
+                Err(code) => code,
+            }
+        }
         Translation::Write(scenario, out) => write_scenario(&entries, &text(&scenario), out.as_deref()),
     }
 }

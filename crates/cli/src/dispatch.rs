@@ -4,6 +4,7 @@ use crate::args::{Cli, Command, Described};
 use crate::catalog::Catalog;
 use crate::doing::take_command;
 use crate::output::{Failure, output_failed, print_bytes, print_data, print_error, say};
+use crate::write::{NewFile, write_files};
 use crate::{
     bugs, cause, check, explain, explore, hunt, lint, list, maelstrom, new, replay, run, shrink, signals, sweep, trace,
     validate, view,
@@ -67,6 +68,12 @@ pub fn main_with_files(entries: &[Entry], built_in: &[(&str, &str)], args: Vec<O
 /// Does what `new` does with a scenario: prints it, or writes it to a file that does not exist yet.
 pub fn write_scenario(entries: &[Entry], text: &str, out: Option<&Path>) -> ExitCode {
     ExitCode::from(new::write(entries, text, out).unwrap_or_else(|failure| failed(&failure)))
+}
+
+/// Writes a JSON file. If that fails, prints why and returns the exit code.
+#[doc(hidden)]
+pub fn replace_file(path: &Path, text: &str) -> Result<(), ExitCode> {
+    write_files(&[NewFile::data(path.to_owned(), text)]).map_err(|failure| ExitCode::from(failed(&failure)))
 }
 
 /// Returns whether an arithmetic overflow panics in this build. A user's crate has its own release profile, which may

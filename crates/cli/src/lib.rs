@@ -57,6 +57,6 @@ mod view;
 mod workers;
 mod write;
 
-#[doc(hidden)]
-pub use dispatch::main_with_files;
 pub use dispatch::{main, main_with, write_scenario};
+#[doc(hidden)]
+pub use dispatch::{main_with_files, replace_file};

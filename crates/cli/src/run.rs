@@ -38,8 +38,8 @@ pub(crate) fn run(catalog: &Catalog, args: &RunArgs, quiet: bool) -> Result<u8, 
     }
     let baseline = args.compare_without_faults.then(|| without_faults(&opened)).transpose()?;
     let several = seeds.count() > 1;
-    let runs_twice = args.twice || opened.ready.may_differ();
-    let twice = if runs_twice { " --twice" } else { "" };
+    let is_wary = !args.twice && opened.ready.may_differ();
+    let twice = if args.twice { " --twice" } else { "" };
     let (mut begun, mut latest) = (Ok(()), seeds.first);
     let begins = |seed| {
         let command = text::command_with("run", scenario, seed, twice);
@@ -52,7 +52,11 @@ pub(crate) fn run(catalog: &Catalog, args: &RunArgs, quiet: bool) -> Result<u8, 
     };
     // With `--twice` both runs are recorded, so that the report can show the first difference.
     let (seeded, records) = (opened.seeded(), args.out.is_some() || !args.show.is_empty());
-    let run = |seed| if runs_twice { seeded.run_twice(seed, true) } else { seeded.run(seed, records) };
+    let run = |seed| match (args.twice, is_wary) {
+        (true, _) => seeded.run_twice(seed, true),
+        (_, true) => seeded.run_warily(seed, true),
+        _ => seeded.run(seed, records),
+    };
     let listening = listen();
     let found = first(&scenario.file.expect, seeds, run, interrupt::flag(), begins);
     begun?;

@@ -129,6 +129,13 @@ pub struct Files {
 }
 
 impl Files {
+    /// Creates the directory /tmp, as if the node had always had it.
+    pub fn add_temporary_directory(&mut self) {
+        let link = Change::Link { inode: self.cached.new_inode(true), from: None, to: Some((ROOT, "tmp".to_owned())) };
+        self.cached.apply(&link);
+        self.durable.apply(&link);
+    }
+
     pub fn change(&mut self, path: String, change: Change) {
         self.cached.apply(&change);
         self.pending.push((path, change));

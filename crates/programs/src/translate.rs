@@ -7,12 +7,12 @@ use crate::program::is_module;
 use clap::error::ErrorKind;
 use clap::{CommandFactory, Parser};
 use serde_json::{Value, json};
-use splitbrain_core::node::Nanos;
+use splitbrain_core::node::{Digest, Nanos};
 use splitbrain_engine::observe::summary::Ending;
 use splitbrain_registry::{Entry, find};
 use splitbrain_scenario::{Runnable, Scenario, apply_override};
 use std::ffi::OsString;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 /// The values of the options that are not given.
 struct Defaults {
@@ -105,8 +105,7 @@ impl Test {
             let repeats = (half * 3 < self.length()).then_some(("every", [half * 3, half * 5]));
             for (key, times) in [("at", first)].into_iter().chain(repeats) {
                 let mut fault = fault.clone();
-                // A partition need not cut a message: many programs send none.
-                (fault[key], fault["for"], fault["chance"]) = (json!(times), json!([half, half * 3]), json!(1));
+                (fault[key], fault["for"]) = (json!(times), json!([half, half * 3]));
                 faults.push(json!({ kind: fault }));
             }
         }
@@ -172,6 +171,9 @@ impl Test {
     /// Runs the program briefly to see whether it reports facts or uses services.
     fn detected(&self, entries: &[Entry]) -> Settings {
         let (mut has_log, mut has_services) = (false, self.1.has_services);
+        if has_services && self.0.workload != Workload::LinKv {
+            return self.settings(has_log, has_services);
+        }
         loop {
             let mut trial = self.settings(has_log, has_services);
             trial.overrides.retain(|change| !change.starts_with("faults") && !change.starts_with("plan="));
@@ -186,16 +188,27 @@ impl Test {
         }
     }
 
+    /// Returns the file in which the scenario is kept, so that the commands in the report are short. Its name depends on
+    /// its content, and other tests therefore do not replace it or its results.
+    fn file(&self, scenario: &Value) -> Option<PathBuf> {
+        let folder = self.1.out.filter(|_| self.0.out.is_none() && !self.0.hunt && self.0.seeds.is_none())?;
+        let (workload, hash) = (json!(self.0.workload), Digest::fingerprint(&scenario.to_string()) as u32);
+        Some(Path::new(folder).join(format!("{}-{hash:08x}.json", workload.as_str()?)))
+    }
+
     /// Returns the arguments of the command that runs the scenario.
-    fn arguments(&self, settings: &Settings) -> Vec<OsString> {
+    fn arguments(&self, settings: &Settings, file: Option<&Path>) -> Vec<OsString> {
         let Test(options, defaults) = self;
         let verb = match (options.hunt, &options.seeds) {
             (true, _) => "hunt",
             (false, Some(_)) => "sweep",
             (false, None) => "run",
         };
-        let mut args: Vec<OsString> = ["splitbrain", verb, settings.protocol].map(Into::into).into();
-        args.extend(settings.overrides.iter().map(|change| format!("--set={change}").into()));
+        let mut args: Vec<OsString> = vec!["splitbrain".into(), verb.into()];
+        args.push(file.map_or(settings.protocol.into(), Into::into));
+        args.extend(
+            settings.overrides.iter().filter(|_| file.is_none()).map(|change| format!("--set={change}").into()),
+        );
 
         let seeds = options.seeds.clone().or(options.test_count.map(|count| format!("0..{count}")));
         let jobs = options.jobs.clone().filter(|_| verb != "run");
@@ -236,6 +249,8 @@ pub enum Translation {
     Run(Vec<OsString>),
     /// A scenario to write to this file, or else to print.
     Write(Value, Option<PathBuf>),
+    /// A command line, and the scenario that it expects in this file.
+    WriteAndRun(Vec<OsString>, Value, PathBuf),
 }
 
 /// Translates the commands `maelstrom` and `new --maelstrom`. Other command lines stay as they are, and so does one
@@ -266,11 +281,15 @@ pub fn translate(entries: &[Entry], has_wasi: bool, all: Vec<OsString>) -> Trans
     let test = Test(options, if is_test { &OF_MAELSTROM } else { &SHORT });
     let settings = test.detected(entries);
     // If the scenario is invalid, `run` explains why.
-    match settings.scenario().filter(|_| is_new && settings.ready(entries).is_some()) {
-        Some(mut scenario) => {
+    let scenario = settings.scenario().filter(|_| settings.ready(entries).is_some());
+    match (scenario.as_ref().and_then(|scenario| test.file(scenario)), scenario) {
+        (_, Some(mut scenario)) if is_new => {
             scenario["$schema"] = json!("./scenario.schema.json");
             Translation::Write(scenario, test.0.out)
         }
-        None => Translation::Run(test.arguments(&settings)),
+        (Some(file), Some(scenario)) => {
+            Translation::WriteAndRun(test.arguments(&settings, Some(&file)), scenario, file)
+        }
+        _ => Translation::Run(test.arguments(&settings, None)),
     }
 }

@@ -4,7 +4,7 @@ use crate::history;
 use crate::liveness::{judge_liveness, liveness_bounds, too_short};
 use crate::names::not_promised;
 use crate::prepared::{Prepared, delays};
-use crate::{Verdict, VerdictKind};
+use crate::{Runnable, Verdict, VerdictKind};
 use serde_json::json;
 use splitbrain_core::node::{Chance, Delays, Nanos, Need, within};
 use splitbrain_engine::cluster::panics::catch_panic;
@@ -63,7 +63,9 @@ impl Prepared {
             violation.evidence += &format!("; {why}");
         }
         judge_liveness(&mut summary, &self.scenario.file.expect, &self.except);
+        let excused = self.harness().allows_idle_faults.then(|| std::mem::take(&mut summary.faults));
         let mut verdict = Verdict::on(&summary, &self.scenario.file.expect);
+        summary.faults.extend(excused.into_iter().flatten());
         if let Some(unmet) =
             self.unavailable(&summary).filter(|_| verdict.kind.badness() <= VerdictKind::Vacuous.badness())
         {
@@ -80,7 +82,7 @@ impl Prepared {
     /// Says if too few operations have completed. The limit does not apply to variants, which have other faults.
     fn unavailable(&self, summary: &Summary) -> Option<String> {
         let applies = summary.ending == Ending::Completed && self.scenario.drawn.is_none() && self.schedule.is_none();
-        let least = self.config.harness(self.scenario.file.nodes).availability.filter(|_| applies)?;
+        let least = self.harness().availability.filter(|_| applies)?;
         let (done, begun) = (summary.clients.done, summary.clients.begun);
         // The limit has been rounded to parts of 2^32, so the share is rounded up.
         let share = Chance::from_parts((u128::from(done) << 32).div_ceil(begun.max(1).into()) as u64);
@@ -152,7 +154,7 @@ impl Prepared {
     pub(crate) fn timed_blueprint(&self) -> Blueprint {
         let mut blueprint = self.config.blueprint();
         blueprint.read_back = self.scenario.file.run.read_back;
-        blueprint.harness = self.config.harness(self.scenario.file.nodes);
+        blueprint.harness = self.harness();
         blueprint.disk_groups = self.disk_groups();
         blueprint
     }

@@ -1,7 +1,7 @@
 //! Runs scenarios without a type parameter for the protocol, for sweeps and commands.
 
 use crate::run::AnyRun;
-use crate::{Parting, Prepared, Replay, Scenario, Twice, Verdict};
+use crate::{Parting, Prepared, Replay, Scenario, Twice, Verdict, VerdictKind};
 use splitbrain_core::node::{Harness, Nanos};
 use splitbrain_core::spec::history::Operation;
 use splitbrain_core::spec::measure::{Arguments, MeasureInfo, Sample};
@@ -43,6 +43,10 @@ pub trait Seeded: Send + Sync {
     fn run(&self, seed: u64, record: bool) -> Finished;
     /// Runs twice from `seed` and compares the two runs.
     fn run_twice(&self, seed: u64, record: bool) -> Finished;
+    /// Does the same, but may omit the second run if the first is long and passes. See [`Harness::seldom_differs`].
+    fn run_warily(&self, seed: u64, record: bool) -> Finished {
+        self.run_twice(seed, record)
+    }
     /// Runs from `seed`, and runs every handler a second time on a copy of its node, to find hidden state.
     fn lint(&self, seed: u64) -> Finished;
     /// Records runs from `seed` until two traces differ, and returns the first difference. Returns `None` if no traces
@@ -88,6 +92,22 @@ impl Seeded for Prepared {
 
     fn run_twice(&self, seed: u64, record: bool) -> Finished {
         let (run, twice) = self.compare_two_runs(seed, record);
+        self.finished(run).with(twice)
+    }
+
+    fn run_warily(&self, seed: u64, record: bool) -> Finished {
+        /// A second run of up to this many steps takes hardly longer than the start of the nodes.
+        const SHORT: u64 = 1000;
+
+        let first = self.run_from(seed, record);
+        if self.harness().seldom_differs
+            && first.summary.steps > SHORT
+            && first.summary.ending == Ending::Completed
+            && first.verdict.kind != VerdictKind::Unmet
+        {
+            return self.finished(first);
+        }
+        let (run, twice) = self.compare_with_second_run(first, seed, record);
         self.finished(run).with(twice)
     }
 

@@ -64,7 +64,11 @@ impl Prepared {
 
     /// Runs twice in this thread. Returns the run with the worse verdict, and the differences.
     pub(crate) fn compare_two_runs(&self, seed: u64, record: bool) -> (AnyRun, Twice) {
-        let (first, second) = (self.run_from(seed, record), self.run_from(seed, record));
+        self.compare_with_second_run(self.run_from(seed, record), seed, record)
+    }
+
+    pub(crate) fn compare_with_second_run(&self, first: AnyRun, seed: u64, record: bool) -> (AnyRun, Twice) {
+        let second = self.run_from(seed, record);
         let worse_is_second = second.verdict.kind.badness() > first.verdict.kind.badness();
         if interrupt::is_set() {
             return (if worse_is_second { second } else { first }, Twice::Interrupted);

@@ -195,7 +195,7 @@ pub fn hunt(
 
 fn one(swarm: &Swarm, job: &Job) -> Ran {
     let drawn = swarm.draw_again(job.seed, &job.redraw);
-    let finished = if drawn.may_differ() { drawn.run_twice(job.seed, false) } else { drawn.run(job.seed, false) };
+    let finished = if drawn.may_differ() { drawn.run_warily(job.seed, false) } else { drawn.run(job.seed, false) };
     let summary = finished.summary;
     let file = &drawn.scenario().file;
     let undecided = match &summary.ending {

@@ -237,6 +237,10 @@ impl Seeded for Swarm {
         self.draw(seed).lint(seed)
     }
 
+    fn run_warily(&self, seed: u64, record: bool) -> Finished {
+        self.draw(seed).run_warily(seed, record)
+    }
+
     fn find_parting(&self, seed: u64) -> Option<Parting> {
         self.draw(seed).find_parting(seed)
     }

@@ -15,6 +15,7 @@ use nix::sys::ptrace::{self, Options as Trace};
 use nix::sys::resource::{Resource, getrlimit, setrlimit};
 use nix::sys::signal::{Signal, kill};
 use nix::sys::stat::{fstat, stat};
+use nix::sys::wait::{WaitPidFlag, WaitStatus, waitpid};
 use nix::unistd::Pid;
 use std::collections::BTreeMap;
 use std::ffi::OsString;
@@ -22,6 +23,7 @@ use std::fmt;
 use std::io::{self, PipeReader, PipeWriter, Read};
 use std::os::fd::AsFd;
 use std::path::PathBuf;
+use std::sync::{Mutex, PoisonError};
 
 /// A file whose bytes arrive as [`Channel::Report`].
 pub const REPORT_FILE: &str = "/run/report";
@@ -103,11 +105,16 @@ pub struct Machine {
 /// The first process of a machine. Dropping it ends all others.
 struct Init(Pid);
 
+/// The first processes that have been killed, and not collected yet.
+static DYING: Mutex<Vec<Pid>> = Mutex::new(Vec::new());
+
 impl Drop for Init {
     fn drop(&mut self) {
-        // Errors only mean that it has already ended.
+        // The kernel takes milliseconds to remove the mounts, so nobody waits for that.
         let _ = kill(self.0, Signal::SIGKILL);
-        crate::stops::reap(self.0);
+        let mut dying = DYING.lock().unwrap_or_else(PoisonError::into_inner);
+        dying.push(self.0);
+        dying.retain(|init| waitpid(*init, Some(WaitPidFlag::WNOHANG)) == Ok(WaitStatus::StillAlive));
     }
 }
 

@@ -19,7 +19,7 @@ use nix::unistd::Pid;
 const LONG_MODE: u64 = 0x33;
 
 /// Waits until a thread that is dying has gone, and returns its last status.
-pub fn reap(thread: Pid) -> Option<i32> {
+fn reap(thread: Pid) -> Option<i32> {
     loop {
         // It may be stopped at its exit. If it is not, this fails.
         let _ = sys::resume(thread, 0, false);

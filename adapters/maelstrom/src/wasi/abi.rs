@@ -27,8 +27,10 @@ pub const NOSPC: Stop = Stop::Errno(51);
 pub const NOSYS: Stop = Stop::Errno(52);
 pub const NOTDIR: Stop = Stop::Errno(54);
 pub const NOTEMPTY: Stop = Stop::Errno(55);
+pub const NOTSOCK: Stop = Stop::Errno(57);
 pub const PERM: Stop = Stop::Errno(63);
 pub const SPIPE: Stop = Stop::Errno(70);
+pub const NOTCAPABLE: Stop = Stop::Errno(76);
 
 /// An address and a length in bytes.
 pub type Buffer = (u64, u64);

@@ -72,6 +72,7 @@ impl Clocks {
 const SUBSCRIPTION_SIZE: u64 = 48;
 const EVENT_SIZE: u64 = 32;
 const CLOCK: u64 = 0;
+const WRITABLE: u64 = 2;
 
 impl System {
     /// Writes an event for each subscription that is ready, and returns their number. Waits if none is.
@@ -82,7 +83,9 @@ impl System {
         for at in (0..count).map(|one| subscriptions + one * SUBSCRIPTION_SIZE) {
             let (user, kind, id) = (memory.number(at, 8)?, memory.number(at + 8, 1)?, memory.number(at + 16, 4)?);
             let (mut errno, mut bytes) = (0, 1);
-            if kind == CLOCK {
+            if kind > WRITABLE {
+                return Err(INVAL);
+            } else if kind == CLOCK {
                 let (timeout, is_absolute) = (memory.number(at + 24, 8)?, memory.number(at + 40, 2)? & 1 == 1);
                 let (from, left) =
                     if is_absolute { (now, timeout.saturating_sub(self.clocks.read(id)?)) } else { (since, timeout) };

@@ -1,6 +1,6 @@
 //! Calls on open files and on the standard streams.
 
-use super::abi::{AGAIN, BADF, Buffer, Call, FBIG, INVAL, IO, ISDIR, Memory, NOSPC, NOTDIR, SPIPE, Stop};
+use super::abi::{AGAIN, BADF, Buffer, Call, FBIG, INVAL, IO, ISDIR, Memory, NOSPC, NOTCAPABLE, NOTDIR, SPIPE, Stop};
 use super::system::System;
 use splitbrain_programs::files::{Change, Inode, ROOT};
 use splitbrain_programs::process::{Output, Wait};
@@ -25,6 +25,8 @@ pub enum Target {
     Stdin,
     Stdout,
     Stderr,
+    /// The file for the assertions of Antithesis' SDKs.
+    Assertions,
     Inode(Inode),
 }
 
@@ -91,6 +93,16 @@ impl System {
         Ok(())
     }
 
+    /// Takes rights from a descriptor. It cannot gain any.
+    pub fn restrict(&mut self, number: u64, rights: u64) -> Call {
+        let open = self.descriptor(number)?;
+        if rights & !open.rights != 0 {
+            return Err(NOTCAPABLE);
+        }
+        open.rights = rights;
+        Ok(())
+    }
+
     pub fn change(&mut self, path: &str, change: Change) {
         self.tree.apply(&change);
         self.outputs.push(Output::Changed(path.to_owned(), change));
@@ -119,6 +131,9 @@ impl System {
 
     pub fn read(&mut self, number: u64, vectors: Buffer, offset: Option<u64>, memory: &mut Memory) -> Call<usize> {
         let open = self.descriptors.get_mut(&number).ok_or(BADF)?;
+        if offset.is_some() && open.inode().is_none() {
+            return Err(SPIPE);
+        }
         let count = if open.target != Target::Stdin {
             let content = self.tree.content(open.file(MAY_READ)?);
             let rest = content.get(offset.unwrap_or(open.position) as usize..).unwrap_or_default();
@@ -139,8 +154,10 @@ impl System {
         let count = bytes.len();
         self.clocks.spins = 0;
         match self.descriptor(number)?.target {
+            Target::Stdout | Target::Stderr if offset.is_some() => return Err(SPIPE),
             Target::Stdout => self.outputs.extend(self.stdout.add(&bytes).into_iter().map(Output::Line)),
             Target::Stderr => self.outputs.extend(self.stderr.add(&bytes).into_iter().map(Output::Log)),
+            Target::Assertions => self.outputs.extend(self.assertions.add(&bytes).into_iter().map(Output::Assertion)),
             Target::Stdin | Target::Inode(_) => return self.write_file(number, bytes, offset).map(|()| count),
         }
         self.printed += count as u64;
@@ -176,12 +193,15 @@ impl System {
         let inode = self.descriptor(number)?.inode().ok_or(SPIPE)?;
         let (size, open) = (self.size(inode), self.descriptor(number)?);
         let base = *[0, open.position, size].get(whence as usize).ok_or(INVAL)?;
-        open.position = base.checked_add_signed(offset).ok_or(INVAL)?;
+        open.position = base.checked_add_signed(offset).filter(|position| *position <= i64::MAX as u64).ok_or(INVAL)?;
         Ok(open.position)
     }
 
     pub fn resize(&mut self, number: u64, new_size: impl Fn(u64) -> u64) -> Call {
         let open = self.descriptor(number)?.clone();
+        if open.target == Target::Assertions {
+            return Ok(());
+        }
         let file = open.file(MAY_WRITE)?;
         let size = new_size(self.size(file));
         self.allow_size(file, size)?;

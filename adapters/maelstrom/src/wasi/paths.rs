@@ -41,12 +41,17 @@ impl System {
                 None => self.tree.parents(directory).next().or(Some(ROOT)),
             };
         }
+        if path.is_empty() {
+            return Err(NOENT);
+        }
+        if path.ends_with('/') && inode.is_some_and(|inode| !inode.is_directory) {
+            return Err(NOTDIR);
+        }
         Ok(Place { path, name, inode })
     }
 
     pub fn open(&mut self, place: Place, how: u64, rights: u64, flags: u64) -> Call<u64> {
-        let number = (PREOPENED + 1..DESCRIPTORS_MAX).find(|number| !self.descriptors.contains_key(number));
-        let number = number.ok_or(MFILE)?;
+        self.free_descriptor()?;
         let creates = how & CREATE != 0 && (place.inode.is_none() || how & EXCLUSIVE != 0);
         let inode = if creates { self.create(&place, false)? } else { place.existing()? };
         if how & DIRECTORY != 0 && !inode.is_directory {
@@ -58,7 +63,16 @@ impl System {
         if how & TRUNCATE != 0 && !self.tree.content(inode).is_empty() {
             self.change(&place.path, Change::Resize { file: inode, size: 0 });
         }
-        self.descriptors.insert(number, Descriptor::new(Target::Inode(inode), place.path, flags, rights));
+        self.add(Descriptor::new(Target::Inode(inode), place.path, flags, rights))
+    }
+
+    fn free_descriptor(&self) -> Call<u64> {
+        (PREOPENED + 1..DESCRIPTORS_MAX).find(|number| !self.descriptors.contains_key(number)).ok_or(MFILE)
+    }
+
+    pub fn add(&mut self, descriptor: Descriptor) -> Call<u64> {
+        let number = self.free_descriptor()?;
+        self.descriptors.insert(number, descriptor);
         Ok(number)
     }
 

@@ -121,7 +121,7 @@ async fn call(mut caller: Caller<'_, Data>, name: &str, arguments: Arguments) ->
                 Err(Stop::Errno(number)) => return Ok(number.into()),
                 Err(Stop::Wait(wait)) => wait,
             };
-            if matches!(system.wait, Wait::Ended(_) | Wait::Killed(_)) {
+            if matches!(system.wait, Wait::Ended(_) | Wait::Killed(_) | Wait::Unsupported(_)) {
                 return Err(Error::msg("the program has ended"));
             }
         }
@@ -171,6 +171,7 @@ fn end(wait: &Wait, error: &Error) -> Wait {
     match (wait, error.downcast_ref::<Trap>()) {
         (Wait::Ended(how), _) => Wait::Ended(format!("{how}{backtrace}")),
         (Wait::Killed(how), _) => Wait::Killed(format!("{how}{backtrace}")),
+        (Wait::Unsupported(why), _) => Wait::Unsupported(format!("{why}{backtrace}")),
         (_, Some(Trap::OutOfFuel)) => {
             Wait::Killed(format!("runs out of fuel: it uses more than `config.fuel` without waiting{backtrace}"))
         }

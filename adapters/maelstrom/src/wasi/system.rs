@@ -1,12 +1,12 @@
 //! The state of the operating system that one process sees, and the dispatch of its calls.
 
-use super::abi::{BADF, Call, INVAL, Memory, NOSYS, Stop};
+use super::abi::{BADF, Call, INVAL, Memory, NOSYS, NOTSOCK, Stop};
 use super::clocks::Clocks;
-use super::descriptors::{Descriptor, PREOPENED};
+use super::descriptors::{Descriptor, PREOPENED, Target};
 use splitbrain::node::{Nanos, Stream};
 use splitbrain_programs::config::Config;
 use splitbrain_programs::files::Tree;
-use splitbrain_programs::process::{FLOOD, Lines, OUTPUTS_MAX, Output, Wait, Wake};
+use splitbrain_programs::process::{ASSERTIONS_VARIABLE, FLOOD, Lines, OUTPUTS_MAX, Output, Wait, Wake};
 use std::collections::BTreeMap;
 
 /// The arguments of a call, as unsigned numbers. `path_open` has the most.
@@ -14,6 +14,9 @@ pub type Arguments = [u64; 9];
 
 /// The maximum number of bytes that a process may write to files before it waits again.
 const WRITTEN_MAX: u64 = 1 << 30;
+
+/// The path that leads to [`Target::Assertions`].
+const ASSERTIONS_FILE: &str = "/assertions.jsonl";
 
 pub struct System {
     args: Vec<String>,
@@ -25,6 +28,7 @@ pub struct System {
     pub input: Vec<u8>,
     pub stdout: Lines,
     pub stderr: Lines,
+    pub assertions: Lines,
     pub outputs: Vec<Output>,
     /// What the suspended call waits for.
     pub wait: Wait,
@@ -40,10 +44,15 @@ pub struct System {
 
 impl System {
     pub fn new(config: &Config, tree: Tree, random: Stream, input_blocks: bool) -> Self {
+        // Other scenarios keep their environment, because its size changes the fuel that a program uses.
+        let mut env = config.env.clone();
+        if config.as_maelstrom {
+            env.entry(ASSERTIONS_VARIABLE.to_owned()).or_insert(ASSERTIONS_FILE.to_owned());
+        }
         System {
             // The path of the module would make the run depend on where it is stored.
             args: ["node".to_owned()].into_iter().chain(config.args.iter().cloned()).collect(),
-            env: config.env.iter().map(|(name, value)| format!("{name}={value}")).collect(),
+            env: env.iter().map(|(name, value)| format!("{name}={value}")).collect(),
             random,
             clocks: Clocks::new(config.cost),
             tree,
@@ -51,6 +60,7 @@ impl System {
             input: Vec::new(),
             stdout: Lines::default(),
             stderr: Lines::default(),
+            assertions: Lines::default(),
             outputs: Vec::new(),
             wait: Wait::Input(None),
             has_space: None,
@@ -105,12 +115,19 @@ impl System {
             "fd_renumber" => self.renumber(a, b),
             "fd_fdstat_get" => memory.put_words(b, &self.descriptor(a)?.status()),
             "fd_fdstat_set_flags" => self.descriptor(a).map(|descriptor| descriptor.flags = b),
-            "fd_advise" | "fd_fdstat_set_rights" | "fd_filestat_set_times" => self.descriptor(a).map(drop),
+            "fd_fdstat_set_rights" => self.restrict(a, b),
+            "fd_advise" if d > 5 => Err(INVAL),
+            "fd_advise" | "fd_filestat_set_times" => self.descriptor(a).map(drop),
+            "sock_accept" | "sock_recv" | "sock_send" | "sock_shutdown" => self.descriptor(a).and(Err(NOTSOCK)),
             "fd_filestat_get" => self.descriptor(a).map(|open| open.inode()).and_then(|of| self.stat(of, b, memory)),
             "fd_prestat_get" if a == PREOPENED => memory.put_words(b, &[1 << 32]),
             "fd_prestat_dir_name" if a == PREOPENED => memory.put(b, b"/"),
             "fd_prestat_get" | "fd_prestat_dir_name" => Err(BADF),
             "fd_readdir" => self.read_directory(a, d, memory.bytes((b, c))?).and_then(|size| memory.put_size(e, size)),
+            "path_open" if memory.text((c, d))? == ASSERTIONS_FILE[1..] => {
+                let descriptor = self.add(Descriptor::new(Target::Assertions, ASSERTIONS_FILE.to_owned(), 0, f))?;
+                memory.put_size(arguments[8], descriptor as usize)
+            }
             "path_open" => {
                 let descriptor = self.open(self.place(a, (c, d), memory)?, e, f, arguments[7])?;
                 memory.put_size(arguments[8], descriptor as usize)
@@ -123,6 +140,9 @@ impl System {
             "path_unlink_file" => self.remove(self.place(a, (b, c), memory)?, false),
             "path_rename" => self.rename(self.place(a, (b, c), memory)?, self.place(d, (e, f), memory)?),
             "path_link" => self.link(&self.place(a, (c, d), memory)?, self.place(e, (f, g), memory)?),
+            "path_symlink" => {
+                Err(Stop::Wait(Wait::Unsupported("creates a symbolic link, which is not simulated".to_owned())))
+            }
             _ => Err(NOSYS),
         }
     }

@@ -111,6 +111,11 @@ pub struct Harness {
     pub helpers: u32,
     /// Whether each client runs next to one node. It then asks no other, and its messages are quick and never lost.
     pub has_local_clients: bool,
+    /// Whether a run can pass although its faults had no effect, because the program may not use the network at all.
+    pub allows_idle_faults: bool,
+    /// Whether two runs differ so seldom that a long run is repeated only if it does not pass. See
+    /// [`Protocol::may_differ`].
+    pub seldom_differs: bool,
     /// The lowest share of the operations that must complete.
     pub availability: Option<Chance>,
     /// The name by which the program knows each node. Empty if these are the usual names.

@@ -94,6 +94,8 @@ impl<const LOG: bool, R: Runtime> Protocol for Host<LOG, R> {
         let mut harness = Harness::default();
         harness.helpers = u32::from(config.as_maelstrom && config.services);
         harness.has_local_clients = config.as_maelstrom;
+        harness.allows_idle_faults = config.as_maelstrom;
+        harness.seldom_differs = config.is_supervised();
         harness.availability = config.availability;
         let names = Names::of(config, nodes);
         harness.names = NodeId::all(config.programs(nodes)).map(|node| names.name(node).to_owned()).collect();
