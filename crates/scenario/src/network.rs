@@ -200,7 +200,7 @@ mod tests {
     use splitbrain_core::node::Nanos;
 
     fn network(text: &str, nodes: u32) -> Result<NetworkModel, Problem> {
-        resolve_network(&serde_json::from_str(text).unwrap(), &[], nodes)
+        resolve_network(&serde_json::from_str(text).unwrap(), &[], nodes, &Harness::default())
     }
 
     #[test]

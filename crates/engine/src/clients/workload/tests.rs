@@ -44,7 +44,7 @@ fn a_bound_client_asks_one_node_until_the_faults_end() {
         assert_eq!(clients.woken(request, clients.attempt(id).unwrap().2, Nanos::ZERO), ClientAction::Ask(first));
     }
     assert_eq!(clients.timed_out(request, clients.attempt(id).unwrap().2, Nanos::ZERO), ClientAction::Ask(first));
-    clients.end_faults(Nanos::ZERO);
+    clients.end_faults(Nanos::ZERO, &[true; 3]);
     let asks = clients.timed_out(request, clients.attempt(id).unwrap().2, Nanos::ZERO);
     assert!(matches!(asks, ClientAction::Ask(node) if node != first));
 }
@@ -57,7 +57,7 @@ fn clients_go_on_without_limit_once_the_faults_have_ended() {
     let (first, second) = (ClientId::new(0), ClientId::new(1));
     assert_eq!(clients.begin(first, Nanos::ZERO), ClientAction::Rest);
     // The second client has not yet asked for another operation, so it is not idle yet.
-    assert_eq!(clients.end_faults(Nanos::ZERO), [first]);
+    assert_eq!(clients.end_faults(Nanos::ZERO, &[true; 3]), [first]);
     for id in [first, second, first] {
         assert!(matches!(clients.begin(id, Nanos::ZERO), ClientAction::Ask(_)));
         clients.end(id, Stage::Fail, Nanos::ZERO);
@@ -93,7 +93,7 @@ fn only_an_operation_that_is_begun_after_the_faults_is_fresh() {
         clients.begin(id, begin);
         let (request, ..) = clients.attempt(id).unwrap();
         if begin < end && done >= end {
-            clients.end_faults(end);
+            clients.end_faults(end, &[true; 3]);
             clients.settle(end);
         }
         let node = clients.clients[0].asks;
