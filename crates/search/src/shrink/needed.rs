@@ -23,11 +23,11 @@ pub fn parts(load: &Load, failure: &Failure) -> Vec<Part> {
         let failed = same_failures(load, &file, failure, seeds)?;
         Some(Part { name, tried: seeds, failed })
     };
-    without_each(&failure.file).into_iter().filter_map(part).collect()
+    without_each(&failure.file, failure.is_external).into_iter().filter_map(part).collect()
 }
 
 /// Returns the scenario without each of its parts in turn.
-fn without_each(file: &ScenarioFile) -> Vec<(String, ScenarioFile)> {
+fn without_each(file: &ScenarioFile, keeps_config: bool) -> Vec<(String, ScenarioFile)> {
     let mut all = Vec::new();
     let mut without = |name: String, remove: &dyn Fn(&mut ScenarioFile)| {
         let mut rest = file.clone();
@@ -45,7 +45,7 @@ fn without_each(file: &ScenarioFile) -> Vec<(String, ScenarioFile)> {
     }
     without("the settings of the network".to_owned(), &|rest| rest.network = NetworkConfig::default());
     without("the settings of the disks".to_owned(), &|rest| rest.disk = DiskConfig::default());
-    for key in file.config.keys() {
+    for key in file.config.keys().filter(|_| !keeps_config) {
         without(format!("config.{key}"), &|rest| _ = rest.config.remove(key));
     }
     all

@@ -277,9 +277,10 @@ fn disk(failure: &Failure) -> Vec<ScenarioFile> {
     all
 }
 
-/// Removes settings of the protocol, so that their defaults apply, and planted bugs.
+/// Removes settings of the protocol, so that their defaults apply, and planted bugs. The settings of an external
+/// program stay: they say what it expects, and without them it would fail for another cause.
 fn config(failure: &Failure) -> Vec<ScenarioFile> {
-    let settings = failure.file.config.keys().filter(|key| *key != "bugs");
+    let settings = failure.file.config.keys().filter(|key| *key != "bugs" && !failure.is_external);
     let mut all = variants(failure, settings, |file, key| {
         file.config.remove(key);
     });
