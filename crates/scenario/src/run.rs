@@ -4,7 +4,7 @@ use crate::history;
 use crate::liveness::{judge_liveness, liveness_bounds, too_short};
 use crate::names::not_promised;
 use crate::prepared::{Prepared, delays};
-use crate::{Runnable, Verdict, VerdictKind};
+use crate::{Runnable, Seeded, Verdict, VerdictKind};
 use serde_json::json;
 use splitbrain_core::node::{Chance, Delays, Nanos, Need, within};
 use splitbrain_engine::cluster::panics::catch_panic;
@@ -63,7 +63,7 @@ impl Prepared {
             violation.evidence += &format!("; {why}");
         }
         judge_liveness(&mut summary, &self.scenario.file.expect, &self.except);
-        let excused = self.harness().allows_idle_faults.then(|| std::mem::take(&mut summary.faults));
+        let excused = self.allows_idle_faults().then(|| std::mem::take(&mut summary.faults));
         let mut verdict = Verdict::on(&summary, &self.scenario.file.expect);
         summary.faults.extend(excused.into_iter().flatten());
         if let Some(unmet) =

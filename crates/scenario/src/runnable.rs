@@ -47,6 +47,10 @@ pub trait Seeded: Send + Sync {
     fn run_warily(&self, seed: u64, record: bool) -> Finished {
         self.run_twice(seed, record)
     }
+    /// Returns [`Harness::allows_idle_faults`].
+    fn allows_idle_faults(&self) -> bool {
+        false
+    }
     /// Runs from `seed`, and runs every handler a second time on a copy of its node, to find hidden state.
     fn lint(&self, seed: u64) -> Finished;
     /// Records runs from `seed` until two traces differ, and returns the first difference. Returns `None` if no traces
@@ -79,7 +83,7 @@ pub trait Runnable: Seeded {
     fn harness(&self) -> Harness {
         Harness::default()
     }
-    /// Returns a sentence for each option that the scenario sets although it has no effect.
+    /// Returns a sentence for each option that the scenario sets although it has no effect, and for the harness.
     fn warnings(&self) -> Vec<String> {
         Vec::new()
     }
@@ -109,6 +113,10 @@ impl Seeded for Prepared {
         }
         let (run, twice) = self.compare_with_second_run(first, seed, record);
         self.finished(run).with(twice)
+    }
+
+    fn allows_idle_faults(&self) -> bool {
+        self.harness().allows_idle_faults
     }
 
     fn lint(&self, seed: u64) -> Finished {
@@ -164,7 +172,7 @@ impl Runnable for Prepared {
     }
 
     fn warnings(&self) -> Vec<String> {
-        self.unused_options()
+        self.unused_options().into_iter().chain(self.harness().warning.map(str::to_owned)).collect()
     }
 }
 

@@ -165,6 +165,10 @@ impl<N: Protocol<Family: FamilySpec>> Seeded for Simulation<N> {
         self.prepared.run_twice(seed, record)
     }
 
+    fn allows_idle_faults(&self) -> bool {
+        self.prepared.allows_idle_faults()
+    }
+
     fn lint(&self, seed: u64) -> Finished {
         self.prepared.lint(seed)
     }

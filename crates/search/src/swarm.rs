@@ -241,6 +241,10 @@ impl Seeded for Swarm {
         self.draw(seed).run_warily(seed, record)
     }
 
+    fn allows_idle_faults(&self) -> bool {
+        self.plain.allows_idle_faults()
+    }
+
     fn find_parting(&self, seed: u64) -> Option<Parting> {
         self.draw(seed).find_parting(seed)
     }

@@ -180,7 +180,7 @@ pub fn sweep(
     mut goes_on: impl FnMut(Progress) -> bool,
 ) -> Result<SweepReport, String> {
     let pool = rayon::ThreadPoolBuilder::new().num_threads(jobs).build().map_err(|error| error.to_string())?;
-    let mut total = Total::new(expect);
+    let mut total = Total::new(expect, ready.allows_idle_faults());
     total.twice.all = repeat == Repeat::All;
     let mut next = Some(seeds.first);
     while let Some(start) = next

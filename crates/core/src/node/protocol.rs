@@ -120,6 +120,8 @@ pub struct Harness {
     pub availability: Option<Chance>,
     /// The name by which the program knows each node. Empty if these are the usual names.
     pub names: Vec<String>,
+    /// Why a correct program may fail here, although nothing in the run would show it.
+    pub warning: Option<&'static str>,
 }
 
 /// A state constraint, as in TLC: it limits the states from which the exhaustive search continues, so that the search

@@ -24,6 +24,7 @@ pub(super) struct Total {
     pub steps: u64,
     pub operations: Operations,
     pub faults: Vec<FaultCount>,
+    pub allows_idle_faults: bool,
     pub bugs: Vec<BugTotal>,
     pub counted: BTreeMap<&'static str, Counted>,
     pub reached: Vec<u64>,
@@ -36,7 +37,7 @@ pub(super) struct Total {
 }
 
 impl Total {
-    pub fn new(expect: &Expect) -> Self {
+    pub fn new(expect: &Expect, allows_idle_faults: bool) -> Self {
         Total {
             count: 0,
             stopped: false,
@@ -47,6 +48,7 @@ impl Total {
             steps: 0,
             operations: Operations::default(),
             faults: Vec::new(),
+            allows_idle_faults,
             bugs: Vec::new(),
             counted: BTreeMap::new(),
             reached: vec![0; expect.reaches.len()],

@@ -60,7 +60,7 @@ impl Total {
         for (reach, _) in expect.reaches.iter().zip(&self.reached).filter(|(_, count)| **count == 0) {
             worst.add(VerdictKind::Vacuous, format!("`{reach}` was not reached in any seed"));
         }
-        for fault in self.faults.iter().filter(|fault| fault.effective == 0) {
+        for fault in self.faults.iter().filter(|fault| fault.effective == 0 && !self.allows_idle_faults) {
             worst.add(VerdictKind::Vacuous, format!("the fault `{}` had no effect in any seed", fault.fault));
         }
         for bug in self.bugs.iter().filter(|bug| bug.acted == 0) {
