@@ -38,7 +38,8 @@ fn crates() -> Vec<PathBuf> {
 fn source() -> Vec<(String, String)> {
     let name = |path: &Path| path.strip_prefix(root()).unwrap().to_string_lossy().into_owned();
     let all = [files("src", "rs"), files("crates", "rs")].concat();
-    let product = all.into_iter().filter(|path| !path.ends_with("tests.rs") && !path.ends_with("build.rs"));
+    let is_test = |path: &Path| path.ends_with("tests.rs") || path.starts_with(root().join("crates/supervisor/tests"));
+    let product = all.into_iter().filter(|path| !is_test(path) && !path.ends_with("build.rs"));
     product.map(|path| (name(&path), std::fs::read_to_string(&path).unwrap())).collect()
 }
 

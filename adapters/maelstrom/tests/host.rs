@@ -24,6 +24,8 @@ fn both_kinds_of_process_behave_alike() {
             (r#"print {"dest":"c1","body":{}}"#, 1, "invalid reply"),
             (r#"print {"dest":"c9","body":{"in_reply_to":1}}"#, 1, "no client has made that request"),
             (r#"print {"dest":"checker","body":{"name":"Elected"}}"#, 1, "missing field `term`"),
+            (r#"sdk {"antithesis_sdk":{}}"#, 0, "pass"),
+            (r#"sdk {"antithesis_assert":{}}"#, 1, "invalid assertion"),
             ("assert always true true true", 0, "pass"),
             ("assert always true true false", 1, r#"fails the assertion "the probe", with {"x":1}"#),
             ("assert sometimes true true true", 0, "pass"),
@@ -66,13 +68,14 @@ fn modules_read_the_clock_of_their_node() {
 }
 
 #[test]
-fn only_modules_get_random_bytes_from_the_seed() {
+fn random_bytes_come_from_the_seed_unless_the_supervisor_is_off() {
     let command = "maelstrom --bin node --workload unique-ids --nemesis kill";
-    let folder = Folder::with("probe.c");
-    assert_eq!(folder.expect(command, 0, "digest"), folder.expect(command, 0, "digest"));
+    for folder in [Folder::with("probe.c"), native_probe()] {
+        assert_eq!(folder.expect(command, 0, "digest"), folder.expect(command, 0, "digest"));
+    }
     let folder = native_probe();
     for search in ["", "--seeds 1..2", "--hunt"] {
-        folder.expect(&format!("{command} {search}"), 6, "differ");
+        folder.expect(&format!("{command} --set config.supervise=false {search}"), 6, "differ");
     }
 }
 

@@ -10,7 +10,7 @@ use crate::open::{Opened, no_seed_for_a_schedule, open};
 use crate::output::{Failure, print, print_data, print_report, say};
 use crate::signals::{EXIT_CODE, listen};
 use crate::write::{NewFile, write_files};
-use splitbrain_core::node::NodeId;
+use splitbrain_core::node::{Harness, NodeId};
 use splitbrain_core::spec::escape::joined;
 use splitbrain_engine::observe::summary::{Ending, Summary};
 use splitbrain_engine::observe::trace::{Line, TraceEvent};
@@ -24,14 +24,7 @@ use std::path::{Path, PathBuf};
 pub(crate) fn run(catalog: &Catalog, args: &RunArgs, quiet: bool) -> Result<u8, Failure> {
     let opened = open(catalog, &as_given(args))?;
     let (entry, scenario) = (opened.entry, &opened.scenario);
-    if !quiet {
-        note_names(&opened.ready.harness().names);
-    }
-    no_seed_for_a_schedule(scenario, args.seed.is_some() || args.seeds.is_some())?;
-    let seeds = seeds(args, &scenario.file);
-    if let Some(folder) = &args.out {
-        check_id(scenario, folder)?;
-    }
+    let seeds = prepare(&opened, args, quiet)?;
     if !args.what_if.is_empty() || args.redraw_from.is_some() {
         let seed = args.seed.map_or(seeds.first, |Seed(seed)| seed);
         return what_if(catalog, &args.scenario, (&opened.drawn(seed), seed), &args.what_if, args.redraw_from);
@@ -70,11 +63,8 @@ pub(crate) fn run(catalog: &Catalog, args: &RunArgs, quiet: bool) -> Result<u8, 
     };
     let Opened { scenario, ready, .. } = opened.drawn(seed);
     let is_whole = !interrupt::is_set();
-    // The report refers to earlier steps, which only a recording contains.
-    if matches!(finished.summary.ending, Ending::Violated(_)) && finished.recording.is_none() && !args.json {
-        // A node that is not deterministic may behave differently this time.
-        let again = ready.run(seed, true);
-        finished.recording = again.recording.filter(|_| again.summary.digest == finished.summary.digest);
+    if !args.json {
+        record_violation(&*ready, seed, &mut finished);
     }
     // An interrupted run cannot be compared.
     let compared = baseline.filter(|_| is_whole).map(|ready| ready.run(seed, false));
@@ -100,12 +90,36 @@ pub(crate) fn run(catalog: &Catalog, args: &RunArgs, quiet: bool) -> Result<u8, 
     Ok(if interrupt::is_set() { EXIT_CODE } else { code })
 }
 
-/// Says which nodes a program knows by other names than the report.
-fn note_names(names: &[String]) {
+/// Checks the options against the scenario, and returns the seeds to run.
+fn prepare(opened: &Opened, args: &RunArgs, quiet: bool) -> Result<SeedRange, Failure> {
+    if !quiet {
+        note_names(&opened.ready.harness());
+    }
+    no_seed_for_a_schedule(&opened.scenario, args.seed.is_some() || args.seeds.is_some())?;
+    if let Some(folder) = &args.out {
+        check_id(&opened.scenario, folder)?;
+    }
+    Ok(seeds(args, &opened.scenario.file))
+}
+
+/// Adds a recording to a violation. The report refers to earlier steps, which only a recording contains.
+fn record_violation(ready: &dyn Runnable, seed: u64, finished: &mut Finished) {
+    if matches!(finished.summary.ending, Ending::Violated(_)) && finished.recording.is_none() {
+        // A node that is not deterministic may behave differently this time.
+        let again = ready.run(seed, true);
+        finished.recording = again.recording.filter(|_| again.summary.digest == finished.summary.digest);
+    }
+}
+
+/// Says which nodes a program knows by other names than the report, and which one does not run it.
+fn note_names(Harness { names, helpers, .. }: &Harness) {
     let pairs = names.iter().zip((0..).map(NodeId::new)).filter(|(name, node)| **name != node.to_string());
     let pairs: Vec<String> = pairs.map(|(name, node)| format!("{name} is {node}")).collect();
     if !pairs.is_empty() {
         say(&format!("note: in reports and faults, the program's {}", pairs.join(", ")));
+    }
+    if *helpers > 0 {
+        say(&format!("note: the additional node {} runs the services", NodeId::new(names.len() as u32)));
     }
 }
 
@@ -171,7 +185,7 @@ fn show_lines(finished: &Finished, shown: &[Shown]) {
         _ => false,
     };
     for line in finished.recording.iter().flat_map(|recording| &recording.lines).filter(is_shown) {
-        say(&trace::entry(line));
+        say(&format!("{} {}", trace::seconds(line.time), trace::entry(line)));
     }
 }
 

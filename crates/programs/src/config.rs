@@ -83,7 +83,7 @@ pub struct Config {
     pub max_writes_per_key: u32,
     /// Whether the last node runs the services lin-kv, seq-kv, lww-kv and lin-tso instead of the program.
     pub services: bool,
-    /// Whether clients, services and the checks of messages are as in Maelstrom. `maelstrom` and `new` set this.
+    /// Whether clients, services and the checks of messages are as in Maelstrom. `maelstrom test` sets this.
     pub as_maelstrom: bool,
     /// The lowest share of the operations that must succeed.
     pub availability: Option<Chance>,
@@ -101,6 +101,8 @@ pub struct Config {
     pub convergence: Nanos,
     /// The amount of output that the program may write before it waits again.
     pub output: Size,
+    /// With `as_maelstrom`: the number of messages that a node may receive in a second. The run is then undecided.
+    pub message_rate: u32,
     /// WASI: the fuel that the program may use before it waits again. An instruction uses about one unit.
     pub fuel: u64,
     /// WASI: the simulated time that a million units of fuel take.
@@ -115,8 +117,9 @@ pub struct Config {
     pub isolate: bool,
     /// Native: whether the supervisor simulates the clocks, threads and random numbers of the process.
     pub supervise: bool,
-    /// Supervised: the number of processors that the program sees. Only one thread runs at a time anyway.
-    pub processors: u32,
+    /// Supervised: the number of processors that the program sees. Only one thread runs at a time anyway. By default
+    /// there are four, of which Go uses one.
+    pub processors: Option<u32>,
     /// Supervised: the real time for which a thread may compute without a system call. The run is then undecided.
     pub patience: Nanos,
     /// Supervised: whether traces show each system call that the supervisor handles.
@@ -144,6 +147,7 @@ impl Default for Config {
             recovery: Nanos::from_secs(30),
             convergence: Nanos::from_secs(10),
             output: Size(16 << 20),
+            message_rate: 20_000,
             fuel: 1_000_000_000,
             cost: Nanos::ZERO,
             memory: Size(512 << 20),
@@ -151,7 +155,7 @@ impl Default for Config {
             sector: 1,
             isolate: true,
             supervise: true,
-            processors: 1,
+            processors: None,
             patience: Nanos::from_secs(10),
             trace_calls: false,
         }

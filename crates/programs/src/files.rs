@@ -15,6 +15,8 @@ pub struct Inode {
 }
 
 pub const ROOT: Inode = Inode { number: 0, is_directory: true };
+/// The directory /tmp. Like a mount, it exists from the start and has no name in the root.
+pub const TEMPORARY: Inode = Inode { number: u32::MAX as u64, is_directory: true };
 
 /// A name within a directory.
 pub type Name = (Inode, String);
@@ -129,13 +131,6 @@ pub struct Files {
 }
 
 impl Files {
-    /// Creates the directory /tmp, as if the node had always had it.
-    pub fn add_temporary_directory(&mut self) {
-        let link = Change::Link { inode: self.cached.new_inode(true), from: None, to: Some((ROOT, "tmp".to_owned())) };
-        self.cached.apply(&link);
-        self.durable.apply(&link);
-    }
-
     pub fn change(&mut self, path: String, change: Change) {
         self.cached.apply(&change);
         self.pending.push((path, change));

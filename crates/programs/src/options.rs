@@ -7,7 +7,8 @@ use std::path::PathBuf;
 
 /// Run a Maelstrom program under a seed. `new --maelstrom` takes the same options and writes a scenario instead
 ///
-/// `maelstrom test` has the defaults of Maelstrom. Without `test`, the second of two defaults applies.
+/// `maelstrom test` behaves like Maelstrom. Without `test`, clients roam among the nodes, and the second of two
+/// defaults applies.
 #[derive(Parser)]
 #[command(name = "splitbrain maelstrom", bin_name = "splitbrain maelstrom [test]", no_binary_name = true)]
 #[command(args_override_self = true)]
@@ -18,7 +19,7 @@ pub struct Options {
     /// Requests of the clients, and their checks
     #[arg(long, short, default_value = "lin-kv")]
     pub workload: Workload,
-    /// Number of nodes, which are then called n0, n1 and so on [default: 5 or 3, from n1]
+    /// Number of nodes; `test` then calls them n0, n1 and so on [default: 5 or 3, from n1]
     #[arg(long, value_name = "N", value_parser = value_parser!(u32).range(1..200))]
     pub node_count: Option<u32>,
     /// Names of the nodes, separated by commas
@@ -69,7 +70,8 @@ pub struct Options {
     /// Plan of faults, such as `default` or `swarm`
     #[arg(long)]
     pub plan: Option<String>,
-    /// Leave the crashes out of plans, for a program that keeps its data only in memory
+    /// Leave the crashes out of plans, for a program that keeps its data only in memory. `test` has crashes
+    /// only with `--nemesis kill` or `--plan`
     #[arg(long)]
     pub no_crashes: bool,
     /// Override a value of the scenario, such as `network.loss=0.1`

@@ -6,7 +6,7 @@ use crate::process::Process;
 use crate::{native, supervised};
 use splitbrain_core::node::Stream;
 use std::collections::BTreeMap;
-use std::io::{Read, Write};
+use std::io::Read;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
@@ -77,6 +77,11 @@ impl Program {
         Ok(loaded().entry(key(config)).or_insert(program).clone())
     }
 
+    /// Returns whether a configuration has been checked, and runs a native program without the supervisor.
+    pub fn is_unsupervised(config: &Config) -> bool {
+        matches!(loaded().get(&key(config)), Some(Program::Native(_)))
+    }
+
     /// Returns the program of a configuration that has been checked.
     pub fn of(config: &Config) -> Program {
         loaded().get(&key(config)).expect("the check has loaded it").clone()
@@ -85,7 +90,11 @@ impl Program {
 
 fn load<R: Runtime>(config: &Config) -> Result<Program, String> {
     let path = std::path::absolute(&config.bin).ok().filter(|path| path.is_file());
-    let path = path.ok_or("expected the path of a WASI module or an executable file, but no such file exists")?;
+    let expected = "expected the path of a WASI module or an executable file";
+    let path = path.ok_or_else(|| match Path::new(&config.bin).is_dir() {
+        true => format!("{expected}, found a folder"),
+        false => format!("{expected}, but no such file exists (`PATH` is not searched)"),
+    })?;
     if is_module(&config.bin) {
         return R::compile(&std::fs::read(&path).map_err(|error| error.to_string())?).map(Program::Wasi);
     }
@@ -98,9 +107,6 @@ fn load<R: Runtime>(config: &Config) -> Result<Program, String> {
     }
 
     native::check(&path, config)?;
-    // A correct program can fail because of this, and nothing in the run would show why.
-    let note = "note: without the supervisor, the program's own timers are not simulated; use `sim-clock`";
-    let _ = writeln!(std::io::stderr(), "{note}");
     Ok(Program::Native(path))
 }
 

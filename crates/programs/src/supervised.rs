@@ -17,6 +17,9 @@ const VOLATILE: [&str; 12] =
     ["_", "OLDPWD", "SHLVL", "DISPLAY", "WINDOWID", "COLUMNS", "LINES", "TMUX", "TMUX_PANE", "STY", "GPG_TTY", "TERM"];
 const VOLATILE_PREFIXES: [&str; 4] = ["SSH_", "XDG_SESSION", "DBUS_", "TERM_"];
 
+/// The default. Programs rely on having several: with one, a task that sleeps with its thread stops all of tokio.
+const PROCESSORS: u32 = 4;
+
 /// A wait up to this long is part of the program's work.
 const BUSY: Nanos = Nanos::from_millis(1);
 
@@ -25,9 +28,17 @@ fn environment(config: &Config) -> BTreeMap<OsString, OsString> {
         |name: &str| VOLATILE.contains(&name) || VOLATILE_PREFIXES.iter().any(|start| name.starts_with(start));
     let mut variables: BTreeMap<_, _> =
         std::env::vars_os().filter(|(name, _)| !is_volatile(&name.to_string_lossy())).collect();
-    let own =
-        [("PWD", "/tmp"), ("TMPDIR", "/tmp"), ("PYTHONDONTWRITEBYTECODE", "1"), (ASSERTIONS_VARIABLE, REPORT_FILE)];
+    let own = [
+        ("PWD", supervisor::WORKING_DIRECTORY),
+        ("TMPDIR", "/tmp"),
+        ("PYTHONDONTWRITEBYTECODE", "1"),
+        (ASSERTIONS_VARIABLE, REPORT_FILE),
+    ];
     variables.extend(own.map(|(name, value)| (name.into(), value.into())));
+    if config.processors.is_none() {
+        // No goroutine can starve the others, and each further processor makes Go's scheduler spin.
+        variables.entry("GOMAXPROCS".into()).or_insert("1".into());
+    }
     variables.extend(config.env.iter().map(|(name, value)| (name.into(), value.into())));
     variables
 }
@@ -51,7 +62,8 @@ pub fn machine(path: &Path, config: &Config, node: NodeId, name: &str) -> Result
         host_name: name.to_owned(),
         // Programs use their process ID to make values unique among the nodes.
         first_process: 1000 + 128 * node.index() as u32,
-        processors: config.processors,
+        processors: config.processors.unwrap_or(PROCESSORS),
+        preempts: true,
         patience: u32::try_from(config.patience.0.div_ceil(1_000_000_000)).unwrap_or(u32::MAX),
         output_max: config.output.0,
     };
@@ -76,7 +88,7 @@ pub fn start(
 ) -> Result<Box<dyn Process>, StartError> {
     let mut supervisor = Supervisor::start(machine, random, now)?;
     supervisor.describe_calls(config.trace_calls || details::are_wanted());
-    Ok(Box::new(Supervised { supervisor, lines: Default::default(), due: None, is_busy: false }))
+    Ok(Box::new(Supervised { supervisor, lines: Default::default(), due: None, is_busy: false, has_spoken: false }))
 }
 
 struct Supervised {
@@ -85,6 +97,8 @@ struct Supervised {
     lines: [Lines; 3],
     due: Option<Nanos>,
     is_busy: bool,
+    /// Whether the program has written to its standard output.
+    has_spoken: bool,
 }
 
 impl Process for Supervised {
@@ -106,6 +120,7 @@ impl Process for Supervised {
             match output {
                 supervisor::Output::Called(call) => outputs.push(Output::Called(call)),
                 supervisor::Output::Written(channel, bytes) => {
+                    self.has_spoken |= channel == Channel::Out;
                     outputs.extend(self.lines[channel as usize].add(&bytes).into_iter().map(match channel {
                         Channel::Out => Output::Line,
                         Channel::Error => Output::Log,
@@ -135,8 +150,11 @@ impl Supervised {
             Status::Ended(Exit::Signal(signal)) => format!("dies of signal {signal}"),
         };
         match self.supervisor.read_only_path() {
-            Some(path) => Wait::Unsupported(format!("{how} after it could not write to {path}: only /tmp is writable")),
-            None => Wait::Ended(how),
+            Some(path) => Wait::Unsupported(format!(
+                "{how} after it could not write to {path}: use /tmp or the working directory"
+            )),
+            None if self.has_spoken => Wait::Ended(how),
+            None => Wait::Ended(format!("{how} before its first message (relative paths refer to a private folder)")),
         }
     }
 }

@@ -22,8 +22,8 @@ struct Defaults {
     latency: Option<u32>,
     nemesis_interval: Nanos,
     key_count: Option<u32>,
-    /// Whether the services exist even if a short trial has not used them.
-    has_services: bool,
+    /// Whether clients, faults and services follow Maelstrom.
+    as_maelstrom: bool,
     out: Option<&'static str>,
 }
 
@@ -35,11 +35,11 @@ const OF_MAELSTROM: Defaults = Defaults {
     latency: Some(0),
     nemesis_interval: Nanos::from_secs(10),
     key_count: Some(10),
-    has_services: true,
+    as_maelstrom: true,
     out: Some("store"),
 };
 
-/// Those without `test`: a short run with frequent faults.
+/// Those without `test`: a short run with roaming clients and frequent faults, which also hit the services.
 const SHORT: Defaults = Defaults {
     nodes: 3,
     time_limit: 10,
@@ -47,7 +47,7 @@ const SHORT: Defaults = Defaults {
     latency: None,
     nemesis_interval: Nanos::from_secs(1),
     key_count: None,
-    has_services: false,
+    as_maelstrom: false,
     out: None,
 };
 
@@ -82,28 +82,30 @@ impl Test {
     }
 
     fn latency(&self) -> Option<Value> {
+        let least = if self.1.as_maelstrom { NO_LATENCY[0] } else { Nanos::ZERO };
         self.mean_latency().map(|mean| match self.0.latency_dist {
-            _ if mean == Nanos::ZERO => json!({ "uniform": NO_LATENCY }),
+            _ if mean < least => json!({ "uniform": NO_LATENCY }),
             Distribution::Constant => json!({ "constant": mean }),
-            Distribution::Uniform => json!({ "uniform": [NO_LATENCY[0], mean * 2 - NO_LATENCY[0]] }),
-            Distribution::Exponential => json!({ "exponential": { "min": NO_LATENCY[0], "mean": mean } }),
+            Distribution::Uniform => json!({ "uniform": [least, mean * 2 - least] }),
+            Distribution::Exponential => json!({ "exponential": { "min": least, "mean": mean } }),
         })
     }
 
-    /// Each kind of fault begins soon after the start, as in Maelstrom, and is then active half of the time.
+    /// Each kind of fault is active half of the time. In Maelstrom, it begins soon after the start.
     fn faults(&self) -> Vec<Value> {
         let half = Nanos(self.0.nemesis_interval.unwrap_or(self.1.nemesis_interval).0 / 2);
         let first = [Nanos::ZERO, Nanos(half.min(self.length()).0 / 5)];
         let mut faults = Vec::new();
         for nemesis in &self.0.nemesis {
             let (kind, fault) = match nemesis {
-                Nemesis::Partition if self.nodes() == 1 => continue,
+                Nemesis::Partition if self.nodes() == 1 && self.1.as_maelstrom => continue,
                 Nemesis::Partition => ("partition", json!({ "shape": "any" })),
                 Nemesis::Kill => ("crash", json!({ "target": "random", "unsynced": "any" })),
                 Nemesis::Pause => ("pause", json!({ "target": "random" })),
             };
-            let repeats = (half * 3 < self.length()).then_some(("every", [half * 3, half * 5]));
-            for (key, times) in [("at", first)].into_iter().chain(repeats) {
+            let begins = self.1.as_maelstrom.then_some(("at", first));
+            let repeats = (begins.is_none() || half * 3 < self.length()).then_some(("every", [half * 3, half * 5]));
+            for (key, times) in begins.into_iter().chain(repeats) {
                 let mut fault = fault.clone();
                 (fault[key], fault["for"]) = (json!(times), json!([half, half * 3]));
                 faults.push(json!({ kind: fault }));
@@ -112,12 +114,40 @@ impl Test {
         faults
     }
 
-    /// Returns the settings of the clients.
-    fn workload(&self) -> Vec<(&'static str, Value)> {
-        let Test(options, defaults) = self;
-        let clients = options.concurrency.0 * if options.concurrency.1 { self.nodes() } else { 1 };
-        let rate = options.rate.unwrap_or(defaults.rate).max(1e-7);
-        let every = Nanos((1e9 / rate) as u64);
+    /// Returns whether plans crash nodes. Maelstrom does not by default, so its programs keep everything in memory.
+    fn has_crashes(&self) -> bool {
+        let are_wanted = self.0.plan.is_some() || self.0.nemesis.iter().any(|nemesis| matches!(nemesis, Nemesis::Kill));
+        !self.0.no_crashes && (are_wanted || !self.1.as_maelstrom)
+    }
+
+    fn clients(&self) -> u32 {
+        self.0.concurrency.0 * if self.0.concurrency.1 { self.nodes() } else { 1 }
+    }
+
+    /// Returns the rate. Instead of 0, it is one request in months.
+    fn rate(&self) -> f64 {
+        self.0.rate.unwrap_or(self.1.rate).max(1e-7)
+    }
+
+    /// Returns the settings of clients that ask random nodes, and pause after each answer.
+    fn roaming_clients(&self) -> Vec<(&'static str, Value)> {
+        let think = Nanos((2e6 * f64::from(self.clients()) / self.rate()).min(1e12) as u64 * 1000);
+        let timeout = self.mean_latency().map(|mean| (mean * 50).max(Nanos::from_secs(1)));
+        vec![
+            (
+                "workload.operations",
+                json!((2.0 * self.rate() * (self.length().0 / 1_000_000_000) as f64).ceil() as u64),
+            ),
+            ("workload.roam", json!(1)),
+            ("workload.think", json!([Nanos::ZERO, think])),
+            ("workload.timeout", json!(timeout)),
+            ("workload.deadline", json!(timeout.map(|timeout| timeout * 2))),
+        ]
+    }
+
+    /// Returns the settings of Maelstrom's clients, for which requests arrive at the rate.
+    fn local_clients(&self) -> Vec<(&'static str, Value)> {
+        let (options, every) = (&self.0, Nanos((1e9 / self.rate()) as u64));
         let timeout = match options.workload {
             Workload::LinKv => (self.mean_latency().unwrap_or_default() * 10).max(Nanos::from_secs(1)),
             _ => Nanos::from_secs(5),
@@ -125,8 +155,6 @@ impl Test {
         // `other` is a second kind of write in these workloads, and Maelstrom reads as often as it writes.
         let has_two_kinds = !matches!(options.workload, Workload::LinKv | Workload::Kafka);
         vec![
-            ("workload.clients", json!(clients)),
-            ("workload.keys", json!(options.key_count.or(defaults.key_count))),
             ("workload.mix", json!(has_two_kinds.then(|| json!({ "read": 1, "write": 1 })))),
             ("workload.operations", json!(100 + 2 * self.length().0 / every.0)),
             ("workload.arrivals", json!({ "every": every })),
@@ -138,17 +166,17 @@ impl Test {
     }
 
     fn settings(&self, has_log: bool, has_services: bool) -> Settings {
-        let (options, names, faults) = (&self.0, self.names(), self.faults());
+        let (options, as_maelstrom, names, faults) = (&self.0, self.1.as_maelstrom, self.names(), self.faults());
         let values = [
             ("config.bin", json!(options.bin)),
             ("config.args", json!((!options.args.is_empty()).then_some(&options.args))),
             ("config.workload", json!(options.workload)),
-            ("config.as_maelstrom", json!(true)),
+            ("config.as_maelstrom", json!(as_maelstrom.then_some(true))),
             ("config.services", json!(has_services.then_some(true))),
-            ("config.first_node", json!(options.node_count.map(|_| 0))),
+            ("config.first_node", json!(options.node_count.filter(|_| as_maelstrom).map(|_| 0))),
             ("config.names", json!((!names.is_empty()).then_some(names))),
             ("config.availability", json!(options.availability)),
-            ("config.durable", json!(options.no_crashes.then_some(false))),
+            ("config.durable", json!((!self.has_crashes()).then_some(false))),
             ("config.topology", json!(options.topology)),
             ("config.consistency_models", json!(options.consistency_models)),
             ("config.max_txn_length", json!(options.max_txn_length)),
@@ -158,8 +186,11 @@ impl Test {
             ("faults", json!((!faults.is_empty()).then_some(faults))),
             ("plan", json!(options.plan)),
             ("run.for", json!(self.length())),
+            ("workload.clients", json!(self.clients())),
+            ("workload.keys", json!(options.key_count.or(self.1.key_count))),
         ];
-        let given = values.into_iter().chain(self.workload()).filter(|(_, value)| !value.is_null());
+        let clients = if as_maelstrom { self.local_clients() } else { self.roaming_clients() };
+        let given = values.into_iter().chain(clients).filter(|(_, value)| !value.is_null());
         let overrides = given.map(|(path, value)| match value.as_str() {
             Some(text) if serde_json::from_str::<Value>(text).is_err() => format!("{path}={text}"),
             _ => format!("{path}={value}"),
@@ -170,16 +201,14 @@ impl Test {
 
     /// Runs the program briefly to see whether it reports facts or uses services.
     fn detected(&self, entries: &[Entry]) -> Settings {
-        let (mut has_log, mut has_services) = (false, self.1.has_services);
+        let (mut has_log, mut has_services) = (false, self.1.as_maelstrom);
         if has_services && self.0.workload != Workload::LinKv {
             return self.settings(has_log, has_services);
         }
         loop {
             let mut trial = self.settings(has_log, has_services);
             trial.overrides.retain(|change| !change.starts_with("faults") && !change.starts_with("plan="));
-            let short =
-                ["run.for=1s", "workload.operations=20", "workload.arrivals.every=30ms", "config.convergence=0s"];
-            trial.overrides.extend(short.map(str::to_owned));
+            trial.overrides.extend(["run.for=1s", "workload.operations=20"].map(str::to_owned));
             match trial.ready(entries).map(|ready| ready.run(0, false).summary.ending) {
                 Some(Ending::Undecided(why)) if !has_log && why.contains(NEEDS_LOG) => has_log = true,
                 Some(Ending::Undecided(why)) if !has_services && why.contains(NEEDS_SERVICES) => has_services = true,
@@ -188,10 +217,10 @@ impl Test {
         }
     }
 
-    /// Returns the file in which the scenario is kept, so that the commands in the report are short. Its name depends on
-    /// its content, and other tests therefore do not replace it or its results.
+    /// Returns the file in which the scenario is kept, so that the commands in the report are short. Its name depends
+    /// on its content, and other tests therefore do not replace it or its results.
     fn file(&self, scenario: &Value) -> Option<PathBuf> {
-        let folder = self.1.out.filter(|_| self.0.out.is_none() && !self.0.hunt && self.0.seeds.is_none())?;
+        let folder = self.1.out.filter(|_| self.0.out.is_none())?;
         let (workload, hash) = (json!(self.0.workload), Digest::fingerprint(&scenario.to_string()) as u32);
         Some(Path::new(folder).join(format!("{}-{hash:08x}.json", workload.as_str()?)))
     }
@@ -257,7 +286,8 @@ pub enum Translation {
 /// that names a WASI module although `entries` cannot run it. Exits if the options are invalid.
 pub fn translate(entries: &[Entry], has_wasi: bool, all: Vec<OsString>) -> Translation {
     let mut args: Vec<&OsString> = all.iter().skip(1).collect();
-    let verb = args.iter().position(|arg| *arg != "--quiet" && *arg != "-q").map(|place| args.remove(place));
+    let first_word = |args: &[&OsString]| args.iter().position(|arg| *arg != "--quiet" && *arg != "-q");
+    let verb = first_word(&args).map(|place| args.remove(place));
     let flag = args.iter().position(|arg| ["--maelstrom", "maelstrom", "maelstrom-log"].iter().any(|name| arg == name));
     let is_new = match (verb.and_then(|verb| verb.to_str()), flag) {
         (Some("maelstrom"), _) => false,
@@ -267,8 +297,8 @@ pub fn translate(entries: &[Entry], has_wasi: bool, all: Vec<OsString>) -> Trans
         }
         _ => return Translation::Run(all),
     };
-    let is_test = args.first().is_some_and(|arg| *arg == "test");
-    let options = Options::parse_from(args.into_iter().skip(is_test.into()));
+    let is_test = first_word(&args).filter(|place| args[*place] == "test").map(|place| args.remove(place)).is_some();
+    let options = Options::parse_from(args);
     if is_new && (options.hunt || options.seed.is_some() || options.seeds.is_some() || options.test_count.is_some()) {
         Options::command()
             .error(ErrorKind::ArgumentConflict, "`new` runs nothing: omit --seed, --seeds, --test-count and --hunt")

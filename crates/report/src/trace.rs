@@ -47,7 +47,7 @@ pub fn draws(recording: &Recording) -> String {
 }
 
 /// Formats a time in seconds with all nine decimal places, to align columns.
-pub(crate) fn seconds(time: Nanos) -> String {
+pub fn seconds(time: Nanos) -> String {
     format!("{}.{:09}", time.0 / 1_000_000_000, time.0 % 1_000_000_000)
 }
 

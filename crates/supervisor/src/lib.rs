@@ -3,7 +3,7 @@
 //! A [`Machine`] is a set of namespaces with a few private folders and no network. A [`Supervisor`] starts the program
 //! on it and traces all its threads and children. Only one thread runs at a time, from one system call to the next, and
 //! a random stream picks it. The supervisor answers the calls that involve time, chance or waiting. What the program
-//! does therefore depends only on this stream, on its input and the times of that input, and on the files that it reads.
+//! does therefore depends only on this stream, on its input and the times of that input, and on the files it reads.
 //!
 //! | module | content |
 //! |---|---|
@@ -36,6 +36,6 @@ mod vdso;
 mod wake;
 mod watchdog;
 
-pub use machine::{Machine, Options, REPORT_FILE, StartError};
+pub use machine::{Machine, Options, REPORT_FILE, StartError, WORKING_DIRECTORY};
 pub use supervisor::{Channel, Exit, Output, Status, Supervisor};
 pub use table::{SYSTEM_CALLS, Treatment};

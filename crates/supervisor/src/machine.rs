@@ -27,6 +27,8 @@ use std::sync::{Mutex, PoisonError};
 
 /// A file whose bytes arrive as [`Channel::Report`].
 pub const REPORT_FILE: &str = "/run/report";
+/// The folder in which a program starts. It is empty at first.
+pub const WORKING_DIRECTORY: &str = "/run/node";
 /// The file with the page of the clocks.
 pub const CLOCK_FILE: &str = "/run/clock";
 
@@ -47,6 +49,8 @@ pub struct Options {
     pub first_process: u32,
     /// The number of processors that the program sees, from 1 to 64.
     pub processors: u32,
+    /// Whether threads now and then lose their processor for up to a millisecond.
+    pub preempts: bool,
     /// The real seconds for which a thread may compute or block without a call that the supervisor sees.
     pub patience: u32,
     /// The number of bytes that the program may write before it waits again.

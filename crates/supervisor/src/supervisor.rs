@@ -28,8 +28,14 @@ const CALL_MAX: u64 = 20_000;
 /// After this many calls that achieve nothing, a thread pauses before each further one, for up to [`PAUSE_MAX`].
 const VAIN_CALLS_MAX: u64 = 100;
 const PAUSE_MAX: u64 = 1_000_000;
-/// Before and after a call, with a probability of one in this number, another thread may take over although the current one could continue.
+/// Before and after a call, with a probability of one in this number, another thread may take over although the current
+/// one could continue.
 const TURN_LENGTH: u64 = 8;
+/// After one in this many calls, a thread pauses for up to [`PAUSE_MAX`]. Otherwise the work for one message would
+/// nearly always end before the next one arrives, and races between their threads would not show.
+const PREEMPTION_INTERVAL: u64 = 256;
+
+const NO_INTERPRETER: &str = "its interpreter does not exist: see `ldd`, or its `#!` line, which must not end in CRLF";
 
 /// Where a program writes to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -187,7 +193,7 @@ impl Supervisor {
                 None => continue,
                 Some(Status::Ended(Exit::Code(error))) if has_tried => {
                     Err(StartError::Program(match Errno::from_raw(error) {
-                        Errno::ENOENT => "its interpreter does not exist: see its `#!` line, or `ldd`".to_owned(),
+                        Errno::ENOENT => NO_INTERPRETER.to_owned(),
                         error => format!("it cannot be executed: {}", error.desc()),
                     }))
                 }
@@ -234,7 +240,9 @@ impl Supervisor {
                 continue;
             }
 
-            (self.calls, self.written) = (0, (0, 0));
+            if !self.threads.iter().any(|thread| matches!(thread.parked, Some((Blocker::Preempted, _)))) {
+                (self.calls, self.written) = (0, (0, 0));
+            }
             match self.next_deadline() {
                 Some(deadline) if deadline <= horizon => self.clock.advance_to(deadline),
                 deadline => return Status::Waits(deadline.map(|deadline| self.clock.on_node(deadline))),
@@ -275,7 +283,7 @@ impl Supervisor {
         let seconds = self.machine.options.patience;
         let name = || call.map_or("a call", |call| calls::name(&call));
         let why = match (self.watch.alarm.get(), result) {
-            (None, Ok(())) => return self.throttle(id, vain_calls),
+            (None, Ok(())) => return self.hold_back(id, vain_calls),
             (None, Err(error)) => format!("has slipped from the supervisor in `{}`: {error}", name()),
             (Some(Stuck::Computes), _) => {
                 format!(
@@ -317,12 +325,18 @@ impl Supervisor {
         }
     }
 
-    /// Slows down a thread that polls in a loop. Otherwise a simulated second would take millions of calls.
-    fn throttle(&mut self, id: Pid, vain_before: u64) {
-        let Some(thread) = self.threads.iter_mut().find(|thread| thread.id == id) else { return };
-        if thread.vain_calls > vain_before.max(VAIN_CALLS_MAX) && thread.parked.is_none() {
-            let pause = ((thread.vain_calls - VAIN_CALLS_MAX) * 1000).min(PAUSE_MAX);
+    /// Decides whether a thread that could continue pauses first.
+    fn hold_back(&mut self, id: Pid, vain_before: u64) {
+        let may_preempt = self.machine.options.preempts && self.threads.len() > 1;
+        let thread = self.threads.iter_mut().find(|thread| thread.id == id && thread.parked.is_none());
+        let Some(thread) = thread else { return };
+
+        // For a thread that polls in a loop, a simulated second would otherwise take millions of calls.
+        if thread.vain_calls > vain_before.max(VAIN_CALLS_MAX) {
+            let pause = ((thread.vain_calls - VAIN_CALLS_MAX) * 5000).min(PAUSE_MAX);
             thread.parked = Some((Blocker::Throttle, Some(self.clock.after(pause))));
+        } else if may_preempt && self.choices.below(PREEMPTION_INTERVAL) == 0 {
+            thread.parked = Some((Blocker::Preempted, Some(self.clock.after(self.choices.below(PAUSE_MAX)))));
         }
     }
 

@@ -79,6 +79,8 @@ pub enum Blocker {
     Siblings,
     /// The end of a pause for a thread that spins.
     Throttle,
+    /// The end of a pause in which, on a real machine, something else would have the processor.
+    Preempted,
 }
 
 #[derive(Clone, Copy)]

@@ -13,7 +13,7 @@ const IGNORED_BY_DEFAULT: u64 = bit(SIGCHLD) | bit(SIGCONT) | bit(SIGURG) | bit(
 
 impl Thread {
     pub fn wake(&mut self, reason: Reason) {
-        let was_in_call = !matches!(self.parked.take(), Some((Blocker::Throttle, _)));
+        let was_in_call = !matches!(self.parked.take(), Some((Blocker::Throttle | Blocker::Preempted, _)));
         if let Some(call) = self.call.as_mut().filter(|_| was_in_call) {
             call.woken_by = Some(reason);
         }
@@ -28,7 +28,7 @@ impl Thread {
         let pending = own | shared;
         let effective = pending & !ignored & (caught | !IGNORED_BY_DEFAULT);
         let reason = match &self.parked {
-            None | Some((Blocker::Vfork(_) | Blocker::Siblings | Blocker::Throttle, _)) => None,
+            None | Some((Blocker::Vfork(_) | Blocker::Siblings | Blocker::Throttle | Blocker::Preempted, _)) => None,
             Some((Blocker::Signals(awaited), _)) if pending & awaited != 0 => Some(Reason::Event),
             Some((Blocker::Descriptors(_, Some(mask)), _)) => (effective & !mask != 0).then_some(Reason::Signal),
             Some(_) => (effective & !blocked != 0).then_some(Reason::Signal),

@@ -13,7 +13,12 @@ static PROBE: LazyLock<PathBuf> = LazyLock::new(|| {
     let source = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/probe.c");
     let mut compiler = std::process::Command::new("cc");
     assert!(
-        compiler.args(["-Wall", "-Wextra", "-pthread", source, "-lrt", "-o"]).arg(&probe).status().unwrap().success()
+        compiler
+            .args(["-Wall", "-Wextra", "-Werror", "-pthread", source, "-lrt", "-o"])
+            .arg(&probe)
+            .status()
+            .unwrap()
+            .success()
     );
     probe
 });
@@ -27,6 +32,7 @@ fn options(program: &Path, arguments: &[&str]) -> Options {
         host_name: "n7".to_owned(),
         first_process: 700,
         processors: 3,
+        preempts: false,
         patience: 1,
         output_max: 1 << 20,
     }

@@ -22,6 +22,7 @@ pub const INVAL: Stop = Stop::Errno(28);
 pub const IO: Stop = Stop::Errno(29);
 pub const ISDIR: Stop = Stop::Errno(31);
 pub const MFILE: Stop = Stop::Errno(33);
+pub const NAMETOOLONG: Stop = Stop::Errno(37);
 pub const NOENT: Stop = Stop::Errno(44);
 pub const NOSPC: Stop = Stop::Errno(51);
 pub const NOSYS: Stop = Stop::Errno(52);

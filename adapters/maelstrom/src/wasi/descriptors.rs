@@ -2,12 +2,17 @@
 
 use super::abi::{AGAIN, BADF, Buffer, Call, FBIG, INVAL, IO, ISDIR, Memory, NOSPC, NOTCAPABLE, NOTDIR, SPIPE, Stop};
 use super::system::System;
-use splitbrain_programs::files::{Change, Inode, ROOT};
+use splitbrain_programs::files::{Change, Inode, ROOT, TEMPORARY};
 use splitbrain_programs::process::{Output, Wait};
 use std::collections::BTreeMap;
 
-/// The descriptor of the root directory.
+/// The descriptor of the root directory. That of /tmp follows.
 pub const PREOPENED: u64 = 3;
+
+/// Returns the path of a directory that is open from the start.
+pub fn preopened(number: u64) -> Call<&'static str> {
+    ["/", "/tmp"].get(number.wrapping_sub(PREOPENED) as usize).copied().ok_or(BADF)
+}
 
 const APPEND: u64 = 1;
 const NONBLOCK: u64 = 4;
@@ -54,7 +59,12 @@ impl Descriptor {
             let flags = if target == Target::Stdin && !input_blocks { NONBLOCK } else { 0 };
             Descriptor::new(target, ".".to_owned(), flags, u64::MAX)
         };
-        (0..).zip([Target::Stdin, Target::Stdout, Target::Stderr, Target::Inode(ROOT)].map(open)).collect()
+        (0..)
+            .zip(
+                [Target::Stdin, Target::Stdout, Target::Stderr, Target::Inode(ROOT), Target::Inode(TEMPORARY)]
+                    .map(open),
+            )
+            .collect()
     }
 
     pub fn inode(&self) -> Option<Inode> {
@@ -211,7 +221,7 @@ impl System {
 
     /// Writes the `filestat` of an inode or a standard stream. Programs treat the inode number 0 as unknown.
     pub fn stat(&self, inode: Option<Inode>, at: u64, memory: &mut Memory) -> Call {
-        let links = |inode| self.tree.parents(inode).count() as u64 + u64::from(inode == ROOT);
+        let links = |inode| self.tree.parents(inode).count() as u64 + u64::from(inode == ROOT || inode == TEMPORARY);
         let [number, links, size] = inode.map_or([0, 1, 0], |inode| [inode.number + 1, links(inode), self.size(inode)]);
         memory.put_words(at, &[1, number, file_type(inode), links, size, 0, 0, 0])
     }

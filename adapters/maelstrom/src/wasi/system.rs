@@ -1,8 +1,8 @@
 //! The state of the operating system that one process sees, and the dispatch of its calls.
 
-use super::abi::{BADF, Call, INVAL, Memory, NOSYS, NOTSOCK, Stop};
+use super::abi::{BADF, Call, INVAL, Memory, NAMETOOLONG, NOSYS, NOTSOCK, Stop};
 use super::clocks::Clocks;
-use super::descriptors::{Descriptor, PREOPENED, Target};
+use super::descriptors::{Descriptor, Target, preopened};
 use splitbrain::node::{Nanos, Stream};
 use splitbrain_programs::config::Config;
 use splitbrain_programs::files::Tree;
@@ -44,11 +44,8 @@ pub struct System {
 
 impl System {
     pub fn new(config: &Config, tree: Tree, random: Stream, input_blocks: bool) -> Self {
-        // Other scenarios keep their environment, because its size changes the fuel that a program uses.
         let mut env = config.env.clone();
-        if config.as_maelstrom {
-            env.entry(ASSERTIONS_VARIABLE.to_owned()).or_insert(ASSERTIONS_FILE.to_owned());
-        }
+        env.entry(ASSERTIONS_VARIABLE.to_owned()).or_insert(ASSERTIONS_FILE.to_owned());
         System {
             // The path of the module would make the run depend on where it is stored.
             args: ["node".to_owned()].into_iter().chain(config.args.iter().cloned()).collect(),
@@ -120,9 +117,9 @@ impl System {
             "fd_advise" | "fd_filestat_set_times" => self.descriptor(a).map(drop),
             "sock_accept" | "sock_recv" | "sock_send" | "sock_shutdown" => self.descriptor(a).and(Err(NOTSOCK)),
             "fd_filestat_get" => self.descriptor(a).map(|open| open.inode()).and_then(|of| self.stat(of, b, memory)),
-            "fd_prestat_get" if a == PREOPENED => memory.put_words(b, &[1 << 32]),
-            "fd_prestat_dir_name" if a == PREOPENED => memory.put(b, b"/"),
-            "fd_prestat_get" | "fd_prestat_dir_name" => Err(BADF),
+            "fd_prestat_get" => memory.put_words(b, &[(preopened(a)?.len() as u64) << 32]),
+            "fd_prestat_dir_name" if c < preopened(a)?.len() as u64 => Err(NAMETOOLONG),
+            "fd_prestat_dir_name" => memory.put(b, preopened(a)?.as_bytes()),
             "fd_readdir" => self.read_directory(a, d, memory.bytes((b, c))?).and_then(|size| memory.put_size(e, size)),
             "path_open" if memory.text((c, d))? == ASSERTIONS_FILE[1..] => {
                 let descriptor = self.add(Descriptor::new(Target::Assertions, ASSERTIONS_FILE.to_owned(), 0, f))?;

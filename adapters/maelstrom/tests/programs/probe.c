@@ -36,6 +36,8 @@ static void files(void) {
     assert(rename("d/a", "c") == 0 && rmdir("d") == 0 && unlink("b") == 0);
     int entries = 0;
     for (DIR *directory = opendir("."); readdir(directory);) entries++;
+    assert(open("c/", O_RDONLY) < 0 && errno == ENOTDIR && pread(0, text, 1, 0) < 0 && errno == ESPIPE);
+    assert(write(open("/tmp/log", O_WRONLY | O_CREAT, 0644), "x", 1) == 1);
     assert(entries == 3 && unlink("c") == 0 && ftruncate(file, 1) == 0 && pread(file, text, 8, 0) == 1);
 }
 
@@ -70,6 +72,10 @@ static void act(char **arguments) {
     if (!strcmp(what, "syncs")) syncs();
     if (!strcmp(what, "clocks")) clocks();
     if (!strcmp(what, "assert")) assertion(arguments[1], arguments[2], arguments[3], arguments[4]);
+    if (!strcmp(what, "sdk")) {
+        FILE *file = fopen(getenv("ANTITHESIS_SDK_LOCAL_OUTPUT"), "w");
+        assert(ftruncate(fileno(file), 0) == 0 && fprintf(file, "%s\n", arguments[1]) > 0 && fclose(file) == 0);
+    }
     if (!strcmp(what, "print")) puts(arguments[1]);
     if (!strcmp(what, "trap")) __builtin_trap();
     if (!strcmp(what, "exit")) fputs("giving up", stderr), exit(3);

@@ -53,10 +53,11 @@ struct Log {
 }
 
 impl Requests {
-    /// Maelstrom's values begin with 0, which some programs mistake for none.
     fn fresh(&mut self) -> u64 {
+        // In these workloads, Maelstrom also writes 0, which some programs mistake for none.
+        let has_zero = matches!(self.config.workload(), Workload::Broadcast | Workload::GSet | Workload::LinKv);
         self.value += 1;
-        self.value - u64::from(self.config.as_maelstrom)
+        self.value - u64::from(self.config.as_maelstrom && has_zero)
     }
 
     /// Adds more logs to a request that names one, as Maelstrom's clients do.

@@ -55,8 +55,6 @@ pub enum Record {
     Call(NodeId, Call, u64),
     /// The same, but as in Maelstrom, `seq-kv` may execute any call that changes nothing on an old state.
     LaxCall(NodeId, Call, u64),
-    /// Gives a WASI module its /tmp.
-    TemporaryDirectory,
 }
 
 /// Completes the sentence "n1 writes …".
@@ -68,7 +66,6 @@ impl fmt::Debug for Record {
             Record::Sync { path, succeeds: false, .. } => write!(f, "{path} in vain (fsync fails)"),
             Record::Mark(why) => write!(f, "nothing ({why})"),
             Record::Crash(_) => f.write_str("what the crash has left of its cache"),
-            Record::TemporaryDirectory => f.write_str("an empty /tmp"),
             Record::Directory(_) => f.write_str("an empty working directory"),
             Record::Call(_, call, _) | Record::LaxCall(_, call, _) => write!(f, "the new state of {}", call.service),
         }
@@ -89,7 +86,6 @@ impl Stable for Disk {
                 self.files.sync(inode, succeeds);
             }
             Record::Mark(_) => {}
-            Record::TemporaryDirectory => self.files.add_temporary_directory(),
             Record::Crash(fates) => self.files.crash(&fates),
             Record::Directory(directory) => self.directory = Some(directory),
             Record::Call(node, call, random) => self.services.execute(node, &call, random, false),

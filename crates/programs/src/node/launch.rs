@@ -2,7 +2,6 @@
 
 use super::disk::{Directory, Record};
 use super::host::Hosting;
-use crate::files::ROOT;
 use crate::process::{Output, Process, Wait, Wake};
 use crate::program::Program;
 use crate::{native, supervised};
@@ -12,12 +11,7 @@ use std::sync::Arc;
 
 pub fn launch<H: Hosting>(name: &str, random: Stream, cx: &mut Context<H>) -> Box<dyn Process> {
     let started = match Program::of(cx.config()) {
-        Program::Wasi(module) => {
-            if cx.config().as_maelstrom && cx.stable().files.cached.entries(ROOT).next().is_none() {
-                cx.write_lazy(Record::TemporaryDirectory);
-            }
-            Ok(module.start(cx.config(), cx.stable().files.cached.clone(), random))
-        }
+        Program::Wasi(module) => Ok(module.start(cx.config(), cx.stable().files.cached.clone(), random)),
         Program::Supervised(path) | Program::Native(path) => launch_native(&path, name, random, cx),
     };
     started.unwrap_or_else(|why| Box::new(NotStarted(why)))

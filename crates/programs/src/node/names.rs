@@ -46,10 +46,15 @@ pub fn check(config: &Config, nodes: u32) -> Result<(), String> {
         let is_plain = name.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-_.".contains(&byte));
         let is_reserved =
             name.starts_with(['c', '.']) || name == "sim-clock" || super::services::NAMES.contains(&&**name);
-        if !(1..=64).contains(&name.len()) || !is_plain || is_reserved || names[..place].contains(name) {
-            let allowed = "different names of letters, digits, `-`, `_` and `.`; those of clients begin with `c`";
-            return Err(format!("found `{name}`, expected {allowed}, and services have their own"));
-        }
+        let expected = match name.len() {
+            _ if names[..place].contains(name) => "different names",
+            _ if is_reserved => {
+                "a name that no service has, and that begins neither with `.` nor, like clients, with `c`"
+            }
+            1..=64 if is_plain => continue,
+            _ => "1 to 64 letters, digits, `-`, `_` and `.`",
+        };
+        return Err(format!("found `{name}`, expected {expected}"));
     }
     Ok(())
 }

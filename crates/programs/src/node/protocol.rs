@@ -58,7 +58,7 @@ impl<const LOG: bool, R: Runtime> Protocol for Host<LOG, R> {
             ("patience", config.patience.0),
         ];
         amounts.into_iter().try_for_each(|(key, amount)| require(amount > 0, key, "must be more than 0, found 0"))?;
-        let (first, processors) = (config.first_node, config.processors);
+        let (first, processors) = (config.first_node, config.processors.unwrap_or(1));
         require(first <= 1, "first_node", &format!("must be 0 or 1, found {first}"))?;
         require(
             (1..=64).contains(&processors),
@@ -97,6 +97,8 @@ impl<const LOG: bool, R: Runtime> Protocol for Host<LOG, R> {
         harness.allows_idle_faults = config.as_maelstrom;
         harness.seldom_differs = config.is_supervised();
         harness.availability = config.availability;
+        harness.warning = Program::is_unsupervised(config)
+            .then_some("without the supervisor, the program's own timers are not simulated; use `sim-clock`");
         let names = Names::of(config, nodes);
         harness.names = NodeId::all(config.programs(nodes)).map(|node| names.name(node).to_owned()).collect();
         harness

@@ -36,6 +36,8 @@ pub struct Running {
     /// The messages that the process has not received yet: the sender, the body, and whether it waits for that answer.
     pub inbox: VecDeque<(String, Value, bool)>,
     pub names: Names,
+    /// The current second, and the number of messages in it.
+    received: (u64, u32),
     /// The standard error since the program has last waited.
     log: Vec<String>,
     /// The result of the sync that the process waits for.
@@ -68,6 +70,7 @@ impl Running {
             unanswered: Some("init"),
             inbox: VecDeque::new(),
             names,
+            received: (0, 0),
             log: Vec::new(),
             syncing: None,
             syncs: (Nanos::ZERO, 0),
@@ -107,10 +110,27 @@ impl Running {
 
     /// Does the same. With `must_wait`, the program gets the message only when it has answered `init` and `topology`.
     pub fn enqueue<H: Hosting>(&mut self, source: &str, body: Value, must_wait: bool, cx: &mut Context<H>) {
+        if cx.config().as_maelstrom {
+            self.notice_storm(&body, cx);
+        }
         let is_request = source != CONTROL && source.starts_with('c');
         self.inbox.push_back((source.to_owned(), body, must_wait || is_request));
         if self.feed(cx.id()) {
             self.run(Wake::Input, cx);
+        }
+    }
+
+    /// Gives up if messages multiply. On a real machine the processor limits such a storm, but simulated work takes
+    /// next to no time.
+    fn notice_storm<H: Hosting>(&mut self, body: &Value, cx: &mut Context<H>) {
+        let (second, most) = (cx.now().0 / 1_000_000_000, cx.config().message_rate);
+        self.received = (second, if self.received.0 == second { self.received.1 + 1 } else { 1 });
+        if self.received.1 > most {
+            let (last, guess) = (short(&body.to_string()), "nodes may be answering each other's answers");
+            let why = format!(
+                "receives more than {most} messages in a second (`config.message_rate`), such as `{last}`: {guess}"
+            );
+            cx.fact(Fact::Unsupported { why });
         }
     }
 

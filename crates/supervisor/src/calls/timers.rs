@@ -130,7 +130,8 @@ impl Supervisor {
     pub(super) fn timer_descriptor(&mut self, call: &Call) -> Handled {
         let [number, second, new, old, ..] = call.arguments;
         let descriptor = self.descriptor(call, number)?;
-        let is_own = |timer: &Timer| matches!(&timer.target, Target::Descriptor(weak) if weak.as_ptr() == Rc::as_ptr(&descriptor));
+        let own = Rc::as_ptr(&descriptor);
+        let is_own = |timer: &Timer| matches!(&timer.target, Target::Descriptor(weak) if weak.as_ptr() == own);
         let place = self.timers.iter().position(is_own).ok_or(Errno::EINVAL)?;
         if call.number == libc::SYS_timerfd_gettime {
             return self.set_timer(call, place, (0, second), 0, 1);

@@ -1,6 +1,6 @@
 //! What a program sees of the file system: the host's files, read-only, and private folders in memory.
 
-use super::{CLOCK_FILE, Options, REPORT_FILE};
+use super::{CLOCK_FILE, Options, REPORT_FILE, WORKING_DIRECTORY};
 use crate::sys;
 use nix::fcntl::{AT_FDCWD, OFlag, open};
 use nix::mount::{MsFlags, mount};
@@ -93,7 +93,7 @@ pub fn steps(options: &Options) -> Vec<Step> {
         Step::ReadOnly(text("/")),
         Step::Mount(text("/sys"), "tmpfs", "size=1g"),
     ];
-    let folders = ["", "dev", "proc", "var"].into_iter().chain(PRIVATE);
+    let folders = ["", "dev", "proc", "var"].into_iter().chain(PRIVATE).chain([WORKING_DIRECTORY]);
     steps.extend(folders.map(|folder| Step::Folder(staged(folder))));
     steps.push(Step::Write(staged(CLOCK_FILE), vec![0; 4096]));
     steps.push(Step::Write(staged(REPORT_FILE), Vec::new()));
@@ -110,7 +110,7 @@ pub fn steps(options: &Options) -> Vec<Step> {
     steps.extend(replaced.map(|folder| Step::Bind(text(folder), staged(folder))));
 
     steps.extend(description(options));
-    steps.push(Step::Enter(text("/tmp")));
+    steps.push(Step::Enter(text(WORKING_DIRECTORY)));
     steps
 }
 
