@@ -4,6 +4,7 @@
 mod common;
 
 use common::Folder;
+use std::os::unix::fs::PermissionsExt;
 use std::process::{Command, Stdio};
 
 /// Runs `cases.py` with these options and this case, and checks the exit code and a part of the output.
@@ -137,6 +138,24 @@ fn what_escapes_the_supervisor_is_never_a_violation() {
     for search in ["", "--seeds 0..1", "--hunt"] {
         let output = case(&format!("{options} {search}"), "escapes", 6, "differ");
         assert!(search == "--hunt" || output.contains("first run   n1 thread 1 calls write("), "{output}");
+    }
+}
+
+#[test]
+fn a_file_for_another_platform_is_bad_input() {
+    let for_arm = [&b"\x7fELF"[..], &[0; 14], &[183, 0]].concat();
+    let foreign = (2, "for Linux on x86-64");
+    for (content, (code, part)) in [
+        (&for_arm[..], foreign),
+        (b"\xcf\xfa\xed\xfe", foreign),
+        (b"MZ\0\0", foreign),
+        (b"exit 7\n", (1, "exits with code 7")),
+    ] {
+        let folder = Folder::empty();
+        let file = folder.0.path().join("node");
+        std::fs::write(&file, content).unwrap();
+        std::fs::set_permissions(file, std::fs::Permissions::from_mode(0o755)).unwrap();
+        folder.expect("maelstrom test --bin node -w echo", code, part);
     }
 }
 
