@@ -134,10 +134,10 @@ fn what_escapes_the_supervisor_is_never_a_violation() {
     case(options, "loops", 4, "without a system call");
     case(options, "writes-home", 4, "could not write to /etc/splitbrain-test");
 
-    // Both runs have a wrong echo, and they differ in it.
+    // Both runs have a wrong echo, and they differ in it. If it also differs in length, so does an earlier call.
     for search in ["", "--seeds 0..1", "--hunt"] {
         let output = case(&format!("{options} {search}"), "escapes", 6, "differ");
-        assert!(search == "--hunt" || output.contains("first run   n1 thread 1 calls write("), "{output}");
+        assert!(search == "--hunt" || output.contains("first run   n1 thread 1 calls "), "{output}");
     }
 }
 
