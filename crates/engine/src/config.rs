@@ -216,6 +216,10 @@ pub struct WorkloadConfig {
     /// Makes the workload open: operations arrive on their own, and an idle client takes each. `think` is not used.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub arrivals: Option<Arrivals>,
+    /// Replaces all operations of the run, including those after the faults, with exactly these. A line has the time,
+    /// the client, the node that it asks first, and the operation: `1.5s c1 n2 put k1 5`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub script: Option<Vec<String>>,
 }
 
 /// A Poisson process of operations, or of bursts of them.
@@ -251,6 +255,7 @@ impl Default for WorkloadConfig {
             roam: Chance::NEVER,
             bound: 0,
             arrivals: None,
+            script: None,
         }
     }
 }

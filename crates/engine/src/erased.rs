@@ -8,7 +8,7 @@ use crate::run::timed::Outcome;
 use crate::typed::history::TypedHistory;
 use crate::typed::nodes::Typed;
 use crate::typed::operations::Ledger;
-use splitbrain_core::node::{Harness, Nanos, Need, Node};
+use splitbrain_core::node::{ClientId, Harness, Nanos, Need, Node, NodeId};
 use splitbrain_core::spec::family::FamilySpec;
 use splitbrain_core::spec::history::{History, Operation, operations};
 use splitbrain_core::spec::history_check::Checked;
@@ -33,6 +33,17 @@ pub struct Blueprint {
     pub disk_groups: Vec<Need>,
     /// The surroundings that the nodes expect.
     pub harness: Harness,
+    /// The operations that replace the workload.
+    pub script: Option<Vec<TimedOp>>,
+}
+
+/// A line of `workload.script`.
+#[derive(Clone, Debug)]
+pub struct TimedOp {
+    pub at: Nanos,
+    pub client: ClientId,
+    pub node: NodeId,
+    pub op: AnyOp,
 }
 
 /// The settings of a run that determine how its nodes are created.
@@ -55,6 +66,7 @@ impl Blueprint {
             read_back: true,
             disk_groups: Vec::new(),
             harness: Harness::default(),
+            script: None,
         }
     }
 }

@@ -11,7 +11,8 @@ use crate::protocol::{Configured, ProtocolType};
 use crate::{Problem, Scenario, ScenarioError, ScenarioFile};
 use splitbrain_core::node::Delays;
 use splitbrain_engine::cluster::panics::{Panic, catch_panic};
-use splitbrain_engine::erased::AnyOp;
+use splitbrain_engine::erased::{AnyOp, TimedOp};
+use splitbrain_engine::faults::declared::Fault;
 use splitbrain_engine::network::model::NetworkModel;
 use splitbrain_engine::run::schedule::{self, Line};
 
@@ -24,6 +25,7 @@ pub struct Prepared {
     pub(crate) config: Box<dyn Configured>,
     pub(crate) network: NetworkModel,
     pub(crate) schedule: Option<Vec<Line<AnyOp>>>,
+    pub(crate) script: Option<Vec<TimedOp>>,
     pub(crate) except: Vec<String>,
 }
 
@@ -78,6 +80,8 @@ impl Prepared {
                 found.push(Problem::at(format!("faults[{place}].{key}"), why));
             }
         }
+        found.extend(needless_kill(file).filter(|_| config.is_some() && !harness.runs_servers));
+        let script = crate::script::parse(protocol, file, &mut found);
         let schedule = file.schedule.as_ref().map(|lines| parse_lines(protocol, file, lines, &mut found));
         let mut after_faults = file.run.after_faults;
         if let (Some(config), Ok(network)) = (config.as_deref(), &network) {
@@ -98,7 +102,7 @@ impl Prepared {
         let mut except = left_out(&file.expect, &vocabulary);
         except.extend(not_promised(&*config, &file.expect).map(str::to_owned));
         scenario.file.run.after_faults = after_faults;
-        Ok(Prepared { config, network, schedule, except, scenario, declared })
+        Ok(Prepared { config, network, schedule, script, except, scenario, declared })
     }
 
     /// Replaces the configuration, and checks the scenario again.
@@ -118,6 +122,13 @@ impl Prepared {
     pub(crate) fn protocol(&self) -> &'static ProtocolType {
         self.config.protocol()
     }
+}
+
+/// Reports the first `kill` of a scenario whose nodes have no processes.
+fn needless_kill(file: &ScenarioFile) -> Option<Problem> {
+    let place = file.faults.iter().position(|fault| matches!(fault, Fault::Kill(_)))?;
+    let why = format!("only `servers` has processes to kill: expected `crash` for `{}`", file.protocol);
+    Some(Problem::at(format!("faults[{place}].kill"), why))
 }
 
 /// Returns the delays of a cluster without active faults.

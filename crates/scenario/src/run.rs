@@ -155,6 +155,7 @@ impl Prepared {
         let mut blueprint = self.config.blueprint();
         blueprint.read_back = self.scenario.file.run.read_back;
         blueprint.harness = self.harness();
+        blueprint.script = self.script.clone();
         blueprint.disk_groups = self.disk_groups();
         blueprint
     }

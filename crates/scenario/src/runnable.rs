@@ -1,7 +1,7 @@
 //! Runs scenarios without a type parameter for the protocol, for sweeps and commands.
 
 use crate::run::AnyRun;
-use crate::{Parting, Prepared, Replay, Scenario, Twice, Verdict, VerdictKind};
+use crate::{Parting, Prepared, Replay, Scenario, ScenarioError, Twice, Verdict, VerdictKind};
 use splitbrain_core::node::{Harness, Nanos};
 use splitbrain_core::spec::history::Operation;
 use splitbrain_core::spec::measure::{Arguments, MeasureInfo, Sample};
@@ -86,6 +86,13 @@ pub trait Runnable: Seeded {
     /// Returns a sentence for each option that the scenario sets although it has no effect, and for the harness.
     fn warnings(&self) -> Vec<String> {
         Vec::new()
+    }
+    /// Starts the nodes once without faults if they [run servers](Harness::runs_servers).
+    ///
+    /// # Errors
+    /// Returns an error with the end of its log if a server or a driver does not start.
+    fn try_start(&self) -> Result<(), ScenarioError> {
+        Ok(())
     }
 }
 
@@ -173,6 +180,10 @@ impl Runnable for Prepared {
 
     fn warnings(&self) -> Vec<String> {
         self.unused_options().into_iter().chain(self.harness().warning.map(str::to_owned)).collect()
+    }
+
+    fn try_start(&self) -> Result<(), ScenarioError> {
+        if self.harness().runs_servers { self.run_trial() } else { Ok(()) }
     }
 }
 

@@ -122,6 +122,17 @@ pub struct Harness {
     pub names: Vec<String>,
     /// Why a correct program may fail here, although nothing in the run would show it.
     pub warning: Option<&'static str>,
+    /// Whether each node is a machine with a real server. The fault `kill` then fires the node's timers `Kill` and
+    /// `Restart`, hunts use shorter runs, and shrinking keeps the times of faults and operations.
+    pub runs_servers: bool,
+    /// The files with the code that the nodes run. A failure file has a hash of each.
+    pub executables: Vec<std::path::PathBuf>,
+}
+
+impl Harness {
+    /// If the ending of a run without faults contains these words, the scenario is wrong and not the server.
+    #[doc(hidden)]
+    pub const NO_START: &str = "does not start";
 }
 
 /// A state constraint, as in TLC: it limits the states from which the exhaustive search continues, so that the search

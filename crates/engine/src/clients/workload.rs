@@ -7,6 +7,7 @@
 use crate::clients::operations::{NumberedEvent, OpId, Operations, ReplyId};
 use crate::clients::timeouts::RequestTimeout;
 use crate::config::WorkloadConfig;
+use crate::erased::TimedOp;
 use crate::observe::liveness::Ended;
 use crate::observe::service::Call;
 use crate::observe::summary::{Blocked, ClientCount};
@@ -23,6 +24,7 @@ mod arrivals;
 mod calls;
 mod client;
 mod read_back;
+mod script;
 mod settling;
 
 use client::{Client, Open};
@@ -66,6 +68,8 @@ pub(crate) struct Clients {
     final_read: Option<OpId>,
     /// The reads that no client has begun. `None` before the read-back.
     unread: Option<VecDeque<ReadBack<OpId>>>,
+    /// The operations of a script that no client has begun.
+    script: Option<Vec<TimedOp>>,
     /// The operations that have ended.
     calls: Vec<Call>,
     /// The time at which the last operation of the workload began, if that was before the faults ended.
@@ -137,6 +141,7 @@ impl Clients {
             settled_from: None,
             final_read: None,
             unread: None,
+            script: None,
             calls: Vec::new(),
             used_up: None,
             idle: VecDeque::new(),
@@ -161,6 +166,9 @@ impl Clients {
 
     /// Begins the client's next operation, if the workload has one left.
     pub fn begin(&mut self, id: ClientId, now: Nanos) -> ClientAction {
+        if self.script.is_some() {
+            return self.begin_scripted(id, now);
+        }
         if self.unread.is_some() {
             return self.begin_read(id, now);
         }
@@ -350,8 +358,8 @@ impl Clients {
                 self.blocked.done += u64::from(is_blocked);
                 self.count.latencies.push(now - open.begun);
                 // An operation that began before the faults ended does not prove that the cluster is available again.
-                client.fresh_done =
-                    self.settled_from.is_some_and(|from| open.begun >= from) && self.operations.serves(reply);
+                let is_fresh = self.script.is_none() && self.settled_from.is_some_and(|from| open.begun >= from);
+                client.fresh_done = is_fresh && self.operations.serves(reply);
                 if self.faults_ended.is_none() && self.proving[open.kind] && self.operations.serves(reply) {
                     *self.count.proving.get_or_insert(0) += 1;
                 }

@@ -63,6 +63,10 @@ impl Timers {
         &self.named[timer.0 as usize].name
     }
 
+    pub fn find(&self, name: &str) -> Option<TimerId> {
+        self.named.iter().position(|timer| timer.name == name).map(|place| TimerId(place as u32))
+    }
+
     /// Changes the lengths of all timers that are set from now on.
     pub fn rekey(&mut self, salt: u64) {
         self.named.iter_mut().for_each(|named| named.stream.rekey(salt));

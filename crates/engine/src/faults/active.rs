@@ -104,6 +104,7 @@ impl ActiveFaults {
             .of(node)
             .map(|active| match active.node_fault {
                 NodeFault::Paused => "it is paused",
+                NodeFault::Killed => "its processes are killed",
                 NodeFault::Slow(_) => "its steps are slow",
                 NodeFault::Stalled => "its disk stalls",
                 NodeFault::Full => "its disk is full",

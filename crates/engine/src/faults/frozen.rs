@@ -5,7 +5,7 @@
 //! drawn again.
 
 use crate::faults::declared::{
-    BitRot, Clock, ClockChange, Crash, Degrade, DiskCorrupt, DiskFull, DiskLie, DiskSlow, DiskStall, Fault, Hold,
+    BitRot, Clock, ClockChange, Crash, Degrade, DiskCorrupt, DiskFull, DiskLie, DiskSlow, DiskStall, Fault, Hold, Kill,
     Length, OneWay, Partition, Pause, Ppm, Shape, Shift, Slow, Strobe, Target, Unsynced,
 };
 use crate::faults::plan::{Action, Links, NodeFault, Planned, Remains, Window};
@@ -75,6 +75,7 @@ fn on_node(fault: &Fault, action: &Action, target: Target) -> Fault {
         Fault::Crash(crash) => Fault::Crash(exact_crash(Crash { target, ..crash }, action)),
         Fault::Clock(clock) => Fault::Clock(Clock { target, change: exact_change(&clock.change, action), ..clock }),
         Fault::Pause(fault) => Fault::Pause(Pause { target, ..fault }),
+        Fault::Kill(fault) => Fault::Kill(Kill { target, ..fault }),
         Fault::Slow(fault) => Fault::Slow(Slow { target, ..fault }),
         Fault::DiskStall(fault) => Fault::DiskStall(DiskStall { target, ..fault }),
         Fault::DiskSlow(fault) => Fault::DiskSlow(DiskSlow { target, ..fault }),

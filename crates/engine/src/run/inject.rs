@@ -129,6 +129,11 @@ impl TimedRun<'_> {
             self.transport.active_faults.add(by, *node, node_fault);
             match node_fault {
                 NodeFault::Paused | NodeFault::Slow(_) | NodeFault::Stalled | NodeFault::SlowSync(_) => {}
+                NodeFault::Killed => {
+                    if self.fire_early(*node, "Kill") {
+                        self.transport.effective.push(by);
+                    }
+                }
                 NodeFault::Full => self.nodes.disk(*node).set_full(true),
                 NodeFault::Lies => self.nodes.disk(*node).set_lying(true),
                 NodeFault::Offset(amount) | NodeFault::Jumped(amount) | NodeFault::Strobes { by: amount, .. } => {
@@ -141,6 +146,16 @@ impl TimedRun<'_> {
         if let Some(period) = self.strobe_period(by) {
             self.transport.queue.push(self.cluster.now + period, Event::Strobe { planned: by });
         }
+    }
+
+    /// Fires a timer of a node that is up, and returns whether it has one with this name. The node keeps it set for
+    /// this purpose, so a schedule needs no other kind of step.
+    fn fire_early(&mut self, node: NodeId, name: &str) -> bool {
+        let Some(timer) = self.transport.timer_named(node, name).filter(|_| self.cluster.is_up(node)) else {
+            return false;
+        };
+        self.nodes.fire(node, timer, &mut self.cluster, &mut self.transport);
+        true
     }
 
     /// Returns the time between two jumps of a clock that jumps back and forth. Returns `None` for other faults.
@@ -255,6 +270,11 @@ impl TimedRun<'_> {
         for ActiveFault { by, node, node_fault } in ended {
             match node_fault {
                 NodeFault::Paused | NodeFault::Slow(_) => self.on_resumed(node),
+                NodeFault::Killed => {
+                    if self.transport.active_faults.of(node).all(|left| left.node_fault != NodeFault::Killed) {
+                        self.fire_early(node, "Restart");
+                    }
+                }
                 NodeFault::Stalled | NodeFault::Full => {
                     let is_full = self.transport.active_faults.of(node).any(|left| left.node_fault == NodeFault::Full);
                     self.nodes.disk(node).set_full(is_full);

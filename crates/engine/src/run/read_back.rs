@@ -11,7 +11,7 @@ impl TimedRun<'_> {
     /// Waits until the nodes should have converged, and then reads from each survivor. Returns `None` if all of them
     /// answer, or if the protocol needs no final reads.
     pub fn read_finally(&mut self) -> Option<Ending> {
-        let reads = self.setup.final_reads.clone()?;
+        let reads = self.setup.final_reads.clone().filter(|_| self.setup.workload.script.is_none())?;
         let client = self.clients.ids().next()?;
         let converged = self.cluster.now + reads.after;
         if let Some(ending) = self.run_until(converged) {

@@ -109,7 +109,7 @@ impl TimedRun<'_> {
         let bound = self.setup.liveness_bound;
         let survivors = self.survivors.clone().unwrap_or_default();
         let mut left = self.left(&survivors);
-        let mut granted = bound + self.search_time(left.1);
+        let mut granted = self.clients.script_end().saturating_sub(began) + bound + self.search_time(left.1);
         loop {
             self.ask_oracle(|oracle| oracle.begin_bound());
             let known = self.ask_oracle(|oracle| oracle.known(&survivors));

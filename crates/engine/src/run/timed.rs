@@ -106,7 +106,7 @@ pub(crate) struct TimedRun<'s> {
 
 impl<'s> TimedRun<'s> {
     fn new(setup: &'s Setup, blueprint: Blueprint) -> Self {
-        let Blueprint { family, operations, build, read_back, disk_groups, harness } = blueprint;
+        let Blueprint { family, operations, build, read_back, disk_groups, harness, script } = blueprint;
         let members = setup.nodes - harness.helpers;
         let choices = NodeId::all(setup.nodes).map(|node| setup.choices(node)).collect();
         let on_disks = setup.faults.iter().any(Fault::is_on_disks);
@@ -137,6 +137,8 @@ impl<'s> TimedRun<'s> {
         if harness.has_local_clients {
             clients.make_local();
         }
+        let reads_back = read_back && script.is_none();
+        script.into_iter().for_each(|script| clients.follow(script));
         TimedRun {
             setup,
             cluster: Cluster::new(judge, choices, immediate, setup.record),
@@ -157,7 +159,7 @@ impl<'s> TimedRun<'s> {
             survivors: None,
             settled_in: None,
             disk_groups,
-            reads_back: read_back,
+            reads_back,
             before_read_back: None,
             events: 0,
             next_limit_check: setup.events_max.min(PENDING_CHECKED_EVERY),

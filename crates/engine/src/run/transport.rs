@@ -186,6 +186,11 @@ impl TimedTransport {
         self.timers[node.index()].name(timer)
     }
 
+    /// Returns the timer with this `Debug` text, if the node has ever set it.
+    pub fn timer_named(&self, node: NodeId, name: &str) -> Option<TimerId> {
+        self.timers[node.index()].find(name)
+    }
+
     /// Changes everything that is drawn from now on.
     pub fn rekey(&mut self, salt: u64) {
         self.seed ^= salt;

@@ -139,6 +139,7 @@ impl Fault {
             }
             Fault::Crash(_)
             | Fault::Pause(_)
+            | Fault::Kill(_)
             | Fault::Slow(_)
             | Fault::Partition(_)
             | Fault::Hold(_)

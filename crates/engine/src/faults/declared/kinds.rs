@@ -190,6 +190,12 @@ fault_kinds! {
         /// The affected node or nodes.
         target: Target,
     }
+    /// The processes of a server die (SIGKILL), and start again when the fault ends. The machine keeps its page cache
+    /// and resets its connections. Only the protocol `servers` supports this fault.
+    Kill "kill" {
+        /// The affected node or nodes.
+        target: Target,
+    }
 }
 
 /// The fate of records that were not synced before a crash.
@@ -226,6 +232,7 @@ impl Fault {
                 (Some(_), Some(_)) => format!("{kind} {} inside a step, twice", crash.target),
             },
             Fault::Pause(pause) => format!("{kind} {}", pause.target),
+            Fault::Kill(kill) => format!("{kind} {}", kill.target),
             Fault::Slow(slow) => format!("{kind} {}", slow.target),
             Fault::Partition(partition) => format!("{kind} {}", partition.shape),
             Fault::Hold(hold) => format!("{kind} {}", hold.shape),
@@ -256,6 +263,7 @@ impl Fault {
         match self {
             Fault::Crash(fault) => Some((fault.target, "target")),
             Fault::Pause(fault) => Some((fault.target, "target")),
+            Fault::Kill(fault) => Some((fault.target, "target")),
             Fault::Slow(fault) => Some((fault.target, "target")),
             Fault::Partition(fault) => fault.shape.target(),
             Fault::Hold(fault) => fault.shape.target(),
@@ -280,6 +288,7 @@ impl Fault {
             | Fault::DiskCorrupt(_) => true,
             Fault::Crash(_)
             | Fault::Pause(_)
+            | Fault::Kill(_)
             | Fault::Slow(_)
             | Fault::Partition(_)
             | Fault::Hold(_)
@@ -297,6 +306,7 @@ impl Fault {
             Fault::Degrade(fault) => fault.shape.as_ref(),
             Fault::Crash(_)
             | Fault::Pause(_)
+            | Fault::Kill(_)
             | Fault::Slow(_)
             | Fault::DiskStall(_)
             | Fault::DiskSlow(_)

@@ -12,8 +12,8 @@ mod timing;
 pub use clock::{ClockChange, Ppm, Shift, Strobe};
 pub use inside::{Count, Inside};
 pub use kinds::{
-    BitRot, Clock, Crash, Degrade, DiskCorrupt, DiskFull, DiskLie, DiskSlow, DiskStall, Fault, Hold, Partition, Pause,
-    Slow, Unsynced,
+    BitRot, Clock, Crash, Degrade, DiskCorrupt, DiskFull, DiskLie, DiskSlow, DiskStall, Fault, Hold, Kill, Partition,
+    Pause, Slow, Unsynced,
 };
 pub use shape::{OneWay, Shape};
 pub use target::Target;

@@ -182,6 +182,7 @@ impl Cluster {
         match fault {
             Fault::Crash(crash) => self.crash(crash, stream),
             Fault::Pause(pause) => node(pause.target, NodeFault::Paused),
+            Fault::Kill(kill) => node(kill.target, NodeFault::Killed),
             Fault::Slow(slow) => node(slow.target, NodeFault::Slow(slow.takes)),
             Fault::Partition(partition) => Action::Cut(self.links(&partition.shape, &mut target)),
             Fault::Hold(hold) => Action::Hold(self.links(&hold.shape, &mut target)),

@@ -89,6 +89,8 @@ pub enum NodeFault {
     Drifts(i64),
     /// The clock stands still.
     Frozen,
+    /// The processes of the node are dead, and its machine runs.
+    Killed,
 }
 
 impl NodeFault {
@@ -101,6 +103,7 @@ impl NodeFault {
             | NodeFault::Drifts(_)
             | NodeFault::Frozen => true,
             NodeFault::Paused
+            | NodeFault::Killed
             | NodeFault::Slow(_)
             | NodeFault::Stalled
             | NodeFault::Full

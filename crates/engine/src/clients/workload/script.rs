@@ -1,0 +1,46 @@
+//! Workloads with a script: each operation is given, with its time, its client and its node.
+
+use crate::clients::workload::{ClientAction, Clients};
+use crate::erased::TimedOp;
+use splitbrain_core::compact::CompactSort;
+use splitbrain_core::node::{ClientId, Nanos};
+
+impl Clients {
+    /// Replaces the workload with these operations.
+    pub fn follow(&mut self, mut script: Vec<TimedOp>) {
+        script.compact_sort_by_key(|line| line.at);
+        (self.config.think, self.config.arrivals) = (Nanos::ZERO.into(), None);
+        self.config.operations = script.len() as u64;
+        self.script = Some(script);
+    }
+
+    /// Returns the time of the last operation of the script that has not begun, or 0.
+    pub fn script_end(&self) -> Nanos {
+        self.script.iter().flatten().last().map_or(Nanos::ZERO, |line| line.at)
+    }
+
+    /// Begins the client's next operation of the script, or waits until it is due.
+    pub(super) fn begin_scripted(&mut self, id: ClientId, now: Nanos) -> ClientAction {
+        let (client, script) = (&mut self.clients[id.index()], self.script.get_or_insert_default());
+        if client.open.is_some() {
+            return ClientAction::Rest;
+        }
+        let Some(place) = script.iter().position(|line| line.client == id) else {
+            client.fresh_done = true;
+            return ClientAction::Rest;
+        };
+        if script[place].at > now {
+            return ClientAction::BeginAt(script[place].at);
+        }
+
+        let line = script.remove(place);
+        client.sequence += 1;
+        (client.asks, client.turn) = (line.node, line.node);
+
+        // The kind decides whether the operation shows that the cluster works.
+        let op = self.operations.adopt(&line.op);
+        let changes = !self.operations.reads_only(op);
+        let kind = self.proving.iter().position(|proves| *proves == changes).unwrap_or(0);
+        self.open(id, op, kind, now)
+    }
+}

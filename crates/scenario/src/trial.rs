@@ -1,0 +1,37 @@
+//! Starts real servers once without faults. If that fails, the scenario is wrong, and no search should begin.
+
+use crate::{Expect, Prepared, Problem, RunConfig, ScenarioError, ScenarioFile};
+use splitbrain_core::node::{Harness, Nanos};
+use splitbrain_engine::config::{DiskConfig, NetworkConfig, WorkloadConfig};
+use splitbrain_engine::observe::summary::Ending;
+
+impl Prepared {
+    pub(crate) fn run_trial(&self) -> Result<(), ScenarioError> {
+        let declared = &self.declared.file;
+        let WorkloadConfig { timeout, deadline, .. } = declared.workload;
+        let file = ScenarioFile {
+            network: NetworkConfig::default(),
+            disk: DiskConfig::default(),
+            faults: Vec::new(),
+            plan: None,
+            workload: WorkloadConfig { clients: 1, timeout, deadline, ..WorkloadConfig::default() },
+            schedule: None,
+            lenient: false,
+            run: RunConfig { length: Nanos::from_millis(1), read_back: false, ..RunConfig::default() },
+            expect: Expect::default(),
+            ..declared.clone()
+        };
+
+        let reasons =
+            match Prepared::of(self.protocol(), self.declared.with_file(file)?)?.run_from(0, false).summary.ending {
+                Ending::Violated(violation) => vec![violation.evidence],
+                Ending::Undecided(why) => vec![why],
+                Ending::Stalled(reasons) => reasons,
+                Ending::Completed | Ending::Unplayable(_) => Vec::new(),
+            };
+        match reasons.into_iter().find(|reason| reason.contains(Harness::NO_START)) {
+            Some(reason) => Err(self.scenario.error(vec![Problem::at("config", reason)])),
+            None => Ok(()),
+        }
+    }
+}
