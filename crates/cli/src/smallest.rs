@@ -15,7 +15,7 @@ use splitbrain_report::{scenario::text, shrunk, table::count, table::number};
 use splitbrain_scenario::{Expect, Scenario, ScenarioFile};
 use splitbrain_search::shrink::{
     Failure as Found, Load, Part, Reason, alternatives, first_failure, freeze_faults, parts, shrink_settings,
-    shrink_steps,
+    shrink_steps, shrink_timed,
 };
 use std::path::Path;
 
@@ -31,6 +31,8 @@ struct Smallest {
     schedule: Option<(Recording, bool)>,
     /// The parts of the scenario, if only that was simplified.
     parts: Vec<Part>,
+    /// The faults and operations of real servers.
+    timeline: Vec<String>,
 }
 
 /// A failing run and its smallest form.
@@ -95,6 +97,9 @@ fn phrase(evidence: &str) -> Option<String> {
 
 fn shrink(load: &Load, start: Found, by_steps: bool, progress: &mut Progress) -> Smallest {
     let interrupted = interrupt::flag();
+    if start.file.schedule.is_none() && load(&start.file).is_some_and(|ready| ready.harness().runs_servers) {
+        return with_fixed_times(load, start, progress);
+    }
     let simple = match start.file.schedule {
         Some(_) => start,
         None => shrink_settings(load, start, interrupted, |found| {
@@ -114,8 +119,22 @@ fn shrink(load: &Load, start: Found, by_steps: bool, progress: &mut Progress) ->
         if reason.is_stall() {
             file.expect.stalls = file.expect.stalls.or_else(|| phrase(&evidence));
         }
-        Smallest { file, steps, evidence, schedule: None, parts }
+        Smallest { file, steps, evidence, schedule: None, parts, timeline: Vec::new() }
     })
+}
+
+fn with_fixed_times(load: &Load, start: Found, progress: &mut Progress) -> Smallest {
+    let simple = shrink_timed(load, start, interrupt::flag(), &mut |found| {
+        progress.say(&format!("removing faults and operations: {}", shrunk::size(&found.file, found.steps)));
+    });
+    let recording = load(&simple.file).and_then(|ready| ready.run(simple.seed(), true).recording);
+    let timeline = recording.as_ref().map(shrunk::timeline).unwrap_or_default();
+
+    let Found { mut file, steps, evidence, reason, .. } = simple;
+    if reason.is_stall() {
+        file.expect.stalls = file.expect.stalls.or_else(|| phrase(&evidence));
+    }
+    Smallest { file, steps, evidence, schedule: None, parts: Vec::new(), timeline }
 }
 
 /// Turns the run into a schedule without needless steps. Returns `None` if no schedule repeats the failure.
@@ -139,7 +158,14 @@ fn as_schedule(load: &Load, found: &Found, progress: &mut Progress) -> Option<Sm
     let (reason, evidence) = Reason::of(&finished.summary, &file.expect)?;
     let schedule = Some((finished.recording?, remaining.all_needed));
     let steps = remaining.steps.len() as u64;
-    (reason == found.reason).then_some(Smallest { file, steps, evidence, schedule, parts: Vec::new() })
+    (reason == found.reason).then_some(Smallest {
+        file,
+        steps,
+        evidence,
+        schedule,
+        parts: Vec::new(),
+        timeline: Vec::new(),
+    })
 }
 
 /// Returns the schedule without its syncs, for disks that take no time. Returns `None` if it has no syncs.
@@ -163,15 +189,21 @@ fn report(failed: &Found, smallest: &Smallest) -> String {
         if *all_needed {
             lines.push("           without any one of these steps, the violation disappears".to_owned());
         }
-        let story = shrunk::story(recording, smallest.file.nodes);
-        let hidden = story.len().saturating_sub(LINES_MAX);
-        let earlier = count(hidden as u64, "earlier line");
-        lines.push(if hidden > 0 { format!("steps      {earlier} not shown") } else { "steps".to_owned() });
-        lines.extend(story.into_iter().skip(hidden));
+        lines.extend(section("steps", &shrunk::story(recording, smallest.file.nodes)));
+    } else if !smallest.timeline.is_empty() {
+        lines.extend(section("timeline", &smallest.timeline));
     }
     lines.extend(shrunk::parts(&smallest.parts));
     lines.push(String::new());
     joined(lines)
+}
+
+/// Returns the last lines of a story, below a label.
+fn section(label: &str, story: &[String]) -> Vec<String> {
+    let hidden = story.len().saturating_sub(LINES_MAX);
+    let earlier = count(hidden as u64, "earlier line");
+    let heading = if hidden > 0 { format!("{label:11}{earlier} not shown") } else { label.to_owned() };
+    [&[heading], &story[hidden..]].concat()
 }
 
 /// Returns the scenario as JSON, without values that are the defaults.

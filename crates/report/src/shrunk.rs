@@ -10,10 +10,14 @@ use splitbrain_search::shrink::Part;
 pub fn size(file: &ScenarioFile, steps: u64) -> String {
     let nodes = count(u64::from(file.nodes), "node");
     let faults = count(file.faults.len() as u64, "fault");
-    let (clients, operations) = (u64::from(file.workload.clients), file.workload.operations);
+    let clients = u64::from(file.workload.clients);
+    let operations = match &file.workload.script {
+        Some(script) => count(script.len() as u64, "operation"),
+        None => format!("up to {}", count(file.workload.operations, "operation")),
+    };
     let parts = match file.schedule {
         Some(_) => vec![nodes],
-        None => vec![nodes, faults, count(clients, "client"), format!("up to {}", count(operations, "operation"))],
+        None => vec![nodes, faults, count(clients, "client"), operations],
     };
     format!("{}, {}", parts.join(", "), count(steps, "step"))
 }
@@ -30,6 +34,22 @@ pub fn parts(parts: &[Part]) -> Vec<String> {
         format!("{label:11}{}: without it, {rest}", part.name)
     };
     parts.iter().enumerate().map(line).collect()
+}
+
+/// Formats a run of real servers as a story: its faults, its leaders and its operations, each with its time.
+pub fn timeline(recording: &Recording) -> Vec<String> {
+    let is_shown = |what: &TraceEvent| match what {
+        TraceEvent::Fact { fact } => ["Elected", "Ended"].iter().any(|name| fact.starts_with(name)),
+        TraceEvent::Requested { .. } | TraceEvent::Answered { .. } => true,
+        TraceEvent::Refused { .. } | TraceEvent::GaveUp { .. } => true,
+        TraceEvent::Started | TraceEvent::Crashed { .. } | TraceEvent::Links { .. } => true,
+        TraceEvent::Fault { .. } | TraceEvent::ClockPut { .. } | TraceEvent::RecordCorrupted { .. } => true,
+        TraceEvent::Logged { text } => text.starts_with("the crash "),
+        _ => false,
+    };
+    let shown = recording.lines.iter().filter(|line| is_shown(&line.what));
+    let shown = shown.filter(|line| line.time.0 > 0 || line.what != TraceEvent::Started);
+    shown.map(|line| format!("{:>10}  {}", line.time.rounded(), trace::entry(line))).collect()
 }
 
 /// Formats a short run as a story: each step, and below it the new state of the node and the facts that it reports.

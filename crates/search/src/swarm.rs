@@ -126,10 +126,11 @@ impl Swarm {
             set("nodes", json!(draws.pick("nodes", self.choices.sizes)))?;
         }
         let pace = self.plain.base_timeout();
-        set("run.for", json!(pace * draws.pick("length", &[70, 100])))?;
+        let runs_servers = self.plain.harness().runs_servers;
+        set("run.for", json!(pace * draws.pick("length", if runs_servers { &[15, 25] } else { &[70, 100] })))?;
         if draws.are_ordinary() {
             // A node that misses messages stays up to date only while the clients are idle.
-            if draws.of("idle").below(2) == 0 {
+            if draws.of("idle").below(2) == 0 && !runs_servers {
                 set("workload.think", json!(Span::new(pace * 10, pace * 30)))?;
             }
         } else {
@@ -198,7 +199,12 @@ impl Swarm {
         }
         set("workload.deadline", json!((pace * 100).max(Nanos::from_secs(5))))?;
         let think = draws.pick("think", &[part(pace, 3), pace, Nanos::ZERO, pace * 3, pace * 30]);
-        let think = if is_external { think.max(pace) } else { think };
+        let think = match is_external {
+            // The timeouts of real servers are long, and their runs short.
+            true if self.plain.harness().runs_servers => part(think.max(part(pace, 3)), 3).min(pace * 2),
+            true => think.max(pace),
+            false => think,
+        };
         set("workload.think", json!(Span::new(Nanos::ZERO, think)))?;
         set("workload.roam", json!(draws.pick("roam", &[Chance::NEVER, Chance::ALWAYS])))?;
         set("workload.bound", json!(draws.pick("bound", &[0, 0, 0, clients])))?;

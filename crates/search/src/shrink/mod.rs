@@ -5,14 +5,19 @@
 //! (delta debugging, Zeller & Hildebrandt 2002). A change is kept only if the same check still fails for the same
 //! reason.
 //!
+//! The steps of real servers are too many and too slow for that. Their runs become a list of faults and operations at
+//! fixed times instead, which is reduced in the same way.
+//!
 //! In the end, no single step can be removed. The result does not depend on the number of worker threads.
 
 mod needed;
 mod reason;
 mod settings;
 mod steps;
+mod timed;
 
 pub use needed::{Part, parts};
 pub use reason::Reason;
 pub use settings::{Failure, Load, alternatives, first_failure, freeze_faults, shrink_settings};
 pub use steps::{Remaining, shrink_steps};
+pub use timed::shrink_timed;

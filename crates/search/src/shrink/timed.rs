@@ -1,0 +1,188 @@
+//! Shrinks the runs of real servers: fixes each fault and each operation at its time, and removes what is not needed.
+//!
+//! Every change also alters the timing of all later messages and threads. A failure that depends on a narrow race
+//! therefore shrinks less.
+
+use crate::shrink::settings::{Failure, Load, first_failure};
+use rayon::prelude::*;
+use splitbrain_core::node::{ClientId, Nanos, NodeId, RequestId, SortedMap};
+use splitbrain_engine::config::{DiskConfig, NetworkConfig};
+use splitbrain_engine::observe::trace::{Recording, TraceEvent};
+use splitbrain_scenario::ScenarioFile;
+use std::ops::Range;
+use std::sync::atomic::{AtomicBool, Ordering};
+
+/// The maximum number of runs. Each can take seconds.
+const RUNS_MAX: usize = 400;
+/// The maximum number of parts into which a list is split. A longer list that needs all of them stays long.
+const PARTS_MAX: usize = 16;
+const ROUNDS: usize = 3;
+
+/// An operation of a run.
+#[derive(Clone)]
+struct Asked {
+    at: Nanos,
+    request: RequestId,
+    node: NodeId,
+    op: String,
+}
+
+struct Shrinker<'a> {
+    load: &'a Load<'a>,
+    best: Failure,
+    runs: usize,
+    interrupted: &'a AtomicBool,
+    progress: &'a mut dyn FnMut(&Failure),
+}
+
+/// Returns the smallest form of a failure that was found. Calls `progress` after each simplification.
+pub fn shrink_timed(
+    load: &Load,
+    failure: Failure,
+    interrupted: &AtomicBool,
+    progress: &mut dyn FnMut(&Failure),
+) -> Failure {
+    let mut shrinker = Shrinker { load, best: failure, runs: 0, interrupted, progress };
+    shrinker.freeze();
+    for _ in 0..ROUNDS {
+        let before = shrinker.best.file.clone();
+        shrinker.end_early();
+        shrinker.remove(|file| file.workload.script.as_mut());
+        shrinker.remove(|file| Some(&mut file.faults));
+        shrinker.change(|file| file.network = NetworkConfig::default());
+        shrinker.change(|file| file.disk = DiskConfig::default());
+        if shrinker.best.file == before {
+            break;
+        }
+    }
+    shrinker.tidy();
+    shrinker.best
+}
+
+impl Shrinker<'_> {
+    /// Continues with the first of these scenarios that fails for the same reason, and returns its place.
+    fn attempt(&mut self, files: Vec<ScenarioFile>) -> Option<usize> {
+        let (load, best, interrupted) = (self.load, &self.best, self.interrupted);
+        let fails = |(place, file): (usize, &ScenarioFile)| {
+            let is_new = *file != best.file && !interrupted.load(Ordering::Relaxed);
+            let found = is_new.then(|| first_failure(load, file, best.seed()))??;
+            (found.reason == best.reason).then_some((place, found))
+        };
+        let allowed = files.len().min(RUNS_MAX - self.runs);
+        let found = files[..allowed].par_iter().enumerate().find_map_first(fails);
+        self.runs += found.as_ref().map_or(allowed, |(place, _)| place + 1);
+
+        let (place, found) = found?;
+        self.best = found;
+        (self.progress)(&self.best);
+        Some(place)
+    }
+
+    fn changed(&self, change: impl FnOnce(&mut ScenarioFile)) -> ScenarioFile {
+        let mut file = self.best.file.clone();
+        change(&mut file);
+        file
+    }
+
+    fn change(&mut self, change: impl FnOnce(&mut ScenarioFile)) {
+        self.attempt(vec![self.changed(change)]);
+    }
+
+    /// Replaces the faults and the workload with what they have done in this run.
+    fn freeze(&mut self) {
+        let ready = (self.load)(&self.best.file);
+        let Some(recording) = ready.and_then(|ready| ready.run(self.best.seed(), true).recording) else { return };
+        self.change(|file| (file.faults, file.plan) = (recording.faults.clone(), None));
+
+        // Only the operations that clients repeat after the faults show a stall.
+        if self.best.reason.is_stall() {
+            return;
+        }
+
+        // The operations that the evidence names are often enough, or else those that it concerns.
+        let all = operations(&recording);
+        let words: Vec<&str> = self.best.evidence.split([' ', ':', ';', ',', '(', ')']).collect();
+        let is_named = |asked: &Asked| words.contains(&asked.request.to_string().as_str());
+        let is_related = |asked: &Asked| asked.op.split(' ').nth(1).is_some_and(|key| words.contains(&key));
+        let scripts: [&dyn Fn(&Asked) -> bool; 4] = [&|_| false, &is_named, &is_related, &|_| true];
+        let with = |is_kept: &dyn Fn(&Asked) -> bool| {
+            let line = |asked: &Asked| format!("{} {} {} {}", asked.at, asked.request.client, asked.node, asked.op);
+            let script = all.iter().filter(|asked| is_kept(asked)).map(line).collect();
+            self.changed(|file| file.workload.script = Some(script))
+        };
+        self.attempt(scripts.map(with).into());
+    }
+
+    /// Removes everything after the failure.
+    fn end_early(&mut self) {
+        let end = self.best.time + Nanos::from_millis(1);
+        self.change(|file| {
+            file.faults.retain(|fault| fault.timing().at.is_none_or(|at| at.min < end));
+            file.workload.script.iter_mut().for_each(|script| script.retain(|line| time_of(line) < end));
+            if end < file.run.length {
+                file.run.length = Nanos(end.0.next_multiple_of(1_000_000));
+                file.run.after_faults = None;
+                file.run.redraw.retain(|redraw| redraw.from < end);
+            }
+        });
+    }
+
+    /// Removes ever smaller parts of a list (Zeller & Hildebrandt 2002).
+    fn remove<T>(&mut self, list: fn(&mut ScenarioFile) -> Option<&mut Vec<T>>) {
+        let length = |file: &ScenarioFile| list(&mut file.clone()).map_or(0, |list| list.len());
+        let mut size = length(&self.best.file);
+        while size > 0 && length(&self.best.file).div_ceil(size) <= PARTS_MAX {
+            let mut start = 0;
+            loop {
+                let end = length(&self.best.file);
+                let parts: Vec<Range<usize>> = (start..end).step_by(size).map(|at| at..end.min(at + size)).collect();
+                let without =
+                    |part: &Range<usize>| self.changed(|file| _ = list(file).map(|list| list.drain(part.clone())));
+                let Some(place) = self.attempt(parts.iter().map(without).collect()) else { break };
+                start = parts[place].start;
+            }
+            size = if size == 1 { 0 } else { size.min(length(&self.best.file)).div_ceil(2) };
+        }
+    }
+
+    /// Numbers the remaining clients from 1, and rounds the times of their operations to milliseconds.
+    fn tidy(&mut self) {
+        let Some(script) = self.best.file.workload.script.clone() else { return };
+        let (mut clients, mut lines) = (Vec::new(), Vec::new());
+        for line in &script {
+            let [_, client, rest] = line.splitn(3, ' ').collect::<Vec<_>>()[..] else { return };
+            let known = clients.iter().position(|other| *other == client).unwrap_or(clients.len());
+            clients.extend((known == clients.len()).then_some(client));
+            let at = Nanos(time_of(line).0.next_multiple_of(1_000_000));
+            lines.push(format!("{at} {} {rest}", ClientId::new(known as u32)));
+        }
+        self.change(|file| {
+            (file.workload.clients, file.workload.bound) = (clients.len().max(1) as u32, 0);
+            file.workload.script = Some(lines);
+        });
+    }
+}
+
+fn time_of(line: &str) -> Nanos {
+    line.split(' ').next().and_then(|time| time.parse().ok()).unwrap_or_default()
+}
+
+/// Returns the operations that have reached a node, in the order in which they began.
+fn operations(recording: &Recording) -> Vec<Asked> {
+    let mut nodes: SortedMap<RequestId, NodeId> = SortedMap::new();
+    for line in &recording.lines {
+        if let (TraceEvent::Requested { request, .. }, Some(node)) = (&line.what, line.node) {
+            nodes.entry(*request).or_insert(node);
+        }
+    }
+
+    let mut all = Vec::new();
+    for line in &recording.lines {
+        if let TraceEvent::Begun { request, op } = &line.what
+            && let Some(node) = nodes.get(request)
+        {
+            all.push(Asked { at: line.time, request: *request, node: *node, op: op.clone() });
+        }
+    }
+    all
+}
