@@ -61,6 +61,7 @@ class App {
       this.base = node;
       this.select(at);
     }], others);
+    showLogs(run, at, this.select);
     showMail(run, at, this.select);
     showOperations(run, at, this.select);
     if (byId("related").checked) diagram.marks = run.relatedTo(at);

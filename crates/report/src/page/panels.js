@@ -148,6 +148,24 @@ function showStates(run, at, [base, setBase], others) {
   table.tBodies[0].append(...rows);
 }
 
+/** Lists the lines that programs have logged before and after the selected step, in the simulated time. */
+function showLogs(run, at, select) {
+  run.logs ??= run.rows.filter((row) => row.kind === "log" && row.text.startsWith("logs: "));
+  byId("logs-section").hidden = run.logs.length === 0;
+  const next = run.logs.findLastIndex((row) => row.at <= at) + 1;
+  const first = Math.max(0, next - 100);
+  const line = (row) => {
+    const item = element("li", "", row.at > at ? "later" : "");
+    const link = element("a", `${nameOf(row.node)} ${row.text.slice("logs: ".length)}`);
+    link.addEventListener("click", () => select(row.at));
+    item.append(element("span", seconds(row.time), "when"), link);
+    return item;
+  };
+  const list = byId("logs");
+  list.replaceChildren(...run.logs.slice(first, next + 100).map(line));
+  list.scrollTop = (list.children[next - first]?.offsetTop ?? list.scrollHeight) - list.clientHeight * 0.7;
+}
+
 /** Lists the messages that have been sent but have not arrived yet. */
 function showMail(run, at, select) {
   const isUnderWay = ({ sent, arrived, failed, fate }) => sent <= at && failed < 0 && ON_THEIR_WAY.has(fate) &&
