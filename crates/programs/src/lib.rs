@@ -10,15 +10,13 @@
 //! | `family` | workloads, facts and checks |
 //! | `program` | loads a program, and starts a process of it |
 //! | `supervised`, `native` | native processes with and without the supervisor; `splitbrain-maelstrom` adds WASI |
-//! | `process`, `files`, `config` | what all kinds of processes share |
+//! | `process`, `config` | what all kinds of processes share |
 
 #[doc(hidden)]
 pub mod config;
 #[cfg(not(all(target_os = "linux", target_arch = "x86_64")))]
 mod elsewhere;
 mod family;
-#[doc(hidden)]
-pub mod files;
 #[cfg(target_os = "linux")]
 mod native;
 mod node;
@@ -37,4 +35,6 @@ use elsewhere::supervised;
 
 pub use node::{Host, entries};
 pub use program::{Module, NativeOnly, Runtime};
+#[doc(hidden)]
+pub use splitbrain_kernel::files;
 pub use translate::{Translation, translate};

@@ -3,12 +3,18 @@
 use crate::config::Config;
 use crate::process::{ASSERTIONS_VARIABLE, FLOOD, Lines, Output, Process, Wait, Wake};
 use splitbrain_core::node::{Nanos, NodeId, Purpose, Stream, details};
-use splitbrain_supervisor::{self as supervisor, Channel, Exit, Options, REPORT_FILE, StartError, Status, Supervisor};
+use splitbrain_kernel::network::Network;
+use splitbrain_supervisor::{
+    self as supervisor, Channel, Command, Exit, Options, REPORT_FILE, StartError, Status, Supervisor,
+};
+use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::ffi::OsString;
 use std::fs::File;
 use std::io::Read;
+use std::net::Ipv4Addr;
 use std::path::{Path, PathBuf};
+use std::rc::Rc;
 use std::sync::Arc;
 
 pub use splitbrain_supervisor::Machine;
@@ -24,6 +30,8 @@ const PROCESSORS: u32 = 4;
 
 /// The field `e_machine` of an executable for this platform.
 const ELF_X86_64: [u8; 2] = [62, 0];
+
+const NO_JOURNAL: &str = "the files of a Maelstrom program are not followed";
 
 /// A wait up to this long is part of the program's work.
 const BUSY: Nanos = Nanos::from_millis(1);
@@ -59,12 +67,12 @@ pub fn machine(path: &Path, config: &Config, node: NodeId, name: &str) -> Result
         visible.extend(text.split([':', '=', ' ']).filter(|part| part.starts_with('/')).map(PathBuf::from));
     }
 
+    let arguments = config.args.iter().map(Into::into).collect();
     let options = Options {
-        program: path.to_owned(),
-        arguments: config.args.iter().map(Into::into).collect(),
-        environment,
+        commands: vec![Command { program: path.to_owned(), arguments, environment }],
         visible,
         host_name: name.to_owned(),
+        hosts: vec![(name.to_owned(), Ipv4Addr::LOCALHOST)],
         // Programs use their process ID to make values unique among the nodes.
         first_process: 1000 + 128 * node.index() as u32,
         processors: config.processors.unwrap_or(PROCESSORS),
@@ -94,11 +102,17 @@ pub fn check(path: &Path, config: &Config) -> Result<(), String> {
     }
 
     let machine = machine(path, config, NodeId::new(0), "n1");
-    match machine.and_then(|machine| Supervisor::start(machine, Stream::new(0, Purpose::Choices, 0), Nanos::ZERO)) {
+    match machine.and_then(|machine| supervise(machine, Stream::new(0, Purpose::Choices, 0), Nanos::ZERO)) {
         Ok(_) => Ok(()),
         Err(StartError::Program(why)) => Err(why),
         Err(StartError::System(why)) => Err(format!("{why}. {}", crate::program::WITHOUT_SUPERVISOR)),
     }
+}
+
+/// Starts the program with a network that reaches only its own machine.
+fn supervise(machine: Arc<Machine>, random: Stream, now: Nanos) -> Result<Supervisor, StartError> {
+    let network = Network::new(Ipv4Addr::LOCALHOST, Vec::new(), random.part(2));
+    Supervisor::start(machine, 0, Rc::new(RefCell::new(network)), random, now)
 }
 
 pub fn start(
@@ -107,7 +121,7 @@ pub fn start(
     random: Stream,
     now: Nanos,
 ) -> Result<Box<dyn Process>, StartError> {
-    let mut supervisor = Supervisor::start(machine, random, now)?;
+    let mut supervisor = supervise(machine, random, now)?;
     supervisor.describe_calls(config.trace_calls || details::are_wanted());
     Ok(Box::new(Supervised { supervisor, lines: Default::default(), due: None, is_busy: false, has_spoken: false }))
 }
@@ -140,6 +154,7 @@ impl Process for Supervised {
         for output in happened {
             match output {
                 supervisor::Output::Called(call) => outputs.push(Output::Called(call)),
+                supervisor::Output::Changed(..) | supervisor::Output::Syncs(..) => unreachable!("{NO_JOURNAL}"),
                 supervisor::Output::Written(channel, bytes) => {
                     self.has_spoken |= channel == Channel::Out;
                     outputs.extend(self.lines[channel as usize].add(&bytes).into_iter().map(match channel {
@@ -165,6 +180,7 @@ impl Supervised {
     fn wait(&self, status: Status) -> Wait {
         let how = match status {
             Status::Waits(due) => return Wait::Input(due),
+            Status::NeedsSpace => unreachable!("{NO_JOURNAL}"),
             Status::Floods => return Wait::Killed(FLOOD.to_owned()),
             Status::Unsupported(why) => return Wait::Unsupported(why),
             Status::Ended(Exit::Code(code)) => format!("exits with code {code}"),

@@ -1,8 +1,10 @@
 //! The open files of a process. The supervisor has a duplicate of each one that can block, and polls that instead.
 
 use crate::machine::Machine;
-use crate::supervisor::Channel;
+use crate::output::Channel;
+use crate::socket::Socket;
 use crate::sys;
+use crate::volatile::Volatile;
 use nix::errno::Errno;
 use nix::fcntl::{FcntlArg, OFlag, fcntl};
 use nix::libc::{S_IFCHR, S_IFDIR, S_IFMT, S_IFREG};
@@ -22,9 +24,12 @@ pub enum Descriptor {
     Output(Channel),
     /// `/dev/random` or `/dev/urandom`.
     Entropy,
-    /// A file of `/proc` with a random UUID. The duplicate has the position.
-    Uuid(OwnedFd),
-    /// A pipe, a socket or another object that can block.
+    /// A file or a folder of the machine itself, and its inode.
+    Private(OwnedFd, u64),
+    /// A file of `/proc` whose content the supervisor replaces. The duplicate has the position.
+    Volatile(OwnedFd, Volatile),
+    Socket(Socket),
+    /// A pipe, a Unix socket or another object that can block.
     Stream(OwnedFd),
     /// The eventfd that stands in for a timerfd. A read of either returns a count.
     Timer(OwnedFd),
@@ -40,9 +45,9 @@ impl Descriptor {
         Ok(match status.st_mode & S_IFMT {
             S_IFCHR if [makedev(1, 8), makedev(1, 9)].contains(&status.st_rdev) => Descriptor::Entropy,
             S_IFREG if status.st_dev == machine.devices[1] => {
-                let is_uuid = ["random/uuid", "random/boot_id"].iter().any(|name| path().ends_with(name));
-                if is_uuid { Descriptor::Uuid(duplicate) } else { Descriptor::File }
+                Volatile::of(&path()).map_or(Descriptor::File, |kind| Descriptor::Volatile(duplicate, kind))
             }
+            S_IFREG | S_IFDIR if status.st_dev == machine.devices[0] => Descriptor::Private(duplicate, status.st_ino),
             // Some kernels report objects such as an eventfd as empty regular files. They have no path.
             S_IFREG if status.st_size == 0 && !path().is_absolute() => Descriptor::Stream(duplicate),
             S_IFREG | S_IFDIR | S_IFCHR => Descriptor::File,
@@ -54,7 +59,9 @@ impl Descriptor {
     pub fn stream(&self) -> Option<&OwnedFd> {
         match self {
             Descriptor::Stream(duplicate) | Descriptor::Timer(duplicate) => Some(duplicate),
-            Descriptor::File | Descriptor::Output(_) | Descriptor::Entropy | Descriptor::Uuid(_) => None,
+            Descriptor::Socket(socket) => Some(&socket.near),
+            Descriptor::File | Descriptor::Private(..) | Descriptor::Output(_) => None,
+            Descriptor::Entropy | Descriptor::Volatile(..) => None,
         }
     }
 
@@ -106,9 +113,12 @@ impl Descriptors {
         sys::copy_descriptor(self.process.as_fd(), number)
     }
 
-    /// Returns the descriptor if it is a timer, which cannot be recognized later.
-    pub fn timer(&self, number: RawFd) -> Option<Rc<Descriptor>> {
-        self.known.get(&number).filter(|known| matches!(***known, Descriptor::Timer(..))).cloned()
+    /// Returns the descriptor if it stands in for a timer or a socket, which cannot be recognized later.
+    pub fn stand_in(&self, number: RawFd) -> Option<Rc<Descriptor>> {
+        self.known
+            .get(&number)
+            .filter(|known| matches!(***known, Descriptor::Timer(_) | Descriptor::Socket(_)))
+            .cloned()
     }
 
     pub fn insert(&mut self, number: RawFd, descriptor: Rc<Descriptor>) {

@@ -1,6 +1,6 @@
 //! Runs an unmodified Linux program in simulated time.
 //!
-//! A [`Machine`] is a set of namespaces with a few private folders and no network. A [`Supervisor`] starts the program
+//! A [`Machine`] is a set of namespaces with a few private folders and no real network. A [`Supervisor`] starts the program
 //! on it and traces all its threads and children. Only one thread runs at a time, from one system call to the next, and
 //! a random stream picks it. The supervisor answers the calls that involve time, chance or waiting. What the program
 //! does therefore depends only on this stream, on its input and the times of that input, and on the files it reads.
@@ -12,6 +12,8 @@
 //! | `supervisor`, `wake` | the scheduler |
 //! | `stops` | lets a thread run to its next call; follows `clone`, `exec` and `exit` |
 //! | `calls` | the simulated calls |
+//! | `socket`, `journal` | connect real descriptors and files to the models of `splitbrain-kernel` |
+//! | `output`, `volatile` | what the caller learns; the files of `/proc` that would differ between runs |
 //! | `clock`, `vdso` | the time, and how a program reads it without a call |
 //! | `thread`, `descriptor`, `memory` | what the supervisor knows of a program |
 //! | `pin`, `watchdog` | the real processor and the real time, which never affect a result |
@@ -24,18 +26,24 @@
 mod calls;
 mod clock;
 mod descriptor;
+mod journal;
 mod machine;
 mod memory;
+mod output;
 mod pin;
+mod socket;
 mod stops;
 mod supervisor;
 mod sys;
 mod table;
 mod thread;
 mod vdso;
+mod volatile;
 mod wake;
 mod watchdog;
 
-pub use machine::{Machine, Options, REPORT_FILE, StartError, WORKING_DIRECTORY};
-pub use supervisor::{Channel, Exit, Output, Status, Supervisor};
+pub use machine::{Command, Machine, Options, REPORT_FILE, StartError, WORKING_DIRECTORY};
+pub use output::{Channel, Exit, Output, Status};
+pub use socket::SharedNetwork;
+pub use supervisor::Supervisor;
 pub use table::{SYSTEM_CALLS, Treatment};

@@ -6,24 +6,30 @@
 mod init;
 mod mounts;
 
-use crate::supervisor::Channel;
+use crate::journal::Journal;
+use crate::output::Channel;
 use crate::sys;
 use nix::errno::Errno;
-use nix::fcntl::{FcntlArg, OFlag, fcntl};
+use nix::fcntl::{FcntlArg, OFlag, OpenHow, ResolveFlag, fcntl, open, openat2, readlink};
 use nix::libc;
 use nix::sys::ptrace::{self, Options as Trace};
 use nix::sys::resource::{Resource, getrlimit, setrlimit};
 use nix::sys::signal::{Signal, kill};
-use nix::sys::stat::{fstat, stat};
+use nix::sys::socket::{UnixAddr, connect};
+use nix::sys::stat::{Mode, fstat, stat};
 use nix::sys::wait::{WaitPidFlag, WaitStatus, waitpid};
-use nix::unistd::Pid;
+use nix::unistd::{Pid, write};
+use splitbrain_kernel::files::Tree;
 use std::collections::BTreeMap;
-use std::ffi::OsString;
+use std::ffi::{CStr, OsStr, OsString};
 use std::fmt;
 use std::io::{self, PipeReader, PipeWriter, Read};
-use std::os::fd::AsFd;
+use std::net::Ipv4Addr;
+use std::os::fd::{AsFd, AsRawFd, OwnedFd};
+use std::os::unix::ffi::OsStrExt;
+use std::os::unix::net::UnixListener;
 use std::path::PathBuf;
-use std::sync::{Mutex, PoisonError};
+use std::sync::{Mutex, MutexGuard, PoisonError};
 
 /// A file whose bytes arrive as [`Channel::Report`].
 pub const REPORT_FILE: &str = "/run/report";
@@ -32,19 +38,33 @@ pub const WORKING_DIRECTORY: &str = "/run/node";
 /// The file with the page of the clocks.
 pub const CLOCK_FILE: &str = "/run/clock";
 
-/// A program and its surroundings.
-#[derive(Clone, Debug)]
-pub struct Options {
+/// The file whose first byte is the place of the command that the next process executes.
+const COMMAND_FILE: &CStr = c"/run/command";
+/// The socket from which the stand-ins for TCP and UDP sockets get their other ends.
+const PAIRING_SOCKET: &str = "/run/pairing";
+
+/// A program with its arguments.
+#[derive(Clone, Debug, Default)]
+pub struct Command {
     /// The absolute path of the executable file.
     pub program: PathBuf,
     /// Its arguments.
     pub arguments: Vec<OsString>,
     /// Its whole environment.
     pub environment: BTreeMap<OsString, OsString>,
+}
+
+/// The programs of a machine and their surroundings.
+#[derive(Clone, Debug)]
+pub struct Options {
+    /// What the machine can start.
+    pub commands: Vec<Command>,
     /// Paths of the host that stay visible although they are in a private folder, such as `/tmp`.
     pub visible: Vec<PathBuf>,
     /// The name of the machine.
     pub host_name: String,
+    /// The names and addresses for `/etc/hosts`, including those of this machine.
+    pub hosts: Vec<(String, Ipv4Addr)>,
     /// The ID of the program's first process.
     pub first_process: u32,
     /// The number of processors that the program sees, from 1 to 64.
@@ -104,6 +124,8 @@ pub struct Machine {
     pub(crate) outputs: [(Identity, Channel); 3],
     /// The devices of the private folders and of `/proc`.
     pub(crate) devices: [u64; 2],
+    pairing: UnixListener,
+    journal: Mutex<Option<Journal>>,
 }
 
 /// The first process of a machine. Dropping it ends all others.
@@ -163,7 +185,61 @@ impl Machine {
             Ok((files.map(|(file, channel)| ((file.st_dev, file.st_ino), channel)), [report?.st_dev, proc?.st_dev]))
         };
         let (outputs, devices) = inspect().map_err(StartError::of_tracing)?;
-        Ok(Machine { options, init, input, _unread: [stdout.0, stderr.0], outputs, devices })
+        let pairing = UnixListener::bind(inside(init.0, PAIRING_SOCKET));
+        let pairing = pairing.map_err(|error| StartError::of_namespaces("create a socket", error))?;
+        let _unread = [stdout.0, stderr.0];
+        Ok(Machine { options, init, input, _unread, outputs, devices, pairing, journal: Mutex::default() })
+    }
+
+    /// Fills the empty working directory with these files.
+    ///
+    /// # Errors
+    /// Returns an error if they do not fit.
+    pub fn fill(&self, files: &Tree) -> Result<(), StartError> {
+        self.write_files(files).map(drop)
+    }
+
+    /// Does the same. From then on, supervisors report the changes and syncs of this folder.
+    ///
+    /// # Errors
+    /// Returns an error if the files do not fit.
+    pub fn restore(&self, files: &Tree) -> Result<(), StartError> {
+        *self.journal() = Some(self.write_files(files)?);
+        Ok(())
+    }
+
+    fn write_files(&self, files: &Tree) -> Result<Journal, StartError> {
+        let journal = Journal::restore(self.path(WORKING_DIRECTORY), files);
+        journal.map_err(|error| StartError::System(format!("its files cannot be written: {error}")))
+    }
+
+    pub(crate) fn journal(&self) -> MutexGuard<'_, Option<Journal>> {
+        self.journal.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Connects a new Unix socket, and returns its other end.
+    pub(crate) fn connect(&self, socket: &OwnedFd) -> nix::Result<OwnedFd> {
+        connect(socket.as_raw_fd(), &UnixAddr::new(&self.path(PAIRING_SOCKET))?)?;
+        self.pairing.accept().map(|(far, _)| far.into()).map_err(|_| Errno::last())
+    }
+
+    /// Returns whether a path, as a thread resolves it, leads to a file of the machine itself.
+    pub(crate) fn is_private(&self, thread: Pid, path: &[u8]) -> bool {
+        let status = || {
+            let folder = readlink(format!("/proc/{thread}/cwd").as_str())?;
+            let root = open(&self.path("/"), OFlag::O_PATH | OFlag::O_CLOEXEC, Mode::empty())?;
+            let how = OpenHow::new().flags(OFlag::O_PATH | OFlag::O_CLOEXEC).resolve(ResolveFlag::RESOLVE_IN_ROOT);
+            let path = PathBuf::from(folder).join(OsStr::from_bytes(path));
+
+            // A rename anywhere on the host can disturb the search.
+            loop {
+                match openat2(&root, &path, how) {
+                    Err(Errno::EAGAIN) => {}
+                    opened => return fstat(opened?),
+                }
+            }
+        };
+        status().is_ok_and(|status| status.st_dev == self.devices[0])
     }
 
     /// Returns the path under which the host reaches a file of the machine.
@@ -172,7 +248,9 @@ impl Machine {
     }
 
     /// Creates the process that will execute the program. It has not run yet, and its first stop is pending.
-    pub(crate) fn fork(&self) -> nix::Result<Pid> {
+    pub(crate) fn fork(&self, command: u8) -> nix::Result<Pid> {
+        let flags = OFlag::O_WRONLY | OFlag::O_CREAT | OFlag::O_NOFOLLOW | OFlag::O_CLOEXEC;
+        write(open(&self.path(&COMMAND_FILE.to_string_lossy()), flags, Mode::S_IRWXU)?, &[command])?;
         loop {
             // The first process stays stopped within its `fork` until the next start. It needs no signal.
             sys::resume(self.init.0, 0, false)?;

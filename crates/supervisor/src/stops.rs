@@ -6,7 +6,8 @@
 use crate::calls::After;
 use crate::descriptor::Descriptors;
 use crate::memory::Memory;
-use crate::supervisor::{Exit, Status, Supervisor};
+use crate::output::{Exit, Status};
+use crate::supervisor::Supervisor;
 use crate::thread::{Blocker, Pending, Process, Thread};
 use crate::{sys, vdso};
 use nix::errno::Errno;

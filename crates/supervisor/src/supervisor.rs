@@ -2,11 +2,13 @@
 
 use crate::calls::{self, Action, After, Timer};
 use crate::clock::Clock;
-use crate::descriptor::Descriptors;
+use crate::descriptor::{Descriptor, Descriptors};
 use crate::machine::{CLOCK_FILE, Identity, Machine, StartError};
+use crate::output::{Exit, Output, Status};
 use crate::pin::Pin;
+use crate::socket::SharedNetwork;
 use crate::sys::{self, SharedWords};
-use crate::thread::{Blocker, Process, Thread};
+use crate::thread::{Blocker, Process, Reason, Thread};
 use crate::watchdog::{Stuck, Watch};
 use nix::errno::Errno;
 use nix::fcntl::{FcntlArg, OFlag, fcntl, open};
@@ -16,7 +18,7 @@ use nix::unistd::{Pid, read};
 use splitbrain_core::node::{Nanos, Stream};
 use std::collections::VecDeque;
 use std::os::fd::AsFd;
-use std::rc::Rc;
+use std::rc::{Rc, Weak};
 use std::sync::Arc;
 
 /// How far the clock of a program may run ahead of its node. Go's runtime hands a message to its handler through
@@ -37,49 +39,7 @@ const PREEMPTION_INTERVAL: u64 = 256;
 
 const NO_INTERPRETER: &str = "its interpreter does not exist: see `ldd`, or its `#!` line, which must not end in CRLF";
 
-/// Where a program writes to.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Channel {
-    /// Its standard output.
-    Out,
-    /// Its standard error.
-    Error,
-    /// The file [`REPORT_FILE`](crate::REPORT_FILE).
-    Report,
-}
-
-/// Something that a program has done.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Output {
-    /// It wrote these bytes.
-    Written(Channel, Vec<u8>),
-    /// It made the call with this description. See [`Supervisor::describe_calls`].
-    Called(String),
-}
-
-/// How a process has ended.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Exit {
-    /// It has exited with this code.
-    Code(i32),
-    /// This signal has killed it.
-    Signal(i32),
-}
-
-/// Why a program does not run any further for now.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Status {
-    /// It waits for input, but at most until this time on the node's clock.
-    Waits(Option<Nanos>),
-    /// Its first process has ended.
-    Ended(Exit),
-    /// It has exceeded [`Options::output_max`](crate::Options::output_max), or written 100,000 times without waiting.
-    Floods,
-    /// It cannot be simulated. The text completes a sentence that starts with the name of the node.
-    Unsupported(String),
-}
-
-/// A running program. Dropping it kills all its processes.
+/// A running program. Dropping it kills all its processes, and resets their connections.
 pub struct Supervisor {
     pub(crate) machine: Arc<Machine>,
     pub(crate) clock: Clock,
@@ -96,8 +56,16 @@ pub struct Supervisor {
     pub(crate) timers: Vec<Timer>,
     /// The pipes, sockets and files of `/proc` that the program has seen. Their places replace their real inodes.
     pub(crate) inodes: Vec<Identity>,
-    pub(crate) has_bound: bool,
     pub(crate) read_only_path: Option<String>,
+
+    pub(crate) network: SharedNetwork,
+    /// The program's sockets, and the version of the network that they show.
+    pub(crate) sockets: Vec<Weak<Descriptor>>,
+    pub(crate) shown_version: u64,
+    /// The number of syncs so far, and whether the disk has room in this step.
+    pub(crate) syncs: u64,
+    pub(crate) has_space: Option<bool>,
+    needs_space: bool,
 
     /// Whether a descriptor may have become ready, a signal may have been sent, and one may be pending.
     pub(crate) has_moved_data: bool,
@@ -118,13 +86,19 @@ pub struct Supervisor {
 }
 
 impl Supervisor {
-    /// Executes the program of a machine, and stops it before its first instruction. The last program on this machine
-    /// must have been dropped.
+    /// Executes one of the commands of a machine, and stops it before its first instruction. The last program on this
+    /// machine must have been dropped.
     ///
     /// # Errors
     /// Returns an error if the system does not allow tracing, or if the file cannot be executed.
-    pub fn start(machine: Arc<Machine>, random: Stream, now: Nanos) -> Result<Supervisor, StartError> {
-        let mut supervisor = Supervisor::attach(machine, random).map_err(StartError::of_tracing)?;
+    pub fn start(
+        machine: Arc<Machine>,
+        command: u8,
+        network: SharedNetwork,
+        random: Stream,
+        now: Nanos,
+    ) -> Result<Supervisor, StartError> {
+        let mut supervisor = Supervisor::attach(machine, command, network, random).map_err(StartError::of_tracing)?;
 
         // Real nodes never start in the same nanosecond, and programs seed generators with that time.
         let now = supervisor.clock.follow(now);
@@ -134,7 +108,7 @@ impl Supervisor {
         Ok(supervisor)
     }
 
-    fn attach(machine: Arc<Machine>, random: Stream) -> nix::Result<Supervisor> {
+    fn attach(machine: Arc<Machine>, command: u8, network: SharedNetwork, random: Stream) -> nix::Result<Supervisor> {
         let page = open(&machine.path(CLOCK_FILE), OFlag::O_RDWR | OFlag::O_CLOEXEC, Mode::empty())?;
         let clock = Clock::new(SharedWords::map(page.as_fd())?);
 
@@ -143,7 +117,7 @@ impl Supervisor {
         while read(&machine.input.0, &mut [0; 4096]).is_ok() {}
         fcntl(&machine.input.0, FcntlArg::F_SETFL(OFlag::empty()))?;
 
-        let process = machine.fork()?;
+        let process = machine.fork(command)?;
         let mut supervisor = Supervisor {
             clock,
             entropy: random.part(0),
@@ -155,8 +129,13 @@ impl Supervisor {
             current: process,
             timers: Vec::new(),
             inodes: Vec::new(),
-            has_bound: false,
             read_only_path: None,
+            network,
+            sockets: Vec::new(),
+            shown_version: 0,
+            syncs: 0,
+            has_space: None,
+            needs_space: false,
             has_moved_data: false,
             has_signalled: false,
             has_pending_signals: false,
@@ -222,8 +201,29 @@ impl Supervisor {
     /// Lets the program run until it needs input or a later time. `now` is the time on the node's clock.
     pub fn run(&mut self, now: Nanos) -> (Vec<Output>, Status) {
         let horizon = self.clock.follow(now) + LEAD_MAX;
+        self.network.borrow_mut().advance(now);
         let status = self.run_until(horizon);
+        self.has_space = self.has_space.filter(|_| status == Status::NeedsSpace);
         (std::mem::take(&mut self.outputs), status)
+    }
+
+    /// Returns whether something has happened in the network since the program last ran.
+    pub fn has_news(&self) -> bool {
+        self.network.borrow().version() != self.shown_version
+    }
+
+    /// Lets the thread continue that waits for a sync.
+    pub fn end_sync(&mut self, number: u64, succeeds: bool) {
+        let waits =
+            |thread: &&mut Thread| matches!(thread.parked, Some((Blocker::Disk(awaited), _)) if awaited == number);
+        if let Some(thread) = self.threads.iter_mut().find(waits) {
+            thread.wake(if succeeds { Reason::Event } else { Reason::Failure });
+        }
+    }
+
+    /// Sets whether files can grow during the next [`Supervisor::run`].
+    pub fn set_space(&mut self, has_space: bool) {
+        self.has_space = Some(has_space);
     }
 
     fn run_until(&mut self, horizon: u64) -> Status {
@@ -231,7 +231,11 @@ impl Supervisor {
             if let Some(end) = &self.end {
                 return end.clone();
             }
+            if std::mem::take(&mut self.needs_space) {
+                return Status::NeedsSpace;
+            }
             if self.clock.now() > horizon {
+                self.show_sockets();
                 return Status::Waits(Some(self.clock.on_node(self.clock.now())));
             }
 
@@ -245,7 +249,10 @@ impl Supervisor {
             }
             match self.next_deadline() {
                 Some(deadline) if deadline <= horizon => self.clock.advance_to(deadline),
-                deadline => return Status::Waits(deadline.map(|deadline| self.clock.on_node(deadline))),
+                deadline => {
+                    let deadlines = [deadline.map(|due| self.clock.on_node(due)), self.network.borrow().deadline()];
+                    return Status::Waits(deadlines.into_iter().flatten().min());
+                }
             }
         }
     }
@@ -318,6 +325,10 @@ impl Supervisor {
                 self.park(place, blocker, deadline);
                 Ok(())
             }
+            Action::AskForSpace => {
+                self.needs_space = true;
+                Ok(())
+            }
             Action::End(status) => {
                 self.end = Some(status);
                 Ok(())
@@ -348,6 +359,11 @@ impl Supervisor {
 
 impl Drop for Supervisor {
     fn drop(&mut self) {
+        for descriptor in self.sockets.iter().filter_map(Weak::upgrade) {
+            if let Descriptor::Socket(socket) = &*descriptor {
+                self.network.borrow_mut().abort(socket.id);
+            }
+        }
         while let Some(thread) = self.threads.last() {
             self.kill_process(thread.process);
         }

@@ -5,6 +5,7 @@ use nix::errno::Errno;
 use nix::libc::{self, c_char, c_int, c_long};
 use nix::unistd::Pid;
 use std::ffi::{CStr, CString};
+use std::net::Ipv4Addr;
 use std::os::fd::{AsRawFd, BorrowedFd, FromRawFd, OwnedFd, RawFd};
 use std::ptr::{NonNull, null, null_mut};
 use std::sync::atomic::AtomicU64;
@@ -72,6 +73,23 @@ pub fn make_read_only(path: &CStr) -> nix::Result<()> {
     unsafe { call(libc::SYS_mount_setattr, arguments) }.map(drop)
 }
 
+/// Brings up the loopback interface of this network namespace, and gives it a second address.
+pub fn add_address(address: Ipv4Addr) -> nix::Result<()> {
+    let socket = new_descriptor(libc::SYS_socket, [libc::AF_INET as usize, libc::SOCK_DGRAM as usize, 0])?;
+    let [a, b, c, d] = address.octets();
+    let up = [libc::IFF_UP as u8, 0, 0, 0, 0, 0, 0, 0];
+    let alias = [libc::AF_INET as u8, 0, 0, 0, a, b, c, d];
+    for (request, name, value) in [(libc::SIOCSIFFLAGS, &b"lo"[..], up), (libc::SIOCSIFADDR, b"lo:0", alias)] {
+        let mut interface = [0; size_of::<libc::ifreq>()];
+        interface[..name.len()].copy_from_slice(name);
+        interface[libc::IFNAMSIZ..][..value.len()].copy_from_slice(&value);
+        let arguments = [socket.as_raw_fd() as usize, request as usize, interface.as_ptr() as usize, 0, 0];
+        // SAFETY: the kernel reads an `ifreq`.
+        unsafe { call(libc::SYS_ioctl, arguments) }?;
+    }
+    Ok(())
+}
+
 /// Strings in the form that `execve` needs, so that it need not allocate.
 pub struct Strings {
     pointers: Vec<*const c_char>,
@@ -125,7 +143,7 @@ pub fn send_timer_signal(process: Pid, thread: Option<Pid>, signal: c_int, (id, 
 }
 
 fn new_descriptor(number: c_long, arguments: [usize; 3]) -> nix::Result<OwnedFd> {
-    // SAFETY: both callers name a call that returns a new descriptor.
+    // SAFETY: all callers name a call that returns a new descriptor.
     plain(number, arguments).map(|new| unsafe { OwnedFd::from_raw_fd(new as RawFd) })
 }
 

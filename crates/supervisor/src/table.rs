@@ -2,7 +2,12 @@
 
 use Treatment::{Passed, Refused, Simulated, Unsupported};
 use nix::errno::Errno;
-use seccompiler::{BpfProgram, SeccompAction, SeccompFilter, TargetArch};
+use nix::libc::{self, FIONREAD, MAP_ANONYMOUS, MAP_SHARED, PROT_WRITE};
+use seccompiler::SeccompCmpOp::{MaskedEq, Ne};
+use seccompiler::{
+    BpfProgram, SeccompAction, SeccompCmpArgLen, SeccompCondition, SeccompFilter, SeccompRule, TargetArch,
+};
+use std::collections::BTreeMap;
 
 /// What happens with a system call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -28,6 +33,16 @@ macro_rules! groups {
 
 /// The calls of Linux 6.17 in groups. Later calls fail with `ENOSYS`, as they do there.
 pub static SYSTEM_CALLS: &[Group] = groups! {
+    Simulated, "names, modes and sizes of files" {
+        rename=82 renameat=264 renameat2=316 mkdir=83 mkdirat=258 rmdir=84 link=86 linkat=265 unlink=87 unlinkat=263
+        symlink=88 symlinkat=266 mknod=133 mknodat=259 chmod=90 fchmod=91 fchmodat=268 fchmodat2=452 truncate=76
+    }
+    Simulated, "the content of files, and syncs" {
+        pwrite64=18 pwritev=296 ftruncate=77 fallocate=285 fsync=74 fdatasync=75 sync=162 syncfs=306 msync=26
+    }
+    Simulated, "only a shared, writable mapping of a file, and `FIONREAD`" {
+        mmap=9 ioctl=16
+    }
     Simulated, "clocks and sleeps" {
         clock_gettime=228 clock_getres=229 gettimeofday=96 time=201 times=100 nanosleep=35 clock_nanosleep=230
         sched_yield=24
@@ -46,10 +61,10 @@ pub static SYSTEM_CALLS: &[Group] = groups! {
         read=0 readv=19 write=1 writev=20 accept=43 accept4=288 recvfrom=45 recvmsg=47 sendto=44 sendmsg=46
     }
     Simulated, "descriptors" {
-        open=2 openat=257 close=3 close_range=436 dup=32 dup2=33 dup3=292 fcntl=72 shutdown=48
+        open=2 openat=257 creat=85 close=3 close_range=436 dup=32 dup2=33 dup3=292 fcntl=72
     }
-    Simulated, "sockets: no address can be reached" {
-        socket=41 bind=49 connect=42
+    Simulated, "sockets: TCP and UDP over IPv4, and Unix sockets within the machine" {
+        socket=41 bind=49 listen=50 connect=42 shutdown=48 getsockname=51 getpeername=52 setsockopt=54 getsockopt=55
     }
     Simulated, "the status of files, without real times" {
         stat=4 fstat=5 lstat=6 newfstatat=262 statx=332 access=21 faccessat=269 faccessat2=439
@@ -73,26 +88,22 @@ pub static SYSTEM_CALLS: &[Group] = groups! {
         sendfile=40 splice=275 tee=276 vmsplice=278
     }
     Passed, "memory" {
-        mmap=9 mprotect=10 munmap=11 brk=12 mremap=25 msync=26 mincore=27 madvise=28 mlock=149 mlock2=325
+        mprotect=10 munmap=11 brk=12 mremap=25 mincore=27 madvise=28 mlock=149 mlock2=325
         munlock=150 mlockall=151 munlockall=152 mbind=237 set_mempolicy=238 get_mempolicy=239
         set_mempolicy_home_node=450 membarrier=324 pkey_mprotect=329 pkey_alloc=330 pkey_free=331 mseal=462
         memfd_create=319 shmget=29 shmat=30 shmctl=31 shmdt=67
     }
     Passed, "files and folders" {
-        lseek=8 pread64=17 pwrite64=18 preadv=295 pwritev=296 ioctl=16 flock=73 fsync=74 fdatasync=75
-        sync_file_range=277 truncate=76 ftruncate=77 fallocate=285 fadvise64=221 readahead=187 getdents=78
-        getdents64=217 getcwd=79 chdir=80 fchdir=81 rename=82 renameat=264 renameat2=316 mkdir=83 mkdirat=258
-        rmdir=84 creat=85 link=86 linkat=265 unlink=87 unlinkat=263 symlink=88 symlinkat=266 readlink=89
-        readlinkat=267 chmod=90 fchmod=91 fchmodat=268 fchmodat2=452 chown=92 fchown=93 lchown=94 fchownat=260
-        umask=95 utime=132 utimes=235 futimesat=261 utimensat=280 mknod=133 mknodat=259 statfs=137 fstatfs=138
-        sync=162 syncfs=306 setxattr=188 lsetxattr=189 fsetxattr=190 getxattr=191 lgetxattr=192 fgetxattr=193
-        listxattr=194 llistxattr=195 flistxattr=196 removexattr=197 lremovexattr=198 fremovexattr=199 setxattrat=463
-        getxattrat=464 listxattrat=465 removexattrat=466
+        lseek=8 pread64=17 preadv=295 flock=73 sync_file_range=277 fadvise64=221 readahead=187 getdents=78
+        getdents64=217 getcwd=79 chdir=80 fchdir=81 readlink=89 readlinkat=267 chown=92 fchown=93 lchown=94
+        fchownat=260 umask=95 utime=132 utimes=235 futimesat=261 utimensat=280 statfs=137 fstatfs=138 setxattr=188
+        lsetxattr=189 fsetxattr=190 getxattr=191 lgetxattr=192 fgetxattr=193 listxattr=194 llistxattr=195
+        flistxattr=196 removexattr=197 lremovexattr=198 fremovexattr=199 setxattrat=463 getxattrat=464
+        listxattrat=465 removexattrat=466
     }
-    Passed, "new descriptors and their options" {
-        pipe=22 pipe2=293 socketpair=53 listen=50 getsockname=51 getpeername=52 setsockopt=54 getsockopt=55
-        eventfd=284 eventfd2=290 epoll_create=213 epoll_create1=291 pidfd_open=434 inotify_init=253
-        inotify_init1=294 inotify_add_watch=254 inotify_rm_watch=255
+    Passed, "new descriptors" {
+        pipe=22 pipe2=293 socketpair=53 eventfd=284 eventfd2=290 epoll_create=213 epoll_create1=291 pidfd_open=434
+        inotify_init=253 inotify_init1=294 inotify_add_watch=254 inotify_rm_watch=255
     }
     Passed, "handlers and masks of signals" {
         rt_sigaction=13 rt_sigprocmask=14 rt_sigreturn=15 rt_sigpending=127 sigaltstack=131 restart_syscall=219
@@ -145,10 +156,26 @@ pub fn find(number: i64) -> (&'static str, Treatment) {
     ("unknown", Refused(Errno::ENOSYS))
 }
 
+/// Returns whether a call is in the first group.
+pub fn changes_folders(number: i64) -> bool {
+    SYSTEM_CALLS[0].2.iter().any(|(_, other)| *other == number)
+}
+
 /// Returns the seccomp filter that stops a thread at each call that does not pass.
 pub fn filter() -> BpfProgram {
     let passed = SYSTEM_CALLS.iter().filter(|(treatment, ..)| *treatment == Passed).flat_map(|(.., calls)| *calls);
-    let rules = passed.map(|(_, number)| (*number, Vec::new())).collect();
+    let mut rules: BTreeMap<_, _> = passed.map(|(_, number)| (*number, Vec::new())).collect();
+
+    // These pass if one of their rules applies.
+    let rule = |argument, comparison, value| {
+        let condition = SeccompCondition::new(argument, SeccompCmpArgLen::Dword, comparison, value);
+        condition.and_then(|condition| SeccompRule::new(vec![condition])).expect("a call has six arguments")
+    };
+    let [write, shared, anonymous] = [PROT_WRITE, MAP_SHARED, MAP_ANONYMOUS].map(|flag| flag as u64);
+    let harmless =
+        vec![rule(2, MaskedEq(write), 0), rule(3, MaskedEq(shared), 0), rule(3, MaskedEq(anonymous), anonymous)];
+    rules.extend([(libc::SYS_mmap, harmless), (libc::SYS_ioctl, vec![rule(1, Ne, FIONREAD)])]);
+
     let filter = SeccompFilter::new(rules, SeccompAction::Trace(0), SeccompAction::Allow, TargetArch::x86_64);
     filter.and_then(BpfProgram::try_from).expect("a list of numbers is a valid filter")
 }

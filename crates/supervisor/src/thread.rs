@@ -42,13 +42,13 @@ pub struct Pending {
     /// The time of the first attempt, from which a relative timeout counts.
     pub began: Option<u64>,
     pub woken_by: Option<Reason>,
-    /// The number of bytes that a blocking write has written so far.
-    pub written: usize,
+    /// The number of bytes that a blocking call has transferred so far.
+    pub moved: usize,
 }
 
 impl Pending {
     pub fn new(registers: user_regs_struct) -> Self {
-        Pending { registers, began: None, woken_by: None, written: 0 }
+        Pending { registers, began: None, woken_by: None, moved: 0 }
     }
 }
 
@@ -60,6 +60,8 @@ pub enum Reason {
     Timeout,
     /// A signal will be delivered as soon as it runs.
     Signal,
+    /// Its sync has failed.
+    Failure,
 }
 
 /// What a parked thread waits for.
@@ -71,6 +73,8 @@ pub enum Blocker {
     Descriptors(Vec<(Rc<Descriptor>, PollFlags)>, Option<u64>),
     /// One of this set of signals.
     Signals(u64),
+    /// The end of the sync with this number.
+    Disk(u64),
     /// The end of a process.
     Child,
     /// The `exec` or the end of this child, which uses the thread's memory.

@@ -1,5 +1,6 @@
 //! Parks threads, and wakes them when their time has come, a descriptor is ready, or a signal is pending.
 
+use crate::descriptor::Descriptor;
 use crate::supervisor::{LEAD_MAX, Supervisor};
 use crate::thread::{self, Blocker, Reason, Thread};
 use nix::libc::{SIGCHLD, SIGCONT, SIGURG, SIGWINCH};
@@ -28,7 +29,8 @@ impl Thread {
         let pending = own | shared;
         let effective = pending & !ignored & (caught | !IGNORED_BY_DEFAULT);
         let reason = match &self.parked {
-            None | Some((Blocker::Vfork(_) | Blocker::Siblings | Blocker::Throttle | Blocker::Preempted, _)) => None,
+            None | Some((Blocker::Vfork(_) | Blocker::Siblings | Blocker::Disk(_), _)) => None,
+            Some((Blocker::Throttle | Blocker::Preempted, _)) => None,
             Some((Blocker::Signals(awaited), _)) if pending & awaited != 0 => Some(Reason::Event),
             Some((Blocker::Descriptors(_, Some(mask)), _)) => (effective & !mask != 0).then_some(Reason::Signal),
             Some(_) => (effective & !blocked != 0).then_some(Reason::Signal),
@@ -53,6 +55,7 @@ impl Supervisor {
     pub(crate) fn wake(&mut self) -> Option<usize> {
         self.fill_input();
         self.fire_timers();
+        self.show_sockets();
 
         let (now, has_moved_data) = (self.clock.now(), std::mem::take(&mut self.has_moved_data));
         for thread in &mut self.threads {
@@ -93,6 +96,20 @@ impl Supervisor {
                 thread.wake(Reason::Event);
             }
         }
+    }
+
+    pub(crate) fn show_sockets(&mut self) {
+        if !self.has_news() {
+            return;
+        }
+        self.shown_version = self.network.borrow().version();
+        self.sockets.retain(|descriptor| match descriptor.upgrade().as_deref() {
+            Some(Descriptor::Socket(socket)) => {
+                self.has_moved_data |= socket.show();
+                true
+            }
+            _ => false,
+        });
     }
 
     fn fill_input(&mut self) {

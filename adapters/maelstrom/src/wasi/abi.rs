@@ -68,7 +68,7 @@ impl Memory<'_> {
     }
 
     /// Reads an array of `iovec`s.
-    fn buffers(&mut self, (at, count): Buffer) -> Call<Vec<Buffer>> {
+    pub fn buffers(&mut self, (at, count): Buffer) -> Call<Vec<Buffer>> {
         (0..count).map(|one| Ok((self.number(at + 8 * one, 4)?, self.number(at + 8 * one + 4, 4)?))).collect()
     }
 

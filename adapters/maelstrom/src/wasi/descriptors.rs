@@ -124,7 +124,7 @@ impl System {
     }
 
     fn size(&self, file: Inode) -> u64 {
-        self.tree.content(file).len() as u64
+        self.tree.content(file).size() as u64
     }
 
     /// Checks that a file can have this size.
@@ -146,8 +146,8 @@ impl System {
         }
         let count = if open.target != Target::Stdin {
             let content = self.tree.content(open.file(MAY_READ)?);
-            let rest = content.get(offset.unwrap_or(open.position) as usize..).unwrap_or_default();
-            let count = memory.scatter(vectors, rest)?;
+            let room = memory.buffers(vectors)?.iter().map(|(_, length)| *length as usize).sum();
+            let count = memory.scatter(vectors, &content.read(offset.unwrap_or(open.position) as usize, room))?;
             open.position += if offset.is_none() { count as u64 } else { 0 };
             count
         } else if self.input.is_empty() {

@@ -60,7 +60,7 @@ impl System {
         if inode.is_directory && how & DIRECTORY == 0 && (rights & MAY_WRITE != 0 || how & TRUNCATE != 0) {
             return Err(ISDIR);
         }
-        if how & TRUNCATE != 0 && !self.tree.content(inode).is_empty() {
+        if how & TRUNCATE != 0 && self.tree.content(inode).size() > 0 {
             self.change(&place.path, Change::Resize { file: inode, size: 0 });
         }
         self.add(Descriptor::new(Target::Inode(inode), place.path, flags, rights))

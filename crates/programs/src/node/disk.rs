@@ -6,7 +6,7 @@
 use super::services::{Call, Services};
 use crate::files::{Change, Fate, Files, Inode};
 use crate::supervised::Machine;
-use splitbrain_core::node::{Digest, NodeId, Stable};
+use splitbrain_core::node::{NodeId, Stable};
 use std::fmt;
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
@@ -86,7 +86,7 @@ impl Stable for Disk {
                 self.files.sync(inode, succeeds);
             }
             Record::Mark(_) => {}
-            Record::Crash(fates) => self.files.crash(&fates),
+            Record::Crash(fates) => self.files.crash(&fates, 1),
             Record::Directory(directory) => self.directory = Some(directory),
             Record::Call(node, call, random) => self.services.execute(node, &call, random, false),
             Record::LaxCall(node, call, random) => self.services.execute(node, &call, random, true),
@@ -94,10 +94,8 @@ impl Stable for Disk {
     }
 
     fn damage(record: &mut Record) -> bool {
-        let Record::Change { change: Change::Write { bytes, .. }, is_damaged, .. } = record else { return false };
-        let bit = Digest::fingerprint(bytes) % (bytes.len() as u64 * 8);
-        bytes[bit as usize / 8] ^= 1 << (bit % 8);
-        *is_damaged = true;
-        true
+        let Record::Change { change, is_damaged, .. } = record else { return false };
+        *is_damaged = change.damage();
+        *is_damaged
     }
 }

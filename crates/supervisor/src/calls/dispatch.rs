@@ -3,13 +3,15 @@
 use super::files::Layout;
 use crate::descriptor::Descriptor;
 use crate::memory::Memory;
-use crate::supervisor::{Output, Status, Supervisor};
+use crate::output::{Output, Status};
+use crate::supervisor::Supervisor;
 use crate::table::{self, Treatment};
 use crate::thread::{Blocker, Pending, Reason};
 use nix::errno::Errno;
 use nix::libc::{self, user_regs_struct};
 use nix::sys::ptrace;
 use nix::unistd::Pid;
+use splitbrain_kernel::network::SocketId;
 use std::rc::Rc;
 
 /// What a handler has decided.
@@ -20,6 +22,8 @@ pub enum Action {
     Run(After),
     /// The thread waits, but at most until this time.
     Park(Blocker, Option<u64>),
+    /// The call is handled again when the supervisor knows whether the disk is full.
+    AskForSpace,
     /// The program cannot continue.
     End(Status),
 }
@@ -42,7 +46,16 @@ pub enum After {
     Duplicate(Rc<Descriptor>),
     /// It has looked for a child that has ended, without waiting.
     Child,
+    /// It has created the descriptor of this socket.
+    Socket(SocketId),
+    /// It stands in for a call that a signal interrupts.
+    Interruption,
+    /// It may have changed the working directory's names, modes or sizes.
+    Folder,
 }
+
+/// The result with which the kernel either repeats a call after a signal's handler, or returns `EINTR`.
+const ERESTARTSYS: i64 = 512;
 
 /// The result of a handler. An error is that of the call.
 pub type Handled = Result<Action, Errno>;
@@ -122,7 +135,17 @@ impl Supervisor {
             libc::SYS_read | libc::SYS_readv => self.read(call),
             libc::SYS_recvfrom | libc::SYS_recvmsg | libc::SYS_accept | libc::SYS_accept4 => self.read(call),
             libc::SYS_write | libc::SYS_writev | libc::SYS_sendto | libc::SYS_sendmsg => self.write(call),
-            libc::SYS_socket | libc::SYS_bind | libc::SYS_connect => self.socket(call),
+
+            libc::SYS_socket => self.create_socket(call),
+            libc::SYS_bind | libc::SYS_listen | libc::SYS_connect | libc::SYS_shutdown => self.on_socket(call),
+            libc::SYS_getsockname | libc::SYS_getpeername | libc::SYS_ioctl => self.on_socket(call),
+            libc::SYS_setsockopt | libc::SYS_getsockopt => self.on_socket(call),
+
+            libc::SYS_pwrite64 | libc::SYS_pwritev | libc::SYS_ftruncate | libc::SYS_fallocate => self.on_file(call),
+            libc::SYS_fsync | libc::SYS_fdatasync => self.on_file(call),
+            libc::SYS_sync | libc::SYS_syncfs => self.sync(call, None, 0),
+            libc::SYS_mmap => self.map_file(call),
+            libc::SYS_msync => self.sync_mapping(call),
 
             libc::SYS_poll | libc::SYS_ppoll => self.poll(call),
             libc::SYS_select | libc::SYS_pselect6 => self.select(call),
@@ -140,7 +163,7 @@ impl Supervisor {
             libc::SYS_timer_settime | libc::SYS_timer_gettime => self.posix_timer(call),
             libc::SYS_timer_getoverrun | libc::SYS_timer_delete => self.posix_timer(call),
 
-            libc::SYS_open | libc::SYS_openat => Self::open(call),
+            libc::SYS_open | libc::SYS_openat | libc::SYS_creat => Self::open(call),
             libc::SYS_close | libc::SYS_close_range => self.close(call),
             libc::SYS_dup | libc::SYS_dup2 | libc::SYS_dup3 | libc::SYS_fcntl => self.duplicate(call),
             libc::SYS_stat | libc::SYS_fstat | libc::SYS_lstat | libc::SYS_newfstatat => Self::status(call),
@@ -159,6 +182,7 @@ impl Supervisor {
             libc::SYS_getcpu | libc::SYS_sched_getaffinity | libc::SYS_sched_setaffinity => self.processors(call),
             libc::SYS_getrusage | libc::SYS_sysinfo => self.resources(call),
 
+            number if table::changes_folders(number) => self.change_folder(),
             number => match table::find(number) {
                 // It is enough that these stop: they can make a descriptor ready, begin or end a process, or be polled.
                 (_, Treatment::Simulated | Treatment::Passed) => RUN,
@@ -179,12 +203,23 @@ impl Supervisor {
                 let path = Some(call.memory.text(path)).filter(|path| !path.starts_with("/proc/"));
                 self.read_only_path = path.or(self.read_only_path.take());
             }
+            After::Open(_) if result >= 0 => self.opened(&call, result as u64)?,
+            After::Folder if result >= 0 => self.scan_folder(),
+            After::Socket(id) => self.add_socket(&call, registers, id, result)?,
+            After::Interruption => {
+                ptrace::setregs(call.memory.0, user_regs_struct { rax: -ERESTARTSYS as u64, ..*registers })?;
+            }
             After::Duplicate(descriptor) if result >= 0 => {
                 self.descriptors(call.process).insert(result as i32, descriptor)
             }
             After::Timer(clock) => self.add_timer_descriptor(&call, registers, clock, result)?,
             After::Child => self.looked_for_child(&call, registers, result)?,
-            After::Nothing | After::Execute | After::Status(..) | After::Open(_) | After::Duplicate(_) => {}
+            After::Nothing
+            | After::Execute
+            | After::Status(..)
+            | After::Open(_)
+            | After::Duplicate(_)
+            | After::Folder => {}
         }
         Ok(())
     }
@@ -223,11 +258,12 @@ impl Supervisor {
             Action::Run(_) => "goes to the kernel".to_owned(),
             Action::Park(_, Some(deadline)) => format!("waits, at most until {}", self.clock.on_node(*deadline)),
             Action::Park(_, None) => "waits".to_owned(),
+            Action::AskForSpace => "needs room on the disk".to_owned(),
             Action::End(_) => "ends the run".to_owned(),
         };
         let data = match output {
             Some(Output::Written(_, bytes)) => format!(", with {:?}", String::from_utf8_lossy(bytes)),
-            Some(Output::Called(_)) | None => String::new(),
+            Some(_) | None => String::new(),
         };
         let (thread, name) = (self.threads[call.place].number, table::find(call.number).0);
         format!("thread {thread} calls {name}({arguments}): {outcome}{data}")

@@ -15,6 +15,9 @@ pub enum Layout {
 
 impl Supervisor {
     pub(super) fn open(call: &Call) -> Handled {
+        if call.number == libc::SYS_creat {
+            return Ok(Action::Run(After::Open(call.arguments[0])));
+        }
         let [path, flags, ..] = call.arguments[usize::from(call.number == libc::SYS_openat)..] else { return RUN };
         if flags as i32 & (O_ACCMODE | O_CREAT) == 0 { RUN } else { Ok(Action::Run(After::Open(path))) }
     }
@@ -35,11 +38,11 @@ impl Supervisor {
             return RUN;
         }
         let descriptors = self.descriptors(call.process);
-        let timer = descriptors.timer(old as i32);
+        let stand_in = descriptors.stand_in(old as i32);
         if matches!(call.number, libc::SYS_dup2 | libc::SYS_dup3) {
             descriptors.forget(second..=second);
         }
-        Ok(Action::Run(timer.map_or(After::Nothing, After::Duplicate)))
+        Ok(Action::Run(stand_in.map_or(After::Nothing, After::Duplicate)))
     }
 
     pub(super) fn status(call: &Call) -> Handled {

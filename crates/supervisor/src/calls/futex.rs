@@ -47,7 +47,7 @@ impl Supervisor {
 
     fn await_futex(call: &Call, futex: Futex, deadline: Option<u64>) -> Handled {
         match call.woken_by {
-            Some(Reason::Event) => DONE,
+            Some(Reason::Event | Reason::Failure) => DONE,
             Some(Reason::Timeout) => Err(Errno::ETIMEDOUT),
             Some(Reason::Signal) if deadline.is_some() => Err(Errno::EINTR),
             Some(Reason::Signal) => call.wait(Blocker::Futex(futex)),
@@ -87,7 +87,7 @@ impl Supervisor {
 }
 
 /// Returns the device, the inode and the offset of an address, if processes can share it.
-fn origin(process: Pid, address: u64) -> Option<(String, String, u64)> {
+pub(super) fn origin(process: Pid, address: u64) -> Option<(String, String, u64)> {
     let maps = std::fs::read(format!("/proc/{process}/maps")).ok()?;
     let number = |text| u64::from_str_radix(text, 16).ok();
     let maps = String::from_utf8_lossy(&maps);

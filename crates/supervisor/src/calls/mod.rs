@@ -3,15 +3,20 @@
 //! A handler answers the call itself, or lets the kernel execute it once it is certain not to block. If the call must
 //! wait, the handler parks the thread, and runs again when the thread wakes.
 
+mod buffers;
+mod disk;
 mod dispatch;
 mod files;
 mod futex;
 mod io;
 mod poll;
 mod processes;
+mod socket_options;
+mod sockets;
 mod system;
 mod time;
 mod timers;
+mod transfer;
 
 pub use dispatch::{Action, After, name};
 pub use timers::Timer;

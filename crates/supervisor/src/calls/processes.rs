@@ -94,7 +94,7 @@ impl Supervisor {
             _ if (own | shared) & set != 0 => Ok(Action::Run(After::Signal)),
             Some(Reason::Timeout) => Err(Errno::EAGAIN),
             Some(Reason::Signal) => Err(Errno::EINTR),
-            Some(Reason::Event) | None => Ok(Action::Park(Blocker::Signals(set), deadline)),
+            Some(Reason::Event | Reason::Failure) | None => Ok(Action::Park(Blocker::Signals(set), deadline)),
         }
     }
 }

@@ -3,10 +3,11 @@
 //! Both run in a copy of the supervisor's process and must not allocate, so [`Plan::new`] prepares everything.
 
 use super::mounts::{self, Step};
-use super::{Options, StartError};
+use super::{COMMAND_FILE, Command, Options, StartError};
 use crate::sys::{self, Strings};
 use crate::table;
 use nix::errno::Errno;
+use nix::fcntl::{OFlag, open};
 use nix::libc::SIGCHLD;
 use nix::poll::{PollFd, PollFlags, PollTimeout, poll};
 use nix::sys::personality::{self, Persona};
@@ -14,7 +15,7 @@ use nix::sys::resource::{Resource, getrlimit, setrlimit};
 use nix::sys::signal::{SigSet, Signal, kill};
 use nix::sys::stat::{Mode, umask};
 use nix::sys::{prctl, ptrace};
-use nix::unistd::{getpid, setsid, write};
+use nix::unistd::{getpid, read, setsid, write};
 use seccompiler::BpfProgram;
 use std::ffi::{CString, OsStr};
 use std::os::fd::{AsFd, BorrowedFd};
@@ -22,15 +23,19 @@ use std::os::unix::ffi::OsStrExt;
 
 pub struct Plan {
     steps: Vec<Step>,
+    commands: Vec<Prepared>,
+    filter: BpfProgram,
+}
+
+struct Prepared {
     command: Strings,
     /// The command for a script without a `#!` line.
     in_shell: Strings,
     environment: Strings,
-    filter: BpfProgram,
 }
 
-impl Plan {
-    pub fn new(options: &Options) -> Result<Plan, StartError> {
+impl Prepared {
+    fn new(given: &Command) -> Result<Prepared, StartError> {
         let strings = |texts: Vec<Vec<u8>>| {
             let texts: Result<_, _> = texts.into_iter().map(CString::new).collect();
             texts
@@ -38,16 +43,21 @@ impl Plan {
                 .map_err(|_| StartError::Program("an argument or variable has a null byte".to_owned()))
         };
         let bytes = |text: &OsStr| text.as_bytes().to_vec();
-        let mut command = vec![bytes(options.program.as_os_str())];
-        command.extend(options.arguments.iter().map(|argument| bytes(argument)));
-        let variables = options.environment.iter().map(|(name, value)| [bytes(name), bytes(value)].join(&b'='));
-        Ok(Plan {
-            steps: mounts::steps(options),
+        let mut command = vec![bytes(given.program.as_os_str())];
+        command.extend(given.arguments.iter().map(|argument| bytes(argument)));
+        let variables = given.environment.iter().map(|(name, value)| [bytes(name), bytes(value)].join(&b'='));
+        Ok(Prepared {
             in_shell: strings([vec![b"/bin/sh".to_vec()], command.clone()].concat())?,
             command: strings(command)?,
             environment: strings(variables.collect())?,
-            filter: table::filter(),
         })
+    }
+}
+
+impl Plan {
+    pub fn new(options: &Options) -> Result<Plan, StartError> {
+        let commands = options.commands.iter().map(Prepared::new).collect::<Result<_, _>>()?;
+        Ok(Plan { steps: mounts::steps(options), commands, filter: table::filter() })
     }
 
     /// Explains what [`Plan::run`] has reported.
@@ -88,6 +98,11 @@ impl Plan {
 
     /// Becomes the program. The error is the exit code.
     fn execute(&self) -> nix::Result<()> {
+        let mut place = [0];
+        read(open(COMMAND_FILE, OFlag::O_RDONLY, Mode::empty())?, &mut place)?;
+        let Prepared { command, in_shell, environment } =
+            self.commands.get(usize::from(place[0])).ok_or(Errno::EINVAL)?;
+
         setsid()?;
         sys::reset_signals(None);
 
@@ -103,8 +118,8 @@ impl Plan {
         sys::trap_time_stamps()?;
         seccompiler::apply_filter(&self.filter).map_err(|_| Errno::last())?;
 
-        match sys::execute(&self.command, &self.environment) {
-            Errno::ENOEXEC => Err(sys::execute(&self.in_shell, &self.environment)),
+        match sys::execute(command, environment) {
+            Errno::ENOEXEC => Err(sys::execute(in_shell, environment)),
             error => Err(error),
         }
     }

@@ -9,6 +9,7 @@ use nix::unistd::{chdir, getegid, geteuid, mkdir, sethostname, symlinkat, write}
 use std::collections::BTreeSet;
 use std::ffi::CString;
 use std::fmt;
+use std::net::Ipv4Addr;
 use std::os::unix::ffi::OsStrExt;
 use std::path::{Path, PathBuf};
 
@@ -31,6 +32,8 @@ pub enum Step {
     /// Stops mounts of the host from appearing later.
     Detach,
     Name(String),
+    /// Gives the real interface an address. No packet uses it, but programs list it and resolvers look for it.
+    Address(Ipv4Addr),
     Enter(CString),
 }
 
@@ -53,6 +56,7 @@ impl Step {
             Step::ReadOnly(path) => sys::make_read_only(path),
             Step::Detach => mount(NONE, "/", NONE, MsFlags::MS_PRIVATE | MsFlags::MS_REC, NONE),
             Step::Name(name) => sethostname(name),
+            Step::Address(address) => sys::add_address(*address),
             Step::Enter(path) => chdir(&**path),
         }
     }
@@ -68,6 +72,7 @@ impl fmt::Display for Step {
             Step::ReadOnly(path) => write!(f, "make {path:?} read-only"),
             Step::Detach => f.write_str("make its mounts private"),
             Step::Name(_) => f.write_str("set the host name"),
+            Step::Address(_) => f.write_str("set the address"),
             Step::Enter(path) => write!(f, "enter {path:?}"),
         }
     }
@@ -93,7 +98,7 @@ pub fn steps(options: &Options) -> Vec<Step> {
         Step::ReadOnly(text("/")),
         Step::Mount(text("/sys"), "tmpfs", "size=1g"),
     ];
-    let folders = ["", "dev", "proc", "var"].into_iter().chain(PRIVATE).chain([WORKING_DIRECTORY]);
+    let folders = ["", "dev", "etc", "proc", "var"].into_iter().chain(PRIVATE).chain([WORKING_DIRECTORY]);
     steps.extend(folders.map(|folder| Step::Folder(staged(folder))));
     steps.push(Step::Write(staged(CLOCK_FILE), vec![0; 4096]));
     steps.push(Step::Write(staged(REPORT_FILE), Vec::new()));
@@ -106,6 +111,7 @@ pub fn steps(options: &Options) -> Vec<Step> {
     for (name, target) in [("fd", ""), ("stdin", "/0"), ("stdout", "/1"), ("stderr", "/2")] {
         steps.push(Step::Link(staged(format!("dev/{name}")), text(format!("/proc/self/fd{target}"))));
     }
+    steps.extend(names(options));
     let replaced = ["/dev"].iter().chain(&PRIVATE[1..]).filter(|folder| Path::new(folder).is_dir());
     steps.extend(replaced.map(|folder| Step::Bind(text(folder), staged(folder))));
 
@@ -126,6 +132,25 @@ fn kept(visible: &[PathBuf]) -> BTreeSet<PathBuf> {
         kept.extend(entry.filter(|entry| entry.is_dir() || entry.is_file()).filter(may_stay).map(Path::to_owned));
     }
     kept
+}
+
+/// Returns the steps that let a program resolve the names of all hosts, and no others.
+fn names(options: &Options) -> Vec<Step> {
+    let hosts: String = options.hosts.iter().map(|(name, address)| format!("{address} {name}\n")).collect();
+    let files = [
+        ("/etc/hosts", format!("127.0.0.1 localhost\n{hosts}")),
+        ("/etc/hostname", format!("{}\n", options.host_name)),
+        ("/etc/resolv.conf", "nameserver 127.0.0.1\n".to_owned()),
+        ("/etc/nsswitch.conf", "passwd: files\ngroup: files\nhosts: files\n".to_owned()),
+    ];
+    let mut steps = Vec::new();
+    for (path, content) in files.into_iter().filter(|(path, _)| Path::new(path).is_file()) {
+        steps.extend([Step::Write(staged(path), content.into()), Step::Bind(text(path), staged(path))]);
+    }
+
+    let own = options.hosts.iter().filter(|(name, address)| *name == options.host_name && !address.is_loopback());
+    steps.extend(own.map(|(_, address)| Step::Address(*address)));
+    steps
 }
 
 /// Returns the steps that describe the same hardware on every host, in `/sys` and `/proc`.

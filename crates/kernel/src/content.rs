@@ -1,0 +1,84 @@
+//! The bytes of a file. Holes take no memory, and copies share their pages: a log may be preallocated to many MiB.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+const PAGE: usize = 4096;
+
+#[derive(Clone, Default)]
+pub struct Content {
+    size: usize,
+    /// The pages by their number. All bytes beyond the size are 0.
+    pages: BTreeMap<usize, Arc<[u8; PAGE]>>,
+}
+
+impl Content {
+    pub const fn new() -> Self {
+        Content { size: 0, pages: BTreeMap::new() }
+    }
+
+    pub fn size(&self) -> usize {
+        self.size
+    }
+
+    /// Returns up to `most` bytes.
+    pub fn read(&self, offset: usize, most: usize) -> Vec<u8> {
+        let mut bytes = vec![0; most.min(self.size.saturating_sub(offset))];
+        let end = offset + bytes.len();
+        for (number, page) in self.pages.range(offset / PAGE..=end / PAGE) {
+            let (from, to) = (offset.max(number * PAGE), end.min((number + 1) * PAGE));
+            bytes[from - offset..to - offset].copy_from_slice(&page[from - number * PAGE..to - number * PAGE]);
+        }
+        bytes
+    }
+
+    /// Returns the offset and the bytes of each page that is not a hole.
+    pub fn pages(&self) -> impl Iterator<Item = (usize, &[u8])> {
+        self.pages.iter().map(|(number, page)| (number * PAGE, &page[..PAGE.min(self.size - number * PAGE)]))
+    }
+
+    pub fn write(&mut self, mut offset: usize, mut bytes: &[u8]) {
+        self.size = self.size.max(offset + bytes.len());
+        while !bytes.is_empty() {
+            let (part, rest) = bytes.split_at(bytes.len().min(PAGE - offset % PAGE));
+            let page = self.pages.entry(offset / PAGE).or_insert_with(|| Arc::new([0; PAGE]));
+            Arc::make_mut(page)[offset % PAGE..][..part.len()].copy_from_slice(part);
+            (offset, bytes) = (offset + part.len(), rest);
+        }
+    }
+
+    pub fn resize(&mut self, size: usize) {
+        self.size = size;
+        self.pages.split_off(&size.div_ceil(PAGE));
+        if let Some(last) = self.pages.get_mut(&(size / PAGE)) {
+            Arc::make_mut(last)[size % PAGE..].fill(0);
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use splitbrain_core::node::{Purpose, Stream};
+
+    #[test]
+    fn it_behaves_like_a_vector() {
+        let mut draws = Stream::new(0, Purpose::Disk, 0);
+        let mut place = || (draws.below(9) * 2048 + draws.below(3)).saturating_sub(1) as usize;
+        let (mut content, mut model) = (Content::new(), Vec::new());
+        for round in 1..2000_usize {
+            let (offset, length) = (place(), place());
+            if round.is_multiple_of(3) {
+                content.resize(offset);
+                model.resize(offset, 0);
+            } else {
+                content.write(offset, &vec![round as u8; length]);
+                model.resize(model.len().max(offset + length), 0);
+                model[offset..][..length].fill(round as u8);
+            }
+            let (offset, most) = (place(), place());
+            assert!(content.read(offset, most).iter().eq(model.iter().skip(offset).take(most)), "round {round}");
+            assert!(content.pages().all(|(offset, bytes)| model[offset..].starts_with(bytes)));
+        }
+    }
+}

@@ -1,0 +1,85 @@
+//! What travels between hosts.
+
+use splitbrain_core::node::Nanos;
+use std::fmt;
+use std::net::SocketAddrV4;
+
+/// A TCP segment, a UDP datagram, or the refusal of one.
+#[derive(Clone, Hash)]
+pub struct Packet {
+    /// The sender.
+    pub from: SocketAddrV4,
+    /// The receiver.
+    pub to: SocketAddrV4,
+    pub(super) content: Content,
+}
+
+#[derive(Clone, Hash)]
+pub(super) enum Content {
+    Segment(Tokens, Segment),
+    Datagram(Vec<u8>),
+    /// No socket has taken a datagram (ICMP).
+    Unreachable,
+}
+
+/// The random numbers that both ends of a connection have drawn. Like TCP's initial sequence numbers, they keep old
+/// segments out of new connections.
+#[derive(Clone, Copy, Hash)]
+pub(super) struct Tokens {
+    pub sender: u64,
+    /// 0 in a `Syn`.
+    pub receiver: u64,
+}
+
+#[derive(Clone, Hash)]
+pub(super) enum Segment {
+    Syn,
+    SynAck,
+    Data(Data),
+    Reset,
+}
+
+/// A part of a stream, and the state of the other direction. The end of a stream counts as one byte.
+#[derive(Clone, Hash)]
+pub(super) struct Data {
+    pub offset: u64,
+    pub bytes: Vec<u8>,
+    pub is_last: bool,
+    /// Whether the receiver must answer at once.
+    pub is_probe: bool,
+    /// The sender has everything before this offset, and room up to the other one.
+    pub acknowledged: u64,
+    pub limit: u64,
+    /// The sender's time, and the last one that it has received (RFC 7323).
+    pub stamp: Nanos,
+    pub echo: Nanos,
+}
+
+/// The number of bytes that a trace shows.
+const SHOWN: usize = 60;
+
+/// Returns the length and the start of some bytes, with a dot for each that is not text.
+fn preview(bytes: &[u8]) -> String {
+    let visible = |byte: &u8| if byte.is_ascii_graphic() || *byte == b' ' { char::from(*byte) } else { '.' };
+    let text: String = bytes.iter().take(SHOWN).map(visible).collect();
+    format!(", {} bytes: {text}{}", bytes.len(), if bytes.len() > SHOWN { "…" } else { "" })
+}
+
+impl fmt::Debug for Packet {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let (kind, rest) = match &self.content {
+            Content::Datagram(bytes) => ("Datagram", preview(bytes)),
+            Content::Unreachable => ("Unreachable", String::new()),
+            Content::Segment(_, Segment::Syn) => ("Syn", String::new()),
+            Content::Segment(_, Segment::SynAck) => ("SynAck", String::new()),
+            Content::Segment(_, Segment::Reset) => ("Reset", String::new()),
+            Content::Segment(_, Segment::Data(data)) if !data.bytes.is_empty() => {
+                ("Data", format!(", at {}{}", data.offset, preview(&data.bytes)))
+            }
+            Content::Segment(_, Segment::Data(data)) if data.is_last => ("Fin", String::new()),
+            Content::Segment(_, Segment::Data(data)) if data.is_probe => ("Probe", String::new()),
+            Content::Segment(_, Segment::Data(data)) => ("Ack", format!(", up to {}", data.acknowledged)),
+        };
+        write!(f, "{kind} {{ port {} to {}{rest} }}", self.from.port(), self.to.port())
+    }
+}

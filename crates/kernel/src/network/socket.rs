@@ -1,0 +1,174 @@
+//! The states of a socket, its settings, and what a program can learn about it.
+
+use super::connection::{Connection, Phase};
+use splitbrain_core::node::Nanos;
+use std::collections::VecDeque;
+use std::net::SocketAddrV4;
+
+/// The name of a socket within its host.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct SocketId(pub(super) u64);
+
+/// The protocol of a socket.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Transport {
+    /// Streams.
+    Tcp,
+    /// Datagrams.
+    Udp,
+}
+
+/// Why a call fails.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Error {
+    /// `EAGAIN`: the call can succeed later.
+    WouldBlock,
+    /// `ECONNREFUSED`.
+    Refused,
+    /// `ECONNRESET`.
+    Reset,
+    /// `ETIMEDOUT`.
+    TimedOut,
+    /// `EPIPE`.
+    BrokenPipe,
+    /// `EADDRINUSE`.
+    InUse,
+    /// `EADDRNOTAVAIL`.
+    NotAvailable,
+    /// `ENETUNREACH`.
+    Unreachable,
+    /// `ENOTCONN`.
+    NotConnected,
+    /// `EISCONN`.
+    IsConnected,
+    /// `EDESTADDRREQ`.
+    NoDestination,
+    /// `EMSGSIZE`.
+    TooLong,
+    /// `EINVAL`.
+    Invalid,
+}
+
+/// The options of a socket that change its behaviour. An accepted socket has those of its listener.
+#[derive(Clone, Copy, Debug)]
+pub struct Settings {
+    /// `SO_REUSEPORT`. The first of the sockets gets all traffic.
+    pub shares_port: bool,
+    /// `SO_LINGER` with a time of 0.
+    pub resets_on_close: bool,
+    /// `SO_KEEPALIVE`.
+    pub keeps_alive: bool,
+    /// `TCP_KEEPIDLE`.
+    pub keep_idle: Nanos,
+    /// `TCP_KEEPINTVL`.
+    pub keep_interval: Nanos,
+    /// `TCP_KEEPCNT`.
+    pub keep_count: u64,
+    /// `TCP_USER_TIMEOUT`.
+    pub user_timeout: Option<Nanos>,
+    /// `SO_RCVTIMEO`. The caller does the waiting.
+    pub receive_timeout: Option<Nanos>,
+    /// `SO_SNDTIMEO`.
+    pub send_timeout: Option<Nanos>,
+}
+
+/// The defaults of Linux.
+impl Default for Settings {
+    fn default() -> Self {
+        Settings {
+            shares_port: false,
+            resets_on_close: false,
+            keeps_alive: false,
+            keep_idle: Nanos::from_secs(7200),
+            keep_interval: Nanos::from_secs(75),
+            keep_count: 9,
+            user_timeout: None,
+            receive_timeout: None,
+            send_timeout: None,
+        }
+    }
+}
+
+/// What `poll` would report.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Readiness {
+    /// Whether there are bytes, a datagram or a connection to take.
+    pub is_readable: bool,
+    /// The number of times that something has arrived. Each is a new event for an edge-triggered `epoll`.
+    pub arrivals: u64,
+    /// Whether a write would not wait.
+    pub is_writable: bool,
+    /// Whether nothing more will arrive.
+    pub is_at_end: bool,
+    /// Whether both directions have ended.
+    pub is_over: bool,
+    /// Whether the next call will report an error.
+    pub has_error: bool,
+}
+
+pub(super) struct Socket {
+    pub local: Option<SocketAddrV4>,
+    pub state: State,
+    pub owner: Owner,
+    pub settings: Settings,
+    /// The error that the next call reports.
+    pub error: Option<Error>,
+    pub arrivals: u64,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Owner {
+    Program,
+    /// The program has not accepted the connection yet.
+    Listener(SocketId),
+    /// The program has closed it, and the rest of its stream is still on the way.
+    Nobody,
+}
+
+pub(super) enum State {
+    /// A TCP socket that neither listens nor connects yet.
+    Fresh,
+    Listening {
+        backlog: usize,
+        queue: VecDeque<SocketId>,
+    },
+    Stream(Box<Connection>),
+    Datagrams {
+        peer: Option<SocketAddrV4>,
+        queue: VecDeque<(SocketAddrV4, Vec<u8>)>,
+    },
+}
+
+impl Socket {
+    pub fn new(state: State, owner: Owner, settings: Settings) -> Self {
+        Socket { local: None, state, owner, settings, error: None, arrivals: 0 }
+    }
+
+    pub fn transport(&self) -> Transport {
+        if matches!(self.state, State::Datagrams { .. }) { Transport::Udp } else { Transport::Tcp }
+    }
+
+    /// Returns whether the socket is bound to this address, or to all addresses with its port.
+    pub fn is_at(&self, address: SocketAddrV4) -> bool {
+        self.local
+            .is_some_and(|local| local == address || (local.ip().is_unspecified() && local.port() == address.port()))
+    }
+
+    pub fn readiness(&self) -> Readiness {
+        let quiet = Readiness { arrivals: self.arrivals, has_error: self.error.is_some(), ..Readiness::default() };
+        match &self.state {
+            State::Fresh => Readiness { is_writable: true, ..quiet },
+            State::Listening { queue, .. } => Readiness { is_readable: !queue.is_empty(), ..quiet },
+            State::Datagrams { queue, .. } => {
+                Readiness { is_readable: !queue.is_empty() || quiet.has_error, is_writable: true, ..quiet }
+            }
+            State::Stream(connection) => Readiness {
+                is_readable: !connection.readable.is_empty(),
+                is_writable: connection.is_writable(),
+                is_at_end: connection.is_at_end(),
+                is_over: connection.phase == Phase::Closed || (connection.is_at_end() && connection.finishes),
+                ..quiet
+            },
+        }
+    }
+}

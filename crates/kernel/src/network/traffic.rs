@@ -1,0 +1,194 @@
+//! The packets that arrive at a host and leave it, and its timers. Packets within the host arrive at once.
+
+use super::connection::{BUFFER, Connection, Phase};
+use super::host::Network;
+use super::packet::{Content, Packet, Segment, Tokens};
+use super::socket::{Error, Owner, Socket, SocketId, State};
+use splitbrain_core::node::Nanos;
+use std::net::SocketAddrV4;
+
+/// What a queued datagram takes of the buffer in addition to its bytes, about as in Linux.
+const DATAGRAM_OVERHEAD: usize = 768;
+
+impl Network {
+    /// Handles the timers that have expired. If the clock of the host is put back, they do not wait any longer.
+    pub fn advance(&mut self, clock: Nanos) {
+        self.ahead = self.ahead.max(self.now.saturating_sub(clock));
+        self.now = clock + self.ahead;
+        if self.deadline().is_none_or(|deadline| deadline > clock) {
+            return;
+        }
+
+        for Socket { state, settings, owner, error, .. } in self.sockets.values_mut() {
+            if let State::Stream(connection) = state
+                && connection.phase != Phase::Closed
+                && let Err(failure) = connection.on_time(settings, *owner == Owner::Nobody, self.now)
+            {
+                (connection.phase, *error) = (Phase::Closed, Some(failure));
+            }
+        }
+        self.transmit(|_| true);
+        self.settle();
+    }
+
+    /// Returns the time on the host's clock at which the next timer expires.
+    pub fn deadline(&self) -> Option<Nanos> {
+        let of_socket = |socket: &Socket| match &socket.state {
+            State::Stream(connection) => connection.deadline(&socket.settings, socket.owner == Owner::Nobody),
+            State::Fresh | State::Listening { .. } | State::Datagrams { .. } => None,
+        };
+        self.sockets.values().filter_map(of_socket).min().map(|deadline| deadline.saturating_sub(self.ahead))
+    }
+
+    /// Handles a packet from another host.
+    pub fn deliver(&mut self, packet: Packet) {
+        self.arrive(packet);
+        self.settle();
+    }
+
+    /// Returns the packets for other hosts. The writes since the last call share their segments.
+    pub fn take_packets(&mut self) -> Vec<Packet> {
+        self.transmit(|_| true);
+        self.settle();
+        std::mem::take(&mut self.packets)
+    }
+
+    fn transmit(&mut self, is_due: fn(&Connection) -> bool) {
+        for socket in self.sockets.values_mut() {
+            match &mut socket.state {
+                State::Stream(connection) if is_due(connection) => connection.transmit(self.now, &mut self.packets),
+                _ => {}
+            }
+        }
+    }
+
+    /// Exchanges the packets within the host, and forgets the connections that nobody needs any more.
+    pub(super) fn settle(&mut self) {
+        self.version += 1;
+        loop {
+            self.transmit(Connection::is_local);
+            let stays = |packet: &Packet| self.is_own(*packet.to.ip());
+            let Some(place) = self.packets.iter().position(stays) else { break };
+            let packet = self.packets.remove(place);
+            self.arrive(packet);
+        }
+
+        let queued: Vec<SocketId> = self.sockets.values().flat_map(Self::queue_of).collect();
+        self.sockets.retain(|id, socket| match (&socket.state, socket.owner) {
+            (State::Stream(connection), Owner::Nobody) => !connection.is_done(),
+            (State::Stream(connection), Owner::Listener(_)) => connection.phase != Phase::Closed || queued.contains(id),
+            _ => true,
+        });
+    }
+
+    fn queue_of(socket: &Socket) -> impl Iterator<Item = SocketId> {
+        let queue = if let State::Listening { queue, .. } = &socket.state { Some(queue) } else { None };
+        queue.into_iter().flatten().copied()
+    }
+
+    fn arrive(&mut self, Packet { from, to, content }: Packet) {
+        let refusal = match content {
+            Content::Segment(tokens, segment) => self.on_segment(from, to, tokens, segment),
+            Content::Datagram(bytes) => self.on_datagram(from, to, bytes),
+            Content::Unreachable => {
+                // Only a connected socket learns of it.
+                let is_sender = |socket: &&mut Socket| {
+                    socket.is_at(to) && matches!(socket.state, State::Datagrams { peer, .. } if peer == Some(from))
+                };
+                if let Some(socket) = self.sockets.values_mut().find(is_sender) {
+                    (socket.error, socket.arrivals) = (Some(Error::Refused), socket.arrivals + 1);
+                }
+                None
+            }
+        };
+        self.packets.extend(refusal.map(|content| Packet { from: to, to: from, content }));
+    }
+
+    /// Returns the refusal if no socket takes the datagram.
+    fn on_datagram(&mut self, from: SocketAddrV4, to: SocketAddrV4, bytes: Vec<u8>) -> Option<Content> {
+        for socket in self.sockets.values_mut().filter(|socket| socket.is_at(to)) {
+            let State::Datagrams { peer, queue } = &mut socket.state else { continue };
+            if peer.is_none_or(|peer| peer == from) {
+                let used: usize = queue.iter().map(|(_, bytes)| bytes.len() + DATAGRAM_OVERHEAD).sum();
+                queue.extend((used < BUFFER).then_some((from, bytes)));
+                socket.arrivals += 1;
+                return None;
+            }
+        }
+        Some(Content::Unreachable)
+    }
+
+    /// Returns the reset if the segment belongs to no connection.
+    fn on_segment(
+        &mut self,
+        from: SocketAddrV4,
+        to: SocketAddrV4,
+        tokens: Tokens,
+        segment: Segment,
+    ) -> Option<Content> {
+        let belongs = |connection: &Connection| {
+            let is_for_it = tokens.receiver == connection.tokens.sender || matches!(segment, Segment::Syn);
+            let is_from_peer = tokens.sender == connection.tokens.receiver
+                || (connection.phase == Phase::Connecting && matches!(segment, Segment::SynAck | Segment::Reset));
+            (connection.local, connection.remote) == (to, from)
+                && connection.phase != Phase::Closed
+                && is_for_it
+                && is_from_peer
+        };
+        let is_known = |(_, socket): &(&SocketId, &Socket)| matches!(&socket.state, State::Stream(it) if belongs(it));
+
+        match (self.sockets.iter().find(is_known).map(|(id, _)| *id), segment) {
+            (Some(id), segment) => self.on_known_segment(id, tokens, segment),
+            (None, Segment::Syn) if self.on_new_syn(from, to, tokens) => {}
+            // An answer to a reset would never end.
+            (None, Segment::Reset) => {}
+            (None, _) => {
+                let tokens = Tokens { sender: tokens.receiver, receiver: tokens.sender };
+                return Some(Content::Segment(tokens, Segment::Reset));
+            }
+        }
+        None
+    }
+
+    fn on_known_segment(&mut self, id: SocketId, tokens: Tokens, segment: Segment) {
+        let now = self.now;
+        let socket = self.socket(id);
+        let State::Stream(connection) = &mut socket.state else { return };
+        let (was_accepting, received) = (connection.phase == Phase::Accepting, connection.received);
+
+        if let Err(error) = connection.on_segment(tokens, segment, now) {
+            // After the end of the peer's stream, only a write can fail.
+            socket.error = Some(error).filter(|_| !connection.has_whole_stream());
+            connection.phase = Phase::Closed;
+        }
+        let has_new_bytes = connection.received > received;
+        socket.arrivals += u64::from(has_new_bytes);
+
+        match socket.owner {
+            Owner::Nobody if has_new_bytes => self.abort(id),
+            Owner::Listener(listener) if was_accepting && connection.phase == Phase::Open => {
+                let listener = self.socket(listener);
+                listener.arrivals += 1;
+                if let State::Listening { queue, .. } = &mut listener.state {
+                    queue.push_back(id);
+                }
+            }
+            Owner::Program | Owner::Listener(_) | Owner::Nobody => {}
+        }
+    }
+
+    /// Returns whether a socket listens at this address.
+    fn on_new_syn(&mut self, from: SocketAddrV4, to: SocketAddrV4, tokens: Tokens) -> bool {
+        let listens =
+            |(_, socket): &(&SocketId, &Socket)| socket.is_at(to) && matches!(socket.state, State::Listening { .. });
+        let Some((id, listener)) = self.sockets.iter().find(listens) else { return false };
+
+        // With a full queue, the peer hears nothing and tries again.
+        if matches!(&listener.state, State::Listening { backlog, queue } if queue.len() <= *backlog) {
+            let tokens = Tokens { sender: self.random.next_word() | 1, receiver: tokens.sender };
+            let state = State::Stream(Box::new(Connection::new(to, from, tokens, Phase::Accepting, self.now)));
+            self.add(Socket { local: Some(to), ..Socket::new(state, Owner::Listener(*id), listener.settings) });
+        }
+        true
+    }
+}

@@ -1,0 +1,53 @@
+//! What a supervisor reports about its program.
+
+use splitbrain_core::node::Nanos;
+use splitbrain_kernel::files::{Change, Inode};
+
+/// Where a program writes to.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Channel {
+    /// Its standard output.
+    Out,
+    /// Its standard error.
+    Error,
+    /// The file [`REPORT_FILE`](crate::REPORT_FILE).
+    Report,
+}
+
+/// Something that a program has done.
+#[derive(Clone, Debug)]
+pub enum Output {
+    /// It wrote these bytes.
+    Written(Channel, Vec<u8>),
+    /// It made the call with this description. See [`describe_calls`](crate::Supervisor::describe_calls).
+    Called(String),
+    /// It changed the file with this path in its working directory. See [`restore`](crate::Machine::restore).
+    Changed(String, Change),
+    /// A thread waits until this file, or all files, are on the disk. The number is for
+    /// [`end_sync`](crate::Supervisor::end_sync).
+    Syncs(u64, Option<(Inode, String)>),
+}
+
+/// How a process has ended.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Exit {
+    /// It has exited with this code.
+    Code(i32),
+    /// This signal has killed it.
+    Signal(i32),
+}
+
+/// Why a program does not run any further for now.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Status {
+    /// It waits for input, but at most until this time on the node's clock.
+    Waits(Option<Nanos>),
+    /// It wants a file to grow, and needs [`set_space`](crate::Supervisor::set_space) first.
+    NeedsSpace,
+    /// Its first process has ended.
+    Ended(Exit),
+    /// It has exceeded [`Options::output_max`](crate::Options::output_max), or written 100,000 times without waiting.
+    Floods,
+    /// It cannot be simulated. The text completes a sentence that starts with the name of the node.
+    Unsupported(String),
+}

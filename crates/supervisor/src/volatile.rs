@@ -1,0 +1,68 @@
+//! The files of `/proc` that programs commonly read, and whose real content differs between runs. Servers put their
+//! use of memory into replies and logs, for example.
+
+use splitbrain_core::node::Stream;
+use std::os::fd::{AsRawFd, OwnedFd};
+use std::path::Path;
+
+/// The resident memory that every process seems to have, in pages.
+const RESIDENT: &str = "4096";
+
+#[derive(Clone, Copy)]
+pub enum Volatile {
+    Uuid,
+    Stat,
+    Statm,
+    /// Lines with a name and a value.
+    Table,
+}
+
+impl Volatile {
+    pub fn of(path: &Path) -> Option<Self> {
+        let is_of_process = path.parent()?.file_name()?.to_str()?.parse::<u32>().is_ok();
+        match path.file_name()?.to_str()? {
+            "uuid" | "boot_id" => Some(Volatile::Uuid),
+            "stat" if is_of_process => Some(Volatile::Stat),
+            "statm" => Some(Volatile::Statm),
+            "status" | "smaps" | "smaps_rollup" | "io" if is_of_process => Some(Volatile::Table),
+            _ => None,
+        }
+    }
+
+    pub fn content(self, file: &OwnedFd, entropy: &mut Stream) -> String {
+        let real = || std::fs::read(format!("/proc/self/fd/{}", file.as_raw_fd())).unwrap_or_default();
+        let mut digits = |count: usize| format!("{:016x}", entropy.next_word())[..count].to_owned();
+        match self {
+            Volatile::Uuid => format!("{}-{}-4{}-8{}-{}\n", digits(8), digits(4), digits(3), digits(3), digits(12)),
+            Volatile::Stat => stat(&String::from_utf8_lossy(&real())),
+            Volatile::Statm => format!("{RESIDENT} {RESIDENT} 0 0 0 0 0\n"),
+            Volatile::Table => String::from_utf8_lossy(&real()).lines().map(row).collect(),
+        }
+    }
+}
+
+/// See proc_pid_stat(5) for the numbers of the fields.
+fn stat(real: &str) -> String {
+    let Some((name, rest)) = real.rsplit_once(") ") else { return String::new() };
+    let field = |(number, value)| match number {
+        3 => "R",
+        10..=17 | 22 | 35 | 39 | 42..=44 => "0",
+        24 => RESIDENT,
+        _ => value,
+    };
+    format!("{name}) {}\n", (3..).zip(rest.split_whitespace()).map(field).collect::<Vec<_>>().join(" "))
+}
+
+fn row(line: &str) -> String {
+    let (name, value) = line.split_once(':').unwrap_or_default();
+    let is_count = ["ctxt_switches", "char", "syscr", "syscw", "_bytes"].iter().any(|end| name.ends_with(end));
+    match name {
+        "State" => "State:\tR (running)\n".to_owned(),
+        "VmRSS" | "VmHWM" => format!("{name}:\t16384 kB\n"),
+        "SigQ" => "SigQ:\t0/4096\n".to_owned(),
+        "Cpus_allowed" => "Cpus_allowed:\t1\n".to_owned(),
+        _ if is_count || name == "Cpus_allowed_list" => format!("{name}:\t0\n"),
+        _ if value.ends_with(" kB") && !name.ends_with("Size") => format!("{name}:\t0 kB\n"),
+        _ => format!("{line}\n"),
+    }
+}
