@@ -1,4 +1,4 @@
-//! Lists the files in `scenarios/`, so that `src/cli.rs` can build them into the program.
+//! Lists the files in `scenarios/` and `examples/servers/`, so that `src/cli.rs` can build them into the program.
 
 use std::path::Path;
 use std::{env, fs, io};
@@ -6,9 +6,11 @@ use std::{env, fs, io};
 fn main() -> io::Result<()> {
     // Cargo watches the whole tree, so it also notices added and removed files.
     println!("cargo::rerun-if-changed=scenarios");
+    println!("cargo::rerun-if-changed=examples/servers");
 
     let mut paths = Vec::new();
     collect("scenarios", &mut paths)?;
+    collect("examples/servers", &mut paths)?;
     paths.sort();
 
     let mut table = String::from("&[\n");

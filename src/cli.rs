@@ -8,10 +8,10 @@ use std::process::ExitCode;
 
 pub use splitbrain_base::cli::write_scenario;
 
-/// The path and the text of each file in `scenarios/`. `build.rs` writes the table.
+/// The path and the text of each file in `scenarios/` and `examples/servers/`. `build.rs` writes the table.
 static FILES: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/scenarios.rs"));
 
-/// Runs the command line for the built-in protocols, for Maelstrom programs and for `own`.
+/// Runs the command line for the built-in protocols, for Maelstrom programs, for real servers and for `own`.
 ///
 /// A protocol in `own` replaces a built-in one with the same name.
 pub fn main(own: &[Entry]) -> ExitCode {
@@ -20,7 +20,13 @@ pub fn main(own: &[Entry]) -> ExitCode {
 
 /// Runs the command line like [`main`], but with these arguments. The first one is the name of the program.
 pub fn main_with(own: &[Entry], args: Vec<OsString>) -> ExitCode {
-    let mut entries = [built_in(), splitbrain_programs::entries::<NativeOnly>().into()].concat();
+    // A driver starts hundreds of times in a search, so it comes before everything else.
+    if args.get(1).is_some_and(|command| command == "driver") {
+        return splitbrain_servers::drive(&args[2..]);
+    }
+
+    let programs = splitbrain_programs::entries::<NativeOnly>().into();
+    let mut entries = [built_in(), programs, splitbrain_servers::entries()].concat();
     entries.retain(|entry| own.iter().all(|mine| mine.name != entry.name));
     entries.extend(own.iter().cloned());
 

@@ -14,6 +14,8 @@ pub(crate) const SCENARIOS: &str = "scenarios";
 pub(crate) const CHARTS: &str = "scenarios/charts";
 /// The folder of claims.
 pub(crate) const CLAIMS: &str = "scenarios/claims";
+/// The folder of scenarios with real servers. They need other programs, so `sweep scenarios` must not include them.
+pub(crate) const SERVERS: &str = "examples/servers";
 
 /// The protocols and files of the program.
 pub(crate) struct Catalog<'e> {
@@ -30,7 +32,7 @@ impl<'e> Catalog<'e> {
 
     /// Returns the path of the scenario, experiment or claim with this name.
     pub fn file(&self, name: &Path) -> Option<PathBuf> {
-        let found = self.file_in(&[SCENARIOS, CHARTS], name);
+        let found = self.file_in(&[SCENARIOS, CHARTS, SERVERS], name);
         // A bare number is more likely a misplaced seed than a claim.
         let is_number = name.to_string_lossy().parse::<u64>().is_ok();
         if found.is_some() || is_number { found } else { self.claim(name) }

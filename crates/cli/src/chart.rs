@@ -26,6 +26,8 @@ pub(crate) fn run(catalog: &Catalog, args: &ChartArgs, quiet: bool) -> Result<u8
     // hour.
     let inputs = inputs(catalog, args)?;
     check_stems(&inputs, &folder)?;
+    let points = inputs.iter().flat_map(|input| &input.experiment.points);
+    points.filter(|point| point.x == 0).try_for_each(|point| point.ready.try_start())?;
     // Create the folder first, because a measurement is useless if its chart cannot be written.
     make_folder(&folder)?;
     if let Some(path) = &args.save {

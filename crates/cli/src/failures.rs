@@ -1,5 +1,6 @@
 //! Records failures in files, and repeats them.
 
+use crate::executables;
 use crate::export::resolved;
 use crate::files::in_folder;
 use crate::open::Opened;
@@ -38,6 +39,7 @@ pub(crate) fn replay(entries: &[Entry], path: &Path, update: bool) -> Result<(bo
     let scenario = Scenario::parse(&file.scenario.to_string(), &name.to_string(), &[]).map_err(Failure::Scenario)?;
     let entry = find(entries, &scenario).map_err(Failure::Scenario)?;
     let ready = entry.load(scenario).map_err(Failure::Scenario)?;
+    ready.try_start()?;
     let finished = ready.run(file.seed.0, true);
     let reason = Reason::of(&finished.summary, &ready.scenario().file.expect);
     let recording = finished.recording.unwrap_or_default();
@@ -54,7 +56,8 @@ pub(crate) fn replay(entries: &[Entry], path: &Path, update: bool) -> Result<(bo
         (None, _) => ("no longer fails", place),
     };
     let version = if file.engine == ENGINE { String::new() } else { format!("; found by {}", file.engine) };
-    let line = format!("{name}: {state}: {} ({detail}{version})", file.check);
+    let changes = executables::changes(&file.executables, ready.as_ref());
+    let line = format!("{name}: {state}: {} ({detail}{version}{changes})", file.check);
     let fixed = reason.is_none().then(|| file.fixed.clone().unwrap_or_else(|| ENGINE.to_owned()));
     if update && fixed != file.fixed {
         file.fixed = fixed;
@@ -95,7 +98,8 @@ pub(crate) fn record_run(folder: &Path, ready: &dyn Runnable, seed: u64) -> Resu
     let recording = finished.recording.unwrap_or_default();
     let whole = serde_json::from_str(&resolved(ready)).map_err(|error| Failure::Internal(error.to_string()))?;
     let run = (scenario.id.as_str(), seed, finished.summary.digest.as_str());
-    let file = FailureFile::new(whole, run, (&reason, &evidence), &recording);
+    let mut file = FailureFile::new(whole, run, (&reason, &evidence), &recording);
+    file.executables = executables::hashes(ready);
     let path = folder.join(file.name());
     write(path.clone(), &file)?;
     Ok(Some(format!("new        {}", path.display())))

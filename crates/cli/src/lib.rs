@@ -25,6 +25,7 @@ mod crash_points;
 mod described;
 mod dispatch;
 mod doing;
+mod executables;
 mod experiment;
 mod explain;
 mod explore;

@@ -2,7 +2,7 @@
 
 use crate::advice::advice;
 use crate::args::NewArgs;
-use crate::catalog::Catalog;
+use crate::catalog::{Catalog, SERVERS};
 use crate::experiment::Sketch;
 use crate::output::{Failure, print, print_data};
 use crate::read::{self, Kind};
@@ -21,6 +21,9 @@ pub(crate) fn run(catalog: &Catalog, args: &NewArgs) -> Result<u8, Failure> {
     let usual = entries.iter().find(|entry| entry.name == "raft").or(entries.first());
     let name = args.protocol.as_deref().or(usual.map(|entry| entry.name)).unwrap_or("raft");
     let Some(entry) = entries.iter().find(|entry| entry.name == name) else { return copy(catalog, name, args) };
+    if entry.is_external() && !args.experiment && catalog.file(&Path::new(SERVERS).join(name)).is_some() {
+        return copy(catalog, &format!("{SERVERS}/{name}"), args);
+    }
 
     if !args.experiment {
         return write(entries, &scenario(entry), args.out.as_deref());

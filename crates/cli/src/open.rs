@@ -39,8 +39,15 @@ impl Opened<'_> {
     }
 }
 
-/// Reads a scenario and prepares it for its protocol.
+/// Reads a scenario and prepares it for its protocol. If it has real servers, checks that they start.
 pub(crate) fn open<'e>(catalog: &Catalog<'e>, args: &ScenarioArgs) -> Result<Opened<'e>, Failure> {
+    let opened = open_without_start(catalog, args)?;
+    opened.ready.try_start()?;
+    Ok(opened)
+}
+
+/// Does the same, but starts no server.
+pub(crate) fn open_without_start<'e>(catalog: &Catalog<'e>, args: &ScenarioArgs) -> Result<Opened<'e>, Failure> {
     let open = || {
         let scenario = read::scenario(catalog, &args.scenario, &args.changes.overrides())?;
         let entry = find(catalog.entries, &scenario)?;

@@ -10,6 +10,7 @@ use crate::write::{NewFile, make_folder, write_files};
 use splitbrain_engine::run::interrupt;
 use splitbrain_experiment::Unmeasured;
 use splitbrain_experiment::profile::{Gauge, Profile, Subject};
+use splitbrain_registry::find;
 use splitbrain_report::chart::{Style, profile_files};
 use splitbrain_report::profiled;
 use splitbrain_scenario::VerdictKind;
@@ -17,6 +18,9 @@ use std::path::PathBuf;
 
 pub(crate) fn run(catalog: &Catalog, args: &ProfileArgs, quiet: bool) -> Result<u8, Failure> {
     let scenarios = named_scenarios(catalog, &args.scenarios, &args.set)?;
+    for (_, scenario) in &scenarios {
+        find(catalog.entries, scenario)?.load(scenario.clone())?.try_start()?;
+    }
     let subjects = scenarios.into_iter().map(|(name, scenario)| Subject { name, scenario }).collect();
     let mut profile = Profile::plan(catalog.entries, subjects, args.seeds).map_err(Failure::Bad)?;
     // Create the folder first, because a measurement is useless if its page cannot be written.

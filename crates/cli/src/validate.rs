@@ -4,7 +4,7 @@ use crate::args::{ScenarioArgs, ValidateArgs};
 use crate::catalog::Catalog;
 use crate::claim_file;
 use crate::export::resolved;
-use crate::open::{Opened, open};
+use crate::open::{Opened, open_without_start};
 use crate::output::{Failure, print, print_data, print_error};
 use crate::read::{self, Kind};
 use splitbrain_core::spec::escape::joined;
@@ -36,9 +36,10 @@ pub(crate) fn run(catalog: &Catalog, args: &ValidateArgs) -> Result<u8, Failure>
             claim_file::read(catalog, path).and_then(|_| valid("a claim".to_owned()))
         } else if args.resolved {
             let Seed(seed) = args.seed.unwrap_or(Seed(0));
-            open(catalog, &scenario).and_then(|opened| print_data(&resolved(opened.drawn(seed).ready.as_ref())))
+            open_without_start(catalog, &scenario)
+                .and_then(|opened| print_data(&resolved(opened.drawn(seed).ready.as_ref())))
         } else {
-            open(catalog, &scenario).and_then(|Opened { entry, scenario, .. }| {
+            open_without_start(catalog, &scenario).and_then(|Opened { entry, scenario, .. }| {
                 valid(format!("{}, {} nodes", entry.name, scenario.file.nodes))
             })
         };

@@ -8,6 +8,7 @@ use splitbrain_core::node::Digest;
 use splitbrain_engine::observe::trace::{Line, Recording, TraceEvent};
 use splitbrain_scenario::Seed;
 use splitbrain_search::shrink::Reason;
+use std::collections::BTreeMap;
 use std::hash::Hasher;
 
 /// The content of a failure file.
@@ -33,6 +34,9 @@ pub struct FailureFile {
     /// The version with which the run no longer failed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub fixed: Option<String>,
+    /// A hash of each file with code that the nodes have run, by the name of the file.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub executables: BTreeMap<String, String>,
     /// The scenario, with every default filled in.
     pub scenario: Value,
 }
@@ -59,6 +63,7 @@ impl FailureFile {
             digest: digest.to_owned(),
             milestones: milestones(&recording.lines, interval(steps)),
             fixed: None,
+            executables: BTreeMap::new(),
             scenario,
         }
     }

@@ -31,7 +31,7 @@ pub fn selected(lines: &[&Line]) -> String {
     text
 }
 
-/// Returns what the program of a node has written to its standard error, each line with its time.
+/// Returns what the program of a node has written to its log, each line with its time.
 pub fn standard_error(recording: &Recording, node: NodeId) -> String {
     let written = |line: &Line| match &line.what {
         TraceEvent::Logged { text } => text.strip_prefix("logs: ").map(|text| format!("{} {text}", seconds(line.time))),

@@ -1,0 +1,284 @@
+//! What one node runs: the configuration with its role applied, its placeholders filled and its programs found.
+
+use super::file::{Config, Ready, Restart, Role};
+use super::placeholders::{Placeholders, RESERVED, address};
+use super::text::{Content, Scalar, Words};
+use regex_lite::Regex;
+use splitbrain_core::node::NodeId;
+use splitbrain_core::spec::names::unknown;
+use splitbrain_families::store::OPERATIONS;
+use splitbrain_supervisor::{Command, Options, WORKING_DIRECTORY};
+use std::collections::BTreeMap;
+use std::ffi::OsString;
+use std::os::unix::fs::PermissionsExt;
+use std::path::{Path, PathBuf};
+
+/// The key of `config` that is wrong, and why.
+pub type Invalid = (&'static str, String);
+
+/// Each node has several processes and namespaces.
+const NODES_MAX: u32 = 200;
+/// The variables that programs inherit, because they say where software is. All others would make a run depend on the
+/// terminal.
+const INHERITED: [&str; 9] =
+    ["PATH", "HOME", "LANG", "LD_LIBRARY_PATH", "JAVA_HOME", "PYTHONPATH", "VIRTUAL_ENV", "NODE_PATH", "PYENV_VERSION"];
+
+#[derive(Default)]
+pub struct Plan {
+    /// The command of the first start, and that of later ones.
+    pub server: [Command; 2],
+    pub driver: Option<Command>,
+    pub files: BTreeMap<String, Vec<u8>>,
+    pub ready_port: Option<u16>,
+    pub ready_line: Option<Regex>,
+    pub facts: Vec<(String, Regex)>,
+}
+
+/// Returns the entries of `config`, with those of the role in their place.
+fn merged<'a, T>(
+    own: &'a BTreeMap<String, T>,
+    of_role: Option<&'a BTreeMap<String, T>>,
+) -> BTreeMap<&'a String, &'a T> {
+    own.iter().chain(of_role.into_iter().flatten()).collect()
+}
+
+impl Plan {
+    pub fn of(config: &Config, nodes: u32, node: NodeId) -> Result<Plan, Invalid> {
+        let here = std::env::current_dir().unwrap_or_default();
+        let names = Placeholders { config, nodes, node, here: &here.to_string_lossy() };
+        let plan = Plan::with(names, config.role(node).map(|(_, role)| role));
+        plan.map_err(|(key, why)| match config.role(node) {
+            Some((name, _)) => ("roles", format!("`{key}` of `{name}`: {why}")),
+            None => (key, why),
+        })
+    }
+
+    fn with(names: Placeholders, role: Option<&Role>) -> Result<Plan, Invalid> {
+        let config = names.config;
+        let at = |key: &'static str| move |why: String| (key, why);
+
+        let mut files = BTreeMap::new();
+        for (path, content) in merged(&config.files, role.map(|role| &role.files)) {
+            let (path, bytes) = file(names, path, content).map_err(|why| ("files", format!("`{path}`: {why}")))?;
+            files.insert(path, bytes);
+        }
+        if let Some(path) = files.keys().find(|path| files.keys().any(|other| other.starts_with(&format!("{path}/")))) {
+            return Err(("files", format!("`{path}` is both a file and a folder")));
+        }
+
+        let mut variables = merged(&config.environment, role.map(|role| &role.environment));
+        let first = environment(names, &variables).map_err(at("environment"))?;
+        let no_restart = Restart::default();
+        let restart = role.and_then(|role| role.restart.as_ref()).or(config.restart.as_ref()).unwrap_or(&no_restart);
+        variables.extend(&restart.environment);
+        let later = environment(names, &variables).map_err(at("restart"))?;
+
+        let words = role.and_then(|role| role.command.as_ref()).or(config.command.as_ref());
+        let words = words.ok_or_else(|| ("command", format!("is missing for {}: expected a program", names.node)))?;
+        let server = [
+            command(names, words, &first, &files).map_err(at("command"))?,
+            command(names, restart.command.as_ref().unwrap_or(words), &later, &files).map_err(at("restart"))?,
+        ];
+        let driver = role.and_then(|role| role.driver.as_ref()).or(config.driver.as_ref());
+        let driver = driver.map(|words| command(names, words, &first, &files)).transpose().map_err(at("driver"))?;
+
+        let Ready { port, log } = role.and_then(|role| role.ready.clone()).or(config.ready.clone()).unwrap_or_default();
+        let ready_line = log.map(|text| pattern(names, &text)).transpose().map_err(at("ready"))?;
+        let mut facts = Vec::new();
+        for (name, text) in merged(&config.facts, role.map(|role| &role.facts)) {
+            let pattern = pattern(names, text).map_err(at("facts"))?;
+            if matches!(name.as_str(), "stored" | "committed") && pattern.captures_len() < 2 {
+                return Err(("facts", format!("`{name}` has no group: expected parentheses around the entry's ID")));
+            }
+            facts.push((name.clone(), pattern));
+        }
+        Ok(Plan { server, driver, files, ready_port: port, ready_line, facts })
+    }
+
+    /// Returns the files of the host that contain its code: the programs, and the arguments that name a file.
+    pub fn executables(&self) -> impl Iterator<Item = PathBuf> {
+        let words = self
+            .server
+            .iter()
+            .chain(&self.driver)
+            .flat_map(|command| command.arguments.iter().map(PathBuf::from).chain([command.program.clone()]));
+        let own = std::env::current_exe().unwrap_or_default();
+        words.filter(move |path| path.is_absolute() && path.is_file() && *path != own)
+    }
+}
+
+fn pattern(names: Placeholders, text: &str) -> Result<Regex, String> {
+    Regex::new(&names.fill(text)?).map_err(|error| format!("`{text}` is not a regular expression: {error}"))
+}
+
+fn file(names: Placeholders, path: &str, content: &Content) -> Result<(String, Vec<u8>), String> {
+    let path = names.fill(path)?;
+    let inside = path.strip_prefix(&format!("{WORKING_DIRECTORY}/")).unwrap_or(&path).trim_start_matches("./");
+    if inside.split('/').any(|name| ["", ".", ".."].contains(&name) || name.contains('\0') || name.len() > 255) {
+        return Err("expected the path of a file within the data folder, such as `conf/server.conf`".to_owned());
+    }
+
+    let bytes = match content {
+        Content::Text(text) => names.fill(text)?.into(),
+        Content::Lines(lines) => names.fill(&lines.iter().map(|line| format!("{line}\n")).collect::<String>())?.into(),
+        Content::Copy { from } => {
+            let from = names.fill(from)?;
+            if !Path::new(&from).is_file() {
+                return Err(format!("`{from}` does not exist, or is not a file"));
+            }
+            std::fs::read(&from).map_err(|error| format!("`{from}` cannot be read: {error}"))?
+        }
+    };
+    Ok((inside.to_owned(), bytes))
+}
+
+fn environment(
+    names: Placeholders,
+    given: &BTreeMap<&String, &Scalar>,
+) -> Result<BTreeMap<OsString, OsString>, String> {
+    let inherited = INHERITED.into_iter().filter_map(|name| Some((name.into(), std::env::var_os(name)?)));
+    let mut variables: BTreeMap<OsString, OsString> = inherited.collect();
+    variables.extend(
+        [("PWD", WORKING_DIRECTORY), ("PYTHONUNBUFFERED", "1")].map(|(name, value)| (name.into(), value.into())),
+    );
+    if names.config.processors.is_none() {
+        // Each further processor makes Go's scheduler spin.
+        variables.insert("GOMAXPROCS".into(), "1".into());
+    }
+
+    for (name, Scalar(value)) in given {
+        if name.is_empty() || name.contains(['=', '\0']) || value.contains('\0') {
+            return Err(format!("{name:?}: expected a name without `=`, and no null character"));
+        }
+        variables.insert(name.into(), names.fill(value)?.into());
+    }
+    Ok(variables)
+}
+
+fn command(
+    names: Placeholders,
+    words: &Words,
+    environment: &BTreeMap<OsString, OsString>,
+    files: &BTreeMap<String, Vec<u8>>,
+) -> Result<Command, String> {
+    let words: Vec<String> = match words {
+        Words::List(words) => words.iter().map(|word| names.fill(word)).collect::<Result<_, _>>()?,
+        Words::Line(line) => {
+            // A list may give several words, but a path with spaces or quotes stays one.
+            const HERE: &str = "\u{fffc}";
+            let words = shlex::split(&Placeholders { here: HERE, ..names }.fill(line)?);
+            let words = words.ok_or_else(|| format!("`{line}` has an open quote"))?;
+            words.iter().map(|word| word.replace(HERE, names.here)).collect()
+        }
+    };
+    if words.iter().any(|word| word.contains('\0')) {
+        return Err("contains a null character, which no program can receive".to_owned());
+    }
+    let (program, arguments) = words.split_first().ok_or("is empty: expected a program")?;
+
+    // The program runs in the data folder, but `./server.py` means the user's file unless `files` has one.
+    let is_own = |word: &str| files.contains_key(word.trim_start_matches("./"));
+    let argument = |word: &String| {
+        let is_users =
+            (word.starts_with("./") || word.starts_with("../")) && !is_own(word) && Path::new(word).is_file();
+        if is_users { Path::new(names.here).join(word.trim_start_matches("./")).into() } else { word.into() }
+    };
+    let program = match program.strip_prefix(&format!("{WORKING_DIRECTORY}/")).unwrap_or(program) {
+        name if is_own(name) && program.contains('/') => Path::new(WORKING_DIRECTORY).join(name),
+        _ => find(program, environment)?,
+    };
+    Ok(Command { program, arguments: arguments.iter().map(argument).collect(), environment: environment.clone() })
+}
+
+/// Returns the absolute path of a program on the host.
+fn find(program: &str, environment: &BTreeMap<OsString, OsString>) -> Result<PathBuf, String> {
+    let is_executable =
+        |path: &Path| path.metadata().is_ok_and(|file| file.is_file() && file.permissions().mode() & 0o111 != 0);
+    let found = match program {
+        "splitbrain" => std::env::current_exe().map_err(|error| format!("splitbrain cannot find itself: {error}"))?,
+        _ if !program.contains('/') => {
+            let folders = environment.get(&OsString::from("PATH")).into_iter().flat_map(std::env::split_paths);
+            let hint = if Path::new(program).is_file() { format!("write `./{program}`") } else { "install it".into() };
+            let found = folders.map(|folder| folder.join(program)).find(|path| is_executable(path));
+            found.ok_or_else(|| format!("`{program}` is not in `PATH`: {hint}, or give its path"))?
+        }
+        _ if is_executable(Path::new(program)) => program.into(),
+        _ if Path::new(program).exists() => {
+            return Err(format!("`{program}` is not an executable file: see `chmod +x`"));
+        }
+        _ => return Err(format!("`{program}` does not exist: a relative path starts at the current directory")),
+    };
+    std::path::absolute(found).map_err(|error| format!("`{program}` cannot be found: {error}"))
+}
+
+impl Config {
+    /// Checks the configuration. This reads files, and starts nothing.
+    pub fn check(&self, nodes: u32) -> Result<(), Invalid> {
+        let require = |holds: bool, key, why: String| if holds { Ok(()) } else { Err((key, why)) };
+        require(nodes <= NODES_MAX, "command", format!("can run on at most {NODES_MAX} nodes, found {nodes}"))?;
+        let amounts = [
+            ("timeout", self.timeout.0),
+            ("recovery", self.recovery.0),
+            ("patience", self.patience.0),
+            ("sector", self.sector.into()),
+        ];
+        amounts
+            .into_iter()
+            .try_for_each(|(key, amount)| require(amount > 0, key, "must be more than 0, found 0".into()))?;
+        let processors = self.processors.unwrap_or(1);
+        require((1..=64).contains(&processors), "processors", format!("must be between 1 and 64, found {processors}"))?;
+
+        for name in &self.operations {
+            require(OPERATIONS.contains(&name.as_str()), "operations", unknown("operation", name, OPERATIONS))?;
+        }
+        let has = |name: &str| self.operations.iter().any(|other| other == name);
+        let is_enough = has("get") && (has("put") || has("append"));
+        require(is_enough, "operations", "expected at least `get`, and `put` or `append`".into())?;
+
+        for (name, role) in &self.roles {
+            let is_free = !RESERVED.contains(&name.as_str()) && name.parse::<NodeId>().is_err();
+            require(is_free, "roles", format!("`{name}` is the name of a placeholder: expected another one"))?;
+            for node in &role.nodes {
+                require(
+                    node.index() < nodes as usize,
+                    "roles",
+                    format!("`{name}` has {node}, expected n1 to n{nodes}"),
+                )?;
+                let first = self.role(*node).map_or(name, |(first, _)| first);
+                require(first == name, "roles", format!("{node} is in `{first}` and `{name}`: expected one role"))?;
+            }
+        }
+
+        let plans = NodeId::all(nodes).map(|node| Plan::of(self, nodes, node)).collect::<Result<Vec<_>, _>>()?;
+        let names = |fact: &str| plans.iter().any(|plan| plan.facts.iter().any(|(name, _)| name == fact));
+        require(names("stored") || !names("committed"), "facts", "`committed` needs `stored` too".into())?;
+        let why = "is missing: expected a program that calls the server, such as `splitbrain driver etcd`";
+        require(plans.iter().any(|plan| plan.driver.is_some()), "driver", why.into())
+    }
+
+    /// Describes a machine of a node for the supervisor. The server has the number 0, and drivers the following ones.
+    pub fn machine(&self, commands: &[Command], (node, nodes): (NodeId, u32), number: u32) -> Options {
+        // A program may need whatever the user has named, even if that is in a folder such as /tmp.
+        let mut visible: Vec<PathBuf> = std::env::current_dir().into_iter().collect();
+        for Command { program, arguments, environment } in commands {
+            visible.push(program.clone());
+            for text in arguments.iter().chain(environment.values()).map(|text| text.to_string_lossy()) {
+                let paths = text.split([':', '=', ' ']).chain([&*text]).filter(|part| part.starts_with('/'));
+                visible.extend(paths.map(PathBuf::from));
+            }
+        }
+
+        Options {
+            commands: commands.to_vec(),
+            visible,
+            host_name: node.to_string(),
+            hosts: NodeId::all(nodes).map(|node| (node.to_string(), address(node))).collect(),
+            // Programs use their process ID to make values unique among the nodes.
+            first_process: 1000 + 128 * node.index() as u32 + number % 128,
+            processors: self.processors.unwrap_or(4),
+            preempts: true,
+            patience: u32::try_from(self.patience.0.div_ceil(1_000_000_000)).unwrap_or(u32::MAX),
+            output_max: 16 << 20,
+        }
+    }
+}

@@ -1,0 +1,62 @@
+//! Redis and Valkey, through RESP. Only a master answers, and a replica names its master.
+
+use super::command::{Connection, Operation, fail, line, ok};
+use serde_json::{Value, json};
+use std::io::{self, Read, Write};
+
+const COMPARE_AND_SET: &str =
+    "if redis.call('GET', KEYS[1]) == ARGV[1] then redis.call('SET', KEYS[1], ARGV[2]) return 1 end return 0";
+
+/// The errors with which Redis refuses a command before it executes it.
+const REFUSALS: [&str; 7] = ["READONLY", "LOADING", "NOREPLICAS", "MASTERDOWN", "MISCONF", "OOM", "NOAUTH"];
+
+pub fn call(connection: &mut Connection, operation: &Operation) -> io::Result<Value> {
+    let element = |number: &u64| format!(" {number}");
+    let command = match operation {
+        Operation::Get { key } => encoded(&["GET", key]),
+        Operation::Put { key, value } => encoded(&["SET", key, &element(value)]),
+        Operation::Delete { key } => encoded(&["DEL", key]),
+        Operation::Append { key, value } => encoded(&["APPEND", key, &element(value)]),
+        Operation::Cas { key, expected, value } => {
+            encoded(&["EVAL", COMPARE_AND_SET, "1", key, &element(expected), &element(value)])
+        }
+    };
+
+    // Redis handles the commands of one packet without a break, so the role is that during the command.
+    connection.get_mut().write_all((encoded(&["ROLE"]) + &command).as_bytes())?;
+    let (role, result) = (reply(connection)?, reply(connection)?);
+
+    if role[0] == "slave" {
+        return Ok(json!({ "type": "fail", "error": "this is a replica", "redirect": role[1] }));
+    }
+    match (result["error"].as_str(), operation) {
+        (Some(error), _) if REFUSALS.iter().any(|start| error.starts_with(start)) => Ok(fail(error)),
+        (Some(error), _) => Err(io::Error::other(error)),
+        (None, Operation::Get { .. }) => Ok(ok(result)),
+        (None, Operation::Cas { .. }) => Ok(ok(json!(result == "1"))),
+        (None, _) => Ok(ok(Value::Null)),
+    }
+}
+
+fn encoded(words: &[&str]) -> String {
+    words.iter().fold(format!("*{}\r\n", words.len()), |text, word| format!("{text}${}\r\n{word}\r\n", word.len()))
+}
+
+/// Reads a reply. Numbers stay text, and an error becomes an object.
+fn reply(connection: &mut Connection) -> io::Result<Value> {
+    let line = line(connection)?;
+    let (kind, rest) = line.split_at_checked(1).unwrap_or_default();
+    match (kind, rest.parse::<u64>()) {
+        ("+" | ":", _) => Ok(json!(rest)),
+        ("-", _) => Ok(json!({ "error": rest })),
+        ("$" | "*", Err(_)) if rest == "-1" => Ok(Value::Null),
+        ("*", Ok(count)) => (0..count).map(|_| reply(connection)).collect(),
+        ("$", Ok(length)) => {
+            let mut bytes = Vec::new();
+            connection.take(length).read_to_end(&mut bytes)?;
+            connection.read_exact(&mut [0; 2])?;
+            Ok(json!(String::from_utf8_lossy(&bytes)))
+        }
+        _ => Err(io::Error::other(format!("found `{line}`, expected a reply of Redis"))),
+    }
+}

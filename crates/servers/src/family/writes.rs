@@ -1,0 +1,131 @@
+//! Finds the acknowledged writes that the final reads miss. This holds for stores that are not linearizable too.
+
+use splitbrain_core::node::{Nanos, NodeId, Outcome, RequestId};
+use splitbrain_families::store::{Element, Key, Op, Reply};
+use std::collections::BTreeMap;
+
+#[derive(Clone, Default, PartialEq, Eq, Hash)]
+pub struct Writes {
+    /// The requests that have reached a node, and that it has not refused.
+    calls: BTreeMap<RequestId, Call>,
+}
+
+#[derive(Clone, PartialEq, Eq, Hash)]
+pub struct Call {
+    pub id: RequestId,
+    pub op: Op,
+    asked: Nanos,
+    pub done: Option<(Nanos, NodeId, Reply)>,
+}
+
+/// The writes to one key that a final read has missed.
+pub struct Loss<'a> {
+    pub read: &'a Call,
+    /// In the order of their acknowledgements.
+    pub lost: Vec<&'a Call>,
+}
+
+impl Call {
+    /// Returns the element that the call has certainly written.
+    fn written(&self) -> Option<Element> {
+        match (self.op, &self.done.as_ref()?.2) {
+            (Op::Put(_, element) | Op::Append(_, element), _) | (Op::Cas(_, _, element), Reply::Swapped(true)) => {
+                Some(element)
+            }
+            _ => None,
+        }
+    }
+
+    /// Returns the latest time at which the call can have removed elements.
+    fn removes_until(&self) -> Option<Nanos> {
+        match (self.op, &self.done) {
+            (Op::Get(_) | Op::Append(..), _) | (_, Some((.., Reply::Swapped(false)))) => None,
+            (_, Some((time, ..))) => Some(*time),
+            (_, None) => Some(Nanos(u64::MAX)),
+        }
+    }
+
+    pub fn done_at(&self) -> Nanos {
+        self.done.as_ref().map_or(Nanos(u64::MAX), |(time, ..)| *time)
+    }
+}
+
+impl Writes {
+    pub fn asked(&mut self, id: RequestId, op: Op, now: Nanos) {
+        self.calls.entry(id).or_insert(Call { id, op, asked: now, done: None });
+    }
+
+    pub fn answered(&mut self, id: RequestId, node: NodeId, outcome: &Outcome<Reply>, now: Nanos) {
+        match outcome {
+            Outcome::Done(reply) => {
+                self.calls.entry(id).and_modify(|call| call.done = Some((now, node, reply.clone()))).key()
+            }
+            Outcome::Refused(_) | Outcome::Redirect(_) => return drop(self.calls.remove(&id)),
+            Outcome::Unknown => return,
+        };
+    }
+
+    /// Returns the losses of each key that was read from this time on.
+    pub fn losses(&self, converged: Nanos) -> Vec<Loss<'_>> {
+        let mut keys: BTreeMap<Key, Vec<&Call>> = BTreeMap::new();
+        self.calls.values().for_each(|call| keys.entry(call.op.key()).or_default().push(call));
+        keys.values().filter_map(|calls| loss(calls, converged)).collect()
+    }
+}
+
+fn loss<'a>(calls: &[&'a Call], converged: Nanos) -> Option<Loss<'a>> {
+    let reads = calls.iter().filter(|call| call.asked >= converged).filter_map(|call| match &call.done {
+        Some((.., Reply::Value(value))) => Some((*call, value)),
+        _ => None,
+    });
+    let (read, value) = reads.max_by_key(|(read, _)| read.asked)?;
+
+    // A write must be in the value unless another call may have removed it. Only the last two can decide that.
+    let mut removers: Vec<(Nanos, RequestId)> =
+        calls.iter().filter_map(|call| Some((call.removes_until()?, call.id))).collect();
+    removers.sort_unstable();
+    let may_be_removed =
+        |write: &Call| removers.iter().rev().take(2).any(|(until, id)| *id != write.id && *until >= write.asked);
+
+    let is_missing = |write: &Call| write.written().is_some_and(|element| !value.contains(&element));
+    let is_lost = |write: &&Call| write.done_at() < read.asked && !may_be_removed(write) && is_missing(write);
+    let mut lost: Vec<&Call> = calls.iter().copied().filter(is_lost).collect();
+    lost.sort_by_key(|write| write.done_at());
+    Some(Loss { read, lost })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use splitbrain_core::node::ClientId;
+
+    /// Makes the calls one after the other. `?` has no answer, and `!` is refused.
+    fn lost(calls: &[&str], value: &[u64]) -> Vec<String> {
+        let mut writes = Writes::default();
+        for (text, sequence) in calls.iter().chain(&["get k1"]).zip(1..) {
+            let (id, now) = (RequestId { client: ClientId::new(0), sequence }, Nanos(u64::from(sequence) * 2));
+            let op: Op = text.trim_end_matches(['?', '!']).parse().unwrap();
+            let outcome = match op {
+                _ if text.ends_with('?') => Outcome::Unknown,
+                _ if text.ends_with('!') => Outcome::Refused(""),
+                Op::Get(_) => Outcome::Done(Reply::Value(value.iter().copied().map(Element).collect())),
+                Op::Cas(_, expected, _) => Outcome::Done(Reply::Swapped(expected.0 > 0)),
+                _ => Outcome::Done(Reply::Written),
+            };
+            writes.asked(id, op, now);
+            writes.answered(id, NodeId::new(0), &outcome, now + Nanos(1));
+        }
+        assert!(writes.losses(Nanos(1000)).is_empty(), "an early read is not final");
+        writes.losses(Nanos::ZERO)[0].lost.iter().map(|write| write.op.to_string()).collect()
+    }
+
+    #[test]
+    fn a_write_is_lost_only_if_nothing_can_have_removed_it() {
+        assert_eq!(lost(&["append k1 1", "append k1 2", "append k1 3?"], &[1]), ["append k1 2"]);
+        assert_eq!(lost(&["put k1 1", "put k1 2", "append k1 3"], &[1]), ["put k1 2", "append k1 3"]);
+        assert_eq!(lost(&["put k1 1", "cas k1 0 2", "delete k1!"], &[]), ["put k1 1"]);
+        assert_eq!(lost(&["put k1 1", "cas k1 1 2"], &[1]), ["cas k1 1 2"]);
+        assert!(lost(&["put k1 1?", "put k1 2"], &[1]).is_empty());
+        assert!(lost(&["put k1 1", "delete k1"], &[]).is_empty());
+    }
+}

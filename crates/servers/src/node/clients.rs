@@ -1,0 +1,144 @@
+//! The drivers of a node. Each has one request at a time, so there are as many as clients ask at once.
+
+use super::Server;
+use super::answer::{self, Wrong};
+use super::disk::initial_tree;
+use super::program::{Program, short};
+use crate::family::Fact;
+use splitbrain_core::node::{Context, Harness, Nanos, NodeId, Outcome, RequestId};
+use splitbrain_families::store::Op;
+use splitbrain_supervisor::{Channel, Machine, Output, StartError, Status};
+use std::sync::Arc;
+
+/// A machine for drivers. It shares the server's network, and has its own copy of the initial files.
+pub struct Driver {
+    machine: Arc<Machine>,
+    pub program: Option<Program>,
+    request: Option<(RequestId, Op)>,
+}
+
+impl Server {
+    pub(super) fn take_request(&mut self, id: RequestId, op: Op, cx: &mut Context<Self>) {
+        if self.plan.driver.is_none() {
+            let others: Vec<NodeId> = NodeId::all(cx.nodes()).filter(|node| cx.config().has_driver(*node)).collect();
+            return cx.reply(id, Outcome::Redirect(others[id.client.index() % others.len()]));
+        }
+        let Some(service) = self.service.as_mut().filter(|service| service.is_ready) else {
+            return cx.reply(id, Outcome::Refused("the server is not ready"));
+        };
+        service.has_been_asked = true;
+
+        // The client has given up its last request. As in Jepsen, its driver is replaced, so it needs no timeout.
+        for driver in &mut self.drivers {
+            if driver.request.take_if(|(open, _)| open.client == id.client).is_some() {
+                driver.program = None;
+            }
+        }
+
+        match self.idle_driver(cx) {
+            Ok(Driver { program: Some(program), request, .. }) => {
+                program.supervisor.give(answer::question(&op).as_bytes());
+                (program.due, *request) = (Some(Nanos::ZERO), Some((id, op)));
+            }
+            Ok(_) => unreachable!("the driver has been started"),
+            Err(why) => cx.fact(Fact::Undecided { why: format!("{} its driver: {why}", Harness::NO_START) }),
+        }
+    }
+
+    fn idle_driver(&mut self, cx: &Context<Self>) -> Result<&mut Driver, StartError> {
+        let idle = self.drivers.iter().enumerate().filter(|(_, driver)| driver.request.is_none());
+        let place =
+            idle.min_by_key(|(_, driver)| driver.program.is_none()).map_or(self.drivers.len(), |(place, _)| place);
+        if place == self.drivers.len() {
+            let machine = Machine::new(cx.config().machine(
+                self.plan.driver.as_slice(),
+                (cx.id(), cx.nodes()),
+                place as u32 + 1,
+            ))?;
+            machine.fill(&initial_tree(&self.plan.files))?;
+            self.drivers.push(Driver { machine: Arc::new(machine), program: None, request: None });
+        }
+
+        if self.drivers[place].program.is_none() {
+            let (random, machine) = (self.new_stream(), &self.drivers[place].machine);
+            self.drivers[place].program =
+                Some(Program::start((machine, 0), &self.network, cx.config(), random, cx.now())?);
+        }
+        Ok(&mut self.drivers[place])
+    }
+
+    /// Lets a driver run until it waits.
+    pub(super) fn run_driver(&mut self, place: usize, now: Nanos, cx: &mut Context<Self>) {
+        let Some(mut program) = self.drivers[place].program.take() else { return };
+        let (outputs, status) = program.run(now);
+        let mut mistake = None;
+        for output in outputs {
+            match output {
+                Output::Called(call) => cx.log(|| format!("driver: {call}")),
+                Output::Written(Channel::Out, bytes) => {
+                    for line in program.lines(Channel::Out, &bytes) {
+                        mistake = mistake.or_else(|| self.take_answer(place, &line, cx).err());
+                    }
+                }
+                Output::Written(channel, bytes) => {
+                    for line in program.lines(channel, &bytes) {
+                        cx.log(|| format!("logs: driver: {line}"));
+                        program.note(now, line);
+                    }
+                }
+                Output::Changed(..) | Output::Syncs(..) => unreachable!("the files of a driver are not followed"),
+            }
+        }
+
+        let has_ended = !matches!(status, Status::Waits(_));
+        match mistake.or_else(|| has_ended.then(|| program.ending(status).unwrap_or_else(|why| why))) {
+            None => self.drivers[place].program = Some(program),
+            // A broken driver says nothing about the server.
+            Some(how) => {
+                let start = if self.last_answer.is_none() {
+                    format!("{} its driver: it", Harness::NO_START)
+                } else {
+                    "has a driver that".into()
+                };
+                cx.fact(Fact::Undecided { why: format!("{start} {how}{}", program.excerpt()) });
+            }
+        }
+    }
+
+    /// The error completes a sentence about the driver.
+    fn take_answer(&mut self, place: usize, line: &str, cx: &mut Context<Self>) -> Result<(), String> {
+        let unasked = || format!("prints `{}` without a request: write logs to standard error", short(line));
+        let (id, op) = self.drivers[place].request.take().ok_or_else(unasked)?;
+        match answer::outcome(&op, line, cx.nodes()) {
+            Ok(outcome @ Outcome::Done(_)) => {
+                cx.reply(id, outcome);
+                cx.fact(Fact::Acknowledged { request: id });
+            }
+            Ok(outcome) => {
+                cx.log(|| format!("logs: driver: {id} {op}: {line}"));
+                cx.reply(id, outcome);
+            }
+            Err(Wrong::Garbled(value)) => {
+                cx.fact(Fact::Garbled {
+                    how: format!("returns a value that no client has written: {value} for {id} {op}"),
+                });
+                cx.reply(id, Outcome::Unknown);
+            }
+            Err(Wrong::Expected(what)) => {
+                return Err(format!("answers `{op}` with `{}`: expected {what}", short(line)));
+            }
+        }
+        self.last_answer = Some(short(line));
+        Ok(())
+    }
+
+    /// Describes what the drivers have last done.
+    pub(super) fn describe_drivers(&self) -> String {
+        let open = self.drivers.iter().find_map(|driver| driver.request);
+        match (open, &self.last_answer) {
+            (Some((id, op)), _) => format!("; its driver has not answered {id} {op}"),
+            (None, Some(line)) => format!("; its driver has last answered `{line}`"),
+            (None, None) => String::new(),
+        }
+    }
+}

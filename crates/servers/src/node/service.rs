@@ -1,0 +1,197 @@
+//! The server of a node: its starts and its end, its log, and its files.
+
+use super::Server;
+use super::disk::Record;
+use super::host::Timer;
+use super::program::Program;
+use crate::config::FileSystem;
+use crate::family::Fact;
+use splitbrain_core::node::{Context, Harness, Nanos};
+use splitbrain_supervisor::{Machine, Output, StartError, Status, WORKING_DIRECTORY};
+use std::collections::VecDeque;
+use std::sync::Arc;
+
+/// A server that ends this soon after its first start, and before any request, has not started properly.
+const START_UP: Nanos = Nanos::from_secs(1);
+
+/// A running server, and everything that ends with it.
+pub struct Service {
+    pub program: Program,
+    started: Nanos,
+    pub is_first: bool,
+    pub is_ready: bool,
+    pub has_logged_ready: bool,
+    pub has_been_asked: bool,
+    /// The term in which it leads, according to its log.
+    pub leads: Option<u64>,
+    /// The syncs that threads wait for: the count on the disk, the supervisor's number, and the result.
+    pub syncs: VecDeque<(u64, u64, bool)>,
+    /// Whether a call has failed because of the disk. Exiting is then a correct reaction.
+    disk_has_failed: bool,
+}
+
+impl Server {
+    pub(super) fn launch(&mut self, cx: &mut Context<Self>) {
+        if self.service.is_some() || self.is_killed {
+            return;
+        }
+        let is_first = !cx.stable().is_installed;
+        if is_first {
+            cx.write(Record::Install(self.plan.files.clone()));
+        }
+
+        match self.start_program(is_first, cx) {
+            Ok(program) => {
+                self.service = Some(Service {
+                    program,
+                    started: cx.now(),
+                    is_first,
+                    is_ready: false,
+                    has_logged_ready: false,
+                    has_been_asked: false,
+                    leads: None,
+                    syncs: VecDeque::new(),
+                    disk_has_failed: !cx.stable().damaged.is_empty(),
+                });
+            }
+            Err(why) => cx.fact(Fact::Undecided { why: format!("{}: {why}", Harness::NO_START) }),
+        }
+    }
+
+    fn start_program(&mut self, is_first: bool, cx: &Context<Self>) -> Result<Program, StartError> {
+        let machine = match self.machine.clone() {
+            Some(machine) => machine,
+            None => {
+                let machine = Machine::new(cx.config().machine(&self.plan.server, (cx.id(), cx.nodes()), 0))?;
+                machine.restore(&cx.stable().files.cached)?;
+                self.machine.insert(Arc::new(machine)).clone()
+            }
+        };
+        let random = self.new_stream();
+        Program::start((&machine, u8::from(!is_first)), &self.network, cx.config(), random, cx.now())
+    }
+
+    /// Lets the server run until it waits. Its first sync, and the changes after it, go to `later`.
+    pub(super) fn run_service(&mut self, now: Nanos, later: &mut Vec<Output>, cx: &mut Context<Self>) {
+        let Some(service) = &mut self.service else { return };
+        let (outputs, status) = service.program.run(now);
+        for output in outputs {
+            match output {
+                Output::Called(call) => cx.log(|| call),
+                Output::Written(channel, bytes) => {
+                    let lines = self.service.as_mut().map(|service| service.program.lines(channel, &bytes));
+                    lines.into_iter().flatten().for_each(|line| self.read_line(line, cx));
+                }
+                Output::Changed(..) if later.is_empty() => self.write(output, cx),
+                Output::Changed(..) | Output::Syncs(..) => later.push(output),
+            }
+        }
+
+        let Some(service) = &mut self.service else { return };
+        match status {
+            Status::Waits(_) => self.notice_readiness(cx),
+            Status::NeedsSpace => {
+                let is_full = cx.disk_is_full();
+                if is_full {
+                    service.disk_has_failed = true;
+                    cx.write_lazy(Record::Full);
+                }
+                service.program.supervisor.set_space(!is_full);
+            }
+            Status::Ended(_) | Status::Floods | Status::Unsupported(_) => self.on_end(status, cx),
+        }
+    }
+
+    /// Turns a change or a sync into a record.
+    pub(super) fn write(&mut self, output: Output, cx: &mut Context<Self>) {
+        match output {
+            Output::Changed(path, change) => cx.write_lazy(Record::Change { path, change, is_damaged: false }),
+            Output::Syncs(number, file) => {
+                let config = cx.config();
+                let succeeds = file.is_none() || !config.sync_failures.happens(self.random.next_word() as u32);
+                let with_names = match config.file_system {
+                    FileSystem::Posix => false,
+                    FileSystem::Journaled => file.as_ref().is_some_and(|(inode, _)| inode.is_directory),
+                    FileSystem::Ext4 => true,
+                };
+                cx.write_lazy(Record::Sync { file, succeeds, with_names });
+                if let Some(service) = &mut self.service {
+                    service.syncs.push_back((cx.stable().syncs, number, succeeds));
+                    service.disk_has_failed |= !succeeds;
+                }
+            }
+            Output::Written(..) | Output::Called(_) => unreachable!("these do not concern the disk"),
+        }
+    }
+
+    fn read_line(&mut self, line: String, cx: &mut Context<Self>) {
+        let Some(service) = &mut self.service else { return };
+        cx.log(|| format!("logs: {line}"));
+        if !service.has_logged_ready {
+            service.has_logged_ready = self.plan.ready_line.as_ref().is_some_and(|pattern| pattern.is_match(&line));
+        }
+
+        for (name, pattern) in &self.plan.facts {
+            let Some(found) = pattern.captures(&line) else { continue };
+            let group = found.iter().skip(1).flatten().next().map_or("", |group| group.as_str());
+            match name.as_str() {
+                "leader" => {
+                    // The engine counts terms from 1.
+                    let term = group.parse().unwrap_or(1).max(1);
+                    if service.leads.replace(term) != Some(term) {
+                        cx.fact(Fact::Elected { term });
+                    }
+                }
+                "follower" => service.leads.take().into_iter().for_each(|_| cx.fact(Fact::Deposed)),
+                "stored" => cx.fact(Fact::Stored { entry: group.to_owned() }),
+                "committed" => cx.fact(Fact::Committed { entry: group.to_owned() }),
+                _ => cx.fact(Fact::Logged { name: name.clone() }),
+            }
+        }
+        service.program.note(cx.now(), line);
+    }
+
+    fn notice_readiness(&mut self, cx: &mut Context<Self>) {
+        if self.service.as_ref().is_some_and(|service| !service.is_ready) && self.awaited().is_none() {
+            self.service.iter_mut().for_each(|service| service.is_ready = true);
+            cx.fact(Fact::Ready);
+        }
+    }
+
+    /// Returns the condition for readiness that the server does not meet.
+    pub(super) fn awaited(&self) -> Option<String> {
+        let has_logged = self.service.as_ref().is_some_and(|service| service.has_logged_ready);
+        match (&self.plan.ready_line, self.plan.ready_port) {
+            (Some(pattern), _) if !has_logged => Some(format!("has logged no line that matches `{pattern}`")),
+            (Some(_), None) => None,
+            (_, port) if self.network.borrow().listens(port) => None,
+            (_, Some(port)) => Some(format!("does not listen on port {port}")),
+            (None, None) => Some("listens on no port".to_owned()),
+        }
+    }
+
+    fn on_end(&mut self, status: Status, cx: &mut Context<Self>) {
+        let Some(Service { program, started, is_first, is_ready, has_been_asked, disk_has_failed, .. }) =
+            self.service.take()
+        else {
+            return;
+        };
+        let (log, is_allowed) = (program.excerpt(), disk_has_failed && status != Status::Floods);
+        let is_starting = is_first && !has_been_asked && (!is_ready || cx.now() < started + START_UP);
+        let start = if is_starting { format!("{}: it ", Harness::NO_START) } else { String::new() };
+
+        cx.fact(match (program.ending(status), program.supervisor.read_only_path()) {
+            (Err(why), _) => Fact::Undecided { why: format!("{why}{log}") },
+            // Many servers try such a file at their start, and do without it. Only then can it be the cause.
+            (Ok(how), Some(path)) if is_starting => {
+                let cause =
+                    format!("after it could not write to {path}, which is outside {WORKING_DIRECTORY} and /tmp");
+                Fact::Undecided { why: format!("{start}{how} {cause}{log}") }
+            }
+            (Ok(how), _) => Fact::Ended { how: format!("{start}{how}{log}"), is_allowed },
+        });
+
+        // A service manager would start it again.
+        cx.set_timer(Timer::Start, cx.config().timeout);
+    }
+}
