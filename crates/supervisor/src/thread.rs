@@ -27,11 +27,24 @@ pub struct Thread {
     pub vain_calls: u64,
     /// Whether its `wait` has found no child that has ended.
     pub lacks_child: bool,
+    /// How often it has waited for a futex and then slept since its last input or output, and whether it is in between.
+    pub idle_sleeps: u32,
+    pub has_waited: bool,
 }
 
 impl Thread {
     pub fn new(id: Pid, process: Pid, number: u32) -> Self {
-        Thread { id, process, number, call: None, parked: None, vain_calls: 0, lacks_child: false }
+        Thread {
+            id,
+            process,
+            number,
+            call: None,
+            parked: None,
+            vain_calls: 0,
+            lacks_child: false,
+            idle_sleeps: 0,
+            has_waited: false,
+        }
     }
 }
 
@@ -68,9 +81,13 @@ pub enum Reason {
 pub enum Blocker {
     /// Only its deadline or a signal.
     Time,
+    /// The same for a short sleep of a thread that only watches the others. It lasts longer while they are all idle.
+    Nap,
     Futex(Futex),
     /// An event of one of these descriptors. Meanwhile, the mask of signals may be another one.
     Descriptors(Vec<(Rc<Descriptor>, PollFlags)>, Option<u64>),
+    /// The same in a call of the poll family, in which an event loop is idle.
+    Events(Vec<(Rc<Descriptor>, PollFlags)>, Option<u64>),
     /// One of this set of signals.
     Signals(u64),
     /// The end of the sync with this number.

@@ -12,7 +12,18 @@ const fn bit(signal: i32) -> u64 {
 
 const IGNORED_BY_DEFAULT: u64 = bit(SIGCHLD) | bit(SIGCONT) | bit(SIGURG) | bit(SIGWINCH);
 
+/// Like the timer slack of Linux, this saves wake-ups. The monitor thread of Go's runtime would otherwise make four in
+/// ten calls of a server.
+const NAP_SLACK: u64 = 50_000_000;
+/// A thread spins after this many calls that achieve nothing.
+const SPINNING: u64 = 20;
+
 impl Thread {
+    fn deadline(&self, slack: u64) -> Option<u64> {
+        let (blocker, deadline) = self.parked.as_ref()?;
+        deadline.map(|deadline| if matches!(blocker, Blocker::Nap) { deadline + slack } else { deadline })
+    }
+
     pub fn wake(&mut self, reason: Reason) {
         let was_in_call = !matches!(self.parked.take(), Some((Blocker::Throttle | Blocker::Preempted, _)));
         if let Some(call) = self.call.as_mut().filter(|_| was_in_call) {
@@ -32,7 +43,9 @@ impl Thread {
             None | Some((Blocker::Vfork(_) | Blocker::Siblings | Blocker::Disk(_), _)) => None,
             Some((Blocker::Throttle | Blocker::Preempted, _)) => None,
             Some((Blocker::Signals(awaited), _)) if pending & awaited != 0 => Some(Reason::Event),
-            Some((Blocker::Descriptors(_, Some(mask)), _)) => (effective & !mask != 0).then_some(Reason::Signal),
+            Some((Blocker::Descriptors(_, Some(mask)) | Blocker::Events(_, Some(mask)), _)) => {
+                (effective & !mask != 0).then_some(Reason::Signal)
+            }
             Some(_) => (effective & !blocked != 0).then_some(Reason::Signal),
         };
         (effective | pending & blocked != 0, reason)
@@ -58,14 +71,15 @@ impl Supervisor {
         self.show_sockets();
 
         let (now, has_moved_data) = (self.clock.now(), std::mem::take(&mut self.has_moved_data));
+        let slack = self.slack();
         for thread in &mut self.threads {
             match &thread.parked {
-                Some((Blocker::Descriptors(all, _), _))
+                Some((Blocker::Descriptors(all, _) | Blocker::Events(all, _), _))
                     if has_moved_data && all.iter().any(|(descriptor, events)| descriptor.is_ready(*events)) =>
                 {
                     thread.wake(Reason::Event);
                 }
-                Some((_, Some(deadline))) if *deadline <= now => thread.wake(Reason::Timeout),
+                _ if thread.deadline(slack).is_some_and(|deadline| deadline <= now) => thread.wake(Reason::Timeout),
                 Some(_) | None => {}
             }
         }
@@ -123,8 +137,21 @@ impl Supervisor {
         }
     }
 
+    /// Returns how much longer a nap lasts now. A watcher is needed at once if a thread blocks or spins.
+    fn slack(&self) -> u64 {
+        let is_content = |thread: &Thread| match &thread.parked {
+            None => thread.vain_calls < SPINNING || thread.idle_sleeps > 0,
+            Some((Blocker::Time | Blocker::Nap | Blocker::Futex(_) | Blocker::Events(..) | Blocker::Preempted, _)) => {
+                true
+            }
+            Some(_) => false,
+        };
+        if self.threads.iter().all(is_content) { NAP_SLACK } else { 0 }
+    }
+
     pub(crate) fn next_deadline(&self) -> Option<u64> {
-        let of_threads = self.threads.iter().filter_map(|thread| thread.parked.as_ref()?.1);
+        let slack = self.slack();
+        let of_threads = self.threads.iter().filter_map(|thread| thread.deadline(slack));
         of_threads.chain(self.timers.iter().filter_map(|timer| timer.due)).min()
     }
 }

@@ -49,7 +49,6 @@ impl Network {
     /// Returns the packets for other hosts. The writes since the last call share their segments.
     pub fn take_packets(&mut self) -> Vec<Packet> {
         self.transmit(|_| true);
-        self.settle();
         std::mem::take(&mut self.packets)
     }
 

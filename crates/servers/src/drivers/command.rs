@@ -1,10 +1,12 @@
 //! The command `driver`: reads operations, passes them to a server, and prints the answers.
 
-use super::{etcd, redis};
+use super::etcd::Etcd;
+use super::grpc::Channel;
+use super::redis::Redis;
 use serde::Deserialize;
 use serde_json::{Value, json};
 use std::ffi::OsString;
-use std::io::{self, BufRead, BufReader, Write};
+use std::io::{self, BufReader, Write};
 use std::net::TcpStream;
 use std::process::ExitCode;
 
@@ -37,16 +39,13 @@ pub fn fail(error: impl ToString) -> Value {
     json!({ "type": "fail", "error": error.to_string() })
 }
 
-/// Reads a line without its end.
-pub fn line(connection: &mut Connection) -> io::Result<String> {
-    let mut line = String::new();
-    if connection.read_line(&mut line)? == 0 {
-        return Err(io::Error::new(io::ErrorKind::UnexpectedEof, "the server has closed the connection"));
-    }
-    Ok(line.trim_end().to_owned())
+/// A connection to one kind of server.
+pub trait Client {
+    /// Returns the answer. After an error, the operation may have had an effect, and the connection is dropped.
+    fn call(&mut self, operation: &Operation) -> io::Result<Value>;
 }
 
-type Call = fn(&mut Connection, &Operation) -> io::Result<Value>;
+type Connect = fn(Connection) -> Box<dyn Client>;
 
 /// Runs `splitbrain driver` with these arguments.
 pub fn drive(arguments: &[OsString]) -> ExitCode {
@@ -54,14 +53,16 @@ pub fn drive(arguments: &[OsString]) -> ExitCode {
     let place = words.iter().skip(1).position(|word| word.contains(':'));
     let address = place.map(|place| words.remove(place + 1));
 
-    let (call, usual): (Call, _) = match words[..] {
-        ["etcd"] => (etcd::call::<false>, "127.0.0.1:2379"),
-        ["etcd", "--serializable"] => (etcd::call::<true>, "127.0.0.1:2379"),
-        ["redis"] => (redis::call, "127.0.0.1:6379"),
+    let (connect, usual): (Connect, _) = match words[..] {
+        ["etcd"] => (|it| Box::new(Etcd { channel: Channel::new(it), is_serializable: false }), "127.0.0.1:2379"),
+        ["etcd", "--serializable"] => {
+            (|it| Box::new(Etcd { channel: Channel::new(it), is_serializable: true }), "127.0.0.1:2379")
+        }
+        ["redis"] => (|it| Box::new(Redis(it)), "127.0.0.1:6379"),
         [.., "--help" | "-h"] => return ExitCode::from(writeln!(io::stdout(), "{USAGE}").map_or(2, |()| 0)),
         _ => return error(&format!("found the arguments `{}`\n\n{USAGE}", words.join(" ").escape_debug())),
     };
-    serve(call, address.unwrap_or(usual)).map_or_else(|why| error(&why.to_string()), |()| ExitCode::SUCCESS)
+    serve(connect, address.unwrap_or(usual)).map_or_else(|why| error(&why.to_string()), |()| ExitCode::SUCCESS)
 }
 
 fn error(why: &str) -> ExitCode {
@@ -69,15 +70,16 @@ fn error(why: &str) -> ExitCode {
     ExitCode::from(2)
 }
 
-fn serve(call: Call, address: &str) -> io::Result<()> {
-    let mut open: Option<Connection> = None;
+fn serve(connect: Connect, address: &str) -> io::Result<()> {
+    let mut open: Option<Box<dyn Client>> = None;
     for line in io::stdin().lines() {
         let operation: Operation = serde_json::from_str(&line?)?;
-        let answer = match open.take().map_or_else(|| TcpStream::connect(address).map(BufReader::new), Ok) {
+        let answer = match open.take().map_or_else(|| TcpStream::connect(address).map(BufReader::new).map(connect), Ok)
+        {
             Err(error) => fail(format!("{address}: {error}")),
-            Ok(mut connection) => match call(&mut connection, &operation) {
+            Ok(mut client) => match client.call(&operation) {
                 Ok(answer) => {
-                    open = Some(connection);
+                    open = Some(client);
                     answer
                 }
                 Err(error) if matches!(operation, Operation::Get { .. }) => fail(error),

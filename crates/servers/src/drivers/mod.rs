@@ -2,6 +2,7 @@
 
 mod command;
 mod etcd;
+mod grpc;
 mod redis;
 
 pub use command::drive;

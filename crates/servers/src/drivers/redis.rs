@@ -1,8 +1,8 @@
 //! Redis and Valkey, through RESP. Only a master answers, and a replica names its master.
 
-use super::command::{Connection, Operation, fail, line, ok};
+use super::command::{Client, Connection, Operation, fail, ok};
 use serde_json::{Value, json};
-use std::io::{self, Read, Write};
+use std::io::{self, BufRead, Read, Write};
 
 const COMPARE_AND_SET: &str =
     "if redis.call('GET', KEYS[1]) == ARGV[1] then redis.call('SET', KEYS[1], ARGV[2]) return 1 end return 0";
@@ -10,31 +10,35 @@ const COMPARE_AND_SET: &str =
 /// The errors with which Redis refuses a command before it executes it.
 const REFUSALS: [&str; 7] = ["READONLY", "LOADING", "NOREPLICAS", "MASTERDOWN", "MISCONF", "OOM", "NOAUTH"];
 
-pub fn call(connection: &mut Connection, operation: &Operation) -> io::Result<Value> {
-    let element = |number: &u64| format!(" {number}");
-    let command = match operation {
-        Operation::Get { key } => encoded(&["GET", key]),
-        Operation::Put { key, value } => encoded(&["SET", key, &element(value)]),
-        Operation::Delete { key } => encoded(&["DEL", key]),
-        Operation::Append { key, value } => encoded(&["APPEND", key, &element(value)]),
-        Operation::Cas { key, expected, value } => {
-            encoded(&["EVAL", COMPARE_AND_SET, "1", key, &element(expected), &element(value)])
+pub struct Redis(pub Connection);
+
+impl Client for Redis {
+    fn call(&mut self, operation: &Operation) -> io::Result<Value> {
+        let element = |number: &u64| format!(" {number}");
+        let command = match operation {
+            Operation::Get { key } => encoded(&["GET", key]),
+            Operation::Put { key, value } => encoded(&["SET", key, &element(value)]),
+            Operation::Delete { key } => encoded(&["DEL", key]),
+            Operation::Append { key, value } => encoded(&["APPEND", key, &element(value)]),
+            Operation::Cas { key, expected, value } => {
+                encoded(&["EVAL", COMPARE_AND_SET, "1", key, &element(expected), &element(value)])
+            }
+        };
+
+        // Redis handles the commands of one packet without a break, so the role is that during the command.
+        self.0.get_mut().write_all((encoded(&["ROLE"]) + &command).as_bytes())?;
+        let (role, result) = (reply(&mut self.0)?, reply(&mut self.0)?);
+
+        if role[0] == "slave" {
+            return Ok(json!({ "type": "fail", "error": "this is a replica", "redirect": role[1] }));
         }
-    };
-
-    // Redis handles the commands of one packet without a break, so the role is that during the command.
-    connection.get_mut().write_all((encoded(&["ROLE"]) + &command).as_bytes())?;
-    let (role, result) = (reply(connection)?, reply(connection)?);
-
-    if role[0] == "slave" {
-        return Ok(json!({ "type": "fail", "error": "this is a replica", "redirect": role[1] }));
-    }
-    match (result["error"].as_str(), operation) {
-        (Some(error), _) if REFUSALS.iter().any(|start| error.starts_with(start)) => Ok(fail(error)),
-        (Some(error), _) => Err(io::Error::other(error)),
-        (None, Operation::Get { .. }) => Ok(ok(result)),
-        (None, Operation::Cas { .. }) => Ok(ok(json!(result == "1"))),
-        (None, _) => Ok(ok(Value::Null)),
+        match (result["error"].as_str(), operation) {
+            (Some(error), _) if REFUSALS.iter().any(|start| error.starts_with(start)) => Ok(fail(error)),
+            (Some(error), _) => Err(io::Error::other(error)),
+            (None, Operation::Get { .. }) => Ok(ok(result)),
+            (None, Operation::Cas { .. }) => Ok(ok(json!(result == "1"))),
+            (None, _) => Ok(ok(Value::Null)),
+        }
     }
 }
 
@@ -44,7 +48,9 @@ fn encoded(words: &[&str]) -> String {
 
 /// Reads a reply. Numbers stay text, and an error becomes an object.
 fn reply(connection: &mut Connection) -> io::Result<Value> {
-    let line = line(connection)?;
+    let mut line = String::new();
+    connection.read_line(&mut line)?;
+    let line = line.strip_suffix("\r\n").ok_or_else(|| io::Error::other("the server has closed the connection"))?;
     let (kind, rest) = line.split_at_checked(1).unwrap_or_default();
     match (kind, rest.parse::<u64>()) {
         ("+" | ":", _) => Ok(json!(rest)),

@@ -15,6 +15,7 @@ impl Supervisor {
         let (flags, value, last) = (operation as i32, value as u32, last as u32);
         let futex = |bits| Futex { address, expected: value, bits, is_shared: flags & FUTEX_PRIVATE_FLAG == 0 };
 
+        self.threads[call.place].has_waited |= call.woken_by.is_some();
         match flags & !(FUTEX_PRIVATE_FLAG | FUTEX_CLOCK_REALTIME) {
             libc::FUTEX_WAIT => {
                 let deadline = call.memory.time(fourth, 1)?.map(|time| call.began + time);

@@ -41,7 +41,8 @@ impl Supervisor {
     }
 
     pub(super) fn has_worked(&mut self, call: &Call, result: Handled) -> Handled {
-        self.threads[call.place].vain_calls = 0;
+        let thread = &mut self.threads[call.place];
+        (thread.vain_calls, thread.idle_sleeps) = (0, 0);
         result
     }
 

@@ -47,7 +47,7 @@ impl Supervisor {
             self.threads[call.place].vain_calls += u64::from(call.woken_by.is_none());
             return None;
         }
-        Some(Ok(Action::Park(Blocker::Descriptors(watched, mask), deadline)))
+        Some(Ok(Action::Park(Blocker::Events(watched, mask), deadline)))
     }
 
     pub(super) fn epoll(&mut self, call: &Call) -> Handled {

@@ -7,6 +7,10 @@ use crate::thread::{Blocker, Reason};
 use nix::errno::Errno;
 use nix::libc::{self, CLOCK_MONOTONIC, CLOCK_REALTIME, TIMER_ABSTIME};
 
+/// The longest sleep that can be a nap, and the number of idle sleeps before the first.
+const NAP_MAX: u64 = 20_000;
+const NAPS_FROM: u32 = 8;
+
 impl Supervisor {
     pub(super) fn read_clock(&mut self, call: &Call) -> Handled {
         let ([first, second, ..], memory) = (call.arguments, call.memory);
@@ -46,6 +50,11 @@ impl Supervisor {
             call.memory.put_time(if is_absolute { 0 } else { rest }, deadline.saturating_sub(self.clock.now()), 1)?;
             return Err(Errno::EINTR);
         }
-        Ok(Action::Park(Blocker::Time, Some(deadline)))
+
+        // A thread that polls a flag in memory must see it soon, so only one that has also waited for a futex naps.
+        let thread = &mut self.threads[call.place];
+        thread.idle_sleeps = thread.idle_sleeps.saturating_add(u32::from(std::mem::take(&mut thread.has_waited)));
+        let naps = thread.idle_sleeps > NAPS_FROM && deadline <= call.began + NAP_MAX;
+        Ok(Action::Park(if naps { Blocker::Nap } else { Blocker::Time }, Some(deadline)))
     }
 }
