@@ -96,3 +96,16 @@ fn a_shrunk_stall_declares_what_has_happened() {
     assert!(["n1", "n2"].contains(&crash["target"].as_str().unwrap()), "{text}");
     assert_eq!(splitbrain(&["run", &path]).code, 0, "{text}");
 }
+
+/// Only five of the first 3,000 seeds fail, so no other seed helps the shrinker.
+#[test]
+fn a_rare_failure_shrinks_from_its_own_seed() {
+    let scenario = r#"{
+        "about": "A rare crash", "protocol": "raft", "nodes": 2,
+        "faults": [{ "crash": { "at": "1s", "chance": 0.001, "target": "n1", "for": "forever" } }]
+    }"#;
+    let path = out("shrunk-rare.json");
+    let ran = splitbrain(&["shrink", &file("rare", scenario), "--seed", "1771", "--out", &path]);
+    assert!(ran.value("now").contains(" 1 client,"), "{}{}", ran.out, ran.err);
+    assert_eq!(splitbrain(&["run", &path]).code, 0, "{}", ran.out);
+}

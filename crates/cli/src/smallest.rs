@@ -21,6 +21,8 @@ use std::path::Path;
 
 /// The maximum number of lines about steps. After an interrupt, there can be thousands.
 const LINES_MAX: usize = 300;
+/// The same for a timeline of faults and operations, which is long if nothing could be removed.
+const TIMELINE_MAX: usize = 60;
 
 /// The smallest run so far.
 struct Smallest {
@@ -57,10 +59,9 @@ pub(crate) fn shrink_seed(
     quiet: bool,
 ) -> Option<Shrunk> {
     let load = |file: &ScenarioFile| load(entry, scenario, file);
-    let mut file = scenario.file.clone();
-    let failed = first_failure(&load, &file, seed)?;
-    file.expect = expecting(&file.expect, &failed);
-    let start = Found { file, ..failed.clone() };
+    let failed = first_failure(&load, &scenario.file, seed)?;
+    let mut start = failed.clone();
+    start.file.expect = expecting(&scenario.file.expect, &failed);
     let mut progress = Progress::new(quiet);
     let smallest = shrink(&load, start, by_steps, &mut progress);
     progress.clear();
@@ -189,9 +190,9 @@ fn report(failed: &Found, smallest: &Smallest) -> String {
         if *all_needed {
             lines.push("           without any one of these steps, the violation disappears".to_owned());
         }
-        lines.extend(section("steps", &shrunk::story(recording, smallest.file.nodes)));
+        lines.extend(section("steps", &shrunk::story(recording, smallest.file.nodes), LINES_MAX));
     } else if !smallest.timeline.is_empty() {
-        lines.extend(section("timeline", &smallest.timeline));
+        lines.extend(section("timeline", &smallest.timeline, TIMELINE_MAX));
     }
     lines.extend(shrunk::parts(&smallest.parts));
     lines.push(String::new());
@@ -199,8 +200,8 @@ fn report(failed: &Found, smallest: &Smallest) -> String {
 }
 
 /// Returns the last lines of a story, below a label.
-fn section(label: &str, story: &[String]) -> Vec<String> {
-    let hidden = story.len().saturating_sub(LINES_MAX);
+fn section(label: &str, story: &[String], most: usize) -> Vec<String> {
+    let hidden = story.len().saturating_sub(most);
     let earlier = count(hidden as u64, "earlier line");
     let heading = if hidden > 0 { format!("{label:11}{earlier} not shown") } else { label.to_owned() };
     [&[heading], &story[hidden..]].concat()

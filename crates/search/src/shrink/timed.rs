@@ -7,8 +7,9 @@ use crate::shrink::settings::{Failure, Load, first_failure};
 use rayon::prelude::*;
 use splitbrain_core::node::{ClientId, Nanos, NodeId, RequestId, SortedMap};
 use splitbrain_engine::config::{DiskConfig, NetworkConfig};
+use splitbrain_engine::faults::declared::{Fault, Unsynced};
 use splitbrain_engine::observe::trace::{Recording, TraceEvent};
-use splitbrain_scenario::ScenarioFile;
+use splitbrain_scenario::{ScenarioFile, Seed};
 use std::ops::Range;
 use std::sync::atomic::{AtomicBool, Ordering};
 
@@ -17,6 +18,8 @@ const RUNS_MAX: usize = 400;
 /// The maximum number of parts into which a list is split. A longer list that needs all of them stays long.
 const PARTS_MAX: usize = 16;
 const ROUNDS: usize = 3;
+/// The number of further seeds for a fixed run. Its delays, and what survives its crashes, are drawn again.
+const OTHER_SEEDS: u64 = 8;
 
 /// An operation of a run.
 #[derive(Clone)]
@@ -49,6 +52,7 @@ pub fn shrink_timed(
         shrinker.end_early();
         shrinker.remove(|file| file.workload.script.as_mut());
         shrinker.remove(|file| Some(&mut file.faults));
+        shrinker.change(|file| *file = losing_all(file.clone()));
         shrinker.change(|file| file.network = NetworkConfig::default());
         shrinker.change(|file| file.disk = DiskConfig::default());
         if shrinker.best.file == before {
@@ -60,12 +64,12 @@ pub fn shrink_timed(
 }
 
 impl Shrinker<'_> {
-    /// Continues with the first of these scenarios that fails for the same reason, and returns its place.
+    /// Continues with the first of these scenarios that fails for the same reason from its seed, and returns its place.
     fn attempt(&mut self, files: Vec<ScenarioFile>) -> Option<usize> {
         let (load, best, interrupted) = (self.load, &self.best, self.interrupted);
         let fails = |(place, file): (usize, &ScenarioFile)| {
             let is_new = *file != best.file && !interrupted.load(Ordering::Relaxed);
-            let found = is_new.then(|| first_failure(load, file, best.seed()))??;
+            let found = is_new.then(|| first_failure(load, file, file.seed.map_or(0, |Seed(seed)| seed)))??;
             (found.reason == best.reason).then_some((place, found))
         };
         let allowed = files.len().min(RUNS_MAX - self.runs);
@@ -92,25 +96,41 @@ impl Shrinker<'_> {
     fn freeze(&mut self) {
         let ready = (self.load)(&self.best.file);
         let Some(recording) = ready.and_then(|ready| ready.run(self.best.seed(), true).recording) else { return };
-        self.change(|file| (file.faults, file.plan) = (recording.faults.clone(), None));
+        let exact = self.changed(|file| (file.faults, file.plan) = (recording.faults.clone(), None));
 
         // Only the operations that clients repeat after the faults show a stall.
-        if self.best.reason.is_stall() {
-            return;
+        let mut scripts = if self.best.reason.is_stall() { Vec::new() } else { self.scripts(&recording) };
+        scripts.push(exact.workload.script.clone());
+        let mut files = Vec::new();
+        for script in scripts {
+            let mut file = exact.clone();
+            // The last read of a script counts as final, so this check would report the same loss in other words.
+            if script.is_some() && self.best.reason.check == "linearizable" {
+                file.expect.except.retain(|check| check != "writes-survive");
+                file.expect.except.push("writes-survive".to_owned());
+            }
+            file.workload.script = script;
+            files.extend([losing_all(file.clone()), file]);
         }
+        files.dedup();
 
-        // The operations that the evidence names are often enough, or else those that it concerns.
-        let all = operations(&recording);
+        let last = files[files.len().saturating_sub(4)..].to_vec();
+        for seed in (1..=OTHER_SEEDS).map(|step| self.best.seed().wrapping_add(step)) {
+            files.extend(last.iter().map(|file| ScenarioFile { seed: Some(Seed(seed)), ..file.clone() }));
+        }
+        self.attempt(files);
+    }
+
+    /// Returns ever longer scripts. The operations that the evidence names are often enough, or those on their keys.
+    fn scripts(&self, recording: &Recording) -> Vec<Option<Vec<String>>> {
+        let all = operations(recording);
         let words: Vec<&str> = self.best.evidence.split([' ', ':', ';', ',', '(', ')']).collect();
         let is_named = |asked: &Asked| words.contains(&asked.request.to_string().as_str());
         let is_related = |asked: &Asked| asked.op.split(' ').nth(1).is_some_and(|key| words.contains(&key));
-        let scripts: [&dyn Fn(&Asked) -> bool; 4] = [&|_| false, &is_named, &is_related, &|_| true];
-        let with = |is_kept: &dyn Fn(&Asked) -> bool| {
-            let line = |asked: &Asked| format!("{} {} {} {}", asked.at, asked.request.client, asked.node, asked.op);
-            let script = all.iter().filter(|asked| is_kept(asked)).map(line).collect();
-            self.changed(|file| file.workload.script = Some(script))
-        };
-        self.attempt(scripts.map(with).into());
+
+        let line = |asked: &Asked| format!("{} {} {} {}", asked.at, asked.request.client, asked.node, asked.op);
+        let filters: [&dyn Fn(&Asked) -> bool; 4] = [&|_| false, &is_named, &is_related, &|_| true];
+        filters.map(|is_kept| Some(all.iter().filter(|asked| is_kept(asked)).map(line).collect())).into()
     }
 
     /// Removes everything after the failure.
@@ -161,6 +181,16 @@ impl Shrinker<'_> {
             file.workload.script = Some(lines);
         });
     }
+}
+
+/// Makes every crash lose all that was not synced. Unlike a random part, that stays the same when other faults go.
+fn losing_all(mut file: ScenarioFile) -> ScenarioFile {
+    for fault in &mut file.faults {
+        if let Fault::Crash(crash) = fault {
+            crash.unsynced = Unsynced::Lost;
+        }
+    }
+    file
 }
 
 fn time_of(line: &str) -> Nanos {
