@@ -76,6 +76,7 @@ pub fn machine(path: &Path, config: &Config, node: NodeId, name: &str) -> Result
         // Programs use their process ID to make values unique among the nodes.
         first_process: 1000 + 128 * node.index() as u32,
         processors: config.processors.unwrap_or(PROCESSORS),
+        avoids_root: false,
         preempts: true,
         patience: u32::try_from(config.patience.0.div_ceil(1_000_000_000)).unwrap_or(u32::MAX),
         output_max: config.output.0,

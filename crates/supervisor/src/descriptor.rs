@@ -11,6 +11,7 @@ use nix::libc::{S_IFCHR, S_IFDIR, S_IFMT, S_IFREG};
 use nix::poll::{PollFd, PollFlags, PollTimeout, poll};
 use nix::sys::stat::{fstat, makedev};
 use nix::unistd::Pid;
+use std::cell::Cell;
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 use std::os::fd::{AsFd, AsRawFd, OwnedFd, RawFd};
@@ -33,6 +34,8 @@ pub enum Descriptor {
     Stream(OwnedFd),
     /// The eventfd that stands in for a timerfd. A read of either returns a count.
     Timer(OwnedFd),
+    /// The eventfd that stands in for a signalfd, and its set of signals.
+    Signals(OwnedFd, Cell<u64>),
 }
 
 impl Descriptor {
@@ -58,7 +61,9 @@ impl Descriptor {
     /// Returns the duplicate, if the descriptor can block.
     pub fn stream(&self) -> Option<&OwnedFd> {
         match self {
-            Descriptor::Stream(duplicate) | Descriptor::Timer(duplicate) => Some(duplicate),
+            Descriptor::Stream(duplicate) | Descriptor::Timer(duplicate) | Descriptor::Signals(duplicate, _) => {
+                Some(duplicate)
+            }
             Descriptor::Socket(socket) => Some(&socket.near),
             Descriptor::File | Descriptor::Private(..) | Descriptor::Output(_) => None,
             Descriptor::Entropy | Descriptor::Volatile(..) => None,
@@ -71,10 +76,18 @@ impl Descriptor {
             let reads = if matches!(self, Descriptor::Output(_)) { PollFlags::empty() } else { PollFlags::POLLIN };
             return events & (reads | PollFlags::POLLOUT);
         };
-        let mut polled = [PollFd::new(stream.as_fd(), events)];
-        // A signal to the supervisor must not change the answer.
-        while poll(&mut polled, PollTimeout::ZERO) == Err(Errno::EINTR) {}
-        polled[0].revents().unwrap_or(events | PollFlags::POLLHUP)
+        let ask = |events| {
+            let mut polled = [PollFd::new(stream.as_fd(), events)];
+            // A signal to the supervisor must not change the answer.
+            while poll(&mut polled, PollTimeout::ZERO) == Err(Errno::EINTR) {}
+            polled[0].revents()
+        };
+
+        // nix has no name for `POLLRDHUP`, and returns nothing if it is among the events.
+        ask(events).unwrap_or_else(|| {
+            let others = ask(events & PollFlags::all()).unwrap_or(PollFlags::empty());
+            others | PollFlags::from_bits_retain(nix::libc::POLLRDHUP)
+        })
     }
 
     pub fn is_ready(&self, events: PollFlags) -> bool {
@@ -113,12 +126,16 @@ impl Descriptors {
         sys::copy_descriptor(self.process.as_fd(), number)
     }
 
-    /// Returns the descriptor if it stands in for a timer or a socket, which cannot be recognized later.
+    /// Returns the descriptor if it stands in for a timer, signals or a socket, which cannot be recognized later.
     pub fn stand_in(&self, number: RawFd) -> Option<Rc<Descriptor>> {
         self.known
             .get(&number)
-            .filter(|known| matches!(***known, Descriptor::Timer(_) | Descriptor::Socket(_)))
+            .filter(|known| matches!(***known, Descriptor::Timer(_) | Descriptor::Signals(..) | Descriptor::Socket(_)))
             .cloned()
+    }
+
+    pub fn for_signals(&self) -> impl Iterator<Item = &Rc<Descriptor>> {
+        self.known.values().filter(|known| matches!(***known, Descriptor::Signals(..)))
     }
 
     pub fn insert(&mut self, number: RawFd, descriptor: Rc<Descriptor>) {

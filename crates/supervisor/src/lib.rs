@@ -1,9 +1,10 @@
 //! Runs an unmodified Linux program in simulated time.
 //!
-//! A [`Machine`] is a set of namespaces with a few private folders and no real network. A [`Supervisor`] starts the program
-//! on it and traces all its threads and children. Only one thread runs at a time, from one system call to the next, and
-//! a random stream picks it. The supervisor answers the calls that involve time, chance or waiting. What the program
-//! does therefore depends only on this stream, on its input and the times of that input, and on the files it reads.
+//! A [`Machine`] is a set of namespaces with a few private folders and no real network. A [`Supervisor`] starts the
+//! program on it and traces all its threads and children. Only one thread runs at a time, from one system call to the
+//! next, and a random stream picks it. The supervisor answers the calls that involve time, chance or waiting. What the
+//! program does therefore depends only on this stream, on its input and the times of that input, and on the files that
+//! it reads.
 //!
 //! | module | content |
 //! |---|---|

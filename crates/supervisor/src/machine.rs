@@ -65,6 +65,8 @@ pub struct Options {
     pub host_name: String,
     /// The names and addresses for `/etc/hosts`, including those of this machine.
     pub hosts: Vec<(String, Ipv4Addr)>,
+    /// Whether programs run as `nobody` if splitbrain runs as root, which some servers refuse.
+    pub avoids_root: bool,
     /// The ID of the program's first process.
     pub first_process: u32,
     /// The number of processors that the program sees, from 1 to 64.

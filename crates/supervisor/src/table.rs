@@ -74,7 +74,7 @@ pub static SYSTEM_CALLS: &[Group] = groups! {
     }
     Simulated, "signals, except those that stop a process" {
         kill=62 tkill=200 tgkill=234 rt_sigqueueinfo=129 rt_tgsigqueueinfo=297 pidfd_send_signal=424 pause=34
-        rt_sigsuspend=130 rt_sigtimedwait=128
+        rt_sigsuspend=130 rt_sigtimedwait=128 signalfd=282 signalfd4=289
     }
     Simulated, "entropy, processors and the use of resources" {
         getrandom=318 getcpu=309 sched_getaffinity=204 sched_setaffinity=203 getrusage=98 sysinfo=99
@@ -119,7 +119,7 @@ pub static SYSTEM_CALLS: &[Group] = groups! {
         get_robust_list=274
     }
     Unsupported, "waits that the supervisor cannot see" {
-        signalfd=282 signalfd4=289 semget=64 semop=65 semtimedop=220 semctl=66 msgget=68 msgsnd=69 msgrcv=70
+        semget=64 semop=65 semtimedop=220 semctl=66 msgget=68 msgsnd=69 msgrcv=70
         msgctl=71 mq_open=240 mq_unlink=241 mq_timedsend=242 mq_timedreceive=243 mq_notify=244 mq_getsetattr=245
         io_uring_enter=426 io_uring_register=427 io_destroy=207 io_getevents=208 io_pgetevents=333 io_submit=209
         io_cancel=210 fanotify_init=300 fanotify_mark=301

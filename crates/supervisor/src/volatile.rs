@@ -7,6 +7,12 @@ use std::path::Path;
 
 /// The resident memory that every process seems to have, in pages.
 const RESIDENT: &str = "4096";
+/// The real table has numbers that the host hands out, so even its length depends on what else runs there.
+const MOUNTS: &str = "1 1 0:1 / / ro - ext4 /dev/root ro
+2 1 0:2 / /proc ro - proc proc ro
+3 1 0:3 / /tmp rw - tmpfs tmpfs rw
+4 1 0:3 / /run rw - tmpfs tmpfs rw
+";
 
 #[derive(Clone, Copy)]
 pub enum Volatile {
@@ -15,6 +21,7 @@ pub enum Volatile {
     Statm,
     /// Lines with a name and a value.
     Table,
+    Fixed(&'static str),
 }
 
 impl Volatile {
@@ -25,6 +32,9 @@ impl Volatile {
             "stat" if is_of_process => Some(Volatile::Stat),
             "statm" => Some(Volatile::Statm),
             "status" | "smaps" | "smaps_rollup" | "io" if is_of_process => Some(Volatile::Table),
+            "mountinfo" => Some(Volatile::Fixed(MOUNTS)),
+            "cgroup" => Some(Volatile::Fixed("0::/\n")),
+            "cgroups" => Some(Volatile::Fixed("#subsys_name\thierarchy\tnum_cgroups\tenabled\n")),
             _ => None,
         }
     }
@@ -36,6 +46,7 @@ impl Volatile {
             Volatile::Uuid => format!("{}-{}-4{}-8{}-{}\n", digits(8), digits(4), digits(3), digits(3), digits(12)),
             Volatile::Stat => stat(&String::from_utf8_lossy(&real())),
             Volatile::Statm => format!("{RESIDENT} {RESIDENT} 0 0 0 0 0\n"),
+            Volatile::Fixed(text) => text.to_owned(),
             Volatile::Table => String::from_utf8_lossy(&real()).lines().map(row).collect(),
         }
     }

@@ -69,6 +69,9 @@ impl Supervisor {
         self.fill_input();
         self.fire_timers();
         self.show_sockets();
+        if self.has_signalled {
+            self.show_signals();
+        }
 
         let (now, has_moved_data) = (self.clock.now(), std::mem::take(&mut self.has_moved_data));
         let slack = self.slack();

@@ -268,11 +268,27 @@ static void reaches(void) {
     say("file", open(path.sun_path, O_CREAT | O_WRONLY, 0600));
 }
 
-static void unsupported(void) {
+static void descriptor(void) {
     sigset_t set;
     sigemptyset(&set);
-    signalfd(-1, &set, 0);
+    sigaddset(&set, SIGCHLD);
+    sigprocmask(SIG_BLOCK, &set, 0);
+    int signals = signalfd(-1, &set, SFD_NONBLOCK), poller = epoll_create1(0);
+    struct epoll_event event = {EPOLLIN, {0}};
+    struct signalfd_siginfo info;
+    epoll_ctl(poller, EPOLL_CTL_ADD, signals, &event);
+    say("empty", read(signals, &info, sizeof info));
+
+    pid_t child = fork();
+    if (!child) _exit(usleep(50000) + 7);
+    say("epoll", epoll_wait(poller, &event, 1, 1000));
+    say("read", read(signals, &info, sizeof info));
+    say("signal", (pid_t)info.ssi_pid == child ? info.ssi_signo : 0);
+    say("status", info.ssi_status);
+    say("epoll", epoll_wait(poller, &event, 1, 10));
 }
+
+static void unsupported(void) { syscall(SYS_msgget, 0, 0); }
 
 static void *loop(void *unused) {
     for (volatile int forever = 1; forever;) {}
@@ -297,5 +313,6 @@ int main(int count, char **given) {
     say(0, count);
     CASE(clocks) CASE(jumps) CASE(spins) CASE(polls) CASE(timers) CASE(threads) CASE(signals) CASE(children)
     CASE(executes) CASE(chance) CASE(identity) CASE(reaches) CASE(unsupported) CASE(loops) CASE(blocks) CASE(crashes)
+    CASE(descriptor)
     return 0;
 }

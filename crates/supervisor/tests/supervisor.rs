@@ -1,16 +1,23 @@
-//! Runs `probe.c` and shell scripts under the supervisor. Needs the C compiler that links Rust programs.
+//! Runs `probe.c`, `sockets.c` and shell scripts under the supervisor. Needs the C compiler that links Rust programs.
 #![cfg(all(target_os = "linux", target_arch = "x86_64"))]
 
 use splitbrain_core::node::{Nanos, Purpose, Stream};
-use splitbrain_supervisor::{Channel, Exit, Machine, Options, Output, StartError, Status, Supervisor};
+use splitbrain_kernel::files::Files;
+use splitbrain_kernel::network::Network;
+use splitbrain_supervisor::{Channel, Command, Exit, Machine, Options, Output, StartError, Status, Supervisor};
+use std::cell::RefCell;
 use std::collections::BTreeSet;
+use std::net::Ipv4Addr;
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
+use std::rc::Rc;
 use std::sync::{Arc, LazyLock};
 
-static PROBE: LazyLock<PathBuf> = LazyLock::new(|| {
-    let probe = Path::new(env!("CARGO_TARGET_TMPDIR")).join("supervisor-probe");
-    let source = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/probe.c");
+static PROBE: LazyLock<PathBuf> = LazyLock::new(|| compiled("probe"));
+
+fn compiled(name: &str) -> PathBuf {
+    let probe = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("supervisor-{name}"));
+    let source = &format!("{}/tests/{name}.c", env!("CARGO_MANIFEST_DIR"));
     let mut compiler = std::process::Command::new("cc");
     assert!(
         compiler
@@ -21,17 +28,21 @@ static PROBE: LazyLock<PathBuf> = LazyLock::new(|| {
             .success()
     );
     probe
-});
+}
 
 fn options(program: &Path, arguments: &[&str]) -> Options {
     Options {
-        program: program.to_owned(),
-        arguments: arguments.iter().map(Into::into).collect(),
-        environment: [("PATH".into(), "/usr/bin:/bin".into())].into(),
+        commands: vec![Command {
+            program: program.to_owned(),
+            arguments: arguments.iter().map(Into::into).collect(),
+            environment: [("PATH".into(), "/usr/bin:/bin".into())].into(),
+        }],
+        hosts: vec![("n7".to_owned(), ADDRESS)],
         visible: arguments.iter().map(PathBuf::from).chain([program.to_owned()]).collect(),
         host_name: "n7".to_owned(),
         first_process: 700,
         processors: 3,
+        avoids_root: true,
         preempts: false,
         patience: 1,
         output_max: 1 << 20,
@@ -43,7 +54,13 @@ fn machine(program: &Path, arguments: &[&str]) -> Arc<Machine> {
 }
 
 fn start(machine: &Arc<Machine>, seed: u64, now: Nanos) -> Supervisor {
-    Supervisor::start(machine.clone(), Stream::new(seed, Purpose::Choices, 0), now).unwrap()
+    try_start(machine, seed, now).unwrap()
+}
+
+fn try_start(machine: &Arc<Machine>, seed: u64, now: Nanos) -> Result<Supervisor, StartError> {
+    let random = Stream::new(seed, Purpose::Choices, 0);
+    let network = Network::new(ADDRESS, Vec::new(), random.part(2));
+    Supervisor::start(machine.clone(), 0, Rc::new(RefCell::new(network)), random, now)
 }
 
 /// Runs a program until it ends, waits for input, or has reached `until`. Returns its standard output.
@@ -63,6 +80,7 @@ fn run(supervisor: &mut Supervisor, mut now: Nanos, until: Nanos) -> (String, St
     }
 }
 
+const ADDRESS: Ipv4Addr = Ipv4Addr::new(10, 0, 0, 7);
 const NEVER: Nanos = Nanos(u64::MAX);
 const SUCCESS: Status = Status::Ended(Exit::Code(0));
 
@@ -128,6 +146,11 @@ fn signals_interrupt_calls_as_in_linux() {
 }
 
 #[test]
+fn a_descriptor_delivers_signals() {
+    prints("descriptor", "empty=-11@0 epoll=1@50 read=128@0 signal=17@0 status=7@0 epoll=0@10");
+}
+
+#[test]
 fn children_share_pipes_and_memory_and_end() {
     prints("children", "posted=0@20 1048576 7 9 3");
 }
@@ -161,13 +184,13 @@ fn the_sockets_and_files_of_the_host_are_out_of_reach() {
     let port = tcp.local_addr().unwrap().port().to_string();
 
     let mut probe = start(&machine(&PROBE, &["reaches", &port, folder.path().to_str().unwrap()]), 0, Nanos::ZERO);
-    assert_eq!(run(&mut probe, Nanos::ZERO, NEVER).0, "tcp=-101@0 unix=-2@0 file=-30@0");
+    assert_eq!(run(&mut probe, Nanos::ZERO, NEVER).0, "tcp=-111@0 unix=-2@0 file=-30@0");
     assert_eq!(probe.read_only_path(), folder.path().join("new").to_str());
 }
 
 #[test]
 fn what_cannot_be_simulated_is_named() {
-    for (case, cause) in [("unsupported", "`signalfd4`"), ("loops", "without a system call"), ("blocks", "`openat`")] {
+    for (case, cause) in [("unsupported", "`msgget`"), ("loops", "without a system call"), ("blocks", "`openat`")] {
         let status = outcome(&[case], 0).1;
         assert!(matches!(&status, Status::Unsupported(why) if why.contains(cause)), "{case}: {status:?}");
     }
@@ -195,6 +218,88 @@ fn a_file_that_cannot_be_executed_is_an_error_of_the_program() {
     let script = folder.path().join("script");
     std::fs::write(&script, "#!/no/such/interpreter\n").unwrap();
     std::fs::set_permissions(&script, std::fs::Permissions::from_mode(0o755)).unwrap();
-    let started = Supervisor::start(machine(&script, &[]), Stream::new(0, Purpose::Choices, 0), Nanos::ZERO);
+    let started = try_start(&machine(&script, &[]), 0, Nanos::ZERO);
     assert!(matches!(started.err(), Some(StartError::Program(why)) if why.contains("interpreter")));
+}
+
+#[test]
+fn sockets_behave_as_in_linux() {
+    let (program, folder) = (compiled("sockets"), tempfile::tempdir().unwrap());
+    let real = std::process::Command::new(&program).current_dir(&folder).output().unwrap();
+    let real = String::from_utf8(real.stdout).unwrap();
+    assert!(real.lines().count() > 50, "{real}");
+
+    for seed in 0..5 {
+        let (simulated, status) = run(&mut start(&machine(&program, &[]), seed, Nanos::ZERO), Nanos::ZERO, NEVER);
+        simulated.lines().zip(real.lines()).for_each(|(simulated, real)| assert_eq!(simulated, real, "seed {seed}"));
+        assert_eq!((simulated.as_str(), status), (real.trim(), SUCCESS));
+    }
+}
+
+/// Runs a script on a machine with these files, and applies its changes to them. Returns its output.
+fn on_files(files: &mut Files, script: &str, has_space: bool) -> String {
+    let machine = machine(Path::new("/bin/sh"), &["-c", script]);
+    machine.restore(&files.cached).unwrap();
+    let (mut shell, mut now, mut text) = (start(&machine, 0, Nanos::ZERO), Nanos::ZERO, String::new());
+    loop {
+        let (outputs, status) = shell.run(now);
+        for output in outputs {
+            match output {
+                Output::Written(_, bytes) => text += &String::from_utf8_lossy(&bytes),
+                Output::Changed(path, change) => files.change(path, change),
+                Output::Syncs(number, file) => {
+                    text += &format!("[sync {}]", file.map_or("all".to_owned(), |(_, path)| path));
+                    shell.end_sync(number, true);
+                }
+                Output::Called(_) => {}
+            }
+        }
+        match status {
+            Status::NeedsSpace => shell.set_space(has_space),
+            Status::Waits(due) => now = due.unwrap_or(now),
+            _ => return text,
+        }
+    }
+}
+
+#[test]
+fn the_changes_of_a_folder_are_enough_to_rebuild_it() {
+    const LIST: &str = "find . -mindepth 1 ! -type d -printf '%p %m %n %s %l\\n' -o -printf '%p %m\\n' | sort; \
+        find . -type f | sort | xargs md5sum";
+    let mut files = Files::default();
+    for script in [
+        "mkdir -p a/b c; echo one >a/b/f; echo two >>a/b/f; cp a/b/f g; ln g c/hard; ln -s /etc c/soft; chmod 700 a",
+        "mv a c/moved; echo new >t; mv t g; echo 3 >c/hard; truncate -s 9000 c/moved/b/f; fallocate -l 70000 big",
+        "echo xy | dd of=big bs=1 seek=65535 conv=notrunc status=none; rm -r c/moved; : >g; echo out >/tmp/x; mv /tmp/x x",
+    ] {
+        let before = on_files(&mut files, &format!("set -e; {script}; {LIST}"), true);
+        assert!(before.contains("./c/soft 777 1 4 /etc"), "{before}");
+        assert_eq!(on_files(&mut files, LIST, true), before.replace("[sync big]", ""), "{script}");
+    }
+}
+
+#[test]
+fn syncs_wait_and_a_full_disk_refuses_only_growth() {
+    let mut files = Files::default();
+    let script = "echo abc >f; sync f . ; echo x | dd of=g oflag=dsync status=none; echo y >/tmp/t; sync /tmp/t; sync";
+    assert_eq!(on_files(&mut files, script, true), "[sync f][sync .][sync g][sync all]");
+
+    let output = on_files(&mut files, "printf x | dd of=f conv=notrunc status=none; /bin/echo more >>f; cat f", false);
+    assert!(output.ends_with("No space left on device\nxbc\n"), "{output}");
+}
+
+#[test]
+fn the_use_of_memory_is_the_same_in_every_run() {
+    let script = "cat /proc/self/stat /proc/self/statm /proc/self/status /proc/self/io; getent hosts n7";
+    let [first, second] = [(); 2].map(|()| on_files(&mut Files::default(), script, true));
+    assert!(first == second && first.contains("VmRSS:\t16384 kB") && first.contains("10.0.0.7"), "{first}\n{second}");
+}
+
+/// Java reads these files at its start.
+#[test]
+fn other_machines_do_not_change_the_table_of_mounts() {
+    let table = || on_files(&mut Files::default(), "cat /proc/self/mountinfo /proc/self/cgroup /proc/cgroups", true);
+    let alone = table();
+    let _others = [(); 3].map(|()| machine(Path::new("/bin/sh"), &[]));
+    assert!(alone == table() && alone.contains(" /tmp rw"), "{alone}");
 }

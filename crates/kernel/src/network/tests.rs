@@ -28,10 +28,9 @@ impl Pair {
     fn pass(&mut self, milliseconds: u64) {
         for _ in 0..milliseconds / 5 {
             self.now += Nanos::from_millis(5);
-            for place in 0..2 {
+            for (place, host) in HOSTS.into_iter().enumerate() {
                 self.hosts[place].advance(self.now);
-                let has_arrived =
-                    |(at, packet): &mut (Nanos, Packet)| *at <= self.now && *packet.to.ip() == HOSTS[place];
+                let has_arrived = |(at, packet): &mut (Nanos, Packet)| *at <= self.now && *packet.to.ip() == host;
                 self.flying.extract_if(.., has_arrived).for_each(|(_, packet)| self.hosts[place].deliver(packet));
                 for packet in self.hosts[place].take_packets() {
                     for (chance, longest) in [(100 - self.loss, 20), (self.copies, 5000)] {

@@ -48,6 +48,10 @@ pub enum After {
     Child,
     /// It has created the descriptor of this socket.
     Socket(SocketId),
+    /// It has created the descriptor for this set of signals.
+    Signals(u64),
+    /// It has written a signal to this address.
+    SignalRead(u64),
     /// It stands in for a call that a signal interrupts.
     Interruption,
     /// It may have changed the working directory's names, modes or sizes.
@@ -177,6 +181,7 @@ impl Supervisor {
             libc::SYS_kill | libc::SYS_tkill | libc::SYS_tgkill => Ok(Action::Run(After::Signal)),
             libc::SYS_rt_sigqueueinfo | libc::SYS_rt_tgsigqueueinfo => Ok(Action::Run(After::Signal)),
             libc::SYS_pidfd_send_signal => Ok(Action::Run(After::Signal)),
+            libc::SYS_signalfd | libc::SYS_signalfd4 => self.create_signal_descriptor(call),
 
             libc::SYS_getrandom => self.fill_randomly(call.memory, &[(call.arguments[0], call.arguments[1] as usize)]),
             libc::SYS_getcpu | libc::SYS_sched_getaffinity | libc::SYS_sched_setaffinity => self.processors(call),
@@ -206,6 +211,8 @@ impl Supervisor {
             After::Open(_) if result >= 0 => self.opened(&call, result as u64)?,
             After::Folder if result >= 0 => self.scan_folder(),
             After::Socket(id) => self.add_socket(&call, registers, id, result)?,
+            After::Signals(mask) => self.add_signal_descriptor(&call, registers, mask, result)?,
+            After::SignalRead(address) => self.signal_was_read(&call, registers, address)?,
             After::Interruption => {
                 ptrace::setregs(call.memory.0, user_regs_struct { rax: -ERESTARTSYS as u64, ..*registers })?;
             }

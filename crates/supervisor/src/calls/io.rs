@@ -31,6 +31,7 @@ impl Supervisor {
             Descriptor::Socket(socket) if matches!(call.number, libc::SYS_accept | libc::SYS_accept4) => {
                 self.accept(call, &descriptor, socket.id)
             }
+            Descriptor::Signals(_, mask) => self.read_signal(call, &descriptor, mask.get()),
             Descriptor::Socket(socket) => self.receive(call, &descriptor, socket.id),
             _ if is_empty || descriptor.is_ready(PollFlags::POLLIN) => self.has_worked(call, RUN),
             _ if call.blocks_on(&descriptor) => {

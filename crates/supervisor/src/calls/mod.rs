@@ -11,6 +11,7 @@ mod futex;
 mod io;
 mod poll;
 mod processes;
+mod signalfd;
 mod socket_options;
 mod sockets;
 mod system;

@@ -17,6 +17,7 @@ use std::path::{Path, PathBuf};
 const PRIVATE: [&str; 4] = ["/dev/shm", "/tmp", "/var/tmp", "/run"];
 /// Where the private folders are built. They can replace those of the host only after the visible paths are bound.
 const STAGE: &str = "/sys/.private";
+const NOBODY: u32 = 65534;
 
 /// One step of the set-up of a machine.
 pub enum Step {
@@ -88,11 +89,12 @@ fn staged(path: impl AsRef<Path>) -> CString {
 
 /// Returns all steps in their order.
 pub fn steps(options: &Options) -> Vec<Step> {
-    let (user, group) = (geteuid(), getegid());
+    let (user, group) = (geteuid().as_raw(), getegid().as_raw());
+    let inside = |id: u32| if user == 0 && options.avoids_root { NOBODY } else { id };
     let mut steps = vec![
         Step::Write(text("/proc/self/setgroups"), "deny".into()),
-        Step::Write(text("/proc/self/uid_map"), format!("{user} {user} 1").into()),
-        Step::Write(text("/proc/self/gid_map"), format!("{group} {group} 1").into()),
+        Step::Write(text("/proc/self/uid_map"), format!("{} {user} 1", inside(user)).into()),
+        Step::Write(text("/proc/self/gid_map"), format!("{} {group} 1", inside(group)).into()),
         Step::Name(options.host_name.clone()),
         Step::Detach,
         Step::ReadOnly(text("/")),
