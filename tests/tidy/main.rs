@@ -135,17 +135,19 @@ fn decisions_are_made_without_chance_clock_thread_or_float() {
     }
 }
 
-/// Only two files may write output. They escape it, and they know which files may be replaced.
+/// Only two files may write output. They escape it, and they know which files may be replaced. A driver is a program
+/// of its own, which prints JSON.
 #[test]
 fn output_has_one_way_out() {
+    const DRIVER: &str = "crates/servers/src/drivers/command.rs";
     const WAYS: &[(&str, &[&str])] = &[
         ("println!(", &[]),
         (" print!(", &[]),
-        ("io::stdout()", &["crates/cli/src/output.rs", "crates/cli/src/dispatch.rs"]),
+        ("io::stdout()", &["crates/cli/src/output.rs", "crates/cli/src/dispatch.rs", DRIVER]),
         // These files report panics, and the seeds that cause them.
         (
             "io::stderr()",
-            &["crates/cli/src/output.rs", "crates/engine/src/cluster/panics.rs", "crates/search/src/sweep.rs"],
+            &["crates/cli/src/output.rs", "crates/engine/src/cluster/panics.rs", "crates/search/src/sweep.rs", DRIVER],
         ),
         ("fs::write", &[]),
         ("File::create", &[]),

@@ -13,22 +13,25 @@ use splitbrain_core::spec::escape::joined;
 use splitbrain_engine::run::interrupt;
 use splitbrain_report::hunt as text;
 use splitbrain_report::table::number;
+use splitbrain_scenario::SeedRange;
 use splitbrain_search::hunt::{Method, hunt};
 use splitbrain_search::shrink::Reason;
 
 pub(crate) fn run(catalog: &Catalog, args: &HuntArgs, quiet: bool) -> Result<u8, Failure> {
     let (opened, candidates) = candidates(catalog, &args.scenario)?;
     let (entry, scenario) = (opened.entry, &opened.scenario);
+    let last = if opened.ready.harness().runs_servers { 299 } else { 999 };
+    let seeds = args.seeds.unwrap_or(SeedRange { first: 0, last });
     let pool = workers(args.jobs)?;
-    let command = text::command(scenario, args.seeds, args.all, args.guide);
+    let command = text::command(scenario, seeds, args.all, args.guide);
     doing(command.clone());
     print(&joined([&command, ""]))?;
     let mut progress = Progress::new(quiet);
     let listening = listen();
-    let total = u64::try_from(args.seeds.count()).unwrap_or(u64::MAX);
+    let total = u64::try_from(seeds.count()).unwrap_or(u64::MAX);
     let hunted = pool.install(|| {
         let method = Method { first: !args.all, guided: args.guide };
-        hunt(&candidates, args.seeds, method, interrupt::flag(), |hunt| {
+        hunt(&candidates, seeds, method, interrupt::flag(), |hunt| {
             progress.say(&format!("{}: {} of {} seeds", scenario.id, number(hunt.count), number(total)));
         })
     });

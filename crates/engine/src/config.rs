@@ -217,7 +217,7 @@ pub struct WorkloadConfig {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub arrivals: Option<Arrivals>,
     /// Replaces all operations of the run, including those after the faults, with exactly these. A line has the time,
-    /// the client, the node that it asks first, and the operation: `1.5s c1 n2 put k1 5`.
+    /// the client, the node that it asks first, and the operation: `1500ms c1 n2 put k1 5`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub script: Option<Vec<String>>,
 }

@@ -245,6 +245,7 @@ pub fn find<'e>(entries: &'e [Entry], scenario: &Scenario) -> Result<&'e Entry, 
         let names: Vec<&str> = entries.iter().map(|entry| entry.name).collect();
         let why = match name {
             "maelstrom" | "maelstrom-log" => "this program was built without that protocol: use `splitbrain`".into(),
+            "servers" => "that protocol needs the program `splitbrain` on Linux on x86-64".into(),
             _ => unknown("protocol", name, &names),
         };
         scenario.error(vec![Problem::at("protocol", why)])

@@ -78,9 +78,14 @@ pub fn text(entry: &Entry, scenario: &Scenario, candidates: &[Candidate], hunt: 
     joined(lines)
 }
 
-/// Lists the checks that had nothing to check, and the features that never acted.
+/// Lists the plans that never ran, the checks that had nothing to check, and the features that never acted.
 fn untested(entry: &Entry, scenario: &Scenario, hunt: &Hunt) -> Vec<String> {
     let mut lines = Vec::new();
+    let unused = hunt.tallies.iter().filter(|tally| tally.seeds == 0).count();
+    if unused > 0 {
+        lines.push(format!("untested   {} got no seed", count(unused as u64, "plan")));
+    }
+
     for check in entry.untested_checks(scenario, &hunt.exercised) {
         lines.push(format!("untested   the check {check} had nothing to check"));
     }

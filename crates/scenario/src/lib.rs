@@ -5,6 +5,7 @@ mod builder;
 mod error;
 mod expect;
 mod file;
+mod harness;
 mod history;
 mod liveness;
 mod load;

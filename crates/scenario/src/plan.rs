@@ -95,8 +95,10 @@ pub(crate) fn faults_of(name: &str, config: &dyn Configured, nodes: u32, run_for
     let plan = plans.iter().find(|plan| plan.name == name).ok_or_else(|| unknown("plan", name, &names))?;
     let protocol = config.protocol();
     let usual = protocol.family.fact_roles;
-    let moments = FactRoles { append: protocol.append.or(usual.append), ..usual };
-    let measure = Measure { base_timeout: config.base_timeout(), moments };
+    let knows_leaders = config.harness(nodes).hides_leaders.is_none();
+    let lead = usual.lead.filter(|_| knows_leaders);
+    let moments = FactRoles { append: protocol.append.or(usual.append), lead, ..usual };
+    let measure = Measure { base_timeout: config.base_timeout(), moments, knows_leaders };
     let unfit = |why: String| format!("the plan `{name}` does not fit here: {why}");
     let fault = |written: &Value| {
         let written = measure.fit(written).map_err(unfit)?;
@@ -118,6 +120,7 @@ struct Measure {
     /// The duration T.
     base_timeout: Nanos,
     moments: FactRoles,
+    knows_leaders: bool,
 }
 
 impl Measure {
@@ -139,6 +142,9 @@ impl Measure {
             && let Some(nanos) = times(multiple, self.base_timeout)
         {
             return Ok(nanos);
+        }
+        if !self.knows_leaders && matches!(text, "leader" | "follower") {
+            return Ok("random".to_owned());
         }
         let FactRoles { append, promise, lead, suspect } = self.moments;
         for (word, fact) in [("append", append), ("promise", promise), ("lead", lead), ("suspect", suspect)] {

@@ -12,7 +12,6 @@ use crate::{Problem, Scenario, ScenarioError, ScenarioFile};
 use splitbrain_core::node::Delays;
 use splitbrain_engine::cluster::panics::{Panic, catch_panic};
 use splitbrain_engine::erased::{AnyOp, TimedOp};
-use splitbrain_engine::faults::declared::Fault;
 use splitbrain_engine::network::model::NetworkModel;
 use splitbrain_engine::run::schedule::{self, Line};
 
@@ -80,7 +79,9 @@ impl Prepared {
                 found.push(Problem::at(format!("faults[{place}].{key}"), why));
             }
         }
-        found.extend(needless_kill(file).filter(|_| config.is_some() && !harness.runs_servers));
+        if config.is_some() {
+            found.extend(crate::harness::problems(file, &harness));
+        }
         let script = crate::script::parse(protocol, file, &mut found);
         let schedule = file.schedule.as_ref().map(|lines| parse_lines(protocol, file, lines, &mut found));
         let mut after_faults = file.run.after_faults;
@@ -122,13 +123,6 @@ impl Prepared {
     pub(crate) fn protocol(&self) -> &'static ProtocolType {
         self.config.protocol()
     }
-}
-
-/// Reports the first `kill` of a scenario whose nodes have no processes.
-fn needless_kill(file: &ScenarioFile) -> Option<Problem> {
-    let place = file.faults.iter().position(|fault| matches!(fault, Fault::Kill(_)))?;
-    let why = format!("only `servers` has processes to kill: expected `crash` for `{}`", file.protocol);
-    Some(Problem::at(format!("faults[{place}].kill"), why))
 }
 
 /// Returns the delays of a cluster without active faults.

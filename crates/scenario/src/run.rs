@@ -42,6 +42,10 @@ impl Prepared {
         let AnyOutcome { mut summary, history, recording, config } = outcome;
         summary.bugs = config.as_deref().map_or_else(Vec::new, self.protocol().bugs_after_run);
         summary.not_guaranteed = not_promised(&*self.config, &self.scenario.file.expect).collect();
+        if self.harness().hides_leaders.is_some() {
+            (summary.leaderless, summary.leaderless_since) = (None, None);
+            (summary.term_bumps, summary.leader_changes) = (None, None);
+        }
         let of_plan = summary.faults.iter_mut().skip(self.declared.file.faults.len());
         of_plan.for_each(|fault| fault.may_be_missing = true);
         let may_stall = self.scenario.file.expect.stalls.is_some();

@@ -23,7 +23,9 @@ pub(crate) fn parse(protocol: &ProtocolType, file: &ScenarioFile, found: &mut Ve
 fn parse_line(protocol: &ProtocolType, file: &ScenarioFile, line: &str) -> Result<TimedOp, String> {
     let words: Vec<&str> = line.split_whitespace().collect();
     let [at, client, node, _, ..] = words[..] else {
-        return Err(format!("found `{line}`, expected a time, a client, a node and an operation: `1.5s c1 n2 get k1`"));
+        return Err(format!(
+            "found `{line}`, expected a time, a client, a node and an operation: `1500ms c1 n2 get k1`"
+        ));
     };
 
     let (client, node): (ClientId, NodeId) = (client.parse()?, node.parse()?);

@@ -22,16 +22,17 @@ impl Prepared {
             ..declared.clone()
         };
 
-        let reasons =
-            match Prepared::of(self.protocol(), self.declared.with_file(file)?)?.run_from(0, false).summary.ending {
-                Ending::Violated(violation) => vec![violation.evidence],
-                Ending::Undecided(why) => vec![why],
-                Ending::Stalled(reasons) => reasons,
-                Ending::Completed | Ending::Unplayable(_) => Vec::new(),
-            };
-        match reasons.into_iter().find(|reason| reason.contains(Harness::NO_START)) {
-            Some(reason) => Err(self.scenario.error(vec![Problem::at("config", reason)])),
-            None => Ok(()),
-        }
+        let ending = Prepared::of(self.protocol(), self.declared.with_file(file)?)?.run_from(0, false).summary.ending;
+        let is_start = |reason: &String| reason.contains(Harness::NO_START);
+        let why = match ending {
+            Ending::Violated(violation) => Some(violation.evidence).filter(is_start),
+            Ending::Undecided(why) => Some(why).filter(is_start),
+            Ending::Stalled(reasons) if reasons.iter().any(is_start) => reasons.into_iter().find(is_start),
+            Ending::Stalled(reasons) if declared.expect.stalls.is_none() => {
+                Some(format!("no operation succeeds, even without faults: {}", reasons.join("; ")))
+            }
+            Ending::Stalled(_) | Ending::Completed | Ending::Unplayable(_) => None,
+        };
+        why.map_or(Ok(()), |why| Err(self.scenario.error(vec![Problem::at("config", why)])))
     }
 }

@@ -82,9 +82,9 @@ pub(crate) struct SweepArgs {
 pub(crate) struct HuntArgs {
     #[command(flatten)]
     pub scenario: ScenarioArgs,
-    /// Run seeds A to B-1; A..=B includes B
-    #[arg(long, value_name = "A..B", default_value = "0..1000")]
-    pub seeds: SeedRange,
+    /// Run seeds A to B-1; A..=B includes B [default: 0..1000, and 0..300 for real servers]
+    #[arg(long, value_name = "A..B")]
+    pub seeds: Option<SeedRange>,
     /// Run all seeds and list the different failures. By default, the hunt ends at the first one and shrinks it
     #[arg(long)]
     pub all: bool,

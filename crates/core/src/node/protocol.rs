@@ -125,6 +125,11 @@ pub struct Harness {
     /// Whether each node is a machine with a real server. The fault `kill` then fires the node's timers `Kill` and
     /// `Restart`, hunts use shorter runs, and shrinking keeps the times of faults and operations.
     pub runs_servers: bool,
+    /// Why no leader is ever known although the family has leaders. Plans then hit random nodes instead, and a scenario
+    /// must not target one.
+    pub hides_leaders: Option<&'static str>,
+    /// The names that the fact `Logged` can have, if the nodes run servers.
+    pub logged: Vec<String>,
     /// The files with the code that the nodes run. A failure file has a hash of each.
     pub executables: Vec<std::path::PathBuf>,
 }

@@ -5,7 +5,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use splitbrain_core::node::{Chance, Nanos, NodeId};
 use splitbrain_families::store::OPERATIONS;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Declares a type with the keys that describe a server. Serde cannot reject unknown keys of a flattened struct.
 macro_rules! with_server {
@@ -153,10 +153,31 @@ fn never() -> Chance {
     Chance::NEVER
 }
 
+impl Role {
+    /// Returns whether it has a value of its own for this key.
+    pub fn sets(&self, key: &str) -> bool {
+        match key {
+            "command" => self.command.is_some(),
+            "driver" => self.driver.is_some(),
+            "ready" => self.ready.is_some(),
+            "restart" => self.restart.is_some(),
+            "files" => !self.files.is_empty(),
+            "facts" => !self.facts.is_empty(),
+            _ => !self.environment.is_empty(),
+        }
+    }
+}
+
 impl Config {
     /// Returns the role of a node, with its name.
     pub fn role(&self, node: NodeId) -> Option<(&String, &Role)> {
         self.roles.iter().find(|(_, role)| role.nodes.contains(&node))
+    }
+
+    /// Returns the names of the patterns in `facts`, including those of roles.
+    pub fn fact_names(&self) -> BTreeSet<&str> {
+        let of_roles = self.roles.values().filter(|role| !role.nodes.is_empty()).flat_map(|role| role.facts.keys());
+        self.facts.keys().chain(of_roles).map(String::as_str).collect()
     }
 
     pub fn has_driver(&self, node: NodeId) -> bool {

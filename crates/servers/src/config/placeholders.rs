@@ -78,7 +78,7 @@ impl Placeholders<'_> {
             _ => {
                 let known: Vec<&str> =
                     RESERVED.into_iter().chain(self.config.roles.keys().map(String::as_str)).collect();
-                Err(format!("`$${{` stands for a plain `${{`, but this is an {}", unknown("placeholder", name, &known)))
+                Err(format!("{} (`$${{` gives a plain `${{`)", unknown("placeholder", name, &known)))
             }
         }
     }

@@ -23,6 +23,8 @@ const NODES_MAX: u32 = 200;
 const INHERITED: [&str; 9] =
     ["PATH", "HOME", "LANG", "LD_LIBRARY_PATH", "JAVA_HOME", "PYTHONPATH", "VIRTUAL_ENV", "NODE_PATH", "PYENV_VERSION"];
 
+const SHELL_OPERATORS: [&str; 10] = [">", ">>", "2>", "2>&1", "<", "|", "||", "&", "&&", ";"];
+
 #[derive(Default)]
 pub struct Plan {
     /// The command of the first start, and that of later ones.
@@ -47,7 +49,7 @@ impl Plan {
         let here = std::env::current_dir().unwrap_or_default();
         let names = Placeholders { config, nodes, node, here: &here.to_string_lossy() };
         let plan = Plan::with(names, config.role(node).map(|(_, role)| role));
-        plan.map_err(|(key, why)| match config.role(node) {
+        plan.map_err(|(key, why)| match config.role(node).filter(|(_, role)| role.sets(key)) {
             Some((name, _)) => ("roles", format!("`{key}` of `{name}`: {why}")),
             None => (key, why),
         })
@@ -74,7 +76,8 @@ impl Plan {
         let later = environment(names, &variables).map_err(at("restart"))?;
 
         let words = role.and_then(|role| role.command.as_ref()).or(config.command.as_ref());
-        let words = words.ok_or_else(|| ("command", format!("is missing for {}: expected a program", names.node)))?;
+        let words =
+            words.ok_or_else(|| ("command", format!("is missing for {}: see `splitbrain new servers`", names.node)))?;
         let server = [
             command(names, words, &first, &files).map_err(at("command"))?,
             command(names, restart.command.as_ref().unwrap_or(words), &later, &files).map_err(at("restart"))?,
@@ -93,6 +96,21 @@ impl Plan {
             facts.push((name.clone(), pattern));
         }
         Ok(Plan { server, driver, files, ready_port: port, ready_line, facts })
+    }
+
+    /// Explains where files are looked for, if a log says that an argument does not exist.
+    pub fn hint(&self, log: &str) -> String {
+        let arguments = self.server.iter().chain(&self.driver).flat_map(|command| &command.arguments);
+        let words = arguments.filter_map(|word| word.to_str()).filter(|word| log.contains(word));
+        for word in words.filter(|_| log.to_lowercase().contains("no such file")) {
+            if word.starts_with("./") || word.starts_with("../") {
+                return format!("; `{word}` is not in the folder in which you run splitbrain");
+            }
+            if Path::new(word).is_relative() && Path::new(word).is_file() {
+                return format!("; programs start in their data folder: write `./{word}` for your own file");
+            }
+        }
+        String::new()
     }
 
     /// Returns the files of the host that contain its code: the programs, and the arguments that name a file.
@@ -168,6 +186,9 @@ fn command(
             const HERE: &str = "\u{fffc}";
             let words = shlex::split(&Placeholders { here: HERE, ..names }.fill(line)?);
             let words = words.ok_or_else(|| format!("`{line}` has an open quote"))?;
+            if let Some(word) = words.iter().find(|word| SHELL_OPERATORS.contains(&word.as_str())) {
+                return Err(format!("has `{word}`, but no shell runs: expected `sh -c '…'` or a list of words"));
+            }
             words.iter().map(|word| word.replace(HERE, names.here)).collect()
         }
     };
@@ -250,8 +271,12 @@ impl Config {
         }
 
         let plans = NodeId::all(nodes).map(|node| Plan::of(self, nodes, node)).collect::<Result<Vec<_>, _>>()?;
-        let names = |fact: &str| plans.iter().any(|plan| plan.facts.iter().any(|(name, _)| name == fact));
-        require(names("stored") || !names("committed"), "facts", "`committed` needs `stored` too".into())?;
+        let facts = self.fact_names();
+        require(
+            facts.contains("stored") || !facts.contains("committed"),
+            "facts",
+            "`committed` needs `stored` too".into(),
+        )?;
         let why = "is missing: expected a program that calls the server, such as `splitbrain driver etcd`";
         require(plans.iter().any(|plan| plan.driver.is_some()), "driver", why.into())
     }
@@ -276,6 +301,7 @@ impl Config {
             // Programs use their process ID to make values unique among the nodes.
             first_process: 1000 + 128 * node.index() as u32 + number % 128,
             processors: self.processors.unwrap_or(4),
+            avoids_root: true,
             preempts: true,
             patience: u32::try_from(self.patience.0.div_ceil(1_000_000_000)).unwrap_or(u32::MAX),
             output_max: 16 << 20,

@@ -13,7 +13,7 @@ use std::process::ExitCode;
 const USAGE: &str = "Usage: splitbrain driver etcd [HOST:PORT] [--serializable]
        splitbrain driver redis [HOST:PORT]
 
-Reads one operation per line, such as {\"f\":\"put\",\"key\":\"k1\",\"value\":5}, calls the server, and prints its answer.
+Reads one operation per line, such as {\"f\":\"put\",\"key\":\"k1\",\"value\":5}, and prints the server's answer.
 A scenario of the protocol `servers` names this command in `config.driver`. The default is the usual port on 127.0.0.1.
 With --serializable, etcd may answer reads without its leader.";
 

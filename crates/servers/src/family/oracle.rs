@@ -5,6 +5,7 @@ use super::{Fact, Servers};
 use splitbrain_core::node::{Nanos, NodeId};
 use splitbrain_core::spec::family::{Invariant, invariant};
 use splitbrain_core::spec::oracle::{CheckResults, Observed, Oracle, read_setting};
+use splitbrain_core::spec::sometimes::Sometimes;
 use std::collections::{BTreeMap, BTreeSet};
 
 pub const INVARIANTS: &[Invariant] = &[
@@ -47,6 +48,8 @@ pub struct Checks {
     /// The number of lost writes, once the final reads have been judged.
     lost: Option<u64>,
     stored: BTreeMap<String, BTreeSet<NodeId>>,
+    /// The patterns on which faults and checks rely, and whether a log line has matched them.
+    matched: BTreeMap<String, bool>,
 }
 
 impl Oracle<Servers> for Checks {
@@ -56,6 +59,9 @@ impl Oracle<Servers> for Checks {
 
     fn configured(&mut self, config: &serde_json::Value) {
         (self.may_lose, self.convergence) = (read_setting(config, "may_lose"), read_setting(config, "convergence"));
+        let facts: Vec<String> = read_setting(config, "facts");
+        let needed = facts.into_iter().filter(|name| ["leader", "committed"].contains(&name.as_str()));
+        self.matched = needed.map(|name| (name, false)).collect();
     }
 
     fn observe(&mut self, seen: &Observed<Servers>, results: &mut CheckResults) {
@@ -96,6 +102,14 @@ impl Oracle<Servers> for Checks {
         }
     }
 
+    fn sometimes(&self) -> Sometimes {
+        let mut sometimes = Sometimes::default();
+        for (name, has_matched) in &self.matched {
+            sometimes.note(&format!("a log line matches facts.{name}"), *has_matched);
+        }
+        sometimes
+    }
+
     fn counted(&self) -> Vec<(&'static str, u64)> {
         self.lost.map(|lost| ("acknowledged writes lost", lost)).into_iter().collect()
     }
@@ -118,6 +132,7 @@ impl Checks {
 
             Fact::Stored { entry } => _ = self.stored.entry(entry.clone()).or_default().insert(node),
             Fact::Committed { entry } => {
+                self.matched.insert("committed".to_owned(), true);
                 let holders: Vec<String> =
                     self.stored.get(entry).into_iter().flatten().map(NodeId::to_string).collect();
                 let (count, nodes) = (holders.len(), self.is_ready.len());
@@ -128,7 +143,8 @@ impl Checks {
                     )
                 });
             }
-            Fact::Elected { .. } | Fact::Deposed | Fact::Logged { .. } => {}
+            Fact::Elected { .. } => _ = self.matched.insert("leader".to_owned(), true),
+            Fact::Deposed | Fact::Logged { .. } => {}
         }
     }
 

@@ -58,11 +58,11 @@ impl Writes {
     pub fn answered(&mut self, id: RequestId, node: NodeId, outcome: &Outcome<Reply>, now: Nanos) {
         match outcome {
             Outcome::Done(reply) => {
-                self.calls.entry(id).and_modify(|call| call.done = Some((now, node, reply.clone()))).key()
+                self.calls.entry(id).and_modify(|call| call.done = Some((now, node, reply.clone())));
             }
-            Outcome::Refused(_) | Outcome::Redirect(_) => return drop(self.calls.remove(&id)),
-            Outcome::Unknown => return,
-        };
+            Outcome::Refused(_) | Outcome::Redirect(_) => _ = self.calls.remove(&id),
+            Outcome::Unknown => {}
+        }
     }
 
     /// Returns the losses of each key that was read from this time on.

@@ -96,11 +96,12 @@ impl Server {
             // A broken driver says nothing about the server.
             Some(how) => {
                 let start = if self.last_answer.is_none() {
-                    format!("{} its driver: it", Harness::NO_START)
+                    format!("{} to serve: its driver", Harness::NO_START)
                 } else {
                     "has a driver that".into()
                 };
-                cx.fact(Fact::Undecided { why: format!("{start} {how}{}", program.excerpt()) });
+                let log = program.excerpt();
+                cx.fact(Fact::Undecided { why: format!("{start} {how}{log}{}", self.plan.hint(&log)) });
             }
         }
     }
@@ -136,6 +137,9 @@ impl Server {
     pub(super) fn describe_drivers(&self) -> String {
         let open = self.drivers.iter().find_map(|driver| driver.request);
         match (open, &self.last_answer) {
+            (Some((id, op)), None) => {
+                format!("; its driver has never answered, last {id} {op}: does it flush its output?")
+            }
             (Some((id, op)), _) => format!("; its driver has not answered {id} {op}"),
             (None, Some(line)) => format!("; its driver has last answered `{line}`"),
             (None, None) => String::new(),

@@ -217,7 +217,9 @@ impl Node for Server {
     }
 
     fn configuration(config: &Config) -> Option<Value> {
-        Some(json!({ "operations": config.operations, "may_lose": config.may_lose, "convergence": config.convergence }))
+        let Config { operations, may_lose, convergence, .. } = config;
+        let facts = config.fact_names();
+        Some(json!({ "operations": operations, "may_lose": may_lose, "convergence": convergence, "facts": facts }))
     }
 
     /// The bytes of a server mean nothing to the node.

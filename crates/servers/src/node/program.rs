@@ -68,8 +68,12 @@ impl Program {
 
     /// Quotes the end of the log. Go prints the cause of its end first and Python last, so both ends of a burst stay.
     pub fn excerpt(&self) -> String {
-        let Some((last, _)) = self.log.back() else { return "; its log is empty".to_owned() };
-        let burst = self.log.iter().filter(|(time, _)| *time + Nanos::from_millis(2) >= *last).count();
+        if self.log.is_empty() {
+            return "; its log is empty".to_owned();
+        }
+        let pairs = self.log.iter().rev().zip(self.log.iter().rev().skip(1));
+        let burst =
+            1 + pairs.take_while(|((later, _), (earlier, _))| *later <= *earlier + Nanos::from_millis(5)).count();
         let mut lines: Vec<String> =
             self.log.iter().skip(self.log.len().saturating_sub(burst.max(4))).map(|(_, line)| short(line)).collect();
 

@@ -11,9 +11,9 @@ impl Protocol for Server {
     const BUGS: &'static [PlantedBug] = &[];
     const IS_EXTERNAL: bool = true;
     const NOT_EXPLORED: Option<&'static str> = Some("the state of a real process cannot be copied");
-    /// These plans start a server every few hundred milliseconds, so that it never gets to work.
+    /// This plan starts hundreds of processes in each run, which takes too long for a hunt.
     const NOT_UNDER: &'static [&'static str] = &["restart-storm"];
-    /// This check needs patterns for the log.
+    /// The first needs patterns for the log, and the others need time limits that no scenario states.
     const INAPPLICABLE_CHECKS: &'static [&'static str] = &["commit-on-majority", "progress", "leader-elected"];
 
     fn features() -> Vec<Feature> {
@@ -41,6 +41,13 @@ impl Protocol for Server {
         let mut harness = Harness::default();
         (harness.runs_servers, harness.seldom_differs) = (true, true);
         harness.names = NodeId::all(nodes).map(|node| node.to_string()).collect();
+
+        let facts = config.fact_names();
+        let why = "no leader is known: set `config.facts.leader` to a pattern of the log";
+        harness.hides_leaders = (!facts.contains("leader")).then_some(why);
+        let own = facts.into_iter().filter(|name| !["leader", "follower", "stored", "committed"].contains(name));
+        harness.logged = own.map(str::to_owned).collect();
+
         for plan in NodeId::all(nodes).filter_map(|node| Plan::of(config, nodes, node).ok()) {
             for path in plan.executables() {
                 harness.executables.extend((!harness.executables.contains(&path)).then_some(path));

@@ -177,6 +177,7 @@ impl Server {
             return;
         };
         let (log, is_allowed) = (program.excerpt(), disk_has_failed && status != Status::Floods);
+        let log = format!("{log}{}", self.plan.hint(&log));
         let is_starting = is_first && !has_been_asked && (!is_ready || cx.now() < started + START_UP);
         let start = if is_starting { format!("{}: it ", Harness::NO_START) } else { String::new() };
 

@@ -62,7 +62,7 @@ impl Clients {
                     client.asks
                 )
             }
-            None => format!("{id} has completed no operation since"),
+            None => format!("{id} has completed no operation since the faults ended"),
         };
         waiting.map(words).collect()
     }

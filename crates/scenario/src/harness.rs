@@ -1,0 +1,54 @@
+//! Rejects the parts of a scenario that need something which its nodes do not have.
+
+use crate::{Problem, ScenarioFile};
+use splitbrain_core::node::Harness;
+use splitbrain_core::spec::names::unknown;
+use splitbrain_engine::faults::declared::{Fault, Target};
+
+pub(crate) fn problems(file: &ScenarioFile, harness: &Harness) -> Vec<Problem> {
+    let unseen = harness.hides_leaders.filter(|_| file.expect.leader_within.is_some());
+    let unseen = unseen.map(|why| Problem::at("expect.leader-within", why));
+    [impossible_fault(file, harness), unseen, unknown_log_line(file, harness)].into_iter().flatten().collect()
+}
+
+/// Reports the first fault that can never occur in these surroundings.
+fn impossible_fault(file: &ScenarioFile, harness: &Harness) -> Option<Problem> {
+    file.faults.iter().enumerate().find_map(|(place, fault)| {
+        let key = format!("faults[{place}].{}", fault.kind());
+        match (fault, fault.target()) {
+            (Fault::Kill(_), _) if !harness.runs_servers => {
+                let why = format!("only `servers` has processes to kill: expected `crash` for `{}`", file.protocol);
+                Some(Problem::at(key, why))
+            }
+            (_, Some((Target::Leader | Target::Follower, inner))) => {
+                harness.hides_leaders.map(|why| Problem::at(format!("{key}.{inner}"), why))
+            }
+            _ => None,
+        }
+    })
+}
+
+/// Finds a `Logged` fact whose name no pattern has. A limit on it would always hold.
+fn unknown_log_line(file: &ScenarioFile, harness: &Harness) -> Option<Problem> {
+    let mut patterns = Vec::new();
+    for (key, list) in [("reaches", &file.expect.reaches), ("at-most", &file.expect.at_most)] {
+        patterns.extend(list.iter().enumerate().map(|(place, pattern)| (format!("expect.{key}[{place}]"), pattern)));
+    }
+    for (place, fault) in file.faults.iter().enumerate() {
+        let timing = fault.timing();
+        for (key, pattern) in [("when", timing.when), ("whenever", timing.whenever)] {
+            patterns.extend(pattern.map(|pattern| (format!("faults[{place}].{}.{key}", fault.kind()), pattern)));
+        }
+    }
+
+    let known: Vec<&str> = harness.logged.iter().map(String::as_str).collect();
+    for (key, pattern) in patterns.into_iter().filter(|(_, pattern)| harness.runs_servers && pattern.fact == "Logged") {
+        if known.is_empty() {
+            return Some(Problem::at(key, "`Logged` never occurs: expected a pattern of your own in `config.facts`"));
+        }
+        if let Some((_, name)) = pattern.fields.iter().find(|(_, name)| !known.contains(&name.trim_matches('"'))) {
+            return Some(Problem::at(key, unknown("name of `config.facts`", name, &known)));
+        }
+    }
+    None
+}
