@@ -1,4 +1,4 @@
-//! The vote and the log, in one file with a line for each change.
+//! The vote, the log and its commit index, in one file with a line for each change.
 
 use crate::Types;
 use openraft::storage::{LogFlushed, RaftLogStorage};
@@ -16,6 +16,7 @@ pub type Stored<T> = Result<T, StorageError<u64>>;
 enum Change {
     Vote(Vote<u64>),
     Append(Entry<Types>),
+    Commit(Option<LogId<u64>>),
     Truncate(u64),
     Purge(LogId<u64>),
 }
@@ -23,6 +24,7 @@ enum Change {
 #[derive(Default)]
 struct State {
     vote: Option<Vote<u64>>,
+    committed: Option<LogId<u64>>,
     purged: Option<LogId<u64>>,
     entries: BTreeMap<u64, Entry<Types>>,
 }
@@ -32,6 +34,7 @@ impl State {
         match change {
             Change::Vote(vote) => self.vote = Some(vote),
             Change::Append(entry) => _ = self.entries.insert(entry.log_id.index, entry),
+            Change::Commit(last) => self.committed = last,
             Change::Truncate(first) => _ = self.entries.split_off(&first),
             Change::Purge(last) => {
                 (self.purged, self.entries) = (Some(last), self.entries.split_off(&(last.index + 1)))
@@ -106,6 +109,15 @@ impl RaftLogStorage<Types> for Log {
 
     async fn read_vote(&mut self) -> Stored<Option<Vote<u64>>> {
         Ok(self.state().vote)
+    }
+
+    /// A leader that restarts leads on in its term. Without this, it would answer reads from its last snapshot.
+    async fn save_committed(&mut self, last: Option<LogId<u64>>) -> Stored<()> {
+        self.write(vec![Change::Commit(last)]).await
+    }
+
+    async fn read_committed(&mut self) -> Stored<Option<LogId<u64>>> {
+        Ok(self.state().committed)
     }
 
     async fn append<I: IntoIterator<Item = Entry<Types>> + Send>(
