@@ -18,6 +18,8 @@ const RUNS_MAX: usize = 400;
 /// The maximum number of parts into which a list is split. A longer list that needs all of them stays long.
 const PARTS_MAX: usize = 16;
 const ROUNDS: usize = 3;
+/// With at most this many faults, their removal is tried with other seeds too.
+const FEW_FAULTS: usize = 4;
 /// The number of further seeds for a fixed run. Its delays, and what survives its crashes, are drawn again.
 const OTHER_SEEDS: u64 = 8;
 
@@ -59,6 +61,7 @@ pub fn shrink_timed(
             break;
         }
     }
+    while shrinker.remove_lucky_fault() {}
     shrinker.tidy();
     shrinker.best
 }
@@ -114,10 +117,8 @@ impl Shrinker<'_> {
         }
         files.dedup();
 
-        let last = files[files.len().saturating_sub(4)..].to_vec();
-        for seed in (1..=OTHER_SEEDS).map(|step| self.best.seed().wrapping_add(step)) {
-            files.extend(last.iter().map(|file| ScenarioFile { seed: Some(Seed(seed)), ..file.clone() }));
-        }
+        let longest = &files[files.len().saturating_sub(4)..];
+        files.extend(self.with_other_seeds(longest, OTHER_SEEDS));
         self.attempt(files);
     }
 
@@ -163,6 +164,22 @@ impl Shrinker<'_> {
             }
             size = if size == 1 { 0 } else { size.min(length(&self.best.file)).div_ceil(2) };
         }
+    }
+
+    /// Removes one of a few faults that only shifts the random draws, so that another seed does without it.
+    fn remove_lucky_fault(&mut self) -> bool {
+        let count = self.best.file.faults.len();
+        let without = |place: usize| self.changed(|file| _ = file.faults.remove(place));
+        let files: Vec<ScenarioFile> = (0..count).map(without).collect();
+        (2..=FEW_FAULTS).contains(&count) && self.attempt(self.with_other_seeds(&files, OTHER_SEEDS / 2)).is_some()
+    }
+
+    fn with_other_seeds(&self, files: &[ScenarioFile], count: u64) -> Vec<ScenarioFile> {
+        let mut all = Vec::new();
+        for seed in (1..=count).map(|step| self.best.seed().wrapping_add(step)) {
+            all.extend(files.iter().map(|file| ScenarioFile { seed: Some(Seed(seed)), ..file.clone() }));
+        }
+        all
     }
 
     /// Numbers the remaining clients from 1, and rounds the times of their operations to milliseconds.
