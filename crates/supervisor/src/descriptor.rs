@@ -76,6 +76,7 @@ impl Descriptor {
             let reads = if matches!(self, Descriptor::Output(_)) { PollFlags::empty() } else { PollFlags::POLLIN };
             return events & (reads | PollFlags::POLLOUT);
         };
+        crate::copies::await_closes();
         let ask = |events| {
             let mut polled = [PollFd::new(stream.as_fd(), events)];
             // A signal to the supervisor must not change the answer.

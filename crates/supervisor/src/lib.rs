@@ -26,6 +26,7 @@
 
 mod calls;
 mod clock;
+mod copies;
 mod descriptor;
 mod journal;
 mod machine;

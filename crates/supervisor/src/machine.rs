@@ -8,7 +8,7 @@ mod mounts;
 
 use crate::journal::Journal;
 use crate::output::Channel;
-use crate::sys;
+use crate::{copies, sys};
 use nix::errno::Errno;
 use nix::fcntl::{FcntlArg, OFlag, OpenHow, ResolveFlag, fcntl, open, openat2, readlink};
 use nix::libc;
@@ -165,9 +165,12 @@ impl Machine {
             | libc::CLONE_NEWUTS
             | libc::CLONE_NEWIPC;
         let streams = [input.0.as_fd(), stdout.1.as_fd(), stderr.1.as_fd()];
-        let init = sys::fork(namespaces, &mut || plan.run(streams, report.as_fd()));
+        let init = copies::during(|| {
+            let init = sys::fork(namespaces, &mut || plan.run(streams, report.as_fd()));
+            drop(report);
+            init.inspect(|_| _ = failure.read_exact(&mut [0]))
+        });
         let init = init.map_err(|error| StartError::of_namespaces("create namespaces", error))?;
-        drop(report);
 
         // It stops when it is ready, and exits otherwise.
         if !sys::wait(Some(init)).is_ok_and(|(_, status)| libc::WIFSTOPPED(status)) {

@@ -39,6 +39,7 @@ impl Supervisor {
         let number = call.map_or(-1, |registers| registers.orig_rax as i64);
         let mut signal = 0;
         loop {
+            crate::copies::await_closes();
             sys::resume(id, std::mem::take(&mut signal), !matches!(after, After::Nothing))?;
             let status =
                 if matches!(after, After::Execute) { self.await_exec(id, process)? } else { sys::wait(Some(id))?.1 };

@@ -11,6 +11,7 @@ use std::net::Ipv4Addr;
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, LazyLock};
 
 static PROBE: LazyLock<PathBuf> = LazyLock::new(|| compiled("probe"));
@@ -302,4 +303,22 @@ fn other_machines_do_not_change_the_table_of_mounts() {
     let alone = table();
     let _others = [(); 3].map(|()| machine(Path::new("/bin/sh"), &[]));
     assert!(alone == table() && alone.contains(" /tmp rw"), "{alone}");
+}
+
+#[test]
+fn a_machine_that_another_thread_creates_keeps_no_pipe_open() {
+    let is_over = AtomicBool::new(false);
+    std::thread::scope(|scope| {
+        for _ in 0..3 {
+            scope.spawn(|| {
+                while !is_over.load(Ordering::Relaxed) {
+                    machine(Path::new("/bin/sh"), &[]);
+                }
+            });
+        }
+        let shell = machine(Path::new("/bin/sh"), &["-c", "for i in $(seq 100); do echo | cat; done; echo end"]);
+        let outcome = run(&mut start(&shell, 0, Nanos::ZERO), Nanos::ZERO, NEVER);
+        is_over.store(true, Ordering::Relaxed);
+        assert_eq!(outcome, ("end".to_owned(), SUCCESS));
+    });
 }

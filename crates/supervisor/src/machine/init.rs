@@ -68,9 +68,11 @@ impl Plan {
         }
     }
 
-    /// Is the first process. If a step fails, writes its number and its error to `report`, and returns.
+    /// Is the first process. Writes a byte to `report` when it has closed all other descriptors. If a step then fails,
+    /// writes its number and its error, and returns.
     pub fn run(&self, streams: [BorrowedFd; 3], report: BorrowedFd) -> u8 {
         let Ok(report) = sys::keep_only(streams, report) else { return 1 };
+        let _ = write(&report, &[0]);
 
         // If the supervisor has died before this setting, nobody reads the pipe any more.
         let _ = prctl::set_pdeathsig(Signal::SIGKILL);
