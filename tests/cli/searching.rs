@@ -177,7 +177,7 @@ fn what_cannot_be_searched_names_what_can() {
         "{}",
         ran.err
     );
-    for wrong in ["5", "GB", "1.5GB", "-1MB"] {
+    for wrong in ["5", "GB", "1,5GB", "-1MB"] {
         let ran = splitbrain(&["explore", HAPPY_PATH, &format!("--memory={wrong}")]);
         assert!(ran.code == 2 && ran.err.contains("512MB"), "{wrong}: {}", ran.err);
     }

@@ -51,10 +51,12 @@ pub(crate) fn run(catalog: &Catalog, args: &BugsArgs, quiet: bool) -> Result<u8,
 /// Returns the bugs to hunt.
 fn chosen<'e>(catalog: &Catalog<'e>, args: &BugsArgs) -> Result<Vec<(&'e Entry, &'static PlantedBug)>, Failure> {
     let names: Vec<&str> = catalog.entries.iter().map(|entry| entry.name).collect();
-    if let Some(name) = args.protocol.as_ref().filter(|name| !names.contains(&name.as_str())) {
+    if let Some(name) =
+        args.protocol.as_ref().filter(|name| splitbrain_registry::named(catalog.entries, name).is_none())
+    {
         return Err(Failure::Bad(unknown("protocol", name, &names)));
     }
-    let entries = catalog.entries.iter().filter(|entry| args.protocol.as_ref().is_none_or(|name| name == entry.name));
+    let entries = catalog.entries.iter().filter(|entry| args.protocol.as_ref().is_none_or(|name| entry.has_name(name)));
     let all: Vec<_> = entries.flat_map(|entry| entry.bugs.iter().map(move |bug| (entry, bug))).collect();
     match &args.bug {
         None => Ok(all),

@@ -5,7 +5,7 @@
 
 use crate::files::{in_folder, json_files, on_disk, unreadable};
 use crate::output::{Failure, say};
-use splitbrain_registry::Entry;
+use splitbrain_registry::{Entry, named};
 use std::path::{Component, Path, PathBuf};
 
 /// The folder that contains all built-in files.
@@ -27,7 +27,7 @@ pub(crate) struct Catalog<'e> {
 impl<'e> Catalog<'e> {
     /// Returns the protocol with this name, unless a file has the same name.
     pub fn protocol(&self, name: &Path) -> Option<&'e Entry> {
-        self.entries.iter().find(|entry| entry.is_named(name))
+        named(self.entries, name.to_str()?).filter(|entry| entry.is_named(name))
     }
 
     /// Returns the path of the scenario, experiment or claim with this name.

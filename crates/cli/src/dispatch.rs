@@ -144,10 +144,11 @@ fn dispatch(catalog: &Catalog, cli: &Cli) -> Result<u8, Failure> {
         Command::Explain(args) => explain::run(catalog, args),
         Command::Schema(args) => {
             let scenarios = scenario_schema(catalog.entries);
-            let schema = match args.of {
+            let mut schema = match args.of {
                 Described::Scenarios => scenarios,
                 Described::Experiments => experiment::schema(scenarios),
             };
+            splitbrain_scenario::schema::accept_any_case(&mut schema);
             print_data(&format!("{schema:#}\n"))?;
             Ok(0)
         }

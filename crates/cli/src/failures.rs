@@ -4,14 +4,15 @@ use crate::executables;
 use crate::export::resolved;
 use crate::files::in_folder;
 use crate::open::Opened;
-use crate::output::{Failure, plain, print, say};
+use crate::output::{Failure, print, say};
+use crate::read;
 use crate::write::{NewFile, write_files};
 use splitbrain_core::spec::escape::joined;
 use splitbrain_registry::{Entry, find};
 use splitbrain_report::failure::FailureFile;
 use splitbrain_report::json::ENGINE;
 use splitbrain_report::table::number;
-use splitbrain_scenario::{Runnable, Scenario};
+use splitbrain_scenario::{Runnable, Scenario, json_of};
 use splitbrain_search::shrink::Reason;
 use std::path::{Path, PathBuf};
 
@@ -32,10 +33,9 @@ pub(crate) fn replay_all(entries: &[Entry], folder: &Path, is_data: bool) -> Res
 /// Repeats one failure. Returns whether it still fails, and a line about it.
 pub(crate) fn replay(entries: &[Entry], path: &Path, update: bool) -> Result<(bool, String), Failure> {
     let name = path.display();
-    let text = std::fs::read_to_string(path)
-        .map_err(|error| Failure::Bad(format!("{name}: the file cannot be read: {}", plain(&error))))?;
-    let mut file: FailureFile = serde_json::from_str(&text)
-        .map_err(|error| Failure::Bad(format!("{name}: this is not a failure file: {error}")))?;
+    let text = read::text(path).map_err(|why| Failure::Bad(format!("{name}: {why}")))?;
+    let mut file: FailureFile =
+        json_of(&text).map_err(|error| Failure::Bad(format!("{name}: this is not a failure file: {error}")))?;
     let scenario = Scenario::parse(&file.scenario.to_string(), &name.to_string(), &[]).map_err(Failure::Scenario)?;
     let entry = find(entries, &scenario).map_err(Failure::Scenario)?;
     let ready = entry.load(scenario).map_err(Failure::Scenario)?;
@@ -83,8 +83,8 @@ pub(crate) fn record_run(folder: &Path, ready: &dyn Runnable, seed: u64) -> Resu
     let finished = ready.run(seed, true);
     let Some((reason, evidence)) = Reason::of(&finished.summary, &scenario.file.expect) else { return Ok(None) };
     for path in in_folder(folder).unwrap_or_default() {
-        let text = std::fs::read_to_string(&path).unwrap_or_default();
-        let Ok(mut known) = serde_json::from_str::<FailureFile>(&text) else { continue };
+        let text = read::text(&path).unwrap_or_default();
+        let Ok(mut known) = json_of::<FailureFile>(&text) else { continue };
         if known.id != scenario.id || Reason::new(&known.check, &known.evidence) != reason {
             continue;
         }

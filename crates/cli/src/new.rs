@@ -20,7 +20,8 @@ pub(crate) fn run(catalog: &Catalog, args: &NewArgs) -> Result<u8, Failure> {
     let entries = catalog.entries;
     let usual = entries.iter().find(|entry| entry.name == "raft").or(entries.first());
     let name = args.protocol.as_deref().or(usual.map(|entry| entry.name)).unwrap_or("raft");
-    let Some(entry) = entries.iter().find(|entry| entry.name == name) else { return copy(catalog, name, args) };
+    let Some(entry) = splitbrain_registry::named(entries, name) else { return copy(catalog, name, args) };
+    let name = entry.name;
     if entry.is_external() && !args.experiment && catalog.file(&Path::new(SERVERS).join(name)).is_some() {
         return copy(catalog, &format!("{SERVERS}/{name}"), args);
     }
@@ -47,12 +48,13 @@ fn copy(catalog: &Catalog, name: &str, args: &NewArgs) -> Result<u8, Failure> {
     let wrong = |why: &str| Failure::Bad(format!("{}: {why}", path.display()));
 
     let bytes = read::bytes(catalog, &path).map_err(|why| wrong(&why))?;
-    let text = String::from_utf8(bytes).map_err(|_| wrong("the file is not UTF-8"))?;
+    let text = String::from_utf8(bytes).map_err(|_| wrong("the file is not UTF-8 or UTF-16"))?;
     // The shell creates an empty file for `new cap > cap.json`, which then hides the built-in one.
     if text.is_empty() {
         return Err(wrong("the file is empty: remove it, and use --out instead of `>`"));
     }
-    serde_json::from_str::<Value>(&text).map_err(|error| wrong(&format!("the file is not valid JSON: {error}")))?;
+    splitbrain_scenario::json_of::<Value>(&text)
+        .map_err(|error| wrong(&format!("the file is not valid JSON: {error}")))?;
 
     let kind = Kind::of(catalog, &path);
     if args.experiment && kind != Kind::Experiment {

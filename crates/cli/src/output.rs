@@ -38,7 +38,7 @@ impl From<ScenarioError> for Failure {
 /// Explains that a file belongs to a different command. A file is of the other kind if it has a key that only that kind
 /// has, and lacks one that this kind requires.
 pub(crate) fn instead(error: &ScenarioError, (has, lacks): (&str, &str), kind: &str, command: &str) -> Option<Failure> {
-    let value: serde_json::Value = serde_json::from_str(error.text.as_deref()?).ok()?;
+    let value: serde_json::Value = splitbrain_scenario::json_of(error.text.as_deref()?).ok()?;
     let is_it = value.get(has).is_some() && value.get(lacks).is_none();
     is_it.then(|| Failure::Bad(format!("{}: this is {kind}: `{command}` takes it", error.origin)))
 }

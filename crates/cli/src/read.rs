@@ -5,7 +5,7 @@ use crate::catalog::Catalog;
 use serde_json::{Value, json};
 use splitbrain_experiment::{Claim, Experiment, ExperimentFile};
 use splitbrain_report::run::{program, quoted_path};
-use splitbrain_scenario::{Scenario, ScenarioError, SeedRange, Strict, bytes_of};
+use splitbrain_scenario::{Scenario, ScenarioError, SeedRange, Strict, bytes_of, json_of};
 use std::path::Path;
 
 /// The kind of a file.
@@ -20,7 +20,7 @@ impl Kind {
     /// Recognises a file by its keys. A broken file is treated as a scenario, whose reader reports the error.
     pub fn of(catalog: &Catalog, path: &Path) -> Kind {
         let bytes = bytes(catalog, path).unwrap_or_default();
-        let value: Value = serde_json::from_slice(&bytes).unwrap_or_default();
+        let value: Value = json_of(&String::from_utf8_lossy(&bytes)).unwrap_or_default();
         if value.get("question").is_some() {
             Kind::Experiment
         } else if value.get("sentence").is_some() {
@@ -47,6 +47,11 @@ pub(crate) fn bytes(catalog: &Catalog, path: &Path) -> Result<Vec<u8>, String> {
         Some(text) => Ok(text.into()),
         None => bytes_of(path),
     }
+}
+
+/// Returns the text of a file on disk.
+pub(crate) fn text(path: &Path) -> Result<String, String> {
+    String::from_utf8(bytes_of(path)?).map_err(|_| "the file is not UTF-8 or UTF-16".to_owned())
 }
 
 /// Reads a scenario as far as possible. The name of a protocol stands for a cluster with its default settings.

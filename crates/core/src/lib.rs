@@ -4,3 +4,5 @@
 pub mod compact;
 pub mod node;
 pub mod spec;
+#[doc(hidden)]
+pub mod text;

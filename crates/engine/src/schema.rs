@@ -6,32 +6,34 @@ use crate::overrides::End;
 use crate::units::{Rate, Size};
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde_json::{Value, json};
+use splitbrain_core::node::duration_pattern;
 use splitbrain_core::schemas;
+use splitbrain_core::spec::names::any_case;
 use std::borrow::Cow;
 
 schemas! {
     Length, "Length", {
         "description": "How long: a length of time, an interval, or `forever`.",
         "anyOf": [
-            { "type": "string", "pattern": "^([0-9]+(ns|us|ms|s|m)|forever)$" },
+            { "type": "string", "pattern": format!("^({}|{})$", duration_pattern(), any_case("forever")) },
             { "type": "array", "minItems": 2, "maxItems": 2,
-              "items": { "type": "string", "pattern": "^[0-9]+(ns|us|ms|s|m)$" } }
+              "items": { "type": "string", "pattern": format!("^{}$", duration_pattern()) } }
         ]
     };
     Shift, "Shift", {
         "description": "A length of time with a sign, or an interval of such: `-200ms`.",
         "anyOf": [
-            { "type": "string", "pattern": "^[+-]?[0-9]+(ns|us|ms|s|m)$" },
+            { "type": "string", "pattern": format!("^[+-]?{}$", duration_pattern()) },
             { "type": "array", "minItems": 2, "maxItems": 2,
-              "items": { "type": "string", "pattern": "^[+-]?[0-9]+(ns|us|ms|s|m)$" } }
+              "items": { "type": "string", "pattern": format!("^[+-]?{}$", duration_pattern()) } }
         ]
     };
     Ppm, "Ppm", {
         "description": "Parts per million, or an interval of such: `200ppm`.",
         "anyOf": [
-            { "type": "string", "pattern": "^[+-]?[0-9]+ppm$" },
+            { "type": "string", "pattern": "^[+-]?[0-9]+ *[pP][pP][mM]$" },
             { "type": "array", "minItems": 2, "maxItems": 2,
-              "items": { "type": "string", "pattern": "^[+-]?[0-9]+ppm$" } }
+              "items": { "type": "string", "pattern": "^[+-]?[0-9]+ *[pP][pP][mM]$" } }
         ]
     };
     Count, "Count", {
@@ -44,13 +46,13 @@ schemas! {
     Size, "Size", { "description": "An amount of data with its unit: `64kB`.", "type": "string" };
     Rate, "Rate", { "description": "An amount of data per second, with its unit: `1MB/s`.", "type": "string" };
     End, "End", {
-        "description": "A node or a client: `n1`, `c1`.", "type": "string", "pattern": "^[nc][1-9][0-9]*$"
+        "description": "A node or a client: `n1`, `c1`.", "type": "string", "pattern": "^[ncNC][1-9][0-9]*$"
     };
     Survivors, "Core", {
         "description": "Which nodes heal when the faults end.",
         "anyOf": [
             { "enum": ["drawn", "all"] },
-            { "type": "array", "items": { "type": "string", "pattern": "^n[1-9][0-9]*$" } }
+            { "type": "array", "items": { "type": "string", "pattern": "^[nN][1-9][0-9]*$" } }
         ]
     };
 }
@@ -62,8 +64,11 @@ impl JsonSchema for Target {
     fn json_schema(_: &mut SchemaGenerator) -> Schema {
         let words = Target::words();
         let mut any: Vec<Value> = words.map(|(word, about)| json!({ "const": word, "description": about })).collect();
-        any.push(json!({ "type": "string", "pattern": "^n[1-9][0-9]*$", "description": "This node." }));
-        any.push(json!({ "type": "string", "pattern": "^leader of g[0-9]+$", "description": "A group's leader." }));
+        let node = json!({ "type": "string", "pattern": "^[nN][1-9][0-9]*$", "description": "This node." });
+        let of_group = format!("^{}[0-9]+$", any_case("leader of g"));
+        any.push(node.clone());
+        any.push(json!({ "type": "string", "pattern": of_group, "description": "A group's leader." }));
+        any.push(json!({ "type": "array", "items": node, "minItems": 1, "uniqueItems": true }));
         json_schema!({ "description": "The nodes that a fault affects.", "anyOf": any })
     }
 }

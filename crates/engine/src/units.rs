@@ -2,7 +2,7 @@
 
 use serde::de::{self, Deserialize, Deserializer};
 use serde::{Serialize, Serializer};
-use splitbrain_core::node::Nanos;
+use splitbrain_core::node::{BadAmount, Nanos, scaled, split_amount};
 use std::fmt;
 
 /// An amount of data in bytes, written with a unit: `64kB`.
@@ -34,13 +34,32 @@ impl Rate {
     }
 }
 
+/// Other units that can be read.
+const WRITTEN: [(&str, u64); 8] = [
+    ("KiB", 1 << 10),
+    ("MiB", 1 << 20),
+    ("GiB", 1 << 30),
+    ("KB", 1_000),
+    ("K", 1_000),
+    ("k", 1_000),
+    ("M", 1_000_000),
+    ("G", 1_000_000_000),
+];
+
 fn parse(text: &str, unit_behind: &str, example: &str) -> Result<u64, String> {
-    let wrong = || format!("`{text}` is not valid: expected a whole number and a unit, such as `{example}`");
-    let amount = text.strip_suffix(unit_behind).ok_or_else(wrong)?;
-    let digits = amount.len() - amount.trim_start_matches(|c: char| c.is_ascii_digit()).len();
-    let (number, unit) = amount.split_at(digits);
-    let (_, size) = UNITS.iter().find(|(name, _)| *name == unit).ok_or_else(wrong)?;
-    number.parse::<u64>().ok().and_then(|number| number.checked_mul(*size)).ok_or_else(wrong)
+    let wrong = |why: &str| format!("`{text}` is not valid: {why}, such as `{example}`");
+    let malformed = || wrong("expected a number and a unit");
+    let (number, unit, rest) = split_amount(text);
+    let size = match UNITS.iter().chain(&WRITTEN).find(|(name, _)| *name == unit) {
+        Some((_, size)) if rest.trim_end() == unit_behind => *size,
+        None if unit.ends_with('b') => return Err(wrong("`b` could mean bits or bytes: expected bytes with `B`")),
+        Some(_) | None => return Err(malformed()),
+    };
+    scaled(number, size).map_err(|bad| match bad {
+        BadAmount::Malformed => malformed(),
+        BadAmount::TooFine => wrong("expected a whole number of bytes"),
+        BadAmount::TooLarge => format!("`{text}` is too much"),
+    })
 }
 
 fn text(bytes: u64) -> String {
@@ -48,27 +67,11 @@ fn text(bytes: u64) -> String {
     if bytes == 0 { "0B".to_owned() } else { format!("{}{unit}", bytes / size) }
 }
 
-/// Additional units on the command line, where users write what they are used to. Files allow the binary ones.
-const WRITTEN: [(&str, u64); 7] = [
-    ("KiB", 1 << 10),
-    ("MiB", 1 << 20),
-    ("GiB", 1 << 30),
-    ("KB", 1_000),
-    ("K", 1_000),
-    ("M", 1_000_000),
-    ("G", 1_000_000_000),
-];
-
-/// Parses a size from the command line: `512MB`, `2GiB`, `4G`.
+/// Parses a size such as `512MB`, `1.5 GiB` or `4G`.
 impl std::str::FromStr for Size {
     type Err = String;
     fn from_str(text: &str) -> Result<Self, String> {
-        let unit = WRITTEN.iter().find_map(|(unit, size)| Some((text.strip_suffix(unit)?.parse::<u64>().ok()?, size)));
-        match unit {
-            Some((number, size)) => number.checked_mul(*size).ok_or_else(|| format!("`{text}` is too much")),
-            None => parse(text, "", "512MB"),
-        }
-        .map(Size)
+        parse(text, "", "512MB").map(Size)
     }
 }
 
@@ -99,8 +102,7 @@ impl Serialize for Rate {
 impl<'de> Deserialize<'de> for Size {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         let found = String::deserialize(deserializer)?;
-        let size = if found.ends_with("iB") { found.parse() } else { parse(&found, "", "64kB").map(Size) };
-        size.map_err(de::Error::custom)
+        parse(&found, "", "64kB").map(Size).map_err(de::Error::custom)
     }
 }
 
@@ -119,13 +121,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_command_line_knows_more_units() {
+    fn sizes_have_decimals_and_more_units() {
         let read = |text: &str| text.parse::<Size>().map(|size| size.0);
         assert_eq!(
             [read("2GiB"), read("4K"), read("512MB"), read("7B")],
             [Ok(2 << 30), Ok(4000), Ok(512_000_000), Ok(7)]
         );
-        for wrong in ["", "5", "GB", "1.5GB", "-1GB", "99999999999GiB", "5 GB"] {
+        assert_eq!([read("1.5GB"), read("0.5 KiB")], [Ok(1_500_000_000), Ok(512)]);
+        assert!(read("5Mb").unwrap_err().contains("bits or bytes"));
+        for wrong in ["", "5", "GB", "1.5B", "-1GB", "99999999999GiB", "5GB/s", "1,5GB"] {
             assert!(read(wrong).is_err(), "{wrong}");
         }
     }

@@ -155,7 +155,10 @@ impl Entry {
     ///
     /// # Errors
     /// Returns all errors in the scenario.
-    pub fn load(&self, scenario: Scenario) -> Result<Box<dyn Runnable>, ScenarioError> {
+    pub fn load(&self, mut scenario: Scenario) -> Result<Box<dyn Runnable>, ScenarioError> {
+        if self.has_name(&scenario.file.protocol) {
+            self.name.clone_into(&mut scenario.file.protocol);
+        }
         Ok(Box::new(Prepared::of(self.protocol, scenario)?))
     }
 
@@ -219,7 +222,12 @@ impl Entry {
 impl Entry {
     /// Returns whether an argument names this protocol, and not a file. A folder with the same name is `./name`.
     pub fn is_named(&self, argument: &Path) -> bool {
-        argument.as_os_str() == self.name && !argument.is_file()
+        argument.to_str().is_some_and(|name| self.has_name(name)) && !argument.is_file()
+    }
+
+    /// Returns whether this is the name or the short name of the protocol, with letters of any case.
+    pub fn has_name(&self, name: &str) -> bool {
+        splitbrain_scenario::protocol_meant(name, &[self.name]).is_some()
     }
 }
 
@@ -235,15 +243,24 @@ pub fn scenario_schema(entries: &[Entry]) -> serde_json::Value {
     schema::of_scenarios(&entries.iter().map(words).collect::<Vec<_>>())
 }
 
+/// Finds a protocol by a name as users write it. See [`Entry::has_name`].
+pub fn named<'e>(entries: &'e [Entry], name: &str) -> Option<&'e Entry> {
+    let names: Vec<&str> = entries.iter().map(|entry| entry.name).collect();
+    let name = splitbrain_scenario::protocol_meant(name, &names)?;
+    entries.iter().find(|entry| entry.name == name)
+}
+
 /// Finds the protocol of a scenario.
 ///
 /// # Errors
 /// Returns an error that lists all protocols if the name is unknown.
 pub fn find<'e>(entries: &'e [Entry], scenario: &Scenario) -> Result<&'e Entry, ScenarioError> {
     let name = scenario.file.protocol.as_str();
-    entries.iter().find(|entry| entry.name == name).ok_or_else(|| {
+    named(entries, name).ok_or_else(|| {
         let names: Vec<&str> = entries.iter().map(|entry| entry.name).collect();
-        let why = match name {
+        let why = match name.to_ascii_lowercase().as_str() {
+            "etcd" | "consul" => format!("`{name}` is a product: its model is `raft`, and `servers` runs the real one"),
+            "zookeeper" | "chubby" => format!("`{name}` is a product: the nearest model is `lock-service`"),
             "maelstrom" | "maelstrom-log" => "this program was built without that protocol: use `splitbrain`".into(),
             "servers" => "that protocol needs the program `splitbrain` on Linux on x86-64".into(),
             _ => unknown("protocol", name, &names),

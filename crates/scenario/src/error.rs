@@ -115,7 +115,7 @@ fn in_plain_words(message: &str) -> String {
         "expected value" => "expected a name, or an object with exactly one key".to_owned(),
         "expected ident" => "expected true, false, null, or a text in double quotes".to_owned(),
         "recursion limit exceeded" => "nested too deeply: the limit is 127 levels".to_owned(),
-        "key must be a string" => "expected a key in double quotes (JSON has no comments)".to_owned(),
+        "key must be a string" => "expected a key in double quotes".to_owned(),
         other => match other.strip_prefix("EOF while parsing ") {
             Some(what) => format!("the file ends too early, inside {what}"),
             None if other.starts_with("missing field ") => other.replacen("missing field", "missing key", 1),

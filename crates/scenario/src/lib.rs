@@ -21,6 +21,7 @@ mod runnable;
 pub mod schema;
 mod script;
 mod simulation;
+mod spelling;
 mod trial;
 mod twice;
 mod unused;
@@ -31,9 +32,9 @@ pub use builder::ScenarioBuilder;
 pub use error::{Problem, ProblemKind, ScenarioError};
 pub use expect::{Blocks, Expect};
 pub use file::{RunConfig, ScenarioFile, Seed, SeedRange};
-#[doc(hidden)]
-pub use load::bytes_of;
 pub use load::{Scenario, Strict, apply_override, apply_value, id_of};
+#[doc(hidden)]
+pub use load::{bytes_of, json_of};
 #[doc(hidden)]
 pub use names::check_catchers;
 pub use plan::{Plan, plans};
@@ -44,6 +45,8 @@ pub use protocol::ProtocolType;
 pub use replay::{Replay, Replayed};
 pub use runnable::{Finished, Runnable, Seeded};
 pub use simulation::{Run, Simulation};
+#[doc(hidden)]
+pub use spelling::{SHORT_NAMES, protocol_meant};
 pub use twice::{Difference, Parting, Twice};
 #[doc(hidden)]
 pub use vacuous::true_at_start;

@@ -4,7 +4,9 @@ mod check;
 mod overrides;
 mod place;
 mod reader;
+mod source;
 mod strict;
+mod syntax;
 mod understand;
 
 use crate::error::line_and_column;
@@ -13,15 +15,15 @@ use check::check;
 pub use overrides::{apply_override, apply_value};
 use place::{DuplicateKey, Tree};
 pub(crate) use reader::{ReadError, read};
-use serde::Deserialize;
 use serde_json::Value;
+pub use source::bytes_of;
+use source::{STDIN, text_of};
 use splitbrain_core::compact::CompactSort;
-use std::collections::{BTreeMap, BTreeSet};
-use std::fs::File;
-use std::io::Read;
-use std::path::{Path, PathBuf};
-use std::sync::{Mutex, PoisonError};
+use std::collections::BTreeSet;
+use std::path::Path;
 pub use strict::Strict;
+pub use syntax::json_of;
+use syntax::parse_json;
 use understand::{Parsed, lies_in, take_away, understand};
 pub(crate) use understand::{section, section_with};
 
@@ -46,8 +48,6 @@ pub struct Scenario {
     broken: BTreeSet<String>,
 }
 
-/// The maximum length of a scenario file, in bytes. The schedule of a long run needs this much.
-const FILE_MAX: u64 = 1 << 28;
 impl Scenario {
     /// Returns the same scenario without faults. It expects only that the same checks hold.
     pub fn without_faults(&self) -> Self {
@@ -191,62 +191,11 @@ fn placed(mut problems: Vec<Problem>, tree: &Tree) -> Vec<Problem> {
     problems
 }
 
-/// Reads a file as UTF-8. The path must be UTF-8 too, because ids, results and the commands that repeat a run contain
-/// it.
-fn text_of(path: &Path, origin: &str) -> Result<String, ScenarioError> {
-    if path.to_str().is_none() {
-        return Err(ScenarioError::unread(origin, "the name of the file must be UTF-8: rename the file"));
-    }
-    let bytes = bytes_of(path).map_err(|why| ScenarioError::unread(origin, why))?;
-    String::from_utf8(bytes).map_err(|error| {
-        let at = error.utf8_error().valid_up_to();
-        let text = String::from_utf8_lossy(error.as_bytes()).into_owned();
-        let problem = Problem { at: Some(at..at + 1), ..Problem::at("", "the file is not UTF-8 from here on") };
-        ScenarioError { origin: origin.to_owned(), problems: vec![problem], text: Some(text) }
-    })
-}
-
-/// The path that means standard input.
-const STDIN: &str = "-";
-
-/// Reads a file, or standard input for `-`. Stops at the length limit, because a device may never end.
-///
-/// A stream can be read only once, so its content is cached for later calls.
-#[doc(hidden)]
-pub fn bytes_of(path: &Path) -> Result<Vec<u8>, String> {
-    static STREAMS: Mutex<BTreeMap<PathBuf, Result<Vec<u8>, String>>> = Mutex::new(BTreeMap::new());
-    let all = |source: &mut dyn Read| {
-        let mut bytes = Vec::new();
-        match source.take(FILE_MAX + 1).read_to_end(&mut bytes) {
-            Err(error) => Err(format!("the file cannot be read: {}", plain(&error))),
-            Ok(count) if count as u64 > FILE_MAX => {
-                Err(format!("is too long: a scenario has at most {FILE_MAX} bytes"))
-            }
-            Ok(_) => Ok(bytes),
-        }
-    };
-    let open = || File::open(path).map_err(|error| format!("the file cannot be read: {}", plain(&error)));
-    let is_stdin = path == Path::new(STDIN);
-    if !is_stdin && !std::fs::metadata(path).is_ok_and(|found| !found.is_file() && !found.is_dir()) {
-        return all(&mut open()?);
-    }
-    let mut streams = STREAMS.lock().unwrap_or_else(PoisonError::into_inner);
-    let read = || if is_stdin { all(&mut std::io::stdin().lock()) } else { all(&mut open()?) };
-    streams.entry(path.to_owned()).or_insert_with(read).clone()
-}
-
-/// Formats an input error without the error number of the operating system.
-fn plain(error: &std::io::Error) -> String {
-    let text = error.to_string();
-    text.split(" (os error").next().unwrap_or(&text).to_lowercase()
-}
-
 /// Parses a text into the positions of its keys and, as far as possible, into a scenario.
 fn parse_text(text: &str) -> Result<(Tree, Parsed), Problem> {
-    check_syntax(text)?;
+    let mut value = parse_json(text)?;
     let (tree, twice) = Tree::of(text).ok_or_else(|| Problem::at("", "nested too deep"))?;
     let mut problems = stands_twice(text, twice);
-    let mut value: Value = serde_json::from_str(text).map_err(|error| Problem::at("", error.to_string()))?;
     let mut invalid = BTreeSet::new();
     let mut broken = BTreeSet::new();
     for key in tree.lists_for_objects() {
@@ -301,47 +250,8 @@ fn lists_for_objects(said: &Value, meant: &Value, path: String, problems: &mut V
     }
 }
 
-/// Checks that a text is valid JSON. The problem has the position at which the parser stopped.
-fn check_syntax(text: &str) -> Result<(), Problem> {
-    let at = |at: usize, message: &str| Err(Problem { at: Some(at..at + 1), ..Problem::at("", message) });
-    if text.starts_with('\u{feff}') {
-        return at(0, "the file begins with a byte order mark: save it as UTF-8 without one");
-    }
-    if text.trim().is_empty() {
-        return at(0, "the file is empty: a scenario is a JSON object");
-    }
-    let mut deserializer = serde_json::Deserializer::from_str(text);
-    let mut track = serde_path_to_error::Track::new();
-    let tracked = serde_path_to_error::Deserializer::new(&mut deserializer, &mut track);
-    if let Err(error) = Value::deserialize(tracked) {
-        let (problem, (line, column)) = Problem::from_serde(&track.path().to_string(), &error);
-        // serde_json expects any value here. Messages about names make sense only within a scenario.
-        let at = byte_at(text, line, column);
-        let problem = match problem.kind {
-            ProblemKind::MissingValue => Problem { message: "expected a value".to_owned(), ..problem },
-            ProblemKind::TooDeep => Problem { key: String::new(), ..problem },
-            _ => problem,
-        };
-        return Err(Problem { at: Some(at..at + 1), ..problem });
-    }
-    match deserializer.end() {
-        Ok(()) => Ok(()),
-        Err(error) => at(byte_at(text, error.line(), error.column()), "unexpected text after the JSON object"),
-    }
-}
-
-/// Converts a line and a column of serde_json to a byte position. Both start at 1, and the column counts bytes.
-fn byte_at(text: &str, line: usize, column: usize) -> usize {
-    let start: usize = text.split_inclusive('\n').take(line.saturating_sub(1)).map(str::len).sum();
-    let mut at = (start + column.saturating_sub(1)).min(text.len());
-    while !text.is_char_boundary(at) {
-        at -= 1;
-    }
-    at
-}
-
 fn overridden(text: &str, overrides: &[String]) -> Result<Parsed, Problem> {
-    let mut value: Value = serde_json::from_str(text).map_err(|error| Problem::at("", error.to_string()))?;
+    let mut value = parse_json(text)?;
     // These limits were measured for other settings. They go first, so that an override can set new ones.
     let keeps_limits = overrides.iter().any(|change| change == "expect.as-written=false");
     if !keeps_limits

@@ -16,7 +16,7 @@ use splitbrain_engine::observe::liveness::LIVENESS;
 /// The names that a family defines for scenarios, and what it allows there.
 pub(crate) struct Vocabulary {
     /// All checks, starting with those of the family.
-    invariants: Vec<&'static str>,
+    pub invariants: Vec<&'static str>,
     /// The checks that the family does not guarantee.
     not_guaranteed: Vec<&'static str>,
     operations: &'static [&'static str],
@@ -212,7 +212,7 @@ pub(crate) fn check_bugs(file: &mut ScenarioFile, bugs: &[PlantedBug], found: &m
 /// Otherwise a run could not report that a bug changed nothing.
 pub(crate) fn check_counts(file: &ScenarioFile, config: &dyn Configured, found: &mut Vec<Problem>) {
     let counts = config.bugs();
-    let counted = |name: &str| counts.iter().any(|count| count.bug == name);
+    let counted = |name: &str| counts.iter().any(|count| count.bug.eq_ignore_ascii_case(name));
     for (part, listed) in lists_of_bugs(&file.config, "") {
         let mut names = listed.iter().filter_map(Value::as_str).map(|name| format!("{part}{name}"));
         if let Some(missing) = names.find(|name| !counted(name))

@@ -37,6 +37,7 @@ impl Prepared {
         if let Err(why) = check_catchers(protocol) {
             found.push(Problem::at("protocol", why));
         }
+        crate::spelling::respell_names(&mut scenario.file, protocol);
         check_bugs(&mut scenario.file, protocol.bugs, &mut found);
         let config = checked_config(protocol, &scenario.file, &mut found);
         Self::resolve(protocol, scenario, config, found)

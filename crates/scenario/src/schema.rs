@@ -1,10 +1,11 @@
 //! The JSON Schema (draft 2020-12) of scenarios. It is generated from the types that read them, and lists the names
 //! that each protocol knows. Editors use it to complete and explain keys and names.
 
-use crate::{Expect, ScenarioFile, Seed, SeedRange, plans};
+use crate::{Expect, SHORT_NAMES, ScenarioFile, Seed, SeedRange, plans};
 use serde_json::{Value, json};
 use splitbrain_core::node::schema_of;
 use splitbrain_core::schemas;
+use splitbrain_core::spec::names::any_case;
 
 schemas! {
     SeedRange, "SeedRange", {
@@ -66,7 +67,7 @@ fn words(protocol: &ProtocolWords<'_>) -> Value {
     let holds: Vec<&str> = checks.iter().copied().chain(["all"]).collect();
     let violates: Vec<&str> = checks.iter().chain(Expect::BREAKABLE).copied().collect();
     // A fact may have fields and a number: `Elected{term: 2} x3`. Editors complete the names alone.
-    let with_more = format!("^({})[ {{]", facts.join("|"));
+    let with_more = format!("^({})[ {{]", facts.iter().map(|fact| any_case(fact)).collect::<Vec<_>>().join("|"));
     let facts = json!({ "items": { "anyOf": [{ "enum": facts }, { "type": "string", "pattern": with_more }] } });
     json!({
         "expect": { "properties": {
@@ -95,5 +96,40 @@ fn renamed(schema: Value, protocol: &str) -> Value {
         }
         Value::Array(items) => items.into_iter().map(|item| renamed(item, protocol)).collect(),
         other => other,
+    }
+}
+
+/// Makes a schema accept names as the readers do: with letters of any case, and the short names of protocols. Editors
+/// still complete only the usual spelling.
+pub fn accept_any_case(schema: &mut Value) {
+    let keys = match schema {
+        Value::Object(keys) => keys,
+        Value::Array(items) => return items.iter_mut().for_each(accept_any_case),
+        _ => return,
+    };
+    keys.values_mut().for_each(accept_any_case);
+
+    for key in ["enum", "const"] {
+        let names: Vec<&str> = match keys.get(key) {
+            Some(Value::Array(names)) => names.iter().filter_map(Value::as_str).collect(),
+            Some(Value::String(name)) => vec![name],
+            _ => continue,
+        };
+        let short = SHORT_NAMES.iter().filter(|(_, long)| names.contains(long)).map(|(short, _)| short);
+        let patterns: Vec<String> = names.iter().chain(short).map(|name| any_case(name)).collect();
+        if !patterns.is_empty() {
+            let others = json!({ "type": "string", "pattern": format!("^({})$", patterns.join("|")) });
+            let usual = json!({ key: keys.remove(key) });
+            keys.insert("anyOf".to_owned(), json!([usual, others]));
+        }
+    }
+
+    // The only key of a variant, such as `crash`, is a name too.
+    for variant in keys.get_mut("oneOf").and_then(Value::as_array_mut).into_iter().flatten() {
+        let Some(name) = variant["required"][0].as_str().map(str::to_owned) else { continue };
+        if variant["properties"].as_object().is_some_and(|properties| properties.len() == 1) {
+            variant["patternProperties"] = json!({ format!("^{}$", any_case(&name)): variant["properties"][&name] });
+            (variant["minProperties"], variant["maxProperties"], variant["required"]) = (json!(1), json!(1), json!([]));
+        }
     }
 }

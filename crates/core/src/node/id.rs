@@ -164,7 +164,8 @@ serialised_as_text!(NodeId, ClientId, RequestId);
 pub fn parse_numbered(text: &str, letter: char, what: &str) -> Result<u32, String> {
     let wrong =
         || format!("`{text}` is not a valid {what}: expected `{letter}` and a number from 1, such as `{letter}3`");
-    let number: u32 = text.strip_prefix(letter).ok_or_else(wrong)?.parse().map_err(|_| wrong())?;
+    let number: u32 =
+        text.strip_prefix([letter, letter.to_ascii_uppercase()]).ok_or_else(wrong)?.parse().map_err(|_| wrong())?;
     number.checked_sub(1).ok_or_else(wrong)
 }
 

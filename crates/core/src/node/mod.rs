@@ -14,6 +14,7 @@
 //!
 //! The smallest complete protocol is `echo`.
 
+mod amount;
 mod choices;
 mod context;
 mod deprecated;
@@ -37,6 +38,8 @@ mod sorted;
 mod time;
 mod traits;
 
+#[doc(hidden)]
+pub use amount::{BadAmount, scaled, split_amount};
 pub use choices::Choices;
 pub use context::{Context, DurableShadow, Effect, StepEnv};
 #[doc(hidden)]
@@ -56,5 +59,7 @@ pub use random::{Chance, Purpose, Stream, below, exponential, mix, within};
 pub use replayed::{Replayed, Seen};
 pub use rng::NodeRng;
 pub use sorted::{Entry, SortedMap, SortedSet};
+#[doc(hidden)]
+pub use time::duration_pattern;
 pub use time::{LONGEST, Nanos, Span};
 pub use traits::{Fact, Family, Node, NotDurable, Op, Outcome, Record, Reply, Requires, Stable};

@@ -231,6 +231,14 @@ impl Chance {
         }
         Ok(Chance(((scaled << 32).div_euclid(SCALE) + u128::from((scaled << 32) % SCALE * 2 >= SCALE)) as u64))
     }
+
+    /// Parses `5%`. It moves the decimal point, so that the result is exactly that of `0.05`.
+    fn of_percentage(text: &str) -> Option<Self> {
+        let (number, "", "%") = super::split_amount(text) else { return None };
+        let (whole, fraction) = number.split_once('.').unwrap_or((number, ""));
+        let whole: u64 = format!("0{whole}").parse().ok().filter(|_| number.ends_with(|c: char| c.is_ascii_digit()))?;
+        Chance::from_decimal(&format!("{}.{:02}{fraction}", whole / 100, whole % 100)).ok()
+    }
 }
 
 impl serde::Serialize for Chance {
@@ -244,8 +252,15 @@ impl serde::Serialize for Chance {
 
 impl<'de> serde::Deserialize<'de> for Chance {
     fn deserialize<D: serde::Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        let number = serde_json::Number::deserialize(deserializer)
-            .map_err(|_| serde::de::Error::custom("expected a probability: a number from 0 to 1"))?;
+        const EXPECTED: &str = "expected a probability: a number from 0 to 1, or a percentage such as \"5%\"";
+        let number = match serde_json::Value::deserialize(deserializer)? {
+            serde_json::Value::Number(number) => number,
+            serde_json::Value::String(text) if text.ends_with('%') => {
+                let wrong = || format!("`{text}` is not a probability: expected `0%` to `100%`");
+                return Chance::of_percentage(&text).ok_or_else(|| serde::de::Error::custom(wrong()));
+            }
+            _ => return Err(serde::de::Error::custom(EXPECTED)),
+        };
         // This is the text from the file, because a number is printed in its shortest form.
         let mut text = number.to_string();
         if let Some((mantissa, exponent)) = text.split_once("e-") {
@@ -290,6 +305,17 @@ mod tests {
         let mut counts = [0u32; 5];
         (0..5000).for_each(|_| counts[stream.below(5) as usize] += 1);
         assert!(counts.iter().all(|c| (900..1100).contains(c)), "{counts:?}");
+    }
+
+    #[test]
+    fn a_percentage_equals_its_decimal_number() {
+        let read = |json: &str| serde_json::from_str::<Chance>(json).ok();
+        for (percent, number) in [("5%", "0.05"), ("0.1 %", "0.001"), (".5%", "0.005"), ("100%", "1"), ("0%", "0")] {
+            assert_eq!(read(&format!("{percent:?}")), Some(read(number).unwrap()), "{percent}");
+        }
+        for wrong in ["%", "5", "100.1%", "-5%", "5%%", "1,5%", "1.2.3%"] {
+            assert_eq!(read(&format!("{wrong:?}")), None, "{wrong}");
+        }
     }
 
     #[test]

@@ -1,5 +1,7 @@
 //! Simulated time in whole nanoseconds, counted from the start of the run.
 
+use crate::node::{BadAmount, scaled, split_amount};
+use crate::spec::names::any_case;
 use serde::de::{self, Deserialize, Deserializer, SeqAccess, Visitor};
 use serde::ser::{Serialize, Serializer};
 use std::fmt;
@@ -12,8 +14,16 @@ pub struct Nanos(pub u64);
 /// The longest time that a scenario can contain: 100 years.
 pub const LONGEST: Nanos = Nanos(100 * 365 * 24 * 3600 * 1_000_000_000);
 
-const UNITS: [(&str, u64); 5] =
-    [("m", 60_000_000_000), ("s", 1_000_000_000), ("ms", 1_000_000), ("us", 1_000), ("ns", 1)];
+/// The names of each unit, and its size. The first name is the usual one.
+const UNITS: [(&[&str], u64); 7] = [
+    (&["d", "day", "days"], 86_400_000_000_000),
+    (&["h", "hr", "hour", "hours"], 3_600_000_000_000),
+    (&["m", "min", "mins", "minute", "minutes"], 60_000_000_000),
+    (&["s", "sec", "secs", "second", "seconds"], 1_000_000_000),
+    (&["ms", "msec", "millisecond", "milliseconds"], 1_000_000),
+    (&["us", "\u{b5}s", "\u{3bc}s", "usec", "microsecond", "microseconds"], 1_000),
+    (&["ns", "nsec", "nanosecond", "nanoseconds"], 1),
+];
 
 impl Nanos {
     /// Zero nanoseconds.
@@ -101,9 +111,9 @@ impl fmt::Display for Nanos {
         if self.0 == 0 {
             return f.pad("0s");
         }
-        // Minutes can be read but are never printed, because `m` could be mistaken for metres or milliseconds.
-        let (unit, size) = UNITS[1..].iter().find(|(_, size)| self.0.is_multiple_of(*size)).expect("1 divides all");
-        f.pad(&format!("{}{unit}", self.0 / size))
+        // Units above seconds can be read but are never printed. `m` could be mistaken for milliseconds.
+        let (names, size) = UNITS[3..].iter().find(|(_, size)| self.0.is_multiple_of(*size)).expect("1 divides all");
+        f.pad(&format!("{}{}", self.0 / size, names[0]))
     }
 }
 
@@ -113,46 +123,57 @@ impl fmt::Debug for Nanos {
     }
 }
 
+/// Reads a sum of numbers with units: `150ms`, `1.5 s`, `1m30s`.
 impl std::str::FromStr for Nanos {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
-        let wrong = |why: &str| format!("`{text}` is not a duration: {why}, such as `150ms`");
-        let digits = text.len() - text.trim_start_matches(|c: char| c.is_ascii_digit()).len();
-        let (number, unit) = text.split_at(digits);
-        if number.is_empty() {
-            return Err(wrong("expected a whole number and a unit (ns, us, ms, s, m)"));
+        let wrong = |why: &str| format!("`{text}` is not a duration: {why}");
+        let too_long = || format!("`{text}` is too long: a duration is at most 100 years");
+        let (mut sum, mut rest) = (Nanos::ZERO, text);
+        loop {
+            let (number, unit, after) = split_amount(rest);
+            let size = UNITS.iter().find(|(names, _)| names.iter().any(|name| name.eq_ignore_ascii_case(unit)));
+            let nanos = match size {
+                _ if number.is_empty() => Err(BadAmount::Malformed),
+                _ if unit == "M" => return Err(wrong("`M` could mean months: write `m` for minutes, or `d` for days")),
+                Some((_, size)) => scaled(number, *size),
+                None if unit.is_empty() && after.starts_with(',') => {
+                    return Err(wrong("a comma could separate thousands or decimals: write `1500ms` or `1.5s`"));
+                }
+                None => {
+                    return Err(wrong("each number needs one of the units ns, us, ms, s, m, h, d, such as `150ms`"));
+                }
+            };
+            sum += Nanos(nanos.map_err(|bad| match bad {
+                BadAmount::Malformed => wrong("expected a number and a unit (ns, us, ms, s, m, h, d), such as `150ms`"),
+                BadAmount::TooFine => wrong("it is not a whole number of nanoseconds"),
+                BadAmount::TooLarge => too_long(),
+            })?);
+
+            if after.is_empty() {
+                return if sum <= LONGEST { Ok(sum) } else { Err(too_long()) };
+            }
+            rest = after;
         }
-        if unit.starts_with(['.', ',']) {
-            let instead = whole(number, &unit[1..]).map_or(String::new(), |whole| format!(": use `{whole}`"));
-            return Err(format!("`{text}` is not a duration: fractions are not allowed{instead}"));
-        }
-        let (_, size) =
-            UNITS.iter().find(|(name, _)| *name == unit).ok_or_else(|| wrong("the unit is one of ns, us, ms, s, m"))?;
-        let nanos = number.parse::<u64>().ok().and_then(|n| n.checked_mul(*size)).map(Nanos);
-        nanos.filter(|n| *n <= LONGEST).ok_or_else(|| format!("`{text}` is too long: a duration is at most 100 years"))
     }
+}
+
+/// Returns a regular expression for the texts of a [`Nanos`], without anchors.
+pub fn duration_pattern() -> String {
+    let names = UNITS.iter().flat_map(|(names, _)| *names);
+    let units: Vec<String> = names.map(|name| if *name == "m" { "m".to_owned() } else { any_case(name) }).collect();
+    format!(" *(([0-9]+|[0-9]*[.][0-9]+) *({}) *)+", units.join("|"))
 }
 
 impl Nanos {
     /// Reads a time with decimal places, such as `1.5s`, or `1.5` for seconds. Returns `None` if it has none, or more
     /// than fit into nanoseconds.
     pub fn of_decimal(text: &str) -> Option<Nanos> {
-        let (number, rest) = text.split_once('.')?;
+        let (_, rest) = text.split_once('.')?;
         let is_bare = rest.bytes().all(|byte| byte.is_ascii_digit());
-        whole(number, &if is_bare { format!("{rest}s") } else { rest.to_owned() })
+        format!("{text}{}", if is_bare { "s" } else { "" }).parse().ok()
     }
-}
-
-/// Converts a decimal number into a time in nanoseconds, to suggest a valid text for it. For `1.5s`, `number` is `1`
-/// and `rest` is `5s`. Returns `None` if the result is not a whole number of nanoseconds or exceeds [`LONGEST`].
-fn whole(number: &str, rest: &str) -> Option<Nanos> {
-    let digits = rest.len() - rest.trim_start_matches(|c: char| c.is_ascii_digit()).len();
-    let (decimals, unit) = rest.split_at(digits);
-    let (_, size) = UNITS.iter().find(|(name, _)| *name == unit)?;
-    let below = 10u64.checked_pow(u32::try_from(digits).ok()?)?;
-    let parts = format!("{number}{decimals}").parse::<u64>().ok()?.checked_mul(*size)?;
-    (digits > 0 && parts.is_multiple_of(below)).then(|| Nanos(parts / below)).filter(|nanos| *nanos <= LONGEST)
 }
 
 impl Serialize for Nanos {
@@ -252,14 +273,40 @@ mod tests {
     use super::*;
 
     #[test]
-    fn durations_are_whole_numbers_with_a_unit() {
-        for (text, nanos) in
-            [("150ms", 150_000_000), ("0s", 0), ("3m", 180_000_000_000), ("7ns", 7), ("1500us", 1_500_000)]
-        {
-            assert_eq!(text.parse(), Ok(Nanos(nanos)), "{text}");
+    fn durations_are_sums_of_numbers_with_a_unit() {
+        for (text, plain) in [
+            ("150ms", "150ms"),
+            ("0s", "0s"),
+            ("3m", "180s"),
+            ("7ns", "7ns"),
+            ("1.5s", "1500ms"),
+            (".25 Sec", "250ms"),
+            ("150 MS", "150ms"),
+            ("1m30s", "90s"),
+            ("1 hour 0.5min", "3630s"),
+            ("10d", "864000s"),
+            ("2\u{b5}s", "2us"),
+            ("1.00000000100000000000000s", "1000000001ns"),
+        ] {
+            assert_eq!(text.parse::<Nanos>().map(|nanos| nanos.to_string()).as_deref(), Ok(plain), "{text}");
         }
-        for wrong in ["", "150", "ms", "1.5s", "-1s", "1h", "1 s", "9999999999999999s", "18446744073709551616ns"] {
-            assert!(wrong.parse::<Nanos>().is_err(), "{wrong}");
+        for (wrong, cause) in [
+            ("", "a number and a unit"),
+            ("ms", "a number and a unit"),
+            ("-1s", "a number and a unit"),
+            ("1.s", "a number and a unit"),
+            ("1.2.3s", "a number and a unit"),
+            ("150", "needs one of the units"),
+            ("1m30", "needs one of the units"),
+            ("1 500ms", "needs one of the units"),
+            ("1M", "months"),
+            ("1,500s", "comma"),
+            ("1.5ns", "whole number of nanoseconds"),
+            ("36500d1ns", "too long"),
+            ("9999999999999999s", "too long"),
+            ("18446744073709551616ns", "too long"),
+        ] {
+            assert!(wrong.parse::<Nanos>().unwrap_err().contains(cause), "{wrong}");
         }
         assert_eq!("3153600000s".parse(), Ok(LONGEST));
     }

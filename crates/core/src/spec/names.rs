@@ -1,8 +1,29 @@
-//! Error messages about unknown names, with a suggestion.
+//! Finds names as users write them, and describes unknown ones with a suggestion.
+
+/// Returns the allowed name that equals `found`, or else the only one that differs in the case of its letters.
+pub fn meant<'a>(found: &str, allowed: &[&'a str]) -> Option<&'a str> {
+    let alike: Vec<&str> = allowed.iter().copied().filter(|name| name.eq_ignore_ascii_case(found)).collect();
+    let is_clear = alike.iter().all(|name| *name == alike[0]);
+    alike.into_iter().find(|name| is_clear || *name == found)
+}
+
+/// Returns a regular expression for a name with letters of any case, without anchors. JSON Schema has no flag for that.
+#[doc(hidden)]
+pub fn any_case(name: &str) -> String {
+    let mut pattern = String::new();
+    for c in name.chars() {
+        if c.is_ascii_alphabetic() {
+            pattern.extend(['[', c.to_ascii_lowercase(), c.to_ascii_uppercase(), ']']);
+        } else {
+            pattern.extend("\\^$.|?*+()[]{}".contains(c).then_some('\\').into_iter().chain([c]));
+        }
+    }
+    pattern
+}
 
 /// Returns the allowed name that is most similar to `found`, or `None` if none is similar enough.
 pub fn nearest<'a>(found: &str, allowed: &[&'a str]) -> Option<&'a str> {
-    let likeness = |name: &str| strsim::jaro_winkler(found, name);
+    let likeness = |name: &str| strsim::jaro_winkler(&found.to_ascii_lowercase(), &name.to_ascii_lowercase());
     let best = allowed.iter().copied().max_by(|a, b| likeness(a).total_cmp(&likeness(b)))?;
     (likeness(best) > 0.8).then_some(best)
 }

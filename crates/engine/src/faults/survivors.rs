@@ -74,10 +74,10 @@ impl<'de> Deserialize<'de> for Survivors {
                 f.write_str("`drawn`, `all` or a list of nodes: [\"n1\", \"n2\"]")
             }
             fn visit_str<E: de::Error>(self, text: &str) -> Result<Survivors, E> {
-                match text {
+                match text.to_ascii_lowercase().as_str() {
                     "drawn" => Ok(Survivors::Drawn),
                     "all" => Ok(Survivors::All),
-                    other => Err(E::invalid_value(de::Unexpected::Str(other), &self)),
+                    _ => Err(E::invalid_value(de::Unexpected::Str(text), &self)),
                 }
             }
             fn visit_seq<A: de::SeqAccess<'de>>(self, seq: A) -> Result<Survivors, A::Error> {

@@ -1,13 +1,12 @@
-//! Finds the position of each key in a JSON text. serde reports which key is wrong, but only the position at which it
-//! stopped reading. This scanner finds the key itself, and also duplicate keys.
+//! Finds the position of each key in a JSON text, and duplicate keys. serde reports which key is wrong, but only the
+//! position at which it stopped reading.
 
-use serde_json::Value;
+use jsonc_parser::ast::Value as Syntax;
+use jsonc_parser::common::Ranged;
+use jsonc_parser::{CollectOptions, ParseOptions, parse_to_ast};
 use splitbrain_engine::faults::declared::Fault;
 use std::collections::BTreeMap;
 use std::ops::Range;
-
-/// The maximum nesting depth of values. serde_json has the same limit.
-const DEPTH_MAX: usize = 128;
 
 /// The positions of a JSON value and of everything in it.
 pub(super) struct Tree {
@@ -33,9 +32,33 @@ pub(super) struct DuplicateKey {
 impl Tree {
     /// Scans a JSON text. Returns `None` if the text is not valid JSON or is nested too deeply.
     pub fn of(text: &str) -> Option<(Tree, Vec<DuplicateKey>)> {
-        let mut scan = Scan { text, at: 0, path: Vec::new(), twice: Vec::new() };
-        let tree = scan.value()?;
-        Some((tree, scan.twice))
+        let plain = super::syntax::plain_json(text);
+        let syntax = parse_to_ast(&plain, &CollectOptions::default(), &ParseOptions::default()).ok()?.value?;
+        let mut twice = Vec::new();
+        Some((Tree::of_syntax(&syntax, "", &mut twice), twice))
+    }
+
+    fn of_syntax(syntax: &Syntax, path: &str, twice: &mut Vec<DuplicateKey>) -> Tree {
+        let inside = match syntax {
+            Syntax::Array(list) => {
+                let item = |(place, item)| Tree::of_syntax(item, &format!("{path}[{place}]"), twice);
+                Inside::List(list.elements.iter().enumerate().map(item).collect())
+            }
+            Syntax::Object(object) => {
+                let mut keys: BTreeMap<String, (Range<usize>, Tree)> = BTreeMap::new();
+                for property in &object.properties {
+                    let (key, at) = (property.name.as_str(), property.name.start()..property.name.end());
+                    let path = if path.is_empty() { key.to_owned() } else { format!("{path}.{key}") };
+                    if let Some((first, _)) = keys.get(key) {
+                        twice.push(DuplicateKey { key: path.clone(), first: first.start, second: at.clone() });
+                    }
+                    keys.insert(key.to_owned(), (at, Tree::of_syntax(&property.value, &path, twice)));
+                }
+                Inside::Object(keys)
+            }
+            _ => Inside::Plain,
+        };
+        Tree { at: syntax.start()..syntax.end(), inside }
     }
 
     /// Returns the position of a path such as `faults[0].crash.at`: the key if `of_key` is set, otherwise the value. If
@@ -75,7 +98,11 @@ impl Tree {
     /// own position is returned.
     fn step(&self, step: &str) -> Option<(&Range<usize>, &Tree)> {
         match &self.inside {
-            Inside::Object(keys) => keys.get(step).map(|(key, value)| (key, value)),
+            Inside::Object(keys) => {
+                // A path has the usual spelling of a name such as `crash`.
+                let alike = || keys.iter().find(|(key, _)| key.eq_ignore_ascii_case(step)).map(|(_, found)| found);
+                keys.get(step).or_else(alike).map(|(key, value)| (key, value))
+            }
             Inside::List(items) => step.parse::<usize>().ok().and_then(|place| items.get(place)).map(|i| (&i.at, i)),
             Inside::Plain => None,
         }
@@ -85,106 +112,6 @@ impl Tree {
 /// Splits a path into steps: `faults[0].crash` becomes `faults`, `0` and `crash`.
 fn steps(path: &str) -> impl Iterator<Item = &str> {
     path.split(['.', '[', ']']).filter(|step| !step.is_empty())
-}
-
-/// A scanner for a text that has already passed a JSON parser. It stops at the first syntax error.
-struct Scan<'t> {
-    text: &'t str,
-    at: usize,
-    path: Vec<String>,
-    twice: Vec<DuplicateKey>,
-}
-
-impl Scan<'_> {
-    fn value(&mut self) -> Option<Tree> {
-        if self.path.len() > DEPTH_MAX {
-            return None;
-        }
-        let first = self.next()?;
-        let at = self.at;
-        let inside = match first {
-            b'{' => Inside::Object(self.object()?),
-            b'[' => Inside::List(self.list()?),
-            b'"' => {
-                self.string()?;
-                Inside::Plain
-            }
-            _ => {
-                let rest = &self.text[at..];
-                self.at += rest.find([',', ']', '}', ' ', '\t', '\r', '\n']).unwrap_or(rest.len());
-                Inside::Plain
-            }
-        };
-        Some(Tree { at: at..self.at, inside })
-    }
-
-    /// Skips white space and returns the next byte without consuming it.
-    fn next(&mut self) -> Option<u8> {
-        let rest = &self.text.as_bytes()[self.at..];
-        self.at += rest.iter().position(|byte| !byte.is_ascii_whitespace())?;
-        Some(self.text.as_bytes()[self.at])
-    }
-
-    fn string(&mut self) -> Option<String> {
-        let begin = self.at;
-        let mut bytes = self.text.as_bytes()[begin + 1..].iter().enumerate();
-        while let Some((place, byte)) = bytes.next() {
-            match byte {
-                b'\\' => {
-                    bytes.next();
-                }
-                b'"' => {
-                    self.at = begin + place + 2;
-                    let string = serde_json::from_str(&self.text[begin..self.at]).ok()?;
-                    return if let Value::String(string) = string { Some(string) } else { None };
-                }
-                _ => {}
-            }
-        }
-        None
-    }
-
-    fn list(&mut self) -> Option<Vec<Tree>> {
-        let mut items = Vec::new();
-        self.at += 1;
-        while self.next()? != b']' {
-            self.path.push(format!("[{}]", items.len()));
-            items.push(self.value()?);
-            self.path.pop();
-            if self.next()? == b',' {
-                self.at += 1;
-            }
-        }
-        self.at += 1;
-        Some(items)
-    }
-
-    fn object(&mut self) -> Option<BTreeMap<String, (Range<usize>, Tree)>> {
-        let mut keys: BTreeMap<String, (Range<usize>, Tree)> = BTreeMap::new();
-        self.at += 1;
-        while self.next()? == b'"' {
-            let at = self.at;
-            let key = self.string()?;
-            let at = at..self.at;
-            self.path.push(key.clone());
-            if let Some((first, _)) = keys.get(&key) {
-                let path = self.path.join(".").replace(".[", "[");
-                self.twice.push(DuplicateKey { key: path, first: first.start, second: at.clone() });
-            }
-            if self.next()? != b':' {
-                return None;
-            }
-            self.at += 1;
-            let value = self.value()?;
-            keys.insert(key, (at, value));
-            self.path.pop();
-            if self.next()? == b',' {
-                self.at += 1;
-            }
-        }
-        self.at += 1;
-        Some(keys)
-    }
 }
 
 #[cfg(test)]

@@ -4,14 +4,23 @@
 //! lists. Scenarios and configurations have more than a hundred structs. This reader handles them and the types between
 //! them with half the code, and leaves all other types to that crate.
 
+use crate::spelling::respell_variant;
 use serde::de::value::{BorrowedStrDeserializer, UsizeDeserializer};
 use serde::de::{self, DeserializeOwned, DeserializeSeed, Deserializer, Error as _, Expected, Unexpected, Visitor};
 use serde_json::Value;
 use serde_path_to_error::Track;
+use std::borrow::Cow;
 use std::fmt;
 
+/// Reads a value. The names of variants may have letters of any case.
 pub(crate) fn read<T: DeserializeOwned>(value: &Value) -> Result<T, ReadError> {
-    T::deserialize(Reader(value))
+    let mut value = Cow::Borrowed(value);
+    loop {
+        match T::deserialize(Reader(&value)) {
+            Err(error) if respell_variant(value.to_mut(), &error).is_some() => {}
+            result => return result,
+        }
+    }
 }
 
 /// An error of serde with the path of its key. It is boxed, so that results stay small.

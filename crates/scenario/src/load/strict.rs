@@ -1,10 +1,9 @@
 //! Loads other JSON files as strictly as scenarios: all errors together, each with its position.
 
-use super::{Tree, check_syntax, lists_for_objects, placed, section, stands_twice, text_of};
+use super::{Tree, lists_for_objects, parse_json, placed, section, stands_twice, text_of};
 use crate::{Problem, ScenarioError};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
-use serde_json::Value;
 use splitbrain_core::compact::CompactSort;
 use std::path::Path;
 
@@ -36,10 +35,9 @@ impl<T: Serialize + DeserializeOwned> Strict<T> {
     /// If the text contains an error.
     pub fn parse(text: &str, origin: &str) -> Result<Self, ScenarioError> {
         let error = |problems| ScenarioError { origin: origin.to_owned(), problems, text: Some(text.to_owned()) };
-        check_syntax(text).map_err(|problem| error(vec![problem]))?;
+        let said = parse_json(text).map_err(|problem| error(vec![problem]))?;
         let (tree, twice) = Tree::of(text).ok_or_else(|| error(vec![Problem::at("", "nested too deep")]))?;
         let mut problems = stands_twice(text, twice);
-        let said: Value = serde_json::from_str(text).map_err(|why| error(vec![Problem::at("", why.to_string())]))?;
         let file: Option<T> = section("", said.clone(), &mut problems);
         if let (Some(file), true) = (&file, problems.is_empty()) {
             let meant = serde_json::to_value(file).map_err(|why| error(vec![Problem::at("", why.to_string())]))?;

@@ -95,10 +95,14 @@ impl Fault {
             Target::All if self.shape().is_some() => {
                 wrong("`all` leaves no other nodes to cut the target off from".to_owned())
             }
-            Target::Node(node) if node.index() >= nodes as usize => {
+            Target::Node(node) | Target::Nodes(&[.., node]) if node.index() >= nodes as usize => {
                 wrong(format!("unknown node {node}, expected n1 to n{nodes}"))
             }
+            Target::Nodes(list) if self.shape().is_some() && list.len() == nodes as usize => {
+                wrong("the list leaves no other nodes to cut the target off from".to_owned())
+            }
             Target::Leader
+            | Target::Nodes(_)
             | Target::LeaderOf(_)
             | Target::Follower
             | Target::Random

@@ -111,7 +111,8 @@ fn parse_shift(text: &str) -> Result<i64, String> {
 
 fn parse_ppm(text: &str) -> Result<i64, String> {
     let wrong = || format!("`{text}` is not a drift: expected parts per million, such as `200ppm` or `-50ppm`");
-    let number = text.strip_suffix("ppm").ok_or_else(wrong)?;
+    let lower = text.to_ascii_lowercase();
+    let number = lower.strip_suffix("ppm").ok_or_else(wrong)?.trim_end_matches(' ');
     let number: i64 = number.strip_prefix('+').unwrap_or(number).parse().map_err(|_| wrong())?;
     if (PPM_MIN..=PPM_MAX).contains(&number) {
         return Ok(number);

@@ -80,6 +80,11 @@ macro_rules! fault_kinds {
                 }), )* }
             }
 
+            #[doc(hidden)]
+            pub fn patterns_mut(&mut self) -> impl Iterator<Item = &mut Pattern> {
+                match self { $( Fault::$kind(fault) => fault.when.iter_mut().chain(&mut fault.whenever), )* }
+            }
+
             /// Returns when the fault occurs and how long it lasts.
             pub fn timing(&self) -> Timing<'_> {
                 match self { $( Fault::$kind(fault) => Timing {

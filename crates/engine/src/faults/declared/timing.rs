@@ -68,7 +68,7 @@ impl<'de> Deserialize<'de> for Length {
                 f.write_str("a duration such as \"2s\", two as an interval, or \"forever\"")
             }
             fn visit_str<E: de::Error>(self, text: &str) -> Result<Length, E> {
-                if text == "forever" {
+                if text.eq_ignore_ascii_case("forever") {
                     return Ok(Length::Forever);
                 }
                 Span::deserialize(de::value::StrDeserializer::new(text)).map(Length::For)

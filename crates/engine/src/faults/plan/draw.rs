@@ -230,6 +230,7 @@ impl Cluster {
             Target::Emitter => Whom::Emitter,
             Target::Follower => Whom::Follower(shapes::shuffled(nodes, stream)),
             Target::Node(node) => Whom::Nodes(vec![node]),
+            Target::Nodes(list) => Whom::Nodes(list.to_vec()),
             Target::Random => Whom::Nodes(vec![NodeId::new(stream.below(u64::from(nodes)) as u32)]),
             Target::Next => Whom::Nodes(vec![NodeId::new((self.number % u64::from(nodes)) as u32)]),
             Target::All => Whom::Nodes(NodeId::all(nodes).collect()),
