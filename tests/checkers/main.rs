@@ -1,5 +1,6 @@
-//! Tests the checkers of recorded histories against known verdicts and brute force.
+//! Tests the checkers of recorded histories against known verdicts and brute force, and the readers of files.
 
 mod linearizability;
+mod parsers;
 mod transactions;
 mod weak;

@@ -20,6 +20,7 @@ mod misbehaving;
 mod one;
 mod profile;
 mod reading;
+mod real_histories;
 mod real_servers;
 mod reference;
 mod searching;
@@ -27,6 +28,7 @@ mod seeds;
 mod servers;
 mod shrinking;
 mod terminal;
+mod typed;
 mod untested;
 mod viewing;
 mod writing;
@@ -90,6 +92,18 @@ fn file(name: &str, content: impl AsRef<[u8]>) -> String {
     let path = folder(name).join("scenario.json");
     std::fs::write(&path, content).unwrap();
     path.to_str().unwrap().to_owned()
+}
+
+/// Returns a text in each form in which editors and shells save it.
+fn as_saved(text: &str) -> Vec<Vec<u8>> {
+    let marked = format!("\u{feff}{}", text.replace('\n', "\r\n"));
+    vec![
+        text.replace('\n', "\r").into(),
+        marked.encode_utf16().flat_map(u16::to_le_bytes).collect(),
+        marked.encode_utf16().flat_map(u16::to_be_bytes).collect(),
+        text.encode_utf16().flat_map(u16::to_le_bytes).collect(),
+        marked.into(),
+    ]
 }
 
 /// Returns a small Raft scenario with additional lines.

@@ -1,6 +1,6 @@
 //! `check`: checks recorded histories against a consistency model.
 
-use crate::args::{CheckArgs, Converted, DataType};
+use crate::args::{CheckArgs, Converted, DataType, Order};
 use crate::output::{Failure, Progress, print, print_data, say};
 use crate::signals::{EXIT_CODE, unless_interrupted};
 use crate::write::{NewFile, write_files};
@@ -16,20 +16,23 @@ use splitbrain_report::{consistency, page};
 use splitbrain_scenario::VerdictKind;
 use std::path::Path;
 
+mod guesses;
 mod load;
+mod stores;
 mod verdict;
 
 pub(crate) fn run(args: &CheckArgs, quiet: bool) -> Result<u8, Failure> {
     if args.models {
         return print(&joined(consistency::models())).map(|()| 0);
     }
+    let files = args.files.iter().map(|path| stores::histories(path)).collect::<Result<Vec<_>, _>>()?.concat();
     let single =
         [("--html", args.html.is_some()), ("--dot", args.dot.is_some()), ("--convert", args.convert.is_some())];
-    if let Some((option, _)) = single.iter().find(|(_, is_given)| *is_given && args.files.len() > 1) {
+    if let Some((option, _)) = single.iter().find(|(_, is_given)| *is_given && files.len() > 1) {
         return Err(Failure::Bad(format!("{option} shows one history, so name only one file")));
     }
     let (mut worst, mut all, mut code) = (VerdictKind::Pass, Vec::new(), None);
-    for path in &args.files {
+    for path in &files {
         let (file, options) = (path.clone(), CheckArgs { files: Vec::new(), ..args.clone() });
         let Some(result) = unless_interrupted(move || one(&file, &options, quiet)) else {
             // The results of earlier files remain valid.
@@ -54,20 +57,23 @@ fn one(path: &Path, args: &CheckArgs, quiet: bool) -> Result<Option<Checked>, Fa
     progress.clear();
     let mut loaded = loaded?;
     if let (Some(format), Content::Operations(history)) = (args.convert, &loaded.content) {
-        remarks(&loaded.notes).iter().for_each(|line| say(line));
+        remarks(&loaded.notes, args.order).iter().for_each(|line| say(line));
         let lines = converted(history, format == Converted::Jsonl, loaded.notes.promised.as_deref());
         return print_data(&lines.map(|line| line + "\n").collect::<String>()).map(|()| None);
     }
     let operations = count(loaded.operations, "operation");
     progress.say(&format!("{}: checking {operations}", loaded.name));
-    let checked = verdict::check(&mut loaded, args);
+    let checked = in_both_orders(&mut loaded, args);
     progress.clear();
     let (mut checked, Loaded { name, format, notes, content, .. }) = (checked?, &loaded);
     if let (Some(page), Content::Operations(history)) = (&args.html, content) {
         let model = if let Some(DataType::Object(model)) = args.model { Some(model) } else { None };
         write_page(page, (name, model), history, &checked)?;
     }
-    checked.lines.splice(..0, [format!("{name}: {}, {operations}", format.word())].into_iter().chain(remarks(notes)));
+    checked.lines.splice(
+        ..0,
+        [format!("{name}: {}, {operations}", format.word())].into_iter().chain(remarks(notes, args.order)),
+    );
     checked.json["file"] = json!(name);
     checked.json["format"] = json!(format.word());
     checked.json["operations"] = json!(loaded.operations);
@@ -76,14 +82,46 @@ fn one(path: &Path, args: &CheckArgs, quiet: bool) -> Result<Option<Checked>, Fa
     Ok(Some(checked))
 }
 
-/// Reports the lines that were skipped, and the numbers of named processes.
-fn remarks(notes: &Notes) -> Vec<String> {
+/// Checks a history in the order of its lines. Fails if the order of its times gives the opposite verdict.
+fn in_both_orders(loaded: &mut Loaded, args: &CheckArgs) -> Result<Checked, Failure> {
+    let checked = verdict::check(loaded, args)?;
+    let (Some(by_time), Some(line)) = (loaded.by_time.take(), loaded.notes.first_early) else { return Ok(checked) };
+
+    let by_lines = std::mem::replace(&mut loaded.content, Content::Operations(by_time));
+    let other = verdict::check(loaded, &CheckArgs { dot: None, ..args.clone() })?.kind;
+    loaded.content = by_lines;
+    match (checked.kind, other) {
+        (VerdictKind::Pass, VerdictKind::Violated) | (VerdictKind::Violated, VerdictKind::Pass) => {
+            Err(Failure::Bad(format!(
+                "{}:{line}: the times contradict the order of the lines: the verdict is `{}` by lines, but `{other}` \
+                 by time. Use `--order time` to sort the events, or `--order lines` if the clocks are wrong",
+                loaded.name, checked.kind
+            )))
+        }
+        _ => Ok(checked),
+    }
+}
+
+/// Reports what was unusual about the file, and the numbers of named processes.
+fn remarks(notes: &Notes, order: Option<Order>) -> Vec<String> {
     const NAMES_MAX: usize = 20;
-    let unknown = count(notes.unknown, "unknown line");
-    let skipped = notes.first_unknown.map(|first| format!("skipped    {unknown}; the first is line {first}"));
+    let mut lines = Vec::new();
+    if let Some(first) = notes.first_unknown {
+        lines.push(format!("skipped    {}; the first is line {first}", count(notes.unknown, "unknown line")));
+    }
+    if let Some(first) = notes.first_foreign {
+        lines.push(format!("encoding   bytes that are not UTF-8 were read as Latin-1; the first is in line {first}"));
+    }
+    if let (Some(first), None) = (notes.first_early, order) {
+        lines.push(format!("order      by lines, although line {first} has an earlier time than one above it"));
+    }
+
     let names: Vec<String> = notes.names.iter().take(NAMES_MAX).map(|(name, id)| format!("{id} is {name}")).collect();
-    let more = if notes.names.len() > NAMES_MAX { "; --json lists the others" } else { "" };
-    skipped.into_iter().chain((!names.is_empty()).then(|| format!("processes  {}{more}", names.join(", ")))).collect()
+    if !names.is_empty() {
+        let more = if notes.names.len() > NAMES_MAX { "; --json lists the others" } else { "" };
+        lines.push(format!("processes  {}{more}", names.join(", ")));
+    }
+    lines
 }
 
 /// Writes a checked history as a web page.

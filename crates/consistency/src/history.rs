@@ -5,6 +5,7 @@
 //! also take effect after the end of the history, or never.
 
 use crate::pairing::Pairing;
+use splitbrain_core::compact::Lookup;
 use std::fmt;
 
 /// A value without the notation of a particular format.
@@ -270,6 +271,19 @@ impl History {
     /// behaved.
     pub fn observes(&self) -> bool {
         self.operations.iter().any(Operation::observes)
+    }
+
+    /// Returns the first value that was read from a register, although no operation could have written it.
+    pub fn unwritten_value(&self) -> Option<&Value> {
+        let mut written = Lookup::new();
+        for operation in &self.operations {
+            let swapped = operation.asked.list().and_then(<[Value]>::last).filter(|_| operation.f == "cas");
+            written.insert((&operation.key, swapped.unwrap_or(&operation.asked)), ());
+        }
+        let mut reads = self.operations.iter().filter(|one| matches!(one.f.as_str(), "read" | "get"));
+        reads.find_map(|read| {
+            read.result().filter(|value| **value != Value::Nil && !written.contains_key(&(&read.key, *value)))
+        })
     }
 
     /// Pairs events into operations.

@@ -164,7 +164,7 @@ fn a_line_that_is_wrong_is_named() {
         ("INFO  jepsen.util - 0\t:invoke\t:read\n", 1, "has no value"),
         ("INFO  jepsen.core - starting\n", 1, "no operation of a client"),
         (&format!("{edn}{edn}"), 2, "what it asked on line 1 is still open"),
-        (&format!("{edn}{{:process 1, :type :ok, :f :read}}"), 2, "no operation open"),
+        (&format!("{edn}{{:process 1, :type :ok, :f :read, :value 1}}"), 2, "no operation open"),
         (&format!("{edn}{{:process 0, :type :ok, :f :write}}"), 2, "asked `read` on line 1"),
         (&format!("{edn}{{:process 0, :type :done, :f :read}}"), 2, "expected `:invoke`"),
         (&format!("{edn}{{:process 0, :type :ok"), 2, "column 1: this `{` is never closed: expected `}`"),
@@ -190,7 +190,7 @@ fn a_line_that_is_wrong_is_named() {
         (&tags, 2, "more than 16 tags"),
         (&log_deep, 1, "is not a value: brackets are nested more than"),
         (
-            &format!("{timed}{{:process 0, :type :ok, :f :read, :time 4}}"),
+            &format!("{timed}{{:process 0, :type :ok, :f :read, :value 1, :time 4}}"),
             2,
             "it ends at 4, but was asked at 5, on line 1",
         ),

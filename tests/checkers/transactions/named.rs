@@ -229,8 +229,8 @@ fn registers_know_what_reads_tell() {
 }
 
 #[test]
-fn a_register_may_have_held_one_value_before() {
-    shows("0 0-1 ok r x 7\n0 2-3 ok w x 1\n0 4-5 ok r x 1", "", "strict-serializable");
+fn a_value_that_nobody_wrote_is_not_taken_as_the_initial_one() {
+    shows("0 0-1 ok r x 7\n0 2-3 ok w x 1\n0 4-5 ok r x 1", "thin-air-read", "");
     shows("0 ok r x 7\n1 ok r x nil", "thin-air-read", "");
     shows("0 ok r x 7\n1 ok r x 8", "thin-air-read", "");
 }

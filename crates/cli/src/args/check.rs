@@ -15,7 +15,7 @@ pub(crate) struct CheckArgs {
     /// History files, store directories of Jepsen or Maelstrom, or - for standard input
     #[arg(required_unless_present = "models", value_name = "FILE")]
     pub files: Vec<PathBuf>,
-    /// File format: jepsen-log, edn, jsonl, json, plume, polysi or dbcop [default: detected]
+    /// File format: jepsen-log, edn, jsonl, json, plume, polysi, awdit or dbcop [default: detected]
     #[arg(long, value_parser = |word: &str| named("format", word, Format::ALL))]
     pub format: Option<Format>,
     /// Type of the objects, or workload: register, key-value, queue, mutex, lock, consensus, bank, counter,
@@ -30,6 +30,12 @@ pub(crate) struct CheckArgs {
     #[arg(long, value_name = "VALUE", allow_negative_numbers = true)]
     #[arg(value_parser = |text: &str| edn::parse_value(text, 1).map_err(|bad| bad.message))]
     pub initial: Option<Value>,
+    /// Let each register of transactions begin with the only value that is read from it but never written
+    #[arg(long, conflicts_with_all = ["initial", "convert"])]
+    pub unknown_initial: bool,
+    /// What decides the order of events if their times and their lines disagree [default: that is an error]
+    #[arg(long, value_name = "BY")]
+    pub order: Option<Order>,
     /// Allow negative balances in a bank
     #[arg(long)]
     pub negative_balances: bool,
@@ -68,6 +74,14 @@ pub(crate) enum Converted {
     Edn,
     /// The same fields as JSON, one object per line
     Jsonl,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+pub(crate) enum Order {
+    /// Sort the events by time, as for the joined logs of several clients
+    Time,
+    /// Keep the order of the lines, as for clients whose clocks differ
+    Lines,
 }
 
 /// What the operations of a history mean.
@@ -110,6 +124,7 @@ pub(crate) enum Consistency {
 impl std::str::FromStr for Consistency {
     type Err = String;
     fn from_str(word: &str) -> Result<Self, String> {
+        let word = &word.to_ascii_lowercase();
         if word == "all" {
             return Ok(Consistency::All);
         }
@@ -138,6 +153,6 @@ impl std::str::FromStr for Consistency {
 /// Finds the value with this name. The error suggests the nearest name.
 fn named<T: Copy>(what: &str, word: &str, all: &[(&str, T)]) -> Result<T, String> {
     let names: Vec<&str> = all.iter().map(|(name, _)| *name).collect();
-    let found = all.iter().find(|(name, _)| *name == word);
+    let found = all.iter().find(|(name, _)| name.eq_ignore_ascii_case(word));
     found.map(|(_, named)| *named).ok_or_else(|| unknown(what, word, &names))
 }

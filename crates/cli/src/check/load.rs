@@ -1,7 +1,8 @@
-//! Reads the history for `check` from a file, a store directory or standard input.
+//! Reads the history for `check` from a file or from standard input.
 
-use crate::args::{CheckArgs, DataType};
+use crate::args::{CheckArgs, DataType, Order};
 use crate::output::{Failure, Progress, plain};
+use flate2::read::MultiGzDecoder;
 use splitbrain_consistency::format::{Format, Notes, Reader};
 use splitbrain_consistency::history::{BadLine, Event, History, Kind};
 use splitbrain_consistency::pairing::Pairing;
@@ -9,13 +10,15 @@ use splitbrain_consistency::transactions::{Builder, are_steps};
 use splitbrain_report::table::count;
 use std::fs::File;
 use std::io::{self, Read};
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 pub(super) struct Loaded {
     pub name: String,
     pub format: Format,
     pub notes: Notes,
     pub content: Content,
+    /// The history in the order of its times, if that differs from the order of its lines and the user chose neither.
+    pub by_time: Option<History>,
     pub operations: u64,
     /// The approximate memory that the history takes during its check.
     pub bytes: u64,
@@ -29,10 +32,6 @@ pub(super) enum Content {
     TooLarge,
 }
 
-/// The files that can contain the history of a store directory, the most precise first.
-const STORED: [&str; 6] =
-    ["history.edn", "history.jsonl", "history.json", "history.bincode", "history.txt", "jepsen.log"];
-
 /// The approximate memory for an event and its share of an operation and of the checker's tables, without its value.
 const EVENT_BYTES: u64 = 400;
 
@@ -40,37 +39,24 @@ pub(super) fn in_file(name: &str, bad: &BadLine) -> Failure {
     Failure::Bad(format!("{name}:{}: {}", bad.line, bad.message))
 }
 
-fn find(path: &Path) -> Result<PathBuf, Failure> {
-    if !path.is_dir() {
-        return Ok(path.to_owned());
-    }
-    let mut files =
-        ["", "latest", "current"].into_iter().flat_map(|test| STORED.map(|file| path.join(test).join(file)));
-    if let Some(file) = files.find(|file| file.is_file()) {
-        return Ok(file);
-    }
-    // `run --out` and Jepsen nest directories for the test and the run.
-    let entries = path.read_dir().into_iter().flatten().flatten();
-    let inner: Vec<_> = entries.filter(|entry| entry.file_type().is_ok_and(|kind| kind.is_dir())).collect();
-    if let [only] = &inner[..] {
-        return find(&only.path());
-    }
-    let (path, names) = (path.display(), STORED.join(", "));
-    Err(Failure::Bad(format!("{path} is a directory without a history: expected {names}, or a single subdirectory")))
-}
-
 pub(super) fn load(path: &Path, args: &CheckArgs, progress: &mut Progress) -> Result<Loaded, Failure> {
-    let path = find(path)?;
     let name = path.display().to_string();
     let unreadable = |why| Failure::Bad(format!("{name} cannot be read: {}", plain(&why)));
-    let input: Box<dyn Read> =
-        if name == "-" { Box::new(io::stdin().lock()) } else { Box::new(File::open(&path).map_err(unreadable)?) };
+    let mut input: Box<dyn Read> =
+        if name == "-" { Box::new(io::stdin().lock()) } else { Box::new(File::open(path).map_err(unreadable)?) };
+
+    let mut start = Vec::new();
+    input.by_ref().take(2).read_to_end(&mut start).map_err(unreadable)?;
+    let is_gzip = start == [0x1f, 0x8b];
+    let input = io::Cursor::new(start).chain(input);
+    let input: Box<dyn Read> = if is_gzip { Box::new(MultiGzDecoder::new(input)) } else { Box::new(input) };
     read(input, &name, args, progress).map_err(|bad| in_file(&name, &bad))
 }
 
 fn read(input: impl Read, name: &str, args: &CheckArgs, progress: &mut Progress) -> Result<Loaded, BadLine> {
     let mut reader = Reader::new(input, args.format)?;
-    let needs_events = args.html.is_some() || args.convert.is_some();
+    reader.allows_any_times = args.order.is_some();
+    let needs_events = args.html.is_some() || args.convert.is_some() || args.order == Some(Order::Time);
     let mut may_stream = !needs_events && matches!(args.model, None | Some(DataType::Transactions(_)));
     let (mut events, mut streamed) = (Vec::new(), None::<(Pairing, Builder)>);
     let (mut operations, mut bytes) = (0, 0);
@@ -84,12 +70,14 @@ fn read(input: impl Read, name: &str, args: &CheckArgs, progress: &mut Progress)
         operations += batch.iter().filter(|event| event.kind == Kind::Invoke).count() as u64;
         events.extend(batch);
         if let Some((pairing, builder)) = &mut streamed {
+            reader.forget_times();
             for event in events.drain(..) {
                 pairing.add(&event)?.map_or(Ok(()), |operation| builder.add_operation(&operation))?;
             }
         }
         progress.say(&format!("{name}: {} read", count(operations, "operation")));
     }
+    let mut by_time = None;
     let content = match streamed {
         _ if !fits(bytes) => Content::TooLarge,
         Some((pairing, mut builder)) => {
@@ -97,12 +85,19 @@ fn read(input: impl Read, name: &str, args: &CheckArgs, progress: &mut Progress)
             Content::Transactions(builder)
         }
         None => {
+            if args.order == Some(Order::Time) {
+                events = reader.sorted(events)?;
+            } else if args.order.is_none() && reader.notes.first_early.is_some() {
+                // If the times alone give no history, because some are missing, only the lines remain.
+                by_time = reader.sorted(events.clone()).and_then(|sorted| reader.history(sorted)).ok();
+            }
             let history = reader.history(events)?;
             operations = history.operations.len() as u64;
             Content::Operations(history)
         }
     };
-    Ok(Loaded { name: name.to_owned(), format: reader.format, notes: reader.notes, content, operations, bytes })
+    let Reader { format, notes, .. } = reader;
+    Ok(Loaded { name: name.to_owned(), format, notes, content, by_time, operations, bytes })
 }
 
 /// Returns whether the first events are plain transactions, so that the rest can be converted one by one.

@@ -1,5 +1,6 @@
 //! Selects the checker for a history, and rejects options that it would ignore.
 
+use super::guesses;
 use super::load::{Content, Loaded, in_file};
 use crate::args::{CheckArgs, Consistency, DataType};
 use crate::output::Failure;
@@ -74,6 +75,10 @@ fn unless_vacuous(mut checked: Checked, observes: bool) -> Checked {
     checked
 }
 
+fn are_registers(history: &History) -> bool {
+    history.operations.iter().all(|one| matches!(one.f.as_str(), "read" | "get" | "write" | "put" | "set" | "cas"))
+}
+
 impl Check<'_> {
     fn at<T>(&self, result: Result<T, BadLine>) -> Result<T, Failure> {
         result.map_err(|bad| in_file(self.name, &bad))
@@ -99,11 +104,12 @@ impl Check<'_> {
         let model = self.model.or_else(detected);
         let is_bank = model == Some(DataType::Workload(Workload::Bank));
         self.require(is_bank || !args.negative_balances, "--negative-balances needs the history of a bank")?;
-        let needs_transactions = args.dot.is_some() || args.sequential_keys || args.linearizable_keys;
-        let why = "--dot, --sequential-keys and --linearizable-keys need a history of transactions";
+        let needs_transactions =
+            args.dot.is_some() || args.sequential_keys || args.linearizable_keys || args.unknown_initial;
+        let why = "--dot, --sequential-keys, --linearizable-keys and --unknown-initial need a history of transactions";
         self.require(!needs_transactions || matches!(model, Some(DataType::Transactions(_))), why)?;
         let checked = match model {
-            Some(DataType::Workload(workload)) => return self.workload(history, workload),
+            Some(DataType::Workload(workload)) => self.workload(history, workload)?,
             Some(DataType::Transactions(_)) => match RecordedTransactions::of(history) {
                 Some(recorded) => self.accounts(history, &recorded)?,
                 None => return self.transactions(self.builder(history)?),
@@ -118,7 +124,24 @@ impl Check<'_> {
                 report::consistency::answers(&answers)
             }
         };
-        Ok(unless_vacuous(checked, history.observes()))
+
+        // A workload counts its results itself.
+        let mut checked = unless_vacuous(checked, history.observes() || matches!(model, Some(DataType::Workload(_))));
+        if let (Some(model), None) = (model, self.model) {
+            guesses::of_model(&mut checked, model);
+        }
+        if is_bank && args.initial.is_none() {
+            guesses::of_total(&mut checked);
+        }
+        let may_lack_initial = checked.kind == VerdictKind::Violated && args.initial.is_none();
+        if may_lack_initial
+            && matches!(model, Some(DataType::Object(_)))
+            && are_registers(history)
+            && let Some(value) = history.unwritten_value()
+        {
+            guesses::of_initial(&mut checked, &value.to_string(), false);
+        }
+        Ok(checked)
     }
 
     fn workload(&self, history: &History, workload: Workload) -> Result<Checked, Failure> {
@@ -135,10 +158,9 @@ impl Check<'_> {
     }
 
     fn objects(&self, history: &mut History, model: Model) -> Result<Checked, Failure> {
-        const OF_REGISTERS: [&str; 6] = ["read", "get", "write", "put", "set", "cas"];
         let initial = self.args.initial.clone().unwrap_or(Value::Nil);
-        let are_registers = history.operations.iter().all(|one| OF_REGISTERS.contains(&one.f.as_str()));
-        self.require(are_registers || initial == Value::Nil, "--initial needs registers: only reads, writes and cas")?;
+        let why = "--initial needs registers: only reads, writes and cas";
+        self.require(are_registers(history) || initial == Value::Nil, why)?;
         if self.args.html.is_none() {
             history.events = Vec::new();
         }
@@ -202,7 +224,8 @@ impl Check<'_> {
 
     fn transactions(&self, mut builder: Builder) -> Result<Checked, Failure> {
         let args = self.args;
-        let usual = (self.format == Format::Plume).then_some(&Value::Int(0));
+        let usual = (self.format == Format::Plume && !args.unknown_initial).then_some(&Value::Int(0));
+        builder.has_unknown_initial = args.unknown_initial;
         builder.initial = args.initial.as_ref().or(usual).map(Value::to_string);
         let history = builder.finish();
         let all = report::transactions::applicable(&history);
@@ -224,7 +247,17 @@ impl Check<'_> {
         if let Some(path) = &args.dot {
             write_files(&[NewFile::text(path.clone(), &report::transactions::dot(&history, &judged, asked))])?;
         }
-        Ok(unless_vacuous(report::transactions::checked(&history, &judged, asked), history.observes()))
+
+        let mut checked = unless_vacuous(report::transactions::checked(&history, &judged, asked), history.observes());
+        let is_violated = checked.kind == VerdictKind::Violated;
+        let is_default = self.consistency.is_none() && self.model != Some(DataType::Transactions(asked));
+        let may_lack_initial = is_violated && args.initial.is_none() && !args.unknown_initial;
+        if may_lack_initial && let Some(value) = history.unwritten_value() {
+            guesses::of_initial(&mut checked, value, true);
+        } else if let (Some(model), true) = (asked, is_violated && is_default) {
+            guesses::of_consistency(&mut checked, model.name());
+        }
+        Ok(checked)
     }
 
     /// Returns the model of transactions that has the same name as a model of single operations.

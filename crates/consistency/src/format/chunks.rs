@@ -1,6 +1,8 @@
 //! Splits a stream into chunks that can be parsed on their own, so that a large file is never in memory as a whole.
 
+use crate::format::sessions::is_bincode;
 use crate::history::BadLine;
+use splitbrain_core::text::Decoder;
 use std::io::Read;
 
 /// The number of bytes that are read at a time.
@@ -21,19 +23,26 @@ pub(super) enum Cut {
 
 pub(super) struct Chunks<R> {
     input: R,
+    /// `None` for a binary file.
+    decoder: Option<Decoder>,
     pub buffer: Vec<u8>,
+    /// The first line that is not UTF-8.
+    pub first_foreign: Option<u32>,
     is_finished: bool,
     /// The number of lines before the buffer.
     lines: u32,
 }
 
 impl<R: Read> Chunks<R> {
-    /// Reads the first block, without the byte order mark that some editors write.
+    /// Reads the first block, and detects the encoding.
     pub fn new(input: R) -> Result<Self, BadLine> {
-        let mut chunks = Chunks { input, buffer: Vec::new(), is_finished: false, lines: 0 };
+        let mut chunks =
+            Chunks { input, decoder: None, buffer: Vec::new(), first_foreign: None, is_finished: false, lines: 0 };
         chunks.fill()?;
-        if chunks.buffer.starts_with("\u{feff}".as_bytes()) {
-            chunks.buffer.drain(..3);
+        if !is_bincode(&chunks.buffer) {
+            let block = std::mem::take(&mut chunks.buffer);
+            let decoder = Decoder::new(&block).map_err(|message| BadLine { line: 1, message })?;
+            chunks.decoder.insert(decoder).push(&block, chunks.is_finished, &mut chunks.buffer);
         }
         Ok(chunks)
     }
@@ -44,8 +53,13 @@ impl<R: Read> Chunks<R> {
             return Err(bad(format!("an event, or a file that is read as a whole, has at most {CHUNK_MAX} bytes")));
         }
         let wanted = BLOCK.max(self.buffer.len() as u64);
-        let count = self.input.by_ref().take(wanted).read_to_end(&mut self.buffer);
+        let mut block = Vec::new();
+        let count = self.input.by_ref().take(wanted).read_to_end(&mut block);
         self.is_finished = (count.map_err(|error| bad(format!("the file cannot be read: {error}")))? as u64) < wanted;
+        match &mut self.decoder {
+            Some(decoder) => decoder.push(&block, self.is_finished, &mut self.buffer),
+            None => self.buffer.append(&mut block),
+        }
         Ok(())
     }
 
@@ -76,12 +90,26 @@ impl<R: Read> Chunks<R> {
         let before = self.lines;
         let too_long = || BadLine { line: before, message: "a history has at most 2,000,000,000 lines".to_owned() };
         self.lines = Some(before + count(&chunk)).filter(|lines| *lines <= 2_000_000_000).ok_or_else(too_long)?;
-        let text = String::from_utf8(chunk).map_err(|error| BadLine {
-            line: before + count(&error.as_bytes()[..error.utf8_error().valid_up_to()]) + 1,
-            message: "this line is not UTF-8".to_owned(),
-        })?;
+        let mut text = String::from_utf8(chunk).unwrap_or_else(|error| {
+            self.first_foreign.get_or_insert(before + count(&error.as_bytes()[..error.utf8_error().valid_up_to()]) + 1);
+            with_latin_1(error.as_bytes())
+        });
+        // Files that were joined keep their byte order marks.
+        if !text.is_ascii() {
+            text = text.trim_start_matches('\u{feff}').replace("\n\u{feff}", "\n");
+        }
         Ok((!text.is_empty()).then_some((text, before)))
     }
+}
+
+/// Reads the bytes that are not UTF-8 as Latin-1. One replacement character would make different values equal.
+fn with_latin_1(bytes: &[u8]) -> String {
+    let mut text = String::with_capacity(bytes.len());
+    for part in bytes.utf8_chunks() {
+        text.push_str(part.valid());
+        text.extend(part.invalid().iter().copied().map(char::from));
+    }
+    text
 }
 
 /// Returns the end of the last complete event in EDN or JSON, and the bracket that encloses it, if any does.

@@ -173,7 +173,8 @@ fn event(form: &Edn<'_>, line: u32, notes: &mut Notes) -> Result<Option<Event>, 
             return Err(bad(line, format!("{found} is not an event: expected a map, or `[process type f value]`")));
         }
     }
-    fields.event(line, notes)
+    let names = || if let Edn::Map(map) = form { map.keys().map(Edn::to_string).collect() } else { Vec::new() };
+    fields.event(line, notes, &names)
 }
 
 /// Reads one value. The reader of Jepsen's log lines uses this function, too.

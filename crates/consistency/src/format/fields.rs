@@ -1,5 +1,6 @@
 //! Creates events from their fields, which are the same in EDN, in JSON and in Jepsen's logs.
 
+use crate::format::times::{Stamp, stamp};
 use crate::history::{BadLine, Event, Kind, Value, WRITES};
 use crate::workloads::FINAL_READ;
 use std::collections::BTreeMap;
@@ -20,6 +21,16 @@ pub struct Notes {
     pub(super) known: u64,
     /// The consistency model that the history declares.
     pub promised: Option<String>,
+    /// The first line with bytes that are not UTF-8. They were read as Latin-1.
+    pub first_foreign: Option<u32>,
+    /// The first line whose time is earlier than one above it.
+    pub first_early: Option<u32>,
+    /// The time of each event of the current chunk, unless the format has no other times than those in its events.
+    pub(super) stamps: Vec<Option<Stamp>>,
+    pub(super) has_calls: bool,
+    /// Whether a logger of Jepsen has written an event, and whether the next line may continue an error.
+    pub(super) has_logger: bool,
+    pub(super) is_in_error: bool,
 }
 
 /// The fields of an event. A missing process is 0, and a missing `f` is `txn`, as in Elle.
@@ -33,6 +44,8 @@ pub(super) struct Fields {
     error: Option<Value>,
     time: Option<Value>,
     is_final: Option<Value>,
+    /// A time that is compared with other times, but has no known unit.
+    timestamp: Option<Value>,
 }
 
 impl Fields {
@@ -46,6 +59,7 @@ impl Fields {
             "value" => &mut self.value,
             "error" => &mut self.error,
             "time" | "time_ns" => &mut self.time,
+            "timestamp" | "ts" => &mut self.timestamp,
             "final?" => &mut self.is_final,
             _ => return None,
         })
@@ -58,8 +72,13 @@ impl Fields {
         Fields { process, kind, f, value, error, ..Fields::default() }
     }
 
-    /// Returns the event, or `None` if it does not belong to a client.
-    pub fn event(self, line: u32, notes: &mut Notes) -> Result<Option<Event>, BadLine> {
+    /// Returns the event, or `None` if it does not belong to a client. `names` lists all its fields for an error.
+    pub fn event(
+        self,
+        line: u32,
+        notes: &mut Notes,
+        names: &dyn Fn() -> Vec<String>,
+    ) -> Result<Option<Event>, BadLine> {
         let bad = |field: &str, found: Option<&Value>, expected: &str| {
             let found = found.map_or("missing".to_owned(), |found| quoted(&found.to_string()));
             BadLine { line, message: format!("`:{field}` is {found}: expected {expected}") }
@@ -88,8 +107,32 @@ impl Fields {
             Some(Value::Word(f) | Value::Text(f)) => f,
             Some(other) => return Err(bad("f", Some(&other), "a keyword such as `:read`")),
         };
+
+        // Jepsen leaves out a value that says nothing. If it is needed, nil in its place would hide every mistake.
+        notes.has_calls |= kind == Kind::Invoke;
+        if self.value.is_none() && needs_value(&f, kind, notes.has_calls) {
+            let message = format!(
+                "`:value` is missing: expected it in the `{}` of a `{f}`, even if it is nil; found {}",
+                kind.word(),
+                quoted(&names().join(", "))
+            );
+            return Err(BadLine { line, message });
+        }
+
+        notes.stamps.push(self.time.as_ref().or(self.timestamp.as_ref()).and_then(stamp));
         let (value, time) = (self.value.unwrap_or(Value::Nil), self.time.as_ref().and_then(Value::int));
         Ok(Some(Event { line, process, kind, f, key: self.key, value, error: self.error, time }))
+    }
+}
+
+/// Returns whether the value of an event is the argument or the result of its operation.
+pub(super) fn needs_value(f: &str, kind: Kind, has_calls: bool) -> bool {
+    let has_argument = WRITES.contains(&f) || matches!(f, "cas" | "txn" | "add" | "broadcast" | "propose");
+    let has_result = matches!(f, "read" | FINAL_READ | "get" | "txn" | "dequeue" | "drain" | "generate" | "learn");
+    match kind {
+        Kind::Invoke => has_argument,
+        Kind::Ok => has_result || (has_argument && !has_calls),
+        Kind::Fail | Kind::Info => false,
     }
 }
 

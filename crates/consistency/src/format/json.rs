@@ -24,15 +24,16 @@ pub(super) fn events(text: &str, notes: &mut Notes) -> Result<Vec<Event>, BadLin
         let Some(object) = objects.next() else { return Ok(events) };
         let wrong = |error| invalid(&error, line, r#"an event such as {"process":0,"type":"invoke","f":"read"}"#);
         let mut fields = Fields::default();
-        for (name, raw) in object.map_err(wrong)? {
+        let object = object.map_err(wrong)?;
+        for (name, raw) in &object {
             if name == "op" {
                 return Err(BadLine { line, message: "events with `op` must be one object per line".to_owned() });
             }
-            if let Some(field) = fields.named(&name) {
+            if let Some(field) = fields.named(name) {
                 *field = Some(value(raw).map_err(wrong)?);
             }
         }
-        events.extend(fields.event(line, notes)?);
+        events.extend(fields.event(line, notes, &|| object.keys().map(Cow::to_string).collect())?);
         line += newlines(&next[..objects.byte_offset()]);
         rest = &next[objects.byte_offset()..];
     }

@@ -7,7 +7,7 @@
 //! becomes a number. So `put k1 5` matches both a read of `"value":5` and a read of `"value":"5"`. The module
 //! `own_transactions` reads transactions.
 
-use crate::format::fields::kind;
+use crate::format::fields::{kind, needs_value};
 use crate::format::own_transactions;
 use crate::history::{BadLine, Event, Kind, Value};
 use serde::Deserialize;
@@ -56,11 +56,16 @@ pub fn events(text: &str) -> Result<Vec<Event>, BadLine> {
 const SHAPE: &str = r#"expected `{"process":0,"type":"invoke","op":"get k1"}`"#;
 
 fn read(text: &str, line: u32) -> Result<Line, BadLine> {
-    serde_json::from_str(text).map_err(|error| {
+    let read: Line = serde_json::from_str(text).map_err(|error| {
         let what = error.to_string();
         let what = what.split(" at line ").next().unwrap_or_default();
         BadLine { line, message: format!("column {}: {what}: {SHAPE}", error.column()) }
-    })
+    })?;
+    let f = read.op.split_whitespace().next().unwrap_or_default();
+    if read.kind == "ok" && read.value.is_null() && needs_value(f, Kind::Ok, true) && !text.contains("\"value\"") {
+        return Err(BadLine { line, message: format!("`value` is missing: expected the result of `{f}`, or null") });
+    }
+    Ok(read)
 }
 
 fn shows_string(answer: &serde_json::Value) -> bool {

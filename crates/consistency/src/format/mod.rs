@@ -1,4 +1,4 @@
-//! Formats of recorded histories: those of Jepsen, Knossos, Elle, Plume, PolySI and dbcop, and our own JSON lines.
+//! Formats of recorded histories: those of Jepsen, Knossos, Elle, Plume, PolySI, AWDIT and dbcop, and our own.
 //!
 //! All formats are converted to the same events. An error names the line that cannot be understood. Events that do not
 //! belong to clients, such as those of Jepsen's nemesis, are skipped.
@@ -17,6 +17,7 @@ mod own_transactions;
 mod promise;
 mod read;
 mod sessions;
+mod times;
 mod write;
 
 pub use convert::converted;

@@ -22,6 +22,6 @@ pub fn promised(text: &str, format: Format) -> Option<String> {
                 _ => None,
             }
         }
-        Format::JepsenLog | Format::Json | Format::Plume | Format::Dbcop => None,
+        Format::JepsenLog | Format::Json | Format::Plume | Format::Dbcop | Format::Awdit => None,
     }
 }

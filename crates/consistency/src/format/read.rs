@@ -2,6 +2,7 @@
 
 use crate::format::chunks::{Chunks, Cut};
 use crate::format::fields::{Notes, quoted};
+use crate::format::times::{Timeline, stamp};
 use crate::format::{edn, independent, jepsen_log, json, json_lines, own_transactions, promised, sessions};
 use crate::history::{BadLine, Event, History, Kind, Value};
 use crate::workloads::FINAL_READ;
@@ -23,6 +24,8 @@ pub enum Format {
     Plume,
     /// dbcop's text, JSON or bincode.
     Dbcop,
+    /// The text of AWDIT's tests: `w 1 2`.
+    Awdit,
 }
 
 impl Format {
@@ -35,6 +38,7 @@ impl Format {
         ("plume", Format::Plume),
         ("polysi", Format::Plume),
         ("dbcop", Format::Dbcop),
+        ("awdit", Format::Awdit),
     ];
 
     /// Returns the name on the command line.
@@ -47,7 +51,7 @@ impl Format {
     /// # Errors
     /// Returns an error if the text is empty or matches none of the formats.
     pub fn of(text: &str) -> Result<Format, BadLine> {
-        let text = text.strip_prefix('\u{feff}').unwrap_or(text);
+        let text = &*jepsen_log::without_colours(text.strip_prefix('\u{feff}').unwrap_or(text));
         let Some((first, line)) = content(text).next() else {
             return Err(BadLine { line: 1, message: "the file is empty: expected a history".to_owned() });
         };
@@ -55,18 +59,24 @@ impl Format {
         let begins = |all: &[&str]| all.iter().any(|one| start.starts_with(one));
         let name = start.trim_start_matches('-').strip_prefix('[').unwrap_or_default();
         let operator = name.trim_start_matches(|c: char| c.is_alphanumeric() || c == '_').get(..2);
+        let step = content(text).find(|(line, _)| !line.trim_matches(['-', '=']).is_empty());
+        // A log may begin with a date or a level in brackets.
+        let has_prefix = first.starts_with(['[', '(', '#']) && !first.contains('{') && !first.ends_with([']', ')']);
+        let has_events = || text.lines().any(jepsen_log::is_event);
+        let is_log = first.contains(" jepsen.") || (has_prefix && has_events()) || jepsen_log::is_event(first);
         Ok(match operator {
             Some(":=" | "==") => Format::Dbcop,
             _ if begins(&["[[{\"", "[[]", "{\"params\"", "{\"data\":[["]) => Format::Dbcop,
             _ if begins(&["[{\""]) => Format::Json,
             _ if begins(&["{\""]) => Format::JsonLines,
             _ if begins(&["r(", "w("]) => Format::Plume,
-            _ if begins(&["{", "[", "(", "#"]) && !first.contains(" jepsen.") => Format::Edn,
+            _ if begins(&["{", "[", "(", "#"]) && !is_log => Format::Edn,
+            _ if step.is_some_and(|(line, _)| sessions::awdit_step(line).is_some()) => Format::Awdit,
             _ if text.lines().any(jepsen_log::is_known) => Format::JepsenLog,
             _ => {
                 let message = format!(
                     "{} is in an unknown format: expected EDN such as `{{:process 0, :type :invoke, :f :read}}`, the \
-                     same in JSON, Jepsen's log or history.txt, or a history of Plume, PolySI or dbcop",
+                     same in JSON, Jepsen's log or history.txt, or a history of Plume, PolySI, AWDIT or dbcop",
                     quoted(first)
                 );
                 return Err(BadLine { line, message });
@@ -102,6 +112,9 @@ pub struct Reader<R> {
     pub format: Format,
     /// What the reader has noticed so far.
     pub notes: Notes,
+    /// Whether times may contradict the order of the lines. See [`Reader::sorted`].
+    pub allows_any_times: bool,
+    timeline: Timeline,
     chunks: Chunks<R>,
     /// The parser for a chunk of text, and where chunks may end. `None` for bincode.
     parser: Option<(Parse, Cut)>,
@@ -113,9 +126,10 @@ impl<R: Read> Reader<R> {
     /// # Errors
     /// Returns an error if the stream cannot be read or has an unknown format.
     pub fn new(input: R, format: Option<Format>) -> Result<Self, BadLine> {
-        let chunks = Chunks::new(input)?;
+        let (chunks, timeline, allows_any_times) = (Chunks::new(input)?, Timeline::default(), false);
         if format.is_none_or(|format| format == Format::Dbcop) && sessions::is_bincode(&chunks.buffer) {
-            return Ok(Reader { format: Format::Dbcop, notes: Notes::default(), chunks, parser: None });
+            let (format, notes) = (Format::Dbcop, Notes::default());
+            return Ok(Reader { format, notes, allows_any_times, timeline, chunks, parser: None });
         }
         let head = String::from_utf8_lossy(&chunks.buffer);
         let (format, start) = (format.map_or_else(|| Format::of(&head), Ok)?, squeezed(&head));
@@ -128,21 +142,25 @@ impl<R: Read> Reader<R> {
             }
             Format::JsonLines | Format::Json => (json::events, Cut::Brackets(start.starts_with('['))),
             Format::Plume => (|text, _| sessions::plume(text), Cut::Never),
+            Format::Awdit => (|text, _| sessions::awdit(text), Cut::Never),
             Format::Dbcop if start.contains('{') => (|text, _| sessions::dbcop_json(text), Cut::Never),
             Format::Dbcop => (|text, _| sessions::dbcop_text(text), Cut::Never),
         };
         let notes = Notes { promised: promised(&head, format), ..Notes::default() };
-        Ok(Reader { format, notes, chunks, parser: Some(parser) })
+        Ok(Reader { format, notes, allows_any_times, timeline, chunks, parser: Some(parser) })
     }
 
     /// Returns the next events, or `None` at the end.
     ///
     /// # Errors
     /// Returns the first line that cannot be understood, or the first unknown line of a log in which most are unknown.
+    /// Also returns an error if the times contradict the order of the lines.
     pub fn batch(&mut self) -> Result<Option<Vec<Event>>, BadLine> {
         let Some((parse, cut)) = self.parser else {
             let bytes = self.chunks.rest()?;
-            return (!bytes.is_empty()).then(|| sessions::dbcop_bincode(&bytes)).transpose();
+            let events = (!bytes.is_empty()).then(|| sessions::dbcop_bincode(&bytes)).transpose()?;
+            self.add_times(events.as_deref().unwrap_or_default())?;
+            return Ok(events);
         };
         let Notes { known, unknown, first_unknown, .. } = self.notes;
         let Some((text, before)) = self.chunks.next(cut)? else {
@@ -152,7 +170,36 @@ impl<R: Read> Reader<R> {
         let mut events = parse(&text, &mut self.notes).map_err(|bad| BadLine { line: bad.line + before, ..bad })?;
         events.iter_mut().for_each(|event| event.line += before);
         self.notes.first_unknown = first_unknown.or(self.notes.first_unknown.map(|line| line + before));
+        self.notes.first_foreign = self.chunks.first_foreign;
+        self.add_times(&events)?;
         Ok(Some(events))
+    }
+
+    fn add_times(&mut self, events: &[Event]) -> Result<(), BadLine> {
+        let mut stamps = std::mem::take(&mut self.notes.stamps).into_iter();
+        for event in events {
+            let stamp = stamps.next().unwrap_or_else(|| stamp(&Value::Int(event.time?)));
+            self.timeline.add(event, stamp).or_else(|bad| if self.allows_any_times { Ok(()) } else { Err(bad) })?;
+        }
+        // A logger notes when it writes a line, so only a contradiction counts.
+        self.notes.first_early = self.timeline.first_early.filter(|_| !self.notes.has_logger);
+        Ok(())
+    }
+
+    /// Sorts all events of the stream by their times.
+    ///
+    /// # Errors
+    /// Returns the first event that has no time.
+    ///
+    /// # Panics
+    /// Panics if some of the events are missing, or after [`Reader::forget_times`].
+    pub fn sorted(&self, events: Vec<Event>) -> Result<Vec<Event>, BadLine> {
+        self.timeline.sorted(events)
+    }
+
+    /// Frees the memory that [`Reader::sorted`] would need for the events so far.
+    pub fn forget_times(&mut self) {
+        self.timeline.stamps.clear();
     }
 
     fn all(&mut self) -> Result<Vec<Event>, BadLine> {

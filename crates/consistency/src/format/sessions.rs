@@ -1,6 +1,7 @@
 //! Formats that list the transactions of each session, without any times.
 //!
 //! - Plume and PolySI: one step per line, `r(key,value,session,transaction)` or `w(…)`. Transaction -1 is aborted.
+//! - AWDIT: one step per line, `r key value` or `w …`, with `-----` between transactions and `=====` between sessions.
 //! - dbcop's text: `[x:=1 y==2 z==?]`, with `!` after an aborted transaction and `---` between sessions.
 //! - dbcop's JSON: `[[{"events":[{"Write":{"variable":0,"version":1}}],"committed":true}]]`, perhaps in a field `data`.
 //! - dbcop's older `history.bincode`.
@@ -12,6 +13,7 @@ use crate::format::json::invalid;
 use crate::history::{BadLine, Event, Kind, Value};
 use serde::Deserialize;
 use splitbrain_core::compact::{CompactSort, Lookup};
+use std::collections::BTreeSet;
 
 fn step(writes: bool, key: Value, value: Value) -> Value {
     Value::List(vec![Value::Word(if writes { "w" } else { "r" }.to_owned()), key, value])
@@ -64,6 +66,52 @@ pub(super) fn plume(text: &str) -> Result<Vec<Event>, BadLine> {
     Ok(interleaved(found.into_iter().map(|(session, line, ok, steps)| transaction(session, line, ok, steps)).collect()))
 }
 
+/// Reads a line of AWDIT's format.
+pub(super) fn awdit_step(text: &str) -> Option<Value> {
+    let [kind @ ("r" | "w"), key, value] = text.split_whitespace().collect::<Vec<_>>()[..] else { return None };
+    Some(step(kind == "w", number(key)?, number(value)?))
+}
+
+pub(super) fn awdit(text: &str) -> Result<Vec<Event>, BadLine> {
+    let (mut events, mut session, mut steps, mut begin) = (Vec::new(), 1, Vec::new(), 0);
+    for (text, line) in text.lines().map(str::trim).chain(["="]).zip(1..).filter(|(text, _)| !text.is_empty()) {
+        let ends_session = text.bytes().all(|byte| byte == b'=');
+        if ends_session || text.bytes().all(|byte| byte == b'-') {
+            events.extend((!steps.is_empty()).then(|| transaction(session, begin, true, std::mem::take(&mut steps))));
+            session += u64::from(ends_session);
+            continue;
+        }
+
+        let expected = "`r KEY VALUE` or `w KEY VALUE` with integers, `-----` or `=====`";
+        let message = || format!("{} is not a step: expected {expected}", quoted(text));
+        begin = if steps.is_empty() { line } else { begin };
+        steps.push(awdit_step(text).ok_or_else(|| BadLine { line, message: message() })?);
+    }
+    Ok(interleaved(events))
+}
+
+/// In dbcop, version 0 of a key is its initial value, unless somebody writes that version.
+fn with_initial_zeros(mut events: Vec<Event>) -> Vec<Event> {
+    let mut written = BTreeSet::new();
+    for step in events.iter().filter_map(|event| event.value.list()).flatten() {
+        if let Some([f, key, Value::Int(0)]) = step.list() {
+            written.extend((f.word() == Some("w")).then(|| key.clone()));
+        }
+    }
+    for event in &mut events {
+        let Value::List(steps) = &mut event.value else { continue };
+        for step in steps {
+            if let Value::List(words) = step
+                && let [_, key, value @ Value::Int(0)] = &mut words[..]
+                && !written.contains(key)
+            {
+                *value = Value::Nil;
+            }
+        }
+    }
+    events
+}
+
 pub(super) fn dbcop_text(text: &str) -> Result<Vec<Event>, BadLine> {
     let parse = |word: &str| {
         let (key, value) = word.split_once(":=").or_else(|| word.split_once("=="))?;
@@ -86,7 +134,7 @@ pub(super) fn dbcop_text(text: &str) -> Result<Vec<Event>, BadLine> {
             rest = after.strip_prefix('!').unwrap_or(after).trim_start();
         }
     }
-    Ok(interleaved(events))
+    Ok(interleaved(with_initial_zeros(events)))
 }
 
 #[derive(Deserialize)]
@@ -135,7 +183,7 @@ fn of_dbcop(sessions: Vec<Vec<Transaction>>) -> Vec<Event> {
             events.push(transaction(session, events.len() as u32 + 1, one.committed, steps));
         }
     }
-    interleaved(events)
+    interleaved(with_initial_zeros(events))
 }
 
 pub(super) fn dbcop_json(text: &str) -> Result<Vec<Event>, BadLine> {

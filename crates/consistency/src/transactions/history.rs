@@ -106,10 +106,27 @@ pub struct History {
     pub(super) values: Vec<String>,
     /// The initial value of all registers, if it is known. Reads of nil then return a value like any other.
     pub(super) initial: Option<u32>,
+    pub(super) has_unknown_initial: bool,
     lacks_real_time: bool,
 }
 
 impl History {
+    /// Returns the first value that was read from a register, although it was neither written nor the initial one.
+    pub fn unwritten_value(&self) -> Option<&str> {
+        let actions = || self.transactions.iter().flat_map(|one| &one.actions);
+        let mut written = Lookup::new();
+        for action in actions() {
+            if let Deed::Write(value) = action.deed {
+                written.insert((action.key, value), ());
+            }
+        }
+        actions().filter(|action| self.shapes[action.key as usize] == Shape::Register).find_map(|action| {
+            let Deed::Read(Some(seen)) = &action.deed else { return None };
+            let value = seen.first().filter(|value| Some(**value) != self.initial)?;
+            (!written.contains_key(&(action.key, *value))).then(|| self.values[*value as usize].as_str())
+        })
+    }
+
     /// Returns whether the order of events shows which transactions ended before others began.
     pub fn has_real_time(&self) -> bool {
         !self.lacks_real_time
@@ -156,9 +173,10 @@ impl History {
 /// Builds a history from single transactions.
 #[derive(Default)]
 pub struct Builder {
-    /// The initial value of all registers, such as `0` or `nil`. By default, a register begins with nil, or with the
-    /// only value that is read but never written.
+    /// The initial value of all registers, such as `0` or `nil`. The default is nil.
     pub initial: Option<String>,
+    /// Whether a register may instead begin with the only value that is read from it but never written.
+    pub has_unknown_initial: bool,
     /// Whether the order of events says nothing about real time.
     pub lacks_real_time: bool,
     transactions: Vec<Transaction>,
@@ -225,6 +243,7 @@ impl Builder {
             shapes: self.shapes.into_iter().map(|shape| shape.map_or(Shape::Register, |(shape, _)| shape)).collect(),
             values: names(self.values),
             initial,
+            has_unknown_initial: self.has_unknown_initial,
             lacks_real_time: self.lacks_real_time,
         }
     }

@@ -184,8 +184,8 @@ impl<'a> Index<'a> {
         self.names = names.into_iter().map(|(key, value, _, write)| (key, value, write)).collect();
     }
 
-    /// Finds the values that registers had before the history began. This requires that all reads of values that the
-    /// history did not write returned the same value, and that no read returned nil.
+    /// Finds the values that registers had before the history began. An unknown one requires that all reads of
+    /// values that the history did not write returned the same value, and that no read returned nil.
     fn find_initial_values(&mut self) {
         for key in 0..self.keys() {
             if self.shape(key) == Shape::List {
@@ -195,6 +195,9 @@ impl<'a> Index<'a> {
                 self.initial.insert(key, value);
                 let writer = self.write_of(key, value).map(|write| self.writes[write as usize].transaction);
                 self.ambiguous.extend(writer.map(|writer| (key, Ambiguity { value, writers: [writer; 2] })));
+                continue;
+            }
+            if !self.history.has_unknown_initial {
                 continue;
             }
             let foreign = |read: &Read| read.seen.last().is_none_or(|value| self.write_of(key, *value).is_none());

@@ -8,6 +8,7 @@ use super::report::{Operations, Report, expected, moments};
 use super::workload::{FINAL_READ, Options, is_read};
 use crate::history::{BadLine, Operation, Value};
 use splitbrain_core::compact::CompactSort;
+use std::collections::BTreeMap;
 
 /// The sums of the negative and of the positive additions.
 #[derive(Clone, Copy, Default)]
@@ -45,10 +46,32 @@ pub(super) fn check(all: &Operations, is_eventual: bool, options: Options, repor
             }
         }
     }
-    if is_eventual && !all.iter().any(|(_, one)| one.f == FINAL_READ && one.result().is_some()) {
+    let mut final_reads = all.iter().filter(|(_, one)| one.f == FINAL_READ).peekable();
+    if is_eventual && final_reads.peek().is_none() && !has_converged(all, options)? {
+        report.undecided = Some("no read is marked as final, and the last reads do not show the sum".to_owned());
+    } else if is_eventual && final_reads.peek().is_some() && final_reads.all(|(_, one)| one.result().is_none()) {
         report.undecided = Some("no final read has succeeded".to_owned());
     }
     Ok(())
+}
+
+/// Returns whether the last reads of the processes would be right as final reads. Jepsen's logs do not mark those. If
+/// they are wrong, they may only have been too early.
+fn has_converged(all: &Operations, options: Options) -> Result<bool, BadLine> {
+    let (reads, mut adds): (Vec<_>, Vec<_>) = all.iter().copied().partition(|(_, one)| is_read(one));
+    let quiet_from = adds.iter().map(|(_, add)| add.ret.unwrap_or(add.call)).max();
+    let mut last = BTreeMap::new();
+    for (index, read) in reads.into_iter().filter(|(_, read)| Some(read.call) > quiet_from && read.result().is_some()) {
+        last.insert(read.process, (index, Operation { f: FINAL_READ.to_owned(), ..read.clone() }));
+    }
+    if last.is_empty() {
+        return Ok(false);
+    }
+
+    let mut report = Report::default();
+    adds.extend(last.values().map(|(index, read)| (*index, read)));
+    check(&adds, true, options, &mut report)?;
+    Ok(report.findings.is_empty() && report.undecided.is_none())
 }
 
 fn delta(add: &Operation) -> Result<i128, BadLine> {
