@@ -96,6 +96,13 @@ fn times_that_contradict_the_lines_are_refused_or_sorted() {
                2024-03-05 10:00:01 0 :invoke :write 1\n2024-03-05 10:00:02 0 :ok :write 1\n";
     check(log, &[], 2, ":4: the times contradict");
     check(log, &["--order", "time"], 1, "violated");
+    for other in ["2024/03/05 10:00:0", "10:00:0", "Mar  5 10:00:0", "17 170963280"] {
+        check(log.replace("2024-03-05 10:00:0", other), &[], 2, ":4: the times contradict");
+    }
+    let json = timed("1 invoke read null 3; 1 ok read null 4; 0 invoke write 1 1; 0 ok write 1 2");
+    for field in ["@timestamp", "Time", "time_ms", "t", "index"] {
+        check(json.replace("time", field), &[], 2, ":4: the times contradict");
+    }
     check(STALE, &["--order", "time"], 2, ":1: this event cannot be sorted by time");
 }
 
@@ -104,6 +111,20 @@ fn times_that_contradict_the_lines_are_refused_or_sorted() {
 fn a_small_disorder_that_does_not_matter_is_only_mentioned() {
     let history = timed("0 invoke write 1 10; 0 ok write 1 21; 1 invoke read null 20; 1 ok read 1 30");
     check(history, &[], 0, "by lines, although line 3 has an earlier time");
+}
+
+#[test]
+fn what_is_not_checked_is_mentioned() {
+    let json = timed("0 invoke write 1 1; 0 ok write 1 1; 1 invoke read null 2; 1 ok read 1 2");
+    check(json.replace("time", "k"), &[], 0, "ignored    k: only `key` names an object");
+    check(timed("0 ok write 1 1; 1 ok read null 2"), &[], 0, "the history has no `invoke`");
+    let log: String = STALE.lines().map(|line| format!("INFO jepsen.util - {line}\n")).collect();
+    check(log.replace("1 :ok :read 1", "1"), &[], 5, "1 unknown line; the first is line 6");
+}
+
+#[test]
+fn a_whole_number_may_have_a_point() {
+    check(timed("0 invoke write 3 1; 0.0 ok write 3.0 2; 1 invoke read null 3; 1 ok read 3.0 4"), &[], 0, "holds");
 }
 
 #[test]
@@ -133,7 +154,7 @@ fn logs_may_have_other_fields_and_colours() {
         "control-1  | INFO [2024-03-05 10:00:00,123] jepsen worker 0 - jepsen.util ",
         "\x1b[1;34mINFO\x1b[0m [jepsen worker 0] \x1b[36mjepsen.util\x1b[m: \x1b[32m",
     ] {
-        let log: String = STALE.lines().map(|line| format!("{prefix}{line}\x1b[0m\x1b[K\n")).collect();
+        let log: String = STALE.lines().map(|line| format!("{prefix}{line}\x1b(B\x1b[0m\x1b[K\n")).collect();
         check(&log, &[], 1, "jepsen-log, 3 operations");
         check(log.replace(":read 1", ":read 2"), &[], 0, "holds");
     }

@@ -111,6 +111,19 @@ fn a_scenario_may_have_comments_and_be_saved_in_any_way() {
 }
 
 #[test]
+fn overrides_accept_the_same_spellings() {
+    let path = file("typed-overrides", CLEAN);
+    let clean = splitbrain(&["run", &path]);
+    for same in ["workload.mix.PUT=2", "faults[0].Crash.at=.15s", "run.for = 1.5s", "faults[0].crash.target=[\"n1\",]"]
+    {
+        assert_eq!(splitbrain(&["run", &path, "--set", same]).value("digest"), clean.value("digest"), "{same}");
+    }
+    let varied = splitbrain(&["sweep", "echo", "--seeds", "0..1", "--vary", "network.loss=0%:10%:5%"]);
+    assert!(varied.out.contains("network.loss=5%"), "{}{}", varied.out, varied.err);
+    assert!(!run(changed("\"n1\"", "[1, 2]")).err.contains("missing"));
+}
+
+#[test]
 fn experiments_and_failure_files_have_the_same_reader() {
     let failures = folder("typed-failures");
     let bug = "config.bugs=[\"no-up-to-date-check\"]";

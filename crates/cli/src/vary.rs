@@ -48,7 +48,7 @@ fn axis(text: &str) -> Result<(&str, Vec<String>), Failure> {
 /// Lists a range such as `10ms:50ms:10ms`. It counts in billionths, so that 0.1 and 0.2 make exactly 0.3.
 fn range(text: &str) -> Option<Vec<String>> {
     const ONE: u128 = 1_000_000_000;
-    let unit = &text[text.trim_end_matches(char::is_alphabetic).len()..];
+    let unit = &text[text.trim_end_matches(|c: char| c.is_alphabetic() || c == '%').len()..];
     let parts = text.split(':').map(|part| {
         let number = part.strip_suffix(unit)?;
         let (whole, fraction) = number.split_once('.').unwrap_or((number, ""));

@@ -1,4 +1,4 @@
-//! Converts files as editors and shells save them to UTF-8, without a byte order mark and with `\n` as the end of lines.
+//! Converts files as editors and shells save them to UTF-8, without a byte order mark and with `\n` after each line.
 
 /// Stands for a part of a UTF-16 file that is no character. It is not valid in UTF-8 either, so the caller finds it.
 const INVALID: u8 = 0xff;

@@ -43,6 +43,12 @@ pub(super) fn of_total(checked: &mut Checked) {
     add(checked, "guess", "the most frequent total is a guess: give the right one with `--initial`".to_owned());
 }
 
+/// Says that the history does not show when operations began.
+pub(super) fn of_calls(checked: &mut Checked) {
+    let guess = "each operation may have begun right after the previous one of its process";
+    add(checked, "guess", format!("the history has no `invoke`, so {guess}; a stale read can pass"));
+}
+
 /// Says how to declare a value that was read but never written.
 pub(super) fn of_initial(checked: &mut Checked, value: &str, has_transactions: bool) {
     let is_plain = value.len() <= VALUE_MAX && value.chars().all(|c| c.is_ascii_alphanumeric() || "-:".contains(c));

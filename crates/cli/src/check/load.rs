@@ -1,7 +1,8 @@
 //! Reads the history for `check` from a file or from standard input.
 
 use crate::args::{CheckArgs, DataType, Order};
-use crate::output::{Failure, Progress, plain};
+use crate::output::{Failure, plain};
+use crate::progress::Progress;
 use flate2::read::MultiGzDecoder;
 use splitbrain_consistency::format::{Format, Notes, Reader};
 use splitbrain_consistency::history::{BadLine, Event, History, Kind};

@@ -1,6 +1,6 @@
 //! Finds the histories in a store directory of Jepsen or Maelstrom, or in the results of `run --out`.
 
-use crate::output::Failure;
+use crate::output::{Failure, say};
 use std::path::{Path, PathBuf};
 
 /// The files that can contain the history of a run, the most precise first.
@@ -29,6 +29,10 @@ fn below(directory: &Path) -> Vec<PathBuf> {
         if let Some(file) = files.find(has_content) {
             return vec![file];
         }
+    }
+
+    if ["test.jepsen", "test.fressian"].iter().any(|name| directory.join(name).is_file()) {
+        say(&format!("warning: {} is skipped: this run has only Jepsen's binary file", directory.display()));
     }
 
     let entries = directory.read_dir().into_iter().flatten().flatten();

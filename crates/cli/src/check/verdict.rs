@@ -130,6 +130,9 @@ impl Check<'_> {
         if let (Some(model), None) = (model, self.model) {
             guesses::of_model(&mut checked, model);
         }
+        if history.lacks_calls {
+            guesses::of_calls(&mut checked);
+        }
         if is_bank && args.initial.is_none() {
             guesses::of_total(&mut checked);
         }

@@ -159,7 +159,7 @@ fn event(form: &Edn<'_>, line: u32, notes: &mut Notes) -> Result<Option<Event>, 
         Edn::Map(map) => {
             for (name, inner) in map {
                 if let Edn::Key(name) = name
-                    && let Some(field) = fields.named(name)
+                    && let Some(field) = fields.named(name, notes)
                 {
                     *field = Some(value(inner, line, 0)?);
                 }

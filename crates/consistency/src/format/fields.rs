@@ -3,10 +3,15 @@
 use crate::format::times::{Stamp, stamp};
 use crate::history::{BadLine, Event, Kind, Value, WRITES};
 use crate::workloads::FINAL_READ;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The number of the first process that has a name instead of a number.
 const FIRST_NAMED: u64 = 1_000_000;
+
+/// The fields of Jepsen and splitbrain that no checker needs.
+const UNNEEDED: [&str; 4] = ["node", "exception", "request", "consistency"];
+/// The maximum number of other fields that are noted.
+const IGNORED_MAX: usize = 10;
 
 /// What a reader has noticed besides the events.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -21,6 +26,8 @@ pub struct Notes {
     pub(super) known: u64,
     /// The consistency model that the history declares.
     pub promised: Option<String>,
+    /// Some names of unknown fields. One of them may contain a key or a result.
+    pub ignored: BTreeSet<String>,
     /// The first line with bytes that are not UTF-8. They were read as Latin-1.
     pub first_foreign: Option<u32>,
     /// The first line whose time is earlier than one above it.
@@ -46,11 +53,12 @@ pub(super) struct Fields {
     is_final: Option<Value>,
     /// A time that is compared with other times, but has no known unit.
     timestamp: Option<Value>,
+    index: Option<Value>,
 }
 
 impl Fields {
     /// Returns the place for a field, or `None` if no checker needs it.
-    pub fn named(&mut self, name: &str) -> Option<&mut Option<Value>> {
+    pub fn named(&mut self, name: &str, notes: &mut Notes) -> Option<&mut Option<Value>> {
         Some(match name {
             "process" => &mut self.process,
             "type" => &mut self.kind,
@@ -59,9 +67,15 @@ impl Fields {
             "value" => &mut self.value,
             "error" => &mut self.error,
             "time" | "time_ns" => &mut self.time,
-            "timestamp" | "ts" => &mut self.timestamp,
+            "index" => &mut self.index,
             "final?" => &mut self.is_final,
-            _ => return None,
+            _ if is_time(name) => &mut self.timestamp,
+            _ => {
+                if notes.ignored.len() < IGNORED_MAX && !UNNEEDED.contains(&name) && !notes.ignored.contains(name) {
+                    notes.ignored.insert(name.to_owned());
+                }
+                return None;
+            }
         })
     }
 
@@ -119,10 +133,18 @@ impl Fields {
             return Err(BadLine { line, message });
         }
 
-        notes.stamps.push(self.time.as_ref().or(self.timestamp.as_ref()).and_then(stamp));
+        notes.stamps.push([&self.time, &self.timestamp, &self.index].into_iter().flatten().find_map(stamp));
         let (value, time) = (self.value.unwrap_or(Value::Nil), self.time.as_ref().and_then(Value::int));
         Ok(Some(Event { line, process, kind, f, key: self.key, value, error: self.error, time }))
     }
+}
+
+/// Returns whether a field has the time of its event, such as `ts`, `@timestamp` or `time_ms`.
+fn is_time(name: &str) -> bool {
+    let name = name.trim_start_matches('@');
+    let (word, unit) = name.split_once(['_', '-']).unwrap_or((name, "s"));
+    ["t", "ts", "time", "timestamp"].iter().any(|known| word.eq_ignore_ascii_case(known))
+        && ["s", "ms", "us", "ns"].contains(&unit)
 }
 
 /// Returns whether the value of an event is the argument or the result of its operation.

@@ -10,12 +10,12 @@
 //! In a file without these loggers, any other fields may come first. Other log messages and the further lines of an
 //! error are skipped, and unknown lines are counted, but a malformed event is an error.
 //!
-//! The oldest form has no errors after the value. There, a keyword (`:timed-out`) replaces the value. A `cas` that fails
-//! without one has found another value.
+//! The oldest form has no errors after the value. There, a keyword (`:timed-out`) replaces the value. A `cas` that
+//! fails without one has found another value.
 
 use crate::format::edn::parse_value;
 use crate::format::fields::{Fields, Notes, kind, quoted};
-use crate::format::times::date;
+use crate::format::times;
 use crate::history::{BadLine, Event, Kind, MISMATCH, Value};
 use std::borrow::Cow;
 
@@ -30,14 +30,13 @@ pub(super) fn parse_events(text: &str, notes: &mut Notes) -> Result<Vec<Event>, 
         if let Some(said) = usual.or_else(|| without_fields(text).filter(|_| !notes.has_logger)) {
             let event = event(said, text.contains("jepsen.util - "), line, notes)?;
             if let (Some(_), Some(stamp)) = (&event, notes.stamps.last_mut()) {
-                let prefix = &text[..text.len() - said.len()];
-                *stamp = prefix.match_indices('-').find_map(|(at, _)| date(prefix.get(at.checked_sub(4)?..)?));
+                *stamp = times::within(&text[..text.len() - said.len()]);
             }
             notes.is_in_error = event.as_ref().is_none_or(|event| matches!(event.kind, Kind::Fail | Kind::Info));
             events.extend(event);
-        } else if is_message(text) {
+        } else if is_message(text) && !is_damaged(text) {
             notes.is_in_error |= text.contains("WARN") || text.contains("ERROR");
-        } else if !notes.is_in_error || text.split_whitespace().any(is_type) {
+        } else if !notes.is_in_error || is_damaged(text) || text.split_whitespace().any(is_type) {
             notes.unknown += 1;
             notes.first_unknown.get_or_insert(line);
             continue;
@@ -57,7 +56,8 @@ pub(super) fn without_colours(text: &str) -> Cow<'_, str> {
             None => plain.extend(["\x1b[", part]),
         }
     }
-    Cow::Owned(plain)
+    // `tput sgr0` also selects the usual characters.
+    Cow::Owned(plain.replace("\x1b(B", ""))
 }
 
 /// Returns whether a line is certainly an event of a log, and not a tuple of EDN.
@@ -97,6 +97,17 @@ fn is_message(line: &str) -> bool {
     has_level || (line.starts_with([' ', '\t']) && !line.contains("\t:"))
 }
 
+/// Returns what one of the loggers of events has written in a line.
+fn logged(line: &str) -> Option<&str> {
+    let (_, said) = LOGGERS.iter().find_map(|logger| line.split_once(logger))?;
+    Some(said.strip_prefix([' ', ':'])?.trim_start_matches([' ', '-']))
+}
+
+/// Returns whether a message that is no event begins like one, with the number of a process.
+fn is_damaged(line: &str) -> bool {
+    logged(line).and_then(|said| said.split_whitespace().next()).is_some_and(|word| word.parse::<u64>().is_ok())
+}
+
 /// Returns the event in a line, if it has one.
 fn without_prefix(line: &str) -> Option<&str> {
     let second = |text: &str| text.split_whitespace().nth(1)?.strip_prefix(':').map(kind);
@@ -104,8 +115,7 @@ fn without_prefix(line: &str) -> Option<&str> {
     if matches!(second(line), Some(Some(_))) && !line.starts_with([' ', '\t', '{', '[']) {
         return Some(line);
     }
-    let (_, said) = LOGGERS.iter().find_map(|logger| line.split_once(logger))?;
-    let said = said.strip_prefix([' ', ':'])?.trim_start_matches([' ', '-']);
+    let said = logged(line)?;
     let has_process = said.starts_with(|c: char| c.is_ascii_digit());
     second(said).is_some_and(|kind| kind.is_some() || has_process).then_some(said)
 }

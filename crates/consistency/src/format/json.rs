@@ -29,7 +29,7 @@ pub(super) fn events(text: &str, notes: &mut Notes) -> Result<Vec<Event>, BadLin
             if name == "op" {
                 return Err(BadLine { line, message: "events with `op` must be one object per line".to_owned() });
             }
-            if let Some(field) = fields.named(name) {
+            if let Some(field) = fields.named(name, notes) {
                 *field = Some(value(raw).map_err(wrong)?);
             }
         }
@@ -53,7 +53,7 @@ fn value(raw: &RawValue) -> serde_json::Result<Value> {
     let rounded: serde_json::Value = serde_json::from_str(text)?;
     let is_exact = text.as_bytes().split(|byte| !byte.is_ascii_digit()).all(|digits| digits.len() < 19);
     Ok(match &rounded {
-        _ if is_exact || rounded.is_i64() || rounded.is_string() => Value::from(&rounded),
+        _ if is_exact || rounded.is_i64() || rounded.is_string() => with_integers(Value::from(&rounded)),
         serde_json::Value::Array(_) => {
             Value::List(serde_json::from_str::<Vec<&RawValue>>(text)?.into_iter().map(value).collect::<Result<_, _>>()?)
         }
@@ -63,4 +63,16 @@ fn value(raw: &RawValue) -> serde_json::Result<Value> {
         }
         _ => Value::Other(text.to_owned()),
     })
+}
+
+/// Turns `3.0` into `3`. Tools for tables write a column with gaps in that way.
+fn with_integers(value: Value) -> Value {
+    match value {
+        Value::Other(text) => {
+            text.strip_suffix(".0").and_then(|whole| whole.parse().ok()).map_or(Value::Other(text), Value::Int)
+        }
+        Value::List(elements) => Value::List(elements.into_iter().map(with_integers).collect()),
+        Value::Map(pairs) => Value::Map(pairs.into_iter().map(|(key, inner)| (key, with_integers(inner))).collect()),
+        other => other,
+    }
 }

@@ -13,11 +13,11 @@ pub(super) type Stamp = i128;
 
 const BILLION: u64 = 1_000_000_000;
 
-/// Reads an integer, a decimal number or a date.
+/// Reads an integer, a decimal number, a date or a time of day.
 pub(super) fn stamp(time: &Value) -> Option<Stamp> {
     match time {
         Value::Int(time) => Some(Stamp::from(*time) * Stamp::from(BILLION)),
-        Value::Other(text) | Value::Text(text) => decimal(text).or_else(|| date(text)),
+        Value::Other(text) | Value::Text(text) => decimal(text).or_else(|| within(text)),
         _ => None,
     }
 }
@@ -30,10 +30,22 @@ fn decimal(text: &str) -> Option<Stamp> {
     is_plain.then_some(Stamp::from(whole.parse::<u64>().ok()?) * Stamp::from(BILLION) + Stamp::from(billionths))
 }
 
+/// Finds a time among other text: a date, or else a time of day, or else a number that is as large as a Unix time.
+pub(super) fn within(text: &str) -> Option<Stamp> {
+    let from = |marks: &[char], before: usize, read: &dyn Fn(&str) -> Option<Stamp>| {
+        text.match_indices(marks).find_map(|(at, _)| read(text.get(at.checked_sub(before)?..)?))
+    };
+    let mut numbers = text.split(|c: char| !c.is_ascii_digit() && c != '.').filter_map(decimal);
+    from(&['-', '/'], 4, &date)
+        .or_else(|| from(&[':'], 2, &|rest| date(&format!("2000-01-01 {rest}"))))
+        .or_else(|| numbers.find(|number| *number >= Stamp::from(BILLION).pow(2)))
+}
+
 /// Reads the date at the start of a text: `2024-03-05 10:00:00,123`, or `2024-03-05T10:00:00.123+01:00`.
-pub(super) fn date(text: &str) -> Option<Stamp> {
+fn date(text: &str) -> Option<Stamp> {
     let number = |text: &str, at: usize, digits: usize| text.get(at..at + digits)?.parse::<u16>().ok().map(i64::from);
-    let [_, _, _, _, b'-', _, _, b'-', _, _, b' ' | b'T', _, _, b':', _, _, b':', ..] = text.as_bytes() else {
+    let [_, _, _, _, b'-' | b'/', _, _, b'-' | b'/', _, _, b' ' | b'T', _, _, b':', _, _, b':', ..] = text.as_bytes()
+    else {
         return None;
     };
 
@@ -99,7 +111,9 @@ impl Timeline {
         assert_eq!(events.len(), self.stamps.len(), "all events of the stream are sorted together");
         let mut timed = Vec::with_capacity(events.len());
         for (event, stamp) in events.into_iter().zip(&self.stamps) {
-            let message = || "this event cannot be sorted by time: expected a number or a date in `time`".to_owned();
+            let message = || {
+                "this event cannot be sorted by time: it has no time as a number, a date or a time of day".to_owned()
+            };
             timed.push(((stamp.ok_or_else(|| BadLine { line: event.line, message: message() })?, 0), event));
         }
         timed.compact_sort_by_key(|(key, _)| *key);

@@ -2,6 +2,7 @@
 
 use crate::Problem;
 use serde_json::Value;
+use splitbrain_core::spec::names::meant;
 
 /// The maximum number of keys in the path of an override.
 const OVERRIDE_DEPTH_MAX: usize = 64;
@@ -14,10 +15,11 @@ const OVERRIDE_DEPTH_MAX: usize = 64;
 pub fn apply_override(scenario: &mut Value, change: &str) -> Result<(), Problem> {
     let wrong = || format!("`{change}` is not an override: expected a path and a value, such as `network.loss=0.2`");
     let (path, text) = change.split_once('=').ok_or_else(|| Problem::at("--set", wrong()))?;
+    let (path, text) = if path.ends_with(' ') { (path.trim_end(), text.trim_start()) } else { (path, text) };
     if path.split(['.', '[']).any(str::is_empty) {
         return Err(Problem::at("--set", wrong()));
     }
-    let value = serde_json::from_str(text).unwrap_or_else(|_| Value::String(text.to_owned()));
+    let value = super::json_of(text).unwrap_or_else(|_| Value::String(text.to_owned()));
     let applied = match path.strip_suffix('+') {
         Some(list) => append_value(scenario, list, value),
         None => apply_value(scenario, path, value),
@@ -62,7 +64,12 @@ fn place<'v>(scenario: &'v mut Value, path: &str) -> Result<&'v mut Value, Strin
             Value::Object(_) if place.is_some() => {
                 return Err(nowhere(format!("the value before [{key}] is not a list")));
             }
-            Value::Object(map) => map.entry(key.to_owned()).or_insert(Value::Object(serde_json::Map::new())),
+            Value::Object(map) => {
+                // A name such as `crash` may have letters of any case. In `config`, keys can be names of files.
+                let existing: Vec<&str> = map.keys().map(String::as_str).collect();
+                let key = meant(key, &existing).filter(|_| !path.starts_with("config")).unwrap_or(key).to_owned();
+                map.entry(key).or_insert(Value::Object(serde_json::Map::new()))
+            }
             Value::Array(list) => {
                 let count = list.len();
                 let missing = || nowhere(format!("the list has {count} elements, counted from 0"));

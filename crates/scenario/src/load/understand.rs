@@ -157,7 +157,7 @@ fn remove_bad_values(
         if let ProblemKind::MissingKey(missing) = &problem.kind {
             let path = format!("{}.{missing}", problem.key);
             // If the key was removed earlier, it is not missing but wrong, and already reported.
-            if !taken.iter().any(|taken| taken == path.trim_start_matches('.')) {
+            if !taken.iter().any(|taken| lies_in(taken, path.trim_start_matches('.'))) {
                 problems.push(problem.under(key));
             }
             return;
