@@ -81,7 +81,7 @@ fn bugs_measures_how_many_seeds_a_bug_needs() {
 fn a_cause_names_the_steps_after_which_a_run_had_to_fail() {
     let cause = |jobs| ran(&["cause", TWO_LEADERS, "--futures", "8", "--jobs", jobs]);
     let found = cause("2");
-    assert!(found.code == 0 && found.out.contains("\nthe share rises for good\n  from "), "{}", found.out);
+    assert!(found.code == 0 && found.out.contains("\nthe share rises and stays high\n  from "), "{}", found.out);
     assert!(found.out.contains("       100 %  ####"), "{}", found.out);
     assert_eq!(found.out, cause("1").out);
     let fine = splitbrain(&["cause", HAPPY_PATH]);

@@ -18,6 +18,7 @@ mod many;
 mod measuring;
 mod misbehaving;
 mod one;
+mod options;
 mod profile;
 mod reading;
 mod real_histories;

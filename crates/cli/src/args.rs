@@ -3,7 +3,8 @@
 pub(crate) use chart::{ChartArgs, ClaimsArgs, ProfileArgs};
 pub(crate) use check::{CheckArgs, Consistency, Converted, DataType, Order};
 use clap::{Args, Parser, Subcommand, ValueEnum};
-pub(crate) use scenario::{Changes, OneRun, ScenarioArgs};
+pub(crate) use help::command;
+pub(crate) use scenario::{Changes, OneRun, Planted, ScenarioArgs, Settings};
 pub(crate) use search::{
     BugsArgs, CauseArgs, ExploreArgs, HuntArgs, LintArgs, PerSeed, ReplayArgs, ShrinkArgs, SweepArgs, ViewArgs, Which,
 };
@@ -12,18 +13,13 @@ use std::path::PathBuf;
 
 mod chart;
 mod check;
+mod help;
 mod scenario;
 mod search;
-
-/// Appears below the help of every command.
-const EXIT_CODES: &str = "Exit codes: 0 as expected, 1 violation or expectation not met, 2 invalid arguments, \
-    scenario or file, 3 stalled (the cluster did not recover), 4 undecided (a limit was reached), 5 vacuous (the run \
-    proves nothing), 6 two runs with the same seed differ, 70 internal error, 130 interrupted.";
 
 /// Simulate a distributed system in one process, inject faults, and check it after every step
 #[derive(Debug, Parser)]
 #[command(name = "splitbrain", version, arg_required_else_help = true, propagate_version = true)]
-#[command(after_help = EXIT_CODES)]
 pub(crate) struct Cli {
     #[command(subcommand)]
     pub command: Command,
@@ -35,52 +31,37 @@ pub(crate) struct Cli {
 #[derive(Debug, Subcommand)]
 pub(crate) enum Command {
     /// Run a scenario once, or from several seeds until the first failure
-    #[command(after_help = EXIT_CODES)]
     Run(RunArgs),
     /// Run many seeds in parallel and group the failures
-    #[command(after_help = EXIT_CODES)]
     Sweep(SweepArgs),
     /// Measure how much failure protocols tolerate, and write a web page with charts
-    #[command(after_help = format!("{}\n\n{EXIT_CODES}", chart::PROFILE_EXAMPLES))]
     #[cfg_attr(not(feature = "charts"), command(hide = true))]
     Profile(ProfileArgs),
     /// Measure an experiment and draw a chart as SVG, PNG and CSV
-    #[command(after_help = format!("{}\n\n{EXIT_CODES}", chart::CHART_EXAMPLES))]
     #[cfg_attr(not(feature = "charts"), command(hide = true))]
     Chart(ChartArgs),
     /// Test what textbooks and blog posts claim
-    #[command(after_help = EXIT_CODES)]
     #[cfg_attr(not(feature = "charts"), command(hide = true))]
     Claims(ClaimsArgs),
     /// Print a run with one line per event
-    #[command(after_help = EXIT_CODES)]
     Trace(TraceArgs),
     /// Write a run as a web page, to see it step by step
-    #[command(after_help = EXIT_CODES)]
     View(ViewArgs),
     /// Reduce a failing run to the few steps that it needs
-    #[command(after_help = EXIT_CODES)]
     Shrink(ShrinkArgs),
     /// Find the steps after which a failure became likely
-    #[command(after_help = EXIT_CODES)]
     Cause(CauseArgs),
     /// Repeat recorded failures and see which still occur
-    #[command(after_help = EXIT_CODES)]
     Replay(ReplayArgs),
     /// Hunt for a failure with many faults and settings, and shrink it
-    #[command(after_help = EXIT_CODES)]
     Hunt(HuntArgs),
     /// Hunt the planted bugs, to measure how many seeds each needs
-    #[command(after_help = EXIT_CODES)]
     Bugs(BugsArgs),
     /// Find nodes that use something hidden, such as a global variable or the system clock
-    #[command(after_help = EXIT_CODES)]
     Lint(LintArgs),
     /// Search every order of events in a small cluster
-    #[command(after_help = EXIT_CODES)]
     Explore(ExploreArgs),
     /// Check recorded histories against a consistency model
-    #[command(after_help = EXIT_CODES)]
     Check(CheckArgs),
     /// Run a Maelstrom program in any language under a seed
     #[command(disable_help_flag = true)]
@@ -90,12 +71,10 @@ pub(crate) enum Command {
         options: Vec<String>,
     },
     /// Check scenarios and experiments without running them
-    #[command(after_help = EXIT_CODES)]
     Validate(ValidateArgs),
     /// Write a scenario to start from, or copy a built-in scenario, experiment or claim
     New(NewArgs),
-    /// List protocols, faults, plans, facts, checks, bugs, metrics or scenarios
-    #[command(after_help = EXIT_CODES)]
+    /// List protocols, faults, plans, facts, checks, bugs, metrics, scenarios or claims
     List(ListArgs),
     /// Explain a name in scenarios and reports, or a general term such as `quorum`
     Explain(ExplainArgs),
@@ -136,12 +115,12 @@ pub(crate) struct RunArgs {
     #[arg(long, value_name = "CHANGE")]
     #[arg(conflicts_with_all = ["seeds", "twice", "json", "compare_without_faults", "out"])]
     pub what_if: Vec<String>,
-    /// Draw everything anew from this time on, except for planned faults, and show the first effect
+    /// Use new random numbers from this time on, except for planned faults, and show the first effect
     #[arg(long, value_name = "TIME", alias = "reseed-at")]
     #[arg(conflicts_with_all = ["seeds", "twice", "json", "compare_without_faults", "out"])]
     pub redraw_from: Option<splitbrain_core::node::Nanos>,
     /// Write verdict.json, trace.txt, history.jsonl, schedule.json and the logs of programs to DIR/SCENARIO/SEED/
-    #[arg(long, value_name = "DIR")]
+    #[arg(long, short, value_name = "DIR")]
     pub out: Option<PathBuf>,
     /// Print these lines of the trace to standard error
     #[arg(long, value_name = "LINES", value_delimiter = ',')]
@@ -234,6 +213,12 @@ pub(crate) struct TraceArgs {
     #[arg(long, value_name = "SEED|PATH=VALUE|FILE")]
     #[arg(conflicts_with_all = ["format", "node", "about", "facts", "causes", "why", "from", "until", "last"])]
     pub diff: Option<String>,
+    /// The same as `--format json`
+    #[arg(long, conflicts_with_all = ["format", "diff"])]
+    pub json: bool,
+    /// Write to this file instead of standard output
+    #[arg(long, short, value_name = "FILE", conflicts_with = "diff")]
+    pub out: Option<PathBuf>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -255,11 +240,13 @@ pub(crate) enum Listed {
     Metrics,
     /// Built-in scenarios and experiments, and those in ./scenarios
     Scenarios,
+    /// Claims of textbooks and blog posts, which `claims` tests
+    Claims,
 }
 
 #[derive(Debug, Args)]
 pub(crate) struct ListArgs {
-    /// What to list [default: everything except scenarios]
+    /// What to list [default: everything except scenarios and claims]
     #[arg(value_name = "KIND", value_enum)]
     pub what: Option<Listed>,
     /// Protocol or family to which the list is limited
@@ -283,6 +270,9 @@ pub(crate) struct ValidateArgs {
     /// Seed whose variant `--resolved` prints with `--swarm` [default: 0]
     #[arg(long, requires_all = ["resolved", "swarm"])]
     pub seed: Option<splitbrain_scenario::Seed>,
+    /// Print JSON instead of text
+    #[arg(long, conflicts_with = "resolved")]
+    pub json: bool,
 }
 
 #[derive(Debug, Args)]
@@ -305,6 +295,9 @@ pub(crate) struct NewArgs {
 pub(crate) struct ExplainArgs {
     /// Name to explain
     pub name: String,
+    /// Print JSON instead of text
+    #[arg(long)]
+    pub json: bool,
 }
 
 #[derive(Debug, Args)]

@@ -4,10 +4,12 @@ use crate::args::{BugsArgs, Changes, ScenarioArgs};
 use crate::catalog::Catalog;
 use crate::doing::doing;
 use crate::open::candidates;
-use crate::output::{Failure, Progress, print, print_data};
+use crate::output::{Failure, print, print_data, print_json};
+use crate::progress::Progress;
 use crate::signals::{EXIT_CODE, listen};
 use crate::smallest::shrink_seed;
 use crate::workers::workers;
+use serde_json::json;
 use splitbrain_core::node::{Feature, PlantedBug};
 use splitbrain_core::spec::escape::joined;
 use splitbrain_core::spec::names::unknown;
@@ -27,25 +29,48 @@ pub(crate) fn run(catalog: &Catalog, args: &BugsArgs, quiet: bool) -> Result<u8,
     let all = chosen(catalog, args)?;
     let pool = workers(args.jobs)?;
     let listening = listen();
-    print(&joined([if args.csv { csv(None) } else { head() }]))?;
-    let (mut missed, mut progress) = (0, Progress::new(quiet));
+    if !args.json {
+        print(&joined([if args.csv { csv(None) } else { head() }]))?;
+    }
+
+    let (mut rows, mut progress) = (Vec::new(), Progress::new(quiet));
     for (entry, bug) in &all {
         doing(format!("splitbrain bugs {} --bug {}", entry.name, bug.name));
-        progress.say(&format!("{}: {}", entry.name, bug.name));
+        progress.count(&format!("{}: {}", entry.name, bug.name), rows.len() as u64, all.len() as u64, "bugs");
         let row = pool.install(|| measure(catalog, entry, bug, args))?;
-        progress.clear();
         if interrupt::is_set() {
-            return Ok(EXIT_CODE);
+            break;
         }
-        missed += u64::from(row.median().is_none());
-        if args.csv { print_data(&format!("{}\n", csv(Some(&row))))? } else { print(&joined([line(&row)]))? }
+        if args.csv {
+            progress.hidden(|| print_data(&format!("{}\n", csv(Some(&row)))))?;
+        } else if !args.json {
+            progress.hidden(|| print(&joined([line(&row)])))?;
+        }
+        rows.push(row);
     }
+    progress.clear();
     drop(listening);
-    let (count, most) = (all.len(), args.most);
-    if !args.csv {
-        print(&joined([String::new(), format!("{missed} of {count} bugs need more than {most} seeds")]))?;
+
+    let missed = rows.iter().filter(|row| row.median().is_none()).count();
+    if args.json {
+        print_json(&rows.iter().map(as_json).collect())?;
+    } else if !args.csv && !interrupt::is_set() {
+        print(&joined([String::new(), format!("{missed} of {} bugs need more than {} seeds", all.len(), args.most)]))?;
     }
-    Ok(u8::from(missed > 0))
+    Ok(if interrupt::is_set() { EXIT_CODE } else { u8::from(missed > 0) })
+}
+
+fn as_json(row: &Row) -> serde_json::Value {
+    json!({
+        "protocol": row.protocol,
+        "bug": row.bug,
+        "expected": row.expected,
+        "found_by": row.found_by,
+        "seeds": row.seeds,
+        "median_seeds": row.median(),
+        "seeds_without": row.seeds_without,
+        "steps": row.steps,
+    })
 }
 
 /// Returns the bugs to hunt.
@@ -62,7 +87,7 @@ fn chosen<'e>(catalog: &Catalog<'e>, args: &BugsArgs) -> Result<Vec<(&'e Entry, 
         None => Ok(all),
         Some(name) => {
             let names: Vec<&str> = all.iter().map(|(_, bug)| bug.name).collect();
-            let found: Vec<_> = all.iter().copied().filter(|(_, bug)| bug.name == name).collect();
+            let found: Vec<_> = all.iter().copied().filter(|(_, bug)| bug.name.eq_ignore_ascii_case(name)).collect();
             if found.is_empty() { Err(Failure::Bad(unknown("planted bug", name, &names))) } else { Ok(found) }
         }
     }
@@ -92,8 +117,8 @@ fn measure(catalog: &Catalog, entry: &Entry, bug: &PlantedBug, args: &BugsArgs) 
     };
     let hunts = |set: &[String], row: &mut Row, shrinks: bool| -> Result<Vec<Option<u64>>, Failure> {
         let open = |needed: Vec<String>| {
-            let set = needed.into_iter().chain(set.iter().cloned()).collect();
-            let changes = Changes { set, only_plan: args.only_plan.clone(), swarm: true };
+            let set = needed.into_iter().chain(set.iter().chain(&args.set).cloned()).collect();
+            let changes = Changes { only_plan: args.only_plan.clone(), swarm: true, ..Changes::of(set) };
             candidates(catalog, &ScenarioArgs { scenario: entry.name.into(), changes })
         };
         // Some bugs exist only in a variant of the protocol.

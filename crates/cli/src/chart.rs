@@ -3,8 +3,8 @@
 use crate::args::ChartArgs;
 use crate::catalog::Catalog;
 use crate::chart_input::{Input, inputs};
-use crate::countdown::Countdown;
-use crate::output::{Failure, Progress, print, print_data, say};
+use crate::output::{Failure, print, print_data, say};
+use crate::progress::Progress;
 use crate::signals::{EXIT_CODE, listen};
 use crate::write::{NewFile, make_folder, write_files, write_new};
 use splitbrain_engine::run::interrupt;
@@ -108,8 +108,15 @@ fn save(path: &Path, text: &str) -> Result<(), Failure> {
 }
 
 /// Measures one experiment and writes its chart to a folder, in the default style.
-pub(crate) fn draw(catalog: &Catalog, experiment: &Path, folder: &Path, quiet: bool) -> Result<(), Failure> {
+pub(crate) fn draw(
+    catalog: &Catalog,
+    experiment: &Path,
+    folder: &Path,
+    jobs: Option<u32>,
+    quiet: bool,
+) -> Result<(), Failure> {
     let args = ChartArgs {
+        jobs,
         experiments: vec![experiment.to_owned()],
         out: Some(folder.to_owned()),
         scale: ChartArgs::DEFAULT_SCALE,
@@ -184,8 +191,8 @@ fn one(
     quiet: bool,
 ) -> Result<Found, Unmeasured> {
     let _listening = listen();
-    let (mut progress, mut countdown) = (Progress::new(quiet), Countdown::new());
-    let shown = |done, all| progress.say(&format!("{}: {}", experiment.id, countdown.say(done, all)));
+    let mut progress = Progress::new(quiet);
+    let shown = |done, all| progress.count(&experiment.id, done, all, "runs");
     let measured = measure(experiment, kept, jobs, interrupt::flag(), shown).and_then(|measured| {
         progress.say(&format!("{}: controls", experiment.id));
         Ok((controls(experiment, &measured, jobs, interrupt::flag())?, measured))

@@ -71,7 +71,7 @@ fn of_file(catalog: &Catalog, path: &Path, args: &ChartArgs) -> Result<Input, Fa
     let mut strict = read::experiment_file(catalog, path).map_err(wrong)?;
 
     let mut scenario = Value::Object(std::mem::take(&mut strict.file.scenario));
-    for change in &args.set {
+    for change in &args.settings.overrides() {
         apply_override(&mut scenario, change).map_err(|problem| Failure::Bad(format!("--set: {}", problem.message)))?;
     }
     strict.file.scenario = scenario.as_object().cloned().unwrap_or_default();
@@ -96,7 +96,7 @@ fn of_scenarios(catalog: &Catalog, paths: &[PathBuf], args: &ChartArgs) -> Resul
     }
 
     let is_crash = |change: &String| change.split('=').next().is_some_and(|path| CRASHES.contains(&path));
-    let (crashes, set): (Vec<String>, Vec<String>) = args.set.iter().cloned().partition(is_crash);
+    let (crashes, set): (Vec<String>, Vec<String>) = args.settings.overrides().into_iter().partition(is_crash);
     let scenarios = named_scenarios(catalog, paths, &set)?;
     let origins: Vec<&str> = scenarios.iter().map(|(_, scenario)| scenario.origin.as_str()).collect();
 
@@ -149,10 +149,7 @@ pub(crate) fn named_scenarios(
 ) -> Result<Vec<(String, Scenario)>, Failure> {
     let mut scenarios: Vec<Scenario> = Vec::new();
     for path in paths {
-        open(
-            catalog,
-            &ScenarioArgs { scenario: path.clone(), changes: Changes { set: set.to_vec(), ..Changes::default() } },
-        )?;
+        open(catalog, &ScenarioArgs { scenario: path.clone(), changes: Changes::of(set.to_vec()) })?;
         let scenario = read::scenario(catalog, path, set).map_err(Failure::Scenario)?;
         if scenarios.iter().any(|other| other.origin == scenario.origin) {
             return Err(Failure::Bad(format!("{} is listed twice", scenario.origin)));
@@ -193,7 +190,9 @@ fn repeat(origins: &[&str], args: &ChartArgs) -> String {
     words.extend(args.compare.then(|| "--compare".to_owned()));
     words.extend(args.seeds.map(|seeds| format!("--seeds {seeds}")));
     words.extend((args.block > 0).then(|| format!("--block {}", args.block)));
-    for (option, values) in [("--set", &args.set), ("--vary", &args.vary), ("--measure", &args.measure)] {
+    for (option, values) in
+        [("--set", &args.settings.overrides()), ("--vary", &args.vary), ("--measure", &args.measure)]
+    {
         words.extend(values.iter().map(|value| format!("{option} {}", quoted(value))));
     }
     words.join(" ")

@@ -1,7 +1,8 @@
 //! `check`: checks recorded histories against a consistency model.
 
 use crate::args::{CheckArgs, Converted, DataType, Order};
-use crate::output::{Failure, Progress, print, print_data, say};
+use crate::output::{Failure, print, print_data, say};
+use crate::progress::Progress;
 use crate::signals::{EXIT_CODE, unless_interrupted};
 use crate::write::{NewFile, write_files};
 use load::{Content, Loaded, load};
@@ -78,6 +79,7 @@ fn one(path: &Path, args: &CheckArgs, quiet: bool) -> Result<Option<Checked>, Fa
     checked.json["format"] = json!(format.word());
     checked.json["operations"] = json!(loaded.operations);
     checked.json["unknown_lines"] = json!(notes.unknown);
+    checked.json["ignored_fields"] = json!(notes.ignored);
     checked.json["process_names"] = json!(notes.names);
     Ok(Some(checked))
 }
@@ -108,6 +110,10 @@ fn remarks(notes: &Notes, order: Option<Order>) -> Vec<String> {
     let mut lines = Vec::new();
     if let Some(first) = notes.first_unknown {
         lines.push(format!("skipped    {}; the first is line {first}", count(notes.unknown, "unknown line")));
+    }
+    if !notes.ignored.is_empty() {
+        let names = notes.ignored.iter().map(String::as_str).collect::<Vec<_>>().join(", ");
+        lines.push(format!("ignored    {names}: only `key` names an object, and only `value` an argument or a result"));
     }
     if let Some(first) = notes.first_foreign {
         lines.push(format!("encoding   bytes that are not UTF-8 were read as Latin-1; the first is in line {first}"));

@@ -4,6 +4,7 @@ use crate::args::{ClaimsArgs, ScenarioArgs};
 use crate::catalog::{CLAIMS, Catalog, stem};
 use crate::open::{Opened, open};
 use crate::output::{Failure, print, print_data, say};
+use crate::progress::Progress;
 use crate::signals::{EXIT_CODE, listen};
 use crate::write::make_folder;
 use crate::{chart, claim_file, read, view};
@@ -28,10 +29,14 @@ pub(crate) fn run(catalog: &Catalog, args: &ClaimsArgs, quiet: bool) -> Result<u
     let claims = paths.iter().map(|path| claim_file::read(catalog, path)).collect::<Result<Vec<_>, _>>()?;
     let listening = listen();
     let (mut known, mut confirmed) = (Known::new(), Vec::new());
-    for (path, claim) in paths.iter().zip(&claims) {
-        let tested = claim.evidence().map(|(side, evidence)| test(catalog, side, evidence, &mut known));
+    // With 0 workers, a pool has one per core.
+    let (jobs, mut progress) = (args.jobs.unwrap_or(0) as usize, Progress::new(quiet));
+    for ((path, claim), done) in paths.iter().zip(&claims).zip(0..) {
+        progress.count(stem(path), done, claims.len() as u64, "claims");
+        let tested = claim.evidence().map(|(side, evidence)| test(catalog, side, evidence, jobs, &mut known));
         let (name, tested) = (stem(path), tested.collect::<Result<Vec<_>, _>>()?);
         if interrupt::is_set() {
+            progress.clear();
             say(&format!("interrupted at {name}"));
             return Ok(EXIT_CODE);
         }
@@ -40,16 +45,17 @@ pub(crate) fn run(catalog: &Catalog, args: &ClaimsArgs, quiet: bool) -> Result<u
         if args.json {
             let has_runs = claim.verdict.is_tested();
             let line = json!({ "name": name, "claim": claim, "tested": has_runs, "confirmed": holds, "runs": tested });
-            print_data(&format!("{line}\n"))?;
+            progress.hidden(|| print_data(&format!("{line}\n")))?;
         } else {
-            print(&joined(rows(name, claim, &tested, args.claim.is_some())))?;
+            progress.hidden(|| print(&joined(rows(name, claim, &tested, args.claim.is_some()))))?;
         }
     }
+    progress.clear();
     drop(listening);
     match (args.json, &args.claim) {
         (true, _) => {}
         (false, None) => print(&joined([totals(&confirmed, claims.len())]))?,
-        (false, Some(_)) => picture(catalog, &claims[0], stem(&paths[0]), &args.out, quiet)?,
+        (false, Some(_)) => picture(catalog, &claims[0], stem(&paths[0]), args, quiet)?,
     }
     Ok(if interrupt::is_set() { EXIT_CODE } else { u8::from(confirmed.len() < claims.len()) })
 }
@@ -80,7 +86,13 @@ fn chosen(catalog: &Catalog, wanted: Option<&str>) -> Result<Vec<PathBuf>, Failu
     Err(Failure::Bad(format!("unknown claim `{wanted}`: {hint}")))
 }
 
-fn test(catalog: &Catalog, side: &'static str, evidence: &Evidence, known: &mut Known) -> Result<Tested, Failure> {
+fn test(
+    catalog: &Catalog,
+    side: &'static str,
+    evidence: &Evidence,
+    jobs: usize,
+    known: &mut Known,
+) -> Result<Tested, Failure> {
     let unconfirmed =
         |evidence: &str, command| Tested { side, confirmed: false, evidence: evidence.to_owned(), command };
     Ok(match evidence {
@@ -101,8 +113,7 @@ fn test(catalog: &Catalog, side: &'static str, evidence: &Evidence, known: &mut 
             let experiment = read::experiment(catalog, file, *seeds).map_err(Failure::Scenario)?;
             let command = chart::command(&experiment, *seeds);
             let found = known.entry(command.clone()).or_insert_with(|| {
-                // With 0 workers, the pool has one per core.
-                let measured = measure(&experiment, &mut Checkpoint::disabled(), 0, interrupt::flag(), |_, _| {})?;
+                let measured = measure(&experiment, &mut Checkpoint::disabled(), jobs, interrupt::flag(), |_, _| {})?;
                 Ok(findings(&experiment, &measured))
             });
             match found {
@@ -120,12 +131,13 @@ fn test(catalog: &Catalog, side: &'static str, evidence: &Evidence, known: &mut 
 }
 
 /// Draws the first piece of evidence: the chart of an experiment, or the web page of a run.
-fn picture(catalog: &Catalog, claim: &Claim, name: &str, out: &Path, quiet: bool) -> Result<(), Failure> {
+fn picture(catalog: &Catalog, claim: &Claim, name: &str, args: &ClaimsArgs, quiet: bool) -> Result<(), Failure> {
     let Some((_, evidence)) = claim.evidence().next() else { return Ok(()) };
+    let out = &args.out;
     make_folder(out)?;
 
     match evidence {
         Evidence::Scenario(file) => view::draw(catalog, file, &out.join(format!("{name}.html"))),
-        Evidence::Experiment { file, .. } => chart::draw(catalog, file, out, quiet),
+        Evidence::Experiment { file, .. } => chart::draw(catalog, file, out, args.jobs, quiet),
     }
 }

@@ -26,7 +26,7 @@ pub(crate) fn other_run<'e>(
     if let Ok(Seed(seed)) = with.parse() {
         other_seed = seed;
     } else if with.contains('=') {
-        other.changes.set.push(with.to_owned());
+        other.changes.settings.set.push(with.to_owned());
     } else {
         other = ScenarioArgs { scenario: PathBuf::from(with), ..other };
     }
@@ -79,10 +79,10 @@ pub(crate) fn what_if(
     }
     let mut other = args.clone();
     if !changes.is_empty() {
-        other.changes.set.push(format!("run.draws={}", Value::Array(draws)));
+        other.changes.settings.set.push(format!("run.draws={}", Value::Array(draws)));
     }
     if let Some(from) = redraw {
-        other.changes.set.push(format!("run.redraw={}", json!([{ "from": from, "seed": 1 }])));
+        other.changes.settings.set.push(format!("run.redraw={}", json!([{ "from": from, "seed": 1 }])));
     }
     let second = open(catalog, &other)?.drawn(seed);
     show(opened, seed, &finished, &second, seed)?;

@@ -1,7 +1,7 @@
 //! Describes each scenario, experiment and claim in one sentence.
 
 use crate::article::Article;
-use crate::catalog::{CLAIMS, Catalog, SCENARIOS};
+use crate::catalog::{CLAIMS, Catalog, SCENARIOS, stem};
 use crate::output::Failure;
 use crate::read::{self, Kind};
 use splitbrain_scenario::{Scenario, ScenarioError, id_of};
@@ -57,4 +57,12 @@ pub(crate) fn article(catalog: &Catalog, path: &Path) -> Result<Article, Failure
         Kind::Claim => ("a claim", read::claim(catalog, path)?.file.gloss),
     };
     Ok(Article { name: id_of(path), what: what.to_owned(), lines: vec![about, kind.command(path)] })
+}
+
+/// Returns the name of each claim, and what it says.
+pub(crate) fn claims(catalog: &Catalog) -> Result<Vec<(String, String)>, Failure> {
+    let mut files = catalog.known_in(CLAIMS)?;
+    files.sort();
+    files.dedup();
+    files.iter().map(|file| Ok((stem(file).to_owned(), read::claim(catalog, file)?.file.gloss))).collect()
 }

@@ -1,6 +1,6 @@
 //! Parses the arguments, runs the command, and returns its exit code.
 
-use crate::args::{Cli, Command, Described};
+use crate::args::{self, Cli, Command, Described};
 use crate::catalog::Catalog;
 use crate::doing::take_command;
 use crate::output::{Failure, output_failed, print_bytes, print_data, print_error, say};
@@ -11,12 +11,12 @@ use crate::{
 };
 #[cfg(feature = "charts")]
 use crate::{chart, claims, profile};
-use clap::{CommandFactory, Parser};
+use clap::FromArgMatches;
 use splitbrain_core::spec::escape;
 use splitbrain_engine::cluster::panics::{catch_panic, quiet_panics};
 use splitbrain_experiment as experiment;
 use splitbrain_registry::{Entry, scenario_schema};
-use std::ffi::{OsStr, OsString};
+use std::ffi::OsString;
 use std::hint::black_box;
 use std::io::Write;
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -93,15 +93,15 @@ fn failed(failure: &Failure) -> u8 {
 
 /// Parses the arguments. Otherwise prints the requested help or an error, and returns the exit code.
 fn parse(args: Vec<OsString>) -> Result<Cli, u8> {
-    let error = match Cli::try_parse_from(&args) {
+    let parsed = |words: &[OsString]| Cli::from_arg_matches(&args::command().try_get_matches_from(words)?);
+    let error = match parsed(&args) {
         Ok(cli) => return Ok(cli),
         Err(error) => error,
     };
     // clap repeats arguments unchanged. If one contains control characters, parse an escaped copy to get a safe
     // message.
-    let safe: Vec<String> = args.iter().map(|arg| escape::line(&arg.to_string_lossy()).into_owned()).collect();
-    let is_safe = args.iter().zip(&safe).all(|(arg, safe)| arg == OsStr::new(safe));
-    let error = if is_safe { error } else { Cli::try_parse_from(&safe).err().unwrap_or(error) };
+    let safe: Vec<OsString> = args.iter().map(|arg| escape::line(&arg.to_string_lossy()).into_owned().into()).collect();
+    let error = if safe == args { error } else { parsed(&safe).err().unwrap_or(error) };
     let code = u8::try_from(error.exit_code()).unwrap_or(2);
     // If standard error fails, there is no way to report it. On standard output the help is the result, so a failure
     // matters.
@@ -134,8 +134,8 @@ fn dispatch(catalog: &Catalog, cli: &Cli) -> Result<u8, Failure> {
         Command::View(args) => view::run(catalog, args),
         Command::Check(args) => check::run(args, cli.quiet),
         Command::Shrink(args) => shrink::run(catalog, args, cli.quiet),
-        Command::Lint(args) => lint::run(catalog, args),
-        Command::Explore(args) => explore::run(catalog, args),
+        Command::Lint(args) => lint::run(catalog, args, cli.quiet),
+        Command::Explore(args) => explore::run(catalog, args, cli.quiet),
         Command::Validate(args) => validate::run(catalog, args),
         Command::Maelstrom { .. } => maelstrom::forward(),
         Command::New(args) if args.maelstrom.is_some() => maelstrom::forward(),
@@ -154,7 +154,7 @@ fn dispatch(catalog: &Catalog, cli: &Cli) -> Result<u8, Failure> {
         }
         Command::Completions(args) => {
             let mut script = Vec::new();
-            clap_complete::generate(args.shell, &mut Cli::command(), "splitbrain", &mut script);
+            clap_complete::generate(args.shell, &mut args::command(), "splitbrain", &mut script);
             print_bytes(&script)?;
             Ok(0)
         }

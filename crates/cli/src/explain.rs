@@ -5,7 +5,7 @@ use crate::args::ExplainArgs;
 use crate::article::Article;
 use crate::catalog::Catalog;
 use crate::glossary::{TERMS, Term};
-use crate::output::{Failure, print};
+use crate::output::{Failure, print, print_json};
 use crate::{described, keys};
 use splitbrain_core::spec::escape::joined;
 use splitbrain_core::spec::family::Invariant;
@@ -38,8 +38,7 @@ pub(crate) fn run(catalog: &Catalog, args: &ExplainArgs) -> Result<u8, Failure> 
     if found.is_empty() {
         let path = Path::new(&args.name);
         if let Some(file) = catalog.file(path).filter(|file| file.extension() == Some("json".as_ref())) {
-            print(&text(&described::article(catalog, &file)?))?;
-            return Ok(0);
+            return show(&[&described::article(catalog, &file)?], args.json);
         }
 
         let names: Vec<&str> = articles.iter().map(|article| article.name.as_str()).collect();
@@ -50,6 +49,14 @@ pub(crate) fn run(catalog: &Catalog, args: &ExplainArgs) -> Result<u8, Failure> 
         };
         let name = &args.name;
         return Err(Failure::Bad(format!("unknown name `{name}`: `{} list` shows all names{hint}", program())));
+    }
+    show(&found, args.json)
+}
+
+fn show(found: &[&Article], as_json: bool) -> Result<u8, Failure> {
+    if as_json {
+        let json = |one: &&Article| serde_json::json!({ "name": one.name, "what": one.what, "lines": one.lines });
+        return print_json(&found.iter().map(json).collect()).map(|()| 0);
     }
     let texts: Vec<String> = found.iter().map(|article| text(article)).collect();
     print(&texts.join("\n"))?;

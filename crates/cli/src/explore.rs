@@ -2,20 +2,23 @@
 
 use crate::args::ExploreArgs;
 use crate::catalog::Catalog;
-use crate::output::{Failure, print, say};
+use crate::output::{Failure, print, print_json, say};
+use crate::progress::Progress;
 use crate::read;
 use crate::signals::{EXIT_CODE, listen};
 use crate::write::{NewFile, write_files};
 use splitbrain_core::spec::escape::joined;
 use splitbrain_engine::units::Size;
 use splitbrain_registry::{Entry, find};
-use splitbrain_report::explored::{counterexample, text};
+use splitbrain_report::explored::{counterexample, json, text};
 use splitbrain_report::scenario;
+use splitbrain_scenario::VerdictKind::Unmet;
 use splitbrain_search::explore::{Ended, Exploration, Limits};
 use sysinfo::{MemoryRefreshKind, System};
 
-pub(crate) fn run(catalog: &Catalog, args: &ExploreArgs) -> Result<u8, Failure> {
-    let scenario = read::scenario(catalog, &args.scenario, &args.set)?;
+pub(crate) fn run(catalog: &Catalog, args: &ExploreArgs, quiet: bool) -> Result<u8, Failure> {
+    let overrides: Vec<String> = args.planted.as_override().into_iter().chain(args.set.iter().cloned()).collect();
+    let scenario = read::scenario(catalog, &args.scenario, &overrides)?;
     let entry = find(catalog.entries, &scenario)?;
     let memory = args.memory.unwrap_or_else(half_of_free);
     let limits = Limits {
@@ -28,18 +31,31 @@ pub(crate) fn run(catalog: &Catalog, args: &ExploreArgs) -> Result<u8, Failure> 
         bag: args.bag,
     };
     let listening = listen();
+    let mut progress = Progress::new(quiet);
+    progress.say(&format!("{}: exploring", scenario.id));
     let exploration = entry.explore(scenario.clone(), &limits).ok_or_else(|| cannot(catalog, entry))?;
+    progress.clear();
     drop(listening);
+
     let exploration = exploration?;
-    print(&text(&scenario, &exploration))?;
+    let (code, verdict) = verdict(&exploration, &limits);
+    if args.json {
+        let (mut json, (kind, reason)) = (json(&scenario, &exploration), verdict.split_once(": ").unwrap_or_default());
+        json["verdict"] = if kind == "expectation not met" { serde_json::json!(Unmet) } else { kind.into() };
+        json["reason"] = reason.into();
+        print_json(&json)?;
+    } else {
+        print(&text(&scenario, &exploration))?;
+    }
     if let Some(path) = &args.out {
         match counterexample(&scenario, &exploration) {
             Some(found) => write_files(&[NewFile::data(path.clone(), &scenario::text(&found))])?,
             None => say(&format!("{} was not written, because there is no violation to replay", path.display())),
         }
     }
-    let (code, verdict) = verdict(&exploration, &limits);
-    print(&joined(["".to_owned(), format!("verdict    {verdict}")]))?;
+    if !args.json {
+        print(&joined([String::new(), format!("verdict    {verdict}")]))?;
+    }
     Ok(code)
 }
 

@@ -20,7 +20,7 @@ use std::path::{Path, PathBuf};
 pub(crate) fn replay_all(entries: &[Entry], folder: &Path, is_data: bool) -> Result<(), Failure> {
     let mut lines = Vec::new();
     for path in in_folder(folder).unwrap_or_default() {
-        lines.push(replay(entries, &path, false)?.1);
+        lines.push(replay(entries, &path, false)?.line);
     }
     match is_data {
         true => lines.iter().for_each(|line| say(line)),
@@ -30,8 +30,15 @@ pub(crate) fn replay_all(entries: &[Entry], folder: &Path, is_data: bool) -> Res
     Ok(())
 }
 
-/// Repeats one failure. Returns whether it still fails, and a line about it.
-pub(crate) fn replay(entries: &[Entry], path: &Path, update: bool) -> Result<(bool, String), Failure> {
+/// What has become of a recorded failure.
+pub(crate) struct Replayed {
+    pub fails: bool,
+    pub line: String,
+    pub json: serde_json::Value,
+}
+
+/// Repeats one failure.
+pub(crate) fn replay(entries: &[Entry], path: &Path, update: bool) -> Result<Replayed, Failure> {
     let name = path.display();
     let text = read::text(path).map_err(|why| Failure::Bad(format!("{name}: {why}")))?;
     let mut file: FailureFile =
@@ -58,12 +65,19 @@ pub(crate) fn replay(entries: &[Entry], path: &Path, update: bool) -> Result<(bo
     let version = if file.engine == ENGINE { String::new() } else { format!("; found by {}", file.engine) };
     let changes = executables::changes(&file.executables, ready.as_ref());
     let line = format!("{name}: {state}: {} ({detail}{version}{changes})", file.check);
+    let json = serde_json::json!({
+        "file": name.to_string(),
+        "check": file.check,
+        "fails": reason.is_some(),
+        "state": state,
+        "details": format!("{detail}{version}{changes}"),
+    });
     let fixed = reason.is_none().then(|| file.fixed.clone().unwrap_or_else(|| ENGINE.to_owned()));
     if update && fixed != file.fixed {
         file.fixed = fixed;
         write(path.to_owned(), &file)?;
     }
-    Ok((reason.is_some(), line))
+    Ok(Replayed { fails: reason.is_some(), line, json })
 }
 
 fn write(path: PathBuf, file: &FailureFile) -> Result<(), Failure> {

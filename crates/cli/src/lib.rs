@@ -20,7 +20,6 @@ mod claim_file;
 #[cfg(feature = "charts")]
 mod claims;
 mod compare;
-mod countdown;
 mod crash_points;
 mod described;
 mod dispatch;
@@ -44,6 +43,7 @@ mod open;
 mod output;
 #[cfg(feature = "charts")]
 mod profile;
+mod progress;
 mod read;
 mod replay;
 mod run;

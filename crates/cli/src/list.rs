@@ -2,7 +2,7 @@
 
 use crate::args::{ListArgs, Listed};
 use crate::catalog::Catalog;
-use crate::described::described;
+use crate::described::{claims, described};
 use crate::list_json;
 use crate::output::{Failure, print, print_data};
 use splitbrain_core::node::PlantedBug;
@@ -34,7 +34,7 @@ pub(crate) fn run(catalog: &Catalog, args: &ListArgs) -> Result<u8, Failure> {
     };
     let chosen = match (&args.of, args.what) {
         (None, _) => entries.to_vec(),
-        (Some(_), Some(what @ (Listed::Faults | Listed::Plans))) => {
+        (Some(_), Some(what @ (Listed::Faults | Listed::Plans | Listed::Claims))) => {
             let what = format!("{what:?}").to_lowercase();
             return Err(Failure::Bad(format!("{what} are the same for every protocol: `list {what}` takes no name")));
         }
@@ -59,6 +59,10 @@ pub(crate) fn run(catalog: &Catalog, args: &ListArgs) -> Result<u8, Failure> {
             Listed::Bugs => bugs(&chosen),
             Listed::Metrics => metrics(&chosen),
             Listed::Scenarios => scenarios(catalog, names.as_deref())?,
+            Listed::Claims => {
+                let lines = claims(catalog)?.into_iter().map(|(name, says)| format!("  {name:<40} {says}"));
+                ["CLAIMS".to_owned()].into_iter().chain(lines).collect()
+            }
         };
         let gap = if place > 0 { "\n" } else { "" };
         print(&format!("{gap}{}", joined(lines)))?;
@@ -69,7 +73,7 @@ pub(crate) fn run(catalog: &Catalog, args: &ListArgs) -> Result<u8, Failure> {
 /// Returns the protocol with this name, or all protocols of the family with this name.
 fn of(entries: &[Entry], name: &str) -> Result<Vec<Entry>, Failure> {
     let chosen: Vec<Entry> =
-        entries.iter().filter(|entry| entry.name == name || entry.family.name == name).cloned().collect();
+        entries.iter().filter(|entry| entry.has_name(name) || entry.family.name == name).cloned().collect();
     if chosen.is_empty() {
         let mut names: Vec<&str> = entries.iter().flat_map(|entry| [entry.name, entry.family.name]).collect();
         names.sort_unstable();

@@ -2,7 +2,7 @@
 
 use crate::args::Listed;
 use crate::catalog::Catalog;
-use crate::described::described;
+use crate::described::{claims, described};
 use crate::output::Failure;
 use serde_json::{Value, json};
 use splitbrain_core::spec::family::{FactShape, Invariant};
@@ -40,6 +40,7 @@ pub(crate) fn of(catalog: &Catalog, entries: &[Entry], what: Listed, names: Opti
         }
         Listed::Bugs => entries.iter().flat_map(bugs).collect(),
         Listed::Metrics => metrics(entries),
+        Listed::Claims => claims(catalog)?.iter().map(|(name, says)| json!({ "name": name, "about": says })).collect(),
         Listed::Scenarios => {
             let file = |(path, about): &(PathBuf, String)| json!({ "file": path, "about": about });
             let [scenarios, experiments] = described(catalog, names)?;

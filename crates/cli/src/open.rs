@@ -88,7 +88,7 @@ pub(crate) fn candidates<'e>(
 ) -> Result<(Opened<'e>, Vec<Candidate>), Failure> {
     let changes = Changes { swarm: true, ..args.changes.clone() };
     let mut opened = open(catalog, &ScenarioArgs { scenario: args.scenario.clone(), changes: changes.clone() })?;
-    let chosen = changes.only_plan.clone();
+    let chosen = changes.overrides().iter().rev().find_map(|change| change.strip_prefix("plan=")).map(str::to_owned);
     let has_faults = !opened.scenario.file.faults.is_empty() || chosen.is_some();
     let own = opened.swarm.take().filter(|_| has_faults);
     let plan = chosen.clone().unwrap_or_else(|| OWN.to_owned());

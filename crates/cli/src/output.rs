@@ -1,11 +1,13 @@
 //! Writes to standard output and standard error. All output goes through this file, which escapes control characters.
 //! So text from a file can never control the terminal.
 
+use anstream::stream::RawStream;
+use anstream::{AutoStream, ColorChoice};
 use splitbrain_core::spec::escape;
 use splitbrain_report::problems;
 use splitbrain_scenario::ScenarioError;
 use std::fmt;
-use std::io::{self, ErrorKind, IsTerminal, Write};
+use std::io::{self, ErrorKind, Write};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Mutex, PoisonError};
 
@@ -60,7 +62,7 @@ pub(crate) fn print(text: &str) -> Result<(), Failure> {
 /// Prints a report. On a terminal, the verdict has a colour.
 pub(crate) fn print_report(text: &str) -> Result<(), Failure> {
     let text = escape::lines(text);
-    if !wants_colours() || !io::stdout().is_terminal() {
+    if !has_colours(io::stdout()) {
         return print_bytes(text.as_bytes());
     }
     // The text is already escaped. Escaping the result would destroy the colours.
@@ -79,14 +81,19 @@ fn coloured(line: &str) -> String {
     format!("verdict    \x1b[1;{colour}m{verdict}\x1b[0m")
 }
 
-/// Returns whether the user accepts colours: see <https://no-color.org>.
-fn wants_colours() -> bool {
-    std::env::var_os("NO_COLOR").is_none_or(|no| no.is_empty())
+/// Returns whether a stream shows colours. That depends on the terminal, `NO_COLOR` and `CLICOLOR_FORCE`.
+fn has_colours(stream: impl RawStream) -> bool {
+    AutoStream::auto(stream).current_choice() == ColorChoice::AlwaysAnsi
 }
 
 /// Prints data for programs: JSON or EDN.
 pub(crate) fn print_data(text: &str) -> Result<(), Failure> {
     print_bytes(escape::data(text).as_bytes())
+}
+
+/// Prints one JSON value.
+pub(crate) fn print_json(value: &serde_json::Value) -> Result<(), Failure> {
+    print_data(&format!("{value:#}\n"))
 }
 
 /// Prints bytes without escaping them.
@@ -124,37 +131,10 @@ pub(crate) fn warn_once(warning: String) {
 
 /// Prints the errors of a scenario to standard error.
 pub(crate) fn print_error(error: &ScenarioError) {
-    let styled = wants_colours() && io::stderr().is_terminal();
+    let styled = has_colours(io::stderr());
     // The text from the file is already escaped. Escaping the result would destroy the colours.
     let text = problems::text(error, styled);
     let _ = if styled { writeln!(io::stderr(), "{text}") } else { writeln!(io::stderr(), "{}", escape::lines(&text)) };
-}
-
-/// Shows progress on standard error if that is a terminal.
-pub(crate) struct Progress {
-    shown: bool,
-    enabled: bool,
-}
-
-impl Progress {
-    pub fn new(quiet: bool) -> Self {
-        Progress { shown: false, enabled: !quiet && io::stderr().is_terminal() }
-    }
-
-    pub fn say(&mut self, text: &str) {
-        if self.enabled {
-            self.shown = true;
-            // A command need not stop because its progress cannot be shown.
-            let _ = write!(io::stderr(), "\r\x1b[K{}", escape::line(text));
-        }
-    }
-
-    pub fn clear(&mut self) {
-        if self.shown {
-            self.shown = false;
-            let _ = write!(io::stderr(), "\r\x1b[K");
-        }
-    }
 }
 
 /// Formats an error without the error number of the operating system.

@@ -3,8 +3,8 @@
 use crate::args::ProfileArgs;
 use crate::catalog::Catalog;
 use crate::chart_input::named_scenarios;
-use crate::countdown::Countdown;
-use crate::output::{Failure, Progress, print, print_data, say};
+use crate::output::{Failure, print, print_data, say};
+use crate::progress::Progress;
 use crate::signals::{EXIT_CODE, listen};
 use crate::write::{NewFile, make_folder, write_files};
 use splitbrain_engine::run::interrupt;
@@ -17,7 +17,7 @@ use splitbrain_scenario::VerdictKind;
 use std::path::PathBuf;
 
 pub(crate) fn run(catalog: &Catalog, args: &ProfileArgs, quiet: bool) -> Result<u8, Failure> {
-    let scenarios = named_scenarios(catalog, &args.scenarios, &args.set)?;
+    let scenarios = named_scenarios(catalog, &args.scenarios, &args.settings.overrides())?;
     for (_, scenario) in &scenarios {
         find(catalog.entries, scenario)?.load(scenario.clone())?.try_start()?;
     }
@@ -28,9 +28,9 @@ pub(crate) fn run(catalog: &Catalog, args: &ProfileArgs, quiet: bool) -> Result<
 
     let _listening = listen();
     let jobs = args.jobs.map_or_else(|| std::thread::available_parallelism().map_or(1, usize::from), |n| n as usize);
-    let (mut progress, mut countdown) = (Progress::new(quiet), Countdown::new());
+    let mut progress = Progress::new(quiet);
     let measured = profile.measure(jobs, interrupt::flag(), &mut |done, all| {
-        progress.say(&format!("profile: {}", countdown.say(done, all)));
+        progress.count("", done, all, "runs");
     });
     progress.clear();
     match measured {

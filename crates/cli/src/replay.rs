@@ -3,7 +3,7 @@
 use crate::args::ReplayArgs;
 use crate::failures::replay;
 use crate::files::json_files;
-use crate::output::{Failure, print};
+use crate::output::{Failure, print, print_json};
 use splitbrain_core::spec::escape::joined;
 use splitbrain_registry::Entry;
 
@@ -13,11 +13,14 @@ pub(crate) fn run(entries: &[Entry], args: &ReplayArgs) -> Result<u8, Failure> {
         paths.extend(if path.is_dir() { json_files(path)? } else { vec![path.clone()] });
     }
 
-    let mut failing = 0;
+    let (mut fails, mut results) = (false, Vec::new());
     for path in paths {
-        let (fails, line) = replay(entries, &path, args.update)?;
-        print(&joined([line]))?;
-        failing += u64::from(fails);
+        let replayed = replay(entries, &path, args.update)?;
+        fails |= replayed.fails;
+        if args.json { results.push(replayed.json) } else { print(&joined([replayed.line]))? }
     }
-    Ok(u8::from(failing > 0))
+    if args.json {
+        print_json(&results.into())?;
+    }
+    Ok(u8::from(fails))
 }

@@ -8,6 +8,7 @@ use crate::doing::doing;
 use crate::export::as_schedule;
 use crate::open::{Opened, no_seed_for_a_schedule, open};
 use crate::output::{Failure, print, print_data, print_report, say};
+use crate::progress::Progress;
 use crate::signals::{EXIT_CODE, listen};
 use crate::write::{NewFile, write_files};
 use splitbrain_core::node::{Harness, NodeId};
@@ -34,7 +35,9 @@ pub(crate) fn run(catalog: &Catalog, args: &RunArgs, quiet: bool) -> Result<u8, 
     let is_wary = !args.twice && opened.ready.may_differ();
     let twice = if args.twice { " --twice" } else { "" };
     let (mut begun, mut latest) = (Ok(()), seeds.first);
+    let mut progress = Progress::new(quiet || !several);
     let begins = |seed| {
+        progress.count(&scenario.id, seed - seeds.first, seeds.count().try_into().unwrap_or(u64::MAX), "seeds");
         let command = text::command_with("run", scenario, seed, twice);
         // Print the command first, so that the user can repeat it even after an internal error.
         if !args.json && !several && begun.is_ok() {
@@ -52,15 +55,13 @@ pub(crate) fn run(catalog: &Catalog, args: &RunArgs, quiet: bool) -> Result<u8, 
     };
     let listening = listen();
     let found = first(&scenario.file.expect, seeds, run, interrupt::flag(), begins);
+    progress.clear();
     begun?;
-    let (seed, mut finished) = match found {
-        Ok(found) => found,
-        Err(seed) => {
-            // Use standard error, because standard output may contain only JSON.
-            say(&format!("interrupted: none of the seeds {}..{seed} showed what is looked for", seeds.first));
-            return Ok(EXIT_CODE);
-        }
-    };
+
+    // Use standard error, because standard output may contain only JSON.
+    let interrupted =
+        |seed| say(&format!("interrupted: none of the seeds {}..{seed} showed what is looked for", seeds.first));
+    let Ok((seed, mut finished)) = found.map_err(interrupted) else { return Ok(EXIT_CODE) };
     let Opened { scenario, ready, .. } = opened.drawn(seed);
     let is_whole = !interrupt::is_set();
     if !args.json {
@@ -126,7 +127,7 @@ fn note_names(Harness { names, helpers, .. }: &Harness) {
 /// Returns the scenario with all overrides.
 fn as_given(args: &RunArgs) -> ScenarioArgs {
     let mut given = args.scenario.clone();
-    given.changes.set.extend(args.lenient.then(|| "lenient=true".to_owned()));
+    given.changes.settings.set.extend(args.lenient.then(|| "lenient=true".to_owned()));
     given
 }
 

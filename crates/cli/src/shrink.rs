@@ -4,9 +4,9 @@ use crate::args::ShrinkArgs;
 use crate::catalog::Catalog;
 use crate::doing::doing;
 use crate::open::{Opened, failing_seed, no_seed_for_a_schedule, open};
-use crate::output::{Failure, print, print_report};
+use crate::output::{Failure, print, print_json, print_report};
 use crate::signals::{EXIT_CODE, listen};
-use crate::smallest::{show, shrink_seed};
+use crate::smallest::{as_json, show, shrink_seed, write};
 use crate::workers::workers;
 use splitbrain_core::spec::escape::joined;
 use splitbrain_engine::run::interrupt;
@@ -21,12 +21,19 @@ pub(crate) fn run(catalog: &Catalog, args: &ShrinkArgs, quiet: bool) -> Result<u
     let Opened { entry, scenario, .. } = opened.drawn(seed);
     let command = command("shrink", &scenario, seed);
     doing(command.clone());
-    print(&joined([&command, ""]))?;
+    if !args.json {
+        print(&joined([&command, ""]))?;
+    }
     let shrunk = pool.install(|| shrink_seed(entry, &scenario, seed, !args.no_schedule, quiet));
     drop(listening);
     let nothing = || format!("{}: seed {seed} does not fail, so there is nothing to shrink", scenario.origin);
     let shrunk = shrunk.ok_or_else(|| Failure::Bad(nothing()))?;
-    print_report(&joined([format!("{}: {}", scenario.id, scenario.file.about), String::new()]))?;
-    show(&scenario, &shrunk, args.out.as_deref())?;
+    if args.json {
+        print_json(&as_json(&scenario, &shrunk))?;
+        args.out.iter().try_for_each(|path| write(&scenario, &shrunk, path))?;
+    } else {
+        print_report(&joined([format!("{}: {}", scenario.id, scenario.file.about), String::new()]))?;
+        show(&scenario, &shrunk, args.out.as_deref())?;
+    }
     Ok(if interrupt::is_set() { EXIT_CODE } else { 0 })
 }

@@ -1,7 +1,8 @@
 //! Finds and reports the smallest form of a failing run, for every command that shrinks.
 
 use crate::open::load;
-use crate::output::{Failure, Progress, print, print_report};
+use crate::output::{Failure, print, print_report};
+use crate::progress::Progress;
 use crate::write::{NewFile, write_files};
 use serde_json::{Map, Value, json};
 use splitbrain_core::spec::escape::joined;
@@ -72,12 +73,29 @@ pub(crate) fn shrink_seed(
 pub(crate) fn show(scenario: &Scenario, shrunk: &Shrunk, out: Option<&Path>) -> Result<(), Failure> {
     print_report(&report(&shrunk.failed, &shrunk.smallest))?;
     if let Some(path) = out {
-        let text = text(&concise(scenario, &shrunk.smallest));
-        write_files(&[NewFile::data(path.to_owned(), &text)])?;
+        write(scenario, shrunk, path)?;
         let path = quoted_path(&path.display().to_string());
         print(&joined([format!("written    {path}: `{} run {path}` repeats it", program())]))?;
     }
     Ok(())
+}
+
+/// Writes a shrunk run as a scenario.
+pub(crate) fn write(scenario: &Scenario, shrunk: &Shrunk, path: &Path) -> Result<(), Failure> {
+    write_files(&[NewFile::data(path.to_owned(), &text(&concise(scenario, &shrunk.smallest)))])
+}
+
+/// Describes a shrunk run as JSON, with the scenario that repeats it.
+pub(crate) fn as_json(scenario: &Scenario, Shrunk { failed, smallest }: &Shrunk) -> Value {
+    json!({
+        "check": failed.reason.check,
+        "evidence": smallest.evidence,
+        "steps_before": failed.steps,
+        "steps": smallest.steps,
+        "minimal": smallest.schedule.as_ref().is_some_and(|(_, all_needed)| *all_needed),
+        "interrupted": interrupt::is_set(),
+        "file": concise(scenario, smallest),
+    })
 }
 
 /// Returns the expectation that the run fails as it does.

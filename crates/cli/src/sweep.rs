@@ -1,12 +1,13 @@
 //! `sweep`: runs many seeds in parallel.
 
-use crate::args::{Changes, PerSeed, ScenarioArgs, SweepArgs, Which};
+use crate::args::{PerSeed, ScenarioArgs, SweepArgs, Which};
 use crate::baseline::{with_baseline, without_faults};
 use crate::catalog::Catalog;
 use crate::crash_points::crash_everywhere;
 use crate::failures::{record, replay_all};
 use crate::open::{Opened, open};
-use crate::output::{Failure, Progress, print, print_data, print_report, reader_has_gone};
+use crate::output::{Failure, print, print_data, print_report, reader_has_gone};
+use crate::progress::Progress;
 use crate::signals::{EXIT_CODE, listen};
 use crate::smallest::{show, shrink_seed};
 use crate::vary::combinations;
@@ -26,8 +27,9 @@ pub(crate) fn run(catalog: &Catalog, args: &SweepArgs, quiet: bool) -> Result<u8
     let (paths, varied) = (scenarios_in(catalog, &args.scenarios)?, combinations(&args.vary)?);
     let each: Vec<_> = paths.iter().flat_map(|path| varied.iter().map(move |set| (path, set))).collect();
     let open = |(path, set): &(&PathBuf, &Vec<String>)| {
-        let set = args.changes.set.iter().chain(*set).cloned().collect();
-        open(catalog, &ScenarioArgs { scenario: (*path).clone(), changes: Changes { set, ..args.changes.clone() } })
+        let mut changes = args.changes.clone();
+        changes.settings.set.extend_from_slice(set);
+        open(catalog, &ScenarioArgs { scenario: (*path).clone(), changes })
     };
     let ready = each.iter().map(open).collect::<Result<Vec<_>, _>>()?;
     if args.crash_points {
@@ -135,10 +137,15 @@ fn one(
         Some(PerSeed::Csv) if is_first => print_data(&measured::csv_head(set)),
         _ => Ok(()),
     };
+    let show = |progress: &mut Progress, done| match args.time {
+        Some(time) => progress.say(&format!("of {time}  {}: {} seeds", scenario.id, number(done))),
+        None => progress.count(&scenario.id, done, total, "seeds"),
+    };
+    show(&mut progress, 0);
     let report = sweep(opened.seeded(), &file.expect, seeds, repeat, jobs, interrupt::flag(), |state| {
-        progress.say(&format!("{}: {} of {} seeds", scenario.id, number(state.count), number(total)));
+        show(&mut progress, state.count);
         if args.per_seed.is_some() && printed.is_ok() {
-            printed = print_each(args, &scenario.id, set, &state.latest);
+            printed = progress.hidden(|| print_each(args, &scenario.id, set, &state.latest));
         }
         !is_over() && most.is_none_or(|most| state.failed < most) && printed.is_ok()
     });

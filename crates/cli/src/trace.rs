@@ -6,10 +6,11 @@ use crate::compare::diff;
 use crate::doing::doing;
 use crate::export::as_schedule;
 use crate::open::{Opened, failing_seed, no_seed_for_a_schedule, open};
-use crate::output::{Failure, print, print_data};
+use crate::output::{Failure, print_bytes};
 use crate::signals::{EXIT_CODE, listen};
+use crate::write::{NewFile, write_files};
 use splitbrain_consistency::format::{Format, only_lists, promised, write_edn};
-use splitbrain_core::spec::escape::joined;
+use splitbrain_core::spec::escape::{self, joined};
 use splitbrain_engine::observe::summary::Ending;
 use splitbrain_engine::observe::trace::{Line, Recording};
 use splitbrain_engine::run::interrupt;
@@ -40,35 +41,44 @@ pub(crate) fn run(catalog: &Catalog, args: &TraceArgs) -> Result<u8, Failure> {
         let why = format!("{option}: the run from seed {seed} violates nothing, so there is no cause to show");
         return Err(Failure::Bad(why));
     }
-    show(args.format, &selection, (&scenario, seed, &finished), recording)?;
+    let format = if args.json { TraceFormat::Json } else { args.format };
+    let text = formatted(format, &selection, (&scenario, seed, &finished), recording)?;
+    match &args.out {
+        Some(path) => write_files(&[NewFile::bytes(path.clone(), text.as_bytes())])?,
+        None => print_bytes(text.as_bytes())?,
+    }
     if interrupt::is_set() {
         return Ok(EXIT_CODE);
     }
     Ok(finished.verdict.kind.exit_code())
 }
 
-/// Prints a recorded run in a format.
-fn show(
+/// Returns a recorded run in a format, with its control characters escaped.
+fn formatted(
     format: TraceFormat,
     selection: &Selection,
     (scenario, seed, finished): (&Scenario, u64, &Finished),
     recording: &Recording,
-) -> Result<(), Failure> {
-    match format {
+) -> Result<String, Failure> {
+    let for_people = |text: &str| escape::lines(text).into_owned();
+    let for_programs = |text: &str| escape::data(text).into_owned();
+    Ok(match format {
         TraceFormat::Json => {
             let line = |line: &&Line| serde_json::to_string(line).map(|line| line + "\n");
             let lines = selection.of(recording).iter().map(line).collect::<Result<String, _>>();
-            print_data(&lines.map_err(|error| Failure::Internal(error.to_string()))?)?;
+            for_programs(&lines.map_err(|error| Failure::Internal(error.to_string()))?)
         }
         TraceFormat::Text => {
             let lines = selection.of(recording);
-            print(&trace::selected(&lines))?;
+            let mut text = trace::selected(&lines);
             let left_out = recording.lines.len() - lines.len();
             if left_out > 0 {
-                print(&joined([format!("{} not shown", count(left_out as u64, "line"))]))?;
+                text += &joined([format!("{} not shown", count(left_out as u64, "line"))]);
             }
             let kind = finished.verdict.kind;
-            print(&joined(finished.verdict.reasons.iter().map(|reason| format!("{kind}: {reason}"))))?;
+            let reasons = finished.verdict.reasons.iter();
+            text += &joined(reasons.map(|reason| format!("{kind}: {}", reason.trim_end_matches(" was violated"))));
+            for_people(&text)
         }
         TraceFormat::Jepsen => {
             let history = finished.history.join("\n");
@@ -76,7 +86,7 @@ fn show(
             let events = events.map_err(|bad| Failure::Internal(format!("our own history cannot be read: {bad}")))?;
             // Elle understands only lists.
             let events = only_lists(&events);
-            print_data(&write_edn(&events, promised(&history, Format::JsonLines).as_deref()))?;
+            for_programs(&write_edn(&events, promised(&history, Format::JsonLines).as_deref()))
         }
         TraceFormat::Mermaid => {
             let diagram = mermaid::text(&selection.of(recording), scenario.file.nodes);
@@ -87,14 +97,13 @@ fn show(
                      with --last, --from or --about"
                 ))
             });
-            print(&diagram?)?;
+            for_people(&diagram?)
         }
-        TraceFormat::Perfetto => print_data(&format!("{}\n", perfetto::json(recording, scenario.file.nodes)))?,
-        TraceFormat::Shiviz => print(&shiviz::text(recording))?,
-        TraceFormat::Draws => print(&trace::draws(recording))?,
-        TraceFormat::Schedule => print_data(&as_schedule(scenario, seed, finished))?,
-    }
-    Ok(())
+        TraceFormat::Perfetto => for_programs(&format!("{}\n", perfetto::json(recording, scenario.file.nodes))),
+        TraceFormat::Shiviz => for_people(&shiviz::text(recording)),
+        TraceFormat::Draws => for_people(&trace::draws(recording)),
+        TraceFormat::Schedule => for_programs(&as_schedule(scenario, seed, finished)),
+    })
 }
 
 /// Returns the lines to show.

@@ -5,11 +5,12 @@ use crate::catalog::Catalog;
 use crate::claim_file;
 use crate::export::resolved;
 use crate::open::{Opened, open_without_start};
-use crate::output::{Failure, print, print_data, print_error};
+use crate::output::{Failure, print, print_data, print_error, print_json};
 use crate::read::{self, Kind};
+use serde_json::{Value, json};
 use splitbrain_core::spec::escape::joined;
 use splitbrain_report::table::count;
-use splitbrain_scenario::Seed;
+use splitbrain_scenario::{Problem, ScenarioError, Seed};
 
 pub(crate) fn run(catalog: &Catalog, args: &ValidateArgs) -> Result<u8, Failure> {
     let mut paths = Vec::new();
@@ -21,11 +22,12 @@ pub(crate) fn run(catalog: &Catalog, args: &ValidateArgs) -> Result<u8, Failure>
         }
     }
 
-    let mut code = 0;
+    let (mut code, mut results) = (0, Vec::new());
     let unchanged = args.changes.overrides().is_empty() && !args.changes.swarm;
     for path in &paths {
         let scenario = ScenarioArgs { scenario: path.clone(), changes: args.changes.clone() };
-        let valid = |what: String| print(&joined([format!("{}: valid: {what}", path.display())]));
+        let name = path.display().to_string();
+        let valid = |what: String| if args.json { Ok(()) } else { print(&joined([format!("{name}: valid: {what}")])) };
         let kind = if unchanged && !args.resolved { Kind::of(catalog, path) } else { Kind::Scenario };
         let checked = if kind == Kind::Experiment {
             let read = read::experiment(catalog, path, None).map_err(Failure::Scenario);
@@ -43,15 +45,31 @@ pub(crate) fn run(catalog: &Catalog, args: &ValidateArgs) -> Result<u8, Failure>
                 valid(format!("{}, {} nodes", entry.name, scenario.file.nodes))
             })
         };
-        match checked {
-            Ok(()) => {}
-            // Continue with the other files after an error.
-            Err(Failure::Scenario(error)) => {
-                print_error(&error);
-                code = 2;
-            }
+
+        // Continue with the other files after an error.
+        let error = match checked {
+            Ok(()) => None,
+            Err(Failure::Scenario(error)) => Some(error),
             Err(failure) => return Err(failure),
+        };
+        code = if error.is_some() { 2 } else { code };
+        if args.json {
+            let errors = error.as_ref().map_or(json!([]), as_json);
+            results.push(json!({ "file": name, "valid": error.is_none(), "errors": errors }));
+        } else {
+            error.iter().for_each(print_error);
         }
     }
+    if args.json {
+        print_json(&results.into())?;
+    }
     Ok(code)
+}
+
+fn as_json(error: &ScenarioError) -> Value {
+    let problem = |problem: &Problem| {
+        let (line, column) = error.position(problem).unzip();
+        json!({ "key": problem.key, "line": line, "column": column, "message": problem.message })
+    };
+    error.problems.iter().map(problem).collect()
 }

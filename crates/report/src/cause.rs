@@ -23,7 +23,19 @@ pub fn table(branchings: &[Branching], futures: u64) -> Vec<String> {
     lines
 }
 
-/// Names the steps at which the share rose by much and for good, the largest rise first. If a rise could not be
+/// Says in one sentence what the shares show.
+pub fn conclusion(branchings: &[Branching], futures: u64, has_rises: bool, is_interrupted: bool) -> String {
+    let from_start = branchings.first().map_or(0, |first| first.lowest * 100 / futures);
+    match from_start {
+        _ if is_interrupted => "interrupted: not all steps were tried, so there is no conclusion".to_owned(),
+        _ if has_rises => "the share rises and stays high".to_owned(),
+        100 => "this failure needs no luck: every future fails, even from the start; use `shrink`".to_owned(),
+        50.. => format!("this failure needs little luck: {from_start} % or more fail from the start; use `shrink`"),
+        _ => "no step raises the share by much for the rest of the run; use `shrink`".to_owned(),
+    }
+}
+
+/// Names the steps at which the share rose by much and stayed high, the largest rise first. If a rise could not be
 /// narrowed down to a single step, names the range.
 pub fn rises(branchings: &[Branching], futures: u64, recording: &Recording) -> Vec<String> {
     let rise = |pair: &[Branching]| (pair[1].lowest - pair[0].lowest) * 100 / futures;
@@ -33,7 +45,7 @@ pub fn rises(branchings: &[Branching], futures: u64, recording: &Recording) -> V
     for pair in pairs {
         let (before, after) = (pair[0], pair[1]);
         let share = |branching: Branching| branching.lowest * 100 / futures;
-        let place = match before.step + 1 == after.step {
+        let place = match before.step + 1 >= after.step {
             true => format!("step {}", number(after.step)),
             false => format!("steps {} to {}", number(before.step + 1), number(after.step)),
         };

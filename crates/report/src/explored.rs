@@ -51,6 +51,25 @@ pub fn text(scenario: &Scenario, exploration: &Exploration) -> String {
     joined(lines)
 }
 
+/// Returns the content of [`text`] as JSON.
+pub fn json(scenario: &Scenario, exploration: &Exploration) -> serde_json::Value {
+    let report = &exploration.report;
+    let violation = report.violation.as_ref().map(
+        |found| serde_json::json!({ "check": found.invariant, "evidence": found.evidence, "schedule": found.schedule }),
+    );
+    serde_json::json!({
+        "scenario": scenario.id,
+        "constraint": exploration.constraint,
+        "states": report.distinct,
+        "states_outside": report.beyond,
+        "generated": report.generated,
+        "depth": report.depth,
+        "reached": report.reached,
+        "exhausted": report.ended == Ended::Exhausted,
+        "violation": violation,
+    })
+}
+
 /// Returns a scenario that replays the violation. Returns `None` if the search found none.
 pub fn counterexample(scenario: &Scenario, exploration: &Exploration) -> Option<serde_json::Value> {
     let violation = exploration.report.violation.as_ref()?;

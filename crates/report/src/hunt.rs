@@ -1,7 +1,8 @@
-//! Reports a hunt as text.
+//! Reports a hunt as text and JSON.
 
 use crate::run::{command as run_command, command_on, drawn};
 use crate::table::{columns, count, number};
+use serde_json::{Value, json};
 use splitbrain_core::compact::CompactSort;
 use splitbrain_core::spec::escape::joined;
 use splitbrain_registry::Entry;
@@ -57,7 +58,7 @@ pub fn text(entry: &Entry, scenario: &Scenario, candidates: &[Candidate], hunt: 
         lines.push("           the hunt was interrupted before its last seed".to_owned());
     } else if hunt.found.is_empty() {
         lines.extend(hunt.sometimes.missed().map(|reason| format!("missing    {reason}")));
-        lines.extend(untested(entry, scenario, hunt));
+        lines.extend(untested(entry, scenario, hunt).iter().map(|what| format!("untested   {what}")));
     }
     for found in &hunt.found {
         lines.push(String::new());
@@ -78,16 +79,52 @@ pub fn text(entry: &Entry, scenario: &Scenario, candidates: &[Candidate], hunt: 
     joined(lines)
 }
 
+/// Returns the content of [`text`] as JSON.
+pub fn json(entry: &Entry, scenario: &Scenario, candidates: &[Candidate], hunt: &Hunt) -> Value {
+    let failure = |found: &Found| {
+        let plans = found.by_plan.iter().zip(candidates).filter(|(seeds, _)| **seeds > 0);
+        json!({
+            "check": found.reason.check,
+            "evidence": found.evidence,
+            "seed": found.seed,
+            "after": found.after,
+            "plans": plans.map(|(seeds, candidate)| (candidate.plan.clone(), *seeds)).collect::<Value>(),
+            "repeat": run_command("run", found.drawn.scenario(), found.seed),
+        })
+    };
+    let plans = candidates.iter().zip(&hunt.tallies).map(|(Candidate { plan, .. }, tally)| {
+        let (seeds, new, failed, undecided) = (tally.seeds, tally.new, tally.failed, tally.undecided);
+        json!({ "plan": plan, "seeds": seeds, "new_situations": new, "failed": failed, "undecided": undecided })
+    });
+    let undecided = hunt.undecided.as_ref().filter(|_| !hunt.is_interrupted).map(|undecided| {
+        json!({ "why": undecided.why, "repeat": run_command("run", undecided.drawn.scenario(), undecided.seed) })
+    });
+    let is_complete = hunt.found.is_empty() && !hunt.is_interrupted;
+    json!({
+        "scenario": scenario.id,
+        "protocol": entry.name,
+        "verdict": verdict(scenario, hunt),
+        "seeds": hunt.count,
+        "interrupted": hunt.is_interrupted,
+        "bugs": hunt.bugs.iter().map(|(bug, seeds)| (bug.to_string(), *seeds)).collect::<Value>(),
+        "failures": hunt.found.iter().map(failure).collect::<Value>(),
+        "undecided": undecided,
+        "missing": hunt.sometimes.missed().filter(|_| is_complete).map(|reason| reason.to_string()).collect::<Value>(),
+        "untested": if is_complete { untested(entry, scenario, hunt) } else { Vec::new() },
+        "plans": plans.collect::<Value>(),
+    })
+}
+
 /// Lists the plans that never ran, the checks that had nothing to check, and the features that never acted.
 fn untested(entry: &Entry, scenario: &Scenario, hunt: &Hunt) -> Vec<String> {
     let mut lines = Vec::new();
     let unused = hunt.tallies.iter().filter(|tally| tally.seeds == 0).count();
     if unused > 0 {
-        lines.push(format!("untested   {} got no seed", count(unused as u64, "plan")));
+        lines.push(format!("{} got no seed", count(unused as u64, "plan")));
     }
 
     for check in entry.untested_checks(scenario, &hunt.exercised) {
-        lines.push(format!("untested   the check {check} had nothing to check"));
+        lines.push(format!("the check {check} had nothing to check"));
     }
 
     for IdleFeature { name, runs, missing } in hunt.exercised.idle_features() {
@@ -96,7 +133,7 @@ fn untested(entry: &Entry, scenario: &Scenario, hunt: &Hunt) -> Vec<String> {
             (_, []) => "runs are the same without it".to_owned(),
             (_, missing) => format!("no {} in {} with it", missing.join(" and no "), count(runs, "seed")),
         };
-        lines.push(format!("untested   the feature {name} never acted: {why}"));
+        lines.push(format!("the feature {name} never acted: {why}"));
     }
     lines
 }

@@ -140,7 +140,7 @@ pub struct RunConfig {
     /// are checked, but the digest and the measurements of the run end before them.
     #[serde(skip_serializing_if = "Clone::clone")]
     pub read_back: bool,
-    /// Draws everything anew from some time on, to see whether a failure still occurs. If it contains several times,
+    /// Uses new random numbers from some time on, to see whether a failure still occurs. If it contains several times,
     /// they are in ascending order.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub redraw: Vec<Redraw>,

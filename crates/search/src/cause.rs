@@ -1,10 +1,10 @@
 //! Finds the steps after which a failure became likely.
 //!
-//! The run is repeated up to some step. From there on, everything is drawn anew: delays, losses, timers and operations.
+//! The run is repeated up to some step. Then delays, losses, timers and operations get new random numbers.
 //! Planned faults stay. The share of these futures that still fail shows how much was decided by then.
 //!
 //! This share can rise and fall again: a danger passes. What counts is therefore the lowest share from a step on. It
-//! only rises, and it rises where the failure became likely for good.
+//! only rises, and it rises where the failure became likely and stayed so.
 
 use crate::shrink::{Failure, Load, Reason};
 use rayon::prelude::*;

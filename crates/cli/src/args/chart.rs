@@ -1,17 +1,8 @@
 //! The arguments of `chart`, `profile` and `claims`.
 
+use super::Settings;
 use clap::Args;
 use std::path::PathBuf;
-
-pub(super) const CHART_EXAMPLES: &str = "Examples:
-  splitbrain chart cap
-  splitbrain chart raft multi-paxos --compare --vary network.loss=0:0.3:0.05 --measure availability
-  splitbrain chart raft --set nodes=5 --vary crashed=0:4:1 --measure availability --measure latency-p99
-  splitbrain chart raft --vary disk.sync=1ms,5ms,20ms --vary nodes=3,5 --measure throughput --save mine.json";
-
-pub(super) const PROFILE_EXAMPLES: &str = "Examples:
-  splitbrain profile raft multi-paxos two-phase-commit
-  splitbrain profile my-scenario.json --set nodes=5 --out report";
 
 #[derive(Debug, Default, Args)]
 pub(crate) struct ChartArgs {
@@ -21,6 +12,7 @@ pub(crate) struct ChartArgs {
     pub experiments: Vec<PathBuf>,
     /// Draw every experiment in ./scenarios/charts, or the built-in ones if that folder does not exist
     #[arg(long, conflicts_with_all = ["experiments", "vary", "measure", "compare", "set", "save", "name"])]
+    #[arg(conflicts_with_all = ["plan", "bugs"])]
     pub all: bool,
     /// Vary a value of a scenario: a range with its step, `network.loss=0:0.3:0.05`, or a list, `nodes=3,5,7`.
     /// `crashed` is a number of crashed nodes, and `down` the probability that each has crashed. The first --vary is
@@ -34,9 +26,8 @@ pub(crate) struct ChartArgs {
     /// Draw the scenarios as series of one chart
     #[arg(long)]
     pub compare: bool,
-    /// Override a value of each scenario with JSON or a plain string, such as `nodes=5`
-    #[arg(long, value_name = "PATH=VALUE")]
-    pub set: Vec<String>,
+    #[command(flatten)]
+    pub settings: Settings,
     /// Also write the experiment to this new file, from which `chart` draws the same again
     #[arg(long, value_name = "FILE")]
     pub save: Option<PathBuf>,
@@ -79,9 +70,8 @@ pub(crate) struct ProfileArgs {
     /// Scenario files, built-in names, or names of protocols
     #[arg(required = true, value_name = "SCENARIO")]
     pub scenarios: Vec<PathBuf>,
-    /// Override a value of each scenario with JSON or a plain string, such as `nodes=5`
-    #[arg(long, value_name = "PATH=VALUE")]
-    pub set: Vec<String>,
+    #[command(flatten)]
+    pub settings: Settings,
     /// Seeds of each point: A to B-1; A..=B includes B
     #[arg(long, value_name = "A..B", default_value = "0..30")]
     pub seeds: splitbrain_scenario::SeedRange,
@@ -109,9 +99,12 @@ pub(crate) struct ClaimsArgs {
     /// built-in ones if that folder does not exist]
     pub claim: Option<String>,
     /// Output directory for the picture
-    #[arg(long, value_name = "DIR", default_value = "output/claims", requires = "claim")]
+    #[arg(long, short, value_name = "DIR", default_value = "output/claims", requires = "claim")]
     pub out: PathBuf,
     /// Print one line of JSON per claim, and draw nothing
     #[arg(long, conflicts_with = "out")]
     pub json: bool,
+    /// Number of worker threads [default: one per core]
+    #[arg(long, short, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=1024))]
+    pub jobs: Option<u32>,
 }

@@ -1,6 +1,6 @@
 //! The arguments of the commands that search for failures.
 
-use crate::args::scenario::{Changes, OneRun, ScenarioArgs};
+use crate::args::{Changes, OneRun, Planted, ScenarioArgs};
 use clap::{Args, ValueEnum};
 use splitbrain_scenario::SeedRange;
 use std::path::PathBuf;
@@ -103,6 +103,9 @@ pub(crate) struct HuntArgs {
     /// Number of worker threads [default: one per core]
     #[arg(long, short, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=1024))]
     pub jobs: Option<u32>,
+    /// Print JSON instead of text
+    #[arg(long)]
+    pub json: bool,
 }
 
 #[derive(Debug, Args)]
@@ -112,6 +115,9 @@ pub(crate) struct LintArgs {
     /// Run seeds A to B-1; A..=B includes B
     #[arg(long, value_name = "A..B", default_value = "0..10")]
     pub seeds: SeedRange,
+    /// Print JSON instead of text
+    #[arg(long)]
+    pub json: bool,
 }
 
 #[derive(Debug, Args)]
@@ -124,6 +130,9 @@ pub(crate) struct CauseArgs {
     /// Number of worker threads [default: one per core]
     #[arg(long, short, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=1024))]
     pub jobs: Option<u32>,
+    /// Print JSON instead of text
+    #[arg(long)]
+    pub json: bool,
 }
 
 #[derive(Debug, Args)]
@@ -134,6 +143,9 @@ pub(crate) struct ReplayArgs {
     /// Note in each file whether it still fails, so that a fixed failure is recognised if it comes back
     #[arg(long)]
     pub update: bool,
+    /// Print JSON instead of text
+    #[arg(long)]
+    pub json: bool,
 }
 
 #[derive(Debug, Args)]
@@ -150,8 +162,11 @@ pub(crate) struct BugsArgs {
     #[arg(long, value_name = "N", default_value_t = 1000, value_parser = clap::value_parser!(u64).range(1..=1_000_000))]
     pub most: u64,
     /// Use only this plan of faults, to compare it with the default hunt
-    #[arg(long, value_name = "PLAN")]
+    #[arg(long, visible_alias = "plan", value_name = "PLAN")]
     pub only_plan: Option<String>,
+    /// Override a value of each scenario with JSON or a plain string, such as `nodes=5`
+    #[arg(long, value_name = "PATH=VALUE")]
+    pub set: Vec<String>,
     /// Use guided hunts: see `hunt --guide`
     #[arg(long)]
     pub guide: bool,
@@ -164,6 +179,9 @@ pub(crate) struct BugsArgs {
     /// Number of worker threads [default: one per core]
     #[arg(long, short, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=1024))]
     pub jobs: Option<u32>,
+    /// Print JSON instead of text
+    #[arg(long, conflicts_with = "csv")]
+    pub json: bool,
 }
 
 #[derive(Debug, Args)]
@@ -179,15 +197,20 @@ pub(crate) struct ShrinkArgs {
     /// Number of worker threads [default: one per core]
     #[arg(long, short, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=1024))]
     pub jobs: Option<u32>,
+    /// Print JSON instead of text
+    #[arg(long)]
+    pub json: bool,
 }
 
 #[derive(Debug, Args)]
 pub(crate) struct ExploreArgs {
-    /// Scenario file, built-in name, or - for standard input. Its faults, workload and times are ignored
+    /// Scenario file, built-in name, protocol, or - for standard input. Its faults, workload and times are ignored
     pub scenario: PathBuf,
     /// Override a value of the scenario with JSON or a plain string, such as `nodes=2` or `config.bugs=[]`
     #[arg(long, value_name = "PATH=VALUE")]
     pub set: Vec<String>,
+    #[command(flatten)]
+    pub planted: Planted,
     /// Maximum number of steps in a schedule
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..))]
     pub depth: Option<u32>,
@@ -210,8 +233,11 @@ pub(crate) struct ExploreArgs {
     #[arg(long = "at-most-once", alias = "bag")]
     pub bag: bool,
     /// Write a scenario that replays the violation
-    #[arg(long, value_name = "FILE")]
+    #[arg(long, short, value_name = "FILE")]
     pub out: Option<PathBuf>,
+    /// Print JSON instead of text
+    #[arg(long)]
+    pub json: bool,
 }
 
 #[derive(Debug, Args)]
