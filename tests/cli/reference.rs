@@ -13,8 +13,8 @@ use std::fmt::Write;
 use std::path::Path;
 
 const HEAD: &str = "# Reference\n\n<!-- Generated: see tests/cli/reference.rs. -->\n\n\
-    This page lists the keys of scenarios, all plans, and the metrics, checks and facts of each family.\n\
-    `splitbrain explain` prints the same descriptions.\n";
+    This page lists the keys of scenarios, the options of protocols, all plans, and the metrics, checks and facts\n\
+    of each family. `splitbrain explain` prints the same descriptions.\n";
 
 /// Escapes a text for a cell of a table.
 fn cell(text: &str) -> String {
@@ -29,7 +29,8 @@ fn keys(object: &Value, definitions: &Value, path: &str, text: &mut String) {
         }
         let path = format!("{path}{key}");
         let default = match &value["default"] {
-            Value::Null | Value::Object(_) | Value::Array(_) => String::new(),
+            Value::Null | Value::Object(_) => String::new(),
+            Value::Array(items) if items.is_empty() => String::new(),
             Value::String(text) => format!("`{text}`"),
             default => format!("`{default}`"),
         };
@@ -78,6 +79,14 @@ fn reference() -> String {
     let mut text = HEAD.to_owned();
     text.push_str("\n## Keys of scenarios\n\n| key | meaning | default |\n|---|---|---|\n");
     keys(&schema, &schema["$defs"], "", &mut text);
+    text.push_str("\n## Options of protocols\n\nThese are the keys of `config`.\n");
+    for (entry, rule) in entries.iter().zip(schema["allOf"].as_array().unwrap()) {
+        let mut rows = String::new();
+        keys(&rule["then"]["properties"]["config"], &schema["$defs"], "", &mut rows);
+        assert!(!rows.is_empty(), "{}", entry.name);
+        writeln!(text, "\n| option of `{}` | meaning | default |\n|---|---|---|\n{}", entry.name, rows.trim_end())
+            .unwrap();
+    }
     text.push_str("\n## Plans\n\n| plan | faults | source |\n|---|---|---|\n");
     for plan in plans() {
         writeln!(text, "| `{}` | {} | {} |", plan.name, cell(&plan.about), cell(&plan.source)).unwrap();

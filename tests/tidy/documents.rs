@@ -162,3 +162,12 @@ fn the_readme_shows_the_scenario_that_it_runs() {
     let shown = readme.split("```json\n").nth(1).and_then(|rest| rest.split("```").next()).unwrap();
     assert_eq!(shown.trim(), read(&root().join("scenarios/raft/leader-crash.json")).trim());
 }
+
+#[test]
+fn the_number_of_planted_bugs_is_right() {
+    let count: usize = built_in().iter().map(|entry| entry.bugs.len()).sum();
+    for (name, words) in [("README.md", "*planted"), ("README.zh-CN.md", "个*"), ("docs/search-methods.md", "planted")]
+    {
+        assert!(read(&root().join(name)).contains(&format!(" {count} {words}")), "{name} does not say {count}");
+    }
+}
