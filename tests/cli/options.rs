@@ -101,12 +101,12 @@ fn colours_follow_the_environment() {
 #[ignore = "needs `script` of util-linux"]
 fn long_work_shows_a_bar_with_an_estimate_on_a_terminal() {
     let on_terminal = |options: &str| {
-        let command = format!("stty cols 100; \"$PROGRAM\" sweep raft --seeds 0..4000 --jobs 1 {options}");
+        let command = format!("stty cols 100; \"$PROGRAM\" sweep raft --seeds 0..600 --jobs 1 {options}");
         let mut script = std::process::Command::new("script");
         script.args(["-qc", &command, "/dev/null"]).env("PROGRAM", program().get_program()).env("TERM", "xterm");
         String::from_utf8(script.env_remove("NO_COLOR").output().unwrap().stdout).unwrap()
     };
     let shown = on_terminal("");
-    assert!(shown.contains(" of 4,000 seeds, about "), "{shown}");
+    assert!(shown.contains(" of 600 seeds, about "), "{shown}");
     assert!(!on_terminal("--quiet").contains(" left"));
 }

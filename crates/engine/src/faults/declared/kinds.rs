@@ -55,7 +55,6 @@ macro_rules! fault_kinds {
         /// A fault declared in a scenario.
         #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
         #[serde(rename_all = "kebab-case")]
-        #[expect(clippy::large_enum_variant, reason = "a scenario has few faults, and no step copies them")]
         pub enum Fault {
             $( $(#[doc = $about])* $kind($kind), )*
         }
