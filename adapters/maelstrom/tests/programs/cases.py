@@ -34,7 +34,9 @@ def init(body, reply):
     if CASE == "greets" and me == nodes[0]:
         call(nodes[1], {"type": "echo", "echo": 1}, lambda _: reply())
         return
-    time.sleep({"slow-start": 0.5 * nodes.index(me), "never-ready": 11}.get(CASE, 0))
+    # Even `sleep(0)` is a real timer, which only the supervisor simulates.
+    if CASE in ("slow-start", "never-ready"):
+        time.sleep(0.5 * nodes.index(me) if CASE == "slow-start" else 11)
     reply()
 
 
@@ -87,7 +89,8 @@ def echo(body, reply):
             return reply(echo=file.read())
     while CASE == "loops":
         pass
-    time.sleep(0.7 if CASE == "slow-reply" else 0)
+    if CASE == "slow-reply":
+        time.sleep(0.7)
     reply(echo=body["echo"])
 
 
