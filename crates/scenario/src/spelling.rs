@@ -26,8 +26,8 @@ fn respell(name: &mut String, allowed: &[&str]) {
 pub(crate) fn respell_names(file: &mut ScenarioFile, protocol: &ProtocolType) {
     let mut checks = Vocabulary::of(protocol).invariants;
     checks.extend(Expect::BREAKABLE.iter().chain(&["all"]));
-    let Expect { holds, except, violates, stalls, reaches, at_most, .. } = &mut file.expect;
-    for name in holds.iter_mut().chain(except).chain(violates).chain(stalls) {
+    let Expect { holds, except, violates, reaches, at_most, .. } = &mut file.expect;
+    for name in holds.iter_mut().chain(except).chain(violates) {
         respell(name, &checks);
     }
 
