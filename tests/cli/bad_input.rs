@@ -178,9 +178,9 @@ const LINES: &[(&str, &str, &str)] = &[
         "expected one of `majority-minority`",
     ),
     (
-        r#""faults": [{"partition": {"at": "1s", "shape": "split", "for": "forever"}}]"#,
-        "3:66: `faults[0].partition.for`",
-        "only the fault of a node can last forever",
+        r#""faults": [{"partition": {"at": "1s", "shape": "any", "for": "forever"}}]"#,
+        "3:64: `faults[0].partition.for`",
+        "`any` cannot last forever",
     ),
     (r#""plan": "defualt""#, "3:11: `plan`", "did you mean `default`?"),
     (r#""plan": "calm", "schedule": ["crash n1"]"#, "3:11: `plan`", "cannot be combined with `schedule`"),

@@ -191,8 +191,8 @@ pub(crate) struct TraceArgs {
     /// Show only facts, that is, what the protocol reports to the checks
     #[arg(long)]
     pub facts: bool,
-    /// Show only the steps that explain the violation: those that mention what its evidence names, and the crashes,
-    /// partitions and elections between them
+    /// Shows only the steps that explain the failure: those that a violation needs, or the prefix and the cycle of a
+    /// stall
     #[arg(long, conflicts_with = "causes")]
     pub why: bool,
     /// Show only steps that could have caused the violation: earlier steps of the same nodes, and those that sent them
@@ -286,6 +286,8 @@ pub(crate) struct NewArgs {
     /// Write a scenario for a Maelstrom program. The options of `splitbrain maelstrom` follow
     #[arg(long, value_name = "OPTION", num_args = 0.., allow_hyphen_values = true, conflicts_with = "protocol")]
     pub maelstrom: Option<Vec<String>>,
+    #[command(flatten)]
+    pub settings: Settings,
     /// Write to a new file instead of standard output
     #[arg(long, short, value_name = "FILE")]
     pub out: Option<PathBuf>,

@@ -130,7 +130,7 @@ fn dispatch(catalog: &Catalog, cli: &Cli) -> Result<u8, Failure> {
         Command::Chart(_) | Command::Claims(_) | Command::Profile(_) => Err(Failure::Bad(
             "this program was built without charts: enable the feature `charts` of splitbrain-base".to_owned(),
         )),
-        Command::Trace(args) => trace::run(catalog, args),
+        Command::Trace(args) => trace::run(catalog, args, cli.quiet),
         Command::View(args) => view::run(catalog, args),
         Command::Check(args) => check::run(args, cli.quiet),
         Command::Shrink(args) => shrink::run(catalog, args, cli.quiet),

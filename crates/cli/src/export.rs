@@ -9,7 +9,7 @@ use splitbrain_scenario::{Finished, Runnable, Scenario};
 pub(crate) fn as_schedule(scenario: &Scenario, seed: u64, finished: &Finished) -> String {
     let recording = finished.recording.as_ref().expect("the run was recorded");
     let file = scenario.file.clone().played(schedule::of_recording(recording, scenario.file.nodes));
-    let played = json!({
+    let mut played = json!({
         "about": format!("The run of {} from seed {seed}, step by step. {}", scenario.id, file.about),
         "protocol": file.protocol,
         "nodes": file.nodes,
@@ -18,6 +18,9 @@ pub(crate) fn as_schedule(scenario: &Scenario, seed: u64, finished: &Finished) -
         "schedule": file.schedule,
         "expect": file.expect,
     });
+    if !file.node_config.is_empty() {
+        played["node_config"] = json!(file.node_config);
+    }
     scenario::text(&played)
 }
 

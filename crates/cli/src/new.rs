@@ -13,7 +13,7 @@ use splitbrain_core::spec::names::{nearest, unknown};
 use splitbrain_engine::observe::summary::Summary;
 use splitbrain_registry::{Entry, scenario_schema};
 use splitbrain_report::run::{program, quoted_path};
-use splitbrain_scenario::Scenario;
+use splitbrain_scenario::{Scenario, apply_override};
 use std::path::Path;
 
 pub(crate) fn run(catalog: &Catalog, args: &NewArgs) -> Result<u8, Failure> {
@@ -27,9 +27,10 @@ pub(crate) fn run(catalog: &Catalog, args: &NewArgs) -> Result<u8, Failure> {
     }
 
     if !args.experiment {
-        return write(entries, &scenario(entry), args.out.as_deref());
+        return write(entries, &changed(catalog, scenario(entry), args)?, args.out.as_deref());
     }
-    let scenario = serde_json::from_str(&text(entry, "")).map_err(|error| Failure::Internal(error.to_string()))?;
+    let scenario = serde_json::from_str(&changed(catalog, text(entry, ""), args)?)
+        .map_err(|error| Failure::Internal(error.to_string()))?;
     let text = Sketch {
         scenarios: vec![(entry.name.to_owned(), scenario)],
         source: "Own measurement",
@@ -60,7 +61,30 @@ fn copy(catalog: &Catalog, name: &str, args: &NewArgs) -> Result<u8, Failure> {
     if args.experiment && kind != Kind::Experiment {
         return Err(wrong("this is not an experiment: omit --experiment, or name a protocol"));
     }
-    write_as(kind, &text, args.out.as_deref())
+    if kind != Kind::Scenario && !args.settings.overrides().is_empty() {
+        return Err(wrong("--set, --plan and --bug change only scenarios: copy the file, and edit it"));
+    }
+    write_as(kind, &changed(catalog, text, args)?, args.out.as_deref())
+}
+
+/// Applies `--set`, `--plan` and `--bug` to the text of a scenario, and checks the result.
+fn changed(catalog: &Catalog, text: String, args: &NewArgs) -> Result<String, Failure> {
+    let overrides = args.settings.overrides();
+    if overrides.is_empty() {
+        return Ok(text);
+    }
+    let scenario = Scenario::parse(&text, "the new scenario", &overrides).map_err(Failure::Scenario)?;
+    let entry = splitbrain_registry::find(catalog.entries, &scenario).map_err(Failure::Scenario)?;
+    // An external program need not be installed yet.
+    if !entry.is_external() {
+        entry.load(scenario).map_err(Failure::Scenario)?;
+    }
+
+    let mut value = splitbrain_scenario::json_of::<Value>(&text).map_err(|why| Failure::Internal(why.to_string()))?;
+    for change in &overrides {
+        apply_override(&mut value, change).map_err(|problem| Failure::Bad(problem.message))?;
+    }
+    Ok(splitbrain_report::scenario::text(&value))
 }
 
 fn unknown_name(catalog: &Catalog, name: &str) -> Failure {

@@ -12,6 +12,7 @@ use splitbrain_engine::observe::trace::Recording;
 use splitbrain_engine::run::{interrupt, schedule};
 use splitbrain_registry::Entry;
 use splitbrain_report::run::{program, quoted_path};
+use splitbrain_report::why::Explanation;
 use splitbrain_report::{scenario::text, shrunk, table::count, table::number};
 use splitbrain_scenario::{Expect, Scenario, ScenarioFile};
 use splitbrain_search::shrink::{
@@ -36,6 +37,26 @@ struct Smallest {
     parts: Vec<Part>,
     /// The faults and operations of real servers.
     timeline: Vec<String>,
+    /// The run without its repetitions, if only the scenario was simplified.
+    condensed: Option<(Recording, Explanation)>,
+    /// The other names of nodes.
+    aliases: Option<String>,
+}
+
+impl Smallest {
+    fn of(Found { mut file, steps, evidence, reason, .. }: Found) -> Self {
+        if reason.is_stall() {
+            file.expect.stalls = file.expect.stalls.or_else(|| phrase(&evidence));
+        }
+        let (parts, timeline) = Default::default();
+        Smallest { file, steps, evidence, schedule: None, parts, timeline, condensed: None, aliases: None }
+    }
+
+    /// Returns the lengths of the prefix and of the cycle, if the run ends in one.
+    fn lasso(&self) -> Option<(usize, usize)> {
+        let (_, explanation) = self.condensed.as_ref()?;
+        Some((explanation.steps.len(), explanation.cycle.as_ref()?.len()))
+    }
 }
 
 /// A failing run and its smallest form.
@@ -45,9 +66,9 @@ pub(crate) struct Shrunk {
 }
 
 impl Shrunk {
-    /// Returns the number of steps that remain.
+    /// Returns the number of steps that remain. For a stall, these are its prefix and one round of its cycle.
     pub fn steps(&self) -> u64 {
-        self.smallest.steps
+        self.smallest.lasso().map_or(self.smallest.steps, |(prefix, cycle)| (prefix + cycle) as u64)
     }
 }
 
@@ -64,7 +85,8 @@ pub(crate) fn shrink_seed(
     let mut start = failed.clone();
     start.file.expect = expecting(&scenario.file.expect, &failed);
     let mut progress = Progress::new(quiet);
-    let smallest = shrink(&load, start, by_steps, &mut progress);
+    let mut smallest = shrink(&load, start, by_steps, &mut progress);
+    smallest.aliases = load(&smallest.file).and_then(|ready| shrunk::aliases(&ready.harness()));
     progress.clear();
     Some(Shrunk { failed, smallest })
 }
@@ -92,6 +114,8 @@ pub(crate) fn as_json(scenario: &Scenario, Shrunk { failed, smallest }: &Shrunk)
         "evidence": smallest.evidence,
         "steps_before": failed.steps,
         "steps": smallest.steps,
+        "prefix": smallest.lasso().map(|(prefix, _)| prefix),
+        "cycle": smallest.lasso().map(|(_, cycle)| cycle),
         "minimal": smallest.schedule.as_ref().is_some_and(|(_, all_needed)| *all_needed),
         "interrupted": interrupt::is_set(),
         "file": concise(scenario, smallest),
@@ -134,12 +158,14 @@ fn shrink(load: &Load, start: Found, by_steps: bool, progress: &mut Progress) ->
     schedules.min_by_key(|smallest| smallest.steps).unwrap_or_else(|| {
         let simple = freeze_faults(load, simple, interrupted);
         let parts = if interrupt::is_set() { Vec::new() } else { parts(load, &simple) };
-        let Found { mut file, steps, evidence, reason, .. } = simple;
-        if reason.is_stall() {
-            file.expect.stalls = file.expect.stalls.or_else(|| phrase(&evidence));
-        }
-        Smallest { file, steps, evidence, schedule: None, parts, timeline: Vec::new() }
+        Smallest { parts, condensed: condensed(load, &simple), ..Smallest::of(simple) }
     })
+}
+
+fn condensed(load: &Load, found: &Found) -> Option<(Recording, Explanation)> {
+    let finished = load(&found.file).filter(|_| !interrupt::is_set())?.run(found.seed(), true);
+    let explanation = Explanation::by_condensing(&finished, finished.recording.as_ref()?, &found.reason.check);
+    Some((finished.recording?, explanation))
 }
 
 fn with_fixed_times(load: &Load, start: Found, progress: &mut Progress) -> Smallest {
@@ -148,12 +174,7 @@ fn with_fixed_times(load: &Load, start: Found, progress: &mut Progress) -> Small
     });
     let recording = load(&simple.file).and_then(|ready| ready.run(simple.seed(), true).recording);
     let timeline = recording.as_ref().map(shrunk::timeline).unwrap_or_default();
-
-    let Found { mut file, steps, evidence, reason, .. } = simple;
-    if reason.is_stall() {
-        file.expect.stalls = file.expect.stalls.or_else(|| phrase(&evidence));
-    }
-    Smallest { file, steps, evidence, schedule: None, parts: Vec::new(), timeline }
+    Smallest { timeline, ..Smallest::of(simple) }
 }
 
 /// Turns the run into a schedule without needless steps. Returns `None` if no schedule repeats the failure.
@@ -177,14 +198,7 @@ fn as_schedule(load: &Load, found: &Found, progress: &mut Progress) -> Option<Sm
     let (reason, evidence) = Reason::of(&finished.summary, &file.expect)?;
     let schedule = Some((finished.recording?, remaining.all_needed));
     let steps = remaining.steps.len() as u64;
-    (reason == found.reason).then_some(Smallest {
-        file,
-        steps,
-        evidence,
-        schedule,
-        parts: Vec::new(),
-        timeline: Vec::new(),
-    })
+    (reason == found.reason).then(|| Smallest { file, steps, evidence, schedule, ..Smallest::of(found.clone()) })
 }
 
 /// Returns the schedule without its syncs, for disks that take no time. Returns `None` if it has no syncs.
@@ -204,11 +218,27 @@ fn report(failed: &Found, smallest: &Smallest) -> String {
         format!("before     {}", shrunk::size(&failed.file, failed.steps)),
         format!("now        {}", shrunk::size(&smallest.file, smallest.steps)),
     ];
-    if let Some((recording, all_needed)) = &smallest.schedule {
-        if *all_needed {
-            lines.push("           without any one of these steps, the violation disappears".to_owned());
+    if smallest.schedule.as_ref().is_some_and(|(_, all_needed)| *all_needed) {
+        lines.push("           without any one of these steps, the violation disappears".to_owned());
+    }
+    if let Some((prefix, cycle)) = smallest.lasso() {
+        lines.push(format!(
+            "           without repetitions: a prefix of {}, and a cycle of {cycle}",
+            count(prefix as u64, "step")
+        ));
+    }
+    lines.extend(smallest.aliases.iter().map(|aliases| format!("names      {aliases}")));
+
+    let nodes = smallest.file.nodes;
+    if let Some((recording, _)) = &smallest.schedule {
+        lines.extend(section("steps", &shrunk::story(recording, nodes), LINES_MAX));
+    } else if let Some((recording, explanation)) = &smallest.condensed {
+        lines.push("steps      the faults, and the first step of each kind".to_owned());
+        lines.extend(shrunk::story_of(&explanation.lines(recording), nodes));
+        if let Some(cycle) = explanation.lines_of_cycle(recording) {
+            lines.push(format!("cycle      {}", explanation.about_cycle()));
+            lines.extend(shrunk::story_of(&cycle, nodes));
         }
-        lines.extend(section("steps", &shrunk::story(recording, smallest.file.nodes), LINES_MAX));
     } else if !smallest.timeline.is_empty() {
         lines.extend(section("timeline", &smallest.timeline, TIMELINE_MAX));
     }

@@ -7,19 +7,23 @@ use crate::doing::doing;
 use crate::export::as_schedule;
 use crate::open::{Opened, failing_seed, no_seed_for_a_schedule, open};
 use crate::output::{Failure, print_bytes};
+use crate::progress::Progress;
 use crate::signals::{EXIT_CODE, listen};
 use crate::write::{NewFile, write_files};
 use splitbrain_consistency::format::{Format, only_lists, promised, write_edn};
+use splitbrain_core::node::Harness;
 use splitbrain_core::spec::escape::{self, joined};
 use splitbrain_engine::observe::summary::Ending;
-use splitbrain_engine::observe::trace::{Line, Recording};
+use splitbrain_engine::observe::trace::Line;
 use splitbrain_engine::run::interrupt;
 use splitbrain_report::export::{mermaid, perfetto, shiviz};
 use splitbrain_report::selection::Selection;
+use splitbrain_report::shrunk::aliases;
+use splitbrain_report::why::{BUDGET, Explanation};
 use splitbrain_report::{run::command, table::count, table::number, trace};
-use splitbrain_scenario::{Finished, Scenario};
+use splitbrain_scenario::{Finished, Runnable, Scenario};
 
-pub(crate) fn run(catalog: &Catalog, args: &TraceArgs) -> Result<u8, Failure> {
+pub(crate) fn run(catalog: &Catalog, args: &TraceArgs, quiet: bool) -> Result<u8, Failure> {
     let opened = open(catalog, &args.run.scenario)?;
     no_seed_for_a_schedule(&opened.scenario, args.run.seed.is_some())?;
     let listening = listen();
@@ -36,13 +40,26 @@ pub(crate) fn run(catalog: &Catalog, args: &TraceArgs) -> Result<u8, Failure> {
         return diff(catalog, &args.run.scenario, (&opened, seed, &finished), with);
     }
     let recording = finished.recording.as_ref().expect("the run was recorded");
-    if (args.causes || args.why) && !matches!(finished.summary.ending, Ending::Violated(_)) {
-        let option = if args.why { "--why" } else { "--causes" };
-        let why = format!("{option}: the run from seed {seed} violates nothing, so there is no cause to show");
-        return Err(Failure::Bad(why));
+    let nothing = |option: &str| {
+        Failure::Bad(format!("{option}: the run from seed {seed} violates nothing, so there is no cause to show"))
+    };
+    if args.causes && !args.why && !matches!(finished.summary.ending, Ending::Violated(_)) {
+        return Err(nothing("--causes"));
     }
+    let shown = match args.why {
+        true => {
+            let explanation = explain(&*ready, seed, &finished, quiet).ok_or_else(|| nothing("--why"))?;
+            let cycle = explanation.lines_of_cycle(recording).map(|lines| selection.among(recording, lines));
+            Shown {
+                lines: selection.among(recording, explanation.lines(recording)),
+                cycle: cycle.map(|lines| (explanation.about_cycle(), lines)),
+            }
+        }
+        false => Shown { lines: selection.of(recording), cycle: None },
+    };
+
     let format = if args.json { TraceFormat::Json } else { args.format };
-    let text = formatted(format, &selection, (&scenario, seed, &finished), recording)?;
+    let text = formatted(format, &shown, (&scenario, seed, &finished), &ready.harness())?;
     match &args.out {
         Some(path) => write_files(&[NewFile::bytes(path.clone(), text.as_bytes())])?,
         None => print_bytes(text.as_bytes())?,
@@ -53,25 +70,52 @@ pub(crate) fn run(catalog: &Catalog, args: &TraceArgs) -> Result<u8, Failure> {
     Ok(finished.verdict.kind.exit_code())
 }
 
+/// The selected lines of a trace.
+struct Shown<'r> {
+    lines: Vec<&'r Line>,
+    /// The lines that then repeat, with their heading.
+    cycle: Option<(&'static str, Vec<&'r Line>)>,
+}
+
+impl Shown<'_> {
+    fn all(&self) -> Vec<&Line> {
+        self.lines.iter().chain(self.cycle.iter().flat_map(|(_, lines)| lines)).copied().collect()
+    }
+}
+
+fn explain(ready: &dyn Runnable, seed: u64, finished: &Finished, quiet: bool) -> Option<Explanation> {
+    let (_listening, mut progress) = (listen(), Progress::new(quiet));
+    let explanation = Explanation::of(ready, (seed, finished), BUDGET, interrupt::flag(), &mut |steps| {
+        progress.say(&format!("finding the steps that the violation needs: {} left", number(steps as u64)));
+    });
+    progress.clear();
+    explanation
+}
+
 /// Returns a recorded run in a format, with its control characters escaped.
 fn formatted(
     format: TraceFormat,
-    selection: &Selection,
+    shown: &Shown,
     (scenario, seed, finished): (&Scenario, u64, &Finished),
-    recording: &Recording,
+    harness: &Harness,
 ) -> Result<String, Failure> {
+    let recording = finished.recording.as_ref().expect("the run was recorded");
     let for_people = |text: &str| escape::lines(text).into_owned();
     let for_programs = |text: &str| escape::data(text).into_owned();
     Ok(match format {
         TraceFormat::Json => {
             let line = |line: &&Line| serde_json::to_string(line).map(|line| line + "\n");
-            let lines = selection.of(recording).iter().map(line).collect::<Result<String, _>>();
+            let lines = shown.all().iter().map(line).collect::<Result<String, _>>();
             for_programs(&lines.map_err(|error| Failure::Internal(error.to_string()))?)
         }
         TraceFormat::Text => {
-            let lines = selection.of(recording);
-            let mut text = trace::selected(&lines);
-            let left_out = recording.lines.len() - lines.len();
+            let mut text = trace::selected(&shown.lines);
+            if let Some((heading, lines)) = &shown.cycle {
+                text += &format!("\n{heading}\n");
+                text += &if lines.is_empty() { String::new() } else { trace::selected(lines) };
+            }
+            text += &joined(aliases(harness));
+            let left_out = recording.lines.len() - shown.all().len();
             if left_out > 0 {
                 text += &joined([format!("{} not shown", count(left_out as u64, "line"))]);
             }
@@ -89,7 +133,7 @@ fn formatted(
             for_programs(&write_edn(&events, promised(&history, Format::JsonLines).as_deref()))
         }
         TraceFormat::Mermaid => {
-            let diagram = mermaid::text(&selection.of(recording), scenario.file.nodes);
+            let diagram = mermaid::text(&shown.all(), scenario.file.nodes);
             let diagram = diagram.map_err(|steps| {
                 let (steps, most) = (number(steps as u64), mermaid::STEPS_MAX);
                 Failure::Bad(format!(

@@ -8,14 +8,14 @@ use crate::open::{failing_seed, no_seed_for_a_schedule, open};
 use crate::output::{Failure, print};
 use crate::signals::{EXIT_CODE, listen};
 use crate::write::{NewFile, write_files};
-use serde_json::{Value, json};
+use serde_json::{Map, Value, json};
 use splitbrain_core::spec::escape::joined;
 use splitbrain_engine::observe::trace::TraceEvent;
 use splitbrain_engine::run::interrupt;
 use splitbrain_report::page;
 use splitbrain_report::run::{command, quoted_path};
 use splitbrain_report::table::number;
-use splitbrain_scenario::{Finished, Parting, Scenario};
+use splitbrain_scenario::{Finished, Parting, Runnable};
 use std::path::{Path, PathBuf};
 
 pub(crate) fn run(catalog: &Catalog, args: &ViewArgs) -> Result<u8, Failure> {
@@ -29,7 +29,7 @@ pub(crate) fn run(catalog: &Catalog, args: &ViewArgs) -> Result<u8, Failure> {
     doing(command.clone());
     let finished = first.ready.run(seed, true);
     let recording = finished.recording.as_ref().expect("the run was recorded");
-    let mut shown = vec![page::of_run(&about(scenario, seed, &finished), recording, &finished.history)];
+    let mut shown = vec![page::of_run(&about(&*first.ready, seed, &finished), recording, &finished.history)];
     let mut parting = None;
     if let Some(with) = &args.diff {
         let (second, seed) = other_run(catalog, &args.run.scenario, seed, with)?;
@@ -39,7 +39,7 @@ pub(crate) fn run(catalog: &Catalog, args: &ViewArgs) -> Result<u8, Failure> {
             return Err(Failure::Bad(format!("--diff: `{with}` changes nothing: the two runs are the same")));
         };
         parting = Some(found);
-        shown.push(page::of_run(&about(&second.scenario, seed, &other), recorded, &other.history));
+        shown.push(page::of_run(&about(&*second.ready, seed, &other), recorded, &other.history));
     }
     drop(listening);
     let page = page::html(&shown, parting.as_ref().map(|parting| parting.entry - 1));
@@ -68,13 +68,17 @@ pub(crate) fn draw(catalog: &Catalog, scenario: &Path, page: &Path) -> Result<()
 }
 
 /// Describes a run for the heading of the page.
-fn about(scenario: &Scenario, seed: u64, finished: &Finished) -> Value {
+fn about(ready: &dyn Runnable, seed: u64, finished: &Finished) -> Value {
+    let scenario = ready.scenario();
+    let aliases: Map<String, Value> =
+        ready.harness().aliases.iter().map(|(node, name)| (node.to_string(), json!(name))).collect();
     json!({
         "scenario": scenario.id,
         "about": scenario.file.about,
         "nodes": scenario.file.nodes,
         // JavaScript would round a large number.
         "seed": scenario.file.schedule.is_none().then(|| seed.to_string()),
+        "aliases": aliases,
         "changes": scenario.overrides,
         "verdict": finished.verdict.kind.to_string(),
         "reasons": finished.verdict.reasons,

@@ -171,9 +171,9 @@ impl LinkChange {
 pub struct DiskConfig {
     /// The duration of a sync. With `0s`, a record is durable as soon as it is written.
     pub sync: Span,
-    /// The maximum number of nodes whose disks may lose synced data because of `disk-lie`, `disk-corrupt` and
-    /// `bit-rot`, in each group of nodes that hold the same data. Default: as many as the group tolerates, which is
-    /// floor((n-1)/2) for n nodes that use majorities.
+    /// The maximum number of nodes whose disks may lose synced data because of `disk-lie`, `disk-corrupt`,
+    /// `bit-rot` and empty disks, in each group of nodes that hold the same data. Default: as many as the group
+    /// tolerates, which is floor((n-1)/2) for n nodes that use majorities.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub budget: Option<u32>,
 }

@@ -8,7 +8,8 @@ use crate::run::timed::Outcome;
 use crate::typed::history::TypedHistory;
 use crate::typed::nodes::Typed;
 use crate::typed::operations::Ledger;
-use splitbrain_core::node::{ClientId, Harness, Nanos, Need, Node, NodeId};
+use crate::typed::settings::Settings;
+use splitbrain_core::node::{ClientId, Harness, Nanos, Need, Node, NodeId, Protocol, SortedMap};
 use splitbrain_core::spec::family::FamilySpec;
 use splitbrain_core::spec::history::{History, Operation, operations};
 use splitbrain_core::spec::history_check::Checked;
@@ -28,6 +29,8 @@ pub struct Blueprint {
     pub(crate) build: Box<dyn FnOnce(Layout) -> Box<dyn Nodes>>,
     /// Whether clients read back what they have written at the end of a timed run.
     pub read_back: bool,
+    /// Whether the nodes that do not heal are disconnected when the faults end.
+    pub cut_off: bool,
     /// The groups of nodes that hold the same data, each with the number of disks that must stay intact. They replace
     /// the budget of the whole cluster.
     pub disk_groups: Vec<Need>,
@@ -35,6 +38,19 @@ pub struct Blueprint {
     pub harness: Harness,
     /// The operations that replace the workload.
     pub script: Option<Vec<TimedOp>>,
+}
+
+/// Says which node has which configuration. Configurations are numbered from 0.
+#[derive(Debug, Default)]
+pub struct Variants {
+    /// The first configuration of the nodes that do not begin with number 0.
+    pub first: SortedMap<NodeId, usize>,
+    /// The changes that restarts can make, as JSON.
+    pub changes: Vec<String>,
+    /// For each configuration, the one that follows from each change.
+    pub after: Vec<Vec<usize>>,
+    /// What the oracle learns about the configuration.
+    pub described: Option<serde_json::Value>,
 }
 
 /// A line of `workload.script`.
@@ -58,12 +74,26 @@ pub(crate) struct Layout {
 
 impl Blueprint {
     pub fn of<N: Node<Family: FamilySpec>>(config: N::Config) -> Self {
+        Self::of_settings::<N>(Settings { configs: vec![config], variants: None, count_bugs: |_| 0 })
+    }
+
+    /// Prepares a protocol whose nodes have these configurations. Without `variants`, all have the first one.
+    pub fn of_protocol<N: Protocol<Family: FamilySpec>>(
+        configs: Vec<N::Config>,
+        variants: Option<Arc<Variants>>,
+    ) -> Self {
+        let count_bugs = |config: &N::Config| N::bugs(config).iter().map(|bug| bug.acted).sum();
+        Self::of_settings::<N>(Settings { configs, variants, count_bugs })
+    }
+
+    fn of_settings<N: Node<Family: FamilySpec>>(settings: Settings<N>) -> Self {
         let ledger = Rc::new(Ledger::new());
         Blueprint {
             family: Outline::of::<N::Family>(),
             operations: ledger.clone(),
-            build: Box::new(move |layout| Box::new(Typed::<N>::new(config, ledger, layout))),
+            build: Box::new(move |layout| Box::new(Typed::<N>::new(settings, ledger, layout))),
             read_back: true,
+            cut_off: true,
             disk_groups: Vec::new(),
             harness: Harness::default(),
             script: None,
@@ -76,14 +106,16 @@ pub struct AnyOutcome {
     pub summary: Summary,
     pub history: AnyHistory,
     pub recording: Option<Recording>,
-    pub config: Option<Box<dyn Any>>,
+    /// The configurations of the nodes, with the counts of their planted bugs.
+    pub configs: Vec<Box<dyn Any>>,
 }
 
 impl AnyOutcome {
     /// Restores the types. `N` must be the node of the run's [`Blueprint`].
     pub(crate) fn typed<N: Node<Family: FamilySpec>>(self) -> Outcome<N> {
-        let AnyOutcome { summary, history, recording, config } = self;
-        let config = config.map(|config| *config.downcast().expect("the configuration of this protocol"));
+        let AnyOutcome { summary, history, recording, configs } = self;
+        let config =
+            configs.into_iter().next().map(|config| *config.downcast().expect("the configuration of this protocol"));
         Outcome { summary, history: history.typed::<N::Family>(), recording, config }
     }
 }

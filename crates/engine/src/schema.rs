@@ -1,6 +1,6 @@
 //! The JSON Schemas of the values in faults and settings that parse their own text.
 
-use crate::faults::declared::{Count, Length, Ppm, Shift, Target};
+use crate::faults::declared::{Count, Length, Parties, Party, Ppm, Shift, Target};
 use crate::faults::survivors::Survivors;
 use crate::overrides::End;
 use crate::units::{Rate, Size};
@@ -70,5 +70,29 @@ impl JsonSchema for Target {
         any.push(json!({ "type": "string", "pattern": of_group, "description": "A group's leader." }));
         any.push(json!({ "type": "array", "items": node, "minItems": 1, "uniqueItems": true }));
         json_schema!({ "description": "The nodes that a fault affects.", "anyOf": any })
+    }
+}
+
+impl JsonSchema for Party {
+    fn schema_name() -> Cow<'static, str> {
+        "Party".into()
+    }
+    fn json_schema(generator: &mut SchemaGenerator) -> Schema {
+        json_schema!({ "description": "A member of a group, or an end of a link.", "type": "string", "anyOf": [
+            generator.subschema_for::<Target>(),
+            { "const": "others", "description": "the nodes that the shape does not name" },
+            { "const": "clients", "description": "the clients that the shape does not name" },
+            { "pattern": "^[cC][1-9][0-9]*$", "description": "This client." }
+        ] })
+    }
+}
+
+impl JsonSchema for Parties {
+    fn schema_name() -> Cow<'static, str> {
+        "Parties".into()
+    }
+    fn json_schema(generator: &mut SchemaGenerator) -> Schema {
+        let party = generator.subschema_for::<Party>();
+        json_schema!({ "anyOf": [party, { "type": "array", "items": party }] })
     }
 }

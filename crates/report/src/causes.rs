@@ -44,7 +44,13 @@ pub fn story(recording: &Recording) -> Vec<usize> {
         if trace::begins_step(&line.what) {
             begin = number;
         }
-        if matches!(line.what, TraceEvent::Crashed { .. } | TraceEvent::Links { .. }) {
+        if matches!(
+            line.what,
+            TraceEvent::Crashed { .. }
+                | TraceEvent::Links { .. }
+                | TraceEvent::DiskEmptied
+                | TraceEvent::Configured { .. }
+        ) {
             turns.push(begin);
         }
         for name in names_in(&trace::words(&line.what)) {

@@ -148,14 +148,13 @@ fn failure(candidates: &[Candidate], found: &Found) -> Vec<String> {
         _ => by_plan.map(|(seeds, candidate)| format!("{} ({seeds})", candidate.plan)).collect(),
     };
     let scenario = found.drawn.scenario();
-    let why = if found.reason.is_stall() { "" } else { " --why" };
     vec![
         format!("{what}: {}", count(seeds, "seed")),
         format!("  seen     {}", found.evidence),
         format!("  after    {}, with the plan {}", count(found.after, "seed"), plans.join(", ")),
         format!("  drawn    {}", drawn(scenario).unwrap_or_default()),
         format!("  repeat   {}", run_command("run", scenario, found.seed)),
-        format!("  trace    {}{why}", run_command("trace", scenario, found.seed)),
+        format!("  trace    {} --why", run_command("trace", scenario, found.seed)),
     ]
 }
 

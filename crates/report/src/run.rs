@@ -102,7 +102,8 @@ pub fn text(
         Some(Twice::Differs(difference)) => section(&mut lines, "twice", twice::lines(difference)),
     }
     if finished.verdict.kind != VerdictKind::Pass {
-        let why = if finished.verdict.kind == VerdictKind::Violated { " --why" } else { "" };
+        let why =
+            if matches!(finished.verdict.kind, VerdictKind::Violated | VerdictKind::Stalled) { " --why" } else { "" };
         lines.push(format!("trace      {}{why}", command("trace", scenario, seed)));
         lines.push(format!("view       {}", command("view", scenario, seed)));
     }

@@ -4,9 +4,24 @@ use serde_json::Value;
 use splitbrain_core::compact::CompactSort;
 
 /// The usual order of the keys. Others follow.
-const ORDER: [&str; 16] = [
-    "$schema", "about", "source", "protocol", "nodes", "config", "network", "disk", "faults", "plan", "workload",
-    "schedule", "run", "seed", "seeds", "expect",
+const ORDER: [&str; 17] = [
+    "$schema",
+    "about",
+    "source",
+    "protocol",
+    "nodes",
+    "config",
+    "node_config",
+    "network",
+    "disk",
+    "faults",
+    "plan",
+    "workload",
+    "schedule",
+    "run",
+    "seed",
+    "seeds",
+    "expect",
 ];
 
 /// Formats a scenario as JSON.

@@ -53,15 +53,20 @@ pub struct Selection {
 impl Selection {
     /// Returns the selected lines, each with the line that begins its step.
     pub fn of<'r>(&self, recording: &'r Recording) -> Vec<&'r Line> {
-        let end = recording.lines.iter().map(|line| line.step).max().unwrap_or(0);
-        let first = self.last.map_or(0, |last| (end + 1).saturating_sub(last));
-        let (mut chosen, mut begin): (Vec<&Line>, Option<&Line>) = (Vec::new(), None);
         let all = match (self.why, self.causes) {
             (true, _) => explanation(recording),
             (false, true) => causes(recording),
             (false, false) => None,
         };
-        for line in all.unwrap_or_else(|| recording.lines.iter().collect()) {
+        self.among(recording, all.unwrap_or_else(|| recording.lines.iter().collect()))
+    }
+
+    /// Does the same for some lines of a trace, which replace those of `why` and `causes`.
+    pub fn among<'r>(&self, recording: &Recording, lines: Vec<&'r Line>) -> Vec<&'r Line> {
+        let end = recording.lines.iter().map(|line| line.step).max().unwrap_or(0);
+        let first = self.last.map_or(0, |last| (end + 1).saturating_sub(last));
+        let (mut chosen, mut begin): (Vec<&Line>, Option<&Line>) = (Vec::new(), None);
+        for line in lines {
             if trace::begins_step(&line.what) {
                 begin = Some(line);
             }

@@ -2,7 +2,8 @@
 
 use crate::table::{count, number};
 use crate::trace;
-use splitbrain_engine::observe::trace::{Recording, TraceEvent};
+use splitbrain_core::node::Harness;
+use splitbrain_engine::observe::trace::{Line, Recording, TraceEvent};
 use splitbrain_scenario::ScenarioFile;
 use splitbrain_search::shrink::Part;
 
@@ -44,6 +45,7 @@ pub fn timeline(recording: &Recording) -> Vec<String> {
         TraceEvent::Refused { .. } | TraceEvent::GaveUp { .. } => true,
         TraceEvent::Started | TraceEvent::Crashed { .. } | TraceEvent::Links { .. } => true,
         TraceEvent::Fault { .. } | TraceEvent::ClockPut { .. } | TraceEvent::RecordCorrupted { .. } => true,
+        TraceEvent::DiskEmptied | TraceEvent::Configured { .. } => true,
         TraceEvent::Logged { text } => text.starts_with("the crash "),
         _ => false,
     };
@@ -54,25 +56,25 @@ pub fn timeline(recording: &Recording) -> Vec<String> {
 
 /// Formats a short run as a story: each step, and below it the new state of the node and the facts that it reports.
 pub fn story(recording: &Recording, nodes: u32) -> Vec<String> {
-    let (mut lines, mut effects, mut started, mut step) = (Vec::new(), Vec::new(), 0, 0);
+    story_of(&recording.lines.iter().collect::<Vec<_>>(), nodes)
+}
+
+/// Does the same for some lines of a trace. Steps have the same numbers as in the trace. The events of clients are not
+/// steps, and the first start of each node is left out.
+pub fn story_of(events: &[&Line], nodes: u32) -> Vec<String> {
+    let (mut lines, mut effects) = (Vec::new(), Vec::new());
     let mut repeated = (String::new(), 0);
-    for line in &recording.lines {
+    for line in events.iter().filter(|line| line.step > u64::from(nodes) || !is_of_start(line)) {
         match &line.what {
-            // All nodes start before the first step.
-            TraceEvent::Started if started < nodes => started += 1,
-            TraceEvent::Fact { fact } if step > 0 => effects.push(fact.clone()),
-            TraceEvent::Logged { text } if step > 0 => {
+            TraceEvent::Fact { fact } => effects.push(fact.clone()),
+            TraceEvent::Logged { text } => {
                 lines.extend(below(&mut effects));
                 lines.push(format!("{:10}{text}", ""));
             }
-            TraceEvent::Changed { after, .. } if step > 0 => effects.push(after.clone()),
+            TraceEvent::Changed { after, .. } => effects.push(after.clone()),
             what if trace::begins_step(what) => {
                 lines.extend(below(&mut effects));
-                // These two are consequences of the step before them.
-                let is_effect =
-                    matches!(what, TraceEvent::Violated { .. } | TraceEvent::Crashed { inside_step: true, .. });
-                step += u64::from(!is_effect);
-                let number = if is_effect { String::new() } else { number(step) };
+                let number = if has_number(what) { line.step.to_string() } else { String::new() };
                 let text = trace::entry(line);
                 if !fold(&mut lines, &mut repeated, &text) {
                     lines.push(format!("{number:>4}  {text}"));
@@ -84,6 +86,35 @@ pub fn story(recording: &Recording, nodes: u32) -> Vec<String> {
     }
     lines.extend(below(&mut effects));
     lines
+}
+
+fn is_of_start(line: &Line) -> bool {
+    line.what == TraceEvent::Started || !trace::begins_step(&line.what)
+}
+
+/// Returns whether an event with a line of its own is a step. The others happen between steps.
+fn has_number(what: &TraceEvent) -> bool {
+    !matches!(
+        what,
+        TraceEvent::Begun { .. }
+            | TraceEvent::Answered { .. }
+            | TraceEvent::Refused { .. }
+            | TraceEvent::GaveUp { .. }
+            | TraceEvent::Client { .. }
+            | TraceEvent::Undelivered { .. }
+            | TraceEvent::Fault { .. }
+            | TraceEvent::ReadBack
+            | TraceEvent::Violated { .. }
+    )
+}
+
+/// Says which nodes the other names in facts and violations mean: `s1 is n2, s2 is n3`.
+pub fn aliases(harness: &Harness) -> Option<String> {
+    const NAMED: usize = 12;
+    let named: Vec<String> =
+        harness.aliases.iter().take(NAMED).map(|(node, name)| format!("{name} is {node}")).collect();
+    let more = if harness.aliases.len() > NAMED { ", and so on" } else { "" };
+    (!named.is_empty()).then(|| named.join(", ") + more)
 }
 
 /// Counts a step that is the same as the one on the last line: `n3 tick timer fires (15 times)`. Returns false if it is

@@ -186,7 +186,7 @@ fn failure(scenario: &Scenario, group: &Group) -> Vec<String> {
         lines.push(format!("           and {}", count((group.evidence.len() - REASONS_SHOWN) as u64, "more reason")));
     }
     lines.push(format!("  shortest {}, in {}", command("run", scenario, seed), count(group.shortest_steps, "step")));
-    let why = if group.kind == VerdictKind::Violated { " --why" } else { "" };
+    let why = if matches!(group.kind, VerdictKind::Violated | VerdictKind::Stalled) { " --why" } else { "" };
     lines.push(format!("  trace    {}{why}", command("trace", scenario, seed)));
     lines
 }

@@ -125,6 +125,8 @@ fn described(what: &TraceEvent) -> (bool, String) {
         TraceEvent::Crashed { loss, kept, .. } => begins(format!(" crashes{}", losses(loss, *kept))),
         TraceEvent::RecordCorrupted { record } => begins(format!(" disk: record {record} becomes corrupted")),
         TraceEvent::BitRot { .. } => begins(" disk: data rots".to_owned()),
+        TraceEvent::DiskEmptied => begins(" disk is replaced by an empty one".to_owned()),
+        TraceEvent::Configured { change } => begins(format!(" gets other settings: {change}")),
         TraceEvent::ReadBack => begins(" clients begin to read back what they have written".to_owned()),
         TraceEvent::CorruptionFound { record, recovered: true } => {
             within(format!("finds record {record} of its disk damaged and recovers without it"))

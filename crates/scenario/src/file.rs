@@ -5,7 +5,7 @@ use crate::load::{ReadError, read};
 use schemars::JsonSchema;
 use serde::de::{self, Deserialize, Deserializer, Visitor};
 use serde::{Serialize, Serializer};
-use splitbrain_core::node::Nanos;
+use splitbrain_core::node::{Nanos, NodeId};
 use splitbrain_engine::config::{DiskConfig, NetworkConfig, WorkloadConfig};
 use splitbrain_engine::faults::declared::Fault;
 use splitbrain_engine::faults::survivors::Survivors;
@@ -33,6 +33,10 @@ pub struct ScenarioFile {
     /// The configuration of the protocol.
     #[serde(default)]
     pub config: serde_json::Map<String, serde_json::Value>,
+    /// The keys of `config` that have other values at single nodes: `{ "n1": { "heartbeat": "80ms" } }`.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    #[schemars(with = "BTreeMap<String, serde_json::Map<String, serde_json::Value>>")]
+    pub node_config: BTreeMap<NodeId, serde_json::Map<String, serde_json::Value>>,
     /// The network between the nodes, and between clients and nodes.
     #[serde(default)]
     pub network: NetworkConfig,
@@ -136,6 +140,10 @@ pub struct RunConfig {
     /// many as the protocol needs.
     #[serde(alias = "core")]
     pub survivors: Survivors,
+    /// Whether the nodes that do not heal are disconnected when the faults end. Default: true. With false, a node with
+    /// a fault that lasts forever can still disturb the others.
+    #[serde(skip_serializing_if = "Clone::clone")]
+    pub cut_off: bool,
     /// Whether clients read everything that they have written when the cluster has settled. Default: true. These reads
     /// are checked, but the digest and the measurements of the run end before them.
     #[serde(skip_serializing_if = "Clone::clone")]
@@ -157,6 +165,7 @@ impl Default for RunConfig {
             after_faults: None,
             events: 50_000_000,
             survivors: Survivors::Drawn,
+            cut_off: true,
             read_back: true,
             redraw: Vec::new(),
             draws: Vec::new(),
@@ -282,9 +291,27 @@ impl ScenarioFile {
         read(value).map_err(ReadError::into_inner)
     }
 
+    /// Returns the scenario without its planted bugs, or `None` if it has none.
+    pub fn without_bugs(&self) -> Option<Self> {
+        let mut file = self.clone();
+        remove_bugs(&mut file.config);
+        file.node_config.values_mut().for_each(remove_bugs);
+        for fault in &mut file.faults {
+            if let Fault::Crash(crash) = fault {
+                remove_bugs(&mut crash.config);
+            }
+        }
+        (file != *self).then_some(file)
+    }
+
     pub fn add_fault(&mut self, fault: &serde_json::Value) -> serde_json::Result<()> {
         self.faults.push(read(fault).map_err(ReadError::into_inner)?);
         self.expect.forget_as_written();
         Ok(())
     }
+}
+
+fn remove_bugs(config: &mut serde_json::Map<String, serde_json::Value>) {
+    config.retain(|key, value| key != "bugs" || value.as_array().is_none_or(Vec::is_empty));
+    config.values_mut().filter_map(serde_json::Value::as_object_mut).for_each(remove_bugs);
 }

@@ -15,17 +15,27 @@ pub(crate) fn problems(file: &ScenarioFile, harness: &Harness) -> Vec<Problem> {
 fn impossible_fault(file: &ScenarioFile, harness: &Harness) -> Option<Problem> {
     file.faults.iter().enumerate().find_map(|(place, fault)| {
         let key = format!("faults[{place}].{}", fault.kind());
-        match (fault, fault.target()) {
-            (Fault::Kill(_), _) if !harness.runs_servers => {
-                let why = format!("only `servers` has processes to kill: expected `crash` for `{}`", file.protocol);
-                Some(Problem::at(key, why))
-            }
-            (_, Some((Target::Leader | Target::Follower, inner))) => {
-                harness.hides_leaders.map(|why| Problem::at(format!("{key}.{inner}"), why))
-            }
-            _ => None,
+        if matches!(fault, Fault::Kill(_)) && !harness.runs_servers {
+            let why = format!("only `servers` has processes to kill: expected `crash` for `{}`", file.protocol);
+            return Some(Problem::at(key, why));
         }
+        let problem = |(target, inner)| Some(Problem::at(format!("{key}.{inner}"), why_missing(target, harness)?));
+        fault.targets().into_iter().find_map(problem)
     })
+}
+
+/// Says why a target never exists, if that is so.
+fn why_missing(target: Target, harness: &Harness) -> Option<String> {
+    match (target, &harness.leaders) {
+        (Target::Follower, Some(leaders)) if leaders.members.len() < 2 => {
+            Some("only one node can lead here, so it has no followers: expected a node or `random`".to_owned())
+        }
+        (Target::LeaderOf(group), Some(leaders)) if (1..group).contains(&leaders.other_groups) => {
+            Some(format!("unknown group g{group}, expected g0 to g{}", leaders.other_groups))
+        }
+        (Target::Leader | Target::Follower, _) => harness.hides_leaders.map(str::to_owned),
+        _ => None,
+    }
 }
 
 /// Finds a `Logged` fact whose name no pattern has. A limit on it would always hold.

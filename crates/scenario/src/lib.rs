@@ -9,6 +9,7 @@ mod harness;
 mod history;
 mod liveness;
 mod load;
+mod mixed;
 mod names;
 mod network;
 mod plan;
@@ -26,6 +27,7 @@ mod trial;
 mod twice;
 mod unused;
 mod vacuous;
+mod variants;
 mod verdict;
 
 pub use builder::ScenarioBuilder;

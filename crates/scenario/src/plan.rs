@@ -95,7 +95,9 @@ pub(crate) fn faults_of(name: &str, config: &dyn Configured, nodes: u32, run_for
     let plan = plans.iter().find(|plan| plan.name == name).ok_or_else(|| unknown("plan", name, &names))?;
     let protocol = config.protocol();
     let usual = protocol.family.fact_roles;
-    let knows_leaders = config.harness(nodes).hides_leaders.is_none();
+    let harness = config.harness(nodes);
+    let knows_leaders = harness.hides_leaders.is_none();
+    let family = protocol.family.with_leaders(harness.leaders.as_ref().filter(|leaders| leaders.members.len() > 1));
     let lead = usual.lead.filter(|_| knows_leaders);
     let moments = FactRoles { append: protocol.append.or(usual.append), lead, ..usual };
     let measure = Measure { base_timeout: config.base_timeout(), moments, knows_leaders };
@@ -103,7 +105,7 @@ pub(crate) fn faults_of(name: &str, config: &dyn Configured, nodes: u32, run_for
     let fault = |written: &Value| {
         let written = measure.fit(written).map_err(unfit)?;
         let fault: Fault = read(&written).map_err(|error| unfit(error.to_string()))?;
-        fault.check_in(protocol.family, nodes, run_for).map_err(|(key, why)| unfit(format!("{key}: {why}")))?;
+        fault.check_in(&family, nodes, run_for).map_err(|(key, why)| unfit(format!("{key}: {why}")))?;
         Ok(fault)
     };
     let wanted = |written: &&Value| config.survives_crashes() || written.get("crash").is_none();

@@ -8,8 +8,9 @@ use crate::names::{
 use crate::network::resolve_network;
 use crate::plan::faults_of;
 use crate::protocol::{Configured, ProtocolType};
+use crate::variants::with_variants;
 use crate::{Problem, Scenario, ScenarioError, ScenarioFile};
-use splitbrain_core::node::Delays;
+use splitbrain_core::node::{Delays, Leaders};
 use splitbrain_engine::cluster::panics::{Panic, catch_panic};
 use splitbrain_engine::erased::{AnyOp, TimedOp};
 use splitbrain_engine::network::model::NetworkModel;
@@ -51,6 +52,7 @@ impl Prepared {
         mut found: Vec<Problem>,
     ) -> Result<Self, ScenarioError> {
         let declared = scenario.clone();
+        let config = config.and_then(|config| checked_variants(config, &scenario.file, &mut found));
         // A panic here is reported below.
         let harness = config.as_deref().and_then(|config| catch_panic(|| config.harness(scenario.file.nodes)).ok());
         let harness = harness.unwrap_or_default();
@@ -75,8 +77,11 @@ impl Prepared {
         }
         let network = resolve_network(&file.network, &file.faults, file.nodes, &harness);
         let network = network.map_err(|problem| found.push(problem));
+        // Without a valid configuration, it is unknown whether there are leaders.
+        let assumed = config.is_none().then(|| Leaders::elected(members));
+        let family = protocol.family.with_leaders(harness.leaders.as_ref().or(assumed.as_ref()));
         for (place, fault) in file.faults.iter().enumerate() {
-            if let Err((key, why)) = fault.check_in(protocol.family, members, file.run.length) {
+            if let Err((key, why)) = fault.check_in(&family, members, file.run.length) {
                 found.push(Problem::at(format!("faults[{place}].{key}"), why));
             }
         }
@@ -172,6 +177,17 @@ fn checked_config(
 ) -> Option<Box<dyn Configured>> {
     catch_panic(|| read_config(protocol, file, found)).unwrap_or_else(|panic| {
         found.push(panicked(file, "config", "checks its configuration", panic));
+        None
+    })
+}
+
+fn checked_variants(
+    common: Box<dyn Configured>,
+    file: &ScenarioFile,
+    found: &mut Vec<Problem>,
+) -> Option<Box<dyn Configured>> {
+    catch_panic(|| with_variants(common, file, found)).unwrap_or_else(|panic| {
+        found.push(panicked(file, "node_config", "checks its configuration", panic));
         None
     })
 }

@@ -6,8 +6,9 @@ use splitbrain_core::node::{BugCount, Deadline, Delays, FinalReads, Harness, Nan
 use splitbrain_core::spec::family::{FamilySpec, Invariant};
 use splitbrain_core::spec::measure::MeasureInfo;
 use splitbrain_core::spec::outline::Outline;
-use splitbrain_engine::erased::{AnyOp, Blueprint};
+use splitbrain_engine::erased::{AnyOp, Blueprint, Variants};
 use std::any::Any;
+use std::sync::Arc;
 
 /// The items of [`Protocol`] and of its family that need no configuration.
 #[doc(hidden)]
@@ -17,6 +18,7 @@ pub struct ProtocolType {
     pub(crate) append: Option<&'static str>,
     pub is_external: bool,
     pub(crate) safe_only_in_time: bool,
+    pub node_options: Option<&'static [&'static str]>,
     pub(crate) applies: fn(&str, Option<&Value>, bool) -> bool,
     pub(crate) exported_model: fn(Option<&Value>) -> Option<&'static str>,
     pub(crate) parse_op: fn(&str) -> Result<AnyOp, String>,
@@ -36,6 +38,7 @@ impl ProtocolType {
                 append: N::APPEND,
                 is_external: N::IS_EXTERNAL,
                 safe_only_in_time: N::SAFE_ONLY_IN_TIME,
+                node_options: N::NODE_OPTIONS,
                 applies: N::Family::applies,
                 exported_model: N::Family::exported_model,
                 parse_op: |text| N::Family::parse_op(text).map(AnyOp::of::<N::Family>),
@@ -65,11 +68,20 @@ pub(crate) trait Configured: Any + Send + Sync {
     fn to_json(&self) -> serde_json::Result<Value>;
     /// Prepares one run. The configuration counts how often planted bugs act, so each run gets its own copy.
     fn blueprint(&self) -> Blueprint;
+    /// Does the same for nodes that have this configuration or one of the `others`.
+    fn mixed_blueprint(&self, others: &[Box<dyn Configured>], variants: Arc<Variants>) -> Blueprint;
+    /// Returns the [`ConfigOf`] with the scenario's `config`.
+    fn common(&self) -> &dyn Any;
+    /// Returns whether checks are off, because they need the same settings at all nodes.
+    fn weakens_checks(&self) -> bool {
+        false
+    }
 
     // The functions of `Protocol` and `Node`, under the same names.
     fn bugs(&self) -> Vec<BugCount>;
     fn check_config(&self, nodes: u32) -> Result<(), (&'static str, String)>;
     fn configuration(&self) -> Option<Value>;
+    fn mixed_configuration(&self) -> Option<Value>;
     fn needs(&self, nodes: u32) -> Vec<Need>;
     fn disk_groups(&self, nodes: u32) -> Vec<Need>;
     fn unused_options(&self) -> Vec<(&'static str, &'static str)>;
@@ -104,7 +116,23 @@ impl<N: Protocol<Family: FamilySpec>> Configured for ConfigOf<N> {
     }
 
     fn blueprint(&self) -> Blueprint {
-        Blueprint::of::<N>(self.0.clone())
+        Blueprint::of_protocol::<N>(vec![self.0.clone()], None)
+    }
+
+    fn mixed_blueprint(&self, others: &[Box<dyn Configured>], variants: Arc<Variants>) -> Blueprint {
+        let mut configs = vec![self.0.clone()];
+        for other in others {
+            configs.push(other.common().downcast_ref::<Self>().expect("a configuration of this protocol").0.clone());
+        }
+        Blueprint::of_protocol::<N>(configs, Some(variants))
+    }
+
+    fn common(&self) -> &dyn Any {
+        self
+    }
+
+    fn mixed_configuration(&self) -> Option<Value> {
+        N::mixed_configuration(&self.0)
     }
 
     fn bugs(&self) -> Vec<BugCount> {

@@ -16,6 +16,12 @@ pub trait Replay: Send + Sync {
     fn groups(&self) -> Vec<Vec<usize>>;
     /// Plays the steps with the indexes `kept`, in ascending order. Skips steps that are impossible without the others.
     fn play(&self, kept: &[usize], record: bool) -> Replayed;
+    /// Returns whether these steps violate a check even without the planted bugs, although the original run does not.
+    /// They then show something else, such as a timer that never expires.
+    fn fails_without_bugs(&self, kept: &[usize]) -> bool {
+        let _ = kept;
+        false
+    }
 }
 
 /// The result of playing a part of a run.
@@ -31,6 +37,8 @@ pub struct Replayed {
 
 struct RecordedSteps<'s> {
     simulation: &'s Prepared,
+    /// The scenario without its planted bugs, if it has any and needs them to fail.
+    correct: Option<Prepared>,
     steps: AnySteps,
 }
 
@@ -47,6 +55,12 @@ impl Replay for RecordedSteps<'_> {
         let (outcome, steps) = self.steps.play(kept, record, self.simulation.config.blueprint());
         let AnyRun { summary, recording, .. } = self.simulation.judged(outcome);
         Replayed { summary, steps, recording }
+    }
+
+    fn fails_without_bugs(&self, kept: &[usize]) -> bool {
+        let Some(correct) = &self.correct else { return false };
+        let (outcome, _) = self.steps.play(kept, false, correct.config.blueprint());
+        matches!(correct.judged(outcome).summary.ending, Ending::Violated(_))
     }
 }
 
@@ -81,6 +95,17 @@ impl Prepared {
             }
         };
         let steps = AnySteps::of(self.script(&lines, false), self.config.blueprint());
-        Ok(Box::new(RecordedSteps { simulation: self, steps }))
+        let is_correct =
+            |correct: &Prepared| !matches!(correct.run_from(seed, false).summary.ending, Ending::Violated(_));
+        Ok(Box::new(RecordedSteps { simulation: self, correct: self.without_bugs().filter(is_correct), steps }))
+    }
+
+    fn without_bugs(&self) -> Option<Prepared> {
+        let mut scenario = self.declared.clone();
+        scenario.file = scenario.file.without_bugs()?;
+        let mut correct = Prepared::of(self.protocol(), scenario).ok()?;
+        // A planted bug can switch checks off. Both runs must have the same ones.
+        correct.except.clone_from(&self.except);
+        Some(correct)
     }
 }

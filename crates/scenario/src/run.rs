@@ -2,6 +2,7 @@
 
 use crate::history;
 use crate::liveness::{judge_liveness, liveness_bounds, too_short};
+use crate::mixed::summed;
 use crate::names::not_promised;
 use crate::prepared::{Prepared, delays};
 use crate::{Runnable, Seeded, Verdict, VerdictKind};
@@ -39,8 +40,8 @@ impl Prepared {
 
     /// Checks the history of a run, and compares the result with the expectations.
     pub(crate) fn judged(&self, outcome: AnyOutcome) -> AnyRun {
-        let AnyOutcome { mut summary, history, recording, config } = outcome;
-        summary.bugs = config.as_deref().map_or_else(Vec::new, self.protocol().bugs_after_run);
+        let AnyOutcome { mut summary, history, recording, configs } = outcome;
+        summary.bugs = summed(configs.iter().flat_map(|config| (self.protocol().bugs_after_run)(&**config)));
         summary.not_guaranteed = not_promised(&*self.config, &self.scenario.file.expect).collect();
         if self.harness().hides_leaders.is_some() {
             (summary.leaderless, summary.leaderless_since) = (None, None);
@@ -158,6 +159,7 @@ impl Prepared {
     pub(crate) fn timed_blueprint(&self) -> Blueprint {
         let mut blueprint = self.config.blueprint();
         blueprint.read_back = self.scenario.file.run.read_back;
+        blueprint.cut_off = self.scenario.file.run.cut_off;
         blueprint.harness = self.harness();
         blueprint.script = self.script.clone();
         blueprint.disk_groups = self.disk_groups();

@@ -179,7 +179,11 @@ impl Runnable for Prepared {
     }
 
     fn warnings(&self) -> Vec<String> {
-        self.unused_options().into_iter().chain(self.harness().warning.map(str::to_owned)).collect()
+        let mixed = "the nodes have different settings, so the checks that compare their decisions with them are off";
+        // A scenario that names its checks is vacuous if one of them is off.
+        let expects_all = self.scenario.file.expect.holds.iter().any(|check| check == "all");
+        let others = [self.harness().warning, (expects_all && self.config.weakens_checks()).then_some(mixed)];
+        self.unused_options().into_iter().chain(others.into_iter().flatten().map(str::to_owned)).collect()
     }
 
     fn try_start(&self) -> Result<(), ScenarioError> {

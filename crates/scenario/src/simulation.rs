@@ -9,7 +9,6 @@ use splitbrain_core::spec::history::History;
 use splitbrain_core::spec::measure::{Arguments, MeasureInfo};
 use splitbrain_engine::observe::summary::Summary;
 use splitbrain_engine::observe::trace::Recording;
-use std::any::Any;
 use std::fmt;
 use std::marker::PhantomData;
 use std::panic::{RefUnwindSafe, UnwindSafe};
@@ -96,7 +95,7 @@ impl<N: Protocol<Family: FamilySpec>> Simulation<N> {
 
     /// Returns the configuration, including all defaults.
     pub fn config(&self) -> &N::Config {
-        let config: &dyn Any = &*self.prepared.config;
+        let config = self.prepared.config.common();
         &config.downcast_ref::<ConfigOf<N>>().expect("the configuration of this protocol").0
     }
 

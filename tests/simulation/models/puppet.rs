@@ -215,6 +215,8 @@ fn shown(what: &TraceEvent) -> Option<String> {
         TraceEvent::Fact { fact } => format!("fact {fact}"),
         TraceEvent::Violated { invariant, evidence } => format!("{invariant}: {evidence}"),
         TraceEvent::BitRot { .. } | TraceEvent::ReadBack => return None,
+        TraceEvent::DiskEmptied => "disk emptied".to_owned(),
+        TraceEvent::Configured { change } => format!("configured {change}"),
         TraceEvent::RecordCorrupted { record } => format!("record {record} rotted"),
         TraceEvent::CorruptionFound { record, recovered } => {
             format!("found record {record} rotten, recovered: {recovered}")

@@ -27,6 +27,7 @@ mod hosting;
 mod id;
 #[doc(hidden)]
 pub mod input;
+mod leaders;
 mod part;
 mod planted;
 mod protocol;
@@ -52,6 +53,7 @@ pub use hosting::{HostedBy, Hosting};
 pub use id::{ClientId, NodeId, RequestId};
 #[doc(hidden)]
 pub use id::{debug_is_display, debug_is_inner, deserialised_from_text, parse_numbered, serialised_as_text};
+pub use leaders::Leaders;
 pub use part::{Answers, Hosts};
 pub use planted::{BugCount, Bugs, PlantedBug, planted_bugs};
 pub use protocol::{Deadline, Delays, FinalReads, Harness, Need, Protocol, StateConstraint, schema_of};

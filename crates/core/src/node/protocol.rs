@@ -1,6 +1,6 @@
 //! The trait [`Protocol`]: everything splitbrain needs to know about a node besides its behaviour.
 
-use crate::node::{BugCount, Chance, Feature, Nanos, Node, NodeId, PlantedBug, deprecated};
+use crate::node::{BugCount, Chance, Feature, Leaders, Nanos, Node, NodeId, PlantedBug, deprecated};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
@@ -132,6 +132,10 @@ pub struct Harness {
     pub logged: Vec<String>,
     /// The files with the code that the nodes run. A failure file has a hash of each.
     pub executables: Vec<std::path::PathBuf>,
+    /// The nodes that the targets `leader` and `follower` mean, if the family has no leader of the whole cluster.
+    pub leaders: Option<Leaders>,
+    /// The nodes that facts and violations call by another name, such as `s2`.
+    pub aliases: Vec<(NodeId, String)>,
 }
 
 impl Harness {
@@ -185,6 +189,10 @@ pub trait Protocol: Node<Config: Clone + Serialize + DeserializeOwned + Send + S
     /// untested unless each of its signs occurs in some run with it. Without signs, any change of a run is enough.
     const FEATURE_SIGNS: &'static [(&'static str, &'static [&'static str])] = &[];
 
+    /// The keys of the configuration in which nodes may differ, such as `heartbeat` or `raft.batch`. With `None`, the
+    /// default, these are all keys that change neither [`Node::configuration`] nor [`Protocol::needs`].
+    const NODE_OPTIONS: Option<&'static [&'static str]> = None;
+
     /// The state constraints that the exhaustive search offers. The first one is the default. With an empty list, the
     /// search covers all states.
     const STATE_CONSTRAINTS: &'static [StateConstraint<Self>] = &[];
@@ -211,6 +219,12 @@ pub trait Protocol: Node<Config: Clone + Serialize + DeserializeOwned + Send + S
     /// # Errors
     /// Returns the invalid key in `config` and a sentence that names the value found and the values allowed.
     fn check_config(config: &Self::Config, nodes: u32) -> Result<(), (&'static str, String)>;
+
+    /// Replaces [`Node::configuration`] if it differs between nodes. Leave out what the checks would take for the
+    /// setting of every node.
+    fn mixed_configuration(config: &Self::Config) -> Option<serde_json::Value> {
+        Self::configuration(config)
+    }
 
     /// Returns the keys of `config` that have no effect with this configuration, each with the reason, as in
     /// `("lease", "`reads` is not `lease`")`. Nested keys have dots.

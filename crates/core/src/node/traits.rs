@@ -134,8 +134,8 @@ impl<R> Outcome<R> {
 pub trait Node: Sized + 'static {
     /// The problem that the protocol solves.
     type Family: Family;
-    /// The settings of the protocol, such as timeouts and planted bugs. They are the same for all nodes and never
-    /// change.
+    /// The settings of the protocol, such as timeouts and planted bugs. A scenario can give single nodes other
+    /// settings, which change only while the node is down.
     type Config;
     /// The data on disk. Use `()` for a node without a disk.
     type Stable: Stable;

@@ -1,5 +1,6 @@
 //! The constants of a family as a value, for code that is compiled once for all families.
 
+use crate::node::Leaders;
 use crate::spec::family::{FactRoles, FactShape, FamilySpec, Invariant};
 
 /// The constants of [`FamilySpec`], under the same names.
@@ -19,6 +20,13 @@ pub struct Outline {
 }
 
 impl Outline {
+    /// Adds the leaders that the protocol has with its configuration, for the validation of targets.
+    #[must_use]
+    pub fn with_leaders(self, leaders: Option<&Leaders>) -> Outline {
+        let has_groups = self.has_groups || leaders.is_some_and(|leaders| leaders.other_groups > 0);
+        Outline { has_leaders: self.has_leaders || leaders.is_some(), has_groups, ..self }
+    }
+
     pub const fn of<F: FamilySpec>() -> &'static Outline {
         &const {
             Outline {

@@ -58,6 +58,12 @@ pub(crate) trait Nodes {
     /// Damages the piece of data that `draw` selects at a node that is up. Returns `false`, and takes no step, if the
     /// node has nothing to damage.
     fn rot(&mut self, id: NodeId, draw: u64, cluster: &mut Cluster, transport: &mut dyn Transport) -> bool;
+    /// Replaces the disk of a node that is down by an empty one.
+    fn empty_disk(&mut self, id: NodeId, cluster: &mut Cluster);
+    /// Changes the settings of a node that is down. Returns `false` if the run was not prepared for this change.
+    fn configure(&mut self, id: NodeId, change: &str, cluster: &mut Cluster) -> bool;
+    /// Returns how often planted bugs have acted so far.
+    fn bugs_acted(&self) -> u64;
 
     fn message(&self, message: MessageId) -> &dyn AnyMessage;
     /// Drops one copy of a message that cannot arrive.
@@ -84,8 +90,8 @@ pub(crate) trait Nodes {
     /// Drops the messages that are still in flight. If one of them panics, the rest is leaked, because a second panic
     /// could abort the program.
     fn drop_messages(&mut self);
-    /// Moves the configuration into `config`, and then drops everything else, which may panic.
-    fn finish(self: Box<Self>, config: &mut Option<Box<dyn Any>>);
+    /// Moves the configurations into `configs`, and then drops everything else, which may panic.
+    fn finish(self: Box<Self>, configs: &mut Vec<Box<dyn Any>>);
 }
 
 /// A message of any protocol.

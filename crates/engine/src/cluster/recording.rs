@@ -89,8 +89,14 @@ impl Cluster {
         // Some values have no JSON, such as maps whose keys are structures.
         let view =
             nodes.view(id).map(|view| view.unwrap_or_else(|_| serde_json::json!({ "state": after }).to_string()));
+        let acted = nodes.bugs_acted();
         self.running = Running::Engine;
 
+        if let Some(recording) = &mut self.recording
+            && acted > recording.bugs_acted.last().map_or(0, |(_, before)| *before)
+        {
+            recording.bugs_acted.push((recording.lines.len(), acted));
+        }
         if let (Some(recording), Some(view)) = (&mut self.recording, view) {
             recording.add_view(id, view);
         }

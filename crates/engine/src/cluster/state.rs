@@ -44,6 +44,8 @@ pub(crate) enum Step {
     Clock = 9,
     Corrupt = 10,
     Rot = 11,
+    EmptyDisk = 12,
+    Configure = 13,
 }
 
 /// The time, the checks and the trace of one run, and the state of its nodes.
@@ -249,6 +251,23 @@ impl Cluster {
         self.begin(Step::Rot, id);
         self.judge.digest.absorb(draw);
         self.record(id, |_| TraceEvent::BitRot { draw });
+    }
+
+    /// Takes the step in which a node that is down gets an empty disk.
+    pub fn disk_emptied(&mut self, id: NodeId) {
+        assert!(!self.is_up(id));
+        self.begin(Step::EmptyDisk, id);
+        self.slots[id.index()].halted = false;
+        self.judge.disk_loss(id).emptied = true;
+        self.record(id, |_| TraceEvent::DiskEmptied);
+    }
+
+    /// Takes the step in which a node that is down gets other settings.
+    pub fn configured(&mut self, id: NodeId, change: &str) {
+        assert!(!self.is_up(id));
+        self.begin(Step::Configure, id);
+        self.judge.digest.write(change.as_bytes());
+        self.record(id, |_| TraceEvent::Configured { change: change.to_owned() });
     }
 
     /// Marks the start of the read-back in the trace. This is not a step.

@@ -24,7 +24,7 @@ pub(crate) fn frozen(fault: &Fault, planned: &Planned, nodes: &[NodeId], now: Na
         Action::Cut(links) | Action::Hold(links) | Action::Degrade(Some(links)) => {
             let windows = match links {
                 Links::Swizzled(windows) => windows.as_slice(),
-                Links::Between(_) | Links::OneWay(_) | Links::Of { .. } => {
+                Links::Between(_) | Links::OneWay(_) | Links::Of { .. } | Links::Named(..) => {
                     return vec![with_shape(fault, shape(links, nodes, count)).once(at, length)];
                 }
             };
@@ -49,6 +49,7 @@ pub(crate) fn frozen(fault: &Fault, planned: &Planned, nodes: &[NodeId], now: Na
 /// Returns the shape with exactly these links.
 fn shape(links: &Links, nodes: &[NodeId], count: u32) -> Shape {
     match (links, nodes) {
+        (Links::Named(resolved, _), _) => resolved.clone().simplified(),
         (Links::Between(groups), _) => Shape::Groups(groups.clone()),
         (Links::Of { inbound: true, outbound: true, .. }, [node]) => Shape::Isolate(Target::Node(*node)),
         (Links::Of { inbound: true, outbound: false, .. }, [node]) => Shape::OneWayIn(Target::Node(*node)),

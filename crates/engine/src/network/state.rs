@@ -309,11 +309,11 @@ impl Network {
     }
 
     /// Heals all links and stops all message loss. This is the global stabilization time of partial synchrony (Dwork,
-    /// Lynch & Stockmeyer 1988).
-    pub fn heal_all(&mut self) -> Vec<Cut> {
+    /// Lynch & Stockmeyer 1988). Only the effects of the occurrences in `lasting` stay.
+    pub fn heal_all(&mut self, lasting: &[usize]) -> Vec<Cut> {
         self.model.heal();
-        self.changed.clear();
-        let healed = std::mem::take(&mut self.cuts);
+        self.changed.retain(|changed| lasting.contains(&changed.by));
+        let healed = self.cuts.extract_if(.., |cut| !lasting.contains(&cut.by)).collect();
         self.look_whether_quiet();
         healed
     }

@@ -254,12 +254,18 @@ impl Judge {
     /// Registers records that a node's disk has lost after it had reported them as durable.
     #[cold]
     pub fn disk_lost(&mut self, node: NodeId, claimed: u64, corrupt: u64) {
+        let loss = self.disk_loss(node);
+        loss.claimed += claimed;
+        loss.corrupt += corrupt;
+    }
+
+    /// Returns what the disk of a node has lost so far.
+    pub fn disk_loss(&mut self, node: NodeId) -> &mut DiskLoss {
         let place = self.disk_losses.binary_search_by_key(&node, |loss| loss.node).unwrap_or_else(|place| {
-            self.disk_losses.insert(place, DiskLoss { node, claimed: 0, corrupt: 0 });
+            self.disk_losses.insert(place, DiskLoss { node, claimed: 0, corrupt: 0, emptied: false });
             place
         });
-        self.disk_losses[place].claimed += claimed;
-        self.disk_losses[place].corrupt += corrupt;
+        &mut self.disk_losses[place]
     }
 
     /// Counts a handler that has returned.

@@ -91,6 +91,9 @@ pub struct DiskLoss {
     pub claimed: u64,
     /// Records that were unreadable when the node started, and all records after them.
     pub corrupt: u64,
+    /// Whether the disk was replaced by an empty one.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub emptied: bool,
 }
 
 impl DiskLoss {
@@ -105,7 +108,8 @@ impl DiskLoss {
             let (node, lost) = (loss.node, records(loss.corrupt));
             format!("the disk of {node} lost {lost} to corruption")
         });
-        let all: Vec<String> = claimed.chain(corrupt).collect();
+        let emptied = losses.iter().filter(|loss| loss.emptied).map(|loss| format!("{} got an empty disk", loss.node));
+        let all: Vec<String> = claimed.chain(corrupt).chain(emptied).collect();
         (!all.is_empty()).then(|| format!("before that, {}", all.join(", and ")))
     }
 }

@@ -241,6 +241,13 @@ pub enum TraceEvent {
         /// The evidence.
         evidence: String,
     },
+    /// Complete step: the disk of a node that is down was replaced by an empty one.
+    DiskEmptied,
+    /// Complete step: a node that is down got other settings.
+    Configured {
+        /// The changed keys, as JSON.
+        change: String,
+    },
 }
 
 /// One line of a trace.
@@ -295,6 +302,10 @@ pub struct Recording {
     pub draws: Vec<(Nanos, Draw)>,
     /// The faults that have occurred, each declared with its time, its nodes and its duration.
     pub faults: Vec<Fault>,
+    /// For each handler in which a planted bug has acted, the number of events before its end, and the count so far.
+    /// Tests compare explanations with it, so no explanation may use it.
+    #[doc(hidden)]
+    pub bugs_acted: Vec<(usize, u64)>,
     /// For each node, the place of its latest state in `views`.
     latest: SortedMap<NodeId, usize>,
     /// The number of messages of each kind on each link.

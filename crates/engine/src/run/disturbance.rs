@@ -56,7 +56,8 @@ impl TimedRun<'_> {
         }
         self.end_stable_period();
         let now = self.cluster.now;
-        let conditions = if self.transport.network.is_changed() { Vec::new() } else { self.conditions() };
+        let affects_any = self.transport.network.is_changed() || !self.transport.client_cuts.is_empty();
+        let conditions = if affects_any { Vec::new() } else { self.conditions() };
         let network = &self.transport.network;
         let oracle = self.nodes.oracle();
         let suffice = |nodes: &Vec<bool>| oracle.suffice(nodes);
@@ -142,7 +143,8 @@ struct Condition {
 /// Returns the largest group of connected nodes that are well and cut off from every other node that is up. If deaf
 /// nodes are harmless, the others may still send messages to the group.
 ///
-/// Returns `None` if there is no such group. `nodes` is empty if links are changed, which may affect any node.
+/// Returns `None` if there is no such group. `nodes` is empty if links are changed or clients are cut off, which may
+/// affect any operation.
 fn undisturbed_group(nodes: &[Condition], network: &Network, deaf_are_harmless: bool) -> Option<Vec<bool>> {
     if nodes.is_empty() {
         return None;

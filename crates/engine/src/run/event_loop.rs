@@ -1,6 +1,7 @@
 //! The event loop: takes the earliest event from the queue, advances the time to it, and handles it.
 
 use crate::cluster::nodes::Envelope;
+use crate::network::client_cuts::Direction;
 use crate::observe::summary::Ending;
 use crate::observe::trace::TraceEvent;
 use crate::run::event::Event;
@@ -103,8 +104,8 @@ impl TimedRun<'_> {
         let reacts = transport.effective.len() | transport.network.effective.len() | self.cluster.judge.tripped.len();
         if reacts | transport.crashed_nodes.len() | usize::from(transport.disturbed) != 0 {
             self.react();
-            for node in std::mem::take(&mut self.transport.crashed_nodes) {
-                self.on_node_crashed(node);
+            for (node, by) in std::mem::take(&mut self.transport.crashed_nodes) {
+                self.on_node_crashed(node, by);
             }
             if self.transport.disturbed {
                 self.review_stability();
@@ -129,13 +130,18 @@ impl TimedRun<'_> {
                 }
             }
             Event::Request { node, request, op } => {
-                if self.cluster.is_up(node) {
+                if self.transport.cuts_client(request.client, node, Direction::Request) {
+                    self.note(|| format!("{request} is lost on its way to {node}"));
+                } else if self.cluster.is_up(node) {
                     self.nodes.request(node, request, op, &mut self.cluster, &mut self.transport);
                 } else {
                     self.note(|| format!("{request} finds {node} down"));
                 }
             }
             Event::Answer { from, request, number, outcome } => {
+                if self.transport.cuts_client(request.client, from, Direction::Reply) {
+                    return;
+                }
                 let action = self.of_clients(|clients| clients.answered(request, (from, number), outcome, now));
                 self.note_ended();
                 self.perform(request.client, action);

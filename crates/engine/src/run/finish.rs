@@ -154,13 +154,13 @@ impl Cluster {
             }
         };
 
-        let mut config = None;
-        catch_panic(|| nodes.finish(&mut config)).unwrap_or_else(&mut report);
+        let mut configs = Vec::new();
+        catch_panic(|| nodes.finish(&mut configs)).unwrap_or_else(&mut report);
         let history = catch_panic(|| AnyHistory::new(events, operations)).unwrap_or_else(|panic| {
             report(panic);
             AnyHistory::new(Vec::new(), operations)
         });
-        AnyOutcome { summary, history, recording: self.recording, config }
+        AnyOutcome { summary, history, recording: self.recording, configs }
     }
 
     /// Summarizes the actions of the nodes. Leaves out what only timed runs or only schedules know.
@@ -195,7 +195,7 @@ impl AnyOutcome {
             summary: Summary::of_nothing(ending),
             history: AnyHistory::new(Vec::new(), operations),
             recording,
-            config: None,
+            configs: Vec::new(),
         }
     }
 }

@@ -4,7 +4,7 @@ use crate::cluster::clocks::Wrong;
 use crate::faults::active::ActiveFault;
 use crate::faults::declared::{Clock, ClockChange, Fault};
 use crate::faults::frozen::frozen;
-use crate::faults::plan::{Action, Links, NodeFault, Planned, Whom, Window, links_around};
+use crate::faults::plan::{Action, Links, NodeFault, Planned, Window, links_around};
 use crate::network::state::Cut;
 use crate::observe::summary::FaultCount;
 use crate::run::event::{Event, PendingCrash};
@@ -15,22 +15,22 @@ impl TimedRun<'_> {
     /// Injects a planned fault, or defers it until there is a leader.
     #[cold]
     pub fn inject(&mut self, planned: usize) {
-        let Planned { fault, length, action, emitter, .. } = self.plan[planned].clone();
-        let nodes = match self.resolve(&action, emitter) {
-            Some(nodes) => nodes,
-            None => {
-                self.faults[fault].deferred += 1;
-                return self.transport.awaiting_leader.push(planned);
-            }
+        let Some(nodes) = self.resolve(planned) else {
+            self.faults[self.plan[planned].fault].deferred += 1;
+            return self.transport.awaiting_leader.push(planned);
         };
+        let Planned { fault, length, mut action, .. } = self.plan[planned].clone();
         self.faults[fault].applied += 1;
         self.first_fault.get_or_insert((self.cluster.now, self.transport.network.traffic.lost));
         if let Some(recording) = &mut self.cluster.recording {
             let (planned, count) = (&self.plan[planned], self.setup.nodes);
             recording.faults.extend(frozen(&self.setup.faults[fault], planned, &nodes, self.cluster.now, count));
         }
+        if let Some(links) = action.links_mut() {
+            self.cut_clients(planned, links);
+        }
         if length == Window::Forever {
-            nodes.iter().for_each(|node| self.gone[node.index()] = true);
+            self.make_lasting(planned, action.clone(), &nodes);
         }
         self.note_injection(fault, &action, &nodes, true);
         self.blocks_from_now(planned, &nodes);
@@ -53,33 +53,12 @@ impl TimedRun<'_> {
         }
     }
 
-    /// Returns the nodes that an occurrence affects, or `None` if it must wait for a leader.
-    fn resolve(&self, action: &Action, emitter: Option<NodeId>) -> Option<Vec<NodeId>> {
-        let whom = match action {
-            Action::Crash { whom, .. }
-            | Action::Node(whom, _)
-            | Action::Corrupt(whom, _)
-            | Action::Rot(whom, _)
-            | Action::Cut(Links::Of { whom, .. })
-            | Action::Hold(Links::Of { whom, .. })
-            | Action::Degrade(Some(Links::Of { whom, .. })) => whom,
-            Action::Cut(_) | Action::Hold(_) | Action::Degrade(_) => return Some(Vec::new()),
-        };
-        match whom {
-            Whom::Nodes(nodes) => Some(nodes.clone()),
-            Whom::Leader => self.transport.leader().map(|leader| vec![leader]),
-            Whom::LeaderOf(group) => self.transport.group_leaders.of(*group).map(|leader| vec![leader]),
-            Whom::Emitter => Some(emitter.into_iter().collect()),
-            Whom::Follower(order) => {
-                let leader = self.transport.leader()?;
-                Some(order.iter().copied().find(|node| *node != leader).into_iter().collect())
-            }
-        }
-    }
-
     fn crash_target(&mut self, node: NodeId, crash: PendingCrash) {
-        // A node that is down or already about to crash is left alone.
-        if !self.cluster.is_up(node) || self.transport.pending_crashes[node.index()].is_some() {
+        if !self.cluster.is_up(node) {
+            return self.refit_while_down(node, crash);
+        }
+        // A node that is already about to crash is left alone.
+        if self.transport.pending_crashes[node.index()].is_some() {
             return;
         }
         self.transport.pending_crashes[node.index()] = Some(crash);
@@ -114,7 +93,10 @@ impl TimedRun<'_> {
     }
 
     /// Handles the crash of a node. It ends the node's pauses, and events in its inbox are lost.
-    pub fn on_node_crashed(&mut self, node: NodeId) {
+    pub fn on_node_crashed(&mut self, node: NodeId, by: Option<usize>) {
+        if let Some(by) = by {
+            self.refit(node, by);
+        }
         self.transport.active_faults.wake(node);
         self.on_resumed(node);
         self.review_blockade();
@@ -259,6 +241,7 @@ impl TimedRun<'_> {
         let released = self.transport.holds.release(planned, |_| true);
         self.transport.redeliver(self.cluster.now, released);
         self.transport.network.unchange(planned);
+        self.heal_clients(planned);
         let ended = self.transport.active_faults.end(planned, |_| true);
         let nodes: Vec<NodeId> = ended.iter().map(|active| active.node).collect();
         self.note_injection(fault, &action, &nodes, false);

@@ -39,6 +39,14 @@ pub fn of_recording(recording: &Recording, nodes: u32) -> Vec<String> {
     lines
 }
 
+/// Returns, for each line of the schedule of a recorded run that is not a choice, the index of its event.
+pub fn lines_of_steps(recording: &Recording, nodes: u32) -> Vec<usize> {
+    let answers = Answers::of(recording);
+    let steps =
+        recording.lines.iter().enumerate().filter(|(_, line)| happening(line.node, &line.what, &answers).is_some());
+    steps.map(|(place, _)| place).skip(nodes as usize).collect()
+}
+
 /// The successful replies of the nodes. A run numbers them among all replies from one node to one client, and a
 /// schedule among the successful replies of one node to one request.
 struct Answers {
@@ -98,6 +106,8 @@ fn happening(node: Option<NodeId>, what: &TraceEvent, answers: &Answers) -> Opti
         TraceEvent::Crashed { inside_step: false, kept, .. } => ScheduleStep::Crash(here(), *kept),
         TraceEvent::RecordCorrupted { record } => ScheduleStep::Corrupt(here(), *record),
         TraceEvent::BitRot { draw } => ScheduleStep::BitRot(here(), *draw),
+        TraceEvent::DiskEmptied => ScheduleStep::EmptyDisk(here()),
+        TraceEvent::Configured { change } => ScheduleStep::Configure(here(), change.clone()),
         TraceEvent::ReadBack => ScheduleStep::ReadBack,
         TraceEvent::ClockPut { reads, ppm } => ScheduleStep::Clock(here(), *reads, *ppm),
         TraceEvent::CrashDisarmed => ScheduleStep::Spare(here()),

@@ -20,6 +20,8 @@
 //! | `bit-rot n3 7` | the piece of data that this number selects is silently damaged |
 //! | `clock n2 1500ms 200ppm` | the node's clock is set to this time and runs this much too fast |
 //! | `disarm n3` | cancels a crash inside a later step |
+//! | `empty-disk n3` | the disk of a node that is down is replaced by an empty one |
+//! | `configure n3 {"batch":1}` | a node that is down gets other values for these keys of `config` |
 //! | `restart n3` | the node starts from the contents of its disk |
 //! | `cut n1,n2->n3`, `heal n1,n2->n3` | messages on these links cannot be delivered until the links heal |
 //! | `choose n2 4` | determines the next random choice of the node |
@@ -35,7 +37,7 @@
 
 use crate::faults::crash_point::CrashPoint;
 use crate::observe::trace::MessageName;
-pub use crate::run::recorded::of_recording;
+pub use crate::run::recorded::{lines_of_steps, of_recording};
 use splitbrain_core::node::{Nanos, NodeId, RequestId};
 use splitbrain_core::spec::family::FamilySpec;
 use std::fmt;
@@ -93,6 +95,10 @@ pub enum ScheduleStep<O> {
     BitRot(NodeId, u64),
     /// The clients begin to read back what they have written.
     ReadBack,
+    /// A node that is down gets an empty disk.
+    EmptyDisk(NodeId),
+    /// A node that is down gets other settings. The text is a JSON object without spaces.
+    Configure(NodeId, String),
 }
 
 impl<O> ScheduleStep<O> {
@@ -119,6 +125,8 @@ impl<O> ScheduleStep<O> {
             Self::Choose(node, answer) => ScheduleStep::Choose(node, answer),
             Self::BitRot(node, draw) => ScheduleStep::BitRot(node, draw),
             Self::ReadBack => ScheduleStep::ReadBack,
+            Self::EmptyDisk(node) => ScheduleStep::EmptyDisk(node),
+            Self::Configure(node, change) => ScheduleStep::Configure(node, change),
         }
     }
 
@@ -178,6 +186,8 @@ impl<O: fmt::Display> fmt::Display for Line<O> {
             ScheduleStep::Choose(node, answer) => write!(f, "choose {node} {answer}"),
             ScheduleStep::BitRot(node, draw) => write!(f, "bit-rot {node} {draw}"),
             ScheduleStep::ReadBack => f.write_str("read-back"),
+            ScheduleStep::EmptyDisk(node) => write!(f, "empty-disk {node}"),
+            ScheduleStep::Configure(node, change) => write!(f, "configure {node} {change}"),
         }
     }
 }
@@ -254,6 +264,8 @@ pub fn parse_with<O>(text: &str, nodes: u32, parse_op: fn(&str) -> Result<O, Str
         ("choose", [id, answer]) => ScheduleStep::Choose(node(id)?, number(answer, "choice")?),
         ("bit-rot", [id, draw]) => ScheduleStep::BitRot(node(id)?, number(draw, "draw")?),
         ("read-back", []) => ScheduleStep::ReadBack,
+        ("empty-disk", [id]) => ScheduleStep::EmptyDisk(node(id)?),
+        ("configure", [id, _, ..]) => ScheduleStep::Configure(node(id)?, change(&rest.trim_start()[id.len()..])?),
         _ => return Err(unreadable(text)),
     };
     Ok(Line { at, what })
@@ -265,8 +277,19 @@ fn unreadable(text: &str) -> String {
          `drop n2->n1 Vote#1`, `request n1 c1#1 …`, `begin c1#1 …`, `answer n1 c1#1`, `fail c1#1`, `give-up c1#1`, \
          `sync n2`, `sync n2 4 lie`, `crash n3`, \
          `crash n3 after-write 1`, `crash n3 keeping 2`, `disarm n3`, `restart n3`, `corrupt n3 5`, \
+         `empty-disk n3`, `configure n3 {{…}}`, \
          `bit-rot n3 7`, `clock n2 1500ms 200ppm`, `cut n1->n2,n3`, `heal n1->n2,n3`, `choose n2 4` or `read-back`"
     )
+}
+
+fn change(text: &str) -> Result<String, String> {
+    match serde_json::from_str(text) {
+        Ok(keys @ serde_json::Value::Object(_)) => Ok(keys.to_string()),
+        _ => Err(format!(
+            "`{}` is not a change of settings: expected a JSON object such as {{\"batch\":1}}",
+            text.trim()
+        )),
+    }
 }
 
 fn in_cluster(node: NodeId, nodes: u32) -> Result<NodeId, String> {

@@ -224,15 +224,12 @@ impl ScriptedRun {
                 self.cluster.clock_put(*node, clock);
             }
             ScheduleStep::Spare(node) => self.cluster.disarm_crash(*node),
-            ScheduleStep::Restart(node) => {
-                if self.cluster.is_up(*node) {
-                    return Err(format!("{node} is up"));
-                }
-                if self.cluster.slots[node.index()].halted {
-                    return Err(format!("{node} has found its disk damaged and stays down"));
-                }
-                self.nodes.start(*node, &mut self.cluster, &mut self.transport);
+            ScheduleStep::Restart(node) => self.restart(*node)?,
+            ScheduleStep::EmptyDisk(node) => {
+                self.down(*node)?;
+                self.nodes.empty_disk(*node, &mut self.cluster);
             }
+            ScheduleStep::Configure(node, change) => self.configure(*node, change)?,
             ScheduleStep::Cut(from, to) => {
                 self.cluster.links(false, from, to);
                 self.transport.cuts.push((from.clone(), to.clone()));
@@ -249,6 +246,23 @@ impl ScriptedRun {
             }
             ScheduleStep::BitRot(node, draw) => self.rot(*node, *draw)?,
             ScheduleStep::ReadBack => self.begin_read_back()?,
+        }
+        Ok(())
+    }
+
+    fn restart(&mut self, node: NodeId) -> Result<(), String> {
+        self.down(node)?;
+        if self.cluster.slots[node.index()].halted {
+            return Err(format!("{node} has found its disk damaged and stays down"));
+        }
+        self.nodes.start(node, &mut self.cluster, &mut self.transport);
+        Ok(())
+    }
+
+    fn configure(&mut self, node: NodeId, change: &str) -> Result<(), String> {
+        self.down(node)?;
+        if !self.nodes.configure(node, change, &mut self.cluster) {
+            return Err("only the schedule of a scenario can change settings".to_owned());
         }
         Ok(())
     }
@@ -323,6 +337,10 @@ impl ScriptedRun {
         self.transport.traffic.delivered += 1;
         self.nodes.deliver(&envelope, &mut self.cluster, &mut self.transport);
         Ok(())
+    }
+
+    fn down(&self, node: NodeId) -> Result<(), String> {
+        if self.cluster.is_up(node) { Err(format!("{node} is up")) } else { Ok(()) }
     }
 
     fn up(&self, node: NodeId) -> Result<(), String> {

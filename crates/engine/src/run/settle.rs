@@ -4,7 +4,7 @@
 //! of partial synchrony (Dwork, Lynch & Stockmeyer 1988). All other nodes keep their faults and are disconnected. They
 //! have failed for good, as the theory allows for a minority. (A partly working node that can still send messages could
 //! prevent plain Raft from ever electing a leader, as in the Cloudflare outage of 2 November 2020.) Nodes without
-//! faults always survive.
+//! faults always survive. A scenario can keep such a node connected: see [`lasting`](crate::run::lasting).
 //!
 //! If the scenario sets `run.liveness`, the clients continue to work for this long, and the time limits of
 //! [`liveness`](crate::observe::liveness) apply to the survivors. This reveals any damage that makes the
@@ -66,9 +66,10 @@ impl TimedRun<'_> {
         self.cluster.now = began;
         self.close_stable_period();
         self.find_corruption();
-        let survivors = self.choose_survivors();
+        let healed = self.choose_survivors();
+        let survivors = self.without_half_connected(&healed);
         self.survivors = Some(survivors.as_slice().into());
-        self.heal_links(&survivors);
+        self.heal_links(&healed);
         self.transport.awaiting_leader.clear();
         let resting = self.clients.end_faults(began, &survivors);
         self.clients.block(false, began);
@@ -76,13 +77,15 @@ impl TimedRun<'_> {
         for id in NodeId::all(self.setup.nodes) {
             self.cluster.disarm_crash(id);
             self.transport.pending_crashes[id.index()] = None;
-            if survivors[id.index()] {
+            if healed[id.index()] {
                 let on_healed_nodes = self.transport.active_faults.heal_node(id);
                 self.on_healed_nodes(on_healed_nodes);
                 self.set_clock_right(id);
                 if !self.cluster.is_up(id) && !self.cluster.slots[id.index()].halted {
                     self.start(id);
                 }
+            } else if !self.cuts_off && self.gone[id.index()] {
+                self.heal_partly(id);
             }
         }
         resting
@@ -107,7 +110,7 @@ impl TimedRun<'_> {
     /// Waits until every client has completed its last operation and the survivors are quiescent.
     fn come_to_rest(&mut self, began: Nanos) -> Ending {
         let bound = self.setup.liveness_bound;
-        let survivors = self.survivors.clone().unwrap_or_default();
+        let mut survivors = self.survivors.clone().unwrap_or_default();
         let mut left = self.left(&survivors);
         let mut granted = self.clients.script_end().saturating_sub(began) + bound + self.search_time(left.1);
         loop {
@@ -115,6 +118,10 @@ impl TimedRun<'_> {
             let known = self.ask_oracle(|oracle| oracle.known(&survivors));
             if let Some(ending) = self.run_until_enough(began + granted, Self::settled) {
                 return ending;
+            }
+            if self.keeps_half_working() && self.clients.settled() {
+                self.follow_leaders();
+                survivors = self.survivors.clone().unwrap_or_default();
             }
             // A cluster that never becomes quiescent can still keep up. This is accepted only if all clients had
             // finished before the limit began.
@@ -160,6 +167,7 @@ impl TimedRun<'_> {
         let lost = self.lost();
         let mut draws = Stream::new(self.setup.seed, Purpose::Survivors, 0);
         let healed = match &self.setup.survivors {
+            Survivors::Drawn if self.keeps_half_working() => NodeId::all(nodes).collect(),
             Survivors::Drawn => self.ask_oracle(|oracle| oracle.survivors(nodes, &lost, &mut draws)),
             Survivors::All => NodeId::all(nodes).collect(),
             Survivors::Nodes(listed) => listed.clone(),
@@ -184,14 +192,17 @@ impl TimedRun<'_> {
         !self.cluster.is_up(id) || links || self.transport.active_faults.of(id).next().is_some()
     }
 
-    /// Heals all links, and then disconnects the nodes that do not survive.
-    fn heal_links(&mut self, survivors: &[bool]) {
-        let healed = self.transport.heal_all();
+    /// Heals the links, and then disconnects the nodes that do not heal.
+    fn heal_links(&mut self, heals: &[bool]) {
+        let healed = self.transport.network.heal_all(&self.lasting.occurrences);
         self.on_healed_links(healed);
+        if !self.transport.client_cuts.is_empty() {
+            (0..self.plan.len()).for_each(|by| self.heal_clients(by));
+        }
         let released = self.transport.holds.release_all();
         self.transport.redeliver(self.cluster.now, released);
         for outside in NodeId::all(self.setup.nodes) {
-            if survivors[outside.index()] {
+            if heals[outside.index()] || !self.cuts_off {
                 continue;
             }
             for (to, from) in links_around(self.setup.nodes, &[outside], true, true) {
@@ -199,8 +210,8 @@ impl TimedRun<'_> {
                 self.transport.network.cut(Cut { by: SILENCE, from, to, effective: true });
             }
         }
-        if survivors.iter().any(|heals| !heals) {
-            let outside = self.outside();
+        let outside = self.outside();
+        if !outside.is_empty() {
             self.cluster.note_fault(None, || format!("all faults end except those of {}", outside.join(", ")));
         }
     }
@@ -263,7 +274,11 @@ impl TimedRun<'_> {
         }
         let mut words = self.transport.active_faults.describe(id);
         if self.survivors.as_ref().is_some_and(|survivors| !survivors[id.index()]) {
-            words.push("cut off");
+            if self.lasting.half_connected.contains(&id) {
+                words.push("some of its links stay faulty");
+            } else if self.cuts_off {
+                words.push("cut off");
+            }
         }
         words.join(", ")
     }

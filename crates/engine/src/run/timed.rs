@@ -8,6 +8,7 @@ use crate::cluster::panics::catch_panic;
 use crate::cluster::state::Cluster;
 use crate::erased::{AnyOutcome, Blueprint, Layout};
 use crate::faults::declared::Fault;
+use crate::faults::group_leaders::GroupLeaders;
 use crate::faults::plan::{Draws, Planned};
 use crate::observe::checks::Judge;
 use crate::observe::summary::{Ending, FaultCount, Summary};
@@ -17,11 +18,12 @@ use crate::run::blockade::Blocking;
 use crate::run::event::Event;
 use crate::run::event_loop::PENDING_CHECKED_EVERY;
 use crate::run::inbox::Inboxes;
+use crate::run::lasting::Lasting;
 use crate::run::livelock::LivelockWatch;
 use crate::run::setup::Setup;
 use crate::run::transport::TimedTransport;
 use splitbrain_core::compact::CompactSort;
-use splitbrain_core::node::{Nanos, Need, Node, NodeId};
+use splitbrain_core::node::{Leaders, Nanos, Need, Node, NodeId};
 use splitbrain_core::spec::family::FamilySpec;
 use splitbrain_core::spec::history::History;
 use std::rc::Rc;
@@ -87,6 +89,11 @@ pub(crate) struct TimedRun<'s> {
     pub blocking: Vec<Blocking>,
     /// For each node, whether a fault that lasts forever has affected it.
     pub gone: Vec<bool>,
+    pub lasting: Lasting,
+    /// Whether the nodes that do not heal are disconnected when the faults end.
+    pub cuts_off: bool,
+    /// The nodes that `leader` and `follower` mean, unless the family has a leader of the whole cluster.
+    pub leaders: Option<Leaders>,
     /// For each node, whether it heals. `None` until the faults end.
     pub survivors: Option<Rc<[bool]>>,
     pub settled_in: Option<(Nanos, Nanos)>,
@@ -106,7 +113,7 @@ pub(crate) struct TimedRun<'s> {
 
 impl<'s> TimedRun<'s> {
     fn new(setup: &'s Setup, blueprint: Blueprint) -> Self {
-        let Blueprint { family, operations, build, read_back, disk_groups, harness, script } = blueprint;
+        let Blueprint { family, operations, build, read_back, cut_off, disk_groups, harness, script } = blueprint;
         let members = setup.nodes - harness.helpers;
         let choices = NodeId::all(setup.nodes).map(|node| setup.choices(node)).collect();
         let on_disks = setup.faults.iter().any(Fault::is_on_disks);
@@ -115,13 +122,6 @@ impl<'s> TimedRun<'s> {
         let mut draws = Draws::new(&setup.faults, members, family.has_leaders, setup.run_for, setup.seed);
         let plan = draws.ahead(&setup.faults);
         let count_of_nodes = setup.nodes as usize;
-        let count = |(place, fault): (usize, &Fault)| FaultCount {
-            fault: fault.headline(),
-            absent: u64::from(draws.is_absent(place)),
-            scheduled: plan.iter().filter(|planned| planned.fault == place).count() as u64,
-            may_be_missing: fault.timing().may_be_missing(setup.run_for),
-            ..FaultCount::default()
-        };
 
         let mut nodes = build(Layout { nodes: setup.nodes, immediate, twins: setup.twins });
         if on_disks {
@@ -139,14 +139,16 @@ impl<'s> TimedRun<'s> {
         }
         let reads_back = read_back && script.is_none();
         script.into_iter().for_each(|script| clients.follow(script));
+        let mut transport = TimedTransport::new(setup, family);
+        transport.group_leaders = GroupLeaders::new(harness.leaders.as_ref().and_then(|leaders| leaders.first));
         TimedRun {
             setup,
             cluster: Cluster::new(judge, choices, immediate, setup.record),
             nodes,
-            transport: TimedTransport::new(setup, family),
+            transport,
             members,
             clients,
-            faults: setup.faults.iter().enumerate().map(count).collect(),
+            faults: counts(setup, &draws, &plan),
             first_fault: None,
             inboxes: Inboxes::new(setup.nodes, setup.seed),
             plan,
@@ -156,6 +158,9 @@ impl<'s> TimedRun<'s> {
             lossy_disks: vec![false; count_of_nodes],
             blocking: Vec::new(),
             gone: vec![false; count_of_nodes],
+            lasting: Lasting::default(),
+            cuts_off: cut_off,
+            leaders: harness.leaders,
             survivors: None,
             settled_in: None,
             disk_groups,
@@ -225,4 +230,16 @@ impl<'s> TimedRun<'s> {
             recording.add(self.cluster.now, self.cluster.steps, None, TraceEvent::Client { text: text() });
         }
     }
+}
+
+/// Returns the counters of the declared faults before the run.
+fn counts(setup: &Setup, draws: &Draws, plan: &[Planned]) -> Vec<FaultCount> {
+    let count = |(place, fault): (usize, &Fault)| FaultCount {
+        fault: fault.headline(),
+        absent: u64::from(draws.is_absent(place)),
+        scheduled: plan.iter().filter(|planned| planned.fault == place).count() as u64,
+        may_be_missing: fault.timing().may_be_missing(setup.run_for),
+        ..FaultCount::default()
+    };
+    setup.faults.iter().enumerate().map(count).collect()
 }

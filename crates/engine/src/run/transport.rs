@@ -9,9 +9,10 @@ use crate::cluster::transport::{Meaning, Sending, Transport};
 use crate::faults::active::ActiveFaults;
 use crate::faults::group_leaders::GroupLeaders;
 use crate::faults::plan::{NodeFault, Window};
+use crate::network::client_cuts::{ClientCuts, Direction};
 use crate::network::held::Holds;
 use crate::network::links::Links;
-use crate::network::state::{Cut, Network};
+use crate::network::state::Network;
 use crate::observe::liveness::{LivenessMonitor, Moment};
 use crate::observe::measures::{Doubts, Measures};
 use crate::observe::trace::Sent;
@@ -20,7 +21,7 @@ use crate::run::event::{Event, PendingCrash};
 use crate::run::queue::{Key, Queue};
 use crate::run::setup::Setup;
 use crate::run::syncs::Blocked;
-use splitbrain_core::node::{Nanos, NodeId, Outcome, Purpose, RequestId, Span, Stream};
+use splitbrain_core::node::{ClientId, Nanos, NodeId, Outcome, Purpose, RequestId, Span, Stream};
 use splitbrain_core::spec::family::Leadership;
 use splitbrain_core::spec::outline::Outline;
 use std::fmt::Debug;
@@ -30,6 +31,7 @@ pub(crate) struct TimedTransport {
     pub network: Network,
     requests: Links,
     replies: Links,
+    pub client_cuts: ClientCuts,
     /// The requests whose results nodes have sent, in this order.
     pub answered: Vec<RequestId>,
     /// The sequence number of the last request of each client.
@@ -64,8 +66,8 @@ pub(crate) struct TimedTransport {
     pub repeated_crashes: Vec<PendingCrash>,
     /// Occurrences that had an effect and have not been counted yet.
     pub effective: Vec<usize>,
-    /// Nodes that have crashed and whose inboxes must be updated.
-    pub crashed_nodes: Vec<NodeId>,
+    /// Nodes that have crashed and whose inboxes must be updated, each with the occurrence of its crash.
+    pub crashed_nodes: Vec<(NodeId, Option<usize>)>,
     pub holds: Holds<Event>,
     pub active_faults: ActiveFaults,
     pub clocks: Vec<Wrong>,
@@ -84,6 +86,7 @@ impl TimedTransport {
             network: Network::new(network.clone(), nodes, seed, setup.draws(Draw::is_of_network)),
             requests: Links::new(seed, Purpose::Request, clients, count),
             replies: Links::new(seed, Purpose::Answer, count, clients),
+            client_cuts: ClientCuts::default(),
             answered: Vec::new(),
             made: vec![0; clients],
             timers: (0..nodes).map(|_| Timers::default()).collect(),
@@ -152,6 +155,9 @@ impl TimedTransport {
         if !self.draws.are_plain() {
             self.draws.fate(now, End::Client(request.client), End::Node(node), &mut fate);
         }
+        if self.cuts_client(request.client, node, Direction::Request) {
+            return false;
+        }
         if let Some(at) = fate.copy_arrives {
             self.queue.push(at, Event::Request { node, request, op });
         }
@@ -161,9 +167,15 @@ impl TimedTransport {
         fate.arrives.is_ok()
     }
 
-    /// Heals all links and stops all message loss, including that between clients and nodes.
-    pub fn heal_all(&mut self) -> Vec<Cut> {
-        self.network.heal_all()
+    /// Returns whether a partition cuts a link of a client, and marks it as effective.
+    #[inline]
+    pub fn cuts_client(&mut self, client: ClientId, node: NodeId, direction: Direction) -> bool {
+        if self.client_cuts.is_empty() {
+            return false;
+        }
+        let before = self.effective.len();
+        self.effective.extend(self.client_cuts.on(client, node, direction));
+        self.effective.len() > before
     }
 
     /// Sends a message with any possible fate.
@@ -283,6 +295,9 @@ impl Transport for TimedTransport {
         if !self.draws.are_plain() {
             self.draws.fate(now, End::Node(node), End::Client(request.client), &mut fate);
         }
+        if self.cuts_client(request.client, node, Direction::Reply) {
+            return;
+        }
         let number = fate.number;
         if let Some(at) = fate.copy_arrives {
             self.queue.push(at, Event::Answer { from: node, request, number, outcome });
@@ -357,7 +372,7 @@ impl Transport for TimedTransport {
         self.leads_no_more(node, now);
         self.group_leaders.crashed(node);
         self.blocked[node.index()] = None;
-        self.crashed_nodes.push(node);
+        self.crashed_nodes.push((node, self.pending_crashes[node.index()].map(|crash| crash.by)));
         if let Some(crash) = self.pending_crashes[node.index()].take() {
             self.effective.push(crash.by);
             if let Window::For(length) = crash.length {

@@ -227,6 +227,14 @@ impl<N: Node> Disk<N> {
         self.shadow.image = Some(fold::<N>(&persisted.records));
     }
 
+    /// Drops all data. The node is down, so no record is on its way.
+    pub fn empty(&mut self) {
+        self.shadow.image.iter_mut().for_each(|image| *image = N::Stable::default());
+        if self.persisted.is_some() {
+            self.cut(0);
+        }
+    }
+
     /// Returns all records that the disk reports as durable. The list is empty if the disk does not keep one.
     pub fn kept_records(&self) -> &[Record<N>] {
         self.persisted.as_ref().map_or(&[], |persisted| &persisted.records)

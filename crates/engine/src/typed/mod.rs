@@ -11,5 +11,6 @@ mod lifecycle;
 mod messages;
 pub(crate) mod nodes;
 pub(crate) mod operations;
+pub(crate) mod settings;
 mod timer_names;
 mod twins;

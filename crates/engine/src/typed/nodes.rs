@@ -11,15 +11,17 @@ use crate::typed::checks::Checks;
 use crate::typed::disk::Disk;
 use crate::typed::messages::Messages;
 use crate::typed::operations::Ledger;
+use crate::typed::settings::Settings;
 use crate::typed::timer_names::TimerNames;
 use crate::typed::twins::Twins;
 use splitbrain_core::node::{Effect, Node, NodeId, RequestId};
 use splitbrain_core::spec::family::FamilySpec;
+use splitbrain_core::spec::oracle::Observed;
 use std::any::Any;
 use std::rc::Rc;
 
 pub(crate) struct Typed<N: Node<Family: FamilySpec>> {
-    pub(super) config: N::Config,
+    pub(super) settings: Settings<N>,
     pub(super) members: Vec<Member<N>>,
     pub(super) messages: Messages<N::Message>,
     pub(super) ledger: Rc<Ledger<N::Family>>,
@@ -35,20 +37,22 @@ pub(super) struct Member<N: Node> {
     pub node: Option<N>,
     /// The state that the node reads, including all written records.
     pub stable: N::Stable,
+    /// The number of its configuration.
+    pub config: usize,
     pub disk: Disk<N>,
     pub timers: TimerNames<N::Timer>,
 }
 
 impl<N: Node<Family: FamilySpec>> Typed<N> {
-    pub fn new(config: N::Config, ledger: Rc<Ledger<N::Family>>, layout: Layout) -> Self {
-        let checks = Checks::new(layout.nodes, N::configuration(&config));
+    pub fn new(settings: Settings<N>, ledger: Rc<Ledger<N::Family>>, layout: Layout) -> Self {
+        let checks = Checks::new(layout.nodes, settings.described());
         let mut members = Vec::new();
-        for _ in 0..layout.nodes {
-            let disk = Disk::new(layout.immediate);
-            members.push(Member { node: None, stable: N::Stable::default(), disk, timers: TimerNames::new() });
+        for id in NodeId::all(layout.nodes) {
+            let (config, disk) = (settings.first(id), Disk::new(layout.immediate));
+            members.push(Member { node: None, stable: N::Stable::default(), config, disk, timers: TimerNames::new() });
         }
         let twins = layout.twins.then(|| Twins::new(layout.nodes));
-        Typed { config, members, messages: Messages::new(), ledger, checks, effects: Vec::new(), twins }
+        Typed { settings, members, messages: Messages::new(), ledger, checks, effects: Vec::new(), twins }
     }
 }
 
@@ -86,6 +90,26 @@ impl<N: Node<Family: FamilySpec>> Nodes for Typed<N> {
 
     fn rot(&mut self, id: NodeId, draw: u64, cluster: &mut Cluster, transport: &mut dyn Transport) -> bool {
         self.on_rot(id, draw, cluster, transport)
+    }
+
+    fn empty_disk(&mut self, id: NodeId, cluster: &mut Cluster) {
+        let member = &mut self.members[id.index()];
+        member.stable = N::Stable::default();
+        member.disk.empty();
+        cluster.disk_emptied(id);
+        self.checks.observe(id, &Observed::Lost(id), cluster);
+    }
+
+    fn configure(&mut self, id: NodeId, change: &str, cluster: &mut Cluster) -> bool {
+        let member = &mut self.members[id.index()];
+        let Some(config) = self.settings.after(member.config, change) else { return false };
+        member.config = config;
+        cluster.configured(id, change);
+        true
+    }
+
+    fn bugs_acted(&self) -> u64 {
+        self.settings.bugs_acted()
     }
 
     fn message(&self, message: MessageId) -> &dyn AnyMessage {
@@ -132,7 +156,7 @@ impl<N: Node<Family: FamilySpec>> Nodes for Typed<N> {
     }
 
     fn configuration(&self) -> Option<serde_json::Value> {
-        N::configuration(&self.config)
+        self.settings.described()
     }
 
     fn drop_node(&mut self, id: NodeId) {
@@ -143,7 +167,9 @@ impl<N: Node<Family: FamilySpec>> Nodes for Typed<N> {
         self.messages.clear();
     }
 
-    fn finish(self: Box<Self>, config: &mut Option<Box<dyn Any>>) {
-        *config = Some(Box::new(self.config));
+    fn finish(self: Box<Self>, configs: &mut Vec<Box<dyn Any>>) {
+        for config in self.settings.configs {
+            configs.push(Box::new(config));
+        }
     }
 }

@@ -57,7 +57,7 @@ impl<N: Node<Family: FamilySpec>> Typed<N> {
             nodes,
             now,
             now_read: &now_read,
-            config: &self.config,
+            config: &self.settings.configs[self.members[id.index()].config],
             stable: &mut stable,
             choices: &mut choices,
             effects: &mut effects,

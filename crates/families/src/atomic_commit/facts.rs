@@ -6,7 +6,7 @@ use crate::atomic_commit::strict_serializable::STRICT_SERIALIZABLE;
 use crate::atomic_commit::words::parse_op;
 use crate::atomic_commit::{CommitOracle, Decision, Op, Reply, Site, Step, Transactions, Txn, Value};
 use crate::consensus::Ballot;
-use crate::replicated_log::LogFact;
+use crate::replicated_log::{LogFact, ReplicatedLog};
 use serde::Serialize;
 use splitbrain_core::node::{Family, NodeId, RequestId, Stream, debug_is_display, serialised_as_text};
 use splitbrain_core::spec::family::{Doubt, FactRoles, FactShape, FamilySpec, Invariant, Leadership, facts};
@@ -200,6 +200,12 @@ impl FamilySpec for AtomicCommit {
 
     fn leads(_: &CommitFact) -> Option<Leadership> {
         None
+    }
+
+    fn leads_group(fact: &CommitFact) -> Option<(u32, Leadership)> {
+        let CommitFact::Logged { part, fact } = fact else { return None };
+        let group = if let Part::Site(site) = part { site.0 + 1 } else { 0 };
+        Some((group, ReplicatedLog::leads(fact)?))
     }
 
     fn doubt(fact: &CommitFact) -> Option<Doubt> {

@@ -40,7 +40,7 @@ function extent({ diagram, lane }, start, end) {
   return [Math.max(from, lane.left - 8), Math.min(to, lane.left + lane.width + 8)];
 }
 
-/** Shades the smaller side of a partition. */
+/** Shades the smaller side of a partition, and the clients that it cuts off from a node. */
 function drawCuts(pen) {
   const { context, run, lane, colour } = pen;
   context.fillStyle = colour("cut");
@@ -53,6 +53,12 @@ function drawCuts(pen) {
       if (seen.has(key)) continue;
       seen.add(key);
       context.fillRect(from, lane.node(node) - lane.nodeHeight, Math.max(to - from, 1), lane.nodeHeight * 2);
+    }
+  }
+  for (const span of run.spans.filter((each) => each.clients)) {
+    const [from, to] = extent(pen, span.start, span.end) ?? [0, 0];
+    for (const client of span.clients.filter((each) => to > from && pen.diagram.clients.includes(each))) {
+      context.fillRect(from, lane.client(client) - lane.clientHeight * 0.7, to - from, lane.clientHeight * 1.4);
     }
   }
 }
@@ -220,11 +226,14 @@ function drawMessages(pen) {
 }
 
 /** Writes the names of messages, those of the selected step first. A name that would cover another one is left out. */
-function drawMessageNames({ context, colour }, names) {
+function drawMessageNames({ context, colour, lane }, names) {
   context.globalAlpha = 1;
   const written = [];
-  for (const { text, at: [x, y], isSelected } of names.sort((one, other) => other.isSelected - one.isSelected)) {
-    const end = x + context.measureText(text).width;
+  for (const { text, at, isSelected } of names.sort((one, other) => other.isSelected - one.isSelected)) {
+    const [width, edge] = [context.measureText(text).width, lane.left + lane.width];
+    // A name that begins in sight moves left until all of it is.
+    const [x, y] = [at[0] < edge ? Math.min(at[0], edge - width) : at[0], at[1]];
+    const end = x + width;
     if (written.some((name) => Math.abs(name.y - y) < 11 && name.x < end + 4 && x < name.end + 4)) continue;
     written.push({ x, y, end });
     context.fillStyle = colour(isSelected ? "text" : "soft");
@@ -263,11 +272,12 @@ function drawSteps(pen) {
     const step = run.steps[at];
     if (!step.node) continue;
     const [x, y] = [diagram.x(diagram.places[at]), lane.node(step.node)];
-    const { kind } = run.rows[step.first];
+    const { kind, text } = run.rows[step.first];
     context.fillStyle = colour(kind === "sync" ? "soft" : "lost");
     if (kind === "sync") context.fillRect(x - 2, y + 6, 4, 4);
     if (kind === "clock") context.fillText("clock", x + 3, y - 12);
-    if (kind === "disk") context.fillText("corrupted", x + 3, y - 12);
+    if (kind === "disk") context.fillText(text.includes("empty") ? "empty disk" : "corrupted", x + 3, y - 12);
+    if (kind === "settings") context.fillText("new settings", x + 3, y + 12);
     if (!run.rowsOf(at).some((row) => row.kind === "fact")) continue;
     context.fillStyle = colour("leader");
     context.beginPath();
@@ -322,6 +332,9 @@ function drawNames({ context, diagram, run, lane, colour }) {
   for (let node = 1; node <= run.nodes; node++) context.fillText(`n${node}`, 8, lane.node(node));
   context.font = "11px system-ui, sans-serif";
   context.fillStyle = colour("soft");
+  for (const [node, name] of Object.entries(run.about.aliases ?? {})) {
+    context.fillText(name, 8, lane.node(Number(node.slice(1))) + 12);
+  }
   if (lane.clientHeight <= 7) return;
   for (const client of diagram.clients) context.fillText(run.about.client + client, 8, lane.client(client));
 }

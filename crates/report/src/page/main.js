@@ -129,7 +129,7 @@ class App {
 
   keys() {
     const selected = () => this.diagram.selected;
-    const faults = ["crash", "fault", "links", "clock", "disk"];
+    const faults = ["crash", "fault", "links", "clock", "disk", "settings"];
     return {
       ArrowLeft: () => this.select(selected() - 1),
       ArrowRight: () => this.select(selected() + 1),
@@ -237,7 +237,8 @@ function partingOf(runs, row) {
   return Math.min(...runs.map((run) => run.rows[row]?.at ?? run.steps.length));
 }
 
-unpack(byId("run").textContent).then((data) => {
+// Reading a large run blocks the page, so the browser first gets time to draw the notice.
+new Promise((resolve) => setTimeout(resolve, 30)).then(() => unpack(byId("run").textContent)).then((data) => {
   byId("run").remove();
   const runs = data.runs.map((run) => new Run(run));
   window.app = new App(runs, data.parting === null ? 0 : partingOf(runs, data.parting));

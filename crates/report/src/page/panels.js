@@ -39,7 +39,9 @@ function showRun({ about, violation }) {
   document.title = titleOf(about);
   byId("title").textContent = document.title;
   byId("about").textContent = about.about;
-  byId("verdict").textContent = [about.verdict, ...about.reasons].join(": ");
+  // The scenario expects the violation, but "pass" would read as if there were none.
+  const verdict = violation && about.verdict === "pass" ? "violated, as expected" : about.verdict;
+  byId("verdict").textContent = [verdict, ...about.reasons].join(": ");
   byId("verdict").className = violation || !["pass", "vacuous"].includes(about.verdict) ? "bad" : "";
   byId("to-violation").hidden = !violation;
 }

@@ -134,7 +134,8 @@ class Run {
       if (healed) this.cuts.filter(same).forEach((cut) => { cut.end = row.at; });
       else this.cuts.push({ from, to, start: row.at, end: -1 });
     } else if (change?.[2] === "begins") {
-      this.spans.push({ node: row.node, text: change[1], start: row.at, end: -1 });
+      const clients = row.text.startsWith("partition") ? row.text.match(/(?<=\bc)\d+/g)?.map(Number) : undefined;
+      this.spans.push({ node: row.node, text: change[1], start: row.at, end: -1, clients });
     } else if (change) close(change[1]);
   }
 

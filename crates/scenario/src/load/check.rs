@@ -3,6 +3,7 @@
 use crate::{Problem, RunConfig, ScenarioFile};
 use splitbrain_core::node::Nanos;
 use splitbrain_engine::config::{NetworkConfig, WorkloadConfig};
+use splitbrain_engine::faults::declared::Shape;
 use splitbrain_engine::overrides::{Draw, End, Redraw};
 use std::collections::BTreeSet;
 
@@ -35,6 +36,7 @@ pub(super) fn check(file: &ScenarioFile) -> Vec<Problem> {
         }
         names_of_faults(file, &mut found);
         check_changes(file, &mut found);
+        clients_of_faults(file, &mut found);
         check_workload(&file.workload, &mut found);
         check_bounds(file, &mut found);
         return found;
@@ -141,6 +143,18 @@ fn names_of_faults(file: &ScenarioFile, found: &mut Vec<Problem>) {
         {
             let key = format!("faults[{place}].{}.name", fault.kind());
             found.push(Problem::at(key, format!("`{name}` is used twice: each fault needs its own name")));
+        }
+    }
+}
+
+fn clients_of_faults(file: &ScenarioFile, found: &mut Vec<Problem>) {
+    let count = file.workload.clients;
+    for (place, fault) in file.faults.iter().enumerate() {
+        for (party, key) in fault.shape().map(Shape::parties).unwrap_or_default() {
+            if party.client().is_some_and(|client| client.index() >= count as usize) {
+                let why = format!("unknown client {party}, expected c1 to c{count}");
+                found.push(Problem::at(format!("faults[{place}].{}.{key}", fault.kind()), why));
+            }
         }
     }
 }

@@ -38,6 +38,7 @@ pub(super) fn understand(value: Value, invalid: &BTreeSet<usize>) -> Parsed {
         protocol: parts.needed("protocol").unwrap_or_default(),
         nodes: parts.needed("nodes").unwrap_or(1),
         config: parts.part("config"),
+        node_config: parts.part("node_config"),
         network: parts.part("network"),
         disk: parts.part("disk"),
         faults,
@@ -55,9 +56,26 @@ pub(super) fn understand(value: Value, invalid: &BTreeSet<usize>) -> Parsed {
 }
 
 /// All keys of [`ScenarioFile`].
-const KEYS: [&str; 18] = [
-    "$schema", "about", "source", "protocol", "nodes", "config", "network", "disk", "faults", "plan", "workload",
-    "schedule", "lenient", "run", "seed", "seeds", "swarm", "expect",
+const KEYS: [&str; 19] = [
+    "$schema",
+    "about",
+    "source",
+    "protocol",
+    "nodes",
+    "config",
+    "node_config",
+    "network",
+    "disk",
+    "faults",
+    "plan",
+    "workload",
+    "schedule",
+    "lenient",
+    "run",
+    "seed",
+    "seeds",
+    "swarm",
+    "expect",
 ];
 
 struct Parts {

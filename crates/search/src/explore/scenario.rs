@@ -71,7 +71,10 @@ pub fn explore_within<N: Protocol<Family: FamilySpec> + Explorable>(
     let constraint = find_constraint(constraints, limits.constraint.as_deref());
     let constraint = constraint.map_err(|problem| simulation.scenario().error(vec![problem]))?;
     let file = &simulation.scenario().file;
-    let problems = not_searched(&file.expect);
+    let mut problems = not_searched(&file.expect);
+    if !file.node_config.is_empty() {
+        problems.push(Problem::at("node_config", "the search gives all nodes the same settings: use `hunt`"));
+    }
     if !problems.is_empty() {
         return Err(simulation.scenario().error(problems));
     }

@@ -10,14 +10,17 @@
 //!
 //! In the end, no single step can be removed. The result does not depend on the number of worker threads.
 
+mod in_place;
 mod needed;
 mod reason;
+mod requests;
 mod settings;
 mod steps;
 mod timed;
 
+pub use in_place::{Needed, needed_steps};
 pub use needed::{Part, parts};
 pub use reason::Reason;
 pub use settings::{Failure, Load, alternatives, first_failure, freeze_faults, shrink_settings};
-pub use steps::{Remaining, shrink_steps};
+pub use steps::{Fails, Remaining, shrink_steps, shrink_steps_within};
 pub use timed::shrink_timed;

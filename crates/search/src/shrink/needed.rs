@@ -48,5 +48,8 @@ fn without_each(file: &ScenarioFile, keeps_config: bool) -> Vec<(String, Scenari
     for key in file.config.keys().filter(|_| !keeps_config) {
         without(format!("config.{key}"), &|rest| _ = rest.config.remove(key));
     }
+    for node in file.node_config.keys() {
+        without(format!("node_config.{node}"), &|rest| _ = rest.node_config.remove(node));
+    }
     all
 }

@@ -5,6 +5,7 @@ use rayon::prelude::*;
 use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::{Nanos, Span};
 use splitbrain_engine::config::{DiskConfig, NetworkConfig};
+use splitbrain_engine::faults::declared::{Crash, Fault, RestartDisk};
 use splitbrain_scenario::{Runnable, ScenarioFile, Seed};
 use std::sync::atomic::{AtomicBool, Ordering};
 
@@ -133,9 +134,8 @@ fn fails(load: &Load, file: &ScenarioFile, before: &Failure, (others, needs_bugs
 
 /// Returns whether the run fails for the same reason without its planted bugs.
 fn fails_without_bugs(load: &Load, failure: &Failure) -> bool {
-    let mut file = failure.file.clone();
-    file.config.remove("bugs").is_some()
-        && first_failure(load, &file, failure.seed()).is_some_and(|found| found.reason == failure.reason)
+    let found = failure.file.without_bugs().and_then(|file| first_failure(load, &file, failure.seed()));
+    found.is_some_and(|found| found.reason.check == failure.reason.check)
 }
 
 /// Returns how many of the first `seeds` seeds fail for the same reason with a changed scenario. Returns `None` if that
@@ -180,7 +180,7 @@ pub fn alternatives(load: &Load, failure: Failure) -> Vec<Failure> {
 /// Returns simpler variants of the scenario, the simplest first.
 type Change = fn(&Failure) -> Vec<ScenarioFile>;
 
-const CHANGES: [Change; 11] = [
+const CHANGES: [Change; 12] = [
     shorter,
     fewer_faults,
     fewer_operations,
@@ -190,6 +190,7 @@ const CHANGES: [Change; 11] = [
     network,
     disk,
     config,
+    fewer_differences,
     fewer_changed_draws,
     shorter,
 ];
@@ -290,5 +291,27 @@ fn config(failure: &Failure) -> Vec<ScenarioFile> {
             bugs.remove(bug);
         }
     }));
+    all
+}
+
+/// Removes the settings of single nodes, and what restarts change.
+fn fewer_differences(failure: &Failure) -> Vec<ScenarioFile> {
+    let mut all = variants(failure, failure.file.node_config.keys(), |file, node| {
+        file.node_config.remove(node);
+    });
+    for (node, keys) in &failure.file.node_config {
+        all.extend(variants(failure, keys.keys().filter(|_| keys.len() > 1), |file, key| {
+            file.node_config.entry(*node).or_default().remove(key);
+        }));
+    }
+    let simplifications: [fn(&mut Crash); 2] = [|crash| crash.disk = RestartDisk::Same, |crash| crash.config.clear()];
+    for simplify in simplifications {
+        all.extend(variants(failure, 0..failure.file.faults.len(), |file, place| {
+            if let Fault::Crash(crash) = &mut file.faults[place] {
+                simplify(crash);
+            }
+        }));
+    }
+    all.retain(|file| *file != failure.file);
     all
 }

@@ -1,6 +1,8 @@
 //! The second phase: removes steps from a schedule.
 
+use crate::shrink::requests::steps_of_requests;
 use rayon::prelude::*;
+use splitbrain_core::compact::CompactSort;
 use splitbrain_engine::observe::summary::Summary;
 use splitbrain_scenario::Replay;
 use std::ops::Range;
@@ -12,7 +14,7 @@ pub struct Remaining {
     /// The indexes of the steps in the original schedule.
     pub steps: Vec<usize>,
     /// Whether each of them is needed: without any single one, the run does not fail for the same reason. `false` only
-    /// after an interrupt.
+    /// if the search has ended early.
     pub all_needed: bool,
 }
 
@@ -25,119 +27,190 @@ const WINDOW_MAX: usize = 18;
 /// The maximum number of steps for which pairs are tried too.
 const PAIRS_MAX: usize = 100;
 
-/// Removes steps as long as `fails` accepts the run. Returns `None` if the whole schedule does not repeat the failure.
-/// Calls `progress` with the number of remaining steps.
+/// The maximum number of parts that are tried one by one while a run is long.
+const PARTS_MAX: usize = 32;
+
+/// The number of steps that a brief search may play.
+const BRIEFLY: u64 = 300_000;
+
+/// Says whether a run shows the failure.
+pub type Fails<'f> = dyn Fn(&Summary) -> bool + Sync + 'f;
+
+struct Shrinker<'s> {
+    replay: &'s dyn Replay,
+    fails: &'s Fails<'s>,
+    interrupted: &'s AtomicBool,
+    progress: &'s mut dyn FnMut(usize),
+    kept: Vec<usize>,
+    /// The number of steps that further attempts may play.
+    budget: u64,
+}
+
+/// Removes steps as long as `fails` accepts the run and the planted bugs remain its cause. Returns `None` if the whole
+/// schedule does not repeat the failure. Calls `progress` with the number of remaining steps.
 pub fn shrink_steps(
     replay: &dyn Replay,
     fails: &(dyn Fn(&Summary) -> bool + Sync),
     interrupted: &AtomicBool,
     mut progress: impl FnMut(usize),
 ) -> Option<Remaining> {
-    let attempt = |kept: &[usize]| {
-        let played = replay.play(kept, false);
-        fails(&played.summary).then_some(played.steps)
-    };
-    let mut kept = attempt(&(0..replay.count()).collect::<Vec<_>>())?;
-    for group in replay.groups() {
-        if interrupted.load(Ordering::Relaxed) {
-            return Some(Remaining { steps: kept, all_needed: false });
+    shrink_steps_within(replay, fails, u64::MAX, interrupted, &mut progress)
+}
+
+/// Does the same as [`shrink_steps`], but stops after its attempts have played about `budget` steps.
+pub fn shrink_steps_within(
+    replay: &dyn Replay,
+    fails: &Fails,
+    budget: u64,
+    interrupted: &AtomicBool,
+    progress: &mut dyn FnMut(usize),
+) -> Option<Remaining> {
+    let whole = replay.play(&(0..replay.count()).collect::<Vec<_>>(), false);
+    let kept = fails(&whole.summary).then_some(whole.steps)?;
+    let mut shrinker = Shrinker { replay, fails, interrupted, progress, kept, budget };
+
+    // While the run is long, attempts are slow, so only those that remove much are worth it.
+    let mut large = replay.groups();
+    large.retain(|group| group.len() * PARTS_MAX > replay.count());
+    if replay.fails_without_bugs(&shrinker.kept) && !shrinker.finds_need_for_bugs(&large) {
+        return None;
+    }
+    shrinker.remove_groups(&large);
+    shrinker.remove_requests(PARTS_MAX);
+    shrinker.remove_ranges(shrinker.kept.len().div_ceil(2));
+    // Each removal can make others possible.
+    while shrinker.remove_requests(usize::MAX)
+        || shrinker.remove_groups(&replay.groups())
+        || shrinker.remove_windows()
+        || shrinker.remove_pair()
+    {
+        shrinker.remove_ranges(1);
+    }
+
+    Some(Remaining { all_needed: !shrinker.is_stopped(), steps: shrinker.kept })
+}
+
+impl Shrinker<'_> {
+    fn is_stopped(&self) -> bool {
+        self.budget == 0 || self.interrupted.load(Ordering::Relaxed)
+    }
+
+    /// Continues with the first of `count` selections that still fails, whichever thread finishes first. Returns its
+    /// number.
+    fn attempt(&mut self, count: usize, selection: &(dyn Fn(&[usize], usize) -> Vec<usize> + Sync)) -> Option<usize> {
+        if self.is_stopped() {
+            return None;
         }
-        let others: Vec<usize> = kept.iter().copied().filter(|step| group.binary_search(step).is_err()).collect();
-        if others.len() < kept.len()
-            && let Some(steps) = attempt(&others)
-        {
-            kept = steps;
-            progress(kept.len());
+        let Shrinker { replay, fails, kept, .. } = &*self;
+        let found = (0..count).into_par_iter().find_map_first(|place| {
+            let played = replay.play(&selection(kept, place), false);
+            (fails(&played.summary) && !replay.fails_without_bugs(&played.steps)).then_some((place, played.steps))
+        });
+        let tried = found.as_ref().map_or(count, |(place, _)| place + 1);
+        self.budget = self.budget.saturating_sub((tried * self.kept.len()) as u64);
+
+        let (place, steps) = found?;
+        self.kept = steps;
+        (self.progress)(self.kept.len());
+        Some(place)
+    }
+
+    /// Looks briefly for a part of the run that correct code passes. Under the whole schedule, correct code can fail
+    /// because its own messages never arrive.
+    fn finds_need_for_bugs(&mut self, groups: &[Vec<usize>]) -> bool {
+        let (before, budget) = (self.kept.len(), self.budget);
+        self.budget = budget.min(BRIEFLY);
+        self.remove_groups(groups);
+        self.remove_ranges(self.kept.len().div_ceil(2));
+        self.budget = budget;
+        self.kept.len() < before
+    }
+
+    /// Tries to remove each of these sorted groups. Returns whether any step is gone.
+    fn remove_groups(&mut self, groups: &[Vec<usize>]) -> bool {
+        let before = self.kept.len();
+        for group in groups {
+            let is_other = |step: &usize| group.binary_search(step).is_err();
+            if !self.kept.iter().all(is_other) {
+                self.attempt(1, &|kept, _| kept.iter().copied().filter(is_other).collect());
+            }
+        }
+        self.kept.len() < before
+    }
+
+    /// Removes requests together with the messages that carry them: first all, then halves, and so on, until they are
+    /// single or there are too many parts.
+    fn remove_requests(&mut self, parts_max: usize) -> bool {
+        let (before, mut size) = (self.kept.len(), usize::MAX);
+        while size > 1 && !self.is_stopped() {
+            let requests = steps_of_requests(self.replay, &self.kept);
+            size = size.div_ceil(2).min(requests.len());
+            if size == 0 || requests.len().div_ceil(size) > parts_max {
+                break;
+            }
+            let mut parts: Vec<Vec<usize>> = requests.rchunks(size).map(<[_]>::concat).collect();
+            parts.iter_mut().for_each(|part| part.compact_sort());
+            self.remove_groups(&parts);
+        }
+        self.kept.len() < before
+    }
+
+    /// Removes ever shorter ranges, until no single step can be removed.
+    fn remove_ranges(&mut self, mut size: usize) {
+        while size > 0 && !self.is_stopped() {
+            let before = self.kept.len();
+            // Later steps depend on earlier ones, so remove the later ones first.
+            let (mut end, mut batch) = (self.kept.len(), 2);
+            while end > 0 {
+                let ranges = ranges(end, size, batch);
+                (end, batch) = match self.attempt(ranges.len(), &|kept, place| without(kept, &ranges[place])) {
+                    // Nothing before the removed range has changed.
+                    Some(place) => (ranges[place].start.min(self.kept.len()), 2),
+                    None => (ranges.last().map_or(0, |range| range.start), (batch * 2).min(BATCH_MAX)),
+                };
+            }
+            let is_minimal = size == 1 && self.kept.len() == before;
+            size = if is_minimal { 0 } else { size.div_ceil(2).min(self.kept.len()) };
         }
     }
-    let mut size = kept.len().div_ceil(2).max(1);
-    loop {
-        let before = kept.len();
-        // Later steps depend on earlier ones, so remove the later ones first.
-        let (mut end, mut batch) = (kept.len(), 2);
-        while end > 0 {
-            if interrupted.load(Ordering::Relaxed) {
-                return Some(Remaining { steps: kept, all_needed: false });
-            }
-            let groups = groups(end, size, batch);
-            match first_success(&groups, |group| attempt(&without(&kept, group))) {
-                Some((place, steps)) => {
-                    // Nothing before the removed group has changed.
-                    end = groups[place].start.min(steps.len());
-                    (kept, batch) = (steps, 2);
-                    progress(kept.len());
-                }
-                None => {
-                    end = groups.last().map_or(0, |group| group.start);
-                    batch = (batch * 2).min(BATCH_MAX);
-                }
+
+    /// Removes steps in a row that depend on each other, such as all steps of an election.
+    fn remove_windows(&mut self) -> bool {
+        let before = self.kept.len();
+        for size in (3..=WINDOW_MAX).rev() {
+            let mut end = self.kept.len();
+            while end >= size {
+                let count = (end - size + 1).min(BATCH_MAX);
+                end = match self.attempt(count, &|kept, place| without(kept, &(end - place - size..end - place))) {
+                    Some(place) => (end - place - size).min(self.kept.len()),
+                    None => end - count,
+                };
             }
         }
-        if size > 1 || kept.len() < before {
-            size = size.div_ceil(2).min(kept.len()).max(1);
-            continue;
-        }
-        if let Some(steps) = without_windows(&kept, &attempt, interrupted) {
-            kept = steps;
-            progress(kept.len());
-            continue;
-        }
-        // No steps in a row can be removed, but perhaps two others.
-        let count = if kept.len() > PAIRS_MAX { 0 } else { kept.len() };
+        self.kept.len() < before
+    }
+
+    /// Removes two steps that are apart.
+    fn remove_pair(&mut self) -> bool {
+        let count = if self.kept.len() > PAIRS_MAX { 0 } else { self.kept.len() };
         let pairs: Vec<(usize, usize)> =
             (0..count).flat_map(|late| (0..late).map(move |early| (early, late))).collect();
-        let without_both = |(early, late): &(usize, usize)| {
-            let others = kept.iter().enumerate().filter(|(place, _)| place != early && place != late);
-            attempt(&others.map(|(_, step)| *step).collect::<Vec<_>>())
+        let without_both = |kept: &[usize], place: usize| {
+            let (early, late) = pairs[place];
+            [&kept[..early], &kept[early + 1..late], &kept[late + 1..]].concat()
         };
-        match first_success(&pairs, without_both) {
-            Some((_, steps)) => kept = steps,
-            None => return Some(Remaining { steps: kept, all_needed: true }),
-        }
-        progress(kept.len());
+        self.attempt(pairs.len(), &without_both).is_some()
     }
 }
 
-/// Removes steps in a row that depend on each other, such as all steps of an election. Returns `None` if there are
-/// none.
-fn without_windows(
-    kept: &[usize],
-    attempt: &(impl Fn(&[usize]) -> Option<Vec<usize>> + Sync),
-    interrupted: &AtomicBool,
-) -> Option<Vec<usize>> {
-    let mut shorter = kept.to_vec();
-    for size in (3..=WINDOW_MAX).rev() {
-        let mut end = shorter.len();
-        while end >= size && !interrupted.load(Ordering::Relaxed) {
-            let ends: Vec<usize> = (size..=end).rev().take(BATCH_MAX).collect();
-            match first_success(&ends, |end| attempt(&without(&shorter, &(end - size..*end)))) {
-                Some((place, steps)) => {
-                    end = (ends[place] - size).min(steps.len());
-                    shorter = steps;
-                }
-                None => end -= ends.len(),
-            }
-        }
-    }
-    (shorter.len() < kept.len()).then_some(shorter)
-}
-
-/// Returns the first success in the order of the attempts, whichever thread finished first.
-fn first_success<T: Sync>(
-    attempts: &[T],
-    run: impl Fn(&T) -> Option<Vec<usize>> + Sync,
-) -> Option<(usize, Vec<usize>)> {
-    attempts.par_iter().enumerate().find_map_first(|(place, attempt)| run(attempt).map(|steps| (place, steps)))
-}
-
-/// Returns up to `count` adjacent groups of `size` steps before `end`, the last group first.
-fn groups(end: usize, size: usize, count: usize) -> Vec<Range<usize>> {
+/// Returns up to `count` adjacent ranges of `size` steps before `end`, the last one first.
+fn ranges(end: usize, size: usize, count: usize) -> Vec<Range<usize>> {
     let ends = (0..count).map_while(|place| end.checked_sub(place * size).filter(|end| *end > 0));
     ends.map(|end| end.saturating_sub(size)..end).collect()
 }
 
-fn without(steps: &[usize], group: &Range<usize>) -> Vec<usize> {
-    steps[..group.start].iter().chain(&steps[group.end..]).copied().collect()
+fn without(steps: &[usize], range: &Range<usize>) -> Vec<usize> {
+    [&steps[..range.start], &steps[range.end..]].concat()
 }
 
 #[cfg(test)]

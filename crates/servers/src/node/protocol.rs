@@ -9,6 +9,8 @@ impl Protocol for Server {
     const ABOUT: &'static str = "unmodified Linux servers, such as etcd and Redis, on simulated TCP, UDP and disks";
     const SOURCE: &'static str = "RFC 9293 (TCP); Pillai et al. 2014 (what file systems keep in a crash)";
     const BUGS: &'static [PlantedBug] = &[];
+    const NODE_OPTIONS: Option<&'static [&'static str]> =
+        Some(&["command", "environment", "files", "ready", "restart"]);
     const IS_EXTERNAL: bool = true;
     const NOT_EXPLORED: Option<&'static str> = Some("the state of a real process cannot be copied");
     /// This plan starts hundreds of processes in each run, which takes too long for a hunt.

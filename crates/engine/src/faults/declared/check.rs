@@ -1,6 +1,6 @@
 //! Validation of declared faults.
 
-use crate::faults::declared::{ClockChange, Fault, Length, Target};
+use crate::faults::declared::{ClockChange, Fault, Length, Shape, Target};
 use splitbrain_core::node::{Chance, Nanos};
 use splitbrain_core::spec::family::FamilySpec;
 use splitbrain_core::spec::outline::Outline;
@@ -30,9 +30,11 @@ impl Fault {
             let key = if again { "whenever" } else { "when" };
             pattern.check_in(family.facts, nodes).map_err(|why| (at(key), why))?;
         }
-        self.check_target(family, nodes).map_err(|(key, why)| (at(key), why))?;
+        for (target, key) in self.targets() {
+            self.check_target(target, family, nodes).map_err(|why| (at(key), why))?;
+        }
         if let Some(shape) = self.shape() {
-            shape.check(nodes).map_err(|(key, why)| (at(key), why))?;
+            shape.check(nodes).and_then(|()| self.check_clients(shape)).map_err(|(key, why)| (at(key), why))?;
         }
         self.check_own(run_for).map_err(|(key, why)| (at(key), why))
     }
@@ -75,9 +77,25 @@ impl Fault {
         Ok(())
     }
 
-    fn check_target(&self, family: &Outline, nodes: u32) -> Result<(), (&'static str, String)> {
-        let Some((target, key)) = self.target() else { return Ok(()) };
-        let wrong = |why: String| Err((key, why));
+    fn check_clients(&self, shape: &Shape) -> Result<(), (&'static str, String)> {
+        let Some((party, key)) = shape.parties().into_iter().find(|(party, _)| party.is_of_clients()) else {
+            return Ok(());
+        };
+        if !matches!(self, Fault::Partition(_)) {
+            return Err((
+                key,
+                format!("found `{party}`, expected nodes: only `partition` affects the links of clients"),
+            ));
+        }
+        if self.timing().length == Some(Length::Forever) {
+            return Err(("for", "the links of clients always heal, so that they can test the cluster".to_owned()));
+        }
+        Ok(())
+    }
+
+    fn check_target(&self, target: Target, family: &Outline, nodes: u32) -> Result<(), String> {
+        let wrong = Err;
+        let is_cut_off = self.shape().is_some_and(|shape| shape.target().is_some());
         match target {
             Target::Leader | Target::Follower if !family.has_leaders => {
                 let other =
@@ -92,13 +110,11 @@ impl Fault {
             }
             Target::Follower if nodes < 2 => wrong("a cluster with one node has no followers".to_owned()),
             Target::Minority if nodes < 3 => wrong(format!("a minority needs at least 3 nodes, found {nodes}")),
-            Target::All if self.shape().is_some() => {
-                wrong("`all` leaves no other nodes to cut the target off from".to_owned())
-            }
+            Target::All if is_cut_off => wrong("`all` leaves no other nodes to cut the target off from".to_owned()),
             Target::Node(node) | Target::Nodes(&[.., node]) if node.index() >= nodes as usize => {
                 wrong(format!("unknown node {node}, expected n1 to n{nodes}"))
             }
-            Target::Nodes(list) if self.shape().is_some() && list.len() == nodes as usize => {
+            Target::Nodes(list) if is_cut_off && list.len() == nodes as usize => {
                 wrong("the list leaves no other nodes to cut the target off from".to_owned())
             }
             Target::Leader
@@ -138,9 +154,16 @@ impl Fault {
                 }
                 ClockChange::Offset(_) | ClockChange::Drift(_) | ClockChange::Freeze => Ok(()),
             },
-            Fault::Partition(_) | Fault::Hold(_) | Fault::Degrade(_) if length == Some(Length::Forever) => {
-                Err(("for", "links always heal at the end: only the fault of a node can last forever".to_owned()))
+            Fault::Hold(_) if length == Some(Length::Forever) => {
+                Err(("for", "messages that are held forever are lost: use `partition`".to_owned()))
             }
+            Fault::Partition(_) | Fault::Degrade(_) if length == Some(Length::Forever) => match self.shape() {
+                None => Err(("for", "not all links can stay faulty forever: add a `shape`".to_owned())),
+                Some(shape @ (Shape::Swizzle | Shape::Any)) => {
+                    Err(("for", format!("`{shape}` cannot last forever: expected a time, or another shape")))
+                }
+                Some(_) => Ok(()),
+            },
             Fault::Crash(_)
             | Fault::Pause(_)
             | Fault::Kill(_)

@@ -1,9 +1,10 @@
 //! The kinds of faults that a scenario can declare under `faults`.
 
 use crate::config::LinkChange;
-use crate::faults::declared::{ClockChange, Inside, Length, Shape, Target, Timing};
+use crate::faults::declared::{ClockChange, Inside, Length, Party, Shape, Target, Timing};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use serde_json::{Map, Value};
 use splitbrain_core::node::{Chance, Nanos, Span};
 use splitbrain_core::spec::pattern::Pattern;
 
@@ -116,6 +117,12 @@ fault_kinds! {
         /// The fate of records that were not synced.
         #[serde(default, skip_serializing_if = "Unsynced::is_lost")]
         unsynced: Unsynced,
+        /// The disk with which the node restarts.
+        #[serde(default, skip_serializing_if = "RestartDisk::is_same")]
+        disk: RestartDisk,
+        /// The keys of `config` that have other values at this node from the restart on.
+        #[serde(default, skip_serializing_if = "Map::is_empty")]
+        config: Map<String, Value>,
     }
     /// A node freezes and resumes later without noticing (SIGSTOP, a long GC pause). Incoming events wait, and the
     /// node's clock continues to run.
@@ -224,17 +231,40 @@ impl Unsynced {
     }
 }
 
+/// The disk with which a crashed node restarts.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum RestartDisk {
+    /// The one that it had.
+    #[default]
+    Same,
+    /// A new one without any data. It counts against `disk.budget`.
+    Empty,
+}
+
+impl RestartDisk {
+    fn is_same(&self) -> bool {
+        *self == RestartDisk::Same
+    }
+}
+
+impl Crash {
+    fn headline(&self) -> String {
+        let mut details = Vec::new();
+        details.extend(self.inside.map(|_| "inside a step"));
+        details.extend(self.again.map(|_| "twice"));
+        details.extend((self.disk == RestartDisk::Empty).then_some("with an empty disk"));
+        details.extend((!self.config.is_empty()).then_some("with other settings"));
+        format!("crash {} {}", self.target, details.join(", ")).trim_end().to_owned()
+    }
+}
+
 impl Fault {
     /// Summarizes the fault for reports: `crash leader`, `partition majority-minority`.
     pub fn headline(&self) -> String {
         let kind = self.kind();
         let what = match self {
-            Fault::Crash(crash) => match (crash.inside, crash.again) {
-                (None, None) => format!("{kind} {}", crash.target),
-                (Some(_), None) => format!("{kind} {} inside a step", crash.target),
-                (None, Some(_)) => format!("{kind} {} twice", crash.target),
-                (Some(_), Some(_)) => format!("{kind} {} inside a step, twice", crash.target),
-            },
+            Fault::Crash(crash) => crash.headline(),
             Fault::Pause(pause) => format!("{kind} {}", pause.target),
             Fault::Kill(kill) => format!("{kind} {}", kill.target),
             Fault::Slow(slow) => format!("{kind} {}", slow.target),
@@ -280,6 +310,17 @@ impl Fault {
             Fault::BitRot(fault) => Some((fault.target, "target")),
             Fault::Clock(fault) => Some((fault.target, "target")),
         }
+    }
+
+    /// Returns all targets with their keys, including those in lists of groups and links.
+    pub fn targets(&self) -> Vec<(Target, &'static str)> {
+        let mut targets = Vec::from_iter(self.target());
+        for (party, key) in self.shape().map(Shape::parties).unwrap_or_default() {
+            if let Party::Nodes(target) = party {
+                targets.push((target, key));
+            }
+        }
+        targets
     }
 
     /// Returns whether the fault affects syncs or records. The engine then runs syncs one by one, and keeps records.

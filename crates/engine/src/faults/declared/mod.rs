@@ -5,6 +5,7 @@ mod check;
 mod clock;
 mod inside;
 mod kinds;
+mod party;
 mod shape;
 mod target;
 mod timing;
@@ -13,8 +14,10 @@ pub use clock::{ClockChange, Ppm, Shift, Strobe};
 pub use inside::{Count, Inside};
 pub use kinds::{
     BitRot, Clock, Crash, Degrade, DiskCorrupt, DiskFull, DiskLie, DiskSlow, DiskStall, Fault, Hold, Kill, Partition,
-    Pause, Slow, Unsynced,
+    Pause, RestartDisk, Slow, Unsynced,
 };
+pub(crate) use party::Parties;
+pub use party::{Party, Route};
 pub use shape::{OneWay, Shape};
 pub use target::Target;
 pub use timing::{Length, Timing};

@@ -1,14 +1,16 @@
 //! The sets of links that a fault can affect.
 
-use crate::faults::declared::Target;
+use crate::faults::declared::party::WrittenRoute;
+use crate::faults::declared::{Party, Route, Target};
 use schemars::JsonSchema;
-use serde::{Deserialize, Serialize};
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use splitbrain_core::node::{NodeId, SortedSet};
 use std::fmt;
 
 /// The links that a partition cuts. The faults `hold` and `degrade` use the same shapes.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "kebab-case")]
+#[serde(rename_all = "kebab-case", remote = "Self")]
+#[schemars(rename = "Shape")]
 pub enum Shape {
     /// Separates a minority of floor((n-1)/2) nodes from the others. The minority is drawn before the run.
     #[default]
@@ -40,9 +42,32 @@ pub enum Shape {
     /// The other nodes receive nothing from the target, but it receives their messages.
     OneWayOut(Target),
     /// Separates these groups from each other. A node that is in no group keeps all its links.
+    #[serde(skip_deserializing)]
+    #[schemars(skip)]
     Groups(Vec<Vec<NodeId>>),
     /// Affects these links, each in one direction.
+    #[serde(skip_deserializing)]
+    #[schemars(skip)]
     Links(Vec<OneWay>),
+    /// Separates these groups from each other: `[["leader", "c1"], ["others", "clients"]]`. A node or client that is in
+    /// no group keeps all its links.
+    #[serde(rename = "groups")]
+    Sides(Vec<Vec<Party>>),
+    /// Affects these links, each in one direction: `[{ "from": "leader", "to": ["n2", "c1"] }]`.
+    #[serde(rename = "links")]
+    Routes(#[schemars(with = "Vec<WrittenRoute>")] Vec<Route>),
+}
+
+impl Serialize for Shape {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        Shape::serialize(self, serializer)
+    }
+}
+
+impl<'de> Deserialize<'de> for Shape {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        Shape::deserialize(deserializer).map(Shape::simplified)
+    }
 }
 
 /// The keyword of each shape in a scenario, and its description.
@@ -59,8 +84,8 @@ const WORDS: [(&str, &str); 14] = [
     ("isolate", "the target against the others"),
     ("one-way-in", "the target receives nothing, but can send"),
     ("one-way-out", "the target can receive, but its messages are lost"),
-    ("groups", "the listed groups against each other"),
-    ("links", "the listed links, each in one direction"),
+    ("groups", r#"the listed groups against each other: [["leader", "c1"], ["others", "clients"]]"#),
+    ("links", r#"the listed links, each in one direction: [{ "from": "leader", "to": ["n2", "c1"] }]"#),
 ];
 
 /// Directed links: from each node in `from` to each node in `to`.
@@ -95,7 +120,9 @@ impl Shape {
             | Shape::Swizzle
             | Shape::Any
             | Shape::Groups(_)
-            | Shape::Links(_) => None,
+            | Shape::Links(_)
+            | Shape::Sides(_)
+            | Shape::Routes(_) => None,
         }
     }
 
@@ -111,6 +138,7 @@ impl Shape {
             | Shape::OneWayOut(_)
             | Shape::Groups(_)
             | Shape::Links(_) => 2,
+            Shape::Sides(_) | Shape::Routes(_) => 1,
             Shape::MajorityMinority | Shape::Bridge | Shape::MajoritiesRing | Shape::Chained | Shape::QuorumLoss => 3,
         }
     }
@@ -125,6 +153,12 @@ impl Shape {
         }
         if let Shape::Links(links) = self {
             return check_links(links, nodes).map_err(|why| ("shape.links", why));
+        }
+        if let Shape::Sides(sides) = self {
+            return check_sides(sides).map_err(|why| ("shape.groups", why));
+        }
+        if let Shape::Routes(routes) = self {
+            return routes.iter().try_for_each(check_route).map_err(|why| ("shape.links", why));
         }
         if nodes < 2 {
             return Err(("shape", "a cluster with one node has no links".to_owned()));
@@ -158,12 +192,36 @@ fn check_links(links: &[OneWay], nodes: u32) -> Result<(), String> {
     links.iter().flat_map(|link| link.from.iter().chain(&link.to)).try_for_each(|node| exists(*node, nodes))
 }
 
+fn check_sides(sides: &[Vec<Party>]) -> Result<(), String> {
+    if sides.len() < 2 || sides.iter().any(Vec::is_empty) {
+        return Err("a partition needs at least two groups, none of them empty".to_owned());
+    }
+    let mut seen = SortedSet::new();
+    if let Some(party) = sides.iter().flatten().find(|party| !seen.insert(party.to_string())) {
+        return Err(format!("{party} is listed twice"));
+    }
+    if sides.iter().flatten().all(|party| party.is_of_clients()) {
+        return Err("clients send messages only to nodes: expected a node in one of the groups".to_owned());
+    }
+    Ok(())
+}
+
+fn check_route(Route { from, to }: &Route) -> Result<(), String> {
+    if from.is_empty() || to.is_empty() {
+        return Err("each needs at least one node in `from` and one in `to`".to_owned());
+    }
+    if from.iter().chain(to).all(|party| party.is_of_clients()) {
+        return Err("clients send messages only to nodes: expected a node in `from` or `to`".to_owned());
+    }
+    Ok(())
+}
+
 fn exists(node: NodeId, nodes: u32) -> Result<(), String> {
     if node.index() < nodes as usize { Ok(()) } else { Err(format!("unknown node {node}, expected n1 to n{nodes}")) }
 }
 
-fn names(nodes: &[NodeId]) -> String {
-    nodes.iter().map(NodeId::to_string).collect::<Vec<_>>().join(",")
+fn names(parties: &[impl ToString]) -> String {
+    parties.iter().map(ToString::to_string).collect::<Vec<_>>().join(",")
 }
 
 impl fmt::Display for Shape {
@@ -182,6 +240,11 @@ impl fmt::Display for Shape {
             Shape::OneWayIn(target) => write!(f, "one-way-in {target}"),
             Shape::OneWayOut(target) => write!(f, "one-way-out {target}"),
             Shape::Groups(groups) => f.write_str(&groups.iter().map(|g| names(g)).collect::<Vec<_>>().join(" | ")),
+            Shape::Sides(sides) => f.write_str(&sides.iter().map(|side| names(side)).collect::<Vec<_>>().join(" | ")),
+            Shape::Routes(routes) => {
+                let each = routes.iter().map(|route| format!("{}->{}", names(&route.from), names(&route.to)));
+                f.write_str(&each.collect::<Vec<_>>().join(" "))
+            }
             Shape::Links(links) => {
                 let each = links.iter().map(|link| format!("{}->{}", names(&link.from), names(&link.to)));
                 f.write_str(&each.collect::<Vec<_>>().join(" "))

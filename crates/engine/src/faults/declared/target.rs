@@ -3,7 +3,7 @@
 use serde::de::{self, Deserialize, Deserializer};
 use serde::{Serialize, Serializer};
 use splitbrain_core::compact::CompactSort;
-use splitbrain_core::node::NodeId;
+use splitbrain_core::node::{ClientId, NodeId};
 use std::collections::BTreeSet;
 use std::fmt;
 use std::sync::{Mutex, PoisonError};
@@ -115,6 +115,10 @@ impl<'de> de::Visitor<'de> for TargetText {
         }
         if let Some(Ok(group)) = word.strip_prefix("leader of g").map(str::parse) {
             return Ok(Target::LeaderOf(group));
+        }
+        if word == "clients" || word.parse::<ClientId>().is_ok() {
+            let groups = format!(r#"{{ "groups": [["{text}"], ["others"]] }}"#);
+            return Err(E::custom(format!("`{text}` is not a node: to cut clients off, use the shape {groups}")));
         }
         word.parse().map(Target::Node).map_err(|_| {
             let words = WORDS.map(|(word, ..)| format!("`{word}`")).join(", ");

@@ -1,6 +1,6 @@
 //! Draws the occurrences of faults: time, target, links and duration.
 
-use crate::faults::declared::{ClockChange, Crash, Fault, Length, Shape, Target, Unsynced};
+use crate::faults::declared::{ClockChange, Crash, Fault, Length, Party, Shape, Target, Unsynced};
 use crate::faults::plan::{Action, Links, NodeFault, Planned, Remains, Whom, Window, shapes};
 use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::{Chance, Digest, Nanos, NodeId, Purpose, SortedMap, Stream};
@@ -253,6 +253,14 @@ impl Cluster {
             Shape::Groups(groups) => Links::Between(groups.clone()),
             Shape::Links(links) => {
                 Links::OneWay(links.iter().map(|link| (link.from.clone(), link.to.clone())).collect())
+            }
+            Shape::Sides(_) | Shape::Routes(_) => {
+                // Each target draws from the same position, so a target that occurs twice means the same nodes.
+                let drawn = |(party, _)| match party {
+                    Party::Nodes(target) => Some((target, self.whom(target, &mut stream.clone()))),
+                    Party::Others | Party::Client(_) | Party::Clients => None,
+                };
+                Links::Named(shape.clone(), shape.parties().into_iter().filter_map(drawn).collect())
             }
             Shape::MajorityMinority => Links::Between(shapes::group_and_rest(nodes, (nodes as usize - 1) / 2, stream)),
             Shape::Split => Links::Between(shapes::group_and_rest(nodes, nodes as usize / 2, stream)),

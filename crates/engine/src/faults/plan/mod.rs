@@ -8,4 +8,4 @@ mod occurrence;
 mod shapes;
 
 pub use draw::Draws;
-pub use occurrence::{Action, Links, NodeFault, Planned, Remains, Whom, Window, links_around};
+pub use occurrence::{Action, Ends, Links, NodeFault, Planned, Remains, Whom, Window, links_around};

@@ -1,6 +1,7 @@
 //! An occurrence of a fault: its time, its targets or links, and its duration.
 
 use crate::faults::crash_point::CrashPoint;
+use crate::faults::declared::{Shape, Target};
 use splitbrain_core::node::{Nanos, NodeId, Span};
 
 /// One occurrence of a declared fault.
@@ -57,6 +58,18 @@ pub enum Action {
     Hold(Links),
     /// Changes the properties of links. `None` means all links.
     Degrade(Option<Links>),
+}
+
+impl Action {
+    /// Returns the links that the action affects, unless these are all or none.
+    pub(crate) fn links_mut(&mut self) -> Option<&mut Links> {
+        match self {
+            Action::Cut(links) | Action::Hold(links) | Action::Degrade(Some(links)) => Some(links),
+            Action::Crash { .. } | Action::Node(..) | Action::Corrupt(..) | Action::Rot(..) | Action::Degrade(None) => {
+                None
+            }
+        }
+    }
 }
 
 /// A fault of a node that is up.
@@ -160,6 +173,9 @@ pub enum Links {
         /// Whether links from these nodes are affected.
         outbound: bool,
     },
+    /// Groups or links with roles or clients, and what was drawn for each of their targets. The links are known only
+    /// when the fault occurs.
+    Named(Shape, Vec<(Target, Whom)>),
 }
 
 /// Directed links: from each node of the first list to each node of the second list.
@@ -177,6 +193,7 @@ impl Links {
                 groups.iter().enumerate().map(|(place, group)| (group.clone(), others(place))).collect()
             }
             Links::OneWay(links) => links,
+            Links::Named(..) => Vec::new(),
             Links::Of { inbound, outbound, .. } => links_around(nodes, targets, inbound, outbound),
             Links::Swizzled(windows) => {
                 windows.iter().flat_map(|(node, ..)| links_around(nodes, &[*node], true, true)).collect()

@@ -1,6 +1,7 @@
 //! Building blocks of the protocols in this crate.
 
 pub mod attempts;
+pub(crate) mod harness;
 pub mod locks;
 pub mod participant;
 pub mod resource;

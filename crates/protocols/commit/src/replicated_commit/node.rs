@@ -9,8 +9,8 @@ use crate::replicated_commit::{
     via_raft,
 };
 use splitbrain_core::node::{
-    BugCount, Context, Deadline, Delays, Fact, Feature, Nanos, Need, Node, NodeId, NotDurable, PlantedBug, Protocol,
-    Record, RequestId, Requires, SortedMap, StateConstraint, schema_of,
+    BugCount, Context, Deadline, Delays, Fact, Feature, Harness, Leaders, Nanos, Need, Node, NodeId, NotDurable,
+    PlantedBug, Protocol, Record, RequestId, Requires, SortedMap, StateConstraint, schema_of,
 };
 use splitbrain_families::atomic_commit::{AtomicCommit, CommitFact, Decision, Op, Part, Site, Txn};
 use splitbrain_families::consensus::Ballot;
@@ -212,6 +212,8 @@ impl Protocol for ReplicatedCommit {
     const SOURCE: &'static str =
         "Gray & Lamport 2006, section 4, sites vote in ballot 0; Corbett et al. 2012 (Spanner), 4.2.1";
     const BUGS: &'static [PlantedBug] = bugs::BUGS;
+    const NODE_OPTIONS: Option<&'static [&'static str]> =
+        Some(&["ballot_timeout", "bugs", "decision_timeout", "raft", "vote_timeout"]);
     const SIZES: &'static [u32] = &[5, 4, 7, 3];
     /// There is no third phase, and decisions are kept forever.
     const INAPPLICABLE_CHECKS: &'static [&'static str] = &["no-commit-while-uncertain", "forget-safe"];
@@ -235,6 +237,16 @@ impl Protocol for ReplicatedCommit {
     fn bugs(config: &Config) -> Vec<BugCount> {
         let of_raft = config.raft.bugs.counts().into_iter().map(|count| count.of_part("raft"));
         config.bugs.counts().into_iter().chain(of_raft).collect()
+    }
+
+    /// Via Raft, `g0` coordinates and the other groups are the sites. In Paxos Commit, every acceptor leads.
+    fn harness(config: &Config, nodes: u32) -> Harness {
+        if config.via == Via::PaxosCommit {
+            return crate::parts::harness::with_sites_from(config.acceptors, nodes);
+        }
+        let mut leaders = Leaders::elected(nodes);
+        leaders.other_groups = config.sites;
+        leaders.into()
     }
 
     fn check_config(config: &Config, nodes: u32) -> Result<(), (&'static str, String)> {

@@ -105,6 +105,15 @@ impl Protocol for ShardedLog {
     const SOURCE: &'static str =
         "Corbett et al. 2012 (Spanner), section 2; the labs on sharding of MIT 6.5840 and DSLabs";
     const BUGS: &'static [PlantedBug] = bugs::BUGS;
+    const NODE_OPTIONS: Option<&'static [&'static str]> = Some(&[
+        "bugs",
+        "multi_paxos.batch",
+        "multi_paxos.bugs",
+        "multi_paxos.election_timeout",
+        "multi_paxos.heartbeat",
+        "raft",
+        "retry",
+    ]);
     const SIZES: &'static [u32] = &[5, 3, 7, 12];
     const NOT_EXPLORED: Option<&'static str> =
         Some("repeated messages make its logs grow without a limit; explore `raft` or `multi-paxos` instead");

@@ -8,8 +8,8 @@ use crate::three_phase_commit::state::{node_of, site_of, sites};
 use crate::three_phase_commit::{Change, Config, Disk, Message, State, ThreePhaseCommit, Timer, View, bugs};
 use serde_json::json;
 use splitbrain_core::node::{
-    BugCount, Context, Deadline, Delays, Fact, Feature, Nanos, Need, Node, NodeId, NotDurable, PlantedBug, Protocol,
-    Record, RequestId, Requires, SortedMap, StateConstraint, schema_of,
+    BugCount, Context, Deadline, Delays, Fact, Feature, Harness, Nanos, Need, Node, NodeId, NotDurable, PlantedBug,
+    Protocol, Record, RequestId, Requires, SortedMap, StateConstraint, schema_of,
 };
 use splitbrain_families::atomic_commit::{AtomicCommit, CommitFact, Decision, Op, Part};
 impl Node for ThreePhaseCommit {
@@ -154,6 +154,7 @@ impl Protocol for ThreePhaseCommit {
     const SOURCE: &'static str =
         "Skeen 1981; Skeen & Stonebraker 1983; Bernstein, Hadzilacos & Goodman 1987, section 7.5";
     const BUGS: &'static [PlantedBug] = bugs::BUGS;
+    const NODE_OPTIONS: Option<&'static [&'static str]> = Some(&["bugs", "resend", "timeout", "vote_timeout"]);
     const SIZES: &'static [u32] = &[4, 5, 3, 2];
     /// Nothing is replicated.
     const INAPPLICABLE_CHECKS: &'static [&'static str] =
@@ -187,6 +188,10 @@ impl Protocol for ThreePhaseCommit {
         "crash-loop",
         "pause-and-restart",
         "restart-storm",
+        "leader-assassin",
+        "lag-one",
+        "holder-pause",
+        "figure-eight",
     ];
 
     /// Everything must take less than `timeout`, so a swarm does not change the network and the disks on its own.
@@ -212,6 +217,11 @@ impl Protocol for ThreePhaseCommit {
 
     fn bugs(config: &Config) -> Vec<BugCount> {
         config.bugs.counts()
+    }
+
+    /// The coordinator leads the sites. An elected site only finishes single transactions.
+    fn harness(_: &Config, nodes: u32) -> Harness {
+        crate::parts::harness::with_coordinator(nodes)
     }
 
     fn check_config(config: &Config, nodes: u32) -> Result<(), (&'static str, String)> {

@@ -7,8 +7,8 @@ use crate::parts::transaction_requests::TransactionRequests;
 use crate::two_phase_commit::state::{node_of, site_of, sites};
 use crate::two_phase_commit::{Bug, Change, Config, Disk, Message, Timer, TwoPhaseCommit, View, bugs};
 use splitbrain_core::node::{
-    BugCount, Context, Deadline, Delays, Fact, Feature, Nanos, Need, Node, NodeId, NotDurable, PlantedBug, Protocol,
-    Record, RequestId, Requires, SortedMap, StateConstraint, schema_of,
+    BugCount, Context, Deadline, Delays, Fact, Feature, Harness, Nanos, Need, Node, NodeId, NotDurable, PlantedBug,
+    Protocol, Record, RequestId, Requires, SortedMap, StateConstraint, schema_of,
 };
 use splitbrain_families::atomic_commit::{AtomicCommit, CommitFact, Decision, Op, Part, Txn};
 impl Node for TwoPhaseCommit {
@@ -151,6 +151,8 @@ impl Protocol for TwoPhaseCommit {
     const SOURCE: &'static str =
         "Gray 1978; Mohan, Lindsay & Obermarck 1986, section 3; Bernstein, Hadzilacos & Goodman 1987, section 7.4";
     const BUGS: &'static [PlantedBug] = bugs::BUGS;
+    const NODE_OPTIONS: Option<&'static [&'static str]> =
+        Some(&["bugs", "cooperative", "decision_timeout", "resend", "vote_timeout"]);
     const SIZES: &'static [u32] = &[4, 3, 6, 2];
     /// There is no third phase, and nothing is replicated.
     const INAPPLICABLE_CHECKS: &'static [&'static str] =
@@ -165,6 +167,11 @@ impl Protocol for TwoPhaseCommit {
 
     fn bugs(config: &Config) -> Vec<BugCount> {
         config.bugs.counts()
+    }
+
+    /// The coordinator leads the sites.
+    fn harness(_: &Config, nodes: u32) -> Harness {
+        crate::parts::harness::with_coordinator(nodes)
     }
 
     fn check_config(config: &Config, nodes: u32) -> Result<(), (&'static str, String)> {

@@ -186,6 +186,8 @@ impl Protocol for MultiPaxos {
     const SOURCE: &'static str =
         "van Renesse & Altınbüken 2015 (PMMC); Chandra, Griesemer & Redstone 2007; Lamport 2001";
     const BUGS: &'static [PlantedBug] = bugs::BUGS;
+    const NODE_OPTIONS: Option<&'static [&'static str]> =
+        Some(&["batch", "bugs", "election_timeout", "heartbeat", "reads", "snapshot_every", "sometimes"]);
     // These are rules of Raft's log. Here a leader fills single slots, and new members count α slots later.
     const INAPPLICABLE_CHECKS: &'static [&'static str] =
         &["leader-append-only", "one-change-at-a-time", "removed-leader-resigns", "newcomers-caught-up"];

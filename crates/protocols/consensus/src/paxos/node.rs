@@ -157,6 +157,7 @@ impl Protocol for Paxos {
     const ABOUT: &'static str = "consensus on one value per decree: proposers, acceptors, learners, flexible quorums";
     const SOURCE: &'static str = "Lamport 2001 (Paxos Made Simple), section 2; Howard, Malkhi & Spiegelman 2016";
     const BUGS: &'static [PlantedBug] = bugs::BUGS;
+    const NODE_OPTIONS: Option<&'static [&'static str]> = Some(&["backoff", "bugs", "catch_up", "patience"]);
     const STATE_CONSTRAINTS: &'static [StateConstraint<Self>] = &[
         StateConstraint {
             name: "votes",

@@ -191,6 +191,22 @@ impl Protocol for Raft {
     const ABOUT: &'static str = "a replicated log with a strong leader: elections, replication, sessions";
     const SOURCE: &'static str = "Ongaro & Ousterhout 2014 (extended version), sections 5 to 8; Ongaro's thesis 2014";
     const BUGS: &'static [PlantedBug] = bugs::BUGS;
+    const NODE_OPTIONS: Option<&'static [&'static str]> = Some(&[
+        "batch",
+        "bugs",
+        "check_quorum",
+        "clock_drift",
+        "election_timeout",
+        "fast_backtracking",
+        "heartbeat",
+        "lazy_append",
+        "max_inflight",
+        "pre_vote",
+        "reads",
+        "snapshot_every",
+        "sometimes",
+        "transfer",
+    ]);
     // Raft has no independent slots: the latest configuration in its log applies at once.
     const INAPPLICABLE_CHECKS: &'static [&'static str] = &["settled-configuration"];
     const FEATURE_SIGNS: &'static [(&'static str, &'static [&'static str])] = &[

@@ -6,7 +6,8 @@ use serde::{Deserialize, Serialize};
 use serde_json::json;
 use splitbrain_consensus::raft::{self, Raft};
 use splitbrain_core::node::{
-    BugCount, Bugs, Chance, Deadline, Delays, Feature, Nanos, Need, NodeId, PlantedBug, Protocol, schema_of,
+    BugCount, Bugs, Chance, Deadline, Delays, Feature, Harness, Leaders, Nanos, Need, NodeId, PlantedBug, Protocol,
+    schema_of,
 };
 use splitbrain_parts::features::{lost_node, other_settings};
 use splitbrain_parts::quorum::majority;
@@ -95,6 +96,7 @@ impl Protocol for FileSystem {
     const ABOUT: &'static str = "the Google File System: a master, chunk servers, leases, record append, snapshots";
     const SOURCE: &'static str = "Ghemawat, Gobioff & Leung 2003, sections 2 to 5";
     const BUGS: &'static [PlantedBug] = bugs::BUGS;
+    const NODE_OPTIONS: Option<&'static [&'static str]> = Some(&["bugs", "heartbeat", "raft"]);
     const SIZES: &'static [u32] = &[5, 4, 7, 8];
     const NOT_EXPLORED: Option<&'static str> = Some("its leases need clocks, and the search has none");
     const INAPPLICABLE_CHECKS: &'static [&'static str] = UNUSED_IN_LOG;
@@ -140,6 +142,10 @@ impl Protocol for FileSystem {
     fn bugs(config: &Config) -> Vec<BugCount> {
         let of_raft = Raft::bugs(&config.raft).into_iter().map(|bug| bug.of_part("raft"));
         config.bugs.counts().into_iter().chain(of_raft).collect()
+    }
+
+    fn harness(config: &Config, _: u32) -> Harness {
+        Leaders::elected(config.masters).into()
     }
 
     fn check_config(config: &Config, nodes: u32) -> Result<(), (&'static str, String)> {

@@ -6,7 +6,8 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use splitbrain_core::node::{
-    BugCount, Bugs, Deadline, Delays, Feature, Nanos, Need, NodeId, PlantedBug, Protocol, Span, schema_of,
+    BugCount, Bugs, Deadline, Delays, Feature, Harness, Leaders, Nanos, Need, NodeId, PlantedBug, Protocol, Span,
+    schema_of,
 };
 use splitbrain_parts::features::{lost_node, other_settings};
 use splitbrain_parts::settings::{check_count, check_times};
@@ -77,6 +78,8 @@ impl Protocol for MapReduce {
         "MapReduce on the file system: locality, repeated tasks, backup tasks, commit by rename";
     const SOURCE: &'static str = "Dean & Ghemawat 2004, sections 3 and 4";
     const BUGS: &'static [PlantedBug] = bugs::BUGS;
+    const NODE_OPTIONS: Option<&'static [&'static str]> =
+        Some(&["bugs", "file_system.bugs", "file_system.heartbeat", "file_system.raft", "heartbeat"]);
     const SIZES: &'static [u32] = &[5, 4, 7];
     const NOT_EXPLORED: Option<&'static str> =
         Some("the leases of its file system need clocks, and the search has none");
@@ -117,6 +120,11 @@ impl Protocol for MapReduce {
     fn bugs(config: &Config) -> Vec<BugCount> {
         let of_files = FileSystem::bugs(&config.file_system).into_iter().map(|bug| bug.of_part("file_system"));
         config.bugs.counts().into_iter().chain(of_files).collect()
+    }
+
+    /// The master of the jobs leads the workers.
+    fn harness(_: &Config, nodes: u32) -> Harness {
+        Leaders::appointed(NodeId::new(0), nodes).into()
     }
 
     fn check_config(config: &Config, nodes: u32) -> Result<(), (&'static str, String)> {

@@ -91,6 +91,8 @@ impl Locking for CompareAndSwap {
                                  Kubernetes";
     const SOURCE: &'static str = "Kubernetes, client-go, package leaderelection; Gray & Cheriton 1989, Leases";
     const BUGS: &'static [PlantedBug] = bugs::BUGS;
+    const NODE_OPTIONS: Option<&'static [&'static str]> =
+        Some(&["bugs", "raft", "renew_deadline", "resend", "retry", "ttl", "work"]);
     const SIZES: &'static [u32] = &[6, 5, 8];
     const REPLICATED: bool = true;
     const SERVERS_EXPIRE_LOCKS: bool = false;

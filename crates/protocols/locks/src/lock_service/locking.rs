@@ -115,6 +115,8 @@ impl Locking for Sessions {
     const ABOUT: &'static str = "a lock service with sessions, queues and fencing tokens, as in Chubby and ZooKeeper";
     const SOURCE: &'static str = "Burrows 2006, The Chubby Lock Service; Hunt et al. 2010, ZooKeeper, section 2.4";
     const BUGS: &'static [PlantedBug] = bugs::BUGS;
+    const NODE_OPTIONS: Option<&'static [&'static str]> =
+        Some(&["bugs", "grace", "lock_delay", "raft", "resend", "retry", "session_timeout", "work"]);
     const SIZES: &'static [u32] = &[6, 5, 8];
     const REPLICATED: bool = true;
     const IS_FAIR: bool = true;

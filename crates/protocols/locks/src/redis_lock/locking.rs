@@ -9,7 +9,7 @@ use crate::redis_lock::client::Attempt;
 use crate::redis_lock::{Bug, Config, Message, bugs};
 use serde_json::json;
 use splitbrain_core::node::{
-    BugCount, Deadline, Delays, Feature, Nanos, Need, NodeId, NotDurable, PlantedBug, SortedMap,
+    BugCount, Deadline, Delays, Feature, Leaders, Nanos, Need, NodeId, NotDurable, PlantedBug, SortedMap,
 };
 use splitbrain_parts::features::lost_node;
 use splitbrain_parts::settings::check_times;
@@ -62,6 +62,7 @@ impl Locking for Redis {
     const SOURCE: &'static str =
         "Redis documentation, Distributed Locks with Redis; Kleppmann 2016, How to Do Distributed Locking";
     const BUGS: &'static [PlantedBug] = bugs::BUGS;
+    const NODE_OPTIONS: Option<&'static [&'static str]> = Some(&["bugs", "renew", "resend", "retry", "ttl", "work"]);
     const SIZES: &'static [u32] = &[5, 4, 7];
     const INAPPLICABLE_CHECKS: &'static [&'static str] = &[
         "first-come-first-served",
@@ -98,6 +99,9 @@ impl Locking for Redis {
             failover: config.failover,
             ..LeaseTerms::default()
         })
+    }
+    fn leaders(config: &Config) -> Option<Leaders> {
+        Some(Leaders::appointed(NodeId::new(0), Self::shared(config).servers))
     }
     fn shared(config: &Config) -> Shared {
         let Config { work, resend, fencing, .. } = *config;

@@ -78,6 +78,8 @@ impl Locking for Majority {
     const SOURCE: &'static str = "Redis documentation, Distributed Locks with Redis, the Redlock algorithm; Kleppmann \
                                   2016, How to Do Distributed Locking";
     const BUGS: &'static [PlantedBug] = bugs::BUGS;
+    const NODE_OPTIONS: Option<&'static [&'static str]> =
+        Some(&["bugs", "margin", "persistent", "resend", "retry", "ttl", "work"]);
     const SIZES: &'static [u32] = &[8, 7, 9];
     const SAFE_ONLY_IN_TIME: bool = true;
     /// The lock depends on time: no message, sync, pause or clock error may exceed `margin`.

@@ -104,6 +104,7 @@ impl Protocol for LoadBalancer {
     const ABOUT: &'static str = "a load balancer: nine policies, health checks, retries with a budget, hedged requests";
     const SOURCE: &'static str = "Mitzenmacher 2001; Dean & Barroso 2013; Bronson et al. 2021; nginx and Envoy";
     const BUGS: &'static [PlantedBug] = bugs::BUGS;
+    const NODE_OPTIONS: Option<&'static [&'static str]> = Some(&["bugs"]);
     const SIZES: &'static [u32] = &[4, 6, 3, 9];
     const NOT_EXPLORED: Option<&'static str> =
         Some("its checks are about long sequences of random choices, and not about orders of messages");

@@ -29,6 +29,7 @@ pub(super) fn of_message(from: NodeId, message: &Message, config: &Config) -> Op
         | Message::IsDown { .. }
         | Message::RequestVote { .. }
         | Message::Promote { .. }
+        | Message::HandOver(_)
         | Message::Known(_)
         | Message::FindMaster
         | Message::Found { .. }
@@ -48,7 +49,9 @@ pub(super) fn of_timer(timer: Timer, disk: &Disk) -> Option<ReplicationFact> {
     match timer {
         Timer::Tick => Some(ReplicationFact::Ticked { epoch: disk.configuration.epoch }),
         Timer::Lease(key) => Some(ReplicationFact::LeaseEnded { key }),
-        Timer::Election | Timer::Expiry(_) | Timer::Wait(_) | Timer::Retry(_) => None,
+        Timer::Election | Timer::Planned | Timer::HandOver | Timer::Expiry(_) | Timer::Wait(_) | Timer::Retry(_) => {
+            None
+        }
     }
 }
 

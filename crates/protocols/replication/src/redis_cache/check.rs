@@ -38,6 +38,10 @@ impl Config {
             let (found, ping) = (self.down_after, self.ping);
             return Err(("down_after", format!("found {found}, expected at least `ping`, {ping}")));
         }
+        if let Some(planned) = self.planned_failover {
+            check_times(&[("planned_failover.at", planned.at)])?;
+            check_count("servers", self.servers, 2..=nodes - others, "a planned failover needs a replica")?;
+        }
         if self.applications > 0 && self.ttl.is_none() {
             let why = "a cache needs it, because a failover can lose the deletion of a key";
             return Err(("ttl", format!("found nothing, expected a time: {why}")));

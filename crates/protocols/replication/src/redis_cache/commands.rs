@@ -40,6 +40,9 @@ impl Server {
             Standing::Fresh => {}
         }
 
+        if self.handover.successor.is_some() {
+            return cx.reply(request, Outcome::Refused("the master is handing over its role"));
+        }
         if !self.accepts_writes(cx) {
             return cx.reply(request, Outcome::Refused("not enough good replicas to write"));
         }

@@ -46,8 +46,22 @@ pub struct Config {
     pub leases: bool,
     /// The time after which an application repeats a message.
     pub retry: Nanos,
+    /// A failover that an operator orders although the master works.
+    pub planned_failover: Option<PlannedFailover>,
     /// The planted bugs that are switched on.
     pub bugs: Bugs<Bug>,
+}
+
+/// A failover by order. The first sentinel carries it out.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct PlannedFailover {
+    /// The time of the order.
+    pub at: Nanos,
+    /// Whether the master stops its writes and waits for its successor, as with `FAILOVER`. Otherwise it accepts writes
+    /// until it hears of the new master, as with `SENTINEL FAILOVER`.
+    #[serde(default)]
+    pub coordinated: bool,
 }
 
 /// What a server writes to its disk.
@@ -114,6 +128,10 @@ impl Config {
         majority(self.sentinel_count(nodes)).max(self.quorum)
     }
 
+    pub(super) fn coordinates_failovers(&self) -> bool {
+        self.planned_failover.is_some_and(|planned| planned.coordinated)
+    }
+
     /// Returns the number of pings in a time, at least 1.
     pub(super) fn pings_in(&self, time: Nanos) -> u32 {
         u32::try_from(time.0.div_ceil(self.ping.0.max(1))).unwrap_or(u32::MAX).max(1)
@@ -140,6 +158,7 @@ impl Default for Config {
             quorum: 2,
             leases: true,
             retry: Nanos::from_millis(50),
+            planned_failover: None,
             bugs: Bugs::default(),
         }
     }

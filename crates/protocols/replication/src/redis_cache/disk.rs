@@ -134,7 +134,11 @@ impl Disk {
                 Err("its vote for itself is not on its disk")
             }
             Message::Vote { epoch } if self.vote != Some((*epoch, to)) => Err("the vote is not on its disk"),
-            Message::Promote { epoch } if self.highest_epoch() < *epoch => Err("the epoch is not on its disk"),
+            Message::Promote { epoch } | Message::HandOver(Configuration { epoch, .. })
+                if self.highest_epoch() < *epoch =>
+            {
+                Err("the epoch is not on its disk")
+            }
             Message::Known(known) | Message::Pong { configuration: known, .. } if self.configuration != *known => {
                 Err("its disk contains another configuration")
             }
@@ -145,6 +149,7 @@ impl Disk {
             Message::RequestVote { .. }
             | Message::Vote { .. }
             | Message::Promote { .. }
+            | Message::HandOver(_)
             | Message::Known(_)
             | Message::Pong { .. }
             | Message::Stored { .. }

@@ -179,4 +179,6 @@ pub enum Message {
         /// The request of the client.
         request: RequestId,
     },
+    /// Sentinel to master: `FAILOVER TO`. The master promotes this successor as soon as it has all writes.
+    HandOver(Configuration),
 }

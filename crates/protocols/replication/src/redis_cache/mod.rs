@@ -21,6 +21,9 @@
 //! others for their votes, and [`Promote`](Message::Promote)s the server with the most recent data. Each failover has a
 //! new epoch. The old master follows the new one when it learns of the later epoch, and its last writes are lost.
 //!
+//! **Planned failover.** With `planned_failover`, a sentinel promotes a replica although the master works. If this is
+//! coordinated, it asks the master to [`HandOver`](Message::HandOver) its role, and no write is lost.
+//!
 //! **The cache.** An application that misses a key gets a [`Lease`], reads the database and fills the cache. Writes go
 //! to the database, and then delete the key. With `leases: false`, as in most programs, old values can enter the cache,
 //! and many requests read the same key from the database at once.
@@ -34,6 +37,7 @@
 //!   is left, even if that is nothing, and its documentation warns of this.
 //! - Replication IDs are not random but ordered, so that sentinels can compare data from different histories. If a disk
 //!   loses records that it has reported as durable, a master can use an ID twice.
+//! - A planned failover needs the votes of the other sentinels, so that it cannot share its epoch with another one.
 //! - Orders to servers contain the epoch, because messages can overtake each other.
 //! - A write is executed once, even if its client repeats it, as with a script that remembers the last request.
 //!
@@ -50,6 +54,7 @@ mod data;
 mod database;
 mod disk;
 mod features;
+mod handover;
 mod history;
 mod limits;
 mod message;
@@ -62,7 +67,7 @@ mod wait;
 
 pub use application::Application;
 pub use bugs::Bug;
-pub use config::{Config, Persistence};
+pub use config::{Config, Persistence, PlannedFailover};
 pub use data::Data;
 pub use disk::{Change, Configuration, Disk};
 pub use message::{Lease, Message};

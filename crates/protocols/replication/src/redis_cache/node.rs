@@ -46,6 +46,10 @@ pub enum Timer {
     Wait(RequestId),
     /// Application: repeats a message.
     Retry(RequestId),
+    /// First sentinel: the operator orders a failover.
+    Planned,
+    /// Master: its successor has not caught up in time.
+    HandOver,
 }
 
 impl Node for RedisCache {
@@ -89,6 +93,8 @@ impl Node for RedisCache {
             (RedisCache::Server(server), Timer::Expiry(key)) => server.on_expiry(key, cx),
             (RedisCache::Server(server), Timer::Lease(key)) => server.on_lease_end(key),
             (RedisCache::Server(server), Timer::Wait(request)) => server.on_wait_end(request, cx),
+            (RedisCache::Server(server), Timer::HandOver) => server.on_handover_end(),
+            (RedisCache::Sentinel(sentinel), Timer::Planned) => sentinel.on_planned(cx),
             (RedisCache::Sentinel(sentinel), Timer::Tick) => sentinel.on_tick(cx),
             (RedisCache::Sentinel(sentinel), Timer::Election) => sentinel.on_election(cx),
             (RedisCache::Application(application), Timer::Retry(request)) => application.on_retry(request, cx),
@@ -138,6 +144,7 @@ impl Node for RedisCache {
             "max_lag": config.max_lag,
             "ttl": config.ttl,
             "samples": config.samples,
+            "planned_failover": config.planned_failover.map(|planned| planned.at),
             "lease": config.leases.then_some(config.retry * 4),
         });
         Some(json!({
@@ -170,6 +177,20 @@ impl Protocol for RedisCache {
         "Redis as a store or cache: asynchronous replication, sentinels, expiry, eviction, WAIT";
     const SOURCE: &'static str = "Redis documentation: Redis replication, High availability with Redis Sentinel, WAIT";
     const BUGS: &'static [PlantedBug] = bugs::BUGS;
+    const NODE_OPTIONS: Option<&'static [&'static str]> = Some(&[
+        "backlog",
+        "bugs",
+        "down_after",
+        "failover_timeout",
+        "max_lag",
+        "min_replicas",
+        "persistence",
+        "ping",
+        "quorum",
+        "retry",
+        "samples",
+        "wait_timeout",
+    ]);
     const FEATURE_SIGNS: &'static [(&'static str, &'static [&'static str])] = features::SIGNS;
     const SIZES: &'static [u32] = &[6, 5, 8];
     const STATE_CONSTRAINTS: &'static [StateConstraint<Self>] = &[StateConstraint {
@@ -184,6 +205,12 @@ impl Protocol for RedisCache {
 
     fn bugs(config: &Config) -> Vec<BugCount> {
         config.bugs.counts()
+    }
+
+    fn mixed_configuration(config: &Config) -> Option<serde_json::Value> {
+        let mut described = Self::configuration(config)?;
+        described["mechanisms"].take();
+        Some(described)
     }
 
     fn check_config(config: &Config, nodes: u32) -> Result<(), (&'static str, String)> {

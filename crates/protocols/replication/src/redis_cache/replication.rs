@@ -95,6 +95,7 @@ impl Server {
         follower.silent = 0;
         follower.confirmed = follower.confirmed.max(position.offset);
         self.answer_waiting(cx);
+        self.try_to_hand_over(cx);
     }
 
     /// Asks the master for everything that this replica misses.

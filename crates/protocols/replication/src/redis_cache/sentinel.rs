@@ -31,11 +31,19 @@ pub struct Sentinel {
     votes: Option<(Epoch, Tally)>,
     /// The server that this sentinel promotes.
     promotes: Option<(Epoch, NodeId)>,
+    /// Whether an operator has ordered its failover.
+    is_planned: bool,
 }
 
 impl Sentinel {
     pub(super) fn start(cx: Cx<'_, '_>) -> Self {
         cx.set_timer(Timer::Tick, cx.config().ping);
+        if let Some(planned) = cx.config().planned_failover
+            && cx.id().index() == cx.config().servers as usize
+            && cx.now() < planned.at
+        {
+            cx.set_timer(Timer::Planned, planned.at - cx.now());
+        }
         Sentinel {
             servers: vec![Watched::default(); cx.config().servers as usize],
             down: 0,
@@ -44,6 +52,7 @@ impl Sentinel {
             vote: cx.stable().vote,
             votes: None,
             promotes: None,
+            is_planned: false,
         }
     }
 
@@ -85,9 +94,7 @@ impl Sentinel {
             watched.silent = (watched.silent + 1).min(gone);
             cx.send(server, Message::Ping);
         }
-        if let Some((epoch, server)) = self.promotes {
-            cx.send(server, Message::Promote { epoch });
-        }
+        self.send_order(cx);
         let was_down = self.is_down(cx);
         self.down = (self.down + 1).min(most);
         if self.is_down(cx) {
@@ -111,6 +118,9 @@ impl Sentinel {
         } else if theirs.epoch < ours.epoch {
             if from != ours.master && !(is_master && cx.config().bugs.makes(Bug::OldMasterKept)) {
                 cx.send(from, Message::Known(ours));
+            } else if from == ours.master && cx.config().coordinates_failovers() {
+                // The old master has stepped down, but its order to the successor was lost.
+                cx.send(from, Message::Promote { epoch: ours.epoch });
             }
         } else if is_master {
             self.down = 0;
@@ -137,6 +147,7 @@ impl Sentinel {
     fn abandon_failover(&mut self) {
         self.votes = None;
         self.promotes = None;
+        self.is_planned = false;
     }
 
     fn on_is_down(&self, from: NodeId, epoch: Epoch, cx: Cx<'_, '_>) {
@@ -189,14 +200,27 @@ impl Sentinel {
 
         // The master may have answered during the wait.
         if self.all_agree(cx) {
-            let epoch = self.highest_epoch(cx).next();
-            cx.write(Change::Voted { epoch, candidate: cx.id() });
-            self.vote_for(cx.id(), epoch, cx);
-            self.votes = Some((epoch, Tally::of(cx.id())));
-            self.wait_for_failover(cx);
-            Self::tell(&Message::RequestVote { epoch }, cx);
-            self.count_votes(cx);
+            self.ask_for_votes(cx);
         }
+    }
+
+    /// Starts a failover by order, without asking whether the master is down. It gets one attempt.
+    pub(super) fn on_planned(&mut self, cx: Cx<'_, '_>) {
+        self.abandon_failover();
+        self.is_planned = true;
+        let epoch = self.highest_epoch(cx).next();
+        cx.fact(ReplicationFact::Ordered { epoch });
+        self.ask_for_votes(cx);
+    }
+
+    fn ask_for_votes(&mut self, cx: Cx<'_, '_>) {
+        let epoch = self.highest_epoch(cx).next();
+        cx.write(Change::Voted { epoch, candidate: cx.id() });
+        self.vote_for(cx.id(), epoch, cx);
+        self.votes = Some((epoch, Tally::of(cx.id())));
+        self.wait_for_failover(cx);
+        Self::tell(&Message::RequestVote { epoch }, cx);
+        self.count_votes(cx);
     }
 
     fn vote_for(&mut self, candidate: NodeId, epoch: Epoch, cx: Cx<'_, '_>) {
@@ -241,7 +265,9 @@ impl Sentinel {
     /// Promotes the server with the most recent data. If no server has any, it waits in case one returns.
     fn promote(&mut self, epoch: Epoch, cx: Cx<'_, '_>) {
         let pings = cx.config().pings_in(cx.config().down_after);
-        let answering = || watched(&self.servers).filter(|(_, watched)| watched.silent < pings);
+        let replaced = self.is_planned.then(|| cx.stable().configuration.master);
+        let answering =
+            || watched(&self.servers).filter(|(server, watched)| watched.silent < pings && Some(*server) != replaced);
         let highest = answering().map(|(_, watched)| watched.position).max().flatten();
         let has_waited = self.down >= cx.config().pings_in(cx.config().down_after + cx.config().failover_timeout);
         if highest.is_none() && !has_waited {
@@ -261,6 +287,16 @@ impl Sentinel {
         if let Some((server, Watched { position, .. })) = chosen {
             cx.fact(ReplicationFact::Chosen { epoch, server, position, highest });
             self.promotes = Some((epoch, server));
+            self.send_order(cx);
+        }
+    }
+
+    /// Tells the chosen server to take over, or the master to hand over to it.
+    fn send_order(&self, cx: Cx<'_, '_>) {
+        let Some((epoch, server)) = self.promotes else { return };
+        if self.is_planned && cx.config().coordinates_failovers() {
+            cx.send(cx.stable().configuration.master, Message::HandOver(Configuration { epoch, master: server }));
+        } else {
             cx.send(server, Message::Promote { epoch });
         }
     }

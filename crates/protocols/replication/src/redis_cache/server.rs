@@ -2,6 +2,7 @@
 
 use crate::families::asynchronous_replication::{Epoch, ReplicationFact, ReplicationId};
 use crate::redis_cache::cache::Leases;
+use crate::redis_cache::handover::Handover;
 use crate::redis_cache::history::History;
 use crate::redis_cache::node::Cx;
 use crate::redis_cache::replication::{Follower, Inbox};
@@ -31,6 +32,8 @@ pub struct Server {
     pub(super) followers: SortedMap<NodeId, Follower>,
     /// Master: the writes whose clients wait for replicas.
     pub(super) waiting: SortedMap<RequestId, Waiting>,
+    /// Master: the planned end of its role.
+    pub(super) handover: Handover,
     /// Replica: what it has received from the master.
     pub(super) inbox: Inbox,
     /// Master of a cache: the permissions to fill it.
@@ -56,6 +59,7 @@ impl Server {
             history: History::at(position),
             followers: SortedMap::new(),
             waiting: SortedMap::new(),
+            handover: Handover::default(),
             inbox: Inbox::default(),
             leases: Leases::default(),
             used: SortedMap::new(),
@@ -116,7 +120,7 @@ impl Server {
     }
 
     /// Follows another master, which was promoted later than the one that it knows.
-    fn on_known(&mut self, configuration: Configuration, cx: Cx<'_, '_>) {
+    pub(super) fn on_known(&mut self, configuration: Configuration, cx: Cx<'_, '_>) {
         let Configuration { epoch, master } = configuration;
         // Only `Promote` makes a server the master, and the news of an earlier failover may arrive late.
         if epoch > cx.stable().configuration.epoch && master != cx.id() {
@@ -137,6 +141,9 @@ impl Server {
         for (key, _) in self.data.expiring() {
             cx.cancel_timer(Timer::Expiry(key));
         }
+        if self.handover.successor.take().is_some() {
+            cx.cancel_timer(Timer::HandOver);
+        }
         self.inbox = Inbox::default();
     }
 
@@ -149,6 +156,7 @@ impl Server {
             Message::Ack(position) => self.on_ack(from, position, cx),
             Message::Ping => self.on_ping(from, cx),
             Message::Promote { epoch } => self.on_promote(epoch, cx),
+            Message::HandOver(successor) => self.on_hand_over(successor, cx),
             Message::Known(configuration) => self.on_known(configuration, cx),
             Message::Lookup { request, key } => self.on_lookup(from, request, key, cx),
             Message::Fill { key, value, version, lease } => self.on_fill((key, value, version), lease, cx),

@@ -45,7 +45,7 @@ impl Server {
     pub(super) fn accepts_writes(&self, cx: Cx<'_, '_>) -> bool {
         let pings = cx.config().pings_in(cx.config().max_lag);
         let in_time = self.followers.values().filter(|follower| follower.silent <= pings).count() as u32;
-        in_time >= cx.config().min_replicas
+        in_time >= cx.config().min_replicas && self.handover.successor.is_none()
     }
 
     /// Answers when enough replicas have the write.

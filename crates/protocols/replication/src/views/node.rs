@@ -152,6 +152,7 @@ impl<L: Layout> Protocol for ViewNode<L> {
     const ABOUT: &'static str = L::ABOUT;
     const SOURCE: &'static str = L::SOURCE;
     const BUGS: &'static [PlantedBug] = L::BUGS;
+    const NODE_OPTIONS: Option<&'static [&'static str]> = Some(&["batch", "bugs", "ping", "raft", "snapshot_every"]);
     const FEATURE_SIGNS: &'static [(&'static str, &'static [&'static str])] = L::FEATURE_SIGNS;
     /// The servers neither vote nor change their members through the log: the view service decides.
     const INAPPLICABLE_CHECKS: &'static [&'static str] =

@@ -220,6 +220,7 @@ impl Protocol for ApStore {
         "the available side of CAP: every node answers, and registers, counters or sets converge";
     const SOURCE: &'static str = "Gilbert & Lynch 2002, section 3; Shapiro et al. 2011 (CRDTs), section 3";
     const BUGS: &'static [PlantedBug] = bugs::BUGS;
+    const NODE_OPTIONS: Option<&'static [&'static str]> = Some(&["bugs", "gossip", "push"]);
     const INAPPLICABLE_CHECKS: &'static [&'static str] = &log_checks_and::<{ LOG_CHECKS + 4 }>(&[
         "dependencies-first",
         "session-tokens",
@@ -250,6 +251,12 @@ impl Protocol for ApStore {
 
     fn bugs(config: &Config) -> Vec<BugCount> {
         config.bugs.counts()
+    }
+
+    fn mixed_configuration(config: &Config) -> Option<serde_json::Value> {
+        let mut described = Self::configuration(config)?;
+        described["store_design"].take();
+        Some(described)
     }
 
     fn check_config(config: &Config, _: u32) -> Result<(), (&'static str, String)> {

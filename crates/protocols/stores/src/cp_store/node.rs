@@ -7,8 +7,8 @@ use serde::{Deserialize, Serialize};
 use serde_json::json;
 use splitbrain_consensus::raft::{self, Change, Disk, Raft, Reads, Timer};
 use splitbrain_core::node::{
-    BugCount, Bugs, Context, Deadline, Delays, Feature, Hosts, Nanos, Need, Node, NodeId, NotDurable, Outcome,
-    PlantedBug, Protocol, RequestId, Requires, schema_of,
+    BugCount, Bugs, Context, Deadline, Delays, Feature, Harness, Hosts, Leaders, Nanos, Need, Node, NodeId, NotDurable,
+    Outcome, PlantedBug, Protocol, RequestId, Requires, schema_of,
 };
 use splitbrain_families::replicated_log::LogFact;
 use splitbrain_families::store;
@@ -240,6 +240,7 @@ impl Protocol for CpStore {
         "the consistent side of CAP: registers on Raft, which a minority can neither read nor write";
     const SOURCE: &'static str = "Gilbert & Lynch 2002, section 3; Ongaro & Ousterhout 2014, section 8";
     const BUGS: &'static [PlantedBug] = bugs::BUGS;
+    const NODE_OPTIONS: Option<&'static [&'static str]> = Some(&["bugs", "raft"]);
     const NOT_EXPLORED: Option<&'static str> =
         Some("its guarantee concerns whole histories, and the search keeps only states; explore `raft` instead");
     const INAPPLICABLE_CHECKS: &'static [&'static str] = &[
@@ -276,6 +277,16 @@ impl Protocol for CpStore {
     fn bugs(config: &Config) -> Vec<BugCount> {
         let of_raft = Raft::bugs(&config.raft).into_iter().map(|bug| bug.of_part("raft"));
         config.bugs.counts().into_iter().chain(of_raft).collect()
+    }
+
+    fn mixed_configuration(config: &Config) -> Option<serde_json::Value> {
+        let mut described = Self::configuration(config)?;
+        described["store_design"].take();
+        Some(described)
+    }
+
+    fn harness(_: &Config, nodes: u32) -> Harness {
+        Leaders::elected(nodes).into()
     }
 
     fn check_config(config: &Config, nodes: u32) -> Result<(), (&'static str, String)> {

@@ -9,7 +9,8 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use splitbrain_consensus::raft::Reads;
 use splitbrain_core::node::{
-    BugCount, Bugs, Deadline, Delays, Feature, FinalReads, Nanos, Need, NodeId, PlantedBug, Protocol, Span, schema_of,
+    BugCount, Bugs, Deadline, Delays, Feature, FinalReads, Harness, Leaders, Nanos, Need, Node, NodeId, PlantedBug,
+    Protocol, Span, schema_of,
 };
 use splitbrain_parts::features::{lost_node, other_settings};
 use splitbrain_parts::quorum::majority;
@@ -174,6 +175,8 @@ impl Protocol for ModelStore {
     const SOURCE: &'static str =
         "Attiya, Bar-Noy & Dolev 1995; Lloyd et al. 2011; Terry et al. 1994; Lipton & Sandberg 1988";
     const BUGS: &'static [PlantedBug] = bugs::BUGS;
+    const NODE_OPTIONS: Option<&'static [&'static str]> =
+        Some(&["bugs", "eventual.bugs", "eventual.gossip", "eventual.push", "log", "retry"]);
     const NOT_EXPLORED: Option<&'static str> =
         Some("consistency models concern whole histories, and the search keeps only states");
     /// The members of the log never change.
@@ -233,6 +236,16 @@ impl Protocol for ModelStore {
         let log = CpStore::bugs(&config.log).into_iter().map(|bug| bug.of_part("log"));
         let eventual = ApStore::bugs(&config.eventual).into_iter().map(|bug| bug.of_part("eventual"));
         config.bugs.counts().into_iter().chain(log).chain(eventual).collect()
+    }
+
+    fn mixed_configuration(config: &Config) -> Option<serde_json::Value> {
+        let mut described = Self::configuration(config)?;
+        described["store_design"].take();
+        Some(described)
+    }
+
+    fn harness(config: &Config, nodes: u32) -> Harness {
+        matches!(config.model, Model::LinearizableLog | Model::Sequential).then(|| Leaders::elected(nodes)).into()
     }
 
     fn check_config(config: &Config, nodes: u32) -> Result<(), (&'static str, String)> {

@@ -8,7 +8,7 @@ use serde::Serialize;
 use serde_json::{Map, Value};
 use splitbrain_core::node::{Family, Nanos, NodeId, RequestId};
 use splitbrain_core::spec::family::{FactRoles, FactShape, FamilySpec, Invariant, Leadership, facts};
-use splitbrain_families::replicated_log::LogFact;
+use splitbrain_families::replicated_log::{LogFact, ReplicatedLog};
 
 facts! {
     /// An event at a node.
@@ -263,6 +263,11 @@ impl FamilySpec for ChunkedFiles {
 
     fn leads(_: &FileFact) -> Option<Leadership> {
         None
+    }
+
+    fn leads_group(fact: &FileFact) -> Option<(u32, Leadership)> {
+        let FileFact::Logged { fact } = fact else { return None };
+        Some((0, ReplicatedLog::leads(fact)?))
     }
 
     fn reads_only(op: &Op) -> bool {

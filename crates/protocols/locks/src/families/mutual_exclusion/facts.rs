@@ -7,7 +7,7 @@ use serde::Serialize;
 use splitbrain_core::node::{Family, Nanos, RequestId};
 use splitbrain_core::spec::family::{FactRoles, FactShape, FamilySpec, Invariant, Leadership, facts, invariant};
 use splitbrain_core::spec::history_check::HistoryCheck;
-use splitbrain_families::replicated_log::LogFact;
+use splitbrain_families::replicated_log::{LogFact, ReplicatedLog};
 
 /// The problem: at most one client at a time changes what a lock protects.
 #[derive(Clone, Copy, Debug)]
@@ -314,6 +314,15 @@ impl FamilySpec for MutualExclusion {
     }
     fn leads(_: &LockFact) -> Option<Leadership> {
         None
+    }
+
+    fn leads_group(fact: &LockFact) -> Option<(u32, Leadership)> {
+        match fact {
+            LockFact::Logged { fact } => Some((0, ReplicatedLog::leads(fact)?)),
+            LockFact::Promoted { epoch } => Some((0, Leadership::Begins(*epoch))),
+            LockFact::Followed { epoch } => Some((0, Leadership::Ends(*epoch))),
+            _ => None,
+        }
     }
     fn reads_only(_: &Op) -> bool {
         false

@@ -6,7 +6,7 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 use splitbrain_core::node::{
-    BugCount, Context, Deadline, Delays, Feature, Nanos, Need, NodeId, NotDurable, PlantedBug, Stable,
+    BugCount, Context, Deadline, Delays, Feature, Leaders, Nanos, Need, NodeId, NotDurable, PlantedBug, Stable,
 };
 use std::fmt::Debug;
 use std::hash::Hash;
@@ -124,6 +124,8 @@ pub trait Locking: Clone + Debug + Eq + Hash + Sized + 'static {
     /// The planted bugs whose scenarios show the harm that they do. With one of them, the checks of single decisions
     /// count only if a scenario names them, because they would end the run before the harm.
     const SHOWN_BY_HARM: &'static [&'static str] = &[];
+    /// See [`Protocol::NODE_OPTIONS`](splitbrain_core::node::Protocol::NODE_OPTIONS).
+    const NODE_OPTIONS: Option<&'static [&'static str]> = None;
 
     /// The settings of the protocol.
     type Config: Clone + Serialize + DeserializeOwned + schemars::JsonSchema + Send + Sync;
@@ -149,6 +151,10 @@ pub trait Locking: Clone + Debug + Eq + Hash + Sized + 'static {
     fn unused_options(config: &Self::Config) -> Vec<(&'static str, &'static str)> {
         let _ = config;
         Vec::new()
+    }
+    /// Returns the lock servers if one of them leads.
+    fn leaders(config: &Self::Config) -> Option<Leaders> {
+        Self::REPLICATED.then(|| Leaders::elected(Self::shared(config).servers))
     }
     /// Returns the settings that all lock protocols share.
     fn shared(config: &Self::Config) -> Shared;

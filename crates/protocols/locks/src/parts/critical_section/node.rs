@@ -6,8 +6,8 @@ use crate::parts::critical_section::resource::fact_of;
 use crate::parts::critical_section::{Change, Disk, LockUser, Message, ResourceMessage, Role, Stage, Timer, View};
 use serde_json::json;
 use splitbrain_core::node::{
-    BugCount, Context, Deadline, Delays, Fact, Feature, Nanos, Need, Node, NodeId, NotDurable, Outcome, PlantedBug,
-    Protocol, Record, RequestId, Requires, SortedMap, SortedSet, StateConstraint, schema_of,
+    BugCount, Context, Deadline, Delays, Fact, Feature, Harness, Nanos, Need, Node, NodeId, NotDurable, Outcome,
+    PlantedBug, Protocol, Record, RequestId, Requires, SortedMap, SortedSet, StateConstraint, schema_of,
 };
 use std::cmp::Ordering;
 
@@ -126,6 +126,7 @@ impl<L: Locking> Protocol for LockUser<L> {
     const ABOUT: &'static str = L::ABOUT;
     const SOURCE: &'static str = L::SOURCE;
     const BUGS: &'static [PlantedBug] = L::BUGS;
+    const NODE_OPTIONS: Option<&'static [&'static str]> = L::NODE_OPTIONS;
     const SIZES: &'static [u32] = L::SIZES;
     const NOT_UNDER: &'static [&'static str] = L::NOT_UNDER;
     const SAFE_ONLY_IN_TIME: bool = L::SAFE_ONLY_IN_TIME;
@@ -143,6 +144,16 @@ impl<L: Locking> Protocol for LockUser<L> {
 
     fn bugs(config: &L::Config) -> Vec<BugCount> {
         L::bugs(config)
+    }
+
+    fn mixed_configuration(config: &L::Config) -> Option<serde_json::Value> {
+        let mut described = Self::configuration(config)?;
+        described["lease_terms"].take();
+        Some(described)
+    }
+
+    fn harness(config: &L::Config, _: u32) -> Harness {
+        L::leaders(config).into()
     }
 
     fn check_config(config: &L::Config, nodes: u32) -> Result<(), (&'static str, String)> {

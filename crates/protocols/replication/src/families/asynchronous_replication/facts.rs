@@ -207,6 +207,11 @@ facts! {
             /// The key.
             key: Key,
         },
+        /// An operator has ordered a sentinel to replace the master.
+        Ordered {
+            /// The epoch of the failover.
+            epoch: Epoch,
+        },
     }
 }
 

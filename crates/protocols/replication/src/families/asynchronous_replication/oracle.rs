@@ -195,6 +195,7 @@ impl ReplicationOracle {
                 self.heard_server(node, server, leads, position, results);
             }
             ReplicationFact::Suspected { epoch, master } => self.suspected(node, epoch, master, results),
+            ReplicationFact::Ordered { epoch } => self.ordered(node, epoch, results),
             ReplicationFact::Agreed { epoch } => self.agreed(node, epoch, results),
             ReplicationFact::HeardDown { sentinel, epoch } => self.heard_down(node, sentinel, epoch),
             ReplicationFact::Voted { epoch, candidate } => self.voted(node, epoch, candidate, results),

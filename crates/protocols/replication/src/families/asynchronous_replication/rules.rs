@@ -47,6 +47,8 @@ pub(super) struct Mechanisms {
     pub samples: u32,
     /// The duration of a lease. `None` if the cache accepts values without one.
     pub lease: Option<Nanos>,
+    /// The time at which an operator orders a failover.
+    pub planned_failover: Option<Nanos>,
 }
 
 /// What survives the crash of a server.

@@ -25,6 +25,8 @@ pub(super) struct Sentinel {
     voted: Option<Nanos>,
     /// The number of heartbeats since its last vote for which a quorum has agreed.
     idle: u64,
+    /// The epoch of the failover that an operator has ordered.
+    ordered: Option<Epoch>,
 }
 
 impl Sentinel {
@@ -118,6 +120,9 @@ impl ReplicationOracle {
 
     /// Checks that a sentinel confirms only its own suspicion.
     pub(super) fn agreed(&self, node: NodeId, epoch: Epoch, results: &mut CheckResults) {
+        if self.rules.mechanisms.is_none() {
+            return;
+        }
         results.require(place::DOWN_AFTER_SILENCE, self.suspects(node, epoch), || {
             format!("{node} agrees that the master of {epoch} is down, but it does not suspect that master")
         });
@@ -128,6 +133,18 @@ impl ReplicationOracle {
         if self.suspects(node, epoch) {
             self.sentinels.entry(node).or_default().agreeing.insert(other);
         }
+    }
+
+    /// Checks that the scenario has ordered a failover, and that its time has come.
+    pub(super) fn ordered(&mut self, node: NodeId, epoch: Epoch, results: &mut CheckResults) {
+        let Some(settings) = self.rules.mechanisms else { return };
+        results.require(place::FAILOVER_BY_QUORUM, settings.planned_failover.is_some(), || {
+            format!("{node} starts a planned failover in {epoch}, but nobody has ordered one")
+        });
+        not_before(settings.planned_failover.unwrap_or_default(), results, || {
+            format!("the planned failover of {node}")
+        });
+        self.sentinels.entry(node).or_default().ordered = Some(epoch);
     }
 
     /// Checks a vote. A vote for the sentinel itself starts a failover.
@@ -144,7 +161,7 @@ impl ReplicationOracle {
         });
 
         let sentinel = self.sentinels.entry(node).or_default();
-        if candidate == node {
+        if candidate == node && sentinel.ordered != Some(epoch) {
             let agreeing = sentinel.agreement();
             results.require(place::FAILOVER_BY_QUORUM, agreeing >= settings.quorum, || {
                 format!(
@@ -181,6 +198,7 @@ impl ReplicationOracle {
 
         let behind = settings.applications + u32::from(self.rules.is_cache);
         let sentinels = self.nodes.saturating_sub(self.rules.servers + behind);
+        let master = self.known_master(node).master;
         let sentinel = self.sentinels.entry(node).or_default();
         let votes =
             sentinel.candidacy.take().filter(|(own, _)| *own == epoch).map_or(0, |(_, voters)| voters.len() + 1);
@@ -190,7 +208,7 @@ impl ReplicationOracle {
             format!("{node} promoted {server} in {epoch} with {votes} of {sentinels} votes and a quorum of {quorum}")
         });
 
-        let is_best = is_best_choice(sentinel, server, &settings);
+        let is_best = is_best_choice(sentinel, server, (sentinel.ordered == Some(epoch)).then_some(master), &settings);
         results.check(
             place::MOST_RECENT_PROMOTED,
             is_best.map_err(|why| format!("in {epoch}, {node} promoted {server}, {why}")),
@@ -198,13 +216,19 @@ impl ReplicationOracle {
     }
 }
 
-/// Checks that a server answers the sentinel, and that no other server that answers has more recent data.
-fn is_best_choice(sentinel: &Sentinel, chosen: NodeId, settings: &Mechanisms) -> Result<(), String> {
+/// Checks that a server answers the sentinel, and that no other server that answers has more recent data. A planned
+/// failover does not consider the master that is `replaced`.
+fn is_best_choice(
+    sentinel: &Sentinel,
+    chosen: NodeId,
+    replaced: Option<NodeId>,
+    settings: &Mechanisms,
+) -> Result<(), String> {
     let down = settings.ticks_in(settings.down_after);
     let (silent, position) = sentinel.servers.get(&chosen).copied().unwrap_or_default();
     ensure(silent < down, || format!("which has not answered {down} heartbeats"))?;
 
-    for (other, (silent, theirs)) in sentinel.servers.iter() {
+    for (other, (silent, theirs)) in sentinel.servers.iter().filter(|(other, _)| Some(**other) != replaced) {
         ensure(*silent >= down || *theirs <= position, || {
             format!("which has {}, but {other} has {}", describe(position), describe(*theirs))
         })?;

@@ -180,6 +180,11 @@ impl FamilySpec for SharedObjects {
         None
     }
 
+    fn leads_group(fact: &ObjectFact) -> Option<(u32, Leadership)> {
+        let ObjectFact::Logged { fact } = fact else { return None };
+        Some((0, ReplicatedLog::leads(fact)?))
+    }
+
     fn reads_only(op: &Op) -> bool {
         op.action.reads_only()
     }

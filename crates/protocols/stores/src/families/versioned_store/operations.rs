@@ -240,7 +240,9 @@ impl VersionOracle {
         open.check_nothing_owed(node, request, results);
 
         let time = results.time().filter(|time| time.clocks_are_true);
-        if let (Some(time), Some(arrived), Some(steps)) = (time, self.requests[&request].arrived, self.rules.steps) {
+        if let (Some(time), Some(arrived), Some(steps)) =
+            (time, self.requests[&request].arrived, self.rules.timed_steps())
+        {
             results.require(Check::TimersOnTime as usize, time.now >= arrived + steps.timeout, || {
                 format!("{node} gave up waiting for {request} after {}", (time.now - arrived).rounded())
             });

@@ -76,7 +76,7 @@ impl VersionOracle {
         });
 
         // The fact follows a sync, so the timestamp lies between the request and now.
-        let time = results.time().filter(|time| time.clocks_are_true && self.rules.steps.is_some());
+        let time = results.time().filter(|time| time.clocks_are_true && self.rules.timed_steps().is_some());
         if let (Some(time), Some(arrived)) = (time, asked.arrived) {
             results.require(Check::TrueTimestamps as usize, (arrived..=time.now).contains(&version.time), || {
                 format!("{node} created {version} between {} and {}", arrived.rounded(), time.now.rounded())

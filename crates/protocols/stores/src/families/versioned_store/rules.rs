@@ -15,6 +15,9 @@ pub(super) struct Rules {
     pub writes: usize,
     pub sloppy: bool,
     reports_steps: bool,
+    /// Whether some nodes have another `timeout` or `anti_entropy`.
+    #[serde(default)]
+    timers_differ: bool,
     #[serde(skip)]
     pub steps: Option<Steps>,
 }
@@ -43,6 +46,11 @@ pub(super) struct Changes {
 }
 
 impl Rules {
+    /// Returns the options of the steps if their times hold for all nodes.
+    pub fn timed_steps(&self) -> Option<Steps> {
+        self.steps.filter(|_| !self.timers_differ)
+    }
+
     /// # Panics
     /// Panics if a key has the wrong type, or if a protocol with `reports_steps` lacks one.
     pub fn of(config: Option<&Value>) -> Self {

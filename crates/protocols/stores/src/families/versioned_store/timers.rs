@@ -46,7 +46,7 @@ impl Timers {
     }
 
     pub fn observe(&mut self, node: NodeId, fact: &VersionFact, rules: &Rules, results: &mut CheckResults) {
-        let Some(steps) = rules.steps else { return };
+        let Some(steps) = rules.timed_steps() else { return };
 
         // A clock that jumps back delays the timers that are set. A timer that is set after the jump overtakes them.
         if results.time().is_some_and(|time| !time.clocks_are_true) {

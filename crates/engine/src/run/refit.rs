@@ -1,0 +1,37 @@
+//! Changes to a node while it is down: an empty disk, and other settings.
+
+use crate::faults::declared::{Fault, RestartDisk};
+use crate::faults::plan::Window;
+use crate::run::event::{Event, PendingCrash};
+use crate::run::timed::TimedRun;
+use serde_json::Value;
+use splitbrain_core::node::NodeId;
+
+impl TimedRun<'_> {
+    /// Makes the changes that the occurrence of a crash declares. Returns whether there were any.
+    pub fn refit(&mut self, node: NodeId, by: usize) -> bool {
+        let fault = self.plan[by].fault;
+        let Fault::Crash(crash) = &self.setup.faults[fault] else { return false };
+
+        let is_emptied = crash.disk == RestartDisk::Empty && self.may_lose(fault, node);
+        if is_emptied {
+            self.nodes.empty_disk(node, &mut self.cluster);
+        }
+        let change = Value::Object(crash.config.clone()).to_string();
+        let is_changed = !crash.config.is_empty() && self.nodes.configure(node, &change, &mut self.cluster);
+        is_emptied || is_changed
+    }
+
+    /// Handles a crash of a node that is already down. A node that had halted on a damaged disk starts with a new one.
+    pub fn refit_while_down(&mut self, node: NodeId, crash: PendingCrash) {
+        let had_halted = self.cluster.slots[node.index()].halted;
+        if !self.refit(node, crash.by) {
+            return;
+        }
+        self.transport.effective.push(crash.by);
+        if had_halted && let Window::For(length) = crash.length {
+            let restart = Event::Restart { node, boot: self.cluster.boot(node), crash: None };
+            self.transport.queue.push(self.cluster.now + length, restart);
+        }
+    }
+}

@@ -1,0 +1,18 @@
+//! Describes the roles of the nodes for faults and reports.
+
+use splitbrain_core::node::{Harness, Leaders, NodeId};
+use splitbrain_families::atomic_commit::Site;
+
+/// Describes a cluster in which the nodes from the index `first` on are the sites.
+pub(crate) fn with_sites_from(first: u32, nodes: u32) -> Harness {
+    let mut harness = Harness::default();
+    harness.aliases = (first..nodes).map(|node| (NodeId::new(node), Site(node - first).to_string())).collect();
+    harness
+}
+
+/// Describes a cluster in which the first node coordinates and all others are sites.
+pub(crate) fn with_coordinator(nodes: u32) -> Harness {
+    let mut harness = with_sites_from(1, nodes);
+    harness.leaders = Some(Leaders::appointed(NodeId::new(0), nodes));
+    harness
+}

@@ -1,0 +1,100 @@
+//! Condenses a long run: leaves out the steps that only repeat an earlier one, and finds the cycle of a stall.
+//!
+//! Two steps are of one kind if they have the same kinds of messages, timers, records and facts, whatever their nodes
+//! and numbers are.
+
+use crate::trace;
+use splitbrain_core::compact::{CompactSort, Lookup};
+use splitbrain_core::node::{Nanos, NodeId, SortedMap, SortedSet};
+use splitbrain_engine::observe::trace::{Line, TraceEvent};
+
+/// The maximum number of faults that are listed although they repeat an earlier one.
+const FAULTS_MAX: usize = 20;
+
+/// Returns the steps of each kind, as the indexes of their first lines.
+fn kinds(lines: &[Line]) -> Vec<Vec<usize>> {
+    let (mut kinds, mut places) = (Vec::new(), Lookup::new());
+    let mut begin = 0;
+    for step in lines.chunk_by(|_, next| !trace::begins_step(&next.what)) {
+        let events: SortedSet<String> = step.iter().filter_map(|line| kind_of(&line.what)).collect();
+        let place = *places.entry(events.into_iter().collect::<Vec<_>>()).or_insert(kinds.len());
+        if place == kinds.len() {
+            kinds.push(Vec::new());
+        }
+        kinds[place].push(begin);
+        begin += step.len();
+    }
+    kinds
+}
+
+/// Returns the words of an event that matter. Returns `None` for an event that says nothing about its step.
+pub(crate) fn kind_of(what: &TraceEvent) -> Option<String> {
+    let variants = |word: &str| word.starts_with(char::is_uppercase) || ["true", "false"].contains(&word);
+    Some(match what {
+        TraceEvent::Chose { .. } => return None,
+        TraceEvent::Delivered { text, .. } => words("receives", text, variants),
+        TraceEvent::Sent { text, .. } => words("sends", text, variants),
+        TraceEvent::Wrote { record, .. } => words("writes", record, variants),
+        TraceEvent::Fact { fact } => words("fact", fact, variants),
+        TraceEvent::Changed { after, .. } => words("becomes", after.split(' ').next().unwrap_or(after), |_| true),
+        TraceEvent::Begun { .. } => "begins".to_owned(),
+        TraceEvent::Requested { .. } => "is asked".to_owned(),
+        TraceEvent::Answered { .. } | TraceEvent::Replied { done: true, .. } => "done".to_owned(),
+        TraceEvent::Undelivered { why, .. } => (*why).to_owned(),
+        _ => words("", &trace::words(what), |_| true),
+    })
+}
+
+/// Returns the words of a text that have no digits and that `matters` accepts, each once.
+fn words(label: &str, text: &str, matters: fn(&str) -> bool) -> String {
+    let all = text.split(|c: char| !c.is_alphanumeric() && c != '_');
+    let chosen: SortedSet<&str> = all.filter(|word| !word.contains(char::is_numeric) && matters(word)).collect();
+    format!("{label}: {}", chosen.into_iter().collect::<Vec<_>>().join(" "))
+}
+
+/// Returns the latest faults, and the first step of each kind: in the cluster, and at the `suspect`. Returns all steps
+/// of a kind that occurs at most `rare` times.
+pub(crate) fn without_repeats(lines: &[Line], suspect: Option<NodeId>, rare: usize) -> Vec<usize> {
+    let faults = (0..lines.len()).rev().filter(|place| is_fault(&lines[*place].what));
+    let mut chosen: SortedSet<usize> = faults.take(FAULTS_MAX).collect();
+    for steps in kinds(lines) {
+        chosen.extend(steps[..if steps.len() <= rare { steps.len() } else { 1 }].iter().copied());
+        chosen.extend(steps.into_iter().find(|step| suspect.is_some() && lines[*step].node == suspect));
+    }
+    chosen.into_iter().collect()
+}
+
+/// Returns the last round of the steps that go on from the time `since` until the end: one step for each kind and each
+/// node that causes it. A step goes on if it occurs in each of the last two thirds of that time.
+pub(crate) fn cycle(lines: &[Line], since: Nanos) -> Vec<usize> {
+    let end = lines.last().map_or(since, |line| line.time);
+    let third = Nanos(end.saturating_sub(since).0 / 3);
+    let is_in_middle = |step: &usize| (end - third * 2..end - third).contains(&lines[*step].time);
+
+    let mut cycle = Vec::new();
+    for steps in kinds(lines) {
+        let mut by_cause: SortedMap<Option<NodeId>, Vec<usize>> = SortedMap::new();
+        for step in steps {
+            let cause =
+                if let TraceEvent::Delivered { from, .. } = lines[step].what { Some(from) } else { lines[step].node };
+            by_cause.entry(cause).or_default().push(step);
+        }
+        for steps in by_cause.values().filter(|steps| steps.iter().any(is_in_middle)) {
+            cycle.extend(steps.last().filter(|last| lines[**last].time >= end - third));
+        }
+    }
+    cycle.compact_sort();
+    cycle
+}
+
+pub(crate) fn is_fault(what: &TraceEvent) -> bool {
+    matches!(
+        what,
+        TraceEvent::Started
+            | TraceEvent::Crashed { .. }
+            | TraceEvent::Links { .. }
+            | TraceEvent::Fault { .. }
+            | TraceEvent::DiskEmptied
+            | TraceEvent::Configured { .. }
+    )
+}

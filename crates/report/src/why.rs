@@ -1,0 +1,180 @@
+//! Chooses the steps that explain a failure, for `trace --why` and `shrink`.
+
+use crate::causes::story;
+use crate::repeats::{cycle, is_fault, kind_of, without_repeats};
+use crate::trace;
+use splitbrain_core::compact::Lookup;
+use splitbrain_core::node::{Nanos, NodeId, SortedSet};
+use splitbrain_engine::observe::summary::{Ending, Summary};
+use splitbrain_engine::observe::trace::{Line, Recording, TraceEvent};
+use splitbrain_scenario::{Expect, Finished, Runnable, broken_bounds};
+use splitbrain_search::shrink::{Needed, needed_steps};
+use std::sync::atomic::AtomicBool;
+
+/// The steps that explain a failure, each as the index of its first line in the trace.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Explanation {
+    /// The steps that lead to the failure.
+    pub steps: Vec<usize>,
+    /// The steps that then repeat, if the cluster has stalled or has served no client for too long.
+    pub cycle: Option<Vec<usize>>,
+}
+
+/// The limits that a cluster breaks by standing still for a while.
+const PAUSES: [&str; 2] = ["unavailable-at-most", "leader-within"];
+
+/// A kind of step that occurs at most this often is no routine.
+const RARE: usize = 3;
+
+/// The maximum number of lines in a schedule of which every step is shown, as after `shrink`.
+const SCHEDULE_MAX: usize = 1000;
+
+/// The number of steps that `trace --why` may play to find out which ones are needed.
+pub const BUDGET: u64 = 3_000_000;
+
+impl Explanation {
+    /// Explains the failure of a recorded run from `seed`. Returns `None` if it does not fail. See [`needed_steps`] for
+    /// the other parameters.
+    pub fn of(
+        ready: &dyn Runnable,
+        (seed, finished): (u64, &Finished),
+        budget: u64,
+        interrupted: &AtomicBool,
+        progress: &mut dyn FnMut(usize),
+    ) -> Option<Self> {
+        let (recording, file) = (finished.recording.as_ref()?, &ready.scenario().file);
+        let check = failed_check(&finished.summary, &file.expect)?;
+        if file.schedule.as_ref().is_some_and(|lines| lines.len() <= SCHEDULE_MAX) {
+            return Some(Explanation::by_all_steps(recording));
+        }
+
+        // The steps of an external program are too slow to play them thousands of times, and their logs seldom repeat.
+        let needed = match ready.is_external() {
+            true => Some(story(recording)).filter(|story| !story.is_empty()),
+            false => needed_steps(ready, (seed, finished), budget, interrupted, progress)
+                .map(|needed| in_whole_run(recording, &needed)),
+        };
+        Some(match needed {
+            Some(needed) => Explanation::of_steps(needed.into_iter().chain(story(recording))),
+            None => Explanation::by_condensing(finished, recording, check),
+        })
+    }
+
+    /// Lists every step of a short run.
+    fn by_all_steps(recording: &Recording) -> Self {
+        Explanation::of_steps(
+            (0..recording.lines.len()).filter(|line| trace::begins_step(&recording.lines[*line].what)),
+        )
+    }
+
+    /// Explains a failure of `check` that no schedule repeats, by leaving out the repetitions in the run.
+    pub fn by_condensing(finished: &Finished, recording: &Recording, check: &str) -> Self {
+        let lines = &recording.lines[..];
+        let pause = match finished.summary.ending {
+            Ending::Stalled(_) => Some((time_of_last_change(lines), lines.len())),
+            _ if PAUSES.contains(&check) => longest_pause(lines),
+            _ => None,
+        };
+        let Some((since, end)) = pause else {
+            return Explanation::of_steps(without_repeats(lines, None, RARE).into_iter().chain(story(recording)));
+        };
+
+        let cycle = cycle(&lines[..end], since);
+        // A reason such as "n4 keeps a copy" begins with the node that has left something undone.
+        let suspect = match &finished.summary.ending {
+            Ending::Stalled(reasons) => reasons.first().and_then(|reason| reason.split(' ').next()?.parse().ok()),
+            _ => None,
+        };
+        let steps =
+            without_repeats(&lines[..end], suspect, 1).into_iter().filter(|step| !cycle.contains(step)).collect();
+        Explanation { steps, cycle: Some(cycle) }
+    }
+
+    fn of_steps(steps: impl IntoIterator<Item = usize>) -> Self {
+        Explanation { steps: steps.into_iter().collect::<SortedSet<_>>().into_iter().collect(), cycle: None }
+    }
+
+    /// Returns the lines of the steps that lead to the failure, with the violation.
+    pub fn lines<'r>(&self, recording: &'r Recording) -> Vec<&'r Line> {
+        let violation = recording.lines.iter().rposition(|line| matches!(line.what, TraceEvent::Violated { .. }));
+        let missing = violation.filter(|line| !self.steps.contains(line));
+        lines_of(recording, &[&self.steps[..], missing.as_slice()].concat())
+    }
+
+    /// Returns the lines of the cycle, if there is one.
+    pub fn lines_of_cycle<'r>(&self, recording: &'r Recording) -> Option<Vec<&'r Line>> {
+        self.cycle.as_ref().map(|cycle| lines_of(recording, cycle))
+    }
+
+    /// Returns the sentence that introduces the cycle.
+    pub fn about_cycle(&self) -> &'static str {
+        match self.cycle.as_deref() {
+            Some([]) | None => "then no step repeats: everything waits",
+            Some(_) => "then steps like these repeat without progress",
+        }
+    }
+}
+
+/// Returns the needed steps as steps of the whole run.
+///
+/// Without the other steps, a node may do something earlier or later than it really did, such as truncating its log.
+/// The nearest steps in which it really did so are then listed too.
+fn in_whole_run(recording: &Recording, needed: &Needed) -> Vec<usize> {
+    let changes = |recording: &Recording, step: usize| -> Vec<String> {
+        let lines = lines_of(recording, &[step]).into_iter();
+        let changes = lines.filter(|line| matches!(line.what, TraceEvent::Wrote { .. } | TraceEvent::Fact { .. }));
+        changes.filter_map(|line| kind_of(&line.what)).collect()
+    };
+    let mut doing: Lookup<(Option<NodeId>, String), Vec<usize>> = Lookup::new();
+    for step in Explanation::by_all_steps(recording).steps {
+        for change in changes(recording, step) {
+            doing.entry((recording.lines[step].node, change)).or_default().push(step);
+        }
+    }
+
+    let mut steps = Vec::new();
+    for (step, alone) in needed.lines.iter().copied() {
+        steps.push(step);
+        for change in changes(&needed.alone, alone) {
+            let Some(real) = doing.get(&(recording.lines[step].node, change)) else { continue };
+            if let Err(next) = real.binary_search(&step) {
+                steps.extend(&real[next.saturating_sub(1)..real.len().min(next + 1)]);
+            }
+        }
+    }
+    steps
+}
+
+/// Returns the name of the check or limit that a run has failed, or `stalled`.
+fn failed_check(summary: &Summary, expect: &Expect) -> Option<&'static str> {
+    match &summary.ending {
+        Ending::Violated(violation) => Some(violation.invariant),
+        Ending::Stalled(_) => Some("stalled"),
+        Ending::Completed => broken_bounds(summary, expect).first().map(|(key, _)| *key),
+        Ending::Undecided(_) | Ending::Unplayable(_) => None,
+    }
+}
+
+fn lines_of<'r>(recording: &'r Recording, steps: &[usize]) -> Vec<&'r Line> {
+    let mut lines = Vec::new();
+    for begin in steps {
+        lines.push(&recording.lines[*begin]);
+        lines.extend(recording.lines[begin + 1..].iter().take_while(|line| !trace::begins_step(&line.what)));
+    }
+    lines
+}
+
+/// Returns the time of the last fault, or of the last answer to a client.
+fn time_of_last_change(lines: &[Line]) -> Nanos {
+    let last = lines.iter().rfind(|line| is_fault(&line.what) || matches!(line.what, TraceEvent::Answered { .. }));
+    last.map_or(Nanos::ZERO, |line| line.time)
+}
+
+/// Returns the start of the longest time without an answer to a client, and the index of the line that ends it.
+fn longest_pause(lines: &[Line]) -> Option<(Nanos, usize)> {
+    let is_answer = |line: &usize| matches!(lines[*line].what, TraceEvent::Answered { .. });
+    let ends: Vec<usize> =
+        [0].into_iter().chain((0..lines.len()).filter(is_answer)).chain(lines.len().checked_sub(1)).collect();
+    let longest = ends.windows(2).max_by_key(|pair| lines[pair[1]].time - lines[pair[0]].time)?;
+    Some((lines[longest[0]].time, longest[1]))
+}
