@@ -341,3 +341,23 @@ fn a_profile_shows_its_charts_limits_and_commands() {
     has("command", "<img src=x>.json' --seed ");
     has("csv", "worst_seed,command");
 }
+
+#[test]
+#[ignore = "needs Chromium"]
+fn the_page_says_that_it_loads_and_then_names_what_happened() {
+    let bug = page("two-phase-commit/bugs/forgets-after-one-ack", "loading.html");
+    assert!(std::fs::read_to_string(&bug).unwrap().contains(">Loading the run…<"));
+    let shown = evaluate(&bug, r##"return [texts("#verdict")[0], app.run.about.aliases.n3];"##);
+    assert!(shown[0].as_str().unwrap().starts_with("violated, as expected: ") && shown[1] == "s2", "{shown}");
+
+    let sides = page("incidents/redis-clients-on-both-sides", "sides.html");
+    assert_eq!(evaluate(&sides, "return app.run.spans.find((span) => span.clients).clients.length;"), 4);
+    for (incident, text) in [("etcd-empty-disk", "an empty one"), ("cockroach-deaf-leader-prevented", "other settings")]
+    {
+        let script = r##"app.select(0); const seen = [];
+            for (let count = 0; count < 4; count++) { press("x"); seen.push(...texts("#step li")); }
+            return seen.join();"##;
+        let shown = evaluate(&page(&format!("incidents/{incident}"), "refit.html"), script);
+        assert!(shown.as_str().unwrap().contains(text), "{shown}");
+    }
+}

@@ -109,3 +109,55 @@ fn a_rare_failure_shrinks_from_its_own_seed() {
     assert!(ran.value("now").contains(" 1 client,"), "{}{}", ran.out, ran.err);
     assert_eq!(splitbrain(&["run", &path]).code, 0, "{}", ran.out);
 }
+
+/// Returns the steps in the report of `shrink`, each with its number.
+fn numbered(report: &str) -> Vec<(u64, String)> {
+    let step = |line: &str| {
+        let (number, text) = line.trim_start().split_once("  ")?;
+        Some((number.parse().ok()?, text.split_whitespace().collect::<Vec<_>>().join(" ")))
+    };
+    report.lines().filter_map(step).collect()
+}
+
+#[test]
+fn steps_and_nodes_have_the_same_names_as_in_the_trace() {
+    for (name, names) in
+        [("two-phase-commit/bugs/forgets-after-one-ack", true), ("raft/bugs/identical-timeouts", false)]
+    {
+        let path = out("numbered.json");
+        let shrunk = splitbrain(&["shrink", name, "--out", &path]);
+        let trace = splitbrain(&["trace", &path, "--why"]).out;
+        let lines: Vec<String> =
+            trace.lines().map(|line| line.split_whitespace().collect::<Vec<_>>().join(" ")).collect();
+
+        let steps = numbered(&shrunk.out);
+        assert!(steps.len() > 5, "{}", shrunk.out);
+        for (number, text) in steps {
+            assert!(lines.iter().any(|line| line.ends_with(&format!(" {number} {text}"))), "{number} {text}: {trace}");
+        }
+        assert_eq!([&shrunk.out, &trace].map(|text| text.contains("s1 is n2, s2 is n3")), [names; 2]);
+    }
+}
+
+#[test]
+fn a_stall_shrinks_to_a_prefix_and_a_cycle() {
+    let shrunk = splitbrain(&["shrink", "hash-table/bugs/evicted-keeps-copies", "--json"]).json();
+    let [steps, prefix, cycle] = ["steps", "prefix", "cycle"].map(|key| shrunk[key].as_u64().unwrap());
+    assert!(steps > 10_000 && prefix <= 60 && (1..=40).contains(&cycle), "{steps}, {prefix}, {cycle}");
+
+    let why = splitbrain(&["trace", "raft/bugs/identical-timeouts", "--why"]);
+    let (_, cycle) = why.out.split_once("then steps like these repeat without progress").unwrap();
+    assert!(cycle.contains("election timer fires") && cycle.contains("granted: false"), "{cycle}");
+}
+
+/// Without the answers of the backends, a correct balancer also sends everything to one of them.
+#[test]
+fn a_shrunk_failure_needs_its_bug() {
+    for bug in ["load-balancer/bugs/ties-go-to-first", "compare-and-swap-lock/bugs/outdated-kept"] {
+        let path = out("needs-bug.json");
+        let shrunk = splitbrain(&["shrink", bug, "--out", &path, "--json"]).json();
+        let lenient = if shrunk["file"].get("schedule").is_some() { "lenient=true" } else { "lenient=false" };
+        let fixed = splitbrain(&["run", &path, "--set", "config.bugs=[]", "--set", "expect={}", "--set", lenient]);
+        assert!(!fixed.value("verdict").starts_with("violated"), "{bug}: {}", fixed.out);
+    }
+}

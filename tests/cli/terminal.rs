@@ -1,7 +1,7 @@
 //! Tests closed pipes, full outputs and interrupts.
 #![cfg(unix)]
 
-use crate::{LEADER_CRASH, Ran, VOTE_NOT_PERSISTED, file, folder, program, raft, splitbrain};
+use crate::{LEADER_CRASH, Ran, TWO_LEADERS, VOTE_NOT_PERSISTED, file, folder, program, raft, splitbrain};
 use std::fs::{File, OpenOptions};
 use std::io::{BufRead, BufReader, Read, Write};
 use std::process::{Child, Command, Stdio};
@@ -135,6 +135,13 @@ fn an_interrupted_hunt_does_not_pass() {
     let ran = interrupt(start(&["hunt", "raft", "--seeds", "0..1000000000", "--jobs", "1"]), "INT");
     assert_eq!((ran.code, ran.value("verdict")), (130, "undecided"), "{}", ran.out);
     assert!(!ran.out.contains("pass") && ran.out.contains("interrupted"), "{}", ran.out);
+}
+
+#[test]
+fn an_interrupted_search_for_the_cause_draws_no_conclusion() {
+    let ran = interrupt(start(&["cause", TWO_LEADERS, "--futures", "5000", "--jobs", "1", "--json"]), "INT");
+    assert_eq!((ran.code, &ran.json()["interrupted"]), (130, &true.into()), "{}", ran.err);
+    assert!(ran.json()["conclusion"].as_str().unwrap().contains("interrupted"), "{}", ran.out);
 }
 
 /// Two signals in quick succession, as terminals and supervisors send them, count as one. A later signal ends the

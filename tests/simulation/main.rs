@@ -27,3 +27,4 @@ mod sabotage;
 mod scenarios;
 mod silent;
 mod swarm;
+mod why;
