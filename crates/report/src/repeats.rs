@@ -52,14 +52,13 @@ fn words(label: &str, text: &str, matters: fn(&str) -> bool) -> String {
     format!("{label}: {}", chosen.into_iter().collect::<Vec<_>>().join(" "))
 }
 
-/// Returns the latest faults, and the first step of each kind: in the cluster, and at the `suspect`. Returns all steps
-/// of a kind that occurs at most `rare` times.
-pub(crate) fn without_repeats(lines: &[Line], suspect: Option<NodeId>, rare: usize) -> Vec<usize> {
+/// Returns the latest faults, the first step of each kind, and the first one of each kind that `is_suspect` selects.
+pub(crate) fn without_repeats(lines: &[Line], is_suspect: &dyn Fn(&Line) -> bool) -> Vec<usize> {
     let faults = (0..lines.len()).rev().filter(|place| is_fault(&lines[*place].what));
     let mut chosen: SortedSet<usize> = faults.take(FAULTS_MAX).collect();
     for steps in kinds(lines) {
-        chosen.extend(steps[..if steps.len() <= rare { steps.len() } else { 1 }].iter().copied());
-        chosen.extend(steps.into_iter().find(|step| suspect.is_some() && lines[*step].node == suspect));
+        chosen.insert(steps[0]);
+        chosen.extend(steps.into_iter().find(|step| is_suspect(&lines[*step])));
     }
     chosen.into_iter().collect()
 }

@@ -23,9 +23,6 @@ pub struct Explanation {
 /// The limits that a cluster breaks by standing still for a while.
 const PAUSES: [&str; 2] = ["unavailable-at-most", "leader-within"];
 
-/// A kind of step that occurs at most this often is no routine.
-const RARE: usize = 3;
-
 /// The maximum number of lines in a schedule of which every step is shown, as after `shrink`.
 const SCHEDULE_MAX: usize = 1000;
 
@@ -76,7 +73,10 @@ impl Explanation {
             _ => None,
         };
         let Some((since, end)) = pause else {
-            return Explanation::of_steps(without_repeats(lines, None, RARE).into_iter().chain(story(recording)));
+            // What is right at the start can be wrong after a fault, such as a vote while there is a leader.
+            let fault = lines.iter().find(|line| line.time > Nanos::ZERO && is_fault(&line.what));
+            let is_later = |line: &Line| fault.is_some_and(|fault| line.time >= fault.time);
+            return Explanation::of_steps(without_repeats(lines, &is_later).into_iter().chain(story(recording)));
         };
 
         let cycle = cycle(&lines[..end], since);
@@ -85,8 +85,10 @@ impl Explanation {
             Ending::Stalled(reasons) => reasons.first().and_then(|reason| reason.split(' ').next()?.parse().ok()),
             _ => None,
         };
-        let steps =
-            without_repeats(&lines[..end], suspect, 1).into_iter().filter(|step| !cycle.contains(step)).collect();
+        let steps = without_repeats(&lines[..end], &|line| suspect.is_some() && line.node == suspect)
+            .into_iter()
+            .filter(|step| !cycle.contains(step))
+            .collect();
         Explanation { steps, cycle: Some(cycle) }
     }
 
