@@ -4,7 +4,7 @@ use crate::causes::story;
 use crate::repeats::{cycle, is_fault, kind_of, without_repeats};
 use crate::trace;
 use splitbrain_core::compact::Lookup;
-use splitbrain_core::node::{Nanos, NodeId, SortedSet};
+use splitbrain_core::node::{Nanos, NodeId, SortedMap, SortedSet};
 use splitbrain_engine::observe::summary::{Ending, Summary};
 use splitbrain_engine::observe::trace::{Line, Recording, TraceEvent};
 use splitbrain_scenario::{Expect, Finished, Runnable, broken_bounds};
@@ -143,6 +143,38 @@ fn in_whole_run(recording: &Recording, needed: &Needed) -> Vec<usize> {
                 steps.extend(&real[next.saturating_sub(1)..real.len().min(next + 1)]);
             }
         }
+    }
+    steps.extend(earlier_duplicates(&recording.lines, needed));
+    steps
+}
+
+/// If the failure needs a message twice, it may really have come from another duplicate that has the same effect.
+/// Returns the last few duplicates of that kind which the node has received, each with its original.
+fn earlier_duplicates(lines: &[Line], needed: &Needed) -> Vec<usize> {
+    const DUPLICATES_MAX: usize = 3;
+    let message = |step: usize| match &lines[step].what {
+        TraceEvent::Delivered { from, text, .. } => Some((lines[step].node, *from, text)),
+        _ => None,
+    };
+
+    let (mut seen, mut kinds) = (SortedSet::new(), SortedMap::new());
+    for (step, _) in &needed.lines {
+        if message(*step).is_some_and(|message| !seen.insert(message)) {
+            kinds.insert((lines[*step].node, kind_of(&lines[*step].what)), *step);
+        }
+    }
+
+    let mut steps = Vec::new();
+    for ((node, kind), last) in kinds {
+        let (mut originals, mut pairs) = (SortedMap::new(), Vec::new());
+        for step in (0..last).filter(|step| lines[*step].node == node) {
+            let Some(message) = message(step) else { continue };
+            let original = *originals.entry(message).or_insert(step);
+            if original != step && kind_of(&lines[step].what) == kind {
+                pairs.push([original, step]);
+            }
+        }
+        steps.extend(pairs.into_iter().rev().take(DUPLICATES_MAX).flatten());
     }
     steps
 }
