@@ -304,6 +304,25 @@ impl ScenarioFile {
         (file != *self).then_some(file)
     }
 
+    /// Returns the settings of single nodes and those that restarts change, each with its key in the scenario.
+    pub(crate) fn changes_of_config(&self) -> Vec<(String, &serde_json::Map<String, serde_json::Value>)> {
+        let mut changes: Vec<_> =
+            self.node_config.iter().map(|(node, keys)| (format!("node_config.{node}"), keys)).collect();
+        for (place, fault) in self.faults.iter().enumerate() {
+            if let Fault::Crash(crash) = fault {
+                changes.push((format!("faults[{place}].crash.config"), &crash.config));
+            }
+        }
+        changes
+    }
+
+    /// Returns the keys of `config` in which nodes may differ, except for planted bugs.
+    #[doc(hidden)]
+    pub fn keys_of_single_nodes(&self) -> Vec<&str> {
+        let keys = self.changes_of_config().into_iter().flat_map(|(_, keys)| keys.keys());
+        keys.map(String::as_str).filter(|key| *key != "bugs").collect()
+    }
+
     pub fn add_fault(&mut self, fault: &serde_json::Value) -> serde_json::Result<()> {
         self.faults.push(read(fault).map_err(ReadError::into_inner)?);
         self.expect.forget_as_written();

@@ -98,7 +98,9 @@ impl Swarm {
         let plan = self.scenario.file.plan.as_deref();
         // A scenario without a plan lists exactly the faults that it wants.
         let keeps_faults = move |feature: &Feature| plan.is_some() || feature.scenario.get("faults").is_none();
-        self.choices.features.iter().filter(move |feature| feature.fits(plan) && keeps_faults(feature))
+        let own = self.scenario.file.keys_of_single_nodes();
+        let fits = move |feature: &Feature| feature.fits(plan) && keeps_faults(feature) && allows(feature, &own);
+        self.choices.features.iter().filter(move |feature| fits(feature))
     }
 
     /// Draws the scenario for a seed with one of its features left out. Returns `None` if the rest is invalid.
@@ -254,6 +256,13 @@ impl Seeded for Swarm {
     fn find_parting(&self, seed: u64) -> Option<Parting> {
         self.draw(seed).find_parting(seed)
     }
+}
+
+/// Returns whether a feature keeps its guarantees if single nodes have their own values for these keys of `config`. One
+/// that relies on clocks, such as a lease, also relies on equal timeouts.
+fn allows(feature: &Feature, keys: &[&str]) -> bool {
+    let relies_on_clocks = feature.not_under.contains(&"skew-one");
+    keys.iter().all(|key| !relies_on_clocks && feature.scenario["config"].get(key).is_none())
 }
 
 /// Returns a copy of a scenario with another value at a path.

@@ -10,6 +10,10 @@ use splitbrain_core::node::{BugCount, Nanos, NodeId};
 use splitbrain_core::spec::sometimes::Sometimes;
 use std::fmt;
 
+/// The beginning of the reason for a stall that no protocol could avoid.
+#[doc(hidden)]
+pub const TOO_FEW: &str = "too few nodes";
+
 /// The ending of a run, before the scenario's expectations are checked.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]

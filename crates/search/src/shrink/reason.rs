@@ -1,6 +1,6 @@
 //! Decides whether two runs fail for the same reason.
 
-use splitbrain_engine::observe::summary::{Ending, Summary};
+use splitbrain_engine::observe::summary::{Ending, Summary, TOO_FEW};
 use splitbrain_scenario::{Expect, broken_bounds};
 
 /// The reason of a failure: the check that failed, and the form of its evidence.
@@ -16,7 +16,7 @@ pub struct Reason {
 impl Reason {
     /// Returns the reason that a check and its evidence show.
     pub fn new(check: &str, evidence: &str) -> Self {
-        let form = if check == STALLED { String::new() } else { form(evidence) };
+        let form = if check == STALLED { form_of_stall(evidence) } else { form(evidence) };
         Reason { check: check.to_owned(), form }
     }
 
@@ -31,11 +31,10 @@ impl Reason {
                 let reason = Reason { check: found.invariant.to_owned(), form: form(&found.evidence) };
                 Some((reason, found.evidence.clone()))
             }
-            // The reasons of a stall list what each node waits for, which differs from run to run.
             Ending::Stalled(why) => {
                 let expected = |text: &String| why.iter().any(|why| why.contains(text));
-                let reason = Reason { check: STALLED.to_owned(), form: String::new() };
-                expect.stalls.as_ref().is_none_or(expected).then(|| (reason, why.join("; ")))
+                let evidence = why.join("; ");
+                expect.stalls.as_ref().is_none_or(expected).then(|| (Reason::new(STALLED, &evidence), evidence))
             }
             Ending::Completed => {
                 let broken = broken_bounds(summary, expect);
@@ -59,6 +58,11 @@ impl Reason {
 }
 
 const STALLED: &str = "stalled";
+
+/// What each node waits for differs from run to run, so only one thing matters: whether any protocol would stall.
+fn form_of_stall(evidence: &str) -> String {
+    if evidence.contains(TOO_FEW) { TOO_FEW.to_owned() } else { String::new() }
+}
 
 /// Returns the first clause of a sentence. Words with digits and everything in brackets become `_`.
 fn form(evidence: &str) -> String {
