@@ -36,7 +36,7 @@ impl TimedRun<'_> {
 
     /// Returns whether this disk may lose synced data. If so, it counts against the budget from now on.
     pub fn may_lose(&mut self, fault: usize, node: NodeId) -> bool {
-        let allowed = self.lossy_disks[node.index()] || self.has_budget_for(node);
+        let allowed = self.is_within_budget(node);
         if allowed {
             self.lossy_disks[node.index()] = true;
         } else {
@@ -44,6 +44,11 @@ impl TimedRun<'_> {
             self.cluster.note_fault(Some(node), || "skipped: the limit of damaged disks is reached".to_owned());
         }
         allowed
+    }
+
+    /// Returns whether this disk is damaged already, or one more may be.
+    pub fn is_within_budget(&self, node: NodeId) -> bool {
+        self.lossy_disks[node.index()] || self.has_budget_for(node)
     }
 
     /// Returns whether every group of this node keeps enough intact disks without it.

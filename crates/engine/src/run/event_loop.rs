@@ -103,6 +103,7 @@ impl TimedRun<'_> {
         let transport = &self.transport;
         let reacts = transport.effective.len() | transport.network.effective.len() | self.cluster.judge.tripped.len();
         if reacts | transport.crashed_nodes.len() | usize::from(transport.disturbed) != 0 {
+            self.discount_kept_disks();
             self.react();
             for (node, by) in std::mem::take(&mut self.transport.crashed_nodes) {
                 self.on_node_crashed(node, by);

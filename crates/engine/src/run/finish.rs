@@ -24,6 +24,8 @@ use splitbrain_core::spec::outline::Outline;
 impl TimedRun<'_> {
     /// Ends the run and returns its outcome. Dropping the nodes and their messages may panic, which is a violation too.
     pub fn finish(mut self, ending: Ending) -> AnyOutcome {
+        // A dropped node looks like one that is down.
+        let outside = self.outside();
         self.cluster.drop_nodes(&mut *self.nodes);
         let ending = match ending {
             Ending::Violated(_) => ending,
@@ -34,7 +36,7 @@ impl TimedRun<'_> {
         record_ending(&ending, self.cluster.recording.as_mut());
 
         let idle_changes = self.take_draws();
-        let summary = Summary { idle_changes, ..self.summary(ending) };
+        let summary = Summary { idle_changes, outside, ..self.summary(ending) };
         let (before, workload_events) = self.before_read_back.take().unzip();
         let summary = summary.split_at_read_back(before);
 

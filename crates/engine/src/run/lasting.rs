@@ -82,6 +82,17 @@ impl TimedRun<'_> {
         group
     }
 
+    /// Adds the half-working nodes to the survivors. Returns `None` if there are none.
+    pub fn with_half_working(&self, survivors: &[bool]) -> Option<Vec<bool>> {
+        if !self.keeps_half_working() {
+            return None;
+        }
+        let is_connected = |node: NodeId| !self.cuts_off || self.lasting.half_connected.contains(&node);
+        let works = |node: NodeId| survivors[node.index()] || is_connected(node) && self.cluster.is_up(node);
+        let all: Vec<bool> = NodeId::all(self.setup.nodes).map(works).collect();
+        (all != survivors).then_some(all)
+    }
+
     /// Ends the other faults of a node that keeps one forever and stays connected.
     pub fn heal_partly(&mut self, node: NodeId) {
         let active = self.transport.active_faults.of(node).map(|active| active.by);

@@ -66,8 +66,9 @@ impl TimedRun<'_> {
                 return Some(ending);
             }
             if self.clients.count.done == done {
-                let mut reasons = vec!["clients cannot read back what they have written".to_owned()];
-                reasons.extend(self.reasons());
+                let mut reasons = self.reasons();
+                let place = usize::from(reasons[0].starts_with(crate::observe::summary::TOO_FEW));
+                reasons.insert(place, "clients cannot read back what they have written".to_owned());
                 return Some(Ending::Stalled(reasons));
             }
         }

@@ -22,6 +22,21 @@ impl TimedRun<'_> {
         is_emptied || is_changed
     }
 
+    /// Does not count a crash as effective if it should empty a disk, but the limit of damaged disks forbids that.
+    #[cold]
+    pub fn discount_kept_disks(&mut self) {
+        for (node, by) in &self.transport.crashed_nodes {
+            let Some(by) = by else { continue };
+            let Fault::Crash(crash) = &self.setup.faults[self.plan[*by].fault] else { continue };
+            if crash.disk == RestartDisk::Empty
+                && !self.is_within_budget(*node)
+                && let Some(place) = self.transport.effective.iter().position(|counted| counted == by)
+            {
+                self.transport.effective.remove(place);
+            }
+        }
+    }
+
     /// Handles a crash of a node that is already down. A node that had halted on a damaged disk starts with a new one.
     pub fn refit_while_down(&mut self, node: NodeId, crash: PendingCrash) {
         let had_halted = self.cluster.slots[node.index()].halted;

@@ -22,7 +22,7 @@ use crate::clients::workload::ClientAction;
 use crate::faults::plan::links_around;
 use crate::faults::survivors::{Survivors, needed};
 use crate::network::state::Cut;
-use crate::observe::summary::{DiskLoss, Ending};
+use crate::observe::summary::{DiskLoss, Ending, TOO_FEW};
 use crate::run::timed::TimedRun;
 use splitbrain_core::node::{ClientId, Nanos, Need, NodeId, Purpose, Stream};
 use splitbrain_core::spec::oracle::Backlog;
@@ -236,7 +236,12 @@ impl TimedRun<'_> {
             return false;
         }
         let Some(survivors) = self.survivors.clone() else { return false };
-        self.ask_oracle(|oracle| oracle.is_quiescent(&survivors)).is_ok() && self.remains(&survivors).is_none()
+        // A protocol may go on using a half-working node, which has then caught up over its other links.
+        self.is_at_rest(&survivors) || self.with_half_working(&survivors).is_some_and(|all| self.is_at_rest(&all))
+    }
+
+    fn is_at_rest(&mut self, nodes: &[bool]) -> bool {
+        self.ask_oracle(|oracle| oracle.is_quiescent(nodes)).is_ok() && self.remains(nodes).is_none()
     }
 
     /// Returns whether the survivors know everything that was known when the limit began, even if they are not
@@ -292,13 +297,13 @@ impl TimedRun<'_> {
         }
         if let Some(needed) = unmet_need(&self.setup.needs, &works) {
             let failed = self.outside().join(", ");
-            return Some(format!("too few nodes are left: the protocol needs {needed}, and {failed} will not recover"));
+            return Some(format!("{TOO_FEW} are left: the protocol needs {needed}, and {failed} will not recover"));
         }
         // If the membership can change, the oracle knows which nodes may be needed.
         let may_be_needed =
             self.setup.needs.is_empty() && self.lost().contains(&true) && !self.nodes.oracle().suffice(&works);
         if may_be_needed {
-            return Some(format!("too few nodes may be left: {} will not recover", self.outside().join(", ")));
+            return Some(format!("{TOO_FEW} may be left: {} will not recover", self.outside().join(", ")));
         }
         self.setup.too_short.clone()
     }

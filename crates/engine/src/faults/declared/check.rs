@@ -154,6 +154,12 @@ impl Fault {
                 }
                 ClockChange::Offset(_) | ClockChange::Drift(_) | ClockChange::Freeze => Ok(()),
             },
+            Fault::Crash(crash)
+                if length == Some(Length::Forever)
+                    && (crash.disk == super::RestartDisk::Empty || !crash.config.is_empty()) =>
+            {
+                Err(("for", "found `forever`, expected a time: `disk` and `config` act at the restart".to_owned()))
+            }
             Fault::Hold(_) if length == Some(Length::Forever) => {
                 Err(("for", "messages that are held forever are lost: use `partition`".to_owned()))
             }
