@@ -184,6 +184,54 @@ fn a_planned_failover_breaks_no_rule_under_faults() {
 }
 
 #[test]
+fn a_planned_failover_after_the_run_gets_a_warning() {
+    let warnings = |at: &str| {
+        splitbrain(&["validate", "redis-cache", "--set", &format!(r#"config.planned_failover={{"at":"{at}"}}"#)]).err
+    };
+    assert!(warnings("30s").contains("`config.planned_failover` has no effect, because `run.for` is only 10s"));
+    assert_eq!(warnings("3s"), "");
+}
+
+#[test]
+fn an_empty_disk_that_never_happens_does_not_pass() {
+    let run = |nodes: u32, length: &str| {
+        let crash = json!({ "at": "1s", "target": "n1", "for": length, "disk": "empty" });
+        splitbrain(&["run", &scenario("kept-disk", ("raft", nodes), json!({ "faults": [{ "crash": crash }] }))])
+    };
+    assert!(run(2, "200ms").value("verdict").starts_with("vacuous"));
+    assert!(run(3, "200ms").out.contains("1 effective"));
+    assert!(run(3, "forever").err.contains("`disk` and `config` act at the restart"));
+}
+
+#[test]
+fn a_stall_stays_one_that_a_protocol_could_avoid_when_it_is_shrunk() {
+    let path = folder("deaf-leader").join("shrunk.json").display().to_string();
+    let shrunk = splitbrain(&["shrink", "scenarios/incidents/cockroach-deaf-leader.json", "--out", &path]);
+    assert!(shrunk.value("verdict").starts_with("stalled") && !shrunk.out.contains("too few"), "{}", shrunk.out);
+}
+
+#[test]
+fn the_report_of_a_lasting_partition_begins_with_its_cause_and_calls_no_node_down() {
+    let apart = partition("apart", ("raft", 3), &json!({ "groups": [["n1"], ["n2"], ["n3"]] }), "forever");
+    let out = splitbrain(&["run", &apart]).out;
+    assert!(out.contains("not healed at the end: n") && !out.contains("(down)"), "{out}");
+
+    let one_link = json!({ "groups": [["leader"], ["follower"]] });
+    let path = partition("one-site", ("two-phase-commit", 4), &one_link, "forever");
+    for seed in 0..10 {
+        let out = splitbrain(&["run", &path, "--seed", &seed.to_string()]).out;
+        assert!(out.contains("stalled\n           too few nodes"), "{out}");
+    }
+}
+
+#[test]
+fn a_protocol_may_keep_using_a_half_working_node() {
+    let path = partition("still-owner", ("hash-table", 5), &json!({ "groups": [["leader"], ["follower"]] }), "forever");
+    let ran = splitbrain(&["sweep", &path, "--seeds", "0..6"]);
+    assert_eq!(ran.code, 0, "{}", ran.out);
+}
+
+#[test]
 fn wrong_groups_and_links_get_their_cause() {
     let cases = [
         ("partition", json!({ "links": [["n1", "n3"]] }), "1s", r#"{ "from": "n1", "to": "n3" }"#),

@@ -18,7 +18,10 @@ fn pre_voters(path: &str) -> [Vec<String>; 2] {
 
 #[test]
 fn a_node_has_its_own_settings_until_a_restart_changes_them() {
-    let restart = |at: &str, node: &str, config: Value| json!({ "crash": { "at": at, "target": node, "for": "1ms", "config": config } });
+    let restart = |at: &str, node: &str, config: Value| {
+        let crash = json!({ "at": at, "target": node, "for": "1ms", "config": config });
+        json!({ "crash": crash })
+    };
     let more = json!({
         "node_config": { "n1": { "pre_vote": true } },
         "faults": [
@@ -120,4 +123,17 @@ fn checks_that_are_off_are_mentioned() {
     let ran = splitbrain(&["run", "incidents/kubernetes-lease-lengths", "--set", "expect={}"]);
     assert!(ran.err.contains(warning), "{}", ran.err);
     assert!(!splitbrain(&["run", "incidents/cockroach-deaf-leader-prevented"]).err.contains(warning));
+}
+
+#[test]
+fn a_hunt_draws_no_lease_for_nodes_with_different_timeouts() {
+    let own = r#"node_config={"n1":{"election_timeout":["1s","2s"]}}"#;
+    let ran = splitbrain(&["hunt", "raft", "--set", "nodes=5", "--set", own, "--seeds", "0..60"]);
+    assert_eq!(ran.code, 0, "{}", ran.out);
+}
+
+#[test]
+fn an_unused_setting_of_one_node_gets_a_warning() {
+    let ran = splitbrain(&["validate", "raft", "--set", r#"node_config={"n1":{"clock_drift":100}}"#]);
+    assert!(ran.err.contains("`node_config.n1.clock_drift` has no effect"), "{}", ran.err);
 }

@@ -76,7 +76,7 @@ fn changed(catalog: &Catalog, text: String, args: &NewArgs) -> Result<String, Fa
     let scenario = Scenario::parse(&text, "the new scenario", &overrides).map_err(Failure::Scenario)?;
     let entry = splitbrain_registry::find(catalog.entries, &scenario).map_err(Failure::Scenario)?;
     // An external program need not be installed yet.
-    if !entry.is_external() {
+    if !entry.is_external() || scenario.file.config.contains_key("bugs") {
         entry.load(scenario).map_err(Failure::Scenario)?;
     }
 
@@ -166,7 +166,7 @@ fn text(entry: &Entry, reached: &str) -> String {
     format!(
         r#"{{
   "$schema": "./{SCHEMA}",
-  "about": "A cluster of {nodes} nodes runs {name}; some messages are lost, and one node crashes every few seconds",
+  "about": "A cluster runs {name}; some messages are lost, and one node crashes every few seconds",
   "protocol": "{name}",
   "nodes": {nodes},
   "config": {{}},

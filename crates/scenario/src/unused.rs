@@ -12,18 +12,30 @@ impl Prepared {
 
         let mut warnings = Vec::new();
         for (key, why) in self.config.unused_options() {
-            let Some(without) = without(&written, key) else { continue };
-            let by_default = (self.protocol().read_config)(&without).ok().and_then(|config| config.to_json().ok());
-            if by_default == resolved {
-                continue;
+            for (place, keys) in self.scenario.file.changes_of_config() {
+                if without(&Value::Object(keys.clone()), key).is_some() {
+                    warnings.push(self.without_effect(&format!("{place}.{key}"), why));
+                }
             }
 
-            let key = format!("config.{key}");
-            let place =
-                self.scenario.place_of(&key).map_or(String::new(), |(line, column)| format!(":{line}:{column}"));
-            warnings.push(format!("{}{place}: `{key}` has no effect, because {why}", self.scenario.origin));
+            let Some(without) = without(&written, key) else { continue };
+            let by_default = (self.protocol().read_config)(&without).ok().and_then(|config| config.to_json().ok());
+            if by_default != resolved {
+                warnings.push(self.without_effect(&format!("config.{key}"), why));
+            }
+        }
+
+        let (file, end) = (&self.scenario.file, self.scenario.file.run.length);
+        let planned = self.config.harness(file.nodes).planned;
+        if let Some((key, _)) = planned.filter(|(_, time)| *time >= end && file.schedule.is_none()) {
+            warnings.push(self.without_effect(&format!("config.{key}"), &format!("`run.for` is only {end}")));
         }
         warnings
+    }
+
+    fn without_effect(&self, key: &str, why: &str) -> String {
+        let place = self.scenario.place_of(key).map_or(String::new(), |(line, column)| format!(":{line}:{column}"));
+        format!("{}{place}: `{key}` has no effect, because {why}", self.scenario.origin)
     }
 }
 

@@ -32,7 +32,7 @@ pub(crate) struct OneRun {
 /// The planted bugs of a command.
 #[derive(Clone, Debug, Default, Args)]
 pub(crate) struct Planted {
-    /// Plant this bug instead of those in the scenario: see `list bugs`. May be repeated
+    /// Plant this bug instead of those in `config`: see `list bugs`. May be repeated
     #[arg(long = "bug", value_name = "BUG", value_delimiter = ',')]
     pub bugs: Vec<String>,
 }

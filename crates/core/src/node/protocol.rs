@@ -136,6 +136,8 @@ pub struct Harness {
     pub leaders: Option<Leaders>,
     /// The nodes that facts and violations call by another name, such as `s2`.
     pub aliases: Vec<(NodeId, String)>,
+    /// A key of `config` that plans an action, and its time. Splitbrain warns if the run is too short for it.
+    pub planned: Option<(&'static str, Nanos)>,
 }
 
 impl Harness {

@@ -46,7 +46,7 @@ pub struct Config {
     pub leases: bool,
     /// The time after which an application repeats a message.
     pub retry: Nanos,
-    /// A failover that an operator orders although the master works.
+    /// A failover that an operator orders although the master works: `{ "at": "1s", "coordinated": true }`.
     pub planned_failover: Option<PlannedFailover>,
     /// The planted bugs that are switched on.
     pub bugs: Bugs<Bug>,

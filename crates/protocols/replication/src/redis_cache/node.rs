@@ -9,8 +9,8 @@ use crate::redis_cache::{
 };
 use serde_json::json;
 use splitbrain_core::node::{
-    BugCount, Context, Deadline, Delays, Fact, Feature, Nanos, Need, Node, NodeId, NotDurable, Outcome, PlantedBug,
-    Protocol, Record, RequestId, Requires, StateConstraint, schema_of,
+    BugCount, Context, Deadline, Delays, Fact, Feature, Harness, Nanos, Need, Node, NodeId, NotDurable, Outcome,
+    PlantedBug, Protocol, Record, RequestId, Requires, StateConstraint, schema_of,
 };
 use splitbrain_families::store::{Key, Op};
 use splitbrain_parts::quorum::majority;
@@ -263,6 +263,12 @@ impl Protocol for RedisCache {
             deadlines.push(Deadline::of("retry", config.retry, 2, 2));
         }
         deadlines
+    }
+
+    fn harness(config: &Config, _: u32) -> Harness {
+        let mut harness = Harness::default();
+        harness.planned = config.planned_failover.map(|planned| ("planned_failover", planned.at));
+        harness
     }
 
     fn config_schema() -> Option<serde_json::Value> {
