@@ -70,8 +70,9 @@ impl ReplicationOracle {
             }
             Duty::Fill(key) => {
                 let is_stored = matches!(write, Some(Write::Fill { key: filled, .. }) if filled == key);
-                // A master with too few replicas refuses all writes.
-                let may_refuse = self.rules.mechanisms.is_some_and(|settings| settings.min_replicas > 0);
+                // A master refuses all writes if it has too few replicas, or while it hands over its role.
+                let pauses = |settings: Mechanisms| settings.min_replicas > 0 || settings.planned_failover.is_some();
+                let may_refuse = self.rules.mechanisms.is_some_and(pauses);
                 results.require(place::ONE_LEASE_PER_KEY, is_stored || may_refuse, || {
                     format!("{node} has not stored a value of {key} that it had to accept")
                 });
