@@ -24,8 +24,13 @@ fn candidates(entry: &Entry) -> Vec<Candidate> {
 #[test]
 #[ignore = "a long campaign: `.ci/run` runs it"]
 fn the_default_hunt_passes_and_leaves_nothing_untested() {
+    // `SPLITBRAIN_HUNT_ONLY` selects the protocols whose name contains a text.
+    let only = std::env::var("SPLITBRAIN_HUNT_ONLY").unwrap_or_default();
+    let entries: Vec<_> = built_in().into_iter().filter(|entry| entry.name.contains(&only)).collect();
+    assert!(!entries.is_empty(), "no protocol's name contains `{only}`");
+
     let mut problems = Vec::new();
-    for entry in built_in() {
+    for entry in entries {
         let seeds: SeedRange = "0..1000".parse().unwrap();
         let hunted = hunt(&candidates(&entry), seeds, Method::default(), &AtomicBool::new(false), |_| {});
         let mut report = |problem: String| problems.push(format!("{}: {problem}", entry.name));

@@ -192,6 +192,7 @@ impl Protocol for ThreePhaseCommit {
         "lag-one",
         "holder-pause",
         "figure-eight",
+        "bridge-restarts",
     ];
 
     /// Everything must take less than `timeout`, so a swarm does not change the network and the disks on its own.
