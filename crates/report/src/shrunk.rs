@@ -71,6 +71,7 @@ pub fn story_of(events: &[&Line], nodes: u32) -> Vec<String> {
                 lines.extend(below(&mut effects));
                 lines.push(format!("{:10}{text}", ""));
             }
+            TraceEvent::Replied { done: true, .. } => effects.push(trace::words(&line.what)),
             TraceEvent::Changed { after, .. } => effects.push(after.clone()),
             what if trace::begins_step(what) => {
                 lines.extend(below(&mut effects));
