@@ -2,33 +2,13 @@
 
 use serde_json::Value;
 use splitbrain_core::compact::CompactSort;
-
-/// The usual order of the keys. Others follow.
-const ORDER: [&str; 17] = [
-    "$schema",
-    "about",
-    "source",
-    "protocol",
-    "nodes",
-    "config",
-    "node_config",
-    "network",
-    "disk",
-    "faults",
-    "plan",
-    "workload",
-    "schedule",
-    "run",
-    "seed",
-    "seeds",
-    "expect",
-];
+use splitbrain_scenario::ScenarioFile;
 
 /// Formats a scenario as JSON.
 pub fn text(scenario: &Value) -> String {
     let Value::Object(keys) = scenario else { return format!("{scenario}\n") };
     let mut keys: Vec<(&String, &Value)> = keys.iter().collect();
-    keys.compact_sort_by_key(|(key, _)| ORDER.iter().position(|known| known == key).unwrap_or(ORDER.len()));
+    keys.compact_sort_by_key(|(key, _)| ScenarioFile::KEYS.iter().position(|known| known == key).unwrap_or(usize::MAX));
     let lines: Vec<String> = keys.iter().map(|(key, value)| format!("  \"{key}\": {}", section(value))).collect();
     format!("{{\n{}\n}}\n", lines.join(",\n"))
 }

@@ -84,6 +84,29 @@ pub struct ScenarioFile {
 const SEEDS_SWEPT: u64 = 1000;
 
 impl ScenarioFile {
+    /// All keys of the file, in their usual order.
+    pub const KEYS: &[&str] = &[
+        "$schema",
+        "about",
+        "source",
+        "protocol",
+        "nodes",
+        "config",
+        "node_config",
+        "network",
+        "disk",
+        "faults",
+        "plan",
+        "workload",
+        "schedule",
+        "lenient",
+        "run",
+        "seed",
+        "seeds",
+        "swarm",
+        "expect",
+    ];
+
     /// Returns the seeds that `run` and `trace` run one after another if the user gives none.
     pub fn seeds_to_run(&self) -> SeedRange {
         match (&self.schedule, &self.seed, &self.seeds) {

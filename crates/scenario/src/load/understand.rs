@@ -25,7 +25,7 @@ pub(super) fn understand(value: Value, invalid: &BTreeSet<usize>) -> Parsed {
         Value::Object(keys) => parts.keys = keys,
         other => parts.problems.extend(wrong::<ScenarioFile>(&other)),
     }
-    let unknown = |parts: &Parts| parts.keys.keys().find(|key| !KEYS.contains(&key.as_str())).cloned();
+    let unknown = |parts: &Parts| parts.keys.keys().find(|key| !ScenarioFile::KEYS.contains(&key.as_str())).cloned();
     while let Some(key) = unknown(&parts) {
         let alone = Value::Object(parts.keys.remove_entry(&key).into_iter().collect());
         parts.problems.extend(wrong::<ScenarioFile>(&alone));
@@ -54,29 +54,6 @@ pub(super) fn understand(value: Value, invalid: &BTreeSet<usize>) -> Parsed {
     };
     Parsed { file, problems: parts.problems, broken: parts.broken }
 }
-
-/// All keys of [`ScenarioFile`].
-const KEYS: [&str; 19] = [
-    "$schema",
-    "about",
-    "source",
-    "protocol",
-    "nodes",
-    "config",
-    "node_config",
-    "network",
-    "disk",
-    "faults",
-    "plan",
-    "workload",
-    "schedule",
-    "lenient",
-    "run",
-    "seed",
-    "seeds",
-    "swarm",
-    "expect",
-];
 
 struct Parts {
     keys: Map<String, Value>,
