@@ -114,7 +114,8 @@ fn a_rare_failure_shrinks_from_its_own_seed() {
 fn numbered(report: &str) -> Vec<(u64, String)> {
     let step = |line: &str| {
         let (number, text) = line.trim_start().split_once("  ")?;
-        Some((number.parse().ok()?, text.split_whitespace().collect::<Vec<_>>().join(" ")))
+        let is_time = |word: &&str| word.strip_suffix('s').is_some_and(|seconds| seconds.parse::<f64>().is_ok());
+        Some((number.parse().ok()?, text.split_whitespace().skip_while(is_time).collect::<Vec<_>>().join(" ")))
     };
     report.lines().filter_map(step).collect()
 }
@@ -148,6 +149,18 @@ fn a_stall_shrinks_to_a_prefix_and_a_cycle() {
     let why = splitbrain(&["trace", "raft/bugs/identical-timeouts", "--why"]);
     let (_, cycle) = why.out.split_once("then steps like these repeat without progress").unwrap();
     assert!(cycle.contains("election timer fires") && cycle.contains("granted: false"), "{cycle}");
+}
+
+/// The election that deposes the leader looks like the first one. Only the times show that it comes too early.
+#[test]
+fn a_lost_leadership_is_told_with_its_times() {
+    let hunted = splitbrain(&["hunt", "raft", "--bug", "heartbeat-resets-no-timer", "--seeds", "0..30"]).out;
+    let (_, shrunk) = hunted.split_once("\nshrunk\n").unwrap();
+    assert!(shrunk.contains("n1 led only from 584ms to 858ms"), "{shrunk}");
+
+    let steps: Vec<&str> = shrunk.lines().filter(|line| line.contains("s  n")).map(|line| line[6..].trim()).collect();
+    let last = ["0.835s  n2 <- n1  AppendEntries", "0.848s  n2 election timer fires", "0.858s  n1 <- n2  RequestVote"];
+    assert!(steps[steps.len() - 3..].iter().zip(last).all(|(step, expected)| step.starts_with(expected)), "{shrunk}");
 }
 
 /// Without the answers of the backends, a correct balancer also sends everything to one of them.

@@ -233,7 +233,8 @@ fn report(failed: &Found, smallest: &Smallest) -> String {
     if let Some((recording, _)) = &smallest.schedule {
         lines.extend(section("steps", &shrunk::story(recording, nodes), LINES_MAX));
     } else if let Some((recording, explanation)) = &smallest.condensed {
-        lines.push("steps      the faults, and the first step of each kind".to_owned());
+        let roles = if explanation.cycle.is_none() { ", and the last changes of roles" } else { "" };
+        lines.push(format!("steps      the faults, the first step of each kind{roles}"));
         lines.extend(shrunk::story_of(&explanation.lines(recording), nodes));
         if let Some(cycle) = explanation.lines_of_cycle(recording) {
             lines.push(format!("cycle      {}", explanation.about_cycle()));

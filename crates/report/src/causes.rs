@@ -24,6 +24,8 @@ struct Past {
 const TOLD_MAX: usize = 30;
 /// The maximum number of steps in a story.
 const STORY_MAX: usize = 50;
+/// How many of the first and of the last steps stand for a name that appears almost everywhere.
+const SAMPLES: (usize, usize) = (3, 7);
 
 /// Returns the numbers of the lines that begin the steps which explain the violation, in order.
 ///
@@ -70,8 +72,7 @@ pub fn story(recording: &Recording) -> Vec<usize> {
             continue;
         }
         if told.len() == 1 {
-            // Even the rarest name is common, so its latest steps must do.
-            told.extend(more.into_iter().rev().take(TOLD_MAX));
+            told.extend(samples(lines, more.into_iter().collect(), evidence));
         }
         break;
     }
@@ -79,6 +80,18 @@ pub fn story(recording: &Recording) -> Vec<usize> {
     let room = STORY_MAX - told.len();
     told.extend(turns.into_iter().rev().take_while(|turn| *turn > first).take(room));
     told.into_iter().collect()
+}
+
+/// Returns the first and the last of many steps, at the nodes that the evidence names if it names any of theirs.
+fn samples(lines: &[Line], mut steps: Vec<usize>, evidence: &str) -> Vec<usize> {
+    let nodes: SortedSet<NodeId> = names_in(evidence).filter_map(|word| word.parse().ok()).collect();
+    let is_named = |step: &usize| lines[*step].node.is_some_and(|node| nodes.contains(&node));
+    if steps.iter().any(is_named) {
+        steps.retain(is_named);
+    }
+
+    let (first, last) = SAMPLES;
+    steps.iter().take(first).chain(steps.iter().rev().take(last)).copied().collect()
 }
 
 /// Returns all lines of the steps that explain the violation, in order. Returns `None` if nothing is violated.
@@ -93,7 +106,7 @@ pub fn explanation(recording: &Recording) -> Option<Vec<&Line>> {
 }
 
 /// Returns the numbers of the lines that begin steps after which a node has another role.
-fn changes_of_role(recording: &Recording) -> Vec<usize> {
+pub(crate) fn changes_of_role(recording: &Recording) -> Vec<usize> {
     let begins = |number: &usize| trace::begins_step(&recording.lines[*number].what);
     let (mut roles, mut changes) = (Lookup::new(), Vec::new());
     for viewed in &recording.views {

@@ -3,13 +3,16 @@
 //! Two steps are of one kind if they have the same kinds of messages, timers, records and facts, whatever their nodes
 //! and numbers are.
 
+use crate::causes::changes_of_role;
 use crate::trace;
 use splitbrain_core::compact::{CompactSort, Lookup};
 use splitbrain_core::node::{Nanos, NodeId, SortedMap, SortedSet};
-use splitbrain_engine::observe::trace::{Line, TraceEvent};
+use splitbrain_engine::observe::trace::{Line, Recording, TraceEvent};
 
 /// The maximum number of faults that are listed although they repeat an earlier one.
 const FAULTS_MAX: usize = 20;
+/// The maximum number of changes of roles that are listed although they repeat an earlier one.
+const ROLES_MAX: usize = 8;
 
 /// Returns the steps of each kind, as the indexes of their first lines.
 fn kinds(lines: &[Line]) -> Vec<Vec<usize>> {
@@ -61,6 +64,22 @@ pub(crate) fn without_repeats(lines: &[Line], is_suspect: &dyn Fn(&Line) -> bool
         chosen.extend(steps.into_iter().find(|step| is_suspect(&lines[*step])));
     }
     chosen.into_iter().collect()
+}
+
+/// Returns the latest steps before the line `end` in which a node changes its role. If a timer causes the change, the
+/// last message that the node has received comes too: the time between the two shows whether the timer fired too early.
+pub(crate) fn turning_points(recording: &Recording, end: usize) -> Vec<usize> {
+    let lines = &recording.lines;
+    let mut steps = Vec::new();
+    for change in changes_of_role(recording).into_iter().rev().filter(|change| *change < end).take(ROLES_MAX) {
+        steps.push(change);
+        if matches!(lines[change].what, TraceEvent::Fired { .. }) {
+            let is_heard =
+                |line: &Line| line.node == lines[change].node && matches!(line.what, TraceEvent::Delivered { .. });
+            steps.extend(lines[..change].iter().rposition(is_heard));
+        }
+    }
+    steps
 }
 
 /// Returns the last round of the steps that go on from the time `since` until the end: one step for each kind and each

@@ -2,7 +2,7 @@
 
 use crate::table::{count, number};
 use crate::trace;
-use splitbrain_core::node::Harness;
+use splitbrain_core::node::{Harness, Nanos};
 use splitbrain_engine::observe::trace::{Line, Recording, TraceEvent};
 use splitbrain_scenario::ScenarioFile;
 use splitbrain_search::shrink::Part;
@@ -56,37 +56,50 @@ pub fn timeline(recording: &Recording) -> Vec<String> {
 
 /// Formats a short run as a story: each step, and below it the new state of the node and the facts that it reports.
 pub fn story(recording: &Recording, nodes: u32) -> Vec<String> {
-    story_of(&recording.lines.iter().collect::<Vec<_>>(), nodes)
+    told(&recording.lines.iter().collect::<Vec<_>>(), nodes, false)
 }
 
-/// Does the same for some lines of a trace. Steps have the same numbers as in the trace. The events of clients are not
-/// steps, and the first start of each node is left out.
+/// Does the same for some lines of a run that depends on time, and adds the time of each step.
 pub fn story_of(events: &[&Line], nodes: u32) -> Vec<String> {
+    told(events, nodes, true)
+}
+
+/// Steps have the same numbers as in the trace. The events of clients are not steps, and the first start of each node
+/// is left out.
+fn told(events: &[&Line], nodes: u32, with_times: bool) -> Vec<String> {
+    let indent = " ".repeat(if with_times { 20 } else { 10 });
     let (mut lines, mut effects) = (Vec::new(), Vec::new());
     let mut repeated = (String::new(), 0);
     for line in events.iter().filter(|line| line.step > u64::from(nodes) || !is_of_start(line)) {
         match &line.what {
             TraceEvent::Fact { fact } => effects.push(fact.clone()),
             TraceEvent::Logged { text } => {
-                lines.extend(below(&mut effects));
-                lines.push(format!("{:10}{text}", ""));
+                lines.extend(below(&mut effects, &indent));
+                lines.push(format!("{indent}{text}"));
             }
             TraceEvent::Replied { done: true, .. } => effects.push(trace::words(&line.what)),
             TraceEvent::Changed { after, .. } => effects.push(after.clone()),
             what if trace::begins_step(what) => {
-                lines.extend(below(&mut effects));
+                lines.extend(below(&mut effects, &indent));
                 let number = if has_number(what) { line.step.to_string() } else { String::new() };
                 let text = trace::entry(line);
                 if !fold(&mut lines, &mut repeated, &text) {
-                    lines.push(format!("{number:>4}  {text}"));
+                    let time = if with_times { milliseconds(line.time) } else { String::new() };
+                    lines.push(format!("{number:>4}  {time}{text}"));
                     repeated = (text, 1);
                 }
             }
             _ => {}
         }
     }
-    lines.extend(below(&mut effects));
+    lines.extend(below(&mut effects, &indent));
     lines
+}
+
+/// Formats a time as a column, in seconds with three decimals.
+fn milliseconds(time: Nanos) -> String {
+    let milliseconds = time.0 / 1_000_000;
+    format!("{:>3}.{:03}s  ", milliseconds / 1000, milliseconds % 1000)
 }
 
 fn is_of_start(line: &Line) -> bool {
@@ -130,8 +143,8 @@ fn fold(lines: &mut [String], repeated: &mut (String, u64), text: &str) -> bool 
     true
 }
 
-fn below(effects: &mut Vec<String>) -> Option<String> {
-    let line = (!effects.is_empty()).then(|| format!("{:10}{}", "", effects.join("; ")));
+fn below(effects: &mut Vec<String>, indent: &str) -> Option<String> {
+    let line = (!effects.is_empty()).then(|| format!("{indent}{}", effects.join("; ")));
     effects.clear();
     line
 }

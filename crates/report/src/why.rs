@@ -1,7 +1,7 @@
 //! Chooses the steps that explain a failure, for `trace --why` and `shrink`.
 
 use crate::causes::story;
-use crate::repeats::{cycle, is_fault, kind_of, without_repeats};
+use crate::repeats::{cycle, is_fault, kind_of, turning_points, without_repeats};
 use crate::trace;
 use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{Nanos, NodeId, SortedMap, SortedSet};
@@ -73,10 +73,7 @@ impl Explanation {
             _ => None,
         };
         let Some((since, end)) = pause else {
-            // What is right at the start can be wrong after a fault, such as a vote while there is a leader.
-            let fault = lines.iter().find(|line| line.time > Nanos::ZERO && is_fault(&line.what));
-            let is_later = |line: &Line| fault.is_some_and(|fault| line.time >= fault.time);
-            return Explanation::of_steps(without_repeats(lines, &is_later).into_iter().chain(story(recording)));
+            return Explanation::without_cycle(&finished.summary, recording);
         };
 
         let cycle = cycle(&lines[..end], since);
@@ -90,6 +87,24 @@ impl Explanation {
             .filter(|step| !cycle.contains(step))
             .collect();
         Explanation { steps, cycle: Some(cycle) }
+    }
+
+    /// Condenses a run that goes wrong without standing still.
+    fn without_cycle(summary: &Summary, recording: &Recording) -> Self {
+        // A run goes on after it has exceeded a time limit, but nothing later can explain that.
+        let end = match &summary.ending {
+            Ending::Violated(violation) => recording.lines.partition_point(|line| line.time <= violation.time),
+            _ => recording.lines.len(),
+        };
+        let lines = &recording.lines[..end];
+
+        // What is right at the start can be wrong after a fault, such as a vote while there is a leader.
+        let fault = lines.iter().find(|line| line.time > Nanos::ZERO && is_fault(&line.what));
+        let is_later = |line: &Line| fault.is_some_and(|fault| line.time >= fault.time);
+
+        Explanation::of_steps(
+            [without_repeats(lines, &is_later), turning_points(recording, end), story(recording)].concat(),
+        )
     }
 
     fn of_steps(steps: impl IntoIterator<Item = usize>) -> Self {
