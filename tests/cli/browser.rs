@@ -361,3 +361,26 @@ fn the_page_says_that_it_loads_and_then_names_what_happened() {
         assert!(shown.as_str().unwrap().contains(text), "{shown}");
     }
 }
+
+/// The list has the steps of `trace --why`, also if a limit on time is exceeded and no step violates anything.
+#[test]
+#[ignore = "needs Chromium"]
+fn the_page_explains_a_failure_as_trace_does() {
+    for scenario in ["incidents/etcd-empty-disk", "raft/bugs/heartbeat-resets-no-timer"] {
+        let found = evaluate(
+            &page(scenario, "why.html"),
+            r##"return { verdict: texts("#verdict")[0], hidden: document.getElementById("why").hidden,
+                steps: texts("#story .when").map(Number), longest: Math.max(...texts("#story a").map((a) => a.length)) };"##,
+        );
+        let trace = splitbrain(&["trace", scenario, "--why", "--format", "json"]);
+        let step = |line: &str| serde_json::from_str::<Value>(line).unwrap()["step"].clone();
+        let (mut printed, mut listed): (Vec<Value>, _) =
+            (trace.lines().map(step).collect(), found["steps"].as_array().unwrap().clone());
+        printed.dedup();
+        listed.dedup();
+
+        assert_eq!(listed, printed, "{scenario}");
+        assert!(listed.len() < 45 && found["hidden"] == false && found["longest"].as_u64() <= Some(160), "{found:#}");
+        assert_eq!(found["verdict"].as_str().unwrap().matches("as expected").count(), 1, "{found:#}");
+    }
+}

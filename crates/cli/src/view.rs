@@ -15,6 +15,7 @@ use splitbrain_engine::run::interrupt;
 use splitbrain_report::page;
 use splitbrain_report::run::{command, quoted_path};
 use splitbrain_report::table::number;
+use splitbrain_report::why::{BUDGET, Explanation};
 use splitbrain_scenario::{Finished, Parting, Runnable};
 use std::path::{Path, PathBuf};
 
@@ -29,7 +30,7 @@ pub(crate) fn run(catalog: &Catalog, args: &ViewArgs) -> Result<u8, Failure> {
     doing(command.clone());
     let finished = first.ready.run(seed, true);
     let recording = finished.recording.as_ref().expect("the run was recorded");
-    let mut shown = vec![page::of_run(&about(&*first.ready, seed, &finished), recording, &finished.history)];
+    let mut shown = vec![for_page(&*first.ready, seed, &finished)];
     let mut parting = None;
     if let Some(with) = &args.diff {
         let (second, seed) = other_run(catalog, &args.run.scenario, seed, with)?;
@@ -39,7 +40,7 @@ pub(crate) fn run(catalog: &Catalog, args: &ViewArgs) -> Result<u8, Failure> {
             return Err(Failure::Bad(format!("--diff: `{with}` changes nothing: the two runs are the same")));
         };
         parting = Some(found);
-        shown.push(page::of_run(&about(&*second.ready, seed, &other), recorded, &other.history));
+        shown.push(for_page(&*second.ready, seed, &other));
     }
     drop(listening);
     let page = page::html(&shown, parting.as_ref().map(|parting| parting.entry - 1));
@@ -65,6 +66,16 @@ pub(crate) fn run(catalog: &Catalog, args: &ViewArgs) -> Result<u8, Failure> {
 pub(crate) fn draw(catalog: &Catalog, scenario: &Path, page: &Path) -> Result<(), Failure> {
     let chosen = OneRun { scenario: ScenarioArgs::unchanged(scenario), seed: None };
     run(catalog, &ViewArgs { run: chosen, diff: None, out: Some(page.to_owned()) }).map(drop)
+}
+
+/// Returns a recorded run for the page. The same steps explain its failure as in `trace --why`.
+fn for_page(ready: &dyn Runnable, seed: u64, finished: &Finished) -> Value {
+    let recording = finished.recording.as_ref().expect("the run was recorded");
+    let mut shown = page::of_run(&about(ready, seed, finished), recording, &finished.history);
+    if let Some(explanation) = Explanation::of(ready, (seed, finished), BUDGET, interrupt::flag(), &mut |_| {}) {
+        shown["why"] = json!([explanation.steps, explanation.cycle.unwrap_or_default()].concat());
+    }
+    shown
 }
 
 /// Describes a run for the heading of the page.

@@ -19,6 +19,11 @@ function nameOf(node) {
   return node ? `n${node}` : "";
 }
 
+/** Cuts a text for a list. The panel of the step has all of it. */
+function shortened(text) {
+  return text.length > 160 ? `${text.slice(0, 159)}…` : text;
+}
+
 function titleOf({ scenario, seed, changes = [] }) {
   return [scenario, ...(seed === null ? [] : [`seed ${seed}`]), ...changes].join(", ");
 }
@@ -40,8 +45,8 @@ function showRun({ about, violation }) {
   byId("title").textContent = document.title;
   byId("about").textContent = about.about;
   // The scenario expects the violation, but "pass" would read as if there were none.
-  const verdict = violation && about.verdict === "pass" ? "violated, as expected" : about.verdict;
-  byId("verdict").textContent = [verdict, ...about.reasons].join(": ");
+  const isExpected = about.verdict === "pass" && about.reasons.some((reason) => reason.includes("as expected"));
+  byId("verdict").textContent = [...(isExpected ? [] : [about.verdict]), ...about.reasons].join(": ");
   byId("verdict").className = violation || !["pass", "vacuous"].includes(about.verdict) ? "bad" : "";
   byId("to-violation").hidden = !violation;
 }
@@ -57,25 +62,25 @@ function showLegend(diagram) {
     return part;
   };
   const rest = diagram.run.nodes > 0 ? [["lost message", "lost"], ["cut off", "cut"], ["fact ◆", "leader"]] : [];
-  if (diagram.run.why.length > 0) rest.push(["explains the violation ○", "bad"]);
+  if (diagram.run.why.length > 0) rest.push(["explains the failure ○", "bad"]);
   if (diagram.run.moments) rest.push(["operation takes effect ❘", "text"]);
   byId("legend").replaceChildren(...colours.concat(rest).map(entry));
 }
 
-/** Lists the steps that explain the violation. */
+/** Lists the steps that explain the violation, the stall or the exceeded limit. */
 function showStory(run, select) {
-  byId("why").hidden = !run.violation;
-  if (!run.violation) return;
-  byId("evidence").textContent = run.violation.text.replace(/^VIOLATED /, "");
+  byId("why").hidden = !run.violation && run.why.length === 0;
+  if (byId("why").hidden) return;
+  byId("evidence").textContent = run.violation?.text.replace(/^VIOLATED /, "") ?? run.about.reasons[0] ?? "";
   byId("proof").replaceChildren(...(run.about.proof ?? []).map((sentence) => element("li", sentence)));
   const line = (at) => {
     const [begin, ...rest] = run.rowsOf(at);
     const item = element("li", "", begin.kind === "crash" ? "violation" : "");
-    const link = element("a", `${nameOf(begin.node)} ${begin.text}`.trim());
+    const link = element("a", shortened(`${nameOf(begin.node)} ${begin.text}`.trim()));
     link.tabIndex = 0;
     item.append(element("span", String(begin.step), "when"), link);
     const effects = rest.filter((row) => ["fact", "change"].includes(row.kind)).map((row) => row.text);
-    if (effects.length > 0) item.append(element("small", effects.join("; ")));
+    if (effects.length > 0) item.append(element("small", shortened(effects.join("; "))));
     link.addEventListener("click", () => select(at));
     link.addEventListener("keydown", (event) => event.key === "Enter" && select(at));
     item.dataset.at = at;
