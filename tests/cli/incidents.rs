@@ -231,6 +231,33 @@ fn a_protocol_may_keep_using_a_half_working_node() {
     assert_eq!(ran.code, 0, "{}", ran.out);
 }
 
+/// Both protocols go on relying on a node as long as its heartbeats arrive.
+#[test]
+fn heartbeats_can_hide_a_half_working_node() {
+    let chain = partition("head-and-tail", ("chain-replication", 6), &json!({ "groups": [["n4"], ["n6"]] }), "forever");
+    let ran = splitbrain(&["run", &chain]);
+    assert!(
+        ran.code == 3 && ran.out.contains("c1 waits for `get") && !ran.out.contains("waits for `put"),
+        "{}",
+        ran.out
+    );
+    assert_eq!(splitbrain(&["run", &chain, "--set", "config.fail_stop=true"]).code, 0);
+
+    let deaf = partition("deaf-worker", ("map-reduce", 6), &json!({ "one-way-in": "n3" }), "forever");
+    let ran = splitbrain(&["sweep", &deaf, "--seeds", "0..6"]);
+    assert!(ran.code == 3 && ran.out.contains("c1 waits for"), "{}", ran.out);
+}
+
+#[test]
+fn the_words_of_incidents_are_explained() {
+    let words =
+        [("forever", "half working"), ("others", "not name"), ("empty-disk", "replaced"), ("crash.disk", "restarts")];
+    for (word, part) in words {
+        let ran = splitbrain(&["explain", word]);
+        assert!(ran.code == 0 && ran.out.contains(part), "{word}: {}{}", ran.out, ran.err);
+    }
+}
+
 #[test]
 fn wrong_groups_and_links_get_their_cause() {
     let cases = [

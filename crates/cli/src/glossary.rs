@@ -70,6 +70,12 @@ pub(crate) const TERMS: &[Term] = &[
         "this program",
     ),
     term(
+        &["empty disk"],
+        "A node restarts without anything that it has stored, as after its disk was replaced. In a scenario, this is a \
+         `crash` with `\"disk\": \"empty\"`.",
+        "this program",
+    ),
+    term(
         &["eventual consistency"],
         "If nobody writes any more, all copies become equal at some time. Until then, reads may return old values.",
         "Vogels 2009",
@@ -91,6 +97,12 @@ pub(crate) const TERMS: &[Term] = &[
         "If messages may take any time and one node may crash, no deterministic protocol can guarantee that consensus \
          is ever reached. Real protocols are always safe, and make progress while messages are fast enough.",
         "Fischer, Lynch & Paterson 1985",
+    ),
+    term(
+        &["forever", "half working"],
+        "A fault with `\"for\": \"forever\"` stays when the others end. The nodes on links that stay faulty are half \
+         working: they need not catch up, but the cluster must serve its clients in spite of them.",
+        "this program",
     ),
     term(
         &["in doubt"],
@@ -148,6 +160,12 @@ pub(crate) const TERMS: &[Term] = &[
         &["network partition"],
         "Some nodes cannot reach others, although all of them are running. The fault is called `partition`.",
         "Gilbert & Lynch 2002",
+    ),
+    term(
+        &["others"],
+        "In the `groups` and `links` of a fault: all nodes that the fault does not name. `clients` means the same for \
+         clients.",
+        "this program",
     ),
     term(
         &["quorum"],

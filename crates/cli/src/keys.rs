@@ -18,11 +18,32 @@ pub(crate) fn articles(experiments: &Value) -> Vec<Article> {
         let config = &protocol["then"]["properties"]["config"];
         below(config, definitions, (&format!("a scenario of {name}"), "config."), 1, &mut articles);
     }
+    articles.extend(of_faults(definitions));
     below(experiments, definitions, ("an experiment", ""), 2, &mut articles);
     for (definition, what) in [("Metric", "a metric for charts"), ("Law", "a law for charts")] {
         articles.extend(variants(&definitions[definition], what));
     }
     articles
+}
+
+/// Returns an article for each key of each fault. Most faults have the same keys, so the names are paths: `crash.disk`.
+fn of_faults(definitions: &Value) -> Vec<Article> {
+    let mut articles = Vec::new();
+    for variant in definitions["Fault"]["oneOf"].as_array().into_iter().flatten() {
+        for (fault, reference) in variant["properties"].as_object().into_iter().flatten() {
+            let keys = section(reference, definitions).and_then(|section| section["properties"].as_object());
+            for (key, value) in keys.into_iter().flatten() {
+                let (name, what) = (format!("{fault}.{key}"), format!("a key of the fault {fault}"));
+                articles.push(Article { name, what, lines: lines(value) });
+            }
+        }
+    }
+    articles
+}
+
+/// Returns the definition that a value refers to.
+fn section<'d>(value: &Value, definitions: &'d Value) -> Option<&'d Value> {
+    definitions.get(value["$ref"].as_str()?.strip_prefix("#/$defs/")?)
 }
 
 /// Adds an article for each key of an object, and for the keys of its sections.
@@ -34,8 +55,7 @@ fn below(object: &Value, definitions: &Value, (of, path): (&str, &str), depth: u
         }
         let path = format!("{path}{key}");
         articles.push(Article { name: key.clone(), what: format!("a key of {of}: `{path}`"), lines: lines(value) });
-        let section = value["$ref"].as_str().and_then(|name| definitions.get(name.strip_prefix("#/$defs/")?));
-        if let Some(section) = section.filter(|_| depth > 1) {
+        if let Some(section) = section(value, definitions).filter(|_| depth > 1) {
             below(section, definitions, (of, &format!("{path}.")), depth - 1, articles);
         }
     }
