@@ -99,7 +99,9 @@ impl<const LOG: bool, R: Runtime> Protocol for Host<LOG, R> {
         harness.availability = config.availability;
         harness.warning = Program::is_unsupervised(config)
             .then_some("without the supervisor, the program's own timers are not simulated; use `sim-clock`");
-        harness.executables = vec![config.bin.clone().into()];
+        // The program may be an interpreter, whose script is an argument.
+        let scripts = config.args.iter().map(std::path::PathBuf::from).filter(|path| path.is_file());
+        harness.executables = [config.bin.clone().into()].into_iter().chain(scripts).collect();
         let names = Names::of(config, nodes);
         harness.names = NodeId::all(config.programs(nodes)).map(|node| names.name(node).to_owned()).collect();
         harness

@@ -31,6 +31,8 @@ pub struct Plan {
     pub server: [Command; 2],
     pub driver: Option<Command>,
     pub files: BTreeMap<String, Vec<u8>>,
+    /// The files of the host of which `files` has copies.
+    pub originals: Vec<PathBuf>,
     pub ready_port: Option<u16>,
     pub ready_line: Option<Regex>,
     pub facts: Vec<(String, Regex)>,
@@ -59,10 +61,13 @@ impl Plan {
         let config = names.config;
         let at = |key: &'static str| move |why: String| (key, why);
 
-        let mut files = BTreeMap::new();
+        let (mut files, mut originals) = (BTreeMap::new(), Vec::new());
         for (path, content) in merged(&config.files, role.map(|role| &role.files)) {
             let (path, bytes) = file(names, path, content).map_err(|why| ("files", format!("`{path}`: {why}")))?;
             files.insert(path, bytes);
+            if let Content::Copy { from } = content {
+                originals.extend(names.fill(from).map(PathBuf::from));
+            }
         }
         if let Some(path) = files.keys().find(|path| files.keys().any(|other| other.starts_with(&format!("{path}/")))) {
             return Err(("files", format!("`{path}` is both a file and a folder")));
@@ -95,7 +100,7 @@ impl Plan {
             }
             facts.push((name.clone(), pattern));
         }
-        Ok(Plan { server, driver, files, ready_port: port, ready_line, facts })
+        Ok(Plan { server, driver, files, originals, ready_port: port, ready_line, facts })
     }
 
     /// Explains where files are looked for, if a log says that an argument does not exist.
@@ -113,7 +118,8 @@ impl Plan {
         String::new()
     }
 
-    /// Returns the files of the host that contain its code: the programs, and the arguments that name a file.
+    /// Returns the files of the host that contain its code: the programs, the arguments that name a file, and the
+    /// files that are copied.
     pub fn executables(&self) -> impl Iterator<Item = PathBuf> {
         let words = self
             .server
@@ -121,7 +127,7 @@ impl Plan {
             .chain(&self.driver)
             .flat_map(|command| command.arguments.iter().map(PathBuf::from).chain([command.program.clone()]));
         let own = std::env::current_exe().unwrap_or_default();
-        words.filter(move |path| path.is_absolute() && path.is_file() && *path != own)
+        words.filter(move |path| path.is_absolute() && path.is_file() && *path != own).chain(self.originals.clone())
     }
 }
 
