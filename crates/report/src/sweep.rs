@@ -33,7 +33,9 @@ pub fn text(entry: &Entry, scenario: &Scenario, report: &SweepReport) -> String 
     ]);
     if report.failures.is_empty() && report.count >= 100 && scenario.file.expect.violates.is_none() {
         let most = may_differ(report.count as usize) * 100.0;
-        lines.push(format!("           so at most {most:.2} % of all seeds fail, with 95 % confidence"));
+        // A large sweep must not claim that 0.00 % fail.
+        let decimals = (report.count.ilog10() as usize).saturating_sub(1).max(2);
+        lines.push(format!("           so at most {most:.decimals$} % of all seeds fail, with 95 % confidence"));
     }
     if report.vacuous > 0 {
         let what = "would be vacuous on their own, because something in the scenario was not used";
