@@ -4,8 +4,8 @@ use crate::estimate::{estimate, value_of};
 use crate::file::{Control, ExperimentFile};
 use crate::interval::is_lopsided;
 use crate::judge::amount;
-use crate::load::Experiment;
-use crate::measure::{Measured, Unmeasured, at_point, workers};
+use crate::load::{Experiment, Point};
+use crate::measure::{Measured, Samples, Unmeasured, at_point, workers};
 use splitbrain_core::spec::measure::Sample;
 use splitbrain_scenario::Problem;
 use std::sync::atomic::AtomicBool;
@@ -52,14 +52,42 @@ pub fn controls(
     interrupted: &AtomicBool,
 ) -> Result<Vec<ControlFinding>, Unmeasured> {
     let pool = workers(jobs)?;
+    controls_with(experiment, measured, &mut |point, _| pool.install(|| at_point(experiment, point, interrupted)))
+}
+
+/// Returns the samples of a point that a control has changed; `None` after an interrupt. Also learns whether the point is
+/// the next one of [`first_points`].
+pub(crate) type Sampler<'s> = dyn FnMut(&Point, bool) -> Result<Option<Samples>, Unmeasured> + 's;
+
+/// Returns the points that the controls need in any case: the last one of each of their series.
+pub(crate) fn first_points(experiment: &Experiment) -> Vec<(&Control, &Point)> {
+    let mut points = Vec::new();
+    for control in &experiment.file.controls {
+        for series in series_of(experiment, control) {
+            points.extend(experiment.points.iter().rfind(|point| point.series == series).map(|point| (control, point)));
+        }
+    }
+    points
+}
+
+fn series_of(experiment: &Experiment, control: &Control) -> impl Iterator<Item = usize> {
+    let series = &experiment.file.series;
+    (0..series.len()).filter(move |place| control.is_about(&series[*place].name))
+}
+
+/// Does the same as [`controls`] with the samples of `sampler`.
+pub(crate) fn controls_with(
+    experiment: &Experiment,
+    measured: &Measured,
+    sampler: &mut Sampler,
+) -> Result<Vec<ControlFinding>, Unmeasured> {
     let mut findings = Vec::new();
     for control in &experiment.file.controls {
         let (mut example, mut unchanged) = (None, Vec::new());
-        for (series, each) in experiment.file.series.iter().enumerate().filter(|(_, each)| control.is_about(&each.name))
-        {
-            match pool.install(|| first_change(experiment, measured, control, series, interrupted))? {
+        for series in series_of(experiment, control) {
+            match first_change(experiment, measured, control, series, sampler)? {
                 Some(change) => example = example.or(Some(change)),
-                None => unchanged.push(each.name.as_str()),
+                None => unchanged.push(experiment.file.series[series].name.as_str()),
             }
         }
 
@@ -77,12 +105,13 @@ fn first_change(
     measured: &Measured,
     control: &Control,
     series: usize,
-    interrupted: &AtomicBool,
+    sampler: &mut Sampler,
 ) -> Result<Option<String>, Unmeasured> {
     let count = experiment.points.len();
-    for (place, point) in experiment.points.iter().enumerate().rev().filter(|(_, point)| point.series == series) {
+    let points = experiment.points.iter().enumerate().rev().filter(|(_, point)| point.series == series);
+    for (tried, (place, point)) in points.enumerate() {
         let changed = experiment.changed(point, &control.set).map_err(Unmeasured::Failed)?;
-        let found = match at_point(experiment, &changed, interrupted) {
+        let found = match sampler(&changed, tried == 0) {
             Err(Unmeasured::Wrong(why)) => Err(Unmeasured::Wrong(format!("control `{}`, {why}", control.name))),
             found => found?.ok_or(Unmeasured::Interrupted(count, count)),
         };

@@ -26,6 +26,7 @@ mod measurable;
 mod measure;
 mod metric;
 pub mod profile;
+mod recorded;
 mod resume;
 mod schema;
 mod testable;
@@ -46,6 +47,8 @@ pub use law::{ChartPoint, Direction, Expectation, Law};
 pub use load::{Experiment, POINTS_MAX, Point};
 pub use measure::{Measured, Unmeasured, failed_run, measure, timeline};
 pub use metric::{Metric, MetricInfo, general_metrics};
+#[doc(hidden)]
+pub use recorded::Recorded;
 pub use resume::{Checkpoint, Identity};
 pub use schema::schema;
 pub use splitbrain_core::spec::measure::{Sample, Unit};

@@ -4,12 +4,16 @@ use crate::chosen::for_seed;
 use crate::load::{Experiment, Point};
 use crate::metric::Metric;
 use crate::resume::Checkpoint;
-use rayon::prelude::*;
 use splitbrain_core::spec::measure::Sample;
 use splitbrain_engine::observe::summary::Ending;
 use splitbrain_engine::run::interrupt;
+use splitbrain_results::{Journal, Record};
 use splitbrain_scenario::Finished;
+use std::sync::OnceLock;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+
+/// The number of seeds that are run at a time.
+const CHUNK: usize = 4096;
 
 /// The measurements of an experiment.
 #[derive(Clone, Debug, PartialEq)]
@@ -54,10 +58,10 @@ pub fn measure(
     let pool = workers(jobs)?;
     let each = u64::try_from(experiment.file.seeds.count()).unwrap_or(u64::MAX);
     let all = each.saturating_mul(experiment.points.len() as u64);
-    let mut plots: Vec<Vec<Vec<Sample>>> = experiment.plots().map(|_| Vec::new()).collect();
+    let mut points = Vec::new();
     for (done, point) in experiment.points.iter().enumerate() {
         progress(each * done as u64, all);
-        let found = match experiment.plots().map(|plot| kept.get(plot, point)).collect::<Option<Vec<_>>>() {
+        points.push(match experiment.plots().map(|plot| kept.get(plot, point)).collect::<Option<Vec<_>>>() {
             Some(found) => found,
             None => {
                 let stopped = || Unmeasured::Interrupted(done, experiment.points.len());
@@ -67,57 +71,88 @@ pub fn measure(
                 }
                 found
             }
-        };
-        plots.iter_mut().zip(found).for_each(|(plot, samples)| plot.push(samples));
+        });
     }
     progress(all, all);
+    Ok(stacked(experiment, points))
+}
 
+/// The samples of a point for each plot, in the order of the seeds.
+pub(crate) type Samples = Vec<Vec<Sample>>;
+
+/// Sorts the samples of all points by their plot.
+pub(crate) fn stacked(experiment: &Experiment, points: Vec<Samples>) -> Measured {
+    let mut plots: Vec<Vec<Vec<Sample>>> = experiment.plots().map(|_| Vec::new()).collect();
+    for point in points {
+        plots.iter_mut().zip(point).for_each(|(plot, samples)| plot.push(samples));
+    }
     let stacked = plots.into_iter().rfold(None, |below, samples| Some(Box::new(Measured { samples, below })));
-    Ok(*stacked.expect("an experiment has a plot"))
+    *stacked.expect("an experiment has a plot")
 }
 
 pub(crate) fn workers(jobs: usize) -> Result<rayon::ThreadPool, Unmeasured> {
     rayon::ThreadPoolBuilder::new().num_threads(jobs).build().map_err(|error| Unmeasured::Failed(error.to_string()))
 }
 
-/// Returns the samples of a point for each plot, in the order of the seeds; `None` after an interrupt. Of several
-/// failures, returns the one with the lowest seed, so that the result does not depend on the timing of the workers.
+/// Returns the samples of a point; `None` after an interrupt.
 pub(crate) fn at_point(
     experiment: &Experiment,
     point: &Point,
     interrupted: &AtomicBool,
-) -> Result<Option<Vec<Vec<Sample>>>, Unmeasured> {
-    let is_over = || interrupted.load(Ordering::Relaxed);
-    let lowest = AtomicU64::new(u64::MAX);
-    let one = |seed: u64| {
-        // Seeds after a failure are not needed.
-        if is_over() || seed > lowest.load(Ordering::Relaxed) {
-            return None;
-        }
-        let found = run(experiment, point, seed);
-        // An interrupt may have ended the run early.
-        if is_over() {
-            return None;
-        }
-        if found.is_err() {
-            lowest.fetch_min(seed, Ordering::Relaxed);
-        }
-        Some(found)
-    };
-    let all: Vec<_> = experiment.file.seeds.all().into_par_iter().map(one).collect();
-    if let Some(failed) = all.iter().flatten().find_map(|found| found.as_ref().err()) {
-        return Err(failed.clone());
-    }
+) -> Result<Option<Samples>, Unmeasured> {
+    from_journal(experiment, point, &mut Journal::none(), interrupted).map_err(|(_, why)| why)
+}
 
-    let runs: Option<Vec<Vec<Sample>>> = all.into_iter().map(|found| found.and_then(Result::ok)).collect();
-    let of_plot = |runs: &[Vec<Sample>], plot: usize| runs.iter().map(|samples| samples[plot]).collect();
-    Ok(runs.map(|runs| (0..experiment.plots().count()).map(|plot| of_plot(&runs, plot)).collect()))
+/// Does the same for the seeds of a journal. Of several failures, returns the one with the lowest seed, and this seed.
+/// The result thus does not depend on the timing of the workers.
+pub(crate) fn from_journal(
+    experiment: &Experiment,
+    point: &Point,
+    journal: &mut Journal,
+    interrupted: &AtomicBool,
+) -> Result<Option<Samples>, (u64, Unmeasured)> {
+    let mut plots: Samples = experiment.plots().map(|_| Vec::new()).collect();
+    let own: Vec<u64> = journal.own(experiment.file.seeds).collect();
+    for seeds in own.chunks(CHUNK) {
+        let (lowest, broken) = (AtomicU64::new(u64::MAX), OnceLock::new());
+        let one = |seed: u64| {
+            // Seeds after a failure are not needed.
+            if interrupted.load(Ordering::Relaxed) || seed > lowest.load(Ordering::Relaxed) {
+                return None;
+            }
+            let record =
+                run(experiment, point, seed).map_err(|why| broken.set((seed, Unmeasured::Failed(why)))).ok()?;
+            if record.failure.is_some() {
+                lowest.fetch_min(seed, Ordering::Relaxed);
+            }
+            // An interrupt may have ended the run early.
+            (!interrupted.load(Ordering::Relaxed)).then_some(record)
+        };
+
+        let records = journal.results_until_failure(seeds, &one);
+        let is_complete = records.len() == seeds.len() && journal.trouble().is_none();
+        for (seed, Record { failure, result, .. }) in seeds.iter().zip(records) {
+            if let Some(why) = failure {
+                return Err((*seed, Unmeasured::Wrong(why)));
+            }
+            plots.iter_mut().zip(result).for_each(|(plot, sample)| plot.push(sample));
+        }
+        if !is_complete {
+            return broken.into_inner().map_or(Ok(None), Err);
+        }
+    }
+    Ok(Some(plots))
 }
 
 /// Returns the scenario and the seed of the run that has stopped [`measure`]; `None` if no run has.
 pub fn failed_run(experiment: &Experiment, kept: &Checkpoint) -> Option<(String, u64)> {
     let point = experiment.points.iter().find(|point| kept.get(experiment, point).is_none())?;
-    let seed = experiment.file.seeds.all().find(|seed| run(experiment, point, *seed).is_err())?;
+    let fails = |seed: &u64| run(experiment, point, *seed).map_or(true, |record| record.failure.is_some());
+    scenario_of(experiment, point, experiment.file.seeds.all().find(fails)?)
+}
+
+/// Returns the scenario that a seed runs at a point, and the seed.
+pub(crate) fn scenario_of(experiment: &Experiment, point: &Point, seed: u64) -> Option<(String, u64)> {
     let drawn = for_seed(&point.text, &experiment.file, point.series, seed).ok()?;
     Some((drawn.unwrap_or_else(|| point.text.clone()), seed))
 }
@@ -134,13 +169,13 @@ pub fn timeline(experiment: &Experiment) -> Result<Finished, Unmeasured> {
     if interrupt::is_set() {
         return Err(Unmeasured::Interrupted(0, 1));
     }
-    check(experiment, &finished, &format!("seed {seed}"))?;
+    check(experiment, &finished, &format!("seed {seed}")).map_err(Unmeasured::Wrong)?;
     Ok(finished)
 }
 
-/// Runs one seed, and returns its sample for each plot.
-fn run(experiment: &Experiment, point: &Point, seed: u64) -> Result<Vec<Sample>, Unmeasured> {
-    let drawn = experiment.with_drawn(point, seed).map_err(Unmeasured::Failed)?;
+/// Runs one seed, and returns its sample for each plot, or the reason why the run cannot be measured.
+fn run(experiment: &Experiment, point: &Point, seed: u64) -> Result<Record<Vec<Sample>>, String> {
+    let drawn = experiment.with_drawn(point, seed)?;
     let ready = drawn.as_ref().unwrap_or(&point.ready);
     let scenario = &point.ready.scenario().file;
     let run_for = |metric: &Metric| match metric {
@@ -155,7 +190,7 @@ fn run(experiment: &Experiment, point: &Point, seed: u64) -> Result<Vec<Sample>,
     let first = metrics.find(|metric| matches!(metric, Metric::OfFamily(_))).unwrap_or(&experiment.file.metric);
     let finished = run_for(first);
     let (series, x) = (&experiment.file.series[point.series].name, &experiment.xs[point.x].1);
-    check(experiment, &finished, &format!("series `{series}`, x = {x}, seed {seed}"))?;
+    let failure = check(experiment, &finished, &format!("series `{series}`, x = {x}, seed {seed}")).err();
 
     let sample = |plot: &Experiment| match &plot.file.metric {
         // A violation ends the run, so its other measurements are incomplete.
@@ -165,30 +200,31 @@ fn run(experiment: &Experiment, point: &Point, seed: u64) -> Result<Vec<Sample>,
         }
         metric => metric.sample_from(&finished, scenario, plot.file.from),
     };
-    Ok(experiment.plots().map(sample).collect())
+    let result = if failure.is_none() { experiment.plots().map(sample).collect() } else { Vec::new() };
+    Ok(Record { digest: finished.summary.digest, failure, result })
 }
 
 /// Returns an error if a run cannot be measured.
-fn check(experiment: &Experiment, finished: &Finished, spot: &str) -> Result<(), Unmeasured> {
+fn check(experiment: &Experiment, finished: &Finished, spot: &str) -> Result<(), String> {
     let metrics = || experiment.plots().map(|plot| &plot.file.metric);
     match &finished.summary.ending {
         Ending::Violated(violation) if !metrics().any(Metric::counts_violations) => {
             let (invariant, evidence) = (violation.invariant, &violation.evidence);
             let hint = "to chart how often this happens, measure `violations`";
-            Err(Unmeasured::Wrong(format!("{spot}: {invariant} is violated: {evidence}; {hint}")))
+            Err(format!("{spot}: {invariant} is violated: {evidence}; {hint}"))
         }
         // The run ended before the violation to measure could occur.
         Ending::Violated(violation) if metrics().any(|metric| is_another(metric, violation.invariant)) => {
             let (invariant, evidence) = (violation.invariant, &violation.evidence);
             let why = "is violated first, which ends the run: leave it out with `except`";
-            Err(Unmeasured::Wrong(format!("{spot}: {invariant} {why}: {evidence}")))
+            Err(format!("{spot}: {invariant} {why}: {evidence}"))
         }
         Ending::Completed | Ending::Stalled(_) if finished.summary.clients.dropped > 0 => {
             let why = "arrivals were dropped, so the load was lower than stated: raise `workload.clients`";
-            Err(Unmeasured::Wrong(format!("{spot}: {why}")))
+            Err(format!("{spot}: {why}"))
         }
-        Ending::Undecided(why) => Err(Unmeasured::Wrong(format!("{spot}: {why}"))),
-        Ending::Unplayable(why) => Err(Unmeasured::Wrong(format!("{spot}: {why}"))),
+        Ending::Undecided(why) => Err(format!("{spot}: {why}")),
+        Ending::Unplayable(why) => Err(format!("{spot}: {why}")),
         Ending::Violated(_) | Ending::Completed | Ending::Stalled(_) => Ok(()),
     }
 }

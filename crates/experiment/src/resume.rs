@@ -47,6 +47,12 @@ impl Identity {
     }
 }
 
+impl std::fmt::Display for Identity {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        write!(f, "{:032x}", self.0)
+    }
+}
+
 /// The samples of finished points. They are kept in a file until the experiment is complete.
 #[derive(Debug)]
 pub struct Checkpoint {
@@ -100,7 +106,9 @@ impl Checkpoint {
         let Some(program) = self.program else { return Ok(()) };
         let fingerprint = fingerprint(program, experiment, point);
         let line = format!("{}\n", json!((&fingerprint, samples, checksum(&fingerprint, samples))));
-        self.add(&line).map_err(|error| format!("{} cannot be written: {}", self.path.display(), plain(&error)))
+        self.add(&line).map_err(|error| format!("{} cannot be written: {}", self.path.display(), plain(&error)))?;
+        self.found.insert(fingerprint, samples.to_vec());
+        Ok(())
     }
 
     fn add(&mut self, line: &str) -> io::Result<()> {

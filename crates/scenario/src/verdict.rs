@@ -1,14 +1,14 @@
 //! The verdict on a run: how it ended, compared with the expectations of its scenario.
 
 use crate::{Expect, vacuous};
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use splitbrain_core::node::Nanos;
 use splitbrain_core::spec::pattern::times;
 use splitbrain_engine::observe::summary::{Ending, Summary};
 use std::fmt;
 
 /// The kinds of verdicts.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum VerdictKind {
     /// The run ended as expected.

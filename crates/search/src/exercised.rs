@@ -3,8 +3,10 @@
 
 use crate::hunt::Candidate;
 use crate::swarm::merge;
+use serde::{Deserialize, Serialize};
 use splitbrain_core::node::Feature;
 use splitbrain_engine::observe::summary::Summary;
+use splitbrain_results::Name;
 use splitbrain_scenario::Runnable;
 
 /// The maximum number of runs that are repeated without a feature, to see whether it makes a difference.
@@ -43,13 +45,15 @@ pub struct IdleFeature {
 }
 
 /// The part of a run's result that [`Exercised`] needs.
+#[derive(Serialize, Deserialize)]
 pub(crate) struct Signs {
-    features: Vec<&'static str>,
-    checked: Vec<(&'static str, u64)>,
+    features: Vec<Name>,
+    /// The enabled checks, each with whether it had something to check.
+    checked: Vec<(Name, bool)>,
     /// The facts, checks and counters that have occurred.
-    seen: Vec<&'static str>,
-    /// `None` if the run is not simply the run of its seed.
-    digest: Option<String>,
+    seen: Vec<Name>,
+    /// Whether the run is simply the run of its seed.
+    is_plain: bool,
 }
 
 impl Signs {
@@ -57,10 +61,10 @@ impl Signs {
         let scenario = drawn.scenario();
         let counts = summary.reached.iter().chain(&summary.checked).chain(&summary.counted);
         Signs {
-            features: scenario.drawn.clone().unwrap_or_default(),
-            checked: summary.checked.clone(),
-            seen: counts.filter(|(_, count)| *count > 0).map(|(name, _)| *name).collect(),
-            digest: scenario.file.run.redraw.is_empty().then(|| summary.digest.clone()),
+            features: scenario.drawn.iter().flatten().copied().map(Name).collect(),
+            checked: summary.checked.iter().map(|(name, count)| (Name(name), *count > 0)).collect(),
+            seen: counts.filter(|(_, count)| *count > 0).map(|(name, _)| Name(name)).collect(),
+            is_plain: scenario.file.run.redraw.is_empty(),
         }
     }
 }
@@ -86,25 +90,34 @@ impl Exercised {
         Exercised { checks: Vec::new(), features }
     }
 
-    /// Adds the run of a seed under the plan with this index.
-    pub(crate) fn add(&mut self, plan: usize, seed: u64, signs: &Signs) {
-        for (name, count) in &signs.checked {
+    /// Removes the signs that earlier runs have shown already, which keeps the files of results small.
+    pub(crate) fn keep_news(&self, signs: &mut Signs) {
+        let is_known = |(Name(name), was_made): &(Name, bool)| {
+            self.checks.iter().any(|(known, made)| known == name && made >= was_made)
+        };
+        signs.checked.retain(|check| !is_known(check));
+        signs.seen.retain(|Name(sign)| self.features.iter().any(|tracked| tracked.missing.contains(sign)));
+    }
+
+    /// Adds a run: the index of its plan, its seed and its digest.
+    pub(crate) fn add(&mut self, (plan, seed, digest): (usize, u64, &str), signs: &Signs) {
+        for (Name(name), is_made) in &signs.checked {
             match self.checks.iter_mut().find(|(known, _)| known == name) {
-                Some((_, was_made)) => *was_made |= *count > 0,
-                None => self.checks.push((name, *count > 0)),
+                Some((_, was_made)) => *was_made |= is_made,
+                None => self.checks.push((name, *is_made)),
             }
         }
 
-        for tracked in self.features.iter_mut().filter(|tracked| signs.features.contains(&tracked.feature.name)) {
+        for tracked in self.features.iter_mut().filter(|tracked| signs.features.contains(&Name(tracked.feature.name))) {
             tracked.runs += 1;
             if tracked.has_acted {
                 continue;
             }
             if !tracked.missing.is_empty() {
-                tracked.missing.retain(|sign| !signs.seen.contains(sign));
+                tracked.missing.retain(|sign| !signs.seen.contains(&Name(sign)));
                 tracked.has_acted = tracked.missing.is_empty();
-            } else if let Some(digest) = signs.digest.as_ref().filter(|_| tracked.samples.len() < COMPARISONS_MAX) {
-                tracked.samples.push((plan, seed, digest.clone()));
+            } else if signs.is_plain && tracked.samples.len() < COMPARISONS_MAX {
+                tracked.samples.push((plan, seed, digest.to_owned()));
             }
         }
     }

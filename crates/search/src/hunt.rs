@@ -8,17 +8,20 @@
 //!
 //! The result does not depend on the number of worker threads.
 
-use crate::exercised::{Exercised, Signs};
+use crate::exercised::Exercised;
 use crate::shrink::Reason;
 use crate::swarm::Swarm;
+use job::{Job, Ran};
 use rayon::prelude::*;
-use splitbrain_core::node::{BugCount, Nanos, Purpose, Stream};
+use splitbrain_core::node::{Nanos, Purpose, Stream};
 use splitbrain_core::spec::sometimes::Sometimes;
-use splitbrain_engine::observe::coverage::{Coverage, SITUATIONS};
-use splitbrain_engine::observe::summary::Ending;
+use splitbrain_engine::observe::coverage::SITUATIONS;
 use splitbrain_engine::overrides::Redraw;
-use splitbrain_scenario::{Runnable, SeedRange, Twice};
+use splitbrain_results::{Journal, Record, Shard};
+use splitbrain_scenario::{Runnable, SeedRange};
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
+
+mod job;
 
 /// A swarm with the name of its plan.
 pub struct Candidate {
@@ -100,31 +103,12 @@ pub struct Hunt {
     reached: Vec<(u64, Option<Origin>)>,
 }
 
-/// A run: the scenario that a plan draws from a seed, and the times from which it draws everything anew.
-#[derive(Clone, Debug, PartialEq, Eq)]
-struct Job {
-    plan: usize,
-    seed: u64,
-    redraw: Vec<Redraw>,
-}
-
 /// A run to return to.
 #[derive(Clone, Debug)]
 struct Origin {
     job: Job,
     /// The length of the run without its recovery phase.
     length: Nanos,
-}
-
-/// The result of a single run.
-struct Ran {
-    covered: Coverage,
-    length: Nanos,
-    undecided: Option<Undecided>,
-    sometimes: Sometimes,
-    bugs: Vec<BugCount>,
-    signs: Signs,
-    failure: Option<(Reason, String, Box<dyn Runnable>)>,
 }
 
 /// The plans that find the most planted bugs on their own: see docs/search-methods.md.
@@ -141,85 +125,61 @@ pub fn hunt(
     interrupted: &AtomicBool,
     mut progress: impl FnMut(&Hunt),
 ) -> Hunt {
-    let tallies = vec![Tally::default(); candidates.len()];
-    let mut hunt = Hunt {
-        tallies,
-        count: 0,
-        undecided: None,
-        found: Vec::new(),
-        bugs: Vec::new(),
-        sometimes: Sometimes::default(),
-        exercised: Exercised::new(candidates),
-        is_interrupted: false,
-        reached: vec![(0, None); SITUATIONS],
-    };
-    let (first, mut all) = (method.first, seeds.all());
+    hunt_with(candidates, seeds, method, (&mut Journal::none(), interrupted), &mut progress)
+}
+
+/// Does the same for the seeds of a journal. Each of several shards is a hunt of its own, which adapts only to its own
+/// runs.
+#[doc(hidden)]
+pub fn hunt_with(
+    candidates: &[Candidate],
+    seeds: SeedRange,
+    method: Method,
+    (journal, interrupted): (&mut Journal, &AtomicBool),
+    progress: &mut dyn FnMut(&Hunt),
+) -> Hunt {
+    let mut hunt = Hunt::new(candidates);
     let is_broad = |place: &usize| BROAD.contains(&candidates[*place].plan.as_str());
     let broad: Vec<usize> = (0..candidates.len()).filter(is_broad).collect();
     let aimed: Vec<usize> = (0..candidates.len()).filter(|place| candidates[*place].swarm.tests_a_feature()).collect();
+
+    // Shards with fewer seeds than plans must not all begin with the same plans.
+    let shard = u64::from(journal.shard().number - 1);
+    let plans = candidates.len().max(1) as u64;
+    let first_plan = (shard * (journal.count(seeds) % plans) % plans) as usize;
+
+    let mut own = journal.own(seeds);
     for round in 0.. {
         let favourites = if round < BROAD_ROUNDS { &broad } else { &aimed };
-        let jobs =
-            hunt.jobs((&mut all, favourites), method, Stream::new(seeds.first, Purpose::Swarm, 0).part(round), round);
-        if jobs.is_empty() || (first && !hunt.found.is_empty()) || interrupted.load(Ordering::Relaxed) {
+        let draws = Stream::new(seeds.first, Purpose::Swarm, shard).part(round);
+        let seeds: Vec<u64> = own.by_ref().take(candidates.len()).collect();
+        let jobs = hunt.jobs((&seeds, favourites, first_plan), method, draws, round);
+
+        let is_over = method.first && !hunt.found.is_empty();
+        if jobs.is_empty() || is_over || interrupted.load(Ordering::Relaxed) || journal.trouble().is_some() {
             break;
         }
-        // Seeds after the first failure need not run. They do not count, so the result is always the same.
-        let last = AtomicUsize::new(usize::MAX);
-        let run = |(place, job): (usize, &Job)| {
-            if place > last.load(Ordering::Relaxed) {
-                return None;
-            }
-            let ran = one(&candidates[job.plan].swarm, job);
-            if first && ran.failure.is_some() {
-                last.fetch_min(place, Ordering::Relaxed);
-            }
-            (!interrupted.load(Ordering::Relaxed)).then_some(ran)
-        };
-        let results: Vec<Option<Ran>> = jobs.par_iter().enumerate().map(run).collect();
-        for (ran, job) in results.into_iter().map_while(|ran| ran).zip(jobs) {
-            hunt.add(job, ran);
-            if first && !hunt.found.is_empty() {
-                break;
-            }
-        }
+        hunt.play_round(candidates, (&seeds, &jobs), method, (journal, interrupted));
         progress(&hunt);
     }
 
-    if hunt.found.is_empty() && !interrupted.load(Ordering::Relaxed) {
-        hunt.exercised.compare(candidates);
+    if journal.shard() == Shard::WHOLE && journal.trouble().is_none() {
+        hunt.conclude(candidates, interrupted);
     }
     hunt.is_interrupted = interrupted.load(Ordering::Relaxed);
     hunt
 }
 
-fn one(swarm: &Swarm, job: &Job) -> Ran {
-    let drawn = swarm.draw_again(job.seed, &job.redraw);
-    let finished = if drawn.may_differ() { drawn.run_warily(job.seed, false) } else { drawn.run(job.seed, false) };
-    let summary = finished.summary;
-    let file = &drawn.scenario().file;
-    let undecided = match &summary.ending {
-        Ending::Undecided(why) => {
-            Some(Undecided { seed: job.seed, drawn: swarm.draw_again(job.seed, &job.redraw), why: why.clone() })
-        }
-        Ending::Completed | Ending::Violated(_) | Ending::Stalled(_) | Ending::Unplayable(_) => None,
-    };
-    let length = file.run.length.min(summary.time);
-    let reason = match finished.twice {
-        Some(Twice::Differs(difference)) => Some((Reason::nondeterminism(), difference.sentence())),
-        Some(Twice::Same | Twice::Interrupted) | None => Reason::of(&summary, &file.expect),
-    };
-    let signs = Signs::of(&*drawn, &summary);
-    let failure = reason.map(|(reason, evidence)| (reason, evidence, drawn));
-    Ran {
-        covered: summary.covered,
-        length,
-        undecided,
-        sometimes: summary.sometimes,
-        bugs: summary.bugs,
-        signs,
-        failure,
+/// Combines the recorded runs of all shards into one hunt, in the order of their seeds.
+#[doc(hidden)]
+pub fn merged(candidates: &[Candidate], journal: &mut Journal, interrupted: &AtomicBool) -> Hunt {
+    let mut hunt = Hunt::new(candidates);
+    while let Some(seed) = journal.next_recorded().filter(|_| !interrupted.load(Ordering::Relaxed)) {
+        Ran::recorded(journal, seed, candidates).into_iter().for_each(|record| hunt.add(candidates, record));
     }
+    hunt.conclude(candidates, interrupted);
+    hunt.is_interrupted = interrupted.load(Ordering::Relaxed);
+    hunt
 }
 
 /// Returns how rare a situation is that `count` runs have reached, in parts of [`RAREST`].
@@ -231,34 +191,103 @@ fn rarity(count: u64) -> u64 {
 const RAREST: u64 = 1 << 20;
 
 impl Hunt {
-    fn add(&mut self, job: Job, ran: Ran) {
+    fn new(candidates: &[Candidate]) -> Self {
+        Hunt {
+            tallies: vec![Tally::default(); candidates.len()],
+            count: 0,
+            undecided: None,
+            found: Vec::new(),
+            bugs: Vec::new(),
+            sometimes: Sometimes::default(),
+            exercised: Exercised::new(candidates),
+            is_interrupted: false,
+            reached: vec![(0, None); SITUATIONS],
+        }
+    }
+
+    /// Runs the jobs that are not recorded yet, and adds all results in order. Each job has used up one of the `seeds`.
+    fn play_round(
+        &mut self,
+        candidates: &[Candidate],
+        (seeds, jobs): (&[u64], &[Job]),
+        Method { first, .. }: Method,
+        (journal, interrupted): (&mut Journal, &AtomicBool),
+    ) {
+        let recorded: Vec<Option<Record<Ran>>> =
+            seeds.iter().map(|seed| Ran::recorded(journal, *seed, candidates)).collect();
+
+        // Seeds after the first failure need not run. They do not count, so the result is always the same.
+        let ends = |record: &Record<Ran>| first && record.failure.is_some();
+        let last = recorded.iter().position(|record| record.as_ref().is_some_and(ends));
+        let last = AtomicUsize::new(last.unwrap_or(usize::MAX));
+        let run = |(place, job): (usize, &Job)| {
+            if place > last.load(Ordering::Relaxed) || recorded[place].is_some() {
+                return None;
+            }
+            let record = job.run(candidates);
+            if ends(&record) {
+                last.fetch_min(place, Ordering::Relaxed);
+            }
+            (!interrupted.load(Ordering::Relaxed)).then_some(record)
+        };
+        let fresh: Vec<Option<Record<Ran>>> = jobs.par_iter().enumerate().map(run).collect();
+
+        for ((seed, recorded), mut fresh) in seeds.iter().zip(recorded).zip(fresh) {
+            if let Some(record) = &mut fresh {
+                self.exercised.keep_news(&mut record.result.signs);
+                journal.record(*seed, record);
+            }
+            let Some(record) = recorded.or(fresh) else { break };
+            self.add(candidates, record);
+            if first && !self.found.is_empty() {
+                break;
+            }
+        }
+        journal.flush();
+    }
+
+    fn add(&mut self, candidates: &[Candidate], Record { digest, failure, result: ran }: Record<Ran>) {
         self.count += 1;
         self.sometimes.merge(&ran.sometimes);
-        let (plan, seed) = (job.plan, job.seed);
-        self.exercised.add(plan, seed, &ran.signs);
+        let Job { plan, seed, .. } = ran.job;
+        self.exercised.add((plan, seed, &digest), &ran.signs);
+
         let tally = &mut self.tallies[plan];
         tally.seeds += 1;
-        tally.undecided += u64::from(ran.undecided.is_some());
-        self.undecided = self.undecided.take().or(ran.undecided);
-        for situation in ran.covered.situations() {
+        for situation in ran.situations() {
             let (count, origin) = &mut self.reached[situation];
             *count += 1;
             tally.new += u64::from(*count == 1);
             tally.rare += rarity(*count);
-            *origin = Some(Origin { job: job.clone(), length: ran.length });
+            *origin = Some(Origin { job: ran.job.clone(), length: ran.length });
         }
-        self.bugs.extend(ran.bugs.iter().skip(self.bugs.len()).map(|bug| (bug.bug.clone(), 0)));
-        for ((_, seeds), bug) in self.bugs.iter_mut().zip(&ran.bugs) {
-            *seeds += u64::from(bug.acted > 0);
+
+        self.bugs.extend(ran.bugs.iter().skip(self.bugs.len()).map(|(bug, _)| (bug.clone(), 0)));
+        for ((_, seeds), (_, has_acted)) in self.bugs.iter_mut().zip(&ran.bugs) {
+            *seeds += u64::from(*has_acted);
         }
-        let Some((reason, evidence, drawn)) = ran.failure else { return };
+
+        if let Some(why) = ran.undecided {
+            tally.undecided += 1;
+            self.undecided.get_or_insert_with(|| Undecided { seed, drawn: ran.job.draw(candidates), why });
+        }
+
+        let (Some(check), Some((form, evidence))) = (failure, ran.evidence) else { return };
         tally.failed += 1;
+        let reason = Reason { check, form };
         let known = self.found.iter().position(|found| found.reason == reason).unwrap_or_else(|| {
-            let by_plan = vec![0; self.tallies.len()];
+            let (drawn, by_plan) = (ran.job.draw(candidates), vec![0; self.tallies.len()]);
             self.found.push(Found { seed, after: self.count, drawn, reason, evidence, by_plan });
             self.found.len() - 1
         });
         self.found[known].by_plan[plan] += 1;
+    }
+
+    /// Finds out which features have never acted, unless there is a failure to report instead.
+    fn conclude(&mut self, candidates: &[Candidate], interrupted: &AtomicBool) {
+        if self.found.is_empty() && !interrupted.load(Ordering::Relaxed) {
+            self.exercised.compare(candidates);
+        }
     }
 
     /// Returns the runs of a round. In even rounds, each plan gets one run. Odd rounds have the same number of runs,
@@ -266,14 +295,16 @@ impl Hunt {
     /// runs of a plan reach rarer situations. In odd rounds, a guided hunt returns to rare situations.
     fn jobs(
         &self,
-        (seeds, favourites): (&mut impl Iterator<Item = u64>, &[usize]),
+        (seeds, favourites, first_plan): (&[u64], &[usize], usize),
         method: Method,
         mut draws: Stream,
         round: u64,
     ) -> Vec<Job> {
-        let count = self.tallies.len();
+        let (count, seeds) = (self.tallies.len(), seeds.iter().copied().enumerate());
         if round.is_multiple_of(2) {
-            return (0..count).zip(seeds).map(|(plan, seed)| Job { plan, seed, redraw: Vec::new() }).collect();
+            return seeds
+                .map(|(place, seed)| Job { plan: (first_plan + place) % count, seed, redraw: Vec::new() })
+                .collect();
         }
         let of_plan = |tally: &Tally| 1 + tally.rare / tally.seeds.max(1);
         let weights: Vec<u64> = self.tallies.iter().map(of_plan).collect();
@@ -293,7 +324,7 @@ impl Hunt {
             };
             Job { plan, seed, redraw: Vec::new() }
         };
-        (0..count).zip(seeds).map(job).collect()
+        seeds.map(job).collect()
     }
 }
 

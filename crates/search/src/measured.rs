@@ -1,8 +1,6 @@
 //! What is measured in each run of a sweep.
 
 use serde::Serialize;
-use splitbrain_core::node::Nanos;
-use splitbrain_engine::observe::summary::Summary;
 use splitbrain_scenario::VerdictKind;
 
 /// The measurements of one run. All times are in nanoseconds.
@@ -32,25 +30,4 @@ pub struct Measured {
     pub messages: u64,
     /// The number of times that a different node was elected than before.
     pub leader_changes: Option<u64>,
-}
-
-impl Measured {
-    pub(crate) fn of(seed: u64, verdict: VerdictKind, cause: &str, summary: &Summary) -> Self {
-        let clients = &summary.clients;
-        let nanos = |time: Nanos| time.0;
-        Measured {
-            seed,
-            verdict,
-            cause: if verdict == VerdictKind::Pass { String::new() } else { cause.to_owned() },
-            steps: summary.steps,
-            begun: clients.begun,
-            done: clients.done,
-            median_latency: clients.percentile(50).map(nanos),
-            latency_99: clients.percentile(99).map(nanos),
-            unavailable: clients.service.longest_gap(clients.service.start).0.0,
-            recovery: summary.settled.map(|(took, _)| took.0),
-            messages: summary.traffic.sent,
-            leader_changes: summary.leader_changes,
-        }
-    }
 }

@@ -1,13 +1,13 @@
 //! The results of the seeds in a sweep that expects a violation.
 
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use splitbrain_core::node::SortedMap;
 use splitbrain_engine::observe::summary::{Ending, Summary};
 use splitbrain_scenario::{Verdict, VerdictKind};
 use std::fmt;
 
 /// The result of one seed, if the scenario expects a violation.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Shown {
     /// The expected violation.

@@ -1,49 +1,20 @@
 //! Runs many seeds of one scenario in parallel. The result is identical for any number of workers.
 
 use crate::measured::Measured;
-use crate::outcomes::{Outcome, Shown};
+use crate::outcomes::Outcome;
 pub use crate::repeat::{REPEAT_EVERY, Repeat, Repeated};
-use rayon::prelude::*;
 use serde::Serialize;
-use splitbrain_core::node::{BugCount, Nanos};
-use splitbrain_core::spec::sometimes::Sometimes;
-use splitbrain_engine::observe::summary::{Ending, FaultCount};
-use splitbrain_scenario::{Expect, SeedRange, Seeded, Twice, VerdictKind};
+use splitbrain_core::node::Nanos;
+use splitbrain_engine::observe::summary::FaultCount;
+use splitbrain_results::{Journal, Shard};
+use splitbrain_scenario::{Expect, SeedRange, Seeded, VerdictKind};
 use std::collections::BTreeMap;
-use std::io::Write;
 use std::sync::atomic::{AtomicBool, Ordering};
 use total::Total;
 
+mod seed;
 mod total;
 mod verdict;
-
-/// The result of one seed.
-#[derive(Clone, Debug)]
-struct SeedResult {
-    seed: u64,
-    kind: VerdictKind,
-    measured: Measured,
-    /// The cause of a failure, by which seeds are grouped: the name of an invariant, `stalled`, or what was not
-    /// reached.
-    cause: String,
-    evidence: Vec<String>,
-    steps: u64,
-    digest: String,
-    faults: Vec<FaultCount>,
-    done: u64,
-    begun: u64,
-    latency_sum: Nanos,
-    longest_gap: Nanos,
-    watched: Vec<u64>,
-    reached_at_start: Vec<bool>,
-    bugs: Vec<BugCount>,
-    counted: Vec<(&'static str, u64)>,
-    /// The expectation that was not met, if there is one.
-    unmet: Option<&'static str>,
-    shown: Shown,
-    sometimes: Sometimes,
-    twice: Option<Twice>,
-}
 
 /// The totals of a planted bug over all seeds.
 #[derive(Clone, Debug, Serialize)]
@@ -152,7 +123,7 @@ pub struct SweepReport {
 /// The maximum number of seeds that are listed for a failure.
 const SEEDS_NAMED: usize = 5;
 /// The number of seeds that are run at a time. It limits the memory of a long sweep.
-const CHUNK: u64 = 256;
+const CHUNK: usize = 256;
 
 /// The state of a sweep after a chunk of seeds.
 #[derive(Clone, Debug)]
@@ -179,85 +150,53 @@ pub fn sweep(
     interrupted: &AtomicBool,
     mut goes_on: impl FnMut(Progress) -> bool,
 ) -> Result<SweepReport, String> {
+    let work = Work { ready, expect, seeds, repeat, jobs };
+    sweep_with(&work, &mut Journal::none(), interrupted, &mut |progress, _| goes_on(progress))
+}
+
+/// The parameters of [`sweep`].
+#[doc(hidden)]
+pub struct Work<'w> {
+    pub ready: &'w dyn Seeded,
+    pub expect: &'w Expect,
+    pub seeds: SeedRange,
+    pub repeat: Repeat,
+    pub jobs: usize,
+}
+
+/// Does the same as [`sweep`] for the seeds of a journal. For one of several shards, only the counts and the failures
+/// of the report have a meaning.
+#[doc(hidden)]
+pub fn sweep_with(
+    &Work { ready, expect, seeds, repeat, jobs }: &Work,
+    journal: &mut Journal,
+    interrupted: &AtomicBool,
+    goes_on: &mut dyn FnMut(Progress, &Journal) -> bool,
+) -> Result<SweepReport, String> {
     let pool = rayon::ThreadPoolBuilder::new().num_threads(jobs).build().map_err(|error| error.to_string())?;
     let mut total = Total::new(expect, ready.allows_idle_faults());
     total.twice.all = repeat == Repeat::All;
-    let mut next = Some(seeds.first);
-    while let Some(start) = next
-        && !interrupted.load(Ordering::Relaxed)
-    {
-        let end = start.saturating_add(CHUNK - 1).min(seeds.last);
-        // The results are in the order of the seeds, whichever worker ran them. After an interrupt, they are `None`.
-        let run = |seed| one(ready, seed, repeat.has(seed), interrupted);
-        let chunk: Vec<u64> = (start..=end).collect();
-        let results: Vec<Option<SeedResult>> =
-            pool.install(|| chunk.into_par_iter().with_max_len(1).map(run).collect());
-        let finished = results.into_iter().map_while(|result| result);
-        let latest: Vec<Measured> = finished.map(|result| total.add(result, expect)).collect();
-        let whole = latest.len() as u64 > end - start;
-        next = end.checked_add(1).filter(|next| whole && *next <= seeds.last);
+
+    // A chunk of a shard ends where a chunk of the whole sweep does, so a shard never stops before the whole sweep would.
+    let mut own = journal.own(seeds).peekable();
+    while own.peek().is_some() && !total.stopped && !interrupted.load(Ordering::Relaxed) {
+        let chunk: Vec<u64> = own.by_ref().take(CHUNK).collect();
+        let run = |seed| seed::run(ready, seed, repeat.has(seed), interrupted);
+        let results = pool.install(|| journal.results(&chunk, &run));
+
+        let latest: Vec<Measured> =
+            chunk.iter().zip(results).map(|(seed, record)| total.add(*seed, record, expect)).collect();
+        if latest.len() < chunk.len() || journal.trouble().is_some() {
+            break;
+        }
         let failed = total.groups.values().map(|group| group.count).sum();
-        total.stopped = whole && !goes_on(Progress { latest, count: total.count, failed }) && next.is_some();
-        next = next.filter(|_| !total.stopped);
+        total.stopped = !goes_on(Progress { latest, count: total.count, failed }, journal) && own.peek().is_some();
     }
-    if let (Some(difference), Some(seed)) = (&mut total.twice.difference, total.twice.named.first()) {
+
+    let is_whole = journal.shard() == Shard::WHOLE && journal.trouble().is_none();
+    if let (Some(difference), Some(seed), true) = (&mut total.twice.difference, total.twice.named.first(), is_whole) {
         let seed = seed.parse().map_err(|_| format!("{seed} is not a seed"))?;
         difference.parting = pool.install(|| ready.find_parting(seed));
     }
     Ok(total.report(seeds, expect))
-}
-
-/// Prints the seed if its run panics because of an error in splitbrain itself.
-struct Named(u64);
-impl Drop for Named {
-    fn drop(&mut self) {
-        if std::thread::panicking() {
-            let _ = writeln!(std::io::stderr(), "this happened with seed {}", self.0);
-        }
-    }
-}
-
-/// Runs one seed. Returns `None` after an interrupt, which may have ended the run early.
-fn one(ready: &dyn Seeded, seed: u64, twice: bool, interrupted: &AtomicBool) -> Option<SeedResult> {
-    if interrupted.load(Ordering::Relaxed) {
-        return None;
-    }
-    let _named = Named(seed);
-    let finished = if twice { ready.run_twice(seed, false) } else { ready.run(seed, false) };
-    if interrupted.load(Ordering::Relaxed) {
-        return None;
-    }
-    let summary = finished.summary;
-    let shown = Shown::of(&finished.verdict, &summary);
-    let reasons = finished.verdict.reasons;
-    let (cause, evidence) = match (&finished.verdict.kind, &summary.ending) {
-        (VerdictKind::Nondeterministic, _) => ("two runs with the same seed differ".to_owned(), reasons),
-        (VerdictKind::Vacuous, _) => (reasons.join("; "), Vec::new()),
-        (_, Ending::Violated(violation)) => (violation.invariant.to_owned(), vec![violation.evidence.clone()]),
-        (VerdictKind::Stalled, _) => ("stalled".to_owned(), reasons),
-        (VerdictKind::Unmet, _) => (finished.verdict.unmet.unwrap_or("expectation").to_owned(), reasons),
-        (_, _) => (reasons.join("; "), Vec::new()),
-    };
-    Some(SeedResult {
-        seed,
-        measured: Measured::of(seed, finished.verdict.kind, &cause, &summary),
-        shown,
-        reached_at_start: summary.reached_at_start,
-        bugs: summary.bugs,
-        counted: summary.counted,
-        sometimes: summary.sometimes,
-        kind: finished.verdict.kind,
-        cause,
-        evidence,
-        steps: summary.steps,
-        digest: summary.digest,
-        faults: summary.faults,
-        done: summary.clients.done,
-        begun: summary.clients.begun,
-        latency_sum: summary.clients.latencies.iter().fold(Nanos::ZERO, |sum, took| sum + *took),
-        longest_gap: summary.clients.longest_gap.0,
-        watched: summary.watched,
-        unmet: finished.verdict.unmet,
-        twice: finished.twice,
-    })
 }

@@ -1,13 +1,15 @@
 //! Adds up the results of seeds.
 
-use super::{BugTotal, Counted, Group, Operations, Repeated, SEEDS_NAMED, SeedResult, SweepReport};
+use super::seed::{Fault, Numbers, Repetition, SeedResult};
+use super::{BugTotal, Counted, Group, Operations, Repeated, SEEDS_NAMED, SweepReport};
 use crate::measured::Measured;
 use crate::outcomes::{Outcomes, Shown};
 use splitbrain_core::compact::CompactSort;
-use splitbrain_core::node::{BugCount, Digest, SortedMap};
+use splitbrain_core::node::{Digest, Nanos, SortedMap};
 use splitbrain_core::spec::sometimes::Sometimes;
 use splitbrain_engine::observe::summary::FaultCount;
-use splitbrain_scenario::{Expect, SeedRange, Twice, VerdictKind};
+use splitbrain_results::Record;
+use splitbrain_scenario::{Expect, SeedRange, VerdictKind};
 use std::collections::BTreeMap;
 use std::hash::Hasher;
 
@@ -61,82 +63,91 @@ impl Total {
     }
 
     /// Adds the result of a seed, and returns its measurements.
-    pub fn add(&mut self, mut result: SeedResult, expect: &Expect) -> Measured {
-        let measured = result.measured.clone();
+    pub fn add(
+        &mut self,
+        seed: u64,
+        Record { digest, failure, mut result }: Record<SeedResult>,
+        expect: &Expect,
+    ) -> Measured {
+        let (measured, Numbers(_, [latency_sum, longest_gap, _], _)) = (result.measured(seed), result.numbers);
         self.count += 1;
+        self.digest.write(digest.as_bytes());
         if let Some(twice) = result.twice.take() {
-            self.repeated(result.seed, twice);
+            self.repeated(seed, twice);
         }
+
+        self.steps += measured.steps;
+        self.operations.begun += measured.begun;
+        self.operations.done += measured.done;
+        self.operations.latency_sum += Nanos(latency_sum);
+        self.operations.longest_gap = self.operations.longest_gap.max(Nanos(longest_gap));
+        self.add_counters(&result, expect);
+
+        if expect.violates.is_some() {
+            self.outcomes.add(result.shown.unwrap_or(Shown::AsExpected), seed, measured.steps);
+        }
+        if result.verdict == VerdictKind::Vacuous {
+            self.vacuous += 1;
+            self.first_vacuous.get_or_insert_with(|| (seed, result.cause.clone()));
+        }
+        match failure {
+            Some(_) => self.failed(&measured, result.evidence),
+            None => self.passed += 1,
+        }
+        measured
+    }
+
+    fn add_counters(&mut self, result: &SeedResult, expect: &Expect) {
         self.sometimes.merge(&result.sometimes);
-        self.steps += result.steps;
-        self.operations.begun += result.begun;
-        self.operations.done += result.done;
-        self.operations.latency_sum += result.latency_sum;
-        self.operations.longest_gap = self.operations.longest_gap.max(result.longest_gap);
-        self.digest.write(result.digest.as_bytes());
         self.faults.resize(result.faults.len(), FaultCount::default());
-        for (sum, fault) in self.faults.iter_mut().zip(&result.faults) {
-            sum.fault.clone_from(&fault.fault);
-            sum.scheduled += fault.scheduled;
-            sum.applied += fault.applied;
-            sum.effective += fault.effective;
-            sum.deferred += fault.deferred;
-            sum.withheld += fault.withheld;
-            sum.absent += fault.absent;
+        for (sum, Fault(fault, counts)) in self.faults.iter_mut().zip(&result.faults) {
+            sum.fault.clone_from(fault);
+            let sums = [
+                &mut sum.scheduled,
+                &mut sum.applied,
+                &mut sum.effective,
+                &mut sum.deferred,
+                &mut sum.withheld,
+                &mut sum.absent,
+            ];
+            sums.into_iter().zip(counts).for_each(|(sum, count)| *sum += count);
         }
+
         for ((count, reach), seen) in self.reached.iter_mut().zip(&expect.reaches).zip(&result.watched) {
             *count += u64::from(*seen >= reach.times);
         }
         for (any, at_start) in self.reached_at_start.iter_mut().zip(&result.reached_at_start) {
             *any |= at_start;
         }
-        let new = |bug: &BugCount| BugTotal { bug: bug.bug.clone(), acted: 0, seeds: 0 };
+
+        let new = |(bug, _): &(String, u64)| BugTotal { bug: bug.clone(), acted: 0, seeds: 0 };
         self.bugs.extend(result.bugs.iter().skip(self.bugs.len()).map(new));
-        for (sum, bug) in self.bugs.iter_mut().zip(&result.bugs) {
-            sum.acted += bug.acted;
-            sum.seeds += u64::from(bug.acted > 0);
+        for (sum, (_, acted)) in self.bugs.iter_mut().zip(&result.bugs) {
+            sum.acted += acted;
+            sum.seeds += u64::from(*acted > 0);
         }
+
         for (name, count) in &result.counted {
-            let counted = self.counted.entry(name).or_default();
+            let counted = self.counted.entry(name.0).or_default();
             counted.most = counted.most.max(*count);
             counted.seeds += u64::from(*count > 0);
         }
-        if expect.violates.is_some() {
-            self.outcomes.add(result.shown, result.seed, result.steps);
-        }
-        if result.kind == VerdictKind::Vacuous {
-            self.vacuous += 1;
-            self.first_vacuous.get_or_insert_with(|| (result.seed, result.cause.clone()));
-        }
-        // A bug or a rare fact need not appear with every seed. Over many seeds, only what never happened counts as
-        // missing.
-        match result.kind {
-            VerdictKind::Pass | VerdictKind::Vacuous => self.passed += 1,
-            VerdictKind::Unmet if result.unmet == Some("violates") => self.passed += 1,
-            VerdictKind::Unmet
-            | VerdictKind::Violated
-            | VerdictKind::Nondeterministic
-            | VerdictKind::Stalled
-            | VerdictKind::Undecided
-            | VerdictKind::Unplayable => self.failed(result),
-        }
-        measured
     }
 
-    fn repeated(&mut self, seed: u64, twice: Twice) {
+    fn repeated(&mut self, seed: u64, twice: Repetition) {
         self.twice.seeds += 1;
-        let Twice::Differs(difference) = twice else { return };
+        let Some(difference) = twice.difference() else { return };
         self.twice.differing += 1;
         if self.twice.named.len() < SEEDS_NAMED {
             self.twice.named.push(seed.to_string());
         }
-        self.twice.difference.get_or_insert(difference);
+        self.twice.difference.get_or_insert(Box::new(difference));
     }
 
-    fn failed(&mut self, result: SeedResult) {
-        let group = self.groups.entry((result.kind.badness(), result.cause.clone())).or_insert_with(|| Group {
-            kind: result.kind,
-            cause: result.cause.clone(),
+    fn failed(&mut self, run: &Measured, evidence: Vec<String>) {
+        let group = self.groups.entry((run.verdict.badness(), run.cause.clone())).or_insert_with(|| Group {
+            kind: run.verdict,
+            cause: run.cause.clone(),
             count: 0,
             seeds: Vec::new(),
             shortest: String::new(),
@@ -145,12 +156,12 @@ impl Total {
         });
         group.count += 1;
         if group.seeds.len() < SEEDS_NAMED {
-            group.seeds.push(result.seed.to_string());
+            group.seeds.push(run.seed.to_string());
         }
-        if result.steps < group.shortest_steps {
-            group.shortest = result.seed.to_string();
-            group.shortest_steps = result.steps;
-            group.evidence = result.evidence;
+        if run.steps < group.shortest_steps {
+            group.shortest = run.seed.to_string();
+            group.shortest_steps = run.steps;
+            group.evidence = evidence;
         }
     }
 
