@@ -232,6 +232,22 @@ fn a_failure_is_found_shrunk_recorded_and_shown() {
 
 #[test]
 #[ignore = "needs Python and namespaces"]
+fn recorded_results_are_not_used_for_a_changed_server() {
+    let config = json!({ "files": { "settings": { "from": "settings.txt" } } });
+    for changed in ["settings.txt", "store.py"] {
+        let project = Project::new("recorded", "safe", json!({ "config": config }));
+        std::fs::write(project.0.join("settings.txt"), "").unwrap();
+        project.expect("sweep s.json --seeds 0..1 --shard 1/1 --results r", 0, "1 ran");
+        project.expect("merge r", 0, "verdict    pass");
+
+        let text = std::fs::read_to_string(project.0.join(changed)).unwrap();
+        std::fs::write(project.0.join(changed), text + "\n").unwrap();
+        project.expect("sweep s.json --seeds 0..1 --results r", 2, "another build of a program");
+    }
+}
+
+#[test]
+#[ignore = "needs Python and namespaces"]
 fn the_new_scenario_passes_and_repeats() {
     let folder = folder("servers new");
     expect_in(&folder, "new servers --out s.json", 0, "written");

@@ -9,6 +9,7 @@ pub(crate) use search::{
     BugsArgs, CauseArgs, ExploreArgs, HuntArgs, LintArgs, PerSeed, ReplayArgs, ShrinkArgs, SweepArgs, ViewArgs, Which,
 };
 use splitbrain_report::selection::Place;
+pub(crate) use spread::{JobFile, MergeArgs, Share, Spread};
 use std::path::PathBuf;
 
 mod chart;
@@ -16,6 +17,7 @@ mod check;
 mod help;
 mod scenario;
 mod search;
+mod spread;
 
 /// Simulate a distributed system in one process, inject faults, and check it after every step
 #[derive(Debug, Parser)]
@@ -55,6 +57,8 @@ pub(crate) enum Command {
     Replay(ReplayArgs),
     /// Hunt for a failure with many faults and settings, and shrink it
     Hunt(HuntArgs),
+    /// Combine the results of shards into the report of one machine
+    Merge(MergeArgs),
     /// Hunt the planted bugs, to measure how many seeds each needs
     Bugs(BugsArgs),
     /// Find nodes that use something hidden, such as a global variable or the system clock

@@ -6,6 +6,7 @@
 use crate::files::{in_folder, json_files, on_disk, unreadable};
 use crate::output::{Failure, say};
 use splitbrain_registry::{Entry, named};
+use splitbrain_results::Input;
 use std::path::{Component, Path, PathBuf};
 
 /// The folder that contains all built-in files.
@@ -22,9 +23,21 @@ pub(crate) struct Catalog<'e> {
     pub entries: &'e [Entry],
     /// The path and the text of each built-in file.
     pub built_in: &'e [(&'e str, &'e str)],
+    /// For `merge`: the files that the shards have read. They replace all others.
+    pub stored: &'e [Input],
 }
 
 impl<'e> Catalog<'e> {
+    /// Returns the file that the shards of a merge have read under this name.
+    pub fn stored(&self, name: &Path) -> Option<&'e Input> {
+        self.stored.iter().find(|input| Path::new(&input.name) == name)
+    }
+
+    /// Returns the names of all files that the shards of a merge have read, or `None` in other commands.
+    pub fn stored_names(&self) -> Option<Vec<PathBuf>> {
+        (!self.stored.is_empty()).then(|| self.stored.iter().map(|input| PathBuf::from(&input.name)).collect())
+    }
+
     /// Returns the protocol with this name, unless a file has the same name.
     pub fn protocol(&self, name: &Path) -> Option<&'e Entry> {
         named(self.entries, name.to_str()?).filter(|entry| entry.is_named(name))

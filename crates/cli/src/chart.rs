@@ -1,25 +1,29 @@
 //! `chart`: measures experiments and draws charts.
 
 use crate::args::ChartArgs;
+use crate::campaign::{self, Invocation, Session};
 use crate::catalog::Catalog;
 use crate::chart_input::{Input, inputs};
 use crate::output::{Failure, print, print_data, say};
 use crate::progress::Progress;
 use crate::signals::{EXIT_CODE, listen};
+use crate::workers::threads;
 use crate::write::{NewFile, make_folder, write_files, write_new};
 use splitbrain_engine::run::interrupt;
 use splitbrain_experiment::{
-    ChartKind, Checkpoint, Expectation, Experiment, Identity, Sample, Unmeasured, controls, drawn, failed_run, measure,
-    timeline,
+    ChartKind, Checkpoint, ControlFinding, Expectation, Experiment, Identity, Measured, Sample, Unmeasured, controls,
+    drawn, failed_run, measure, timeline,
 };
 use splitbrain_report::chart::{Files, Gallery, Style, of_results, of_run};
 use splitbrain_report::charted::Results;
 use splitbrain_report::run::{program, quoted_path};
 use splitbrain_scenario::{SeedRange, VerdictKind};
+use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
 
-pub(crate) fn run(catalog: &Catalog, args: &ChartArgs, quiet: bool) -> Result<u8, Failure> {
-    let jobs = args.jobs.map_or_else(|| std::thread::available_parallelism().map_or(1, usize::from), |n| n as usize);
+mod recorded;
+
+pub(crate) fn run(catalog: &Catalog, args: &ChartArgs, invocation: Invocation, quiet: bool) -> Result<u8, Failure> {
     let folder =
         args.out.clone().unwrap_or_else(|| PathBuf::from(if args.all { "output/gallery" } else { "output/charts" }));
     // Read all experiments before the first measurement. Otherwise an error in the last one could appear only after an
@@ -27,36 +31,67 @@ pub(crate) fn run(catalog: &Catalog, args: &ChartArgs, quiet: bool) -> Result<u8
     let inputs = inputs(catalog, args)?;
     check_stems(&inputs, &folder)?;
     let points = inputs.iter().flat_map(|input| &input.experiment.points);
-    points.filter(|point| point.x == 0).try_for_each(|point| point.ready.try_start())?;
+    points.filter(|point| point.x == 0 && catalog.stored.is_empty()).try_for_each(|point| point.ready.try_start())?;
+
+    let mut session = match campaign::start(&args.spread, invocation, quiet, || recorded::work(&inputs, args))? {
+        ControlFlow::Continue(session) => session,
+        ControlFlow::Break(code) => return Ok(code),
+    };
+    // An interrupt may come between two measurements, too.
+    let _listening = listen();
+    if session.is_shard() {
+        return recorded::shard(&inputs, &mut session, threads(args.jobs), quiet);
+    }
+    if session.lacks_seeds() {
+        return session.report_missing(None);
+    }
+
     // Create the folder first, because a measurement is useless if its chart cannot be written.
     make_folder(&folder)?;
     if let Some(path) = &args.save {
         save(path, &inputs[0].text)?;
     }
+    draw_all(&inputs, (args, &folder), &mut session, quiet)
+}
 
-    // An interrupt may come between two measurements, too.
-    let _listening = listen();
-    let style = Style { scale: args.scale, dark: args.dark };
+/// Measures and draws each experiment. Returns the exit code.
+fn draw_all(
+    inputs: &[Input],
+    (args, folder): (&ChartArgs, &Path),
+    session: &mut Session,
+    quiet: bool,
+) -> Result<u8, Failure> {
+    let (jobs, style) = (threads(args.jobs), Style { scale: args.scale, dark: args.dark });
     let (mut verdicts, mut missing, mut gallery) = (Vec::new(), Vec::new(), Gallery::default());
     for (place, Input { experiment, stem, command, .. }) in inputs.iter().enumerate() {
-        let file = folder.join(format!(".{stem}.partial"));
-        let mut kept = Checkpoint::in_file(&file, Identity::of_this_program()).map_err(Failure::Bad)?;
-        let found = match one(experiment, &mut kept, jobs, style, quiet) {
+        let (mut kept, mut failed) = (Checkpoint::disabled(), None);
+        let measured = if session.has_folder() {
+            recorded::measure(&inputs[..=place], &mut session.journal, (jobs, quiet), &mut failed)
+        } else {
+            let file = folder.join(format!(".{stem}.partial"));
+            kept = Checkpoint::in_file(&file, Identity::of_this_program()).map_err(Failure::Bad)?;
+            measure_here(experiment, &mut kept, (jobs, quiet), &mut failed)
+        };
+        session.sync()?;
+
+        let found = match measured.and_then(|measured| one(experiment, measured, style)) {
             Ok(found) => found,
+            Err(_) if session.lacks_seeds() => return session.report_missing(None),
             Err(Unmeasured::Interrupted(done, all)) => {
-                say(&interrupted(experiment, done, all, &kept));
+                say(&interrupted(experiment, (done, all), &kept, session));
+                session.say_how_to_resume();
                 return Ok(EXIT_CODE);
             }
             Err(Unmeasured::Failed(why)) => return Err(Failure::Bad(why)),
             Err(Unmeasured::Wrong(why)) => {
                 say(&format!("error: {}: {why}", experiment.origin));
-                write_failed_run(experiment, &kept, &folder.join(format!("{stem}.failed.json")))?;
+                write_failed_run(failed, &folder.join(format!("{stem}.failed.json")))?;
                 verdicts.push(VerdictKind::Violated);
                 missing.push(stem.as_str());
                 continue;
             }
         };
-        let mut written = write(stem, &folder, &found.files)?;
+        let mut written = write(stem, folder, &found.files)?;
         written.extend(args.save.clone());
         // Delete the saved samples only now. If the disk is full, they are still there for the next attempt.
         kept.done();
@@ -78,14 +113,14 @@ pub(crate) fn run(catalog: &Catalog, args: &ChartArgs, quiet: bool) -> Result<u8
         say(&format!("not drawn: {}", missing.join(", ")));
     }
     if args.html {
-        write_page(&gallery, &folder, args.json)?;
+        write_page(&gallery, folder, args.json)?;
     }
     Ok(verdicts.into_iter().max_by_key(|kind| kind.badness()).map_or(0, VerdictKind::exit_code))
 }
 
 /// Writes the scenario of the run that has stopped a chart, and prints the command that repeats it.
-fn write_failed_run(experiment: &Experiment, kept: &Checkpoint, path: &Path) -> Result<(), Failure> {
-    let Some((scenario, seed)) = failed_run(experiment, kept) else { return Ok(()) };
+fn write_failed_run(failed: Option<(String, u64)>, path: &Path) -> Result<(), Failure> {
+    let Some((scenario, seed)) = failed else { return Ok(()) };
     write_files(&[NewFile::text(path.to_owned(), &scenario)])?;
     say(&format!("repeat: {} run {} --seed {seed}", program(), quoted_path(&path.to_string_lossy())));
     Ok(())
@@ -122,7 +157,7 @@ pub(crate) fn draw(
         scale: ChartArgs::DEFAULT_SCALE,
         ..ChartArgs::default()
     };
-    run(catalog, &args, quiet).map(drop)
+    run(catalog, &args, Invocation::Typed(&[]), quiet).map(drop)
 }
 
 fn write_page(gallery: &Gallery, folder: &Path, silent: bool) -> Result<(), Failure> {
@@ -138,10 +173,11 @@ pub(crate) fn command(experiment: &Experiment, seeds: Option<SeedRange>) -> Stri
 }
 
 /// Reports the progress of an interrupted measurement, and where its samples are saved.
-fn interrupted(experiment: &Experiment, done: usize, all: usize, kept: &Checkpoint) -> String {
+fn interrupted(experiment: &Experiment, (done, all): (usize, usize), kept: &Checkpoint, session: &Session) -> String {
     let id = &experiment.id;
     let file = kept.path().map(|path| path.display());
     match (done, file) {
+        _ if session.has_folder() => format!("interrupted: {id}: {done} of {all} points are measured"),
         (0, _) | (_, None) => format!("interrupted: {id}: {done} of {all} points are measured; nothing is kept"),
         (_, Some(file)) => format!(
             "interrupted: {id}: {done} of {all} points are measured and kept in {file}; the same command goes on from \
@@ -183,23 +219,30 @@ struct Found {
     results: Results,
 }
 
-fn one(
+/// Measures an experiment without a folder of results. `failed` gets the scenario and the seed of a run that stops it.
+fn measure_here(
     experiment: &Experiment,
     kept: &mut Checkpoint,
-    jobs: usize,
-    style: Style,
-    quiet: bool,
-) -> Result<Found, Unmeasured> {
-    let _listening = listen();
+    (jobs, quiet): (usize, bool),
+    failed: &mut Option<(String, u64)>,
+) -> Result<(Vec<ControlFinding>, Measured), Unmeasured> {
     let mut progress = Progress::new(quiet);
     let shown = |done, all| progress.count(&experiment.id, done, all, "runs");
-    let measured = measure(experiment, kept, jobs, interrupt::flag(), shown).and_then(|measured| {
-        progress.say(&format!("{}: controls", experiment.id));
-        Ok((controls(experiment, &measured, jobs, interrupt::flag())?, measured))
-    });
-    progress.clear();
-    let (controls, measured) = measured?;
+    let measured = measure(experiment, kept, jobs, interrupt::flag(), shown);
+    if matches!(measured, Err(Unmeasured::Wrong(_))) {
+        *failed = failed_run(experiment, kept);
+    }
 
+    let measured = measured?;
+    progress.say(&format!("{}: controls", experiment.id));
+    Ok((controls(experiment, &measured, jobs, interrupt::flag())?, measured))
+}
+
+fn one(
+    experiment: &Experiment,
+    (controls, measured): (Vec<ControlFinding>, Measured),
+    style: Style,
+) -> Result<Found, Unmeasured> {
     let mut results = Results::of(experiment, &measured, controls);
     if experiment.file.chart == ChartKind::Timeline {
         // The picture shows one run, so there is nothing to say about other runs.

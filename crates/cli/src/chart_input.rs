@@ -1,6 +1,7 @@
 //! The experiments that `chart` draws: from files, or from scenarios and options.
 
 use crate::args::{Changes, ChartArgs, ScenarioArgs};
+use crate::campaign::input;
 use crate::catalog::{CHARTS, Catalog};
 use crate::experiment::{CRASHES, Sketch};
 use crate::open::open;
@@ -21,11 +22,17 @@ pub(crate) struct Input {
     pub command: String,
     /// The experiment as a file.
     pub text: String,
+    /// The files that it comes from.
+    pub sources: Vec<splitbrain_results::Input>,
 }
 
 /// Reads all experiments.
 pub(crate) fn inputs(catalog: &Catalog, args: &ChartArgs) -> Result<Vec<Input>, Failure> {
-    let paths = if args.all { all(catalog)? } else { args.experiments.clone() };
+    let paths = match catalog.stored_names() {
+        Some(names) => names,
+        None if args.all => all(catalog)?,
+        None => args.experiments.clone(),
+    };
     let groups: Vec<&[PathBuf]> = if args.compare { vec![&paths] } else { paths.chunks(1).collect() };
     for (option, is_given) in [("--save", args.save.is_some()), ("--name", args.name.is_some())] {
         if is_given && groups.len() > 1 {
@@ -69,6 +76,7 @@ fn of_file(catalog: &Catalog, path: &Path, args: &ChartArgs) -> Result<Input, Fa
         None => instead(&error, ("protocol", "question"), "a scenario", "run").unwrap_or(Failure::Scenario(error)),
     };
     let mut strict = read::experiment_file(catalog, path).map_err(wrong)?;
+    let sources = vec![input(path, &strict.origin, &strict.text)];
 
     let mut scenario = Value::Object(std::mem::take(&mut strict.file.scenario));
     for change in &args.settings.overrides() {
@@ -85,7 +93,7 @@ fn of_file(catalog: &Catalog, path: &Path, args: &ChartArgs) -> Result<Input, Fa
             _ => Failure::Scenario(error),
         })?;
     let (command, text) = (repeat(&[&experiment.origin], args), format!("{:#}\n", json!(experiment.file)));
-    Ok(Input { stem: last_part(&experiment.id).to_owned(), command, text, experiment })
+    Ok(Input { stem: last_part(&experiment.id).to_owned(), command, text, experiment, sources })
 }
 
 fn of_scenarios(catalog: &Catalog, paths: &[PathBuf], args: &ChartArgs) -> Result<Input, Failure> {
@@ -133,11 +141,13 @@ fn of_scenarios(catalog: &Catalog, paths: &[PathBuf], args: &ChartArgs) -> Resul
     if stems.len() > 1 {
         experiment.id.clone_from(&stem);
     }
-    Ok(Input { experiment, stem, command, text })
+    let source = |(path, (_, scenario)): (&PathBuf, &(String, Scenario))| input(path, &scenario.origin, &scenario.text);
+    Ok(Input { experiment, stem, command, text, sources: paths.iter().zip(&scenarios).map(source).collect() })
 }
 
 fn is_experiment(catalog: &Catalog, name: &Path) -> bool {
-    catalog.protocol(name).is_none()
+    catalog.stored.is_empty()
+        && catalog.protocol(name).is_none()
         && catalog.file(name).is_some_and(|path| Kind::of(catalog, &path) == Kind::Experiment)
 }
 

@@ -1,13 +1,14 @@
 //! Parses the arguments, runs the command, and returns its exit code.
 
 use crate::args::{self, Cli, Command, Described};
+use crate::campaign::Invocation;
 use crate::catalog::Catalog;
 use crate::doing::take_command;
 use crate::output::{Failure, output_failed, print_bytes, print_data, print_error, say};
 use crate::write::{NewFile, write_files};
 use crate::{
-    bugs, cause, check, explain, explore, hunt, lint, list, maelstrom, new, replay, run, shrink, signals, sweep, trace,
-    validate, view,
+    bugs, cause, check, explain, explore, hunt, lint, list, maelstrom, merge, new, replay, run, shrink, signals, sweep,
+    trace, validate, view,
 };
 #[cfg(feature = "charts")]
 use crate::{chart, claims, profile};
@@ -37,7 +38,7 @@ pub fn main_with(entries: &[Entry], args: Vec<OsString>) -> ExitCode {
 /// text.
 #[doc(hidden)]
 pub fn main_with_files(entries: &[Entry], built_in: &[(&str, &str)], args: Vec<OsString>) -> ExitCode {
-    let cli = match parse(args) {
+    let cli = match parse(args.clone()) {
         Ok(cli) => cli,
         Err(code) => return ExitCode::from(code),
     };
@@ -52,7 +53,7 @@ pub fn main_with_files(entries: &[Entry], built_in: &[(&str, &str)], args: Vec<O
         );
     }
     signals::install();
-    match catch_unwind(AssertUnwindSafe(|| dispatch(&Catalog { entries, built_in }, &cli))) {
+    match catch_unwind(AssertUnwindSafe(|| dispatch(&Catalog { entries, built_in, stored: &[] }, &cli, &args))) {
         Ok(Ok(code)) => ExitCode::from(code),
         Ok(Err(failure)) => ExitCode::from(failed(&failure)),
         Err(_) => {
@@ -112,16 +113,18 @@ fn parse(args: Vec<OsString>) -> Result<Cli, u8> {
     }
 }
 
-fn dispatch(catalog: &Catalog, cli: &Cli) -> Result<u8, Failure> {
+fn dispatch(catalog: &Catalog, cli: &Cli, words: &[OsString]) -> Result<u8, Failure> {
+    let typed = Invocation::Typed(words);
     match &cli.command {
         Command::Run(args) => run::run(catalog, args, cli.quiet),
-        Command::Sweep(args) => sweep::run(catalog, args, cli.quiet),
+        Command::Sweep(args) => sweep::run(catalog, args, typed, cli.quiet),
         Command::Cause(args) => cause::run(catalog, args, cli.quiet),
         Command::Replay(args) => replay::run(catalog.entries, args),
-        Command::Hunt(args) => hunt::run(catalog, args, cli.quiet),
+        Command::Hunt(args) => hunt::run(catalog, args, typed, cli.quiet),
+        Command::Merge(args) => merge::run(catalog, args, cli.quiet),
         Command::Bugs(args) => bugs::run(catalog, args, cli.quiet),
         #[cfg(feature = "charts")]
-        Command::Chart(args) => chart::run(catalog, args, cli.quiet),
+        Command::Chart(args) => chart::run(catalog, args, typed, cli.quiet),
         #[cfg(feature = "charts")]
         Command::Claims(args) => claims::run(catalog, args, cli.quiet),
         #[cfg(feature = "charts")]

@@ -1,49 +1,119 @@
 //! `hunt`: searches for a failure with many plans of faults, and shrinks it.
 
 use crate::args::HuntArgs;
+use crate::campaign::{self, Invocation, Part, Seen, Stops, Work, input};
 use crate::catalog::Catalog;
 use crate::doing::doing;
 use crate::failures::record_run;
-use crate::open::candidates;
+use crate::open::{Opened, candidates};
 use crate::output::{Failure, print, print_json, print_report, say};
 use crate::progress::Progress;
 use crate::signals::{EXIT_CODE, listen};
 use crate::smallest::{as_json, show, shrink_seed, write};
-use crate::workers::workers;
+use crate::workers::{Workers, workers};
+use serde_json::json;
 use splitbrain_core::spec::escape::joined;
 use splitbrain_engine::run::interrupt;
 use splitbrain_report::hunt as text;
-use splitbrain_scenario::SeedRange;
-use splitbrain_search::hunt::{Method, hunt};
+use splitbrain_report::run::command;
+use splitbrain_scenario::{Scenario, SeedRange, VerdictKind};
+use splitbrain_search::hunt::{Candidate, Found, Hunt, Method, hunt_with, merged};
 use splitbrain_search::shrink::Reason;
+use std::ops::ControlFlow;
 
-pub(crate) fn run(catalog: &Catalog, args: &HuntArgs, quiet: bool) -> Result<u8, Failure> {
+pub(crate) fn run(catalog: &Catalog, args: &HuntArgs, invocation: Invocation, quiet: bool) -> Result<u8, Failure> {
     let (opened, candidates) = candidates(catalog, &args.scenario)?;
-    let (entry, scenario) = (opened.entry, &opened.scenario);
+    let scenario = &opened.scenario;
     let last = if opened.ready.harness().runs_servers { 299 } else { 999 };
     let seeds = args.seeds.unwrap_or(SeedRange { first: 0, last });
+    let mut session = match campaign::start(&args.spread, invocation, quiet, || work(&opened, seeds, args))? {
+        ControlFlow::Continue(session) => session,
+        ControlFlow::Break(code) => return Ok(code),
+    };
+
     let pool = workers(args.jobs)?;
     let command = text::command(scenario, seeds, args.all, args.guide);
     doing(command.clone());
-    if !args.json {
-        print(&joined([&command, ""]))?;
+    if !args.json && !session.is_shard() && !session.lacks_seeds() {
+        let shards = session.merges().filter(|shards| *shards > 1).map(|shards| format!("  # in {shards} shards"));
+        print(&joined([&(command + &shards.unwrap_or_default()), ""]))?;
     }
 
-    let mut progress = Progress::new(quiet);
-    let listening = listen();
-    let total = u64::try_from(seeds.count()).unwrap_or(u64::MAX);
+    let (_listening, mut progress) = (listen(), Progress::new(quiet));
+    let (is_merge, journal) = (session.merges().is_some(), &mut session.journal);
+    let total = journal.count(seeds);
     progress.count(&scenario.id, 0, total, "seeds");
-    let hunted = pool.install(|| {
-        let method = Method { first: !args.all, guided: args.guide };
-        hunt(&candidates, seeds, method, interrupt::flag(), |hunt| {
-            progress.count(&scenario.id, hunt.count, total, "seeds");
-        })
+    let hunted = pool.install(|| match is_merge {
+        true => merged(&candidates, journal, interrupt::flag()),
+        false => {
+            let method = Method { first: !args.all, guided: args.guide };
+            let show = &mut |hunt: &Hunt| progress.count(&scenario.id, hunt.count, total, "seeds");
+            hunt_with(&candidates, seeds, method, (journal, interrupt::flag()), show)
+        }
     });
     progress.clear();
+    session.sync()?;
 
-    let mut json = args.json.then(|| text::json(entry, scenario, &candidates, &hunted));
+    if session.is_shard() {
+        // Another shard may find the expected violation, or make a bug act.
+        let is_open = |verdict: &VerdictKind| matches!(verdict, VerdictKind::Unmet | VerdictKind::Vacuous);
+        let verdict = Some(text::verdict(scenario, &hunted)).filter(|verdict| !is_open(verdict));
+        return session.report_shard(verdict.unwrap_or(VerdictKind::Pass), &seen(scenario, &hunted));
+    }
+    if session.lacks_seeds() {
+        return session.report_missing(Some(seen(scenario, &hunted)));
+    }
+    report((&opened, &candidates), &hunted, args, &pool, quiet)?;
+
+    if interrupt::is_set() {
+        say("interrupted: the hunt is not complete");
+        session.say_how_to_resume();
+        return Ok(EXIT_CODE);
+    }
+    Ok(text::verdict(scenario, &hunted).exit_code())
+}
+
+fn work<'w>(opened: &'w Opened, seeds: SeedRange, args: &HuntArgs) -> Work<'w> {
+    let scenario = &opened.scenario;
+    let mut options: Vec<String> = scenario.overrides.iter().map(|change| format!("--set {change}")).collect();
+    options.extend(
+        [("--all", args.all), ("--guide", args.guide)]
+            .iter()
+            .filter(|(_, is_given)| *is_given)
+            .map(|(option, _)| (*option).to_owned()),
+    );
+
+    Work {
+        parts: vec![Part { name: scenario.id.clone(), seeds, ready: Some(&*opened.ready), scenario: None }],
+        options,
+        content: vec![json!(scenario.file).to_string()],
+        inputs: vec![input(&args.scenario.scenario, &scenario.origin, &scenario.text)],
+        stops: if args.all { Stops::Never } else { Stops::EachShard },
+        json: args.json,
+    }
+}
+
+fn seen(scenario: &Scenario, hunted: &Hunt) -> Vec<Seen> {
+    let seen = |found: &Found| Seen {
+        what: format!("{}: {}", scenario.id, found.reason.check),
+        seeds: found.by_plan.iter().sum(),
+        repeat: Some(command("run", found.drawn.scenario(), found.seed)),
+    };
+    hunted.found.iter().map(seen).collect()
+}
+
+/// Prints the report, records the failures, and shrinks the first one.
+fn report(
+    (opened, candidates): (&Opened, &[Candidate]),
+    hunted: &Hunt,
+    args: &HuntArgs,
+    pool: &Workers,
+    quiet: bool,
+) -> Result<(), Failure> {
+    let (entry, scenario) = (opened.entry, &opened.scenario);
+    let mut json = args.json.then(|| text::json(entry, scenario, candidates, hunted));
     if !args.json {
-        print_report(&text::text(entry, scenario, &candidates, &hunted, args.all))?;
+        print_report(&text::text(entry, scenario, candidates, hunted, args.all))?;
     }
     for found in hunted.found.iter().filter(|_| !interrupt::is_set()) {
         if let Some(folder) = &args.failures {
@@ -70,11 +140,5 @@ pub(crate) fn run(catalog: &Catalog, args: &HuntArgs, quiet: bool) -> Result<u8,
         }
     }
     // The report must not be lost if the disk is full.
-    json.iter().try_for_each(print_json).and(written)?;
-    drop(listening);
-    if interrupt::is_set() {
-        say("interrupted: the hunt is not complete");
-        return Ok(EXIT_CODE);
-    }
-    Ok(text::verdict(scenario, &hunted).exit_code())
+    json.iter().try_for_each(print_json).and(written)
 }

@@ -9,6 +9,7 @@ mod args;
 mod article;
 mod baseline;
 mod bugs;
+mod campaign;
 mod catalog;
 mod cause;
 #[cfg(feature = "charts")]
@@ -38,6 +39,7 @@ mod lint;
 mod list;
 mod list_json;
 mod maelstrom;
+mod merge;
 mod new;
 mod open;
 mod output;

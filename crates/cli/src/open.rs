@@ -39,10 +39,13 @@ impl Opened<'_> {
     }
 }
 
-/// Reads a scenario and prepares it for its protocol. If it has real servers, checks that they start.
+/// Reads a scenario and prepares it for its protocol. If it has real servers, checks that they start, except in
+/// a merge.
 pub(crate) fn open<'e>(catalog: &Catalog<'e>, args: &ScenarioArgs) -> Result<Opened<'e>, Failure> {
     let opened = open_without_start(catalog, args)?;
-    opened.ready.try_start()?;
+    if catalog.stored.is_empty() {
+        opened.ready.try_start()?;
+    }
     Ok(opened)
 }
 

@@ -19,6 +19,11 @@ impl Progress {
         Progress { is_enabled: !quiet && !ProgressDrawTarget::stderr().is_hidden(), shown: None }
     }
 
+    /// Returns whether anything is shown.
+    pub fn is_enabled(&self) -> bool {
+        self.is_enabled
+    }
+
     /// Shows what is being done, for work of unknown size.
     pub fn say(&mut self, text: &str) {
         self.show("{elapsed:>3} {wide_msg}", text, 0, 0);

@@ -56,6 +56,9 @@ pub(crate) fn text(path: &Path) -> Result<String, String> {
 
 /// Reads a scenario as far as possible. The name of a protocol stands for a cluster with its default settings.
 pub(crate) fn scenario(catalog: &Catalog, name: &Path, overrides: &[String]) -> Result<Scenario, ScenarioError> {
+    if let Some(stored) = catalog.stored(name) {
+        return Scenario::parse_so_far(&stored.text, &stored.origin, overrides);
+    }
     if let Some(entry) = catalog.protocol(name) {
         let nodes = entry.sizes.first().copied().unwrap_or(3);
         let about = format!("A cluster runs {} with its default settings", entry.name);
@@ -83,6 +86,9 @@ pub(crate) fn experiment(
 
 /// Reads an experiment without creating its points.
 pub(crate) fn experiment_file(catalog: &Catalog, name: &Path) -> Result<Strict<ExperimentFile>, ScenarioError> {
+    if let Some(stored) = catalog.stored(name) {
+        return Strict::parse(&stored.text, &stored.origin);
+    }
     let Some(path) = catalog.file(name) else {
         return Strict::read(name).map_err(|error| with_advice(catalog, name, error));
     };

@@ -2,6 +2,7 @@
 
 use crate::args::{PerSeed, ScenarioArgs, SweepArgs, Which};
 use crate::baseline::{with_baseline, without_faults};
+use crate::campaign::{self, Invocation, Seen, Session};
 use crate::catalog::Catalog;
 use crate::crash_points::crash_everywhere;
 use crate::failures::{record, replay_all};
@@ -11,51 +12,81 @@ use crate::progress::Progress;
 use crate::signals::{EXIT_CODE, listen};
 use crate::smallest::{show, shrink_seed};
 use crate::vary::combinations;
-use crate::workers::workers;
+use crate::workers::{threads, workers};
 use crate::write::{NewFile, write_files};
 use serde_json::json;
 use splitbrain_core::spec::escape::joined;
 use splitbrain_engine::run::interrupt;
-use splitbrain_report::{compare, json::ENGINE, junit, measured, sweep as text, table::number, twice};
-use splitbrain_scenario::{Runnable, SeedRange, VerdictKind};
+use splitbrain_report::{compare, json::ENGINE, junit, measured, run::command, sweep as text, table::number, twice};
+use splitbrain_scenario::{SeedRange, VerdictKind};
 use splitbrain_search::measured::Measured;
-use splitbrain_search::sweep::{Group, Repeat, SweepReport, sweep};
+use splitbrain_search::sweep::{Group, Repeat, SweepReport, Work, sweep_with};
+use std::ops::ControlFlow;
 use std::path::PathBuf;
+use work::Swept;
 
-pub(crate) fn run(catalog: &Catalog, args: &SweepArgs, quiet: bool) -> Result<u8, Failure> {
+mod work;
+
+pub(crate) fn run(catalog: &Catalog, args: &SweepArgs, invocation: Invocation, quiet: bool) -> Result<u8, Failure> {
     // Read all scenarios before the first run. Otherwise an error in the last one could appear only after an hour.
-    let (paths, varied) = (scenarios_in(catalog, &args.scenarios)?, combinations(&args.vary)?);
-    let each: Vec<_> = paths.iter().flat_map(|path| varied.iter().map(move |set| (path, set))).collect();
-    let open = |(path, set): &(&PathBuf, &Vec<String>)| {
+    let paths = catalog.stored_names().map_or_else(|| scenarios_in(catalog, &args.scenarios), Ok)?;
+    let (varied, mut all) = (combinations(&args.vary)?, Vec::new());
+    for (path, set) in paths.iter().flat_map(|path| varied.iter().map(move |set| (path, set))) {
         let mut changes = args.changes.clone();
         changes.settings.set.extend_from_slice(set);
-        open(catalog, &ScenarioArgs { scenario: (*path).clone(), changes })
-    };
-    let ready = each.iter().map(open).collect::<Result<Vec<_>, _>>()?;
-    if args.crash_points {
-        return crash_all(&ready, args);
+        let opened = open(catalog, &ScenarioArgs { scenario: path.clone(), changes })?;
+        let baseline = args.compare_without_faults.then(|| without_faults(&opened)).transpose()?;
+        all.push(Swept { opened, baseline, path, set, place: all.len() });
     }
-    let baseline = |opened: &Opened| args.compare_without_faults.then(|| without_faults(opened)).transpose();
-    let baselines = ready.iter().map(baseline).collect::<Result<Vec<_>, _>>()?;
+
+    let mut session = match campaign::start(&args.spread, invocation, quiet, || work::of(&all, varied.len(), args))? {
+        ControlFlow::Continue(session) => session,
+        ControlFlow::Break(code) => return Ok(code),
+    };
+    match args.crash_points {
+        true => crash_all(&all, args),
+        false if session.is_shard() => shard(&all, args, &mut session, quiet),
+        false if session.lacks_seeds() => session.report_missing(None),
+        false => report_all(catalog, &all, args, &mut session, quiet),
+    }
+}
+
+/// Sweeps each scenario and prints its report. Returns the exit code.
+fn report_all(
+    catalog: &Catalog,
+    all: &[Swept],
+    args: &SweepArgs,
+    session: &mut Session,
+    quiet: bool,
+) -> Result<u8, Failure> {
     if let Some(folder) = args.failures.as_deref().filter(|folder| folder.is_dir()) {
         replay_all(catalog.entries, folder, args.json)?;
     }
+    if args.per_seed == Some(PerSeed::Csv) {
+        print_data(&measured::csv_head(all.first().map_or(&[], |first| first.set)))?;
+    }
+
     let is_over = deadline(args);
     let (mut worst, mut reports) = (VerdictKind::Pass, Vec::new());
-    for (place, ((opened, baseline), (_, set))) in ready.iter().zip(&baselines).zip(&each).enumerate() {
-        let (verdict, report) = one(opened, baseline.as_deref(), args, (quiet, place == 0, set), &is_over)?;
-        if verdict.badness() > worst.badness() {
-            worst = verdict;
+    for swept in all {
+        let (report, compared) = one(swept, args, session, quiet, &is_over)?;
+        if session.lacks_seeds() {
+            return session.report_missing(None);
         }
-        after(opened, &report, args, quiet)?;
-        let name = [&opened.scenario.id].into_iter().chain(*set).cloned().collect::<Vec<_>>().join(" ");
-        reports.push((name, report));
-        if interrupt::is_set() {
-            return Ok(EXIT_CODE);
-        }
-        if reader_has_gone() {
+        worst = worse(worst, print_one(swept, args, &report, compared.as_ref())?);
+        after(&swept.opened, &report, args, quiet)?;
+        reports.push((swept.name(), report));
+        if interrupt::is_set() || reader_has_gone() {
             break;
         }
+    }
+
+    session.sync()?;
+    if interrupt::is_set() || is_over() {
+        session.say_how_to_resume();
+    }
+    if interrupt::is_set() {
+        return Ok(EXIT_CODE);
     }
     if reports.len() > 1 && !args.json && args.per_seed.is_none() {
         print(&joined(["".to_owned()].into_iter().chain(text::summary(&reports))))?;
@@ -64,6 +95,34 @@ pub(crate) fn run(catalog: &Catalog, args: &SweepArgs, quiet: bool) -> Result<u8
         write_files(&[NewFile::text(path.clone(), &junit::text(&reports))])?;
     }
     Ok(worst.exit_code())
+}
+
+/// Runs the seeds of one shard. Only `merge` can judge what some seed must show, so this looks only for failures.
+fn shard(all: &[Swept], args: &SweepArgs, session: &mut Session, quiet: bool) -> Result<u8, Failure> {
+    let (is_over, mut worst, mut seen) = (deadline(args), VerdictKind::Pass, Vec::new());
+    for swept in all.iter().take_while(|_| !interrupt::is_set()) {
+        session.journal.begin(swept.part());
+        let own = session.journal.count(swept.seeds(args));
+        let (report, compared) = one(swept, args, session, quiet, &is_over)?;
+        for group in compared.iter().flat_map(|without| &without.failures) {
+            worst = with_baseline(worst, group.kind, &swept.opened.scenario);
+            let what = format!("{} without faults: {}", swept.name(), group.cause);
+            seen.push(Seen { what, seeds: group.count, repeat: None });
+        }
+        for group in &report.failures {
+            worst = worse(worst, group.kind);
+            let repeat = group.shortest.parse().ok().map(|seed| command("run", &swept.opened.scenario, seed));
+            seen.push(Seen { what: format!("{}: {}", swept.name(), group.cause), seeds: group.count, repeat });
+        }
+        if report.count < own {
+            worst = worse(worst, VerdictKind::Undecided);
+        }
+    }
+    session.report_shard(worst, &seen)
+}
+
+fn worse(one: VerdictKind, other: VerdictKind) -> VerdictKind {
+    if other.badness() > one.badness() { other } else { one }
 }
 
 /// Replaces each folder with its scenarios. Leaves out the folders `charts` and `claims`.
@@ -84,13 +143,10 @@ fn scenarios_in(catalog: &Catalog, names: &[PathBuf]) -> Result<Vec<PathBuf>, Fa
 }
 
 /// Crashes nodes at every point of each scenario. Returns the exit code.
-fn crash_all(all: &[Opened], args: &SweepArgs) -> Result<u8, Failure> {
+fn crash_all(all: &[Swept], args: &SweepArgs) -> Result<u8, Failure> {
     let mut worst = VerdictKind::Pass;
-    for opened in all {
-        let verdict = crash_everywhere(opened, args)?;
-        if verdict.badness() > worst.badness() {
-            worst = verdict;
-        }
+    for swept in all {
+        worst = worse(worst, crash_everywhere(&swept.opened, args)?);
         if interrupt::is_set() {
             return Ok(EXIT_CODE);
         }
@@ -115,75 +171,91 @@ fn deadline(args: &SweepArgs) -> impl Fn() -> bool + use<> {
     move || end.is_some_and(|end| std::time::Instant::now() >= end)
 }
 
-/// Sweeps one scenario and prints the report. Returns the verdict, which includes the runs without faults.
+/// Sweeps one scenario. Returns its report, and that on the runs without faults.
 fn one(
-    opened: &Opened,
-    baseline: Option<&dyn Runnable>,
+    swept: &Swept,
     args: &SweepArgs,
-    (quiet, is_first, set): (bool, bool, &[String]),
+    session: &mut Session,
+    quiet: bool,
     is_over: &dyn Fn() -> bool,
-) -> Result<(VerdictKind, SweepReport), Failure> {
-    let Opened { entry, scenario, .. } = opened;
-    let file = &scenario.file;
-    let jobs = args.jobs.map_or_else(|| std::thread::available_parallelism().map_or(1, usize::from), |n| n as usize);
-    let given = args.seeds.filter(|_| file.schedule.is_none());
-    let seeds = given.unwrap_or_else(|| file.seeds_to_sweep());
-    let total = u64::try_from(seeds.count()).unwrap_or(u64::MAX);
-    let most = if args.until_failure { Some(1) } else { args.max_fail };
-    let mut progress = Progress::new(quiet);
+) -> Result<(SweepReport, Option<SweepReport>), Failure> {
+    let Swept { opened, baseline, set, .. } = swept;
+    let (id, seeds, is_shard) = (&opened.scenario.id, swept.seeds(args), session.is_shard());
     let repeat = if args.twice || opened.ready.may_differ() { Repeat::All } else { Repeat::Some };
-    let listening = listen();
-    let mut printed = match args.per_seed {
-        Some(PerSeed::Csv) if is_first => print_data(&measured::csv_head(set)),
-        _ => Ok(()),
-    };
+    let work =
+        Work { ready: opened.seeded(), expect: &opened.scenario.file.expect, seeds, repeat, jobs: threads(args.jobs) };
+
+    let _listening = listen();
+    session.journal.begin(swept.part());
+    let (total, mut progress) = (session.journal.count(seeds), Progress::new(quiet));
     let show = |progress: &mut Progress, done| match args.time {
-        Some(time) => progress.say(&format!("of {time}  {}: {} seeds", scenario.id, number(done))),
-        None => progress.count(&scenario.id, done, total, "seeds"),
+        Some(time) => progress.say(&format!("of {time}  {id}: {} seeds", number(done))),
+        None => progress.count(id, done, total, "seeds"),
     };
     show(&mut progress, 0);
-    let report = sweep(opened.seeded(), &file.expect, seeds, repeat, jobs, interrupt::flag(), |state| {
+
+    let (mut printed, ran_before) = (Ok(()), session.journal.ran);
+    let report = sweep_with(&work, &mut session.journal, interrupt::flag(), &mut |state, journal| {
         show(&mut progress, state.count);
-        if args.per_seed.is_some() && printed.is_ok() {
-            printed = progress.hidden(|| print_each(args, &scenario.id, set, &state.latest));
+        if args.per_seed.is_some() && !is_shard && printed.is_ok() {
+            printed = progress.hidden(|| print_each(args, id, set, &state.latest));
         }
-        !is_over() && most.is_none_or(|most| state.failed < most) && printed.is_ok()
+        // Each call must make progress, and must not leave out a recorded seed, which may have failed.
+        let has_time = !is_over() || journal.ran == ran_before || journal.next_recorded().is_some();
+        has_time && work::failures_max(args).is_none_or(|most| state.failed < most) && printed.is_ok()
     });
     let report = report.map_err(Failure::Internal)?;
     printed?;
     progress.clear();
-    // Use exactly the seeds that ran with faults.
-    let compared = match (baseline.filter(|_| !interrupt::is_set()), report.count.checked_sub(1)) {
-        (Some(ready), Some(further)) => {
-            let seeds = SeedRange { first: seeds.first, last: seeds.first + further };
-            let (expect, flag) = (&ready.scenario().file.expect, interrupt::flag());
-            Some(sweep(ready, expect, seeds, Repeat::Some, jobs, flag, |_| true).map_err(Failure::Internal)?)
+
+    // Use exactly the seeds that ran with faults. A shard stops only where all shards have had equally many.
+    let covered = u128::from(report.count) * u128::from(session.journal.shard().count);
+    let covered = if report.count == total { seeds.count() } else { covered.min(seeds.count()) };
+    let last = covered.checked_sub(1).map(|further| seeds.first + further as u64);
+    let compared = match (baseline.as_deref().filter(|_| !interrupt::is_set()), last) {
+        (Some(ready), Some(last)) => {
+            let (expect, seeds) = (&ready.scenario().file.expect, SeedRange { first: seeds.first, last });
+            let work = Work { ready, expect, seeds, repeat: Repeat::Some, ..work };
+            session.journal.begin(swept.part() + 1);
+            Some(
+                sweep_with(&work, &mut session.journal, interrupt::flag(), &mut |_, _| true)
+                    .map_err(Failure::Internal)?,
+            )
         }
         (None, _) | (Some(_), None) => None,
     };
+    session.check()?;
     // After an interrupt there are fewer runs without faults, so they cannot be compared.
-    let compared = compared.filter(|without| !without.interrupted);
-    drop(listening);
+    Ok((report, compared.filter(|without| !without.interrupted)))
+}
+
+/// Prints the report on one scenario. Returns the verdict, which includes the runs without faults.
+fn print_one(
+    swept: &Swept,
+    args: &SweepArgs,
+    report: &SweepReport,
+    compared: Option<&SweepReport>,
+) -> Result<VerdictKind, Failure> {
+    let Opened { entry, scenario, .. } = &swept.opened;
     if args.json {
         let mut line =
             json!({ "engine": ENGINE, "scenario": scenario.id, "overrides": scenario.overrides, "sweep": report });
         if let Some(difference) = &report.twice.difference {
             line["sweep"]["twice"]["example"] = twice::difference_json(difference);
         }
-        if let Some(without) = &compared {
+        if let Some(without) = compared {
             line["without_faults"] = json!(without.operations);
         }
         print_data(&format!("{line}\n"))?;
     } else if args.per_seed.is_none() && (args.vary.is_empty() || report.verdict != VerdictKind::Pass) {
-        let gap = if is_first { "" } else { "\n" };
-        print_report(&format!("{gap}{}", text::text(entry, scenario, &report)))?;
-        if let Some(without) = &compared {
+        let gap = if swept.place == 0 { "" } else { "\n" };
+        print_report(&format!("{gap}{}", text::text(entry, scenario, report)))?;
+        if let Some(without) = compared {
             print(&format!("\n{}", compare::of_sweeps(&report.operations, &without.operations)))?;
         }
     }
     let without = compared.map(|without| without.verdict);
-    let verdict = without.map_or(report.verdict, |without| with_baseline(report.verdict, without, scenario));
-    Ok((verdict, report))
+    Ok(without.map_or(report.verdict, |without| with_baseline(report.verdict, without, scenario)))
 }
 
 /// Records and shrinks the failures, if the user wants that.

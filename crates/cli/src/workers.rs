@@ -2,10 +2,14 @@
 
 use crate::output::Failure;
 
+/// Returns the number of worker threads for the value of `--jobs`.
+pub(crate) fn threads(jobs: Option<u32>) -> usize {
+    jobs.map_or_else(|| std::thread::available_parallelism().map_or(1, usize::from), |n| n as usize)
+}
+
 /// Creates the worker threads.
 pub(crate) fn workers(jobs: Option<u32>) -> Result<Workers, Failure> {
-    let jobs = jobs.map_or_else(|| std::thread::available_parallelism().map_or(1, usize::from), |n| n as usize);
-    let pool = rayon::ThreadPoolBuilder::new().num_threads(jobs).build().map(Workers);
+    let pool = rayon::ThreadPoolBuilder::new().num_threads(threads(jobs)).build().map(Workers);
     pool.map_err(|error| Failure::Internal(error.to_string()))
 }
 

@@ -102,3 +102,17 @@ fn a_pure_node_is_the_same_twice() {
     let digest = |out: &str| out.lines().find(|line| line.starts_with("digest")).unwrap().to_owned();
     assert_eq!(digest(&some), digest(&all));
 }
+
+#[test]
+fn a_merge_notices_it_within_a_shard_and_between_two_copies() {
+    let path = scenario("impure-shards", TIMED);
+    let [first, second] = ["first", "second"].map(|name| format!("{path}.{name}"));
+    for results in [&first, &second] {
+        let _ = std::fs::remove_dir_all(results);
+        let shard = with(&["sweep", "--seeds", "0..3", "--shard", "1/1", "--results", results], &path, "wall-clock");
+        assert_eq!(shard.code, 6, "{}{}", shard.out, shard.err);
+    }
+    let (alone, both) = (misbehaving(&["merge", &first]), misbehaving(&["merge", &first, &second]));
+    assert!(alone.code == 6 && alone.out.contains("they differ from step"), "{}{}", alone.out, alone.err);
+    assert!(both.code == 6 && both.out.contains("two different results are recorded for"), "{}", both.out);
+}

@@ -1,6 +1,6 @@
 //! The arguments of `chart`, `profile` and `claims`.
 
-use super::Settings;
+use super::{Settings, Spread};
 use clap::Args;
 use std::path::PathBuf;
 
@@ -59,6 +59,8 @@ pub(crate) struct ChartArgs {
     /// Print JSON instead of text
     #[arg(long)]
     pub json: bool,
+    #[command(flatten)]
+    pub spread: Spread,
 }
 
 impl ChartArgs {

@@ -10,7 +10,7 @@ const EXIT_CODES: &str = "Exit codes: 0 as expected, 1 violation or expectation 
 
 const TASKS: [(&str, &[&str]); 6] = [
     ("Write a scenario", &["new", "validate", "list", "explain"]),
-    ("Find failures", &["run", "sweep", "hunt", "explore", "lint", "bugs"]),
+    ("Find failures", &["run", "sweep", "hunt", "merge", "explore", "lint", "bugs"]),
     ("Understand a failure", &["shrink", "trace", "view", "cause", "replay"]),
     ("Measure", &["profile", "chart", "claims"]),
     ("Test real systems", &["check", "maelstrom"]),
@@ -31,8 +31,12 @@ const EXAMPLES: &[&str] = &[
     "run raft --plan leader-assassin --set network.loss=5%",
     "sweep raft/leader-crash --seeds 0..100",
     "sweep raft --vary network.loss=0,0.1 --seeds 0..20",
+    "sweep raft --seeds 0..1000000 --on slurm --shards 64",
     "hunt raft --bug no-up-to-date-check -o failure.json",
     "hunt paxos --all --seeds 0..200",
+    "hunt raft --seeds 0..100000 --shard 3/8 --results results",
+    "merge results",
+    "merge results --junit report.xml",
     "explore raft --set nodes=2",
     "explore raft --set nodes=3 --bug vote-not-persisted -o failure.json",
     "lint raft",

@@ -1,6 +1,6 @@
 //! The arguments of the commands that search for failures.
 
-use crate::args::{Changes, OneRun, Planted, ScenarioArgs};
+use crate::args::{Changes, OneRun, Planted, ScenarioArgs, Spread};
 use clap::{Args, ValueEnum};
 use splitbrain_scenario::SeedRange;
 use std::path::PathBuf;
@@ -44,7 +44,7 @@ pub(crate) struct SweepArgs {
     /// Run one seed again and again, each time with a crash at another point: after each write and each message of
     /// every kind of step
     #[arg(long, conflicts_with_all = ["json", "shrink", "compare_without_faults", "per_seed", "junit", "failures"])]
-    #[arg(conflicts_with_all = ["swarm", "time", "max_fail", "until_failure", "twice"])]
+    #[arg(conflicts_with_all = ["swarm", "time", "max_fail", "until_failure", "twice", "results", "on", "emit"])]
     pub crash_points: bool,
     /// Stop after this time, such as 90s
     #[arg(long, value_name = "TIME")]
@@ -76,6 +76,8 @@ pub(crate) struct SweepArgs {
     /// Print JSON instead of text
     #[arg(long)]
     pub json: bool,
+    #[command(flatten)]
+    pub spread: Spread,
 }
 
 #[derive(Debug, Args)]
@@ -106,6 +108,8 @@ pub(crate) struct HuntArgs {
     /// Print JSON instead of text
     #[arg(long)]
     pub json: bool,
+    #[command(flatten)]
+    pub spread: Spread,
 }
 
 #[derive(Debug, Args)]
