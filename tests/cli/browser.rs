@@ -370,7 +370,8 @@ fn the_page_explains_a_failure_as_trace_does() {
         let found = evaluate(
             &page(scenario, "why.html"),
             r##"return { verdict: texts("#verdict")[0], hidden: document.getElementById("why").hidden,
-                steps: texts("#story .when").map(Number), longest: Math.max(...texts("#story a").map((a) => a.length)) };"##,
+                steps: texts("#story .when").map(Number),
+                longest: Math.max(...texts("#story a").map((a) => a.length)) };"##,
         );
         let trace = splitbrain(&["trace", scenario, "--why", "--format", "json"]);
         let step = |line: &str| serde_json::from_str::<Value>(line).unwrap()["step"].clone();

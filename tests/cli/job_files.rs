@@ -78,7 +78,10 @@ fn the_workflow_for_github_runs_the_same_words() {
 /// Notes its arguments, and runs the script at once. It skips the task in the file `lost`.
 const SBATCH: &str = r#"printf '[%s]' "$@" >>submitted; echo >>submitted
 tasks=0
-for word; do [[ $word == --array=* ]] && tasks=$(tr , '\n' <<<"${word#*=}" | while IFS=- read -r a b; do seq "$a" "${b:-$a}"; done); done
+for word; do
+    [[ $word == --array=* ]] || continue
+    tasks=$(tr , '\n' <<<"${word#*=}" | while IFS=- read -r a b; do seq "$a" "${b:-$a}"; done)
+done
 for task in $tasks; do grep -qsx "$task" lost || SLURM_ARRAY_TASK_ID=$task bash "${!#}" >&2; done
 echo "$(wc -l <submitted);far""#;
 

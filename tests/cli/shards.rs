@@ -50,7 +50,8 @@ fn a_merged_sweep_is_that_of_one_machine() {
         ),
         ("sweep paxos --swarm --plan default --seeds 0..9".to_owned(), 0),
         ("sweep echo --set nodes=2 --set expect.violates=no-panic --seeds 0..5".to_owned(), 1),
-        ("sweep scenarios/echo raft/bugs/identical-timeouts --seeds 0..4".to_owned(), 0),
+        // Four seeds cannot show all faults of `plans/swarm`.
+        ("sweep scenarios/echo raft/bugs/identical-timeouts --seeds 0..4".to_owned(), 5),
     ];
     for (words, code) in sweeps {
         let place = folder("merged-sweep");

@@ -147,11 +147,20 @@ fn output_has_one_way_out() {
         // These files report panics, and the seeds that cause them.
         (
             "io::stderr()",
-            &["crates/cli/src/output.rs", "crates/engine/src/cluster/panics.rs", "crates/search/src/sweep.rs", DRIVER],
+            &[
+                "crates/cli/src/output.rs",
+                "crates/engine/src/cluster/panics.rs",
+                "crates/search/src/sweep/seed.rs",
+                DRIVER,
+            ],
         ),
         ("fs::write", &[]),
         ("File::create", &[]),
-        ("OpenOptions", &["crates/cli/src/write.rs", "crates/experiment/src/resume.rs"]),
+        // Results that resume are appended to their files.
+        (
+            "OpenOptions",
+            &["crates/cli/src/write.rs", "crates/experiment/src/resume.rs", "crates/results/src/writer.rs"],
+        ),
         // Reports must join their lines with `escape::joined`. The listed files join complete texts, or data that is
         // not printed.
         (r#"join("\n")"#, &["crates/cli/src/explain.rs", "crates/cli/src/output.rs", "crates/cli/src/trace.rs"]),

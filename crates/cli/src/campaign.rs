@@ -156,9 +156,7 @@ fn merge<'s>(work: Work<'s>, folder: &Folder, paths: &[PathBuf]) -> Result<Contr
         return Err(Failure::Bad(format!("{} has results of {difference}", paths[0].display())));
     }
     if !is_same_build {
-        say(
-            "note: another build of this version has recorded these results, so its runs may differ from those of this one",
-        );
+        say("note: these results are of another build of this version, whose runs may differ");
     }
 
     let path = if paths[0].is_dir() {

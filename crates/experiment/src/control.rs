@@ -55,8 +55,8 @@ pub fn controls(
     controls_with(experiment, measured, &mut |point, _| pool.install(|| at_point(experiment, point, interrupted)))
 }
 
-/// Returns the samples of a point that a control has changed; `None` after an interrupt. Also learns whether the point is
-/// the next one of [`first_points`].
+/// Returns the samples of a point that a control has changed; `None` after an interrupt. Also learns whether the point
+/// is the next one of [`first_points`].
 pub(crate) type Sampler<'s> = dyn FnMut(&Point, bool) -> Result<Option<Samples>, Unmeasured> + 's;
 
 /// Returns the points that the controls need in any case: the last one of each of their series.

@@ -40,8 +40,8 @@ impl<'r> Recorded<'r> {
         Ok(Recorded { experiment, journal, part, pool: workers(jobs)?, interrupted, failed_run: None })
     }
 
-    /// Does what [`measure()`](crate::measure()) and [`controls`](crate::controls) do. Calls `progress` with the numbers
-    /// of finished and of all runs.
+    /// Does what [`measure()`](crate::measure()) and [`controls`](crate::controls) do. Calls `progress` with the
+    /// numbers of finished and of all runs.
     ///
     /// # Errors
     /// As for these functions. Trouble of the journal counts as an interrupt.

@@ -57,7 +57,8 @@ impl Folder {
         let mut folder = Folder::of(campaign);
         let mut has_neighbour = false;
         for path in files_in(path)? {
-            // One neighbour shows whether this is the right folder. A thousand shards must not open a thousand files each.
+            // One neighbour shows whether this is the right folder. A thousand shards must not open a thousand files
+            // each.
             let named = Shard::of_file(&path);
             let is_neighbour = named.is_some_and(|other| other.count == shard.count && other != shard);
             if !(is_neighbour && has_neighbour) {

@@ -198,8 +198,8 @@ impl Journal {
         results.into_iter().map_while(|result| result).collect()
     }
 
-    /// Starts the runs in order, and writes each line as soon as all earlier ones are written. A kill thus costs only the
-    /// runs since the oldest one that is under way.
+    /// Starts the runs in order, and writes each line as soon as all earlier ones are written. A kill thus costs only
+    /// the runs since the oldest one that is under way.
     fn run_in_order(&mut self, count: usize, run: &(dyn Fn(usize) -> Option<Vec<u8>> + Sync)) {
         let (next, shared) = (AtomicUsize::new(0), Mutex::new((&mut *self, vec![None; count], 0)));
         rayon::broadcast(|_| {

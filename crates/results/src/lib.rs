@@ -7,8 +7,8 @@
 //! file system, and nothing that is recorded is ever changed. A file begins with a [`Campaign`], and has one line for
 //! each seed, in order. Readers merge these lines as streams, so their memory does not grow with the number of seeds.
 //!
-//! [`Folder`] finds and checks the files, a [`Survey`] says what they lack, and a [`Journal`] hands out the results: the
-//! recorded ones, and new ones that it records.
+//! [`Folder`] finds and checks the files, a [`Survey`] says what they lack, and a [`Journal`] hands out the results:
+//! the recorded ones, and new ones that it records.
 
 mod campaign;
 mod counter;

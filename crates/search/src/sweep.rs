@@ -177,7 +177,8 @@ pub fn sweep_with(
     let mut total = Total::new(expect, ready.allows_idle_faults());
     total.twice.all = repeat == Repeat::All;
 
-    // A chunk of a shard ends where a chunk of the whole sweep does, so a shard never stops before the whole sweep would.
+    // A chunk of a shard ends where a chunk of the whole sweep does, so a shard never stops before the whole sweep
+    // would.
     let mut own = journal.own(seeds).peekable();
     while own.peek().is_some() && !total.stopped && !interrupted.load(Ordering::Relaxed) {
         let chunk: Vec<u64> = own.by_ref().take(CHUNK).collect();

@@ -56,7 +56,8 @@ fn of_slurm(environment: &Environment, task: u64) -> Result<Found, String> {
     let is_regular = most.checked_sub(least).map(|span| span / step) == count.checked_sub(1);
     if !is_regular || !(least..=most).contains(&task) || !(task - least).is_multiple_of(step) {
         return Err(format!(
-            "task {task} is in an array of {count} tasks from {least} to {most}, which has gaps: use `--shard \"${SLURM}/N\"`"
+            "task {task} is in an array of {count} tasks from {least} to {most}, which has gaps: use \
+             `--shard \"${SLURM}/N\"`"
         ));
     }
     Ok((SLURM, (task - least) / step, 0, Some(count)))

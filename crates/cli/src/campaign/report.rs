@@ -66,8 +66,8 @@ impl Session<'_> {
         lines.extend(lines_of(seen));
         lines.push(format!("merge      `{merge}` gives the verdict on all shards"));
         let json = json!({
-            "engine": ENGINE, "shard": shard.number, "shards": shard.count, "verdict": verdict, "ran": ran, "reused": reused,
-            "interrupted": interrupt::is_set(), "failures": json_of(seen), "merge": merge,
+            "engine": ENGINE, "shard": shard.number, "shards": shard.count, "verdict": verdict, "ran": ran,
+            "reused": reused, "interrupted": interrupt::is_set(), "failures": json_of(seen), "merge": merge,
         });
         recorded.print(lines, &json)?;
 

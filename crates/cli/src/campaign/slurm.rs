@@ -8,6 +8,7 @@ use crate::output::{Failure, plain, print_bytes, say, warn_once};
 use crate::progress::Progress;
 use crate::signals::{EXIT_CODE, listen};
 use crate::write::{NewFile, make_folder, write_files};
+use splitbrain_core::spec::escape::joined;
 use splitbrain_engine::run::interrupt;
 use splitbrain_report::run::{program, quoted};
 use splitbrain_report::table::count;
@@ -88,7 +89,7 @@ pub(super) fn run(jobs: &Jobs, quiet: bool) -> Result<u8, Failure> {
         say(&format!("attached to {}", named(&ids)));
         if !is_same {
             say(&format!(
-                "warning: these jobs keep the options with which they were submitted; to change them, first run `scancel {}`",
+                "warning: these jobs keep their earlier options; to change them, first run `scancel {}`",
                 for_scancel(&ids)
             ));
         }
@@ -129,7 +130,8 @@ impl Jobs<'_> {
             let _ = fs::remove_file(self.file(old));
         }
 
-        // This file keeps other work out of the folder while the jobs wait. It comes first, so its options apply to the merge.
+        // This file keeps other work out of the folder while the jobs wait. It comes first, so its options apply to the
+        // merge.
         let campaign = Path::new(&self.command.results).join("campaign.jsonl");
         write_files(&[
             NewFile::bytes(campaign.clone(), self.header.as_bytes()),
@@ -189,7 +191,7 @@ impl Jobs<'_> {
             id.ok_or_else(|| Failure::Bad(format!("sbatch: found `{}`, expected the id of a job", answer.trim())))?
                 .to_owned(),
         );
-        write_files(&[NewFile::text(self.file("jobs"), &(ids.join("\n") + "\n"))])
+        write_files(&[NewFile::text(self.file("jobs"), &joined(&*ids))])
     }
 
     /// Shows the progress until the jobs have ended, or the user interrupts.

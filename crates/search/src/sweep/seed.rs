@@ -41,9 +41,9 @@ pub(super) struct SeedResult {
     pub twice: Option<Repetition>,
 }
 
-/// The steps, the operations that began and that completed, and the messages. The sum of the latencies, the longest gap,
-/// and the longest one after the start-up. The median latency, its 99th percentile, the recovery, and the changes of the
-/// leader.
+/// The steps, the operations that began and that completed, and the messages. The sum of the latencies, the longest
+/// gap, and the longest one after the start-up. The median latency, its 99th percentile, the recovery, and the changes
+/// of the leader.
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
 pub(super) struct Numbers(pub [u64; 4], pub [u64; 3], pub [Option<u64>; 4]);
 
@@ -127,7 +127,8 @@ fn record(Finished { summary, verdict, twice, .. }: Finished) -> Record<SeedResu
         (_, _) => (reasons.join("; "), Vec::new()),
     };
 
-    // A bug or a rare fact need not appear with every seed. Over many seeds, only what never happened counts as missing.
+    // A bug or a rare fact need not appear with every seed. Over many seeds, only what never happened counts as
+    // missing.
     let has_failed = match verdict.kind {
         VerdictKind::Pass | VerdictKind::Vacuous => false,
         VerdictKind::Unmet => verdict.unmet != Some("violates"),
