@@ -348,7 +348,7 @@ fn the_page_says_that_it_loads_and_then_names_what_happened() {
     let bug = page("two-phase-commit/bugs/forgets-after-one-ack", "loading.html");
     assert!(std::fs::read_to_string(&bug).unwrap().contains(">Loading the run…<"));
     let shown = evaluate(&bug, r##"return [texts("#verdict")[0], app.run.about.aliases.n3];"##);
-    assert!(shown[0].as_str().unwrap().starts_with("violated, as expected: ") && shown[1] == "s2", "{shown}");
+    assert!(shown[0] == "forget-safe was violated, as expected" && shown[1] == "s2", "{shown}");
 
     let sides = page("incidents/redis-clients-on-both-sides", "sides.html");
     assert_eq!(evaluate(&sides, "return app.run.spans.find((span) => span.clients).clients.length;"), 4);
