@@ -60,5 +60,5 @@ fn main() {
     recording("a hunt of raft", "hunt raft --all --seeds 0..200");
     recording("the shortest seeds", &format!("{SHORT} --seeds 0..200000"));
     merging(10_000_000, 1);
-    merging(10_000_000, 1000);
+    merging(1_000_000, 1000);
 }
