@@ -1,4 +1,4 @@
-//! Tests `--emit`, and `--on slurm` with scripts in place of Slurm's commands. `.ci/slurm` uses the real ones.
+//! Tests `--emit` and `--on slurm`. Mock scripts replace the commands of Slurm here; `.ci/slurm` uses a real cluster.
 
 use crate::shards::{run, shell};
 use crate::{Ran, folder, program};
