@@ -12,6 +12,8 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 const BYTE_ORDER_MARK: &[u8] = b"\xef\xbb\xbf";
+/// The maximum number of characters that a message quotes from a file.
+const EXCERPT_MAX: usize = 40;
 
 /// The files of one campaign.
 #[derive(Debug)]
@@ -20,7 +22,7 @@ pub struct Folder {
     pub campaign: Campaign,
     /// The largest number of shards into which a file divides the campaign, or 0 if there are no files.
     pub shards: u32,
-    /// A sentence for each file with damaged lines. These lines count as missing.
+    /// A sentence for each file with damaged lines or without a valid header. Their seeds are treated as missing.
     pub warnings: Vec<String>,
     /// The different ways in which the files have the command.
     pub commands: BTreeSet<Vec<String>>,
@@ -29,24 +31,33 @@ pub struct Folder {
     /// The shards that have a file.
     pub(crate) found: Vec<Shard>,
     stretches: Vec<Stretch>,
+    /// A sentence for each file that ends within its header. A kill leaves such files, so they get no warning.
+    torn: Vec<String>,
 }
 
 impl Folder {
-    /// Reads these files, and all files in these folders. Returns `None` if none of them has results.
+    /// Reads these files, and all files in these folders. Returns `None` if the folders have no result files.
     ///
     /// # Errors
-    /// If a file cannot be read, or belongs to another campaign than the first one.
+    /// If a file cannot be read or belongs to another campaign than the first one, or if no file has a valid header.
     pub fn read(paths: &[PathBuf]) -> Result<Option<Folder>, String> {
         let mut folder = Folder::of(Campaign::default());
-        let mut files = Vec::new();
         for path in paths {
             let metadata = std::fs::metadata(path).map_err(|error| failed(path, "read", &error))?;
-            files.extend(if metadata.is_file() { vec![path.clone()] } else { files_in(path)? });
+            for file in if metadata.is_file() { vec![path.clone()] } else { files_in(path)? } {
+                folder.add(&file, None, metadata.is_file() || Shard::of_file(&file).is_some(), true)?;
+            }
         }
-        for path in files {
-            folder.add(&path, None, true)?;
+        if folder.shards > 0 {
+            return Ok(Some(folder));
         }
-        Ok((folder.shards > 0).then_some(folder))
+
+        let rejected = [folder.warnings, folder.torn].concat();
+        match rejected.as_slice() {
+            [] => Ok(None),
+            [only] => Err(only.clone()),
+            [first, ..] => Err(format!("{first}; none of the {} files has a valid header", rejected.len())),
+        }
     }
 
     /// Reads what a folder already has for one shard of a campaign. The folder need not exist.
@@ -63,7 +74,7 @@ impl Folder {
             let is_neighbour = named.is_some_and(|other| other.count == shard.count && other != shard);
             if !(is_neighbour && has_neighbour) {
                 let before = folder.found.len();
-                folder.add(&path, Some(shard), !is_neighbour)?;
+                folder.add(&path, Some(shard), named.is_some(), !is_neighbour)?;
                 has_neighbour |= is_neighbour && folder.found.len() > before;
             }
         }
@@ -77,7 +88,7 @@ impl Folder {
     pub fn read_for_all(path: &Path, campaign: Campaign, count: u32) -> Result<Folder, String> {
         let mut folder = Folder::of(campaign);
         for path in files_in(path)? {
-            folder.add(&path, Some(Shard { number: 1, count }), true)?;
+            folder.add(&path, Some(Shard { number: 1, count }), Shard::of_file(&path).is_some(), true)?;
         }
         Ok(folder)
     }
@@ -91,6 +102,7 @@ impl Folder {
             first: None,
             found: Vec::new(),
             stretches: Vec::new(),
+            torn: Vec::new(),
         }
     }
 
@@ -98,28 +110,37 @@ impl Folder {
         Lines::new(self.campaign.fingerprint(), &self.stretches)
     }
 
-    /// Adds a file, unless it has no results. `own` is the shard that is about to run.
-    fn add(&mut self, path: &Path, own: Option<Shard>, with_lines: bool) -> Result<(), String> {
+    /// Adds a file, unless it has no results. `own` is the shard that is about to run. If the file `is_expected`
+    /// to have results, notes why it has none.
+    fn add(&mut self, path: &Path, own: Option<Shard>, is_expected: bool, with_lines: bool) -> Result<(), String> {
         let unreadable = |error: io::Error| failed(path, "read", &error);
         let mut reader = BufReader::new(File::open(path).map_err(unreadable)?);
         let start = reader.fill_buf().map_err(unreadable)?;
         let is_marked = start.strip_prefix(BYTE_ORDER_MARK).unwrap_or(start).starts_with(MARK.as_bytes());
-        let is_named = Shard::of_file(path).is_some();
-        if !is_marked && !is_named {
+        if !is_marked && !is_expected {
             return Ok(());
         }
 
         let mut line = Vec::new();
         let offset = reader.read_until(b'\n', &mut line).map_err(unreadable)? as u64;
         if !is_marked || !self.add_header(path, &line, own)? {
-            // Without a line end, this is the trace of a process that was killed at its start.
-            if line.ends_with(b"\n") {
-                let name = path.display();
-                self.warnings.push(format!("{name} is left out: its first line is damaged, or it is not UTF-8 text"));
-            }
+            self.reject(path, line.strip_prefix(BYTE_ORDER_MARK).unwrap_or(&line));
             return Ok(());
         }
         if with_lines { self.add_lines(path, reader, offset, own) } else { Ok(()) }
+    }
+
+    /// Notes why a file with this first line is left out.
+    fn reject(&mut self, path: &Path, line: &[u8]) {
+        let is_marked = line.starts_with(MARK.as_bytes());
+        let is_torn = (is_marked || MARK.as_bytes().starts_with(line)) && !line.ends_with(b"\n") && !has_bare_cr(line);
+        let why = match line {
+            [] => "found an empty file, expected a header".to_owned(),
+            _ if is_torn => "found the end of the file, expected the rest of the header".to_owned(),
+            _ => mismatch(line),
+        };
+        let list = if is_torn { &mut self.torn } else { &mut self.warnings };
+        list.push(format!("{}:1: {why}; restore the file, or run its shard again", path.display()));
     }
 
     /// Checks a first line. Returns whether it is complete.
@@ -189,6 +210,28 @@ impl Folder {
         }
         Ok(())
     }
+}
+
+/// Returns whether a line has a carriage return before its end. A header has it only as an escape sequence.
+fn has_bare_cr(line: &[u8]) -> bool {
+    line.trim_ascii_end().contains(&b'\r')
+}
+
+/// Says how a complete first line differs from a header.
+fn mismatch(line: &[u8]) -> String {
+    let found = match std::str::from_utf8(line).map(str::trim_end) {
+        Err(_) => return "found bytes that are not UTF-8, expected uncompressed UTF-8 text".to_owned(),
+        Ok(text) if text.starts_with(MARK) && has_bare_cr(line) => {
+            return "found lines that end in CR, expected LF or CRLF".to_owned();
+        }
+        Ok(text) if text.starts_with(MARK) => return "found a damaged header, expected valid JSON".to_owned(),
+        Ok("") => "an empty line".to_owned(),
+        Ok(text) => match text.char_indices().nth(EXCERPT_MAX) {
+            Some((end, _)) => format!("`{} …`", &text[..end]),
+            None => format!("`{text}`"),
+        },
+    };
+    format!("found {found}, expected a header that begins with `{MARK}`")
 }
 
 /// Returns the regular files in a folder, sorted by name. Returns none if the folder does not exist.

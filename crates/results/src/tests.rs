@@ -127,3 +127,68 @@ fn a_shard_may_end_at_its_first_failure() {
     assert_eq!(survey.missing(false), [(shard(1), 4), (shard(2), 5)]);
     assert_eq!(survey.missing(true), [(shard(2), 5)]);
 }
+
+/// Returns files without a valid header, each with the reason.
+fn unusable(text: &str) -> Vec<(Vec<u8>, String)> {
+    let header =
+        |found: &str| format!(r#"found {found}, expected a header that begins with `{{"format":"splitbrain-results"`"#);
+    let reordered = text.replacen(
+        r#""format":"splitbrain-results","version":1"#,
+        r#""version":1,"format":"splitbrain-results""#,
+        1,
+    );
+    vec![
+        ("garbage\n".into(), header("`garbage`")),
+        ("garbage".into(), header("`garbage`")),
+        ("é".repeat(41).into(), header(&format!("`{} …`", "é".repeat(40)))),
+        (format!("# a comment\r\n{text}").into(), header("`# a comment`")),
+        (format!("\n{text}").into(), header("an empty line")),
+        (reordered.into(), header(r#"`{"version":1,"format":"splitbrain-result …`"#)),
+        (text.replace('\n', "\r").into(), "found lines that end in CR, expected LF or CRLF".into()),
+        (text.replacen("}}", "}", 1).into(), "found a damaged header, expected valid JSON".into()),
+        (b"\x1f\x8b\x08".into(), "found bytes that are not UTF-8, expected uncompressed UTF-8 text".into()),
+    ]
+}
+
+fn rejection(file: &Path, why: &str) -> String {
+    format!("{}:1: {why}; restore the file, or run its shard again", file.display())
+}
+
+#[test]
+fn a_file_without_a_valid_header_is_named_with_the_reason() {
+    let (_, text) = whole_file(tempfile::tempdir().unwrap().path());
+    for (bytes, why) in unusable(&text) {
+        let folder = tempfile::tempdir().unwrap();
+        let file = folder.path().join("shard-00001-of-00001.jsonl");
+        std::fs::write(&file, bytes).unwrap();
+        assert_eq!(Folder::read(&[folder.path().to_owned()]).unwrap_err(), rejection(&file, &why));
+
+        assert_eq!(run(folder.path(), 1, 1), 12);
+        assert_eq!(read(folder.path()).warnings, [rejection(&file, &why)]);
+        assert_whole(folder.path());
+    }
+}
+
+#[test]
+fn a_torn_header_is_named_if_there_are_no_results() {
+    let folder = tempfile::tempdir().unwrap();
+    let (file, text) = whole_file(folder.path());
+    let error = || Folder::read(&[folder.path().to_owned()]).unwrap_err();
+
+    let torn = "found the end of the file, expected the rest of the header";
+    for (end, why) in [(0, "found an empty file, expected a header"), (5, torn), (50, torn)] {
+        std::fs::write(&file, &text[..end]).unwrap();
+        assert_eq!(error(), rejection(&file, why));
+    }
+    std::fs::write(folder.path().join("shard-00001-of-00001.2.jsonl"), "").unwrap();
+    assert_eq!(error(), rejection(&file, torn) + "; none of the 2 files has a valid header");
+}
+
+#[test]
+fn another_file_needs_a_header_only_if_the_user_names_it() {
+    let folder = tempfile::tempdir().unwrap();
+    let file = folder.path().join("notes.txt");
+    std::fs::write(&file, "not a result\n").unwrap();
+    assert!(Folder::read(&[folder.path().to_owned()]).unwrap().is_none());
+    assert!(Folder::read(&[file]).unwrap_err().contains("notes.txt:1: found `not a result`"));
+}
