@@ -151,12 +151,23 @@ fn merge<'s>(work: Work<'s>, folder: &Folder, paths: &[PathBuf]) -> Result<Contr
     let stored = &folder.campaign;
     let (build, content, programs) = (stored.build.clone(), stored.content.clone(), stored.programs.clone());
     let own = work.campaign(stored.command.clone());
-    let is_same_build = own.build == build;
+    let (is_same_build, is_same_content, has_same_programs) =
+        (own.build == build, own.content == content, own.programs == programs);
     if let Some(difference) = stored.difference(&Campaign { build, content, programs, ..own }) {
         return Err(Failure::Bad(format!("{} has results of {difference}", paths[0].display())));
     }
+    // The expectations in the stored text decide the verdict. Another build may hash the same text differently.
+    if is_same_build && !is_same_content {
+        let name = folder.first.as_ref().unwrap_or(&paths[0]).display();
+        return Err(Failure::Bad(format!(
+            "{name}:1: found a changed scenario in the header, expected the one that ran; restore the file"
+        )));
+    }
     if !is_same_build {
         say("note: these results are of another build of this version, whose runs may differ");
+    }
+    if !has_same_programs {
+        say("note: the nodes' programs or files have changed since the shards ran; repeated runs may differ");
     }
 
     let path = if paths[0].is_dir() {
