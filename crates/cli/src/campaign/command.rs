@@ -24,8 +24,9 @@ pub(crate) fn split_off(words: &[String], with_value: &[&str], flags: &[&str]) -
     let (mut words, mut kept, mut options) = (words.iter().cloned(), Vec::new(), Vec::new());
     while let Some(word) = words.next() {
         // The value follows after `=`, or directly after a short option.
-        let has_value =
-            |option: &&str| word.strip_prefix(*option).is_some_and(|rest| rest.starts_with('=') || option.len() == 2);
+        let has_value = |option: &&str| {
+            word.strip_prefix(*option).is_some_and(|rest| rest.starts_with('=') || !option.starts_with("--"))
+        };
         if word == "--" {
             kept.extend([word].into_iter().chain(words.by_ref()));
         } else if with_value.contains(&word.as_str()) {
