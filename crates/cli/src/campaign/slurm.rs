@@ -16,6 +16,7 @@ use splitbrain_results::Counter;
 use splitbrain_scenario::VerdictKind;
 use std::collections::BTreeSet;
 use std::fs;
+use std::io::{BufRead, BufReader};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::time::Duration;
@@ -125,6 +126,13 @@ impl Jobs<'_> {
 
     /// Submits the array and the merge. Returns their ids.
     fn submit(&self) -> Result<Vec<String>, Failure> {
+        // Users may join the files of shards under any name, and this one is about to be replaced.
+        let campaign = Path::new(&self.command.results).join("campaign.jsonl");
+        if fs::File::open(&campaign).is_ok_and(|file| BufReader::new(file).split(b'\n').nth(1).is_some()) {
+            let name = campaign.display();
+            return Err(Failure::Bad(format!("{name} has results, but `--on slurm` replaces this file: rename it")));
+        }
+
         self.write_scripts()?;
         for old in ["jobs", "merge.code"] {
             let _ = fs::remove_file(self.file(old));
@@ -132,7 +140,6 @@ impl Jobs<'_> {
 
         // This file keeps other work out of the folder while the jobs wait. It comes first, so its options apply to the
         // merge.
-        let campaign = Path::new(&self.command.results).join("campaign.jsonl");
         write_files(&[
             NewFile::bytes(campaign.clone(), self.header.as_bytes()),
             NewFile::bytes(self.file("options"), self.all_options().as_bytes()),
