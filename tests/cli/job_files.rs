@@ -107,6 +107,14 @@ fn slurm_gets_only_the_shards_that_lack_seeds() {
 
     // Only the merge is left to do, and it has the new options.
     assert_eq!(sweep(&place, &["--on", "slurm", "--shards", "3", "--json"]).json()["sweep"]["count"], 7);
+
+    // Results that a user has joined in the file of the campaign are not replaced.
+    let results = std::fs::read_dir(place.join("output/results")).unwrap().next().unwrap().unwrap().path();
+    let (joined, shard) = (results.join("campaign.jsonl"), results.join("shard-00001-of-00003.jsonl"));
+    std::fs::rename(shard, &joined).unwrap();
+    let before = std::fs::read(&joined).unwrap();
+    assert!(on_slurm().err.contains("has results, but `--on slurm` replaces this file"));
+    assert_eq!(std::fs::read(&joined).unwrap(), before);
 }
 
 #[test]

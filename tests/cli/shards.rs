@@ -355,3 +355,15 @@ fn stored_results_still_merge() {
         assert!(ran.code == code && ran.out.contains(line), "{name}: {}{}", ran.out, ran.err);
     }
 }
+
+#[test]
+fn a_merge_refuses_a_scenario_that_was_edited_in_the_results() {
+    let place = folder("edited-header");
+    std::fs::write(place.join("a.json"), r#"{ "about": "x", "protocol": "echo", "nodes": 2 }"#).unwrap();
+    run(&place, "sweep a.json --seeds 0..4 -qj2 --shard 1/1 --results r");
+    assert_eq!(run(&place, "merge r").code, 0);
+
+    edit(&file_of(&place, 1, 1), |text| text.replacen(r#"\"nodes\": 2"#, r#"\"nodes\": 3"#, 1));
+    let ran = run(&place, "merge r");
+    assert!(ran.code == 2 && ran.err.contains("found a changed scenario in the header"), "{}{}", ran.out, ran.err);
+}
