@@ -291,6 +291,13 @@ impl<'a, N: Node> Context<'a, N> {
         self.env.ask(Effect::Fact(fact));
     }
 
+    /// Emits a copy of the node's memory at the end of a handler. It becomes the first effect of the step, because the
+    /// memory has changed before any effect is carried out. See `FamilySpec::is_snapshot`.
+    #[doc(hidden)]
+    pub fn snapshot(&mut self, fact: Fact<N>) {
+        self.env.effects.insert(0, Effect::Fact(fact));
+    }
+
     /// Returns a random number from 0 to `bound - 1`. A node must not use any other source of randomness.
     ///
     /// # Panics

@@ -110,7 +110,8 @@ impl fmt::Display for RequestId {
 }
 
 /// Implements `Debug` with the short text of `Display`, because traces show the `Debug` text.
-#[doc(hidden)]
+///
+/// It takes a list of types: `debug_is_display!(Term, Ballot);`.
 #[macro_export]
 macro_rules! debug_is_display {
     ($($name:ty),*) => { $(
@@ -121,11 +122,11 @@ macro_rules! debug_is_display {
         }
     )* };
 }
-#[doc(hidden)]
 pub use debug_is_display;
 
 /// Implements `Debug` for an enum that wraps the messages, timers or records of parts. Traces then show their names.
-#[doc(hidden)]
+///
+/// It takes the enum and all its variants, which have one field each: `debug_is_inner!(Message: Raft, Gossip);`.
 #[macro_export]
 macro_rules! debug_is_inner {
     ($name:ty: $($variant:ident),+) => {
@@ -138,11 +139,9 @@ macro_rules! debug_is_inner {
         }
     };
 }
-#[doc(hidden)]
 pub use debug_is_inner;
 
-/// Implements `Serialize` with the text of `Display`.
-#[doc(hidden)]
+/// Implements `Serialize` for a list of types, with the text of `Display`. The crate needs `serde`.
 #[macro_export]
 macro_rules! serialised_as_text {
     ($($name:ty),*) => { $(
@@ -153,7 +152,6 @@ macro_rules! serialised_as_text {
         }
     )* };
 }
-#[doc(hidden)]
 pub use serialised_as_text;
 
 debug_is_display!(NodeId, ClientId, RequestId);
@@ -194,8 +192,7 @@ impl std::str::FromStr for RequestId {
     }
 }
 
-/// Implements `Deserialize` with the text of `FromStr`.
-#[doc(hidden)]
+/// Implements `Deserialize` for a list of types, with the text of `FromStr`. The crate needs `serde`.
 #[macro_export]
 macro_rules! deserialised_from_text {
     ($($name:ty),*) => { $(
@@ -206,7 +203,6 @@ macro_rules! deserialised_from_text {
         }
     )* };
 }
-#[doc(hidden)]
 pub use deserialised_from_text;
 
 deserialised_from_text!(NodeId, RequestId);

@@ -50,9 +50,10 @@ pub use feature::Feature;
 pub use foreign::{Foreign, Wrapped};
 #[doc(hidden)]
 pub use hosting::{HostedBy, Hosting};
-pub use id::{ClientId, NodeId, RequestId};
 #[doc(hidden)]
-pub use id::{debug_is_display, debug_is_inner, deserialised_from_text, parse_numbered, serialised_as_text};
+pub use id::parse_numbered;
+pub use id::{ClientId, NodeId, RequestId};
+pub use id::{debug_is_display, debug_is_inner, deserialised_from_text, serialised_as_text};
 pub use leaders::Leaders;
 pub use part::{Answers, Hosts};
 pub use planted::{BugCount, Bugs, PlantedBug, planted_bugs};

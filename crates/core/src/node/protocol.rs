@@ -111,6 +111,8 @@ pub struct Harness {
     pub helpers: u32,
     /// Whether each client runs next to one node. It then asks no other, and its messages are quick and never lost.
     pub has_local_clients: bool,
+    /// Whether the nodes work on their own. Runs then have no clients, whatever the workload says.
+    pub has_no_clients: bool,
     /// Whether a run can pass although its faults had no effect, because the program may not use the network at all.
     pub allows_idle_faults: bool,
     /// Whether two runs differ so seldom that a long run is repeated only if it does not pass. See
@@ -198,6 +200,9 @@ pub trait Protocol: Node<Config: Clone + Serialize + DeserializeOwned + Send + S
     /// The state constraints that the exhaustive search offers. The first one is the default. With an empty list, the
     /// search covers all states.
     const STATE_CONSTRAINTS: &'static [StateConstraint<Self>] = &[];
+
+    /// The number of nodes for `explore PROTOCOL`, if the first of [`Protocol::SIZES`] has too many states.
+    const EXPLORED_SIZE: Option<u32> = None;
 
     /// The reason why the protocol has no exhaustive search, if it has none.
     const NOT_EXPLORED: Option<&'static str> = None;

@@ -44,19 +44,38 @@ pub const fn fact(name: &'static str, fields: &'static [&'static str]) -> FactSh
     FactShape { name, fields, forms: &[], about: "" }
 }
 
-/// Defines an enum of facts, and `SHAPES` with a description of each variant. The sentences are the doc comments.
-#[doc(hidden)]
+/// Defines an enum of facts, whose variants have named fields. Their types must implement
+/// [`FieldValue`](crate::spec::field::FieldValue).
+///
+/// The enum gets the constant `SHAPES` for [`FamilySpec::FACTS`], and the method `kind` for [`FamilySpec::fact_kind`].
+/// The doc comment of a variant becomes its description in `explain`.
+///
+/// ```
+/// # use splitbrain_core::{facts, node::NodeId};
+/// facts! {
+///     #[derive(Clone, Debug, PartialEq, Eq, Hash, serde::Serialize)]
+///     enum LockFact {
+///         /// The node has granted the lock.
+///         Granted { to: NodeId, token: u64 },
+///         Released { token: u64 },
+///     }
+/// }
+/// assert_eq!(LockFact::SHAPES[LockFact::Released { token: 1 }.kind()].name, "Released");
+/// ```
 #[macro_export]
 macro_rules! facts {
     (
         $(#[$outer:meta])*
-        pub enum $facts:ident {
-            $( $(#[doc = $about:literal])+ $name:ident { $( $(#[$inner:meta])+ $field:ident: $type:ty, )+ }, )+
+        $visibility:vis enum $facts:ident {
+            $(
+                $(#[doc = $about:literal])*
+                $name:ident { $( $(#[$inner:meta])* $field:ident: $type:ty ),* $(,)? }
+            ),+ $(,)?
         }
     ) => {
         $(#[$outer])*
-        pub enum $facts {
-            $( $(#[doc = $about])+ $name { $( $(#[$inner])+ $field: $type, )+ }, )+
+        $visibility enum $facts {
+            $( $(#[doc = $about])* $name { $( $(#[$inner])* $field: $type, )* }, )+
         }
 
         impl $facts {
@@ -73,15 +92,14 @@ macro_rules! facts {
             const SHAPES: &'static [$crate::spec::family::FactShape] = &[$(
                 $crate::spec::family::FactShape {
                     name: stringify!($name),
-                    fields: &[$( stringify!($field) ),+],
-                    forms: &[$( <$type as $crate::spec::field::FieldValue>::FORMS ),+],
-                    about: concat!($($about),+),
+                    fields: &[$( stringify!($field) ),*],
+                    forms: &[$( <$type as $crate::spec::field::FieldValue>::FORMS ),*],
+                    about: concat!($($about),*),
                 },
             )+];
         }
     };
 }
-#[doc(hidden)]
 pub use facts;
 
 /// What a fact says about the leadership of its node.
@@ -139,7 +157,7 @@ pub trait FamilySpec: Family<Fact: Serialize, Op: Display, Reply: Serialize + Di
     const NAME: &'static str;
     /// A description of the problem in one line.
     const ABOUT: &'static str;
-    /// The conditions that the oracle checks after every step. Checks refer to them by their index.
+    /// The conditions that the oracle checks after every step. Checks refer to them by name or by index.
     const INVARIANTS: &'static [Invariant];
     /// The kinds of facts. [`FamilySpec::fact_kind`] returns an index into this list.
     const FACTS: &'static [FactShape];
@@ -187,6 +205,14 @@ pub trait FamilySpec: Family<Fact: Serialize, Op: Display, Reply: Serialize + Di
     /// crash inside a step does not count it. A family can add such facts, and every seed still gives the same run.
     #[inline]
     fn is_annotation(fact: &Self::Fact) -> bool {
+        let _ = fact;
+        false
+    }
+    /// Returns whether the fact is a copy of the node's memory, emitted with `Context::snapshot`. Such a fact
+    /// claims nothing about the disk, so it does not wait for a sync. Traces leave it out.
+    #[doc(hidden)]
+    #[inline]
+    fn is_snapshot(fact: &Self::Fact) -> bool {
         let _ = fact;
         false
     }

@@ -1,7 +1,7 @@
 //! The form of the values in the fields of facts. A scenario whose pattern has a misspelt value would otherwise wait
 //! for a fact that can never occur, or exclude one.
 
-use crate::node::{Nanos, NodeId, RequestId};
+use crate::node::{ClientId, Nanos, NodeId, RequestId};
 
 /// A type of field in a fact.
 pub trait FieldValue {
@@ -10,8 +10,7 @@ pub trait FieldValue {
     const FORMS: &'static [&'static str] = &[];
 }
 
-/// Implements [`FieldValue`] for types with the given forms.
-#[doc(hidden)]
+/// Implements [`FieldValue`] for types with the given forms: `field_values! { Term: ["3", "t3"]; Word: []; }`.
 #[macro_export]
 macro_rules! field_values {
     ($($type:ty: [$($form:literal),*];)*) => { $(
@@ -20,13 +19,19 @@ macro_rules! field_values {
         }
     )* };
 }
-#[doc(hidden)]
 pub use field_values;
 
 field_values! {
     bool: ["true", "false"];
+    u8: ["3"];
+    u16: ["3"];
     u32: ["3"];
     u64: ["3"];
+    usize: ["3"];
+    i32: ["3", "-3"];
+    i64: ["3", "-3"];
+    String: [];
+    ClientId: ["c1"];
     Nanos: [];
     NodeId: ["n1"];
     RequestId: ["c1#4"];

@@ -2,6 +2,7 @@
 
 use crate::node::{Family, Nanos, NodeId, Outcome, RequestId};
 use crate::spec::family::Invariant;
+use crate::spec::names::unknown;
 use crate::spec::sometimes::Sometimes;
 use serde::de::DeserializeOwned;
 use std::hash::Hash;
@@ -165,6 +166,7 @@ pub struct Backlog {
 /// The state of one invariant: whether it is enabled, and how often it was checked.
 #[derive(Clone, Copy, Debug)]
 struct Counter {
+    name: &'static str,
     enabled: bool,
     checked: u64,
 }
@@ -182,8 +184,11 @@ pub struct CheckResults {
 impl CheckResults {
     /// Creates the results for the invariants in `table`. Those named in `except` are disabled.
     pub fn new(table: &[Invariant], except: &[String]) -> Self {
-        let counter =
-            |invariant: &Invariant| Counter { enabled: !except.iter().any(|name| name == invariant.name), checked: 0 };
+        let counter = |&Invariant { name, .. }: &Invariant| Counter {
+            name,
+            enabled: !except.iter().any(|left_out| left_out == name),
+            checked: 0,
+        };
         CheckResults { counters: table.iter().map(counter).collect(), violated: None, time: None }
     }
 
@@ -225,6 +230,28 @@ impl CheckResults {
         self.check(place, ensure(condition, evidence));
     }
 
+    /// Does the same as [`CheckResults::check`] for the invariant with this name.
+    ///
+    /// # Panics
+    /// Panics if the family has no such invariant. The run then fails with the names that it has.
+    #[track_caller]
+    pub fn check_named(&mut self, name: &str, result: Result<(), String>) {
+        let Some(place) = self.counters.iter().position(|counter| counter.name == name) else {
+            let names: Vec<&str> = self.counters.iter().map(|counter| counter.name).collect();
+            panic!("{}", unknown("invariant", name, &names));
+        };
+        self.check(place, result);
+    }
+
+    /// Does the same as [`CheckResults::require`] for the invariant with this name.
+    ///
+    /// # Panics
+    /// Panics in the same case as [`CheckResults::check_named`].
+    #[track_caller]
+    pub fn require_named(&mut self, name: &str, condition: bool, evidence: impl FnOnce() -> String) {
+        self.check_named(name, ensure(condition, evidence));
+    }
+
     /// Ends the run as undecided, unless a check has already failed. The exhaustive search does not support this.
     #[doc(hidden)]
     pub fn give_up(&mut self, why: String) {
@@ -245,5 +272,29 @@ impl CheckResults {
     pub fn counts(&self, table: &[Invariant]) -> Vec<(&'static str, u64)> {
         let counted = table.iter().zip(&self.counters).filter(|(_, counter)| counter.enabled);
         counted.map(|(invariant, counter)| (invariant.name, counter.checked)).collect()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::spec::family::invariant;
+
+    const TABLE: &[Invariant] = &[invariant("agreement", "", ""), invariant("validity", "", "")];
+
+    #[test]
+    fn a_name_selects_its_invariant() {
+        let mut results = CheckResults::new(TABLE, &[]);
+        results.check_named("agreement", Ok(()));
+        results.require_named("validity", true, String::new);
+        results.require_named("validity", false, || "nobody proposed 7".to_owned());
+        assert_eq!(results.counts(TABLE), [("agreement", 1), ("validity", 2)]);
+        assert_eq!(results.violated, Some((1, "nobody proposed 7".to_owned())));
+    }
+
+    #[test]
+    #[should_panic = "unknown invariant `validty`, expected one of agreement, validity; did you mean `validity`?"]
+    fn an_unknown_name_fails_even_if_the_check_passes() {
+        CheckResults::new(TABLE, &[]).check_named("validty", Ok(()));
     }
 }

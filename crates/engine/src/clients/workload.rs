@@ -148,7 +148,7 @@ impl Clients {
             arrived: 0,
             arrival_times: Stream::new(seed, Purpose::Client, u32::MAX.into()),
             timeouts: vec![RequestTimeout::default(); config.clients as usize],
-            count: ClientCount { proving: Some(0), ..ClientCount::default() },
+            count: ClientCount { proving: (config.clients > 0).then_some(0), ..ClientCount::default() },
             blockade: None,
             blockades: 0,
             blocked: Blocked::default(),

@@ -53,7 +53,7 @@ impl<F: FamilySpec> Checks<F> {
     /// Passes a fact to the checks and to the transport.
     #[inline(never)]
     pub fn fact(&mut self, id: NodeId, fact: &F::Fact, cluster: &mut Cluster, transport: &mut dyn Transport) {
-        if cluster.is_recording() {
+        if cluster.is_recording() && !F::is_snapshot(fact) {
             cluster.record_fact(id, fact);
         }
         cluster.judge.count_fact(id, kind::<F>(fact), fact);

@@ -89,7 +89,7 @@ impl<N: Node<Family: FamilySpec>> Typed<N> {
             Effect::Reply { request, outcome } => self.reply(id, request, outcome, cluster, transport),
             Effect::Fact(fact) => {
                 let done = counted::<N>(&fact);
-                if self.waits(id, cluster) {
+                if self.waits(id, cluster) && !N::Family::is_snapshot(&fact) {
                     self.hold(id, Leaving::Fact(fact));
                 } else {
                     self.checks.emit(id, &fact, cluster, transport);
