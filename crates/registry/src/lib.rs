@@ -11,7 +11,7 @@ use splitbrain_engine::observe::liveness::LIVENESS;
 use splitbrain_scenario::schema::{self, ProtocolWords};
 use splitbrain_scenario::{Prepared, Problem, ProtocolType, Runnable, Scenario, ScenarioError, check_catchers};
 use splitbrain_search::exercised::Exercised;
-use splitbrain_search::explore::{Explorable, Exploration, Limits, explore_scenario};
+use splitbrain_search::explore::{Explorable, Exploration, Explored, Limits, Options, explore_scenario_with};
 use splitbrain_search::swarm::{Choices, Swarm};
 use std::hash::Hash;
 use std::panic::RefUnwindSafe;
@@ -61,7 +61,16 @@ impl FamilyInfo {
     }
 }
 
-type Explore = Arc<dyn Fn(Scenario, &Limits) -> Result<Exploration, ScenarioError> + Send + Sync + RefUnwindSafe>;
+type Explore =
+    Arc<dyn Fn(Scenario, &Limits, &Options) -> Result<Explored, ScenarioError> + Send + Sync + RefUnwindSafe>;
+
+fn explore<N: Protocol<Family: FamilySpec> + Explorable>(
+    scenario: Scenario,
+    limits: &Limits,
+    options: &Options,
+) -> Result<Explored, ScenarioError> {
+    explore_scenario_with(scenario, limits, options, N::STATE_CONSTRAINTS)
+}
 
 /// A protocol in the registry.
 #[derive(Clone)]
@@ -90,6 +99,8 @@ pub struct Entry {
     pub safe_only_in_time: bool,
     /// The reason why the protocol has no exhaustive search, if it gives one.
     pub not_explored: Option<&'static str>,
+    /// The number of nodes for the exhaustive search, if it is not the first of `sizes`.
+    pub explored_size: Option<u32>,
     /// Returns the JSON Schema of the configuration, if it has one.
     pub config_schema: fn() -> Option<serde_json::Value>,
     protocol: &'static ProtocolType,
@@ -109,6 +120,7 @@ pub fn entry<N: Protocol<Family: FamilySpec>>(name: &'static str) -> Entry {
         about: N::ABOUT,
         source: N::SOURCE,
         not_explored: N::NOT_EXPLORED,
+        explored_size: N::EXPLORED_SIZE,
         family: FamilyInfo::of(protocol),
         bugs: N::BUGS,
         sizes: N::SIZES,
@@ -137,7 +149,7 @@ fn assert_catchers(name: &str, protocol: &ProtocolType) {
 /// Panics in the same cases as [`entry`].
 #[track_caller]
 pub fn explorable_entry<N: Protocol<Family: FamilySpec> + Explorable>(name: &'static str) -> Entry {
-    Entry { explore: Some(Arc::new(explore_scenario::<N>)), ..entry::<N>(name) }
+    Entry { explore: Some(Arc::new(explore::<N>)), ..entry::<N>(name) }
 }
 
 /// Creates the entry of a protocol whose nodes cannot be cloned, such as those that contain a library. The exhaustive
@@ -147,7 +159,7 @@ pub fn explorable_entry<N: Protocol<Family: FamilySpec> + Explorable>(name: &'st
 /// Panics in the same cases as [`entry`].
 #[track_caller]
 pub fn replayed_entry<N: Protocol<Family: FamilySpec, Stable: Eq + Hash, Message: Eq>>(name: &'static str) -> Entry {
-    Entry { explore: Some(Arc::new(explore_scenario::<Replayed<N>>)), ..entry::<N>(name) }
+    Entry { explore: Some(Arc::new(explore::<Replayed<N>>)), ..entry::<N>(name) }
 }
 
 impl Entry {
@@ -193,7 +205,22 @@ impl Entry {
     /// # Errors
     /// Returns all errors in the scenario.
     pub fn explore(&self, scenario: Scenario, limits: &Limits) -> Option<Result<Exploration, ScenarioError>> {
-        self.explore.as_ref().map(|explore| explore(scenario, limits))
+        let mut options = Options::default();
+        options.jobs = 1;
+        Some(self.explore_with(scenario, limits, &options)?.map(|explored| explored.exploration))
+    }
+
+    /// Does the same as [`Entry::explore`], with more threads, symmetry or further properties.
+    ///
+    /// # Errors
+    /// Returns all errors in the scenario and the options.
+    pub fn explore_with(
+        &self,
+        scenario: Scenario,
+        limits: &Limits,
+        options: &Options,
+    ) -> Option<Result<Explored, ScenarioError>> {
+        self.explore.as_ref().map(|explore| explore(scenario, limits, options))
     }
 
     /// Returns the checks that apply to the protocol, but had nothing to check in any run of a hunt.

@@ -1,377 +1,244 @@
 //! The breadth-first search. It visits states in the order of their depth, so the first violation has a shortest path.
 
-use crate::explore::intern::{Part, fingerprint};
-use crate::explore::judge::{Broken, Judge, NO_PANIC};
-use crate::explore::layer::{CRASHES_LEFT, Difference, JUDGEMENT, LOCALS, Layer};
-use crate::explore::memory::{Memory, NOTHING};
-use crate::explore::model::{AnySearch, Event, ItemView};
+use crate::explore::batch::{CHUNKS, STATES_PER_CHUNK};
+use crate::explore::canonical::Canonical;
+use crate::explore::chunk::{Chunk, Origin};
+use crate::explore::judge::{Broken, NO_PANIC};
+use crate::explore::learner::{Learner, Stop};
+use crate::explore::liveness;
+use crate::explore::model::AnySearch;
+use crate::explore::options::Findings;
 use crate::explore::path::schedule;
-use crate::explore::plan::Messages;
 use crate::explore::report::{Ended, Report, Violation};
 use crate::explore::room;
-use crate::explore::table::Table;
-use splitbrain_core::node::NodeId;
-use splitbrain_engine::cluster::panics::catch_panic;
-use splitbrain_engine::run::interrupt;
+use crate::explore::seen::{Shard, shard_of};
+use crate::explore::states::{Queue, Segment, State};
+use crate::explore::symmetry::Symmetry;
+use crate::explore::threads::Threads;
+use splitbrain_engine::cluster::panics::{Panic, catch_panic};
 
 /// Runs a search to its end.
-pub(super) fn explore_any(search: &AnySearch) -> Report {
-    let mut breadth = Breadth::new(search);
-    let searched = catch_panic(|| breadth.boot().and_then(|()| breadth.search()));
-    let stop = match searched {
-        Ok(searched) => searched.err(),
-        // Panics during a step are caught there.
-        Err(panic) => {
-            Some(Stop::Panicked(format!("code of the protocol or its family panicked: {}", panic.of_others())))
+pub(super) fn explore_any(search: &AnySearch) -> Findings {
+    let threads = Threads::new(search.options.jobs);
+    let mut asymmetries = Vec::new();
+    loop {
+        let symmetry = match search.options.symmetry {
+            true => Symmetry::despite(search.nodes, &asymmetries),
+            false => Symmetry::default(),
+        };
+        let mut breadth = Breadth::new(search, &threads, symmetry);
+        let searched = catch_panic(|| breadth.boot().and_then(|()| breadth.search()));
+        let findings = match searched.unwrap_or_else(|panic| Err(panicked(panic))) {
+            Err(Stop::Asymmetry(asymmetry)) => {
+                asymmetries.push(asymmetry);
+                None
+            }
+            searched => Some(breadth.conclude(searched.err())),
+        };
+
+        // Nodes and messages may panic when they are dropped, but there is nothing left to find.
+        if let Err(panic) = catch_panic(|| drop(breadth)) {
+            panic.of_others();
         }
-    };
-    breadth.report(stop)
+        if let Some(findings) = findings {
+            return findings;
+        }
+    }
 }
 
-/// How a state was first reached.
-struct Origin {
-    /// The previous state. It is 0 for the initial state, in which no node has been started.
-    parent: u32,
-    transition: u32,
+/// Describes a panic outside a step. Panics during a step are caught there.
+fn panicked(panic: Panic) -> Stop {
+    Stop::Panicked(format!("code of the protocol or its family panicked: {}", panic.of_others()))
 }
 
-/// The reason why the search ended early.
-enum Stop {
-    Depth,
-    States,
-    Memory,
-    Interrupted,
-    Violation {
-        parent: u32,
-        transition: u32,
-        broken: Broken,
-    },
-    /// Code of the protocol or its family panicked outside a step.
-    Panicked(String),
-}
-
-struct Breadth<'a> {
-    search: &'a AnySearch<'a>,
-    memory: Memory<'a>,
-    judge: Judge<'a>,
-    /// For each number of remaining crashes, its fingerprint.
-    crashes_left: Vec<u128>,
-    seen: Table<()>,
-    /// For each state that is or was in a layer, how it was reached.
-    origins: Vec<Origin>,
-    /// The states to expand, and their successors.
-    current: Layer,
-    next: Layer,
-    /// The number of the first state in `current`.
-    base: u32,
-    /// The depth of `current`, and that of the deepest state found.
-    level: u32,
-    depth: u32,
-    generated: u64,
-    beyond: usize,
-    /// The size in bytes of the layer that is being expanded. It is not in `current` during this time.
-    following: usize,
-}
-
-/// A state to expand.
-#[derive(Clone, Copy)]
-struct SystemState<'w> {
-    number: u32,
-    fingerprint: u128,
-    words: &'w [u32],
+pub(super) struct Breadth<'a> {
+    pub search: &'a AnySearch<'a>,
+    pub threads: &'a Threads,
+    pub learner: Learner<'a>,
+    pub seen: Vec<Shard>,
+    /// The states within the state constraint. Those that are expanded stay only for the check of `eventually`.
+    pub queue: Queue,
+    /// For each state that is or was in the queue, how it was reached.
+    pub origins: Vec<Origin>,
+    /// The numbers of the first state in which all nodes have started, and of the next state to expand.
+    pub started: u32,
+    pub expanded: u32,
+    pub chunks: Vec<Chunk>,
+    pub chunk_length: u32,
+    /// The depth of the states that are being expanded, and that of the deepest state found.
+    pub level: u32,
+    pub depth: u32,
+    pub distinct: usize,
+    pub generated: u64,
+    pub beyond: usize,
+    /// Whether some step had more ways to lose messages than were tried.
+    pub truncated: bool,
 }
 
 impl<'a> Breadth<'a> {
-    fn new(search: &'a AnySearch) -> Self {
-        let crashes_left = (0..=search.crashes).map(|left| fingerprint(Part::CrashesLeft, &left)).collect();
+    fn new(search: &'a AnySearch, threads: &'a Threads, symmetry: Symmetry) -> Self {
         Breadth {
             search,
-            memory: Memory::new(search),
-            judge: Judge::new(search),
-            crashes_left,
-            seen: Table::new(),
+            threads,
+            learner: Learner::new(search, symmetry),
+            seen: Shard::all(),
+            queue: Queue::default(),
             origins: Vec::new(),
-            current: Layer::default(),
-            next: Layer::default(),
-            base: 0,
+            started: u32::MAX,
+            expanded: 0,
+            chunks: (0..CHUNKS).map(|_| Chunk::default()).collect(),
+            chunk_length: STATES_PER_CHUNK,
             level: 0,
             depth: 0,
+            distinct: 0,
             generated: 0,
             beyond: 0,
-            following: 0,
+            truncated: false,
         }
     }
 
     /// Starts all nodes, in order. If a node makes a choice when it starts, there are several initial states.
     fn boot(&mut self) -> Result<(), Stop> {
-        self.all_down();
+        let words = self.learner.all_down()?;
+        let mut first = Segment::default();
+        first.push(State { fingerprint: self.learner.tables().fingerprint(&words), words: &words });
+        self.queue.append(first);
+        self.origins.push(Origin { parent: 0, transition: 0 });
+
         for node in 0..self.search.nodes as usize {
-            let current = std::mem::take(&mut self.current);
-            self.following = current.bytes(0);
-            for index in 0..current.len() {
-                let state = self.state(&current, index);
-                let local = state.words[LOCALS + node];
-                self.look()?;
-                for transition in self.memory.boot(local).numbers() {
-                    self.follow(state, transition, None)?;
-                }
-                self.is_full()?;
-            }
-            self.advance(current);
+            self.learner.booting = Some(node);
+            self.expand_level()?;
         }
-        self.judge.tally.started();
+        self.learner.booting = None;
+        self.learner.judge.tally.started();
+
         // States in which only some nodes have been started do not count.
-        self.seen = Table::new();
-        for fingerprint in self.current.prints() {
-            self.seen.insert(nonzero(*fingerprint), ());
+        (self.seen, self.distinct) = (Shard::all(), 0);
+        let (tables, mut canonical) = (self.learner.tables(), Canonical::default());
+        for state in self.queue.states(self.expanded..self.queue.end()) {
+            let key = if tables.is_symmetric() { canonical.key(&tables, state.words) } else { state.fingerprint };
+            self.distinct += usize::from(self.seen[shard_of(key)].insert(key));
         }
-        self.generated = self.current.len() as u64;
+        self.started = self.expanded;
+        self.generated = u64::from(self.queue.end() - self.expanded);
         (self.level, self.depth) = (1, 1);
         Ok(())
     }
 
-    /// Creates the state in which no node has been started and all requests are in flight.
-    fn all_down(&mut self) {
-        let search = self.search;
-        let mut words = vec![self.judge.first(), search.crashes];
-        let mut fingerprint =
-            self.judge.fingerprint(words[JUDGEMENT]).wrapping_add(self.crashes_left[search.crashes as usize]);
-        for id in NodeId::all(search.nodes) {
-            let local = self.memory.local(search.model.unstarted(id), true);
-            fingerprint = fingerprint.wrapping_add(self.memory.locals.fingerprint(local));
-            words.push(local);
-        }
-        let mut items = Vec::new();
-        for place in 0..search.requests {
-            let item = search.model.request(place);
-            if let ItemView::Request { request, .. } = search.model.item(&item) {
-                self.judge.tally.requests.insert(request);
-            }
-            items.push(self.memory.item(item));
-        }
-        items.sort_unstable();
-        for item in items {
-            assert!(self.memory.address(item).to < search.nodes, "a request goes to a node that does not exist");
-            fingerprint = fingerprint.wrapping_add(self.memory.items.fingerprint(item));
-            words.push(item);
-        }
-        self.current.push(&words, fingerprint);
-        self.origins.push(Origin { parent: 0, transition: 0 });
-    }
-
     fn search(&mut self) -> Result<(), Stop> {
-        while self.current.len() > 0 {
+        while self.expanded < self.queue.end() {
             if self.level >= self.search.depth {
                 return Err(Stop::Depth);
             }
-            let current = std::mem::take(&mut self.current);
-            self.following = current.bytes(0);
-            for index in 0..current.len() {
-                let state = self.state(&current, index);
-                self.expand(state)?;
-            }
-            self.advance(current);
+            self.expand_level()?;
             self.level += 1;
         }
         Ok(())
     }
 
-    fn state<'w>(&self, layer: &'w Layer, index: usize) -> SystemState<'w> {
-        SystemState {
-            number: self.base + index as u32,
-            fingerprint: layer.fingerprint(index),
-            words: layer.state(index),
-        }
-    }
-
-    fn advance(&mut self, mut current: Layer) {
-        self.base += current.len() as u32;
-        current.clear();
-        self.current = std::mem::replace(&mut self.next, current);
-    }
-
-    /// Takes every possible step from a state: first each node's own events, then the delivery of each item in flight.
-    fn expand(&mut self, state: SystemState) -> Result<(), Stop> {
-        self.look()?;
-        let (locals, in_flight) = state.words[LOCALS..].split_at(self.search.nodes as usize);
-        for local in locals {
-            for transition in self.memory.own(*local).numbers() {
-                self.follow(state, transition, None)?;
+    /// Expands the states that are in the queue now.
+    fn expand_level(&mut self) -> Result<(), Stop> {
+        let end = self.queue.end();
+        while self.expanded < end {
+            self.expand_batch(end)?;
+            if !self.search.options.eventually {
+                self.queue.forget_before(self.expanded);
             }
-            self.is_full()?;
-        }
-        let mut last = None;
-        for item in in_flight {
-            // A bag may contain an item twice, but both deliveries lead to the same state.
-            if last.replace(*item) == Some(*item) {
-                continue;
-            }
-            let address = self.memory.address(*item);
-            let leaves = address.leaves.then_some(*item);
-            for transition in self.memory.deliver(locals[address.to as usize], *item).numbers() {
-                self.follow(state, transition, leaves)?;
-            }
-            self.is_full()?;
         }
         Ok(())
     }
 
-    /// Prepares to expand a state. Checks for an interrupt, and computes how much memory is left for new local states.
-    fn look(&mut self) -> Result<(), Stop> {
-        if interrupt::is_set() {
-            return Err(Stop::Interrupted);
-        }
-        self.memory.budget = self.search.memory.saturating_sub(self.bytes_beside_memory(0));
-        Ok(())
+    /// States have numbers of 32 bits.
+    pub fn states_max(&self) -> usize {
+        self.search.states.min(u32::MAX as usize - self.search.nodes as usize - 1)
     }
 
-    fn is_full(&self) -> Result<(), Stop> {
-        if self.memory.full { Err(Stop::Memory) } else { Ok(()) }
+    /// Returns the size in bytes of everything except the learner, with room for the candidates of these chunks.
+    pub fn bytes_beside_learner(&self, chunks: &[Chunk]) -> usize {
+        let mut bytes = self.queue.bytes() + self.chunks.iter().chain(chunks).map(Chunk::bytes).sum::<usize>();
+        for (place, shard) in self.seen.iter().enumerate() {
+            bytes += shard.bytes(chunks.iter().map(|chunk| chunk.of_shard(place).0.len()).sum());
+        }
+        if self.search.options.eventually {
+            bytes += self.origins.len() * liveness::BYTES_PER_STATE;
+        }
+        bytes + room::of_list(&self.origins, chunks.iter().map(|chunk| chunk.candidates.len()).sum())
     }
 
-    /// Returns the size in bytes of everything except `self.memory`, with room for a state of `more` words.
-    #[inline]
-    fn bytes_beside_memory(&self, more: usize) -> usize {
-        self.following
-            + self.next.bytes(more)
-            + self.judge.bytes()
-            + self.seen.bytes()
-            + room::of_list(&self.origins, 1)
-    }
-
-    /// Takes one transition from a state. Keeps the resulting state if it is new.
-    #[inline]
-    fn follow(&mut self, state: SystemState, number: u32, leaves: Option<u32>) -> Result<(), Stop> {
-        let transition = self.memory.transition(number);
-        let mut crashes_left = state.words[CRASHES_LEFT];
-        let mut fingerprint = state.fingerprint.wrapping_add(transition.change);
-        if let Event::Crash = transition.event {
-            if crashes_left == 0 {
-                return Ok(());
-            }
-            fingerprint = fingerprint.wrapping_sub(self.crashes_left[crashes_left as usize]);
-            crashes_left -= 1;
-            fingerprint = fingerprint.wrapping_add(self.crashes_left[crashes_left as usize]);
-        }
-        self.generated += 1;
-        let (nodes, set) = (self.search.nodes as usize, self.search.messages == Messages::Set);
-        let in_flight = &state.words[LOCALS + nodes..];
-        let sent_messages = self.memory.sent_messages(transition);
-        for item in sent_messages {
-            if !set || in_flight.binary_search(item).is_err() {
-                fingerprint = fingerprint.wrapping_add(self.memory.items.fingerprint(*item));
-            }
-        }
-        if let Some(item) = leaves {
-            fingerprint = fingerprint.wrapping_sub(self.memory.items.fingerprint(item));
-        }
-        let before = state.words[JUDGEMENT];
-        let mut judgement = before;
-        if transition.observations != NOTHING {
-            let observations = self.memory.all_observations.value(transition.observations);
-            judgement = self
-                .judge
-                .judge(before, transition.observations, observations)
-                .map_err(|broken| Stop::Violation { parent: state.number, transition: number, broken })?;
-            fingerprint = fingerprint
-                .wrapping_add(self.judge.fingerprint(judgement))
-                .wrapping_sub(self.judge.fingerprint(before));
-        }
-        if fingerprint == state.fingerprint || !new(&mut self.seen, fingerprint, self.search.states)? {
-            return Ok(());
-        }
-        self.depth = self.level + 1;
-        let (node, local) = (transition.node.index(), transition.local);
-        if !self.memory.within(local) {
-            self.beyond += 1;
-            return Ok(());
-        }
-        let words = state.words.len() + sent_messages.len();
-        if self.bytes_beside_memory(words) + self.memory.bytes() > self.search.memory {
-            return Err(Stop::Memory);
-        }
-        let after = Difference { nodes, judgement, crashes_left, node, local, leaves, sent_messages, set };
-        self.next.push_after(state.words, &after, fingerprint);
-        self.origins.push(Origin { parent: state.number, transition: number });
-        Ok(())
-    }
-
-    fn report(self, stop: Option<Stop>) -> Report {
-        let (mut ended, mut violation) = (Ended::Exhausted, None);
-        match stop {
-            None if self.memory.truncated => ended = Ended::Choices,
-            None => {}
-            Some(Stop::Depth) => ended = Ended::Depth,
-            Some(Stop::States) => ended = Ended::States,
-            Some(Stop::Memory) => ended = Ended::Memory,
-            Some(Stop::Interrupted) => ended = Ended::Interrupted,
-            Some(Stop::Violation { parent, transition, broken }) => {
-                ended = Ended::Violation;
-                violation = Some(self.violation(parent, transition, broken));
-            }
-            Some(Stop::Panicked(evidence)) => {
-                ended = Ended::Violation;
-                violation = Some(Violation { invariant: NO_PANIC.to_owned(), evidence, schedule: Vec::new() });
-            }
-        }
-        let report = Report {
-            distinct: self.seen.len(),
+    /// Reports the search, and then checks `eventually` on the states that it has expanded.
+    fn conclude(&mut self, stop: Option<Stop>) -> Findings {
+        let Learner { memory, judge, symmetry, .. } = &self.learner;
+        let mut findings = Findings::of(Report {
+            distinct: self.distinct,
             generated: self.generated,
-            runs: self.memory.runs,
+            runs: memory.runs,
             depth: self.depth,
-            local_states: self.memory.locals.len(),
-            ended,
+            local_states: memory.locals.len(),
+            ended: if memory.truncated || self.truncated { Ended::Choices } else { Ended::Exhausted },
             beyond: self.beyond,
-            reached: self.judge.tally.reached(),
-            beyond_start: self.judge.tally.beyond_start(),
-            watched: self.judge.tally.watched(),
-            checked: self.judge.tally.checked(),
-            violation,
-        };
-        // Nodes and messages may panic when they are dropped, but there is nothing left to find.
-        if let Err(panic) = catch_panic(|| drop(self)) {
-            panic.of_others();
+            reached: judge.tally.reached(),
+            beyond_start: judge.tally.beyond_start(),
+            watched: judge.tally.watched(),
+            checked: judge.tally.checked(),
+            violation: None,
+        });
+        findings.interchangeable = symmetry.groups().to_vec();
+        findings.checks_after_start = judge.tally.checks_after_start();
+        findings.histories.clone_from(&judge.tally.histories);
+        findings.undecided.clone_from(&judge.tally.undecided);
+        if let Some(stop) = stop {
+            self.end(&mut findings.report, stop);
         }
-        report
+
+        // A step that was not tried may end a cycle, so the search must not have skipped any choice.
+        let has_ended = matches!(findings.report.ended, Ended::Violation | Ended::Interrupted);
+        if self.search.options.eventually && !has_ended && !self.learner.memory.truncated {
+            let checked = catch_panic(|| liveness::check(self, &mut findings));
+            if let Err(stop) = checked.unwrap_or_else(|panic| Err(panicked(panic))) {
+                self.end(&mut findings.report, stop);
+            }
+        }
+        findings
     }
 
-    /// Returns a violation with a shortest schedule. The schedule is empty if its steps cannot be written as text.
-    fn violation(&self, parent: u32, transition: u32, broken: Broken) -> Violation {
+    fn end(&self, report: &mut Report, stop: Stop) {
+        report.ended = match stop {
+            Stop::Depth => Ended::Depth,
+            Stop::States => Ended::States,
+            Stop::Memory => Ended::Memory,
+            Stop::Interrupted => Ended::Interrupted,
+            Stop::Violation(Origin { parent, transition }, broken) => {
+                report.violation = Some(self.violation(&[self.path_to(parent), vec![transition]].concat(), broken));
+                Ended::Violation
+            }
+            Stop::Panicked(evidence) => {
+                report.violation = Some(Violation { invariant: NO_PANIC.to_owned(), evidence, schedule: Vec::new() });
+                Ended::Violation
+            }
+            Stop::Asymmetry(_) => unreachable!("the search starts again after an asymmetry"),
+        };
+    }
+
+    /// Returns a violation with the schedule of a path. The schedule is empty if its steps cannot be written as text.
+    pub fn violation(&self, path: &[u32], broken: Broken) -> Violation {
         let Broken { invariant, mut evidence } = broken;
-        let path = self.path(parent, transition);
-        let schedule = catch_panic(|| schedule(self.search, &self.memory, &path)).unwrap_or_else(|panic| {
+        let schedule = catch_panic(|| schedule(self.search, &self.learner.memory, path)).unwrap_or_else(|panic| {
             evidence += &format!(" (its schedule cannot be written: {})", panic.of_others());
             Vec::new()
         });
         Violation { invariant: invariant.to_owned(), evidence, schedule }
     }
 
-    /// Returns the transitions that lead to a state, followed by `last`.
-    fn path(&self, mut state: u32, last: u32) -> Vec<u32> {
-        let mut path = vec![last];
+    /// Returns the transitions of a shortest path to a state.
+    pub fn path_to(&self, mut state: u32) -> Vec<u32> {
+        let mut path = Vec::new();
         while state != 0 {
             let Origin { parent, transition } = self.origins[state as usize];
-            assert!(parent < state, "a world is found after the one before it");
+            assert!(parent < state, "a state is found after the one before it");
             path.push(transition);
             state = parent;
         }
         path.reverse();
         path
     }
-}
-
-/// Records a state. Returns false if it was seen before.
-#[inline]
-fn new(seen: &mut Table<()>, fingerprint: u128, states_max: usize) -> Result<bool, Stop> {
-    let fingerprint = nonzero(fingerprint);
-    if seen.len() < states_max.min(u32::MAX as usize) {
-        return Ok(seen.insert(fingerprint, ()));
-    }
-    if seen.get(fingerprint).is_some() { Ok(false) } else { Err(Stop::States) }
-}
-
-/// Replaces 0, which marks a free slot in a [`Table`].
-#[inline]
-fn nonzero(fingerprint: u128) -> u128 {
-    fingerprint.max(1)
 }

@@ -14,17 +14,12 @@ pub(super) enum Part {
     Item,
     Judgement,
     Observations,
-    CrashesLeft,
 }
 
 /// Returns the fingerprint of a part of a state. It depends only on the content, not on the order of discovery.
 ///
 /// The fingerprint of a state is the sum of those of its parts, so each of them must look random. For this reason, the
 /// digest of a few words is mixed again.
-pub(super) fn fingerprint<T: Hash>(part: Part, content: &T) -> u128 {
-    mixed(part, Digest::of(content))
-}
-
 fn mixed(part: Part, digest: u128) -> u128 {
     let digest = Digest::of(&(part, digest));
     let (high, low) = ((digest >> 64) as u64, digest as u64);
@@ -111,6 +106,10 @@ impl Interner {
     #[inline]
     pub fn fingerprint(&self, number: u32) -> u128 {
         self.prints[number as usize]
+    }
+
+    pub fn fingerprints(&self) -> &[u128] {
+        &self.prints
     }
 }
 

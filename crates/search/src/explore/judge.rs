@@ -3,13 +3,14 @@
 
 use crate::explore::intern::{AnyValue, Interner, Part};
 use crate::explore::model::AnySearch;
-use crate::explore::table::{Table, pair};
+use crate::explore::pairs::Pairs;
 use splitbrain_core::node::{NodeId, RequestId};
+use splitbrain_core::spec::history_check::{Checked, Failure};
 use splitbrain_core::spec::oracle::CheckResults;
 use splitbrain_core::spec::pattern::{Pattern, ToJson};
 use splitbrain_engine::cluster::panics::catch_panic;
 use splitbrain_engine::observe::checks::{cannot_be_required, endless_syncs, never_happened, unrequested};
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, VecDeque};
 use std::fmt::{Debug, Display};
 
 /// The names of the invariants that apply to every protocol, as in
@@ -60,15 +61,22 @@ impl Broken {
 
 /// Checks each set of observations once for each judgement, that is, for each memory of the invariants.
 pub(super) struct Judge<'a> {
-    judgements: Interner,
+    pub judgements: Interner,
     /// For each judgement and each set of observations, the judgement after them.
-    known: Table<u32>,
+    pub known: Pairs<u32>,
+    /// The new entries of `known` that the check of symmetry has not seen yet.
+    pub fresh: VecDeque<[u32; 3]>,
     pub tally: Tally<'a>,
 }
 
 impl<'a> Judge<'a> {
     pub fn new(search: &'a AnySearch) -> Self {
-        Judge { judgements: Interner::new(Part::Judgement), known: Table::new(), tally: Tally::new(search) }
+        Judge {
+            judgements: Interner::new(Part::Judgement),
+            known: Pairs::new(),
+            fresh: VecDeque::new(),
+            tally: Tally::new(search),
+        }
     }
 
     /// Returns the size in bytes.
@@ -82,15 +90,10 @@ impl<'a> Judge<'a> {
         self.judgements.number(self.tally.search.model.first_judgement())
     }
 
-    #[inline]
-    pub fn fingerprint(&self, judgement: u32) -> u128 {
-        self.judgements.fingerprint(judgement)
-    }
-
     /// Returns the judgement after the observations with this number.
     #[inline]
     pub fn judge(&mut self, judgement: u32, number: u32, observations: &AnyValue) -> Result<u32, Broken> {
-        match self.known.get(pair(judgement, number)) {
+        match self.known.get(judgement, number) {
             Some(after) => Ok(after),
             None => self.first_judgement(judgement, number, observations),
         }
@@ -104,7 +107,8 @@ impl<'a> Judge<'a> {
             Err(Broken { invariant: NO_PANIC, evidence })
         });
         let after = heard?;
-        self.known.insert(pair(judgement, number), after);
+        self.known.insert(judgement, number, after);
+        self.fresh.push_back([judgement, number, after]);
         Ok(after)
     }
 
@@ -125,10 +129,15 @@ pub(super) struct Tally<'a> {
     /// The digests of the facts that were emitted while the nodes were started. The set is final after that.
     at_start: BTreeSet<u128>,
     starting: bool,
+    checks_at_start: u64,
     /// Whether any other fact was emitted.
     beyond_start: bool,
     /// The facts to watch for, and whether each was emitted after the start.
     watched: Vec<(Pattern, bool)>,
+    /// The history checks to run, and how many histories each has checked.
+    pub histories: Vec<(&'static str, u64)>,
+    /// The first reason for which a history check gave up.
+    pub undecided: Option<String>,
 }
 
 impl<'a> Tally<'a> {
@@ -140,14 +149,22 @@ impl<'a> Tally<'a> {
             requests: BTreeSet::new(),
             at_start: BTreeSet::new(),
             starting: true,
+            checks_at_start: 0,
             beyond_start: false,
             watched: search.watched.iter().map(|pattern| (pattern.clone(), false)).collect(),
+            histories: search.history_checks.iter().map(|name| (*name, 0)).collect(),
+            undecided: None,
         }
     }
 
     /// Marks the start of the nodes as complete.
     pub fn started(&mut self) {
+        self.checks_at_start = self.checks_after_start();
         self.starting = false;
+    }
+
+    pub fn checks_after_start(&self) -> u64 {
+        self.checked().iter().map(|(_, count)| count).sum::<u64>() - self.checks_at_start
     }
 
     /// Returns whether any fact was emitted that had not been emitted during the start of the nodes.
@@ -182,6 +199,21 @@ impl<'a> Tally<'a> {
             Some((place, evidence)) => Err(Broken { invariant: self.search.family.invariants[place].name, evidence }),
             None => Ok(()),
         }
+    }
+
+    /// Runs a history check, unless it is disabled.
+    pub fn check_history(&mut self, invariant: &'static str, check: &dyn Fn() -> Checked) -> Result<(), Broken> {
+        let Some((_, histories)) = self.histories.iter_mut().find(|(name, _)| *name == invariant) else {
+            return Ok(());
+        };
+        let Checked { count, verdict } = check();
+        *histories += u64::from(count > 0);
+        match verdict {
+            Ok(()) => {}
+            Err(Failure::Violated(evidence, _)) => return Err(Broken { invariant, evidence }),
+            Err(Failure::Undecided(why)) => _ = self.undecided.get_or_insert(why),
+        }
+        Ok(())
     }
 
     pub fn unrequested(&self, node: NodeId, request: RequestId) -> Result<(), Broken> {

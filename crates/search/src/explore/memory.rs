@@ -2,12 +2,15 @@
 
 use crate::explore::intern::{AnyValue, Interner, Part};
 use crate::explore::model::{AnySearch, Event, ItemView, Status, Successor};
+use crate::explore::pairs::Pairs;
 use crate::explore::plan::Messages;
 use crate::explore::report::Report;
 use crate::explore::room;
-use crate::explore::table::{Table, pair};
+use crate::explore::states::{CRASHES_LEFT, LOSSES_LEFT};
+use crate::explore::successors::{Cause, PER_CRASH, PER_LOSS};
 use splitbrain_core::node::{Choices, NodeId};
 use splitbrain_engine::cluster::panics::catch_panic;
+use std::collections::VecDeque;
 
 /// The number that marks a step without observations.
 pub(super) const NOTHING: u32 = u32::MAX;
@@ -34,9 +37,18 @@ impl Span {
     }
 }
 
+/// How much a transition changes. Most change little, and the search takes a shortcut for them.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Reach {
+    Nothing,
+    /// It sends nothing, and uses up no crash or loss.
+    Node,
+    Cluster,
+}
+
 /// The result of one event with one combination of choices.
 pub(super) struct Transition {
-    /// The difference between the fingerprints of the local states after and before the event.
+    /// The change of the fingerprint, except for the sent items and the judgement.
     pub change: u128,
     /// The local state after the event.
     pub local: u32,
@@ -45,111 +57,65 @@ pub(super) struct Transition {
     sent: Span,
     /// The sent items as they enter the network: in ascending order, and without duplicates if messages are a set.
     sent_messages: Span,
+    /// The item that leaves the network.
+    pub leaves: Option<u32>,
+    pub reach: Reach,
+    /// Whether the transition uses up a crash, or a loss.
+    pub crashes: bool,
+    pub loses: bool,
     pub node: NodeId,
     pub event: Event,
+    /// The number of effects after which the node crashes within the step.
+    pub cut: Option<u32>,
     /// The results of the handler's choices.
     pub answers: Box<[u64]>,
 }
 
-/// The destination of an item in flight.
-#[derive(Clone, Copy)]
-pub(super) struct Address {
-    pub to: u32,
-    /// Whether the delivery removes the item from the network.
-    pub leaves: bool,
+impl Transition {
+    /// Returns whether a state has the crash or the loss left that this transition needs.
+    #[inline]
+    pub fn is_possible(&self, words: &[u32]) -> bool {
+        (!self.crashes || words[CRASHES_LEFT] > 0) && (!self.loses || words[LOSSES_LEFT] > 0)
+    }
 }
 
-pub(super) struct Memory<'a> {
-    search: &'a AnySearch<'a>,
-    pub locals: Interner,
+/// The way of an item in flight.
+#[derive(Clone, Copy)]
+pub(super) struct Address {
+    /// `None` for a request.
+    pub from: Option<u32>,
+    pub to: u32,
+}
+
+/// The known results of steps. They consist of numbers, so threads can share them.
+pub(super) struct Results {
     /// For each local state, whether it satisfies the state constraint.
     within: Vec<bool>,
     /// For each local state, the results of its timers, its crash and its restart.
     own: Vec<Option<Span>>,
-    pub items: Interner,
     addresses: Vec<Address>,
-    /// For each local state and item, the results of the delivery.
-    deliveries: Table<Span>,
-    pub all_observations: Interner,
+    /// For each local state and item, the results of the delivery. The first start counts as the item [`NOTHING`].
+    deliveries: Pairs<Span>,
     transitions: Vec<Transition>,
     sent: Vec<u32>,
-    /// The number of executed handlers.
-    pub runs: u64,
-    /// Whether some handler had more combinations of choices than were tried.
-    pub truncated: bool,
-    /// The maximum size in bytes, and whether it was reached. In that case the results are incomplete.
-    pub budget: usize,
-    pub full: bool,
-    /// The size of all choices in bytes.
-    answers: usize,
 }
 
-impl<'a> Memory<'a> {
-    pub fn new(search: &'a AnySearch) -> Self {
-        Memory {
-            search,
-            locals: Interner::new(Part::Local),
-            within: Vec::new(),
-            own: Vec::new(),
-            items: Interner::new(Part::Item),
-            addresses: Vec::new(),
-            deliveries: Table::new(),
-            all_observations: Interner::new(Part::Observations),
-            transitions: Vec::new(),
-            sent: Vec::new(),
-            runs: 0,
-            truncated: false,
-            budget: usize::MAX,
-            full: false,
-            answers: 0,
+impl Results {
+    /// Returns the results of a cause in a local state, if they are known.
+    #[inline(always)]
+    pub fn of(&self, local: u32, cause: Cause) -> Option<Span> {
+        match cause {
+            Cause::Own => self.own[local as usize],
+            Cause::Boot => self.deliveries.get(local, NOTHING),
+            Cause::Item(item) => self.deliveries.get(local, item),
         }
     }
-
-    /// Returns the size in bytes.
-    #[inline]
-    pub fn bytes(&self) -> usize {
-        let interned = self.locals.bytes() + self.items.bytes() + self.all_observations.bytes();
-        let by_local = room::of_list(&self.within, 1) + room::of_list(&self.own, 1);
-        let lists = room::of_list(&self.addresses, 1) + room::of_list(&self.transitions, 1);
-        interned + by_local + lists + room::of_list(&self.sent, 1) + self.deliveries.bytes() + self.answers
-    }
-
-    pub fn local(&mut self, local: AnyValue, within: bool) -> u32 {
-        let number = self.locals.number(local);
-        if number as usize == self.own.len() {
-            self.within.push(within);
-            self.own.push(None);
-        }
-        number
-    }
-
-    pub fn item(&mut self, item: AnyValue) -> u32 {
-        let number = self.items.number(item);
-        if number as usize == self.addresses.len() {
-            self.addresses.push(match self.view(number) {
-                ItemView::Message { to, .. } => {
-                    Address { to: to.index() as u32, leaves: self.search.messages == Messages::Bag }
-                }
-                ItemView::Request { to, .. } => Address { to: to.index() as u32, leaves: true },
-            });
-        }
-        number
-    }
-
-    pub fn view(&self, item: u32) -> ItemView<'_> {
-        self.search.model.item(self.items.value(item))
-    }
-
-    fn status(&self, local: u32) -> Status {
-        self.search.model.status(self.locals.value(local))
-    }
-
     #[inline]
     pub fn address(&self, item: u32) -> Address {
         self.addresses[item as usize]
     }
     #[inline]
-    pub fn within(&self, local: u32) -> bool {
+    pub fn is_within(&self, local: u32) -> bool {
         self.within[local as usize]
     }
     #[inline]
@@ -164,115 +130,232 @@ impl<'a> Memory<'a> {
         &self.sent[transition.sent_messages.places()]
     }
 
-    /// Returns the results of a node's first start.
-    pub fn boot(&mut self, local: u32) -> Span {
-        let start = self.transitions.len();
-        self.execute(local, Event::Boot);
-        Span::between(start, self.transitions.len())
+    fn bytes(&self) -> usize {
+        let by_local = room::of_list(&self.within, 1) + room::of_list(&self.own, 1);
+        let lists = room::of_list(&self.addresses, 1) + room::of_list(&self.transitions, 1);
+        by_local + lists + room::of_list(&self.sent, 1) + self.deliveries.bytes()
+    }
+}
+
+pub(super) struct Memory<'a> {
+    search: &'a AnySearch<'a>,
+    pub locals: Interner,
+    pub items: Interner,
+    pub all_observations: Interner,
+    pub results: Results,
+    /// The results that the check of symmetry has not seen yet, each with its local state and cause.
+    pub fresh: VecDeque<(u32, Cause, Span)>,
+    /// The number of executed handlers.
+    pub runs: u64,
+    /// Whether some handler had more combinations of choices than were tried.
+    pub truncated: bool,
+    /// The size of all choices in bytes.
+    answers: usize,
+}
+
+impl<'a> Memory<'a> {
+    pub fn new(search: &'a AnySearch) -> Self {
+        let results = Results {
+            within: Vec::new(),
+            own: Vec::new(),
+            addresses: Vec::new(),
+            deliveries: Pairs::new(),
+            transitions: Vec::new(),
+            sent: Vec::new(),
+        };
+        Memory {
+            search,
+            locals: Interner::new(Part::Local),
+            items: Interner::new(Part::Item),
+            all_observations: Interner::new(Part::Observations),
+            results,
+            fresh: VecDeque::new(),
+            runs: 0,
+            truncated: false,
+            answers: 0,
+        }
     }
 
-    /// Returns the results of the events that need no delivery: timers, a crash or a restart.
+    /// Returns the size in bytes.
     #[inline]
-    pub fn own(&mut self, local: u32) -> Span {
-        match self.own[local as usize] {
-            Some(span) => span,
-            None => self.first_own(local),
-        }
+    pub fn bytes(&self) -> usize {
+        self.locals.bytes() + self.items.bytes() + self.all_observations.bytes() + self.results.bytes() + self.answers
     }
 
-    #[cold]
-    fn first_own(&mut self, local: u32) -> Span {
-        let start = self.transitions.len();
-        let status = self.status(local);
-        for timer in 0..status.timers {
-            self.execute(local, Event::Fire { local, timer });
+    pub fn local(&mut self, local: AnyValue, within: bool) -> u32 {
+        let number = self.locals.number(local);
+        if number as usize == self.results.own.len() {
+            self.results.within.push(within);
+            self.results.own.push(None);
         }
-        if !status.is_up {
-            self.execute(local, Event::Restart);
-        } else if self.search.crashes > 0 {
-            self.execute(local, Event::Crash);
-        }
-        let span = Span::between(start, self.transitions.len());
-        self.own[local as usize] = Some(span);
-        span
+        number
     }
 
-    /// Returns the results of delivering an item. There are none if the node is down.
-    #[inline]
-    pub fn deliver(&mut self, local: u32, item: u32) -> Span {
-        match self.deliveries.get(pair(local, item)) {
-            Some(span) => span,
-            None => self.first_delivery(local, item),
+    pub fn item(&mut self, item: AnyValue) -> u32 {
+        let number = self.items.number(item);
+        if number as usize == self.results.addresses.len() {
+            let (from, to) = match self.view(number) {
+                ItemView::Message { from, to, .. } => (Some(from.index() as u32), to),
+                ItemView::Request { to, .. } => (None, to),
+            };
+            self.results.addresses.push(Address { from, to: to.index() as u32 });
         }
+        number
     }
 
-    #[cold]
-    fn first_delivery(&mut self, local: u32, item: u32) -> Span {
-        let start = self.transitions.len();
-        if self.status(local).is_up {
-            self.execute(local, Event::Receive(item));
-        }
-        let span = Span::between(start, self.transitions.len());
-        self.deliveries.insert(pair(local, item), span);
-        span
+    pub fn view(&self, item: u32) -> ItemView<'_> {
+        self.search.model.item(self.items.value(item))
     }
 
-    /// Executes an event once for every combination of its choices.
-    fn execute(&mut self, before: u32, event: Event) {
+    pub fn status(&self, local: u32) -> Status {
+        self.search.model.status(self.locals.value(local))
+    }
+
+    /// Returns the debug text of the active timer with this index.
+    pub fn timer_text(&self, local: u32, timer: u32) -> String {
+        format!("{:?}", self.search.model.timer(self.locals.value(local), timer))
+    }
+
+    /// Executes all events of a cause. Returns `None` if the results would take more than `budget` bytes.
+    pub fn execute_all(&mut self, local: u32, cause: Cause, budget: usize) -> Option<Span> {
+        let start = self.results.transitions.len();
+        for event in self.events(local, cause) {
+            self.execute(local, event, budget)?;
+        }
+
+        let span = Span::between(start, self.results.transitions.len());
+        match cause {
+            Cause::Own => self.results.own[local as usize] = Some(span),
+            Cause::Boot => self.results.deliveries.insert(local, NOTHING, span),
+            Cause::Item(item) => self.results.deliveries.insert(local, item, span),
+        }
+        self.fresh.push_back((local, cause, span));
+        Some(span)
+    }
+
+    fn events(&self, local: u32, cause: Cause) -> Vec<Event> {
+        let (status, options) = (self.status(local), self.search.options);
+        let mut events = Vec::new();
+        match cause {
+            Cause::Boot => events.push(Event::Boot),
+            Cause::Own if !status.is_up => events.push(Event::Restart),
+            Cause::Own => {
+                events.extend((0..status.timers).map(|timer| Event::Fire { local, timer }));
+                events.extend((self.search.crashes > 0).then_some(Event::Crash));
+            }
+            Cause::Item(item) => {
+                events.extend(status.is_up.then_some(Event::Receive(item)));
+                let is_message = self.results.address(item).from.is_some();
+                events.extend((is_message && options.eventually && options.losses > 0).then_some(Event::Lose(item)));
+            }
+        }
+        events
+    }
+
+    /// Executes an event once for every combination of its choices, and for every crash within it.
+    fn execute(&mut self, before: u32, event: Event, budget: usize) -> Option<()> {
         let mut answers: Vec<u64> = Vec::new();
-        for alternative in 0.. {
-            self.full |= self.bytes() > self.budget;
-            if self.full {
-                return;
+        for _ in 0..Report::ALTERNATIVES_MAX {
+            if self.bytes() > budget {
+                return None;
             }
-            if alternative == Report::ALTERNATIVES_MAX {
-                self.truncated = true;
-                return;
-            }
-            self.runs += u64::from(!matches!(event, Event::Crash));
-            let mut choices = Choices::scripted(answers.iter().copied());
-            // A panic is a finding, and the node goes down. Of its partial results, only the choices remain.
-            let (model, local) = (self.search.model, self.locals.value(before));
-            let stepped = catch_panic(|| model.step(&self.items, local, event, &mut choices))
-                .unwrap_or_else(|panic| model.panicked(local, panic));
-            let Choices::Scripted { asked, .. } = choices else { unreachable!("choices stay as they were made") };
-            answers.resize(asked.len(), 0);
-            let known = catch_panic(|| self.remember(before, event, stepped, answers.as_slice().into()));
-            // Comparing and hashing the results also runs code of the node, which may panic.
-            if let Err(panic) = known {
-                let stepped = model.panicked(self.locals.value(before), panic);
-                self.remember(before, event, stepped, answers.as_slice().into());
+            let (asked, cuts) = self.execute_once(before, event, None, &mut answers);
+            for cut in cuts {
+                self.execute_once(before, event, Some(cut), &mut answers.clone());
             }
             if !next_answers(&mut answers, &asked) {
-                return;
+                return Some(());
             }
         }
+        self.truncated = true;
+        Some(())
     }
 
-    fn remember(&mut self, before: u32, event: Event, stepped: Successor, answers: Box<[u64]>) {
+    /// Executes an event with these answers, and completes them. Returns the bound of each choice, and the points at
+    /// which the node can crash within the step.
+    fn execute_once(
+        &mut self,
+        before: u32,
+        event: Event,
+        cut: Option<u32>,
+        answers: &mut Vec<u64>,
+    ) -> (Vec<u64>, Vec<u32>) {
+        self.runs += u64::from(!matches!(event, Event::Crash | Event::Lose(_)));
+        let mut choices = Choices::scripted(answers.iter().copied());
+
+        // A panic is a finding, and the node goes down. Of its partial results, only the choices remain.
+        let (model, local) = (self.search.model, self.locals.value(before));
+        let mut stepped = catch_panic(|| model.step(&self.items, local, event, cut, &mut choices))
+            .unwrap_or_else(|panic| model.panicked(local, panic));
+        let Choices::Scripted { asked, .. } = choices else { unreachable!("choices stay as they were made") };
+        answers.resize(asked.len(), 0);
+        let cuts = std::mem::take(&mut stepped.cuts);
+
+        // Comparing and hashing the results also runs code of the node, which may panic.
+        if let Err(panic) = catch_panic(|| self.remember(before, event, cut, stepped, answers)) {
+            let stepped = model.panicked(self.locals.value(before), panic);
+            self.remember(before, event, cut, stepped, answers);
+        }
+        (asked, cuts)
+    }
+
+    fn remember(&mut self, before: u32, event: Event, cut: Option<u32>, stepped: Successor, answers: &[u64]) {
         let node = self.status(before).id;
-        self.answers += size_of_val::<[u64]>(&answers);
+        self.answers += size_of_val(answers);
         let local = self.local(stepped.local, stepped.within);
         let observations = stepped.observations.map_or(NOTHING, |observed| self.all_observations.number(observed));
         let mut sent: Vec<u32> = stepped.sent.into_iter().map(|item| self.item(item)).collect();
-        let first = self.sent.len();
-        self.sent.extend_from_slice(&sent);
-        let second = self.sent.len();
+
+        let is_ignored = local == before && observations == NOTHING && sent.is_empty();
+        let leaves = self.leaving(event, is_ignored);
+        let (crashes, loses) = (matches!(event, Event::Crash) || cut.is_some(), matches!(event, Event::Lose(_)));
+        let change = (self.locals.fingerprint(local).wrapping_sub(self.locals.fingerprint(before)))
+            .wrapping_sub(leaves.map_or(0, |item| self.items.fingerprint(item)))
+            .wrapping_sub(if crashes { PER_CRASH } else { 0 })
+            .wrapping_sub(if loses { PER_LOSS } else { 0 });
+
+        let reach = match (crashes || loses || !sent.is_empty(), is_ignored && leaves.is_none()) {
+            (true, _) => Reach::Cluster,
+            (false, true) => Reach::Nothing,
+            (false, false) => Reach::Node,
+        };
+
+        let all_sent = &mut self.results.sent;
+        let first = all_sent.len();
+        all_sent.extend_from_slice(&sent);
+        let second = all_sent.len();
         sent.sort_unstable();
         if self.search.messages == Messages::Set {
             sent.dedup();
         }
-        self.sent.extend_from_slice(&sent);
-        self.transitions.push(Transition {
-            change: self.locals.fingerprint(local).wrapping_sub(self.locals.fingerprint(before)),
+        all_sent.extend_from_slice(&sent);
+
+        self.results.transitions.push(Transition {
+            change,
             local,
             observations,
             sent: Span::between(first, second),
-            sent_messages: Span::between(second, self.sent.len()),
+            sent_messages: Span::between(second, all_sent.len()),
+            leaves,
+            reach,
+            crashes,
+            loses,
             node,
             event,
-            answers,
+            cut,
+            answers: answers.into(),
         });
+    }
+
+    /// Returns the item that an event takes out of the network.
+    fn leaving(&self, event: Event, is_ignored: bool) -> Option<u32> {
+        match event {
+            Event::Lose(item) => Some(item),
+            Event::Receive(item) if self.results.address(item).from.is_none() => Some(item),
+            Event::Receive(_) if is_ignored && self.search.options.skips_ignored => None,
+            Event::Receive(item) => (self.search.messages == Messages::Bag).then_some(item),
+            Event::Boot | Event::Restart | Event::Crash | Event::Fire { .. } => None,
+        }
     }
 }
 

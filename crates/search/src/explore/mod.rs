@@ -18,40 +18,61 @@
 //! changed. If two states had the same fingerprint, they would be treated as one. Among a billion states, the
 //! probability of this is about 10^-21.
 //!
-//! **Simplifications.** The disk is immediate: a record is durable as soon as its step is complete, and a crash happens
-//! between steps. `now()` is always 0. The first start of a node is not a restart: all nodes have been started, in
-//! order, before the first step of a schedule.
+//! **Simplifications.** The disk is immediate: a record is durable as soon as it is written. `now()` is always 0.
+//! The first start of a node is not a restart: all nodes have been started, in order, before the first step of a
+//! schedule.
 //!
 //! **Memory** is computed, not measured. It consists of the search's own lists and tables, including their next growth,
 //! and an estimate of the data behind pointers (`room`). The same limit therefore ends the same search at the same
 //! state on every machine.
 //!
-//! **Modules.** [`Search`] configures a search, and [`Report`] contains its result. `step` runs a handler and executes
-//! its effects, `memory` remembers the results, `judge` checks the invariants, `breadth` is the search itself, and
-//! `path` writes a counterexample as a schedule. Only `step` and `typed` are compiled for each protocol; the others
-//! reach them through `model`.
+//! **Modules.** [`Search`] and [`Options`] configure a search, and [`Report`] and [`Findings`] contain its result.
+//!
+//! | modules | job |
+//! |---|---|
+//! | `step`, `typed`, `history` | run a handler or an oracle; only these are compiled for each protocol, behind `model` |
+//! | `learner`, `memory`, `judge` | do so once for each step, on the calling thread, and remember the result |
+//! | `breadth`, `batch`, `chunk`, `successors` | the search itself, which shares the known steps among threads |
+//! | `symmetry`, `mirror`, `canonical` | find, verify and use the groups of interchangeable nodes |
+//! | `liveness` | looks for fair cycles after the search |
+//! | `path` | writes a counterexample as a schedule |
 
+mod batch;
 mod breadth;
+mod canonical;
+mod chunk;
 mod deprecated;
+mod excess;
+mod history;
 mod intern;
 mod judge;
-mod layer;
+mod learner;
+mod liveness;
 mod memory;
+mod mirror;
 mod model;
+mod options;
+mod pairs;
 mod path;
 mod plan;
 mod report;
 mod room;
 mod scenario;
+mod seen;
+mod states;
 mod step;
+mod successors;
+mod symmetry;
 mod table;
+mod threads;
 mod typed;
 
 #[doc(hidden)]
 pub use deprecated::*;
+pub use options::{EVENTUALLY, Findings, Options};
 pub use plan::{Explorable, Messages, Search};
 pub use report::{Ended, Report, Violation};
 #[doc(hidden)]
 pub use scenario::explore_within;
-pub use scenario::{Exploration, Limits, explore_scenario};
-pub use typed::explore;
+pub use scenario::{Exploration, Explored, Limits, explore_scenario, explore_scenario_with};
+pub use typed::{explore, explore_with};

@@ -2,6 +2,7 @@
 
 use crate::explore::intern::{AnyValue, Interner};
 use crate::explore::judge::{Broken, Tally};
+use crate::explore::options::Options;
 use crate::explore::plan::Messages;
 use splitbrain_core::node::{Choices, NodeId, RequestId};
 use splitbrain_core::spec::outline::Outline;
@@ -23,6 +24,9 @@ pub(super) struct AnySearch<'a> {
     pub memory: usize,
     pub except: &'a [String],
     pub watched: &'a [Pattern],
+    pub options: &'a Options,
+    /// The names of the history checks to run.
+    pub history_checks: Vec<&'static str>,
 }
 
 /// Everything that needs the types of a protocol.
@@ -36,8 +40,15 @@ pub(super) trait Model {
     fn timer<'v>(&self, local: &'v AnyValue, place: u32) -> &'v dyn Debug;
     fn item<'v>(&self, item: &'v AnyValue) -> ItemView<'v>;
 
-    /// Executes one event. The code of the node may panic.
-    fn step(&self, items: &Interner, before: &AnyValue, event: Event, choices: &mut Choices) -> Successor;
+    /// Executes one event. With `cut`, the node crashes after this number of effects. The code of the node may panic.
+    fn step(
+        &self,
+        items: &Interner,
+        before: &AnyValue,
+        event: Event,
+        cut: Option<u32>,
+        choices: &mut Choices,
+    ) -> Successor;
     /// Returns the result of a step in which the node panicked.
     fn panicked(&self, before: &AnyValue, panic: Panic) -> Successor;
 
@@ -45,6 +56,8 @@ pub(super) trait Model {
     fn first_judgement(&self) -> AnyValue;
     /// Checks the observations of a step, and returns the memory of the invariants after them.
     fn judge(&self, before: &AnyValue, observations: &AnyValue, tally: &mut Tally) -> Result<AnyValue, Broken>;
+    /// Returns what the nodes that are up wait for, according to the oracle.
+    fn waits_for(&self, judgement: &AnyValue, up: &[bool]) -> Option<String>;
 }
 
 /// The part of a local state that determines which events are possible.
@@ -75,6 +88,8 @@ pub(super) enum Event {
     },
     /// The item with this number arrives.
     Receive(u32),
+    /// The message with this number is lost on its way to the node.
+    Lose(u32),
 }
 
 /// The result of a step.
@@ -86,4 +101,6 @@ pub(super) struct Successor {
     pub observations: Option<AnyValue>,
     /// Whether the new local state satisfies the state constraint.
     pub within: bool,
+    /// The numbers of effects after which a crash would make a difference.
+    pub cuts: Vec<u32>,
 }

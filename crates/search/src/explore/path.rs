@@ -5,6 +5,7 @@ use crate::explore::model::{AnySearch, Event, ItemView};
 use crate::explore::plan::Messages;
 use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::NodeId;
+use splitbrain_engine::faults::crash_point::CrashPoint;
 use splitbrain_engine::observe::trace::{MessageName, kind_of};
 use splitbrain_engine::run::schedule::{Line, ScheduleStep, timer_name};
 use std::collections::BTreeMap;
@@ -20,20 +21,24 @@ struct Sent {
 /// first, in the order of the nodes.
 pub(super) fn schedule(search: &AnySearch, memory: &Memory, path: &[u32]) -> Vec<String> {
     let (mut lines, mut sent) = (Vec::new(), Sent::default());
-    for transition in path.iter().map(|number| memory.transition(*number)) {
+    for transition in path.iter().map(|number| memory.results.transition(*number)) {
         let node = transition.node;
+        lines.extend(transition.cut.map(|cut| ScheduleStep::CrashPoint(node, CrashPoint::Effects(cut), 0)));
         lines.extend(transition.answers.iter().map(|answer| ScheduleStep::Choose(node, *answer)));
         lines.extend(match transition.event {
             Event::Boot => None,
             Event::Restart => Some(ScheduleStep::Restart(node)),
             Event::Crash => Some(ScheduleStep::Crash(node, 0)),
             Event::Fire { local, timer } => {
-                let timer = search.model.timer(memory.locals.value(local), timer);
-                Some(ScheduleStep::Fire(node, timer_name(&format!("{timer:?}"))))
+                Some(ScheduleStep::Fire(node, timer_name(&memory.timer_text(local, timer))))
             }
+            Event::Lose(item) => match arrival(item, memory, sent.copy(item, search.messages)) {
+                ScheduleStep::Deliver(from, to, name) => Some(ScheduleStep::Drop(from, to, name)),
+                _ => unreachable!("only messages are lost"),
+            },
             Event::Receive(item) => Some(arrival(item, memory, sent.copy(item, search.messages))),
         });
-        for item in memory.sent(transition) {
+        for item in memory.results.sent(transition) {
             sent.take(*item, memory);
         }
     }

@@ -1,6 +1,6 @@
 //! Searches the cluster of a scenario. Uses its configuration and expectations, but not its faults and times.
 
-use crate::explore::{Ended, Explorable, Messages, Report, Search, explore};
+use crate::explore::{Ended, Explorable, Findings, Messages, Options, Report, Search, explore_with};
 use splitbrain_core::node::{BugCount, ClientId, NodeId, Op, Protocol, Purpose, RequestId, StateConstraint, Stream};
 use splitbrain_core::spec::family::{FamilySpec, Generator};
 use splitbrain_core::spec::pattern::Pattern;
@@ -42,10 +42,14 @@ pub struct Exploration {
     pub vacuous: Vec<String>,
 }
 
-impl Exploration {
-    fn of(report: Report, constraint: &'static str, expects: Option<String>) -> Self {
-        Exploration { report, constraint, expects, ruled_out: None, vacuous: Vec::new() }
-    }
+/// The result of searching a scenario with [`Options`].
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Explored {
+    /// The comparison with the expectations of the scenario.
+    pub exploration: Exploration,
+    /// What the options have found.
+    pub findings: Findings,
 }
 
 /// Searches the cluster of a scenario. The requests are the first ones that its workload would generate, with the types
@@ -67,28 +71,42 @@ pub fn explore_within<N: Protocol<Family: FamilySpec> + Explorable>(
     limits: &Limits,
     constraints: &[StateConstraint<N>],
 ) -> Result<Exploration, ScenarioError> {
+    let options = Options { jobs: 1, ..Options::default() };
+    Ok(explore_scenario_with(scenario, limits, &options, constraints)?.exploration)
+}
+
+/// Searches like [`explore_scenario`], with options. `limits` selects one of the state constraints, which are usually
+/// [`Protocol::STATE_CONSTRAINTS`].
+///
+/// # Errors
+/// Returns an error in the same cases as [`explore_scenario`], and if the options do not fit.
+pub fn explore_scenario_with<N: Protocol<Family: FamilySpec> + Explorable>(
+    scenario: Scenario,
+    limits: &Limits,
+    options: &Options,
+    constraints: &[StateConstraint<N>],
+) -> Result<Explored, ScenarioError> {
     let simulation = Simulation::<N>::of(scenario)?;
     let constraint = find_constraint(constraints, limits.constraint.as_deref());
     let constraint = constraint.map_err(|problem| simulation.scenario().error(vec![problem]))?;
     let file = &simulation.scenario().file;
-    let mut problems = not_searched(&file.expect);
-    if !file.node_config.is_empty() {
-        problems.push(Problem::at("node_config", "the search gives all nodes the same settings: use `hunt`"));
-    }
+    let problems = problems(file, options);
     if !problems.is_empty() {
         return Err(simulation.scenario().error(problems));
     }
-    let each = size_of::<(NodeId, RequestId, Op<N>)>() * file.nodes as usize;
-    let expects = file.expect.violates.clone();
+
     // The search does not count its memory until the requests exist, so their size is checked here.
+    let each = size_of::<(NodeId, RequestId, Op<N>)>() * file.nodes as usize;
     if (limits.requests as usize).saturating_mul(each) > limits.memory {
-        return Ok(Exploration::of(Report::of_nothing(Ended::Memory), constraint.text, expects));
+        let findings = Findings::of(Report::of_nothing(Ended::Memory));
+        return Ok(conclude(findings, constraint.text, file, options, Vec::new()));
     }
-    let requests = catch_panic(|| requests::<N>(limits.requests, file.nodes, file.workload.keys)).map_err(|panic| {
+    let requests = catch_panic(|| requests::<N>(limits.requests, file, options)).map_err(|panic| {
         let (family, panic) = (N::Family::NAME, panic.of_others());
         let why = format!("the family `{family}` panics as it draws operations: {panic}");
         simulation.scenario().error(vec![Problem::at("workload", why)])
     })?;
+
     let search = Search::<N> {
         messages: if limits.bag { Messages::Bag } else { Messages::Set },
         crashes: limits.crashes,
@@ -101,19 +119,58 @@ pub fn explore_within<N: Protocol<Family: FamilySpec> + Explorable>(
         watched: file.expect.watched(),
         ..Search::new(file.nodes, simulation.config().clone())
     };
-    let report = explore(&search);
-    Ok(conclude(report, constraint.text, file, N::bugs(&search.config)))
+    let findings = explore_with(&search, &Options { holds: file.expect.holds.clone(), ..options.clone() });
+    let is_idle = limits.requests == 0 && !findings.report.checked.is_empty() && findings.checks_after_start == 0;
+
+    let mut explored = conclude(findings, constraint.text, file, options, N::bugs(&search.config));
+    if is_idle {
+        let why = "no invariant had anything to check after the start: use `--requests 1`";
+        explored.exploration.vacuous.insert(0, why.to_owned());
+    }
+    Ok(explored)
+}
+
+/// Returns the reasons why a scenario cannot be searched with these options.
+fn problems(file: &ScenarioFile, options: &Options) -> Vec<Problem> {
+    let mut problems = not_searched(&file.expect);
+    if !file.node_config.is_empty() {
+        problems.push(Problem::at("node_config", "the search gives all nodes the same settings: use `hunt`"));
+    }
+    problems.extend(options.conflict().map(|conflict| Problem::at("options", conflict)));
+    for node in options.requests_at.iter().filter(|node| node.index() >= file.nodes as usize) {
+        problems.push(Problem::at("--requests-at", format!("unknown node {node}, expected n1 to n{}", file.nodes)));
+    }
+    problems
 }
 
 /// Compares the result of a search with the expectations of its scenario.
-fn conclude(report: Report, constraint: &'static str, file: &ScenarioFile, bugs: Vec<BugCount>) -> Exploration {
+fn conclude(
+    findings: Findings,
+    constraint: &'static str,
+    file: &ScenarioFile,
+    options: &Options,
+    bugs: Vec<BugCount>,
+) -> Explored {
+    let report = findings.report.clone();
     let (needed, limits) = report.watched.split_at_checked(file.expect.reaches.len()).unwrap_or_default();
     let ruled_out = file.expect.at_most.iter().zip(limits).find(|(_, seen)| **seen);
     let ruled_out = ruled_out.map(|(pattern, _)| pattern.one().to_string());
-    let mut vacuous = missing(&file.expect, needed, &report);
+
+    let mut vacuous = missing(&file.expect, needed, &findings);
     let bugs = bugs.into_iter().filter(|bug| bug.acted == 0);
     vacuous.extend(bugs.map(|bug| format!("the planted bug `{}` never took effect", bug.bug)));
-    Exploration { ruled_out, vacuous, ..Exploration::of(report, constraint, file.expect.violates.clone()) }
+    if options.eventually && findings.waiting == 0 {
+        vacuous.push("no node ever waited for anything, so `--eventually` had nothing to check".to_owned());
+    }
+    if options.histories && findings.histories.iter().all(|(_, count)| *count == 0) {
+        vacuous.push(match findings.histories.is_empty() {
+            true => "the protocol has no history check, so `--histories` had nothing to do".to_owned(),
+            false => "`--histories` had nothing to check: use more `--requests`, or another `--constraint`".to_owned(),
+        });
+    }
+
+    let expects = file.expect.violates.clone();
+    Explored { exploration: Exploration { report, constraint, expects, ruled_out, vacuous }, findings }
 }
 
 /// Returns an error for each expectation that a search cannot check.
@@ -138,12 +195,13 @@ fn not_searched(expect: &Expect) -> Vec<Problem> {
 
 /// Returns the expected facts that were not reached, and the checks in `holds` that were never made. The search does
 /// not count facts, so one occurrence is enough.
-fn missing(expect: &Expect, reached: &[bool], report: &Report) -> Vec<String> {
+fn missing(expect: &Expect, reached: &[bool], findings: &Findings) -> Vec<String> {
     let is_missing = |(_, reached): &(&Pattern, &bool)| !**reached;
     let facts = expect.reaches.iter().zip(reached).filter(is_missing);
     let facts = facts.map(|(pattern, _)| format!("`{}` was not reached within the state constraint", pattern.one()));
     let is_generic = |name: &str| GENERIC.iter().any(|invariant| invariant.name == name);
-    let was_checked = |name: &str| report.checked.iter().any(|(checked, count)| *checked == name && *count > 0);
+    let checks = || findings.report.checked.iter().chain(&findings.histories);
+    let was_checked = |name: &str| checks().any(|(checked, count)| *checked == name && *count > 0);
     let counts = |name: &&String| *name != "all" && !expect.except.contains(name) && !is_generic(name);
     let unchecked = expect.holds.iter().filter(counts).filter(|name| !was_checked(name));
     facts.chain(unchecked.map(|name| format!("`{name}` was never checked"))).collect()
@@ -162,17 +220,32 @@ fn find_constraint<'c, N: Protocol>(
     })
 }
 
-fn requests<N: Protocol<Family: FamilySpec>>(count: u32, nodes: u32, keys: u32) -> Vec<(NodeId, RequestId, Op<N>)> {
+fn requests<N: Protocol<Family: FamilySpec>>(
+    count: u32,
+    file: &ScenarioFile,
+    options: &Options,
+) -> Vec<(NodeId, RequestId, Op<N>)> {
+    // A history of a few requests shows something only if they use the same key.
+    let keys = if options.histories { 1 } else { file.workload.keys };
     let mut generator = <N::Family as FamilySpec>::Generator::new(keys);
+    let is_asked = |node: &NodeId| options.requests_at.is_empty() || options.requests_at.contains(node);
     let kinds = <N::Family as FamilySpec>::OPERATIONS.len();
     let mut all = Vec::new();
     for number in 0..count {
         let client = ClientId::new(number);
         let mut draws = Stream::new(0, Purpose::Client, u64::from(number));
-        // Writes come first, because a store without writes shows little.
-        let op = generator.draw((number as usize + 1) % kinds, client, &mut draws);
+        let op = generator.draw(kind_of_request(number as usize, kinds, options), client, &mut draws);
         let request = RequestId { client, sequence: 1 };
-        all.extend(NodeId::all(nodes).map(|node| (node, request, op.clone())));
+        all.extend(NodeId::all(file.nodes).filter(is_asked).map(|node| (node, request, op.clone())));
     }
     all
+}
+
+/// Returns the index of a request's type. Writes come first, because a store without writes shows little. In a history,
+/// every other request is of the first type, which reads.
+fn kind_of_request(number: usize, kinds: usize, options: &Options) -> usize {
+    if !options.histories || kinds == 1 {
+        return (number + 1) % kinds;
+    }
+    if number % 2 == 1 { 0 } else { 1 + number / 2 % (kinds - 1) }
 }

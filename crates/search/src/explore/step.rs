@@ -4,9 +4,11 @@ use crate::explore::intern::{AnyValue, Interner};
 use crate::explore::judge::Broken;
 use crate::explore::model::Event;
 use crate::explore::plan::{Explorable, Search};
+use crate::explore::typed::Typed;
 use splitbrain_core::node::{
     Choices, Context, Effect, Fact, Nanos, NodeId, Op, Outcome, Reply, RequestId, Requires, Stable, StepEnv,
 };
+use splitbrain_core::spec::family::FamilySpec;
 use splitbrain_engine::cluster::panics::{Panic, catch_panic};
 use splitbrain_engine::observe::checks::SYNCS_PER_STEP_MAX;
 use splitbrain_engine::observe::trace::kind_of;
@@ -58,6 +60,8 @@ pub(super) struct Stepped<N: Explorable> {
     pub observed: Vec<Observation<N>>,
     /// Whether the new local state satisfies the state constraint.
     pub within: bool,
+    /// The numbers of effects after which a crash would make a difference.
+    pub cuts: Vec<u32>,
 }
 
 /// Returns the result of a step in which the node panicked. Continues the panic if it comes from splitbrain itself. The
@@ -70,12 +74,8 @@ pub(super) fn panicked<N: Explorable>(before: &Local<N>, panic: Panic) -> Steppe
         stable: N::Stable::default(),
         timers: Vec::new(),
     });
-    Stepped {
-        local,
-        sent: Vec::new(),
-        observed: vec![Observation::Broken(Broken::panic(before.id, &panic)), Observation::Crashed],
-        within: true,
-    }
+    let observed = vec![Observation::Broken(Broken::panic(before.id, &panic)), Observation::Crashed];
+    Stepped { observed, ..Stepped::of(local) }
 }
 
 /// Returns the local state of a node after a crash.
@@ -83,19 +83,23 @@ fn down<N: Explorable>(before: &Local<N>) -> Local<N> {
     Local { id: before.id, node: None, stable: before.stable.clone(), timers: Vec::new() }
 }
 
-/// Executes one event.
+/// Executes one event. With `cut`, the node crashes after this number of effects.
 pub(super) fn step<N: Explorable>(
-    search: &Search<N>,
+    Typed { search, options }: &Typed<N>,
     items: &Interner,
     before: &Local<N>,
     event: Event,
+    cut: Option<u32>,
     choices: &mut Choices,
 ) -> Stepped<N> {
     if let Event::Crash = event {
         // The node satisfied the state constraint before the crash, and its storage has not changed.
-        return Stepped { local: down(before), sent: Vec::new(), observed: vec![Observation::Crashed], within: true };
+        return Stepped { observed: vec![Observation::Crashed], ..Stepped::of(down(before)) };
     }
-    let mut stepped = Stepped { local: before.clone(), sent: Vec::new(), observed: Vec::new(), within: true };
+    let mut stepped = Stepped::of(before.clone());
+    if let Event::Lose(_) = event {
+        return stepped;
+    }
     if let Event::Restart = event {
         stepped.observed.push(Observation::Restarted);
     }
@@ -104,14 +108,22 @@ pub(super) fn step<N: Explorable>(
     {
         stepped.observed.push(Observation::Asked(*request, op.clone()));
     }
+
     // The handler reads and writes this image. The one in `stepped` changes record by record, like a disk.
     let mut stable = before.stable.clone();
     let mut effects = Vec::new();
     let now_read = Cell::new(false);
     let mut cx = context(search, before.id, &now_read, &mut stable, choices, &mut effects);
     handle(&mut stepped.local, items, event, &mut cx);
+    if let Some(cut) = cut {
+        return stepped.crash_after(cut, effects);
+    }
+    if options.crashes_in_steps && search.crashes > 0 && !matches!(event, Event::Boot) {
+        stepped.cuts = cuts(&effects, options.eventually);
+    }
     let mut lazy = effects.iter().any(|effect| matches!(effect, Effect::Write { barrier: false, .. }));
     effects.drain(..).for_each(|effect| stepped.take(effect));
+
     // The disk is immediate: lazy writes are durable now, and the node is notified.
     let mut syncs = 0;
     while N::NOTIFY_ON_SYNC && std::mem::take(&mut lazy) {
@@ -126,13 +138,41 @@ pub(super) fn step<N: Explorable>(
         lazy = effects.iter().any(|effect| matches!(effect, Effect::Write { barrier: false, .. }));
         effects.drain(..).for_each(|effect| stepped.take(effect));
     }
+
     if stepped.local.stable != stable {
-        let what = "its applying its records one by one gives a different stable state than the one that it reads";
+        let what = "applying its records one by one gives a different stable state than the one that it reads";
         stepped.observed.push(Observation::Broken(Broken::panic(before.id, &what)));
     }
     let local = &stepped.local;
     stepped.within = local.node.as_ref().is_none_or(|node| (search.limit)(node, &local.stable));
     stepped
+}
+
+/// Returns whether a crash within a step counts an effect, as in a schedule.
+fn counts<N: Explorable>(effect: &Effect<N>) -> bool {
+    match effect {
+        Effect::Fact(fact) => !N::Family::is_annotation(fact),
+        Effect::Chose { .. } | Effect::Log(_) => false,
+        _ => true,
+    }
+}
+
+/// Returns the numbers of effects after which a crash prevents a write or a reply. A message that is not sent is the
+/// same as one that never arrives, unless the network is fair.
+fn cuts<N: Explorable>(effects: &[Effect<N>], is_network_fair: bool) -> Vec<u32> {
+    let (mut cuts, mut done) = (Vec::new(), 0);
+    for effect in effects {
+        let matters = match effect {
+            Effect::Write { .. } | Effect::Reply { .. } => true,
+            Effect::Send { .. } => is_network_fair,
+            _ => false,
+        };
+        if matters && done > 0 {
+            cuts.push(done);
+        }
+        done += u32::from(counts(effect));
+    }
+    cuts
 }
 
 /// Creates the context of a handler. The time is always 0.
@@ -178,11 +218,35 @@ fn handle<N: Explorable>(local: &mut Local<N>, items: &Interner, event: Event, c
                 Item::Request { request, op, .. } => node.on_request(request, op, cx),
             }
         }
-        Event::Crash => unreachable!("a crash runs no handler"),
+        Event::Crash | Event::Lose(_) => unreachable!("crashes and losses run no handler"),
     }
 }
 
 impl<N: Explorable> Stepped<N> {
+    fn of(local: Local<N>) -> Self {
+        Stepped { local, sent: Vec::new(), observed: Vec::new(), within: true, cuts: Vec::new() }
+    }
+
+    /// Carries out `cut` effects and crashes. As in a run, the facts up to the next write survive, because they follow
+    /// from the records before them.
+    fn crash_after(mut self, cut: u32, effects: Vec<Effect<N>>) -> Self {
+        let mut done = 0;
+        for effect in effects {
+            match effect {
+                _ if done < cut => done += u32::from(counts(&effect)),
+                Effect::Fact(_) => {}
+                Effect::Write { .. } => break,
+                _ => continue,
+            }
+            self.take(effect);
+        }
+
+        self.local.node = None;
+        self.local.timers.clear();
+        self.observed.push(Observation::Crashed);
+        self
+    }
+
     /// Carries out one effect. All earlier effects are complete, so the stable image is what the disk contains at this
     /// moment.
     fn take(&mut self, effect: Effect<N>) {

@@ -1,6 +1,6 @@
-//! A hash table with 128-bit keys: fingerprints, digests, and pairs of small numbers.
+//! A hash table with 128-bit keys: fingerprints and digests.
 //!
-//! The search uses it several times per step and does little else. The keys are in an array of their own, with open
+//! The visited states are in such tables. The keys are in an array of their own, with open
 //! addressing. A set of fingerprints takes 16 bytes per slot, and most lookups read a single cache line. The table is
 //! never iterated, so its order cannot affect a result.
 
@@ -19,33 +19,50 @@ impl<V: Copy + Default> Table<V> {
         Table { keys: vec![0; SLOTS_AT_FIRST], values: vec![V::default(); SLOTS_AT_FIRST], len: 0 }
     }
 
-    pub fn len(&self) -> usize {
-        self.len
-    }
-
     /// Returns the size in bytes. If the next new key makes the table grow, this includes the memory needed meanwhile.
     #[inline]
     pub fn bytes(&self) -> usize {
-        let grows = (self.len + 1) * 4 > self.keys.len() * 3;
-        let slots = if grows { 3 * self.keys.len() } else { self.keys.len() };
+        self.bytes_with(1)
+    }
+
+    /// Returns the size in bytes while `more` new keys are added.
+    #[inline]
+    pub fn bytes_with(&self, more: usize) -> usize {
+        let needed = ((self.len + more) * 4).div_ceil(3).next_power_of_two();
+        let slots = if needed > self.keys.len() { needed + needed / 2 } else { self.keys.len() };
         slots * (size_of::<u128>() + size_of::<V>())
     }
 
-    /// Returns the slot that contains the key, or the free slot where it belongs.
+    /// Returns the first slot in which a key may be.
     #[inline]
+    fn home(&self, key: u128) -> usize {
+        // The keys are random. The upper half selects the shard.
+        key as usize & self.keys.len().wrapping_sub(1)
+    }
+
+    /// Loads the slots of these keys into the cache. No load depends on another, so the processor waits for many at
+    /// once.
+    #[inline]
+    pub fn warm(&self, keys: &[u128]) {
+        let mut sum = 0;
+        for key in keys {
+            sum ^= self.keys[self.home(*key)] as u64;
+        }
+        std::hint::black_box(sum);
+    }
+
+    /// Returns the slot that contains the key, or the free slot where it belongs.
+    #[inline(always)]
     fn slot(&self, key: u128) -> usize {
         assert_ne!(key, 0, "0 marks a free slot");
         let mask = self.keys.len() - 1;
-        // Fingerprints are already random, but pairs are not. One multiplication spreads both; its high bits are the
-        // best.
-        let spread = ((key as u64) ^ (key >> 64) as u64).wrapping_mul(0x9E37_79B9_7F4A_7C15);
-        let mut slot = (spread ^ spread >> 32) as usize;
+        let mut slot = self.home(key);
         loop {
             slot &= mask;
             if self.keys[slot] == key || self.keys[slot] == 0 {
                 return slot;
             }
-            slot += 1;
+            slot = slot.wrapping_add(1);
         }
     }
 
@@ -56,7 +73,7 @@ impl<V: Copy + Default> Table<V> {
     }
 
     /// Adds a key with its value. If the key already exists, changes nothing and returns false.
-    #[inline]
+    #[inline(always)]
     pub fn insert(&mut self, key: u128, value: V) -> bool {
         let slot = self.slot(key);
         if self.keys[slot] == key {
@@ -75,7 +92,7 @@ impl<V: Copy + Default> Table<V> {
     #[cold]
     fn grow(&mut self) {
         let slots = self.keys.len() * 2;
-        let keys = std::mem::replace(&mut self.keys, vec![0; slots]);
+        let keys = std::mem::replace(&mut self.keys, free_slots(slots));
         let values = std::mem::replace(&mut self.values, vec![V::default(); slots]);
         for (key, value) in keys.into_iter().zip(values).filter(|(key, _)| *key != 0) {
             let slot = self.slot(key);
@@ -85,11 +102,11 @@ impl<V: Copy + Default> Table<V> {
     }
 }
 
-/// Returns a key for a pair of numbers.
-#[inline]
-pub(super) fn pair(first: u32, second: u32) -> u128 {
-    // Adding 1 to the first number ensures that no key is 0.
-    (u128::from(first) + 1) << 32 | u128::from(second)
+/// Writes the zeros instead of asking for zeroed memory. A page that is first read and then written faults twice.
+fn free_slots(count: usize) -> Vec<u128> {
+    let mut slots = std::hint::black_box(Vec::with_capacity(count));
+    slots.resize(count, 0);
+    slots
 }
 
 #[cfg(test)]
@@ -99,23 +116,15 @@ mod tests {
     #[test]
     fn a_table_keeps_the_first_value_of_each_key() {
         let mut table = Table::new();
-        for key in (1..=10_000u128).chain((1..=10_000).map(|k| k << 64)) {
+        for key in (1..=10_000u128).chain((1..=100).map(|k| k << 64)) {
             assert!(table.insert(key, key as u32));
             assert!(!table.insert(key, 7));
         }
-        assert_eq!(table.len(), 20_000);
+        assert_eq!(table.len, 10_100);
         for key in 1..=10_000u128 {
             assert_eq!(table.get(key), Some(key as u32));
-            assert_eq!(table.get(key << 64), Some(0));
-            assert_eq!(table.get(key << 32), None);
+            assert_eq!(table.get(key << 64), (key <= 100).then_some(0));
+            assert_eq!(table.get(key << 32 | key), None);
         }
-    }
-
-    #[test]
-    fn pairs_are_distinct_and_never_zero() {
-        let pairs = [(0, 0), (0, 1), (1, 0), (u32::MAX, 0), (u32::MAX, u32::MAX), (0, u32::MAX)];
-        let keys: std::collections::BTreeSet<u128> = pairs.iter().map(|(a, b)| pair(*a, *b)).collect();
-        assert_eq!(keys.len(), pairs.len());
-        assert!(!keys.contains(&0));
     }
 }

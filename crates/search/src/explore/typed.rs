@@ -1,13 +1,15 @@
 //! Connects the search to the types of one protocol.
 
 use crate::explore::breadth::explore_any;
+use crate::explore::history::Calls;
 use crate::explore::intern::{AnyValue, Interner};
 use crate::explore::judge::{Broken, Emitted, Tally};
 use crate::explore::model::{AnySearch, Event, ItemView, Model, Status, Successor};
+use crate::explore::options::{Findings, Options};
 use crate::explore::plan::{Explorable, Search};
 use crate::explore::report::Report;
 use crate::explore::step::{self, Item, Local, Observation, Stepped};
-use splitbrain_core::node::{Choices, Digest, NodeId};
+use splitbrain_core::node::{Choices, Digest, NodeId, Op, Outcome, Reply};
 use splitbrain_core::spec::family::{FamilySpec, kind};
 use splitbrain_core::spec::oracle::{Observed, Oracle};
 use splitbrain_core::spec::outline::Outline;
@@ -15,13 +17,25 @@ use splitbrain_engine::cluster::panics::Panic;
 use std::fmt::Debug;
 
 /// Searches every interleaving, breadth first, until it finds a violation, reaches a limit, or has visited all states.
+/// Uses one thread; see [`explore_with`] for more.
 ///
 /// # Panics
 /// Panics if a request is addressed to a node that does not exist. A panic in a node is reported as a violation
 /// instead. So is a type whose `Hash` ignores a field that its `Eq` compares, if the search notices it.
 pub fn explore<N: Explorable>(search: &Search<N>) -> Report {
+    explore_with(search, &Options { jobs: 1, ..Options::default() }).report
+}
+
+/// Searches like [`explore`], with more threads, symmetry or further properties.
+///
+/// # Panics
+/// Panics in the same case as [`explore`], and if the options have a [conflict](Options::conflict).
+pub fn explore_with<N: Explorable>(search: &Search<N>, options: &Options) -> Findings {
+    if let Some(conflict) = options.conflict() {
+        panic!("{conflict}");
+    }
     explore_any(&AnySearch {
-        model: search,
+        model: &Typed { search, options },
         family: Outline::of::<N::Family>(),
         nodes: search.nodes,
         messages: search.messages,
@@ -32,7 +46,29 @@ pub fn explore<N: Explorable>(search: &Search<N>) -> Report {
         memory: search.memory,
         except: &search.except,
         watched: &search.watched,
+        options,
+        history_checks: history_checks(search, options),
     })
+}
+
+/// Returns the names of the history checks to run.
+fn history_checks<N: Explorable>(search: &Search<N>, options: &Options) -> Vec<&'static str> {
+    let mut names = Vec::new();
+    for check in N::Family::HISTORY_CHECKS.iter().filter(|_| options.histories) {
+        let name = check.invariant.name;
+        let is_in = |names: &[String]| names.iter().any(|other| other == name);
+        let counts = (check.guaranteed || is_in(&options.holds)) && !is_in(&search.except);
+        if counts && N::Family::applies(name, N::configuration(&search.config).as_ref(), false) {
+            names.push(name);
+        }
+    }
+    names
+}
+
+/// A search with its options.
+pub(super) struct Typed<'a, N: Explorable> {
+    pub search: &'a Search<N>,
+    pub options: &'a Options,
 }
 
 /// The observations of one step, and the node that took it.
@@ -44,20 +80,24 @@ struct Observations<N: Explorable> {
 
 /// The memory of the invariants in a state.
 #[derive(Clone, PartialEq, Eq, Hash)]
-struct Judgement<O> {
+struct Judgement<O, C> {
     oracle: O,
     emitted: Emitted,
+    /// The history of the clients. It stays empty without history checks.
+    calls: C,
 }
+
+type JudgementOf<N> = Judgement<OracleOf<N>, Calls<Op<N>, Reply<N>>>;
 
 type OracleOf<N> = <<N as splitbrain_core::node::Node>::Family as FamilySpec>::Oracle;
 
-impl<N: Explorable> Model for Search<N> {
+impl<N: Explorable> Model for Typed<'_, N> {
     fn unstarted(&self, id: NodeId) -> AnyValue {
         AnyValue::new(Local::<N> { id, node: None, stable: N::Stable::default(), timers: Vec::new() })
     }
 
     fn request(&self, place: usize) -> AnyValue {
-        let (to, request, op) = self.requests[place].clone();
+        let (to, request, op) = self.search.requests[place].clone();
         AnyValue::new(Item::<N>::Request { to, request, op })
     }
 
@@ -77,8 +117,15 @@ impl<N: Explorable> Model for Search<N> {
         }
     }
 
-    fn step(&self, items: &Interner, before: &AnyValue, event: Event, choices: &mut Choices) -> Successor {
-        successor(step::step(self, items, before.get(), event, choices))
+    fn step(
+        &self,
+        items: &Interner,
+        before: &AnyValue,
+        event: Event,
+        cut: Option<u32>,
+        choices: &mut Choices,
+    ) -> Successor {
+        successor(step::step(self, items, before.get(), event, cut, choices))
     }
 
     fn panicked(&self, before: &AnyValue, panic: Panic) -> Successor {
@@ -86,32 +133,45 @@ impl<N: Explorable> Model for Search<N> {
     }
 
     fn first_judgement(&self) -> AnyValue {
-        let mut oracle = OracleOf::<N>::new(self.nodes);
-        if let Some(config) = N::configuration(&self.config) {
+        let mut oracle = OracleOf::<N>::new(self.search.nodes);
+        if let Some(config) = N::configuration(&self.search.config) {
             oracle.configured(&config);
         }
-        AnyValue::new(Judgement { oracle, emitted: Emitted::default() })
+        AnyValue::new(JudgementOf::<N> { oracle, emitted: Emitted::default(), calls: Calls::new() })
     }
 
     fn judge(&self, before: &AnyValue, observations: &AnyValue, tally: &mut Tally) -> Result<AnyValue, Broken> {
-        let mut after = before.get::<Judgement<OracleOf<N>>>().clone();
+        let mut after = before.get::<JudgementOf<N>>().clone();
         let Observations::<N> { node, observed } = observations.get();
         for observation in observed {
             hear(&mut after, *node, observation, tally)?;
             tally.verdict_of_oracle()?;
+
+            match observation {
+                _ if tally.histories.is_empty() => {}
+                Observation::Asked(request, op) => after.calls.begin(*request, op),
+                Observation::Answered(request, Outcome::Done(reply)) => {
+                    after.calls.end::<N::Family>(*request, reply, tally)?;
+                }
+                _ => {}
+            }
         }
         Ok(AnyValue::new(after))
     }
+
+    fn waits_for(&self, judgement: &AnyValue, up: &[bool]) -> Option<String> {
+        judgement.get::<JudgementOf<N>>().oracle.is_quiescent(up).err()
+    }
 }
 
-fn successor<N: Explorable>(Stepped { local, sent, observed, within }: Stepped<N>) -> Successor {
+fn successor<N: Explorable>(Stepped { local, sent, observed, within, cuts }: Stepped<N>) -> Successor {
     let observations = (!observed.is_empty()).then(|| AnyValue::new(Observations { node: local.id, observed }));
-    Successor { local: AnyValue::new(local), sent, observations, within }
+    Successor { local: AnyValue::new(local), sent, observations, within, cuts }
 }
 
 /// Passes one observation to the check that it concerns.
 fn hear<N: Explorable>(
-    judgement: &mut Judgement<OracleOf<N>>,
+    judgement: &mut JudgementOf<N>,
     node: NodeId,
     observation: &Observation<N>,
     tally: &mut Tally,

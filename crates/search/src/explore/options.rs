@@ -1,0 +1,95 @@
+//! The optional kinds of search, and what they find.
+
+use crate::explore::report::Report;
+use splitbrain_core::node::NodeId;
+
+/// The name of the violation that [`Options::eventually`] reports.
+pub const EVENTUALLY: &str = "eventually";
+
+/// Options in addition to a [`Search`](super::Search). Start with the default, which only uses all cores, and set the
+/// fields that differ.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Options {
+    /// The number of threads; 0 for one per core. It changes no result. Handlers and oracles always run on the calling
+    /// thread.
+    pub jobs: usize,
+    /// Treats states as one if they differ only in the names of interchangeable nodes. The search finds out which nodes
+    /// these are, and verifies it for every step that it takes.
+    pub symmetry: bool,
+    /// Runs the history checks of the family, such as `linearizable`, whenever a request completes.
+    pub histories: bool,
+    /// The history checks to run although the family does not guarantee them.
+    pub holds: Vec<String>,
+    /// Lets nodes also crash between the effects of a step.
+    pub crashes_in_steps: bool,
+    /// Checks under weak fairness that the running nodes never wait forever. They wait while
+    /// [`Oracle::is_quiescent`](splitbrain_core::spec::oracle::Oracle::is_quiescent) returns an error.
+    pub eventually: bool,
+    /// With `eventually`: assumes that a crashed node restarts at some time. Otherwise it may stay down.
+    pub fair_restarts: bool,
+    /// With `eventually`: the number of messages that may be lost. All others arrive if their receiver is up.
+    pub losses: u32,
+    /// The maximum number of messages in flight. If a step sends more, the search tries every way to lose the excess.
+    pub in_flight: Option<u32>,
+    /// With [`Messages::Bag`](super::Messages::Bag): leaves a message in the network if its delivery would have no
+    /// effect. This saves states and hides no violation of an invariant.
+    pub skips_ignored: bool,
+    /// In the search of a scenario: the nodes at which requests arrive. Empty for all nodes.
+    pub requests_at: Vec<NodeId>,
+}
+
+impl Options {
+    /// Returns the reason why these options cannot be combined, if there is one.
+    pub fn conflict(&self) -> Option<&'static str> {
+        if self.eventually && self.symmetry {
+            Some("`eventually` cannot be combined with `symmetry`: fairness must tell the nodes apart")
+        } else if self.eventually && self.in_flight.is_some() {
+            Some("`eventually` cannot be combined with `in_flight`: that limit would lose messages forever")
+        } else if self.eventually && self.skips_ignored {
+            Some("`eventually` cannot be combined with `skips_ignored`: a message that comes too early must count")
+        } else if self.in_flight == Some(0) {
+            Some("`in_flight` is 0, so no message could arrive: expected at least 1")
+        } else {
+            None
+        }
+    }
+}
+
+/// The result of a search with [`Options`].
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Findings {
+    /// What every search reports.
+    pub report: Report,
+    /// For a violation of [`EVENTUALLY`], the index of the line of its schedule at which the cycle begins. The cycle
+    /// is empty if no step is possible.
+    pub cycle_start: Option<usize>,
+    /// The reason why `eventually` or a history check has no verdict.
+    pub undecided: Option<String>,
+    /// If `eventually` is undecided: a schedule after which the search found no way to end the wait.
+    pub unresolved: Vec<String>,
+    /// The number of checks of the family's invariants after all nodes had started.
+    pub checks_after_start: u64,
+    /// With `eventually`: the number of states in which running nodes wait.
+    pub waiting: usize,
+    /// With `symmetry`: the groups of interchangeable nodes.
+    pub interchangeable: Vec<Vec<NodeId>>,
+    /// With `histories`: the history checks that apply, and how many histories each has checked.
+    pub histories: Vec<(&'static str, u64)>,
+}
+
+impl Findings {
+    pub(super) fn of(report: Report) -> Self {
+        Findings {
+            report,
+            cycle_start: None,
+            undecided: None,
+            unresolved: Vec::new(),
+            checks_after_start: 0,
+            waiting: 0,
+            interchangeable: Vec::new(),
+            histories: Vec::new(),
+        }
+    }
+}
