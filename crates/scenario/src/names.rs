@@ -153,7 +153,9 @@ fn check_expectations(scenario: &Scenario, vocabulary: &Vocabulary, found: &mut 
     }
     if file.schedule.is_some() {
         let why = "cannot be combined with `schedule`, in which no time passes";
-        found.extend(expect.about_time().iter().map(|key| Problem::at(format!("expect.{key}"), why)));
+        // A schedule stalls if the nodes still wait at its end. A lenient one may not get there.
+        let keys = expect.about_time().into_iter().filter(|key| *key != "stalls" || file.lenient);
+        found.extend(keys.map(|key| Problem::at(format!("expect.{key}"), why)));
         if expect.violates.as_ref().is_some_and(|name| LIVENESS.iter().any(|invariant| invariant.name == name)) {
             found.push(Problem::at("expect.violates", "this check is about time, and a schedule has none"));
         }

@@ -9,6 +9,7 @@ use crate::{Runnable, Seeded, Verdict, VerdictKind};
 use serde_json::json;
 use splitbrain_core::node::{Chance, Delays, Nanos, Need, within};
 use splitbrain_engine::cluster::panics::catch_panic;
+use splitbrain_engine::config::WorkloadConfig;
 use splitbrain_engine::erased::{AnyHistory, AnyOp, AnyOutcome, Blueprint};
 use splitbrain_engine::network::model::NetworkModel;
 use splitbrain_engine::observe::checks::outside_of_steps;
@@ -16,7 +17,7 @@ use splitbrain_engine::observe::liveness::LivenessBounds;
 use splitbrain_engine::observe::summary::{Ending, Summary};
 use splitbrain_engine::observe::trace::Recording;
 use splitbrain_engine::run::schedule::{Line, ScheduleStep};
-use splitbrain_engine::run::scripted::{Script, play_any};
+use splitbrain_engine::run::scripted::{Script, play_any, play_to_stall};
 use splitbrain_engine::run::{setup::Setup, timed::run_any};
 
 /// A [`Run`](crate::Run) of any protocol.
@@ -32,6 +33,9 @@ impl Prepared {
     pub(crate) fn run_from(&self, seed: u64, record: bool) -> AnyRun {
         let outcome = match &self.schedule {
             Some(lines) if self.scenario.file.lenient => self.play_leniently(lines, record),
+            Some(lines) if self.scenario.file.expect.stalls.is_some() => {
+                play_to_stall(&self.script(lines, record), self.config.blueprint())
+            }
             Some(lines) => play_any(&self.script(lines, record), self.config.blueprint()),
             None => run_any(&self.setup(seed, record), self.timed_blueprint()),
         };
@@ -127,7 +131,7 @@ impl Prepared {
             network: self.network.clone(),
             disk: file.disk.clone(),
             faults: file.faults.clone(),
-            workload: file.workload.clone(),
+            workload: self.workload(),
             run_for: file.run.length,
             events_max: file.run.events,
             bounds: bounds(&self.network),
@@ -153,6 +157,14 @@ impl Prepared {
             record,
             twins: false,
         }
+    }
+
+    fn workload(&self) -> WorkloadConfig {
+        let declared = self.scenario.file.workload.clone();
+        if !self.harness().has_no_clients {
+            return declared;
+        }
+        WorkloadConfig { clients: 0, bound: 0, arrivals: None, ..declared }
     }
 
     /// Prepares the protocol for a timed run.

@@ -67,6 +67,17 @@ pub fn play_any(script: &Script<AnyOp>, blueprint: Blueprint) -> AnyOutcome {
     play_with(script, script.record, blueprint, &mut |run| run.play_all(script))
 }
 
+/// Does the same as [`play_any`], but the run stalls if the nodes that are up still wait for something at its end.
+#[doc(hidden)]
+pub fn play_to_stall(script: &Script<AnyOp>, blueprint: Blueprint) -> AnyOutcome {
+    play_with(script, script.record, blueprint, &mut |run| {
+        run.play_all(script)?;
+        let up: Vec<bool> = NodeId::all(script.nodes).map(|id| run.cluster.is_up(id)).collect();
+        run.waits_for = run.nodes.oracle().is_quiescent(&up).err();
+        Ok(())
+    })
+}
+
 /// Prepares a cluster, and lets `play` run the lines of the schedule.
 pub(in crate::run) fn play_with(
     script: &Script<AnyOp>,
@@ -91,6 +102,7 @@ pub(in crate::run) fn play_with(
         nodes,
         transport: ScriptedTransport::new(script.nodes, clients),
         before_read_back: None,
+        waits_for: None,
     };
 
     let played = catch_panic(|| play(&mut run)).unwrap_or_else(|panic| {
@@ -107,16 +119,18 @@ pub(in crate::run) struct ScriptedRun {
     pub transport: ScriptedTransport,
     /// The summary at the line `read-back`.
     before_read_back: Option<Summary>,
+    /// The reason for the stall at the end of the schedule, if one was asked for.
+    waits_for: Option<String>,
 }
 
 impl ScriptedRun {
     fn finish(self, unplayable: Option<Unplayable>) -> AnyOutcome {
-        let ScriptedRun { mut cluster, mut nodes, transport, before_read_back } = self;
+        let ScriptedRun { mut cluster, mut nodes, transport, before_read_back, waits_for } = self;
         cluster.drop_nodes(&mut *nodes);
         let ending = match (&cluster.judge.violation, unplayable) {
             (Some(violation), _) => violation.ending(),
             (None, Some(why)) => Ending::Unplayable(why),
-            (None, None) => Ending::Completed,
+            (None, None) => waits_for.map_or(Ending::Completed, |reason| Ending::Stalled(vec![reason])),
         };
         record_ending(&ending, cluster.recording.as_mut());
 
