@@ -7,13 +7,13 @@ pub mod hash_table;
 pub mod load_balancer;
 pub mod parts;
 
-use splitbrain_registry::{Entry, entry};
+use splitbrain_registry::{Entry, entry, explorable_entry};
 
 /// Returns the protocols of this crate.
 pub fn entries() -> Vec<Entry> {
     vec![
-        entry::<hash_ring::HashRing>("hash-ring"),
-        entry::<hash_table::HashTable>("hash-table"),
+        explorable_entry::<hash_ring::HashRing>("hash-ring"),
+        explorable_entry::<hash_table::HashTable>("hash-table"),
         entry::<load_balancer::LoadBalancer>("load-balancer"),
     ]
 }

@@ -13,7 +13,7 @@ use splitbrain_registry::{Entry, entry, explorable_entry};
 pub fn entries() -> Vec<Entry> {
     vec![
         explorable_entry::<ap_store::ApStore>("ap-store"),
-        entry::<cp_store::CpStore>("cp-store"),
+        explorable_entry::<cp_store::CpStore>("cp-store"),
         entry::<dynamo::Dynamo>("dynamo"),
         entry::<model_store::ModelStore>("model-store"),
     ]

@@ -224,11 +224,18 @@ impl Protocol for ReplicatedCommit {
         ("one-site", &["group-logs"]),
         ("fast-network", &["progress"]),
     ];
-    const STATE_CONSTRAINTS: &'static [StateConstraint<Self>] = &[StateConstraint {
-        name: "one-ballot",
-        text: "first lives, and ballots of round 1",
-        within: |_, disk| disk.life() <= 1 && disk.highest_round() <= 1,
-    }];
+    const STATE_CONSTRAINTS: &'static [StateConstraint<Self>] = &[
+        StateConstraint {
+            name: "one-ballot",
+            text: "first lives, and ballots of round 1",
+            within: |_, disk| disk.life() <= 1 && disk.highest_round() <= 1,
+        },
+        StateConstraint {
+            name: "one-takeover",
+            text: "first lives, and one ballot of n2 after ballot 0",
+            within: |_, disk| disk.life() <= 1 && disk.has_promised_only(Ballot { round: 1, node: NodeId::new(1) }),
+        },
+    ];
 
     fn features() -> Vec<Feature> {
         features::features()

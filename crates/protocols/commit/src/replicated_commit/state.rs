@@ -226,6 +226,11 @@ impl Disk {
         self.acceptances.values().map(|acceptance| acceptance.promised.round).max().unwrap_or(0)
     }
 
+    /// Returns whether an acceptor holds no promise for another ballot, except for ballot 0.
+    pub(super) fn has_promised_only(&self, ballot: Ballot) -> bool {
+        self.acceptances.values().all(|acceptance| acceptance.promised.round == 0 || acceptance.promised == ballot)
+    }
+
     /// Returns the durable state of a site.
     pub fn resource(&self) -> &Resource {
         &self.resource
@@ -294,7 +299,7 @@ pub struct ReplicatedCommit {
     pub(super) decided: SortedMap<Txn, Decision>,
     /// Site: the locks, and the transactions that wait for them.
     pub(super) participant: Participant,
-    /// Site: how many times it has asked for each missing decision.
+    /// Site: for each missing decision, whom it asks next, as a number of places after the first leader.
     pub(super) inquiries: SortedMap<Txn, u32>,
     /// Via Raft: the node's replicas of all groups.
     pub(super) member: Option<Box<Member>>,

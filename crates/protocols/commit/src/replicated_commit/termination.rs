@@ -14,7 +14,7 @@ impl ReplicatedCommit {
         let site = own_site(cx);
         let asked = self.inquiries.entry(txn).or_default();
         let acceptor = cx.config().leader_of(txn, *asked);
-        *asked += 1;
+        *asked = (*asked + 1) % cx.config().acceptors;
         cx.fact(CommitFact::InDoubt { site, txn });
         cx.send(acceptor, Message::Inquire { txn, sites });
         cx.set_timer(Timer::Doubt(txn), cx.config().decision_timeout);

@@ -228,6 +228,12 @@ impl Protocol for Raft {
             text: "terms up to t2, logs of up to 2 entries",
             within: |_, disk| disk.term.0 <= 2 && disk.last_index().0 <= 2,
         },
+        // Figure 8 of the paper needs four leaders in turn.
+        StateConstraint {
+            name: "four-terms",
+            text: "terms up to t4, logs of up to 2 entries",
+            within: |_, disk| disk.term.0 <= 4 && disk.last_index().0 <= 2,
+        },
     ];
 
     fn features() -> Vec<Feature> {

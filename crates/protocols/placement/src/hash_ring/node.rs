@@ -5,8 +5,9 @@ use crate::families::placement::{Op, Placement, PlacementFact, Scheme, Status};
 use crate::hash_ring::{Change, Config, Disk, HashRing, Look, Message, Timer, bugs, features};
 use splitbrain_core::node::{
     BugCount, Context, Delays, Fact, Feature, Nanos, Node, NodeId, NotDurable, PlantedBug, Protocol, Record, RequestId,
-    Requires, SortedMap, schema_of,
+    Requires, SortedMap, StateConstraint, schema_of,
 };
+
 impl Node for HashRing {
     type Family = Placement;
     type Config = Config;
@@ -110,6 +111,15 @@ impl Protocol for HashRing {
     const NODE_OPTIONS: Option<&'static [&'static str]> = Some(&["bugs"]);
     const SIZES: &'static [u32] = &[5, 4, 7];
     const FEATURE_SIGNS: &'static [(&'static str, &'static [&'static str])] = features::SIGNS;
+    const EXPLORED_SIZE: Option<u32> = Some(3);
+    const STATE_CONSTRAINTS: &'static [StateConstraint<Self>] = &[StateConstraint {
+        name: "two-changes",
+        text: "up to 2 changes of each member; with `evict_after`, 2 starts and 1 heartbeat after each",
+        within: |node, disk| {
+            let changes = disk.view.0.values().all(|standing| standing.incarnation <= 2);
+            changes && disk.generation <= 2 && node.beats.values().all(|beat| beat.count <= 1)
+        },
+    }];
 
     fn features() -> Vec<Feature> {
         features::features()

@@ -82,6 +82,7 @@
 mod bugs;
 mod client;
 mod config;
+mod constraints;
 mod features;
 mod gossip;
 mod master;

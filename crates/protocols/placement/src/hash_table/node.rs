@@ -3,10 +3,10 @@
 
 use crate::families::replicated_store::{ReplicatedStore, StoreFact};
 use crate::hash_table::config::rounds_to_all;
-use crate::hash_table::{Change, Config, Disk, HashTable, Message, RingView, Timer, View, bugs, features};
+use crate::hash_table::{Change, Config, Disk, HashTable, Message, RingView, Timer, View, bugs, constraints, features};
 use splitbrain_core::node::{
     BugCount, Context, Deadline, Delays, Fact, Feature, Harness, Leaders, Nanos, Need, Node, NodeId, NotDurable,
-    PlantedBug, Protocol, Record, RequestId, Requires, SortedMap, SortedSet, schema_of,
+    PlantedBug, Protocol, Record, RequestId, Requires, SortedMap, SortedSet, StateConstraint, schema_of,
 };
 use splitbrain_families::store::Op;
 use splitbrain_parts::quorum::{Tally, majority};
@@ -195,6 +195,8 @@ impl Protocol for HashTable {
     const NODE_OPTIONS: Option<&'static [&'static str]> = Some(&["bugs"]);
     const SIZES: &'static [u32] = &[5, 4, 3, 7];
     const FEATURE_SIGNS: &'static [(&'static str, &'static [&'static str])] = features::SIGNS;
+    const EXPLORED_SIZE: Option<u32> = Some(3);
+    const STATE_CONSTRAINTS: &'static [StateConstraint<Self>] = constraints::STATE_CONSTRAINTS;
 
     fn features() -> Vec<Feature> {
         features::features()

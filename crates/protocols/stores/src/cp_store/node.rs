@@ -8,7 +8,7 @@ use serde_json::json;
 use splitbrain_consensus::raft::{self, Change, Disk, Raft, Reads, Timer};
 use splitbrain_core::node::{
     BugCount, Bugs, Context, Deadline, Delays, Feature, Harness, Hosts, Leaders, Nanos, Need, Node, NodeId, NotDurable,
-    Outcome, PlantedBug, Protocol, RequestId, Requires, schema_of,
+    Outcome, PlantedBug, Protocol, RequestId, Requires, StateConstraint, schema_of,
 };
 use splitbrain_families::replicated_log::LogFact;
 use splitbrain_families::store;
@@ -241,8 +241,18 @@ impl Protocol for CpStore {
     const SOURCE: &'static str = "Gilbert & Lynch 2002, section 3; Ongaro & Ousterhout 2014, section 8";
     const BUGS: &'static [PlantedBug] = bugs::BUGS;
     const NODE_OPTIONS: Option<&'static [&'static str]> = Some(&["bugs", "raft"]);
-    const NOT_EXPLORED: Option<&'static str> =
-        Some("its guarantee concerns whole histories, and the search keeps only states; explore `raft` instead");
+    const STATE_CONSTRAINTS: &'static [StateConstraint<Self>] = &[
+        StateConstraint {
+            name: "one-leader",
+            text: "term t1, logs of up to 2 entries",
+            within: |_, disk| disk.term.0 <= 1 && disk.last_index().0 <= 2,
+        },
+        StateConstraint {
+            name: "two-leaders",
+            text: "terms up to t2, logs of up to 3 entries",
+            within: |_, disk| disk.term.0 <= 2 && disk.last_index().0 <= 3,
+        },
+    ];
     const INAPPLICABLE_CHECKS: &'static [&'static str] = &[
         // The members never change.
         "one-change-at-a-time",

@@ -178,7 +178,7 @@ impl Protocol for ModelStore {
     const NODE_OPTIONS: Option<&'static [&'static str]> =
         Some(&["bugs", "eventual.bugs", "eventual.gossip", "eventual.push", "log", "retry"]);
     const NOT_EXPLORED: Option<&'static str> =
-        Some("consistency models concern whole histories, and the search keeps only states");
+        Some("its nodes cannot be compared; explore `ap-store` or `cp-store` instead");
     /// The members of the log never change.
     const INAPPLICABLE_CHECKS: &'static [&'static str] =
         &["one-change-at-a-time", "settled-configuration", "removed-leader-resigns", "newcomers-caught-up"];

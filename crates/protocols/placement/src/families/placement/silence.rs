@@ -78,6 +78,10 @@ impl Silence {
         times: Times,
         results: &CheckResults,
     ) {
+        // The exhaustive search has no time, and a count of rounds would give it endless states.
+        if results.time().is_none() {
+            return;
+        }
         self.rounds.round(node, results);
         let watcher = &mut self.watchers[node.index()];
         watcher.rounds += 1;
