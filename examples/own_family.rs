@@ -15,16 +15,9 @@
 //! **The bug** `not-awaited`: the node does not wait until the ticket is on disk.
 
 use serde::{Deserialize, Serialize};
-use splitbrain::node::{
-    BugCount, Bugs, ClientId, Context, Delays, Fact, Family, Nanos, Node, NodeId, NotDurable, Outcome, PlantedBug,
-    Protocol, Record, RequestId, Requires, Stable, Stream,
-};
-use splitbrain::registry::entry;
-use splitbrain::spec::family::{FactShape, FamilySpec, Generator, Invariant, Leadership, fact};
-use splitbrain::spec::history::{History, Stage};
-use splitbrain::spec::history_check::{Checked, Failure, HistoryCheck};
+use splitbrain::prelude::*;
+use splitbrain::spec::history_check::Failure;
 use splitbrain::spec::measure::{Measure, MeasureInfo, Sample, Unit};
-use splitbrain::spec::oracle::{CheckResults, Observed, Oracle};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::process::ExitCode;
@@ -42,11 +35,13 @@ impl fmt::Display for Take {
     }
 }
 
-/// The facts that nodes emit. Checks read facts, never the fields of a node.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-enum TicketFact {
-    /// A ticket for this request is on disk.
-    Given { request: RequestId, ticket: u64 },
+facts! {
+    /// The facts that nodes emit. Checks read facts, never the fields of a node.
+    #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+    enum TicketFact {
+        /// A ticket for this request is on disk.
+        Given { request: RequestId, ticket: u64 },
+    }
 }
 
 impl Family for Tickets {
@@ -54,9 +49,6 @@ impl Family for Tickets {
     type Reply = u64;
     type Fact = TicketFact;
 }
-
-/// The index of the invariant in `INVARIANTS`.
-const UNIQUE: usize = 0;
 
 impl FamilySpec for Tickets {
     const NAME: &'static str = "tickets";
@@ -66,7 +58,7 @@ impl FamilySpec for Tickets {
         meaning: "no ticket is handed out for two requests",
         source: "the definition of a ticket",
     }];
-    const FACTS: &'static [FactShape] = &[fact("Given", &["request", "ticket"])];
+    const FACTS: &'static [FactShape] = TicketFact::SHAPES;
     const OPERATIONS: &'static [&'static str] = &["take"];
     const HAS_LEADERS: bool = false;
     const HISTORY_CHECKS: &'static [HistoryCheck<Self>] = &[HistoryCheck {
@@ -92,8 +84,8 @@ impl FamilySpec for Tickets {
     type Oracle = Handed;
     type Generator = Takers;
 
-    fn fact_kind(_: &TicketFact) -> usize {
-        0
+    fn fact_kind(fact: &TicketFact) -> usize {
+        fact.kind()
     }
     fn can_be_required(_: &TicketFact) -> bool {
         false
@@ -122,7 +114,7 @@ impl Oracle<Tickets> for Handed {
         if let Observed::Answered(node, request, Outcome::Done(ticket)) = seen {
             let first = *self.0.entry(*ticket).or_insert(*request);
             let why = || format!("{node} gives ticket {ticket} to {request}, but {first} already has it");
-            results.check(UNIQUE, if first == *request { Ok(()) } else { Err(why()) });
+            results.require_named("unique-tickets", first == *request, why);
         }
     }
 }
@@ -307,7 +299,6 @@ fn main() -> ExitCode {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use splitbrain::scenario::{Simulation, VerdictKind};
 
     const SCENARIO: &str = r#"{
         "about": "The first node crashes once or twice per second", "protocol": "tickets", "nodes": 3,

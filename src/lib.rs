@@ -39,6 +39,7 @@
 //! | module | content |
 //! |---|---|
 //! | [`cli`] | the command line |
+//! | [`simple`] | tests of a protocol with one trait, and closures as its checks |
 //! | [`report`] | reports as text and JSON, traces, charts |
 //! | [`scenario`], [`registry`] | scenario files, the list of protocols |
 //! | [`search`], [`experiment`] | sweeps and the exhaustive search, measurements for charts |
@@ -48,15 +49,15 @@
 //!
 //! # Stability
 //!
-//! [`prelude`], [`node`], [`scenario`] and [`spec::family`] are for other crates, and their changes are listed in the
-//! changelog. So are [`spec::replicated_log`], [`spec::store`], [`parts::connections`], [`parts::machine`],
+//! [`prelude`], [`simple`], [`node`], [`scenario`] and [`spec::family`] are for other crates, and their changes are in
+//! the changelog. So are [`spec::replicated_log`], [`spec::store`], [`parts::connections`], [`parts::machine`],
 //! [`parts::snapshot`], [`parts::membership`] and [`parts::leader_timeouts`], which you need to [wrap a consensus
 //! library][wrap]. The other modules are public for tests and tools. They can change in any release.
 //!
 //! [wrap]: https://docs.rs/crate/splitbrain/latest/source/docs/library-under-test.md
 //!
-//! To write your own protocol, start with [`prelude`], [`node`] and the example in [`protocols::echo`]. [`main`]
-//! provides all commands for it.
+//! To write your own protocol, start with [`simple`]. Then read [`node`] and the example in [`protocols::echo`].
+//! [`main`] provides all commands for such a node.
 
 #[cfg(feature = "cli")]
 pub mod cli;
@@ -71,4 +72,4 @@ pub use cli::main;
 #[doc(inline)]
 pub use splitbrain_base::report;
 #[doc(inline)]
-pub use splitbrain_base::{consistency, engine, experiment, node, planted_bugs, prelude, scenario, search};
+pub use splitbrain_base::{consistency, engine, experiment, node, planted_bugs, prelude, scenario, search, simple};

@@ -16,6 +16,7 @@ pub use splitbrain_registry as registry;
 pub use splitbrain_report as report;
 pub use splitbrain_scenario as scenario;
 pub use splitbrain_search as search;
+pub use splitbrain_simple as simple;
 
 /// Consistency models and the histories that are checked against them. [`splitbrain_consistency`] has an overview.
 pub mod consistency {
@@ -30,13 +31,23 @@ pub mod spec {
     pub use splitbrain_families::*;
 }
 
-/// Everything that a crate with its own protocol needs: `use splitbrain::prelude::*;`.
+/// Everything that a crate with its own protocol or family needs: `use splitbrain::prelude::*;`.
 pub mod prelude {
     pub use crate::node::{
         BugCount, Bugs, Chance, ClientId, Context, Deadline, Delays, Fact, Family, Feature, Hosts, Nanos, Need, Node,
         NodeId, NotDurable, Op, Outcome, PlantedBug, Protocol, Record, Reply, RequestId, Requires, SortedMap,
-        SortedSet, Span, Stable, schema_of,
+        SortedSet, Span, Stable, Stream, debug_is_display, debug_is_inner, deserialised_from_text, planted_bugs,
+        schema_of, serialised_as_text,
     };
     pub use crate::registry::{entry, explorable_entry, replayed_entry};
     pub use crate::scenario::{Scenario, Simulation, VerdictKind};
+    pub use crate::simple::{Actor, Cluster, Cx, FailureKind, Nodes};
+    pub use crate::spec::family::{
+        FactRoles, FactShape, FamilySpec, Generator, Invariant, Leadership, ReadBack, facts, invariant,
+    };
+    pub use crate::spec::field::{FieldValue, field_values};
+    pub use crate::spec::history::{History, Stage};
+    pub use crate::spec::history_check::{Checked, HistoryCheck};
+    pub use crate::spec::oracle::{CheckResults, Observed, Oracle, ensure};
+    pub use crate::spec::store;
 }

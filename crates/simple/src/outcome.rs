@@ -1,0 +1,109 @@
+//! The result of a sweep, a hunt or an exhaustive search.
+
+use splitbrain_core::spec::escape::joined;
+use std::fmt;
+use std::path::PathBuf;
+
+/// The variable that selects one seed.
+pub(crate) const SEED_VARIABLE: &str = "SPLITBRAIN_SEED";
+
+/// The amount of work behind a pass.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Passed {
+    /// The number of seeds. 0 for the exhaustive search.
+    pub seeds: u64,
+    /// The number of steps in all seeds, or between all states.
+    pub steps: u64,
+    /// The number of distinct states. 0 for seeded runs.
+    pub states: u64,
+}
+
+/// The ways in which a test can fail.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum FailureKind {
+    /// The test itself is wrong, so nothing has run.
+    Invalid,
+    /// An `always` property was false, a history was not linearizable, or the code panicked.
+    Violated,
+    /// An `eventually` property did not become true, or clients were not served after the faults.
+    Stalled,
+    /// Two runs from the same seed differ.
+    Nondeterministic,
+    /// A run or a search reached a limit.
+    Undecided,
+    /// Nothing went wrong, but the test shows nothing. For example, a `sometimes` property was never true.
+    Vacuous,
+}
+
+/// The reason why a test did not pass. `Display` and `Debug` both print the whole report.
+#[derive(Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Failure {
+    /// The way in which the test failed.
+    pub kind: FailureKind,
+    /// The name of the property, or of a built-in check such as `linearizable` or `no-panic`.
+    pub check: Option<String>,
+    /// What was observed, followed by the state of each node where that matters.
+    pub evidence: Vec<String>,
+    /// The first seed that failed. `None` for the exhaustive search.
+    pub seed: Option<u64>,
+    /// The lines that describe the steps, after shrinking.
+    pub steps: Vec<String>,
+    /// The web page with these steps. `None` without the feature `pages`.
+    pub page: Option<PathBuf>,
+    /// The reason why the page could not be written.
+    pub(crate) page_error: Option<String>,
+}
+
+impl Failure {
+    pub(crate) fn new(kind: FailureKind, evidence: Vec<String>) -> Box<Self> {
+        Box::new(Failure { kind, check: None, evidence, seed: None, steps: Vec::new(), page: None, page_error: None })
+    }
+
+    pub(crate) fn because(kind: FailureKind, why: impl Into<String>) -> Box<Self> {
+        Failure::new(kind, vec![why.into()])
+    }
+}
+
+impl fmt::Display for FailureKind {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            FailureKind::Invalid => "invalid",
+            FailureKind::Violated => "violated",
+            FailureKind::Stalled => "stalled",
+            FailureKind::Nondeterministic => "nondeterministic",
+            FailureKind::Undecided => "undecided",
+            FailureKind::Vacuous => "vacuous",
+        })
+    }
+}
+
+impl fmt::Display for Failure {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let labelled = |label: &str, text: &str| format!("{label:10} {text}");
+        let mut lines = Vec::new();
+        for (place, evidence) in self.evidence.iter().enumerate() {
+            let label = if place == 0 { self.kind.to_string() } else { String::new() };
+            lines.push(labelled(&label, evidence));
+        }
+
+        if !self.steps.is_empty() {
+            lines.push("steps".to_owned());
+            lines.extend(self.steps.iter().cloned());
+        }
+        lines.extend(self.seed.map(|seed| labelled("seed", &format!("{seed}: {SEED_VARIABLE}={seed} repeats it"))));
+        lines.extend(self.page.iter().map(|page| labelled("page", &page.display().to_string())));
+        lines.extend(self.page_error.iter().map(|why| labelled("page", why)));
+        f.write_str(joined(lines).trim_end())
+    }
+}
+
+impl fmt::Debug for Failure {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "\n{self}")
+    }
+}
+
+impl std::error::Error for Failure {}

@@ -1,0 +1,105 @@
+//! The closures of a test, and what the runs have shown about them.
+
+use crate::Nodes;
+use std::any::Any;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+
+/// When a property must hold.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Kind {
+    Always,
+    Sometimes,
+    Eventually,
+}
+
+/// A property without its closure, for the code that is not generic.
+#[derive(Clone, Debug)]
+pub(crate) struct Property {
+    pub kind: Kind,
+    pub name: String,
+}
+
+impl Property {
+    /// Returns the beginning of the evidence if the property fails. The engine knows only the family's checks, so this
+    /// text is how a failure finds its property again.
+    pub fn failure(&self) -> String {
+        let name = &self.name;
+        match self.kind {
+            Kind::Always => format!("`{name}` is false"),
+            Kind::Sometimes => format!("`{name}` was never true while all nodes were up"),
+            Kind::Eventually => format!("`{name}` does not become true"),
+        }
+    }
+}
+
+pub(crate) type Condition<T> = Arc<dyn Fn(&T) -> bool + Send + Sync>;
+
+/// Selects the properties that a run checks.
+pub(crate) type Focus<'f> = &'f (dyn Fn(&Property) -> bool + Sync);
+
+/// A property with its closure.
+pub(crate) struct Check<A> {
+    /// The index among all properties of the test.
+    pub place: usize,
+    pub property: Property,
+    pub holds: Condition<Nodes<A>>,
+}
+
+/// The parts of a test that JSON cannot describe.
+pub(crate) struct Rules<A> {
+    pub checks: Vec<Check<A>>,
+    pub settings: Option<Arc<dyn Any + Send + Sync>>,
+    pub constraint: Option<Condition<A>>,
+    pub seen: Arc<Seen>,
+}
+
+impl<A> Rules<A> {
+    pub fn of_kind(&self, kind: Kind) -> impl Iterator<Item = &Check<A>> {
+        self.checks.iter().filter(move |check| check.property.kind == kind)
+    }
+}
+
+impl<A> Default for Rules<A> {
+    fn default() -> Self {
+        Rules { checks: Vec::new(), settings: None, constraint: None, seen: Seen::new(0) }
+    }
+}
+
+/// What has happened in any run of a test. Runs only write to it, so they stay independent of each other.
+pub(crate) struct Seen {
+    /// Whether a message, a timer or a request has changed a node.
+    change: AtomicBool,
+    /// For each property, whether it has held. Only `sometimes` uses this.
+    held: Vec<AtomicBool>,
+}
+
+impl Seen {
+    pub fn new(properties: usize) -> Arc<Self> {
+        let held = (0..properties).map(|_| AtomicBool::new(false)).collect();
+        Arc::new(Seen { change: AtomicBool::new(false), held })
+    }
+
+    pub fn note_change(&self) {
+        raise(&self.change);
+    }
+
+    pub fn note_held(&self, place: usize) {
+        raise(&self.held[place]);
+    }
+
+    pub fn has_change(&self) -> bool {
+        self.change.load(Ordering::Relaxed)
+    }
+
+    pub fn has_held(&self, place: usize) -> bool {
+        self.held[place].load(Ordering::Relaxed)
+    }
+}
+
+/// Reads first, because a write in every step would make the cores compete for the cache line.
+pub(crate) fn raise(flag: &AtomicBool) {
+    if !flag.load(Ordering::Relaxed) {
+        flag.store(true, Ordering::Relaxed);
+    }
+}

@@ -1,0 +1,192 @@
+//! A test without its types: its options, their errors, and the scenario that they describe.
+
+use crate::host::Traits;
+use crate::properties::{Focus, Kind, Property, Seen};
+use crate::{Failure, FailureKind};
+use serde_json::json;
+use splitbrain_core::node::{Nanos, Span};
+use splitbrain_core::spec::names::unknown;
+use splitbrain_engine::config::LinkChange;
+use splitbrain_engine::faults::declared::Fault;
+use splitbrain_scenario::{Runnable, Scenario, ScenarioError};
+use std::ops::Range;
+use std::sync::Arc;
+
+/// The sections of a scenario that a test may change. The others belong to the builder.
+const SECTIONS: [&str; 5] = ["network", "disk", "faults", "workload", "run"];
+
+/// The options of a test.
+#[derive(Clone)]
+pub(crate) struct Setup {
+    /// The name of the actor's type, without its path.
+    pub name: &'static str,
+    pub nodes: u32,
+    pub properties: Vec<Property>,
+    pub traits: Traits,
+    pub seeds: Range<u64>,
+    pub plan: Option<String>,
+    /// The values that the user has set, each as `path=value`.
+    pub overrides: Vec<String>,
+    pub relies_on_timing: bool,
+    pub bounds: Bounds,
+}
+
+/// The options of the exhaustive search.
+#[derive(Clone, Copy)]
+pub(crate) struct Bounds {
+    pub crashes: u32,
+    pub losses: u32,
+    pub at_most_once: bool,
+    pub symmetry: bool,
+    pub states: usize,
+    pub steps: u32,
+    pub memory: usize,
+}
+
+impl Setup {
+    pub fn new(type_name: &'static str, nodes: u32) -> Self {
+        let path = type_name.split('<').next().unwrap_or(type_name);
+        Setup {
+            name: path.rsplit("::").next().unwrap_or(path),
+            nodes,
+            properties: Vec::new(),
+            traits: Traits::default(),
+            seeds: 0..1000,
+            plan: None,
+            overrides: Vec::new(),
+            relies_on_timing: false,
+            bounds: Bounds {
+                crashes: 1,
+                losses: 1,
+                at_most_once: false,
+                symmetry: false,
+                states: usize::MAX,
+                steps: u32::MAX,
+                memory: 1 << 30,
+            },
+        }
+    }
+
+    /// Checks the options that are not part of the scenario.
+    fn check(&self) -> Result<(), String> {
+        if self.properties.is_empty() && !self.traits.has_clients {
+            return Err("the test checks nothing: add `always`, `sometimes`, `eventually` or clients".to_owned());
+        }
+        for (place, Property { name, .. }) in self.properties.iter().enumerate() {
+            if name.trim().is_empty() || name.contains(['`', ';']) {
+                return Err(format!("{name:?} is not a valid name of a property: expected a text without ` and ;"));
+            }
+            if self.properties[..place].iter().any(|earlier| earlier.name == *name) {
+                return Err(format!("`{name}` is used twice: each property needs its own name"));
+            }
+        }
+
+        for change in &self.overrides {
+            let section = change.split(['.', '[', '+', '=']).next().unwrap_or_default();
+            if !SECTIONS.contains(&section) {
+                return Err(format!("`set`: {}", unknown("section", section, &SECTIONS)));
+            }
+            if section == "workload" && !self.traits.has_clients {
+                return Err(format!("`{change}` has no effect without `key_value_clients`"));
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns the scenario with a plan of faults.
+    pub fn scenario(&self, plan: &str) -> Result<Scenario, ScenarioError> {
+        let timeout = self.traits.base_timeout;
+        let file = json!({
+            "about": format!("{} nodes", self.nodes),
+            "protocol": "actors",
+            "nodes": self.nodes,
+            "config": self.traits,
+            "plan": plan,
+            // Few keys make clients meet, and pauses spread their operations over the faults.
+            "workload": { "keys": 2, "think": Span::new(Nanos::ZERO, timeout), "operations": 1_000_000 },
+            // The time limit begins as soon as the faults end.
+            "run": { "for": timeout.max(Nanos(1)) * 100, "after_faults": Nanos::ZERO },
+        });
+        // A hunt draws the size of the cluster unless an override sets it. Closures may depend on it.
+        let overrides = [&[format!("nodes={}", self.nodes)], &self.overrides[..]].concat();
+        Scenario::parse(&file.to_string(), self.name, &overrides)
+    }
+
+    /// Returns the property whose failure a sentence describes.
+    pub fn property_in(&self, evidence: &str) -> Option<&Property> {
+        self.properties.iter().find(|property| evidence == property.failure())
+    }
+
+    /// Removes from a fault of a plan what the user has set, because the fault would replace it for the whole run.
+    fn keep_own_network(&self, change: &mut LinkChange) {
+        let is_set = |key: &str| self.overrides.iter().any(|set| set.starts_with(&format!("network.{key}")));
+        if is_set("loss") {
+            (change.loss, change.corruption) = (None, None);
+        }
+        if is_set("duplication") {
+            (change.duplication, change.replay) = (None, None);
+        }
+        if is_set("latency") {
+            (change.latency, change.straggle) = (None, None);
+        }
+    }
+}
+
+type Prepare = dyn Fn(Scenario, Focus) -> Result<Box<dyn Runnable>, ScenarioError> + Send + Sync;
+
+/// A test that is ready to run.
+#[derive(Clone)]
+pub(crate) struct Subject {
+    pub setup: Setup,
+    pub seen: Arc<Seen>,
+    /// Connects a scenario to the actor and to the selected properties.
+    pub prepare: Arc<Prepare>,
+}
+
+impl Subject {
+    /// Checks all options, and prepares the scenario of a sweep.
+    pub fn checked(&self) -> Result<Box<dyn Runnable>, Box<Failure>> {
+        self.setup.check().map_err(|why| Failure::because(FailureKind::Invalid, why))?;
+        let plan = self.setup.plan.as_deref().unwrap_or("default");
+        self.setup.scenario(plan).and_then(|scenario| self.load(scenario)).map_err(|error| invalid(&error))
+    }
+
+    /// Prepares a scenario that has a plan, with all properties.
+    pub fn load(&self, scenario: Scenario) -> Result<Box<dyn Runnable>, ScenarioError> {
+        let own_faults = scenario.file.faults.len();
+        let ready = (self.prepare)(scenario, &|_| true)?;
+
+        let mut file = ready.scenario().file.clone();
+        for fault in &mut file.faults[own_faults..] {
+            if let Fault::Degrade(degrade) = fault {
+                self.setup.keep_own_network(&mut degrade.network);
+            }
+        }
+        if file == ready.scenario().file {
+            return Ok(ready);
+        }
+        file.faults.retain(|fault| !matches!(fault, Fault::Degrade(degrade) if degrade.network.is_empty()));
+        (self.prepare)(ready.scenario().with_file(file)?, &|_| true)
+    }
+
+    /// Fails if the runs have found nothing only because too little has happened in them.
+    pub fn require_substance(&self) -> Result<(), Box<Failure>> {
+        for (place, property) in self.setup.properties.iter().enumerate() {
+            if property.kind == Kind::Sometimes && !self.seen.has_held(place) {
+                let mut failure = Failure::because(FailureKind::Vacuous, property.failure());
+                failure.check = Some(property.name.clone());
+                return Err(failure);
+            }
+        }
+        if !self.seen.has_change() {
+            return Err(Failure::because(FailureKind::Vacuous, "no message, timer or request has changed any node"));
+        }
+        Ok(())
+    }
+}
+
+pub(crate) fn invalid(error: &ScenarioError) -> Box<Failure> {
+    // The user has written no file and no option, so an error names neither.
+    let sentences = error.problems.iter().map(|problem| problem.to_string().replace(" (after --set)", ""));
+    Failure::new(FailureKind::Invalid, sentences.collect())
+}
