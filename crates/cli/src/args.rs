@@ -3,10 +3,11 @@
 pub(crate) use chart::{ChartArgs, ClaimsArgs, ProfileArgs};
 pub(crate) use check::{CheckArgs, Consistency, Converted, DataType, Order};
 use clap::{Args, Parser, Subcommand, ValueEnum};
+pub(crate) use explore::ExploreArgs;
 pub(crate) use help::command;
 pub(crate) use scenario::{Changes, OneRun, Planted, ScenarioArgs, Settings};
 pub(crate) use search::{
-    BugsArgs, CauseArgs, ExploreArgs, HuntArgs, LintArgs, PerSeed, ReplayArgs, ShrinkArgs, SweepArgs, ViewArgs, Which,
+    BugsArgs, CauseArgs, HuntArgs, LintArgs, PerSeed, ReplayArgs, ShrinkArgs, SweepArgs, ViewArgs, Which,
 };
 use splitbrain_report::selection::Place;
 pub(crate) use spread::{JobFile, MergeArgs, Share, Spread};
@@ -14,6 +15,7 @@ use std::path::PathBuf;
 
 mod chart;
 mod check;
+mod explore;
 mod help;
 mod scenario;
 mod search;
@@ -76,7 +78,7 @@ pub(crate) enum Command {
     },
     /// Check scenarios and experiments without running them
     Validate(ValidateArgs),
-    /// Write a scenario to start from, or copy a built-in scenario, experiment or claim
+    /// Write a scenario or a crate to start from, or copy a built-in scenario, experiment or claim
     New(NewArgs),
     /// List protocols, faults, plans, facts, checks, bugs, metrics, scenarios or claims
     List(ListArgs),
@@ -290,6 +292,13 @@ pub(crate) struct NewArgs {
     /// Write a scenario for a Maelstrom program. The options of `splitbrain maelstrom` follow
     #[arg(long, value_name = "OPTION", num_args = 0.., allow_hyphen_values = true, conflicts_with = "protocol")]
     pub maelstrom: Option<Vec<String>>,
+    /// Write a Rust crate with a small protocol and its tests into this new folder
+    #[arg(long = "crate", value_name = "NAME")]
+    #[arg(conflicts_with_all = ["protocol", "experiment", "maelstrom", "out", "set", "plan", "Planted"])]
+    pub crate_folder: Option<String>,
+    /// With `--crate`: the splitbrain repository to depend on [default: the one that this program was built from]
+    #[arg(long, value_name = "FOLDER", requires = "crate_folder")]
+    pub source: Option<PathBuf>,
     #[command(flatten)]
     pub settings: Settings,
     /// Write to a new file instead of standard output

@@ -6,49 +6,43 @@ use crate::output::{Failure, print, print_json, say};
 use crate::progress::Progress;
 use crate::read;
 use crate::signals::{EXIT_CODE, listen};
+use crate::workers::threads;
 use crate::write::{NewFile, write_files};
 use splitbrain_core::spec::escape::joined;
 use splitbrain_engine::units::Size;
 use splitbrain_registry::{Entry, find};
-use splitbrain_report::explored::{counterexample, json, text};
+use splitbrain_report::explored::{counterexample, json_with, text_with};
 use splitbrain_report::scenario;
 use splitbrain_scenario::VerdictKind::Unmet;
-use splitbrain_search::explore::{Ended, Exploration, Limits};
+use splitbrain_search::explore::{Ended, Exploration, Explored, Limits, Options};
 use sysinfo::{MemoryRefreshKind, System};
 
 pub(crate) fn run(catalog: &Catalog, args: &ExploreArgs, quiet: bool) -> Result<u8, Failure> {
     let overrides: Vec<String> = args.planted.as_override().into_iter().chain(args.set.iter().cloned()).collect();
-    let scenario = read::scenario(catalog, &args.scenario, &overrides)?;
+    let scenario = read::scenario_of_size(catalog, &args.scenario, &overrides, |entry| entry.explored_size)?;
     let entry = find(catalog.entries, &scenario)?;
-    let memory = args.memory.unwrap_or_else(half_of_free);
-    let limits = Limits {
-        depth: args.depth,
-        states: usize::try_from(args.states).unwrap_or(usize::MAX),
-        memory: usize::try_from(memory.0).unwrap_or(usize::MAX),
-        crashes: args.crashes,
-        requests: args.requests,
-        constraint: args.constraint.clone(),
-        bag: args.bag,
-    };
+    let (limits, options) = (limits(args), options(args));
+
     let listening = listen();
     let mut progress = Progress::new(quiet);
     progress.say(&format!("{}: exploring", scenario.id));
-    let exploration = entry.explore(scenario.clone(), &limits).ok_or_else(|| cannot(catalog, entry))?;
+    let explored = entry.explore_with(scenario.clone(), &limits, &options).ok_or_else(|| cannot(catalog, entry))?;
     progress.clear();
     drop(listening);
 
-    let exploration = exploration?;
-    let (code, verdict) = verdict(&exploration, &limits);
+    let explored = explored?;
+    let (code, verdict) = verdict(&explored, &limits);
     if args.json {
-        let (mut json, (kind, reason)) = (json(&scenario, &exploration), verdict.split_once(": ").unwrap_or_default());
+        let mut json = json_with(&scenario, &explored, &options);
+        let (kind, reason) = verdict.split_once(": ").unwrap_or_default();
         json["verdict"] = if kind == "expectation not met" { serde_json::json!(Unmet) } else { kind.into() };
         json["reason"] = reason.into();
         print_json(&json)?;
     } else {
-        print(&text(&scenario, &exploration))?;
+        print(&text_with(&scenario, &explored, &options))?;
     }
     if let Some(path) = &args.out {
-        match counterexample(&scenario, &exploration) {
+        match counterexample(&scenario, &explored.exploration) {
             Some(found) => write_files(&[NewFile::data(path.clone(), &scenario::text(&found))])?,
             None => say(&format!("{} was not written, because there is no violation to replay", path.display())),
         }
@@ -59,6 +53,34 @@ pub(crate) fn run(catalog: &Catalog, args: &ExploreArgs, quiet: bool) -> Result<
     Ok(code)
 }
 
+fn limits(args: &ExploreArgs) -> Limits {
+    let memory = args.memory.unwrap_or_else(half_of_free);
+    Limits {
+        depth: args.depth,
+        states: usize::try_from(args.states).unwrap_or(usize::MAX),
+        memory: usize::try_from(memory.0).unwrap_or(usize::MAX),
+        crashes: args.crashes,
+        requests: args.requests,
+        constraint: args.constraint.clone(),
+        bag: args.bag,
+    }
+}
+
+fn options(args: &ExploreArgs) -> Options {
+    let mut options = Options::default();
+    options.jobs = threads(args.jobs);
+    options.symmetry = args.symmetry;
+    options.histories = args.histories;
+    options.crashes_in_steps = args.crashes_in_steps;
+    options.eventually = args.eventually;
+    options.fair_restarts = args.fair_restarts;
+    options.losses = args.losses.unwrap_or(0);
+    options.in_flight = args.in_flight;
+    options.skips_ignored = args.skip_ignored;
+    options.requests_at.clone_from(&args.requests_at);
+    options
+}
+
 fn cannot(catalog: &Catalog, entry: &Entry) -> Failure {
     let able: Vec<&str> =
         catalog.entries.iter().filter(|entry| entry.is_explorable()).map(|entry| entry.name).collect();
@@ -67,7 +89,7 @@ fn cannot(catalog: &Catalog, entry: &Entry) -> Failure {
 }
 
 /// Returns the exit code and the reason for it. The code is never 0 if a part of the search was skipped.
-fn verdict(exploration: &Exploration, limits: &Limits) -> (u8, String) {
+fn verdict(Explored { exploration, findings, .. }: &Explored, limits: &Limits) -> (u8, String) {
     let report = &exploration.report;
     match (&report.violation, &exploration.expects) {
         (Some(found), Some(expected)) if found.invariant == *expected => {
@@ -80,6 +102,9 @@ fn verdict(exploration: &Exploration, limits: &Limits) -> (u8, String) {
         return (1, format!("expectation not met: `{fact}` was reached, and `at-most` rules it out"));
     }
     let undecided = |what: &str| (4, format!("undecided: {what}; no violation was found before"));
+    if let (Ended::Exhausted, Some(why)) = (report.ended, &findings.undecided) {
+        return (4, format!("undecided: {why}"));
+    }
     match report.ended {
         Ended::Interrupted => (EXIT_CODE, "undecided: interrupted; no violation was found before".to_owned()),
         Ended::Depth => undecided("the search stopped at the --depth limit"),

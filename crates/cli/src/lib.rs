@@ -41,6 +41,7 @@ mod list_json;
 mod maelstrom;
 mod merge;
 mod new;
+mod new_crate;
 mod open;
 mod output;
 #[cfg(feature = "charts")]

@@ -17,6 +17,10 @@ use splitbrain_scenario::{Scenario, apply_override};
 use std::path::Path;
 
 pub(crate) fn run(catalog: &Catalog, args: &NewArgs) -> Result<u8, Failure> {
+    if let Some(folder) = &args.crate_folder {
+        return crate::new_crate::run(folder, args.source.as_deref());
+    }
+
     let entries = catalog.entries;
     let usual = entries.iter().find(|entry| entry.name == "raft").or(entries.first());
     let name = args.protocol.as_deref().or(usual.map(|entry| entry.name)).unwrap_or("raft");

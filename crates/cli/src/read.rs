@@ -4,6 +4,7 @@ use crate::advice::advice;
 use crate::catalog::Catalog;
 use serde_json::{Value, json};
 use splitbrain_experiment::{Claim, Experiment, ExperimentFile};
+use splitbrain_registry::Entry;
 use splitbrain_report::run::{program, quoted_path};
 use splitbrain_scenario::{Scenario, ScenarioError, SeedRange, Strict, bytes_of, json_of};
 use std::path::Path;
@@ -56,11 +57,21 @@ pub(crate) fn text(path: &Path) -> Result<String, String> {
 
 /// Reads a scenario as far as possible. The name of a protocol stands for a cluster with its default settings.
 pub(crate) fn scenario(catalog: &Catalog, name: &Path, overrides: &[String]) -> Result<Scenario, ScenarioError> {
+    scenario_of_size(catalog, name, overrides, |_| None)
+}
+
+/// Does the same as [`scenario`]. If the name is that of a protocol, `size` can replace its usual number of nodes.
+pub(crate) fn scenario_of_size(
+    catalog: &Catalog,
+    name: &Path,
+    overrides: &[String],
+    size: fn(&Entry) -> Option<u32>,
+) -> Result<Scenario, ScenarioError> {
     if let Some(stored) = catalog.stored(name) {
         return Scenario::parse_so_far(&stored.text, &stored.origin, overrides);
     }
     if let Some(entry) = catalog.protocol(name) {
-        let nodes = entry.sizes.first().copied().unwrap_or(3);
+        let nodes = size(entry).or(entry.sizes.first().copied()).unwrap_or(3);
         let about = format!("A cluster runs {} with its default settings", entry.name);
         let text = json!({ "about": about, "protocol": entry.name, "nodes": nodes });
         return Scenario::parse_so_far(&text.to_string(), entry.name, overrides);

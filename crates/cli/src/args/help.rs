@@ -21,6 +21,7 @@ const TASKS: [(&str, &[&str]); 6] = [
 const EXAMPLES: &[&str] = &[
     "new raft -o mine.json",
     "new raft/leader-crash -o mine.json",
+    "new --crate my-protocol",
     "validate mine.json",
     "validate raft/leader-crash --resolved",
     "list protocols",
@@ -38,7 +39,8 @@ const EXAMPLES: &[&str] = &[
     "merge results",
     "merge results --junit report.xml",
     "explore raft --set nodes=2",
-    "explore raft --set nodes=3 --bug vote-not-persisted -o failure.json",
+    "explore raft --symmetry --bug vote-not-persisted -o failure.json",
+    "explore two-phase-commit --requests 1 --eventually",
     "lint raft",
     "lint mine.json --seeds 0..3",
     "bugs paxos --starts 1",

@@ -1,6 +1,6 @@
 //! The arguments of the commands that search for failures.
 
-use crate::args::{Changes, OneRun, Planted, ScenarioArgs, Spread};
+use crate::args::{Changes, OneRun, ScenarioArgs, Spread};
 use clap::{Args, ValueEnum};
 use splitbrain_scenario::SeedRange;
 use std::path::PathBuf;
@@ -201,44 +201,6 @@ pub(crate) struct ShrinkArgs {
     /// Number of worker threads [default: one per core]
     #[arg(long, short, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=1024))]
     pub jobs: Option<u32>,
-    /// Print JSON instead of text
-    #[arg(long)]
-    pub json: bool,
-}
-
-#[derive(Debug, Args)]
-pub(crate) struct ExploreArgs {
-    /// Scenario file, built-in name, protocol, or - for standard input. Its faults, workload and times are ignored
-    pub scenario: PathBuf,
-    /// Override a value of the scenario with JSON or a plain string, such as `nodes=2` or `config.bugs=[]`
-    #[arg(long, value_name = "PATH=VALUE")]
-    pub set: Vec<String>,
-    #[command(flatten)]
-    pub planted: Planted,
-    /// Maximum number of steps in a schedule
-    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..))]
-    pub depth: Option<u32>,
-    /// Maximum number of distinct states
-    #[arg(long, value_name = "N", default_value_t = 2_000_000, value_parser = clap::value_parser!(u64).range(1..))]
-    pub states: u64,
-    /// Maximum amount of memory, such as 512MB or 4GiB [default: half of the free memory, or 1GB if that is unknown]
-    #[arg(long, value_name = "SIZE")]
-    pub memory: Option<splitbrain_engine::units::Size>,
-    /// Maximum number of crashes
-    #[arg(long, value_name = "N", default_value_t = 1, value_parser = clap::value_parser!(u32).range(..=1000))]
-    pub crashes: u32,
-    /// Number of client requests
-    #[arg(long, value_name = "N", default_value_t = 0, value_parser = clap::value_parser!(u32).range(..=1000))]
-    pub requests: u32,
-    /// Named state constraint, which limits the search [default: the protocol's first]
-    #[arg(long, alias = "horizon", value_name = "NAME")]
-    pub constraint: Option<String>,
-    /// Deliver each message at most once instead of any number of times
-    #[arg(long = "at-most-once", alias = "bag")]
-    pub bag: bool,
-    /// Write a scenario that replays the violation
-    #[arg(long, short, value_name = "FILE")]
-    pub out: Option<PathBuf>,
     /// Print JSON instead of text
     #[arg(long)]
     pub json: bool,
