@@ -14,12 +14,17 @@ mod own_family;
 use std::path::Path;
 use std::process::{Command, Output};
 
-/// Runs an example. `cargo test` has built it in a folder next to the program.
 fn example(name: &str, args: &[&str]) -> (i32, String, String) {
+    example_with_seed(name, args, "")
+}
+
+/// Runs an example. `cargo test` has built it in a folder next to the program.
+fn example_with_seed(name: &str, args: &[&str], seed: &str) -> (i32, String, String) {
     let folder = Path::new(env!("CARGO_BIN_EXE_splitbrain")).parent().expect("programs lie in a folder");
     let path = folder.join("examples").join(name).with_extension(std::env::consts::EXE_EXTENSION);
     let Output { status, stdout, stderr } = Command::new(&path)
         .args(args)
+        .env("SPLITBRAIN_SEED", seed)
         .output()
         .unwrap_or_else(|error| panic!("{}: {error}; `cargo test` builds it", path.display()));
     let text = |bytes| String::from_utf8(bytes).expect("output is UTF-8");
@@ -84,5 +89,30 @@ fn a_profile_works_for_a_protocol_and_a_family_of_the_user() {
         assert!(code == 0 && printed.contains("crashed nodes     at "), "{printed}{err}");
         let csv = std::fs::read_to_string(out.join("profile.csv")).unwrap();
         assert!(csv.contains(",crashes,0,availability,2,1,") && csv.contains(&format!("{name} run {protocol} --seed")));
+    }
+}
+
+#[test]
+fn the_first_program_of_the_guide_finds_its_mistake() {
+    let program = include_str!("../../examples/election.rs");
+    assert!(program.lines().count() <= 40);
+
+    let (code, _, report) = example("election", &[]);
+    assert!(code == 101 && report.contains("`one leader` is false"), "{report}");
+    let seed = report.split("SPLITBRAIN_SEED=").nth(1).unwrap().split(' ').next().unwrap();
+    let from_verdict = |text: &str| text[text.find("violated").unwrap()..].to_owned();
+    assert_eq!(from_verdict(&example_with_seed("election", &[], seed).2), from_verdict(&report));
+
+    // The variable also selects a seed beyond those of the test.
+    let others: Vec<_> = (5000..5020).map(|seed| example_with_seed("election", &[], &seed.to_string())).collect();
+    assert!(others.iter().any(|(_, _, report)| report.contains("SPLITBRAIN_SEED=50")), "{others:?}");
+    assert!(example_with_seed("election", &[], "x").2.contains("must be a whole number"));
+}
+
+#[test]
+fn the_other_actors_pass() {
+    for name in ["gossip", "register"] {
+        let (code, out, err) = example(name, &[]);
+        assert!(code == 0 && out.starts_with("100 seeds"), "{name}: {out}{err}");
     }
 }

@@ -10,7 +10,7 @@ fn commands_share_their_options() {
     let scenario = "run sweep hunt lint shrink trace view cause validate profile chart bugs";
     for (option, commands) in [
         ("-o, --out", "new run hunt explore shrink trace view profile chart claims".to_owned()),
-        ("-j, --jobs", "sweep hunt bugs shrink cause profile chart claims".to_owned()),
+        ("-j, --jobs", "sweep hunt explore bugs shrink cause profile chart claims".to_owned()),
         ("--json", format!("{} list explain explore replay claims check", scenario.replace(" view", ""))),
         ("--set", format!("{scenario} explore")),
         ("--bug", format!("{scenario} explore")),

@@ -168,12 +168,10 @@ fn what_a_scenario_expects_is_expected_of_a_search() {
 
 #[test]
 fn what_cannot_be_searched_names_what_can() {
-    let ran = splitbrain(&["explore", "scenarios/hash-table/happy-path.json"]);
+    let ran = splitbrain(&["explore", "scenarios/dynamo/happy-path.json"]);
     assert_eq!(ran.code, 2);
     assert!(
-        ran.err.contains(
-            "explore does not support hash-table (supported: ap-store, chain-replication, compare-and-swap-lock"
-        ),
+        ran.err.contains("the search has no clocks (supported: ap-store, chain-replication, compare-and-swap-lock"),
         "{}",
         ran.err
     );

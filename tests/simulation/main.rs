@@ -1,11 +1,13 @@
 //! Tests the engine, the protocols, their checks and the searches through the library.
 
+mod actors;
 mod bugs;
 mod charts;
 mod commit;
 mod common;
 mod determinism;
 mod explore;
+mod explore_options;
 mod faults;
 mod forged;
 mod golden;

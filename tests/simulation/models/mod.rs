@@ -6,6 +6,7 @@
 
 pub mod commit;
 pub mod puppet;
+pub mod register;
 pub mod sharded;
 pub mod toys;
 pub mod two_phase;

@@ -1,0 +1,143 @@
+//! Tests the options of `explore`: threads, symmetry, histories, crashes within steps, and `eventually`.
+
+use crate::{Ran, folder, splitbrain};
+use serde_json::{Value, json};
+
+fn explore(words: &str) -> Ran {
+    splitbrain(&[vec!["explore"], words.split(' ').collect()].concat())
+}
+
+/// Returns the report of a search that passes.
+#[track_caller]
+fn passes(words: &str) -> Value {
+    let ran = explore(&format!("{words} --json"));
+    assert_eq!(ran.code, 0, "{words}: {}{}", ran.out, ran.err);
+    ran.json()
+}
+
+/// Returns the violation of a search, after `run` has repeated it.
+#[track_caller]
+fn violation(name: &str, words: &str) -> Value {
+    let out = folder(&format!("exploring-{name}")).join("found.json");
+    let out = out.to_str().unwrap();
+    let ran = splitbrain(&[vec!["explore", "--json", "-o", out], words.split(' ').collect()].concat());
+    assert_eq!(ran.code, 1, "{words}: {}{}", ran.out, ran.err);
+
+    let again = splitbrain(&["run", out]);
+    assert!(again.code == 0 && again.value("verdict").starts_with("as expected"), "{}{}", again.out, again.err);
+    ran.json()["violation"].take()
+}
+
+#[test]
+fn the_report_is_the_same_for_any_number_of_jobs() {
+    for words in ["raft", "raft --symmetry", "raft --states 50000", "two-phase-commit --requests 1 --eventually"] {
+        let [one, two, many] = [1, 2, 7].map(|jobs| explore(&format!("{words} --jobs {jobs}")).out);
+        assert!(one.contains("distinct states") && one == two && one == many, "{one}{two}{many}");
+    }
+    assert_eq!(passes("raft")["states"], 109_432);
+}
+
+#[test]
+fn symmetry_finds_the_interchangeable_nodes() {
+    for (words, nodes, states) in [
+        ("raft", json!([["n1", "n2", "n3"]]), 18_299),
+        ("two-phase-commit --requests 1", json!([["n2", "n3"]]), 14_508),
+        ("paxos --requests 1 --requests-at n1", json!([["n2", "n3"]]), 1_892),
+    ] {
+        let report = passes(&format!("{words} --symmetry"));
+        assert_eq!((&report["interchangeable"], &report["states"]), (&nodes, &json!(states)), "{words}");
+    }
+    // The names of proposers break ties between their ballots.
+    let none = explore("paxos --requests 1 --symmetry --states 20000");
+    assert!(none.value("symmetry").starts_with("no two nodes are interchangeable"), "{}", none.out);
+}
+
+#[test]
+fn two_phase_commit_blocks_without_its_coordinator() {
+    let words = "two-phase-commit --requests 1 --eventually";
+    let found = violation("blocks", words);
+    assert_eq!((&found["check"], &found["evidence"]), (&json!("eventually"), &json!("s1 is in doubt about t1.1")));
+    assert!(found["prefix"].as_array().unwrap().contains(&json!("crash n1")), "{found}");
+    assert!(found["cycle"].as_array().unwrap().contains(&json!("fire n2 doubt(t1.1)")), "{found}");
+
+    passes(&format!("{words} --fair-restarts"));
+    passes(&format!("{words} --crashes 0 --losses 2"));
+    // A search that is cut short calls no state stuck.
+    for limit in ["--depth 3", "--depth 6", "--states 300"] {
+        assert_eq!(explore(&format!("{words} --crashes 0 {limit}")).code, 4, "{limit}");
+    }
+}
+
+#[test]
+fn a_schedule_stalls_only_if_nodes_wait_at_its_end() {
+    let out = folder("exploring-stall").join("found.json");
+    let out = out.to_str().unwrap();
+    splitbrain(&["explore", "two-phase-commit", "--requests", "1", "--eventually", "-o", out]);
+    let ran = splitbrain(&["run", out, "--set", r#"schedule=["crash n1"]"#]);
+    assert!(ran.code == 1 && ran.out.contains("expected a stall"), "{}{}", ran.out, ran.err);
+}
+
+#[test]
+fn paxos_commit_survives_the_crash_of_any_acceptor() {
+    let words = "replicated-commit --requests 1 --requests-at n1 --constraint one-takeover --eventually";
+    assert!(passes(&format!("{words} --set nodes=4"))["states_waiting"].as_u64().unwrap() > 1000);
+    // With one acceptor, it is two-phase commit.
+    let found = violation("one-acceptor", &format!("{words} --set nodes=2 --set config.acceptors=1"));
+    assert_eq!(found["check"], "eventually");
+}
+
+#[test]
+fn a_history_shows_what_no_invariant_does() {
+    let words =
+        "hash-table --requests 2 --requests-at n1,n2 --crashes 0 --constraint quorums --at-most-once --in-flight 1";
+    let weak = "--set config.reads=1 --set config.writes=1 --set config.allow_stale_reads=true";
+    passes(&format!("{words} {weak}"));
+    assert_eq!(violation("stale", &format!("{words} {weak} --histories"))["check"], "regular");
+    assert!(passes(&format!("{words} --histories"))["histories"]["regular"].as_u64().unwrap() > 0);
+
+    assert_eq!(explore("raft --histories").code, 5);
+}
+
+#[test]
+fn a_stale_read_is_not_linearizable() {
+    let words = "cp-store --requests 2 --crashes 0 --at-most-once --in-flight 1 --histories";
+    assert_eq!(violation("linearizable", &format!("{words} --bug any-replica-reads"))["check"], "linearizable");
+}
+
+#[test]
+fn crashes_within_steps_add_states() {
+    assert_eq!(passes("raft --crashes-in-steps")["states"], 141_538);
+    assert_eq!(passes("raft --crashes-in-steps --crashes 0"), passes("raft --crashes 0"));
+}
+
+#[test]
+fn the_ring_and_the_table_can_be_explored() {
+    for protocol in ["hash-ring", "hash-table"] {
+        passes(&format!("{protocol} --requests 1"));
+    }
+    assert_eq!(violation("ring", "hash-ring --requests 1 --bug no-wraparound")["check"], "total");
+    assert_eq!(explore("hash-ring").code, 5, "without requests, there is nothing to check");
+}
+
+#[test]
+fn figure_8_of_the_raft_paper_is_found() {
+    let bounds = "--constraint four-terms --crashes 0 --at-most-once --in-flight 1 --symmetry";
+    let words = format!("raft --bug old-term-committed-by-counting --set config.batch=1 {bounds}");
+    let found = violation("figure-8", &words);
+    assert_eq!(found["check"], "leader-completeness");
+    assert!(found["evidence"].as_str().unwrap().contains("lacks i1 of t1, which was committed in t3"), "{found}");
+}
+
+#[test]
+fn options_that_do_not_fit_get_their_cause() {
+    for (words, cause) in [
+        ("--eventually --symmetry", "cannot be used with"),
+        ("--fair-restarts", "--eventually"),
+        ("--skip-ignored", "--at-most-once"),
+        ("--in-flight 0", "1..=1000"),
+        ("--requests 1 --requests-at n9", "unknown node n9, expected n1 to n3"),
+    ] {
+        let ran = explore(&format!("raft {words}"));
+        assert!(ran.code == 2 && ran.err.contains(cause), "{words}: {}", ran.err);
+    }
+}
