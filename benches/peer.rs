@@ -13,7 +13,13 @@ pub fn build() -> PathBuf {
 
 /// Runs a program and returns the numbers that it prints.
 pub fn run(program: &Path, args: [u64; 2]) -> Vec<f64> {
-    let output = Command::new(program).args(args.map(|number| number.to_string())).output().expect("the peer runs");
+    numbers(Command::new(program).args(args.map(|number| number.to_string())))
+}
+
+/// Runs a command and returns the numbers that it prints.
+pub fn numbers(command: &mut Command) -> Vec<f64> {
+    let output = command.output().expect("the peer runs");
+    assert!(output.status.success(), "{command:?} has failed: {}", String::from_utf8_lossy(&output.stderr));
     let printed = String::from_utf8_lossy(&output.stdout);
     printed.split_whitespace().map(|word| word.parse().expect("a peer prints numbers")).collect()
 }

@@ -1,7 +1,10 @@
-//! Two-phase commit as in the TLA+ module TwoPhase (tlaplus/Examples), on stateright 0.31 with one thread, breadth
-//! first. `cargo bench --bench explore` searches the same model with splitbrain.
+//! Two-phase commit as in the TLA+ module TwoPhase (tlaplus/Examples), on stateright 0.31, breadth first.
+//! `cargo bench --bench explore` searches the same model with splitbrain.
 //!
-//! `two_phase_stateright MANAGERS 0` prints the number of distinct states and the seconds that the search took.
+//! `two_phase_stateright MANAGERS THREADS` prints the number of distinct states, the seconds and the peak memory.
+
+#[path = "../../../peak.rs"]
+mod peak;
 
 use stateright::{Checker, Model, Property};
 use std::collections::BTreeSet;
@@ -122,10 +125,10 @@ impl Model for TwoPhase {
 
 fn main() {
     let numbers: Vec<usize> = std::env::args().skip(1).map(|word| word.parse().expect("a number")).collect();
-    let [managers, _] = numbers[..] else { panic!("two_phase_stateright MANAGERS 0") };
+    let [managers, threads] = numbers[..] else { panic!("two_phase_stateright MANAGERS THREADS") };
     let begin = Instant::now();
-    let checker = TwoPhase { managers }.checker().threads(1).spawn_bfs().join();
+    let checker = TwoPhase { managers }.checker().threads(threads).spawn_bfs().join();
     let took = begin.elapsed().as_secs_f64();
     checker.assert_properties();
-    println!("{} {took}", checker.unique_state_count());
+    println!("{} {took} {}", checker.unique_state_count(), peak::peak_memory());
 }
