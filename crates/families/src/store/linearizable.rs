@@ -105,7 +105,7 @@ pub fn linearizable(history: &[StoreEvent]) -> OnStore {
     let parts = parts(history);
     let CheckedHistory { verdict, steps } = judge(&parts, Limits::BRIEF);
     let verdict = match verdict {
-        Verdict::Holds => Ok(()),
+        Verdict::Holds => reads_have_values(history),
         Verdict::Undecided(keys) => {
             let keys = keys.join(", ");
             Err(Failure::Undecided(format!("the checker could not decide whether the history is linearizable: {keys}")))
@@ -119,6 +119,19 @@ pub fn linearizable(history: &[StoreEvent]) -> OnStore {
         }
     };
     OnStore { verdict, keys: parts.len() as u64, steps }
+}
+
+/// A read with another kind of reply would fit into any order, so the search for an order leaves it out.
+fn reads_have_values(history: &[StoreEvent]) -> Result<(), Failure> {
+    for (place, Event { request, op, stage, .. }) in history.iter().enumerate() {
+        if let (Op::Get(_), Stage::Ok(reply @ (Reply::Written | Reply::Swapped(_)))) = (op, stage) {
+            return Err(Failure::Violated(
+                format!("{request}: `{op}` has returned {reply:?}, expected a value"),
+                place,
+            ));
+        }
+    }
+    Ok(())
 }
 
 pub(super) fn end_of(history: &[StoreEvent], invoked: usize) -> Option<usize> {
