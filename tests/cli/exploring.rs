@@ -111,6 +111,16 @@ fn crashes_within_steps_add_states() {
 }
 
 #[test]
+fn the_report_says_what_the_search_cannot_tell() {
+    let lazy = explore("two-phase-commit --requests 1 --bug vote-sent-first");
+    assert!(lazy.value("untested").starts_with("the loss of records"), "{}", lazy.out);
+    let timed = explore("three-phase-commit --requests 1");
+    assert!(timed.code == 1 && timed.err.contains("safe only if messages arrive in time"), "{}", timed.err);
+    let down = explore("hash-table --eventually");
+    assert!(down.code == 4 && down.out.contains("use `--fair-restarts`"), "{}", down.out);
+}
+
+#[test]
 fn the_ring_and_the_table_can_be_explored() {
     for protocol in ["hash-ring", "hash-table"] {
         passes(&format!("{protocol} --requests 1"));

@@ -41,6 +41,9 @@ pub(crate) fn run(catalog: &Catalog, args: &ExploreArgs, quiet: bool) -> Result<
     } else {
         print(&text_with(&scenario, &explored, &options))?;
     }
+    if code == 1 && entry.safe_only_in_time && explored.findings.report.violation.is_some() {
+        say(&format!("note: {} is safe only if messages arrive in time, and the search ignores time", entry.name));
+    }
     if let Some(path) = &args.out {
         match counterexample(&scenario, &explored.exploration) {
             Some(found) => write_files(&[NewFile::data(path.clone(), &scenario::text(&found))])?,

@@ -21,6 +21,9 @@ pub fn text_with(scenario: &Scenario, Explored { exploration, findings, .. }: &E
     if !findings.unresolved.is_empty() {
         lines.extend([String::new(), "the wait did not end after this schedule".to_owned()]);
         lines.extend(indented(&findings.unresolved));
+        if !options.fair_restarts && findings.unresolved.iter().any(|line| line.starts_with("crash")) {
+            lines.push("if the protocol needs its crashed nodes back, use `--fair-restarts`".to_owned());
+        }
     }
     joined(lines)
 }
@@ -69,6 +72,9 @@ fn about_options(findings: &Findings, options: &Options) -> Vec<String> {
     const WITH_FEWER_REQUESTS: &str = "nodes without requests may be: try `--requests-at n1`";
 
     let mut lines = Vec::new();
+    if findings.has_lazy_writes && findings.report.violation.is_none() {
+        lines.push("untested   the loss of records that nodes do not wait for; `hunt` tests that".to_owned());
+    }
     if let Some(most) = options.in_flight {
         lines.push(format!("network    at most {} in flight; the others are lost", count(most.into(), "message")));
     }
@@ -147,6 +153,7 @@ pub fn json(scenario: &Scenario, exploration: &Exploration) -> serde_json::Value
 /// Returns the content of [`text_with`] as JSON. Each option adds its own keys.
 pub fn json_with(scenario: &Scenario, explored: &Explored, options: &Options) -> serde_json::Value {
     let (mut json, findings) = (json(scenario, &explored.exploration), &explored.findings);
+    json["lazy_writes"] = findings.has_lazy_writes.into();
     if options.symmetry {
         json["interchangeable"] = serde_json::json!(findings.interchangeable);
     }

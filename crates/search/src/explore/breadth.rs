@@ -183,6 +183,7 @@ impl<'a> Breadth<'a> {
             violation: None,
         });
         findings.interchangeable = symmetry.groups().to_vec();
+        findings.has_lazy_writes = memory.has_lazy_writes;
         findings.checks_after_start = judge.tally.checks_after_start();
         findings.histories.clone_from(&judge.tally.histories);
         findings.undecided.clone_from(&judge.tally.undecided);

@@ -149,6 +149,8 @@ pub(super) struct Memory<'a> {
     pub runs: u64,
     /// Whether some handler had more combinations of choices than were tried.
     pub truncated: bool,
+    /// Whether some node has written a record without waiting for it.
+    pub has_lazy_writes: bool,
     /// The size of all choices in bytes.
     answers: usize,
 }
@@ -172,6 +174,7 @@ impl<'a> Memory<'a> {
             fresh: VecDeque::new(),
             runs: 0,
             truncated: false,
+            has_lazy_writes: false,
             answers: 0,
         }
     }
@@ -301,6 +304,7 @@ impl<'a> Memory<'a> {
 
     fn remember(&mut self, before: u32, event: Event, cut: Option<u32>, stepped: Successor, answers: &[u64]) {
         let node = self.status(before).id;
+        self.has_lazy_writes |= stepped.is_lazy;
         self.answers += size_of_val(answers);
         let local = self.local(stepped.local, stepped.within);
         let observations = stepped.observations.map_or(NOTHING, |observed| self.all_observations.number(observed));

@@ -30,7 +30,7 @@
 //!
 //! | modules | job |
 //! |---|---|
-//! | `step`, `typed`, `history` | run a handler or an oracle; only these are compiled for each protocol, behind `model` |
+//! | `step`, `typed`, `history` | run a handler or an oracle; compiled for each protocol, behind `model` |
 //! | `learner`, `memory`, `judge` | do so once for each step, on the calling thread, and remember the result |
 //! | `breadth`, `batch`, `chunk`, `successors` | the search itself, which shares the known steps among threads |
 //! | `symmetry`, `mirror`, `canonical` | find, verify and use the groups of interchangeable nodes |

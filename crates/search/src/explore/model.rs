@@ -103,4 +103,6 @@ pub(super) struct Successor {
     pub within: bool,
     /// The numbers of effects after which a crash would make a difference.
     pub cuts: Vec<u32>,
+    /// Whether the node has written a record without waiting for it.
+    pub is_lazy: bool,
 }

@@ -69,6 +69,8 @@ pub struct Findings {
     pub undecided: Option<String>,
     /// If `eventually` is undecided: a schedule after which the search found no way to end the wait.
     pub unresolved: Vec<String>,
+    /// Whether a node has written a record without waiting for it. The search makes it durable at once.
+    pub has_lazy_writes: bool,
     /// The number of checks of the family's invariants after all nodes had started.
     pub checks_after_start: u64,
     /// With `eventually`: the number of states in which running nodes wait.
@@ -86,6 +88,7 @@ impl Findings {
             cycle_start: None,
             undecided: None,
             unresolved: Vec::new(),
+            has_lazy_writes: false,
             checks_after_start: 0,
             waiting: 0,
             interchangeable: Vec::new(),

@@ -62,6 +62,8 @@ pub(super) struct Stepped<N: Explorable> {
     pub within: bool,
     /// The numbers of effects after which a crash would make a difference.
     pub cuts: Vec<u32>,
+    /// Whether the node has written a record without waiting for it.
+    pub is_lazy: bool,
 }
 
 /// Returns the result of a step in which the node panicked. Continues the panic if it comes from splitbrain itself. The
@@ -224,7 +226,7 @@ fn handle<N: Explorable>(local: &mut Local<N>, items: &Interner, event: Event, c
 
 impl<N: Explorable> Stepped<N> {
     fn of(local: Local<N>) -> Self {
-        Stepped { local, sent: Vec::new(), observed: Vec::new(), within: true, cuts: Vec::new() }
+        Stepped { local, sent: Vec::new(), observed: Vec::new(), within: true, cuts: Vec::new(), is_lazy: false }
     }
 
     /// Carries out `cut` effects and crashes. As in a run, the facts up to the next write survive, because they follow
@@ -253,7 +255,8 @@ impl<N: Explorable> Stepped<N> {
         let from = self.local.id;
         let local = &mut self.local;
         match effect {
-            Effect::Write { record, .. } => {
+            Effect::Write { record, barrier, .. } => {
+                self.is_lazy |= !barrier;
                 let observed = &mut self.observed;
                 N::facts_of(&record, &mut |fact| observed.push(Observation::Fact(fact)));
                 local.stable.apply(record);

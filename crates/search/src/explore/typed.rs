@@ -164,9 +164,9 @@ impl<N: Explorable> Model for Typed<'_, N> {
     }
 }
 
-fn successor<N: Explorable>(Stepped { local, sent, observed, within, cuts }: Stepped<N>) -> Successor {
+fn successor<N: Explorable>(Stepped { local, sent, observed, within, cuts, is_lazy }: Stepped<N>) -> Successor {
     let observations = (!observed.is_empty()).then(|| AnyValue::new(Observations { node: local.id, observed }));
-    Successor { local: AnyValue::new(local), sent, observations, within, cuts }
+    Successor { local: AnyValue::new(local), sent, observations, within, cuts, is_lazy }
 }
 
 /// Passes one observation to the check that it concerns.

@@ -1,31 +1,20 @@
-//! Checks `eventually`: under weak fairness, the running nodes never wait forever.
-//!
-//! A violation is a fair cycle of waiting states, or a waiting state in which nothing can happen. A state from which a
-//! fair step leads beyond the state constraint is neither.
-//!
-//! The absence of such a cycle is not enough. A protocol that is blocked but keeps raising a ballot has none, because
-//! it always reaches the constraint. So the wait must also be able to end from every state, within the constraint or
-//! beyond it. Otherwise the result is undecided.
-
-mod calm;
-mod components;
-mod cycle;
-mod graph;
+//! Looks for a fair cycle of waiting states, and then for a wait that does not end beyond the bound.
 
 use crate::explore::breadth::Breadth;
 use crate::explore::judge::Broken;
 use crate::explore::learner::Stop;
+use crate::explore::liveness::calm::{Calm, Ending, STEPS_MAX};
+use crate::explore::liveness::components::Components;
+use crate::explore::liveness::cycle;
+use crate::explore::liveness::graph::{Graph, Target, Waits, waits_for};
 use crate::explore::options::{EVENTUALLY, Findings};
 use crate::explore::path::schedule;
 use crate::explore::report::Ended;
-use calm::{Calm, Ending, STEPS_MAX};
-use components::Components;
-use graph::{Graph, Target, Waits, waits_for};
 
 /// The memory that the check needs for each state, in addition to the state itself.
-pub(super) const BYTES_PER_STATE: usize = 128;
+pub(in crate::explore) const BYTES_PER_STATE: usize = 128;
 
-pub(super) fn check(breadth: &mut Breadth, findings: &mut Findings) -> Result<(), Stop> {
+pub(in crate::explore) fn check(breadth: &mut Breadth, findings: &mut Findings) -> Result<(), Stop> {
     let mut graph = Graph::of(breadth)?;
     findings.waiting = graph.waiting.len();
     let components = Components::of(&mut graph, breadth.expanded)?;
