@@ -154,7 +154,8 @@ fn output_has_one_way_out() {
                 DRIVER,
             ],
         ),
-        ("fs::write", &[]),
+        // The name of a test's page depends on its content, so it replaces nothing else.
+        ("fs::write", &["crates/simple/src/page.rs"]),
         ("File::create", &[]),
         // Results that resume are appended to their files.
         (

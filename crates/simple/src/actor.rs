@@ -1,6 +1,7 @@
 //! The trait that a user implements, and the context of its handlers.
 
 use crate::host::{Host, TimerName, Wire};
+use crate::properties::{is_raised, raise};
 use splitbrain_core::node::{Context, Nanos, NodeId, NodeRng, Outcome, RequestId, Span};
 use splitbrain_families::store::{Op, Reply};
 use std::any::{Any, type_name};
@@ -109,6 +110,9 @@ impl<'a, A: Actor> Cx<'_, 'a, A> {
     /// gives up, and its operation may still take effect.
     #[track_caller]
     pub fn reply(&mut self, request: RequestId, reply: Reply) {
+        if let Reply::Value(_) = reply {
+            raise(&self.inner.config().rules.seen.read);
+        }
         self.inner.reply(request, Outcome::Done(reply));
     }
 
@@ -133,6 +137,11 @@ impl<'a, A: Actor> Cx<'_, 'a, A> {
     /// Returns a generator for the functions of the crate `rand` 0.10. The seed decides its numbers. The exhaustive
     /// search cannot try them all, so it ends as undecided.
     pub fn rng(&mut self) -> NodeRng<'_, 'a, Host<A>> {
+        let seen = &self.inner.config().rules.seen;
+        if is_raised(&seen.is_searching) {
+            raise(&seen.wants_rng);
+            panic!("the search ends here, because it cannot try all results of `rng`");
+        }
         self.inner.rng()
     }
 

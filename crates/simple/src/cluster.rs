@@ -47,7 +47,7 @@ impl<A: Actor> Cluster<A> {
     }
 
     /// Requires a condition at some moment after the faults of each run have healed, within the
-    /// [time limit](Cluster::time_limit).
+    /// [time limit](Cluster::time_limit). It need not stay true.
     ///
     /// In the exhaustive search, the cluster must not come to rest or run in a cycle while the condition stays false.
     /// Timers expire and crashed nodes restart in the end, and all messages but [a few](Cluster::max_losses) arrive.
@@ -64,8 +64,8 @@ impl<A: Actor> Cluster<A> {
     /// Adds clients that get and put keys through [`Actor::on_request`]. Their history must be linearizable, and each
     /// must complete an operation after the faults.
     ///
-    /// In the exhaustive search, each client makes one request at any node: the first one a put, the second one a get,
-    /// and so on.
+    /// In the exhaustive search, at least two clients make one request each, for the same key and at any node. The
+    /// first one puts, the second one gets, and so on.
     pub fn key_value_clients(mut self, clients: u32) -> Self {
         self.setup.traits.has_clients = true;
         self.set("workload.clients", &clients.to_string())
@@ -83,9 +83,9 @@ impl<A: Actor> Cluster<A> {
         self
     }
 
-    /// Leaves out all crashes, the plan of faults, and the losses in the search for `eventually`.
+    /// Leaves out all crashes, partitions, losses and duplicates. Messages can still overtake each other.
     pub fn no_faults(self) -> Self {
-        self.no_crashes().plan("calm").max_losses(0)
+        self.no_crashes().plan("calm").loss(0.0).duplication(0.0).max_losses(0)
     }
 }
 
@@ -109,8 +109,9 @@ impl<A: Actor> Cluster<A> {
         self.set("network.loss", &probability.to_string())
     }
 
-    /// Sets the probability that the network delivers a message twice.
-    pub fn duplication(self, probability: f64) -> Self {
+    /// Sets the probability that the network delivers a message twice. With 0, neither does the exhaustive search.
+    pub fn duplication(mut self, probability: f64) -> Self {
+        self.setup.bounds.at_most_once = probability == 0.0;
         self.set("network.duplication", &probability.to_string())
     }
 
@@ -186,7 +187,7 @@ impl<A: Actor> Cluster<A> {
         self
     }
 
-    /// Gives up as undecided at this number of distinct states. The default is no limit.
+    /// Gives up as undecided at this number of distinct states. The default is 1,000,000.
     pub fn max_states(mut self, states: usize) -> Self {
         self.setup.bounds.states = states;
         self

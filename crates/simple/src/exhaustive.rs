@@ -1,7 +1,7 @@
 //! The exhaustive search of a cluster of actors.
 
 use crate::host::Host;
-use crate::properties::{Focus, Kind, Property};
+use crate::properties::{Focus, Kind, Property, is_raised, raise};
 use crate::setup::{Bounds, Subject, invalid};
 use crate::show::{Shown, show};
 use crate::shrink::violated;
@@ -16,7 +16,10 @@ pub(crate) fn explore<A: Actor>(cluster: &Cluster<A>) -> Result<Passed, Box<Fail
     let clients = subject.checked()?.scenario().file.workload.clients;
     let Bounds { crashes, at_most_once, states, steps, memory, .. } = setup.bounds;
 
-    search_all(&subject, if setup.traits.has_clients { clients } else { 0 }, &|focus, asked, options| {
+    // A single client would only write.
+    let clients = if setup.traits.has_clients { clients.max(2) } else { 0 };
+    raise(&subject.seen.is_searching);
+    search_all(&subject, clients, &|focus, asked, options| {
         let search = Search::<Host<A>> {
             messages: if at_most_once { Messages::Bag } else { Messages::Set },
             crashes: if setup.traits.has_crashes { crashes } else { 0 },
@@ -66,14 +69,13 @@ fn search_all(subject: &Subject, clients: u32, search: Searcher) -> Result<Passe
     liveness.losses = setup.bounds.losses;
 
     // After a limit, another search may still find a failure, which says more.
-    let (mut passed, mut histories, mut limit) = (Passed::default(), 0, None);
+    let (mut passed, mut limit) = (Passed::default(), None);
     let mut asked = vec![0; clients as usize];
     loop {
         let findings = search(&|property| property.kind != Kind::Eventually, &asked, &safety);
         limit = limit.or(verdict(subject, &findings)?);
         passed.steps += findings.report.generated;
         passed.states += findings.report.distinct as u64;
-        histories += findings.histories.iter().map(|(_, checked)| checked).sum::<u64>();
 
         for Property { name, .. } in setup.properties.iter().filter(|property| property.kind == Kind::Eventually) {
             limit = limit.or(verdict(subject, &search(&|property| property.name == *name, &asked, &liveness))?);
@@ -87,36 +89,39 @@ fn search_all(subject: &Subject, clients: u32, search: Searcher) -> Result<Passe
     }
 
     subject.require_substance()?;
-    if clients > 0 && histories == 0 {
-        return Err(Failure::because(FailureKind::Vacuous, "no client has completed an operation"));
-    }
     Ok(passed)
 }
 
 /// Returns a violation as an error, and otherwise the reason why the search is undecided, if it is.
 fn verdict(subject: &Subject, findings: &Findings) -> Result<Option<Box<Failure>>, Box<Failure>> {
     let report = &findings.report;
+    if is_raised(&subject.seen.wants_rng) {
+        let why = "the search cannot try all results of `cx.rng()`: use `cx.choose(n)`, or sweep or hunt instead";
+        return Err(Failure::because(FailureKind::Undecided, why));
+    }
     if let Some(violation) = &report.violation {
         let is_step = |line: &&String| !line.starts_with("choose ");
         let cycle = findings.cycle_start.map(|start| violation.schedule[start..].iter().filter(is_step).count());
         return Err(replayed(subject, violation, cycle));
     }
     if !report.complete() {
-        return Ok(Some(undecided(report)));
+        return Ok(Some(undecided(report, subject.setup.bounds.at_most_once)));
     }
     Ok(findings.undecided.as_ref().map(|why| Failure::because(FailureKind::Undecided, why)))
 }
 
-fn undecided(report: &Report) -> Box<Failure> {
+fn undecided(report: &Report, at_most_once: bool) -> Box<Failure> {
     let limit = match report.ended {
         Ended::Depth => "`max_depth`: raise it, or add a `constraint`",
         Ended::States => "`max_states`: raise it, or add a `constraint`",
         Ended::Memory => "`max_memory`: raise it, or add a `constraint`",
-        Ended::Choices => "a step with too many random choices: use `choose` with a small bound instead of `rng`",
+        Ended::Choices => "a step with too many random choices: give `choose` a smaller bound",
         _ => "an interrupt",
     };
     let why = format!("the search has found no failure in {} states, but stopped at {limit}", report.distinct);
-    Failure::because(FailureKind::Undecided, why)
+    let repeats =
+        "without duplication, nodes that repeat their messages fill the network forever: try `duplication(0.1)`";
+    Failure::new(FailureKind::Undecided, [why].into_iter().chain(at_most_once.then(|| repeats.to_owned())).collect())
 }
 
 /// Plays the path to a violation in the engine, which records its steps.

@@ -67,9 +67,15 @@ impl<A> Default for Rules<A> {
 }
 
 /// What has happened in any run of a test. Runs only write to it, so they stay independent of each other.
+#[derive(Default)]
 pub(crate) struct Seen {
     /// Whether a message, a timer or a request has changed a node.
     change: AtomicBool,
+    /// Whether a node has answered a read.
+    pub read: AtomicBool,
+    /// Whether the exhaustive search is running, and whether a node has asked it for a generator.
+    pub is_searching: AtomicBool,
+    pub wants_rng: AtomicBool,
     /// For each property, whether it has held. Only `sometimes` uses this.
     held: Vec<AtomicBool>,
 }
@@ -77,7 +83,7 @@ pub(crate) struct Seen {
 impl Seen {
     pub fn new(properties: usize) -> Arc<Self> {
         let held = (0..properties).map(|_| AtomicBool::new(false)).collect();
-        Arc::new(Seen { change: AtomicBool::new(false), held })
+        Arc::new(Seen { held, ..Seen::default() })
     }
 
     pub fn note_change(&self) {
@@ -95,6 +101,10 @@ impl Seen {
     pub fn has_held(&self, place: usize) -> bool {
         self.held[place].load(Ordering::Relaxed)
     }
+}
+
+pub(crate) fn is_raised(flag: &AtomicBool) -> bool {
+    flag.load(Ordering::Relaxed)
 }
 
 /// Reads first, because a write in every step would make the cores compete for the cache line.

@@ -2,7 +2,7 @@
 
 use crate::family::OPERATIONS;
 use crate::outcome::SEED_VARIABLE;
-use crate::properties::raise;
+use crate::properties::{is_raised, raise};
 use crate::setup::{Subject, invalid};
 use crate::shrink::explain;
 use crate::{Failure, FailureKind, Passed};
@@ -132,10 +132,9 @@ impl Tally {
 
     fn require_substance(&self, subject: &Subject) -> Result<(), Box<Failure>> {
         subject.require_substance()?;
-        let is_set = |flag: &AtomicBool| flag.load(Ordering::Relaxed);
-        let why = if subject.setup.traits.has_clients && !is_set(&self.has_served) {
+        let why = if subject.setup.traits.has_clients && !is_raised(&self.has_served) {
             "no client has completed an operation before the faults ended"
-        } else if is_set(&self.has_faults) && !is_set(&self.has_effective_fault) {
+        } else if is_raised(&self.has_faults) && !is_raised(&self.has_effective_fault) {
             "no fault had an effect in any seed: choose another plan, or `no_faults`"
         } else {
             return Ok(());

@@ -1,7 +1,7 @@
 //! A test without its types: its options, their errors, and the scenario that they describe.
 
 use crate::host::Traits;
-use crate::properties::{Focus, Kind, Property, Seen};
+use crate::properties::{Focus, Kind, Property, Seen, is_raised};
 use crate::{Failure, FailureKind};
 use serde_json::json;
 use splitbrain_core::node::{Nanos, Span};
@@ -60,7 +60,7 @@ impl Setup {
                 losses: 1,
                 at_most_once: false,
                 symmetry: false,
-                states: usize::MAX,
+                states: 1_000_000,
                 steps: u32::MAX,
                 memory: 1 << 30,
             },
@@ -96,6 +96,8 @@ impl Setup {
     /// Returns the scenario with a plan of faults.
     pub fn scenario(&self, plan: &str) -> Result<Scenario, ScenarioError> {
         let timeout = self.traits.base_timeout;
+        // Tests are often built without optimisation. A storm of messages must still end within seconds.
+        let events = 100_000 * u64::from(self.nodes.max(3));
         let file = json!({
             "about": format!("{} nodes", self.nodes),
             "protocol": "actors",
@@ -105,7 +107,7 @@ impl Setup {
             // Few keys make clients meet, and pauses spread their operations over the faults.
             "workload": { "keys": 2, "think": Span::new(Nanos::ZERO, timeout), "operations": 1_000_000 },
             // The time limit begins as soon as the faults end.
-            "run": { "for": timeout.max(Nanos(1)) * 100, "after_faults": Nanos::ZERO },
+            "run": { "for": timeout.max(Nanos(1)) * 100, "after_faults": Nanos::ZERO, "events": events },
         });
         // A hunt draws the size of the cluster unless an override sets it. Closures may depend on it.
         let overrides = [&[format!("nodes={}", self.nodes)], &self.overrides[..]].concat();
@@ -178,10 +180,14 @@ impl Subject {
                 return Err(failure);
             }
         }
-        if !self.seen.has_change() {
-            return Err(Failure::because(FailureKind::Vacuous, "no message, timer or request has changed any node"));
-        }
-        Ok(())
+        let why = if !self.seen.has_change() {
+            "no message, timer or request has changed any node; in a search, a `constraint` can prevent that"
+        } else if self.setup.traits.has_clients && !is_raised(&self.seen.read) {
+            "no node has answered a `Get`, so the history shows nothing"
+        } else {
+            return Ok(());
+        };
+        Err(Failure::because(FailureKind::Vacuous, why))
     }
 }
 

@@ -26,7 +26,9 @@ static NEVER_INTERRUPTED: AtomicBool = AtomicBool::new(false);
 pub(crate) fn explain(subject: &Subject, ready: &dyn Runnable, seed: u64, finished: &Finished) -> Box<Failure> {
     let mut failure = describe(&subject.setup, finished);
     failure.seed = Some(seed);
-    if !matches!(failure.kind, FailureKind::Violated | FailureKind::Stalled) {
+    // A loop in which no time passes has countless steps, and its evidence already names them.
+    let is_loop = failure.check.as_deref() == Some("time-advances");
+    if is_loop || !matches!(failure.kind, FailureKind::Violated | FailureKind::Stalled) {
         return failure;
     }
 

@@ -1,5 +1,6 @@
 //! Tests clusters of actors: one trait, and closures as checks.
 
+mod counter;
 mod election;
 mod liveness;
 mod register;

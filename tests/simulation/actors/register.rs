@@ -10,6 +10,8 @@ enum Mistake {
     ReadsAnywhere,
     Forgets,
     NeverAnswers,
+    NeverReads,
+    ReadsNoValue,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
@@ -35,6 +37,8 @@ impl Actor for Register {
                 }
                 cx.reply(request, Reply::Written);
             }
+            _ if mistake == Mistake::NeverReads => {}
+            _ if mistake == Mistake::ReadsNoValue => cx.reply(request, Reply::Written),
             _ => cx.reply(request, Reply::Value(self.0.get(&op.key()).cloned().unwrap_or_default())),
         }
     }
@@ -54,7 +58,7 @@ fn a_correct_register_passes() {
 
 #[test]
 fn stale_reads_and_lost_writes_are_not_linearizable() {
-    for cluster in [Mistake::ReadsAnywhere, Mistake::Forgets].map(cluster) {
+    for cluster in [Mistake::ReadsAnywhere, Mistake::Forgets, Mistake::ReadsNoValue].map(cluster) {
         for result in [cluster.try_hunt(), cluster.try_explore()] {
             let found = failure(result, FailureKind::Violated, Some("linearizable"));
             assert!(found.steps.len() < 30, "{found}");
@@ -66,4 +70,10 @@ fn stale_reads_and_lost_writes_are_not_linearizable() {
 fn a_register_that_never_answers_does_not_pass() {
     failure(cluster(Mistake::NeverAnswers).try_sweep(), FailureKind::Stalled, None);
     failure(cluster(Mistake::NeverAnswers).try_explore(), FailureKind::Vacuous, None);
+    failure(cluster(Mistake::NeverReads).try_explore(), FailureKind::Vacuous, None);
+}
+
+#[test]
+fn the_search_reads_even_with_one_client() {
+    failure(cluster(Mistake::Forgets).key_value_clients(1).try_explore(), FailureKind::Violated, Some("linearizable"));
 }
