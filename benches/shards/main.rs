@@ -1,5 +1,5 @@
 //! Measures what recording results costs, and the time and the memory of large merges. Runs the program itself, on
-//! Linux: `cargo bench --profile release --bench shards`. It needs 3 GB of disk for some minutes.
+//! Linux: `cargo bench --bench shards`. It needs 3 GB of disk for some minutes.
 
 #![allow(clippy::disallowed_types, clippy::disallowed_methods, reason = "a benchmark reads the wall clock")]
 
