@@ -122,6 +122,11 @@ function textOf(value) {
   return typeof value === "object" ? JSON.stringify(value) : String(value);
 }
 
+/** Returns a state as an object with fields. A node may also describe itself with a single text or number. */
+function withFields(view) {
+  return view === null || view === undefined || typeof view === "object" ? view : { state: view };
+}
+
 /**
  * Shows the state of every node, one column for each. `others` contains the states in the other run, if there is one.
  * Without it, the user can compare all nodes with `base`.
@@ -129,8 +134,8 @@ function textOf(value) {
 function showStates(run, at, [base, setBase], others) {
   byId("state-section").hidden = run.nodes === 0;
   const nodes = Array.from({ length: run.nodes }, (_, place) => place + 1).slice(0, 15);
-  const views = nodes.map((node) => run.stateAfter(node, at));
-  const before = nodes.map((node) => (at > 0 ? run.stateAfter(node, at - 1) : null));
+  const views = nodes.map((node) => withFields(run.stateAfter(node, at)));
+  const before = nodes.map((node) => (at > 0 ? withFields(run.stateAfter(node, at - 1)) : null));
   const fields = [...new Set(views.flatMap((view) => Object.keys(view ?? {})))];
   const head = element("tr");
   head.append(element("th"), ...nodes.map((node) => {
@@ -143,7 +148,7 @@ function showStates(run, at, [base, setBase], others) {
     row.append(element("th", field.replaceAll("_", " ")), ...views.map((view, place) => {
       const text = view === null ? "down" : textOf(view?.[field]);
       const isChanged = view && text !== textOf(before[place]?.[field]);
-      const compared = others && base === 0 ? others[place] : views[base - 1];
+      const compared = others && base === 0 ? withFields(others[place]) : views[base - 1];
       const differs = (others || base > 0) && text !== (compared === null ? "down" : textOf(compared?.[field]));
       return element("td", text, [isChanged ? "changed" : "", differs ? "differs" : ""].join(" ").trim());
     }));
