@@ -1,13 +1,17 @@
-//! A hash table that cannot be iterated, so its order can decide nothing.
+//! A hash table that does not show its order, so the order can decide nothing.
 
+use super::CompactSort;
+use super::places::{Places, hash_of};
 use crate::node::Digest;
-use hashbrown::HashTable;
 use std::borrow::Borrow;
 use std::fmt;
-use std::hash::Hash;
+use std::hash::{Hash, Hasher};
 use std::ops::Index;
 
 /// A map that only finds values by their keys. Its methods are those of the standard maps.
+///
+/// Maps with the same entries are equal and have the same hash, so an oracle can contain one. A message, a record or a
+/// fact must not, because its hash is part of the digest.
 #[derive(Clone)]
 pub struct Lookup<K, V> {
     entries: Vec<(K, V)>,
@@ -32,6 +36,25 @@ impl<K, V> Lookup<K, V> {
     pub fn is_empty(&self) -> bool {
         self.entries.is_empty()
     }
+
+    /// Returns the entries in the order of their keys. This sorts them, so use it only in rare steps.
+    pub fn sorted(&self) -> Vec<(&K, &V)>
+    where
+        K: Ord,
+    {
+        self.sorted_where(|_, _| true)
+    }
+
+    /// Does the same for the entries that `wanted` accepts.
+    pub fn sorted_where(&self, wanted: impl Fn(&K, &V) -> bool) -> Vec<(&K, &V)>
+    where
+        K: Ord,
+    {
+        let all = self.entries.iter().map(|(key, value)| (key, value));
+        let mut entries: Vec<(&K, &V)> = all.filter(|(key, value)| wanted(key, value)).collect();
+        entries.compact_sort_by_key(|(key, _)| *key);
+        entries
+    }
 }
 
 impl<K: Eq + Hash, V> Lookup<K, V> {
@@ -40,13 +63,13 @@ impl<K: Eq + Hash, V> Lookup<K, V> {
     where
         K: Borrow<Q>,
     {
-        let hash = Digest::fingerprint(key);
-        self.places.find(hash, &|place| self.entries[place].0.borrow() == key).ok_or(hash)
+        let hash = hash_of(key);
+        self.places.find(hash, |place| self.entries[place].0.borrow() == key).ok_or(hash)
     }
 
     fn push(&mut self, hash: u64, key: K, value: V) -> usize {
         let place = self.entries.len();
-        self.places.insert(hash, place);
+        self.places.push(hash, place);
         self.entries.push((key, value));
         place
     }
@@ -80,6 +103,18 @@ impl<K: Eq + Hash, V> Lookup<K, V> {
         }
     }
 
+    pub fn remove(&mut self, key: &K) -> Option<V> {
+        let place = self.find(key).ok()?;
+        let last = self.entries.len() - 1;
+        self.places.swap_remove((hash_of(key), place), (hash_of(&self.entries[last].0), last));
+        Some(self.entries.swap_remove(place).1)
+    }
+
+    /// Keeps the entries for which `keep` is true.
+    pub fn retain(&mut self, keep: impl Fn(&K, &V) -> bool) {
+        *self = std::mem::take(&mut self.entries).into_iter().filter(|(key, value)| keep(key, value)).collect();
+    }
+
     pub fn entry(&mut self, key: K) -> Entry<'_, K, V> {
         Entry { map: self, key }
     }
@@ -107,6 +142,21 @@ impl<'m, K: Eq + Hash, V> Entry<'m, K, V> {
 impl<K, V> Default for Lookup<K, V> {
     fn default() -> Self {
         Self::new()
+    }
+}
+
+impl<K: Eq + Hash, V: PartialEq> PartialEq for Lookup<K, V> {
+    fn eq(&self, other: &Self) -> bool {
+        self.len() == other.len() && self.entries.iter().all(|(key, value)| other.get(key) == Some(value))
+    }
+}
+
+impl<K: Eq + Hash, V: Eq> Eq for Lookup<K, V> {}
+
+impl<K: Hash, V: Hash> Hash for Lookup<K, V> {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        // A sum does not depend on the order.
+        state.write_u64(self.entries.iter().fold(0, |sum, entry| sum.wrapping_add(Digest::fingerprint(entry))));
     }
 }
 
@@ -140,20 +190,6 @@ impl<Q: Eq + Hash + ?Sized, K: Eq + Hash + Borrow<Q>, V> Index<&Q> for Lookup<K,
     }
 }
 
-/// The places of entries, with their hashes. All types of maps share this code.
-#[derive(Clone, Default)]
-struct Places(HashTable<(u64, usize)>);
-
-impl Places {
-    fn find(&self, hash: u64, has_key: &dyn Fn(usize) -> bool) -> Option<usize> {
-        self.0.find(hash, |(other, place)| *other == hash && has_key(*place)).map(|(_, place)| *place)
-    }
-
-    fn insert(&mut self, hash: u64, place: usize) {
-        self.0.insert_unique(hash, (hash, place), |(hash, _)| *hash);
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -163,14 +199,28 @@ mod tests {
     #[test]
     fn it_answers_like_a_b_tree() {
         let (mut lookup, mut tree) = (Lookup::new(), BTreeMap::new());
-        for step in 0..3000 {
+        for step in 0..30_000 {
             let key = (mix(step) % 500).to_string();
-            match step % 3 {
+            match step % 4 {
                 0 => assert_eq!(lookup.insert(key.clone(), step), tree.insert(key, step)),
                 1 => assert_eq!(lookup.entry(key.clone()).or_insert(step), tree.entry(key).or_insert(step)),
+                2 => assert_eq!(lookup.remove(&key), tree.remove(&key)),
                 _ => assert_eq!(lookup.get(key.as_str()), tree.get(key.as_str())),
             }
             assert_eq!(lookup.len(), tree.len());
+        }
+
+        lookup.retain(|_, step| step % 8 == 0);
+        tree.retain(|_, step| *step % 8 == 0);
+        assert!(!tree.is_empty() && lookup.sorted().into_iter().eq(&tree));
+    }
+
+    #[test]
+    fn only_the_entries_make_maps_differ() {
+        let map = |entries: &[(u32, u32)]| entries.iter().copied().collect::<Lookup<_, _>>();
+        let first = map(&[(1, 10), (2, 20)]);
+        for (other, is_same) in [(&[(2, 20), (1, 10)][..], true), (&[(1, 20), (2, 10)], false), (&[(1, 10)], false)] {
+            assert_eq!((map(other) == first, Digest::of(&map(other)) == Digest::of(&first)), (is_same, is_same));
         }
     }
 }

@@ -97,7 +97,7 @@ impl<N: Node> StepEnv<'_, N> {
     #[track_caller]
     fn grow(&mut self) {
         assert!(self.effects.len() < EFFECTS_MAX, "{} asks for more than {EFFECTS_MAX} effects in one step", self.id);
-        self.effects.reserve(1);
+        self.effects.reserve(8);
     }
 }
 

@@ -1,6 +1,7 @@
 //! The smallest family: a client says a word and gets it back. It shows the parts of a family.
 
-use crate::node::{ClientId, Family, NodeId, Outcome, RequestId, SortedMap, Stream};
+use crate::compact::Lookup;
+use crate::node::{ClientId, Family, NodeId, Outcome, RequestId, Stream};
 use crate::spec::family::{FactRoles, FactShape, FamilySpec, Generator, Invariant, Leadership, facts};
 use crate::spec::oracle::{CheckResults, Observed, Oracle};
 use serde::Serialize;
@@ -77,12 +78,12 @@ impl FamilySpec for Echo {
 /// Remembers the word of each request.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct EchoOracle {
-    said: SortedMap<RequestId, u64>,
+    said: Lookup<RequestId, u64>,
 }
 
 impl Oracle<Echo> for EchoOracle {
     fn new(_nodes: u32) -> Self {
-        EchoOracle { said: SortedMap::new() }
+        EchoOracle { said: Lookup::new() }
     }
 
     fn observe(&mut self, seen: &Observed<Echo>, results: &mut CheckResults) {

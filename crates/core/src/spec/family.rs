@@ -2,7 +2,7 @@
 
 use crate::node::{ClientId, Family, NodeId, Stream};
 use crate::spec::history::History;
-use crate::spec::history_check::HistoryCheck;
+use crate::spec::history_check::{Checked, HistoryCheck};
 use crate::spec::measure::Measure;
 use crate::spec::oracle::Oracle;
 use serde::Serialize;
@@ -186,6 +186,11 @@ pub trait FamilySpec: Family<Fact: Serialize, Op: Display, Reply: Serialize + Di
 
     /// The checks of everything that the clients have seen. They run once, at the end of a run.
     const HISTORY_CHECKS: &'static [HistoryCheck<Self>] = &[];
+    /// Returns a function that runs the check at an index of [`FamilySpec::HISTORY_CHECKS`]. Its calls can share work.
+    #[doc(hidden)]
+    fn history_checker(history: &History<Self>) -> impl FnMut(usize) -> Checked {
+        |place| (Self::HISTORY_CHECKS[place].check)(history)
+    }
     /// The numbers that charts can measure only in this family.
     const MEASURES: &'static [Measure<Self>] = &[];
     /// The names of the measures that also see the read-back, because they ask what is left at the end.

@@ -179,6 +179,8 @@ pub struct CheckResults {
     /// The first violation: the index of the invariant, and a sentence of evidence.
     pub violated: Option<(usize, String)>,
     time: Option<Time>,
+    /// The results for [`CheckResults::nested`], which are too expensive to create for each event.
+    nested: Option<Box<CheckResults>>,
 }
 
 impl CheckResults {
@@ -189,7 +191,20 @@ impl CheckResults {
             enabled: !except.iter().any(|left_out| left_out == name),
             checked: 0,
         };
-        CheckResults { counters: table.iter().map(counter).collect(), violated: None, time: None }
+        CheckResults { counters: table.iter().map(counter).collect(), violated: None, time: None, nested: None }
+    }
+
+    /// Runs the checks of another family inside an oracle, without counting them. Returns the first violation: the
+    /// index of its invariant in `table`, and the evidence.
+    #[doc(hidden)]
+    #[inline]
+    pub fn nested(&mut self, table: &[Invariant], check: impl FnOnce(&mut Self)) -> Option<(usize, String)> {
+        let nested = self.nested.get_or_insert_default();
+        if nested.counters.len() != table.len() {
+            **nested = CheckResults::new(table, &[]);
+        }
+        check(nested);
+        nested.violated.take()
     }
 
     /// Returns the time of the current event, if the family sets

@@ -1,0 +1,42 @@
+//! A hash set that does not show its order.
+
+use super::Lookup;
+use std::hash::Hash;
+
+/// A set that only says whether it has an element. The limits of [`Lookup`] apply.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct LookupSet<T: Eq + Hash>(Lookup<T, ()>);
+
+impl<T: Eq + Hash> LookupSet<T> {
+    pub fn new() -> Self {
+        LookupSet(Lookup::new())
+    }
+
+    pub fn contains(&self, element: &T) -> bool {
+        self.0.contains_key(element)
+    }
+
+    /// Adds an element. Returns whether it is new.
+    pub fn insert(&mut self, element: T) -> bool {
+        self.0.insert(element, ()).is_none()
+    }
+
+    /// Removes an element. Returns whether the set had it.
+    pub fn remove(&mut self, element: &T) -> bool {
+        self.0.remove(element).is_some()
+    }
+}
+
+impl<T: Eq + Hash> Default for LookupSet<T> {
+    fn default() -> Self {
+        Self::new()
+    }
+}
+
+impl<T: Eq + Hash> Extend<T> for LookupSet<T> {
+    fn extend<I: IntoIterator<Item = T>>(&mut self, elements: I) {
+        for element in elements {
+            self.insert(element);
+        }
+    }
+}
