@@ -130,7 +130,7 @@ pub struct AnyHistory {
 
 /// The part of [`AnyHistory`] that needs the types of the family.
 pub(crate) trait FamilyHistory: Any {
-    fn check(&self, place: usize) -> Checked;
+    fn checker(&self) -> Box<dyn FnMut(usize) -> Checked + '_>;
     fn sample(&self, place: usize, events: usize, arguments: &Arguments) -> Sample;
     fn counted(&self, config: Option<&serde_json::Value>) -> Vec<(&'static str, u64)>;
     fn json_line(&self, event: usize) -> String;
@@ -147,9 +147,9 @@ impl AnyHistory {
         self.workload = self.workload.min(events);
     }
 
-    /// Runs the check at this index of [`FamilySpec::HISTORY_CHECKS`].
-    pub fn check(&self, place: usize) -> Checked {
-        self.values.check(place)
+    /// Returns a function that runs the check at an index of [`FamilySpec::HISTORY_CHECKS`].
+    pub fn checker(&self) -> Box<dyn FnMut(usize) -> Checked + '_> {
+        self.values.checker()
     }
 
     /// Takes a sample of the measure at this index of [`FamilySpec::MEASURES`].

@@ -19,6 +19,14 @@ pub(crate) struct MessageId(pub u32);
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct TimerId(pub u32);
 
+/// A timer that a node sets.
+#[derive(Clone, Copy)]
+pub(crate) struct Timer<'t> {
+    pub node: NodeId,
+    pub id: TimerId,
+    pub name: &'t dyn Debug,
+}
+
 /// A message on its way.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Envelope {
@@ -65,6 +73,8 @@ pub(crate) trait Nodes {
     /// Returns how often planted bugs have acted so far.
     fn bugs_acted(&self) -> u64;
 
+    /// Returns a timer of a node, or `None` if the node has set fewer timers.
+    fn timer(&self, id: NodeId, timer: TimerId) -> Option<&dyn Debug>;
     fn message(&self, message: MessageId) -> &dyn AnyMessage;
     /// Drops one copy of a message that cannot arrive.
     fn discard(&mut self, message: MessageId);

@@ -3,11 +3,14 @@
 //! Each timer has its own random stream and at most one event in the event queue. If the timer has been set to a later
 //! time when its event is due, the event moves to that time. An election timeout that every heartbeat resets therefore
 //! costs one event per timeout instead of one per heartbeat.
+//!
+//! Many protocols have a timer for each request, with a fixed length. So a stream is created only when it is needed.
 
 use crate::cluster::clocks::{Clock, NEVER};
-use crate::cluster::nodes::TimerId;
+use crate::cluster::nodes::{Timer, TimerId};
 use crate::run::queue::Key;
-use splitbrain_core::node::{Digest, Nanos, NodeId, Purpose, Span, Stream};
+use splitbrain_core::node::{Digest, Nanos, NodeId, Purpose, Span, Stream, within};
+use std::fmt::Debug;
 use std::hash::Hasher;
 
 /// The timers of one node.
@@ -16,11 +19,38 @@ pub(crate) struct Timers {
     named: Vec<Named>,
 }
 
+/// The source of the streams of all timers.
+#[derive(Debug)]
+pub(crate) struct TimerSeed {
+    pub seed: u64,
+    /// The changes of all draws so far.
+    pub salts: Vec<u64>,
+}
+
+impl TimerSeed {
+    /// Returns the current stream of a timer that was added after `born` changes.
+    #[cold]
+    fn stream(&self, node: NodeId, name: &dyn Debug, born: usize) -> Stream {
+        // The key of the stream is the timer's name, so a new timer changes no other stream.
+        let mut entity = Digest::default();
+        entity.write_u64(node.index() as u64);
+        entity.write(format!("{name:?}").as_bytes());
+
+        let (earlier, later) = self.salts.split_at(born);
+        let seed = earlier.iter().fold(self.seed, |seed, salt| seed ^ salt);
+        let mut stream = Stream::new(seed, Purpose::Timer, entity.finish() >> 2);
+        later.iter().for_each(|salt| stream.rekey(*salt));
+        stream
+    }
+}
+
 #[derive(Debug)]
 struct Named {
-    /// The `Debug` text of the timer.
-    name: String,
-    stream: Stream,
+    stream: Option<Stream>,
+    /// How often the timer has been set. Each time uses up one word of the stream, even for a fixed length.
+    times: u64,
+    /// The number of [`TimerSeed::salts`] when the timer was added.
+    born: usize,
     /// `None` while the timer is not set.
     due: Option<Due>,
     /// The timer's event in the queue, which is never later than `due`.
@@ -50,45 +80,36 @@ pub enum Popped {
 
 impl Timers {
     /// Adds a timer, which gets the next number.
-    pub fn add(&mut self, seed: u64, node: NodeId, name: String) {
-        // The key of the stream is the timer's name, so a new timer changes no other stream.
-        let mut entity = Digest::default();
-        entity.write_u64(node.index() as u64);
-        entity.write(name.as_bytes());
-        let stream = Stream::new(seed, Purpose::Timer, entity.finish() >> 2);
-        self.named.push(Named { name, stream, due: None, queued: None });
+    pub fn add(&mut self, seed: &TimerSeed) {
+        self.named.push(Named { stream: None, times: 0, born: seed.salts.len(), due: None, queued: None });
     }
 
-    pub fn name(&self, timer: TimerId) -> &str {
-        &self.named[timer.0 as usize].name
-    }
-
-    pub fn find(&self, name: &str) -> Option<TimerId> {
-        self.named.iter().position(|timer| timer.name == name).map(|place| TimerId(place as u32))
-    }
-
-    /// Changes the lengths of all timers that are set from now on.
-    pub fn rekey(&mut self, salt: u64) {
-        self.named.iter_mut().for_each(|named| named.stream.rekey(salt));
+    /// Forgets all streams, because the seed has a new salt.
+    pub fn rekey(&mut self) {
+        self.named.iter_mut().for_each(|named| named.stream = None);
     }
 
     /// Returns how often a timer has been set, and how long it will run if it is set now for a length from `span`.
-    pub fn next(&self, timer: TimerId, span: Span) -> (u64, Nanos) {
-        let mut stream = self.named[timer.0 as usize].stream;
-        (stream.drawn(), stream.within(span))
+    #[inline]
+    pub fn next(&mut self, timer: Timer, span: Span, seed: &TimerSeed) -> (u64, Nanos) {
+        let named = &mut self.named[timer.id.0 as usize];
+        if span.min == span.max {
+            return (named.times, span.min);
+        }
+        let stream = named.stream.get_or_insert_with(|| seed.stream(timer.node, timer.name, named.born));
+        (named.times, within(stream.at(named.times), span))
     }
 
     /// Sets a timer.
     ///
-    /// The timer expires after a length of time drawn from `span` and
-    /// measured by `clock`. `sequence` is its position in the order of events.
+    /// The timer expires after `length`, measured by `clock`. `sequence` is its position in the order of events.
     ///
     /// Returns the time if the caller must queue an event. The caller then passes the event's key
     /// to [`Timers::queued`]. Returns `None` if the event in the queue is early enough.
     #[inline]
-    pub fn set(&mut self, timer: TimerId, span: Span, now: Nanos, clock: Clock, sequence: u64) -> Option<Nanos> {
+    pub fn set(&mut self, timer: TimerId, length: Nanos, now: Nanos, clock: Clock, sequence: u64) -> Option<Nanos> {
         let named = &mut self.named[timer.0 as usize];
-        let length = named.stream.within(span);
+        named.times = named.times.wrapping_add(1);
         let due = if clock == Clock::TRUE {
             Due { at: now + length, reads: now + length, sequence }
         } else {
@@ -178,21 +199,17 @@ mod tests {
     use super::*;
     use crate::run::queue::Queue;
 
-    const NODE: NodeId = NodeId::new(0);
+    const SEED: TimerSeed = TimerSeed { seed: 1, salts: Vec::new() };
     const TICK: TimerId = TimerId(0);
-
-    fn exactly(millis: u64) -> Span {
-        Span { min: Nanos::from_millis(millis), max: Nanos::from_millis(millis) }
-    }
 
     /// Creates a timer that was due at 10 ms and then set again for 20 ms. Its event is queued for 10 ms.
     fn set_again() -> (Timers, Key) {
         let mut timers = Timers::default();
-        timers.add(1, NODE, "tick".to_owned());
-        let at = timers.set(TICK, exactly(10), Nanos::ZERO, Clock::TRUE, 7).unwrap();
+        timers.add(&SEED);
+        let at = timers.set(TICK, Nanos::from_millis(10), Nanos::ZERO, Clock::TRUE, 7).unwrap();
         let key = Queue::default().push_as(at, 7, "tick");
         timers.queued(TICK, key);
-        assert_eq!(timers.set(TICK, exactly(20), Nanos::ZERO, Clock::TRUE, 8), None, "its event will do");
+        assert_eq!(timers.set(TICK, Nanos::from_millis(20), Nanos::ZERO, Clock::TRUE, 8), None, "its event will do");
         (timers, key)
     }
 
@@ -214,13 +231,32 @@ mod tests {
     }
 
     #[test]
+    fn a_stream_that_is_created_late_has_seen_every_salt_and_every_fixed_length() {
+        let (mut seed, mut timers) = (TimerSeed { seed: 1, salts: vec![2] }, Timers::default());
+        let timer = Timer { node: NodeId::new(0), id: TICK, name: &"tick" };
+        let mut early = TimerSeed { seed: 1 ^ 2, salts: Vec::new() }.stream(timer.node, timer.name, 0);
+        timers.add(&seed);
+
+        let span = Span::new(Nanos(0), Nanos(1 << 40));
+        for (salt, span) in [(4, Nanos(5).into()), (8, span), (16, span)] {
+            let (_, length) = timers.next(timer, span, &seed);
+            assert_eq!(length, early.within(span));
+            timers.set(TICK, length, Nanos::ZERO, Clock::TRUE, 0);
+
+            early.rekey(salt);
+            seed.salts.push(salt);
+            timers.rekey();
+        }
+    }
+
+    #[test]
     fn each_of_many_timers_keeps_its_own_state() {
         let (mut timers, mut queue) = (Timers::default(), Queue::default());
         let mut keys = Vec::new();
         for name in 0..100_u64 {
             let timer = TimerId(name as u32);
-            timers.add(1, NODE, name.to_string());
-            let at = timers.set(timer, exactly(name + 1), Nanos::ZERO, Clock::TRUE, name).unwrap();
+            timers.add(&SEED);
+            let at = timers.set(timer, Nanos::from_millis(name + 1), Nanos::ZERO, Clock::TRUE, name).unwrap();
             let key = queue.push_as(at, name, name);
             timers.queued(timer, key);
             keys.push(key);

@@ -2,7 +2,7 @@
 
 use crate::clients::operations::ReplyId;
 use crate::cluster::disk::Loss;
-use crate::cluster::nodes::{AnyMessage, MessageId, TimerId};
+use crate::cluster::nodes::{AnyMessage, MessageId, Timer, TimerId};
 use crate::observe::trace::Sent;
 use splitbrain_core::node::{Nanos, NodeId, Outcome, RequestId, Span};
 use splitbrain_core::spec::family::{Doubt, Leadership, Obligation};
@@ -21,7 +21,7 @@ pub(crate) trait Transport {
     /// Registers a timer that the node sets for the first time. It has the next [`TimerId`] of this node.
     fn add_timer(&mut self, node: NodeId, timer: &dyn Debug);
     /// Sets a timer, or replaces it if it is already set.
-    fn set_timer(&mut self, now: Nanos, node: NodeId, timer: TimerId, after: Span);
+    fn set_timer(&mut self, now: Nanos, timer: Timer, after: Span);
     /// Cancels a timer.
     fn cancel_timer(&mut self, node: NodeId, timer: TimerId);
     /// Handles the crash of a node, which also cancels its timers.

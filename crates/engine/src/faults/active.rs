@@ -16,6 +16,8 @@ pub(crate) struct ActiveFault {
 #[derive(Debug, Default)]
 pub(crate) struct ActiveFaults {
     active: Vec<ActiveFault>,
+    /// Whether any node is paused or slow.
+    delay_steps: bool,
 }
 
 impl ActiveFaults {
@@ -23,23 +25,36 @@ impl ActiveFaults {
         self.active.is_empty()
     }
 
+    /// Returns whether any node is paused or slow.
+    #[inline]
+    pub fn delay_steps(&self) -> bool {
+        self.delay_steps
+    }
+
     pub fn add(&mut self, by: usize, node: NodeId, node_fault: NodeFault) {
         self.active.push(ActiveFault { by, node, node_fault });
+        self.delay_steps |= delays_steps(node_fault);
+    }
+
+    fn remove(&mut self, which: impl Fn(&ActiveFault) -> bool) -> Vec<ActiveFault> {
+        let removed = self.active.extract_if(.., |active| which(active)).collect();
+        self.delay_steps = self.active.iter().any(|active| delays_steps(active.node_fault));
+        removed
     }
 
     /// Removes the faults that an occurrence has caused at the nodes selected by `which`. Returns them.
     pub fn end(&mut self, by: usize, which: impl Fn(NodeId) -> bool) -> Vec<ActiveFault> {
-        self.active.extract_if(.., |active| active.by == by && which(active.node)).collect()
+        self.remove(|active| active.by == by && which(active.node))
     }
 
     /// Removes all faults of a node. Returns them.
     pub fn heal_node(&mut self, node: NodeId) -> Vec<ActiveFault> {
-        self.active.extract_if(.., |active| active.node == node).collect()
+        self.remove(|active| active.node == node)
     }
 
     /// Removes the pauses of a node.
     pub fn wake(&mut self, node: NodeId) {
-        self.active.retain(|active| active.node != node || active.node_fault != NodeFault::Paused);
+        self.remove(|active| active.node == node && active.node_fault == NodeFault::Paused);
     }
 
     /// Returns the faults of a node in the order in which they began.
@@ -120,4 +135,8 @@ impl ActiveFaults {
         words.dedup();
         words
     }
+}
+
+fn delays_steps(node_fault: NodeFault) -> bool {
+    matches!(node_fault, NodeFault::Paused | NodeFault::Slow(_))
 }

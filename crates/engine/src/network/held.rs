@@ -29,7 +29,7 @@ impl<E> Holds<E> {
         if self.links.is_empty() {
             return None;
         }
-        self.links.iter().find(|link| link.from.contains(&from) && link.to.contains(&to)).map(|link| link.by)
+        self.links.iter().find(|link| link.sides.contain(from, to)).map(|link| link.by)
     }
 
     pub fn hold(&mut self, links: Cut) {
@@ -56,7 +56,7 @@ impl<E> Holds<E> {
 
     /// Returns whether any link of this node is held.
     pub fn touches(&self, node: NodeId) -> bool {
-        self.links.iter().any(|link| link.from.contains(&node) || link.to.contains(&node))
+        self.links.iter().any(|link| link.sides.touch(node))
     }
 
     /// Returns the number of waiting messages.

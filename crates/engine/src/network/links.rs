@@ -8,7 +8,9 @@
 
 use crate::config::Order;
 use crate::network::model::LinkModel;
-use splitbrain_core::node::{Nanos, Purpose, SortedMap, Stream, within};
+use splitbrain_core::compact::Lookup;
+use splitbrain_core::node::{Nanos, Purpose, Stream, within};
+
 /// The reason why a message does not arrive.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Gone {
@@ -161,7 +163,7 @@ pub struct Links {
 #[derive(Clone, Debug)]
 enum Table {
     All(Vec<Link>),
-    Used(SortedMap<u64, Link>),
+    Used { places: Lookup<u64, usize>, links: Vec<Link> },
 }
 
 /// The maximum number of links in [`Table::All`]. Each link takes 40 bytes.
@@ -171,8 +173,11 @@ impl Links {
     /// Creates the links. None of them has carried a message yet.
     pub fn new(seed: u64, purpose: Purpose, senders: usize, receivers: usize) -> Self {
         let links = senders.saturating_mul(receivers);
-        let table =
-            if links <= TABLE_MAX { Table::All(vec![Link::UNUSED; links]) } else { Table::Used(SortedMap::new()) };
+        let table = if links <= TABLE_MAX {
+            Table::All(vec![Link::UNUSED; links])
+        } else {
+            Table::Used { places: Lookup::new(), links: Vec::new() }
+        };
         Links { seed, purpose, receivers, table }
     }
 
@@ -185,10 +190,8 @@ impl Links {
     /// Changes the fates of all later messages.
     pub fn rekey(&mut self, salt: u64) {
         self.seed ^= salt;
-        match &mut self.table {
-            Table::All(links) => links.iter_mut().for_each(|link| link.stream.rekey(salt)),
-            Table::Used(links) => links.values_mut().for_each(|link| link.stream.rekey(salt)),
-        }
+        let (Table::All(links) | Table::Used { links, .. }) = &mut self.table;
+        links.iter_mut().for_each(|link| link.stream.rekey(salt));
     }
 
     /// Returns whether the two models would give different fates to the next message on a link. Does not send the
@@ -209,13 +212,22 @@ impl Links {
     fn link(&mut self, from: usize, to: usize) -> &mut Link {
         let link = match &mut self.table {
             Table::All(links) => &mut links[from.wrapping_mul(self.receivers).wrapping_add(to)],
-            Table::Used(links) => links.entry((from as u64) << 32 | to as u64).or_insert(Link::UNUSED),
+            Table::Used { places, links } => used_link(places, links, (from as u64) << 32 | to as u64),
         };
         if link.handed == 0 {
             link.stream = Stream::new(self.seed, self.purpose, (from as u64) << 32 | to as u64);
         }
         link
     }
+}
+
+#[inline(never)]
+fn used_link<'l>(places: &mut Lookup<u64, usize>, links: &'l mut Vec<Link>, ends: u64) -> &'l mut Link {
+    let place = *places.entry(ends).or_insert(links.len());
+    if place == links.len() {
+        links.push(Link::UNUSED);
+    }
+    &mut links[place]
 }
 
 #[cfg(test)]

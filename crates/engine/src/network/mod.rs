@@ -10,3 +10,4 @@ pub mod state;
 
 #[doc(hidden)]
 pub use state::Traffic;
+pub(crate) mod sides;

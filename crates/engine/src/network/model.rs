@@ -77,6 +77,7 @@ impl LinkModel {
     }
 
     /// Returns the properties after a change.
+    #[inline]
     pub fn with(&self, change: &ModelChange) -> LinkModel {
         LinkModel {
             latency: change.latency.clone().unwrap_or_else(|| self.latency.clone()),

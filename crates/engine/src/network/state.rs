@@ -2,6 +2,7 @@
 
 use crate::network::links::{Fate, Gone, Links};
 use crate::network::model::{LinkModel, NetworkModel};
+use crate::network::sides::Sides;
 use crate::observe::trace::{Sent, kind_of_value};
 use crate::overrides::{Draws, End};
 use splitbrain_core::node::{Nanos, NodeId, Purpose};
@@ -40,6 +41,13 @@ pub(crate) struct Cut {
     pub to: Vec<NodeId>,
     /// Whether the cut has cost a message so far.
     pub effective: bool,
+    pub sides: Sides,
+}
+
+impl Cut {
+    pub fn new(by: usize, from: Vec<NodeId>, to: Vec<NodeId>) -> Self {
+        Cut { by, sides: Sides::new(&from, &to), from, to, effective: false }
+    }
 }
 
 /// Links whose properties a fault has changed.
@@ -49,7 +57,7 @@ struct Changed {
     /// The index of the declared fault, which defines the change.
     fault: usize,
     /// The affected directed links, or `None` for all links.
-    sides: Option<Vec<(Vec<NodeId>, Vec<NodeId>)>>,
+    sides: Option<Vec<Sides>>,
     /// The affected kinds of messages. Empty for all kinds.
     kinds: Vec<String>,
     /// Whether the message that is being sent has one of these kinds.
@@ -60,9 +68,7 @@ struct Changed {
 
 impl Changed {
     fn concerns(&self, from: NodeId, to: NodeId) -> bool {
-        let within = |sides: &Vec<(Vec<NodeId>, Vec<NodeId>)>| {
-            sides.iter().any(|(senders, receivers)| senders.contains(&from) && receivers.contains(&to))
-        };
+        let within = |sides: &Vec<Sides>| sides.iter().any(|sides| sides.contain(from, to));
         self.is_selected && self.sides.as_ref().is_none_or(within)
     }
 }
@@ -202,14 +208,17 @@ impl Network {
 
     /// Determines the fate of a message on a link whose properties have changed. Marks a change as effective if the
     /// message would have had a different fate without it.
-    #[cold]
+    #[inline(never)]
     fn changed_fate(&mut self, now: Nanos, from: NodeId, to: NodeId, size: u64) -> Fate {
         let ends = (from.index(), to.index());
-        let base = self.model.link(from, to).clone();
-        let mut active = base.clone();
-        for changed in self.changed.iter().filter(|changed| changed.concerns(from, to)) {
+        let base = self.model.link(from, to);
+        let mut concerning = self.changed.iter().filter(|changed| changed.concerns(from, to));
+        let Some(first) = concerning.next() else { return self.links.fate(ends.0, ends.1, now, base, size) };
+        let mut active = base.with(&self.model.changes[first.fault]);
+        for changed in concerning {
             active = active.with(&self.model.changes[changed.fault]);
         }
+
         for place in 0..self.changed.len() {
             let changed = &self.changed[place];
             if changed.effective || !changed.concerns(from, to) {
@@ -233,12 +242,11 @@ impl Network {
         if self.cuts.is_empty() { false } else { self.is_cut_by_any(from, to) }
     }
 
-    #[cold]
     fn is_cut_by_any(&mut self, from: NodeId, to: NodeId) -> bool {
         let mut cut = false;
         for place in 0..self.cuts.len() {
             let active = &self.cuts[place];
-            if active.from.contains(&from) && active.to.contains(&to) {
+            if active.sides.contain(from, to) {
                 cut = true;
                 if !active.effective {
                     self.mark_effective(active.by);
@@ -261,7 +269,7 @@ impl Network {
 
     /// Returns whether the link is cut. Marks no fault as effective.
     pub fn would_cut(&self, from: NodeId, to: NodeId) -> bool {
-        self.cuts.iter().any(|cut| cut.from.contains(&from) && cut.to.contains(&to))
+        self.cuts.iter().any(|cut| cut.sides.contain(from, to))
     }
 
     /// Returns whether any link is cut.
@@ -272,7 +280,7 @@ impl Network {
 
     /// Returns whether any link of this node is cut.
     pub fn touches(&self, node: NodeId) -> bool {
-        self.cuts.iter().any(|cut| cut.from.contains(&node) || cut.to.contains(&node))
+        self.cuts.iter().any(|cut| cut.sides.touch(node))
     }
 
     /// Heals links that occurrence `by` has cut with exactly these two sides. Returns the healed cuts.
@@ -298,6 +306,7 @@ impl Network {
         sides: Option<Vec<(Vec<NodeId>, Vec<NodeId>)>>,
         kinds: Vec<String>,
     ) {
+        let sides = sides.map(|sides| sides.iter().map(|(from, to)| Sides::new(from, to)).collect());
         self.changed.push(Changed { by, fault, sides, kinds, is_selected: true, effective: false });
         self.look_whether_quiet();
     }

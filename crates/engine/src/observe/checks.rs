@@ -6,12 +6,12 @@ use crate::faults::declared::Fault;
 use crate::faults::triggers::{Triggers, Watches};
 use crate::observe::coverage::Coverage;
 use crate::observe::summary::{DiskLoss, Ending};
+use splitbrain_core::compact::LookupSet;
 use splitbrain_core::node::{Digest, Nanos, NodeId, NotDurable, RequestId};
 use splitbrain_core::spec::family::Invariant;
 use splitbrain_core::spec::oracle::CheckResults;
 use splitbrain_core::spec::outline::Outline;
 use splitbrain_core::spec::pattern::{Pattern, ToJson};
-use std::collections::BTreeSet;
 use std::fmt::Debug;
 
 /// The checks that apply to every family.
@@ -119,7 +119,7 @@ pub(crate) struct Judge {
     pub checking: bool,
     /// Fingerprints of the emitted facts that messages can require, once with the node that emitted them and once for
     /// any node.
-    emitted: BTreeSet<(u64, Option<NodeId>)>,
+    emitted: LookupSet<(u64, Option<NodeId>)>,
     /// The number of emitted facts of each kind.
     reached: Vec<u64>,
     pub covered: Coverage,
@@ -145,7 +145,7 @@ impl Judge {
             durable_sends: 0,
             answered: 0,
             checking: false,
-            emitted: BTreeSet::new(),
+            emitted: LookupSet::new(),
             reached: vec![0; family.facts.len()],
             covered: Coverage::default(),
             watches: Watches::new(family.facts, watched.to_vec()),

@@ -36,7 +36,7 @@ impl Coverage {
 
     /// Returns the numbers of the situations, below [`SITUATIONS`], in ascending order.
     pub fn situations(&self) -> impl Iterator<Item = usize> {
-        let words = self.seen.iter().enumerate();
+        let words = self.seen.iter().enumerate().filter(|(_, word)| **word != 0);
         words.flat_map(|(place, word)| (0..64).filter(move |bit| word >> bit & 1 == 1).map(move |bit| place * 64 + bit))
     }
 }

@@ -16,7 +16,7 @@ use crate::observe::summary::{ClientCount, Ending, Summary};
 use crate::observe::trace::{Line, Recording, TraceEvent};
 use crate::overrides::{Draw, Draws};
 use crate::run::timed::TimedRun;
-use splitbrain_core::compact::CompactSort;
+use splitbrain_core::compact::{CompactSort, Lookup};
 use splitbrain_core::node::{Digest, Nanos, NodeId, RequestId};
 use splitbrain_core::spec::history::Stage;
 use splitbrain_core::spec::outline::Outline;
@@ -131,11 +131,12 @@ impl TimedRun<'_> {
 
 /// Adds the rank of each operation to its last event. `answered` contains the requests whose results nodes have sent.
 fn rank(history: &mut [NumberedEvent], answered: &[RequestId]) {
-    let mut ranks: Vec<(RequestId, u32)> = answered.iter().copied().zip(0..).collect();
-    ranks.sort_unstable();
+    let mut ranks = Lookup::new();
+    for (request, rank) in answered.iter().zip(0..) {
+        ranks.entry(*request).or_insert(rank);
+    }
     for event in history.iter_mut().filter(|event| !matches!(event.stage, Stage::Invoke)) {
-        let first = ranks.partition_point(|(request, _)| *request < event.request);
-        event.rank = ranks.get(first).filter(|(request, _)| *request == event.request).map(|(_, rank)| *rank);
+        event.rank = ranks.get(&event.request).copied();
     }
 }
 

@@ -13,8 +13,8 @@ use std::collections::VecDeque;
 /// The inboxes of all nodes.
 pub(crate) struct Inboxes {
     nodes: Vec<Inbox>,
-    /// The number of nodes that have waiting events or are still busy.
-    occupied: usize,
+    /// The nodes that have waiting events or are still busy, and some that no longer are.
+    occupied: Vec<NodeId>,
 }
 
 struct Inbox {
@@ -23,6 +23,8 @@ struct Inbox {
     busy_until: Nanos,
     /// Whether an event is queued that makes the node handle its inbox.
     poll_scheduled: bool,
+    /// Whether the node is in [`Inboxes::occupied`].
+    is_listed: bool,
     step_times: Stream,
 }
 
@@ -38,9 +40,10 @@ impl Inboxes {
             waiting: VecDeque::new(),
             busy_until: Nanos::ZERO,
             poll_scheduled: false,
+            is_listed: false,
             step_times: Stream::new(seed, Purpose::Pace, u64::from(node)),
         };
-        Inboxes { nodes: (0..nodes).map(inbox).collect(), occupied: 0 }
+        Inboxes { nodes: (0..nodes).map(inbox).collect(), occupied: Vec::new() }
     }
 
     /// Changes the times that slow nodes take from now on.
@@ -50,23 +53,33 @@ impl Inboxes {
 
     /// Returns the number of waiting events.
     pub fn waiting(&self) -> usize {
-        if self.occupied == 0 { 0 } else { self.nodes.iter().map(|inbox| inbox.waiting.len()).sum() }
+        self.occupied.iter().map(|node| self.nodes[node.index()].waiting.len()).sum()
     }
 
-    fn count_occupied(&mut self, now: Nanos) {
-        self.occupied = self.nodes.iter().filter(|inbox| inbox.is_occupied(now)).count();
+    /// Updates the list of occupied inboxes after a change to that of `node`.
+    fn review(&mut self, node: NodeId, now: Nanos) {
+        let inbox = &mut self.nodes[node.index()];
+        if inbox.is_occupied(now) && !inbox.is_listed {
+            inbox.is_listed = true;
+            self.occupied.push(node);
+        }
+
+        // The list must only become empty at the right time, so it is enough to shorten it from its end.
+        while let Some(last) = self.occupied.pop_if(|last| !self.nodes[last.index()].is_occupied(now)) {
+            self.nodes[last.index()].is_listed = false;
+        }
     }
 }
 
 impl TimedRun<'_> {
-    /// Returns whether no node has an active fault or is busy, so that events can be handled immediately.
+    /// Returns whether no node is paused, slow or busy, so that events can be handled immediately.
     #[inline]
     pub fn all_idle(&self) -> bool {
-        self.inboxes.occupied == 0 && self.transport.active_faults.is_empty()
+        self.inboxes.occupied.is_empty() && !self.transport.active_faults.delay_steps()
     }
 
     /// Handles an event, or puts it into the inbox of a paused or busy node.
-    #[cold]
+    #[inline(never)]
     pub fn handle_or_enqueue(&mut self, key: Key, event: Event) {
         let Some(node) = self.receiver(&event) else { return self.take_place(key, event) };
         let now = self.cluster.now;
@@ -87,7 +100,7 @@ impl TimedRun<'_> {
             self.transport.effective.push(by);
         }
         self.schedule_poll(node);
-        self.inboxes.count_occupied(now);
+        self.inboxes.review(node, now);
     }
 
     /// Returns the node that must handle an event. Returns `None` if the event does not need a running node.
@@ -123,7 +136,7 @@ impl TimedRun<'_> {
             let inbox = &mut self.inboxes.nodes[node.index()];
             inbox.busy_until = now + inbox.step_times.within(takes);
         }
-        self.inboxes.count_occupied(now);
+        self.inboxes.review(node, now);
     }
 
     /// Queues an event that makes a running node handle its inbox as soon as it is free.
@@ -146,7 +159,7 @@ impl TimedRun<'_> {
             self.work(node);
             self.schedule_poll(node);
         }
-        self.inboxes.count_occupied(self.cluster.now);
+        self.inboxes.review(node, self.cluster.now);
     }
 
     /// Continues with the inbox of a node that has resumed or crashed. Events for a crashed node are lost.
@@ -155,6 +168,6 @@ impl TimedRun<'_> {
             self.inboxes.nodes[node.index()].busy_until = self.cluster.now;
         }
         self.schedule_poll(node);
-        self.inboxes.count_occupied(self.cluster.now);
+        self.inboxes.review(node, self.cluster.now);
     }
 }

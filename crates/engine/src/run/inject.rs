@@ -1,6 +1,7 @@
 //! Injects planned faults, ends them, and counts which of them had an effect.
 
 use crate::cluster::clocks::Wrong;
+use crate::cluster::nodes::TimerId;
 use crate::faults::active::ActiveFault;
 use crate::faults::declared::{Clock, ClockChange, Fault};
 use crate::faults::frozen::frozen;
@@ -133,10 +134,12 @@ impl TimedRun<'_> {
     /// Fires a timer of a node that is up, and returns whether it has one with this name. The node keeps it set for
     /// this purpose, so a schedule needs no other kind of step.
     fn fire_early(&mut self, node: NodeId, name: &str) -> bool {
-        let Some(timer) = self.transport.timer_named(node, name).filter(|_| self.cluster.is_up(node)) else {
+        let mut names = (0..).map_while(|timer| self.nodes.timer(node, TimerId(timer)));
+        let Some(place) = names.position(|timer| format!("{timer:?}") == name).filter(|_| self.cluster.is_up(node))
+        else {
             return false;
         };
-        self.nodes.fire(node, timer, &mut self.cluster, &mut self.transport);
+        self.nodes.fire(node, TimerId(place as u32), &mut self.cluster, &mut self.transport);
         true
     }
 
@@ -181,7 +184,7 @@ impl TimedRun<'_> {
         }
         for (from, to) in links.ends(self.members, nodes) {
             self.cluster.links(false, &from, &to);
-            self.transport.network.cut(Cut { by, from, to, effective: false });
+            self.transport.network.cut(Cut::new(by, from, to));
         }
     }
 
@@ -190,7 +193,7 @@ impl TimedRun<'_> {
             return self.swizzle(by, windows);
         }
         for (from, to) in links.ends(self.members, nodes) {
-            self.transport.holds.hold(Cut { by, from, to, effective: false });
+            self.transport.holds.hold(Cut::new(by, from, to));
         }
     }
 
@@ -217,13 +220,13 @@ impl TimedRun<'_> {
             match (cuts, gone) {
                 (true, true) => {
                     self.cluster.links(false, &from, &to);
-                    self.transport.network.cut(Cut { by, from, to, effective: false });
+                    self.transport.network.cut(Cut::new(by, from, to));
                 }
                 (true, false) => {
                     let healed = self.transport.network.heal_links(by, &from, &to);
                     self.on_healed_links(healed);
                 }
-                (false, true) => self.transport.holds.hold(Cut { by, from, to, effective: false }),
+                (false, true) => self.transport.holds.hold(Cut::new(by, from, to)),
                 (false, false) => {
                     let released = self.transport.holds.release(by, |link| link.from == from && link.to == to);
                     self.transport.redeliver(self.cluster.now, released);

@@ -89,7 +89,7 @@ impl TimedRun<'_> {
 
 fn kind_of(event: &Event, run: &TimedRun) -> Option<(Busy, String)> {
     Some(match event {
-        Event::Timer { node, timer } => (Busy::Timer(*node), run.transport.timer_name(*node, *timer).to_owned()),
+        Event::Timer { node, timer } => (Busy::Timer(*node), format!("{:?}", run.nodes.timer(*node, *timer)?)),
         Event::Synced { node, .. } => (Busy::Sync(*node), String::new()),
         Event::Deliver(Envelope { to, message, .. }) => {
             let text = format!("{:?}", run.nodes.message(*message));

@@ -4,7 +4,7 @@ use crate::clients::operations::ReplyId;
 use crate::clients::scripted::PlayedClients;
 use crate::cluster::clocks::Clock;
 use crate::cluster::disk::Loss;
-use crate::cluster::nodes::{AnyMessage, Envelope, MessageId, TimerId};
+use crate::cluster::nodes::{AnyMessage, Envelope, MessageId, Timer, TimerId};
 use crate::cluster::transport::{Meaning, Sending, Transport};
 use crate::network::state::Traffic;
 use crate::observe::trace::{MessageName, Sent, kind_of_value};
@@ -108,7 +108,7 @@ impl Transport for ScriptedTransport {
         self.timer_names[node.index()].push(timer_name(&format!("{timer:?}")));
     }
 
-    fn set_timer(&mut self, now: Nanos, node: NodeId, timer: TimerId, after: Span) {
+    fn set_timer(&mut self, now: Nanos, Timer { node, id: timer, .. }: Timer, after: Span) {
         let due = self.clocks[node.index()].read(now) + after.min;
         let name = self.timer_names[node.index()][timer.0 as usize].clone();
         if let Some(origins) = &mut self.origins {

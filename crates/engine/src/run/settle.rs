@@ -207,7 +207,7 @@ impl TimedRun<'_> {
             }
             for (to, from) in links_around(self.setup.nodes, &[outside], true, true) {
                 self.cluster.links(false, &from, &to);
-                self.transport.network.cut(Cut { by: SILENCE, from, to, effective: true });
+                self.transport.network.cut(Cut { effective: true, ..Cut::new(SILENCE, from, to) });
             }
         }
         let outside = self.outside();

@@ -3,8 +3,8 @@
 use crate::clients::operations::{OpId, ReplyId};
 use crate::cluster::clocks::Wrong;
 use crate::cluster::disk::Loss;
-use crate::cluster::nodes::{AnyMessage, Envelope, MessageId, TimerId};
-use crate::cluster::timers::{Popped, Timers};
+use crate::cluster::nodes::{AnyMessage, Envelope, MessageId, Timer, TimerId};
+use crate::cluster::timers::{Popped, TimerSeed, Timers};
 use crate::cluster::transport::{Meaning, Sending, Transport};
 use crate::faults::active::ActiveFaults;
 use crate::faults::group_leaders::GroupLeaders;
@@ -37,7 +37,7 @@ pub(crate) struct TimedTransport {
     /// The sequence number of the last request of each client.
     made: Vec<u32>,
     timers: Vec<Timers>,
-    seed: u64,
+    timer_seed: TimerSeed,
     pub(super) sync: Span,
     pub(super) disks: Vec<Stream>,
     /// The draws about timers, syncs, requests and replies.
@@ -90,7 +90,7 @@ impl TimedTransport {
             answered: Vec::new(),
             made: vec![0; clients],
             timers: (0..nodes).map(|_| Timers::default()).collect(),
-            seed,
+            timer_seed: TimerSeed { seed, salts: Vec::new() },
             sync,
             disks: (0..nodes).map(|n| Stream::new(seed, Purpose::Disk, u64::from(n))).collect(),
             draws: setup.draws(Draw::is_of_transport),
@@ -193,32 +193,23 @@ impl TimedTransport {
         Sending { fate: sent, number: fate.number, copies }
     }
 
-    /// Returns the `Debug` text of a timer.
-    pub fn timer_name(&self, node: NodeId, timer: TimerId) -> &str {
-        self.timers[node.index()].name(timer)
-    }
-
-    /// Returns the timer with this `Debug` text, if the node has ever set it.
-    pub fn timer_named(&self, node: NodeId, name: &str) -> Option<TimerId> {
-        self.timers[node.index()].find(name)
-    }
-
     /// Changes everything that is drawn from now on.
     pub fn rekey(&mut self, salt: u64) {
-        self.seed ^= salt;
+        self.timer_seed.salts.push(salt);
         self.network.rekey(salt);
         self.requests.rekey(salt);
         self.replies.rekey(salt);
         self.disks.iter_mut().for_each(|disk| disk.rekey(salt));
-        self.timers.iter_mut().for_each(|timers| timers.rekey(salt));
+        self.timers.iter_mut().for_each(Timers::rekey);
     }
 
-    /// Returns the interval from which the length of a timer is drawn: the one that the node asks for, or only the
-    /// length that the scenario wants.
+    /// Records the draw of a timer's length, or replaces it by the length that the scenario wants. Returns the interval
+    /// that remains, and the length.
     #[cold]
-    fn changed_length(&mut self, now: Nanos, node: NodeId, timer: TimerId, after: Span) -> Span {
-        let (earlier, drawn) = self.timers[node.index()].next(timer, after);
-        self.draws.timer(now, (node, self.timers[node.index()].name(timer), earlier + 1), after, drawn)
+    fn changed_length(&mut self, now: Nanos, timer: Timer, after: Span) -> (Span, Nanos) {
+        let (earlier, drawn) = self.timers[timer.node.index()].next(timer, after, &self.timer_seed);
+        let after = self.draws.timer(now, (timer.node, &format!("{:?}", timer.name), earlier + 1), after, drawn);
+        (after, if after.min == after.max { after.min } else { drawn })
     }
 
     /// Delivers messages that were waiting on held links.
@@ -341,18 +332,24 @@ impl Transport for TimedTransport {
         self.retry_faults(now);
     }
 
-    fn add_timer(&mut self, node: NodeId, timer: &dyn Debug) {
-        self.timers[node.index()].add(self.seed, node, format!("{timer:?}"));
+    fn add_timer(&mut self, node: NodeId, _: &dyn Debug) {
+        self.timers[node.index()].add(&self.timer_seed);
     }
 
-    fn set_timer(&mut self, now: Nanos, node: NodeId, timer: TimerId, after: Span) {
-        let after = if self.draws.are_plain() { after } else { self.changed_length(now, node, timer, after) };
+    fn set_timer(&mut self, now: Nanos, timer: Timer, after: Span) {
+        let Timer { node, id, .. } = timer;
+        let (after, length) = if self.draws.are_plain() {
+            (after, self.timers[node.index()].next(timer, after, &self.timer_seed).1)
+        } else {
+            self.changed_length(now, timer, after)
+        };
+
         let sequence = self.queue.next_sequence();
         let timers = &mut self.timers[node.index()];
         let clock = self.clocks[node.index()].clock;
-        if let Some(due) = timers.set(timer, after, now, clock, sequence) {
-            let key = self.queue.push_as_inline(due, sequence, Event::Timer { node, timer });
-            timers.queued(timer, key);
+        if let Some(due) = timers.set(id, length, now, clock, sequence) {
+            let key = self.queue.push_as(due, sequence, Event::Timer { node, timer: id });
+            timers.queued(id, key);
         }
         if clock.ppm() != 0 && after.max > Nanos::ZERO {
             self.credit(node, |node_fault| matches!(node_fault, NodeFault::Drifts(_) | NodeFault::Frozen));

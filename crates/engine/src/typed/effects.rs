@@ -1,5 +1,6 @@
 //! Carries out the effects of a handler in order. Effects wait until all earlier barrier writes are durable.
 
+use crate::cluster::nodes::Timer;
 use crate::cluster::panics::Running;
 use crate::cluster::state::Cluster;
 use crate::cluster::transport::Transport;
@@ -121,11 +122,11 @@ impl<N: Node<Family: FamilySpec>> Typed<N> {
         transport: &mut dyn Transport,
     ) {
         let timers = &mut self.members[id.index()].timers;
-        let timer = timers.find(timer).unwrap_or_else(|| {
+        let number = timers.find(timer).unwrap_or_else(|| {
             transport.add_timer(id, &timer);
             timers.add(timer)
         });
-        transport.set_timer(cluster.now, id, timer, after);
+        transport.set_timer(cluster.now, Timer { node: id, id: number, name: &timer }, after);
     }
 
     #[inline(never)]

@@ -10,8 +10,8 @@ use std::any::Any;
 pub(crate) struct TypedHistory<F: FamilySpec>(pub History<F>);
 
 impl<F: FamilySpec> FamilyHistory for TypedHistory<F> {
-    fn check(&self, place: usize) -> Checked {
-        (F::HISTORY_CHECKS[place].check)(&self.0)
+    fn checker(&self) -> Box<dyn FnMut(usize) -> Checked + '_> {
+        Box::new(F::history_checker(&self.0))
     }
 
     fn sample(&self, place: usize, events: usize, arguments: &Arguments) -> Sample {

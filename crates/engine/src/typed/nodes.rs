@@ -18,6 +18,7 @@ use splitbrain_core::node::{Effect, Node, NodeId, RequestId};
 use splitbrain_core::spec::family::FamilySpec;
 use splitbrain_core::spec::oracle::Observed;
 use std::any::Any;
+use std::fmt::Debug;
 use std::rc::Rc;
 
 pub(crate) struct Typed<N: Node<Family: FamilySpec>> {
@@ -110,6 +111,10 @@ impl<N: Node<Family: FamilySpec>> Nodes for Typed<N> {
 
     fn bugs_acted(&self) -> u64 {
         self.settings.bugs_acted()
+    }
+
+    fn timer(&self, id: NodeId, timer: TimerId) -> Option<&dyn Debug> {
+        Some(self.members[id.index()].timers.all().get(timer.0 as usize)?)
     }
 
     fn message(&self, message: MessageId) -> &dyn AnyMessage {

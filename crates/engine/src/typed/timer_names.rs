@@ -6,7 +6,7 @@ use std::hash::Hash;
 
 /// Up to this number of timers, a linear search is faster than the index. A protocol with one timer per transaction can
 /// have thousands.
-const FEW: usize = 16;
+const FEW: usize = 8;
 
 /// All timers that a node has ever set.
 pub(super) struct TimerNames<T> {
@@ -23,6 +23,10 @@ impl<T: Copy + Eq + Hash> TimerNames<T> {
         self.timers[id.0 as usize]
     }
 
+    pub fn all(&self) -> &[T] {
+        &self.timers
+    }
+
     pub fn find(&self, timer: T) -> Option<TimerId> {
         if self.timers.len() > FEW {
             return self.index.get(&timer).copied();
@@ -30,7 +34,7 @@ impl<T: Copy + Eq + Hash> TimerNames<T> {
         self.timers.iter().position(|known| *known == timer).map(|place| TimerId(place as u32))
     }
 
-    #[cold]
+    #[inline(never)]
     pub fn add(&mut self, timer: T) -> TimerId {
         let id = TimerId(self.timers.len() as u32);
         self.index.insert(timer, id);

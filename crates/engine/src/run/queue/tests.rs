@@ -19,7 +19,10 @@ fn events_come_in_order_of_time_then_of_queueing() {
     let events = std::iter::from_fn(|| queue.pop_before(END));
     let popped: Vec<_> = events.map(|(key, number)| (key.time(), number)).collect();
     assert_eq!(popped, expected);
-    assert_eq!(queue.slab.len(), queue.free.len(), "every place is free again");
+
+    let places = queue.slab.len();
+    expected.iter().for_each(|(at, number)| _ = queue.push(*at, *number));
+    assert_eq!(queue.slab.len(), places, "every place was free again");
 }
 
 /// Compares a million pushes and pops with a sorted set, for different numbers of pending events and different
