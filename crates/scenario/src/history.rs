@@ -11,7 +11,7 @@ use splitbrain_engine::observe::summary::{DiskLoss, Ending, Summary};
 pub(crate) fn check(
     protocol: &ProtocolType,
     summary: &mut Summary,
-    history: &AnyHistory,
+    (history, checker): (&AnyHistory, &mut dyn FnMut(usize) -> Checked),
     (config, except): (Option<&serde_json::Value>, &[String]),
     may_stall: bool,
 ) {
@@ -21,7 +21,7 @@ pub(crate) fn check(
         let has_settled = summary.settled.is_some();
         if !is_over && (protocol.applies)(name, config, has_settled) && !except.iter().any(|left_out| left_out == name)
         {
-            check_one(place, name, summary, history, may_stall);
+            note(checker(place), name, summary, history, may_stall);
         }
     }
 }
@@ -30,7 +30,7 @@ pub(crate) fn check(
 pub(crate) fn check_stronger(
     protocol: &ProtocolType,
     summary: &mut Summary,
-    history: &AnyHistory,
+    checker: &mut dyn FnMut(usize) -> Checked,
     model: Option<&str>,
 ) {
     let mut names = protocol.history_checks().map(|(check, _)| check.name).enumerate();
@@ -38,7 +38,7 @@ pub(crate) fn check_stronger(
     if summary.ending != Ending::Completed || summary.settled.is_none() || !summary.not_guaranteed.contains(&name) {
         return;
     }
-    let evidence = match history.check(place).verdict {
+    let evidence = match checker(place).verdict {
         Err(Failure::Violated(evidence, _)) => Some(evidence),
         Ok(()) | Err(Failure::Undecided(_)) => None,
     };
@@ -46,8 +46,8 @@ pub(crate) fn check_stronger(
     summary.stronger = Some((name, evidence));
 }
 
-fn check_one(place: usize, invariant: &'static str, summary: &mut Summary, history: &AnyHistory, may_stall: bool) {
-    let Checked { count, verdict } = history.check(place);
+fn note(checked: Checked, invariant: &'static str, summary: &mut Summary, history: &AnyHistory, may_stall: bool) {
+    let Checked { count, verdict } = checked;
     summary.checked.push((invariant, count));
     match verdict {
         Ok(()) => {}

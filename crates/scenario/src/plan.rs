@@ -16,6 +16,7 @@ use splitbrain_core::node::Nanos;
 use splitbrain_core::spec::family::FactRoles;
 use splitbrain_core::spec::names::unknown;
 use splitbrain_engine::faults::declared::Fault;
+use std::sync::LazyLock;
 
 macro_rules! plans {
     ($($name:literal),* $(,)?) => { &[$(($name, include_str!(concat!("plans/", $name, ".json")))),*] };
@@ -77,12 +78,17 @@ pub struct Plan {
 
 /// Returns all plans.
 pub fn plans() -> Vec<Plan> {
+    PLANS.clone()
+}
+
+/// Every seed of a hunt needs a plan, so they are parsed only once.
+static PLANS: LazyLock<Vec<Plan>> = LazyLock::new(|| {
     let parse = |(name, text): &(&'static str, &str)| {
         let plan: Plan = serde_json::from_str(text).unwrap_or_else(|error| panic!("the plan `{name}`: {error}"));
         Plan { name, ..plan }
     };
     TEXTS.iter().map(parse).collect()
-}
+});
 
 /// Returns the faults of a plan, scaled to the protocol with this configuration. The cluster has `nodes` nodes, and
 /// its fault phase lasts `run_for`.
@@ -90,9 +96,8 @@ pub fn plans() -> Vec<Plan> {
 /// # Errors
 /// If the plan does not exist, or if it needs something that the family or the cluster lacks. The message says what.
 pub(crate) fn faults_of(name: &str, config: &dyn Configured, nodes: u32, run_for: Nanos) -> Result<Vec<Fault>, String> {
-    let plans = plans();
-    let names: Vec<&str> = plans.iter().map(|plan| plan.name).collect();
-    let plan = plans.iter().find(|plan| plan.name == name).ok_or_else(|| unknown("plan", name, &names))?;
+    let names: Vec<&str> = PLANS.iter().map(|plan| plan.name).collect();
+    let plan = PLANS.iter().find(|plan| plan.name == name).ok_or_else(|| unknown("plan", name, &names))?;
     let protocol = config.protocol();
     let usual = protocol.family.fact_roles;
     let harness = config.harness(nodes);
@@ -147,6 +152,9 @@ impl Measure {
         }
         if !self.knows_leaders && matches!(text, "leader" | "follower") {
             return Ok("random".to_owned());
+        }
+        if !text.contains('{') {
+            return Ok(text.to_owned());
         }
         let FactRoles { append, promise, lead, suspect } = self.moments;
         for (word, fact) in [("append", append), ("promise", promise), ("lead", lead), ("suspect", suspect)] {

@@ -15,14 +15,12 @@ pub fn resolve(latency: &Latency) -> Draw {
     match latency {
         Latency::Constant(exactly) => Draw::Constant(*exactly),
         Latency::Uniform(span) => Draw::Uniform(*span),
-        Latency::Normal(Normal { mean, deviation, max }) => {
-            table(*max, |p, z| nanos(*mean) + nanos(*deviation) * z.unwrap_or_else(|| deviate(p)))
-        }
+        Latency::Normal(Normal { mean, deviation, max }) => table(*max, |_, z| nanos(*mean) + nanos(*deviation) * z),
         Latency::LogNormal(LogNormal { median, p99, max }) => {
             // In a normal distribution, 99 % of the values lie below `deviate(0.99)` deviations above the mean. The
             // logarithms of the latencies are normal, and their mean is ln(median).
             let sigma = libm::log(nanos(*p99) / nanos(*median)) / deviate(0.99);
-            table(*max, |p, z| nanos(*median) * libm::exp(sigma * z.unwrap_or_else(|| deviate(p))))
+            table(*max, |_, z| nanos(*median) * libm::exp(sigma * z))
         }
         Latency::Exponential(Exponential { min, mean, max }) => {
             let beyond = nanos(*mean) - nanos(*min);
@@ -40,15 +38,15 @@ fn nanos(time: Nanos) -> f64 {
     time.0 as f64
 }
 
-/// Builds a table from a quantile function. Its arguments are a probability and, if known, the normal deviate for it.
-fn table(max: Option<Nanos>, quantile: impl Fn(f64, Option<f64>) -> f64) -> Draw {
+/// Builds a table from a quantile function. Its arguments are a probability and the normal deviate for it.
+fn table(max: Option<Nanos>, quantile: impl Fn(f64, f64) -> f64) -> Draw {
     let longest = max.map_or(f64::MAX, nanos);
     let whole = |value: f64| {
         let value = libm::round(value.min(longest).max(0.0));
         // The cast saturates at the longest possible time.
         value as u64
     };
-    let at = |place: &(f64, f64)| whole(quantile(place.0, Some(place.1)));
+    let at = |place: &(f64, f64)| whole(quantile(place.0, place.1));
     let places = &*PLACES;
     Draw::Table(Arc::new(Quantiles::new(places.body.iter().map(at).collect(), places.tail.iter().map(at).collect())))
 }

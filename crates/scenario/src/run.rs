@@ -57,8 +57,9 @@ impl Prepared {
         let described = self.config.configuration();
         let selection = (described.as_ref(), &self.except[..]);
         let judged = catch_panic(|| {
-            history::check(self.protocol(), &mut summary, &history, selection, may_stall);
-            history::check_stronger(self.protocol(), &mut summary, &history, self.config.stronger_model());
+            let checker = &mut *history.checker();
+            history::check(self.protocol(), &mut summary, (&history, checker), selection, may_stall);
+            history::check_stronger(self.protocol(), &mut summary, checker, self.config.stronger_model());
             summary.counted.extend(history.counted(described.as_ref()));
         });
         if let Err(panic) = judged {
