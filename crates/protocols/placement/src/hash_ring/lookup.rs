@@ -18,11 +18,23 @@ impl HashRing {
     /// Answers with the owner of every key, as Cassandra's `nodetool ring` does for administrators.
     pub(super) fn on_survey(&mut self, request: RequestId, cx: &mut Context<Self>) {
         let config = cx.config();
-        let placed = self.placed(cx);
-        let owner = |key| replicas(placed, Key(key), 1, config).first().copied();
-        let owners: Vec<Option<NodeId>> = (0..config.keys).map(owner).collect();
+        let owners = if config.bugs.is_empty() {
+            self.owners(cx)
+        } else {
+            let placed = self.placed(cx);
+            (0..config.keys).map(|key| replicas(placed, Key(key), 1, config).first().copied()).collect()
+        };
         let outside = NodeId::all(cx.nodes()).filter(|node| !self.has(*node, cx)).collect();
         self.answer(request, Said::Owners { owners, outside }, cx);
+    }
+
+    /// Returns the owner of every key. They stay the same until the members change.
+    fn owners(&mut self, cx: &Context<Self>) -> Vec<Option<NodeId>> {
+        if self.owners.0.is_empty() {
+            let placed = self.placed(cx);
+            self.owners.0 = (0..cx.config().keys).map(|key| placed.owner(key.into())).collect();
+        }
+        self.owners.0.clone()
     }
 
     fn answer(&self, request: RequestId, said: Said, cx: &mut Context<Self>) {
@@ -39,6 +51,7 @@ impl HashRing {
 
     /// Adds a new member to the placement.
     pub(super) fn place(&mut self, member: NodeId, cx: &Context<Self>) {
+        self.owners.0.clear();
         if let Some(placed) = &mut self.placed {
             join(placed, cx.config().member(member), cx.config());
         }
@@ -46,6 +59,7 @@ impl HashRing {
 
     /// Removes a former member from the placement.
     pub(super) fn displace(&mut self, member: NodeId, cx: &Context<Self>) {
+        self.owners.0.clear();
         let Some(placed) = &mut self.placed else { return };
         let bugs = &cx.config().bugs;
         if let Placed::Ring(ring) = &mut *placed

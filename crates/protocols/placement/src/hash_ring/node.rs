@@ -3,6 +3,7 @@
 
 use crate::families::placement::{Op, Placement, PlacementFact, Scheme, Status};
 use crate::hash_ring::{Change, Config, Disk, HashRing, Look, Message, Timer, bugs, features};
+use splitbrain_core::compact::Cached;
 use splitbrain_core::node::{
     BugCount, Context, Delays, Fact, Feature, Nanos, Node, NodeId, NotDurable, PlantedBug, Protocol, Record, RequestId,
     Requires, SortedMap, StateConstraint, schema_of,
@@ -25,7 +26,8 @@ impl Node for HashRing {
             zone: me.zone,
         });
         let view = cx.stable().view.clone();
-        let mut node = HashRing { view, placed: None, beats: SortedMap::new(), turns: Vec::new() };
+        let mut node =
+            HashRing { view, placed: None, owners: Cached::default(), beats: SortedMap::new(), turns: Vec::new() };
         node.start_watching(cx);
         node.come_back(cx);
         node.start_gossiping(cx);

@@ -5,6 +5,7 @@ use crate::hash_ring::{Beat, Bug};
 use crate::parts::placement::{Member, Placed};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use splitbrain_core::compact::Cached;
 use splitbrain_core::node::{Bugs, Nanos, NodeId, SortedMap, Stable};
 use std::collections::BTreeMap;
 use std::fmt;
@@ -148,6 +149,8 @@ pub struct HashRing {
     pub(super) view: View,
     /// The placement for the members in the view. `None` before the first lookup.
     pub(super) placed: Option<Placed>,
+    /// The owner of each key in this placement. Empty before its first survey.
+    pub(super) owners: Cached<Vec<Option<NodeId>>>,
     /// The highest known heartbeat of each node. Empty without `evict_after`.
     pub(super) beats: SortedMap<NodeId, Beat>,
     /// The peers that this node has not contacted in the current round of gossip.

@@ -3,15 +3,16 @@
 use super::Service;
 use super::node::{Attempt, Cx, Message, Timer};
 use crate::families::load_balancing::{BalancerFact, Policy};
+use splitbrain_core::compact::LookupSet;
 use splitbrain_core::node::{Nanos, NodeId, exponential};
-use std::collections::{BTreeSet, VecDeque};
+use std::collections::VecDeque;
 
 #[derive(Clone, Debug, Default)]
 pub struct Backend {
     /// The requests with their balancers. The first one is in progress.
     pub queue: VecDeque<(NodeId, Attempt, u64)>,
     /// The attempts that have arrived, so that the network cannot repeat one.
-    seen: BTreeSet<Attempt>,
+    seen: LookupSet<Attempt>,
 }
 
 impl Backend {

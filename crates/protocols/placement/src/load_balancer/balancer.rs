@@ -5,6 +5,7 @@ use super::health::Pool;
 use super::node::{Attempt, Cx, Message, Timer};
 use super::policies::{Choice, Picker};
 use crate::families::load_balancing::{BalancerFact, Op, SPARE_RETRIES};
+use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{Nanos, NodeId, Outcome, RequestId, Span};
 use std::collections::BTreeMap;
 
@@ -48,7 +49,7 @@ struct Request {
 pub struct Balancer {
     pub pool: Pool,
     pub picker: Picker,
-    requests: BTreeMap<RequestId, Request>,
+    requests: Lookup<RequestId, Request>,
     /// The open attempts, each with its backend and its part.
     pub attempts: BTreeMap<Attempt, (NodeId, usize)>,
     /// The budget for retries and hedges.
@@ -68,7 +69,7 @@ impl Balancer {
         Balancer {
             picker: Picker::new(cx.config().policy, &pool),
             pool,
-            requests: BTreeMap::new(),
+            requests: Lookup::new(),
             attempts: BTreeMap::new(),
             tokens: SPARE_RETRIES * PRICE,
             sent: 0,

@@ -6,10 +6,10 @@ use super::conduct::Conduct;
 use super::facts::{BalancerFact, FULL_SHARE, LoadBalancing, Op, SPARE_RETRIES};
 use super::rules::Rules;
 use serde_json::Value;
+use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{NodeId, Outcome, RequestId, SortedMap, SortedSet};
 use splitbrain_core::spec::family::FamilySpec;
 use splitbrain_core::spec::oracle::{Backlog, CheckResults, Observed, Oracle, read_config};
-use std::collections::BTreeMap;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 struct Balancer {
@@ -37,7 +37,7 @@ pub struct BalancerOracle {
     rules: Rules,
     balancers: SortedMap<NodeId, Balancer>,
     down: SortedSet<NodeId>,
-    requests: BTreeMap<RequestId, Request>,
+    requests: Lookup<RequestId, Request>,
     statistics: Statistics,
     /// `None` until a node reports an input.
     conduct: Option<Conduct>,
@@ -82,7 +82,9 @@ impl BalancerOracle {
                 self.check_crashed(node, results);
             }
             BalancerFact::Served { request } => {
-                self.requests.entry(request).and_modify(|open| open.served += 1);
+                if let Some(open) = self.requests.get_mut(&request) {
+                    open.served += 1;
+                }
             }
             _ => {}
         }

@@ -1,7 +1,10 @@
 //! Remembers the answers for each set of members. They must be the same at all nodes, and similar for similar sets.
 
+use crate::families::placement::facts::place;
 use crate::families::placement::{Rules, Scheme};
+use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{NodeId, SortedMap};
+use splitbrain_core::spec::oracle::CheckResults;
 use splitbrain_families::store::Key;
 /// A set of members, and the answers for it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
@@ -26,7 +29,7 @@ impl Seen {
 /// All answers so far, by set of members.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub(super) struct Answers {
-    places: SortedMap<Vec<NodeId>, usize>,
+    places: Lookup<Vec<NodeId>, usize>,
     seen: Vec<Seen>,
 }
 
@@ -95,6 +98,30 @@ impl Answers {
         }
     }
 
+    /// Returns whether an earlier survey has named the same owners for the same members.
+    pub fn has_survey(&self, place: usize, owners: &[NodeId]) -> bool {
+        self.seen[place].survey == owners
+    }
+
+    /// Returns the number of comparisons that [`Answers::monotone`] makes for all keys of a survey.
+    pub fn comparisons(&self, rules: &Rules, place: usize, keys: usize) -> u64 {
+        let mut count = 0;
+        for (there, _) in self.neighbours(rules, place) {
+            let surveyed = there.survey.len().min(keys);
+            count += surveyed + there.replicas.range(surveyed as u32..keys as u32).count();
+        }
+        count as u64
+    }
+
+    /// Iterates over the similar sets for which the scheme guarantees something, each with the node that differs.
+    fn neighbours(&self, rules: &Rules, place: usize) -> impl Iterator<Item = (&Seen, NodeId)> {
+        let seen = &self.seen[place];
+        seen.near.iter().map(|(other, node)| (&self.seen[*other], *node)).filter(move |(there, node)| {
+            let larger = if there.members.len() > seen.members.len() { there } else { seen };
+            promised(rules, &larger.members, *node)
+        })
+    }
+
     /// Checks that a survey agrees with all earlier answers for the same members. The first survey is kept for later
     /// comparisons.
     pub fn same_survey(&mut self, place: usize, owners: &[NodeId]) -> Result<(), String> {
@@ -108,30 +135,26 @@ impl Answers {
         Ok(())
     }
 
-    /// Compares the owner of a key with its owner in each similar set for which the scheme guarantees something.
-    pub fn monotone(
-        &self,
-        rules: &Rules,
-        place: usize,
-        key: u32,
-        owner: NodeId,
-    ) -> impl Iterator<Item = Result<(), String>> {
-        let seen = &self.seen[place];
-        seen.near.iter().filter_map(move |(other, node)| {
-            let there = &self.seen[*other];
-            let larger = if there.members.len() > seen.members.len() { there } else { seen };
-            let other_owner = there.owner(key).filter(|_| promised(rules, &larger.members, *node))?;
-            let with = if larger.members.len() == seen.members.len() { owner } else { other_owner };
-            let moved = owner != other_owner && with != *node;
-            let both = || {
-                format!(
-                    "{} moves between {owner} and {other_owner}, although the two sets of members differ only by \
-                     {node}",
-                    Key(key)
-                )
-            };
-            Some(if moved { Err(both()) } else { Ok(()) })
-        })
+    /// Compares the owners of the keys from `first` on with those in each similar set for which the scheme guarantees
+    /// something.
+    pub fn monotone(&self, rules: &Rules, place: usize, first: u32, owners: &[NodeId], results: &mut CheckResults) {
+        let neighbours: Vec<(&Seen, NodeId)> = self.neighbours(rules, place).collect();
+        let size = self.seen[place].members.len();
+
+        for (offset, &owner) in owners.iter().enumerate() {
+            let key = first + offset as u32;
+            for &(there, node) in &neighbours {
+                let Some(other_owner) = there.owner(key) else { continue };
+                let with = if there.members.len() > size { other_owner } else { owner };
+                results.require(place::MONOTONE, owner == other_owner || with == node, || {
+                    format!(
+                        "{} moves between {owner} and {other_owner}, although the two sets of members differ only by \
+                         {node}",
+                        Key(key)
+                    )
+                });
+            }
+        }
     }
 }
 

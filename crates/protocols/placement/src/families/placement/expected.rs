@@ -2,7 +2,7 @@
 //! protocols, not even the hash function.
 
 use crate::families::placement::{Rules, Scheme};
-use splitbrain_core::compact::CompactSort;
+use splitbrain_core::compact::{Cached, CompactSort, Lookup};
 use splitbrain_core::node::{NodeId, SortedMap, mix};
 /// The properties of a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -18,9 +18,14 @@ pub(crate) struct ExpectedOwners {
     traits: Vec<Traits>,
     /// The positions of each node's points. Only for schemes with a ring.
     points: Vec<Vec<u64>>,
-    /// The last set of members, and the owner of each key in it. Only for bounded load.
-    bounded: Option<(Vec<NodeId>, Vec<NodeId>)>,
+    /// For each key, all nodes in the order of preference. It does not depend on who is a member.
+    orders: Cached<Lookup<u32, Vec<NodeId>>>,
+    /// For each set of members, the owner of each key. Only for bounded load.
+    bounded: Cached<Lookup<Vec<NodeId>, Vec<NodeId>>>,
 }
+
+/// A cache starts again when it has this many names of nodes.
+const CACHED_MAX: usize = 1 << 22;
 
 /// FNV-1a, followed by the final step of SplitMix64.
 fn digest(bytes: impl IntoIterator<Item = u8>) -> u64 {
@@ -44,7 +49,8 @@ pub(crate) fn point_position(node: NodeId, number: u32) -> u64 {
 
 impl ExpectedOwners {
     pub fn new(rules: Rules, traits: Vec<Traits>) -> Self {
-        let mut expected = ExpectedOwners { rules, traits, points: Vec::new(), bounded: None };
+        let mut expected =
+            ExpectedOwners { rules, traits, points: Vec::new(), orders: Cached::default(), bounded: Cached::default() };
         if let Scheme::Ring | Scheme::BoundedLoad = rules.scheme {
             expected.points = NodeId::all(expected.traits.len() as u32).map(|node| expected.points_of(node)).collect();
         }
@@ -64,21 +70,34 @@ impl ExpectedOwners {
         (0..count).map(|number| point_position(node, number) >> (64 - self.rules.hash_bits)).collect()
     }
 
-    /// Returns the owner of a key. `members` must not be empty.
+    /// Returns the owner of a key. `members` must be in ascending order, and not empty.
     pub fn owner(&mut self, members: &[NodeId], key: u32) -> NodeId {
-        if self.rules.scheme == Scheme::BoundedLoad {
-            return self.bounded(members, key);
-        }
-        let preference = |node: &NodeId| self.preference(*node, key);
         match self.rules.scheme {
-            Scheme::Ring | Scheme::Rendezvous | Scheme::BoundedLoad => {
-                *members.iter().min_by_key(|node| preference(node)).expect("there are members")
-            }
+            Scheme::BoundedLoad => self.bounded(members, key),
+            Scheme::Ring | Scheme::Rendezvous => self.preferred(members, key).next().expect("there are members"),
             Scheme::Jump | Scheme::Modulo => {
                 let (buckets, first) = self.buckets(members, key);
                 buckets[first]
             }
         }
+    }
+
+    /// Iterates over the members in the order of preference for a key.
+    fn preferred(&mut self, members: &[NodeId], key: u32) -> impl Iterator<Item = NodeId> {
+        self.order(key).iter().copied().filter(|node| members.binary_search(node).is_ok())
+    }
+
+    /// Returns all nodes in the order of preference for a key.
+    fn order(&mut self, key: u32) -> &[NodeId] {
+        if !self.orders.0.contains_key(&key) {
+            if self.orders.0.len() * self.traits.len() > CACHED_MAX {
+                self.orders = Cached::default();
+            }
+            let mut order: Vec<NodeId> = NodeId::all(self.traits.len() as u32).collect();
+            order.sort_by_cached_key(|node| self.preference(*node, key));
+            self.orders.0.insert(key, order);
+        }
+        &self.orders.0[&key]
     }
 
     /// Returns how far a node is from being the preferred one for a key; lower is better. Only for schemes that compare
@@ -94,8 +113,11 @@ impl ExpectedOwners {
     /// Returns the clockwise distance from a position to the node's nearest point.
     fn distance(&self, node: NodeId, position: u64) -> u64 {
         let mask = u64::MAX >> (64 - self.rules.hash_bits);
-        let far = self.points[node.index()].iter().map(|point| point.wrapping_sub(position) & mask);
-        far.min().unwrap_or(u64::MAX)
+        let mut nearest = u64::MAX;
+        for point in &self.points[node.index()] {
+            nearest = nearest.min(point.wrapping_sub(position) & mask);
+        }
+        nearest
     }
 
     /// Returns the complement of the highest hash of the key with one of the node's sites. A node has as many sites as
@@ -134,23 +156,26 @@ impl ExpectedOwners {
     /// Places all keys in order. Each goes to the first member clockwise that has room.
     fn bounded(&mut self, members: &[NodeId], key: u32) -> NodeId {
         let key = key % self.rules.keys;
-        if let Some((known, owners)) = &self.bounded
-            && known == members
-        {
+        if let Some(owners) = self.bounded.0.get(members) {
             return owners[key as usize];
         }
-        let mut room: SortedMap<NodeId, u64> = members.iter().map(|node| (*node, self.most(members, *node))).collect();
+
+        let mut room = vec![0; self.traits.len()];
+        for member in members {
+            room[member.index()] = self.most(members, *member);
+        }
         let mut owners = Vec::new();
         for ball in 0..self.rules.keys {
-            let open = members.iter().filter(|node| room[node] > 0);
-            let owner =
-                *open.min_by_key(|node| self.preference(**node, ball)).expect("together they have room for all");
-            *room.get_mut(&owner).expect("a member") -= 1;
+            let mut order = self.order(ball).iter();
+            let owner = *order.find(|node| room[node.index()] > 0).expect("together they have room for all");
+            room[owner.index()] -= 1;
             owners.push(owner);
         }
-        let owner = owners[key as usize];
-        self.bounded = Some((members.to_vec(), owners));
-        owner
+
+        if self.bounded.0.len() * (owners.len() + members.len()) > CACHED_MAX {
+            self.bounded = Cached::default();
+        }
+        self.bounded.0.entry(members.to_vec()).or_insert(owners)[key as usize]
     }
 
     /// Returns the maximum number of keys that a member may own with bounded load: its share plus the slack, rounded
@@ -169,8 +194,9 @@ impl ExpectedOwners {
             Scheme::Ring | Scheme::Rendezvous | Scheme::BoundedLoad => {
                 let first = self.owner(members, key);
                 let ball = if self.rules.scheme == Scheme::BoundedLoad { key % self.rules.keys } else { key };
-                let mut order = members.to_vec();
-                order.sort_by_cached_key(|node| (*node != first, self.preference(*node, ball)));
+                let mut order = Vec::with_capacity(members.len());
+                order.push(first);
+                order.extend(self.preferred(members, ball).filter(|node| *node != first));
                 order
             }
         };
@@ -178,7 +204,9 @@ impl ExpectedOwners {
         let mut ranked: Vec<(u32, NodeId)> = Vec::new();
         for node in order {
             let rank = met.entry(self.of(node).zone).or_default();
-            ranked.push((*rank, node));
+            if *rank < self.rules.replicas {
+                ranked.push((*rank, node));
+            }
             *rank += 1;
         }
         ranked.compact_sort_by_key(|(rank, _)| *rank);

@@ -35,6 +35,19 @@ fn take(nodes: &mut SortedSet<NodeId>, draws: &mut Stream) -> NodeId {
     node
 }
 
+/// Returns the owners in a survey. It has many keys and few owners, so a small table catches most repetitions.
+fn without_most_repeats(owners: &[Option<NodeId>]) -> Vec<NodeId> {
+    let (mut recent, mut nodes) = ([None; 64], Vec::new());
+    for owner in owners {
+        if let Some(node) = owner
+            && recent[node.index() % 64].replace(*node) != *owner
+        {
+            nodes.push(*node);
+        }
+    }
+    nodes
+}
+
 impl Generator<Placement> for Lookups {
     fn new(keys: u32) -> Self {
         Lookups {
@@ -79,7 +92,7 @@ impl Generator<Placement> for Lookups {
         let Some(answer) = reply else { return };
         let (members, strangers): (Vec<NodeId>, &[NodeId]) = match &answer.said {
             Said::Replicas(replicas) => (replicas.clone(), &[]),
-            Said::Owners { owners, outside } => (owners.iter().flatten().copied().collect(), outside),
+            Said::Owners { owners, outside } => (without_most_repeats(owners), outside),
             Said::Changed => (Vec::new(), &[]),
         };
         // An answer about a node that was changed in the meantime may be out of date.

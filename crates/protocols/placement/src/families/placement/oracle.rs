@@ -8,7 +8,8 @@ use crate::families::placement::facts::place;
 use crate::families::placement::silence::{Silence, Times};
 use crate::families::placement::views::Views;
 use crate::families::placement::{Answer, Op, Placement, PlacementFact, Rules, Said, Standing, Status};
-use splitbrain_core::node::{NodeId, Outcome, RequestId, SortedMap, SortedSet};
+use splitbrain_core::compact::Lookup;
+use splitbrain_core::node::{NodeId, Outcome, RequestId, SortedSet};
 use splitbrain_core::spec::oracle::{Backlog, CheckResults, Observed, Oracle, ensure, read_config};
 use splitbrain_families::store::Key;
 /// The reference implementation checks one of this many keys in a survey. The other checks cover all keys.
@@ -26,7 +27,7 @@ pub struct PlacementOracle {
     expected: Option<ExpectedOwners>,
     answers: Answers,
     /// The requested operations, to check the answers.
-    asked: SortedMap<RequestId, Op>,
+    asked: Lookup<RequestId, Op>,
     config: serde_json::Value,
     /// `None` until a node reports a round of gossip.
     times: Option<Times>,
@@ -42,7 +43,7 @@ impl Oracle<Placement> for PlacementOracle {
             traits: vec![Traits { weight: 1, zone: 0 }; nodes as usize],
             expected: None,
             answers: Answers::default(),
-            asked: SortedMap::new(),
+            asked: Lookup::new(),
             config: serde_json::Value::Null,
             times: None,
             silence: Silence::new(nodes),
@@ -177,11 +178,12 @@ impl PlacementOracle {
             }
             (Op::Survey, Said::Owners { owners, outside }) => {
                 results.check(place::OWN_VIEW, self.all_outside(node, outside, &members));
-                results.check(place::TOTAL, all_found(node, owners, &members));
-                let all: Option<Vec<NodeId>> = owners.iter().copied().collect();
-                if let Some(owners) = all.filter(|all| !all.is_empty() && !members.is_empty()) {
-                    self.survey(members, &owners, results);
+                if owners.is_empty() || members.is_empty() || owners.iter().any(Option::is_none) {
+                    return results.check(place::TOTAL, all_found(node, owners, &members));
                 }
+                results.met(place::TOTAL, 1);
+                let owners: Vec<NodeId> = owners.iter().map(|owner| owner.unwrap_or_default()).collect();
+                self.survey(members, &owners, results);
             }
             (Op::Join(_) | Op::Leave(_), Said::Changed) => results.met(place::CHANGES_ACCEPTED, 1),
             (Op::Lookup(_) | Op::Survey | Op::Join(_) | Op::Leave(_), said) => {
@@ -234,25 +236,29 @@ impl PlacementOracle {
         }
         let place = answers.place(members);
         results.check(place::ORDER_INDEPENDENT, answers.same_list(place, key, replicas));
-        for moved in answers.monotone(expected.rules(), place, key, replicas[0]) {
-            results.check(place::MONOTONE, moved);
-        }
+        answers.monotone(expected.rules(), place, key, &replicas[..1], results);
     }
 
     fn survey(&mut self, members: Vec<NodeId>, owners: &[NodeId], results: &mut CheckResults) {
         let PlacementOracle { expected: Some(expected), answers, .. } = self else { return };
+        let place = answers.place(members.clone());
+
+        // An equal survey has passed every check, and each later answer has been compared with it. Without a
+        // configuration, the rules may have changed since.
+        if self.configured.is_some() && answers.has_survey(place, owners) {
+            results.met(place::ONE_OWNER, owners.len().div_ceil(SAMPLE) as u64);
+            results.met(place::ORDER_INDEPENDENT, 1);
+            results.met(place::MONOTONE, answers.comparisons(expected.rules(), place, owners.len()));
+            return results.met(place::BALANCED, 1);
+        }
+
         let even = balanced(expected, &members, owners);
         for (key, owner) in (0..).zip(owners).step_by(SAMPLE) {
             let right = expected.owner(&members, key);
             results.check(place::ONE_OWNER, same_owner(key, *owner, right, &members));
         }
-        let place = answers.place(members);
         results.check(place::ORDER_INDEPENDENT, answers.same_survey(place, owners));
-        for (key, owner) in (0..).zip(owners) {
-            for moved in answers.monotone(expected.rules(), place, key, *owner) {
-                results.check(place::MONOTONE, moved);
-            }
-        }
+        answers.monotone(expected.rules(), place, 0, owners, results);
         results.check(place::BALANCED, even);
     }
 }
@@ -289,7 +295,7 @@ fn distinct(expected: &ExpectedOwners, members: &[NodeId], key: u32, replicas: &
     let zones = |nodes: &[NodeId]| nodes.iter().map(|node| expected.of(*node).zone).collect::<SortedSet<_>>().len();
     let different = replicas.iter().collect::<SortedSet<_>>().len();
     let due = members.len().min(expected.rules().replicas as usize);
-    if let Some(stranger) = replicas.iter().find(|node| !members.contains(node)) {
+    if let Some(stranger) = replicas.iter().find(|node| members.binary_search(node).is_err()) {
         return Err(format!(
             "an answer names the replicas {replicas:?} for {}, but {stranger} is not a member",
             Key(key)

@@ -1,9 +1,9 @@
 //! The copies on the disks of all nodes, and the writes that clients know to be complete.
 
 use crate::families::replicated_store::Partition;
+use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{NodeId, RequestId, SortedMap, SortedSet};
 use splitbrain_families::store::{Element, Key, Op};
-use std::collections::BTreeMap;
 
 /// A node's copy of a key: the last write of each client that it includes.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -29,9 +29,9 @@ pub(super) struct Copies {
     keys: SortedMap<Key, OfKey>,
     by_partition: SortedMap<Partition, SortedSet<Key>>,
     /// All requests, with the time at which each first arrived.
-    asked: SortedMap<RequestId, (Op, u64)>,
+    asked: Lookup<RequestId, (Op, u64)>,
     /// The requests that put each element. A schedule can use an element twice.
-    puts: BTreeMap<(Key, Element), SortedSet<RequestId>>,
+    puts: Lookup<(Key, Element), SortedSet<RequestId>>,
     /// A logical clock that advances with every request and acknowledgement.
     moment: u64,
 }

@@ -9,10 +9,10 @@ use crate::families::replicated_store::timers::Timers;
 use crate::families::replicated_store::{Partition, ReplicatedStore, RingVersion, StoreFact, Table};
 use crate::families::rounds::Rounds;
 use serde_json::Value;
+use splitbrain_core::compact::LookupSet;
 use splitbrain_core::node::{NodeId, Outcome, RequestId};
 use splitbrain_core::spec::oracle::{Backlog, CheckResults, Observed, Oracle, read_config, read_setting};
 use splitbrain_families::store::{Element, Key, Reply};
-use std::collections::BTreeSet;
 
 /// The configuration of the cluster. It comes from the scenario if it is there, and otherwise from the nodes at their
 /// start.
@@ -59,7 +59,7 @@ pub struct StoreOracle {
     rounds: Rounds,
     timers: Timers,
     /// The versions of the ring under which each node has served each key.
-    served: BTreeSet<(RingVersion, Key, NodeId)>,
+    served: LookupSet<(RingVersion, Key, NodeId)>,
 }
 
 impl Oracle<ReplicatedStore> for StoreOracle {
@@ -78,7 +78,7 @@ impl Oracle<ReplicatedStore> for StoreOracle {
             is_master_damaged: false,
             rounds: Rounds::new(nodes),
             timers: Timers::new(nodes),
-            served: BTreeSet::new(),
+            served: LookupSet::new(),
         }
     }
 

@@ -6,17 +6,23 @@
 //! `key % balls`.
 
 use crate::parts::placement::{Member, Ring, Zones};
+use splitbrain_core::compact::Cached;
 use splitbrain_core::node::{NodeId, SortedMap};
+use std::sync::OnceLock;
+
 /// A ring that limits the number of keys of each member.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct BoundedLoad {
     ring: Ring,
     /// How much a member may exceed its share, in percent: 100·ε.
     slack: u32,
-    /// The owner of each ball. Empty without members.
-    owners: Vec<NodeId>,
+    /// The owner of each ball, once somebody has asked for it. Empty without members.
+    owners: Cached<OnceLock<Vec<NodeId>>>,
     balls: u32,
 }
+
+/// The owners of this many balls are found without placing the later ones.
+const EARLY: u64 = 16;
 
 impl BoundedLoad {
     /// Distributes `balls` keys over the members of a ring. `slack` is how much a member may exceed its share, in
@@ -26,35 +32,40 @@ impl BoundedLoad {
     /// Panics if `balls` is 0.
     pub fn new(ring: Ring, balls: u32, slack: u32) -> Self {
         assert!(balls > 0, "without balls there is no load to bound");
-        let mut bounded = BoundedLoad { ring, slack, owners: Vec::new(), balls };
-        bounded.place();
-        bounded
+        BoundedLoad { ring, slack, owners: Cached::default(), balls }
     }
 
     /// Adds a member. Does nothing if the node is already a member.
     pub fn join(&mut self, member: Member) {
         self.ring.join(member);
-        self.place();
+        self.owners = Cached::default();
     }
 
     /// Removes a member. Does nothing if the node is not a member.
     pub fn leave(&mut self, node: NodeId) {
         self.ring.leave(node);
-        self.place();
+        self.owners = Cached::default();
     }
 
-    fn place(&mut self) {
-        self.owners.clear();
-        let mut room = self.capacities();
+    /// Returns the owners of the first `balls` balls.
+    fn place(&self, balls: u32) -> Vec<NodeId> {
+        let mut room = Vec::new();
+        for (node, capacity) in self.capacities() {
+            room.resize(node.index(), 0);
+            room.push(capacity);
+        }
         if room.is_empty() {
-            return;
+            return Vec::new();
         }
-        for ball in 0..self.balls {
+
+        let mut owners = Vec::with_capacity(balls as usize);
+        for ball in 0..balls {
             let mut bins = self.ring.clockwise(self.ring.position(u64::from(ball))).map(|point| point.node);
-            let owner = bins.find(|node| room[node] > 0).expect("there is room for more than all balls");
-            *room.get_mut(&owner).expect("every point belongs to a member") -= 1;
-            self.owners.push(owner);
+            let owner = bins.find(|node| room[node.index()] > 0).expect("there is room for more than all balls");
+            room[owner.index()] -= 1;
+            owners.push(owner);
         }
+        owners
     }
 
     /// Returns the maximum number of balls for each member: its share by weight plus the slack, rounded up.
@@ -71,7 +82,11 @@ impl BoundedLoad {
 
     /// Returns the owner of a key, or `None` without members.
     pub fn owner(&self, key: u64) -> Option<NodeId> {
-        self.owners.get(self.ball_of(key) as usize).copied()
+        let ball = self.ball_of(key);
+        if ball < EARLY && self.owners.0.get().is_none() {
+            return self.place(ball as u32 + 1).pop();
+        }
+        self.owners.0.get_or_init(|| self.place(self.balls)).get(ball as usize).copied()
     }
 
     /// Iterates over the owner of a key and then the other members in the order of the ring.

@@ -33,7 +33,10 @@ pub fn jump(key: u64, buckets: u64) -> u64 {
     while next < buckets {
         bucket = next;
         key = key.wrapping_mul(2_862_933_555_777_941_757).wrapping_add(1);
-        next = (u128::from(bucket + 1) * (1 << 31) / u128::from((key >> 33) + 1)) as u64;
+        next = match (bucket + 1).checked_mul(1 << 31) {
+            Some(scaled) => scaled / ((key >> 33) + 1),
+            None => (u128::from(bucket + 1) * (1 << 31) / u128::from((key >> 33) + 1)) as u64,
+        };
     }
     bucket
 }
@@ -70,6 +73,11 @@ impl Buckets {
             Row::Modulo => hash_key(key) % count,
         };
         bucket as usize
+    }
+
+    /// Returns the owner of a key, or `None` without members.
+    pub(super) fn owner(&self, key: u64) -> Option<NodeId> {
+        (!self.buckets.is_empty()).then(|| self.buckets[self.first(key)])
     }
 
     /// Iterates over all members once, starting with the key's bucket and continuing around the row.

@@ -5,6 +5,8 @@
 
 use splitbrain_core::node::{NodeId, mix};
 
+const PRIME: u64 = 0x0000_0100_0000_01B3;
+
 /// The state of FNV-1a with 64 bits.
 #[derive(Clone, Copy)]
 struct Fnv(u64);
@@ -15,22 +17,26 @@ impl Fnv {
     }
 
     const fn byte(self, byte: u8) -> Self {
-        Fnv((self.0 ^ byte as u64).wrapping_mul(0x0000_0100_0000_01B3))
+        Fnv((self.0 ^ byte as u64).wrapping_mul(PRIME))
     }
 
     fn bytes(self, bytes: &[u8]) -> Self {
         bytes.iter().fold(self, |hash, byte| hash.byte(*byte))
     }
 
+    /// Adds a number as 8 bytes, little-endian. A zero byte only multiplies, so six of them are one multiplication.
+    #[inline]
+    fn word(self, word: u64) -> Self {
+        if word >> 16 == 0 {
+            return Fnv(self.byte(word as u8).byte((word >> 8) as u8).0.wrapping_mul(const { PRIME.wrapping_pow(6) }));
+        }
+        self.bytes(&word.to_le_bytes())
+    }
+
     /// Adds a number in decimal notation.
     fn decimal(self, number: u64) -> Self {
-        let (mut digits, mut first, mut rest) = ([b'0'; 20], 19, number);
-        while rest > 9 {
-            digits[first] += (rest % 10) as u8;
-            (rest, first) = (rest / 10, first - 1);
-        }
-        digits[first] += rest as u8;
-        self.bytes(&digits[first..])
+        let earlier = if number < 10 { self } else { self.decimal(number / 10) };
+        earlier.byte(b'0' + (number % 10) as u8)
     }
 }
 
@@ -41,7 +47,7 @@ pub fn hash(bytes: &[u8]) -> u64 {
 
 /// Returns the hash of a key: its number as 8 bytes, little-endian.
 pub fn hash_key(key: u64) -> u64 {
-    hash(&key.to_le_bytes())
+    mix(Fnv::new().word(key).0)
 }
 
 /// Returns the hash of a virtual node, based on a label such as `n3#7`: the member and the number of the virtual node,
@@ -54,7 +60,7 @@ pub fn hash_virtual_node(node: NodeId, number: u32) -> u64 {
 /// has as many sites as its weight, and `site` is the number of one of them.
 pub(super) fn hash_site(node: NodeId, site: u32, key: u64) -> u64 {
     let label = Fnv::new().byte(b'n').decimal(node.index() as u64 + 1).byte(b'#').decimal(u64::from(site));
-    mix(label.byte(b'#').bytes(&key.to_le_bytes()).0)
+    mix(label.byte(b'#').word(key).0)
 }
 
 #[cfg(test)]
@@ -72,6 +78,13 @@ mod tests {
             ("foobar", 0x8594_4171_F739_67E8),
         ] {
             assert_eq!(Fnv::new().bytes(text.as_bytes()).0, expected, "{text}");
+        }
+    }
+
+    #[test]
+    fn a_key_is_hashed_as_its_bytes() {
+        for key in [0, 1, 256, 65_535, 65_536, u64::MAX] {
+            assert_eq!(hash_key(key), hash(&key.to_le_bytes()), "{key}");
         }
     }
 

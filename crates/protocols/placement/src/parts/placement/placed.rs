@@ -61,7 +61,7 @@ impl Placed {
     pub fn owner(&self, key: u64) -> Option<NodeId> {
         match self {
             Placed::Ring(ring) => ring.owner(key),
-            Placed::Buckets(buckets) => buckets.walk(key).next(),
+            Placed::Buckets(buckets) => buckets.owner(key),
             Placed::Rendezvous(rendezvous) => rendezvous.owner(key),
             Placed::BoundedLoad(bounded) => bounded.owner(key),
         }

@@ -123,7 +123,8 @@ impl Ring {
 
     /// Returns the owner of a position, or `None` on an empty ring.
     pub fn owner_at(&self, position: u64) -> Option<NodeId> {
-        self.clockwise(position).next().map(|point| point.node)
+        let first = self.points.partition_point(|point| point.token < position);
+        self.points.get(first).or(self.points.first()).map(|point| point.node)
     }
 
     /// Iterates over all members in the order in which they are preferred for a key.
