@@ -5,7 +5,7 @@ use crate::atomic_commit::invariants::{Findings, place};
 use crate::replicated_log::{LogOracle, ReplicatedLog};
 use splitbrain_core::node::SortedMap;
 use splitbrain_core::spec::family::FamilySpec;
-use splitbrain_core::spec::oracle::{CheckResults, Observed, Oracle};
+use splitbrain_core::spec::oracle::{Observed, Oracle};
 
 /// The oracles of the logs that have emitted a fact.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -22,23 +22,23 @@ impl GroupLogs {
     /// Checks an event of one log.
     pub fn observe(&mut self, part: Part, seen: &Observed<ReplicatedLog>, results: &mut Findings) {
         let log = self.logs.entry(part).or_insert_with(|| LogOracle::new(self.nodes));
-        results.check(place::GROUP_LOGS, check(part, log, seen));
+        check(part, log, seen, results);
     }
 
     /// Passes an event of a node to all logs.
     pub fn observe_in_all(&mut self, seen: &Observed<ReplicatedLog>, results: &mut Findings) {
         for (part, log) in self.logs.iter_mut() {
-            results.check(place::GROUP_LOGS, check(*part, log, seen));
+            check(*part, log, seen, results);
         }
     }
 }
 
 /// Makes the checks of a replicated log. They count as one, because most protocols of the family have no logs.
-fn check(part: Part, log: &mut LogOracle, seen: &Observed<ReplicatedLog>) -> Result<(), String> {
-    let mut results = CheckResults::new(ReplicatedLog::INVARIANTS, &[]);
-    log.observe(seen, &mut results);
-
-    let Some((place, evidence)) = results.violated else { return Ok(()) };
-    let group = if let Part::Site(site) = part { site.to_string() } else { "the coordinator".to_owned() };
-    Err(format!("the log of {group} violates {}: {evidence}", ReplicatedLog::INVARIANTS[place].name))
+fn check(part: Part, log: &mut LogOracle, seen: &Observed<ReplicatedLog>, results: &mut Findings) {
+    let violated = results.results.nested(ReplicatedLog::INVARIANTS, |results| log.observe(seen, results));
+    let evidence = violated.map(|(place, evidence)| {
+        let group = if let Part::Site(site) = part { site.to_string() } else { "the coordinator".to_owned() };
+        format!("the log of {group} violates {}: {evidence}", ReplicatedLog::INVARIANTS[place].name)
+    });
+    results.check(place::GROUP_LOGS, evidence.map_or(Ok(()), Err));
 }

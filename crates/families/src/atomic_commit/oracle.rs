@@ -8,9 +8,9 @@ use crate::atomic_commit::progress::Progress;
 use crate::atomic_commit::requests::Requests;
 use crate::atomic_commit::votes::Votes;
 use crate::atomic_commit::{AtomicCommit, CommitFact, Decision, IMPOSSIBLE, Op, Part, Reply, Site, Step, Txn, Value};
+use splitbrain_core::compact::{Lookup, LookupSet};
 use splitbrain_core::node::{NodeId, Outcome, RequestId, SortedMap, SortedSet};
 use splitbrain_core::spec::oracle::{Backlog, CheckResults, Observed, Oracle, ensure, read_setting};
-use std::collections::BTreeMap;
 
 /// The memory of all checks of the family.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -19,14 +19,14 @@ pub struct CommitOracle {
     pub(super) members: SortedMap<Part, SortedSet<NodeId>>,
     /// The number of sites.
     sites: u32,
-    transactions: BTreeMap<Txn, Progress>,
+    transactions: Lookup<Txn, Progress>,
     stores: SortedMap<Site, Model>,
     /// Committed transactions that some site has not executed yet.
     unfinished: SortedSet<Txn>,
     /// The committed transaction of each request.
-    committed: BTreeMap<RequestId, Txn>,
+    committed: Lookup<RequestId, Txn>,
     /// Requests whose clients were told that they had no effect and never will.
-    told_aborted: SortedSet<RequestId>,
+    told_aborted: LookupSet<RequestId>,
     /// The number of crashes so far.
     crashes: u64,
     /// The number of accounts, as far as transactions have used them.
@@ -42,11 +42,11 @@ impl Oracle<AtomicCommit> for CommitOracle {
         CommitOracle {
             members: SortedMap::new(),
             sites: 1,
-            transactions: BTreeMap::new(),
+            transactions: Lookup::new(),
             stores: SortedMap::new(),
             unfinished: SortedSet::new(),
-            committed: BTreeMap::new(),
-            told_aborted: SortedSet::new(),
+            committed: Lookup::new(),
+            told_aborted: LookupSet::new(),
             crashes: 0,
             accounts: 0,
             votes: Votes::new(nodes),

@@ -1,9 +1,9 @@
 //! What clients have asked for, and which of their requests cannot be executed.
 
 use crate::atomic_commit::{Op, Txn};
+use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{NodeId, RequestId};
 use splitbrain_core::spec::oracle::ensure;
-use std::collections::BTreeMap;
 
 /// A request that has arrived at a node.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -18,7 +18,7 @@ struct Asked {
 /// All requests of a run.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub(super) struct Requests {
-    asked: BTreeMap<RequestId, Asked>,
+    asked: Lookup<RequestId, Asked>,
     /// Whether the protocol promises to try a request again, unless it is impossible.
     pub retries_conflicts: bool,
     /// Whether a disk has lost records. The id of a transaction may then stand for several requests.

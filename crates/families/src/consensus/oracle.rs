@@ -3,6 +3,7 @@
 use crate::consensus::decree::Progress;
 use crate::consensus::facts::place;
 use crate::consensus::{Consensus, ConsensusFact, Decided, Decree, Op, Vote};
+use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{NodeId, Outcome, RequestId, SortedMap, SortedSet};
 use splitbrain_core::spec::oracle::{Backlog, CheckResults, Observed, Oracle};
 /// The roles of the nodes and the sizes of the quorums.
@@ -43,14 +44,14 @@ pub struct ConsensusOracle {
     configured: bool,
     decrees: SortedMap<Decree, Progress>,
     /// The decree of each request, to check the replies.
-    asked: SortedMap<RequestId, Decree>,
+    asked: Lookup<RequestId, Decree>,
 }
 
 impl Oracle<Consensus> for ConsensusOracle {
     fn new(nodes: u32) -> Self {
         let (majority, everyone) = (nodes / 2 + 1, vec![true; nodes as usize]);
         let rules = Rules { phase1: majority, phase2: majority, acceptors: everyone.clone(), learners: everyone };
-        ConsensusOracle { rules, configured: false, decrees: SortedMap::new(), asked: SortedMap::new() }
+        ConsensusOracle { rules, configured: false, decrees: SortedMap::new(), asked: Lookup::new() }
     }
 
     fn configured(&mut self, config: &serde_json::Value) {

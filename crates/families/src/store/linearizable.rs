@@ -72,19 +72,21 @@ fn answered(op: &Op, reply: &Reply) -> Option<cell::Action> {
 
 /// Groups the operations by key. The index of an operation is that of the event in which it was requested.
 fn parts(history: &[StoreEvent]) -> Vec<Part> {
-    let mut ends: SortedMap<usize, usize> = SortedMap::new();
+    let mut ends: Vec<Option<usize>> = vec![None; history.len()];
     let mut open: SortedMap<u32, usize> = SortedMap::new();
     for (place, event) in history.iter().enumerate() {
         match event.stage {
             Stage::Invoke => drop(open.insert(event.process, place)),
             Stage::Ok(_) | Stage::Fail | Stage::Info => {
-                ends.extend(open.remove(&event.process).map(|invoked| (invoked, place)));
+                if let Some(invoked) = open.remove(&event.process) {
+                    ends[invoked] = Some(place);
+                }
             }
         }
     }
     let mut parts: SortedMap<Key, Part> = SortedMap::new();
     for (place, event) in history.iter().enumerate().filter(|(_, event)| event.stage == Stage::Invoke) {
-        let end = ends.get(&place).map(|end| (*end as u32, &history[*end].stage));
+        let end = ends[place].map(|end| (end as u32, &history[end].stage));
         let (action, ret) = match end {
             Some((end, Stage::Ok(reply))) => (answered(&event.op, reply), Some(end)),
             Some((_, Stage::Fail)) => continue,
@@ -95,7 +97,7 @@ fn parts(history: &[StoreEvent]) -> Vec<Part> {
         let placed = Placed { action: Action::Cell(action), span, operation: place as u32 };
         let part = parts.entry(event.op.key()).or_default();
         part.operations.push(placed);
-        part.ranks.push(ends.get(&place).and_then(|end| history[*end].rank).unwrap_or(u32::MAX));
+        part.ranks.push(ends[place].and_then(|end| history[end].rank).unwrap_or(u32::MAX));
     }
     parts.into_iter().map(|(key, part)| Part { key: Some(key.to_string()), ..part }).collect()
 }

@@ -1,8 +1,9 @@
 //! The durable state and the messages of a log whose entries refer to the commands of a host.
 
 use super::{Consensus, Disk, Raft};
+use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::Record;
-use splitbrain_core::node::{Node, NodeId, NotDurable, RequestId, SortedMap, SortedSet, Stable};
+use splitbrain_core::node::{Node, NodeId, NotDurable, RequestId, SortedSet, Stable};
 use splitbrain_families::replicated_log::{Command, Index};
 use splitbrain_families::store::Key;
 use splitbrain_families::store::Op;
@@ -14,7 +15,7 @@ use std::sync::Arc;
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Log<C, P: Node = Raft> {
     pub(super) entries: P::Stable,
-    pub(super) commands: SortedMap<RequestId, Arc<C>>,
+    pub(super) commands: Lookup<RequestId, Arc<C>>,
 }
 
 /// A record of the disk: one change of a log.
@@ -58,7 +59,7 @@ pub(super) fn names_in<P: Consensus>(message: &P::Message, mut visit: impl FnMut
 
 impl<C, P: Node> Default for Log<C, P> {
     fn default() -> Self {
-        Log { entries: P::Stable::default(), commands: SortedMap::new() }
+        Log { entries: P::Stable::default(), commands: Lookup::new() }
     }
 }
 

@@ -6,11 +6,11 @@ use super::ownership::Ownership;
 use super::transactions::Transactions;
 use super::{Assignment, Edit, Group, Placement, Shard, ShardFact, ShardedStore};
 use serde::Deserialize;
+use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{Digest, NodeId, SortedMap};
 use splitbrain_core::spec::oracle::{Backlog, CheckResults, Observed, Oracle, read_config};
 use splitbrain_families::atomic_commit::Key;
 use splitbrain_families::replicated_log::{LogOracle, ReplicatedLog};
-use std::collections::BTreeMap;
 use std::mem::discriminant;
 
 /// What the family reads from the configuration of a protocol.
@@ -76,7 +76,7 @@ pub struct ShardOracle {
     rules: Rules,
     logs: SortedMap<Group, LogOracle>,
     /// For each event, the node that reported it first, and its hash.
-    events: BTreeMap<EventId, (NodeId, u64)>,
+    events: Lookup<EventId, (NodeId, u64)>,
     ownership: Ownership,
     changes: Changes,
     transactions: Transactions,
@@ -97,7 +97,7 @@ impl ShardOracle {
         ShardOracle {
             nodes,
             logs: SortedMap::new(),
-            events: BTreeMap::new(),
+            events: Lookup::new(),
             ownership: Ownership::new(Assignment::first(rules.shards, rules.groups - rules.spare_groups)),
             changes: Changes::default(),
             transactions: Transactions::new(nodes),

@@ -7,12 +7,12 @@ use super::invariants::{Check, FIRST_OF_TRANSACTIONS};
 use super::oracle::{Rules, with_words_replaced};
 use super::ranges::Ranges;
 use super::{Group, Shard, Stage};
+use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{NodeId, RequestId, SortedMap};
 use splitbrain_core::spec::oracle::{CheckResults, Observed, Oracle};
 use splitbrain_families::atomic_commit::{
     AtomicCommit, CommitFact, CommitOracle, Decision, Op, Part, Site, Step, Txn, Value,
 };
-use std::collections::BTreeMap;
 
 /// With this number of sites, no two keys share one.
 const SITES: u32 = u32::MAX;
@@ -27,7 +27,7 @@ pub(super) struct Transactions {
     /// The request of each undecided transaction, and the position of its first key.
     undecided: SortedMap<Txn, (RequestId, Shard)>,
     /// The steps that each group has prepared.
-    parts: BTreeMap<(Txn, Group), Vec<Step>>,
+    parts: Lookup<(Txn, Group), Vec<Step>>,
     /// The number of requests that groups have executed alone. They are the transactions of epoch 0.
     local: u32,
     /// What the transactions have put into the shards.
@@ -39,7 +39,7 @@ impl Transactions {
         let mut transactions = Transactions {
             oracle: CommitOracle::new(nodes),
             undecided: SortedMap::new(),
-            parts: BTreeMap::new(),
+            parts: Lookup::new(),
             local: 0,
             ranges: Ranges::default(),
         };

@@ -10,9 +10,9 @@ use super::rules::Rules;
 use super::tasks::{Tasks, Work};
 use super::{BatchJobs, JobFact, Program};
 use crate::families::chunked_files::{FileFact, FileOracle, Op, Reply, check_silence};
+use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{NodeId, Outcome, RequestId, SortedMap};
 use splitbrain_core::spec::oracle::{Backlog, CheckResults, Observed, Oracle, read_config};
-use std::collections::BTreeMap;
 
 /// The number of heartbeats that a worker may miss.
 const PATIENCE: u64 = 5;
@@ -27,7 +27,7 @@ pub struct JobOracle {
     pub(super) nodes: u32,
     pub(super) rules: Rules,
     pub(super) files: FileOracle,
-    pub(super) asked: BTreeMap<RequestId, Program>,
+    pub(super) asked: Lookup<RequestId, Program>,
     seeds: SortedMap<u32, u64>,
     pub(super) jobs: SortedMap<u32, Job>,
     /// The number of the latest job.
@@ -166,7 +166,7 @@ impl Oracle<BatchJobs> for JobOracle {
             nodes,
             rules: Rules::default(),
             files: FileOracle::new(nodes),
-            asked: BTreeMap::new(),
+            asked: Lookup::new(),
             seeds: SortedMap::new(),
             jobs: SortedMap::new(),
             job: 0,

@@ -9,10 +9,11 @@ use super::namespace::Namespace;
 use super::replicas::{Clones, Unsettled, check_priority};
 use super::rules::Rules;
 use super::{Block, Chunk, ChunkedFiles, FileFact, Op, Path, Reply};
+use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{Nanos, NodeId, Outcome, RequestId, SortedMap};
 use splitbrain_core::spec::oracle::{Backlog, CheckResults, Observed, Oracle, read_config};
 use splitbrain_families::replicated_log::LogOracle;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 /// A request, with the state of the system when it first arrived.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -45,9 +46,9 @@ pub struct FileOracle {
     pub(super) admitted: SortedMap<NodeId, BTreeSet<Admission>>,
     /// The leases that each server has used since its last heartbeat, and still has.
     pub(super) used: SortedMap<NodeId, BTreeSet<(Chunk, u32)>>,
-    pub(super) requests: BTreeMap<RequestId, Request>,
+    pub(super) requests: Lookup<RequestId, Request>,
     /// The true time at which a client first asked to write each block.
-    pub(super) requested: BTreeMap<Block, Nanos>,
+    pub(super) requested: Lookup<Block, Nanos>,
     /// The number of acknowledged writes and appends.
     pub(super) acknowledged: u64,
     /// The position in the log that shadow masters must reach after the faults.
@@ -213,8 +214,8 @@ impl Oracle<ChunkedFiles> for FileOracle {
             caches: Caches::default(),
             admitted: SortedMap::new(),
             used: SortedMap::new(),
-            requests: BTreeMap::new(),
-            requested: BTreeMap::new(),
+            requests: Lookup::new(),
+            requested: Lookup::new(),
             acknowledged: 0,
             due: None,
         }

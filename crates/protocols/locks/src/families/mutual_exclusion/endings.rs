@@ -8,15 +8,15 @@ use crate::families::mutual_exclusion::leases::true_time;
 use crate::families::mutual_exclusion::servers::Servers;
 use crate::families::mutual_exclusion::sessions::Sessions;
 use crate::families::mutual_exclusion::{LeaseTerms, Lock, LockFact, Owner};
+use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{Nanos, NodeId, SortedSet};
 use splitbrain_core::spec::oracle::CheckResults;
-use std::collections::BTreeMap;
 
 /// What the checks know about the ends of attempts.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub(super) struct Endings {
     terms: LeaseTerms,
-    attempts: BTreeMap<Owner, Attempt>,
+    attempts: Lookup<Owner, Attempt>,
 }
 
 /// What the checks know about an attempt.
@@ -35,7 +35,7 @@ struct Attempt {
 
 impl Endings {
     pub(super) fn new(terms: LeaseTerms) -> Self {
-        Endings { terms, attempts: BTreeMap::new() }
+        Endings { terms, attempts: Lookup::new() }
     }
 
     pub(super) fn check(

@@ -2,14 +2,14 @@
 
 use crate::families::mutual_exclusion::invariants::place;
 use crate::families::mutual_exclusion::{Fence, LeaseTerms, Lock, Owner};
+use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{NodeId, SortedMap, SortedSet};
 use splitbrain_core::spec::oracle::CheckResults;
-use std::collections::BTreeMap;
 
 /// What the checks know about the clients.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub(super) struct Holders {
-    attempts: BTreeMap<Owner, Attempt>,
+    attempts: Lookup<Owner, Attempt>,
     /// The highest token of each lock that a client has acquired.
     highest: SortedMap<Lock, Fence>,
     /// The nodes that run, each with the life in which it has last begun an attempt.

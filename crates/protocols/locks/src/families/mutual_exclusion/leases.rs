@@ -6,15 +6,15 @@
 
 use crate::families::mutual_exclusion::invariants::place;
 use crate::families::mutual_exclusion::{LeaseTerms, Lessee, Owner};
+use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{Nanos, NodeId};
 use splitbrain_core::spec::oracle::CheckResults;
-use std::collections::BTreeMap;
 
 /// What the checks know about the leases.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub(super) struct Leases {
     terms: LeaseTerms,
-    leases: BTreeMap<Lessee, Lease>,
+    leases: Lookup<Lessee, Lease>,
     /// Describes the first client that went on after the end of its lease.
     overrun: Option<String>,
 }

@@ -53,7 +53,8 @@ impl Replicas {
         if let LogFact::Elected { term } = fact {
             self.terms.insert(server, term);
         }
-        results.check(place::LOG_IS_SAFE, self.check_log(&Observed::Fact(server, &fact)));
+        let result = self.check_log(&Observed::Fact(server, &fact), results);
+        results.check(place::LOG_IS_SAFE, result);
     }
 
     pub(super) fn crashed(&mut self, node: NodeId, results: &mut CheckResults) {
@@ -63,16 +64,14 @@ impl Replicas {
 
         // The server will execute its log again from the beginning.
         self.executed.remove(&node);
-        if let Err(evidence) = self.check_log(&Observed::Crashed(node)) {
+        if let Err(evidence) = self.check_log(&Observed::Crashed(node), results) {
             results.check(place::LOG_IS_SAFE, Err(evidence));
         }
     }
 
     /// Passes an event to the checks of replicated logs. The evidence begins with the name of the failed one.
-    fn check_log(&mut self, seen: &Observed<ReplicatedLog>) -> Result<(), String> {
-        let mut results = CheckResults::new(ReplicatedLog::INVARIANTS, &[]);
-        self.log.observe(seen, &mut results);
-        match results.violated {
+    fn check_log(&mut self, seen: &Observed<ReplicatedLog>, results: &mut CheckResults) -> Result<(), String> {
+        match results.nested(ReplicatedLog::INVARIANTS, |results| self.log.observe(seen, results)) {
             Some((check, evidence)) => Err(format!("{}: {evidence}", ReplicatedLog::INVARIANTS[check].name)),
             None => Ok(()),
         }

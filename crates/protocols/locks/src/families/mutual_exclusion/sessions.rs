@@ -3,16 +3,16 @@
 use crate::families::mutual_exclusion::invariants::place;
 use crate::families::mutual_exclusion::replicas::Replicas;
 use crate::families::mutual_exclusion::{Lessee, Owner, Session};
+use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{Nanos, NodeId};
 use splitbrain_core::spec::oracle::CheckResults;
 use splitbrain_families::replicated_log::Term;
-use std::collections::BTreeMap;
 
 /// What the checks know about the sessions.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub(super) struct Sessions {
-    sessions: BTreeMap<Session, Known>,
-    users: BTreeMap<Owner, User>,
+    sessions: Lookup<Session, Known>,
+    users: Lookup<Owner, User>,
 }
 
 /// What the checks know about one session.

@@ -5,12 +5,13 @@ use super::checks::{
     STRONG_CONVERGENCE,
 };
 use super::requests::Answer;
+use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{Digest, NodeId, RequestId, SortedMap, SortedSet};
 use splitbrain_core::spec::oracle::CheckResults;
 use splitbrain_families::store::sessions::{Action, Reply};
 use splitbrain_families::store::{Element, Key};
 use splitbrain_families::version_vector::{Dot, VersionVector};
-use std::collections::{BTreeMap, BTreeSet};
+use std::ops::RangeToInclusive;
 
 /// An update that a node has accepted.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -39,10 +40,12 @@ struct Object {
     is_set: bool,
     /// The elements that were ever added, if the object is a set.
     elements: SortedSet<Element>,
-    updates: BTreeMap<Dot, Update>,
+    updates: Lookup<Dot, Update>,
+    /// The counters of each node's updates.
+    counters: SortedMap<NodeId, SortedSet<u64>>,
     replicas: SortedMap<NodeId, Replica>,
     /// For the hash of each set of updates, the first node that had it, and the value there.
-    values: BTreeMap<u128, (NodeId, Vec<Element>)>,
+    values: Lookup<u128, (NodeId, Vec<Element>)>,
 }
 
 impl Object {
@@ -56,22 +59,23 @@ impl Object {
         let stays = |element: &Element| {
             let is_removed =
                 |added: Dot| self.last_ones(updates, *element, false).any(|(_, removal)| removal.seen.contains(added));
-            self.last_ones(updates, *element, true).any(|(added, _)| !is_removed(*added))
+            self.last_ones(updates, *element, true).any(|(added, _)| !is_removed(added))
         };
         self.is_set.then(|| self.elements.iter().copied().filter(stays).collect())
     }
 
     /// Iterates over each node's last addition of an element among these updates, or over its last removal.
-    fn last_ones(
-        &self,
-        updates: &VersionVector,
-        element: Element,
-        adds: bool,
-    ) -> impl Iterator<Item = (&Dot, &Update)> {
+    fn last_ones(&self, updates: &VersionVector, element: Element, adds: bool) -> impl Iterator<Item = (Dot, &Update)> {
         let fits = move |action: Action| action.element() == Some(element) && matches!(action, Action::Add(..)) == adds;
-        updates.dots().filter_map(move |last| {
-            self.updates.range(Dot { counter: 0, ..last }..=last).rfind(|(_, update)| fits(update.action))
-        })
+        updates
+            .dots()
+            .filter_map(move |last| self.earlier(last.node, ..=last.counter).find(|(_, update)| fits(update.action)))
+    }
+
+    /// Iterates over the updates of a node with these counters, starting with the last one.
+    fn earlier(&self, node: NodeId, range: RangeToInclusive<u64>) -> impl Iterator<Item = (Dot, &Update)> {
+        let counters = self.counters.get(&node).map(|counters| counters.range(range)).unwrap_or_default();
+        counters.rev().map(move |&counter| (Dot { node, counter }, &self.updates[&Dot { node, counter }]))
     }
 
     fn has_seen(&self, later: Dot, earlier: Dot) -> bool {
@@ -126,8 +130,8 @@ impl Stored<'_> {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub(super) struct Copies {
     objects: SortedMap<Key, Object>,
-    /// The updates that nodes have made for each request.
-    made: BTreeSet<(RequestId, Dot)>,
+    /// The last update that each node has made for each request.
+    made: Lookup<(RequestId, NodeId), Dot>,
     /// The copies that resumed reads have found, until their answers leave.
     resumed: SortedMap<(NodeId, RequestId), Replica>,
     /// The acknowledged updates that no disk had when another update got their name.
@@ -173,16 +177,16 @@ impl Copies {
 
     /// Returns the last update that a node has made for a request.
     pub fn made(&self, node: NodeId, request: RequestId) -> Option<Dot> {
-        let own = (request, Dot { node, counter: 0 })..=(request, Dot { node, counter: u64::MAX });
-        self.made.range(own).next_back().map(|(_, dot)| *dot)
+        self.made.get(&(request, node)).copied()
     }
 
     pub fn accepted(&mut self, node: NodeId, request: RequestId, dot: Dot, action: Action) {
         let Some(key) = action.key() else { return };
         let object = self.objects.entry(key).or_default();
-        self.made.insert((request, dot));
+        let last = self.made.entry((request, dot.node)).or_insert(dot);
+        *last = dot.max(*last);
 
-        let before = object.updates.range(Dot { counter: 0, ..dot }..dot).next_back();
+        let before = object.earlier(dot.node, ..=dot.counter).find(|(other, _)| *other != dot);
         let mut total = before.map_or(0, |(_, update)| update.total);
         match action {
             Action::Increment(_, by) => {
@@ -199,6 +203,7 @@ impl Copies {
 
         // A node whose disk has lost an update gives the same name to its next one.
         let seen = object.replicas.get(&node).map(|replica| replica.updates.clone()).unwrap_or_default();
+        object.counters.entry(dot.node).or_default().insert(dot.counter);
         let replaced = object.updates.insert(dot, Update { action, seen, total, is_acknowledged: false });
         if replaced.is_some_and(|old| old.is_acknowledged) && !object.replicas.keys().any(|at| object.is_at(*at, dot)) {
             self.forgotten += 1;
@@ -338,8 +343,8 @@ impl Copies {
         let mut lost = self.forgotten;
         for object in self.objects.values() {
             let kept = Self::kept(object, survivors);
-            let is_lost = |(dot, update): &(&Dot, &Update)| update.is_acknowledged && !kept.contains(**dot);
-            lost += object.updates.iter().filter(is_lost).count() as u64;
+            let is_lost = |dot: &Dot, update: &Update| update.is_acknowledged && !kept.contains(*dot);
+            lost += object.updates.sorted_where(is_lost).len() as u64;
         }
         lost
     }

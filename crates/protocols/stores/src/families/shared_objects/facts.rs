@@ -9,7 +9,8 @@ use serde::Serialize;
 use serde_json::{Map, Value};
 use splitbrain_core::node::{Family, NodeId, RequestId};
 use splitbrain_core::spec::family::{FactRoles, FactShape, FamilySpec, Invariant, Leadership, facts};
-use splitbrain_core::spec::history_check::HistoryCheck;
+use splitbrain_core::spec::history::History;
+use splitbrain_core::spec::history_check::{Checked, HistoryCheck};
 use splitbrain_core::spec::measure::Measure;
 use splitbrain_families::replicated_log::{LogFact, ReplicatedLog};
 use splitbrain_families::store::measures::{STALE_READS, stale_reads};
@@ -163,6 +164,10 @@ impl FamilySpec for SharedObjects {
     }];
     type Oracle = ObjectOracle;
     type Generator = Clients;
+
+    fn history_checker(history: &History<Self>) -> impl FnMut(usize) -> Checked {
+        super::models::checker(history)
+    }
 
     fn fact_kind(fact: &ObjectFact) -> usize {
         fact.kind()

@@ -6,6 +6,7 @@
 use super::checks::{ACKNOWLEDGED_IS_STORED, DEPENDENCIES_FIRST, NOTHING_OVERDUE, READS_MATCH_STATE, SESSION_TOKENS};
 use super::requests::{Answer, Requests};
 use super::settings::{Design, Model};
+use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{NodeId, Outcome, RequestId, SortedMap};
 use splitbrain_core::spec::oracle::{CheckResults, Observed, Oracle};
 use splitbrain_families::replicated_log::{Command, Entry, Index, LogFact, LogOracle, Term};
@@ -31,7 +32,7 @@ pub(super) struct Log {
     /// All values of each key, with the index from which each is current.
     versions: SortedMap<Key, Vec<(Index, Vec<Element>)>>,
     /// The first committed entry of each request.
-    positions: BTreeMap<RequestId, Index>,
+    positions: Lookup<RequestId, Index>,
     /// The last entry that each node has applied since its start.
     applied: SortedMap<NodeId, Index>,
 }
@@ -47,7 +48,7 @@ impl Log {
             committed: Index(0),
             model: store::Model::default(),
             versions: SortedMap::new(),
-            positions: BTreeMap::new(),
+            positions: Lookup::new(),
             applied: SortedMap::new(),
         }
     }

@@ -2,11 +2,11 @@
 
 use super::checks::{ACKNOWLEDGED_IS_STORED, BUFFERS_IN_ORDER, NOTHING_OVERDUE, READS_MATCH_STATE};
 use super::requests::{Answer, Requests};
+use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{ClientId, Nanos, NodeId, RequestId, SortedMap, Span};
 use splitbrain_core::spec::oracle::CheckResults;
 use splitbrain_families::store::sessions::Action;
 use splitbrain_families::store::{Element, Key};
-use std::collections::BTreeMap;
 
 /// The node that holds the memory.
 pub(super) const MACHINE: NodeId = NodeId::new(0);
@@ -30,7 +30,7 @@ pub(super) struct Memory {
     /// The last write that a client has added, with the value that was then in its cell.
     latest: Option<(RequestId, Option<Element>)>,
     /// For each write, the earliest time at which it may leave its buffer.
-    earliest: BTreeMap<RequestId, Nanos>,
+    earliest: Lookup<RequestId, Nanos>,
     /// Whether the run has had a test-and-set or a crash. Both empty a buffer early.
     has_fences: bool,
 }

@@ -20,7 +20,7 @@ macro_rules! models {
             $(HistoryCheck {
                 invariant: invariant(Model::$model.name(), Model::$model.meaning(), Model::$model.source()),
                 guaranteed: true,
-                check: |history| check(Model::$model, history),
+                check: |history| Prepared::new(history).check(Model::$model),
             },)+
             EVENTUAL,
             MUTUAL_EXCLUSION,
@@ -94,27 +94,54 @@ fn records(history: &History<SharedObjects>) -> Vec<Record> {
     records
 }
 
-fn check(model: Model, history: &History<SharedObjects>) -> Checked {
-    let records = records(history);
-    let registers = Registers::new(&records);
-    let check = |model| weak::check(model, &registers, &Budget::default());
-    // Linearizability is quick to decide and implies all other models.
-    let verdict = if check(Model::Linearizable) == Verdict::Holds { Verdict::Holds } else { check(model) };
-    // A weaker model can cost more: causal memory needs a view for each process, and each timeout starts a process.
-    let mut stronger = MODELS.iter().filter(|other| **other != model && other.implies(model));
-    let verdict = match verdict {
-        Verdict::Holds => Ok(()),
-        Verdict::Undecided(_) if stronger.any(|other| check(*other) == Verdict::Holds) => Ok(()),
-        Verdict::Undecided(why) => Err(Failure::Undecided(why)),
-        Verdict::Violated(violation) => {
-            let story: Vec<&str> = violation.story.iter().map(|line| line.trim()).collect();
-            let last = violation.lines.last().map_or(history.len(), |line| *line as usize) - 1;
-            Err(Failure::Violated(story.join("; "), last))
-        }
-    };
-    let is_read =
-        |record: &&Record| matches!((&record.action, record.end), (weak::Action::Read(_), Ending::Returned(_)));
-    Checked { count: records.iter().filter(is_read).count() as u64, verdict }
+/// Returns a function that runs one of the [`CHECKS`]. The models prepare the history only once.
+pub(super) fn checker(history: &History<SharedObjects>) -> impl FnMut(usize) -> Checked {
+    let mut prepared = None;
+    move |place| match MODELS.get(place) {
+        Some(model) => prepared.get_or_insert_with(|| Prepared::new(history)).check(*model),
+        None => (CHECKS[place].check)(history),
+    }
+}
+
+/// What the checks of all models need to know about a history.
+struct Prepared {
+    registers: Registers,
+    events: usize,
+    reads: u64,
+    is_linearizable: bool,
+}
+
+impl Prepared {
+    fn new(history: &History<SharedObjects>) -> Self {
+        let records = records(history);
+        let is_read =
+            |record: &&Record| matches!((&record.action, record.end), (weak::Action::Read(_), Ending::Returned(_)));
+        let reads = records.iter().filter(is_read).count() as u64;
+
+        let registers = Registers::new(&records);
+        let is_linearizable = weak::check(Model::Linearizable, &registers, &Budget::default()) == Verdict::Holds;
+        Prepared { registers, events: history.len(), reads, is_linearizable }
+    }
+
+    fn check(&self, model: Model) -> Checked {
+        let check = |model| weak::check(model, &self.registers, &Budget::default());
+        // Linearizability is quick to decide and implies all other models.
+        let verdict = if self.is_linearizable { Verdict::Holds } else { check(model) };
+
+        // A weaker model can cost more: causal memory needs a view for each process, and each timeout starts a process.
+        let mut stronger = MODELS.iter().filter(|other| **other != model && other.implies(model));
+        let verdict = match verdict {
+            Verdict::Holds => Ok(()),
+            Verdict::Undecided(_) if stronger.any(|other| check(*other) == Verdict::Holds) => Ok(()),
+            Verdict::Undecided(why) => Err(Failure::Undecided(why)),
+            Verdict::Violated(violation) => {
+                let story: Vec<&str> = violation.story.iter().map(|line| line.trim()).collect();
+                let last = violation.lines.last().map_or(self.events, |line| *line as usize) - 1;
+                Err(Failure::Violated(story.join("; "), last))
+            }
+        };
+        Checked { count: self.reads, verdict }
+    }
 }
 
 /// Compares each final read with the one before it.

@@ -7,6 +7,7 @@
 
 use super::checks::{ACKNOWLEDGED_IS_STORED, EXECUTED_ONCE, READS_MATCH_STATE, TAGS_INCREASE};
 use super::requests::{Answer, Requests};
+use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{NodeId, RequestId, SortedMap};
 use splitbrain_core::spec::oracle::CheckResults;
 use splitbrain_families::store::{Element, Key};
@@ -41,7 +42,7 @@ struct Operation {
 pub(super) struct Quorums {
     nodes: u32,
     registers: SortedMap<Key, Register>,
-    operations: BTreeMap<RequestId, Operation>,
+    operations: Lookup<RequestId, Operation>,
     /// Whether a disk has lost records. Majorities then need not overlap, and only the history can be judged.
     is_damaged: bool,
 }

@@ -1,11 +1,11 @@
 //! The requests of clients, and what has become of each attempt.
 
 use super::checks::{EXECUTED_ONCE, TRUE_REFUSALS, VALIDITY};
+use splitbrain_core::compact::{Lookup, LookupSet};
 use splitbrain_core::node::{NodeId, RequestId};
 use splitbrain_core::spec::oracle::CheckResults;
 use splitbrain_families::store::sessions::{Action, Op, Reply};
 use splitbrain_families::store::{Element, Key};
-use std::collections::{BTreeMap, BTreeSet};
 
 /// A request with the counts of its attempts. Simulated clients make one attempt, but schedules can make several.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -39,9 +39,9 @@ impl Request {
 /// All requests that have arrived.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub(super) struct Requests {
-    all: BTreeMap<RequestId, Request>,
+    all: Lookup<RequestId, Request>,
     /// The values and elements in these requests.
-    written: BTreeSet<(Key, Element)>,
+    written: LookupSet<(Key, Element)>,
 }
 
 impl Requests {

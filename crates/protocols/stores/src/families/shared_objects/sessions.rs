@@ -7,12 +7,12 @@ use super::checks::{DEPENDENCIES_FIRST, EXECUTED_ONCE, SESSION_TOKENS};
 use super::copies::{Copies, Rule};
 use super::requests::{Answer, Requests};
 use super::settings::{Design, Guarantee, Model};
+use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{NodeId, RequestId, SortedMap};
 use splitbrain_core::spec::oracle::CheckResults;
 use splitbrain_families::store::sessions::{Op, Reply, Token};
 use splitbrain_families::store::{Element, Key};
 use splitbrain_families::version_vector::{Dot, VersionVector};
-use std::collections::BTreeMap;
 
 /// A write as a disk shows it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -37,7 +37,7 @@ struct Replica {
 pub(super) struct Sessions {
     model: Model,
     guarantees: Vec<Guarantee>,
-    writes: BTreeMap<Dot, (Write, VersionVector)>,
+    writes: Lookup<Dot, (Write, VersionVector)>,
     replicas: SortedMap<NodeId, Replica>,
     /// Whether a disk has lost records. Two writes can then have the same name, so tokens prove nothing.
     is_damaged: bool,
@@ -50,7 +50,7 @@ impl Sessions {
         Sessions {
             model: design.model,
             guarantees: design.guarantees.clone(),
-            writes: BTreeMap::new(),
+            writes: Lookup::new(),
             replicas: SortedMap::new(),
             is_damaged: false,
             ordered: 0,

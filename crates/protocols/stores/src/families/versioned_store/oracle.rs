@@ -7,11 +7,11 @@ use super::rules::Rules;
 use super::timers::Timers;
 use super::transactions::Ballots;
 use super::versions::{Acknowledged, Versions};
+use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{Nanos, NodeId, Outcome, RequestId, SortedMap};
 use splitbrain_core::spec::oracle::{Backlog, CheckResults, Observed, Oracle};
 use splitbrain_families::store::Key;
 use splitbrain_families::store::sessions::{Op, Reply};
-use std::collections::BTreeMap;
 
 /// A request that has arrived at some node.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -47,7 +47,7 @@ pub(super) struct Counts {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct VersionOracle {
     pub(super) rules: Rules,
-    pub(super) requests: BTreeMap<RequestId, Request>,
+    pub(super) requests: Lookup<RequestId, Request>,
     pub(super) keys: SortedMap<Key, Versions>,
     pub(super) ballots: SortedMap<Key, Ballots>,
     pub(super) rings: Rings,
@@ -56,8 +56,8 @@ pub struct VersionOracle {
     /// The clock of each node at its latest search for old tombstones.
     pub(super) swept: SortedMap<NodeId, Nanos>,
     /// For each root of a Merkle tree, the oracle's own hash of the data, and the other way round.
-    pub(super) data_of_root: BTreeMap<u64, u128>,
-    pub(super) root_of_data: BTreeMap<u128, u64>,
+    pub(super) data_of_root: Lookup<u64, u128>,
+    pub(super) root_of_data: Lookup<u128, u64>,
     pub(super) counts: Counts,
 }
 

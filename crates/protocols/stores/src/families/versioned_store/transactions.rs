@@ -6,17 +6,17 @@
 use super::checks::Check;
 use super::facts::Ballot;
 use super::oracle::VersionOracle;
+use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{NodeId, Outcome, RequestId, SortedMap, SortedSet};
 use splitbrain_core::spec::oracle::{CheckResults, ensure};
 use splitbrain_families::store::sessions::{Action, Reply};
 use splitbrain_families::store::{Element, Key, Model};
-use std::collections::BTreeMap;
 
 /// The history of Paxos for one key.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub(super) struct Ballots {
     pub acceptors: SortedMap<NodeId, Acceptor>,
-    rounds: BTreeMap<Ballot, Round>,
+    rounds: Lookup<Ballot, Round>,
 }
 
 /// The disk of a replica.

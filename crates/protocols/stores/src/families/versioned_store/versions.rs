@@ -1,6 +1,7 @@
 //! Everything that the oracle knows about one key.
 
 use super::Version;
+use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{NodeId, SortedMap, SortedSet};
 use splitbrain_families::store::Element;
 use splitbrain_families::version_vector::{Dot, VersionVector};
@@ -24,7 +25,7 @@ pub(super) struct Versions {
     /// For each write, the contexts of it and of all earlier writes of its coordinator.
     pub contexts: BTreeMap<Dot, VersionVector>,
     /// The version of each written value.
-    pub by_value: BTreeMap<Element, Version>,
+    pub by_value: Lookup<Element, Version>,
     /// The versions that no write has replaced, with the nodes that have ever stored them.
     pub live: SortedMap<Version, SortedSet<NodeId>>,
     pub acknowledged: Acknowledged,
