@@ -275,12 +275,13 @@ impl History {
 
     /// Returns the first value that was read from a register, although no operation could have written it.
     pub fn unwritten_value(&self) -> Option<&Value> {
+        let is_read = |one: &&Operation| matches!(one.f.as_str(), "read" | "get");
         let mut written = Lookup::new();
-        for operation in &self.operations {
+        for operation in self.operations.iter().filter(|one| one.asked != Value::Nil) {
             let swapped = operation.asked.list().and_then(<[Value]>::last).filter(|_| operation.f == "cas");
             written.insert((&operation.key, swapped.unwrap_or(&operation.asked)), ());
         }
-        let mut reads = self.operations.iter().filter(|one| matches!(one.f.as_str(), "read" | "get"));
+        let mut reads = self.operations.iter().filter(is_read);
         reads.find_map(|read| {
             read.result().filter(|value| **value != Value::Nil && !written.contains_key(&(&read.key, *value)))
         })
@@ -298,7 +299,7 @@ impl History {
             operations.extend(pairing.add(event)?);
         }
         operations.extend(pairing.unfinished());
-        operations.sort_unstable_by_key(|operation| operation.call);
+        operations.sort_by_cached_key(|operation| operation.call);
         Ok(History { events, operations, lacks_calls: false })
     }
 

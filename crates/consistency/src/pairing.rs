@@ -1,12 +1,12 @@
 //! Pairs calls and returns into operations, and keeps only those that are open.
 
 use crate::history::{BadLine, End, Event, Kind, Operation, Value, WRITES};
-use splitbrain_core::node::SortedMap;
+use splitbrain_core::compact::Lookup;
 
 /// The open operation of each process.
 #[derive(Debug, Default)]
 pub struct Pairing {
-    open: SortedMap<u64, Operation>,
+    open: Lookup<u64, Operation>,
     events: u32,
 }
 
@@ -16,7 +16,12 @@ impl Pairing {
     /// # Errors
     /// Returns an error if the event does not fit the open operation of its process.
     pub fn add(&mut self, event: &Event) -> Result<Option<Operation>, BadLine> {
-        let (process, place) = (event.process, self.events);
+        self.take(event.clone())
+    }
+
+    /// Does the same without copying the values.
+    pub(crate) fn take(&mut self, event: Event) -> Result<Option<Operation>, BadLine> {
+        let (process, line, place) = (event.process, event.line, self.events);
         self.events += 1;
         let message = match (event.kind, self.open.remove(&process)) {
             (Kind::Invoke, None) => return Ok(self.open.insert(process, asked(event, place))),
@@ -27,21 +32,21 @@ impl Pairing {
             (_, Some(mut operation)) => return end(&mut operation, event, place).map(|()| Some(operation)),
             (_, None) => format!("process {process} has no operation open that could end: expected an invoke"),
         };
-        Err(BadLine { line: event.line, message })
+        Err(BadLine { line, message })
     }
 
     /// Returns the operations that never ended.
     pub fn unfinished(self) -> impl Iterator<Item = Operation> {
-        self.open.into_values()
+        self.open.sorted().into_iter().map(|(_, operation)| operation.clone()).collect::<Vec<_>>().into_iter()
     }
 }
 
-fn asked(event: &Event, place: u32) -> Operation {
+fn asked(event: Event, place: u32) -> Operation {
     Operation {
         process: event.process,
-        f: event.f.clone(),
-        key: event.key.clone(),
-        asked: event.value.clone(),
+        f: event.f,
+        key: event.key,
+        asked: event.value,
         end: End::Unknown,
         call: place,
         ret: None,
@@ -52,7 +57,7 @@ fn asked(event: &Event, place: u32) -> Operation {
     }
 }
 
-fn end(operation: &mut Operation, event: &Event, place: u32) -> Result<(), BadLine> {
+fn end(operation: &mut Operation, event: Event, place: u32) -> Result<(), BadLine> {
     if event.f != operation.f {
         let (process, line) = (event.process, operation.line);
         let message = format!("process {process} ends `{}`, but asked `{}` on line {line}", event.f, operation.f);
@@ -80,8 +85,8 @@ fn end(operation: &mut Operation, event: &Event, place: u32) -> Result<(), BadLi
     // Some clients put the error in `:value` instead of `:error`.
     let reason = || (event.value.word().is_some() && event.value != operation.asked).then(|| event.value.clone());
     match event.kind {
-        Kind::Ok => (operation.end, operation.ret) = (End::Done(event.value.clone()), Some(place)),
-        Kind::Fail => (operation.end, operation.ret) = (End::Failed(event.error.clone().or_else(reason)), Some(place)),
+        Kind::Ok => (operation.end, operation.ret) = (End::Done(event.value), Some(place)),
+        Kind::Fail => (operation.end, operation.ret) = (End::Failed(event.error.or_else(reason)), Some(place)),
         Kind::Info | Kind::Invoke => {}
     }
     Ok(())

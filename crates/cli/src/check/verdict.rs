@@ -8,8 +8,8 @@ use crate::write::{NewFile, write_files};
 use serde_json::json;
 use splitbrain_consistency::format::{Format, only_lists};
 use splitbrain_consistency::history::{BadLine, History, Value};
-use splitbrain_consistency::linearizable::translate::{Model, translate};
-use splitbrain_consistency::linearizable::turns::{Limits, Verdict, judge};
+use splitbrain_consistency::linearizable::translate::Model;
+use splitbrain_consistency::linearizable::turns::{Limits, Verdict, judge_history};
 use splitbrain_consistency::order::Budget;
 use splitbrain_consistency::transactions::{self, Assume, Builder, is_transactional, judge_models};
 use splitbrain_consistency::workloads::{Options, Workload};
@@ -175,9 +175,9 @@ impl Check<'_> {
         history.exchange_with_nil(&initial);
         let checked = match self.consistency.unwrap_or(Consistency::Linearizable) {
             Consistency::Linearizable => {
-                let parts = self.at(translate(history, model))?;
+                let (objects, judged) = self.at(judge_history(history, model, limits))?;
                 history.exchange_with_nil(&initial);
-                return Ok(linearizable(history, model.word(), parts.len(), &judge(&parts, limits)));
+                return Ok(linearizable(history, model.word(), objects, &judged));
             }
             Consistency::Transactions(asked) => {
                 return Err(Failure::Bad(format!(
@@ -191,7 +191,7 @@ impl Check<'_> {
                 report::consistency::one(model, verdict.unwrap_or_else(weak::Verdict::Undecided))
             }
             Consistency::All => {
-                let known = known_linearizable(history, judge(&self.at(translate(history, model))?, limits).verdict);
+                let known = known_linearizable(history, self.at(judge_history(history, model, limits))?.1.verdict);
                 let registers = weak::registers(history);
                 let registers = registers.as_ref().map_err(String::as_str);
                 report::consistency::all(&weak::survey(registers, known.as_slice(), &budget))

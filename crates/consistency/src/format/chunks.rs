@@ -53,7 +53,7 @@ impl<R: Read> Chunks<R> {
             return Err(bad(format!("an event, or a file that is read as a whole, has at most {CHUNK_MAX} bytes")));
         }
         let wanted = BLOCK.max(self.buffer.len() as u64);
-        let mut block = Vec::new();
+        let mut block = Vec::with_capacity(BLOCK as usize);
         let count = self.input.by_ref().take(wanted).read_to_end(&mut block);
         self.is_finished = (count.map_err(|error| bad(format!("the file cannot be read: {error}")))? as u64) < wanted;
         match &mut self.decoder {
@@ -74,32 +74,61 @@ impl<R: Read> Chunks<R> {
     /// Returns the next chunk and the number of lines before it. Enclosing brackets are repeated in each chunk.
     pub fn next(&mut self, cut: Cut) -> Result<Option<(String, u32)>, BadLine> {
         let chunk = loop {
-            let end = match cut {
-                _ if self.is_finished => break self.rest()?,
-                Cut::Lines => self.buffer.iter().rposition(|byte| *byte == b'\n').map(|end| (end + 1, None)),
-                Cut::Brackets(is_enclosed) => last_event(&self.buffer, is_enclosed),
-                Cut::Never => None,
-            };
-            if let Some((end, opening)) = end {
-                let closing = opening.map(|opening| if opening == b'(' { b')' } else { b']' });
-                break self.buffer.splice(..end, opening).chain(closing).collect();
+            if self.is_finished {
+                break self.rest()?;
+            }
+            if let Some(chunk) = cut.take(&mut self.buffer) {
+                break chunk;
             }
             self.fill()?;
         };
-        let count = |bytes: &[u8]| bytes.iter().filter(|byte| **byte == b'\n').count() as u32;
         let before = self.lines;
         let too_long = || BadLine { line: before, message: "a history has at most 2,000,000,000 lines".to_owned() };
-        self.lines = Some(before + count(&chunk)).filter(|lines| *lines <= 2_000_000_000).ok_or_else(too_long)?;
-        let mut text = String::from_utf8(chunk).unwrap_or_else(|error| {
-            self.first_foreign.get_or_insert(before + count(&error.as_bytes()[..error.utf8_error().valid_up_to()]) + 1);
-            with_latin_1(error.as_bytes())
-        });
-        // Files that were joined keep their byte order marks.
-        if !text.is_ascii() {
-            text = text.trim_start_matches('\u{feff}').replace("\n\u{feff}", "\n");
-        }
+        self.lines = Some(before + count_lines(&chunk)).filter(|lines| *lines <= 2_000_000_000).ok_or_else(too_long)?;
+
+        let (text, foreign) = as_text(chunk);
+        self.first_foreign = self.first_foreign.or(foreign.map(|line| before + line));
         Ok((!text.is_empty()).then_some((text, before)))
     }
+}
+
+// The loops over bytes are outside of `Chunks`. Generic code is compiled by its caller, which may not optimise it.
+impl Cut {
+    /// Removes the longest possible chunk from the start of the buffer.
+    fn take(self, buffer: &mut Vec<u8>) -> Option<Vec<u8>> {
+        let (end, opening) = match self {
+            Cut::Lines => (buffer.iter().rposition(|byte| *byte == b'\n')? + 1, None),
+            Cut::Brackets(is_enclosed) => last_event(buffer, is_enclosed)?,
+            Cut::Never => return None,
+        };
+        let rest = [opening.as_slice(), &buffer[end..]].concat();
+        let mut chunk = std::mem::replace(buffer, rest);
+        chunk.truncate(end);
+        chunk.extend(opening.map(|opening| if opening == b'(' { b')' } else { b']' }));
+        Some(chunk)
+    }
+}
+
+/// Returns the number of line breaks.
+#[inline(never)]
+pub(super) fn count_lines(bytes: &[u8]) -> u32 {
+    // The compiler uses vector instructions for a sum of bytes.
+    let count = |part: &[u8]| part.iter().fold(0_u8, |sum, byte| sum.wrapping_add(u8::from(*byte == b'\n')));
+    bytes.chunks(192).map(|part| u32::from(count(part))).sum()
+}
+
+/// Returns a chunk as text, and its first line that is not UTF-8.
+fn as_text(chunk: Vec<u8>) -> (String, Option<u32>) {
+    let mut foreign = None;
+    let mut text = String::from_utf8(chunk).unwrap_or_else(|error| {
+        foreign = Some(count_lines(&error.as_bytes()[..error.utf8_error().valid_up_to()]) + 1);
+        with_latin_1(error.as_bytes())
+    });
+    // Files that were joined keep their byte order marks.
+    if !text.is_ascii() {
+        text = text.trim_start_matches('\u{feff}').replace("\n\u{feff}", "\n");
+    }
+    (text, foreign)
 }
 
 /// Reads the bytes that are not UTF-8 as Latin-1. One replacement character would make different values equal.
@@ -114,24 +143,36 @@ fn with_latin_1(bytes: &[u8]) -> String {
 
 /// Returns the end of the last complete event in EDN or JSON, and the bracket that encloses it, if any does.
 fn last_event(bytes: &[u8], is_enclosed: bool) -> Option<(usize, Option<u8>)> {
-    let (mut depth, mut last, mut outermost, mut skips_to) = (0_usize, None, None, None);
-    let mut bytes = bytes.iter().zip(1..);
-    while let Some((&byte, end)) = bytes.next() {
-        match (skips_to, byte) {
-            (None | Some(b'"'), b'\\') => _ = bytes.next(),
-            (Some(wanted), _) => skips_to = (byte != wanted).then_some(wanted),
-            (None, b'"') => skips_to = Some(b'"'),
-            (None, b';') => skips_to = Some(b'\n'),
-            (None, b'[' | b'{' | b'(') => {
-                outermost.get_or_insert(byte);
+    let (mut depth, mut last, mut outermost, mut end) = (0_usize, None, None, 0);
+    while let Some(skipped) = bytes.get(end..).and_then(|rest| rest.iter().position(|byte| IS_MARK[*byte as usize])) {
+        end += skipped + 1;
+        match bytes[end - 1] {
+            b'\\' => end += 1,
+            b'"' => {
+                while let Some(byte) = bytes.get(end).filter(|byte| **byte != b'"') {
+                    end += 1 + usize::from(*byte == b'\\');
+                }
+                end += 1;
+            }
+            b';' => end += bytes[end..].iter().take_while(|byte| **byte != b'\n').count(),
+            opening @ (b'[' | b'{' | b'(') => {
+                outermost.get_or_insert(opening);
                 depth += 1;
             }
-            (None, b']' | b'}' | b')') => {
+            _ => {
                 depth = depth.saturating_sub(1);
                 last = if depth == usize::from(is_enclosed) { Some(end) } else { last };
             }
-            _ => {}
         }
     }
     Some((last?, outermost.filter(|_| is_enclosed)))
 }
+
+/// For each byte, whether it can change the depth of brackets or hide one.
+const IS_MARK: [bool; 256] = {
+    let (mut table, mut marks) = ([false; 256], b"\\\";[{(]})".as_slice());
+    while let [mark, rest @ ..] = marks {
+        (table[*mark as usize], marks) = (true, rest);
+    }
+    table
+};

@@ -5,7 +5,9 @@
 //! writes tuples: `[0 :invoke :write 4]`.
 
 use crate::format::brackets::look;
+use crate::format::chunks::count_lines;
 use crate::format::fields::{Fields, Notes, quoted};
+use crate::format::plain::{Plain, Syntax};
 use crate::history::{BadLine, Event, Value};
 use clojure_reader::edn::{Edn, read};
 use clojure_reader::error::Code;
@@ -52,8 +54,12 @@ fn without_clojure(text: &str) -> String {
 }
 
 fn strict_events(text: &str, notes: &mut Notes) -> Result<Vec<Event>, BadLine> {
-    look(text).map_err(|wrong| at(text, wrong.at, &wrong.message))?;
-    let mut forms = Forms { text, rest: text, line: 1 };
+    let mut forms = Forms { text, rest: text, line: 1, is_checked: false };
+    // A wrong bracket explains an error best.
+    events_of(&mut forms, notes).map_err(|bad| forms.check_brackets().err().unwrap_or(bad))
+}
+
+fn events_of(forms: &mut Forms, notes: &mut Notes) -> Result<Vec<Event>, BadLine> {
     let closing = match forms.next()?.filter(|_| is_enclosed(forms.rest)) {
         Some('[') => Some(']'),
         Some('(') => Some(')'),
@@ -62,17 +68,30 @@ fn strict_events(text: &str, notes: &mut Notes) -> Result<Vec<Event>, BadLine> {
     if closing.is_some() {
         forms.rest = &forms.rest[1..];
     }
-    let mut events = Vec::new();
+
+    let (mut events, mut plain) = (Vec::new(), Plain::new(Syntax::Edn));
     while let Some(next) = forms.next()? {
         if Some(next) == closing {
             forms.rest = &forms.rest[1..];
             if forms.next()?.is_some() {
                 return Err(bad(forms.line, "unexpected text after the vector of events".to_owned()));
             }
-            break;
+            return Ok(events);
         }
-        let line = forms.line;
+
+        let (line, mut fields) = (forms.line, Fields::default());
+        if let Some(rest) = plain.event(forms.rest, &mut fields, notes)
+            && let Ok(event) = fields.event(line, notes, &Vec::new)
+        {
+            forms.rest = rest;
+            events.extend(event);
+            continue;
+        }
         events.extend(event(&forms.form()?, line, notes)?);
+    }
+
+    if closing.is_some() {
+        forms.check_brackets()?;
     }
     Ok(events)
 }
@@ -89,7 +108,7 @@ fn at(text: &str, byte: usize, message: &str) -> BadLine {
 }
 
 fn newlines(text: &str) -> u32 {
-    text.matches('\n').count() as u32
+    count_lines(text.as_bytes())
 }
 
 /// A reader that returns the forms of a text one by one.
@@ -98,11 +117,25 @@ struct Forms<'a> {
     /// The unread text, and the number of its first line.
     rest: &'a str,
     line: u32,
+    /// Whether the brackets of the whole text have been checked. Plain events need no check.
+    is_checked: bool,
 }
 
 impl<'a> Forms<'a> {
+    fn check_brackets(&mut self) -> Result<(), BadLine> {
+        if !self.is_checked {
+            look(self.text).map_err(|wrong| at(self.text, wrong.at, &wrong.message))?;
+            self.is_checked = true;
+        }
+        Ok(())
+    }
+
     /// Skips whitespace, commas, comments and discarded forms. Returns the next character without consuming it.
     fn next(&mut self) -> Result<Option<char>, BadLine> {
+        if self.rest.as_bytes().starts_with(b"\n{") {
+            (self.rest, self.line) = (&self.rest[1..], self.line + 1);
+            return Ok(Some('{'));
+        }
         loop {
             let next = self.rest.trim_start_matches(|c: char| c.is_whitespace() || c == ',');
             self.go_to(next);
@@ -119,6 +152,7 @@ impl<'a> Forms<'a> {
 
     /// Reads one form.
     fn form(&mut self) -> Result<Edn<'a>, BadLine> {
+        self.check_brackets()?;
         let (form, behind) = read(self.rest).map_err(|error| {
             let here = self.text.len() - self.rest.len();
             at(self.text, here + error.ptr.unwrap_or(0), &format!("this is not valid EDN: {}", said(&error.code)))
@@ -182,6 +216,10 @@ fn event(form: &Edn<'_>, line: u32, notes: &mut Notes) -> Result<Option<Event>, 
 /// # Errors
 /// Returns an error if the text is not exactly one EDN value, or if the value is nested too deeply.
 pub fn parse_value(text: &str, line: u32) -> Result<Value, BadLine> {
+    if let Some(value) = Plain::new(Syntax::Edn).whole(text) {
+        return Ok(value);
+    }
+
     let no_value = |why: &str| bad(line, format!("{} is not a value: {why}", quoted(text)));
     look(text).map_err(|wrong| no_value(&wrong.message))?;
     let (form, behind) = read(text).map_err(|error| no_value(&said(&error.code)))?;

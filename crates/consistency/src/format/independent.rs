@@ -16,11 +16,48 @@ const KEYED: [&str; 12] =
 
 /// Splits values into keys and values if the history has such pairs.
 pub fn take_apart(events: &mut [Event]) {
-    let plain = |event: &Event| {
-        let f = event.f.as_str();
-        event.key.is_none() && (QUERIES.contains(&f) || KEYED.contains(&f))
-    };
-    let asks_of_key = |event: &Event| match (event.f.as_str(), event.value.list()) {
+    let mut signs = Signs::default();
+    events.iter().for_each(|event| signs.add(event));
+    if signs.show_pairs() {
+        events.iter_mut().for_each(split);
+    }
+}
+
+/// What the requests so far say about pairs.
+#[derive(Default)]
+pub(super) struct Signs {
+    has_query: bool,
+    has_query_of_key: bool,
+    /// Whether an operation has occurred whose pair cannot be mistaken for a plain value.
+    has_deciding: bool,
+    lacks_key: bool,
+}
+
+impl Signs {
+    pub fn add(&mut self, event: &Event) {
+        if event.kind != Kind::Invoke || !is_plain(event) {
+            return;
+        }
+        let (f, has_key) = (event.f.as_str(), asks_of_key(event));
+        let is_query = QUERIES.contains(&f);
+        self.has_query |= is_query;
+        self.has_query_of_key |= is_query && has_key;
+        self.has_deciding |= matches!(f, "cas" | "propose" | "learn" | "txn");
+        self.lacks_key |= !has_key;
+    }
+
+    pub fn show_pairs(&self) -> bool {
+        if self.has_query { self.has_query_of_key } else { self.has_deciding && !self.lacks_key }
+    }
+}
+
+fn is_plain(event: &Event) -> bool {
+    let f = event.f.as_str();
+    event.key.is_none() && (QUERIES.contains(&f) || KEYED.contains(&f))
+}
+
+fn asks_of_key(event: &Event) -> bool {
+    match (event.f.as_str(), event.value.list()) {
         ("read" | "txn", Some([key, Value::List(steps)])) => {
             key.list().is_none() && steps.first().is_some_and(|step| step.list().is_some())
         }
@@ -28,22 +65,16 @@ pub fn take_apart(events: &mut [Event]) {
         ("write" | "append" | "propose", Some([key, _])) => key.list().is_none(),
         ("cas", Some([key, Value::List(inner)])) => key.list().is_none() && inner.len() == 2,
         _ => false,
-    };
-    let asked = || events.iter().filter(|event| event.kind == Kind::Invoke && plain(event));
-    let decides = |event: &Event| matches!(event.f.as_str(), "propose" | "learn" | "txn");
-    let mut queries = asked().filter(|event| QUERIES.contains(&event.f.as_str())).peekable();
-    let apart = match queries.peek().is_some() {
-        true => queries.any(asks_of_key),
-        false => asked().any(|event| event.f == "cas" || decides(event)) && asked().all(asks_of_key),
-    };
-    if !apart {
-        return;
     }
-    for event in events.iter_mut().filter(|event| plain(event)) {
-        if let Value::List(pair) = &event.value
-            && let [key, inner] = pair.as_slice()
-        {
-            (event.key, event.value) = (Some(key.clone()), inner.clone());
-        }
+}
+
+/// Splits the value of an event if it is a pair.
+pub(super) fn split(event: &mut Event) {
+    if is_plain(event)
+        && let Value::List(pair) = &mut event.value
+        && let [key, inner] = pair.as_mut_slice()
+    {
+        let [key, inner] = [key, inner].map(|value| std::mem::replace(value, Value::Nil));
+        (event.key, event.value) = (Some(key), inner);
     }
 }

@@ -1,7 +1,9 @@
 //! Jepsen's events as JSON, as elle-cli reads them: `{"process":0,"type":"ok","f":"read","value":3}`. The objects
 //! follow each other, or are inside one array.
 
+use crate::format::chunks::count_lines;
 use crate::format::fields::{Fields, Notes};
+use crate::format::plain::{Plain, Syntax};
 use crate::history::{BadLine, Event, Value};
 use serde_json::value::RawValue;
 use std::borrow::Cow;
@@ -10,16 +12,26 @@ use std::collections::BTreeMap;
 type Object<'t> = BTreeMap<Cow<'t, str>, &'t RawValue>;
 
 pub(super) fn events(text: &str, notes: &mut Notes) -> Result<Vec<Event>, BadLine> {
-    let newlines = |text: &str| text.bytes().filter(|byte| *byte == b'\n').count() as u32;
+    let newlines = |text: &str| count_lines(text.as_bytes());
     let (mut events, mut line, mut rest) = (Vec::new(), 1, text);
     if let Some(inner) = text.trim().strip_prefix('[') {
         line += newlines(&text[..text.len() - text.trim_start().len()]);
         let open = || BadLine { line, message: "this `[` is never closed: expected `]` at the end".to_owned() };
         rest = inner.strip_suffix(']').ok_or_else(open)?;
     }
+    let mut plain = Plain::new(Syntax::Json);
     loop {
         let next = rest.trim_start_matches(|c: char| c.is_whitespace() || c == ',');
         line += newlines(&rest[..rest.len() - next.len()]);
+        let mut fields = Fields::default();
+        if let Some(after) = plain.event(next, &mut fields, notes)
+            && let Ok(event) = fields.event(line, notes, &Vec::new)
+        {
+            rest = after;
+            events.extend(event);
+            continue;
+        }
+
         let mut objects = serde_json::Deserializer::from_str(next).into_iter::<Object>();
         let Some(object) = objects.next() else { return Ok(events) };
         let wrong = |error| invalid(&error, line, r#"an event such as {"process":0,"type":"invoke","f":"read"}"#);

@@ -14,9 +14,12 @@ pub mod jepsen_log;
 mod json;
 pub mod json_lines;
 mod own_transactions;
+mod plain;
 mod promise;
 mod read;
 mod sessions;
+#[doc(hidden)]
+pub mod streamed;
 mod times;
 mod write;
 

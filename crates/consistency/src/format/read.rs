@@ -2,7 +2,7 @@
 
 use crate::format::chunks::{Chunks, Cut};
 use crate::format::fields::{Notes, quoted};
-use crate::format::times::{Timeline, stamp};
+use crate::format::times::Timeline;
 use crate::format::{edn, independent, jepsen_log, json, json_lines, own_transactions, promised, sessions};
 use crate::history::{BadLine, Event, History, Kind, Value};
 use crate::workloads::FINAL_READ;
@@ -168,7 +168,7 @@ impl<R: Read> Reader<R> {
             return first_unknown.filter(|_| unknown > known).map_or(Ok(None), |line| Err(BadLine { line, message }));
         };
         let mut events = parse(&text, &mut self.notes).map_err(|bad| BadLine { line: bad.line + before, ..bad })?;
-        events.iter_mut().for_each(|event| event.line += before);
+        move_down(&mut events, before);
         self.notes.first_unknown = first_unknown.or(self.notes.first_unknown.map(|line| line + before));
         self.notes.first_foreign = self.chunks.first_foreign;
         self.add_times(&events)?;
@@ -176,11 +176,7 @@ impl<R: Read> Reader<R> {
     }
 
     fn add_times(&mut self, events: &[Event]) -> Result<(), BadLine> {
-        let mut stamps = std::mem::take(&mut self.notes.stamps).into_iter();
-        for event in events {
-            let stamp = stamps.next().unwrap_or_else(|| stamp(&Value::Int(event.time?)));
-            self.timeline.add(event, stamp).or_else(|bad| if self.allows_any_times { Ok(()) } else { Err(bad) })?;
-        }
+        self.timeline.add_all(events, std::mem::take(&mut self.notes.stamps), self.allows_any_times)?;
         // A logger notes when it writes a line, so only a contradiction counts.
         self.notes.first_early = self.timeline.first_early.filter(|_| !self.notes.has_logger);
         Ok(())
@@ -214,27 +210,35 @@ impl<R: Read> Reader<R> {
     ///
     /// # Errors
     /// Returns an error if there are no events, or if calls and returns do not fit together.
-    pub fn history(&self, mut events: Vec<Event>) -> Result<History, BadLine> {
-        if events.is_empty() {
-            return Err(BadLine { line: 1, message: "the file has no operation of a client".to_owned() });
-        }
-        if self.format == Format::Edn {
-            events = own_transactions::uncut(&events)?.unwrap_or(events);
-        }
-        // Only sets, counters and reads of a whole store treat final reads differently.
-        let reads_all = |event: &Event| event.f == FINAL_READ && event.value.pairs().is_some();
-        let is_store =
-            events.iter().any(reads_all) && events.iter().any(|event| matches!(event.f.as_str(), "put" | "get"));
-        if !is_store && !events.iter().any(|event| matches!(event.f.as_str(), "add" | "broadcast")) {
-            events.iter_mut().filter(|event| event.f == FINAL_READ).for_each(|event| event.f = "read".to_owned());
-        }
-        let lacks_calls = events.iter().all(|event| event.kind != Kind::Invoke);
-        if lacks_calls {
-            events = with_calls(events);
-        }
-        independent::take_apart(&mut events);
-        Ok(History { lacks_calls, ..History::of_events(events)? })
+    pub fn history(&self, events: Vec<Event>) -> Result<History, BadLine> {
+        history_of(events, self.format)
     }
+}
+
+// The loops over events are outside of `Reader`, for the reason that `chunks` gives.
+fn move_down(events: &mut [Event], lines: u32) {
+    events.iter_mut().for_each(|event| event.line += lines);
+}
+
+fn history_of(mut events: Vec<Event>, format: Format) -> Result<History, BadLine> {
+    if events.is_empty() {
+        return Err(BadLine { line: 1, message: "the file has no operation of a client".to_owned() });
+    }
+    if format == Format::Edn {
+        events = own_transactions::uncut(&events)?.unwrap_or(events);
+    }
+    // Only sets, counters and reads of a whole store treat final reads differently.
+    let reads_all = |event: &Event| event.f == FINAL_READ && event.value.pairs().is_some();
+    let is_store = events.iter().any(reads_all) && events.iter().any(|event| matches!(event.f.as_str(), "put" | "get"));
+    if !is_store && !events.iter().any(|event| matches!(event.f.as_str(), "add" | "broadcast")) {
+        events.iter_mut().filter(|event| event.f == FINAL_READ).for_each(|event| event.f = "read".to_owned());
+    }
+    let lacks_calls = events.iter().all(|event| event.kind != Kind::Invoke);
+    if lacks_calls {
+        events = with_calls(events);
+    }
+    independent::take_apart(&mut events);
+    Ok(History { lacks_calls, ..History::of_events(events)? })
 }
 
 /// Adds a call for each return. An operation can have begun as soon as the previous one of its process had ended.

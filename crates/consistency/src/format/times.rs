@@ -80,8 +80,18 @@ pub(super) struct Timeline {
 }
 
 impl Timeline {
+    /// Adds the next events. Those without one of the `stamps` have only their own time.
+    pub fn add_all(&mut self, events: &[Event], stamps: Vec<Option<Stamp>>, allows_any: bool) -> Result<(), BadLine> {
+        let mut stamps = stamps.into_iter();
+        for event in events {
+            let stamp = stamps.next().unwrap_or_else(|| stamp(&Value::Int(event.time?)));
+            self.add(event, stamp).or_else(|bad| if allows_any { Ok(()) } else { Err(bad) })?;
+        }
+        Ok(())
+    }
+
     /// Adds the next event. Returns an error if its time contradicts its line.
-    pub fn add(&mut self, event: &Event, stamp: Option<Stamp>) -> Result<(), BadLine> {
+    fn add(&mut self, event: &Event, stamp: Option<Stamp>) -> Result<(), BadLine> {
         self.stamps.push(stamp);
         if stamp.is_some() && stamp < self.latest {
             self.first_early.get_or_insert(event.line);

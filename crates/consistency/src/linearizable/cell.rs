@@ -9,7 +9,6 @@
 use crate::linearizable::model::{Object, Span, Traits};
 use crate::linearizable::sequences::{EMPTY, Sequences};
 use splitbrain_core::compact::Lookup;
-use std::collections::BTreeMap;
 
 /// The state for all lists that no operation mentions.
 const UNMENTIONED: u32 = u32::MAX;
@@ -109,16 +108,17 @@ fn behind_what<'a>(
     operations: impl Iterator<Item = (&'a Action, Span)> + Clone,
     lists: &mut Sequences,
 ) -> Lookup<u64, Option<u32>> {
-    let mut adders: BTreeMap<u64, u32> = BTreeMap::new();
+    let mut symbols: Vec<u64> = Vec::new();
     for (action, _) in operations.clone() {
         let added: &[u64] = match action {
             Action::Read(_) => &[],
             Action::Put(new) | Action::Append(new) | Action::Cas(_, new, _) | Action::Propose(new, _) => new,
         };
-        added.iter().for_each(|symbol| *adders.entry(*symbol).or_default() += 1);
+        symbols.extend_from_slice(added);
     }
+    symbols.sort_unstable();
     let mut behind: Lookup<u64, Option<u32>> =
-        adders.into_iter().filter(|(_, count)| *count == 1).map(|(symbol, _)| (symbol, None)).collect();
+        symbols.chunk_by(u64::eq).filter(|equal| equal.len() == 1).map(|once| (once[0], None)).collect();
     for (action, span) in operations {
         let seen = match (action, span.ret) {
             (Action::Read(seen), _) | (Action::Cas(seen, _, Some(true)) | Action::Propose(_, Some(seen)), Some(_)) => {

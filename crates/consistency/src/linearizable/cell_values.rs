@@ -5,13 +5,14 @@
 //! strings in at most one way. Otherwise each character is a symbol.
 
 use crate::history::{End, Operation, Value};
+use splitbrain_core::compact::Lookup;
 use std::collections::BTreeMap;
 use std::ops::Bound;
 
 /// The symbols for the values of one object.
 #[derive(Debug)]
 pub struct Symbols {
-    numbers: BTreeMap<Value, u64>,
+    numbers: Lookup<Value, u64>,
     strings: Strings,
     /// Whether every value except nil is one symbol, even a list.
     are_whole: bool,
@@ -38,12 +39,12 @@ impl Symbols {
         } else {
             Strings::Whole
         };
-        Symbols { numbers: BTreeMap::new(), strings, are_whole: false }
+        Symbols { numbers: Lookup::new(), strings, are_whole: false }
     }
 
     /// Creates the symbols of a register, which never splits a value: `2` differs from `[2]`.
     pub fn whole() -> Self {
-        Symbols { numbers: BTreeMap::new(), strings: Strings::Whole, are_whole: true }
+        Symbols { numbers: Lookup::new(), strings: Strings::Whole, are_whole: true }
     }
 
     /// Converts a value to a list. No value, an empty string and an empty list all become the empty list.
@@ -69,6 +70,10 @@ impl Symbols {
     pub fn one(&mut self, value: &Value) -> u64 {
         // Greater than the symbols of characters and written strings, which the same object may contain.
         const FIRST: u64 = 1 << 32;
+        // Most values are integers, which need no table.
+        if let Value::Int(number @ 0..) = *value {
+            return 1 << 63 | number as u64;
+        }
         let fresh = FIRST + self.numbers.len() as u64;
         match self.numbers.get(value) {
             Some(number) => *number,

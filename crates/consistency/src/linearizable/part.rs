@@ -107,12 +107,10 @@ impl Part {
         let actions = || self.operations.iter().map(|placed| &placed.action);
         match self.operations.first().map(|placed| &placed.action) {
             Some(Action::Cell(_)) | None => {
-                let own = |placed: &Placed| match &placed.action {
-                    Action::Cell(action) => Some((action.clone(), placed.span)),
+                Thing::Cell(Cell::new(self.operations.iter().filter_map(|placed| match &placed.action {
+                    Action::Cell(action) => Some((action, placed.span)),
                     Action::Queue(_) | Action::Lock(_) => None,
-                };
-                let own: Vec<(cell::Action, Span)> = self.operations.iter().filter_map(own).collect();
-                Thing::Cell(Cell::new(own.iter().map(|(action, span)| (action, *span))))
+                })))
             }
             Some(Action::Queue(_)) => {
                 let own = |action: &Action| match action {

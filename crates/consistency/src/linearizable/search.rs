@@ -31,8 +31,8 @@
 
 use crate::linearizable::model::{Object, Span, Traits};
 use hashbrown::HashTable;
+use splitbrain_core::compact::LookupSet;
 use splitbrain_core::node::mix;
-use std::collections::BTreeSet;
 
 /// The result of a search so far.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -124,10 +124,11 @@ const ENTRIES_A_STEP: u64 = 64;
 pub fn idle(traits: &[Traits], spans: &[Span]) -> Vec<bool> {
     let looks_at = |traits: &Traits| traits.needs.or(traits.tries);
     let looks_anywhere = |traits: &Traits| !traits.blind && looks_at(traits).is_none();
-    if traits.iter().any(looks_anywhere) {
+    if spans.iter().all(|span| span.ret.is_some()) || traits.iter().any(looks_anywhere) {
         return vec![false; traits.len()];
     }
-    let looked_at: BTreeSet<u32> = traits.iter().filter_map(looks_at).collect();
+    let mut looked_at = LookupSet::new();
+    looked_at.extend(traits.iter().filter_map(looks_at));
     let is_idle = |(traits, span): (&Traits, &Span)| {
         span.ret.is_none() && traits.makes.is_some_and(|state| !looked_at.contains(&state))
     };

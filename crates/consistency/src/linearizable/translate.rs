@@ -5,6 +5,7 @@ use crate::linearizable::cell_values::Symbols;
 use crate::linearizable::model::Span;
 use crate::linearizable::part::{Action, Part, Placed};
 use crate::linearizable::{cell, lock, queue};
+use std::cell::RefCell;
 use std::collections::BTreeMap;
 
 /// A type of object.
@@ -77,8 +78,13 @@ impl Model {
 /// # Errors
 /// Returns the first operation that the model does not support, or whose value has the wrong form.
 pub fn translate(history: &History, model: Model) -> Result<Vec<Part>, BadLine> {
-    let mut groups: BTreeMap<Option<&Value>, Vec<usize>> = BTreeMap::new();
-    for (place, operation) in history.operations.iter().enumerate() {
+    Ok(objects(history, model)?.iter().map(Untranslated::part).collect())
+}
+
+/// Returns the objects of a history, after checking that all their operations can be converted.
+pub(super) fn objects(history: &History, model: Model) -> Result<Vec<Untranslated<'_>>, BadLine> {
+    let mut groups: BTreeMap<Option<&Value>, Vec<u32>> = BTreeMap::new();
+    for (operation, place) in history.operations.iter().zip(0..) {
         if !model.operations().contains(&operation.f.as_str()) {
             let allowed = model.operations().join(", ");
             let message = format!("a {} has no operation `{}`: expected one of {allowed}", model.word(), operation.f);
@@ -86,27 +92,54 @@ pub fn translate(history: &History, model: Model) -> Result<Vec<Part>, BadLine> 
         }
         groups.entry(operation.key.as_ref()).or_default().push(place);
     }
-    let mut parts = Vec::with_capacity(groups.len());
-    for (key, places) in groups {
-        let operations = places.iter().map(|place| &history.operations[*place]);
+
+    let mut objects = Vec::with_capacity(groups.len());
+    for (key, all) in groups {
+        let operations = all.iter().map(|place| &history.operations[*place as usize]);
         let mut symbols = if model == Model::Register { Symbols::whole() } else { Symbols::new(operations.clone()) };
-        let mut part =
-            Part { key: key.map(Value::name), operations: Vec::with_capacity(places.len()), ranks: Vec::new() };
-        for (place, operation) in places.iter().zip(operations) {
-            let action = match model {
-                Model::Register | Model::KeyValue => store(operation, &mut symbols)?.map(Action::Cell),
-                Model::Queue => on_queue(operation, &mut symbols)?.map(Action::Queue),
-                Model::Lock => on_lock(operation, operation.process)?.map(Action::Lock),
-                Model::Mutex => on_lock(operation, 0)?.map(Action::Lock),
-                Model::Consensus => decided(operation, &mut symbols)?.map(Action::Cell),
-            };
-            let Some(action) = action else { continue };
-            let span = Span { call: operation.call, ret: operation.ret };
-            part.operations.push(Placed { action, span, operation: *place as u32 });
+        let mut places = Vec::with_capacity(all.len());
+        for (place, operation) in all.iter().zip(operations) {
+            places.extend(action(operation, model, &mut symbols)?.map(|_| *place));
         }
-        parts.push(part);
+        objects.push(Untranslated { history, model, key: key.map(Value::name), places, symbols: symbols.into() });
     }
-    Ok(parts)
+    Ok(objects)
+}
+
+/// An object whose operations are converted on demand, because all parts together need as much memory as the history.
+pub(super) struct Untranslated<'h> {
+    history: &'h History,
+    model: Model,
+    pub key: Option<String>,
+    /// The indices of the operations that belong into the part.
+    pub places: Vec<u32>,
+    symbols: RefCell<Symbols>,
+}
+
+impl Untranslated<'_> {
+    /// Returns the operation with this index in the part.
+    pub fn placed(&self, index: usize) -> Placed {
+        let operation = &self.history.operations[self.places[index] as usize];
+        let action = action(operation, self.model, &mut self.symbols.borrow_mut());
+        let action = action.ok().flatten().expect("it was converted before");
+        Placed { action, span: Span { call: operation.call, ret: operation.ret }, operation: self.places[index] }
+    }
+
+    pub fn part(&self) -> Part {
+        let operations = (0..self.places.len()).map(|index| self.placed(index)).collect();
+        Part { key: self.key.clone(), operations, ranks: Vec::new() }
+    }
+}
+
+/// Converts an operation; `None` if it neither observed nor changed anything.
+fn action(operation: &Operation, model: Model, symbols: &mut Symbols) -> Result<Option<Action>, BadLine> {
+    Ok(match model {
+        Model::Register | Model::KeyValue => store(operation, symbols)?.map(Action::Cell),
+        Model::Queue => on_queue(operation, symbols)?.map(Action::Queue),
+        Model::Lock => on_lock(operation, operation.process)?.map(Action::Lock),
+        Model::Mutex => on_lock(operation, 0)?.map(Action::Lock),
+        Model::Consensus => decided(operation, symbols)?.map(Action::Cell),
+    })
 }
 
 fn wrong(operation: &Operation, line: u32, message: String) -> BadLine {

@@ -1,11 +1,14 @@
 //! Searches all objects of a history in turns. Each object gets a number of steps, and four times as many in the next
 //! turn if it is still undecided. One hard key therefore cannot hide an illegal one, and memory stays limited.
 
+use crate::history::{BadLine, History};
 use crate::linearizable::evidence::{Evidence, blame};
-use crate::linearizable::part::{Part, Thing};
+use crate::linearizable::part::{Part, Placed, Thing};
 use crate::linearizable::search::{Found, Preference, Search};
+use crate::linearizable::translate::{Model, objects};
 use crate::linearizable::windows;
 use splitbrain_core::compact::CompactSort;
+use std::borrow::Cow;
 
 /// The limits of a check.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -59,19 +62,46 @@ pub fn judge(parts: &[Part], limits: Limits) -> CheckedHistory {
 
 /// Like [`judge`], and passes each object with a valid order of its operations to `found_order`.
 pub fn judge_and(parts: &[Part], limits: Limits, mut found_order: impl FnMut(&Part, &[u32])) -> CheckedHistory {
-    let mut open: Vec<(usize, Vec<Search<Thing>>)> = (0..parts.len()).map(|place| (place, Vec::new())).collect();
-    let mut given_up: Vec<usize> = Vec::new();
-    let (mut steps, mut turn) = (0, FIRST_TURN);
+    let mut steps = 0;
     for part in parts.iter().filter(|part| part.operations.len() >= LONG && part.ranks.is_empty()) {
         if let Some(evidence) = windows::violation(part, windows::SIZE, &mut steps, limits.steps / 4) {
             return CheckedHistory { verdict: Verdict::Violated(Box::new(evidence)), steps };
         }
     }
-    while !open.is_empty() {
-        let mut still_open = Vec::new();
-        let mut size: usize = open.iter().flat_map(|(_, searches)| searches).map(Search::size).sum();
-        for (place, mut searches) in open {
-            let part = &parts[place];
+    in_turns(&mut parts.iter().map(Cow::Borrowed), limits, steps, &mut found_order)
+}
+
+/// Like [`judge`] for the parts of a history, with less memory: only undecided parts are kept. Also returns the number
+/// of objects.
+///
+/// # Errors
+/// Returns the errors of [`translate`](super::translate::translate).
+#[doc(hidden)]
+pub fn judge_history(history: &History, model: Model, limits: Limits) -> Result<(usize, CheckedHistory), BadLine> {
+    let (objects, mut steps) = (objects(history, model)?, 0);
+    for object in objects.iter().filter(|object| object.places.len() >= LONG) {
+        let all = (object.places.len(), &(|place| object.placed(place)) as &dyn Fn(usize) -> Placed);
+        if let Some(evidence) = windows::violation_among(&object.key, all, windows::SIZE, &mut steps, limits.steps / 4)
+        {
+            return Ok((objects.len(), CheckedHistory { verdict: Verdict::Violated(Box::new(evidence)), steps }));
+        }
+    }
+    let mut parts = objects.iter().map(|object| Cow::Owned(object.part()));
+    Ok((objects.len(), in_turns(&mut parts, limits, steps, &mut |_, _| ())))
+}
+
+/// Searches the parts in turns. `steps` have been taken before.
+fn in_turns(
+    parts: &mut dyn Iterator<Item = Cow<'_, Part>>,
+    limits: Limits,
+    mut steps: u64,
+    found_order: &mut dyn FnMut(&Part, &[u32]),
+) -> CheckedHistory {
+    let mut new = parts.enumerate().map(|(place, part)| (place, part, Vec::<Search<Thing>>::new()));
+    let (mut open, mut given_up, mut turn) = (Vec::new(), Vec::new(), FIRST_TURN);
+    let mut size = 0_usize;
+    loop {
+        for (place, part, mut searches) in new.by_ref().chain(std::mem::take(&mut open)) {
             match (searches.len(), part.ranks.is_empty()) {
                 (0, false) => searches.push(part.search(Preference::Ranked(&part.ranks))),
                 (0, true) | (1, false) => searches.push(part.search(Preference::Called)),
@@ -88,7 +118,7 @@ pub fn judge_and(parts: &[Part], limits: Limits, mut found_order: impl FnMut(&Pa
                 size += search.size() - size_before;
                 is_limited |= found == Found::Unknown && (steps >= limits.steps || search.steps - steps_before < turn);
                 if found == Found::Order {
-                    found_order(part, search.order());
+                    found_order(&part, search.order());
                 }
                 if found != Found::Unknown {
                     break;
@@ -96,26 +126,28 @@ pub fn judge_and(parts: &[Part], limits: Limits, mut found_order: impl FnMut(&Pa
             }
             match found {
                 Found::NoOrder => {
-                    let (evidence, more) = blame(&parts[place]);
+                    let (evidence, more) = blame(&part);
                     return CheckedHistory { verdict: Verdict::Violated(Box::new(evidence)), steps: steps + more };
                 }
                 Found::Unknown if !is_limited => {
-                    still_open.push((place, searches));
+                    open.push((place, part, searches));
                     continue;
                 }
-                Found::Unknown => given_up.push(place),
+                Found::Unknown => given_up.push((place, part.key.clone().unwrap_or_else(|| "the object".to_owned()))),
                 Found::Order => {}
             }
             size = size.saturating_sub(searches.iter().map(Search::size).sum());
         }
-        open = still_open;
+        if open.is_empty() {
+            break;
+        }
+        size = open.iter().flat_map(|(_, _, searches)| searches).map(Search::size).sum();
         turn *= GROWTH;
     }
     given_up.compact_sort();
-    let key = |place: usize| parts[place].key.clone().unwrap_or_else(|| "the object".to_owned());
     let verdict = match given_up.is_empty() {
         true => Verdict::Holds,
-        false => Verdict::Undecided(given_up.into_iter().map(key).collect()),
+        false => Verdict::Undecided(given_up.into_iter().map(|(_, key)| key).collect()),
     };
     CheckedHistory { verdict, steps }
 }

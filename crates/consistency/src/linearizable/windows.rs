@@ -6,22 +6,26 @@
 
 use crate::linearizable::cell;
 use crate::linearizable::evidence::{Evidence, blame};
+use crate::linearizable::model::Span;
 use crate::linearizable::part::{Action, Part, Placed};
 use crate::linearizable::smallest::illegal;
+use splitbrain_core::compact::Lookup;
+use splitbrain_core::node::Digest;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The number of operations in a window. Neighbouring windows share a third of them.
 pub const SIZE: usize = 192;
 
-/// The writes that were called before a window.
+/// The writes that were called before a window, each with its index.
 #[derive(Default)]
-struct Past<'p> {
+struct Past {
     /// The completed writes that may not have been overwritten when the window begins.
-    current: Vec<usize>,
-    /// The last completed write of each value. The evidence needs it to show where a stale value comes from.
-    last: BTreeMap<&'p [u64], usize>,
+    current: Vec<(usize, Span)>,
+    /// The last completed write of each value. The evidence needs it to show where a stale value comes from. The
+    /// hash of the value is enough, because a further write that has been overwritten does no harm.
+    last: Lookup<u64, usize>,
     /// The writes of unknown outcome, by value.
-    unknown: BTreeMap<&'p [u64], Vec<usize>>,
+    unknown: BTreeMap<Vec<u64>, Vec<usize>>,
 }
 
 /// The value that an operation looks for or returns, and the one that it may write.
@@ -42,52 +46,84 @@ fn values(placed: &Placed) -> Option<Values<'_>> {
 /// Returns the evidence from the first window of `size` operations without a valid order. Stops at `limit` steps.
 pub fn violation(part: &Part, size: usize, steps: &mut u64, limit: u64) -> Option<Evidence> {
     let all = &part.operations;
-    let values: Vec<Values> = all.iter().map(values).collect::<Option<_>>()?;
+    violation_among(&part.key, (all.len(), &|place| all[place].clone()), size, steps, limit)
+}
+
+/// Does the same for `count` operations, which `placed` returns by their index.
+pub(super) fn violation_among(
+    key: &Option<String>,
+    (count, placed): (usize, &dyn Fn(usize) -> Placed),
+    size: usize,
+    steps: &mut u64,
+    limit: u64,
+) -> Option<Evidence> {
+    if (0..count).any(|place| values(&placed(place)).is_none()) {
+        return None;
+    }
+
+    // What an earlier compare-and-set has found is no longer known.
+    let blind = |write: usize| {
+        let write = placed(write);
+        let new = values(&write).and_then(|(_, new)| new).unwrap_or_default();
+        Placed { action: Action::Cell(cell::Action::Put(new.to_vec())), ..write }
+    };
+
     let (mut past, stride) = (Past::default(), size - size / 3);
-    for first in (0..all.len()).step_by(stride) {
-        let has_ended = |write: &usize, by: u32| all[*write].span.ret.is_some_and(|ret| ret < by);
-        if let Some(latest) = past.current.iter().rfind(|write| has_ended(write, all[first].span.call)).copied() {
-            past.current.retain(|write| !has_ended(write, all[latest].span.call));
-        }
-        let end = all.len().min(first + size);
-        // What an earlier compare-and-set has found is no longer known.
-        let blind = |write: usize| Action::Cell(cell::Action::Put(values[write].1.unwrap_or_default().to_vec()));
-        let earlier = past.relevant(&values[first..end], &all[first..end]).into_iter();
-        let earlier = earlier.map(|write| Placed { action: blind(write), ..all[write] });
-        let operations = earlier.chain(all[first..end].iter().cloned()).collect();
-        let horizon = all.get(end).map_or(u32::MAX, |next| next.span.call);
-        let window = Part { key: part.key.clone(), operations, ranks: Vec::new() };
+    for first in (0..count).step_by(stride) {
+        let end = count.min(first + size);
+        let own: Vec<Placed> = (first..end).map(placed).collect();
+        past.forget_overwritten(own[0].span.call);
+        let mut operations: Vec<Placed> = past.relevant(&own).into_iter().map(blind).collect();
+        (first..).zip(&own).take(stride).for_each(|(place, placed)| past.add(place, placed));
+
+        let horizon = if end < count { placed(end).span.call } else { u32::MAX };
+        operations.extend(own);
+        let window = Part { key: key.clone(), operations, ranks: Vec::new() };
         let window = window.loosened(|_, placed| (true, placed.span.ret < Some(horizon)));
         if illegal(&window, steps, limit) == Some(true) {
             let (evidence, more) = blame(&window);
             *steps += more;
             return Some(Evidence { shortest: false, ..evidence });
         }
-        for (write, value) in (first..end).take(stride).filter_map(|write| Some((write, values[write].1?))) {
-            if all[write].span.ret.is_some() {
-                past.current.push(write);
-                past.last.insert(value, write);
-            } else {
-                past.unknown.entry(value).or_default().push(write);
-            }
-        }
     }
     None
 }
 
-impl Past<'_> {
+impl Past {
+    fn add(&mut self, place: usize, placed: &Placed) {
+        let Some((_, Some(value))) = values(placed) else { return };
+        if placed.span.ret.is_some() {
+            self.current.push((place, placed.span));
+            self.last.insert(Digest::fingerprint(value), place);
+        } else {
+            self.unknown.entry(value.to_vec()).or_default().push(place);
+        }
+    }
+
+    /// Forgets the writes that have certainly been overwritten by the time `now`.
+    fn forget_overwritten(&mut self, now: u32) {
+        let has_ended = |span: &Span, by: u32| span.ret.is_some_and(|ret| ret < by);
+        if let Some((_, latest)) = self.current.iter().rfind(|(_, span)| has_ended(span, now)).copied() {
+            self.current.retain(|(_, span)| !has_ended(span, latest.call));
+        }
+    }
+
     /// Returns the writes that the operations of a window can observe. Each needs at most one of unknown outcome.
-    fn relevant(&self, values: &[Values], window: &[Placed]) -> BTreeSet<usize> {
+    fn relevant(&self, window: &[Placed]) -> BTreeSet<usize> {
         let fails = |placed: &&Placed| matches!(placed.action, Action::Cell(cell::Action::Cas(_, _, Some(false))));
         // A compare-and-set can fail because of any other value.
         let failures = window.iter().filter(fails).count();
         let mut wanted: BTreeMap<&[u64], usize> = BTreeMap::new();
-        values.iter().filter_map(|(seen, _)| *seen).for_each(|value| *wanted.entry(value).or_insert(failures) += 1);
-        let others =
-            self.unknown.iter().filter(|(value, _)| !wanted.contains_key(*value)).flat_map(|(_, writes)| writes);
-        let mut writes: BTreeSet<usize> = others.take(failures).chain(&self.current).copied().collect();
+        for value in window.iter().filter_map(|placed| values(placed)?.0) {
+            *wanted.entry(value).or_insert(failures) += 1;
+        }
+
+        let others = self.unknown.iter().filter(|(value, _)| !wanted.contains_key(value.as_slice()));
+        let mut writes: BTreeSet<usize> = others.flat_map(|(_, writes)| writes).take(failures).copied().collect();
+        writes.extend(self.current.iter().map(|(write, _)| write));
         for (value, count) in wanted {
-            writes.extend(self.unknown.get(value).into_iter().flatten().take(count).chain(self.last.get(value)));
+            writes.extend(self.unknown.get(value).into_iter().flatten().take(count));
+            writes.extend(self.last.get(&Digest::fingerprint(value)));
         }
         writes
     }

@@ -4,31 +4,33 @@ use super::graph::{Draft, Graph, JOINT, PROCESS, REALTIME, RW, TIME_JOINT, WR, W
 use super::history::{Ending, History};
 use super::index::{Index, NONE};
 use super::orders::{Order, Shown};
-use splitbrain_core::compact::{CompactSort, Lookup};
+use splitbrain_core::compact::Lookup;
 
 /// The number of edges up to which no joints are needed.
 const EDGES_MAX: usize = 64;
 
 /// Builds the graph of all committed transactions. Nodes after the last transaction are joints.
 pub(super) fn graph(index: &Index, orders: &[Order], shown: &[Shown]) -> Graph {
-    let mut edges = Edges { draft: Draft::default(), nodes: index.history.transactions.len() as u32 };
-    shown.iter().for_each(|shown| edges.draft.edge(shown.writer, shown.reader, WR));
-    for order in orders.iter().filter(|order| order.doubt.is_none()) {
-        edges.versions(order);
-    }
-    edges.processes(index.history, &index.committed);
-    if index.history.has_real_time() {
-        edges.realtime(index.history, &index.committed);
-    }
-    edges.draft.finish(edges.nodes)
+    Graph::drawn(&mut |draft| {
+        let mut edges = Edges { draft, nodes: index.history.transactions.len() as u32 };
+        shown.iter().for_each(|shown| edges.draft.edge(shown.writer, shown.reader, WR));
+        for order in orders.iter().filter(|order| order.doubt.is_none()) {
+            edges.versions(order);
+        }
+        edges.processes(index.history, &index.committed);
+        if index.history.has_real_time() {
+            edges.realtime(index.history, &index.committed);
+        }
+        edges.nodes
+    })
 }
 
-struct Edges {
-    draft: Draft,
+struct Edges<'d> {
+    draft: &'d mut Draft,
     nodes: u32,
 }
 
-impl Edges {
+impl Edges<'_> {
     fn joint(&mut self) -> u32 {
         self.nodes += 1;
         self.nodes - 1
@@ -122,7 +124,7 @@ impl Edges {
             one.span.end.filter(|_| one.ending == Ending::Committed).map(|end| (end, id))
         });
         let mut ends: Vec<(u32, u32)> = ends.collect();
-        ends.compact_sort();
+        ends.sort_unstable();
         let mut ended = ends.into_iter().peekable();
         let mut moment = NONE;
         for id in (0..history.transactions.len() as u32).filter(live) {

@@ -56,7 +56,7 @@ impl Explainer<'_, '_> {
     }
 
     fn reads(&self, reader: u32) -> impl Iterator<Item = Read<'_>> {
-        let keys = self.index.history.transactions[reader as usize].actions.iter().map(|action| action.key);
+        let keys = self.index.history.actions(reader).map(|action| action.key);
         let mut keys: Vec<u32> = keys.collect();
         keys.sort_unstable();
         keys.dedup();

@@ -91,12 +91,12 @@ impl History {
             Some(end) if end != one.span.begin_line => format!("lines {} and {end}", one.span.begin_line),
             Some(_) | None => format!("line {}", one.span.begin_line),
         };
-        let actions = one.actions.iter().map(|action| {
+        let actions = self.actions(transaction).map(|action| {
             let key = self.key(action.key);
             let list = self.shapes[action.key as usize] == super::history::Shape::List;
-            match &action.deed {
-                Deed::Write(value) if list => format!("append {key} {}", self.value(*value)),
-                Deed::Write(value) => format!("write {key} {}", self.value(*value)),
+            match action.deed {
+                Deed::Write(value) if list => format!("append {key} {}", self.value(value)),
+                Deed::Write(value) => format!("write {key} {}", self.value(value)),
                 Deed::Read(None) => format!("read {key}"),
                 Deed::Read(Some(seen)) if list => format!("read {key} {}", self.list(seen)),
                 Deed::Read(Some(seen)) => format!("read {key} {}", self.shown(seen)),

@@ -81,7 +81,9 @@ impl Walk {
     }
 }
 
-#[derive(Clone, Copy, Debug)]
+/// Edges are most of the memory of a long history's check, so they have no padding.
+#[derive(Clone, Copy)]
+#[repr(C, packed)]
 pub(super) struct Edge {
     pub to: u32,
     pub label: u8,
@@ -150,108 +152,141 @@ impl Graph {
     }
 }
 
-/// A list of edges in any order, from which a graph is built.
-#[derive(Default)]
+/// Receives the edges of a graph, in any order.
 pub(super) struct Draft {
-    edges: Vec<(u32, u32, u8)>,
+    /// For each node, first the number of its edges, and then the index behind the next one.
+    ends: Vec<u32>,
+    /// `None` while the edges are counted.
+    edges: Option<Vec<Edge>>,
 }
 
 impl Draft {
     /// Adds an edge. Ignores edges from a node to itself.
+    #[inline]
     pub fn edge(&mut self, from: u32, to: u32, label: u8) {
-        if from != to {
-            self.edges.push((from, to, label));
+        if from == to {
+            return;
+        }
+        let from = from as usize;
+        match &mut self.edges {
+            None => {
+                if from >= self.ends.len() {
+                    self.ends.resize(from + 1, 0);
+                }
+                self.ends[from] += 1;
+            }
+            Some(edges) => {
+                self.ends[from] -= 1;
+                edges[self.ends[from] as usize] = Edge { to, label };
+            }
         }
     }
+}
 
-    /// Builds a graph with this number of nodes. Merges edges between the same two nodes.
-    pub fn finish(mut self, nodes: u32) -> Graph {
-        self.edges.sort_unstable();
-        let mut edges: Vec<Edge> = Vec::with_capacity(self.edges.len());
-        let mut starts = vec![0; nodes as usize + 1];
-        let mut before = None;
-        for (from, to, label) in self.edges {
-            if before == Some((from, to)) {
-                edges.last_mut().expect("there was one before").label |= label;
-                continue;
+impl Graph {
+    /// Builds the graph whose edges `draw` adds. It returns the number of nodes, and runs twice: to count the edges of
+    /// each node, and to put them into its row. Edges between the same two nodes are merged.
+    pub fn drawn(draw: &mut dyn FnMut(&mut Draft) -> u32) -> Graph {
+        let mut draft = Draft { ends: Vec::new(), edges: None };
+        let nodes = draw(&mut draft) as usize;
+        draft.ends.resize(nodes + 1, 0);
+        for node in 0..nodes {
+            draft.ends[node + 1] += draft.ends[node];
+        }
+        draft.edges = Some(vec![Edge { to: 0, label: 0 }; draft.ends[nodes] as usize]);
+        draw(&mut draft);
+
+        let (mut starts, mut edges, mut kept) = (draft.ends, draft.edges.unwrap_or_default(), 0);
+        for node in 0..nodes {
+            let (row, first) = (starts[node] as usize..starts[node + 1] as usize, kept);
+            edges[row.clone()].sort_unstable_by_key(|edge| edge.to);
+            for place in row {
+                let edge = edges[place];
+                if kept > first && edges[kept - 1].to == edge.to {
+                    edges[kept - 1].label |= edge.label;
+                } else {
+                    edges[kept] = edge;
+                    kept += 1;
+                }
             }
-            before = Some((from, to));
-            edges.push(Edge { to, label });
-            starts[from as usize + 1] = edges.len() as u32;
+            starts[node] = first as u32;
         }
-        for node in 1..starts.len() {
-            starts[node] = starts[node].max(starts[node - 1]);
-        }
+        starts[nodes] = kept as u32;
+        edges.truncate(kept);
+        edges.shrink_to_fit();
         Graph { starts, edges }
     }
 }
 
 /// The strongly connected components of a graph.
 pub(super) struct Components {
+    /// The component of each node, or [`ALONE`] if it is on no cycle.
     of: Vec<u32>,
-    sizes: Vec<u32>,
+    has_cycle: bool,
 }
 
 impl Components {
     /// Returns whether a node is on a cycle.
     pub fn cyclic(&self, node: u32) -> bool {
-        self.sizes[self.of[node as usize] as usize] > 1
+        self.of[node as usize] != ALONE
     }
 
     /// Returns whether two nodes are in the same component.
     pub fn together(&self, one: u32, other: u32) -> bool {
-        self.of[one as usize] == self.of[other as usize]
+        one == other || self.cyclic(one) && self.of[one as usize] == self.of[other as usize]
     }
 
     /// Returns whether there is any cycle.
     pub fn any(&self) -> bool {
-        self.sizes.iter().any(|size| *size > 1)
+        self.has_cycle
     }
 }
 
-const UNSEEN: u32 = u32::MAX;
+const UNSEEN: u32 = 0;
+const ALONE: u32 = u32::MAX;
 
-/// Runs Tarjan's algorithm with an explicit stack, because a long history would overflow the stack of a thread. `next`
-/// returns the successors of a node one by one, and advances the cursor.
+/// Runs Tarjan's algorithm with one number per node (Pearce 2016). An open node has the lowest rank that it reaches,
+/// and a finished one its component, which is above all ranks. The stack is explicit, because a long history would
+/// overflow that of a thread. `next` returns the successors of a node one by one, and advances the cursor.
 fn tarjan(nodes: u32, mut next: impl FnMut(u32, &mut u32) -> Option<u32>) -> Components {
-    let mut order = vec![UNSEEN; nodes as usize];
-    let mut low = vec![0; nodes as usize];
     let mut of = vec![UNSEEN; nodes as usize];
-    let mut sizes = Vec::new();
+    let (mut rank, mut component) = (UNSEEN, ALONE);
+    // The visited nodes whose component is still open, and the path with the cursor and the rank of each node.
     let mut open: Vec<u32> = Vec::new();
-    let mut path: Vec<(u32, u32)> = Vec::new();
-    let mut count = 0;
-    for root in 0..nodes {
-        if order[root as usize] != UNSEEN {
-            continue;
-        }
-        path.push((root, 0));
-        while let Some((node, cursor)) = path.last_mut() {
-            let here = *node as usize;
-            if order[here] == UNSEEN {
-                (order[here], low[here]) = (count, count);
-                count += 1;
-                open.push(*node);
+    let mut path: Vec<(u32, u32, u32)> = Vec::new();
+
+    // Most edges lead to later nodes, so paths stay short if those come first.
+    for root in (0..nodes).rev() {
+        let mut entered = Some(root).filter(|root| of[*root as usize] == UNSEEN);
+        loop {
+            if let Some(node) = entered.take() {
+                rank += 1;
+                of[node as usize] = rank;
+                path.push((node, 0, rank));
             }
+            let Some((node, cursor, own)) = path.last_mut() else { break };
+            let (here, own) = (*node as usize, *own);
+
             if let Some(there) = next(*node, cursor) {
-                if order[there as usize] == UNSEEN {
-                    path.push((there, 0));
-                } else if of[there as usize] == UNSEEN {
-                    low[here] = low[here].min(order[there as usize]);
+                match of[there as usize] {
+                    UNSEEN => entered = Some(there),
+                    reached => of[here] = of[here].min(reached),
                 }
                 continue;
             }
+
             path.pop();
-            if let Some((parent, _)) = path.last() {
-                low[*parent as usize] = low[*parent as usize].min(low[here]);
+            if let Some((parent, ..)) = path.last().filter(|_| of[here] < own) {
+                of[*parent as usize] = of[*parent as usize].min(of[here]);
+                open.push(here as u32);
+                continue;
             }
-            if low[here] == order[here] {
-                let start = open.iter().rposition(|node| *node as usize == here).expect("it is open");
-                open[start..].iter().for_each(|node| of[*node as usize] = sizes.len() as u32);
-                sizes.push((open.len() - start) as u32);
-                open.truncate(start);
-            }
+
+            let others = open.iter().rev().take_while(|other| of[**other as usize] >= own).count();
+            component -= u32::from(others > 0);
+            of[here] = if others > 0 { component } else { ALONE };
+            open.drain(open.len() - others..).for_each(|other| of[other as usize] = component);
         }
     }
-    Components { of, sizes }
+    Components { of, has_cycle: component != ALONE }
 }

@@ -1,7 +1,8 @@
 //! An index of a history: the writer and the readers of each value, and the transactions that took effect.
 
 use super::history::{Deed, Ending, History, Shape};
-use splitbrain_core::compact::{CompactSort, Lookup};
+use splitbrain_core::compact::Lookup;
+use splitbrain_core::node::SortedMap;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Marks a missing transaction or write.
@@ -55,6 +56,8 @@ pub(super) struct Index<'a> {
     pub history: &'a History,
     /// All writes, in the order of the history.
     pub writes: Vec<Write>,
+    /// For each transaction, the index of its first write. The last entry is the number of writes.
+    first_writes: Vec<u32>,
     /// All reads, sorted by key.
     pub reads: Vec<Read<'a>>,
     /// For each key, the index of its first read. The last entry is the number of reads.
@@ -62,8 +65,8 @@ pub(super) struct Index<'a> {
     /// All writes sorted by key, in the order of the history. `to_starts` contains the index of each key's first write.
     to: Vec<u32>,
     to_starts: Vec<usize>,
-    /// All writes as (key, value, write), in ascending order.
-    names: Vec<(u32, u32, u32)>,
+    /// All writes as (value, write), sorted by key and value. They have the same `to_starts`.
+    names: Vec<(u32, u32)>,
     /// An example for each key with ambiguous values.
     pub ambiguous: BTreeMap<u32, Ambiguity>,
     /// The initial value of each register that was not nil at first.
@@ -76,19 +79,26 @@ pub(super) struct Index<'a> {
 impl<'a> Index<'a> {
     pub fn new(history: &'a History) -> Self {
         let (writes, reads, starts) = deeds(history);
+        let (to, to_starts) = by_key(history.keys.len(), writes.iter().map(|write| write.key));
+        let mut first_writes = Vec::with_capacity(history.len() + 1);
+        for (write, place) in writes.iter().zip(0..) {
+            first_writes.resize(write.transaction as usize + 1, place);
+        }
+        first_writes.resize(history.len() + 1, writes.len() as u32);
+
         let mut index = Index {
             history,
             writes,
+            first_writes,
             reads,
             starts,
-            to: Vec::new(),
-            to_starts: Vec::new(),
+            to,
+            to_starts,
             names: Vec::new(),
             ambiguous: BTreeMap::new(),
             initial: Lookup::new(),
             committed: history.transactions.iter().map(|one| one.ending == Ending::Committed).collect(),
         };
-        index.sort_writes();
         index.name_writes();
         index.find_initial_values();
         index.find_committed();
@@ -115,15 +125,15 @@ impl<'a> Index<'a> {
 
     /// Returns the writes of a transaction.
     pub fn writes_by(&self, transaction: u32) -> &[Write] {
-        let start = self.writes.partition_point(|write| write.transaction < transaction);
-        let rest = &self.writes[start..];
-        &rest[..rest.partition_point(|write| write.transaction == transaction)]
+        let [start, end] = [0, 1].map(|next| self.first_writes[transaction as usize + next] as usize);
+        &self.writes[start..end]
     }
 
     /// Returns the write of a value to a key.
     pub fn write_of(&self, key: u32, value: u32) -> Option<u32> {
-        let place = self.names.partition_point(|(k, v, _)| (*k, *v) < (key, value));
-        self.names.get(place).filter(|(k, v, _)| (*k, *v) == (key, value)).map(|(_, _, write)| *write)
+        let names = &self.names[self.to_starts[key as usize]..self.to_starts[key as usize + 1]];
+        let place = names.partition_point(|(other, _)| *other < value);
+        names.get(place).filter(|(other, _)| *other == value).map(|(_, write)| *write)
     }
 
     /// Returns the origin of a result. For a list, this is the origin of its last element.
@@ -157,31 +167,25 @@ impl<'a> Index<'a> {
         self.history.transactions[self.writes[write as usize].transaction as usize].ending
     }
 
-    fn sort_writes(&mut self) {
-        self.to = (0..self.writes.len() as u32).collect();
-        self.to.compact_sort_by_key(|write| self.writes[*write as usize].key);
-        let start = |key| self.to.partition_point(|write| self.writes[*write as usize].key < key);
-        self.to_starts = (0..=self.keys()).map(start).collect();
-    }
-
     /// Sorts the writes by key and value. If an aborted transaction and another one wrote the same value, the other one
     /// is recorded as its writer. This way no read is wrongly reported as a read of an aborted write.
     fn name_writes(&mut self) {
-        let mut names: Vec<(u32, u32, bool, u32)> = Vec::with_capacity(self.writes.len());
-        for (id, write) in self.writes.iter().enumerate() {
-            let ending = self.history.transactions[write.transaction as usize].ending;
-            names.push((write.key, write.value, ending == Ending::Aborted, id as u32));
-        }
-        names.sort_unstable();
-        for pair in names.windows(2) {
-            let [(key, value, _, first), (same_key, same_value, aborted, second)] = pair else { continue };
-            if (key, value) == (same_key, same_value) && !aborted {
-                let writers = [first, second].map(|write| self.writes[*write as usize].transaction);
-                self.ambiguous.entry(*key).or_insert(Ambiguity { value: *value, writers });
+        self.names.reserve_exact(self.writes.len());
+        for key in 0..self.keys() {
+            let name =
+                |write: &u32| (self.writes[*write as usize].value, self.ending(*write) == Ending::Aborted, *write);
+            let mut names: Vec<(u32, bool, u32)> = self.writes_to(key).iter().map(name).collect();
+            names.sort_unstable();
+
+            for pair in names.windows(2) {
+                let [(value, _, first), (same_value, aborted, second)] = pair else { continue };
+                if value == same_value && !aborted {
+                    let writers = [first, second].map(|write| self.writes[*write as usize].transaction);
+                    self.ambiguous.entry(key).or_insert(Ambiguity { value: *value, writers });
+                }
             }
+            self.names.extend(names.into_iter().map(|(value, _, write)| (value, write)));
         }
-        names.dedup_by_key(|(key, value, _, _)| (*key, *value));
-        self.names = names.into_iter().map(|(key, value, _, write)| (key, value, write)).collect();
     }
 
     /// Finds the values that registers had before the history began. An unknown one requires that all reads of
@@ -211,6 +215,10 @@ impl<'a> Index<'a> {
 
     /// Marks a transaction of unknown outcome as committed if a committed one has read a write of it.
     fn find_committed(&mut self) {
+        if self.history.count(Ending::Unknown) == 0 {
+            return;
+        }
+
         let mut seen = Vec::new();
         for key in (0..self.keys()).filter(|key| !self.ambiguous.contains_key(key)) {
             let mut longest: &[u32] = &[];
@@ -254,11 +262,10 @@ struct Touched {
 fn deeds(history: &History) -> (Vec<Write>, Vec<Read<'_>>, Vec<usize>) {
     let mut writes: Vec<Write> = Vec::new();
     let mut reads = Vec::new();
-    let mut touched: BTreeMap<u32, Touched> = BTreeMap::new();
-    for (id, transaction) in history.transactions.iter().enumerate() {
+    let mut touched: SortedMap<u32, Touched> = SortedMap::new();
+    for id in 0..history.len() as u32 {
         touched.clear();
-        let id = id as u32;
-        for (action, place) in transaction.actions.iter().zip(0..) {
+        for (action, place) in history.actions(id).zip(0..) {
             let known = touched.entry(action.key).or_default();
             match &action.deed {
                 Deed::Write(value) => {
@@ -272,7 +279,7 @@ fn deeds(history: &History) -> (Vec<Write>, Vec<Read<'_>>, Vec<usize>) {
                     let first = !std::mem::replace(&mut known.read, true);
                     let own: Vec<u32> = known.writes.iter().map(|write| writes[*write as usize].value).collect();
                     let list = history.shapes[action.key as usize] == Shape::List;
-                    let Some(seen) = seen else { continue };
+                    let Some(seen) = *seen else { continue };
                     reads.extend(found(seen, list, &own).map(|(seen, sound, mixed)| Read {
                         transaction: id,
                         key: action.key,
@@ -285,9 +292,25 @@ fn deeds(history: &History) -> (Vec<Write>, Vec<Read<'_>>, Vec<usize>) {
             }
         }
     }
-    reads.compact_sort_by_key(|read| read.key);
-    let starts = (0..=history.keys.len() as u32).map(|key| reads.partition_point(|read| read.key < key)).collect();
-    (writes, reads, starts)
+    let (order, starts) = by_key(history.keys.len(), reads.iter().map(|read| read.key));
+    (writes, order.into_iter().map(|place| reads[place as usize]).collect(), starts)
+}
+
+/// Sorts the places of some keys by these keys, and keeps the order of equal ones. Also returns the index at which each
+/// key begins, and the number of places.
+pub(super) fn by_key(count: usize, keys: impl Iterator<Item = u32> + Clone) -> (Vec<u32>, Vec<usize>) {
+    let mut starts = vec![0; count + 1];
+    keys.clone().for_each(|key| starts[key as usize + 1] += 1);
+    for key in 0..count {
+        starts[key + 1] += starts[key];
+    }
+
+    let (mut order, mut next) = (vec![0; starts[count]], starts.clone());
+    for (key, place) in keys.zip(0..) {
+        order[next[key as usize]] = place;
+        next[key as usize] += 1;
+    }
+    (order, starts)
 }
 
 /// Returns the part of a result that other transactions wrote. The first flag says whether the transaction's own writes

@@ -4,7 +4,7 @@ use super::anomaly::Kind;
 use super::finding::CheckResults;
 use super::history::{Deed, Ending, Shape};
 use super::index::{Index, Read, Source};
-use std::collections::BTreeMap;
+use splitbrain_core::node::SortedMap;
 
 /// What a transaction must see of a key: its last result, followed by its own appends since then.
 #[derive(Default)]
@@ -26,13 +26,14 @@ impl Expected<'_> {
 
 /// Checks each transaction for contradictions with itself: *internal* and *future read*.
 pub(super) fn transactions(index: &Index, findings: &mut CheckResults) {
+    let mut expected: SortedMap<u32, Expected> = SortedMap::new();
     for (id, one) in index.history.transactions.iter().enumerate() {
         if one.ending != Ending::Committed {
             continue;
         }
         let id = id as u32;
-        let mut expected: BTreeMap<u32, Expected> = BTreeMap::new();
-        for action in &one.actions {
+        expected.clear();
+        for action in index.history.actions(id) {
             let list = index.shape(action.key) == Shape::List;
             let known = expected.entry(action.key).or_default();
             match &action.deed {
@@ -45,7 +46,7 @@ pub(super) fn transactions(index: &Index, findings: &mut CheckResults) {
                     }
                     known.own.push(*value);
                 }
-                Deed::Read(Some(seen)) => {
+                &Deed::Read(Some(seen)) => {
                     if !known.allows(seen) {
                         internal(index, findings, id, action.key, known, seen);
                     }

@@ -1,7 +1,7 @@
 //! Checks a history of transactions against the consistency models.
 
 use super::anomaly::Scope;
-use super::complete::{Outcome, Problem, decide, refutation};
+use super::complete::{Outcome, Problem, decide, decide_long, refutation};
 use super::explain::explain;
 use super::finding::{CheckResults, Finding};
 use super::history::History;
@@ -64,6 +64,9 @@ const DOUBTS_MAX: usize = 3;
 /// Every model first gets this fraction of the budget. A quick result often decides the hard models too.
 const FIRST_SHARE: u64 = 20;
 
+/// From this number of transactions on, a replay comes before the search.
+const LONG: usize = 10_000;
+
 /// Checks a history against all models.
 pub fn judge(history: &History, assume: Assume) -> Report {
     judge_models(history, assume, &MODELS, Budget::default())
@@ -78,7 +81,9 @@ pub fn judge_models(history: &History, assume: Assume, wanted: &[Model], budget:
     let orders = orders::orders(&index, assume, &mut findings);
     pairs::lost_updates(&index, &orders, &mut findings);
     pairs::fractured_reads(&index, &orders, &mut findings);
-    let cycles = cycles::cycles(&dependencies::graph(&index, &orders, &orders::shown(&index)), history.len() as u32);
+    let graph = dependencies::graph(&index, &orders, &orders::shown(&index));
+    let cycles = cycles::cycles(&graph, history.len() as u32);
+    drop(graph);
     for (anomaly, hops) in &cycles.found {
         findings.list.insert(*anomaly, explain(&index, &orders, *anomaly, hops));
     }
@@ -122,6 +127,18 @@ impl Report {
     /// models are tried briefly even if they are not wanted.
     fn search(&mut self, history: &History, problem: &Problem, wanted: &[Model], budget: Budget) {
         let (mut violated, mut finished) = (SortedMap::new(), Vec::new());
+        let strict = Model::StrictSerializable;
+        if history.len() >= LONG && history.has_real_time() && self.standing(strict) == Standing::Undecided {
+            match decide_long(problem, Budget { steps: budget.steps / FIRST_SHARE, ..budget }) {
+                Outcome::Holds => self.note(strict, Standing::Holds),
+                Outcome::Violated(involved) => {
+                    self.note(strict, Standing::Violated);
+                    violated.insert(strict, involved);
+                }
+                Outcome::GaveUp => {}
+            }
+        }
+
         let passes = [(budget.steps / FIRST_SHARE, true), (budget.steps, false)];
         for ((steps, is_brief), model) in
             passes.into_iter().flat_map(|pass| MODELS.into_iter().rev().map(move |m| (pass, m)))

@@ -22,6 +22,7 @@
 //! are still found, but no model is proved. Predicates are not supported.
 
 mod anomaly;
+mod builder;
 mod complete;
 mod cycles;
 mod dependencies;
@@ -41,8 +42,9 @@ mod registers;
 mod search;
 
 pub use anomaly::{Anomaly, Kind, SCOPES, Scope};
+pub use builder::Builder;
 pub use finding::{Edge, Finding};
-pub use history::{Builder, Ending, History, Seen, Shape, Span, Step};
+pub use history::{Ending, History, Seen, Shape, Span, Step};
 pub use judge::{Report, Standing, judge, judge_models};
 pub use model::{ALIASES, MODELS, Model};
 pub use orders::Assume;

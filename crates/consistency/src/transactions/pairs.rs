@@ -3,9 +3,9 @@
 use super::anomaly::Kind;
 use super::finding::CheckResults;
 use super::history::Shape;
-use super::index::{Index, NONE, Read, Source};
+use super::index::{Index, NONE, Read, Source, by_key};
 use super::orders::Order;
-use splitbrain_core::compact::{CompactSort, Lookup};
+use splitbrain_core::compact::Lookup;
 
 /// Finds *lost updates*: two transactions read the same version of a key, and both wrote to it. The second one
 /// overwrote a write that it had not seen.
@@ -81,8 +81,8 @@ impl Places {
                 registers.extend(fan.writers.iter().map(|writer| (order.key, fan.version, *writer)));
             }
         }
-        places.compact_sort();
-        registers.compact_sort();
+        places.sort_unstable();
+        registers.sort_unstable();
         Places { lists: places, registers }
     }
 
@@ -96,8 +96,10 @@ impl Places {
 /// Finds *fractured reads*: a transaction saw one write of another transaction, but missed its write to a second key.
 pub(super) fn fractured_reads(index: &Index, orders: &[Order], findings: &mut CheckResults) {
     let places = Places::new(orders);
-    let mut by_reader: Vec<&Read> = index.reads.iter().filter(|read| read.external).collect();
-    by_reader.compact_sort_by_key(|read| (read.transaction, read.key));
+    // The reads are sorted by key, and stay so for each reader.
+    let (order, _) = by_key(index.history.len(), index.reads.iter().map(|read| read.transaction));
+    let by_reader: Vec<&Read> =
+        order.into_iter().map(|read| &index.reads[read as usize]).filter(|read| read.external).collect();
     for reads in by_reader.chunk_by(|one, other| one.transaction == other.transaction) {
         for shown in reads {
             let Source::Write(write) = index.source(shown.key, shown.seen) else { continue };

@@ -8,7 +8,7 @@
 
 use super::anomaly::{Kind, Scope};
 use super::finding::CheckResults;
-use super::graph::{Draft, WW, Walk};
+use super::graph::{Graph, WW, Walk};
 use super::index::{Index, NONE, Source};
 use super::inside;
 use super::orders::{Assume, Doubt, Fan, Order};
@@ -151,15 +151,18 @@ fn add_assumed(
 ) {
     let cyclic = |pairs: &mut dyn Iterator<Item = (u32, u32)>| {
         let mut ids: BTreeMap<u32, u32> = BTreeMap::new();
-        let mut draft = Draft::default();
+        let mut edges = Vec::new();
         for (from, to) in pairs.filter(|(from, to)| from != to) {
             let [from, to] = [from, to].map(|version| {
                 let fresh = ids.len() as u32;
                 *ids.entry(version).or_insert(fresh)
             });
-            draft.edge(from, to, WW);
+            edges.push((from, to));
         }
-        let graph = draft.finish(ids.len() as u32);
+        let graph = Graph::drawn(&mut |draft| {
+            edges.iter().for_each(|(from, to)| draft.edge(*from, *to, WW));
+            ids.len() as u32
+        });
         let components = graph.components(Walk::writes(Scope::Data));
         ids.iter().find(|(version, id)| **version != FIRST && components.cyclic(**id)).map(|(version, _)| *version)
     };

@@ -127,9 +127,10 @@ impl Order {
     }
 
     fn merge(&mut self, from: usize, to: usize) {
-        let (from, to) = (from * self.width, to * self.width);
-        for column in 0..self.width {
-            self.clocks[to + column] = self.clocks[to + column].max(self.clocks[from + column]);
+        let rows = [from, to].map(|op| op * self.width..(op + 1) * self.width);
+        let [from, to] = self.clocks.get_disjoint_mut(rows).expect("a settled operation does not precede itself");
+        for column in 0..from.len().min(to.len()) {
+            to[column] = to[column].max(from[column]);
         }
     }
 

@@ -2,7 +2,6 @@
 
 use splitbrain_core::compact::{CompactSort, Lookup};
 use splitbrain_core::node::SortedSet;
-use std::collections::BTreeMap;
 
 /// The time of a call or a return.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -121,7 +120,7 @@ struct Origins {
     is_read: bool,
 }
 
-type Origin<'a> = BTreeMap<(&'a str, Option<&'a str>), Origins>;
+type Origin<'a> = Lookup<(&'a str, Option<&'a str>), Origins>;
 
 impl Registers {
     /// Prepares a history. The records can be in any order.
@@ -306,7 +305,10 @@ fn takes_part(record: &Record, origins: &Origin<'_>) -> bool {
 /// Describes the first value that was read and may come from more than one write. Keys and values are tried in their
 /// order.
 fn ambiguous(origins: &Origin<'_>, records: &[Record]) -> Option<String> {
-    origins.iter().filter(|(_, origin)| origin.is_read).find_map(|((key, value), origin)| {
+    let is_ambiguous = |(_, value): &(&str, Option<&str>), origin: &Origins| {
+        origin.is_read && origin.writes.len() > usize::from(value.is_some())
+    };
+    origins.sorted_where(is_ambiguous).into_iter().find_map(|((key, value), origin)| {
         let line = |place: &usize| records[*place].line;
         match (value, origin.writes.as_slice()) {
             (None, [write, ..]) => Some(format!(

@@ -29,6 +29,7 @@ use super::order::{Counted, Order, Why};
 use super::registers::{Registers, Source};
 use super::saturate::last_before;
 use super::story::Story;
+use splitbrain_core::node::SortedMap;
 
 fn old(history: &Registers, read: usize, newer: usize, why: &str) -> Verdict {
     let mut story = Story::new(history);
@@ -204,8 +205,8 @@ struct NewestRead {
     /// One row per read and one column per writing session. Each entry is the number of the write plus 1, or 0 if there
     /// is none.
     newest: Vec<u32>,
-    /// For each session, its reads by key and place.
-    reads: Vec<std::collections::BTreeMap<(u32, u32), usize>>,
+    /// For each key and each session that reads it, the places and the numbers of these reads.
+    reads: Vec<SortedMap<u32, Vec<(u32, usize)>>>,
     width: usize,
 }
 
@@ -213,13 +214,12 @@ impl NewestRead {
     fn new(history: &Registers) -> Self {
         let width = history.sessions.len();
         let mut newest = vec![0; history.ops.len() * width];
-        let mut reads = Vec::with_capacity(width);
-        for ops in &history.sessions {
-            let mut own = std::collections::BTreeMap::new();
+        let mut reads: Vec<SortedMap<u32, Vec<(u32, usize)>>> = vec![SortedMap::new(); history.keys.len()];
+        for (session, ops) in (0..).zip(&history.sessions) {
             for read in ops.iter().copied().filter(|op| !history.ops[*op].is_write) {
                 let (key, place) = (history.ops[read].key, history.ops[read].place);
-                let before: Option<(_, &usize)> = own.range((key, 0)..(key, place)).next_back();
-                if let Some((_, before)) = before {
+                let own = reads[key as usize].entry(session).or_default();
+                if let Some((_, before)) = own.last() {
                     newest.copy_within(before * width..(before + 1) * width, read * width);
                 }
                 if let Source::Write(source) = history.source[read] {
@@ -228,9 +228,8 @@ impl NewestRead {
                     // number.
                     *cell = (*cell).max(source as u32 + 1);
                 }
-                own.insert((key, place), read);
+                own.push((place, read));
             }
-            reads.push(own);
         }
         NewestRead { newest, reads, width }
     }
@@ -239,12 +238,16 @@ impl NewestRead {
     /// several times if different readers have read its writes.
     fn among(&self, history: &Registers, order: &Order, read: usize) -> Vec<usize> {
         let (key, clock) = (history.ops[read].key, order.clock(read));
-        let last = |(session, reads): (usize, &std::collections::BTreeMap<(u32, u32), usize>)| {
-            reads.range((key, 0)..(key, clock[session])).next_back().map(|(_, last)| *last)
-        };
-        let rows = self.reads.iter().enumerate().filter_map(last);
-        rows.flat_map(|row| &self.newest[row * self.width..(row + 1) * self.width])
-            .filter_map(|cell| cell.checked_sub(1).map(|write| write as usize))
-            .collect()
+        let mut writes = Vec::new();
+        for (session, reads) in &self.reads[key as usize] {
+            let seen = reads.partition_point(|(place, _)| *place < clock[*session as usize]);
+            let Some((_, row)) = reads[..seen].last() else { continue };
+            for cell in &self.newest[row * self.width..(row + 1) * self.width] {
+                if *cell > 0 {
+                    writes.push(*cell as usize - 1);
+                }
+            }
+        }
+        writes
     }
 }

@@ -6,14 +6,17 @@
 //!
 //! `problem` reduces a history to its reads and writes. `axioms` describes the models, and `search` runs the solver.
 //! `snapshots` and `visibility` find the axioms that an order violates. `refutation` explains why no order exists.
+//! `replay` is a shortcut for long histories.
 
 mod axioms;
 mod problem;
 mod refutation;
+mod replay;
 mod search;
 mod snapshots;
 mod visibility;
 
 pub(super) use problem::Problem;
 pub(super) use refutation::refutation;
+pub(super) use replay::decide_long;
 pub(super) use search::{Outcome, decide};

@@ -69,7 +69,7 @@ impl Problem {
                 writes.dedup_by_key(|(key, _)| *key);
                 numbers[id as usize] = transactions.len() as u32;
                 let (process, begin, end, unrepeatable) =
-                    (one.process, one.span.begin, one.span.end, one.unrepeatable());
+                    (one.process, one.span.begin, one.span.end, history.unrepeatable(id));
                 transactions.push(Transaction { id, process, begin, end, reads: Vec::new(), writes, unrepeatable });
             }
         }
@@ -121,6 +121,17 @@ impl Problem {
     pub(super) fn sources(&self, reader: u32, read: usize) -> impl Iterator<Item = u32> + Clone {
         let writers = self.transactions[reader as usize].reads[read].writers.iter().copied();
         writers.filter(move |writer| *writer != reader)
+    }
+
+    /// Returns the transactions near one, with the sources of their reads, in ascending order.
+    pub(super) fn around(&self, centre: u32, distance: u32) -> Vec<u32> {
+        let near = centre.saturating_sub(distance)..(centre + distance).min(self.transactions.len() as u32);
+        let reads = near.clone().flat_map(|reader| &self.transactions[reader as usize].reads);
+        let mut all: Vec<u32> = reads.flat_map(|read| read.writers.iter().copied()).chain(near).collect();
+        all.sort_unstable();
+        all.dedup();
+        all.pop_if(|last| *last == INITIAL);
+        all
     }
 
     /// Returns the problem with only these transactions, in ascending order. Reads that may come from others are left

@@ -80,9 +80,9 @@ impl Words<'_> {
 
     /// Describes a read, as in `T3 read :x as 1`.
     fn read(&self, read: ReadId) -> String {
-        let action =
-            &self.history.transactions[self.id(read.0) as usize].actions[self.search.read(read).place as usize];
-        let seen = if let Deed::Read(Some(seen)) = &action.deed { &seen[..] } else { &[] };
+        let action = self.history.actions(self.id(read.0)).nth(self.search.read(read).place as usize);
+        let action = action.expect("a read is a step of its transaction");
+        let seen = if let Deed::Read(Some(seen)) = action.deed { seen } else { &[] };
         let value = match self.history.shapes[action.key as usize] {
             Shape::List => self.history.list(seen),
             Shape::Register => self.history.shown(seen).to_owned(),
