@@ -37,6 +37,11 @@ impl<K, V> Lookup<K, V> {
         self.entries.is_empty()
     }
 
+    /// Changes every value in the same way.
+    pub fn update_all(&mut self, update: impl Fn(&mut V)) {
+        self.entries.iter_mut().for_each(|(_, value)| update(value));
+    }
+
     /// Returns the entries in the order of their keys. This sorts them, so use it only in rare steps.
     pub fn sorted(&self) -> Vec<(&K, &V)>
     where
@@ -162,7 +167,7 @@ impl<K: Hash, V: Hash> Hash for Lookup<K, V> {
 
 impl<K: fmt::Debug, V: fmt::Debug> fmt::Debug for Lookup<K, V> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.entries.fmt(f)
+        f.debug_map().entries(self.entries.iter().map(|(key, value)| (key, value))).finish()
     }
 }
 

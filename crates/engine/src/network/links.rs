@@ -9,7 +9,7 @@
 use crate::config::Order;
 use crate::network::model::LinkModel;
 use splitbrain_core::compact::Lookup;
-use splitbrain_core::node::{Nanos, Purpose, Stream, within};
+use splitbrain_core::node::{Chance, Nanos, Purpose, Stream, within};
 
 /// The reason why a message does not arrive.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -81,7 +81,8 @@ impl Link {
         // Unchecked arithmetic is faster, and every message takes this path. These numbers cannot overflow.
         let first = self.handed.wrapping_mul(WORDS_PER_FATE);
         self.handed = self.handed.wrapping_add(1);
-        if model.loss.happens((self.stream.at(first.wrapping_add(word::LOSS_AND_COPY)) >> 32) as u32) {
+        let losing = || (self.stream.at(first.wrapping_add(word::LOSS_AND_COPY)) >> 32) as u32;
+        if !model.loss.is_never() && model.loss.happens(losing()) {
             return (self.handed, None);
         }
         (self.handed, Some(now + model.latency.draw(self.stream.at(first.wrapping_add(word::LATENCY)))))
@@ -92,18 +93,20 @@ impl Link {
         let first = self.handed * WORDS_PER_FATE;
         let at = |word| self.stream.at(first + word);
         let (upper, lower) = (|word: u64| (word >> 32) as u32, |word: u64| word as u32);
-        let (losing, damaging) = (at(word::LOSS_AND_COPY), at(word::CORRUPTION_AND_STRAGGLING));
+        // Most links have only one of these properties, so a word is computed only if it matters.
+        let happens = |chance: Chance, half: fn(u64) -> u32, word| !chance.is_never() && chance.happens(half(at(word)));
         let mut gone = None;
-        if model.loss.happens(upper(losing)) {
+        if happens(model.loss, upper, word::LOSS_AND_COPY) {
             gone = Some(Gone::Lost);
-        } else if model.corruption.happens(upper(damaging)) {
+        } else if happens(model.corruption, upper, word::CORRUPTION_AND_STRAGGLING) {
             gone = Some(Gone::Corrupted);
         }
         let latency = model.latency.draw(at(word::LATENCY));
-        let copy_latency = model.latency.draw(at(word::COPY_LATENCY));
         // A lost message has no duplicate, because the duplicate would only be a late original.
-        let copied = gone.is_none() && model.duplication.happens(lower(losing));
-        let straggles = model.straggle.filter(|straggle| straggle.chance.happens(lower(damaging)));
+        let copied = gone.is_none() && happens(model.duplication, lower, word::LOSS_AND_COPY);
+        let copy_latency = copied.then(|| model.latency.draw(at(word::COPY_LATENCY)));
+        let straggles =
+            model.straggle.filter(|straggle| happens(straggle.chance, lower, word::CORRUPTION_AND_STRAGGLING));
         let replay = model.replay.filter(|replay| gone.is_none() && replay.chance.happens(upper(at(word::REPLAY))));
         let delay = straggles.map_or(Nanos::ZERO, |straggle| within(at(word::STRAGGLES_FOR), straggle.length));
         let replayed_after = replay.map(|replay| within(at(word::REPLAYED_AFTER), replay.after));
@@ -120,7 +123,7 @@ impl Link {
             return Fate { number, arrives: Err(gone), copy_arrives: None, replayed: None, straggles: false };
         }
         let arrives = self.arrival(departs + latency + delay, model.order);
-        let copy_arrives = copied.then(|| self.arrival(departs + copy_latency, model.order));
+        let copy_arrives = copy_latency.map(|latency| self.arrival(departs + latency, model.order));
         let replayed = replayed_after.map(|after| arrives + after);
         Fate { number, arrives: Ok(arrives), copy_arrives, replayed, straggles: straggles.is_some() }
     }
@@ -163,7 +166,7 @@ pub struct Links {
 #[derive(Clone, Debug)]
 enum Table {
     All(Vec<Link>),
-    Used { places: Lookup<u64, usize>, links: Vec<Link> },
+    Used(Lookup<u64, Link>),
 }
 
 /// The maximum number of links in [`Table::All`]. Each link takes 40 bytes.
@@ -173,11 +176,7 @@ impl Links {
     /// Creates the links. None of them has carried a message yet.
     pub fn new(seed: u64, purpose: Purpose, senders: usize, receivers: usize) -> Self {
         let links = senders.saturating_mul(receivers);
-        let table = if links <= TABLE_MAX {
-            Table::All(vec![Link::UNUSED; links])
-        } else {
-            Table::Used { places: Lookup::new(), links: Vec::new() }
-        };
+        let table = if links <= TABLE_MAX { Table::All(vec![Link::UNUSED; links]) } else { Table::Used(Lookup::new()) };
         Links { seed, purpose, receivers, table }
     }
 
@@ -190,8 +189,10 @@ impl Links {
     /// Changes the fates of all later messages.
     pub fn rekey(&mut self, salt: u64) {
         self.seed ^= salt;
-        let (Table::All(links) | Table::Used { links, .. }) = &mut self.table;
-        links.iter_mut().for_each(|link| link.stream.rekey(salt));
+        match &mut self.table {
+            Table::All(links) => links.iter_mut().for_each(|link| link.stream.rekey(salt)),
+            Table::Used(links) => links.update_all(|link| link.stream.rekey(salt)),
+        }
     }
 
     /// Returns whether the two models would give different fates to the next message on a link. Does not send the
@@ -212,7 +213,7 @@ impl Links {
     fn link(&mut self, from: usize, to: usize) -> &mut Link {
         let link = match &mut self.table {
             Table::All(links) => &mut links[from.wrapping_mul(self.receivers).wrapping_add(to)],
-            Table::Used { places, links } => used_link(places, links, (from as u64) << 32 | to as u64),
+            Table::Used(links) => used_link(links, (from as u64) << 32 | to as u64),
         };
         if link.handed == 0 {
             link.stream = Stream::new(self.seed, self.purpose, (from as u64) << 32 | to as u64);
@@ -222,12 +223,8 @@ impl Links {
 }
 
 #[inline(never)]
-fn used_link<'l>(places: &mut Lookup<u64, usize>, links: &'l mut Vec<Link>, ends: u64) -> &'l mut Link {
-    let place = *places.entry(ends).or_insert(links.len());
-    if place == links.len() {
-        links.push(Link::UNUSED);
-    }
-    &mut links[place]
+fn used_link(links: &mut Lookup<u64, Link>, ends: u64) -> &mut Link {
+    links.entry(ends).or_insert(Link::UNUSED)
 }
 
 #[cfg(test)]
@@ -236,7 +233,7 @@ mod tests {
     use crate::config::{Replay, Straggle};
     use crate::network::latency::Draw;
     use crate::units::{Rate, Size};
-    use splitbrain_core::node::{Chance, Span};
+    use splitbrain_core::node::Span;
 
     fn model(loss: &str, duplication: &str, order: Order) -> LinkModel {
         LinkModel {

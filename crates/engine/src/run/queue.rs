@@ -4,8 +4,12 @@
 //! each slot has a short sorted list, and two levels of bits find the next slot without a loop. All other events go
 //! into a heap. The next event is the earlier one at the front of these two, so the order is always exact.
 //!
+//! A large cluster has more events than lists or a heap can sort within the cache. They wait unsorted, in one *crowd*
+//! for each slot of time, and enter the heap only when that time has come.
+//!
 //! Some counters use wrapping arithmetic to save checks in the main loop. None of them can reach the limit of its type.
 
+use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::Nanos;
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
@@ -58,6 +62,8 @@ const GROUP: usize = 64;
 const SLOTS: usize = GROUP * GROUP;
 /// A new event passes at most this many others in its slot. Otherwise it goes into the heap.
 const PASSES_MAX: usize = 8;
+/// With more pending events than this, new ones join crowds.
+const CROWDED: usize = 4096;
 /// The place that ends every list. Its key is [`Key::NONE`], so an empty list needs no special case.
 const END: u32 = 0;
 
@@ -115,6 +121,9 @@ pub struct Queue<E> {
     far: BinaryHeap<Reverse<Key>>,
     /// The first key of the heap.
     first_far: Key,
+    /// The crowds by the number of their slot, counted from time 0. For each, the heap has a key with the place
+    /// [`END`] at the start of the slot.
+    crowds: Lookup<u64, Vec<Key>>,
     slab: Vec<Entry<E>>,
     /// The first free entry.
     free: u32,
@@ -128,6 +137,7 @@ impl<E: Default> Default for Queue<E> {
             wheel: Box::new(Wheel { heads: [END; SLOTS], slots: [0; GROUP], groups: 0, start: 0 }),
             far: BinaryHeap::new(),
             first_far: Key::NONE,
+            crowds: Lookup::new(),
             slab: vec![Entry { key: Key::NONE, next: END, event: E::default() }],
             free: END,
             len: 0,
@@ -201,7 +211,7 @@ impl<E: Copy + Default> Queue<E> {
     /// Inserts an entry into the list of its slot, somewhere behind the entry `earlier`.
     #[inline(never)]
     fn insert_behind(&mut self, mut earlier: u32, key: Key) {
-        for _ in 0..PASSES_MAX {
+        for _ in 0..if self.len > CROWDED { 0 } else { PASSES_MAX } {
             let next = self.slab[earlier as usize].next;
             if key < self.slab[next as usize].key {
                 self.slab[earlier as usize].next = key.place() as u32;
@@ -214,7 +224,16 @@ impl<E: Copy + Default> Queue<E> {
     }
 
     #[inline(never)]
-    fn push_far(&mut self, key: Key) {
+    fn push_far(&mut self, mut key: Key) {
+        if self.len > CROWDED {
+            let slot = key.time().0 >> SLOT_BITS;
+            let crowd = self.crowds.entry(slot).or_default();
+            crowd.push(key);
+            if crowd.len() > 1 {
+                return;
+            }
+            key = Key::new(Nanos(slot << SLOT_BITS), 0, END);
+        }
         self.far.push(Reverse(key));
         self.first_far = self.first_far.min(key);
     }
@@ -268,7 +287,15 @@ impl<E: Copy + Default> Queue<E> {
     fn pop_far(&mut self, end: Nanos) -> Option<Key> {
         let key = Some(self.first_far).filter(|key| key.time() < end)?;
         self.far.pop();
+        let is_crowd = key.place() == END as usize;
+        if is_crowd {
+            let crowd = self.crowds.remove(&(key.time().0 >> SLOT_BITS)).expect("the heap has one key for each crowd");
+            self.far.extend(crowd.into_iter().map(Reverse));
+        }
         self.first_far = self.far.peek().map_or(Key::NONE, |first| first.0);
+        if is_crowd {
+            return self.pop_key_before(end);
+        }
 
         // The wheel must not turn back for an event that was queued for the past.
         self.wheel.start = self.wheel.start.max(key.group());

@@ -60,3 +60,26 @@ fn the_order_is_that_of_a_sorted_set_whatever_is_pending() {
         }
     }
 }
+
+#[test]
+fn crowds_keep_the_order() {
+    let mut draws = Stream::new(3, Purpose::Choices, 0);
+    for reach in [1, 1 << 15, 1 << 22, 1 << 30] {
+        let (mut queue, mut sorted, mut now) = (Queue::default(), std::collections::BTreeSet::new(), 0);
+        let mut crowded = 0;
+        for number in 0..60_000u64 {
+            // The queue grows far beyond the limit, and then shrinks below it.
+            if draws.below(4) < if number < 20_000 { 3 } else { 1 } {
+                let at = now + draws.below(reach);
+                queue.push(Nanos(at), number);
+                sorted.insert((at, number));
+            } else if let Some(first) = sorted.pop_first() {
+                assert!(queue.pop_before(Nanos(first.0)).is_none());
+                assert_eq!(queue.pop_before(END).map(|(key, event)| (key.time().0, event)), Some(first));
+                now = first.0;
+            }
+            crowded += u32::from(!queue.crowds.is_empty());
+        }
+        assert!(crowded > 5_000, "only {crowded} steps had a crowd");
+    }
+}
