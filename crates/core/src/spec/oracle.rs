@@ -67,6 +67,11 @@ pub trait Oracle<F: Family>: Clone + Eq + Hash {
         let _ = survivors;
         Ok(())
     }
+    /// Answers the same question without a description. The engine asks after every step, until the answer is yes.
+    #[doc(hidden)]
+    fn is_at_rest(&self, survivors: &[bool]) -> bool {
+        self.is_quiescent(survivors).is_ok()
+    }
     /// Marks the start of a time limit after the faults. [`Oracle::keeps_up`] later compares the nodes with this
     /// moment.
     fn begin_bound(&mut self) {}

@@ -113,6 +113,7 @@ pub(crate) trait AnyMessage: Debug {
 /// The questions to an [`Oracle`](splitbrain_core::spec::oracle::Oracle) and its family, under the same names.
 pub(crate) trait AnyOracle {
     fn is_quiescent(&self, survivors: &[bool]) -> Result<(), String>;
+    fn is_at_rest(&self, survivors: &[bool]) -> bool;
     fn at_end(&mut self, survivors: &[bool], results: &mut CheckResults);
     fn begin_bound(&mut self);
     fn keeps_up(&self, survivors: &[bool]) -> bool;

@@ -172,9 +172,9 @@ impl TimedRun<'_> {
             Survivors::All => NodeId::all(nodes).collect(),
             Survivors::Nodes(listed) => listed.clone(),
         };
-        let mut survivors = Vec::new();
-        for id in NodeId::all(nodes) {
-            survivors.push(healed.contains(&id) && !lost[id.index()] || !self.suffers(id));
+        let mut survivors: Vec<bool> = NodeId::all(nodes).map(|id| !self.suffers(id)).collect();
+        for id in healed.into_iter().filter(|id| lost.get(id.index()) == Some(&false)) {
+            survivors[id.index()] = true;
         }
         if self.setup.survivors == Survivors::Drawn {
             meet_needs(&self.setup.needs, &mut survivors, &lost, &mut draws);
@@ -241,7 +241,7 @@ impl TimedRun<'_> {
     }
 
     fn is_at_rest(&mut self, nodes: &[bool]) -> bool {
-        self.ask_oracle(|oracle| oracle.is_quiescent(nodes)).is_ok() && self.remains(nodes).is_none()
+        self.ask_oracle(|oracle| oracle.is_at_rest(nodes)) && self.remains(nodes).is_none()
     }
 
     /// Returns whether the survivors know everything that was known when the limit began, even if they are not

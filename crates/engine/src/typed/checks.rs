@@ -62,14 +62,8 @@ impl<F: FamilySpec> Checks<F> {
         }
         self.observe(id, &Observed::Fact(id, fact), cluster);
 
-        let meaning = Meaning {
-            doubt: F::doubt(fact),
-            obligation: F::obligation(fact),
-            leads_group: F::leads_group(fact),
-            leads: F::leads(fact),
-        };
-        if !meaning.is_empty() {
-            transport.fact(cluster.now, id, &meaning);
+        if !meaning::<F>(fact).is_empty() {
+            pass_on::<F>(id, fact, cluster, transport);
         }
     }
 
@@ -137,9 +131,29 @@ impl<F: FamilySpec> Checks<F> {
     }
 }
 
+#[inline(always)]
+fn meaning<F: FamilySpec>(fact: &F::Fact) -> Meaning {
+    Meaning {
+        doubt: F::doubt(fact),
+        obligation: F::obligation(fact),
+        leads_group: F::leads_group(fact),
+        leads: F::leads(fact),
+    }
+}
+
+/// Computes the meaning again. Most facts have none, and for them only the test remains.
+#[inline(never)]
+fn pass_on<F: FamilySpec>(id: NodeId, fact: &F::Fact, cluster: &Cluster, transport: &mut dyn Transport) {
+    transport.fact(cluster.now, id, &meaning::<F>(fact));
+}
+
 impl<F: FamilySpec> AnyOracle for Checks<F> {
     fn is_quiescent(&self, survivors: &[bool]) -> Result<(), String> {
         self.oracle.is_quiescent(survivors)
+    }
+
+    fn is_at_rest(&self, survivors: &[bool]) -> bool {
+        self.oracle.is_at_rest(survivors)
     }
 
     fn at_end(&mut self, survivors: &[bool], results: &mut CheckResults) {
