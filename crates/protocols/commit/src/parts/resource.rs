@@ -4,7 +4,6 @@
 //! before the decision, so an abort has nothing to undo. Decisions are kept forever. A late message must not start a
 //! transaction again, and other sites that are in doubt may ask for the decision.
 
-use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::SortedMap;
 use splitbrain_families::atomic_commit::{CommitFact, Decision, Key, Site, Step, Txn, Value};
 /// The part of a transaction at one site.
@@ -95,7 +94,7 @@ impl ResourceChange {
 pub struct Resource {
     values: SortedMap<Key, Value>,
     prepared: SortedMap<Txn, (Work, Effects)>,
-    finished: Lookup<Txn, Decision>,
+    finished: SortedMap<Txn, Decision>,
 }
 
 impl Resource {
