@@ -16,7 +16,8 @@ impl Rounds {
     /// Sets the timer again and returns the next peer, unless the node is alone.
     pub fn next<N: Node>(&mut self, timer: N::Timer, period: Nanos, cx: &mut Context<N>) -> Option<NodeId> {
         cx.set_timer(timer, period);
-        self.0 = cx.peers().find(|peer| *peer > self.0).or(cx.peers().next())?;
+        let later = (self.0.index() as u32 + 1..cx.nodes()).map(NodeId::new).find(|peer| *peer != cx.id());
+        self.0 = later.or(cx.peers().next())?;
         Some(self.0)
     }
 }

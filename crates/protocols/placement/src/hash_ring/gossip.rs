@@ -5,6 +5,7 @@
 //! peer once per round. This ensures "time-bounded completeness" (Das, Gupta & Motivala 2002, 4.3).
 
 use crate::families::placement::{PlacementFact, View};
+use crate::hash_ring::turns::Turns;
 use crate::hash_ring::{Beat, HashRing, Message, Timer};
 use splitbrain_core::node::{Context, Nanos, NodeId, SortedMap, Span};
 impl HashRing {
@@ -19,14 +20,15 @@ impl HashRing {
         cx.fact(PlacementFact::Gossiped { changed: self.view.0.len() as u32 });
         self.beat(cx);
 
-        if self.turns.is_empty() {
-            self.turns.extend(cx.peers());
-        }
-        if self.turns.is_empty() {
+        if cx.nodes() == 1 {
             return;
         }
-        let turn = cx.choose(self.turns.len() as u64) as usize;
-        let peer = self.turns.swap_remove(turn);
+        if self.turns.len() == 0 {
+            self.turns = Turns::all(cx.nodes() - 1);
+        }
+        let turn = cx.choose(self.turns.len().into()) as u32;
+        let peer = self.turns.peer(turn, cx.id());
+        self.turns.swap_remove(turn);
         cx.send(peer, Message::Push { view: self.view.clone(), beats: self.beats.clone() });
     }
 

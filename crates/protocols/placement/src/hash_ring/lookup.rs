@@ -31,8 +31,7 @@ impl HashRing {
     /// Returns the owner of every key. They stay the same until the members change.
     fn owners(&mut self, cx: &Context<Self>) -> Vec<Option<NodeId>> {
         if self.owners.0.is_empty() {
-            let placed = self.placed(cx);
-            self.owners.0 = (0..cx.config().keys).map(|key| placed.owner(key.into())).collect();
+            self.owners.0 = self.placed(cx).owners(cx.config().keys);
         }
         self.owners.0.clone()
     }

@@ -34,7 +34,9 @@ impl HashRing {
 
     /// Merges another view: records all changes that are newer than the ones in this node's view.
     pub(super) fn hear(&mut self, view: &View, cx: &mut Context<Self>) {
-        for (about, standing) in &view.0 {
+        // Most gossip brings no news.
+        let has_news = self.view != *view;
+        for (about, standing) in view.0.iter().take_while(|_| has_news) {
             if self.view.standing(*about).is_none_or(|known| known < *standing) {
                 cx.write(Change::Note { about: *about, standing: *standing });
                 self.adopt(*about, *standing, cx);

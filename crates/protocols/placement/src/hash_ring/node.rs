@@ -2,6 +2,7 @@
 //! sent.
 
 use crate::families::placement::{Op, Placement, PlacementFact, Scheme, Status};
+use crate::hash_ring::turns::Turns;
 use crate::hash_ring::{Change, Config, Disk, HashRing, Look, Message, Timer, bugs, features};
 use splitbrain_core::compact::Cached;
 use splitbrain_core::node::{
@@ -26,8 +27,13 @@ impl Node for HashRing {
             zone: me.zone,
         });
         let view = cx.stable().view.clone();
-        let mut node =
-            HashRing { view, placed: None, owners: Cached::default(), beats: SortedMap::new(), turns: Vec::new() };
+        let mut node = HashRing {
+            view,
+            placed: None,
+            owners: Cached::default(),
+            beats: SortedMap::new(),
+            turns: Turns::default(),
+        };
         node.start_watching(cx);
         node.come_back(cx);
         node.start_gossiping(cx);
@@ -58,7 +64,7 @@ impl Node for HashRing {
     }
 
     fn view(&self, _: &Disk) -> Look {
-        Look { view: self.view.clone(), to_tell: self.turns.len() }
+        Look { view: self.view.clone(), to_tell: self.turns.len() as usize }
     }
 
     fn waits_for(&self, id: NodeId, _: u32, _: &Disk) -> Option<String> {
@@ -87,7 +93,7 @@ impl Node for HashRing {
     ) -> Result<Requires<PlacementFact>, NotDurable> {
         let (view, beats) = message.tells();
         let on_disk = |(node, standing)| disk.view.standing(node).is_some_and(|known| known >= standing);
-        if !view.0.iter().all(|(node, standing)| on_disk((*node, *standing))) {
+        if *view != disk.view && !view.0.iter().all(|(node, standing)| on_disk((*node, *standing))) {
             return Err("a membership change in the message is not on its disk");
         }
         if beats.get(&from).is_some_and(|beat| beat.generation > disk.generation) {

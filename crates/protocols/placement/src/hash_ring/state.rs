@@ -1,6 +1,7 @@
 //! The configuration, the durable and the volatile state, and the view of a node.
 
 use crate::families::placement::{Rules, Scheme, Standing, View};
+use crate::hash_ring::turns::Turns;
 use crate::hash_ring::{Beat, Bug};
 use crate::parts::placement::{Member, Placed};
 use schemars::JsonSchema;
@@ -154,7 +155,7 @@ pub struct HashRing {
     /// The highest known heartbeat of each node. Empty without `evict_after`.
     pub(super) beats: SortedMap<NodeId, Beat>,
     /// The peers that this node has not contacted in the current round of gossip.
-    pub(super) turns: Vec<NodeId>,
+    pub(super) turns: Turns,
 }
 
 /// The state of a node as shown in traces.

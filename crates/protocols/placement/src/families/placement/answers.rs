@@ -21,8 +21,7 @@ struct Seen {
 
 impl Seen {
     fn owner(&self, key: u32) -> Option<NodeId> {
-        let looked_up = self.replicas.get(&key).and_then(|replicas| replicas.first());
-        looked_up.or_else(|| self.survey.get(key as usize)).copied()
+        self.survey.get(key as usize).or_else(|| self.replicas.get(&key)?.first()).copied()
     }
 }
 

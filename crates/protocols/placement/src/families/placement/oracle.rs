@@ -99,6 +99,10 @@ impl Oracle<Placement> for PlacementOracle {
         self.views.is_quiescent(survivors)
     }
 
+    fn is_at_rest(&self, survivors: &[bool]) -> bool {
+        self.views.is_at_rest(survivors)
+    }
+
     fn backlog(&self, survivors: &[bool]) -> Backlog {
         Backlog { missing: self.views.missing(survivors), unseen: 0 }
     }

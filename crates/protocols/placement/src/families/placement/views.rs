@@ -2,19 +2,14 @@
 
 use crate::families::placement::{Op, Standing, Status, View};
 use splitbrain_core::node::{Digest, NodeId, SortedMap, SortedSet};
-/// The view of a node.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
-struct Known {
-    view: View,
-    /// The sum of the fingerprints of all entries. Two views with different sums are different.
-    print: u64,
-}
 
 /// The views of all nodes, and the changes that were requested and ordered.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Views {
     /// The view of each node.
-    known: Vec<Known>,
+    known: Vec<View>,
+    /// For each view, the sum of the fingerprints of its entries. Two views with different sums are different.
+    prints: Vec<u64>,
     /// Whether each node is a member at the start of the run.
     initially: Vec<bool>,
     /// All changes that were ordered for each node.
@@ -32,7 +27,8 @@ fn print(about: NodeId, standing: Standing) -> u64 {
 impl Views {
     pub fn new(nodes: u32) -> Self {
         Views {
-            known: vec![Known::default(); nodes as usize],
+            known: vec![View::default(); nodes as usize],
+            prints: vec![0; nodes as usize],
             initially: vec![true; nodes as usize],
             ordered: SortedMap::new(),
             wanted: SortedSet::new(),
@@ -55,7 +51,7 @@ impl Views {
 
     /// Returns the view on the node's disk.
     pub fn of(&self, node: NodeId) -> &View {
-        &self.known[node.index()].view
+        &self.known[node.index()]
     }
 
     /// Returns the members in a view.
@@ -116,45 +112,61 @@ impl Views {
 
     /// Clears a node's view, because its disk has lost records.
     pub fn lost(&mut self, node: NodeId) {
-        self.known[node.index()] = Known::default();
+        (self.known[node.index()], self.prints[node.index()]) = (View::default(), 0);
     }
 
     /// Adds an entry to a node's view without checking it.
     pub fn holds(&mut self, node: NodeId, about: NodeId, standing: Standing) {
-        let known = &mut self.known[node.index()];
-        let before = known.view.0.insert(about, standing);
+        let before = self.known[node.index()].0.insert(about, standing);
         let gone = before.map_or(0, |before| print(about, before));
-        known.print = known.print.wrapping_sub(gone).wrapping_add(print(about, standing));
+        let sum = &mut self.prints[node.index()];
+        *sum = sum.wrapping_sub(gone).wrapping_add(print(about, standing));
     }
 
     /// Counts the entries in the survivors' views that are older than the newest entry of any survivor.
     pub fn missing(&self, survivors: &[bool]) -> u64 {
         let within = || NodeId::all(survivors.len() as u32).filter(|node| survivors[node.index()]);
         let mut newest: SortedMap<NodeId, Standing> = SortedMap::new();
-        for (about, standing) in within().flat_map(|node| &self.known[node.index()].view.0) {
+        for (about, standing) in within().flat_map(|node| &self.known[node.index()].0) {
             let most = newest.entry(*about).or_insert(*standing);
             *most = (*most).max(*standing);
         }
         let lacks = |node: NodeId| {
-            let view = &self.known[node.index()].view.0;
+            let view = &self.known[node.index()].0;
             newest.iter().filter(|(about, standing)| view.get(about) != Some(standing)).count() as u64
         };
         within().map(lacks).sum()
     }
 
-    /// Checks that all survivors have the same view and that none of them is considered dead.
+    /// Returns the first survivor, and another one whose view differs from its own.
+    fn differing(&self, survivors: &[bool]) -> Option<(usize, Option<usize>)> {
+        let first = survivors.iter().position(|survives| *survives)?;
+        let print = self.prints[first];
+        Some((first, self.prints.iter().zip(survivors).position(|(other, survives)| *other != print && *survives)))
+    }
+
+    /// Returns a survivor that the view of `viewer` considers dead.
+    fn evicted(&self, viewer: usize, survivors: &[bool]) -> Option<NodeId> {
+        let mut entries = self.known[viewer].0.iter();
+        let evicted = entries.find(|(node, standing)| survivors[node.index()] && standing.status == Status::Evicted);
+        evicted.map(|(node, _)| *node)
+    }
+
+    /// Returns whether all survivors have the same view and none of them is considered dead.
+    pub fn is_at_rest(&self, survivors: &[bool]) -> bool {
+        let differing = self.differing(survivors);
+        differing.is_none_or(|(first, other)| other.is_none() && self.evicted(first, survivors).is_none())
+    }
+
+    /// Checks the same.
     pub fn is_quiescent(&self, survivors: &[bool]) -> Result<(), String> {
-        let mut within = NodeId::all(survivors.len() as u32).filter(|node| survivors[node.index()]);
-        let Some(first) = within.next() else { return Ok(()) };
-        let known = |node: NodeId| &self.known[node.index()];
-        let differ = |node: &NodeId| known(*node).print != known(first).print;
-        if let Some(other) = within.find(differ) {
-            return Err(format!("{first} has the view {}, but {other} has {}", known(first).view, known(other).view));
+        let Some((first, other)) = self.differing(survivors) else { return Ok(()) };
+        if let Some(other) = other {
+            let [first, other] = [first, other].map(|node| NodeId::new(node as u32));
+            return Err(format!("{first} has the view {}, but {other} has {}", self.of(first), self.of(other)));
         }
-        let evicted =
-            |(node, standing): (&NodeId, &Standing)| survivors[node.index()] && standing.status == Status::Evicted;
-        match known(first).view.0.iter().find(|entry| evicted(*entry)) {
-            Some((node, _)) => Err(format!("all nodes consider {node} dead, although it is up")),
+        match self.evicted(first, survivors) {
+            Some(node) => Err(format!("all nodes consider {node} dead, although it is up")),
             None => Ok(()),
         }
     }

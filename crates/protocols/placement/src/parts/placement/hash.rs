@@ -56,11 +56,20 @@ pub fn hash_virtual_node(node: NodeId, number: u32) -> u64 {
     mix(Fnv::new().byte(b'n').decimal(node.index() as u64 + 1).byte(b'#').decimal(u64::from(number)).0)
 }
 
-/// Returns the hash of a member and a key for rendezvous hashing, based on a label such as `n3#7` and the key. A member
-/// has as many sites as its weight, and `site` is the number of one of them.
-pub(super) fn hash_site(node: NodeId, site: u32, key: u64) -> u64 {
-    let label = Fnv::new().byte(b'n').decimal(node.index() as u64 + 1).byte(b'#').decimal(u64::from(site));
-    mix(label.byte(b'#').word(key).0)
+/// A site for rendezvous hashing, with a label such as `n3#7`. A member has as many sites as its weight.
+#[derive(Clone, Copy)]
+pub(super) struct Site(Fnv);
+
+impl Site {
+    pub fn new(node: NodeId, number: u32) -> Self {
+        Site(Fnv::new().byte(b'n').decimal(node.index() as u64 + 1).byte(b'#').decimal(u64::from(number)).byte(b'#'))
+    }
+
+    /// Returns the hash of the label and a key.
+    #[inline]
+    pub fn hash(self, key: u64) -> u64 {
+        mix(self.0.word(key).0)
+    }
 }
 
 #[cfg(test)]
@@ -94,6 +103,6 @@ mod tests {
             assert_eq!(hash_virtual_node(NodeId::new(node), number), hash(label.as_bytes()), "{label}");
         }
         assert_eq!(hash_virtual_node(NodeId::new(u32::MAX), u32::MAX), hash(b"n4294967296#4294967295"));
-        assert_eq!(hash_site(NodeId::new(2), 7, 0x61), hash(b"n3#7#a\0\0\0\0\0\0\0"));
+        assert_eq!(Site::new(NodeId::new(2), 7).hash(0x61), hash(b"n3#7#a\0\0\0\0\0\0\0"));
     }
 }

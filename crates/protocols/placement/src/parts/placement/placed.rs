@@ -67,6 +67,14 @@ impl Placed {
         }
     }
 
+    /// Returns the owner of each key below `keys`.
+    pub(crate) fn owners(&self, keys: u32) -> Vec<Option<NodeId>> {
+        match self {
+            Placed::Rendezvous(rendezvous) => rendezvous.owners(keys),
+            _ => (0..keys).map(|key| self.owner(key.into())).collect(),
+        }
+    }
+
     /// Returns the `count` nodes that store a key, with the owner first, or all members if there are fewer.
     /// [`Zones::spread`] distributes them over the zones.
     pub fn preference_list(&self, key: u64, count: u32) -> Vec<NodeId> {

@@ -8,7 +8,7 @@
 //! is equally likely to be the highest. The member therefore owns w of W keys on average. The method of Schindelhauer &
 //! Schomaker (2005) uses logarithms instead. It is faster for large weights but needs floating-point numbers.
 
-use crate::parts::placement::hash::hash_site;
+use crate::parts::placement::hash::Site;
 use crate::parts::placement::{Member, Zones};
 use splitbrain_core::node::NodeId;
 use std::cmp::Reverse;
@@ -33,13 +33,27 @@ impl Rendezvous {
     /// Returns a value that orders members by their hashes of a key, with the highest hash first. If hashes are equal,
     /// the lower id comes first.
     fn wish(member: Member, key: u64) -> (Reverse<u64>, NodeId) {
-        let highest = (0..member.weight).map(|site| hash_site(member.node, site, key)).max();
+        let highest = (0..member.weight).map(|site| Site::new(member.node, site).hash(key)).max();
         (Reverse(highest.unwrap_or(0)), member.node)
     }
 
     /// Returns the owner of a key, or `None` without members.
     pub fn owner(&self, key: u64) -> Option<NodeId> {
         self.zones.iter().map(|member| Rendezvous::wish(member, key)).min().map(|(_, node)| node)
+    }
+
+    /// Returns the owner of each key below `keys`.
+    pub(super) fn owners(&self, keys: u32) -> Vec<Option<NodeId>> {
+        let mut best = vec![(0, self.zones.iter().next().map(|member| member.node)); keys as usize];
+        for member in self.zones.iter() {
+            for site in (0..member.weight).map(|site| Site::new(member.node, site)) {
+                for (key, best) in best.iter_mut().enumerate() {
+                    let hash = site.hash(key as u64);
+                    *best = std::hint::select_unpredictable(hash > best.0, (hash, Some(member.node)), *best);
+                }
+            }
+        }
+        best.into_iter().map(|(_, owner)| owner).collect()
     }
 
     /// Iterates over all members in the order in which they are preferred for a key.

@@ -6,7 +6,7 @@
 //! assigned to multiple points in the ring": its virtual nodes, whose number is multiplied by the weight of the member.
 
 use crate::parts::placement::{Member, Zones, hash_key, hash_virtual_node};
-use splitbrain_core::node::{NodeId, SortedSet};
+use splitbrain_core::node::NodeId;
 /// A point on the ring.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Point {
@@ -134,8 +134,18 @@ impl Ring {
 
     /// Iterates over all members in the order in which they appear clockwise from a position.
     pub fn walk_from(&self, position: u64) -> impl Iterator<Item = NodeId> + '_ {
-        let mut met = SortedSet::new();
-        self.clockwise(position).map(|point| point.node).filter(move |node| met.insert(*node))
+        // One bit for each node, because a walk can meet thousands of them.
+        let mut met: Vec<u64> = Vec::new();
+        let is_new = move |node: &NodeId| {
+            let (word, bit) = (node.index() / 64, 1 << (node.index() % 64));
+            if word >= met.len() {
+                met.resize(word + 1, 0);
+            }
+            let before = met[word];
+            met[word] |= bit;
+            before & bit == 0
+        };
+        self.clockwise(position).map(|point| point.node).filter(is_new)
     }
 
     /// Returns the `count` nodes that store a key, with the owner first, or all members if there are fewer.
