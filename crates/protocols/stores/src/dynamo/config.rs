@@ -69,7 +69,7 @@ impl Config {
     /// Returns the nodes on the ring at the start.
     pub(super) fn first_members(&self, nodes: u32) -> Vec<NodeId> {
         let spares = self.membership.as_ref().map_or(0, |membership| membership.spares);
-        NodeId::all(nodes - spares).skip(self.proxies as usize).collect()
+        (self.proxies..nodes - spares).map(NodeId::new).collect()
     }
 
     fn check_membership(&self, nodes: u32) -> Result<(), (&'static str, String)> {

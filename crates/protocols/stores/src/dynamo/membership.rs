@@ -16,6 +16,8 @@ use super::{Bug, Config, Dynamo};
 use splitbrain_core::node::{Context, NodeId};
 use splitbrain_families::store::Key;
 use splitbrain_placement::parts::placement::{Member, Ring};
+use std::cell::RefCell;
+use std::sync::Arc;
 
 /// The number of points that each node has on the ring.
 pub const VIRTUAL_NODES: u32 = 8;
@@ -60,8 +62,26 @@ fn toggled(members: &[NodeId], node: NodeId) -> Vec<NodeId> {
     members
 }
 
-pub fn ring_of(members: &[NodeId]) -> Ring {
-    Ring::of(members.iter().copied().map(Member::plain), VIRTUAL_NODES, 64)
+/// The number of rings that are kept for other nodes.
+const RINGS_KEPT: usize = 4;
+
+thread_local! {
+    /// The latest rings with their members. All nodes need the same ones, and 10,000 copies would take 13 GB.
+    static RINGS: RefCell<Vec<(Vec<NodeId>, Arc<Ring>)>> = const { RefCell::new(Vec::new()) };
+}
+
+/// Returns the ring of these members. It depends on nothing else.
+pub fn ring_of(members: &[NodeId]) -> Arc<Ring> {
+    RINGS.with_borrow_mut(|rings| {
+        if let Some((_, ring)) = rings.iter().find(|(others, _)| others == members) {
+            return ring.clone();
+        }
+
+        let ring = Arc::new(Ring::of(members.iter().copied().map(Member::plain), VIRTUAL_NODES, 64));
+        rings.truncate(RINGS_KEPT - 1);
+        rings.insert(0, (members.to_vec(), ring.clone()));
+        ring
+    })
 }
 
 /// Returns the node that decides about changes: the first one that is not a proxy. It need not stay on the ring.
@@ -88,7 +108,7 @@ impl Disk {
     }
 
     /// Returns the ring before the latest change, if there was one.
-    pub fn previous_ring(&self) -> Option<Ring> {
+    pub fn previous_ring(&self) -> Option<Arc<Ring>> {
         self.epoch.as_ref().map(|epoch| ring_of(&epoch.previous_members()))
     }
 

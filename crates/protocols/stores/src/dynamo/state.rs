@@ -10,6 +10,7 @@ use splitbrain_families::store::Key;
 use splitbrain_parts::gossip::Rounds;
 use splitbrain_parts::waiting::Waiting;
 use splitbrain_placement::parts::placement::Ring;
+use std::sync::Arc;
 
 /// The versions of a key. With timestamps there is at most one, and the vector names only this one.
 pub type Siblings = Dotted<Version>;
@@ -159,9 +160,9 @@ impl Stable for Disk {
 /// A node: a coordinator for its clients, and a replica of some keys.
 #[derive(Clone, Debug)]
 pub struct Dynamo {
-    pub(super) ring: Ring,
+    pub(super) ring: Arc<Ring>,
     /// The ring before the latest change.
-    pub(super) previous_ring: Option<Ring>,
+    pub(super) previous_ring: Option<Arc<Ring>>,
     /// At the administrator, the nodes that have handed their keys over in this epoch.
     pub(super) done_givers: SortedSet<NodeId>,
     pub(super) open: SortedMap<RequestId, Operation>,
