@@ -15,7 +15,8 @@ impl Raft {
         let Role::Leader { progress, .. } = &self.role else { return };
         // A shortcut: most acknowledgements do not complete a majority.
         let beyond = progress.iter().filter(|node| node.matched > self.commit).count() as u32;
-        if beyond < self.quorum_min(cx.nodes()) {
+        self.missing.0 = self.quorum_min(cx.nodes()).saturating_sub(beyond);
+        if self.missing.0 > 0 {
             return;
         }
         let by_quorum = self.reached_by_quorum(|node| progress[node.index()].matched, cx);

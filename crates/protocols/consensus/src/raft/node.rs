@@ -1,6 +1,7 @@
 //! Raft as a [`Node`]: the start, the dispatch of events, and what must be on disk before each message is sent.
 
 use crate::raft::{Bug, Change, Config, Disk, Message, Raft, Reads, Role, Timer, View, bugs, features};
+use splitbrain_core::compact::Cached;
 use splitbrain_core::node::{
     BugCount, Context, Deadline, Delays, Fact, Feature, Nanos, Need, Node, NodeId, NotDurable, PlantedBug, Protocol,
     Record, RequestId, Requires, StateConstraint, schema_of,
@@ -39,6 +40,7 @@ impl Node for Raft {
             commit: Index(0),
             applied: Index(0),
             machine: Machine::default(),
+            missing: Cached(0),
             members: first.map(|_| cx.stable().configuration().unwrap_or_default()),
         };
         if let Some(snapshot) = cx.stable().snapshot.clone() {

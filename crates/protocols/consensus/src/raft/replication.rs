@@ -200,11 +200,15 @@ impl Raft {
         // A follower's log can be longer than the leader's. The extra entries do not match.
         let index = index.min(last);
         let advanced = index > follower.matched;
+        let passes_commit = follower.matched <= self.commit && index > self.commit;
+        self.missing.0 = self.missing.0.saturating_sub(passes_commit.into());
         follower.matched = follower.matched.max(index);
         follower.next = follower.next.max(index.next());
         let lags = follower.next <= last;
         if advanced {
-            self.advance_commit(cx);
+            if self.missing.0 == 0 {
+                self.advance_commit(cx);
+            }
             if lags && self.is_member(from) {
                 self.replicate(from, cx);
             }

@@ -2,6 +2,7 @@
 
 use crate::raft::Disk;
 use serde::Serialize;
+use splitbrain_core::compact::Cached;
 use splitbrain_core::node::{NodeId, RequestId, SortedSet};
 use splitbrain_families::replicated_log::{Configuration, Index, NodeSet, Term};
 use splitbrain_families::store::{Element, Key};
@@ -102,6 +103,9 @@ pub struct Raft {
     /// The latest configuration in the log, committed or not, with its index. `None` if all nodes are permanent
     /// members.
     pub(super) members: Option<(Index, Configuration)>,
+    /// A leader can commit nothing before this many more nodes have entries beyond its commit index. Without this
+    /// count, each acknowledgement would look at all nodes.
+    pub(super) missing: Cached<u32>,
 }
 
 /// The state of a node as shown in traces.
