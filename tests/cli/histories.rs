@@ -166,3 +166,40 @@ fn unknown_lines_are_counted_unless_they_are_the_majority() {
     assert_eq!(check("unknown-lines", format!("{log}what?\n"), "--json").json()[0]["unknown_lines"], 1);
     assert!(check("unknown-lines", format!("{log}a\nb\nc\n"), "").err.contains("3 of 5 lines are unknown"));
 }
+
+/// The first megabyte of a file decides how it is read. The rest can prove that wrong.
+#[test]
+fn the_end_of_a_long_history_of_registers_counts_like_its_start() {
+    let pairs: String = (0..20_000).map(|value| edn(&format!("write [:x {value}]"))).collect();
+    let check = |end: &str| check("long-registers", format!("{pairs}{}", edn(end)), "");
+
+    assert_eq!(check("read [:x nil] = [:x 19999]").code, 0);
+    let stale = check("read [:x nil] = [:x 19998]");
+    assert!(stale.code == 1 && stale.out.contains("40002"), "{}{}", stale.out, stale.err);
+
+    // This read has no key, so the pairs were the values of one register.
+    let whole = check("write [:y 0]; read nil = [:y 0]");
+    assert!(whole.code == 0 && whole.out.contains("1 object"), "{}{}", whole.out, whole.err);
+    assert_eq!(check("write [:y 0]; read nil = [:x 19999]").code, 1);
+
+    let wrong = check("jump [:x 1]");
+    assert!(wrong.code == 2 && wrong.err.contains(":40001:"), "{}", wrong.err);
+}
+
+/// Each round has two overlapping writes. Only the read after them shows their order.
+#[test]
+fn a_long_history_of_register_transactions_is_decided() {
+    let round = |round: u32, seen: u32| {
+        let write = |kind, process| {
+            format!("{{:process {process}, :type :{kind}, :f :txn, :value [[:w :x {}]]}}\n", round * 2 + process)
+        };
+        let read = edn(&format!("txn [[:r :x nil]] = [[:r :x {seen}]]"));
+        [write("invoke", 0), write("invoke", 1), write("ok", 0), write("ok", 1), read].concat()
+    };
+    let history = |seen: &dyn Fn(u32) -> u32| (0..10_000).map(|one| round(one, seen(one))).collect::<String>();
+
+    let right = check("long-transactions", history(&|round| round * 2 + round % 2), "");
+    assert_eq!(right.code, 0, "{}{}", right.out, right.err);
+    let stale = check("long-transactions", history(&|round| round * 2 - u32::from(round == 7_000)), "");
+    assert_eq!(stale.code, 1, "{}{}", stale.out, stale.err);
+}

@@ -5,8 +5,10 @@ use crate::history::BadLine;
 use splitbrain_core::text::Decoder;
 use std::io::Read;
 
-/// The number of bytes that are read at a time.
-const BLOCK: u64 = 1 << 20;
+/// The number of bytes that decide the format, and of those that are read at a time after them. The events of a small
+/// block stay in the cache.
+const FIRST_BLOCK: u64 = 1 << 20;
+const BLOCK: u64 = 1 << 16;
 /// The maximum size of a chunk. Reading stops there, because a device may never end.
 const CHUNK_MAX: usize = 1 << 30;
 
@@ -52,7 +54,7 @@ impl<R: Read> Chunks<R> {
         if self.buffer.len() >= CHUNK_MAX {
             return Err(bad(format!("an event, or a file that is read as a whole, has at most {CHUNK_MAX} bytes")));
         }
-        let wanted = BLOCK.max(self.buffer.len() as u64);
+        let wanted = (self.buffer.len() as u64).max(if self.decoder.is_none() { FIRST_BLOCK } else { BLOCK });
         let mut block = Vec::with_capacity(BLOCK as usize);
         let count = self.input.by_ref().take(wanted).read_to_end(&mut block);
         self.is_finished = (count.map_err(|error| bad(format!("the file cannot be read: {error}")))? as u64) < wanted;

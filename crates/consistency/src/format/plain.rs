@@ -247,7 +247,7 @@ mod tests {
         "1,\"value\":2",
         "1, :x 1, :x 2",
         "1,\"op\":2",
-        "1;",
+        "1;\n",
     ];
 
     /// An event over two lines is never plain.

@@ -220,15 +220,14 @@ impl Graph {
 
 /// The strongly connected components of a graph.
 pub(super) struct Components {
-    /// The component of each node, or [`ALONE`] if it is on no cycle.
+    /// The component of each node, or [`ALONE`] if it is on no cycle. It is empty if there is no cycle at all.
     of: Vec<u32>,
-    has_cycle: bool,
 }
 
 impl Components {
     /// Returns whether a node is on a cycle.
     pub fn cyclic(&self, node: u32) -> bool {
-        self.of[node as usize] != ALONE
+        self.any() && self.of[node as usize] != ALONE
     }
 
     /// Returns whether two nodes are in the same component.
@@ -238,7 +237,7 @@ impl Components {
 
     /// Returns whether there is any cycle.
     pub fn any(&self) -> bool {
-        self.has_cycle
+        !self.of.is_empty()
     }
 }
 
@@ -288,5 +287,5 @@ fn tarjan(nodes: u32, mut next: impl FnMut(u32, &mut u32) -> Option<u32>) -> Com
             open.drain(open.len() - others..).for_each(|other| of[other as usize] = component);
         }
     }
-    Components { of, has_cycle: component != ALONE }
+    Components { of: if component == ALONE { Vec::new() } else { of } }
 }
