@@ -91,5 +91,5 @@ fn search(model: &str, size: u32, jobs: usize) {
     let took = begin.elapsed().as_secs_f64();
 
     assert!(findings.report.complete(), "{findings:?}");
-    println!("{} {took} {}", findings.report.distinct, peak::peak_memory());
+    println!("{} {took} {}", findings.report.distinct, peak::peak_memory_of("self"));
 }

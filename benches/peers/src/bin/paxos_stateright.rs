@@ -71,5 +71,5 @@ fn main() {
     let checker = model.checker().threads(threads).spawn_bfs().join();
     let took = begin.elapsed().as_secs_f64();
     checker.assert_properties();
-    println!("{} {took} {}", checker.unique_state_count(), peak::peak_memory());
+    println!("{} {took} {}", checker.unique_state_count(), peak::peak_memory_of("self"));
 }

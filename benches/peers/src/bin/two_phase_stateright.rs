@@ -130,5 +130,5 @@ fn main() {
     let checker = TwoPhase { managers }.checker().threads(threads).spawn_bfs().join();
     let took = begin.elapsed().as_secs_f64();
     checker.assert_properties();
-    println!("{} {took} {}", checker.unique_state_count(), peak::peak_memory());
+    println!("{} {took} {}", checker.unique_state_count(), peak::peak_memory_of("self"));
 }
