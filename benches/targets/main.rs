@@ -75,18 +75,18 @@ enum Target {
 }
 
 fn row(work: &str, compared_with: &str, (value, unit): (f64, &str), target: Target) {
-    let (target, is_met) = match target {
-        Target::AtLeast(bound) => (format!("at least {bound}"), value >= bound),
-        Target::AtMost(bound) => (format!("at most {bound}"), value <= bound),
-        Target::None => ("none".to_owned(), true),
+    let outcome = |is_met| if is_met { "met" } else { "missed" };
+    let target = match target {
+        Target::AtLeast(bound) => format!("at least {bound}: {}", outcome(value >= bound)),
+        Target::AtMost(bound) => format!("at most {bound}: {}", outcome(value <= bound)),
+        Target::None => "none".to_owned(),
     };
     let decimals = match value {
         0.0 | 100.0.. => 0,
         10.0.. => 1,
         _ => 2,
     };
-    let missed = if is_met { "" } else { ": missed" };
-    println!("| {work} | {compared_with} | {value:.decimals$} {unit} | {target}{missed} |");
+    println!("| {work} | {compared_with} | {value:.decimals$} {unit} | {target} |");
 }
 
 /// Runs the earlier release and then this program. Both must end with one of these exit codes.
@@ -140,8 +140,8 @@ fn bugs() {
         lost += usages[1].output.lines().filter(is_lost).count() as f64;
     }
     let work = "`bugs --starts 1 --no-shrink`";
-    row(work, RELEASE, (seconds[0] / seconds[1], "times less CPU time"), Target::AtLeast(3.0));
-    row(work, "all planted bugs", (lost, "not found"), Target::AtMost(0.0));
+    row(work, RELEASE, (seconds[0] / seconds[1], "times as fast"), Target::AtLeast(3.0));
+    row(work, "all planted bugs", (lost, "bugs not found"), Target::AtMost(0.0));
 }
 
 fn ping() {
@@ -154,7 +154,7 @@ fn ping() {
 
 fn raft() {
     for ((open, seconds), (target, counted)) in commits::LOADS.into_iter().zip([(4.0, [5, 45]), (3.0, [1, 4])]) {
-        let work = format!("checked Raft, {open} open");
+        let work = format!("checked Raft, {open} at a time");
         let (_, ratio) = commits::measure(open, seconds);
         row(&work, "raft-rs in a bare loop", (ratio, "times as fast"), Target::AtLeast(target));
         let instructions = instructions::per_unit(&format!("only-raft {open}"), counted);
@@ -187,7 +187,12 @@ fn transactions() {
         histories::write(&temporary("history.edn"), Workload::RegisterTransactions, count, false);
         thrice("check history.edn").0
     });
-    row("`check`, a million register transactions", "100,000", (many / few, "times the cost"), Target::AtMost(12.0));
+    row(
+        "`check`, a million register transactions",
+        "100,000 of them",
+        (many / few, "times the cost"),
+        Target::AtMost(12.0),
+    );
     std::fs::remove_file(temporary("history.edn")).expect("the history is there");
 }
 
