@@ -28,7 +28,7 @@ pub(super) struct Loaded {
 pub(super) enum Content {
     Operations(History),
     /// A long history of transactions, whose events were dropped as they were read.
-    Transactions(Builder),
+    Transactions(Box<Builder>),
     /// The history does not fit into `--memory`.
     TooLarge,
 }
@@ -70,7 +70,7 @@ fn open(path: &Path) -> Result<Box<dyn Read>, Failure> {
 /// What becomes of the events.
 enum Target {
     Events,
-    Transactions(Transactions),
+    Transactions(Box<Transactions>),
     Objects(Objects),
 }
 
@@ -83,7 +83,7 @@ impl Target {
         let transactions = matches!(args.model, None | Some(DataType::Transactions(_)));
         let objects = may_give_up && matches!(args.model, None | Some(DataType::Object(_)));
         if let Some(transactions) = Transactions::after(first).filter(|_| transactions) {
-            return Target::Transactions(transactions);
+            return Target::Transactions(Box::new(transactions));
         }
         Objects::after(first).filter(|_| objects).map_or(Target::Events, Target::Objects)
     }
@@ -137,7 +137,7 @@ fn read(
     let mut by_time = None;
     let content = match target {
         _ if !fits(bytes) => Content::TooLarge,
-        Some(Target::Transactions(transactions)) => Content::Transactions(transactions.finish()?),
+        Some(Target::Transactions(transactions)) => Content::Transactions(Box::new(transactions.finish()?)),
         Some(Target::Objects(objects)) => match objects.finish() {
             Some(history) => Content::Operations(history),
             None => return Ok(None),
