@@ -35,8 +35,11 @@ impl HashRing {
     /// Merges another view: records all changes that are newer than the ones in this node's view.
     pub(super) fn hear(&mut self, view: &View, cx: &mut Context<Self>) {
         // Most gossip brings no news.
-        let has_news = self.view != *view;
-        for (about, standing) in view.0.iter().take_while(|_| has_news) {
+        if self.view == *view {
+            return self.come_back(cx);
+        }
+
+        for (about, standing) in &view.0 {
             if self.view.standing(*about).is_none_or(|known| known < *standing) {
                 cx.write(Change::Note { about: *about, standing: *standing });
                 self.adopt(*about, *standing, cx);
