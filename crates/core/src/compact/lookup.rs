@@ -117,7 +117,11 @@ impl<K: Eq + Hash, V> Lookup<K, V> {
 
     /// Keeps the entries for which `keep` is true.
     pub fn retain(&mut self, keep: impl Fn(&K, &V) -> bool) {
-        *self = std::mem::take(&mut self.entries).into_iter().filter(|(key, value)| keep(key, value)).collect();
+        self.entries.retain(|(key, value)| keep(key, value));
+        self.places.clear();
+        for (place, (key, _)) in self.entries.iter().enumerate() {
+            self.places.push(hash_of(key), place);
+        }
     }
 
     pub fn entry(&mut self, key: K) -> Entry<'_, K, V> {
@@ -218,6 +222,22 @@ mod tests {
         lookup.retain(|_, step| step % 8 == 0);
         tree.retain(|_, step| *step % 8 == 0);
         assert!(!tree.is_empty() && lookup.sorted().into_iter().eq(&tree));
+    }
+
+    #[test]
+    fn consecutive_keys_are_found_while_older_ones_leave() {
+        let mut lookup = Lookup::new();
+        for number in 0..3_000_u32 {
+            for client in 0..3 {
+                assert_eq!(lookup.insert((client, number), number), None);
+                if let Some(old) = number.checked_sub(80) {
+                    assert_eq!(lookup.remove(&(client, old)), Some(old));
+                }
+            }
+        }
+
+        lookup.retain(|(client, _), _| *client == 1);
+        assert_eq!([0, 1].map(|client| lookup.get(&(client, 2_999))), [None, Some(&2_999)]);
     }
 
     #[test]

@@ -1,22 +1,42 @@
 //! The index of a [`Lookup`](super::Lookup): a hash table of places, with linear probing. All types of maps share it.
+//!
+//! Most keys end with a counter, such as the number of a request, and the latest ones are used most. Such keys get
+//! neighbouring slots, so a large table needs few lines of the cache at a time.
 
 use std::hash::{Hash, Hasher};
+
+/// The number of consecutive keys that get neighbouring slots.
+const BLOCK: u64 = 16;
+/// The distance between the slots that a search tries. It passes a whole block, and is odd to reach every slot.
+const STRIDE: usize = 17;
+/// Multiplying by this divides by [`STRIDE`], modulo the length of any table.
+const STRIDE_INVERSE: usize = 0xF0F0_F0F1;
 
 /// Returns the hash of a key. It decides only where the key is stored, so it can change between versions.
 #[inline(always)]
 pub(super) fn hash_of<K: Hash + ?Sized>(key: &K) -> u64 {
-    let mut hasher = Quick(0x243F_6A88_85A3_08D3);
+    let mut hasher = Quick { earlier: 0x243F_6A88_85A3_08D3, last: 0 };
     key.hash(&mut hasher);
     hasher.finish()
 }
 
 /// A hasher that needs one multiplication for each word.
-struct Quick(u64);
+struct Quick {
+    earlier: u64,
+    last: u64,
+}
+
+#[inline(always)]
+fn fold(word: u64) -> u64 {
+    let product = u128::from(word).wrapping_mul(0x9E37_79B9_7F4A_7C15);
+    product as u64 ^ (product >> 64) as u64
+}
 
 impl Hasher for Quick {
     #[inline(always)]
     fn finish(&self) -> u64 {
-        self.0.wrapping_mul(0xD6E8_FEB8_6659_FD93)
+        let block = fold(self.earlier ^ (self.last / BLOCK)).wrapping_mul(0xD6E8_FEB8_6659_FD93);
+        block.wrapping_add((self.last % BLOCK) << 32)
     }
 
     fn write(&mut self, bytes: &[u8]) {
@@ -29,8 +49,7 @@ impl Hasher for Quick {
 
     #[inline(always)]
     fn write_u64(&mut self, word: u64) {
-        let product = u128::from(self.0 ^ word).wrapping_mul(0x9E37_79B9_7F4A_7C15);
-        self.0 = product as u64 ^ (product >> 64) as u64;
+        (self.earlier, self.last) = (fold(self.earlier ^ self.last), word);
     }
 
     #[inline(always)]
@@ -76,8 +95,13 @@ impl Places {
             if slot.hash == hash && has_key(slot.place as usize) {
                 return Some(slot.place as usize);
             }
-            index = index.wrapping_add(1);
+            index = index.wrapping_add(STRIDE);
         }
+    }
+
+    /// Removes all places and keeps the memory.
+    pub fn clear(&mut self) {
+        self.0.fill(EMPTY);
     }
 
     /// Adds the place of a new last entry.
@@ -107,7 +131,7 @@ impl Places {
         let mask = self.0.len() - 1;
         let mut index = hash as usize & mask;
         while self.0[index].place != place {
-            index = (index + 1) & mask;
+            index = (index + STRIDE) & mask;
         }
         index
     }
@@ -119,14 +143,14 @@ impl Places {
 
         // A search ends at an empty slot, so later slots move up if their search passes the hole (Knuth, algorithm R).
         let mask = self.0.len() - 1;
-        let mut index = (hole + 1) & mask;
+        let mut index = (hole + STRIDE) & mask;
         while self.0[index] != EMPTY {
-            let from_start = index.wrapping_sub(self.0[index].hash as usize) & mask;
-            if from_start >= index.wrapping_sub(hole) & mask {
+            let tries_since = |start: usize| index.wrapping_sub(start).wrapping_mul(STRIDE_INVERSE) & mask;
+            if tries_since(self.0[index].hash as usize) >= tries_since(hole) {
                 self.0[hole] = self.0[index];
                 hole = index;
             }
-            index = (index + 1) & mask;
+            index = (index + STRIDE) & mask;
         }
         self.0[hole] = EMPTY;
     }

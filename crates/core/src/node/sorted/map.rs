@@ -1,6 +1,7 @@
 //! A map in the order of its keys.
 
 use std::borrow::Borrow;
+use std::cmp::Ordering;
 use std::fmt;
 use std::ops::{Bound, Index, RangeBounds};
 
@@ -19,6 +20,19 @@ pub type Part<'a, K, V, P> = std::iter::Map<std::slice::Iter<'a, (K, V)>, fn(&'a
 /// The entries of a map in the order of its keys, with values that can be changed.
 pub type EntriesMut<'a, K, V> =
     std::iter::Map<std::slice::IterMut<'a, (K, V)>, fn(&'a mut (K, V)) -> (&'a K, &'a mut V)>;
+
+/// Does the same as `binary_search_by`, but looks at the end first: in a long list, the newest keys are used most.
+#[inline]
+pub(super) fn search<T>(sorted: &[T], compare: impl Fn(&T) -> Ordering) -> Result<usize, usize> {
+    const NEWEST: usize = 8;
+    let is_new = sorted.len() > 4 * NEWEST && compare(&sorted[sorted.len() - NEWEST]).is_le();
+    let skipped = if is_new { sorted.len() - NEWEST } else { 0 };
+
+    match sorted[skipped..].binary_search_by(compare) {
+        Ok(place) => Ok(place.wrapping_add(skipped)),
+        Err(place) => Err(place.wrapping_add(skipped)),
+    }
+}
 
 /// Returns the places of the entries whose keys are in a range.
 pub(super) fn bounds<K: Ord, T>(
@@ -116,11 +130,7 @@ impl<K: Ord, V> SortedMap<K, V> {
     where
         K: Borrow<Q>,
     {
-        match self.0.last() {
-            // Most new keys are the largest.
-            Some((last, _)) if last.borrow() < key => Err(self.0.len()),
-            _ => self.0.binary_search_by(|(other, _)| other.borrow().cmp(key)),
-        }
+        search(&self.0, |(other, _)| other.borrow().cmp(key))
     }
 
     /// The value of this key.
@@ -325,7 +335,7 @@ mod tests {
         let (mut map, mut tree) = (SortedMap::new(), BTreeMap::new());
         let (mut set, mut tree_set) = (SortedSet::new(), BTreeSet::new());
         for step in 0..5000 {
-            let key = draws.below(40);
+            let key = draws.below(if step < 2000 { 40 } else { 100 });
             match draws.below(5) {
                 0 => assert_eq!(map.remove(&key), tree.remove(&key)),
                 1 => assert_eq!(map.insert(key, step), tree.insert(key, step)),

@@ -1,6 +1,6 @@
 //! A set in the order of its elements.
 
-use super::map::bounds;
+use super::map::{bounds, search};
 use std::borrow::Borrow;
 use std::fmt;
 use std::ops::RangeBounds;
@@ -55,10 +55,7 @@ impl<T: Ord> SortedSet<T> {
     where
         T: Borrow<Q>,
     {
-        match self.0.last() {
-            Some(last) if last.borrow() < element => Err(self.0.len()),
-            _ => self.0.binary_search_by(|other| other.borrow().cmp(element)),
-        }
+        search(&self.0, |other| other.borrow().cmp(element))
     }
 
     /// Whether the set has this element.
