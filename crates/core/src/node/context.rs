@@ -81,14 +81,16 @@ pub struct StepEnv<'a, N: Node> {
 }
 
 impl<N: Node> StepEnv<'_, N> {
-    /// Adds an effect to the list. The length is checked only when the list must grow, so the check costs nothing.
+    /// Returns the list of effects with room for one more, so that the caller builds it in place. The length is checked
+    /// only when the list must grow.
     #[inline(always)]
     #[track_caller]
-    pub(in crate::node) fn ask(&mut self, effect: Effect<N>) {
-        if self.effects.len() == self.effects.capacity() {
+    pub(in crate::node) fn room(&mut self) -> &mut Vec<Effect<N>> {
+        // After a loop, the compiler knows that `push` need not grow the list.
+        while self.effects.len() == self.effects.capacity() {
             self.grow();
         }
-        self.effects.push(effect);
+        self.effects
     }
 
     /// Stops a handler that produces effects in an endless loop, before it uses up all memory.
@@ -210,7 +212,7 @@ impl<'a, N: Node> Context<'a, N> {
         }
         self.written += 1;
         self.env.stable.apply(record.clone());
-        self.env.ask(Effect::Write { record, barrier });
+        self.env.room().push(Effect::Write { record, barrier });
     }
 
     /// Sends a message to a node. The network may lose, delay, duplicate or reorder it. A message to the node itself
@@ -225,7 +227,7 @@ impl<'a, N: Node> Context<'a, N> {
             self.missing("sends a message to", to);
         }
         self.sent = true;
-        self.env.ask(Effect::Send { to, message });
+        self.env.room().push(Effect::Send { to, message });
     }
 
     /// Panics because a handler has named a node that does not exist, probably after a miscalculation.
@@ -257,14 +259,14 @@ impl<'a, N: Node> Context<'a, N> {
         let after = after.into();
         let Span { min, max } = after;
         assert!(min <= max, "{} sets the timer {timer:?} to between {min} and {max}, which is empty", self.env.id);
-        self.env.ask(Effect::SetTimer { timer, after });
+        self.env.room().push(Effect::SetTimer { timer, after });
     }
 
     /// Cancels a timer. Does nothing if the timer is not set.
     #[inline]
     #[track_caller]
     pub fn cancel_timer(&mut self, timer: N::Timer) {
-        self.env.ask(Effect::CancelTimer { timer });
+        self.env.room().push(Effect::CancelTimer { timer });
     }
 
     /// Answers a client's request from this step or an earlier one.
@@ -281,14 +283,14 @@ impl<'a, N: Node> Context<'a, N> {
         {
             self.missing("redirects a client to", node);
         }
-        self.env.ask(Effect::Reply { request, outcome });
+        self.env.room().push(Effect::Reply { request, outcome });
     }
 
     /// Emits a fact that does not follow from a record. The other facts come from [`Node::facts_of`].
     #[inline]
     #[track_caller]
     pub fn fact(&mut self, fact: Fact<N>) {
-        self.env.ask(Effect::Fact(fact));
+        self.env.room().push(Effect::Fact(fact));
     }
 
     /// Emits a copy of the node's memory at the end of a handler. It becomes the first effect of the step, because the
@@ -319,7 +321,7 @@ impl<'a, N: Node> Context<'a, N> {
         let answer = self.env.choices.choose(bound);
         if self.env.note_choices {
             let number = self.env.choices.made();
-            self.env.ask(Effect::Chose { number, answer });
+            self.env.room().push(Effect::Chose { number, answer });
         }
         answer
     }
@@ -345,7 +347,7 @@ impl<'a, N: Node> Context<'a, N> {
     /// Adds a line to the trace. `text` is called only if the run is recorded. The line is not part of the digest.
     pub fn log(&mut self, text: impl FnOnce() -> String) {
         if self.env.note_choices {
-            self.env.ask(Effect::Log(text().into()));
+            self.env.room().push(Effect::Log(text().into()));
         }
     }
 
@@ -353,7 +355,7 @@ impl<'a, N: Node> Context<'a, N> {
         let happens = self.env.choices.sometimes(chance);
         if self.env.note_choices {
             let number = self.env.choices.made();
-            self.env.ask(Effect::Chose { number, answer: u64::from(happens) });
+            self.env.room().push(Effect::Chose { number, answer: u64::from(happens) });
         }
         happens
     }

@@ -78,7 +78,8 @@ impl<N: Node> Context<'_, N> {
             disk_is_full: env.disk_is_full,
             shadow: None,
         }));
-        (value, self.adopt_effects::<H, P>(key, first, effects))
+        let answers = if effects.is_empty() { Vec::new() } else { self.adopt_effects::<H, P>(key, first, effects) };
+        (value, answers)
     }
 
     /// Runs a handler of a node with the same disk, and lets `convert` change or drop each of its effects. The handler
@@ -108,7 +109,7 @@ impl<N: Node> Context<'_, N> {
         }));
 
         for effect in effects.into_iter().filter_map(convert) {
-            env.ask(effect);
+            env.room().push(effect);
         }
     }
 
@@ -123,26 +124,28 @@ impl<N: Node> Context<'_, N> {
         let env = self.env();
         let mut answers = Vec::new();
         for effect in effects {
-            let effect = match effect {
+            match effect {
                 // The data of the part is inside the host's, so it has changed already.
-                Effect::Write { record, barrier } => Effect::Write { record: H::record(key, record), barrier },
+                Effect::Write { record, barrier } => {
+                    env.room().push(Effect::Write { record: H::record(key, record), barrier });
+                }
                 Effect::Send { to, message } => {
-                    Effect::Send { to: to.after(first, env.nodes), message: H::message(key, message, env.stable) }
+                    let (to, message) = (to.after(first, env.nodes), H::message(key, message, env.stable));
+                    env.room().push(Effect::Send { to, message });
                 }
-                Effect::Fact(fact) => match H::fact(key, fact) {
-                    Some(fact) => Effect::Fact(fact),
-                    None => continue,
-                },
-                Effect::SetTimer { timer, after } => Effect::SetTimer { timer: H::timer(key, timer), after },
-                Effect::CancelTimer { timer } => Effect::CancelTimer { timer: H::timer(key, timer) },
-                Effect::Log(text) => Effect::Log(text),
-                Effect::Chose { number, answer } => Effect::Chose { number, answer },
-                Effect::Reply { request, outcome } => {
-                    answers.push((request, outcome));
-                    continue;
+                Effect::Fact(fact) => {
+                    if let Some(fact) = H::fact(key, fact) {
+                        env.room().push(Effect::Fact(fact));
+                    }
                 }
-            };
-            env.ask(effect);
+                Effect::SetTimer { timer, after } => {
+                    env.room().push(Effect::SetTimer { timer: H::timer(key, timer), after });
+                }
+                Effect::CancelTimer { timer } => env.room().push(Effect::CancelTimer { timer: H::timer(key, timer) }),
+                Effect::Log(text) => env.room().push(Effect::Log(text)),
+                Effect::Chose { number, answer } => env.room().push(Effect::Chose { number, answer }),
+                Effect::Reply { request, outcome } => answers.push((request, outcome)),
+            }
         }
         answers
     }

@@ -196,6 +196,7 @@ impl Chance {
     }
 
     /// Returns whether the probability is 0.
+    #[inline]
     pub fn is_never(&self) -> bool {
         *self == Chance::NEVER
     }

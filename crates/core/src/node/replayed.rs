@@ -158,7 +158,7 @@ impl<N: Node<Stable: Eq + Hash>> Context<'_, Replayed<N>> {
                 Effect::SetTimer { timer, after } => Effect::SetTimer { timer, after },
                 Effect::CancelTimer { timer } => Effect::CancelTimer { timer },
             };
-            env.ask(effect);
+            env.room().push(effect);
         }
         (value, choices)
     }

@@ -154,7 +154,14 @@ impl Time {
 /// Returns the evidence if the condition is false.
 #[inline]
 pub fn ensure(condition: bool, evidence: impl FnOnce() -> String) -> Result<(), String> {
-    if condition { Ok(()) } else { Err(evidence()) }
+    if condition { Ok(()) } else { Err(describe(evidence)) }
+}
+
+/// Keeps the formatting of evidence out of the code that runs for every fact.
+#[cold]
+#[inline(never)]
+fn describe(evidence: impl FnOnce() -> String) -> String {
+    evidence()
 }
 
 /// The work that remains until some nodes are quiescent.
@@ -232,14 +239,16 @@ impl CheckResults {
     /// what was seen, where, and what it contradicts.
     #[inline]
     pub fn check(&mut self, place: usize, result: Result<(), String>) {
-        let counter = &mut self.counters[place];
-        if !counter.enabled {
-            return;
+        // Disabled checks are counted too, and `counts` leaves them out.
+        self.met(place, 1);
+        if let Err(evidence) = result {
+            self.fail(place, evidence);
         }
-        counter.checked += 1;
-        if let Err(evidence) = result
-            && self.violated.is_none()
-        {
+    }
+
+    #[cold]
+    fn fail(&mut self, place: usize, evidence: String) {
+        if self.counters[place].enabled && self.violated.is_none() {
             self.violated = Some((place, evidence));
         }
     }

@@ -5,23 +5,17 @@
 
 use crate::cluster::disk::{AnyDisk, Loss};
 use crate::faults::plan::Remains;
-use splitbrain_core::node::{DurableShadow, Node, NodeId, Outcome, Record, Reply, RequestId, Stable, below};
+use splitbrain_core::node::{DurableShadow, Effect, Node, Record, Stable, below};
 use std::collections::VecDeque;
 
-/// An effect that leaves the node as soon as all earlier barrier writes are durable.
-pub(crate) enum Leaving<N: Node> {
-    Send { to: NodeId, message: N::Message },
-    Reply { request: RequestId, outcome: Outcome<Reply<N>> },
-    Fact(splitbrain_core::node::Fact<N>),
-}
-
+/// A message, reply or fact that leaves the node as soon as all earlier barrier writes are durable.
 struct Held<N: Node> {
     /// The number of the last barrier write before the effect. This record must be durable first.
     needs: u64,
     /// The number of records written before the effect, including lazy ones. The durability check must see an image
     /// without any later record.
     place: u64,
-    what: Leaving<N>,
+    what: Effect<N>,
 }
 
 /// A simulated disk. Records are numbered from 1 after each start of the node.
@@ -56,7 +50,7 @@ struct PersistedLog<N: Node> {
 /// The next item that a completed sync releases.
 pub(crate) enum Released<N: Node> {
     Record(Record<N>),
-    Leaving(Leaving<N>),
+    Leaving(Effect<N>),
 }
 
 impl<N: Node> Disk<N> {
@@ -119,7 +113,7 @@ impl<N: Node> Disk<N> {
     }
 
     /// Holds an effect back until all earlier barrier writes are durable.
-    pub fn hold(&mut self, what: Leaving<N>) {
+    pub fn hold(&mut self, what: Effect<N>) {
         self.held.push_back(Held { needs: self.barrier, place: self.written, what });
     }
 
@@ -131,6 +125,7 @@ impl<N: Node> Disk<N> {
     /// Returns the next item that a sync up to record `upto` releases, or `None` at the end of the sync. Records and
     /// effects come in their original order. If all records were applied first, the durability check would compare
     /// messages with an image that is too new, and reject correct messages.
+    #[inline(always)]
     pub fn release(&mut self, upto: u64) -> Option<Released<N>> {
         if let Some(held) = self.held.front()
             && held.needs <= upto

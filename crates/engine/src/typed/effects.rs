@@ -1,4 +1,7 @@
 //! Carries out the effects of a handler in order. Effects wait until all earlier barrier writes are durable.
+//!
+//! Effects are large, and a processor stalls when it reads a fresh copy in other pieces than it has written. So they
+//! are examined where they are, and moved only to their final place.
 
 use crate::cluster::nodes::Timer;
 use crate::cluster::panics::Running;
@@ -6,94 +9,90 @@ use crate::cluster::state::Cluster;
 use crate::cluster::transport::Transport;
 use crate::faults::crash_point::Done;
 use crate::observe::checks::Outgoing;
-use crate::typed::disk::{Leaving, Released};
+use crate::typed::disk::Released;
 use crate::typed::nodes::Typed;
-use splitbrain_core::node::{Effect, Fact, Node, NodeId, Outcome, Record, Reply, RequestId, Span};
+use splitbrain_core::node::{Effect, Fact, Node, NodeId, Record, Span};
 use splitbrain_core::spec::family::FamilySpec;
 use std::hash::Hash;
 use std::mem::ManuallyDrop;
-use std::vec::Drain;
 
 impl<N: Node<Family: FamilySpec>> Typed<N> {
     /// Carries out the effects of the step, up to the crash point of the node.
     #[inline(never)]
     pub(super) fn carry_out_all(&mut self, id: NodeId, cluster: &mut Cluster, transport: &mut dyn Transport) {
         let in_for_a_crash = cluster.slots[id.index()].crash_point.is_some();
-        let mut list = std::mem::take(&mut self.effects);
         // After a panic, the remaining effects are leaked. Dropping them could panic again and abort the program.
-        let mut effects = ManuallyDrop::new(list.drain(..));
+        let mut list = ManuallyDrop::new(std::mem::take(&mut self.effects));
+        let mut effects = list.iter_mut();
         while let Some(effect) = effects.next() {
             let done = self.carry_out(id, effect, cluster, transport);
             if in_for_a_crash
                 && let Some(done) = done
                 && let Some(remains) = cluster.count_effect(id, done)
             {
-                self.emit_up_to_the_next_write(id, ManuallyDrop::into_inner(effects), cluster, transport);
+                self.emit_up_to_the_next_write(id, effects.into_slice(), cluster, transport);
                 self.on_crash(id, remains, cluster, transport);
                 break;
             }
         }
 
-        // The next step reuses the memory of the list. Its replacement has none, so `forget` only saves a check.
-        assert!(list.is_empty());
-        std::mem::forget(std::mem::replace(&mut self.effects, list));
+        // The next step reuses the memory of the list. Nothing in it owns anything now, and neither does its
+        // replacement, so `forget` only saves checks.
+        list.drain(..).for_each(std::mem::forget);
+        std::mem::forget(std::mem::replace(&mut self.effects, ManuallyDrop::into_inner(list)));
     }
 
-    /// Does the same with less work for a common step: one that only sends a message, which can leave at once. Returns
-    /// `false`, and does nothing, for any other step.
+    /// Does the same with less work for the most common steps: those without effects, and those that only send a
+    /// message which can leave at once.
     #[inline(always)]
-    pub(super) fn send_only_effect(
-        &mut self,
-        id: NodeId,
-        cluster: &mut Cluster,
-        transport: &mut dyn Transport,
-    ) -> bool {
-        let only_sends = matches!(self.effects[..], [Effect::Send { .. }]);
-        if !only_sends || self.waits(id, cluster) || cluster.slots[id.index()].crash_point.is_some() {
-            return false;
+    pub(super) fn carry_out_quickly(&mut self, id: NodeId, cluster: &mut Cluster, transport: &mut dyn Transport) {
+        match self.effects[..] {
+            [Effect::Send { .. }] if !self.waits(id, cluster) && cluster.slots[id.index()].crash_point.is_none() => {
+                let mut effect = ManuallyDrop::new(self.effects.pop().expect("there is one effect"));
+                self.send(id, &mut effect, cluster, transport);
+            }
+            [] => {}
+            _ => self.carry_out_all(id, cluster, transport),
         }
-
-        let Some(Effect::Send { to, message }) = self.effects.pop() else { unreachable!("the effect is a message") };
-        self.send(id, to, message, cluster, transport);
-        true
     }
 
+    /// Carries out an effect or holds it back. Takes everything that it owns.
     #[inline(always)]
     fn carry_out(
         &mut self,
         id: NodeId,
-        effect: Effect<N>,
+        effect: &mut Effect<N>,
         cluster: &mut Cluster,
         transport: &mut dyn Transport,
     ) -> Option<Done> {
-        match effect {
-            Effect::Send { to, message } if self.waits(id, cluster) => self.hold(id, Leaving::Send { to, message }),
-            Effect::Send { to, message } => return Some(self.send(id, to, message, cluster, transport)),
-            Effect::Write { record, barrier } => return Some(self.write(id, record, barrier, cluster, transport)),
+        match *effect {
+            Effect::Send { .. } | Effect::Reply { .. } if self.waits(id, cluster) => self.hold(id, effect),
+            Effect::Send { .. } => return Some(self.send(id, effect, cluster, transport)),
+            Effect::Reply { .. } => self.reply(id, effect, cluster, transport),
+            Effect::Write { .. } => return Some(self.write(id, effect, cluster, transport)),
             Effect::SetTimer { timer, after } => self.set_timer(id, timer, after, cluster, transport),
             Effect::CancelTimer { timer } => {
                 if let Some(timer) = self.members[id.index()].timers.find(timer) {
                     transport.cancel_timer(id, timer);
                 }
             }
-            Effect::Log(text) => {
-                cluster.record_log(id, text);
+            Effect::Log(ref mut text) => {
+                cluster.record_log(id, std::mem::take(text));
                 return None;
             }
             Effect::Chose { number, answer } => {
                 cluster.record_choice(id, number, answer);
                 return None;
             }
-            Effect::Reply { request, outcome } if self.waits(id, cluster) => {
-                self.hold(id, Leaving::Reply { request, outcome });
-            }
-            Effect::Reply { request, outcome } => self.reply(id, request, outcome, cluster, transport),
-            Effect::Fact(fact) => {
-                let done = counted::<N>(&fact);
-                if self.waits(id, cluster) && !N::Family::is_snapshot(&fact) {
-                    self.hold(id, Leaving::Fact(fact));
+            Effect::Fact(ref fact) => {
+                let done = counted::<N>(fact);
+                if self.waits(id, cluster) && !N::Family::is_snapshot(fact) {
+                    self.hold(id, effect);
                 } else {
-                    self.checks.emit(id, &fact, cluster, transport);
+                    self.checks.emit(id, fact, cluster, transport);
+                    if std::mem::needs_drop::<Fact<N>>() {
+                        *effect = spent();
+                    }
                 }
                 return done;
             }
@@ -108,8 +107,8 @@ impl<N: Node<Family: FamilySpec>> Typed<N> {
     }
 
     #[inline(never)]
-    fn hold(&mut self, id: NodeId, leaving: Leaving<N>) {
-        self.members[id.index()].disk.hold(leaving);
+    fn hold(&mut self, id: NodeId, effect: &mut Effect<N>) {
+        self.members[id.index()].disk.hold(take(effect));
     }
 
     #[inline]
@@ -133,19 +132,20 @@ impl<N: Node<Family: FamilySpec>> Typed<N> {
     fn write(
         &mut self,
         id: NodeId,
-        record: Record<N>,
-        barrier: bool,
+        effect: &mut Effect<N>,
         cluster: &mut Cluster,
         transport: &mut dyn Transport,
     ) -> Done {
+        let Effect::Write { ref record, barrier } = *effect else { unreachable!() };
         cluster.running = Running::Node;
         record.hash(&mut cluster.judge.digest);
         cluster.running = Running::Engine;
         cluster.judge.digest.absorb(u64::from(barrier));
         if cluster.is_recording() {
-            cluster.record_write(id, &record, barrier);
+            cluster.record_write(id, record, barrier);
         }
 
+        let Effect::Write { record, .. } = take(effect) else { unreachable!() };
         if cluster.immediate {
             self.members[id.index()].disk.lazy |= !barrier;
             self.durable(id, record, cluster, transport);
@@ -160,23 +160,25 @@ impl<N: Node<Family: FamilySpec>> Typed<N> {
     fn send(
         &mut self,
         id: NodeId,
-        to: NodeId,
-        message: N::Message,
+        effect: &mut Effect<N>,
         cluster: &mut Cluster,
         transport: &mut dyn Transport,
     ) -> Done {
+        let Effect::Send { to, ref message } = *effect else { unreachable!() };
         cluster.running = Running::Node;
         let member = &self.members[id.index()];
-        let claim = N::check_durable(&message, id, to, member.disk.durable(&member.stable));
-        self.checks.check_message(id, Outgoing { message: &message, to }, claim, cluster);
+        let claim = N::check_durable(message, id, to, member.disk.durable(&member.stable));
+        self.checks.check_message(id, Outgoing { message, to }, claim, cluster);
         cluster.judge.digest.absorb(to.index() as u64);
         message.hash(&mut cluster.judge.digest);
         cluster.running = Running::Engine;
 
-        let sending = transport.send(cluster.now, id, to, self.messages.next_id(), &message);
+        let sending = transport.send(cluster.now, id, to, self.messages.next_id(), message);
         if cluster.is_recording() {
-            cluster.record_send(id, to, &message, sending);
+            cluster.record_send(id, to, message, sending);
         }
+
+        let Effect::Send { message, .. } = take(effect) else { unreachable!() };
         if sending.copies > 0 {
             self.messages.insert(message, sending.copies);
         }
@@ -187,32 +189,27 @@ impl<N: Node<Family: FamilySpec>> Typed<N> {
     fn leave(
         &mut self,
         id: NodeId,
-        leaving: Leaving<N>,
+        effect: &mut Effect<N>,
         cluster: &mut Cluster,
         transport: &mut dyn Transport,
     ) -> Option<Done> {
-        match leaving {
-            Leaving::Send { to, message } => Some(self.send(id, to, message, cluster, transport)),
-            Leaving::Reply { request, outcome } => {
-                self.reply(id, request, outcome, cluster, transport);
+        match effect {
+            Effect::Send { .. } => Some(self.send(id, effect, cluster, transport)),
+            Effect::Reply { .. } => {
+                self.reply(id, effect, cluster, transport);
                 Some(Done::Other)
             }
-            Leaving::Fact(fact) => {
-                self.checks.emit(id, &fact, cluster, transport);
-                counted::<N>(&fact)
+            Effect::Fact(fact) => {
+                self.checks.emit(id, fact, cluster, transport);
+                counted::<N>(fact)
             }
+            _ => unreachable!("only messages, replies and facts wait for the disk"),
         }
     }
 
     #[inline(never)]
-    fn reply(
-        &mut self,
-        id: NodeId,
-        request: RequestId,
-        outcome: Outcome<Reply<N>>,
-        cluster: &mut Cluster,
-        transport: &mut dyn Transport,
-    ) {
+    fn reply(&mut self, id: NodeId, effect: &mut Effect<N>, cluster: &mut Cluster, transport: &mut dyn Transport) {
+        let Effect::Reply { request, outcome } = take(effect) else { unreachable!() };
         let was_made = transport.was_made(request);
         self.checks.check_reply(id, request, was_made, &outcome, cluster);
         if was_made {
@@ -257,7 +254,7 @@ impl<N: Node<Family: FamilySpec>> Typed<N> {
                     self.durable(id, record, cluster, transport);
                     Some(Done::Write)
                 }
-                Released::Leaving(leaving) => self.leave(id, leaving, cluster, transport),
+                Released::Leaving(mut effect) => self.leave(id, &mut effect, cluster, transport),
             };
             if cluster.slots[id.index()].crash_point.is_some()
                 && let Some(done) = done
@@ -281,14 +278,14 @@ impl<N: Node<Family: FamilySpec>> Typed<N> {
     fn emit_up_to_the_next_write(
         &mut self,
         id: NodeId,
-        effects: Drain<Effect<N>>,
+        effects: &mut [Effect<N>],
         cluster: &mut Cluster,
         transport: &mut dyn Transport,
     ) {
-        for effect in effects {
-            match effect {
-                Effect::Fact(fact) if self.waits(id, cluster) => self.hold(id, Leaving::Fact(fact)),
-                Effect::Fact(fact) => self.checks.emit(id, &fact, cluster, transport),
+        for effect in &mut *effects {
+            match *effect {
+                Effect::Fact(_) if self.waits(id, cluster) => self.hold(id, effect),
+                Effect::Fact(ref fact) => self.checks.emit(id, fact, cluster, transport),
                 Effect::Chose { number, answer } => cluster.record_choice(id, number, answer),
                 Effect::Write { .. } => break,
                 Effect::Send { .. }
@@ -298,7 +295,19 @@ impl<N: Node<Family: FamilySpec>> Typed<N> {
                 | Effect::Log(_) => {}
             }
         }
+        effects.fill_with(spent);
     }
+}
+
+/// Returns the placeholder for an effect that has been carried out. It owns nothing.
+#[inline(always)]
+fn spent<N: Node>() -> Effect<N> {
+    Effect::Chose { number: 0, answer: 0 }
+}
+
+#[inline(always)]
+fn take<N: Node>(effect: &mut Effect<N>) -> Effect<N> {
+    std::mem::replace(effect, spent())
 }
 
 /// Returns how a fact counts towards a crash inside a step. An annotation must not move such a crash.

@@ -32,9 +32,7 @@ impl<N: Node<Family: FamilySpec>> Typed<N> {
         node.expect(IS_UP).on_message(from, message, &mut cx);
         self.exit(id, cluster, transport);
 
-        if !self.send_only_effect(id, cluster, transport) {
-            self.carry_out_all(id, cluster, transport);
-        }
+        self.carry_out_quickly(id, cluster, transport);
         self.sync_records(id, cluster, transport);
     }
 

@@ -4,10 +4,10 @@ use crate::cluster::panics::Running;
 use crate::cluster::state::Cluster;
 use crate::cluster::transport::Transport;
 use crate::faults::plan::Remains;
-use crate::typed::disk::{Leaving, Released};
+use crate::typed::disk::Released;
 use crate::typed::nodes::Typed;
 use splitbrain_core::node::input::Input;
-use splitbrain_core::node::{Node, NodeId, Stable};
+use splitbrain_core::node::{Effect, Node, NodeId, Stable};
 use splitbrain_core::spec::family::FamilySpec;
 use splitbrain_core::spec::oracle::Observed;
 
@@ -110,8 +110,8 @@ impl<N: Node<Family: FamilySpec>> Typed<N> {
                     kept_records += 1;
                     self.durable(id, record, cluster, transport);
                 }
-                Released::Leaving(Leaving::Fact(fact)) => self.checks.emit(id, &fact, cluster, transport),
-                Released::Leaving(Leaving::Send { .. } | Leaving::Reply { .. }) => {}
+                Released::Leaving(Effect::Fact(fact)) => self.checks.emit(id, &fact, cluster, transport),
+                Released::Leaving(_) => {}
             }
         }
         self.members[id.index()].disk.lose_unsynced();
