@@ -66,7 +66,7 @@ mod word {
 impl Link {
     const UNUSED: Link = Link { stream: Stream::EMPTY, handed: 0, last_arrival: Nanos::ZERO, free_at: Nanos::ZERO };
 
-    #[inline]
+    #[inline(always)]
     fn fate(&mut self, now: Nanos, model: &LinkModel, size: u64) -> Fate {
         if !model.is_plain() {
             return self.fate_slow(now, model, size);
@@ -181,7 +181,7 @@ impl Links {
     }
 
     /// Sends a message on a link and returns its fate.
-    #[inline]
+    #[inline(always)]
     pub fn fate(&mut self, from: usize, to: usize, now: Nanos, model: &LinkModel, size: u64) -> Fate {
         self.link(from, to).fate(now, model, size)
     }

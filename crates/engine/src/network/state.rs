@@ -64,6 +64,9 @@ struct Changed {
     is_selected: bool,
     /// Whether the change has affected a message so far.
     effective: bool,
+    /// The properties of the affected links while no other change affects them. `None` if links differ, or have
+    /// healed since.
+    alone: Option<LinkModel>,
 }
 
 impl Changed {
@@ -146,7 +149,7 @@ impl Network {
     }
 
     /// Sends a message of `size` bytes. Returns its fate, and the summary of its fate for the trace.
-    #[inline(never)]
+    #[inline(always)]
     pub fn send(&mut self, now: Nanos, from: NodeId, to: NodeId, size: u64) -> (Fate, Sent) {
         self.traffic.sent += 1;
         if from == to {
@@ -214,6 +217,10 @@ impl Network {
         let base = self.model.link(from, to);
         let mut concerning = self.changed.iter().filter(|changed| changed.concerns(from, to));
         let Some(first) = concerning.next() else { return self.links.fate(ends.0, ends.1, now, base, size) };
+        if let (true, Some(model), None) = (first.effective, &first.alone, concerning.clone().next()) {
+            return self.links.fate(ends.0, ends.1, now, model, size);
+        }
+
         let mut active = base.with(&self.model.changes[first.fault]);
         for changed in concerning {
             active = active.with(&self.model.changes[changed.fault]);
@@ -307,7 +314,8 @@ impl Network {
         kinds: Vec<String>,
     ) {
         let sides = sides.map(|sides| sides.iter().map(|(from, to)| Sides::new(from, to)).collect());
-        self.changed.push(Changed { by, fault, sides, kinds, is_selected: true, effective: false });
+        let alone = (self.model.models.len() == 1).then(|| self.model.models[0].with(&self.model.changes[fault]));
+        self.changed.push(Changed { by, fault, sides, kinds, is_selected: true, effective: false, alone });
         self.look_whether_quiet();
     }
 
@@ -322,6 +330,7 @@ impl Network {
     pub fn heal_all(&mut self, lasting: &[usize]) -> Vec<Cut> {
         self.model.heal();
         self.changed.retain(|changed| lasting.contains(&changed.by));
+        self.changed.iter_mut().for_each(|changed| changed.alone = None);
         let healed = self.cuts.extract_if(.., |cut| !lasting.contains(&cut.by)).collect();
         self.look_whether_quiet();
         healed

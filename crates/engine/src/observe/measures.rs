@@ -2,9 +2,9 @@
 //! in doubt about a decision.
 
 use crate::observe::summary::DoubtTimes;
+use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{Nanos, NodeId};
 use splitbrain_core::spec::family::Doubt;
-use std::collections::BTreeMap;
 
 /// Measurements of leaders in one run.
 #[derive(Clone, Debug)]
@@ -95,7 +95,7 @@ impl Measures {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Doubts {
     /// For each key, the start of the doubt, or `None` once it has ended.
-    known: BTreeMap<[u64; 2], Option<Nanos>>,
+    known: Lookup<(u64, u64), Option<Nanos>>,
     ended: Vec<Nanos>,
 }
 
@@ -103,9 +103,9 @@ impl Doubts {
     /// Registers the start or the end of a doubt.
     pub fn see(&mut self, now: Nanos, doubt: Doubt) {
         match doubt {
-            Doubt::Begins(key) => drop(self.known.entry(key).or_insert(Some(now))),
+            Doubt::Begins(key) => drop(self.known.entry(key.into()).or_insert(Some(now))),
             Doubt::Ends(key) => {
-                if let Some(since) = self.known.insert(key, None).flatten() {
+                if let Some(since) = self.known.insert(key.into(), None).flatten() {
                     self.ended.push(now.saturating_sub(since));
                 }
             }
@@ -114,9 +114,9 @@ impl Doubts {
 
     /// Returns the durations of all doubts. A doubt that still lasts is treated as if it ended now.
     pub fn times(mut self, now: Nanos) -> DoubtTimes {
-        let open = self.known.values().flatten();
-        let lasting = open.clone().count() as u64;
-        self.ended.extend(open.map(|since| now.saturating_sub(*since)));
+        let open = self.known.sorted_where(|_, since| since.is_some());
+        let lasting = open.len() as u64;
+        self.ended.extend(open.iter().filter_map(|(_, since)| Some(now.saturating_sub((**since)?))));
         self.ended.sort_unstable();
         DoubtTimes { lasting, times: self.ended }
     }

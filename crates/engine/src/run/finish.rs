@@ -16,7 +16,7 @@ use crate::observe::summary::{ClientCount, Ending, Summary};
 use crate::observe::trace::{Line, Recording, TraceEvent};
 use crate::overrides::{Draw, Draws};
 use crate::run::timed::TimedRun;
-use splitbrain_core::compact::{CompactSort, Lookup};
+use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::{Digest, Nanos, NodeId, RequestId};
 use splitbrain_core::spec::history::Stage;
 use splitbrain_core::spec::outline::Outline;
@@ -131,12 +131,22 @@ impl TimedRun<'_> {
 
 /// Adds the rank of each operation to its last event. `answered` contains the requests whose results nodes have sent.
 fn rank(history: &mut [NumberedEvent], answered: &[RequestId]) {
-    let mut ranks = Lookup::new();
+    // Clients number their requests without gaps, so each has a list.
+    let mut ranks: Vec<Vec<Option<_>>> = Vec::new();
     for (request, rank) in answered.iter().zip(0..) {
-        ranks.entry(*request).or_insert(rank);
+        let (client, sequence) = (request.client.index(), request.sequence as usize);
+        if ranks.len() <= client {
+            ranks.resize(client + 1, Vec::new());
+        }
+        if ranks[client].len() <= sequence {
+            ranks[client].resize(2 * sequence + 1, None);
+        }
+        ranks[client][sequence].get_or_insert(rank);
     }
+
     for event in history.iter_mut().filter(|event| !matches!(event.stage, Stage::Invoke)) {
-        event.rank = ranks.get(&event.request).copied();
+        let RequestId { client, sequence } = event.request;
+        event.rank = ranks.get(client.index()).and_then(|ranks| *ranks.get(sequence as usize)?);
     }
 }
 

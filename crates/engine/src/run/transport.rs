@@ -186,10 +186,15 @@ impl TimedTransport {
         let (fate, sent) = self.network.send(now, from, to, size);
 
         let mut copies = 0;
-        for at in [fate.copy_arrives, fate.replayed, fate.arrives.ok()].into_iter().flatten() {
-            self.queue.push(at, Event::Deliver(Envelope { from, to, number: fate.number, message: id }));
-            copies += 1;
-        }
+        let mut arrives = |at| {
+            if let Some(at) = at {
+                self.queue.push(at, Event::Deliver(Envelope { from, to, number: fate.number, message: id }));
+                copies += 1;
+            }
+        };
+        arrives(fate.copy_arrives);
+        arrives(fate.replayed);
+        arrives(fate.arrives.ok());
         Sending { fate: sent, number: fate.number, copies }
     }
 
