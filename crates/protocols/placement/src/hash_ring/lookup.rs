@@ -3,7 +3,7 @@
 //! The placement is computed for the first lookup. After that, each membership change updates it.
 
 use crate::families::placement::{Answer, Rules, Said, Scheme};
-use crate::hash_ring::{Bug, Config, HashRing, mistakes};
+use crate::hash_ring::{Bug, Config, HashRing, mistakes, surveys};
 use crate::parts::placement::{Member, Placed};
 use splitbrain_core::node::{Context, NodeId, Outcome, RequestId};
 use splitbrain_families::store::Key;
@@ -31,7 +31,7 @@ impl HashRing {
     /// Returns the owner of every key. They stay the same until the members change.
     fn owners(&mut self, cx: &Context<Self>) -> Vec<Option<NodeId>> {
         if self.owners.0.is_empty() {
-            self.owners.0 = self.placed(cx).owners(cx.config().keys);
+            self.owners.0 = surveys::owners_in(self.placed(cx), cx.config().keys, cx.nodes());
         }
         self.owners.0.clone()
     }

@@ -37,11 +37,12 @@ fn take(nodes: &mut SortedSet<NodeId>, draws: &mut Stream) -> NodeId {
 
 /// Returns the owners in a survey. It has many keys and few owners, so a small table catches most repetitions.
 fn without_most_repeats(owners: &[Option<NodeId>]) -> Vec<NodeId> {
-    let (mut recent, mut nodes) = ([None; 64], Vec::new());
+    let (mut recent, mut nodes) = ([usize::MAX; 64], Vec::new());
     for owner in owners {
         if let Some(node) = owner
-            && recent[node.index() % 64].replace(*node) != *owner
+            && recent[node.index() % 64] != node.index()
         {
+            recent[node.index() % 64] = node.index();
             nodes.push(*node);
         }
     }
