@@ -48,7 +48,12 @@ impl NodeSet {
 
     /// Iterates over the nodes in ascending order.
     pub fn nodes(self) -> impl Iterator<Item = NodeId> {
-        (0..Self::NODES_MAX).filter(move |place| self.0 >> place & 1 == 1).map(NodeId::new)
+        let mut rest = self.0;
+        std::iter::from_fn(move || {
+            let lowest = rest.trailing_zeros();
+            rest &= rest.checked_sub(1)?;
+            Some(NodeId::new(lowest))
+        })
     }
 }
 

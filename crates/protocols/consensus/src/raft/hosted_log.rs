@@ -102,7 +102,12 @@ impl<C, P: Consensus> Log<C, P> {
         P::check_durable(message, from, to, &self.entries)?;
         let acknowledged = P::acknowledges(message).and_then(|index| self.name_at(index));
         let mut complete = acknowledged.is_none_or(|name| self.commands.contains_key(&name));
-        names_in::<P>(message, |name| complete &= commands.iter().any(|(other, _)| *other == name));
+
+        // The commands usually have the order of their entries.
+        let mut in_order = commands.iter();
+        names_in::<P>(message, |name| {
+            complete &= in_order.next().into_iter().chain(commands).any(|(other, _)| *other == name);
+        });
         if complete { Ok(()) } else { Err("a command of an entry is not on its disk") }
     }
 }

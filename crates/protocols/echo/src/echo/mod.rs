@@ -19,6 +19,7 @@
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{
     BugCount, Bugs, Context, Delays, Fact, Nanos, Need, Node, NodeId, NotDurable, Outcome, PlantedBug, Protocol,
     Record, RequestId, Requires, SortedMap, Stable, StateConstraint, schema_of,
@@ -48,7 +49,7 @@ pub enum Bug {
 /// The durable state: the words that a node has heard from others, by request.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Book {
-    words: SortedMap<RequestId, u64>,
+    words: Lookup<RequestId, u64>,
 }
 
 /// A record of the disk: a word heard from another node.

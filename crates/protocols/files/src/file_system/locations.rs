@@ -4,6 +4,7 @@ use super::config::PATIENCE;
 use super::message::{Stamp, Versioned};
 use super::node::Cx;
 use crate::families::chunked_files::{Chunk, FileFact};
+use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{NodeId, SortedMap};
 
 #[derive(Clone, Debug, Default)]
@@ -18,7 +19,8 @@ pub struct Locations {
     /// The number of heartbeat intervals since this node's start.
     pub ticks: u64,
     servers: SortedMap<NodeId, Report>,
-    replicas: SortedMap<(Chunk, NodeId), u32>,
+    /// The version of each chunk at each of its servers.
+    replicas: Lookup<Chunk, SortedMap<NodeId, u32>>,
     /// The server that has received the last new replica.
     last_chosen: NodeId,
 }
@@ -40,12 +42,12 @@ impl Locations {
         cx.fact(FileFact::Heard { server, life: stamp.0, number: stamp.1, complete: is_complete });
         if is_complete {
             for (chunk, _) in known.chunks.drain(..) {
-                self.replicas.remove(&(chunk, server));
+                self.replicas.entry(chunk).or_default().remove(&server);
             }
         }
         for (chunk, version) in chunks {
             known.chunks.push((*chunk, *version));
-            let highest = self.replicas.entry((*chunk, server)).or_default();
+            let highest = self.replicas.entry(*chunk).or_default().entry(server).or_default();
             *highest = (*version).max(*highest);
         }
     }
@@ -65,10 +67,8 @@ impl Locations {
 
     /// Iterates over the live servers that have at least this version.
     pub fn of(&self, (chunk, version): Versioned) -> impl Iterator<Item = NodeId> {
-        let replicas = self.replicas.range((chunk, NodeId::new(0))..=(chunk, NodeId::new(u32::MAX)));
-        replicas
-            .filter(move |((_, server), has)| **has >= version && self.is_alive(*server))
-            .map(|((_, server), _)| *server)
+        let replicas = self.replicas.get(&chunk).into_iter().flatten();
+        replicas.filter(move |(server, has)| **has >= version && self.is_alive(**server)).map(|(server, _)| *server)
     }
 
     /// Chooses a server for a new replica. The servers take turns, so that their disks fill evenly.

@@ -7,7 +7,6 @@ use super::policies::{Choice, Picker};
 use crate::families::load_balancing::{BalancerFact, Op, SPARE_RETRIES};
 use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{Nanos, NodeId, Outcome, RequestId, Span};
-use std::collections::BTreeMap;
 
 /// The tokens that a retry or a hedge costs. A first attempt earns `retry_budget` of them.
 const PRICE: u64 = 100;
@@ -51,7 +50,7 @@ pub struct Balancer {
     pub picker: Picker,
     requests: Lookup<RequestId, Request>,
     /// The open attempts, each with its backend and its part.
-    pub attempts: BTreeMap<Attempt, (NodeId, usize)>,
+    pub attempts: Lookup<Attempt, (NodeId, usize)>,
     /// The budget for retries and hedges.
     tokens: u64,
     sent: u64,
@@ -70,7 +69,7 @@ impl Balancer {
             picker: Picker::new(cx.config().policy, &pool),
             pool,
             requests: Lookup::new(),
-            attempts: BTreeMap::new(),
+            attempts: Lookup::new(),
             tokens: SPARE_RETRIES * PRICE,
             sent: 0,
             completed: 0,

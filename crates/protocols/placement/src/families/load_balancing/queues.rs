@@ -4,9 +4,10 @@ use super::checks::Check;
 use super::requests::AttemptId;
 use super::rules::Mechanisms;
 use super::timers::{Timeline, Timer};
+use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{Nanos, NodeId, RequestId};
 use splitbrain_core::spec::oracle::CheckResults;
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 use std::fmt;
 
 /// What has happened to an attempt that a balancer has sent.
@@ -27,7 +28,7 @@ impl Trail {
     }
 }
 
-pub(super) type Trails = BTreeMap<AttemptId, Trail>;
+pub(super) type Trails = Lookup<AttemptId, Trail>;
 
 /// The answer of a backend to an attempt.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]

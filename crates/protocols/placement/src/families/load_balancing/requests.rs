@@ -4,9 +4,10 @@ use super::checks::Check;
 use super::facts::{Op, SPARE_RETRIES};
 use super::rules::Rules;
 use super::timers::{Timeline, Timer};
+use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{Nanos, NodeId, Outcome, RequestId};
 use splitbrain_core::spec::oracle::CheckResults;
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 use std::fmt;
 
 /// A request, and the number of an attempt at it.
@@ -63,8 +64,8 @@ pub(super) struct Attempt {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Requests {
     node: NodeId,
-    open: BTreeMap<RequestId, Request>,
-    attempts: BTreeMap<AttemptId, Attempt>,
+    open: Lookup<RequestId, Request>,
+    attempts: Lookup<AttemptId, Attempt>,
     duties: VecDeque<Duty>,
     /// How far the retries and hedges exceed their share, in hundredths.
     excess: u64,
@@ -72,7 +73,7 @@ pub(super) struct Requests {
 
 impl Requests {
     pub fn new(node: NodeId) -> Self {
-        Requests { node, open: BTreeMap::new(), attempts: BTreeMap::new(), duties: VecDeque::new(), excess: 0 }
+        Requests { node, open: Lookup::new(), attempts: Lookup::new(), duties: VecDeque::new(), excess: 0 }
     }
 
     pub fn op(&self, request: RequestId) -> Option<Op> {
@@ -81,8 +82,8 @@ impl Requests {
 
     /// Iterates over the timers that must be running.
     pub fn timers(&self) -> impl Iterator<Item = Timer> {
-        let timeouts = self.attempts.values().map(|attempt| attempt.timeout);
-        timeouts.chain(self.open.values().filter_map(|open| open.hedge))
+        let timeouts = self.attempts.sorted().into_iter().map(|(_, attempt)| attempt.timeout);
+        timeouts.chain(self.open.sorted().into_iter().filter_map(|(_, open)| open.hedge))
     }
 
     /// Handles the arrival of a request.

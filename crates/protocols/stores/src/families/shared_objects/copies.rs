@@ -41,8 +41,8 @@ struct Object {
     /// The elements that were ever added, if the object is a set.
     elements: SortedSet<Element>,
     updates: Lookup<Dot, Update>,
-    /// The counters of each node's updates.
-    counters: SortedMap<NodeId, SortedSet<u64>>,
+    /// The counters of each node's updates, each with its element and whether it adds that to a set.
+    counters: SortedMap<NodeId, SortedMap<u64, (Option<Element>, bool)>>,
     replicas: SortedMap<NodeId, Replica>,
     /// For the hash of each set of updates, the first node that had it, and the value there.
     values: Lookup<u128, (NodeId, Vec<Element>)>,
@@ -66,16 +66,18 @@ impl Object {
 
     /// Iterates over each node's last addition of an element among these updates, or over its last removal.
     fn last_ones(&self, updates: &VersionVector, element: Element, adds: bool) -> impl Iterator<Item = (Dot, &Update)> {
-        let fits = move |action: Action| action.element() == Some(element) && matches!(action, Action::Add(..)) == adds;
-        updates
-            .dots()
-            .filter_map(move |last| self.earlier(last.node, ..=last.counter).find(|(_, update)| fits(update.action)))
+        updates.dots().filter_map(move |last| {
+            let mut earlier = self.counters.get(&last.node)?.range(..=last.counter);
+            let (&counter, _) = earlier.rfind(|(_, change)| **change == (Some(element), adds))?;
+            let dot = Dot { counter, ..last };
+            Some((dot, &self.updates[&dot]))
+        })
     }
 
     /// Iterates over the updates of a node with these counters, starting with the last one.
     fn earlier(&self, node: NodeId, range: RangeToInclusive<u64>) -> impl Iterator<Item = (Dot, &Update)> {
-        let counters = self.counters.get(&node).map(|counters| counters.range(range)).unwrap_or_default();
-        counters.rev().map(move |&counter| (Dot { node, counter }, &self.updates[&Dot { node, counter }]))
+        let counters = self.counters.get(&node).into_iter().flat_map(move |counters| counters.range(range));
+        counters.rev().map(move |(&counter, _)| (Dot { node, counter }, &self.updates[&Dot { node, counter }]))
     }
 
     fn has_seen(&self, later: Dot, earlier: Dot) -> bool {
@@ -203,7 +205,8 @@ impl Copies {
 
         // A node whose disk has lost an update gives the same name to its next one.
         let seen = object.replicas.get(&node).map(|replica| replica.updates.clone()).unwrap_or_default();
-        object.counters.entry(dot.node).or_default().insert(dot.counter);
+        let change = (action.element(), matches!(action, Action::Add(..)));
+        object.counters.entry(dot.node).or_default().insert(dot.counter, change);
         let replaced = object.updates.insert(dot, Update { action, seen, total, is_acknowledged: false });
         if replaced.is_some_and(|old| old.is_acknowledged) && !object.replicas.keys().any(|at| object.is_at(*at, dot)) {
             self.forgotten += 1;
