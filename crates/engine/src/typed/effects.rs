@@ -35,10 +35,16 @@ impl<N: Node<Family: FamilySpec>> Typed<N> {
                 break;
             }
         }
+        self.reuse(list);
+    }
 
-        // The next step reuses the memory of the list. Nothing in it owns anything now, and neither does its
-        // replacement, so `forget` only saves checks.
-        list.drain(..).for_each(std::mem::forget);
+    /// Keeps the memory of a list of spent effects for the next step.
+    #[inline(always)]
+    fn reuse(&mut self, mut list: ManuallyDrop<Vec<Effect<N>>>) {
+        // Neither the effects nor the list that is replaced own anything, so `forget` only saves checks.
+        while let Some(effect) = list.pop() {
+            std::mem::forget(effect);
+        }
         std::mem::forget(std::mem::replace(&mut self.effects, ManuallyDrop::into_inner(list)));
     }
 
@@ -48,8 +54,9 @@ impl<N: Node<Family: FamilySpec>> Typed<N> {
     pub(super) fn carry_out_quickly(&mut self, id: NodeId, cluster: &mut Cluster, transport: &mut dyn Transport) {
         match self.effects[..] {
             [Effect::Send { .. }] if !self.waits(id, cluster) && cluster.slots[id.index()].crash_point.is_none() => {
-                let mut effect = ManuallyDrop::new(self.effects.pop().expect("there is one effect"));
-                self.send(id, &mut effect, cluster, transport);
+                let mut list = ManuallyDrop::new(std::mem::take(&mut self.effects));
+                self.send(id, &mut list[0], cluster, transport);
+                self.reuse(list);
             }
             [] => {}
             _ => self.carry_out_all(id, cluster, transport),
@@ -178,9 +185,10 @@ impl<N: Node<Family: FamilySpec>> Typed<N> {
             cluster.record_send(id, to, message, sending);
         }
 
-        let Effect::Send { message, .. } = take(effect) else { unreachable!() };
         if sending.copies > 0 {
-            self.messages.insert(message, sending.copies);
+            self.messages.insert(|| take_message(effect), sending.copies);
+        } else {
+            *effect = spent();
         }
         Done::Send
     }
@@ -314,4 +322,12 @@ fn take<N: Node>(effect: &mut Effect<N>) -> Effect<N> {
 #[inline(always)]
 fn counted<N: Node<Family: FamilySpec>>(fact: &Fact<N>) -> Option<Done> {
     (!N::Family::is_annotation(fact)).then_some(Done::Other)
+}
+
+#[inline(always)]
+fn take_message<N: Node>(effect: &mut Effect<N>) -> N::Message {
+    // With the test before the move, no copy must be kept in case of a panic.
+    assert!(matches!(effect, Effect::Send { .. }));
+    let Effect::Send { message, .. } = take(effect) else { unreachable!() };
+    message
 }

@@ -6,6 +6,7 @@ use crate::cluster::panics::Running;
 use crate::cluster::state::{Cluster, Step};
 use crate::cluster::transport::Transport;
 use crate::observe::checks::{SYNCS_PER_STEP_MAX, endless_syncs};
+use crate::typed::messages::Messages;
 use crate::typed::nodes::Typed;
 use splitbrain_core::node::input::Input;
 use splitbrain_core::node::{Context, Node, NodeId, RequestId, StepEnv};
@@ -27,9 +28,8 @@ impl<N: Node<Family: FamilySpec>> Typed<N> {
             self.note_input(id, Input::Message(from, self.messages.copy(message)), cluster);
         }
 
-        let message = self.messages.take(message);
-        let (node, mut cx) = self.enter(id, cluster);
-        node.expect(IS_UP).on_message(from, message, &mut cx);
+        let (node, mut cx, messages) = self.enter_with_messages(id, cluster);
+        node.expect(IS_UP).on_message(from, messages.take(message), &mut cx);
         self.exit(id, cluster, transport);
 
         self.carry_out_quickly(id, cluster, transport);
@@ -88,6 +88,17 @@ impl<N: Node<Family: FamilySpec>> Typed<N> {
     /// Returns the node, if it is up, and the context for its handler. From now on, a panic is the node's fault.
     #[inline(always)]
     pub(super) fn enter<'a>(&'a mut self, id: NodeId, cluster: &'a mut Cluster) -> (Option<&'a mut N>, Context<'a, N>) {
+        let (node, cx, _) = self.enter_with_messages(id, cluster);
+        (node, cx)
+    }
+
+    /// Also returns the messages in flight, so that one can move straight into the handler.
+    #[inline(always)]
+    fn enter_with_messages<'a>(
+        &'a mut self,
+        id: NodeId,
+        cluster: &'a mut Cluster,
+    ) -> (Option<&'a mut N>, Context<'a, N>, &'a mut Messages<N::Message>) {
         let member = &mut self.members[id.index()];
         cluster.running = Running::Node;
         let cx = Context::new(StepEnv {
@@ -103,7 +114,7 @@ impl<N: Node<Family: FamilySpec>> Typed<N> {
             disk_is_full: member.disk.is_full,
             shadow: Some(&mut member.disk.shadow),
         });
-        (member.node.as_mut(), cx)
+        (member.node.as_mut(), cx, &mut self.messages)
     }
 
     /// Carries out the effects of a handler that has returned, and then makes its records durable.

@@ -38,15 +38,16 @@ impl<M: Clone> Messages<M> {
         MessageId(self.free)
     }
 
-    /// Keeps a message until it has been taken `copies` times, at least once.
+    /// Keeps a message until it has been taken `copies` times, at least once. `message` is called when its place is
+    /// ready, which saves a copy.
     #[inline(always)]
-    pub fn insert(&mut self, message: M, copies: u32) {
+    pub fn insert(&mut self, message: impl FnOnce() -> M, copies: u32) {
         if self.free as usize >= self.places.len() {
             self.grow();
         }
         let place = &mut self.places[self.free as usize];
         // The place is empty, so there is nothing to drop. `forget` avoids the check for it.
-        std::mem::forget(place.message.replace(message));
+        std::mem::forget(place.message.replace(message()));
         place.copies = copies;
         self.free = place.next_free;
     }
@@ -96,15 +97,15 @@ mod tests {
     fn a_place_is_reused_only_after_the_last_copy() {
         let mut messages = Messages::new();
         let twice = messages.next_id();
-        messages.insert("twice", 2);
+        messages.insert(|| "twice", 2);
         assert_eq!(messages.take(twice), "twice");
 
         let once = messages.next_id();
-        messages.insert("once", 1);
+        messages.insert(|| "once", 1);
         assert_eq!((messages.take(twice), messages.take(once)), ("twice", "once"));
 
-        messages.insert("third", 1);
-        messages.insert("fourth", 1);
+        messages.insert(|| "third", 1);
+        messages.insert(|| "fourth", 1);
         assert_eq!(messages.places.len(), 2);
     }
 }
