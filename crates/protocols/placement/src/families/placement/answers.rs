@@ -23,6 +23,13 @@ impl Seen {
     fn owner(&self, key: u32) -> Option<NodeId> {
         self.survey.get(key as usize).or_else(|| self.replicas.get(&key)?.first()).copied()
     }
+
+    /// Iterates over the keys from `first` to `last` whose owner is known.
+    fn owners(&self, first: u32, last: u32) -> impl Iterator<Item = (u32, NodeId)> {
+        let surveyed = self.survey.get(first as usize..).unwrap_or_default();
+        let looked_up = self.replicas.range(first..=last).filter(|(key, _)| **key as usize >= self.survey.len());
+        (first..=last).zip(surveyed.iter().copied()).chain(looked_up.map(|(key, replicas)| (*key, replicas[0])))
+    }
 }
 
 /// All answers so far, by set of members.
@@ -97,9 +104,17 @@ impl Answers {
         }
     }
 
-    /// Returns whether an earlier survey has named the same owners for the same members.
-    pub fn has_survey(&self, place: usize, owners: &[NodeId]) -> bool {
-        self.seen[place].survey == owners
+    /// Returns the index of a set of members if an earlier survey has named the same owners for it.
+    pub fn place_of_survey(&self, members: &Vec<NodeId>, owners: &[Option<NodeId>]) -> Option<usize> {
+        let place = *self.places.get(members)?;
+        let earlier = &self.seen[place].survey;
+
+        // Without an early exit, the compiler compares several keys at once.
+        let mut is_same = !earlier.is_empty() && earlier.len() == owners.len();
+        for (before, owner) in earlier.iter().zip(owners) {
+            is_same &= owner.is_some() & (owner.unwrap_or_default() == *before);
+        }
+        is_same.then_some(place)
     }
 
     /// Returns the number of comparisons that [`Answers::monotone`] makes for all keys of a survey.
@@ -124,8 +139,8 @@ impl Answers {
     /// Checks that a survey agrees with all earlier answers for the same members. The first survey is kept for later
     /// comparisons.
     pub fn same_survey(&mut self, place: usize, owners: &[NodeId]) -> Result<(), String> {
-        for (key, owner) in (0..).zip(owners) {
-            self.same_owner(place, key, *owner)?;
+        for (key, _) in self.seen[place].owners(0, owners.len() as u32 - 1) {
+            self.same_owner(place, key, owners[key as usize])?;
         }
         let seen = &mut self.seen[place];
         if seen.survey.is_empty() {
@@ -137,22 +152,28 @@ impl Answers {
     /// Compares the owners of the keys from `first` on with those in each similar set for which the scheme guarantees
     /// something.
     pub fn monotone(&self, rules: &Rules, place: usize, first: u32, owners: &[NodeId], results: &mut CheckResults) {
-        let neighbours: Vec<(&Seen, NodeId)> = self.neighbours(rules, place).collect();
         let size = self.seen[place].members.len();
+        let last = first + (owners.len() as u32 - 1);
 
-        for (offset, &owner) in owners.iter().enumerate() {
-            let key = first + offset as u32;
-            for &(there, node) in &neighbours {
-                let Some(other_owner) = there.owner(key) else { continue };
+        let (mut compared, mut moves) = (0, Vec::new());
+        for (there, node) in self.neighbours(rules, place) {
+            there.owners(first, last).for_each(|(key, other_owner)| {
+                let owner = owners[(key - first) as usize];
                 let with = if there.members.len() > size { other_owner } else { owner };
-                results.require(place::MONOTONE, owner == other_owner || with == node, || {
-                    format!(
-                        "{} moves between {owner} and {other_owner}, although the two sets of members differ only by \
-                         {node}",
-                        Key(key)
-                    )
-                });
-            }
+                compared += 1;
+                if (owner != other_owner) & (with != node) {
+                    moves.push((key, owner, other_owner, node));
+                }
+            });
+        }
+        results.met(place::MONOTONE, compared - moves.len() as u64);
+
+        // The report names the lowest key.
+        moves.sort_by_key(|(key, ..)| *key);
+        for (key, owner, other_owner, node) in moves {
+            let moved = format!("{} moves between {owner} and {other_owner}", Key(key));
+            let evidence = format!("{moved}, although the two sets of members differ only by {node}");
+            results.check(place::MONOTONE, Err(evidence));
         }
     }
 }
@@ -160,6 +181,35 @@ impl Answers {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn only_an_equal_survey_counts_as_known() {
+        let (one, two) = (NodeId::default(), NodeId::new(1));
+        let (mut answers, members) = (Answers::default(), vec![one, two]);
+        let place = answers.place(members.clone());
+        assert_eq!(answers.place_of_survey(&members, &[]), None);
+
+        answers.same_survey(place, &[one, two]).unwrap();
+        assert_eq!(answers.place_of_survey(&members, &[Some(one), Some(two)]), Some(place));
+        for other in [&[None, Some(two)][..], &[Some(one), Some(one)], &[Some(one)]] {
+            assert_eq!(answers.place_of_survey(&members, other), None, "{other:?}");
+        }
+    }
+
+    #[test]
+    fn a_survey_is_compared_with_lookups_and_surveys_up_to_its_last_key() {
+        let (one, two) = (NodeId::new(0), NodeId::new(1));
+        let mut answers = Answers::default();
+        let place = answers.place(vec![one, two]);
+        for key in [2, 7] {
+            answers.same_list(place, key, &[two, one]).unwrap();
+        }
+
+        assert!(answers.same_survey(place, &[one, one, one]).is_err());
+        answers.same_survey(place, &[one, one, two]).unwrap();
+        assert!(answers.same_survey(place, &[two, one, two]).is_err());
+        assert_eq!(answers.seen[place].owners(1, 7).collect::<Vec<_>>(), [(1, one), (2, two), (7, two)]);
+    }
 
     #[test]
     fn sets_that_differ_by_one_node() {

@@ -93,6 +93,7 @@ impl Generator<Placement> for Lookups {
         let Some(answer) = reply else { return };
         let (members, strangers): (Vec<NodeId>, &[NodeId]) = match &answer.said {
             Said::Replicas(replicas) => (replicas.clone(), &[]),
+            Said::Owners { owners, outside } if self.knows_all_up_to(owners) => (Vec::new(), outside),
             Said::Owners { owners, outside } => (without_most_repeats(owners), outside),
             Said::Changed => (Vec::new(), &[]),
         };
@@ -104,6 +105,13 @@ impl Generator<Placement> for Lookups {
 }
 
 impl Lookups {
+    /// Returns whether every node up to the highest owner is known. Such a survey names no new member.
+    fn knows_all_up_to(&self, owners: &[Option<NodeId>]) -> bool {
+        let highest = owners.iter().fold(0, |highest, owner| highest.max(owner.unwrap_or_default().index() as u32));
+        let sets = [&self.members, &self.outside, &self.changing];
+        (0..=highest).all(|node| sets.iter().any(|set| set.contains(&NodeId::new(node))))
+    }
+
     fn settle(&mut self, node: NodeId, member: bool) {
         self.has_changed = true;
         self.changing.remove(&node);

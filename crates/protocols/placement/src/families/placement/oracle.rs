@@ -182,6 +182,9 @@ impl PlacementOracle {
             }
             (Op::Survey, Said::Owners { owners, outside }) => {
                 results.check(place::OWN_VIEW, self.all_outside(node, outside, &members));
+                if self.repeats_survey(&members, owners, results) {
+                    return;
+                }
                 if owners.is_empty() || members.is_empty() || owners.iter().any(Option::is_none) {
                     return results.check(place::TOTAL, all_found(node, owners, &members));
                 }
@@ -243,18 +246,24 @@ impl PlacementOracle {
         answers.monotone(expected.rules(), place, key, &replicas[..1], results);
     }
 
+    /// Returns whether there has been an equal survey, and counts its checks again if so. It has passed all of them,
+    /// and each later answer has been compared with it.
+    fn repeats_survey(&self, members: &Vec<NodeId>, owners: &[Option<NodeId>], results: &mut CheckResults) -> bool {
+        // Without a configuration, the rules may have changed since.
+        let Some(Configured { rules, .. }) = &self.configured else { return false };
+        let Some(place) = self.answers.place_of_survey(members, owners) else { return false };
+
+        results.met(place::TOTAL, 1);
+        results.met(place::ONE_OWNER, owners.len().div_ceil(SAMPLE) as u64);
+        results.met(place::ORDER_INDEPENDENT, 1);
+        results.met(place::MONOTONE, self.answers.comparisons(rules, place, owners.len()));
+        results.met(place::BALANCED, 1);
+        true
+    }
+
     fn survey(&mut self, members: Vec<NodeId>, owners: &[NodeId], results: &mut CheckResults) {
         let PlacementOracle { expected: Some(expected), answers, .. } = self else { return };
         let place = answers.place(members.clone());
-
-        // An equal survey has passed every check, and each later answer has been compared with it. Without a
-        // configuration, the rules may have changed since.
-        if self.configured.is_some() && answers.has_survey(place, owners) {
-            results.met(place::ONE_OWNER, owners.len().div_ceil(SAMPLE) as u64);
-            results.met(place::ORDER_INDEPENDENT, 1);
-            results.met(place::MONOTONE, answers.comparisons(expected.rules(), place, owners.len()));
-            return results.met(place::BALANCED, 1);
-        }
 
         let even = balanced(expected, &members, owners);
         for (key, owner) in (0..).zip(owners).step_by(SAMPLE) {

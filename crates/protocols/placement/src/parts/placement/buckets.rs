@@ -66,6 +66,7 @@ impl Buckets {
         self.buckets = self.zones.iter().flat_map(of).collect();
     }
 
+    #[inline(always)]
     fn first(&self, key: u64) -> usize {
         let count = self.buckets.len() as u64;
         let bucket = match self.row {
@@ -76,6 +77,7 @@ impl Buckets {
     }
 
     /// Returns the owner of a key, or `None` without members.
+    #[inline(always)]
     pub(super) fn owner(&self, key: u64) -> Option<NodeId> {
         (!self.buckets.is_empty()).then(|| self.buckets[self.first(key)])
     }

@@ -58,6 +58,7 @@ impl Placed {
     }
 
     /// Returns the owner of a key, or `None` without members.
+    #[inline(always)]
     pub fn owner(&self, key: u64) -> Option<NodeId> {
         match self {
             Placed::Ring(ring) => ring.owner(key),
