@@ -202,36 +202,48 @@ fn follows(history: &Registers, order: &Order, source: usize, write: usize) -> b
 
 /// For each read, the newest write of each session that the reading session has read from the same key so far.
 struct NewestRead {
-    /// One row per read and one column per writing session. Each entry is the number of the write plus 1, or 0 if there
-    /// is none.
+    /// Rows of writes, ordered by their sessions. Every timeout begins a new session, so most sessions have no entry.
     newest: Vec<u32>,
-    /// For each key and each session that reads it, the places and the numbers of these reads.
-    reads: Vec<SortedMap<u32, Vec<(u32, usize)>>>,
-    width: usize,
+    /// For each key and each session that reads it, the places of these reads and their rows.
+    reads: Vec<SortedMap<u32, Vec<(u32, Row)>>>,
 }
+
+type Row = std::ops::Range<usize>;
 
 impl NewestRead {
     fn new(history: &Registers) -> Self {
-        let width = history.sessions.len();
-        let mut newest = vec![0; history.ops.len() * width];
-        let mut reads: Vec<SortedMap<u32, Vec<(u32, usize)>>> = vec![SortedMap::new(); history.keys.len()];
+        let mut newest = Vec::new();
+        let mut reads: Vec<SortedMap<u32, Vec<(u32, Row)>>> = vec![SortedMap::new(); history.keys.len()];
         for (session, ops) in (0..).zip(&history.sessions) {
             for read in ops.iter().copied().filter(|op| !history.ops[*op].is_write) {
                 let (key, place) = (history.ops[read].key, history.ops[read].place);
                 let own = reads[key as usize].entry(session).or_default();
-                if let Some((_, before)) = own.last() {
-                    newest.copy_within(before * width..(before + 1) * width, read * width);
-                }
+                let mut row = own.last().map_or(0..0, |(_, before)| before.clone());
                 if let Source::Write(source) = history.source[read] {
-                    let cell = &mut newest[read * width + history.ops[source].session as usize];
-                    // Operations are numbered in the order of their calls, so a later write of a session has a greater
-                    // number.
-                    *cell = (*cell).max(source as u32 + 1);
+                    row = Self::with_write(history, &mut newest, row, source as u32);
                 }
-                own.push((place, read));
+                own.push((place, row));
             }
         }
-        NewestRead { newest, reads, width }
+        NewestRead { newest, reads }
+    }
+
+    /// Returns a row that also covers `write`. If that changes it, a copy is appended to `newest`.
+    fn with_write(history: &Registers, newest: &mut Vec<u32>, row: Row, write: u32) -> Row {
+        let session = |write: &u32| history.ops[*write as usize].session;
+        let column = newest[row.clone()].binary_search_by_key(&session(&write), session);
+        // Operations are numbered in the order of their calls, so a later write of a session has a greater number.
+        if column.is_ok_and(|column| newest[row.start + column] >= write) {
+            return row;
+        }
+
+        let start = newest.len();
+        newest.extend_from_within(row);
+        match column {
+            Ok(column) => newest[start + column] = write,
+            Err(column) => newest.insert(start + column, write),
+        }
+        start..newest.len()
     }
 
     /// Returns the newest writes of each session to the key of `read` that *V(read)* contains. A session may appear
@@ -242,11 +254,7 @@ impl NewestRead {
         for (session, reads) in &self.reads[key as usize] {
             let seen = reads.partition_point(|(place, _)| *place < clock[*session as usize]);
             let Some((_, row)) = reads[..seen].last() else { continue };
-            for cell in &self.newest[row * self.width..(row + 1) * self.width] {
-                if *cell > 0 {
-                    writes.push(*cell as usize - 1);
-                }
-            }
+            writes.extend(self.newest[row.clone()].iter().map(|write| *write as usize));
         }
         writes
     }
