@@ -51,6 +51,8 @@ pub(crate) fn replay(entries: &[Entry], path: &Path, update: bool) -> Result<Rep
     let reason = Reason::of(&finished.summary, &ready.scenario().file.expect);
     let recording = finished.recording.unwrap_or_default();
     let place = match file.differs(&recording) {
+        // A later version can add facts for its checks to the trace. The digest leaves them out.
+        Some(_) if finished.summary.digest == file.digest => "the run is the same, only its trace differs".to_owned(),
         Some((from, to)) if from >= to => format!("the run differs from step {} on", number(to)),
         Some((from, to)) => format!("the run first differs between steps {} and {}", number(from), number(to)),
         None => "the run is the same".to_owned(),
