@@ -5,11 +5,38 @@ use crate::format::chunks::count_lines;
 use crate::format::fields::{Fields, Notes};
 use crate::format::plain::{Plain, Syntax};
 use crate::history::{BadLine, Event, Value};
+use serde::de::{Deserialize, Deserializer, Error, MapAccess, Visitor};
 use serde_json::value::RawValue;
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 
-type Object<'t> = BTreeMap<Cow<'t, str>, &'t RawValue>;
+/// An object whose keys are all different. A plain map would silently keep the last value of a key.
+#[derive(Default)]
+struct Object<'t>(BTreeMap<Cow<'t, str>, &'t RawValue>);
+
+impl<'t> Deserialize<'t> for Object<'t> {
+    fn deserialize<D: Deserializer<'t>>(deserializer: D) -> Result<Self, D::Error> {
+        deserializer.deserialize_map(Object::default())
+    }
+}
+
+impl<'t> Visitor<'t> for Object<'t> {
+    type Value = Self;
+
+    fn expecting(&self, f: &mut std::fmt::Formatter) -> std::fmt::Result {
+        f.write_str("a map")
+    }
+
+    fn visit_map<A: MapAccess<'t>>(mut self, mut map: A) -> Result<Self, A::Error> {
+        while let Some(key) = map.next_key::<Cow<str>>()? {
+            if self.0.contains_key(&key) {
+                return Err(A::Error::custom(format!("duplicate key {key:?}")));
+            }
+            self.0.insert(key, map.next_value()?);
+        }
+        Ok(self)
+    }
+}
 
 pub(super) fn events(text: &str, notes: &mut Notes) -> Result<Vec<Event>, BadLine> {
     let newlines = |text: &str| count_lines(text.as_bytes());
@@ -36,7 +63,7 @@ pub(super) fn events(text: &str, notes: &mut Notes) -> Result<Vec<Event>, BadLin
         let Some(object) = objects.next() else { return Ok(events) };
         let wrong = |error| invalid(&error, line, r#"an event such as {"process":0,"type":"invoke","f":"read"}"#);
         let mut fields = Fields::default();
-        let object = object.map_err(wrong)?;
+        let Object(object) = object.map_err(wrong)?;
         for (name, raw) in &object {
             if name == "op" {
                 return Err(BadLine { line, message: "events with `op` must be one object per line".to_owned() });
@@ -70,7 +97,7 @@ fn value(raw: &RawValue) -> serde_json::Result<Value> {
             Value::List(serde_json::from_str::<Vec<&RawValue>>(text)?.into_iter().map(value).collect::<Result<_, _>>()?)
         }
         serde_json::Value::Object(_) => {
-            let pairs = serde_json::from_str::<Object>(text)?.into_iter();
+            let pairs = serde_json::from_str::<Object>(text)?.0.into_iter();
             Value::Map(pairs.map(|(key, raw)| Ok((Value::Text(key.into()), value(raw)?))).collect::<Result<_, _>>()?)
         }
         _ => Value::Other(text.to_owned()),
