@@ -2,7 +2,7 @@
 
 use crate::registry::{Entry, built_in};
 use splitbrain_base::report::scenario::text;
-use splitbrain_programs::{NativeOnly, Translation, translate};
+use splitbrain_programs::{Translation, native_entries, translate};
 use std::ffi::OsString;
 use std::process::ExitCode;
 
@@ -25,8 +25,7 @@ pub fn main_with(own: &[Entry], args: Vec<OsString>) -> ExitCode {
         return splitbrain_servers::drive(&args[2..]);
     }
 
-    let programs = splitbrain_programs::entries::<NativeOnly>().into();
-    let mut entries = [built_in(), programs, splitbrain_servers::entries()].concat();
+    let mut entries = [built_in(), native_entries(), splitbrain_servers::entries()].concat();
     entries.retain(|entry| own.iter().all(|mine| mine.name != entry.name));
     entries.extend(own.iter().cloned());
 

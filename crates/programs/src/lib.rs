@@ -38,3 +38,10 @@ pub use program::{Module, NativeOnly, Runtime};
 #[doc(hidden)]
 pub use splitbrain_kernel::files;
 pub use translate::{Translation, translate};
+
+/// Returns the protocols for native programs. They are compiled here, because the root crate is built again after every
+/// edit to a protocol.
+#[inline(never)]
+pub fn native_entries() -> Vec<splitbrain_registry::Entry> {
+    entries::<NativeOnly>().into()
+}
