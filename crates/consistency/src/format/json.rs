@@ -91,8 +91,10 @@ fn value(raw: &RawValue) -> serde_json::Result<Value> {
     // This also limits the depth.
     let rounded: serde_json::Value = serde_json::from_str(text)?;
     let is_exact = text.as_bytes().split(|byte| !byte.is_ascii_digit()).all(|digits| digits.len() < 19);
+    // Each key has a colon. A further one belongs to a duplicate key or to a string.
+    let is_whole = text.bytes().filter(|byte| *byte == b':').count() == count_keys(&rounded);
     Ok(match &rounded {
-        _ if is_exact || rounded.is_i64() || rounded.is_string() => with_integers(Value::from(&rounded)),
+        _ if (is_exact && is_whole) || rounded.is_i64() || rounded.is_string() => with_integers(Value::from(&rounded)),
         serde_json::Value::Array(_) => {
             Value::List(serde_json::from_str::<Vec<&RawValue>>(text)?.into_iter().map(value).collect::<Result<_, _>>()?)
         }
@@ -102,6 +104,14 @@ fn value(raw: &RawValue) -> serde_json::Result<Value> {
         }
         _ => Value::Other(text.to_owned()),
     })
+}
+
+fn count_keys(value: &serde_json::Value) -> usize {
+    match value {
+        serde_json::Value::Array(elements) => elements.iter().map(count_keys).sum(),
+        serde_json::Value::Object(map) => map.len() + map.values().map(count_keys).sum::<usize>(),
+        _ => 0,
+    }
 }
 
 /// Turns `3.0` into `3`. Tools for tables write a column with gaps in that way.
