@@ -56,15 +56,8 @@ impl Views {
 
     /// Returns the members in a view.
     pub fn members(&self, view: &View) -> Vec<NodeId> {
-        let mut changes = view.0.iter().peekable();
-        let mut members = Vec::with_capacity(self.initially.len());
-        for (node, initially) in NodeId::all(self.initially.len() as u32).zip(&self.initially) {
-            let change = changes.next_if(|(about, _)| **about == node);
-            if change.map_or(*initially, |(_, standing)| standing.status == Status::In) {
-                members.push(node);
-            }
-        }
-        members
+        let all = NodeId::all(self.initially.len() as u32);
+        all.filter(|node| view.has(*node, self.initially[node.index()])).collect()
     }
 
     /// Returns whether a view has any members.
