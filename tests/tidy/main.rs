@@ -87,7 +87,7 @@ fn the_engine_knows_no_protocol() {
 /// Cargo keeps all families but `echo` away from the code that serves all families. That one is in `core`.
 #[test]
 fn shared_code_does_not_use_the_echo_family() {
-    for (file, text) in source_of(&["core", "engine", "scenario", "search", "registry", "experiment"]) {
+    for (file, text) in source_of(&["core", "engine", "scenario", "explore", "search", "registry", "experiment"]) {
         for (number, line) in code(&text) {
             assert!(!line.contains("spec::echo"), "{file}:{number}: names a family: {line}");
         }

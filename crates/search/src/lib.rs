@@ -1,10 +1,8 @@
-//! Searches over many runs. This is the lowest layer that uses threads. It contains the sweep over seeds and
-//! the search of every interleaving.
+//! Searches over many runs, on several threads: sweeps and hunts over seeds, and the search of every interleaving.
 
 pub mod cause;
 pub mod crash_points;
 pub mod exercised;
-pub mod explore;
 pub mod first;
 pub mod hunt;
 pub mod measured;
@@ -13,3 +11,6 @@ mod repeat;
 pub mod shrink;
 pub mod swarm;
 pub mod sweep;
+
+#[doc(inline)]
+pub use splitbrain_explore as explore;

@@ -147,7 +147,7 @@ impl fmt::Display for Panic {
 }
 
 /// The crates that run protocols and report on them.
-const MACHINERY: [&str; 7] = ["cli", "engine", "experiment", "registry", "report", "scenario", "search"];
+const MACHINERY: [&str; 8] = ["cli", "engine", "experiment", "explore", "registry", "report", "scenario", "search"];
 
 fn origin(file: &str) -> Origin {
     origin_seen_from(&file!().replace('\\', "/"), &file.replace('\\', "/"))
@@ -231,6 +231,7 @@ mod tests {
             for (file, owner) in [
                 (path("engine", "run/queue.rs"), Origin::Machinery),
                 (path("search", "sweep.rs"), Origin::Machinery),
+                (path("explore", "breadth.rs"), Origin::Machinery),
                 (path("core", "node/context.rs"), Origin::Protocol),
                 (path("parts", "log.rs"), Origin::Protocol),
                 (path(group, "dynamo/node.rs"), Origin::Protocol),

@@ -8,10 +8,10 @@
 //!
 //! The sizes of batches and chunks never depend on the number of threads.
 
-use crate::explore::breadth::Breadth;
-use crate::explore::chunk::{Chunk, Origin, Short};
-use crate::explore::learner::Stop;
-use crate::explore::successors::{Cause, Step, Visitor};
+use crate::breadth::Breadth;
+use crate::chunk::{Chunk, Origin, Short};
+use crate::learner::Stop;
+use crate::successors::{Cause, Step, Visitor};
 
 /// The maximum number of chunks in a batch, and therefore of threads.
 pub(super) const CHUNKS: usize = 32;

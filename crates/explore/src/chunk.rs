@@ -1,13 +1,13 @@
 //! Expands a few consecutive states. This is the unit of work of a thread.
 
-use crate::explore::canonical::Canonical;
-use crate::explore::excess::Kept;
-use crate::explore::memory::Results;
-use crate::explore::report::Report;
-use crate::explore::room;
-use crate::explore::seen::{SHARDS, Shard, shard_of};
-use crate::explore::states::{Queue, Segment, State};
-use crate::explore::successors::{Cause, Step, Tables, Visitor};
+use crate::canonical::Canonical;
+use crate::excess::Kept;
+use crate::memory::Results;
+use crate::report::Report;
+use crate::room;
+use crate::seen::{SHARDS, Shard, shard_of};
+use crate::states::{Queue, Segment, State};
+use crate::successors::{Cause, Step, Tables, Visitor};
 use std::ops::Range;
 
 /// How a state was first reached.

@@ -1,20 +1,20 @@
 //! Looks for a fair cycle of waiting states, and then for a wait that does not end beyond the bound.
 
-use crate::explore::breadth::Breadth;
-use crate::explore::judge::Broken;
-use crate::explore::learner::Stop;
-use crate::explore::liveness::calm::{Calm, Ending, STEPS_MAX};
-use crate::explore::liveness::components::Components;
-use crate::explore::liveness::cycle;
-use crate::explore::liveness::graph::{Graph, Target, Waits, waits_for};
-use crate::explore::options::{EVENTUALLY, Findings};
-use crate::explore::path::schedule;
-use crate::explore::report::Ended;
+use crate::breadth::Breadth;
+use crate::judge::Broken;
+use crate::learner::Stop;
+use crate::liveness::calm::{Calm, Ending, STEPS_MAX};
+use crate::liveness::components::Components;
+use crate::liveness::cycle;
+use crate::liveness::graph::{Graph, Target, Waits, waits_for};
+use crate::options::{EVENTUALLY, Findings};
+use crate::path::schedule;
+use crate::report::Ended;
 
 /// The memory that the check needs for each state, in addition to the state itself.
-pub(in crate::explore) const BYTES_PER_STATE: usize = 128;
+pub(crate) const BYTES_PER_STATE: usize = 128;
 
-pub(in crate::explore) fn check(breadth: &mut Breadth, findings: &mut Findings) -> Result<(), Stop> {
+pub(crate) fn check(breadth: &mut Breadth, findings: &mut Findings) -> Result<(), Stop> {
     let mut graph = Graph::of(breadth)?;
     findings.waiting = graph.waiting.len();
     let components = Components::of(&mut graph, breadth.expanded)?;

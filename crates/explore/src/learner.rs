@@ -1,14 +1,14 @@
 //! Runs handlers and oracles for the steps that are not known yet. Nodes need not be `Send`, so only the calling
 //! thread does this.
 
-use crate::explore::chunk::Origin;
-use crate::explore::judge::{Broken, Judge};
-use crate::explore::memory::{Memory, NOTHING, Span};
-use crate::explore::model::{AnySearch, ItemView};
-use crate::explore::plan::Messages;
-use crate::explore::states::{JUDGEMENT, LOCALS};
-use crate::explore::successors::{Cause, Tables};
-use crate::explore::symmetry::{Asymmetry, Symmetry};
+use crate::chunk::Origin;
+use crate::judge::{Broken, Judge};
+use crate::memory::{Memory, NOTHING, Span};
+use crate::model::{AnySearch, ItemView};
+use crate::plan::Messages;
+use crate::states::{JUDGEMENT, LOCALS};
+use crate::successors::{Cause, Tables};
+use crate::symmetry::{Asymmetry, Symmetry};
 use splitbrain_core::node::NodeId;
 use splitbrain_engine::run::interrupt;
 

@@ -1,16 +1,16 @@
 //! A protocol as the search sees it: values that it can only number, and functions from values to values.
 
-use crate::explore::intern::{AnyValue, Interner};
-use crate::explore::judge::{Broken, Tally};
-use crate::explore::options::Options;
-use crate::explore::plan::Messages;
+use crate::intern::{AnyValue, Interner};
+use crate::judge::{Broken, Tally};
+use crate::options::Options;
+use crate::plan::Messages;
 use splitbrain_core::node::{Choices, NodeId, RequestId};
 use splitbrain_core::spec::outline::Outline;
 use splitbrain_core::spec::pattern::Pattern;
 use splitbrain_engine::cluster::panics::Panic;
 use std::fmt::{Debug, Display};
 
-/// A [`Search`](crate::explore::Search) of any protocol.
+/// A [`Search`](crate::Search) of any protocol.
 pub(super) struct AnySearch<'a> {
     pub model: &'a dyn Model,
     pub family: &'static Outline,

@@ -1,20 +1,20 @@
 //! The breadth-first search. It visits states in the order of their depth, so the first violation has a shortest path.
 
-use crate::explore::batch::{CHUNKS, STATES_PER_CHUNK};
-use crate::explore::canonical::Canonical;
-use crate::explore::chunk::{Chunk, Origin};
-use crate::explore::judge::{Broken, NO_PANIC};
-use crate::explore::learner::{Learner, Stop};
-use crate::explore::liveness;
-use crate::explore::model::AnySearch;
-use crate::explore::options::Findings;
-use crate::explore::path::schedule;
-use crate::explore::report::{Ended, Report, Violation};
-use crate::explore::room;
-use crate::explore::seen::{Shard, shard_of};
-use crate::explore::states::{Queue, Segment, State};
-use crate::explore::symmetry::Symmetry;
-use crate::explore::threads::Threads;
+use crate::batch::{CHUNKS, STATES_PER_CHUNK};
+use crate::canonical::Canonical;
+use crate::chunk::{Chunk, Origin};
+use crate::judge::{Broken, NO_PANIC};
+use crate::learner::{Learner, Stop};
+use crate::liveness;
+use crate::model::AnySearch;
+use crate::options::Findings;
+use crate::path::schedule;
+use crate::report::{Ended, Report, Violation};
+use crate::room;
+use crate::seen::{Shard, shard_of};
+use crate::states::{Queue, Segment, State};
+use crate::symmetry::Symmetry;
+use crate::threads::Threads;
 use splitbrain_engine::cluster::panics::{Panic, catch_panic};
 
 /// Runs a search to its end.

@@ -1,7 +1,7 @@
 //! Assigns small numbers to values. Equal values get the same number, and each number has a fingerprint of its value.
 
-use crate::explore::room::{self, Measurer};
-use crate::explore::table::Table;
+use crate::room::{self, Measurer};
+use crate::table::Table;
 use splitbrain_core::node::{Digest, mix};
 use splitbrain_engine::cluster::panics::accuse;
 use std::any::Any;

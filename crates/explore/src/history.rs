@@ -3,7 +3,7 @@
 //! An operation begins when its request first arrives, and ends with the first successful reply. A real client's
 //! operation lasts at least that long, and longer operations only allow more orders. Schedules follow the same rule.
 
-use crate::explore::judge::{Broken, Tally};
+use crate::judge::{Broken, Tally};
 use splitbrain_core::node::{Nanos, RequestId};
 use splitbrain_core::spec::family::FamilySpec;
 use splitbrain_core::spec::history::{Event, Stage};

@@ -1,7 +1,7 @@
 //! Enumerates the ways to lose messages until their number is within the limit.
 
-use crate::explore::states::LOCALS;
-use crate::explore::successors::Tables;
+use crate::states::LOCALS;
+use crate::successors::Tables;
 
 /// One choice of the messages that stay in flight.
 #[derive(Default)]

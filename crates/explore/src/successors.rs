@@ -1,10 +1,10 @@
 //! Computes the successors of a state from the remembered results of handlers and oracles. This needs only numbers, so
 //! any thread can do it.
 
-use crate::explore::memory::{NOTHING, Reach, Results, Span, Transition};
-use crate::explore::pairs::Pairs;
-use crate::explore::states::{CRASHES_LEFT, JUDGEMENT, LOCALS, LOSSES_LEFT, State};
-use crate::explore::symmetry::Symmetry;
+use crate::memory::{NOTHING, Reach, Results, Span, Transition};
+use crate::pairs::Pairs;
+use crate::states::{CRASHES_LEFT, JUDGEMENT, LOCALS, LOSSES_LEFT, State};
+use crate::symmetry::Symmetry;
 
 /// What each remaining crash, and each remaining loss, adds to a fingerprint. Any two large odd numbers will do.
 pub(super) const PER_CRASH: u128 = 0x9E37_79B9_7F4A_7C15_F39C_C060_5CED_C835;

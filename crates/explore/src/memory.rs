@@ -1,13 +1,13 @@
 //! Remembers the results of steps, so that each event is executed only once for each local state.
 
-use crate::explore::intern::{AnyValue, Interner, Part};
-use crate::explore::model::{AnySearch, Event, ItemView, Status, Successor};
-use crate::explore::pairs::Pairs;
-use crate::explore::plan::Messages;
-use crate::explore::report::Report;
-use crate::explore::room;
-use crate::explore::states::{CRASHES_LEFT, LOSSES_LEFT};
-use crate::explore::successors::{Cause, PER_CRASH, PER_LOSS};
+use crate::intern::{AnyValue, Interner, Part};
+use crate::model::{AnySearch, Event, ItemView, Status, Successor};
+use crate::pairs::Pairs;
+use crate::plan::Messages;
+use crate::report::Report;
+use crate::room;
+use crate::states::{CRASHES_LEFT, LOSSES_LEFT};
+use crate::successors::{Cause, PER_CRASH, PER_LOSS};
 use splitbrain_core::node::{Choices, NodeId};
 use splitbrain_engine::cluster::panics::catch_panic;
 use std::collections::VecDeque;

@@ -1,14 +1,14 @@
 //! Connects the search to the types of one protocol.
 
-use crate::explore::breadth::explore_any;
-use crate::explore::history::Calls;
-use crate::explore::intern::{AnyValue, Interner};
-use crate::explore::judge::{Broken, Emitted, Tally};
-use crate::explore::model::{AnySearch, Event, ItemView, Model, Status, Successor};
-use crate::explore::options::{Findings, Options};
-use crate::explore::plan::{Explorable, Search};
-use crate::explore::report::Report;
-use crate::explore::step::{self, Item, Local, Observation, Stepped};
+use crate::breadth::explore_any;
+use crate::history::Calls;
+use crate::intern::{AnyValue, Interner};
+use crate::judge::{Broken, Emitted, Tally};
+use crate::model::{AnySearch, Event, ItemView, Model, Status, Successor};
+use crate::options::{Findings, Options};
+use crate::plan::{Explorable, Search};
+use crate::report::Report;
+use crate::step::{self, Item, Local, Observation, Stepped};
 use splitbrain_core::node::{Choices, Digest, NodeId, Op, Outcome, Reply};
 use splitbrain_core::spec::family::{FamilySpec, kind};
 use splitbrain_core::spec::oracle::{Observed, Oracle};

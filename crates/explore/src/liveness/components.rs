@@ -1,7 +1,7 @@
 //! Finds the strongly connected components of the graph (Tarjan 1972), without recursion.
 
-use crate::explore::learner::Stop;
-use crate::explore::liveness::graph::{Graph, Target};
+use crate::learner::Stop;
+use crate::liveness::graph::{Graph, Target};
 
 /// The waiting states, sorted by component. Steps lead only to the same component or to an earlier one.
 #[derive(Default)]

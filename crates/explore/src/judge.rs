@@ -1,9 +1,9 @@
 //! Checks the invariants. Their memory is part of a state: if two states differ only in this memory, the same step may
 //! be correct in one and a violation in the other.
 
-use crate::explore::intern::{AnyValue, Interner, Part};
-use crate::explore::model::AnySearch;
-use crate::explore::pairs::Pairs;
+use crate::intern::{AnyValue, Interner, Part};
+use crate::model::AnySearch;
+use crate::pairs::Pairs;
 use splitbrain_core::node::{NodeId, RequestId};
 use splitbrain_core::spec::history_check::{Checked, Failure};
 use splitbrain_core::spec::oracle::CheckResults;

@@ -1,8 +1,8 @@
 //! Converts a path to a schedule, which makes a run take the same steps.
 
-use crate::explore::memory::Memory;
-use crate::explore::model::{AnySearch, Event, ItemView};
-use crate::explore::plan::Messages;
+use crate::memory::Memory;
+use crate::model::{AnySearch, Event, ItemView};
+use crate::plan::Messages;
 use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::NodeId;
 use splitbrain_engine::faults::crash_point::CrashPoint;

@@ -5,12 +5,12 @@
 //! images, the nodes are not interchangeable. Otherwise every execution has a mirror image with the same verdict.
 //! That holds even if a mirror image is guessed wrongly: the worst result is a search without symmetry.
 
-use crate::explore::learner::{Learner, Stop};
-use crate::explore::memory::{Memory, NOTHING, Span, Transition};
-use crate::explore::model::{Event, ItemView};
-use crate::explore::states::{JUDGEMENT, LOCALS};
-use crate::explore::successors::Cause;
-use crate::explore::symmetry::Swap;
+use crate::learner::{Learner, Stop};
+use crate::memory::{Memory, NOTHING, Span, Transition};
+use crate::model::{Event, ItemView};
+use crate::states::{JUDGEMENT, LOCALS};
+use crate::successors::Cause;
+use crate::symmetry::Swap;
 use splitbrain_core::node::NodeId;
 
 impl Learner<'_> {

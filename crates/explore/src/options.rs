@@ -1,6 +1,6 @@
 //! The optional kinds of search, and what they find.
 
-use crate::explore::report::Report;
+use crate::report::Report;
 use splitbrain_core::node::NodeId;
 
 /// The name of the violation that [`Options::eventually`] reports.

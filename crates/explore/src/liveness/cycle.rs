@@ -1,6 +1,6 @@
 //! Finds a weakly fair cycle in a component: one that takes each action, or passes a state in which it is impossible.
 
-use crate::explore::liveness::graph::{Edge, Graph, Target};
+use crate::liveness::graph::{Edge, Graph, Target};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 /// The actions that a cycle still owes.

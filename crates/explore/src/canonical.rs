@@ -4,9 +4,9 @@
 //! nodes with equal signatures, the lowest fingerprint counts. The result is always the fingerprint of an equivalent
 //! state, so different states are never confused.
 
-use crate::explore::states::{JUDGEMENT, LOCALS};
-use crate::explore::successors::Tables;
-use crate::explore::symmetry::Swap;
+use crate::states::{JUDGEMENT, LOCALS};
+use crate::successors::Tables;
+use crate::symmetry::Swap;
 use splitbrain_core::node::mix;
 
 /// The maximum number of orders to compare. With more, some equivalent states count separately.

@@ -3,14 +3,14 @@
 //! Timers and deliveries are fair: if they stay possible, they happen. Crashes, losses and requests need never happen,
 //! and each uses something up, so no cycle contains one. The graph leaves them out.
 
-use crate::explore::breadth::Breadth;
-use crate::explore::learner::{Learner, Stop};
-use crate::explore::memory::Transition;
-use crate::explore::model::Event;
-use crate::explore::seen::nonzero;
-use crate::explore::states::{JUDGEMENT, LOCALS};
-use crate::explore::successors::{Cause, Step, Visitor};
-use crate::explore::table::Table;
+use crate::breadth::Breadth;
+use crate::learner::{Learner, Stop};
+use crate::memory::Transition;
+use crate::model::Event;
+use crate::seen::nonzero;
+use crate::states::{JUDGEMENT, LOCALS};
+use crate::successors::{Cause, Step, Visitor};
+use crate::table::Table;
 use splitbrain_core::node::Digest;
 
 /// Where a fair step leads.

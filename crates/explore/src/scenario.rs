@@ -1,6 +1,6 @@
 //! Searches the cluster of a scenario. Uses its configuration and expectations, but not its faults and times.
 
-use crate::explore::{Ended, Explorable, Findings, Messages, Options, Report, Search, explore_with};
+use crate::{Ended, Explorable, Findings, Messages, Options, Report, Search, explore_with};
 use splitbrain_core::node::{BugCount, ClientId, NodeId, Op, Protocol, Purpose, RequestId, StateConstraint, Stream};
 use splitbrain_core::spec::family::{FamilySpec, Generator};
 use splitbrain_core::spec::pattern::Pattern;

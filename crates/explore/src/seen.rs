@@ -1,8 +1,8 @@
 //! The visited states, divided into shards by their fingerprints, so that threads need no locks.
 
-use crate::explore::chunk::Chunk;
-use crate::explore::room;
-use crate::explore::table::Table;
+use crate::chunk::Chunk;
+use crate::room;
+use crate::table::Table;
 
 /// The number does not depend on the threads, so neither does the computed size of the memory.
 pub(super) const SHARDS: usize = 32;

@@ -1,10 +1,10 @@
 //! Executes one step of one node: runs the handler, then carries out its effects in order.
 
-use crate::explore::intern::{AnyValue, Interner};
-use crate::explore::judge::Broken;
-use crate::explore::model::Event;
-use crate::explore::plan::{Explorable, Search};
-use crate::explore::typed::Typed;
+use crate::intern::{AnyValue, Interner};
+use crate::judge::Broken;
+use crate::model::Event;
+use crate::plan::{Explorable, Search};
+use crate::typed::Typed;
 use splitbrain_core::node::{
     Choices, Context, Effect, Fact, Nanos, NodeId, Op, Outcome, Reply, RequestId, Requires, Stable, StepEnv,
 };

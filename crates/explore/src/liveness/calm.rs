@@ -2,12 +2,12 @@
 //!
 //! Messages arrive until they change nothing more. Then a timer fires, selected by a fixed random stream.
 
-use crate::explore::judge::Broken;
-use crate::explore::learner::{Learner, Stop};
-use crate::explore::liveness::graph::{Waits, is_fair};
-use crate::explore::memory::Span;
-use crate::explore::states::{LOCALS, State};
-use crate::explore::successors::{Cause, Step};
+use crate::judge::Broken;
+use crate::learner::{Learner, Stop};
+use crate::liveness::graph::{Waits, is_fair};
+use crate::memory::Span;
+use crate::states::{LOCALS, State};
+use crate::successors::{Cause, Step};
 use splitbrain_core::node::{Purpose, Stream};
 
 /// The maximum number of steps that change the state.

@@ -3,7 +3,7 @@
 //! A state consists of its judgement, the numbers of remaining crashes and losses, the local state of each node, and
 //! the items in flight in ascending order. (A bag may contain an item several times.)
 
-use crate::explore::room;
+use crate::room;
 use std::collections::VecDeque;
 use std::ops::Range;
 

@@ -1,6 +1,6 @@
 //! The groups of interchangeable nodes, and what a swap of two of them turns each part of a state into.
 
-use crate::explore::room;
+use crate::room;
 use splitbrain_core::node::NodeId;
 
 /// The start of n interchangeable nodes can take 2^n checks, so groups are limited.
