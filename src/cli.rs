@@ -2,7 +2,8 @@
 
 use crate::registry::{Entry, built_in};
 use splitbrain_base::report::scenario::text;
-use splitbrain_programs::{Translation, native_entries, translate};
+use splitbrain_programs::native_entries;
+use splitbrain_programs_cli::{Translation, translate};
 use std::ffi::OsString;
 use std::process::ExitCode;
 

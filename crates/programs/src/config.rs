@@ -1,6 +1,5 @@
 //! The `config` of a scenario.
 
-use clap::ValueEnum;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use splitbrain_core::node::{Chance, Nanos};
@@ -8,7 +7,7 @@ use splitbrain_engine::units::Size;
 use std::collections::BTreeMap;
 
 /// A workload of Maelstrom.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema, ValueEnum)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum Workload {
     Echo,
@@ -32,13 +31,12 @@ impl Workload {
 }
 
 /// The neighbours that the broadcast workload suggests to the nodes.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema, ValueEnum)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum Topology {
     Grid,
     Line,
     Total,
-    #[value(alias = "tree")]
     Tree2,
     Tree3,
     Tree4,

@@ -5,7 +5,6 @@
 //!
 //! | module | content |
 //! |---|---|
-//! | `options`, `translate` | the command `maelstrom`, which turns Maelstrom's options into a scenario |
 //! | `node` | connects a process to the simulated network, timers and disk; Maelstrom's services |
 //! | `family` | workloads, facts and checks |
 //! | `program` | loads a program, and starts a process of it |
@@ -20,13 +19,11 @@ mod family;
 #[cfg(target_os = "linux")]
 mod native;
 mod node;
-mod options;
 #[doc(hidden)]
 pub mod process;
 mod program;
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 mod supervised;
-mod translate;
 
 #[cfg(not(target_os = "linux"))]
 use elsewhere::native;
@@ -37,7 +34,11 @@ pub use node::{Host, entries};
 pub use program::{Module, NativeOnly, Runtime};
 #[doc(hidden)]
 pub use splitbrain_kernel::files;
-pub use translate::{Translation, translate};
+#[doc(hidden)]
+pub use {
+    node::{NEEDS_LOG, NEEDS_SERVICES},
+    program::is_module,
+};
 
 /// Returns the protocols for native programs. They are compiled here, because the root crate is built again after every
 /// edit to a protocol.

@@ -11,7 +11,9 @@ use serde_json::{Map, Value, json};
 use splitbrain_core::node::{Context, Digest, LONGEST, Nanos, NodeId, Outcome, RequestId};
 use splitbrain_families::replicated_log::LogFact;
 
+/// Why a run without services is undecided. The command `maelstrom` then adds them.
 pub const NEEDS_SERVICES: &str = "uses a service: set `config.services` to true, and add a node for the services";
+/// Why a run without the checks of a log is undecided. The command `maelstrom` then adds them.
 pub const NEEDS_LOG: &str = "reports a fact: set `protocol` to `maelstrom-log`";
 
 /// The service that gives native programs the simulated time, timers and random numbers.

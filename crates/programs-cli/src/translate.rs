@@ -1,14 +1,13 @@
 //! Translates Maelstrom's options into a scenario, and into the command that runs it.
 
-use crate::config::Workload;
-use crate::node::{NEEDS_LOG, NEEDS_SERVICES};
 use crate::options::{Distribution, Nemesis, Options};
-use crate::program::is_module;
 use clap::error::ErrorKind;
 use clap::{CommandFactory, Parser};
 use serde_json::{Value, json};
 use splitbrain_core::node::{Digest, Nanos};
 use splitbrain_engine::observe::summary::Ending;
+use splitbrain_programs::config::Workload;
+use splitbrain_programs::{NEEDS_LOG, NEEDS_SERVICES, is_module};
 use splitbrain_registry::{Entry, find};
 use splitbrain_scenario::{Runnable, Scenario, apply_override};
 use std::ffi::OsString;

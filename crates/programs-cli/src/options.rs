@@ -1,8 +1,12 @@
 //! The options of `maelstrom` and `new --maelstrom`.
 
-use crate::config::{Topology, Workload};
+use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 use clap::{Args, Parser, ValueEnum, value_parser};
+use schemars::{JsonSchema, schema_for};
+use serde::de::DeserializeOwned;
+use serde_json::from_value;
 use splitbrain_core::node::{Chance, Nanos};
+use splitbrain_programs::config::{Topology, Workload};
 use std::path::PathBuf;
 
 /// Run a Maelstrom program under a seed. `new --maelstrom` takes the same options and writes a scenario instead
@@ -17,7 +21,7 @@ pub struct Options {
     #[arg(long, value_name = "FILE")]
     pub bin: String,
     /// Requests of the clients, and their checks
-    #[arg(long, short, default_value = "lin-kv")]
+    #[arg(long, short, default_value = "lin-kv", value_parser = variant::<Workload>(&[]))]
     pub workload: Workload,
     /// Number of nodes; `test` then calls them n0, n1 and so on [default: 5 or 3, from n1]
     #[arg(long, value_name = "N", value_parser = value_parser!(u32).range(1..200))]
@@ -53,7 +57,7 @@ pub struct Options {
     #[arg(long, value_name = "SHARE", value_parser = availability)]
     pub availability: Option<Chance>,
     /// Neighbours that the broadcast workload suggests [default: grid]
-    #[arg(long)]
+    #[arg(long, value_parser = variant::<Topology>(&[("tree", "tree2")]))]
     pub topology: Option<Topology>,
     /// Models that transactions must satisfy, separated by commas [default: strict-serializable]
     #[arg(long, value_name = "MODELS", value_delimiter = ',')]
@@ -147,6 +151,22 @@ pub enum Nemesis {
     Partition,
     Kill,
     Pause,
+}
+
+/// Parses a variant of an enum by its name in scenarios, or by an alias for that name.
+fn variant<T>(aliases: &'static [(&str, &str)]) -> impl TypedValueParser<Value = T>
+where
+    T: Clone + Send + Sync + JsonSchema + DeserializeOwned + 'static,
+{
+    let names: Vec<String> = from_value(schema_for!(T).to_value()["enum"].take()).expect("the variants are only names");
+    // Clap needs static names.
+    let listed = names.into_iter().map(|name| PossibleValue::new(&*name.leak()));
+    let hidden = aliases.iter().map(|(alias, _)| PossibleValue::new(alias).hide(true));
+
+    PossibleValuesParser::new(listed.chain(hidden)).try_map(|word| {
+        let name = aliases.iter().find(|(alias, _)| *alias == word).map_or(word.as_str(), |(_, name)| name);
+        from_value(name.into())
+    })
 }
 
 /// Parses a number of clients, and whether it is per node.

@@ -1,0 +1,8 @@
+//! The command `maelstrom`, which turns Maelstrom's options into a scenario.
+//!
+//! It is apart from `splitbrain-programs`, whose nodes would otherwise share unoptimised generic code with clap.
+
+mod options;
+mod translate;
+
+pub use translate::{Translation, translate};
