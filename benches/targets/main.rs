@@ -165,10 +165,13 @@ fn raft() {
 fn check() {
     for (name, workload) in [("register", Workload::Register), ("list-append", Workload::ListAppend)] {
         histories::write(&temporary("history.edn"), workload, 1_000_000, true);
-        let [old, new] = both("check history.edn", &[1]);
+        let pairs = [(); 3].map(|()| both("check history.edn", &[1]));
+        let speed = peer::median(pairs.iter().map(|[old, new]| old.seconds / new.seconds).collect());
+        let memory = peer::median(pairs.iter().map(|[old, new]| new.peak_bytes / old.peak_bytes).collect());
+
         let work = format!("`check`, a million operations, {name}");
-        row(&work, RELEASE, (old.seconds / new.seconds, "times as fast"), Target::AtLeast(4.0));
-        row(&work, RELEASE, (new.peak_bytes / old.peak_bytes, "of the memory"), Target::AtMost(0.5));
+        row(&work, RELEASE, (speed, "times as fast"), Target::AtLeast(4.0));
+        row(&work, RELEASE, (memory, "of the memory"), Target::AtMost(0.5));
     }
     std::fs::remove_file(temporary("history.edn")).expect("the history is there");
 }
