@@ -12,8 +12,7 @@ use crate::format::fields::quoted;
 use crate::format::json::invalid;
 use crate::history::{BadLine, Event, Kind, Value};
 use serde::Deserialize;
-use splitbrain_core::compact::{CompactSort, Lookup};
-use std::collections::BTreeSet;
+use splitbrain_core::compact::{CompactSort, Lookup, LookupSet};
 
 fn step(writes: bool, key: Value, value: Value) -> Value {
     Value::List(vec![Value::Word(if writes { "w" } else { "r" }.to_owned()), key, value])
@@ -92,7 +91,7 @@ pub(super) fn awdit(text: &str) -> Result<Vec<Event>, BadLine> {
 
 /// In dbcop, version 0 of a key is its initial value, unless somebody writes that version.
 fn with_initial_zeros(mut events: Vec<Event>) -> Vec<Event> {
-    let mut written = BTreeSet::new();
+    let mut written = LookupSet::new();
     for step in events.iter().filter_map(|event| event.value.list()).flatten() {
         if let Some([f, key, Value::Int(0)]) = step.list() {
             written.extend((f.word() == Some("w")).then(|| key.clone()));

@@ -113,15 +113,16 @@ impl Past {
         let fails = |placed: &&Placed| matches!(placed.action, Action::Cell(cell::Action::Cas(_, _, Some(false))));
         // A compare-and-set can fail because of any other value.
         let failures = window.iter().filter(fails).count();
-        let mut wanted: BTreeMap<&[u64], usize> = BTreeMap::new();
+        let mut wanted: Lookup<&[u64], usize> = Lookup::new();
         for value in window.iter().filter_map(|placed| values(placed)?.0) {
             *wanted.entry(value).or_insert(failures) += 1;
         }
 
         let others = self.unknown.iter().filter(|(value, _)| !wanted.contains_key(value.as_slice()));
-        let mut writes: BTreeSet<usize> = others.flat_map(|(_, writes)| writes).take(failures).copied().collect();
+        let mut writes = BTreeSet::new();
+        writes.extend(others.flat_map(|(_, writes)| writes).take(failures));
         writes.extend(self.current.iter().map(|(write, _)| write));
-        for (value, count) in wanted {
+        for (&value, &count) in wanted.sorted() {
             writes.extend(self.unknown.get(value).into_iter().flatten().take(count));
             writes.extend(self.last.get(&Digest::fingerprint(value)));
         }

@@ -3,7 +3,7 @@
 use super::history::{Deed, Ending, History, Shape};
 use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::SortedMap;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 /// Marks a missing transaction or write.
 pub(super) const NONE: u32 = u32::MAX;
@@ -205,9 +205,10 @@ impl<'a> Index<'a> {
                 continue;
             }
             let foreign = |read: &Read| read.seen.last().is_none_or(|value| self.write_of(key, *value).is_none());
-            let values: BTreeSet<&[u32]> =
-                self.reads_of(key).iter().filter(|read| foreign(read)).map(|read| read.seen).collect();
-            if let (1, Some([value])) = (values.len(), values.first()) {
+            let mut values = self.reads_of(key).iter().filter(|read| foreign(read)).map(|read| read.seen);
+            if let Some(first @ [value]) = values.next()
+                && values.all(|other| other == first)
+            {
                 self.initial.insert(key, *value);
             }
         }

@@ -12,7 +12,7 @@ use super::graph::{Graph, WW, Walk};
 use super::index::{Index, NONE, Source};
 use super::inside;
 use super::orders::{Assume, Doubt, Fan, Order};
-use splitbrain_core::compact::{CompactSort, Lookup};
+use splitbrain_core::compact::{CompactSort, Lookup, LookupSet};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The initial version. Other versions are identified by the transaction that wrote them.
@@ -64,7 +64,7 @@ pub(super) fn order(index: &Index, key: u32, assume: Assume, findings: &mut Chec
             add_assumed(index, key, name, &edges(index, &touches(index, &order.tail, &read)), &mut later, findings);
         }
     }
-    let mut readers: BTreeMap<u32, Vec<u32>> = BTreeMap::new();
+    let mut readers: Lookup<u32, Vec<u32>> = Lookup::new();
     read.iter().for_each(|(reader, version)| readers.entry(*version).or_default().push(*reader));
     for (version, after) in later {
         let writers: Vec<u32> = after.iter().copied().collect();
@@ -92,8 +92,11 @@ fn written_after_read(writers: &[u32], read: &BTreeMap<u32, u32>) -> Later {
 }
 
 fn touches(index: &Index, writers: &[u32], read: &BTreeMap<u32, u32>) -> Vec<Touch> {
-    let wrote: BTreeSet<u32> = writers.iter().copied().collect();
-    let who: BTreeSet<u32> = wrote.iter().chain(read.keys()).copied().collect();
+    let wrote: LookupSet<u32> = writers.iter().copied().collect();
+    let mut who: Vec<u32> = writers.iter().chain(read.keys()).copied().collect();
+    who.sort_unstable();
+    who.dedup();
+
     let ended = |id: &u32| index.history.transactions[*id as usize].span.end.is_some();
     let touch = |transaction: u32| {
         let own = wrote.contains(&transaction).then_some(transaction);

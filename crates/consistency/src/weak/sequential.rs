@@ -25,8 +25,7 @@ use super::order::Order;
 use super::registers::{Registers, Source};
 use super::saturate::{Conflict, Rules, saturate};
 use super::story::Story;
-use splitbrain_core::compact::CompactSort;
-use std::collections::BTreeSet;
+use splitbrain_core::compact::{CompactSort, LookupSet};
 
 /// Checks sequential consistency.
 pub(super) fn sequential(history: &Registers, budget: &Budget, work: &mut u64) -> Verdict {
@@ -70,7 +69,7 @@ struct Search<'a> {
     left_initial: Vec<u32>,
     /// The ordered operations, each with the previous content of its key.
     trail: Vec<(usize, Held)>,
-    visited: BTreeSet<Box<[u32]>>,
+    visited: LookupSet<Box<[u32]>>,
     /// The greatest number of operations that were ordered, and their frontier.
     furthest: (usize, Vec<u32>),
 }
@@ -93,7 +92,7 @@ impl<'a> Search<'a> {
             left: history.readers.iter().map(|readers| readers.len() as u32).collect(),
             left_initial: history.initial_readers.iter().map(|readers| readers.len() as u32).collect(),
             trail: Vec::new(),
-            visited: BTreeSet::new(),
+            visited: LookupSet::new(),
             furthest: (0, vec![0; history.sessions.len()]),
         }
     }

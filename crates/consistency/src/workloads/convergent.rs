@@ -5,14 +5,14 @@
 use super::report::{Operations, Report, expected, moments};
 use super::workload::FINAL_READ;
 use crate::history::{BadLine, End, History, Value};
+use splitbrain_core::compact::LookupSet;
 use splitbrain_core::node::{SortedMap, SortedSet};
-use std::collections::BTreeSet;
 
 pub(super) const OPERATIONS: &[&str] =
     &["get", "read", "put", "write", "delete", "add", "remove", "inc", "test-and-set", FINAL_READ];
 
 pub(super) fn check(all: &Operations, history: &History, report: &mut Report) -> Result<(), BadLine> {
-    let (mut written, mut sum) = (BTreeSet::new(), 0i64);
+    let (mut written, mut sum) = (LookupSet::new(), 0i64);
     for (place, is_return) in moments(all) {
         let (index, operation) = all[place];
         match (operation.f.as_str(), &operation.end, is_return) {

@@ -7,8 +7,7 @@
 use super::report::{Operations, Report, expected, moments};
 use super::workload::{FINAL_READ, Options, is_read};
 use crate::history::{BadLine, Operation, Value};
-use splitbrain_core::compact::CompactSort;
-use std::collections::BTreeMap;
+use splitbrain_core::compact::{CompactSort, Lookup};
 
 /// The sums of the negative and of the positive additions.
 #[derive(Clone, Copy, Default)]
@@ -60,7 +59,7 @@ pub(super) fn check(all: &Operations, is_eventual: bool, options: Options, repor
 fn has_converged(all: &Operations, options: Options) -> Result<bool, BadLine> {
     let (reads, mut adds): (Vec<_>, Vec<_>) = all.iter().copied().partition(|(_, one)| is_read(one));
     let quiet_from = adds.iter().map(|(_, add)| add.ret.unwrap_or(add.call)).max();
-    let mut last = BTreeMap::new();
+    let mut last = Lookup::new();
     for (index, read) in reads.into_iter().filter(|(_, read)| Some(read.call) > quiet_from && read.result().is_some()) {
         last.insert(read.process, (index, Operation { f: FINAL_READ.to_owned(), ..read.clone() }));
     }
@@ -69,7 +68,7 @@ fn has_converged(all: &Operations, options: Options) -> Result<bool, BadLine> {
     }
 
     let mut report = Report::default();
-    adds.extend(last.values().map(|(index, read)| (*index, read)));
+    adds.extend(last.sorted().into_iter().map(|(_, (index, read))| (*index, read)));
     check(&adds, true, options, &mut report)?;
     Ok(report.findings.is_empty() && report.undecided.is_none())
 }

@@ -9,9 +9,9 @@
 
 use super::report::{Operations, Report, expected};
 use crate::history::{BadLine, Operation, Value};
-use splitbrain_core::compact::Lookup;
+use splitbrain_core::compact::{Lookup, LookupSet};
 use splitbrain_core::node::SortedMap;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 pub(super) const OPERATIONS: &[&str] =
     &["send", "poll", "txn", "assign", "subscribe", "crash", "commit", "committed", "debug-topic-partitions"];
@@ -61,7 +61,7 @@ fn record(pair: &Value) -> Option<(i64, &Value)> {
 /// What all operations together have seen of one log. Each entry has the index of the operation that shows it.
 #[derive(Default)]
 struct Log<'h> {
-    sent: BTreeMap<&'h Value, Vec<(usize, &'h Operation)>>,
+    sent: Lookup<&'h Value, Vec<(usize, &'h Operation)>>,
     values: BTreeMap<i64, (&'h Value, usize)>,
     offsets: Lookup<&'h Value, (i64, usize)>,
     polled: BTreeMap<i64, usize>,
@@ -98,7 +98,7 @@ impl<'h> Log<'h> {
 
 pub(super) fn check(all: &Operations, report: &mut Report) -> Result<(), BadLine> {
     let mut parsed = Vec::with_capacity(all.len());
-    let mut logs: BTreeMap<String, Log> = BTreeMap::new();
+    let mut logs: Lookup<String, Log> = Lookup::new();
     for &(index, operation) in all {
         let form = "steps such as [[:send k [offset v]]] or [[:poll {k [[offset v]]}]]";
         let wrong = || expected(operation, operation.result().unwrap_or(&operation.asked), form);
@@ -120,7 +120,7 @@ pub(super) fn check(all: &Operations, report: &mut Report) -> Result<(), BadLine
             }
         }
     }
-    for (key, log) in &logs {
+    for (key, log) in logs.sorted() {
         report.count("records", log.values.len());
         report.count("never polled", log.values.len() - log.polled.len());
         for (offset, (value, by)) in log.values.iter().filter(|(offset, _)| !log.polled.contains_key(offset)) {
@@ -137,7 +137,7 @@ pub(super) fn check(all: &Operations, report: &mut Report) -> Result<(), BadLine
 }
 
 /// Checks that the offsets of each process increase, and that its polls skip no record.
-fn check_order(all: &Operations, parsed: &[Vec<(String, Step)>], logs: &BTreeMap<String, Log>, report: &mut Report) {
+fn check_order(all: &Operations, parsed: &[Vec<(String, Step)>], logs: &Lookup<String, Log>, report: &mut Report) {
     let mut sent: Lookup<(u64, &str), (i64, usize)> = Lookup::new();
     let mut next: SortedMap<u64, SortedMap<&str, (i64, usize)>> = SortedMap::new();
     // A rebalance of a consumer group can move a subscriber between any two polls.
@@ -187,11 +187,11 @@ fn check_order(all: &Operations, parsed: &[Vec<(String, Step)>], logs: &BTreeMap
 /// offset after a committed one is where a consumer continues.
 fn check_commits(all: &Operations, report: &mut Report) {
     let commits = all.iter().filter(|(_, operation)| operation.f == "commit" && !operation.has_failed());
-    let committed: BTreeSet<_> = commits.filter_map(|(_, commit)| commit.asked.pairs()).flatten().collect();
+    let committed: LookupSet<_> = commits.filter_map(|(_, commit)| commit.asked.pairs()).flatten().collect();
     for (index, list) in all.iter().filter(|(_, operation)| operation.f == "committed") {
         for pair @ (key, offset) in list.result().and_then(Value::pairs).unwrap_or_default() {
             let before = offset.int().filter(|offset| *offset > 0).map(|offset| (key.clone(), Value::Int(offset - 1)));
-            if before.is_some_and(|before| !committed.contains(pair) && !committed.contains(&before)) {
+            if before.is_some_and(|before| !committed.contains(&pair) && !committed.contains(&&before)) {
                 let sentence =
                     || format!("offset {offset} of log {} is listed, but no client committed it", key.name());
                 report.note("unexpected-commit", &[*index], sentence);

@@ -5,7 +5,7 @@
 
 use super::report::{Operations, Report, expected};
 use crate::history::{BadLine, End, Operation, Value};
-use std::collections::BTreeMap;
+use splitbrain_core::compact::Lookup;
 
 /// The operations on equal elements.
 #[derive(Default)]
@@ -28,7 +28,7 @@ fn empties(operation: &Operation) -> bool {
 
 pub(super) fn check(all: &Operations, report: &mut Report) -> Result<(), BadLine> {
     let last = all.iter().rfind(|(_, operation)| empties(operation));
-    let mut elements: BTreeMap<&Value, Element> = BTreeMap::new();
+    let mut elements: Lookup<&Value, Element> = Lookup::new();
     // The number of elements that operations of unknown outcome may have taken.
     let mut unknown = 0_usize;
     for &(index, operation) in all {
@@ -51,8 +51,10 @@ pub(super) fn check(all: &Operations, report: &mut Report) -> Result<(), BadLine
             (_, End::Done(value)) => elements.entry(value).or_default().dequeues.push(index),
         }
     }
-    let missing: usize = elements.values().map(|one| one.due.len().saturating_sub(one.dequeues.len())).sum();
-    for (value, element) in &elements {
+
+    let elements = elements.sorted();
+    let missing: usize = elements.iter().map(|(_, one)| one.due.len().saturating_sub(one.dequeues.len())).sum();
+    for (value, element) in elements {
         report.checked += element.due.len().max(element.dequeues.len()) as u64;
         report.count("enqueued", element.attempts);
         report.count("duplicated", element.dequeues.len().saturating_sub(element.attempts.max(1)));

@@ -3,8 +3,7 @@
 use super::report::Report;
 use super::{bank, convergent, counter, kafka, monotonic, queue, set, unique_ids};
 use crate::history::{BadLine, History, Operation, Value};
-use splitbrain_core::compact::CompactSort;
-use std::collections::BTreeMap;
+use splitbrain_core::compact::{CompactSort, Lookup};
 
 /// The name of a read after the system has had time to converge.
 pub const FINAL_READ: &str = "final-read";
@@ -112,7 +111,7 @@ impl Workload {
     /// # Errors
     /// Returns the first operation that the workload does not have, or whose value has the wrong form.
     pub fn check(self, history: &History, options: Options) -> Result<Report, BadLine> {
-        let mut objects: BTreeMap<Option<&Value>, Vec<(usize, &Operation)>> = BTreeMap::new();
+        let mut objects: Lookup<Option<&Value>, Vec<(usize, &Operation)>> = Lookup::new();
         for (index, operation) in history.operations.iter().enumerate() {
             if !self.operations().contains(&operation.f.as_str()) {
                 let (name, allowed) = (self.word(), self.operations().join(", "));
@@ -122,7 +121,7 @@ impl Workload {
             objects.entry(operation.key.as_ref()).or_default().push((index, operation));
         }
         let mut report = Report::default();
-        for operations in objects.values() {
+        for (_, operations) in objects.sorted() {
             match self {
                 Workload::Bank => bank::check(operations, options, &mut report)?,
                 Workload::Set | Workload::SetFull => {

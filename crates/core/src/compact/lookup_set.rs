@@ -12,6 +12,14 @@ impl<T: Eq + Hash> LookupSet<T> {
         LookupSet(Lookup::new())
     }
 
+    pub fn len(&self) -> usize {
+        self.0.len()
+    }
+
+    pub fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
     pub fn contains(&self, element: &T) -> bool {
         self.0.contains_key(element)
     }
@@ -38,5 +46,11 @@ impl<T: Eq + Hash> Extend<T> for LookupSet<T> {
         for element in elements {
             self.insert(element);
         }
+    }
+}
+
+impl<T: Eq + Hash> FromIterator<T> for LookupSet<T> {
+    fn from_iter<I: IntoIterator<Item = T>>(elements: I) -> Self {
+        LookupSet(elements.into_iter().map(|element| (element, ())).collect())
     }
 }

@@ -6,9 +6,10 @@ use super::node::{Change, Cx};
 use super::server::{Replica, Server};
 use super::{Bug, Config};
 use crate::families::chunked_files::FileFact;
+use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{Nanos, NodeId, SortedMap};
 use splitbrain_parts::quorum::majority;
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 
 /// A mutation that some secondary lacks, with its client and the tick at which it began.
 #[derive(Clone, Copy, Debug)]
@@ -26,7 +27,7 @@ pub struct Primary {
     applied: SortedMap<NodeId, u32>,
     open: VecDeque<Open>,
     /// The completed mutations, for clients that ask again.
-    done: BTreeMap<Piece, Mutation>,
+    done: Lookup<Piece, Mutation>,
     /// Whether the lease was used since the last heartbeat.
     is_used: bool,
 }

@@ -4,9 +4,10 @@ use super::checks::Check;
 use super::oracle::JobOracle;
 use super::rules::Rules;
 use super::{Program, Task};
+use splitbrain_core::compact::{Lookup, LookupSet};
 use splitbrain_core::node::{Nanos, NodeId, SortedMap, SortedSet};
 use splitbrain_core::spec::oracle::CheckResults;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::mem::discriminant;
 
 const STATES: usize = Check::TaskStates as usize;
@@ -52,7 +53,7 @@ pub(super) struct Work {
     /// The input files that some acknowledged write has put on each server.
     somewhere: SortedSet<(NodeId, u32)>,
     /// The true time at which each worker first got each task.
-    started: BTreeMap<(Task, NodeId), Nanos>,
+    started: Lookup<(Task, NodeId), Nanos>,
 }
 
 impl Work {
@@ -186,7 +187,7 @@ impl JobOracle {
         let records = lines.filter(|line| !bad_records.contains(line));
         let keys: Vec<String> = records.flat_map(|line| job.input.keys(job.program, line)).collect();
         let is_combined = combiner == Some(true) && job.program == Program::WordCount;
-        let expected = if is_combined { keys.iter().collect::<BTreeSet<_>>().len() } else { keys.len() };
+        let expected = if is_combined { keys.iter().collect::<LookupSet<_>>().len() } else { keys.len() };
         results.require(Check::MapOutput as usize, pairs as usize == expected, || {
             format!("{task} of job {number} ({}) has emitted {pairs} pairs, expected {expected}", job.program)
         });

@@ -2,8 +2,8 @@
 
 use super::oracle::Request;
 use super::{Op, Path};
+use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{Nanos, NodeId};
-use std::collections::BTreeMap;
 
 /// A client's node and a file, with the index of the chunk for reads. All mutations of a file share one key.
 type Key = (NodeId, Path, Option<u32>);
@@ -13,9 +13,9 @@ type Key = (NodeId, Path, Option<u32>);
 pub(super) struct Caches {
     /// The times at which locations arrived, with their positions. Both ascend: a location that is as old as an
     /// earlier one and lasts longer replaces it.
-    received: BTreeMap<Key, Vec<(Nanos, u64)>>,
+    received: Lookup<Key, Vec<(Nanos, u64)>>,
     /// The last change of each name through each node: when it began, and the number of requests before its reply.
-    changed: BTreeMap<(NodeId, Path), (Nanos, usize)>,
+    changed: Lookup<(NodeId, Path), (Nanos, usize)>,
 }
 
 fn key(node: NodeId, op: &Op) -> Option<Key> {

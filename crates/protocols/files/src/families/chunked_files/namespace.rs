@@ -3,6 +3,7 @@
 use super::checks::Check;
 use super::oracle::FileOracle;
 use super::{Chunk, Op, Path, Reply};
+use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{RequestId, SortedMap};
 use splitbrain_core::spec::oracle::CheckResults;
 use std::collections::{BTreeMap, BTreeSet};
@@ -14,7 +15,7 @@ pub(super) type Place = (Path, u32);
 pub(super) struct Namespace {
     /// The last position in the masters' log that the model has executed.
     pub index: u64,
-    pub files: BTreeMap<Path, SortedMap<u32, Chunk>>,
+    pub files: Lookup<Path, SortedMap<u32, Chunk>>,
     /// The chunk at each place from a position in the log on.
     history: BTreeMap<(Place, u64), Option<Chunk>>,
     /// The index of the last chunk of each file from a position in the log on.

@@ -9,11 +9,10 @@ use super::namespace::Namespace;
 use super::replicas::{Clones, Unsettled, check_priority};
 use super::rules::Rules;
 use super::{Block, Chunk, ChunkedFiles, FileFact, Op, Path, Reply};
-use splitbrain_core::compact::Lookup;
+use splitbrain_core::compact::{Lookup, LookupSet};
 use splitbrain_core::node::{Nanos, NodeId, Outcome, RequestId, SortedMap};
 use splitbrain_core::spec::oracle::{Backlog, CheckResults, Observed, Oracle, read_config};
 use splitbrain_families::replicated_log::LogOracle;
-use std::collections::BTreeSet;
 
 /// A request, with the state of the system when it first arrived.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -43,9 +42,9 @@ pub struct FileOracle {
     pub(super) clones: SortedMap<NodeId, Clones>,
     pub(super) caches: Caches,
     /// What each server has ordered as a primary since its last start.
-    pub(super) admitted: SortedMap<NodeId, BTreeSet<Admission>>,
+    pub(super) admitted: SortedMap<NodeId, LookupSet<Admission>>,
     /// The leases that each server has used since its last heartbeat, and still has.
-    pub(super) used: SortedMap<NodeId, BTreeSet<(Chunk, u32)>>,
+    pub(super) used: SortedMap<NodeId, LookupSet<(Chunk, u32)>>,
     pub(super) requests: Lookup<RequestId, Request>,
     /// The true time at which a client first asked to write each block.
     pub(super) requested: Lookup<Block, Nanos>,
