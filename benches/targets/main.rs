@@ -81,12 +81,12 @@ fn row(work: &str, compared_with: &str, (value, unit): (f64, &str), target: Targ
         Target::AtMost(bound) => format!("at most {bound}: {}", outcome(value <= bound)),
         Target::None => "none".to_owned(),
     };
-    let decimals = match value {
-        0.0 | 100.0.. => 0,
-        10.0.. => 1,
-        _ => 2,
+    let value = match value {
+        0.0 | 100.0.. => splitbrain::report::table::number(value.round() as u64),
+        10.0.. => format!("{value:.1}"),
+        _ => format!("{value:.2}"),
     };
-    println!("| {work} | {compared_with} | {value:.decimals$} {unit} | {target} |");
+    println!("| {work} | {compared_with} | {value} {unit} | {target} |");
 }
 
 /// Runs the earlier release and then this program. Both must end with one of these exit codes.
@@ -193,7 +193,7 @@ fn transactions() {
     row(
         "`check`, a million register transactions",
         "100,000 of them",
-        (many / few, "times the cost"),
+        (many / few, "times the CPU time"),
         Target::AtMost(12.0),
     );
     std::fs::remove_file(temporary("history.edn")).expect("the history is there");
@@ -210,7 +210,7 @@ fn nodes() {
             (seconds / report["steps"].as_f64().expect("a run has steps"), usage.peak_bytes)
         });
         let work = format!("`{protocol}`, 10,000 nodes for 10 s");
-        row(&work, "1,000 nodes", (many.0 / few.0, "times the cost per step"), Target::AtMost(2.0));
+        row(&work, "1,000 nodes", (many.0 / few.0, "times the CPU time per step"), Target::AtMost(2.0));
         row(&work, "", (many.1 / MIB, "MiB"), Target::AtMost(2048.0));
     }
 }
