@@ -240,6 +240,18 @@ mod tests {
         assert_eq!([0, 1].map(|client| lookup.get(&(client, 2_999))), [None, Some(&2_999)]);
     }
 
+    /// In a small table, a search goes round several times.
+    #[test]
+    fn a_removal_from_a_small_table_loses_no_other_key() {
+        for size in 1..=64 {
+            let mut lookup: Lookup<u64, u64> = (0..size).map(|number| (mix(number), number)).collect();
+            for oldest in 0..500 {
+                assert_eq!(lookup.remove(&mix(oldest)), Some(oldest), "{size} entries");
+                lookup.insert(mix(oldest + size), oldest + size);
+            }
+        }
+    }
+
     #[test]
     fn only_the_entries_make_maps_differ() {
         let map = |entries: &[(u32, u32)]| entries.iter().copied().collect::<Lookup<_, _>>();
