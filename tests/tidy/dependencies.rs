@@ -52,3 +52,22 @@ fn the_modules_of_the_command_line_form_no_cycle() {
     }
     assert!(left.is_empty(), "these modules are in a cycle, or import one: {:?}", left.keys());
 }
+
+/// Otherwise an edit to a hunt or a sweep would compile all protocols again.
+#[test]
+fn no_protocol_depends_on_the_searches() {
+    let mut folders: Vec<_> = crates().into_iter().filter(|one| one.parent().unwrap().ends_with("protocols")).collect();
+    let mut used = BTreeSet::new();
+
+    while let Some(folder) = folders.pop() {
+        let manifest = std::fs::read_to_string(folder.join("Cargo.toml")).unwrap();
+        let lines = manifest.lines().take_while(|line| *line != "[dev-dependencies]");
+        for name in lines.filter_map(|line| line.strip_prefix("splitbrain-")?.split(['.', ' ']).next()) {
+            assert_ne!(name, "search", "protocols depend on the searches through {}", folder.display());
+            if used.insert(name.to_owned()) {
+                folders.extend(crates().into_iter().filter(|other| other.ends_with(name)));
+            }
+        }
+    }
+    assert!(used.contains("engine"), "the manifests were not understood: {used:?}");
+}

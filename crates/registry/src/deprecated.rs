@@ -3,7 +3,7 @@
 use crate::Entry;
 use splitbrain_core::node::{Protocol, StateConstraint};
 use splitbrain_core::spec::family::FamilySpec;
-use splitbrain_search::explore::{Explorable, Limits, Options, explore_scenario_with};
+use splitbrain_explore::{Explorable, Limits, Options, explore_scenario_with};
 use std::sync::Arc;
 
 impl Entry {

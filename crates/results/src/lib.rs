@@ -16,7 +16,6 @@ mod folder;
 mod journal;
 mod line;
 mod lines;
-mod name;
 mod shard;
 mod survey;
 mod writer;
@@ -26,8 +25,8 @@ pub use counter::Counter;
 pub use folder::Folder;
 pub use journal::{Journal, Trouble};
 pub use line::{Key, Record};
-pub use name::Name;
 pub use shard::{Parts, SHARDS_MAX, Shard};
+pub use splitbrain_scenario::Name;
 pub use survey::{Conflict, Failures, Survey};
 
 /// Describes an error of a file, without the error number of the operating system.

@@ -3,10 +3,13 @@
 
 mod builder;
 mod error;
+#[doc(hidden)]
+pub mod exercised;
 mod expect;
 mod file;
 mod harness;
 mod history;
+mod interned;
 mod liveness;
 mod load;
 mod mixed;
@@ -23,6 +26,8 @@ pub mod schema;
 mod script;
 mod simulation;
 mod spelling;
+#[doc(hidden)]
+pub mod swarm;
 mod trial;
 mod twice;
 mod unused;
@@ -34,6 +39,8 @@ pub use builder::ScenarioBuilder;
 pub use error::{Problem, ProblemKind, ScenarioError};
 pub use expect::{Blocks, Expect};
 pub use file::{RunConfig, ScenarioFile, Seed, SeedRange};
+#[doc(hidden)]
+pub use interned::Name;
 pub use load::{Scenario, Strict, apply_override, apply_value, id_of};
 #[doc(hidden)]
 pub use load::{bytes_of, json_of};

@@ -31,6 +31,10 @@ pub struct Candidate {
     pub swarm: Swarm,
 }
 
+fn swarms(candidates: &[Candidate]) -> Vec<&Swarm> {
+    candidates.iter().map(|candidate| &candidate.swarm).collect()
+}
+
 /// How a hunt goes on, and when it ends.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Method {
@@ -199,7 +203,7 @@ impl Hunt {
             found: Vec::new(),
             bugs: Vec::new(),
             sometimes: Sometimes::default(),
-            exercised: Exercised::new(candidates),
+            exercised: Exercised::new(&swarms(candidates)),
             is_interrupted: false,
             reached: vec![(0, None); SITUATIONS],
         }
@@ -286,7 +290,7 @@ impl Hunt {
     /// Finds out which features have never acted, unless there is a failure to report instead.
     fn conclude(&mut self, candidates: &[Candidate], interrupted: &AtomicBool) {
         if self.found.is_empty() && !interrupted.load(Ordering::Relaxed) {
-            self.exercised.compare(candidates);
+            self.exercised.compare(&swarms(candidates));
         }
     }
 

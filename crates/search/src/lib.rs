@@ -2,15 +2,25 @@
 
 pub mod cause;
 pub mod crash_points;
-pub mod exercised;
 pub mod first;
 pub mod hunt;
 pub mod measured;
 pub mod outcomes;
 mod repeat;
 pub mod shrink;
-pub mod swarm;
 pub mod sweep;
 
 #[doc(inline)]
 pub use splitbrain_explore as explore;
+
+/// What the runs of a hunt have exercised.
+pub mod exercised {
+    #[doc(inline)]
+    pub use splitbrain_scenario::exercised::{Exercised, IdleFeature};
+}
+
+/// A different variant of a scenario for each seed.
+pub mod swarm {
+    #[doc(inline)]
+    pub use splitbrain_scenario::swarm::{Choices, Prepare, Swarm, merge};
+}

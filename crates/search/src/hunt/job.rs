@@ -1,7 +1,6 @@
 //! Runs one seed of a hunt, and keeps what the hunt needs. Files of results store this as JSON.
 
 use super::Candidate;
-use crate::exercised::Signs;
 use crate::shrink::Reason;
 use serde::{Deserialize, Serialize};
 use splitbrain_core::node::Nanos;
@@ -9,6 +8,7 @@ use splitbrain_core::spec::sometimes::Sometimes;
 use splitbrain_engine::observe::summary::Ending;
 use splitbrain_engine::overrides::Redraw;
 use splitbrain_results::{Journal, Record};
+use splitbrain_scenario::exercised::Signs;
 use splitbrain_scenario::{Finished, Runnable, Twice};
 
 /// A run: the scenario that a plan draws from a seed, and the times from which it draws everything anew.

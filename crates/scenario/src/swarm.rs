@@ -4,12 +4,12 @@
 //! random set of them (Groce et al. 2012, "Swarm testing"). Each property has its own random stream. It depends only on
 //! the seed and the name of the property, so a new feature changes no other draw.
 
+use crate::{
+    Finished, Parting, Problem, Runnable, Scenario, ScenarioError, ScenarioFile, Seeded, apply_override, apply_value,
+};
 use serde_json::{Map, Value, json};
 use splitbrain_core::node::{Chance, Digest, Feature, Nanos, Purpose, Span, Stream};
 use splitbrain_engine::overrides::Redraw;
-use splitbrain_scenario::{
-    Finished, Parting, Problem, Runnable, Scenario, ScenarioError, ScenarioFile, Seeded, apply_override, apply_value,
-};
 use std::hash::Hasher;
 
 /// Prepares a scenario.

@@ -1,13 +1,11 @@
 //! What the runs of a hunt have exercised. A check that had nothing to check, or a feature that never acted, is
 //! untested however many seeds pass.
 
-use crate::hunt::Candidate;
-use crate::swarm::merge;
+use crate::swarm::{Swarm, merge};
+use crate::{Name, Runnable};
 use serde::{Deserialize, Serialize};
 use splitbrain_core::node::Feature;
 use splitbrain_engine::observe::summary::Summary;
-use splitbrain_results::Name;
-use splitbrain_scenario::Runnable;
 
 /// The maximum number of runs that are repeated without a feature, to see whether it makes a difference.
 const COMPARISONS_MAX: usize = 16;
@@ -46,7 +44,7 @@ pub struct IdleFeature {
 
 /// The part of a run's result that [`Exercised`] needs.
 #[derive(Serialize, Deserialize)]
-pub(crate) struct Signs {
+pub struct Signs {
     features: Vec<Name>,
     /// The enabled checks, each with whether it had something to check.
     checked: Vec<(Name, bool)>,
@@ -70,9 +68,10 @@ impl Signs {
 }
 
 impl Exercised {
-    pub(crate) fn new(candidates: &[Candidate]) -> Self {
+    #[doc(hidden)]
+    pub fn new(swarms: &[&Swarm]) -> Self {
         let mut features: Vec<Tracked> = Vec::new();
-        for Candidate { swarm, .. } in candidates {
+        for swarm in swarms {
             for feature in swarm.features() {
                 if features.iter().any(|known| known.feature.name == feature.name) {
                     continue;
@@ -91,7 +90,8 @@ impl Exercised {
     }
 
     /// Removes the signs that earlier runs have shown already, which keeps the files of results small.
-    pub(crate) fn keep_news(&self, signs: &mut Signs) {
+    #[doc(hidden)]
+    pub fn keep_news(&self, signs: &mut Signs) {
         let is_known = |(Name(name), was_made): &(Name, bool)| {
             self.checks.iter().any(|(known, made)| known == name && made >= was_made)
         };
@@ -100,7 +100,8 @@ impl Exercised {
     }
 
     /// Adds a run: the index of its plan, its seed and its digest.
-    pub(crate) fn add(&mut self, (plan, seed, digest): (usize, u64, &str), signs: &Signs) {
+    #[doc(hidden)]
+    pub fn add(&mut self, (plan, seed, digest): (usize, u64, &str), signs: &Signs) {
         for (Name(name), is_made) in &signs.checked {
             match self.checks.iter_mut().find(|(known, _)| known == name) {
                 Some((_, was_made)) => *was_made |= is_made,
@@ -123,10 +124,11 @@ impl Exercised {
     }
 
     /// Decides about the features without signs: repeats their runs without them, until one differs.
-    pub(crate) fn compare(&mut self, candidates: &[Candidate]) {
+    #[doc(hidden)]
+    pub fn compare(&mut self, swarms: &[&Swarm]) {
         for tracked in &mut self.features {
             for (plan, seed, digest) in std::mem::take(&mut tracked.samples) {
-                let swarm = &candidates[plan].swarm;
+                let swarm = swarms[plan];
                 // A variant that is invalid without the feature depends on it.
                 let has_acted = swarm.draw_without(seed, tracked.feature.name).is_none_or(|without| {
                     is_on_anyway(&tracked.feature, &*swarm.draw(seed), &*without)
