@@ -1,6 +1,7 @@
 //! The command line, with the built-in protocols, scenarios, experiments and claims.
 
 use crate::registry::{Entry, built_in};
+use splitbrain_base::cli::{Bundle, main_with_bundle};
 use splitbrain_base::report::scenario::text;
 use splitbrain_programs::native_entries;
 use splitbrain_programs_cli::{Translation, translate};
@@ -9,8 +10,12 @@ use std::process::ExitCode;
 
 pub use splitbrain_base::cli::write_scenario;
 
-/// The path and the text of each file in `scenarios/` and `examples/servers/`. `build.rs` writes the table.
-static FILES: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/scenarios.rs"));
+/// `build.rs` lists the files of `scenarios/` and `examples/servers/`, and finds the commit.
+static BUNDLE: Bundle = Bundle {
+    files: include!(concat!(env!("OUT_DIR"), "/scenarios.rs")),
+    version: Some(concat!(env!("CARGO_PKG_VERSION"), " (", env!("SPLITBRAIN_BUILT_FROM"), ")")),
+    maelstrom: Some(splitbrain_programs_cli::command),
+};
 
 /// Runs the command line for the built-in protocols, for Maelstrom programs, for real servers and for `own`.
 ///
@@ -32,10 +37,10 @@ pub fn main_with(own: &[Entry], args: Vec<OsString>) -> ExitCode {
 
     let has_wasi = own.iter().any(|entry| entry.name == "maelstrom");
     match translate(&entries, has_wasi, args) {
-        Translation::Run(args) => splitbrain_base::cli::main_with_files(&entries, FILES, args),
+        Translation::Run(args) => main_with_bundle(&entries, &BUNDLE, args),
         Translation::WriteAndRun(args, scenario, file) => {
             match splitbrain_base::cli::replace_file(&file, &text(&scenario)) {
-                Ok(()) => splitbrain_base::cli::main_with_files(&entries, FILES, args),
+                Ok(()) => main_with_bundle(&entries, &BUNDLE, args),
                 Err(code) => code,
             }
         }

@@ -88,6 +88,8 @@ pub(crate) enum Command {
     Schema(SchemaArgs),
     /// Print a completion script for a shell
     Completions(CompletionsArgs),
+    /// Write the man pages of all commands
+    Man(ManArgs),
 }
 
 #[derive(Debug, Args)]
@@ -320,4 +322,11 @@ pub(crate) struct CompletionsArgs {
     /// Shell that will run the script
     #[arg(value_enum)]
     pub shell: clap_complete::Shell,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct ManArgs {
+    /// Folder for the pages
+    #[arg(value_name = "DIR")]
+    pub folder: PathBuf,
 }

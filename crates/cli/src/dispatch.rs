@@ -1,14 +1,15 @@
 //! Parses the arguments, runs the command, and returns its exit code.
 
-use crate::args::{self, Cli, Command, Described};
+use crate::args::{Cli, Command, Described};
+use crate::bundle::Bundle;
 use crate::campaign::Invocation;
 use crate::catalog::Catalog;
 use crate::doing::take_command;
 use crate::output::{Failure, output_failed, print_bytes, print_data, print_error, say};
 use crate::write::{NewFile, write_files};
 use crate::{
-    bugs, cause, check, explain, explore, hunt, lint, list, maelstrom, merge, new, replay, run, shrink, signals, sweep,
-    trace, validate, view,
+    bugs, cause, check, explain, explore, hunt, lint, list, maelstrom, man, merge, new, replay, run, shrink, signals,
+    sweep, trace, validate, view,
 };
 #[cfg(feature = "charts")]
 use crate::{chart, claims, profile};
@@ -38,7 +39,13 @@ pub fn main_with(entries: &[Entry], args: Vec<OsString>) -> ExitCode {
 /// text.
 #[doc(hidden)]
 pub fn main_with_files(entries: &[Entry], built_in: &[(&str, &str)], args: Vec<OsString>) -> ExitCode {
-    let cli = match parse(args.clone()) {
+    main_with_bundle(entries, &Bundle { files: built_in, ..Bundle::default() }, args)
+}
+
+/// Runs the command line like [`main_with`], with all that a program has built in.
+#[doc(hidden)]
+pub fn main_with_bundle(entries: &[Entry], bundle: &Bundle, args: Vec<OsString>) -> ExitCode {
+    let cli = match parse(bundle, args.clone()) {
         Ok(cli) => cli,
         Err(code) => return ExitCode::from(code),
     };
@@ -53,7 +60,8 @@ pub fn main_with_files(entries: &[Entry], built_in: &[(&str, &str)], args: Vec<O
         );
     }
     signals::install();
-    match catch_unwind(AssertUnwindSafe(|| dispatch(&Catalog { entries, built_in, stored: &[] }, &cli, &args))) {
+    let catalog = Catalog { entries, built_in: bundle.files, stored: &[] };
+    match catch_unwind(AssertUnwindSafe(|| dispatch(&catalog, bundle, &cli, &args))) {
         Ok(Ok(code)) => ExitCode::from(code),
         Ok(Err(failure)) => ExitCode::from(failed(&failure)),
         Err(_) => {
@@ -93,8 +101,8 @@ fn failed(failure: &Failure) -> u8 {
 }
 
 /// Parses the arguments. Otherwise prints the requested help or an error, and returns the exit code.
-fn parse(args: Vec<OsString>) -> Result<Cli, u8> {
-    let parsed = |words: &[OsString]| Cli::from_arg_matches(&args::command().try_get_matches_from(words)?);
+fn parse(bundle: &Bundle, args: Vec<OsString>) -> Result<Cli, u8> {
+    let parsed = |words: &[OsString]| Cli::from_arg_matches(&bundle.parser().try_get_matches_from(words)?);
     let error = match parsed(&args) {
         Ok(cli) => return Ok(cli),
         Err(error) => error,
@@ -113,7 +121,7 @@ fn parse(args: Vec<OsString>) -> Result<Cli, u8> {
     }
 }
 
-fn dispatch(catalog: &Catalog, cli: &Cli, words: &[OsString]) -> Result<u8, Failure> {
+fn dispatch(catalog: &Catalog, bundle: &Bundle, cli: &Cli, words: &[OsString]) -> Result<u8, Failure> {
     let typed = Invocation::Typed(words);
     match &cli.command {
         Command::Run(args) => run::run(catalog, args, cli.quiet),
@@ -155,9 +163,10 @@ fn dispatch(catalog: &Catalog, cli: &Cli, words: &[OsString]) -> Result<u8, Fail
             print_data(&format!("{schema:#}\n"))?;
             Ok(0)
         }
+        Command::Man(args) => man::run(bundle.described(), &args.folder),
         Command::Completions(args) => {
             let mut script = Vec::new();
-            clap_complete::generate(args.shell, &mut args::command(), "splitbrain", &mut script);
+            clap_complete::generate(args.shell, &mut bundle.described(), "splitbrain", &mut script);
             print_bytes(&script)?;
             Ok(0)
         }

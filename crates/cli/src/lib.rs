@@ -9,6 +9,7 @@ mod args;
 mod article;
 mod baseline;
 mod bugs;
+mod bundle;
 mod campaign;
 mod catalog;
 mod cause;
@@ -39,6 +40,7 @@ mod lint;
 mod list;
 mod list_json;
 mod maelstrom;
+mod man;
 mod merge;
 mod new;
 mod new_crate;
@@ -61,6 +63,8 @@ mod view;
 mod workers;
 mod write;
 
+#[doc(hidden)]
+pub use bundle::Bundle;
 pub use dispatch::{main, main_with, write_scenario};
 #[doc(hidden)]
-pub use dispatch::{main_with_files, replace_file};
+pub use dispatch::{main_with_bundle, main_with_files, replace_file};

@@ -6,3 +6,9 @@ mod options;
 mod translate;
 
 pub use translate::{Translation, translate};
+
+/// Returns the definition of the options, for completions and man pages.
+#[doc(hidden)]
+pub fn command() -> clap::Command {
+    <options::Options as clap::CommandFactory>::command()
+}

@@ -14,7 +14,7 @@ const TASKS: [(&str, &[&str]); 6] = [
     ("Understand a failure", &["shrink", "trace", "view", "cause", "replay"]),
     ("Measure", &["profile", "chart", "claims"]),
     ("Test real systems", &["check", "maelstrom"]),
-    ("Set up your tools", &["schema", "completions"]),
+    ("Set up your tools", &["schema", "completions", "man"]),
 ];
 
 /// Each example begins with its command.
@@ -71,6 +71,8 @@ const EXAMPLES: &[&str] = &[
     "schema experiments > experiment.schema.json",
     "completions bash > ~/.local/share/bash-completion/completions/splitbrain",
     "completions fish > ~/.config/fish/completions/splitbrain.fish",
+    "man ~/.local/share/man/man1",
+    "man /usr/local/share/man/man1",
 ];
 
 /// Returns the whole definition of the command line.
