@@ -1,0 +1,63 @@
+# shellcheck shell=bash
+# Provides the tools of the stages and of `release/build`. The caller's working directory is the checkout.
+
+tools="$PWD/target/tools"
+
+fail() {
+    echo "error: $*" >&2
+    exit 1
+}
+
+# Tries a download three times.
+retry() {
+    "$@" || { sleep 5 && "$@"; } || { sleep 20 && "$@"; }
+}
+
+# Installs a package of conda-forge, such as `jq=1.*`, in a folder that is named after it. Needs no root.
+from_conda() {
+    local folder="$tools/${1%%=*}"
+    [[ -e "$folder/$1" ]] && return
+
+    type -P micromamba >/dev/null || fail "$1 is missing: install micromamba, which gets it from conda-forge"
+    rm -rf "$folder"
+    retry micromamba create --quiet --yes --prefix "$folder" --override-channels --channel conda-forge "$1"
+    touch "$folder/$1"
+}
+
+# Appends the programs of such a package to PATH, unless the first argument is already there.
+program_from_conda() {
+    type -P "$1" >/dev/null && return
+    from_conda "$2"
+    PATH="$PATH:$tools/${2%%=*}/bin"
+}
+
+# Installs a package of PyPI, such as `ruff==0.14.*`, and puts its programs first in PATH. Needs no root.
+from_pypi() {
+    local folder="$tools/${1%%=*}"
+    if [[ ! -e "$folder/$1" ]]; then
+        retry python3 -m pip install --quiet --upgrade --root-user-action ignore --target "$folder" "$1"
+        touch "$folder/$1"
+    fi
+    PATH="$folder/bin:$PATH"
+}
+
+as_root() {
+    if ((EUID == 0)); then
+        "$@"
+    else
+        echo "this needs root: $*" >&2
+        sudo "$@"
+    fi
+}
+
+# Installs Debian packages, unless the command in the first argument already succeeds.
+from_debian() {
+    local check="$1"
+    shift
+    "$check" >/dev/null 2>&1 && return
+
+    type -P apt-get >/dev/null || fail "install what Debian calls $*"
+    retry as_root apt-get update -qq
+    retry as_root apt-get install -y -qq --no-install-recommends "$@" >/dev/null
+    "$check" >/dev/null || fail "$* did not provide what \`$check\` looks for"
+}
