@@ -32,4 +32,5 @@ pub mod table;
 pub mod trace;
 pub mod transactions;
 pub mod twice;
+mod unplayable;
 pub mod why;

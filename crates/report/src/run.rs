@@ -111,6 +111,9 @@ pub fn text(
     if matches!(finished.verdict.unmet, Some("violates" | "stalls")) && scenario.file.schedule.is_none() {
         lines.push(format!("try        {}", command_on("sweep", scenario, " --seeds 0..1000")));
     }
+    if finished.verdict.kind == VerdictKind::Unplayable {
+        section(&mut lines, "advice", crate::unplayable::advice(scenario));
+    }
     lines.push(String::new());
     lines.extend(head(entry, scenario, summary));
     lines.extend(drawn(scenario).map(|drawn| format!("drawn      {drawn}")));

@@ -12,6 +12,7 @@ mod history;
 mod interned;
 mod liveness;
 mod load;
+mod migration;
 mod mixed;
 mod names;
 mod network;

@@ -10,7 +10,7 @@ use crate::plan::faults_of;
 use crate::protocol::{Configured, ProtocolType};
 use crate::variants::with_variants;
 use crate::{Problem, Scenario, ScenarioError, ScenarioFile};
-use splitbrain_core::node::{Delays, Leaders};
+use splitbrain_core::node::{Delays, FormerBehaviour, Leaders};
 use splitbrain_engine::cluster::panics::{Panic, catch_panic};
 use splitbrain_engine::erased::{AnyOp, TimedOp};
 use splitbrain_engine::network::model::NetworkModel;
@@ -27,6 +27,8 @@ pub struct Prepared {
     pub(crate) schedule: Option<Vec<Line<AnyOp>>>,
     pub(crate) script: Option<Vec<TimedOp>>,
     pub(crate) except: Vec<String>,
+    /// The behaviour that the schedule was written for, if it is not the current one.
+    pub(crate) former: Option<FormerBehaviour>,
 }
 
 impl Prepared {
@@ -109,7 +111,7 @@ impl Prepared {
         let mut except = left_out(&file.expect, &vocabulary);
         except.extend(not_promised(&*config, &file.expect).map(str::to_owned));
         scenario.file.run.after_faults = after_faults;
-        Ok(Prepared { config, network, schedule, script, except, scenario, declared })
+        Ok(Prepared { config, network, schedule, script, except, scenario, declared, former: None }.migrated())
     }
 
     /// Replaces the configuration, and checks the scenario again.

@@ -2,7 +2,9 @@
 
 use crate::load::{ReadError, read};
 use serde_json::Value;
-use splitbrain_core::node::{BugCount, Deadline, Delays, FinalReads, Harness, Nanos, Need, PlantedBug, Protocol};
+use splitbrain_core::node::{
+    BugCount, Deadline, Delays, FinalReads, FormerBehaviour, Harness, Nanos, Need, PlantedBug, Protocol,
+};
 use splitbrain_core::spec::family::{FamilySpec, Invariant};
 use splitbrain_core::spec::measure::MeasureInfo;
 use splitbrain_core::spec::outline::Outline;
@@ -16,6 +18,7 @@ pub struct ProtocolType {
     pub family: &'static Outline,
     pub(crate) bugs: &'static [PlantedBug],
     pub(crate) append: Option<&'static str>,
+    pub(crate) former_behaviours: &'static [FormerBehaviour],
     pub is_external: bool,
     pub(crate) safe_only_in_time: bool,
     pub node_options: Option<&'static [&'static str]>,
@@ -36,6 +39,7 @@ impl ProtocolType {
                 family: Outline::of::<N::Family>(),
                 bugs: N::BUGS,
                 append: N::APPEND,
+                former_behaviours: N::FORMER_BEHAVIOURS,
                 is_external: N::IS_EXTERNAL,
                 safe_only_in_time: N::SAFE_ONLY_IN_TIME,
                 node_options: N::NODE_OPTIONS,

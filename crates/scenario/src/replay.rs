@@ -52,14 +52,14 @@ impl Replay for RecordedSteps<'_> {
     }
 
     fn play(&self, kept: &[usize], record: bool) -> Replayed {
-        let (outcome, steps) = self.steps.play(kept, record, self.simulation.config.blueprint());
+        let (outcome, steps) = self.steps.play(kept, record, self.simulation.scripted_blueprint());
         let AnyRun { summary, recording, .. } = self.simulation.judged(outcome);
         Replayed { summary, steps, recording }
     }
 
     fn fails_without_bugs(&self, kept: &[usize]) -> bool {
         let Some(correct) = &self.correct else { return false };
-        let (outcome, _) = self.steps.play(kept, false, correct.config.blueprint());
+        let (outcome, _) = self.steps.play(kept, false, correct.scripted_blueprint());
         matches!(correct.judged(outcome).summary.ending, Ending::Violated(_))
     }
 }
@@ -67,9 +67,9 @@ impl Replay for RecordedSteps<'_> {
 impl Prepared {
     /// Plays a schedule and skips its impossible lines.
     pub(crate) fn play_leniently(&self, lines: &[Line<AnyOp>], record: bool) -> AnyOutcome {
-        let steps = AnySteps::of(self.script(lines, false), self.config.blueprint());
+        let steps = AnySteps::of(self.script(lines, false), self.scripted_blueprint());
         let all: Vec<usize> = (0..steps.count()).collect();
-        let (mut outcome, steps) = steps.play(&all, record, self.config.blueprint());
+        let (mut outcome, steps) = steps.play(&all, record, self.scripted_blueprint());
         // A violation ends the run before the remaining lines.
         let ended = matches!(outcome.summary.ending, Ending::Violated(_));
         let reached = steps.last().filter(|_| ended).map_or(all.len(), |last| last + 1);
@@ -94,7 +94,7 @@ impl Prepared {
                 lines.collect::<Result<Vec<_>, _>>()?
             }
         };
-        let steps = AnySteps::of(self.script(&lines, false), self.config.blueprint());
+        let steps = AnySteps::of(self.script(&lines, false), self.scripted_blueprint());
         let is_correct =
             |correct: &Prepared| !matches!(correct.run_from(seed, false).summary.ending, Ending::Violated(_));
         Ok(Box::new(RecordedSteps { simulation: self, correct: self.without_bugs().filter(is_correct), steps }))
@@ -106,6 +106,7 @@ impl Prepared {
         let mut correct = Prepared::of(self.protocol(), scenario).ok()?;
         // A planted bug can switch checks off. Both runs must have the same ones.
         correct.except.clone_from(&self.except);
+        correct.former = self.former;
         Some(correct)
     }
 }

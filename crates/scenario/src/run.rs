@@ -7,7 +7,7 @@ use crate::names::not_promised;
 use crate::prepared::{Prepared, delays};
 use crate::{Runnable, Seeded, Verdict, VerdictKind};
 use serde_json::json;
-use splitbrain_core::node::{Chance, Delays, Nanos, Need, within};
+use splitbrain_core::node::{Chance, Delays, Nanos, Need, Revision, within};
 use splitbrain_engine::cluster::panics::catch_panic;
 use splitbrain_engine::config::WorkloadConfig;
 use splitbrain_engine::erased::{AnyHistory, AnyOp, AnyOutcome, Blueprint};
@@ -33,13 +33,16 @@ impl Prepared {
     pub(crate) fn run_from(&self, seed: u64, record: bool) -> AnyRun {
         let outcome = match &self.schedule {
             Some(lines) if self.scenario.file.lenient => self.play_leniently(lines, record),
-            Some(lines) if self.scenario.file.expect.stalls.is_some() => {
-                play_to_stall(&self.script(lines, record), self.config.blueprint())
-            }
-            Some(lines) => play_any(&self.script(lines, record), self.config.blueprint()),
+            Some(lines) => self.play_strictly(lines, record),
             None => run_any(&self.setup(seed, record), self.timed_blueprint()),
         };
         self.judged(outcome)
+    }
+
+    /// Plays a schedule up to its first impossible line.
+    pub(crate) fn play_strictly(&self, lines: &[Line<AnyOp>], record: bool) -> AnyOutcome {
+        let play = if self.scenario.file.expect.stalls.is_some() { play_to_stall } else { play_any };
+        play(&self.script(lines, record), self.scripted_blueprint())
     }
 
     /// Checks the history of a run, and compares the result with the expectations.
@@ -166,6 +169,13 @@ impl Prepared {
             return declared;
         }
         WorkloadConfig { clients: 0, bound: 0, arrivals: None, ..declared }
+    }
+
+    /// Prepares the protocol for a schedule.
+    pub(crate) fn scripted_blueprint(&self) -> Blueprint {
+        let mut blueprint = self.config.blueprint();
+        blueprint.revision = self.former.map_or(Revision::Current, |former| former.revision);
+        blueprint
     }
 
     /// Prepares the protocol for a timed run.

@@ -183,7 +183,8 @@ impl Runnable for Prepared {
         // A scenario that names its checks is vacuous if one of them is off.
         let expects_all = self.scenario.file.expect.holds.iter().any(|check| check == "all");
         let others = [self.harness().warning, (expects_all && self.config.weakens_checks()).then_some(mixed)];
-        self.unused_options().into_iter().chain(others.into_iter().flatten().map(str::to_owned)).collect()
+        let others = others.into_iter().flatten().map(str::to_owned);
+        self.unused_options().into_iter().chain(others).chain(self.warning_of_migration()).collect()
     }
 
     fn try_start(&self) -> Result<(), ScenarioError> {

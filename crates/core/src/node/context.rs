@@ -1,6 +1,8 @@
 //! The interface between a handler and the outside world: [`Context`], and the [`Effect`]s that it collects.
 
-use crate::node::{Chance, Choices, Fact, Nanos, Node, NodeId, Outcome, Record, Reply, RequestId, Span, Stable};
+use crate::node::{
+    Chance, Choices, Fact, Nanos, Node, NodeId, Outcome, Record, Reply, RequestId, Revision, Span, Stable,
+};
 use std::cell::Cell;
 
 /// The maximum number of effects in one step: a hundred for each node of the largest cluster.
@@ -141,13 +143,27 @@ pub struct Context<'a, N: Node> {
     written: u32,
     /// Whether this step has sent a message. Later records are then not part of what that message can rely on.
     sent: bool,
+    revision: Revision,
 }
 
 impl<'a, N: Node> Context<'a, N> {
     /// Creates the context for one step.
     #[inline(always)]
     pub fn new(env: StepEnv<'a, N>) -> Self {
-        Context { env, written: 0, sent: false }
+        Context::of_revision(Revision::Current, env)
+    }
+
+    /// Creates the context for a step of a schedule, which an earlier release may have written.
+    #[doc(hidden)]
+    #[inline(always)]
+    pub fn of_revision(revision: Revision, env: StepEnv<'a, N>) -> Self {
+        Context { env, written: 0, sent: false, revision }
+    }
+
+    /// Returns the revision of the protocol that this run follows.
+    #[doc(hidden)]
+    pub fn revision(&self) -> Revision {
+        self.revision
     }
 
     /// Returns the id of this node.

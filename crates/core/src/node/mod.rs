@@ -33,6 +33,7 @@ mod planted;
 mod protocol;
 mod random;
 mod replayed;
+mod revision;
 mod rng;
 mod schema;
 mod sorted;
@@ -60,6 +61,8 @@ pub use planted::{BugCount, Bugs, PlantedBug, planted_bugs};
 pub use protocol::{Deadline, Delays, FinalReads, Harness, Need, Protocol, StateConstraint, schema_of};
 pub use random::{Chance, Purpose, Stream, below, exponential, mix, within};
 pub use replayed::{Replayed, Seen};
+#[doc(hidden)]
+pub use revision::{FormerBehaviour, Revision};
 pub use rng::NodeRng;
 pub use sorted::{Entry, SortedMap, SortedSet};
 #[doc(hidden)]

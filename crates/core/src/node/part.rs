@@ -63,9 +63,10 @@ impl<N: Node> Context<'_, N> {
         key: H::Key,
         step: impl FnOnce(&mut Context<P>) -> T,
     ) -> (T, Answers<P>) {
+        let revision = self.revision();
         let env = self.env();
         let (mut effects, first) = (Vec::new(), H::first_node(key, env.config, env.nodes));
-        let value = step(&mut Context::new(StepEnv {
+        let part = StepEnv {
             id: env.id.counted_from(first, env.nodes),
             nodes: H::part_nodes(key, env.config, env.nodes),
             now: env.now,
@@ -77,7 +78,8 @@ impl<N: Node> Context<'_, N> {
             note_choices: env.note_choices,
             disk_is_full: env.disk_is_full,
             shadow: None,
-        }));
+        };
+        let value = step(&mut Context::of_revision(revision, part));
         let answers = if effects.is_empty() { Vec::new() } else { self.adopt_effects::<H, P>(key, first, effects) };
         (value, answers)
     }

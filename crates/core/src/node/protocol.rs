@@ -1,6 +1,6 @@
 //! The trait [`Protocol`]: everything splitbrain needs to know about a node besides its behaviour.
 
-use crate::node::{BugCount, Chance, Feature, Leaders, Nanos, Node, NodeId, PlantedBug, deprecated};
+use crate::node::{BugCount, Chance, Feature, FormerBehaviour, Leaders, Nanos, Node, NodeId, PlantedBug, deprecated};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
@@ -206,6 +206,10 @@ pub trait Protocol: Node<Config: Clone + Serialize + DeserializeOwned + Send + S
 
     /// The reason why the protocol has no exhaustive search, if it has none.
     const NOT_EXPLORED: Option<&'static str> = None;
+
+    /// The behaviours that stored schedules may need, with the latest one first.
+    #[doc(hidden)]
+    const FORMER_BEHAVIOURS: &'static [FormerBehaviour] = &[];
 
     /// Returns the optional parts of the protocol, which `--swarm` and `hunt` combine at random.
     fn features() -> Vec<Feature> {

@@ -9,7 +9,7 @@ use crate::faults::plan::Remains;
 use crate::observe::checks::{CheckContext, Judge};
 use crate::observe::summary::RecordsLost;
 use crate::observe::trace::{Recording, TraceEvent};
-use splitbrain_core::node::{Choices, Nanos, NodeId};
+use splitbrain_core::node::{Choices, Nanos, NodeId, Revision};
 use splitbrain_core::spec::oracle::Time;
 use std::cell::Cell;
 use std::hash::{Hash, Hasher};
@@ -67,6 +67,7 @@ pub(crate) struct Cluster {
     clocks_differ: bool,
     /// Whether a schedule has let a timer expire early. The time then says nothing about what nodes may do.
     pub is_timeless: bool,
+    pub revision: Revision,
 }
 
 impl Cluster {
@@ -93,6 +94,7 @@ impl Cluster {
             clock_read: Cell::new(false),
             clocks_differ: false,
             is_timeless: false,
+            revision: Revision::Current,
         }
     }
 

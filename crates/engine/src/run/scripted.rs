@@ -82,7 +82,7 @@ pub fn play_to_stall(script: &Script<AnyOp>, blueprint: Blueprint) -> AnyOutcome
 pub(in crate::run) fn play_with(
     script: &Script<AnyOp>,
     record: bool,
-    Blueprint { family, operations, build, .. }: Blueprint,
+    Blueprint { family, operations, build, revision, .. }: Blueprint,
     play: &mut dyn FnMut(&mut ScriptedRun) -> Result<(), Unplayable>,
 ) -> AnyOutcome {
     let layout = Layout { nodes: script.nodes, immediate: script.immediate, twins: false };
@@ -104,6 +104,7 @@ pub(in crate::run) fn play_with(
         before_read_back: None,
         waits_for: None,
     };
+    run.cluster.revision = revision;
 
     let played = catch_panic(|| play(&mut run)).unwrap_or_else(|panic| {
         run.cluster.panicked(panic);

@@ -113,7 +113,7 @@ pub(crate) struct TimedRun<'s> {
 
 impl<'s> TimedRun<'s> {
     fn new(setup: &'s Setup, blueprint: Blueprint) -> Self {
-        let Blueprint { family, operations, build, read_back, cut_off, disk_groups, harness, script } = blueprint;
+        let Blueprint { family, operations, build, read_back, cut_off, disk_groups, harness, script, .. } = blueprint;
         let members = setup.nodes - harness.helpers;
         let choices = NodeId::all(setup.nodes).map(|node| setup.choices(node)).collect();
         let on_disks = setup.faults.iter().any(Fault::is_on_disks);

@@ -101,7 +101,7 @@ impl<N: Node<Family: FamilySpec>> Typed<N> {
     ) -> (Option<&'a mut N>, Context<'a, N>, &'a mut Messages<N::Message>) {
         let member = &mut self.members[id.index()];
         cluster.running = Running::Node;
-        let cx = Context::new(StepEnv {
+        let env = StepEnv {
             id,
             nodes: cluster.nodes(),
             now: cluster.reads(id),
@@ -113,7 +113,8 @@ impl<N: Node<Family: FamilySpec>> Typed<N> {
             effects: &mut self.effects,
             disk_is_full: member.disk.is_full,
             shadow: Some(&mut member.disk.shadow),
-        });
+        };
+        let cx = Context::of_revision(cluster.revision, env);
         (member.node.as_mut(), cx, &mut self.messages)
     }
 
@@ -187,7 +188,7 @@ impl<N: Node<Family: FamilySpec>> Typed<N> {
         let member = &mut self.members[id.index()];
         let durable = member.disk.shadow.image.as_ref().expect("it is kept from now on");
         cluster.running = Running::Node;
-        let mut cx = Context::new(StepEnv {
+        let env = StepEnv {
             id,
             nodes: cluster.nodes(),
             now: cluster.reads(id),
@@ -199,7 +200,8 @@ impl<N: Node<Family: FamilySpec>> Typed<N> {
             effects: &mut self.effects,
             disk_is_full: member.disk.is_full,
             shadow: None,
-        });
+        };
+        let mut cx = Context::of_revision(cluster.revision, env);
         member.node.as_mut().expect(IS_UP).on_synced(durable, &mut cx);
         self.exit(id, cluster, transport);
         self.carry_out_all(id, cluster, transport);

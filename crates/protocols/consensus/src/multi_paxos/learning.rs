@@ -1,7 +1,7 @@
 //! Chosen slots: how leaders and followers learn of them, and the state machine (PMMC, section 2.3, replicas).
 
 use crate::multi_paxos::{Change, Message, MultiPaxos, Role};
-use splitbrain_core::node::{Context, NodeId, Outcome};
+use splitbrain_core::node::{Context, NodeId, Outcome, Revision};
 use splitbrain_families::replicated_log::{Command, Entry, Index, LogFact, Term};
 use splitbrain_parts::machine::Answer;
 
@@ -76,6 +76,10 @@ impl MultiPaxos {
     /// that term. If this node went on, its followers would take its commit index for a proof that its own proposals
     /// were chosen.
     pub(super) fn heed(&mut self, term: Term, cx: &mut Context<Self>) {
+        if cx.revision() == Revision::First && self.members.is_none() {
+            return;
+        }
+
         if term > cx.stable().promised && matches!(self.role, Role::Leader { .. }) {
             self.heard = self.heard.max(term);
             self.follow(cx);

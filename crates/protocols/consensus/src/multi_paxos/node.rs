@@ -5,8 +5,8 @@ use crate::multi_paxos::{
     Bug, Change, Config, Configurations, Disk, Message, MultiPaxos, Phase1, Role, Timer, View, bugs, features,
 };
 use splitbrain_core::node::{
-    BugCount, Context, Deadline, Delays, Fact, Feature, Nanos, Need, Node, NodeId, NotDurable, PlantedBug, Protocol,
-    Record, RequestId, Requires, StateConstraint, schema_of,
+    BugCount, Context, Deadline, Delays, Fact, Feature, FormerBehaviour, Nanos, Need, Node, NodeId, NotDurable,
+    PlantedBug, Protocol, Record, RequestId, Requires, Revision, StateConstraint, schema_of,
 };
 use splitbrain_families::replicated_log::{Command, Configuration, Entry, Index, LogFact, ReplicatedLog, Term};
 use splitbrain_families::store::Op;
@@ -186,6 +186,10 @@ impl Protocol for MultiPaxos {
     const SOURCE: &'static str =
         "van Renesse & Altınbüken 2015 (PMMC); Chandra, Griesemer & Redstone 2007; Lamport 2001";
     const BUGS: &'static [PlantedBug] = bugs::BUGS;
+    const FORMER_BEHAVIOURS: &'static [FormerBehaviour] = &[FormerBehaviour {
+        revision: Revision::First,
+        difference: "a leader stays in office when a higher term has chosen a slot",
+    }];
     const NODE_OPTIONS: Option<&'static [&'static str]> =
         Some(&["batch", "bugs", "election_timeout", "heartbeat", "reads", "snapshot_every", "sometimes"]);
     // These are rules of Raft's log. Here a leader fills single slots, and new members count α slots later.

@@ -20,7 +20,7 @@
 //!   acceptor that knows of the removal sends the chosen slots instead. Removed nodes therefore disturb no leader.
 
 use crate::multi_paxos::{Bug, Message, MultiPaxos, Role, Timer};
-use splitbrain_core::node::{Context, NodeId};
+use splitbrain_core::node::{Context, NodeId, Revision};
 use splitbrain_families::replicated_log::{Command, Configuration, Entry, Index, LogFact, NodeSet, Term};
 use splitbrain_parts::membership::one_step;
 use splitbrain_parts::quorum::Tally;
@@ -74,7 +74,7 @@ impl MultiPaxos {
 
         // The leader may have learned these slots from other nodes before its window let it propose them again.
         if let Role::Leader { next, votes, phase1, .. } = &mut self.role
-            && (self.members.is_some() || *next < known)
+            && (self.members.is_some() || (*next < known && cx.revision() > Revision::First))
         {
             *next = known.max(*next);
             *votes = votes.split_off(&known);

@@ -6,8 +6,8 @@ use serde::{Deserialize, Serialize};
 use serde_json::json;
 use splitbrain_consensus::raft::{self, Raft};
 use splitbrain_core::node::{
-    BugCount, Bugs, Chance, Deadline, Delays, Feature, Harness, Leaders, Nanos, Need, NodeId, PlantedBug, Protocol,
-    schema_of,
+    BugCount, Bugs, Chance, Deadline, Delays, Feature, FormerBehaviour, Harness, Leaders, Nanos, Need, NodeId,
+    PlantedBug, Protocol, Revision, schema_of,
 };
 use splitbrain_parts::features::{lost_node, other_settings};
 use splitbrain_parts::quorum::majority;
@@ -96,6 +96,10 @@ impl Protocol for FileSystem {
     const ABOUT: &'static str = "the Google File System: a master, chunk servers, leases, record append, snapshots";
     const SOURCE: &'static str = "Ghemawat, Gobioff & Leung 2003, sections 2 to 5";
     const BUGS: &'static [PlantedBug] = bugs::BUGS;
+    const FORMER_BEHAVIOURS: &'static [FormerBehaviour] = &[FormerBehaviour {
+        revision: Revision::First,
+        difference: "snapshots come before clones, and `cache-never-expires` keeps unused locations too",
+    }];
     const NODE_OPTIONS: Option<&'static [&'static str]> = Some(&["bugs", "heartbeat", "raft"]);
     const SIZES: &'static [u32] = &[5, 4, 7, 8];
     const NOT_EXPLORED: Option<&'static str> = Some("its leases need clocks, and the search has none");

@@ -9,7 +9,7 @@ use super::node::Cx;
 use super::versions::{Goal, Lease, Renewal};
 use crate::families::chunked_files::{Chunk, FileFact, Op, Reply};
 use splitbrain_consensus::raft::{Next, Replica};
-use splitbrain_core::node::{Nanos, NodeId, SortedMap};
+use splitbrain_core::node::{Nanos, NodeId, Revision, SortedMap};
 use splitbrain_parts::session::Standing;
 use splitbrain_parts::waiting::Waiting;
 
@@ -238,6 +238,9 @@ impl Master {
 
         self.leases.retain(|chunk, _| self.metadata.chunks.contains_key(chunk));
         self.repeat_renewals(cx);
+        if cx.revision() == Revision::First {
+            self.seal(cx);
+        }
 
         // A master that has just started must first hear from the servers.
         if self.locations.ticks > PATIENCE {
@@ -245,7 +248,9 @@ impl Master {
         }
 
         // Clones come first: a chunk with too few replicas cannot be sealed, and the attempt would keep its clone away.
-        self.seal(cx);
+        if cx.revision() > Revision::First {
+            self.seal(cx);
+        }
 
         let config = cx.config();
         for shadow in (config.masters..config.masters + config.shadows).map(NodeId::new) {

@@ -6,7 +6,7 @@ use super::node::{Change, Cx, Files};
 use super::reader::Reader;
 use crate::families::batch_jobs::{JobFact, Output, Program, Task};
 use crate::families::chunked_files::Reply;
-use splitbrain_core::node::{Nanos, NodeId, Outcome, RequestId, SortedMap, SortedSet};
+use splitbrain_core::node::{Nanos, NodeId, Outcome, RequestId, Revision, SortedMap, SortedSet};
 use splitbrain_parts::waiting::Waiting;
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
@@ -17,6 +17,11 @@ pub const PATIENCE: u32 = 5;
 /// The slots of the file system in which the master reads the output of the current job and of earlier ones.
 const CURRENT: usize = 0;
 const EARLIER: usize = 1;
+
+/// Returns whether all jobs read the input of the first one, as they do in old schedules.
+pub fn shares_input(cx: Cx) -> bool {
+    cx.revision() == Revision::First
+}
 
 /// What the master needs to continue after a crash.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
@@ -80,7 +85,9 @@ impl Master {
     fn open(&mut self, resumed: bool, cx: Cx) {
         let Some(program) = self.state.program else { return };
         let Checkpoint { job, seed, .. } = self.state;
-        cx.fact(JobFact::Drew { job, seed });
+        if !shares_input(cx) {
+            cx.fact(JobFact::Drew { job, seed });
+        }
         cx.fact(JobFact::Began { job, program, resumed });
         for &task in self.state.completed.keys() {
             cx.fact(JobFact::Completed { task });
@@ -95,15 +102,19 @@ impl Master {
 
     fn next_job(&mut self, cx: Cx) {
         assert!(self.running.is_empty(), "job {} ends while tasks run", self.state.job);
-        self.state.completed.clear();
-        self.state.stored.clear();
+        if shares_input(cx) {
+            self.state.completed.retain(|task, _| matches!(task, Task::Load(_)));
+        } else {
+            self.state.completed.clear();
+            self.state.stored.clear();
+        }
         self.state.failures.clear();
         self.sources = None;
 
         self.state.program = self.queue.pop_front();
         if self.state.program.is_some() {
             // The number of the last job keeps the inputs apart in schedules, where every choice is 0.
-            self.state.seed = cx.choose(1 << 31) + u64::from(self.state.job);
+            self.state.seed = if shares_input(cx) { 0 } else { cx.choose(1 << 31) + u64::from(self.state.job) };
             self.state.job += 1;
             self.state.began = cx.now();
         }
@@ -187,16 +198,30 @@ impl Master {
         }
     }
 
-    fn on_ended(&mut self, worker: NodeId, attempt: Attempt, task: Task, end: End, cx: Cx) {
-        let slot = slot_of(task);
-        let Some(assigned) = &self.workers[&worker].slots[slot] else { return };
+    /// Returns the attempt that a report ends, with its worker.
+    fn reported(&self, worker: NodeId, attempt: Attempt, task: Task, cx: Cx) -> Option<(NodeId, Attempt)> {
+        let assigned = |worker: NodeId| self.workers[&worker].slots[slot_of(task)].as_ref();
 
         // Workers repeat their reports, and a copy can arrive after the master has reused the slot. Even the task can
         // be the same, because every job has the same tasks.
-        let is_same_reduce = || assigned.task == task && matches!(task, Task::Reduce(_));
-        if assigned.attempt != attempt && !cx.config().bugs.makes_if(Bug::StaleReportCounted, is_same_reduce) {
-            return;
+        if assigned(worker).is_some_and(|assigned| assigned.attempt == attempt) {
+            return Some((worker, attempt));
         }
+
+        let mistaken = match task {
+            Task::Reduce(_) if cx.revision() > Revision::First && assigned(worker)?.task == task => (worker, attempt),
+            Task::Map(_) if cx.revision() == Revision::First => {
+                let current = self.running.get(&task)?[0];
+                (current, assigned(current)?.attempt)
+            }
+            Task::Load(_) | Task::Map(_) | Task::Reduce(_) => return None,
+        };
+        cx.config().bugs.makes(Bug::StaleReportCounted).then_some(mistaken)
+    }
+
+    fn on_ended(&mut self, worker: NodeId, attempt: Attempt, task: Task, end: End, cx: Cx) {
+        let Some((worker, attempt)) = self.reported(worker, attempt, task, cx) else { return };
+        let slot = slot_of(task);
 
         match end {
             End::Done(servers) => {

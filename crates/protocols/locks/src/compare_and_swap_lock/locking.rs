@@ -10,7 +10,8 @@ use crate::parts::critical_section::{
 use serde_json::json;
 use splitbrain_consensus::raft::{self, HostsLog, Log, LogChange, LogMessage, Raft};
 use splitbrain_core::node::{
-    BugCount, Deadline, Delays, Feature, Nanos, Need, Node, NodeId, NotDurable, PlantedBug, Protocol, Record, SortedMap,
+    BugCount, Deadline, Delays, Feature, FormerBehaviour, Nanos, Need, Node, NodeId, NotDurable, PlantedBug, Protocol,
+    Record, Revision, SortedMap,
 };
 use splitbrain_families::replicated_log::LogFact;
 use splitbrain_parts::features::{lost_node, other_settings};
@@ -91,6 +92,10 @@ impl Locking for CompareAndSwap {
                                  Kubernetes";
     const SOURCE: &'static str = "Kubernetes, client-go, package leaderelection; Gray & Cheriton 1989, Leases";
     const BUGS: &'static [PlantedBug] = bugs::BUGS;
+    const FORMER_BEHAVIOURS: &'static [FormerBehaviour] = &[FormerBehaviour {
+        revision: Revision::First,
+        difference: "clients do not skip the servers that were silent",
+    }];
     const NODE_OPTIONS: Option<&'static [&'static str]> =
         Some(&["bugs", "raft", "renew_deadline", "resend", "retry", "ttl", "work"]);
     const SIZES: &'static [u32] = &[6, 5, 8];

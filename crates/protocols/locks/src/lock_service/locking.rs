@@ -11,7 +11,8 @@ use crate::parts::critical_section::{
 use serde_json::json;
 use splitbrain_consensus::raft::{self, HostsLog, Log, LogChange, LogMessage, Raft};
 use splitbrain_core::node::{
-    BugCount, Deadline, Delays, Feature, Nanos, Need, Node, NodeId, NotDurable, PlantedBug, Protocol, Record, SortedMap,
+    BugCount, Deadline, Delays, Feature, FormerBehaviour, Nanos, Need, Node, NodeId, NotDurable, PlantedBug, Protocol,
+    Record, Revision, SortedMap,
 };
 use splitbrain_families::replicated_log::LogFact;
 use splitbrain_parts::features::{lost_node, other_settings};
@@ -115,6 +116,10 @@ impl Locking for Sessions {
     const ABOUT: &'static str = "a lock service with sessions, queues and fencing tokens, as in Chubby and ZooKeeper";
     const SOURCE: &'static str = "Burrows 2006, The Chubby Lock Service; Hunt et al. 2010, ZooKeeper, section 2.4";
     const BUGS: &'static [PlantedBug] = bugs::BUGS;
+    const FORMER_BEHAVIOURS: &'static [FormerBehaviour] = &[FormerBehaviour {
+        revision: Revision::First,
+        difference: "clients do not skip the servers that were silent",
+    }];
     const NODE_OPTIONS: Option<&'static [&'static str]> =
         Some(&["bugs", "grace", "lock_delay", "raft", "resend", "retry", "session_timeout", "work"]);
     const SIZES: &'static [u32] = &[6, 5, 8];

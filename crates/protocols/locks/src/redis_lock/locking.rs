@@ -9,7 +9,8 @@ use crate::redis_lock::client::Attempt;
 use crate::redis_lock::{Bug, Config, Message, bugs};
 use serde_json::json;
 use splitbrain_core::node::{
-    BugCount, Deadline, Delays, Feature, Leaders, Nanos, Need, NodeId, NotDurable, PlantedBug, SortedMap,
+    BugCount, Deadline, Delays, Feature, FormerBehaviour, Leaders, Nanos, Need, NodeId, NotDurable, PlantedBug,
+    Revision, SortedMap,
 };
 use splitbrain_parts::features::lost_node;
 use splitbrain_parts::settings::check_times;
@@ -62,6 +63,8 @@ impl Locking for Redis {
     const SOURCE: &'static str =
         "Redis documentation, Distributed Locks with Redis; Kleppmann 2016, How to Do Distributed Locking";
     const BUGS: &'static [PlantedBug] = bugs::BUGS;
+    const FORMER_BEHAVIOURS: &'static [FormerBehaviour] =
+        &[FormerBehaviour { revision: Revision::First, difference: "a crash can undo the demotion of a master" }];
     const NODE_OPTIONS: Option<&'static [&'static str]> = Some(&["bugs", "renew", "resend", "retry", "ttl", "work"]);
     const SIZES: &'static [u32] = &[5, 4, 7];
     const INAPPLICABLE_CHECKS: &'static [&'static str] = &[
@@ -116,7 +119,9 @@ impl Locking for Redis {
     }
 
     fn start(cx: Cx<'_, '_, Self>) -> Self {
-        Redis::finish_demotion(cx);
+        if cx.revision() > Revision::First {
+            Redis::finish_demotion(cx);
+        }
         if Redis::is_master(cx) {
             Server::recover(cx);
         }

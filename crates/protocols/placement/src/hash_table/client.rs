@@ -8,7 +8,7 @@ use crate::families::replicated_store::{Partition, Placement, RingVersion, Store
 use crate::hash_table::{Bug, Config, HashTable, Message, Pending, Phase, Timer, Value};
 use crate::parts::placement::hash_key;
 use crate::parts::register::Register;
-use splitbrain_core::node::{Context, Node, NodeId, Outcome, RequestId, SortedMap};
+use splitbrain_core::node::{Context, Node, NodeId, Outcome, RequestId, Revision, SortedMap};
 use splitbrain_families::store::{Key, Op, Reply};
 use splitbrain_parts::quorum::Tally;
 impl Config {
@@ -171,7 +171,7 @@ impl HashTable {
         // An earlier attempt at the same read may have written back another copy. Its answers prove nothing about this
         // one. All attempts at a write contain that write, so their answers count.
         let is_read = Config::written(&pending.op).is_none();
-        if is_read && !pending.copy.writes().eq(writes.iter().copied()) {
+        if is_read && !pending.copy.writes().eq(writes.iter().copied()) && cx.revision() > Revision::First {
             return;
         }
 

@@ -5,8 +5,9 @@ use crate::families::replicated_store::{ReplicatedStore, StoreFact};
 use crate::hash_table::config::rounds_to_all;
 use crate::hash_table::{Change, Config, Disk, HashTable, Message, RingView, Timer, View, bugs, constraints, features};
 use splitbrain_core::node::{
-    BugCount, Context, Deadline, Delays, Fact, Feature, Harness, Leaders, Nanos, Need, Node, NodeId, NotDurable,
-    PlantedBug, Protocol, Record, RequestId, Requires, SortedMap, SortedSet, StateConstraint, schema_of,
+    BugCount, Context, Deadline, Delays, Fact, Feature, FormerBehaviour, Harness, Leaders, Nanos, Need, Node, NodeId,
+    NotDurable, PlantedBug, Protocol, Record, RequestId, Requires, Revision, SortedMap, SortedSet, StateConstraint,
+    schema_of,
 };
 use splitbrain_families::store::Op;
 use splitbrain_parts::quorum::{Tally, majority};
@@ -192,6 +193,10 @@ impl Protocol for HashTable {
     const SOURCE: &'static str =
         "DeCandia et al. 2007 (Dynamo), section 4; Attiya, Bar-Noy & Dolev 1995; van Renesse et al. 1998";
     const BUGS: &'static [PlantedBug] = bugs::BUGS;
+    const FORMER_BEHAVIOURS: &'static [FormerBehaviour] = &[FormerBehaviour {
+        revision: Revision::First,
+        difference: "a read counts the write-backs of its earlier attempts",
+    }];
     const NODE_OPTIONS: Option<&'static [&'static str]> = Some(&["bugs"]);
     const SIZES: &'static [u32] = &[5, 4, 3, 7];
     const FEATURE_SIGNS: &'static [(&'static str, &'static [&'static str])] = features::SIGNS;

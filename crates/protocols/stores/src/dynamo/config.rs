@@ -6,7 +6,8 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use splitbrain_core::node::{
-    BugCount, Bugs, Deadline, Delays, Feature, Nanos, Need, Node, NodeId, PlantedBug, Protocol, schema_of,
+    BugCount, Bugs, Deadline, Delays, Feature, FormerBehaviour, Nanos, Need, Node, NodeId, PlantedBug, Protocol,
+    Revision, schema_of,
 };
 use splitbrain_parts::features::{lost_node, other_settings};
 use splitbrain_parts::settings::{check_count, check_times};
@@ -115,6 +116,8 @@ impl Protocol for Dynamo {
         "a store like Dynamo and Cassandra: sloppy quorums, hints, Merkle trees, siblings or timestamps";
     const SOURCE: &'static str = "DeCandia et al. 2007 (Dynamo), section 4; Lakshman & Malik 2010 (Cassandra)";
     const BUGS: &'static [PlantedBug] = bugs::BUGS;
+    const FORMER_BEHAVIOURS: &'static [FormerBehaviour] =
+        &[FormerBehaviour { revision: Revision::First, difference: "`suspects-leave-ring` affects only writes" }];
     const NODE_OPTIONS: Option<&'static [&'static str]> = Some(&["anti_entropy", "bugs", "timeout"]);
     const SIZES: &'static [u32] = &[5, 4, 3, 7];
     const NOT_EXPLORED: Option<&'static str> = Some("every version has a timestamp, and the search has no clocks");

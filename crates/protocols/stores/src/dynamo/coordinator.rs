@@ -6,7 +6,7 @@ use super::state::{Change, Message, Siblings, Timer};
 use super::{Bug, Config, Dynamo};
 use crate::families::versioned_store::{Version, VersionFact, Versioning};
 use splitbrain_core::compact::CompactSort;
-use splitbrain_core::node::{Context, NodeId, Outcome, RequestId, SortedMap};
+use splitbrain_core::node::{Context, NodeId, Outcome, RequestId, Revision, SortedMap};
 use splitbrain_families::store::sessions::{Reply, Token};
 use splitbrain_families::store::{self, Op};
 use splitbrain_families::store::{Element, Key};
@@ -136,7 +136,8 @@ impl Dynamo {
     fn candidates(&self, key: Key, is_read: bool, cx: &Context<Self>) -> Vec<NodeId> {
         let config = cx.config();
         let mut nodes = self.preferred(key, cx.nodes());
-        if !self.suspects.is_empty() && config.bugs.makes(Bug::SuspectsLeaveRing) {
+        let is_exempt = is_read && cx.revision() == Revision::First;
+        if !self.suspects.is_empty() && !is_exempt && config.bugs.makes(Bug::SuspectsLeaveRing) {
             nodes.compact_sort_by_key(|node| self.suspects.contains(node));
         }
 

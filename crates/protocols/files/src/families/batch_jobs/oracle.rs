@@ -73,7 +73,8 @@ impl JobOracle {
         });
 
         if number != self.job {
-            self.work = Work::default();
+            // A job that has drawn no input reads that of the job before.
+            self.work.begin_job(self.seeds.contains_key(&number));
         }
         self.job = number;
         self.tasks = Tasks::new(&self.rules);

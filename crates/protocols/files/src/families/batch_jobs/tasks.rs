@@ -57,6 +57,14 @@ pub(super) struct Work {
 }
 
 impl Work {
+    pub fn begin_job(&mut self, has_own_input: bool) {
+        if has_own_input {
+            *self = Work::default();
+        } else {
+            self.started = Lookup::new();
+        }
+    }
+
     pub fn loaded(&mut self, file: u32, servers: &[NodeId]) {
         self.everywhere.entry(file).or_insert_with(|| servers.to_vec()).retain(|server| servers.contains(server));
         self.somewhere.extend(servers.iter().map(|server| (*server, file)));

@@ -6,8 +6,9 @@ use crate::parts::critical_section::resource::fact_of;
 use crate::parts::critical_section::{Change, Disk, LockUser, Message, ResourceMessage, Role, Stage, Timer, View};
 use serde_json::json;
 use splitbrain_core::node::{
-    BugCount, Context, Deadline, Delays, Fact, Feature, Harness, Nanos, Need, Node, NodeId, NotDurable, Outcome,
-    PlantedBug, Protocol, Record, RequestId, Requires, SortedMap, SortedSet, StateConstraint, schema_of,
+    BugCount, Context, Deadline, Delays, Fact, Feature, FormerBehaviour, Harness, Nanos, Need, Node, NodeId,
+    NotDurable, Outcome, PlantedBug, Protocol, Record, RequestId, Requires, SortedMap, SortedSet, StateConstraint,
+    schema_of,
 };
 use std::cmp::Ordering;
 
@@ -125,6 +126,7 @@ impl<L: Locking> Node for LockUser<L> {
 impl<L: Locking> Protocol for LockUser<L> {
     const ABOUT: &'static str = L::ABOUT;
     const SOURCE: &'static str = L::SOURCE;
+    const FORMER_BEHAVIOURS: &'static [FormerBehaviour] = L::FORMER_BEHAVIOURS;
     const BUGS: &'static [PlantedBug] = L::BUGS;
     const NODE_OPTIONS: Option<&'static [&'static str]> = L::NODE_OPTIONS;
     const SIZES: &'static [u32] = L::SIZES;

@@ -1,0 +1,24 @@
+//! The behaviour of a protocol in earlier releases.
+
+/// A state of the built-in protocols, in the order of time.
+///
+/// A schedule names every message, timer and choice, so it fits only a protocol that behaves as when it was written.
+/// A change of behaviour therefore keeps the former one behind [`Context::revision`](crate::node::Context::revision).
+/// Runs from a seed always use the current one.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[non_exhaustive]
+pub enum Revision {
+    /// The behaviour up to the release 1638fea.
+    First,
+    /// The behaviour of this version.
+    Current,
+}
+
+/// A former behaviour that a protocol keeps for stored schedules.
+#[derive(Clone, Copy, Debug)]
+pub struct FormerBehaviour {
+    /// The last revision that had it.
+    pub revision: Revision,
+    /// How it differs from the current one, as a clause for a warning.
+    pub difference: &'static str,
+}
