@@ -25,7 +25,6 @@ mod plans;
 mod read_back;
 mod regressions;
 mod replay;
-mod sabotage;
 mod scenarios;
 mod silent;
 mod swarm;

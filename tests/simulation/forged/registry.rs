@@ -1,7 +1,9 @@
 //! Walks the registry, and demands a forged run or a planted bug that violates each check.
 
+#[path = "../../sabotage/limits.rs"]
+mod limits;
+
 use super::case::judged;
-use crate::sabotage::violated_limits;
 use splitbrain::registry::{Entry, built_in};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -37,7 +39,7 @@ fn every_check_is_seen_to_fail() {
 
     // The engine makes the same checks for all families, so a failure in any of them is enough.
     let mut anywhere = judged(super::generic);
-    anywhere.extend(violated_limits());
+    anywhere.extend(limits::SABOTAGED);
     anywhere.extend(entries.iter().flat_map(planted));
 
     // Two families can have different checks with the same name.

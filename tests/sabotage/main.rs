@@ -4,6 +4,7 @@ mod commit;
 mod consensus;
 mod dynamo;
 mod files;
+mod limits;
 mod locks;
 mod objects;
 mod placement;
@@ -40,12 +41,11 @@ fn every_protocol_is_a_victim() {
     assert_eq!(victims, built_in().iter().map(|entry| entry.name).collect());
 }
 
-/// Violates the time limits that no planted bug is known for, and returns their names.
-pub fn violated_limits() -> BTreeSet<&'static str> {
+#[test]
+fn saboteurs_violate_the_limits_that_no_planted_bug_does() {
     let raft = consensus::victims().swap_remove(0).entry;
-    let mut violated = BTreeSet::new();
-    for (sabotage, limit) in [(Sabotage::IgnoreTimers, "leader-elected"), (Sabotage::IgnoreWrites, "every-kind-served")]
-    {
+    let sabotages: [Sabotage; limits::SABOTAGED.len()] = [Sabotage::IgnoreTimers, Sabotage::IgnoreWrites];
+    for (sabotage, limit) in sabotages.into_iter().zip(limits::SABOTAGED) {
         let text = json!({
             "about": "The leader crashes again and again",
             "protocol": "raft",
@@ -65,7 +65,5 @@ pub fn violated_limits() -> BTreeSet<&'static str> {
             summary.late.iter().any(|late| late.invariant == limit)
         };
         assert!((0..50).any(violates), "{sabotage:?} does not violate {limit}");
-        violated.insert(limit);
     }
-    violated
 }
