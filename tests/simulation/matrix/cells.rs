@@ -69,8 +69,8 @@ pub struct Outcome {
     pub done: u64,
     /// How often each fault had an effect in the first [`ENOUGH`] runs.
     pub effective: BTreeMap<String, u64>,
-    /// The digests of the first [`ENOUGH`] runs.
-    pub digests: Vec<String>,
+    /// The digests of these runs, by seed.
+    pub digests: BTreeMap<u64, String>,
 }
 
 impl Cell {
@@ -80,9 +80,8 @@ impl Cell {
         format!("{}/{}/{features}/{}/{}", self.table, self.plan, self.crashes.name(), self.nodes)
     }
 
-    /// Runs the scenario with each seed.
-    pub fn run(&self, seeds: Range<u64>) -> Outcome {
-        let mut outcome = Outcome::default();
+    /// Runs the scenario with each seed, and adds the results to `outcome`.
+    pub fn run(&self, seeds: Range<u64>, outcome: &mut Outcome) {
         for seed in seeds {
             let finished = self.ready.run(seed, false);
             outcome.runs += 1;
@@ -91,7 +90,7 @@ impl Cell {
                 for fault in &finished.summary.faults {
                     *outcome.effective.entry(fault.fault.clone()).or_default() += fault.effective;
                 }
-                outcome.digests.push(finished.summary.digest);
+                outcome.digests.insert(seed, finished.summary.digest);
             }
             // A fault without effect is not a failure here, because it can have one with another seed. The effects of
             // all seeds are checked together.
@@ -106,7 +105,6 @@ impl Cell {
                 outcome.failed.push((seed, why + &evidence));
             }
         }
-        outcome
     }
 }
 

@@ -7,9 +7,11 @@
 //! selects the cells whose name contains a text (`raft/swarm/`). The scenario of each failed cell is written to a file.
 
 mod cells;
+mod idle;
 mod table;
 
-use cells::{Cell, ENOUGH, Outcome, cells};
+use cells::{Cell, Outcome, cells};
+use idle::{Effects, Idle};
 use rayon::prelude::*;
 use serde::Deserialize;
 use splitbrain::registry::{Entry, built_in};
@@ -37,17 +39,6 @@ struct Unfit {
     tables: Vec<String>,
     plans: Vec<String>,
     /// A part of the message that rejects the scenario.
-    why: String,
-}
-
-#[derive(Deserialize)]
-#[serde(deny_unknown_fields)]
-struct Idle {
-    table: String,
-    /// The title of the fault, or the name of the feature.
-    what: String,
-    plans: Vec<String>,
-    #[expect(dead_code, reason = "for the reader")]
     why: String,
 }
 
@@ -148,16 +139,25 @@ fn nothing_is_accused_and_nothing_is_vacuous() {
     let (all, unfit) = all_cells(&entries);
     let all: Vec<Cell> = all.into_iter().filter(|cell| cell.name().contains(&only)).collect();
     assert!(!all.is_empty(), "no cell's name contains `{only}`");
-    let outcomes: Vec<Outcome> = all.par_iter().map(|cell| cell.run(seeds.clone())).collect();
+
+    let mut outcomes = vec![Outcome::default(); all.len()];
+    all.par_iter().zip(&mut outcomes).for_each(|(cell, outcome)| cell.run(seeds.clone(), outcome));
+
+    // The lists of exceptions are about whole tables and the seeds from 0.
+    let mut wrong = Vec::new();
+    let listed = vacuous();
+    if seeds.start == 0 && (only.is_empty() || tables().iter().any(|table| only == format!("{}/", table.name))) {
+        let effects = Effects::search(&all, &mut outcomes, seeds.end);
+        wrong.extend(idle::compare("fault", &effects.faults, &listed.idle_faults, &only));
+        wrong.extend(idle::compare("feature", &effects.features, &listed.idle_features, &only));
+    }
+    if only.is_empty() {
+        wrong.extend(unlisted(&listed, &unfit));
+    }
+    wrong.extend(failures(&all, &outcomes));
+
     let runs: u64 = outcomes.iter().map(|outcome| outcome.runs).sum();
     println!("{} cells, {runs} runs", all.len());
-    let mut wrong = failures(&all, &outcomes);
-    if only.is_empty() {
-        wrong.extend(unlisted(&vacuous(), &unfit));
-        if seeds.start == 0 {
-            wrong.extend(idle(&vacuous(), &all, &outcomes, seeds.end >= ENOUGH));
-        }
-    }
     assert!(wrong.is_empty(), "{} findings in {runs} runs:\n{}", wrong.len(), wrong.join("\n"));
 }
 
@@ -199,57 +199,6 @@ fn unlisted(listed: &Vacuous, unfit: &BTreeMap<(&'static str, &'static str), Str
         for (table, plan) in entry.tables.iter().flat_map(|table| entry.plans.iter().map(move |plan| (table, plan))) {
             if !unfit.keys().any(|(name, other)| name == table && other == plan) {
                 wrong.push(format!("{table}/{plan} is listed as refused, and is not"));
-            }
-        }
-    }
-    wrong
-}
-
-/// Returns faults and features without effect that are not listed, and listed ones that have an effect. Rare effects
-/// can be missed, so the former are reported only after `enough` seeds.
-fn idle(listed: &Vacuous, all: &[Cell], outcomes: &[Outcome], enough: bool) -> Vec<String> {
-    let mut faults: BTreeMap<(&str, String, &str), bool> = BTreeMap::new();
-    let mut features: BTreeMap<(&str, String, &str), bool> = BTreeMap::new();
-    let plain: BTreeMap<_, &Outcome> = all
-        .iter()
-        .zip(outcomes)
-        .filter(|(cell, _)| cell.features.is_empty())
-        .map(|(cell, outcome)| ((cell.table, cell.plan, cell.crashes, cell.nodes), outcome))
-        .collect();
-    for (cell, outcome) in all.iter().zip(outcomes) {
-        for (fault, effective) in &outcome.effective {
-            *faults.entry((cell.table, fault.clone(), cell.plan)).or_default() |= *effective > 0;
-        }
-        if let [feature] = &cell.features[..] {
-            let without = plain.get(&(cell.table, cell.plan, cell.crashes, cell.nodes));
-            let differs = without.is_none_or(|without| without.digests != outcome.digests);
-            *features.entry((cell.table, feature.clone(), cell.plan)).or_default() |= differs;
-        }
-    }
-    let mut wrong = compare("fault", &faults, &listed.idle_faults, enough);
-    wrong.extend(compare("feature", &features, &listed.idle_features, enough));
-    wrong
-}
-
-fn compare(what: &str, found: &BTreeMap<(&str, String, &str), bool>, listed: &[Idle], enough: bool) -> Vec<String> {
-    let mut wrong = Vec::new();
-    let is_listed = |(table, name, plan): &(&str, String, &str)| {
-        let plans = |idle: &Idle| idle.plans.iter().any(|other| other == plan);
-        listed.iter().any(|idle| idle.table == *table && idle.what == *name && plans(idle))
-    };
-    for (key @ (table, name, plan), has_effect) in found {
-        match (has_effect, is_listed(key)) {
-            (false, false) if enough => wrong.push(format!("{table}/{plan}: the {what} `{name}` has no effect")),
-            (true, true) => wrong.push(format!("{table}/{plan}: the {what} `{name}` is listed, and has an effect")),
-            (false, _) | (true, false) => {}
-        }
-    }
-    for idle in listed {
-        for plan in &idle.plans {
-            let known =
-                found.keys().any(|(table, name, other)| (*table, name, *other) == (&idle.table, &idle.what, plan));
-            if !known {
-                wrong.push(format!("{}/{plan}: there is no {what} `{}`", idle.table, idle.what));
             }
         }
     }
