@@ -9,12 +9,11 @@ use splitbrain::scenario::{Expect, Scenario, VerdictKind};
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
-/// The first seeds of the three blocks, and the number of seeds in each. A debug build is several times slower, so it
-/// tries one block only.
-const BLOCKS: &[u64] = if cfg!(debug_assertions) { &[0] } else { &[0, 1_000_000, 2_000_000_000] };
+/// The first seeds of the blocks that the long campaign adds to the one from 0, and the number of seeds in each.
+const FURTHER_BLOCKS: [u64; 2] = [1_000_000, 2_000_000_000];
 const BLOCK: u64 = 400;
 
-/// The number of seeds for runs in which nothing may be found.
+/// The number of seeds for runs in which nothing may be found, besides the one that shows the bug.
 const QUIET: u64 = if cfg!(debug_assertions) { 1 } else { 4 };
 
 fn bug_scenarios() -> Vec<PathBuf> {
@@ -26,34 +25,52 @@ fn catcher(expect: &Expect) -> Option<String> {
     expect.violates.clone().or(expect.stalls.as_ref().map(|_| "stalls".to_owned()))
 }
 
-/// Returns how many seeds are necessary in each block. Fails if a different check catches the bug first, because then a
-/// check is wrong.
-fn seeds_needed(path: &Path) -> Vec<u64> {
-    let entries = built_in();
-    let (scenario, ready) = load(&entries, path);
-    let hunt = |start: u64| {
-        let found = (start..start + BLOCK).find(|seed| {
-            let verdict = ready.run(*seed, false).verdict;
-            let missing = verdict.unmet == Some("violates") || verdict.unmet == Some("stalls");
-            let fine = matches!(verdict.kind, VerdictKind::Pass | VerdictKind::Vacuous) || missing;
-            assert!(fine, "{} seed {seed}: {:?}", scenario.id, verdict.reasons);
-            verdict.kind == VerdictKind::Pass
-        });
-        let found = found.unwrap_or_else(|| panic!("{}: not found in {start}..{}", scenario.id, start + BLOCK));
-        found - start + 1
-    };
-    BLOCKS.iter().copied().map(hunt).collect()
+/// Returns the first seed of a block that shows the bug. Fails if a different check catches the bug first, because then
+/// a check is wrong.
+fn showing_seed(path: &Path, start: u64) -> u64 {
+    let (scenario, ready) = load(&built_in(), path);
+    let found = (start..start + BLOCK).find(|seed| {
+        let verdict = ready.run(*seed, false).verdict;
+        let missing = verdict.unmet == Some("violates") || verdict.unmet == Some("stalls");
+        let fine = matches!(verdict.kind, VerdictKind::Pass | VerdictKind::Vacuous) || missing;
+        assert!(fine, "{} seed {seed}: {:?}", scenario.id, verdict.reasons);
+        verdict.kind == VerdictKind::Pass
+    });
+    found.unwrap_or_else(|| panic!("{}: not found in {start}..{}", scenario.id, start + BLOCK))
 }
 
-/// With `--nocapture`, also prints a table with the scenario, the check and the number of seeds.
+/// Requires that the expected violation or stall does not happen without the bug.
+fn assert_quiet_without_bug(path: &Path, seeds: impl IntoIterator<Item = u64>) {
+    let scenario = Scenario::read(path, &["config.bugs=[]".to_owned()]).unwrap();
+    let ready = find(&built_in(), &scenario).unwrap().load(scenario.clone()).unwrap();
+    for seed in seeds {
+        let finished = ready.run(seed, false);
+        assert_eq!(finished.verdict.kind, VerdictKind::Unmet, "{} seed {seed}", scenario.id);
+        assert_eq!(finished.summary.ending, Ending::Completed, "{} seed {seed}", scenario.id);
+    }
+}
+
+/// The control has the seed that showed the bug. Another one might be quiet even with it.
 #[test]
-fn every_bug_is_found_by_its_check_from_three_blocks_of_seeds() {
+fn every_bug_is_found_by_its_check_and_the_same_seed_is_quiet_without_it() {
+    bug_scenarios().par_iter().for_each(|path| assert_quiet_without_bug(path, [showing_seed(path, 0)]));
+}
+
+#[test]
+#[ignore = "a long campaign: `.ci/run` runs it"]
+fn that_holds_for_further_blocks_of_seeds() {
+    bug_scenarios().par_iter().for_each(|path| {
+        let showing = FURTHER_BLOCKS.map(|start| showing_seed(path, start));
+        assert_quiet_without_bug(path, (0..QUIET).chain(showing));
+    });
+}
+
+#[test]
+fn every_bug_has_a_scenario_that_expects_its_check() {
     let mut caught = BTreeSet::new();
-    let needed = |path: PathBuf| (seeds_needed(&path), path);
-    for (seeds, path) in bug_scenarios().into_par_iter().map(needed).collect::<Vec<_>>() {
+    for path in bug_scenarios() {
         let scenario = Scenario::read(&path, &[]).unwrap();
         let catcher = catcher(&scenario.file.expect).expect("a bug's scenario says what catches it");
-        println!("| {} | {catcher} | {seeds:?} |", scenario.id);
         for bug in scenario.file.config["bugs"].as_array().expect("a bug's scenario switches it on") {
             let bug = bug.as_str().unwrap().to_owned();
             caught.insert((scenario.file.protocol.clone(), bug, catcher.clone()));
@@ -66,20 +83,6 @@ fn every_bug_is_found_by_its_check_from_three_blocks_of_seeds() {
             assert!(caught.contains(&key), "no scenario expects {name} to be caught by {catcher}");
         }
     }
-}
-
-#[test]
-fn without_the_bug_nobody_is_accused() {
-    bug_scenarios().par_iter().for_each(|path| {
-        let scenario = Scenario::read(path, &["config.bugs=[]".to_owned()]).unwrap();
-        let ready = find(&built_in(), &scenario).unwrap().load(scenario.clone()).unwrap();
-        for seed in 0..QUIET {
-            let finished = ready.run(seed, false);
-            // The expected violation or stall does not happen, so the expectation is not met.
-            assert_eq!(finished.verdict.kind, VerdictKind::Unmet, "{} seed {seed}", scenario.id);
-            assert_eq!(finished.summary.ending, Ending::Completed, "{} seed {seed}", scenario.id);
-        }
-    });
 }
 
 /// The scenarios whose bug shows without any fault: in the normal case, or because the network is slow anyway.
@@ -111,7 +114,7 @@ fn a_bug_that_needs_faults_survives_without_them() {
         }
         let scenario = Scenario::read(path, &["faults=[]".to_owned()]).unwrap();
         let ready = find(&built_in(), &scenario).unwrap().load(scenario.clone()).unwrap();
-        for seed in 0..QUIET {
+        for seed in (0..QUIET).chain([showing_seed(path, 0)]).collect::<BTreeSet<u64>>() {
             let finished = ready.run(seed, false);
             assert_eq!(finished.verdict.kind, VerdictKind::Unmet, "{} seed {seed}", plain.id);
         }

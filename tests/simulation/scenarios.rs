@@ -62,6 +62,11 @@ fn sweep(path: &Path) -> Swept {
         let judged = summary.checked.iter().any(|(name, keys)| *name == "linearizable" && *keys > 0);
         swept.judged += u64::from(judged);
         swept.decided += u64::from(judged && !matches!(summary.ending, Ending::Undecided(_)));
+
+        // The scenario of a bug only has to show that each of its faults can act.
+        if !swept.correct && swept.effective.iter().all(|count| *count > 0) {
+            break;
+        }
     }
     swept
 }
