@@ -35,7 +35,7 @@ fn compiler() -> String {
     format!("{} {}", String::from_utf8_lossy(&version).trim(), std::env::consts::ARCH)
 }
 
-/// Fails if a count has risen by more than 5 %. With `record`, writes the counts to the file instead.
+/// Fails if a count has risen by more than 5 %, or cannot be compared. With `record`, writes the counts first.
 pub fn check(record: bool) -> ExitCode {
     let counts = [("ping-5", per_delivery(1)), ("ping-270", per_delivery(200)), ("raft-hunt", per_seed())];
     if record {
@@ -55,7 +55,9 @@ pub fn check(record: bool) -> ExitCode {
     let recorded_with = text.lines().next().unwrap_or_default();
     if recorded_with != compiler() {
         println!("undecided: the counts were recorded with {recorded_with}, and this is {}", compiler());
-    } else if has_risen {
+        return ExitCode::FAILURE;
+    }
+    if has_risen {
         println!(
             "a count has risen by more than 5 %; if that is intended, run `cargo bench --bench targets -- record`"
         );
