@@ -119,12 +119,39 @@ const BANNED: &[(&str, &str)] = &[
     ("rayon", "one thread a run"),
     ("f32", "integers decide"),
     ("f64", "integers decide"),
-    ("impl Hash for", "derive it: a field left out makes different states equal"),
+];
+
+/// The crates whose code affects a run.
+const DECIDING: [&str; 6] = ["core", "consistency", "families", "parts", "engine", "protocols"];
+
+/// The types whose hash cannot be derived. Each one hashes exactly what its `eq` compares.
+const OWN_HASHES: [&str; 5] = [
+    // How often a bug has acted is a statistic.
+    "Bugs", // Its value follows from the rest of its owner.
+    "Cached", // The order of insertion does not count.
+    "Lookup", // The node cannot be hashed, so the digest of its inputs replaces it.
+    "Replayed", // The type of another library has only an encoding.
+    "Wrapped",
 ];
 
 #[test]
+fn hashes_are_derived() {
+    let mut found = Vec::new();
+    for (_, text) in source_of(&DECIDING) {
+        // The header of an implementation can have generic parameters, a path and several lines.
+        let words: Vec<&str> = code(&text).flat_map(|(_, line)| line.split_whitespace()).collect();
+        let headers =
+            words.windows(3).filter(|three| three[0].rsplit("::").next() == Some("Hash") && three[1] == "for");
+        found.extend(headers.map(|three| three[2].split('<').next().unwrap().to_owned()));
+    }
+
+    found.sort();
+    assert_eq!(found, OWN_HASHES, "derive `Hash`: a field that is left out makes different states equal");
+}
+
+#[test]
 fn decisions_are_made_without_chance_clock_thread_or_float() {
-    for (file, text) in source_of(&["core", "consistency", "families", "parts", "engine", "protocols"]) {
+    for (file, text) in source_of(&DECIDING) {
         for (number, line) in code(&text) {
             for (name, why) in BANNED {
                 // A probability in JSON is read as a float. It does not affect the run itself.
