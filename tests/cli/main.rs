@@ -34,6 +34,7 @@ mod seeds;
 mod servers;
 mod shards;
 mod shrinking;
+mod supervised;
 mod terminal;
 mod typed;
 mod untested;
