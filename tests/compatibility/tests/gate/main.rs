@@ -2,12 +2,95 @@
 
 #![warn(clippy::all, unused_imports)]
 
+mod drivers;
 mod interrupts;
 mod json;
 mod old_names;
 mod options;
 mod release;
 mod transcript;
+
+mod release_47a0bbad {
+    use crate::release::Release;
+    use crate::{drivers, options, transcript};
+
+    const RELEASE: Release = Release {
+        name: "47a0bbad",
+        programs: &[
+            // These two files have not changed since 1638fea.
+            ("splitbrain", env!("CARGO_BIN_EXE_main-1638fea")),
+            ("misbehaving", env!("CARGO_BIN_EXE_misbehaving-1638fea")),
+            ("election", env!("CARGO_BIN_EXE_election-47a0bbad")),
+            ("gossip", env!("CARGO_BIN_EXE_gossip-47a0bbad")),
+            ("mirror", env!("CARGO_BIN_EXE_mirror-47a0bbad")),
+            ("own_family", env!("CARGO_BIN_EXE_own-family-47a0bbad")),
+            ("register", env!("CARGO_BIN_EXE_register-47a0bbad")),
+        ],
+    };
+
+    #[test]
+    fn every_option_is_accepted() {
+        options::check(&RELEASE, "options.txt");
+    }
+
+    #[test]
+    fn examples_give_the_same_results() {
+        transcript::check(&RELEASE, "examples");
+    }
+
+    #[test]
+    fn exit_codes_are_the_same() {
+        transcript::check(&RELEASE, "exit-codes");
+    }
+
+    #[test]
+    fn json_output_keeps_its_keys() {
+        transcript::check(&RELEASE, "json");
+    }
+
+    #[test]
+    fn scenarios_give_the_same_runs() {
+        transcript::check(&RELEASE, "scenarios");
+    }
+
+    #[test]
+    fn schedules_and_failures_replay() {
+        transcript::check(&RELEASE, "replays");
+    }
+
+    #[test]
+    fn experiments_and_claims_give_the_same_results() {
+        transcript::check(&RELEASE, "experiments");
+    }
+
+    #[test]
+    fn histories_get_the_same_verdicts() {
+        transcript::check(&RELEASE, "histories");
+    }
+
+    #[test]
+    fn results_of_shards_merge() {
+        transcript::check(&RELEASE, "shards");
+    }
+
+    #[test]
+    #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+    fn scenarios_of_servers_open() {
+        transcript::check(&RELEASE, "servers");
+    }
+
+    #[test]
+    #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+    #[ignore = "needs Python and namespaces"]
+    fn servers_drivers_and_nodes_run() {
+        transcript::check(&RELEASE, "supervised");
+    }
+
+    #[test]
+    fn built_in_drivers_read_every_operation() {
+        drivers::check(&RELEASE);
+    }
+}
 
 mod release_1638fea {
     use crate::release::Release;

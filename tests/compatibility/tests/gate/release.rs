@@ -1,5 +1,7 @@
 //! Finds the frozen programs and files of a release.
 
+use std::env;
+use std::ffi::OsString;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -36,9 +38,15 @@ impl Release {
         };
 
         let mut command = Command::new(executable);
-        command.args(words).current_dir(folder).env("RUST_BACKTRACE", "0");
+        command.args(words).current_dir(folder).env("RUST_BACKTRACE", "0").env("PATH", search_path(folder));
         command
     }
+}
+
+/// Puts the release's stubs first, so that a scenario of etcd or Redis is valid on a host without them.
+fn search_path(folder: &Path) -> OsString {
+    let inherited = env::var_os("PATH").unwrap_or_default();
+    env::join_paths([folder.join("bin")].into_iter().chain(env::split_paths(&inherited))).unwrap()
 }
 
 pub fn read(path: &Path) -> String {
