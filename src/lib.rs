@@ -1,8 +1,8 @@
 //! A deterministic simulator for distributed systems.
 //!
 //! A whole cluster runs in one process and on one thread. Its nodes exchange messages over a simulated network, write
-//! to simulated disks and crash, and splitbrain checks them after every step. A run depends only on the scenario, the
-//! seed and the version of splitbrain, so every failure can be reproduced.
+//! to simulated disks and crash, and splitbrain checks them after every step. With the same build, a scenario and a
+//! seed always give the same run, so every failure can be reproduced.
 //!
 //! A scenario is a JSON file. It describes the protocol, the nodes, the network, the faults, the operations of the
 //! clients, and the expected result.
@@ -33,7 +33,7 @@
 //!
 //! # Modules
 //!
-//! The modules form layers, with the highest one first. A layer uses only the layers below it. `ARCHITECTURE.md`
+//! The modules form layers, with the highest one first. A layer uses only the layers below it. `docs/architecture.md`
 //! describes the details.
 //!
 //! | module | content |
@@ -41,19 +41,22 @@
 //! | [`cli`] | the command line |
 //! | [`simple`] | tests of a protocol with one trait, and closures as its checks |
 //! | [`report`] | reports as text and JSON, traces, charts |
-//! | [`scenario`], [`registry`] | scenario files, the list of protocols |
-//! | [`search`], [`experiment`] | sweeps and the exhaustive search, measurements for charts |
-//! | [`engine`], [`protocols`] | the simulator, and the protocols; neither knows the other |
+//! | [`search`], [`experiment`] | sweeps, hunts and shrinking; measurements for charts |
+//! | [`protocols`] | the built-in protocols, which cannot import the engine |
+//! | [`registry`] | a protocol by name; it uses the exhaustive search, which [`search`] re-exports |
+//! | [`scenario`] | scenario files and verdicts |
+//! | [`engine`] | the simulator, which knows no protocol |
 //! | [`spec`], [`parts`], [`consistency`] | the problems that protocols solve, building blocks, consistency models |
 //! | [`node`] | the interface for authors of protocols |
 //!
-//! # Stability
+//! # Modules for authors
 //!
-//! [`prelude`], [`simple`], [`node`], [`scenario`] and [`spec::family`] are for other crates, and their changes are in
-//! the changelog. So are [`spec::replicated_log`], [`spec::store`], [`parts::connections`], [`parts::machine`],
-//! [`parts::snapshot`], [`parts::membership`] and [`parts::leader_timeouts`], which you need to [wrap a consensus
-//! library][wrap]. The other modules are public for tests and tools. They can change in any release.
+//! [`prelude`], [`simple`], [`node`], [`scenario`] and [`spec::family`] are meant for other crates. So are
+//! [`spec::replicated_log`], [`spec::store`], [`parts::connections`], [`parts::machine`], [`parts::snapshot`],
+//! [`parts::membership`] and [`parts::leader_timeouts`], which you need to [wrap a consensus library][wrap]. The other
+//! modules are public for tests and tools. [Compatibility][policy] states what a release may change.
 //!
+//! [policy]: https://docs.rs/crate/splitbrain/latest/source/docs/compatibility.md
 //! [wrap]: https://docs.rs/crate/splitbrain/latest/source/docs/library-under-test.md
 //!
 //! To write your own protocol, start with [`simple`]. Then read [`node`] and the example in [`protocols::echo`].
