@@ -1,4 +1,4 @@
-//! The protocol that `docs/your-own-node.md` explains: a node sends a client's word to its neighbour and back.
+//! The protocol that `docs/rust-protocol.md` explains: a node sends a client's word to its neighbour and back.
 
 use serde::{Deserialize, Serialize};
 use splitbrain::prelude::*;
@@ -75,7 +75,7 @@ impl Node for Mirror {
 
 impl Protocol for Mirror {
     const ABOUT: &'static str = "a node sends each word to the next node and back";
-    const SOURCE: &'static str = "docs/your-own-node.md";
+    const SOURCE: &'static str = "docs/rust-protocol.md";
     const BUGS: &'static [PlantedBug] = &[PlantedBug {
         name: "answers-the-latest",
         about: "a node answers every request with the latest word that it received",

@@ -1,5 +1,5 @@
 //! A family of your own: operations, facts, checks and a measure, with a protocol for it and a planted bug.
-//! `docs/your-own-family.md` explains it.
+//! `docs/rust-protocol.md` explains it.
 //!
 //! ```console
 //! $ cargo run --example own_family -- new tickets --out tickets.json

@@ -36,24 +36,22 @@ fn the_runs_confirm_the_verdict_of_every_claim() {
 #[test]
 fn the_documents_count_only_claims_with_evidence_as_tested() {
     let (tested, untested) = tested_and_untested();
-    for (text, phrases) in [
-        (include_str!("../../README.md"), [format!("tests {tested} of their"), format!("lists {untested} more")]),
-        (include_str!("../../README.zh-CN.md"), [format!("检验其中的 {tested} 种"), format!("列出 {untested} 种")]),
-    ] {
-        let text = text.replace('\n', " ");
-        assert!(phrases.iter().all(|phrase| text.contains(phrase.as_str())), "a README lacks {phrases:?}");
+    let page = include_str!("../../docs/incidents-and-claims.md").replace('\n', " ");
+
+    for phrase in [format!("tests {tested} of their"), format!("lists {untested} more")] {
+        assert!(page.contains(&phrase), "docs/incidents-and-claims.md lacks `{phrase}`");
     }
 }
 
 #[test]
 fn the_table_of_verdicts_matches_the_files() {
-    let page = include_str!("../../docs/claims.md");
+    let page = include_str!("../../docs/incidents-and-claims.md");
     for (index, claim) in claims().into_iter().enumerate() {
         let claim: splitbrain::experiment::Claim = serde_json::from_value(claim).unwrap();
         let overview = claim.origin.as_deref().and_then(|origin| origin.strip_prefix("overview ")).unwrap();
         assert!(overview.starts_with(['1', '2', '3', '4', '5']), "{overview}");
         let row = format!("| {} | {overview} | {} | {} |", index + 1, claim.gloss, claim.verdict);
-        assert!(page.contains(&row), "docs/claims.md lacks the row {row}");
+        assert!(page.contains(&row), "docs/incidents-and-claims.md lacks the row {row}");
     }
 }
 
@@ -149,15 +147,15 @@ fn exported_histories_of_weak_stores_hold() {
 
 #[test]
 fn the_chinese_readme_follows_the_english_one() {
-    // Code, the levels of headings, the protocols, links and numbers are the same in both languages.
+    // Code, the levels of headings, the number of rows, links and numbers are the same in both languages.
     let outline = |text: &'static str| {
         let code: Vec<&str> = text.split("```").skip(1).step_by(2).collect();
         let headings: Vec<_> = text.lines().filter(|line| line.starts_with('#')).map(|line| line.find(' ')).collect();
-        let rows: Vec<_> = text.lines().filter_map(|line| line.strip_prefix("| `")?.rsplit_once(" | ")).collect();
+        let rows = text.lines().filter(|line| line.starts_with('|')).count();
         let links = text.split("](").skip(1).filter_map(|rest| rest.split(')').next());
         let links: Vec<&str> = links.filter(|link| !link.starts_with("README")).collect();
         let numbers: std::collections::BTreeSet<&str> = text.split(|c: char| !c.is_ascii_digit()).collect();
-        (code, headings, rows.iter().map(|row| row.0).collect::<Vec<_>>(), links, numbers)
+        (code, headings, rows, links, numbers)
     };
     assert_eq!(outline(include_str!("../../README.md")), outline(include_str!("../../README.zh-CN.md")));
 }

@@ -98,33 +98,65 @@ fn the_contributor_guide_lists_every_test_program_once() {
 
 #[test]
 fn the_architecture_lists_every_crate() {
-    let text = read(&root().join("ARCHITECTURE.md"));
+    let text = read(&root().join("docs/architecture.md"));
     for folder in crates() {
         let row = format!("| `{}` |", folder.strip_prefix(root().join("crates")).unwrap().display());
-        assert!(text.contains(&row), "ARCHITECTURE.md lacks the row {row}");
+        assert!(text.contains(&row), "docs/architecture.md lacks the row {row}");
     }
 }
 
 #[test]
 fn every_page_is_linked() {
-    let (readme, summary) = (read(&root().join("README.md")), read(&root().join("docs/SUMMARY.md")));
+    let summary = read(&root().join("docs/SUMMARY.md"));
     for page in files("docs", "md") {
         let page = page.strip_prefix(root().join("docs")).unwrap().to_string_lossy().into_owned();
-        let linked = readme.contains(&format!("(docs/{page})")) || summary.contains(&format!("({page})"));
-        assert!(linked || page == "SUMMARY.md", "neither README.md nor docs/SUMMARY.md links docs/{page}");
+        let linked = summary.contains(&format!("({page})"));
+        assert!(linked || page == "SUMMARY.md", "docs/SUMMARY.md does not link docs/{page}");
     }
 }
 
-/// Links must lead to existing files. So must paths such as `cli/src/run.rs`, which may be relative to `crates/`.
+/// Returns the anchors that GitHub and mdBook give to the headings of a page.
+fn anchors(text: &str) -> Vec<String> {
+    let mut anchors = Vec::new();
+    for (_, line) in outside_code(text).into_iter().filter(|(_, line)| line.starts_with('#')) {
+        let mut anchor = line.trim_start_matches('#').trim().to_lowercase().replace(' ', "-");
+        anchor.retain(|c| c.is_alphanumeric() || c == '-' || c == '_');
+        anchors.push(anchor);
+    }
+    anchors
+}
+
+/// An anchor must name exactly one heading, or the link may lead to the wrong section.
+#[test]
+fn links_lead_to_files_and_headings() {
+    let mut broken = Vec::new();
+    for (name, text) in documents() {
+        let page = root().join(&name);
+        for (number, line) in outside_code(&text) {
+            let links = line.split("](").skip(1).filter_map(|rest| rest.split(')').next());
+            for link in links.filter(|link| !link.contains("://")) {
+                let (file, anchor) = link.split_once('#').unwrap_or((link, ""));
+                let target = if file.is_empty() { page.clone() } else { page.parent().unwrap().join(file) };
+
+                if !target.exists() {
+                    broken.push(format!("{name}:{number}: no such file: {link}"));
+                } else if !anchor.is_empty() {
+                    let count = anchors(&read(&target)).iter().filter(|found| *found == anchor).count();
+                    if count != 1 {
+                        broken.push(format!("{name}:{number}: {count} headings match {link}"));
+                    }
+                }
+            }
+        }
+    }
+    assert!(broken.is_empty(), "{broken:#?}");
+}
+
+/// Paths such as `cli/src/run.rs` may be relative to `crates/`.
 #[test]
 fn documents_name_files_that_exist() {
     for (name, text) in documents() {
-        let folder = root().join(&name).parent().unwrap().to_owned();
         for (number, line) in outside_code(&text) {
-            let links = line.split("](").skip(1).filter_map(|rest| rest.split([')', '#']).next());
-            for link in links.filter(|link| !link.is_empty() && !link.contains("://")) {
-                assert!(folder.join(link).exists(), "{name}:{number}: no such file: {link}");
-            }
             let paths = line.split('`').skip(1).step_by(2).filter(|code| code.contains('/') && code.ends_with(".rs"));
             for path in paths {
                 let exists = ["", "crates"].iter().any(|below| root().join(below).join(path).exists());
@@ -134,39 +166,77 @@ fn documents_name_files_that_exist() {
     }
 }
 
+/// A block with any other label, or with none, is treated as Rust. A new label thus cannot hide code from the compiler.
+const OTHER_LANGUAGES: &[&str] = &["console", "go", "json", "python", "sh", "text", "toml", "yaml"];
+
+fn rust_blocks(text: &str) -> Vec<&str> {
+    let blocks = text.split("```").skip(1).step_by(2).filter_map(|block| block.split_once('\n'));
+    blocks.filter(|(label, _)| !OTHER_LANGUAGES.contains(label)).map(|(_, code)| code).collect()
+}
+
 #[test]
 fn examples_in_the_documentation_are_built() {
-    let examples: Vec<String> = files("examples", "rs").iter().map(|path| read(path)).collect();
+    let paths = [files("examples", "rs"), files("adapters/raft-rs/examples", "rs")].concat();
+    let examples: Vec<String> = paths.iter().map(|path| read(path)).collect();
+
     for (name, text) in documents() {
-        for block in text.split("```rust\n").skip(1) {
-            let code = block.split("```").next().unwrap_or(block);
-            assert!(examples.iter().any(|example| example.contains(code)), "{name}: no file in examples/ has\n{code}");
+        for code in rust_blocks(&text) {
+            assert!(examples.iter().any(|example| example.contains(code)), "{name}: no Rust example has\n{code}");
         }
     }
 }
 
-/// The table of protocols in the README must match the registry.
 #[test]
-fn the_readme_names_every_protocol() {
-    let readme = read(&root().join("README.md"));
+fn the_library_guide_shows_a_whole_program() {
+    let shown = rust_blocks(&read(&root().join("docs/library-under-test.md"))).join("\n");
+
+    let example = read(&root().join("adapters/raft-rs/examples/wrapped.rs"));
+    let (_, code) = example.split_once("\n\n").expect("the code follows a comment");
+
+    assert!(shown == code, "the blocks of docs/library-under-test.md do not add up to wrapped.rs");
+}
+
+const README_LINES_MAX: usize = 150;
+
+#[test]
+fn the_readme_is_short() {
+    let lines = read(&root().join("README.md")).lines().count();
+    assert!(lines <= README_LINES_MAX, "README.md has {lines} lines: move details to docs/");
+}
+
+#[test]
+fn the_table_of_protocols_matches_the_registry() {
+    let page = read(&root().join("docs/protocols.md"));
     for entry in built_in() {
         let row = format!("| `{}` | {} | {} |", entry.name, entry.family.name, entry.about);
-        assert!(readme.contains(&row), "README.md lacks the line: {row}");
+        assert!(page.contains(&row), "docs/protocols.md lacks the line: {row}");
     }
 }
 
-/// The README must show the scenario that its first command runs.
 #[test]
-fn the_readme_shows_the_scenario_that_it_runs() {
-    let readme = read(&root().join("README.md"));
-    let shown = readme.split("```json\n").nth(1).and_then(|rest| rest.split("```").next()).unwrap();
+fn the_concepts_show_the_scenario_that_the_readme_runs() {
+    let page = read(&root().join("docs/concepts.md"));
+    let shown = page.split("```json\n").nth(1).and_then(|rest| rest.split("```").next()).unwrap();
     assert_eq!(shown.trim(), read(&root().join("scenarios/raft/leader-crash.json")).trim());
+}
+
+#[test]
+fn the_concepts_list_the_terms_that_explain_knows() {
+    // The glossary is private, so this reads the first name of each term from its source.
+    let glossary = read(&root().join("crates/cli/src/glossary.rs"));
+    let known: Vec<&str> = glossary.split("    term(").skip(1).filter_map(|term| term.split('"').nth(1)).collect();
+
+    let page = read(&root().join("docs/concepts.md"));
+    let list = page.split("general terms:\n\n").nth(1).and_then(|rest| rest.split("\n\n").next()).unwrap();
+    let listed: Vec<&str> = list.split('`').skip(1).step_by(2).collect();
+
+    assert_eq!(listed, known);
 }
 
 #[test]
 fn the_number_of_planted_bugs_is_right() {
     let count: usize = built_in().iter().map(|entry| entry.bugs.len()).sum();
-    for (name, words) in [("README.md", "*planted"), ("README.zh-CN.md", "个*"), ("docs/search-methods.md", "planted")]
+    for (name, words) in [("README.md", "*planted"), ("README.zh-CN.md", "个*"), ("docs/find-failures.md", "planted")]
     {
         assert!(read(&root().join(name)).contains(&format!(" {count} {words}")), "{name} does not say {count}");
     }

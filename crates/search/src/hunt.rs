@@ -115,7 +115,7 @@ struct Origin {
     length: Nanos,
 }
 
-/// The plans that find the most planted bugs on their own: see docs/search-methods.md.
+/// The plans that find the most planted bugs on their own: see docs/find-failures.md.
 const BROAD: [&str; 2] = ["default", "priorities"];
 
 /// The number of rounds in which these plans get more seeds. Afterwards, plans that test a feature of the protocol do.

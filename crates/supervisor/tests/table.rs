@@ -5,7 +5,7 @@ use splitbrain_supervisor::{SYSTEM_CALLS, Treatment};
 
 const HEAD: &str = "# System calls
 
-What the supervisor of [native programs](native-programs.md) does with each system call of Linux 6.17 on x86-64. It
+What the supervisor of [native programs](machine-model.md) does with each system call of Linux 6.17 on x86-64. It
 answers a *simulated* call itself, or lets the kernel do so once the call cannot block. An *unsupported* call makes the
 run undecided. Newer calls fail with `ENOSYS`.
 
