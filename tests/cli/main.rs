@@ -7,6 +7,7 @@ mod built_in;
 mod charting;
 mod check;
 mod claims;
+mod commands;
 mod docs;
 mod escaping;
 mod examples;
