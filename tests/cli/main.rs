@@ -8,7 +8,6 @@ mod charting;
 mod check;
 mod claims;
 mod commands;
-mod docs;
 mod escaping;
 mod examples;
 mod exploring;
