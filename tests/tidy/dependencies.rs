@@ -2,6 +2,7 @@
 
 use super::{code, crates, root, source_of};
 use std::collections::{BTreeMap, BTreeSet};
+use std::process::Command;
 
 /// A library has a comment where its version is. Other manifests inherit both from the workspace.
 #[test]
@@ -53,21 +54,33 @@ fn the_modules_of_the_command_line_form_no_cycle() {
     assert!(left.is_empty(), "these modules are in a cycle, or import one: {:?}", left.keys());
 }
 
+/// Returns the crates that the built-in protocols depend on, directly or not.
+fn below_protocols() -> BTreeSet<String> {
+    let mut cargo = Command::new(env!("CARGO"));
+    cargo.current_dir(root()).args(["tree", "--edges", "normal,no-proc-macro", "--prefix", "none"]);
+    for group in crates().iter().filter(|folder| folder.parent().unwrap().ends_with("protocols")) {
+        cargo.arg(format!("--package=splitbrain-{}", group.file_name().unwrap().display()));
+    }
+
+    let output = cargo.output().unwrap();
+    let tree = String::from_utf8(output.stdout).unwrap();
+    assert!(tree.contains("splitbrain-core "), "{}", String::from_utf8_lossy(&output.stderr));
+    tree.lines().filter_map(|line| line.split(' ').next()).map(str::to_owned).collect()
+}
+
 /// Otherwise an edit to a hunt or a sweep would compile all protocols again.
 #[test]
 fn no_protocol_depends_on_the_searches() {
-    let mut folders: Vec<_> = crates().into_iter().filter(|one| one.parent().unwrap().ends_with("protocols")).collect();
-    let mut used = BTreeSet::new();
+    assert!(!below_protocols().contains("splitbrain-search"));
+}
 
-    while let Some(folder) = folders.pop() {
-        let manifest = std::fs::read_to_string(folder.join("Cargo.toml")).unwrap();
-        let lines = manifest.lines().take_while(|line| *line != "[dev-dependencies]");
-        for name in lines.filter_map(|line| line.strip_prefix("splitbrain-")?.split(['.', ' ']).next()) {
-            assert_ne!(name, "search", "protocols depend on the searches through {}", folder.display());
-            if used.insert(name.to_owned()) {
-                folders.extend(crates().into_iter().filter(|other| other.ends_with(name)));
-            }
-        }
-    }
-    assert!(used.contains("engine"), "the manifests were not understood: {used:?}");
+/// Below level 2, a crate reuses the generic code that its dependencies have compiled.
+#[test]
+fn no_protocol_depends_on_an_unoptimised_crate() {
+    let manifest = std::fs::read_to_string(root().join("Cargo.toml")).unwrap();
+    let cold: Vec<&str> = manifest.lines().filter_map(|line| line.strip_suffix(".opt-level = 0")).collect();
+    assert!(!cold.is_empty(), "the profile was not understood");
+
+    let used = below_protocols();
+    assert_eq!(cold.iter().find(|name| used.contains(**name)), None);
 }
