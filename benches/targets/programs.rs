@@ -1,11 +1,8 @@
-//! Runs this program and an earlier release, and measures their time, memory and instructions. Needs Linux.
+//! Runs builds of splitbrain, and measures their time, memory and instructions. Needs Linux.
 
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::time::Duration;
-
-/// The commit that the program is compared with.
-pub const RELEASE: &str = "1638fea";
 
 /// The program in the profile that `cargo install` uses.
 pub fn current() -> &'static Path {
@@ -17,25 +14,10 @@ pub fn temporary(name: &str) -> PathBuf {
     Path::new(env!("CARGO_TARGET_TMPDIR")).join(name)
 }
 
-/// Returns the program of the earlier release. The first call builds it from the history of the repository.
-pub fn released() -> PathBuf {
-    let folder = temporary(RELEASE);
-    let program = folder.join("target/release/splitbrain");
-    if program.exists() {
-        return program;
-    }
-
-    eprintln!("building {RELEASE} in {}", folder.display());
-    std::fs::create_dir_all(&folder).expect("the folder can be created");
-    let succeeds =
-        |command: &mut Command| assert!(command.status().is_ok_and(|status| status.success()), "{command:?}");
-    let archive = folder.join("source.tar");
-    succeeds(Command::new("git").args(["-C", env!("CARGO_MANIFEST_DIR"), "archive", RELEASE, "-o"]).arg(&archive));
-    succeeds(Command::new("tar").arg("-xf").arg(&archive).current_dir(&folder));
-
-    let build = ["build", "--release", "--locked", "--bin", "splitbrain", "--target-dir", "target"];
-    succeeds(Command::new(env!("CARGO")).args(build).current_dir(&folder));
-    program
+/// Returns the build that the user wants to compare with this one, such as the prebuilt program.
+pub fn other() -> Option<PathBuf> {
+    let path = std::env::var_os("SPLITBRAIN_BENCH_OTHER")?;
+    Some(std::fs::canonicalize(path).expect("SPLITBRAIN_BENCH_OTHER is the path of a program"))
 }
 
 /// What a process has used and printed.
