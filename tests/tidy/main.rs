@@ -2,6 +2,7 @@
 
 mod dependencies;
 mod documents;
+mod stages;
 
 use splitbrain::registry::built_in;
 use std::collections::BTreeMap;

@@ -25,7 +25,7 @@ impl Bundle<'_> {
             let examples = outline.get_after_help().cloned().unwrap_or_default();
             let about = outline.get_about().cloned().unwrap_or_default();
             let whole = maelstrom().name("maelstrom").bin_name("splitbrain maelstrom");
-            whole.no_binary_name(false).about(about).after_help(examples)
+            whole.no_binary_name(false).disable_version_flag(true).about(about).after_help(examples)
         })
     }
 }

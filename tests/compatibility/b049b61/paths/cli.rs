@@ -1,6 +1,6 @@
 //! The public paths of b049b61. Generated from rustdoc's JSON; do not edit.
 //!
-//! The lines in comments no longer compile in this form. The changelog has their upgrade steps.
+//! The lines in comments no longer compile in this form. docs/upgrading.md has their upgrade steps.
 
 use splitbrain::cli as _;
 use splitbrain::cli::main as _;

@@ -1,0 +1,67 @@
+# shellcheck shell=bash
+# What the stages share. `.ci/run` starts them in the checkout.
+set -euo pipefail
+source .ci/tools.sh
+
+# shellcheck disable=SC2034 # for the stages
+program="$PWD/target/release/splitbrain"
+work="$(mktemp -d)"
+trap 'rm -rf "$work"' EXIT
+
+step() {
+    printf '\n== after %s s: %s\n' "$SECONDS" "$*"
+    "$@"
+}
+
+# All stages share one build, so this does nothing after the first time.
+build() { step cargo build --release --locked; }
+
+# Runs `cargo test`. A filter that selects nothing is an error, or a renamed test would silently stop running.
+tests() {
+    step cargo test --release --locked "$@" | tee "$work/tests"
+    grep --quiet '^test result: ok. [1-9]' "$work/tests" || fail "no test was selected"
+}
+
+has_python() { python3 -m pip --version; }
+
+needs_python() {
+    from_debian has_python python3-pip
+    # The tests start Python hundreds of times, and the wrappers of version managers are slow.
+    PATH="$(python3 -c 'import os, sys; print(os.path.dirname(sys.executable))'):$PATH"
+}
+
+needs_linters() {
+    program_from_conda shellcheck 'shellcheck=0.*'
+    program_from_conda actionlint 'actionlint=1.7.*'
+}
+
+has_libraries_of_redis() { (($(/sbin/ldconfig -p | grep -c -E 'lib(jemalloc.so.2|lzf.so.1|atomic.so.1) ') >= 3)); }
+
+# Provides Debian's etcd and Redis. Their packages are only unpacked, because installing them would start services.
+needs_servers() {
+    local folder="$tools/servers" package
+    PATH="$folder/usr/bin:$PATH"
+    type -P etcd >/dev/null && type -P redis-server >/dev/null && return
+
+    from_debian has_libraries_of_redis libjemalloc2 liblzf1 libatomic1 libssl3 libsystemd0
+    mkdir -p "$folder"
+    download() { (cd "$folder" && apt-get download -qq etcd-server redis-tools); }
+    download || { retry as_root apt-get update -qq && retry download; }
+
+    for package in "$folder"/*.deb; do dpkg -x "$package" "$folder"; done
+    # Debian's Redis is one file, which acts by the name that it is called.
+    cp "$folder"/usr/bin/{redis-check-rdb,redis-server}
+}
+
+# Requires a program to give the pinned digests of the scenarios whose line in tests/digests.txt matches a pattern.
+has_pinned_digests() {
+    local id seed digest count=0
+    while read -r id seed digest; do
+        # A bug that a seed does not show ends with exit code 1; only the digest matters here.
+        [[ "$("$1" run "$id" --seed "$seed" 2>&1)" == *"$digest"* ]] || fail "$id from seed $seed does not give $digest"
+        count=$((count + 1))
+    done < <(grep -v '^#' tests/digests.txt | grep -e "$2")
+
+    echo "$count digests are as pinned"
+    ((count > 0))
+}
