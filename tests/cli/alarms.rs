@@ -28,7 +28,7 @@ fn corrected_runs_pass() {
 
 /// The 1,509 timeouts of this run start as many processes, which is too many to check causal memory directly.
 #[test]
-#[ignore = "a long campaign: `.ci/run` runs it"]
+#[ignore = "a long campaign: `.ci/run campaigns` runs it"]
 fn a_model_holds_if_a_stronger_one_does() {
     let ran = splitbrain(&["run", "model-store", "--seed", "2000180", "--swarm", "--only-plan", "calm"]);
     assert_eq!(ran.code, 0, "{}", ran.out);

@@ -88,7 +88,7 @@ fn locks_are_searched_completely() {
 
 /// A view server and two servers with copies, one of which crashes.
 #[test]
-#[ignore = "a long campaign: `.ci/run` runs it"]
+#[ignore = "a long campaign: `.ci/run campaigns` runs it"]
 fn a_crash_of_two_servers_is_searched_completely() {
     for (protocol, states) in [("primary-backup", "6,892,653"), ("chain-replication", "4,430,272")] {
         let path = format!("scenarios/{protocol}/happy-path.json");
@@ -103,7 +103,7 @@ fn a_crash_of_two_servers_is_searched_completely() {
 
 /// Two Redis servers without persistence and a sentinel, one of which crashes.
 #[test]
-#[ignore = "a long campaign: `.ci/run` runs it"]
+#[ignore = "a long campaign: `.ci/run campaigns` runs it"]
 fn a_crash_of_a_cache_is_searched_completely() {
     const EXPECTED: &str = r#"expect={ "holds": ["all"], "reaches": ["Began x2"] }"#;
     let times = ["config.down_after=50ms", "config.failover_timeout=50ms", "config.max_lag=50ms"];

@@ -88,6 +88,7 @@ fn only_the_merge_writes_files_and_it_needs_no_scenario() {
 }
 
 #[test]
+#[ignore = "a long campaign: `.ci/run campaigns` runs it"]
 fn a_merged_chart_is_that_of_one_machine() {
     let charts = [
         ("chart accept-quorum leader-crash-timeline --html", "accept-quorum.csv", 0),

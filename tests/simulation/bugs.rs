@@ -57,7 +57,7 @@ fn every_bug_is_found_by_its_check_and_the_same_seed_is_quiet_without_it() {
 }
 
 #[test]
-#[ignore = "a long campaign: `.ci/run` runs it"]
+#[ignore = "a long campaign: `.ci/run campaigns` runs it"]
 fn that_holds_for_further_blocks_of_seeds() {
     bug_scenarios().par_iter().for_each(|path| {
         let showing = FURTHER_BLOCKS.map(|start| showing_seed(path, start));
@@ -105,7 +105,7 @@ const NEEDS_NO_FAULT: &[&str] = &[
 
 /// If the bug showed without faults, the faults in its scenario would be pointless.
 #[test]
-#[ignore = "a long campaign: `.ci/run` runs it"]
+#[ignore = "a long campaign: `.ci/run campaigns` runs it"]
 fn a_bug_that_needs_faults_survives_without_them() {
     bug_scenarios().par_iter().for_each(|path| {
         let plain = Scenario::read(path, &[]).unwrap();

@@ -48,7 +48,7 @@ fn digests_are_as_recorded() {
 }
 
 #[test]
-#[ignore = "a long campaign: `.ci/run` runs it"]
+#[ignore = "a long campaign: `.ci/run campaigns` runs it"]
 fn a_run_is_the_same_twice_and_recorded_or_not() {
     let files: Vec<PathBuf> = scenario_files().into_iter().step_by(STEP).collect();
     files.par_iter().for_each(|file| {

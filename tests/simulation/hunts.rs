@@ -22,7 +22,7 @@ fn candidates(entry: &Entry) -> Vec<Candidate> {
 }
 
 #[test]
-#[ignore = "a long campaign: `.ci/run` runs it"]
+#[ignore = "a long campaign: `.ci/run campaigns` runs it"]
 fn the_default_hunt_passes_and_leaves_nothing_untested() {
     // `SPLITBRAIN_HUNT_ONLY` selects the protocols whose name contains a text.
     let only = std::env::var("SPLITBRAIN_HUNT_ONLY").unwrap_or_default();

@@ -85,7 +85,7 @@ fn play(step: usize, seeds: Range<u64>) -> Played {
 
 /// Replays every third scenario. A debug build is several times slower, so it takes fewer.
 #[test]
-#[ignore = "a long campaign: `.ci/run` runs it"]
+#[ignore = "a long campaign: `.ci/run campaigns` runs it"]
 fn scenarios_replay_to_the_same_run() {
     let Played { runs, violated, unanswered } = play(if cfg!(debug_assertions) { 12 } else { 3 }, 1..2);
     let seen = format!("{runs} runs, {violated} violated, {unanswered} operations without an answer");

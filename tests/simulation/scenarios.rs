@@ -74,7 +74,7 @@ fn sweep(path: &Path) -> Swept {
 static SWEPT: LazyLock<Vec<Swept>> = LazyLock::new(|| scenario_files().par_iter().map(|path| sweep(path)).collect());
 
 #[test]
-#[ignore = "a long campaign: `.ci/run` runs it"]
+#[ignore = "a long campaign: `.ci/run campaigns` runs it"]
 fn correct_scenarios_pass_from_every_seed() {
     let correct: Vec<&Swept> = SWEPT.iter().filter(|swept| swept.correct).collect();
     let unmet: Vec<&str> = correct.iter().flat_map(|swept| &swept.unmet).map(String::as_str).collect();
@@ -87,7 +87,7 @@ fn correct_scenarios_pass_from_every_seed() {
 }
 
 #[test]
-#[ignore = "a long campaign: `.ci/run` runs it"]
+#[ignore = "a long campaign: `.ci/run campaigns` runs it"]
 fn every_declared_fault_has_an_effect() {
     for Swept { id, effective, .. } in SWEPT.iter() {
         assert!(effective.iter().all(|count| *count > 0), "{id}: {effective:?}");
@@ -96,7 +96,7 @@ fn every_declared_fault_has_an_effect() {
 
 /// Almost all histories must get a verdict. A checker that usually gives up would prove nothing.
 #[test]
-#[ignore = "a long campaign: `.ci/run` runs it"]
+#[ignore = "a long campaign: `.ci/run campaigns` runs it"]
 fn histories_are_decided() {
     let of = |count: fn(&Swept) -> u64| SWEPT.iter().filter(|swept| swept.correct).map(count).sum::<u64>();
     let (judged, decided) = (of(|swept| swept.judged), of(|swept| swept.decided));

@@ -59,7 +59,7 @@ fn length(path: &Path) -> Result<usize, String> {
 }
 
 #[test]
-#[ignore = "a long campaign: `.ci/run` runs it"]
+#[ignore = "a long campaign: `.ci/run campaigns` runs it"]
 fn the_explanation_of_every_planted_bug_has_a_step_in_which_it_acted() {
     let is_bug = |path: &PathBuf| path.components().any(|part| part.as_os_str() == "bugs");
     let found: Vec<_> = scenario_files().into_par_iter().filter(is_bug).map(|path| length(&path)).collect();

@@ -84,3 +84,16 @@ fn no_protocol_depends_on_an_unoptimised_crate() {
     let used = below_protocols();
     assert_eq!(cold.iter().find(|name| used.contains(**name)), None);
 }
+
+#[test]
+fn cargo_test_runs_the_unit_tests_of_each_crate_once() {
+    let workspace = std::fs::read_to_string(root().join("Cargo.toml")).unwrap();
+    let defaults = workspace.split("default-members = [").nth(1).unwrap().split(']').next().unwrap();
+    let units = std::fs::read_to_string(root().join("tests/units/Cargo.toml")).unwrap();
+
+    // The tests of the supervisor need namespaces, so `.ci/run programs` runs them.
+    for folder in crates().iter().filter(|folder| !folder.ends_with("supervisor")) {
+        let path = folder.strip_prefix(root()).unwrap().display();
+        assert_ne!(defaults.contains(&format!("\"{path}\"")), units.contains(&format!("{path}/src/lib.rs")), "{path}");
+    }
+}

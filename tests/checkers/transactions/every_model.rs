@@ -176,7 +176,7 @@ fn try_orders(plain: &Plain, order: &[usize], violated: &mut Vec<Model>) {
 }
 
 #[test]
-#[ignore = "a long campaign: `.ci/run` runs it"]
+#[ignore = "a long campaign: `.ci/run campaigns` runs it"]
 fn every_model_is_decided_like_its_definition() {
     const HISTORIES: u64 = 100_000;
     let mut counts = [0; MODELS.len()];

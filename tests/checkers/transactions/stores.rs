@@ -338,6 +338,7 @@ fn read_committed_is_judged_as_by_all_orders() {
 }
 
 #[test]
+#[ignore = "a long campaign: `.ci/run campaigns` runs it"]
 fn a_store_is_never_accused_of_what_it_keeps() {
     let keeps = [
         (Store::Serial, Model::StrictSerializable),

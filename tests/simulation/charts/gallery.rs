@@ -5,7 +5,7 @@ use splitbrain::experiment::{Expectation, Experiment, Law, findings};
 use splitbrain::registry::built_in;
 
 #[test]
-#[cfg_attr(debug_assertions, ignore = "takes minutes in a debug build")]
+#[ignore = "a long campaign: `.ci/run campaigns` runs it"]
 fn formulas_agree_and_other_formulas_do_not() {
     for (name, seeds) in [
         ("commit-cost", "0..2"),
