@@ -157,6 +157,18 @@ fn completions_are_written_for_every_shell() {
     assert_eq!(program().args(["completions", "tcl"]).output().unwrap().status.code(), Some(2));
 }
 
+#[test]
+fn man_pages_and_completions_have_the_options_of_every_parser() {
+    let pages = folder("man").join("new folder");
+    assert_eq!(splitbrain(&["man", pages.to_str().unwrap()]).code, 0);
+
+    let read = |name: &str| std::fs::read_to_string(pages.join(name)).unwrap().replace("\\-", "-");
+    assert!(read("splitbrain.1").contains("splitbrain-hunt(1)"));
+    assert!(read("splitbrain-run.1").contains("--what-if"));
+    assert!(read("splitbrain-maelstrom.1").contains("--nemesis-interval"));
+    assert!(splitbrain(&["completions", "bash"]).out.contains("--nemesis-interval"));
+}
+
 /// Some commands look at a file twice, but a stream can be read only once.
 #[cfg(unix)]
 #[test]
