@@ -22,6 +22,7 @@ mod measuring;
 mod misbehaving;
 mod mixed;
 mod new_crate;
+mod old_schedules;
 mod one;
 mod options;
 mod profile;

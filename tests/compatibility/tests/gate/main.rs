@@ -145,6 +145,11 @@ mod release_1638fea {
     }
 
     #[test]
+    fn schedules_of_changed_protocols_play() {
+        transcript::check(&RELEASE, "former");
+    }
+
+    #[test]
     fn experiments_and_claims_give_the_same_results() {
         transcript::check(&RELEASE, "experiments");
     }
