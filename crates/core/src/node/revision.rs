@@ -8,8 +8,10 @@
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[non_exhaustive]
 pub enum Revision {
-    /// The behaviour up to the release 1638fea.
+    /// The behaviour of the release b049b61.
     First,
+    /// The behaviour of the release 1638fea.
+    Second,
     /// The behaviour of this version.
     Current,
 }

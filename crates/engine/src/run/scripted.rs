@@ -100,7 +100,7 @@ pub(in crate::run) fn play_with(
     let mut run = ScriptedRun {
         cluster: Cluster::new(judge, choices, script.immediate, record),
         nodes,
-        transport: ScriptedTransport::new(script.nodes, clients),
+        transport: ScriptedTransport::new(script.nodes, clients, revision),
         before_read_back: None,
         waits_for: None,
     };

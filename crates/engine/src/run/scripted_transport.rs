@@ -11,7 +11,7 @@ use crate::observe::trace::{MessageName, Sent, kind_of_value};
 use crate::run::schedule::timer_name;
 use crate::run::subset::Origins;
 use splitbrain_core::compact::Lookup;
-use splitbrain_core::node::{Nanos, NodeId, Outcome, RequestId, Span};
+use splitbrain_core::node::{Nanos, NodeId, Outcome, RequestId, Revision, Span};
 use std::collections::BTreeMap;
 use std::fmt::Debug;
 
@@ -38,10 +38,11 @@ pub(in crate::run) struct ScriptedTransport {
     pub cuts: Vec<(Vec<NodeId>, Vec<NodeId>)>,
     pub traffic: Traffic,
     pub clients: PlayedClients,
+    revision: Revision,
 }
 
 impl ScriptedTransport {
-    pub fn new(nodes: u32, clients: PlayedClients) -> Self {
+    pub fn new(nodes: u32, clients: PlayedClients, revision: Revision) -> Self {
         ScriptedTransport {
             in_flight: Lookup::new(),
             carried: Lookup::new(),
@@ -55,7 +56,14 @@ impl ScriptedTransport {
             cuts: Vec::new(),
             traffic: Traffic::default(),
             clients,
+            revision,
         }
+    }
+
+    /// The first schedules had one kind for all messages of inner logs, which now have a scope, as in `g3:Vote`.
+    fn kind_in_schedule(&self, message: &dyn AnyMessage) -> String {
+        let kind = kind_of_value(&message);
+        if self.revision == Revision::First && kind.contains(':') { "Log".to_owned() } else { kind }
     }
 
     /// Finds a message that a line names, or says why it cannot arrive.
@@ -75,10 +83,10 @@ impl ScriptedTransport {
 
 impl Transport for ScriptedTransport {
     fn send(&mut self, _: Nanos, from: NodeId, to: NodeId, id: MessageId, message: &dyn AnyMessage) -> Sending {
+        let kind = self.kind_in_schedule(message);
         self.traffic.sent += 1;
         let carried = self.carried.entry((from, to)).or_default();
         *carried += 1;
-        let kind = kind_of_value(&message);
         let count = self.kinds.entry((from, to, kind.clone())).or_default();
         *count += 1;
         let name = MessageName { kind, number: *count };

@@ -76,7 +76,7 @@ impl MultiPaxos {
     /// that term. If this node went on, its followers would take its commit index for a proof that its own proposals
     /// were chosen.
     pub(super) fn heed(&mut self, term: Term, cx: &mut Context<Self>) {
-        if cx.revision() == Revision::First && self.members.is_none() {
+        if cx.revision() <= Revision::Second && self.members.is_none() {
             return;
         }
 

@@ -187,7 +187,7 @@ impl Protocol for MultiPaxos {
         "van Renesse & Altınbüken 2015 (PMMC); Chandra, Griesemer & Redstone 2007; Lamport 2001";
     const BUGS: &'static [PlantedBug] = bugs::BUGS;
     const FORMER_BEHAVIOURS: &'static [FormerBehaviour] = &[FormerBehaviour {
-        revision: Revision::First,
+        revision: Revision::Second,
         difference: "a leader stays in office when a higher term has chosen a slot",
     }];
     const NODE_OPTIONS: Option<&'static [&'static str]> =

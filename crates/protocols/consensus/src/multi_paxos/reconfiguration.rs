@@ -74,7 +74,7 @@ impl MultiPaxos {
 
         // The leader may have learned these slots from other nodes before its window let it propose them again.
         if let Role::Leader { next, votes, phase1, .. } = &mut self.role
-            && (self.members.is_some() || (*next < known && cx.revision() > Revision::First))
+            && (self.members.is_some() || (*next < known && cx.revision() > Revision::Second))
         {
             *next = known.max(*next);
             *votes = votes.split_off(&known);

@@ -78,7 +78,7 @@ impl Client {
 
         // An old location can name a stale replica, or a chunk that the file no longer has.
         self.cache
-            .retain(|_, (since, _)| now < *since + config.cache || (revision == Revision::First && never_expires()));
+            .retain(|_, (since, _)| now < *since + config.cache || (revision <= Revision::Second && never_expires()));
 
         let index = match op {
             Op::Read(_, index) => index,
@@ -98,7 +98,7 @@ impl Client {
         match call.place().and_then(|place| self.cache.get_mut(&place)) {
             Some((since, location)) => {
                 cx.fact(FileFact::CacheUsed { age: now.saturating_sub(*since) });
-                if revision > Revision::First && never_expires() {
+                if revision > Revision::Second && never_expires() {
                     *since = now;
                 }
                 call.contact(request, location.clone(), cx);

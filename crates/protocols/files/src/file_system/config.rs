@@ -97,7 +97,7 @@ impl Protocol for FileSystem {
     const SOURCE: &'static str = "Ghemawat, Gobioff & Leung 2003, sections 2 to 5";
     const BUGS: &'static [PlantedBug] = bugs::BUGS;
     const FORMER_BEHAVIOURS: &'static [FormerBehaviour] = &[FormerBehaviour {
-        revision: Revision::First,
+        revision: Revision::Second,
         difference: "snapshots come before clones, and `cache-never-expires` keeps unused locations too",
     }];
     const NODE_OPTIONS: Option<&'static [&'static str]> = Some(&["bugs", "heartbeat", "raft"]);

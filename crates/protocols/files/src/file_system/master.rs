@@ -238,7 +238,7 @@ impl Master {
 
         self.leases.retain(|chunk, _| self.metadata.chunks.contains_key(chunk));
         self.repeat_renewals(cx);
-        if cx.revision() == Revision::First {
+        if cx.revision() <= Revision::Second {
             self.seal(cx);
         }
 
@@ -248,7 +248,7 @@ impl Master {
         }
 
         // Clones come first: a chunk with too few replicas cannot be sealed, and the attempt would keep its clone away.
-        if cx.revision() > Revision::First {
+        if cx.revision() > Revision::Second {
             self.seal(cx);
         }
 

@@ -20,7 +20,7 @@ const EARLIER: usize = 1;
 
 /// Returns whether all jobs read the input of the first one, as they do in old schedules.
 pub fn shares_input(cx: Cx) -> bool {
-    cx.revision() == Revision::First
+    cx.revision() <= Revision::Second
 }
 
 /// What the master needs to continue after a crash.
@@ -209,8 +209,8 @@ impl Master {
         }
 
         let mistaken = match task {
-            Task::Reduce(_) if cx.revision() > Revision::First && assigned(worker)?.task == task => (worker, attempt),
-            Task::Map(_) if cx.revision() == Revision::First => {
+            Task::Reduce(_) if cx.revision() > Revision::Second && assigned(worker)?.task == task => (worker, attempt),
+            Task::Map(_) if cx.revision() <= Revision::Second => {
                 let current = self.running.get(&task)?[0];
                 (current, assigned(current)?.attempt)
             }

@@ -124,7 +124,7 @@ impl Running {
             return cx.fact(JobFact::Committed { job, task, maps: self.fetched.clone(), output });
         }
         if cx.config().bugs.makes(Bug::BothAttemptsCommit) {
-            if cx.revision() > Revision::First {
+            if cx.revision() > Revision::Second {
                 return self.steps.extend([Op::Delete(shared), Op::Rename(own, shared)]);
             }
             if !self.lines.is_empty() {
@@ -167,7 +167,7 @@ impl Worker {
         self.latest[slot] = Some(attempt);
         self.outputs.retain(|_, (other, _)| *other >= job);
 
-        if cx.revision() == Revision::First && matches!(task, Task::Map(_)) {
+        if cx.revision() <= Revision::Second && matches!(task, Task::Map(_)) {
             self.outputs.insert(attempt, (job, Vec::new()));
         }
 
@@ -272,7 +272,7 @@ impl Worker {
         let Some(running) = &mut self.slots[slot] else { return };
         if let Task::Map(map) = running.assignment.task {
             running.on_input(map, &reply, cx);
-            if cx.revision() == Revision::First && std::mem::take(&mut running.lacks_input) {
+            if cx.revision() <= Revision::Second && std::mem::take(&mut running.lacks_input) {
                 running.next_step(files, cx);
             }
             return;

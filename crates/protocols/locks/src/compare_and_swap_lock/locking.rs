@@ -93,7 +93,7 @@ impl Locking for CompareAndSwap {
     const SOURCE: &'static str = "Kubernetes, client-go, package leaderelection; Gray & Cheriton 1989, Leases";
     const BUGS: &'static [PlantedBug] = bugs::BUGS;
     const FORMER_BEHAVIOURS: &'static [FormerBehaviour] = &[FormerBehaviour {
-        revision: Revision::First,
+        revision: Revision::Second,
         difference: "clients do not skip the servers that were silent",
     }];
     const NODE_OPTIONS: Option<&'static [&'static str]> =

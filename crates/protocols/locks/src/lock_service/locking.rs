@@ -117,7 +117,7 @@ impl Locking for Sessions {
     const SOURCE: &'static str = "Burrows 2006, The Chubby Lock Service; Hunt et al. 2010, ZooKeeper, section 2.4";
     const BUGS: &'static [PlantedBug] = bugs::BUGS;
     const FORMER_BEHAVIOURS: &'static [FormerBehaviour] = &[FormerBehaviour {
-        revision: Revision::First,
+        revision: Revision::Second,
         difference: "clients do not skip the servers that were silent",
     }];
     const NODE_OPTIONS: Option<&'static [&'static str]> =

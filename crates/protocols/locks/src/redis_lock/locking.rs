@@ -64,7 +64,7 @@ impl Locking for Redis {
         "Redis documentation, Distributed Locks with Redis; Kleppmann 2016, How to Do Distributed Locking";
     const BUGS: &'static [PlantedBug] = bugs::BUGS;
     const FORMER_BEHAVIOURS: &'static [FormerBehaviour] =
-        &[FormerBehaviour { revision: Revision::First, difference: "a crash can undo the demotion of a master" }];
+        &[FormerBehaviour { revision: Revision::Second, difference: "a crash can undo the demotion of a master" }];
     const NODE_OPTIONS: Option<&'static [&'static str]> = Some(&["bugs", "renew", "resend", "retry", "ttl", "work"]);
     const SIZES: &'static [u32] = &[5, 4, 7];
     const INAPPLICABLE_CHECKS: &'static [&'static str] = &[
@@ -119,7 +119,7 @@ impl Locking for Redis {
     }
 
     fn start(cx: Cx<'_, '_, Self>) -> Self {
-        if cx.revision() > Revision::First {
+        if cx.revision() > Revision::Second {
             Redis::finish_demotion(cx);
         }
         if Redis::is_master(cx) {

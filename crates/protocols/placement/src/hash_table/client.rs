@@ -171,7 +171,7 @@ impl HashTable {
         // An earlier attempt at the same read may have written back another copy. Its answers prove nothing about this
         // one. All attempts at a write contain that write, so their answers count.
         let is_read = Config::written(&pending.op).is_none();
-        if is_read && !pending.copy.writes().eq(writes.iter().copied()) && cx.revision() > Revision::First {
+        if is_read && !pending.copy.writes().eq(writes.iter().copied()) && cx.revision() > Revision::Second {
             return;
         }
 

@@ -194,7 +194,7 @@ impl Protocol for HashTable {
         "DeCandia et al. 2007 (Dynamo), section 4; Attiya, Bar-Noy & Dolev 1995; van Renesse et al. 1998";
     const BUGS: &'static [PlantedBug] = bugs::BUGS;
     const FORMER_BEHAVIOURS: &'static [FormerBehaviour] = &[FormerBehaviour {
-        revision: Revision::First,
+        revision: Revision::Second,
         difference: "a read counts the write-backs of its earlier attempts",
     }];
     const NODE_OPTIONS: Option<&'static [&'static str]> = Some(&["bugs"]);

@@ -117,7 +117,7 @@ impl Protocol for Dynamo {
     const SOURCE: &'static str = "DeCandia et al. 2007 (Dynamo), section 4; Lakshman & Malik 2010 (Cassandra)";
     const BUGS: &'static [PlantedBug] = bugs::BUGS;
     const FORMER_BEHAVIOURS: &'static [FormerBehaviour] =
-        &[FormerBehaviour { revision: Revision::First, difference: "`suspects-leave-ring` affects only writes" }];
+        &[FormerBehaviour { revision: Revision::Second, difference: "`suspects-leave-ring` affects only writes" }];
     const NODE_OPTIONS: Option<&'static [&'static str]> = Some(&["anti_entropy", "bugs", "timeout"]);
     const SIZES: &'static [u32] = &[5, 4, 3, 7];
     const NOT_EXPLORED: Option<&'static str> = Some("every version has a timestamp, and the search has no clocks");

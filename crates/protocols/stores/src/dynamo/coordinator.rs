@@ -136,7 +136,7 @@ impl Dynamo {
     fn candidates(&self, key: Key, is_read: bool, cx: &Context<Self>) -> Vec<NodeId> {
         let config = cx.config();
         let mut nodes = self.preferred(key, cx.nodes());
-        let is_exempt = is_read && cx.revision() == Revision::First;
+        let is_exempt = is_read && cx.revision() <= Revision::Second;
         if !self.suspects.is_empty() && !is_exempt && config.bugs.makes(Bug::SuspectsLeaveRing) {
             nodes.compact_sort_by_key(|node| self.suspects.contains(node));
         }

@@ -28,7 +28,7 @@ impl Search {
 
     /// Notes that the last message has got no answer. Returns the first server after `guess` that has not been tried.
     pub(crate) fn next(&mut self, guess: u32, servers: u32, revision: Revision) -> u32 {
-        if revision == Revision::First {
+        if revision <= Revision::Second {
             return (guess + 1) % servers;
         }
 
