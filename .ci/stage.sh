@@ -22,6 +22,9 @@ tests() {
     grep --quiet '^test result: ok. [1-9]' "$work/tests" || fail "no test was selected"
 }
 
+# Prints the names of the tests that are ignored as slow.
+slow_tests() { grep --recursive -A1 '#\[ignore = "slow' tests | grep --only-matching --perl-regexp 'fn \K\w+'; }
+
 has_python() { python3 -m pip --version; }
 
 needs_python() {

@@ -20,8 +20,8 @@ jobs:
       matrix:
         # The stages of one job share a build.
         stages:
-          - lint scripts install
-          - test verdicts servers pages clusters
+          - lint features scripts install
+          - test slow verdicts servers pages clusters
           - compatibility libraries programs instructions packages
     steps:
       - uses: actions/checkout@v5

@@ -73,7 +73,7 @@ proptest! {
     }
 
     #[test]
-    #[ignore = "a long campaign: `.ci/run campaigns` runs it"]
+    #[ignore = "slow: `.ci/run slow` runs it"]
     fn comments_and_trailing_commas_change_nothing(
         gaps in vec((r"( |\n|/\*[\]}',/é\n]*\*/|//[*\]},é]*\n){0,2}", any::<bool>()), 60),
     ) {

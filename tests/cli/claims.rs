@@ -24,7 +24,7 @@ fn tested_and_untested() -> (usize, usize) {
 }
 
 #[test]
-#[ignore = "a long campaign: `.ci/run campaigns` runs it"]
+#[ignore = "slow: `.ci/run slow` runs it"]
 fn the_runs_confirm_the_verdict_of_every_claim() {
     let ran = splitbrain(&["claims"]);
     assert_eq!(ran.code, 0, "{}{}", ran.out, ran.err);

@@ -130,7 +130,7 @@ fn the_ring_and_the_table_can_be_explored() {
 }
 
 #[test]
-#[ignore = "a long campaign: `.ci/run campaigns` runs it"]
+#[ignore = "slow: `.ci/run slow` runs it"]
 fn figure_8_of_the_raft_paper_is_found() {
     let bounds = "--constraint four-terms --crashes 0 --at-most-once --in-flight 1 --symmetry";
     let words = format!("raft --bug old-term-committed-by-counting --set config.batch=1 {bounds}");

@@ -16,6 +16,7 @@ fn exported(name: &str, scenario: &[&str], check: &[&str]) -> (i32, i32, String)
 
 /// Tests passing runs of each family whose histories a model can decide, and several violating runs.
 #[test]
+#[ignore = "slow: `.ci/run slow` runs it"]
 fn both_exports_of_every_family_have_the_verdict_of_the_run() {
     let locks = "scenarios/two-phase-commit/bugs/locks-not-restored-lost-update.json";
     let acceptors = "scenarios/replicated-commit/bugs/locks-not-restored-lost-update.json";

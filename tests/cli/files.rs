@@ -56,7 +56,7 @@ fn an_experiment_is_validated_too() {
 
 /// With all defaults and the faults of its plan filled in, a scenario has the same digest.
 #[test]
-#[ignore = "a long campaign: `.ci/run campaigns` runs it"]
+#[ignore = "slow: `.ci/run slow` runs it"]
 fn a_resolved_scenario_is_the_same_scenario() {
     for (place, path) in scenarios().iter().enumerate() {
         let resolved = splitbrain(&["validate", "--resolved", path]);
@@ -74,7 +74,7 @@ fn a_resolved_scenario_is_the_same_scenario() {
 }
 
 #[test]
-#[ignore = "a long campaign: `.ci/run campaigns` runs it"]
+#[ignore = "slow: `.ci/run slow` runs it"]
 fn the_schema_accepts_every_scenario_and_refuses_what_is_refused() {
     let schema = splitbrain(&["schema"]);
     assert_eq!((schema.code, schema.err.as_str()), (0, ""));
@@ -128,7 +128,7 @@ fn a_new_scenario_runs() {
 }
 
 #[test]
-#[ignore = "a long campaign: `.ci/run campaigns` runs it"]
+#[ignore = "slow: `.ci/run slow` runs it"]
 fn every_name_that_is_listed_is_explained() {
     let listed = splitbrain(&["list"]).out;
     let names = listed.lines().filter_map(|line| line.strip_prefix("  ")).filter(|line| !line.starts_with(' '));

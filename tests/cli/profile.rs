@@ -17,7 +17,7 @@ fn repeat(folder: &std::path::Path, command: &str) -> crate::Ran {
 }
 
 #[test]
-#[ignore = "a long campaign: `.ci/run campaigns` runs it"]
+#[ignore = "slow: `.ci/run slow` runs it"]
 fn a_profile_finds_the_limits_that_theory_predicts() {
     let here = folder("profile-limits");
     let ran = in_folder(

@@ -88,7 +88,7 @@ fn only_the_merge_writes_files_and_it_needs_no_scenario() {
 }
 
 #[test]
-#[ignore = "a long campaign: `.ci/run campaigns` runs it"]
+#[ignore = "slow: `.ci/run slow` runs it"]
 fn a_merged_chart_is_that_of_one_machine() {
     let charts = [
         ("chart accept-quorum leader-crash-timeline --html", "accept-quorum.csv", 0),
@@ -256,6 +256,7 @@ fn results_of_other_work_are_refused() {
 }
 
 #[test]
+#[ignore = "slow: `.ci/run slow` runs it"]
 fn two_copies_of_a_shard_and_a_kill_do_no_damage() {
     let (place, words) = (folder("killed"), format!("{SHORT} --seeds 0..60000"));
     let start = || {

@@ -138,6 +138,7 @@ fn an_interrupted_hunt_does_not_pass() {
 }
 
 #[test]
+#[ignore = "slow: `.ci/run slow` runs it"]
 fn an_interrupted_search_for_the_cause_draws_no_conclusion() {
     let ran = interrupt(start(&["cause", TWO_LEADERS, "--futures", "5000", "--jobs", "1", "--json"]), "INT");
     assert_eq!((ran.code, &ran.json()["interrupted"]), (130, &true.into()), "{}", ran.err);
@@ -241,6 +242,7 @@ fn an_interrupted_check_reports_the_files_that_are_done() {
 }
 
 #[test]
+#[ignore = "slow: `.ci/run slow` runs it"]
 fn an_interrupted_chart_says_what_is_kept() {
     let out = folder("interrupted-chart");
     let args = ["chart", "-q", CHART, "--seeds", "0..100000", "--jobs", "1", "--out", out.to_str().unwrap()];

@@ -128,6 +128,7 @@ fn a_file_is_replaced_whole_and_keeps_its_permissions() {
 
 /// Several processes write the same file. All of them succeed, and the result is complete.
 #[test]
+#[ignore = "slow: `.ci/run slow` runs it"]
 fn writers_of_one_file_do_not_meet() {
     let root = folder("together");
     let args = ["run", "-q", HAPPY_PATH, "--seed", "1", "--out"];

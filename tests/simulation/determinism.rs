@@ -86,6 +86,7 @@ fn latencies(recording: &Recording, from: NodeId, to: NodeId) -> Vec<Option<Nano
 
 /// With another node, fault or client, each message on a link still has the same fate.
 #[test]
+#[ignore = "slow: `.ci/run slow` runs it"]
 fn streams_do_not_shift_each_other() {
     let entries = built_in();
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("scenarios/raft/happy-path.json");

@@ -90,7 +90,7 @@ struct Compared {
 }
 
 #[test]
-#[ignore = "a long campaign: `.ci/run campaigns` runs it"]
+#[ignore = "slow: `.ci/run slow` runs it"]
 fn symmetry_changes_the_verdict_of_no_planted_bug() {
     let entries = registry::built_in();
     let files = scenario_files().into_iter().filter(|path| path.parent().unwrap().ends_with("bugs"));

@@ -126,7 +126,7 @@ fn a_client_that_never_asks_the_leader_is_promised_nothing() {
 
 /// The time limits must apply to every protocol, and also to the stable periods of runs with faults.
 #[test]
-#[ignore = "a long campaign: `.ci/run campaigns` runs it"]
+#[ignore = "slow: `.ci/run slow` runs it"]
 fn runs_are_held_to_the_bounds() {
     let entries = built_in();
     let mut by_protocol = std::collections::BTreeMap::new();
@@ -243,7 +243,7 @@ fn three_phase_commit_blames_the_timeout_that_makes_it_unsafe() {
 
 /// After the faults of a plan, clients must continue long enough to detect a cluster that has become slow.
 #[test]
-#[ignore = "a long campaign: `.ci/run campaigns` runs it"]
+#[ignore = "slow: `.ci/run slow` runs it"]
 fn runs_are_held_to_the_bounds_after_every_plan() {
     let entries = built_in();
     let mut by_protocol = std::collections::BTreeMap::new();

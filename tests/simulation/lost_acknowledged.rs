@@ -66,6 +66,7 @@ fn isolate(target: &str) -> Value {
 }
 
 #[test]
+#[ignore = "slow: `.ci/run slow` runs it"]
 fn redis_counts_the_writes_that_it_loses() {
     let outage = json!([crash("n1", "1s"), crash("n2", "1s"), crash("n3", "1s")]);
     assert_counted("redis-cache", &json!({ "persistence": "none" }), &outage);

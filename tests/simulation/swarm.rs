@@ -81,6 +81,7 @@ fn every_feature_can_be_drawn() {
 }
 
 #[test]
+#[ignore = "slow: `.ci/run slow` runs it"]
 fn correct_protocols_survive_every_plan() {
     for entry in built_in() {
         let fit = |name: &&str| !entry.not_under.contains(name);

@@ -49,7 +49,7 @@ fn all_verdicts_on_recorded_histories_are_as_expected() {
 
 /// The search without our optimisations must return the same verdicts.
 #[test]
-#[ignore = "a long campaign: `.ci/run campaigns` runs it"]
+#[ignore = "slow: `.ci/run slow` runs it"]
 fn the_plain_search_agrees_on_recorded_histories() {
     for (file, model, linearizable, history) in recorded() {
         let legal = parts(&history, model).iter().all(|part| plain::search(part, u64::MAX).0.unwrap());
@@ -61,7 +61,7 @@ fn the_plain_search_agrees_on_recorded_histories() {
 /// It remains illegal if only the conflicting operations have known outcomes. The plain search cannot decide every
 /// case, because many operations with unknown outcomes exceed its limit.
 #[test]
-#[ignore = "a long campaign: `.ci/run campaigns` runs it"]
+#[ignore = "slow: `.ci/run slow` runs it"]
 fn evidence_stands_up() {
     const STEPS: u64 = 200_000;
     let (mut illegal, mut told) = (0, [0; 3]);

@@ -21,7 +21,7 @@ fn a_few_stale_reads_among_many_are_found() {
 }
 
 #[test]
-#[ignore = "a long campaign: `.ci/run campaigns` runs it"]
+#[ignore = "slow: `.ci/run slow` runs it"]
 fn a_store_that_forgets_everything_is_judged_too() {
     // Half of all transactions read an empty list, and the others append to it. Joint nodes in the graph keep the
     // number of edges low.

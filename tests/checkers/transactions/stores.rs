@@ -242,6 +242,7 @@ const SERIALIZABLE: [(Model, Ordering); 3] = [
 ];
 
 #[test]
+#[ignore = "slow: `.ci/run slow` runs it"]
 fn lists_are_judged_exactly_as_by_all_orders() {
     let mut counts: BTreeMap<&str, Count> = BTreeMap::new();
     for seed in 0..30_000 {
@@ -338,7 +339,7 @@ fn read_committed_is_judged_as_by_all_orders() {
 }
 
 #[test]
-#[ignore = "a long campaign: `.ci/run campaigns` runs it"]
+#[ignore = "slow: `.ci/run slow` runs it"]
 fn a_store_is_never_accused_of_what_it_keeps() {
     let keeps = [
         (Store::Serial, Model::StrictSerializable),

@@ -320,7 +320,7 @@ fn draw_hard(dice: &mut Dice) -> Vec<Small> {
 /// Uses only histories on which the models disagree, so every implication is tested often. The other test covers those
 /// on which all models agree.
 #[test]
-#[ignore = "a long campaign: `.ci/run campaigns` runs it"]
+#[ignore = "slow: `.ci/run slow` runs it"]
 fn checkers_agree_with_the_definitions_where_models_part() {
     let (mut dice, mut shapes) = (Dice(4), Shapes::default());
     let place = |model: Model| models().iter().position(|known| *known == model).unwrap();

@@ -108,7 +108,7 @@ fn check_lists(layout: &Layout, ring: &Ring) {
 }
 
 #[test]
-#[ignore = "a long campaign: `.ci/run campaigns` runs it"]
+#[ignore = "slow: `.ci/run slow` runs it"]
 fn every_ring_of_up_to_four_nodes_in_sixteen_places() {
     let mut seen = 0;
     for members in 0..=3 {

@@ -27,6 +27,7 @@ fn assert_all_stall(text: &str) {
 
 /// Reading an earlier decision proves nothing.
 #[test]
+#[ignore = "slow: `.ci/run slow` runs it"]
 fn consensus_without_a_quorum_stalls() {
     assert_all_stall(&cluster("paxos", 3, &format!("{}, {SHORT}", gone(&[2, 3]))));
     let learns = r#""workload": { "clients": 3, "operations": 200, "mix": { "learn": 1 } }, "run": { "for": "3s" }"#;
