@@ -33,6 +33,22 @@ needs_python() {
     PATH="$(python3 -c 'import os, sys; print(os.path.dirname(sys.executable))'):$PATH"
 }
 
+has_wasi() { echo 'int main(void) {}' | clang --target=wasm32-wasi -x c -o "$work/empty.wasm" -; }
+has_runtimes() { node --version && javac -version && unshare --version; }
+
+# Provides the languages of the programs in adapters/maelstrom/tests.
+needs_languages() {
+    from_debian has_wasi clang lld wasi-libc libclang-rt-dev-wasm32
+    from_debian has_runtimes nodejs default-jdk-headless util-linux
+    needs_python
+
+    # Debian's Go may be too old for WASI.
+    if ! go tool dist list 2>/dev/null | grep wasip1 >/dev/null; then
+        from_conda 'go-nocgo=1.26.*'
+        PATH="$tools/go-nocgo/bin:$PATH"
+    fi
+}
+
 needs_linters() {
     program_from_conda shellcheck 'shellcheck=0.*'
     program_from_conda actionlint 'actionlint=1.7.*'

@@ -36,7 +36,7 @@ jobs:
       fail-fast: false
       matrix:
         stages:
-          - campaigns openraft
+          - campaigns mistakes openraft
           - release
     steps:
       - uses: actions/checkout@v5
