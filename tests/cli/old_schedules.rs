@@ -39,4 +39,7 @@ fn a_schedule_that_fits_no_behaviour_gets_its_wrong_line_and_advice() {
     assert_eq!((ran.code, ran.value("verdict")), (2, "unplayable"));
     assert!(ran.out.contains(&format!("line {last} of the schedule")), "{}", ran.out);
     assert!(ran.out.contains(&format!("splitbrain run {path} --lenient")), "{}", ran.out);
+
+    let viewed = splitbrain(&["view", &path, "--out", &format!("{path}.html")]);
+    assert!(viewed.value("unplayable").contains(&format!("line {last} of the schedule")), "{}", viewed.out);
 }

@@ -10,6 +10,7 @@ use crate::signals::{EXIT_CODE, listen};
 use crate::write::{NewFile, write_files};
 use serde_json::{Map, Value, json};
 use splitbrain_core::spec::escape::joined;
+use splitbrain_engine::observe::summary::Ending;
 use splitbrain_engine::observe::trace::TraceEvent;
 use splitbrain_engine::run::interrupt;
 use splitbrain_report::page;
@@ -56,6 +57,9 @@ pub(crate) fn run(catalog: &Catalog, args: &ViewArgs) -> Result<u8, Failure> {
         lines.push(format!("difference from step {} on, where the page opens", number(parting.step())));
     } else if let Some(line) = recording.lines.iter().rfind(|line| matches!(line.what, TraceEvent::Violated { .. })) {
         lines.push(format!("violation  in step {}, where the page opens", line.step));
+    }
+    if let Ending::Unplayable(line) = &finished.summary.ending {
+        lines.push(format!("unplayable the page ends before {line}"));
     }
     lines.push("           open the file in a browser; it needs no server and no network".to_owned());
     print(&joined(lines))?;

@@ -12,7 +12,8 @@ pub(crate) fn advice(scenario: &Scenario) -> Vec<String> {
     };
     vec![
         cause.to_owned(),
-        format!("to skip the impossible lines: {}", command_on("run", scenario, " --lenient")),
+        "correct or remove this line; or skip all that the current protocol cannot do, which may be most:".to_owned(),
+        format!("  {}", command_on("run", scenario, " --lenient")),
         "to record it again, run the original scenario with `trace --format schedule`, `shrink` or `hunt`".to_owned(),
     ]
 }
