@@ -1,6 +1,7 @@
 //! Tests: which node a client asks, and when.
 
 use super::*;
+use splitbrain_core::node::Outcome;
 use splitbrain_core::spec::echo::Echo;
 
 /// Creates clients whose ledger contains one result, with the number 0.

@@ -1,0 +1,118 @@
+//! The attempts at an operation: timeouts, refusals, redirects and retries.
+
+use crate::clients::operations::{OpId, ReplyId};
+use crate::clients::workload::{ClientAction, Clients};
+use crate::observe::trace::TraceEvent;
+use splitbrain_core::node::{ClientId, Nanos, NodeId, Outcome, RequestId};
+use splitbrain_core::spec::history::Stage;
+
+impl Clients {
+    /// Returns the client's open operation and the number of its latest attempt.
+    pub fn attempt(&self, id: ClientId) -> Option<(RequestId, OpId, u32)> {
+        self.clients[id.index()].open.as_ref().map(|open| (open.request, open.op, open.attempts))
+    }
+
+    pub fn timeout(&self) -> Nanos {
+        self.config.timeout
+    }
+
+    /// Handles the timeout of an attempt by asking the next node.
+    pub fn timed_out(&mut self, request: RequestId, attempt: u32, now: Nanos) -> ClientAction {
+        let nodes = self.nodes;
+        let client = &mut self.clients[request.client.index()];
+        let current = client.open.as_ref().is_some_and(|open| open.request == request && open.attempts == attempt);
+        if !current {
+            return ClientAction::Rest;
+        }
+        client.take_turn(nodes);
+        self.ask_again(request.client, now, self.retries)
+    }
+
+    /// Retries an operation after a pause.
+    pub fn woken(&mut self, request: RequestId, attempt: u32, now: Nanos) -> ClientAction {
+        let client = &self.clients[request.client.index()];
+        match &client.open {
+            Some(open) if open.request == request && open.attempts == attempt => {
+                self.ask_again(request.client, now, self.retries)
+            }
+            Some(_) | None => ClientAction::Rest,
+        }
+    }
+
+    /// Makes another attempt, or ends the operation if that is too late or not allowed.
+    fn ask_again(&mut self, id: ClientId, now: Nanos, is_allowed: bool) -> ClientAction {
+        let client = &mut self.clients[id.index()];
+        let Some(open) = &mut client.open else { return ClientAction::Rest };
+        // In the end, every client begins something new, so nobody may come to do what this operation waits for.
+        let in_vain = self.settled_from.is_some() && self.operations.depends_on_others(open.op);
+        if now >= open.deadline || in_vain || !is_allowed {
+            let refused = open.refused == open.attempts;
+            let (request, process) = (open.request, client.process + self.config.clients);
+            if let Some(log) = &mut self.log {
+                log.push(if refused {
+                    TraceEvent::Refused { request }
+                } else {
+                    TraceEvent::GaveUp { request, process }
+                });
+            }
+            return self.end(id, if refused { Stage::Fail } else { Stage::Info }, now);
+        }
+        open.attempts += 1;
+        open.redirected = false;
+        self.count.retries += 1;
+        ClientAction::Ask(client.asks)
+    }
+
+    /// Handles a reply. `number` is its position among all replies from the node `from` to this client.
+    pub fn answered(
+        &mut self,
+        request: RequestId,
+        (from, number): (NodeId, u64),
+        outcome: Outcome<ReplyId>,
+        now: Nanos,
+    ) -> ClientAction {
+        let (nodes, backoff) = (self.nodes, self.config.backoff);
+        let client = &mut self.clients[request.client.index()];
+        let Some(open) = client.open.as_mut().filter(|open| open.request == request) else { return ClientAction::Rest };
+        let open_attempts = open.attempts;
+        match outcome {
+            Outcome::Done(reply) => {
+                if let Some(log) = &mut self.log {
+                    log.push(TraceEvent::Answered { request, from, number, reply: self.operations.reply_text(reply) });
+                }
+                self.end(request.client, Stage::Ok(reply), now)
+            }
+            Outcome::Redirect(leader) => {
+                open.refused = (open.refused + 1).min(open.attempts);
+                self.count.redirects += 1;
+                // Follow a redirect only if the client is still asking this node. Ignore late redirects.
+                if from != client.asks {
+                    return ClientAction::Rest;
+                }
+                if !client.bound {
+                    client.asks = leader;
+                }
+                // Follow the first redirect immediately and pause before the next one. Otherwise two nodes that
+                // redirect to each other would keep the client busy without time passing.
+                if open.redirected || leader == from || client.bound {
+                    return ClientAction::AskAt(
+                        now + client.wait(request.client, open_attempts, backoff, (now, &mut self.draws)),
+                    );
+                }
+                let action = self.ask_again(request.client, now, true);
+                if let Some(open) = &mut self.clients[request.client.index()].open {
+                    open.redirected = true;
+                }
+                action
+            }
+            Outcome::Refused(_) | Outcome::Unknown => {
+                open.refused = (open.refused + u32::from(matches!(outcome, Outcome::Refused(_)))).min(open.attempts);
+                if from != client.asks {
+                    return ClientAction::Rest;
+                }
+                client.take_turn(nodes);
+                ClientAction::AskAt(now + client.wait(request.client, open_attempts, backoff, (now, &mut self.draws)))
+            }
+        }
+    }
+}
