@@ -1,11 +1,15 @@
 //! Overrides: changes of single values in the text of a scenario, by path.
 
 use crate::Problem;
-use serde_json::Value;
+use serde_json::{Value, json};
+use splitbrain_core::node::Chance;
 use splitbrain_core::spec::names::meant;
 
 /// The maximum number of keys in the path of an override.
 const OVERRIDE_DEPTH_MAX: usize = 64;
+
+/// The path of the loss between nodes. It is no key of a scenario.
+const LOSS: &str = "loss";
 
 /// Applies an override such as `config.bugs=[]` or `faults[0].crash.at=3s`. `faults+={…}` appends to a list. A value
 /// that is not JSON is treated as a string.
@@ -43,8 +47,17 @@ fn append_value(scenario: &mut Value, path: &str, value: Value) -> Result<(), St
 /// # Errors
 /// If the path is invalid, or if a list has no such element. The message says why.
 pub fn apply_value(scenario: &mut Value, path: &str, value: Value) -> Result<(), String> {
+    if path == LOSS {
+        return lose_between_nodes(scenario, value);
+    }
     *place(scenario, path)? = value;
     Ok(())
+}
+
+/// Sets the loss of all links between nodes. Unlike `network.loss`, this leaves the links of clients alone.
+fn lose_between_nodes(scenario: &mut Value, loss: Value) -> Result<(), String> {
+    super::read::<Chance>(&loss).map_err(|_| format!("found {loss} for `{LOSS}`, expected 0 to 1, or 0% to 100%"))?;
+    append_value(scenario, "network.overrides", json!({ "between": ["all", "all"], "network": { "loss": loss } }))
 }
 
 /// Returns the value at a path. Creates missing keys of objects, with an empty object as their value.
