@@ -25,10 +25,12 @@ pub fn caveats(experiment: &Experiment, measured: &Measured) -> Vec<String> {
 /// Names the series whose clients have finished before the faults or the measurement begin. Such a series looks
 /// healthy whatever happens. One run at its last point shows this.
 fn idle_series(experiment: &Experiment) -> Option<String> {
-    experiment.plots().find(|plot| plot.file.metric.needs_demand())?;
     let mut idle = Vec::new();
     for (series, each) in experiment.file.series.iter().enumerate() {
         let Some(point) = experiment.points.iter().rfind(|point| point.series == series) else { continue };
+        if !experiment.plots().any(|plot| plot.file.metric.needs_demand(point.ready.has_probes())) {
+            continue;
+        }
         let service = point.ready.run(experiment.file.seeds.first, false).summary.clients.service;
         let begins = service.first_fault.unwrap_or_default().max(experiment.file.from);
         idle.extend((service.end <= begins && service.demand_until < begins).then_some(each.name.as_str()));

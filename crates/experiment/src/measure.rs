@@ -198,7 +198,7 @@ fn run(experiment: &Experiment, point: &Point, seed: u64) -> Result<Record<Vec<S
         metric @ Metric::OfFamily(_) if metric != first => {
             metric.sample_from(&run_for(metric), scenario, plot.file.from)
         }
-        metric => metric.sample_from(&finished, scenario, plot.file.from),
+        metric => metric.sample_of_seed(&**ready, seed, &finished, plot.file.from),
     };
     let result = if failure.is_none() { experiment.plots().map(sample).collect() } else { Vec::new() };
     Ok(Record { digest: finished.summary.digest, failure, result })

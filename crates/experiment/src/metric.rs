@@ -16,13 +16,13 @@ use std::collections::BTreeMap;
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "kebab-case")]
 pub enum Metric {
-    /// The share of the time in which the service is not in an outage. The start-up and idle time are no outage, and
-    /// the time after the workload does not count.
+    /// The share of the time in which the cluster serves a new request soon enough. Probes measure it, so it does not
+    /// depend on the number of clients. The start-up is no outage.
     Availability {
         /// The time from which the measurement counts.
         #[serde(default)]
         from: Nanos,
-        /// The time for which clients may wait before it is an outage. By default, it follows their usual latency.
+        /// The time within which a request must be served. By default, it follows the usual latency.
         #[serde(default)]
         grace: Nanos,
     },
@@ -304,11 +304,13 @@ impl Metric {
     }
 
     /// Returns whether the metric measures the service over time, so that it needs clients who are still busy.
-    pub(crate) fn needs_demand(&self) -> bool {
+    pub(crate) fn needs_demand(&self, has_probes: bool) -> bool {
+        if let Metric::Availability { .. } = self {
+            return !has_probes;
+        }
         matches!(
             self,
-            Metric::Availability { .. }
-                | Metric::SuccessRate { .. }
+            Metric::SuccessRate { .. }
                 | Metric::Windows { .. }
                 | Metric::Latency { .. }
                 | Metric::MeanLatency { .. }

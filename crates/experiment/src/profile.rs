@@ -264,7 +264,7 @@ impl Profile {
             Gauge::Violations => Sample::Outcome(violates.is_some()),
             // A violation ends the run, so its times are incomplete.
             Gauge::Availability | Gauge::TailLatency | Gauge::Recovery if violates.is_some() => Sample::Nothing,
-            _ => gauge.metric().sample_from(&finished, &ready.scenario().file, self.from),
+            _ => gauge.metric().sample_of_seed(&*ready, seed, &finished, self.from),
         };
         let is_affected = finished.summary.faults.iter().any(|fault| fault.effective > 0);
         Ok(ProfiledRun { seed, samples: Gauge::ALL.map(sample).to_vec(), violates, is_undecided, is_affected })

@@ -1,6 +1,7 @@
 //! Scenario files, their errors and their expectations. The types come from the engine, so that files, library
 //! users and command-line flags share one configuration.
 
+mod availability;
 mod builder;
 mod error;
 #[doc(hidden)]

@@ -6,6 +6,7 @@ use splitbrain_core::node::{Harness, Nanos};
 use splitbrain_core::spec::history::Operation;
 use splitbrain_core::spec::measure::{Arguments, MeasureInfo, Sample};
 use splitbrain_engine::cluster::panics::catch_panic;
+use splitbrain_engine::observe::availability::Availability;
 use splitbrain_engine::observe::checks::outside_of_steps;
 use splitbrain_engine::observe::summary::{Ending, Summary};
 use splitbrain_engine::observe::trace::Recording;
@@ -86,6 +87,16 @@ pub trait Runnable: Seeded {
     /// Returns a sentence for each option that the scenario sets although it has no effect, and for the harness.
     fn warnings(&self) -> Vec<String> {
         Vec::new()
+    }
+    /// Returns whether probes measure the availability. Otherwise the scenario's own clients do.
+    fn has_probes(&self) -> bool {
+        false
+    }
+    /// Runs `seed` with probes instead of the clients. `deadline` replaces the usual time in which a probe must be
+    /// served. Returns `None` if the scenario has no probes, or if their run ends early.
+    fn availability(&self, seed: u64, deadline: Option<Nanos>) -> Option<Availability> {
+        let _ = (seed, deadline);
+        None
     }
     /// Starts the nodes once without faults if they [run servers](Harness::runs_servers).
     ///
@@ -185,6 +196,14 @@ impl Runnable for Prepared {
         let others = [self.harness().warning, (expects_all && self.config.weakens_checks()).then_some(mixed)];
         let others = others.into_iter().flatten().map(str::to_owned);
         self.unused_options().into_iter().chain(others).chain(self.warning_of_migration()).collect()
+    }
+
+    fn has_probes(&self) -> bool {
+        self.can_be_probed()
+    }
+
+    fn availability(&self, seed: u64, deadline: Option<Nanos>) -> Option<Availability> {
+        self.run_probes(seed, deadline)
     }
 
     fn try_start(&self) -> Result<(), ScenarioError> {

@@ -7,6 +7,7 @@ use splitbrain_core::node::{Nanos, Node, Protocol};
 use splitbrain_core::spec::family::FamilySpec;
 use splitbrain_core::spec::history::History;
 use splitbrain_core::spec::measure::{Arguments, MeasureInfo};
+use splitbrain_engine::observe::availability::Availability;
 use splitbrain_engine::observe::summary::Summary;
 use splitbrain_engine::observe::trace::Recording;
 use std::fmt;
@@ -212,5 +213,13 @@ impl<N: Protocol<Family: FamilySpec>> Runnable for Simulation<N> {
 
     fn may_differ(&self) -> bool {
         self.prepared.may_differ()
+    }
+
+    fn has_probes(&self) -> bool {
+        self.prepared.has_probes()
+    }
+
+    fn availability(&self, seed: u64, deadline: Option<Nanos>) -> Option<Availability> {
+        self.prepared.availability(seed, deadline)
     }
 }

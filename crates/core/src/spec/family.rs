@@ -170,6 +170,9 @@ pub trait FamilySpec: Family<Fact: Serialize, Op: Display, Reply: Serialize + Di
     /// that was decided earlier would prove nothing.
     const PROVING: &'static [&'static str] = Self::OPERATIONS;
 
+    /// The names of the operations with which probes measure the availability. Leave out those of administrators.
+    const PROBING: &'static [&'static str] = Self::PROVING;
+
     /// Whether clients repeat a request that fails or gets no answer. The nodes must then execute it only once.
     const RETRIES: bool = true;
 
@@ -260,6 +263,12 @@ pub trait FamilySpec: Family<Fact: Serialize, Op: Display, Reply: Serialize + Di
     fn serves(reply: &Self::Reply) -> bool {
         let _ = reply;
         true
+    }
+    /// Returns the nodes to which this result sends its client, such as the owners of a key. If all of them are down,
+    /// the client has not been served.
+    fn refers_to(reply: &Self::Reply) -> &[NodeId] {
+        let _ = reply;
+        &[]
     }
     /// Returns whether a completed operation proves that the cluster makes progress. It does not if one node can answer
     /// it alone. Splitbrain uses this to measure the longest time without progress.

@@ -30,6 +30,8 @@ pub(crate) trait Operations {
     fn is_progress(&self, op: OpId) -> bool;
     fn reads_only(&self, op: OpId) -> bool;
     fn serves(&self, reply: ReplyId) -> bool;
+    /// Returns whether a result refers to nodes, and none of them is up.
+    fn is_dead_end(&self, reply: ReplyId, is_up: &dyn Fn(NodeId) -> bool) -> bool;
 
     /// Adds an operation of a schedule.
     fn adopt(&self, op: &AnyOp) -> OpId;

@@ -24,6 +24,7 @@ mod arrivals;
 mod attempts;
 mod calls;
 mod client;
+mod probes;
 mod read_back;
 mod script;
 mod settling;
@@ -73,6 +74,8 @@ pub(crate) struct Clients {
     script: Option<Vec<TimedOp>>,
     /// The operations that have ended.
     calls: Vec<Call>,
+    /// The latest result that referred only to nodes that were down.
+    pub dead_end: Option<ReplyId>,
     /// The time at which the last operation of the workload began, if that was before the faults ended.
     used_up: Option<Nanos>,
     /// In an open workload: the clients without an operation, the number of arrivals, and their random stream.
@@ -144,6 +147,7 @@ impl Clients {
             unread: None,
             script: None,
             calls: Vec::new(),
+            dead_end: None,
             used_up: None,
             idle: VecDeque::new(),
             arrived: 0,

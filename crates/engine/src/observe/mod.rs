@@ -1,5 +1,6 @@
 //! Observation of a run: checks, liveness limits, measurements, the trace and the summary.
 
+pub mod availability;
 pub mod checks;
 pub mod coverage;
 pub mod liveness;

@@ -1,12 +1,15 @@
 //! The actions of clients: sending requests now or later, starting operations, and timeouts.
 
+use crate::clients::operations::ReplyId;
 use crate::clients::timeouts::Expiry;
 use crate::clients::workload::{ClientAction, Clients};
 use crate::cluster::panics::Running;
+use crate::network::client_cuts::Direction;
 use crate::run::event::Event;
+use crate::run::probes::LastResult;
 use crate::run::queue::Key;
 use crate::run::timed::TimedRun;
-use splitbrain_core::node::{ClientId, Nanos};
+use splitbrain_core::node::{ClientId, Nanos, NodeId, Outcome, RequestId};
 
 impl TimedRun<'_> {
     /// Calls a method of the clients. It may run code of the family, which draws operations and learns from replies.
@@ -41,6 +44,28 @@ impl TimedRun<'_> {
         self.await_arrival();
     }
 
+    /// Hands a reply to its client.
+    pub fn on_answer(&mut self, from: NodeId, request: RequestId, number: u64, outcome: Outcome<ReplyId>) {
+        if self.transport.cuts_client(request.client, from, Direction::Reply) {
+            return;
+        }
+
+        let now = self.cluster.now;
+        if let Outcome::Done(reply) = outcome {
+            self.last_result = Some(LastResult { node: from, at: now });
+
+            self.cluster.running = Running::Family;
+            let is_up = |node: NodeId| self.cluster.slots.get(node.index()).is_some_and(|slot| slot.is_up);
+            if self.first_fault.is_some() && self.clients.operations.is_dead_end(reply, &is_up) {
+                self.clients.dead_end = Some(reply);
+            }
+        }
+
+        let action = self.of_clients(|clients| clients.answered(request, (from, number), outcome, now));
+        self.note_ended();
+        self.perform(request.client, action);
+    }
+
     /// Performs an action for a client.
     pub fn perform(&mut self, id: ClientId, action: ClientAction) {
         if let (Some(log), Some(recording)) = (&mut self.clients.log, &mut self.cluster.recording) {
@@ -61,6 +86,12 @@ impl TimedRun<'_> {
             ClientAction::Ask(node) => {
                 let now = self.cluster.now;
                 let Some((request, op, attempt)) = self.clients.attempt(id) else { return };
+                // The wait for a dead node would measure the timeout of the probe, and not the cluster.
+                if self.is_probing && !self.cluster.is_up(node) {
+                    let action = self.clients.answered(request, (node, 0), Outcome::Refused("the node is down"), now);
+                    return self.perform(id, action);
+                }
+
                 if !self.transport.ask(now, node, request, op) {
                     self.note(|| format!("attempt {attempt} of {request} is lost on its way to {node}"));
                 }

@@ -139,14 +139,7 @@ impl TimedRun<'_> {
                     self.note(|| format!("{request} finds {node} down"));
                 }
             }
-            Event::Answer { from, request, number, outcome } => {
-                if self.transport.cuts_client(request.client, from, Direction::Reply) {
-                    return;
-                }
-                let action = self.of_clients(|clients| clients.answered(request, (from, number), outcome, now));
-                self.note_ended();
-                self.perform(request.client, action);
-            }
+            Event::Answer { from, request, number, outcome } => self.on_answer(from, request, number, outcome),
             Event::RequestTimeout { client } => self.on_timeout_event(client, key),
             Event::Wake { request, attempt } => {
                 let action = self.of_clients(|clients| clients.woken(request, attempt, now));

@@ -83,7 +83,7 @@ impl TimedRun<'_> {
         summary
     }
 
-    fn service(&self) -> Service {
+    pub fn service(&self) -> Service {
         let (now, traffic) = (self.cluster.now, &self.transport.network.traffic);
         let (first_fault, lost_before) = self.first_fault.unwrap_or((now, traffic.lost));
 

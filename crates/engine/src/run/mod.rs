@@ -12,6 +12,8 @@ pub(crate) mod inject;
 pub mod interrupt;
 pub(crate) mod lasting;
 pub(crate) mod livelock;
+#[doc(hidden)]
+pub mod probes;
 pub(crate) mod queue;
 pub(crate) mod read_back;
 pub(crate) mod recorded;

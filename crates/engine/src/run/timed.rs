@@ -20,6 +20,7 @@ use crate::run::event_loop::PENDING_CHECKED_EVERY;
 use crate::run::inbox::Inboxes;
 use crate::run::lasting::Lasting;
 use crate::run::livelock::LivelockWatch;
+use crate::run::probes::LastResult;
 use crate::run::setup::Setup;
 use crate::run::transport::TimedTransport;
 use splitbrain_core::compact::CompactSort;
@@ -109,10 +110,13 @@ pub(crate) struct TimedRun<'s> {
     pub next_limit_check: u64,
     /// The state of the livelock detection.
     pub livelock: LivelockWatch,
+    /// Whether the clients are probes of the availability.
+    pub is_probing: bool,
+    pub last_result: Option<LastResult>,
 }
 
 impl<'s> TimedRun<'s> {
-    fn new(setup: &'s Setup, blueprint: Blueprint) -> Self {
+    pub fn new(setup: &'s Setup, blueprint: Blueprint) -> Self {
         let Blueprint { family, operations, build, read_back, cut_off, disk_groups, harness, script, .. } = blueprint;
         let members = setup.nodes - harness.helpers;
         let choices = NodeId::all(setup.nodes).map(|node| setup.choices(node)).collect();
@@ -169,27 +173,36 @@ impl<'s> TimedRun<'s> {
             events: 0,
             next_limit_check: setup.events_max.min(PENDING_CHECKED_EVERY),
             livelock: LivelockWatch::default(),
+            is_probing: false,
+            last_result: None,
         }
     }
 
     fn run(&mut self) -> Ending {
+        self.run_with_faults().unwrap_or_else(|| self.settle())
+    }
+
+    /// Starts the nodes, and queues the planned faults.
+    pub fn start_cluster(&mut self) {
         for id in NodeId::all(self.setup.nodes) {
             self.nodes.start(id, &mut self.cluster, &mut self.transport);
         }
         self.cluster.judge.watches.all_started();
         self.plan_ahead();
+    }
+
+    /// Runs from the start to the end of the faults. Returns an ending if the run is over.
+    pub fn run_with_faults(&mut self) -> Option<Ending> {
+        self.start_cluster();
         self.start_clients();
         self.review_stability();
         for redraw in self.setup.redraw.iter().filter(|redraw| redraw.from < self.setup.run_for) {
             if let Some(ending) = self.run_until(redraw.from) {
-                return ending;
+                return Some(ending);
             }
             self.rekey(redraw.salt());
         }
-        if let Some(ending) = self.run_until(self.setup.run_for) {
-            return ending;
-        }
-        self.settle()
+        self.run_until(self.setup.run_for)
     }
 
     /// Changes everything that is drawn from now on, except for planned faults.

@@ -102,6 +102,12 @@ impl<F: FamilySpec> Operations for Ledger<F> {
         F::serves(&self.reply(reply))
     }
 
+    fn is_dead_end(&self, reply: ReplyId, is_up: &dyn Fn(NodeId) -> bool) -> bool {
+        let reply = self.reply(reply);
+        let nodes = F::refers_to(&reply);
+        !nodes.is_empty() && !nodes.iter().any(|node| is_up(*node))
+    }
+
     fn adopt(&self, op: &AnyOp) -> OpId {
         self.keep_op(op.get::<F::Op>().clone())
     }

@@ -6,7 +6,7 @@ use splitbrain_core::spec::history::Operation;
 use splitbrain_core::spec::measure::Sample;
 use splitbrain_engine::observe::service::{Answer, Measurement, Service};
 use splitbrain_engine::observe::summary::{Ending, Summary};
-use splitbrain_scenario::{Finished, ScenarioFile};
+use splitbrain_scenario::{Finished, Runnable, ScenarioFile};
 
 /// The name under which the report of a run counts lost writes.
 const LOST: &str = "acknowledged writes lost";
@@ -25,6 +25,17 @@ impl Metric {
             return counted(&run.summary, LOST, None).unwrap_or(Sample::Nothing);
         }
         self.sample_between(run, from, scenario.run.length)
+    }
+
+    /// Returns the sample of the run of `ready` from `seed`. Only this function can send probes.
+    pub(crate) fn sample_of_seed(&self, ready: &dyn Runnable, seed: u64, run: &Finished, start: Nanos) -> Sample {
+        match self {
+            Metric::Availability { from, grace } if ready.has_probes() => {
+                let probed = ready.availability(seed, Some(*grace).filter(|grace| *grace > Nanos::ZERO));
+                probed.map_or(Sample::Nothing, |probed| probed.sample(start.max(*from)))
+            }
+            _ => self.sample_from(run, &ready.scenario().file, start),
+        }
     }
 
     fn sample_between(&self, run: &Finished, start: Nanos, end: Nanos) -> Sample {

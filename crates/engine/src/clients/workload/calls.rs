@@ -11,6 +11,7 @@ impl Clients {
     /// Describes an operation that ends now. Returns `None` if a correct cluster may leave it unserved.
     pub(super) fn call(&self, open: &Open, stage: &Stage<ReplyId>, now: Nanos) -> Option<Call> {
         let answer = match stage {
+            Stage::Ok(reply) if self.dead_end == Some(*reply) => Answer::Failed,
             Stage::Ok(reply) if self.operations.serves(*reply) => Answer::Served,
             Stage::Ok(_) => Answer::Declined,
             Stage::Invoke | Stage::Fail | Stage::Info => Answer::Failed,

@@ -3,7 +3,7 @@
 use crate::families::placement::load::OPERATIONS;
 use crate::families::placement::measures::MEASURES;
 use crate::families::placement::words::parse_op;
-use crate::families::placement::{Answer, Lookups, Op, PlacementOracle, Rules, Standing};
+use crate::families::placement::{Answer, Lookups, Op, PlacementOracle, Rules, Said, Standing};
 use serde::Serialize;
 use splitbrain_core::node::{Family, NodeId, Stream};
 use splitbrain_core::spec::family::{FactRoles, FactShape, FamilySpec, Invariant, Leadership, facts, invariant};
@@ -158,6 +158,7 @@ impl FamilySpec for Placement {
     ];
     const FACTS: &'static [FactShape] = PlacementFact::SHAPES;
     const OPERATIONS: &'static [&'static str] = OPERATIONS;
+    const PROBING: &'static [&'static str] = &["lookup"];
     const HAS_LEADERS: bool = false;
     const READS_TIME: bool = true;
     const FACT_ROLES: FactRoles =
@@ -200,6 +201,13 @@ impl FamilySpec for Placement {
         }
         left.truncate(size);
         left
+    }
+
+    fn refers_to(answer: &Answer) -> &[NodeId] {
+        match &answer.said {
+            Said::Replicas(replicas) => replicas,
+            Said::Owners { .. } | Said::Changed => &[],
+        }
     }
 
     /// The last member cannot leave before another node has joined.
