@@ -10,8 +10,9 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 /// The number of runs in which a fault or feature must have an effect. Later runs are ignored here, so that the list of
-/// exceptions does not depend on the number of seeds.
-pub const ENOUGH: u64 = 10;
+/// exceptions does not depend on the number of seeds. The rarest faults of the plans occur in one seed of eight, and
+/// all cells of a plan draw them alike.
+pub const ENOUGH: u64 = 40;
 
 /// Additional crashes, and what they leave of unsynced records.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
