@@ -13,13 +13,16 @@ use crate::signals::{EXIT_CODE, listen};
 use crate::write::{NewFile, write_files};
 use splitbrain_core::node::{Harness, NodeId};
 use splitbrain_core::spec::escape::joined;
+use splitbrain_engine::observe::story::Story;
 use splitbrain_engine::observe::summary::{Ending, Summary};
 use splitbrain_engine::observe::trace::{Line, TraceEvent};
 use splitbrain_engine::run::interrupt;
 use splitbrain_registry::Entry;
+use splitbrain_report::account::Account;
 use splitbrain_report::{compare, json, run as text, trace};
 use splitbrain_scenario::{Finished, Runnable, Scenario, ScenarioFile, Seed, SeedRange};
 use splitbrain_search::first::first;
+use std::cell::Cell;
 use std::path::{Path, PathBuf};
 
 pub(crate) fn run(catalog: &Catalog, args: &RunArgs, quiet: bool) -> Result<u8, Failure> {
@@ -32,7 +35,6 @@ pub(crate) fn run(catalog: &Catalog, args: &RunArgs, quiet: bool) -> Result<u8, 
     }
     let baseline = args.compare_without_faults.then(|| without_faults(&opened)).transpose()?;
     let several = seeds.count() > 1;
-    let is_wary = !args.twice && opened.ready.may_differ();
     let twice = if args.twice { " --twice" } else { "" };
     let (mut begun, mut latest) = (Ok(()), seeds.first);
     let mut progress = Progress::new(quiet || !several);
@@ -46,13 +48,8 @@ pub(crate) fn run(catalog: &Catalog, args: &RunArgs, quiet: bool) -> Result<u8, 
         doing(command);
         latest = seed;
     };
-    // With `--twice` both runs are recorded, so that the report can show the first difference.
-    let (seeded, records) = (opened.seeded(), args.out.is_some() || !args.show.is_empty());
-    let run = |seed| match (args.twice, is_wary) {
-        (true, _) => seeded.run_twice(seed, true),
-        (_, true) => seeded.run_warily(seed, true),
-        _ => seeded.run(seed, records),
-    };
+    let story = Cell::new(None);
+    let run = |seed| run_seed(&opened, args, seed, (!several).then_some(&story));
     let listening = listen();
     let found = first(&scenario.file.expect, seeds, run, interrupt::flag(), begins);
     progress.clear();
@@ -67,6 +64,9 @@ pub(crate) fn run(catalog: &Catalog, args: &RunArgs, quiet: bool) -> Result<u8, 
     if !args.json {
         record_violation(&*ready, seed, &mut finished);
     }
+    let story = story.take().or_else(|| Some(finished.recording.as_ref()?.story.clone()));
+    let story = story.unwrap_or_else(|| ready.run_with_story(seed, false).1);
+    let account = Account::of(&*ready, seed, &finished.summary, &story);
     // An interrupted run cannot be compared.
     let compared = baseline.filter(|_| is_whole).map(|ready| ready.run(seed, false));
     let compared = compared.filter(|_| !interrupt::is_set());
@@ -79,16 +79,33 @@ pub(crate) fn run(catalog: &Catalog, args: &RunArgs, quiet: bool) -> Result<u8, 
     // Print the report before writing files. It must not be lost if the disk is full.
     let shown = several.then_some((seeds, latest));
     let summary = compared.as_ref().map(|compared| &compared.summary);
-    let code = show(entry, &scenario, seed, &finished, args, (shown, summary))?;
+    let code = show(entry, &scenario, seed, (&finished, &account), args, (shown, summary))?;
     let worse = |compared: Finished| with_baseline(finished.verdict.kind, compared.verdict.kind, &scenario).exit_code();
     let code = compared.map_or(code, worse);
     if let Some(folder) = args.out.as_ref().filter(|_| is_whole) {
-        let folder = write_all(folder, &*ready, &scenario, seed, &finished)?;
+        let folder = write_all(folder, &*ready, &scenario, seed, (&finished, &account))?;
         if !quiet {
             say(&format!("written to {}", folder.display()));
         }
     }
     Ok(if interrupt::is_set() { EXIT_CODE } else { code })
+}
+
+/// Runs one seed. Its story goes to `story`, unless the recording has it.
+fn run_seed(opened: &Opened, args: &RunArgs, seed: u64, story: Option<&Cell<Option<Story>>>) -> Finished {
+    // Both runs of a seed are recorded, so that the report can show the first difference.
+    if args.twice {
+        return opened.seeded().run_twice(seed, true);
+    }
+    if opened.ready.may_differ() {
+        return opened.seeded().run_warily(seed, true);
+    }
+
+    let records = args.out.is_some() || !args.show.is_empty();
+    let Some(story) = story.filter(|_| opened.swarm.is_none()) else { return opened.seeded().run(seed, records) };
+    let (finished, told) = opened.ready.run_with_story(seed, records);
+    story.set(Some(told));
+    finished
 }
 
 /// Checks the options against the scenario, and returns the seeds to run.
@@ -159,23 +176,29 @@ fn show(
     entry: &Entry,
     scenario: &Scenario,
     seed: u64,
-    finished: &Finished,
+    (finished, account): (&Finished, &Account),
     args: &RunArgs,
     (seeds, compared): (Option<(SeedRange, u64)>, Option<&Summary>),
 ) -> Result<u8, Failure> {
     if args.json {
-        let mut report = json::run(scenario, seed, finished);
+        let mut report = as_json(scenario, seed, finished, account);
         if let Some(without) = compared {
             report["without_faults"] = compare::as_json(without);
         }
         print_data(&format!("{report:#}\n"))?;
     } else {
-        print_report(&text::text(entry, scenario, seed, finished, seeds, args.verbose))?;
+        print_report(&text::text_with(entry, scenario, seed, (finished, account), seeds, args.verbose))?;
         if let Some(without) = compared {
             print(&format!("\n{}", compare::of_runs(&finished.summary, without)))?;
         }
     }
     Ok(finished.verdict.kind.exit_code())
+}
+
+fn as_json(scenario: &Scenario, seed: u64, finished: &Finished, account: &Account) -> serde_json::Value {
+    let mut report = json::run(scenario, seed, finished);
+    account.add_to(&mut report);
+    report
 }
 
 fn show_lines(finished: &Finished, shown: &[Shown]) {
@@ -196,12 +219,12 @@ fn write_all(
     ready: &dyn Runnable,
     scenario: &Scenario,
     seed: u64,
-    finished: &Finished,
+    (finished, account): (&Finished, &Account),
 ) -> Result<PathBuf, Failure> {
     let folder = folder.join(&scenario.id).join(seed.to_string());
     let history: String = finished.history.iter().map(|line| format!("{line}\n")).collect();
     let mut files = vec![
-        NewFile::data(folder.join("verdict.json"), &format!("{:#}\n", json::run(scenario, seed, finished))),
+        NewFile::data(folder.join("verdict.json"), &format!("{:#}\n", as_json(scenario, seed, finished, account))),
         NewFile::data(folder.join("history.jsonl"), &history),
     ];
     if let Some(recording) = &finished.recording {

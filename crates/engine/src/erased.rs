@@ -2,6 +2,7 @@
 
 use crate::clients::operations::{NumberedEvent, Operations};
 use crate::cluster::nodes::Nodes;
+use crate::observe::story::Story;
 use crate::observe::summary::Summary;
 use crate::observe::trace::Recording;
 use crate::run::timed::Outcome;
@@ -40,6 +41,8 @@ pub struct Blueprint {
     pub harness: Harness,
     /// The operations that replace the workload.
     pub script: Option<Vec<TimedOp>>,
+    /// Whether a timed run tells its story even if it is not recorded.
+    pub tells_story: bool,
 }
 
 /// Says which node has which configuration. Configurations are numbered from 0.
@@ -100,6 +103,7 @@ impl Blueprint {
             disk_groups: Vec::new(),
             harness: Harness::default(),
             script: None,
+            tells_story: false,
         }
     }
 }
@@ -109,6 +113,7 @@ pub struct AnyOutcome {
     pub summary: Summary,
     pub history: AnyHistory,
     pub recording: Option<Recording>,
+    pub story: Option<Story>,
     /// The configurations of the nodes, with the counts of their planted bugs.
     pub configs: Vec<Box<dyn Any>>,
 }
@@ -116,7 +121,7 @@ pub struct AnyOutcome {
 impl AnyOutcome {
     /// Restores the types. `N` must be the node of the run's [`Blueprint`].
     pub(crate) fn typed<N: Node<Family: FamilySpec>>(self) -> Outcome<N> {
-        let AnyOutcome { summary, history, recording, configs } = self;
+        let AnyOutcome { summary, history, recording, configs, .. } = self;
         let config =
             configs.into_iter().next().map(|config| *config.downcast().expect("the configuration of this protocol"));
         Outcome { summary, history: history.typed::<N::Family>(), recording, config }

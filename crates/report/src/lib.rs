@@ -1,5 +1,7 @@
 //! Reports on runs for people and programs. Reports only format what traces and summaries contain.
 
+#[doc(hidden)]
+pub mod account;
 pub mod bugs;
 pub mod cause;
 pub mod causes;

@@ -1,5 +1,6 @@
 //! Reports a single run as text.
 
+use crate::account::Account;
 use crate::earlier;
 use crate::table::{columns, count, number};
 use crate::trace::seconds;
@@ -24,6 +25,19 @@ pub fn text(
     scenario: &Scenario,
     seed: u64,
     finished: &Finished,
+    seeds: Option<(SeedRange, u64)>,
+    verbose: bool,
+) -> String {
+    text_with(entry, scenario, seed, (finished, &Account::default()), seeds, verbose)
+}
+
+/// Does the same, with the story and the availability.
+#[doc(hidden)]
+pub fn text_with(
+    entry: &Entry,
+    scenario: &Scenario,
+    seed: u64,
+    (finished, account): (&Finished, &Account),
     seeds: Option<(SeedRange, u64)>,
     verbose: bool,
 ) -> String {
@@ -55,9 +69,12 @@ pub fn text(
         let (run, of_all, first) = (latest - seeds.first + 1, seeds.count(), seeds.first);
         lines.push(format!("seeds      {run} of {of_all} ran, starting with {first}; this is seed {seed}"));
     }
+    section(&mut lines, "story", account.story());
+    section(&mut lines, "names", account.names());
     section(&mut lines, "faults", faults(summary));
     section(&mut lines, "bugs", bugs(summary));
-    section(&mut lines, "clients", clients(summary));
+    section(&mut lines, "clients", clients(summary, account));
+    section(&mut lines, "cluster", account.of_cluster());
     section(&mut lines, "messages", messages(summary).filter(|_| entry.is_external()).into_iter().collect());
     section(&mut lines, "leaders", leaders(summary));
     section(&mut lines, "in doubt", doubts(summary));
@@ -182,7 +199,7 @@ pub(crate) fn fault_row(fault: &FaultCount) -> Vec<String> {
     row
 }
 
-fn clients(summary: &Summary) -> Vec<String> {
+fn clients(summary: &Summary, account: &Account) -> Vec<String> {
     let clients = &summary.clients;
     if clients.begun == 0 {
         return vec![];
@@ -218,13 +235,7 @@ fn clients(summary: &Summary) -> Vec<String> {
     if gap > Nanos::ZERO {
         lines.push(format!("longest time without progress {}, {}", gap.rounded(), starting(since)));
     }
-    if let (down, all) = clients.service.downtime(Nanos::ZERO, None)
-        && down > Nanos::ZERO
-    {
-        let permille = u128::from((all - down).0) * 1000 / u128::from(all.0);
-        let (down, all) = (down.rounded(), all.rounded());
-        lines.push(format!("available {}.{} % of the time: down for {down} of {all}", permille / 10, permille % 10));
-    }
+    lines.extend(account.of_clients(summary));
     if let Some((wait, bound)) = summary.longest_wait_when_stable {
         let (wait, bound) = (wait.rounded(), bound.rounded());
         lines.push(format!("longest wait without active faults {wait}; the limit is {bound}"));

@@ -14,6 +14,7 @@ use splitbrain_engine::erased::{AnyHistory, AnyOp, AnyOutcome, Blueprint};
 use splitbrain_engine::network::model::NetworkModel;
 use splitbrain_engine::observe::checks::outside_of_steps;
 use splitbrain_engine::observe::liveness::LivenessBounds;
+use splitbrain_engine::observe::story::Story;
 use splitbrain_engine::observe::summary::{Ending, Summary};
 use splitbrain_engine::observe::trace::Recording;
 use splitbrain_engine::run::schedule::{Line, ScheduleStep};
@@ -39,6 +40,22 @@ impl Prepared {
         self.judged(outcome)
     }
 
+    /// Does the same, and also returns the story of the run.
+    pub(crate) fn run_narrated(&self, seed: u64, record: bool) -> (AnyRun, Story) {
+        if self.schedule.is_some() {
+            let mut run = self.run_from(seed, true);
+            let story = run.recording.as_ref().map(|recording| recording.story.clone());
+            run.recording = run.recording.filter(|_| record);
+            return (run, story.unwrap_or_default());
+        }
+
+        let mut blueprint = self.timed_blueprint();
+        blueprint.tells_story = true;
+        let mut outcome = run_any(&self.setup(seed, record), blueprint);
+        let story = outcome.story.take().unwrap_or_default();
+        (self.judged(outcome), story)
+    }
+
     /// Plays a schedule up to its first impossible line.
     pub(crate) fn play_strictly(&self, lines: &[Line<AnyOp>], record: bool) -> AnyOutcome {
         let play = if self.scenario.file.expect.stalls.is_some() { play_to_stall } else { play_any };
@@ -47,7 +64,7 @@ impl Prepared {
 
     /// Checks the history of a run, and compares the result with the expectations.
     pub(crate) fn judged(&self, outcome: AnyOutcome) -> AnyRun {
-        let AnyOutcome { mut summary, history, recording, configs } = outcome;
+        let AnyOutcome { mut summary, history, recording, configs, .. } = outcome;
         summary.bugs = summed(configs.iter().flat_map(|config| (self.protocol().bugs_after_run)(&**config)));
         summary.not_guaranteed = not_promised(&*self.config, &self.scenario.file.expect).collect();
         if self.harness().hides_leaders.is_some() {

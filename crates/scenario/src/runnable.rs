@@ -8,6 +8,7 @@ use splitbrain_core::spec::measure::{Arguments, MeasureInfo, Sample};
 use splitbrain_engine::cluster::panics::catch_panic;
 use splitbrain_engine::observe::availability::Availability;
 use splitbrain_engine::observe::checks::outside_of_steps;
+use splitbrain_engine::observe::story::Story;
 use splitbrain_engine::observe::summary::{Ending, Summary};
 use splitbrain_engine::observe::trace::Recording;
 
@@ -88,6 +89,10 @@ pub trait Runnable: Seeded {
     fn warnings(&self) -> Vec<String> {
         Vec::new()
     }
+    /// Runs from `seed` like [`Seeded::run`], and also returns the story of the run. This is cheaper than a recording.
+    fn run_with_story(&self, seed: u64, record: bool) -> (Finished, Story) {
+        (self.run(seed, record), Story::default())
+    }
     /// Returns whether probes measure the availability. Otherwise the scenario's own clients do.
     fn has_probes(&self) -> bool {
         false
@@ -152,7 +157,10 @@ impl Runnable for Prepared {
         let operations = history.operations(&summary.clients.unknown_reads);
         let measured = measure.and_then(|(name, arguments)| {
             let place = self.measures().iter().position(|measure| measure.name == name)?;
-            Some(history.sample(place, arguments))
+            Some(match history.sample(place, arguments) {
+                Sample::Nothing if !self.is_external() => self.run_narrated(seed, false).1.sample(place),
+                sample => sample,
+            })
         });
         Finished { verdict, summary, history: Vec::new(), recording, operations, measured, twice: None }
     }
@@ -196,6 +204,11 @@ impl Runnable for Prepared {
         let others = [self.harness().warning, (expects_all && self.config.weakens_checks()).then_some(mixed)];
         let others = others.into_iter().flatten().map(str::to_owned);
         self.unused_options().into_iter().chain(others).chain(self.warning_of_migration()).collect()
+    }
+
+    fn run_with_story(&self, seed: u64, record: bool) -> (Finished, Story) {
+        let (run, story) = self.run_narrated(seed, record);
+        (self.finished(run), story)
     }
 
     fn has_probes(&self) -> bool {

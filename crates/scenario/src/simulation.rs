@@ -8,6 +8,7 @@ use splitbrain_core::spec::family::FamilySpec;
 use splitbrain_core::spec::history::History;
 use splitbrain_core::spec::measure::{Arguments, MeasureInfo};
 use splitbrain_engine::observe::availability::Availability;
+use splitbrain_engine::observe::story::Story;
 use splitbrain_engine::observe::summary::Summary;
 use splitbrain_engine::observe::trace::Recording;
 use std::fmt;
@@ -213,6 +214,10 @@ impl<N: Protocol<Family: FamilySpec>> Runnable for Simulation<N> {
 
     fn may_differ(&self) -> bool {
         self.prepared.may_differ()
+    }
+
+    fn run_with_story(&self, seed: u64, record: bool) -> (Finished, Story) {
+        self.prepared.run_with_story(seed, record)
     }
 
     fn has_probes(&self) -> bool {

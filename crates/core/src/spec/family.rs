@@ -5,6 +5,7 @@ use crate::spec::history::History;
 use crate::spec::history_check::{Checked, HistoryCheck};
 use crate::spec::measure::Measure;
 use crate::spec::oracle::Oracle;
+use crate::spec::story::{Narrator, Remarks, Setting};
 use serde::Serialize;
 use serde_json::{Map, Value};
 use std::fmt::Display;
@@ -295,6 +296,11 @@ pub trait FamilySpec: Family<Fact: Serialize, Op: Display, Reply: Serialize + Di
     fn counted(history: &History<Self>, config: Option<&Value>) -> Vec<(&'static str, u64)> {
         let _ = (history, config);
         Vec::new()
+    }
+    /// Returns the narrator that adds the family's own lines to the story of a run. By default, it adds none.
+    fn narrator(setting: &Setting) -> Box<dyn Narrator<Self>> {
+        let _ = setting;
+        Remarks::narrator(|_, _| None)
     }
     /// Returns the fields `f`, `value` and perhaps `key` of an event in Jepsen's notation. With `None`, the default,
     /// exported histories contain the text of the operation.

@@ -20,3 +20,4 @@ pub mod outline;
 pub mod pattern;
 pub mod scoped;
 pub mod sometimes;
+pub mod story;

@@ -2,6 +2,7 @@
 
 pub(crate) mod clocks;
 pub mod disk;
+pub(crate) mod narration;
 pub(crate) mod nodes;
 pub(crate) mod panic_origin;
 pub mod panics;

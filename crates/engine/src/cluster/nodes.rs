@@ -5,9 +5,11 @@ use crate::cluster::disk::AnyDisk;
 use crate::cluster::state::Cluster;
 use crate::cluster::transport::Transport;
 use crate::faults::plan::Remains;
+use crate::observe::story::Story;
 use splitbrain_core::node::{NodeId, RequestId, Stream};
 use splitbrain_core::spec::oracle::{Backlog, CheckResults};
 use splitbrain_core::spec::sometimes::Sometimes;
+use splitbrain_core::spec::story::Setting;
 use std::any::Any;
 use std::fmt::Debug;
 
@@ -119,6 +121,8 @@ pub(crate) trait AnyOracle {
     fn keeps_up(&self, survivors: &[bool]) -> bool;
     fn known(&self, survivors: &[bool]) -> u64;
     fn backlog(&self, survivors: &[bool]) -> Backlog;
+    fn begin_story(&mut self, setting: &Setting);
+    fn add_to_story(&mut self, story: &mut Story);
     fn sometimes(&self) -> Sometimes;
     fn counted(&self) -> Vec<(&'static str, u64)>;
     fn suffice(&self, nodes: &[bool]) -> bool;

@@ -7,6 +7,7 @@ use crate::cluster::panics::Running;
 use crate::faults::crash_point::{CrashPoint, Done};
 use crate::faults::plan::Remains;
 use crate::observe::checks::{CheckContext, Judge};
+use crate::observe::chronicle::Chronicle;
 use crate::observe::summary::RecordsLost;
 use crate::observe::trace::{Recording, TraceEvent};
 use splitbrain_core::node::{Choices, Nanos, NodeId, Revision};
@@ -55,6 +56,8 @@ pub(crate) struct Cluster {
     pub slots: Vec<Slot>,
     pub judge: Judge,
     pub recording: Option<Recording>,
+    /// `None` unless the run tells its story.
+    pub chronicle: Option<Box<Chronicle>>,
     pub now: Nanos,
     pub steps: u64,
     /// The node of the current step. Together with `running`, it determines who is responsible for a panic.
@@ -86,6 +89,7 @@ impl Cluster {
             slots: choices.into_iter().map(slot).collect(),
             judge,
             recording: record.then(Recording::default),
+            chronicle: None,
             now: Nanos::ZERO,
             steps: 0,
             actor: NodeId::new(0),
@@ -171,6 +175,7 @@ impl Cluster {
         assert!(!self.is_up(id));
         self.begin(Step::Start, id);
         self.record(id, |_| TraceEvent::Started);
+        self.narrate(|chronicle, now| chronicle.started(now, id));
     }
 
     pub fn begin_sync(&mut self, id: NodeId, upto: u64, lie: bool) {
@@ -183,6 +188,7 @@ impl Cluster {
     pub fn begin_crash(&mut self, id: NodeId) -> bool {
         assert!(self.is_up(id));
         self.begin(Step::Crash, id);
+        self.narrate(|chronicle, now| chronicle.crashed(now, id));
         let slot = &mut self.slots[id.index()];
         slot.is_up = false;
         slot.boot += 1;
@@ -206,6 +212,9 @@ impl Cluster {
         self.judge.digest.absorb(u64::from(recovered));
         self.record(id, |_| TraceEvent::CorruptionFound { record, recovered });
         self.slots[id.index()].halted |= !recovered;
+        if !recovered {
+            self.narrate(|chronicle, now| chronicle.strikes(now, format!("{id} finds a corrupted record and halts")));
+        }
     }
 
     /// Arms a crash inside one of the node's next steps.
@@ -246,6 +255,7 @@ impl Cluster {
         self.judge.digest.absorb(record);
         nodes.disk(id).corrupt_record(record);
         self.record(id, |_| TraceEvent::RecordCorrupted { record });
+        self.narrate(|chronicle, now| chronicle.strikes(now, format!("a record on the disk of {id} is corrupted")));
     }
 
     /// Begins the step in which data of a running node rots.
@@ -253,6 +263,7 @@ impl Cluster {
         self.begin(Step::Rot, id);
         self.judge.digest.absorb(draw);
         self.record(id, |_| TraceEvent::BitRot { draw });
+        self.narrate(|chronicle, now| chronicle.strikes(now, format!("data on the disk of {id} changes silently")));
     }
 
     /// Takes the step in which a node that is down gets an empty disk.
@@ -262,6 +273,7 @@ impl Cluster {
         self.slots[id.index()].halted = false;
         self.judge.disk_loss(id).emptied = true;
         self.record(id, |_| TraceEvent::DiskEmptied);
+        self.narrate(|chronicle, now| chronicle.strikes(now, format!("{id} gets an empty disk")));
     }
 
     /// Takes the step in which a node that is down gets other settings.
@@ -270,6 +282,7 @@ impl Cluster {
         self.begin(Step::Configure, id);
         self.judge.digest.write(change.as_bytes());
         self.record(id, |_| TraceEvent::Configured { change: change.to_owned() });
+        self.narrate(|chronicle, now| chronicle.strikes(now, format!("{id} gets the settings {change}")));
     }
 
     /// Marks the start of the read-back in the trace. This is not a step.
@@ -294,6 +307,7 @@ impl Cluster {
     pub fn links(&mut self, healed: bool, from: &[NodeId], to: &[NodeId]) {
         self.begin(Step::Links, NodeId::new(u32::from(healed)));
         (from, to).hash(&mut self.judge.digest);
+        self.narrate(|chronicle, now| chronicle.links(now, healed, from, to));
         if let Some(recording) = &mut self.recording {
             let what = TraceEvent::Links { healed, from: from.to_vec(), to: to.to_vec() };
             recording.add(self.now, self.steps, None, what);

@@ -2,9 +2,11 @@
 
 pub mod availability;
 pub mod checks;
+pub(crate) mod chronicle;
 pub mod coverage;
 pub mod liveness;
 pub(crate) mod measures;
 pub mod service;
+pub mod story;
 pub mod summary;
 pub mod trace;

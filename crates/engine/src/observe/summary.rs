@@ -4,6 +4,7 @@ use crate::network::state::Traffic;
 use crate::observe::checks::Violation;
 use crate::observe::coverage::Coverage;
 use crate::observe::service::Service;
+use crate::observe::story::Story;
 use crate::overrides::Draw;
 use serde::{Serialize, Serializer};
 use splitbrain_core::node::{BugCount, Nanos, NodeId};
@@ -291,6 +292,20 @@ impl Summary {
     /// Returns the number of the last step, including those of the read-back.
     pub fn last_step(&self) -> u64 {
         self.steps + self.read_back.map_or(0, |read_back| read_back.steps)
+    }
+
+    /// Returns the time at which the last fault ended. A network that loses messages does so to the end.
+    #[doc(hidden)]
+    pub fn disturbed_until(&self, story: &Story) -> Option<Nanos> {
+        let is_lossy = self.traffic.lost + self.traffic.corrupted > 0;
+        story.faults_end.or(is_lossy.then_some(story.end))
+    }
+
+    /// Returns the time at which the workload was over, if that was before the faults were.
+    #[doc(hidden)]
+    pub fn ran_out(&self, story: &Story) -> Option<Nanos> {
+        let service = &self.clients.service;
+        (!service.calls.is_empty() && service.end < self.disturbed_until(story)?).then_some(service.end)
     }
 
     /// Combines the checks of the whole run with the measurements from `before` the read-back, if there was one.

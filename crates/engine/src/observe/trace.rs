@@ -3,6 +3,7 @@
 use crate::cluster::disk::Loss;
 use crate::faults::crash_point::CrashPoint;
 use crate::faults::declared::Fault;
+use crate::observe::story::Story;
 use crate::overrides::Draw;
 use serde::{Deserialize, Serialize, Serializer};
 use splitbrain_core::compact::Lookup;
@@ -302,6 +303,8 @@ pub struct Recording {
     pub draws: Vec<(Nanos, Draw)>,
     /// The faults that have occurred, each declared with its time, its nodes and its duration.
     pub faults: Vec<Fault>,
+    /// The run in a few lines.
+    pub story: Story,
     /// For each handler in which a planted bug has acted, the number of events before its end, and the count so far.
     /// Tests compare explanations with it, so no explanation may use it.
     #[doc(hidden)]

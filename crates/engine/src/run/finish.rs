@@ -154,12 +154,17 @@ impl Cluster {
     /// Collects the results of a run and drops the rest. If code of the protocol panics meanwhile, the run ends with a
     /// violation, unless it already has one.
     pub fn finish(
-        self,
+        mut self,
         mut summary: Summary,
-        nodes: Box<dyn Nodes>,
+        mut nodes: Box<dyn Nodes>,
         events: Vec<NumberedEvent>,
         operations: &dyn Operations,
     ) -> AnyOutcome {
+        let story = self.end_story(&mut *nodes, &summary.ending);
+        if let (Some(recording), Some(story)) = (&mut self.recording, &story) {
+            recording.story = story.clone();
+        }
+
         let mut report = |panic| {
             let ending = outside_of_steps(self.judge.family, panic, summary.steps, summary.time);
             if !matches!(summary.ending, Ending::Violated(_)) {
@@ -173,7 +178,7 @@ impl Cluster {
             report(panic);
             AnyHistory::new(Vec::new(), operations)
         });
-        AnyOutcome { summary, history, recording: self.recording, configs }
+        AnyOutcome { summary, history, recording: self.recording, story, configs }
     }
 
     /// Summarizes the actions of the nodes. Leaves out what only timed runs or only schedules know.
@@ -208,6 +213,7 @@ impl AnyOutcome {
             summary: Summary::of_nothing(ending),
             history: AnyHistory::new(Vec::new(), operations),
             recording,
+            story: None,
             configs: Vec::new(),
         }
     }

@@ -7,10 +7,12 @@ use crate::faults::declared::{Clock, ClockChange, Fault};
 use crate::faults::frozen::frozen;
 use crate::faults::plan::{Action, Links, NodeFault, Planned, Window, links_around};
 use crate::network::state::Cut;
+use crate::observe::chronicle::describe;
 use crate::observe::summary::FaultCount;
 use crate::run::event::{Event, PendingCrash};
 use crate::run::timed::TimedRun;
 use splitbrain_core::node::{Nanos, NodeId};
+use splitbrain_core::spec::story::some_of;
 
 impl TimedRun<'_> {
     /// Injects a planned fault, or defers it until there is a leader.
@@ -34,6 +36,7 @@ impl TimedRun<'_> {
             self.make_lasting(planned, action.clone(), &nodes);
         }
         self.note_injection(fault, &action, &nodes, true);
+        self.narrate_injection(planned, &action, &nodes);
         self.blocks_from_now(planned, &nodes);
         match action {
             Action::Crash { inside, again, remains, .. } => {
@@ -105,10 +108,12 @@ impl TimedRun<'_> {
 
     /// Begins a fault at each of the nodes.
     fn begin_node_faults(&mut self, by: usize, nodes: &[NodeId], node_fault: NodeFault) {
+        let mut affected = Vec::new();
         for node in nodes {
             if node_fault == NodeFault::Lies && !self.may_lose(self.plan[by].fault, *node) {
                 continue;
             }
+            affected.push(*node);
             self.transport.active_faults.add(by, *node, node_fault);
             match node_fault {
                 NodeFault::Paused | NodeFault::Slow(_) | NodeFault::Stalled | NodeFault::SlowSync(_) => {}
@@ -125,6 +130,9 @@ impl TimedRun<'_> {
                 NodeFault::Drifts(ppm) => self.touch_clock(*node, by, |wrong, now| wrong.drift(now, ppm)),
                 NodeFault::Frozen => self.touch_clock(*node, by, |wrong, now| wrong.freeze(now, true)),
             }
+        }
+        if !affected.is_empty() {
+            self.cluster.narrate(|chronicle, now| chronicle.fault_begins(now, by, describe(node_fault, &affected)));
         }
         if let Some(period) = self.strobe_period(by) {
             self.transport.queue.push(self.cluster.now + period, Event::Strobe { planned: by });
@@ -239,6 +247,7 @@ impl TimedRun<'_> {
     pub fn end(&mut self, planned: usize) {
         let Planned { fault, action, .. } = self.plan[planned].clone();
         self.blocks_no_more(planned);
+        self.cluster.narrate(|chronicle, now| chronicle.fault_ends(now, planned));
         let healed = self.transport.network.heal(planned);
         self.on_healed_links(healed);
         let released = self.transport.holds.release(planned, |_| true);
@@ -303,6 +312,31 @@ impl TimedRun<'_> {
             [node] => self.cluster.note_fault(Some(*node), || format!("{kind} {what}")),
             _ => self.cluster.note_fault(None, || format!("{kind} {what}")),
         }
+    }
+
+    /// Adds a fault to the story if it delays or changes links.
+    fn narrate_injection(&mut self, planned: usize, action: &Action, nodes: &[NodeId]) {
+        let (members, fault) = (self.members, &self.setup.faults[self.plan[planned].fault]);
+        let named = |links: &Links| {
+            let ends = links.clone().ends(members, nodes);
+            let Some((from, to)) = ends.first() else { return "no links".to_owned() };
+            let more = match &ends[1..] {
+                [] => "",
+                [(back_from, back_to)] if back_from == to && back_to == from => " and back",
+                _ => " and some others",
+            };
+            format!("the links from {} to {}{more}", some_of(from), some_of(to))
+        };
+
+        self.cluster.narrate(|chronicle, now| match (action, fault) {
+            (Action::Hold(links), _) => chronicle.fault_begins(now, planned, format!("{} are held up", named(links))),
+            (Action::Degrade(links), Fault::Degrade(degrade)) => {
+                let links = links.as_ref().map_or("all links between nodes".to_owned(), named);
+                let changes = degrade.network.changes().join(", ");
+                chronicle.fault_begins(now, planned, format!("{links} are degraded ({changes})"));
+            }
+            _ => {}
+        });
     }
 
     /// Draws faults that react to facts emitted in this step. Then counts the faults that had an effect. Each

@@ -106,7 +106,13 @@ pub(in crate::run) fn play_with(
     };
     run.cluster.revision = revision;
 
-    let played = catch_panic(|| play(&mut run)).unwrap_or_else(|panic| {
+    let played = catch_panic(|| {
+        if record {
+            run.cluster.begin_story(&mut *run.nodes, false);
+        }
+        play(&mut run)
+    });
+    let played = played.unwrap_or_else(|panic| {
         run.cluster.panicked(panic);
         Ok(())
     });

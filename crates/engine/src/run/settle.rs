@@ -64,6 +64,8 @@ impl TimedRun<'_> {
     fn end_faults(&mut self) -> Vec<ClientId> {
         let began = self.setup.run_for;
         self.cluster.now = began;
+        self.cluster.keep_story(&mut *self.nodes);
+        self.cluster.narrate(|chronicle, now| chronicle.settles(now));
         self.close_stable_period();
         self.find_corruption();
         let healed = self.choose_survivors();

@@ -55,6 +55,8 @@ impl TimedRun<'_> {
         let Links::Named(shape, _) = links else { return };
         if shape.parties().iter().any(|(party, _)| party.is_of_clients()) {
             self.cluster.note_fault(None, || format!("partition {shape} begins"));
+            self.cluster
+                .narrate(|chronicle, now| chronicle.fault_begins(now, by, format!("the partition {shape} holds")));
         }
 
         let nodes = |parties: &[Party]| parties.iter().filter_map(Party::node).collect::<Vec<_>>();

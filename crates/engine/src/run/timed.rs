@@ -53,11 +53,12 @@ pub fn run<N: Node<Family: FamilySpec>>(setup: &Setup, config: N::Config) -> Out
 #[doc(hidden)]
 pub fn run_any(setup: &Setup, blueprint: Blueprint) -> AnyOutcome {
     let (family, operations) = (blueprint.family, blueprint.operations.clone());
+    let tells_story = blueprint.tells_story || setup.record;
     let mut run = match catch_panic(|| TimedRun::new(setup, blueprint)) {
         Ok(run) => run,
         Err(panic) => return AnyOutcome::of_nothing(family, &*operations, panic, setup.record),
     };
-    let ending = catch_panic(|| run.run()).unwrap_or_else(|panic| {
+    let ending = catch_panic(|| run.run(tells_story)).unwrap_or_else(|panic| {
         run.cluster.panicked(panic);
         run.ending_so_far().unwrap_or(Ending::Completed)
     });
@@ -178,7 +179,11 @@ impl<'s> TimedRun<'s> {
         }
     }
 
-    fn run(&mut self) -> Ending {
+    fn run(&mut self, tells_story: bool) -> Ending {
+        if tells_story {
+            let workload = &self.setup.workload;
+            self.cluster.begin_story(&mut *self.nodes, workload.mix.is_empty() && workload.script.is_none());
+        }
         self.run_with_faults().unwrap_or_else(|| self.settle())
     }
 

@@ -4,15 +4,19 @@ use crate::cluster::nodes::AnyOracle;
 use crate::cluster::state::Cluster;
 use crate::cluster::transport::{Meaning, Transport};
 use crate::observe::checks::Outgoing;
+use crate::observe::story::Story;
 use splitbrain_core::node::{Digest, NodeId, NotDurable, Outcome, RequestId, Requires, Stream};
 use splitbrain_core::spec::family::{FamilySpec, kind};
 use splitbrain_core::spec::oracle::{Backlog, CheckResults, Observed, Oracle};
 use splitbrain_core::spec::sometimes::Sometimes;
+use splitbrain_core::spec::story::{Narrator, Setting};
 use std::fmt::Display;
 use std::hash::Hash;
 
 pub(super) struct Checks<F: FamilySpec> {
     oracle: F::Oracle,
+    /// `None` unless the run tells its story.
+    narrator: Option<Box<dyn Narrator<F>>>,
     /// The last fact that a message required, with its emitter. The next message usually requires the same one.
     last_required: Option<(F::Fact, Option<NodeId>)>,
 }
@@ -23,7 +27,7 @@ impl<F: FamilySpec> Checks<F> {
         if let Some(config) = &config {
             oracle.configured(config);
         }
-        Checks { oracle, last_required: None }
+        Checks { oracle, narrator: None, last_required: None }
     }
 
     #[inline(always)]
@@ -34,6 +38,9 @@ impl<F: FamilySpec> Checks<F> {
         }
         cluster.judge.checking = true;
         self.oracle.observe(seen, &mut cluster.judge.results);
+        if let Some(narrator) = &mut self.narrator {
+            narrator.observe(cluster.moment(), seen);
+        }
         cluster.judge.checking = false;
         if cluster.judge.results.violated.is_some() {
             cluster.judge.note_findings(cluster.context(id));
@@ -143,8 +150,10 @@ fn meaning<F: FamilySpec>(fact: &F::Fact) -> Meaning {
 
 /// Computes the meaning again. Most facts have none, and for them only the test remains.
 #[inline(never)]
-fn pass_on<F: FamilySpec>(id: NodeId, fact: &F::Fact, cluster: &Cluster, transport: &mut dyn Transport) {
-    transport.fact(cluster.now, id, &meaning::<F>(fact));
+fn pass_on<F: FamilySpec>(id: NodeId, fact: &F::Fact, cluster: &mut Cluster, transport: &mut dyn Transport) {
+    let meaning = meaning::<F>(fact);
+    transport.fact(cluster.now, id, &meaning);
+    cluster.narrate_leadership(id, &meaning);
 }
 
 impl<F: FamilySpec> AnyOracle for Checks<F> {
@@ -174,6 +183,18 @@ impl<F: FamilySpec> AnyOracle for Checks<F> {
 
     fn backlog(&self, survivors: &[bool]) -> Backlog {
         self.oracle.backlog(survivors)
+    }
+
+    fn begin_story(&mut self, setting: &Setting) {
+        self.narrator = Some(F::narrator(setting));
+    }
+
+    fn add_to_story(&mut self, story: &mut Story) {
+        let narrator = self.narrator.as_mut().expect("the story has begun");
+        story.of_family = narrator.sentences();
+        for measure in F::MEASURES {
+            story.samples.push(narrator.sample(measure.info.name));
+        }
     }
 
     fn sometimes(&self) -> Sometimes {

@@ -35,6 +35,7 @@ mod oracle;
 mod progress;
 pub mod recorded;
 mod requests;
+mod story;
 pub mod strict_serializable;
 mod survivors;
 mod votes;

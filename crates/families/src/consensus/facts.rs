@@ -7,6 +7,8 @@ use crate::quorum_core::majority_and_rest;
 use serde::Serialize;
 use splitbrain_core::node::{Family, NodeId, RequestId, Stream};
 use splitbrain_core::spec::family::{FactRoles, FactShape, FamilySpec, Invariant, Leadership, facts, invariant};
+use splitbrain_core::spec::measure::Measure;
+use splitbrain_core::spec::story::{Narrator, Setting};
 
 facts! {
     /// An event at a node.
@@ -143,6 +145,7 @@ impl FamilySpec for Consensus {
     const FACTS: &'static [FactShape] = ConsensusFact::SHAPES;
     const OPERATIONS: &'static [&'static str] = OPERATIONS;
     const PROVING: &'static [&'static str] = &["propose"];
+    const MEASURES: &'static [Measure<Self>] = &[super::story::ROUNDS];
     const HAS_LEADERS: bool = false;
     const FACT_ROLES: FactRoles = FactRoles {
         append: Some("Accepted"),
@@ -185,6 +188,10 @@ impl FamilySpec for Consensus {
             Op::Learn(_) => true,
             Op::Propose(..) => false,
         }
+    }
+
+    fn narrator(_: &Setting) -> Box<dyn Narrator<Self>> {
+        Box::new(super::story::Contests::default())
     }
 
     fn parse_op(text: &str) -> Result<Op, String> {

@@ -19,6 +19,7 @@ mod deprecated;
 mod facts;
 mod load;
 mod oracle;
+mod story;
 mod words;
 
 pub(crate) use decree::Progress;

@@ -12,6 +12,7 @@ use splitbrain_core::spec::family::{FactRoles, FactShape, FamilySpec, Invariant,
 use splitbrain_core::spec::field::field_values;
 use splitbrain_core::spec::history_check::HistoryCheck;
 use splitbrain_core::spec::measure::Measure;
+use splitbrain_core::spec::story::{Narrator, Setting};
 use std::fmt;
 
 /// A period with at most one leader. Terms start at 1, and 0 is the time before the first election.
@@ -396,6 +397,10 @@ impl FamilySpec for ReplicatedLog {
 
     fn reads_only(op: &Op) -> bool {
         matches!(op, Op::Get(_))
+    }
+
+    fn narrator(_: &Setting) -> Box<dyn Narrator<Self>> {
+        super::story::narrator()
     }
 
     fn parse_op(text: &str) -> Result<Op, String> {

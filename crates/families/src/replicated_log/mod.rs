@@ -31,6 +31,7 @@ mod logs;
 mod oracle;
 mod reads;
 mod slots;
+mod story;
 
 pub use configuration::{Configuration, NodeSet};
 pub use facts::{Command, Entry, Index, LogFact, ReplicatedLog, Term};

@@ -4,6 +4,7 @@
 mod facts;
 mod load;
 mod oracle;
+mod story;
 mod writes;
 
 pub use facts::{Fact, Servers};

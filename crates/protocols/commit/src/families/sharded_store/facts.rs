@@ -9,6 +9,7 @@ use splitbrain_core::node::{Family, NodeId, RequestId, Stream};
 use splitbrain_core::spec::family::{FactRoles, FactShape, FamilySpec, Invariant, Leadership, facts};
 use splitbrain_core::spec::history_check::HistoryCheck;
 use splitbrain_core::spec::measure::Measure;
+use splitbrain_core::spec::story::{Narrator, Remarks, Setting};
 use splitbrain_families::atomic_commit::strict_serializable::STRICT_SERIALIZABLE;
 use splitbrain_families::atomic_commit::{AtomicCommit, Key, Op, Reply, Txn, Value};
 use splitbrain_families::replicated_log::{LogFact, ReplicatedLog, Term};
@@ -251,6 +252,10 @@ impl FamilySpec for ShardedStore {
 
     fn reads_only(op: &Op) -> bool {
         op.steps.iter().all(|step| step.only_reads())
+    }
+
+    fn narrator(_: &Setting) -> Box<dyn Narrator<Self>> {
+        Remarks::narrator(super::story::remark_on)
     }
 
     fn parse_op(text: &str) -> Result<Op, String> {

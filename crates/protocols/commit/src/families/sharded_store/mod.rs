@@ -16,6 +16,7 @@ mod load;
 mod oracle;
 mod ownership;
 mod ranges;
+mod story;
 mod transactions;
 mod words;
 

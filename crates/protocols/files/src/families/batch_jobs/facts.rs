@@ -9,6 +9,7 @@ use splitbrain_core::node::{ClientId, Family, Nanos, NodeId, RequestId, Stream, 
 use splitbrain_core::spec::family::{FactRoles, FactShape, FamilySpec, Generator, Invariant, Leadership, facts};
 use splitbrain_core::spec::field::field_values;
 use splitbrain_core::spec::names::unknown;
+use splitbrain_core::spec::story::{Narrator, Remarks, Setting};
 use std::fmt;
 
 /// A job that a client can request.
@@ -304,6 +305,10 @@ impl FamilySpec for BatchJobs {
 
     fn reads_only(program: &Program) -> bool {
         matches!(program, Program::Reread(_))
+    }
+
+    fn narrator(_: &Setting) -> Box<dyn Narrator<Self>> {
+        Remarks::narrator(super::story::remark_on)
     }
 
     fn parse_op(text: &str) -> Result<Program, String> {

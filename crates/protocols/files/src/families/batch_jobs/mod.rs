@@ -14,6 +14,7 @@ mod oracle;
 mod outputs;
 mod reference;
 mod rules;
+mod story;
 mod tasks;
 
 pub use facts::{BatchJobs, JobFact, Output, Program, Task};

@@ -8,6 +8,7 @@ use serde::Serialize;
 use serde_json::{Map, Value};
 use splitbrain_core::node::{Family, Nanos, NodeId, RequestId};
 use splitbrain_core::spec::family::{FactRoles, FactShape, FamilySpec, Invariant, Leadership, facts};
+use splitbrain_core::spec::story::{Narrator, Remarks, Setting};
 use splitbrain_families::replicated_log::{LogFact, ReplicatedLog};
 
 facts! {
@@ -277,6 +278,10 @@ impl FamilySpec for ChunkedFiles {
     /// The prefix keeps `check` from treating files as registers.
     fn exported(op: &Op, _: Option<&Reply>) -> Option<Map<String, Value>> {
         Some(Map::from_iter([("op".to_owned(), format!("file-{op}").into())]))
+    }
+
+    fn narrator(_: &Setting) -> Box<dyn Narrator<Self>> {
+        Remarks::narrator(super::story::remark_on)
     }
 
     fn parse_op(text: &str) -> Result<Op, String> {

@@ -20,6 +20,7 @@ mod oracle;
 mod replicas;
 mod replies;
 mod rules;
+mod story;
 mod words;
 
 pub use facts::{ChunkedFiles, FileFact};

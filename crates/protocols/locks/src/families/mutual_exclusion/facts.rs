@@ -7,6 +7,7 @@ use serde::Serialize;
 use splitbrain_core::node::{Family, Nanos, RequestId};
 use splitbrain_core::spec::family::{FactRoles, FactShape, FamilySpec, Invariant, Leadership, facts, invariant};
 use splitbrain_core::spec::history_check::HistoryCheck;
+use splitbrain_core::spec::story::{Narrator, Remarks, Setting};
 use splitbrain_families::replicated_log::{LogFact, ReplicatedLog};
 
 /// The problem: at most one client at a time changes what a lock protects.
@@ -327,6 +328,10 @@ impl FamilySpec for MutualExclusion {
     fn reads_only(_: &Op) -> bool {
         false
     }
+    fn narrator(_: &Setting) -> Box<dyn Narrator<Self>> {
+        Remarks::narrator(super::story::remark_on)
+    }
+
     fn parse_op(text: &str) -> Result<Op, String> {
         parse_op(text)
     }

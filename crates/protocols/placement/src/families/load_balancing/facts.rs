@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 use splitbrain_core::node::{ClientId, Family, NodeId, RequestId, Stream, debug_is_display};
 use splitbrain_core::spec::family::{FactRoles, FactShape, FamilySpec, Generator, Invariant, Leadership, facts};
+use splitbrain_core::spec::story::{Narrator, Remarks, Setting};
 use splitbrain_families::store::Key;
 use std::fmt;
 
@@ -276,6 +277,10 @@ impl FamilySpec for LoadBalancing {
     /// To `check`, the service is an echo.
     fn exported(op: &Op, _: Option<&u64>) -> Option<Map<String, Value>> {
         Some(Map::from_iter([("op".to_owned(), op.number.to_string().into())]))
+    }
+
+    fn narrator(_: &Setting) -> Box<dyn Narrator<Self>> {
+        Remarks::narrator(super::story::remark_on)
     }
 
     fn parse_op(text: &str) -> Result<Op, String> {

@@ -23,6 +23,7 @@ mod policies;
 mod queues;
 mod requests;
 mod rules;
+mod story;
 mod timers;
 mod uniform;
 mod windows;

@@ -8,6 +8,7 @@ use serde::Serialize;
 use splitbrain_core::node::{Family, NodeId, Stream};
 use splitbrain_core::spec::family::{FactRoles, FactShape, FamilySpec, Invariant, Leadership, facts, invariant};
 use splitbrain_core::spec::measure::Measure;
+use splitbrain_core::spec::story::{Narrator, Setting};
 
 facts! {
     /// An event at a node.
@@ -220,6 +221,10 @@ impl FamilySpec for Placement {
             Op::Lookup(_) | Op::Survey => true,
             Op::Join(_) | Op::Leave(_) => false,
         }
+    }
+
+    fn narrator(setting: &Setting) -> Box<dyn Narrator<Self>> {
+        super::story::narrator(setting)
     }
 
     fn parse_op(text: &str) -> Result<Op, String> {

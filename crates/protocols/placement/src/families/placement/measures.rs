@@ -3,6 +3,9 @@
 use crate::families::placement::{OwnershipSnapshot, Placement, ownership_snapshots};
 use splitbrain_core::node::{NodeId, SortedMap};
 use splitbrain_core::spec::measure::{Measure, MeasureInfo, Sample, Unit};
+
+pub(super) const MOVED: &str = "moved";
+
 /// The measures of [`Placement`].
 pub(super) const MEASURES: &[Measure<Placement>] = &[
     Measure {
@@ -18,8 +21,9 @@ pub(super) const MEASURES: &[Measure<Placement>] = &[
     },
     Measure {
         info: MeasureInfo {
-            name: "moved",
-            about: "The share of the keys whose owner changes when a node joins",
+            name: MOVED,
+            about: "The share of the keys whose owner changes with the first join, leave or eviction. It needs \
+                    `join` or `leave` in `workload.mix`, or a crash and `config.evict_after`",
             title: "keys moved",
             unit: Unit::Share,
             is_root: false,
@@ -38,21 +42,26 @@ fn imbalance(ownership_snapshots: &[OwnershipSnapshot], nodes: u32) -> Sample {
     for ownership_snapshot in ownership_snapshots {
         let mut load: SortedMap<NodeId, u64> = SortedMap::new();
         ownership_snapshot.owners.values().flatten().for_each(|owner| *load.entry(*owner).or_default() += 1);
-        let (n, k) = (u64::from(nodes) - ownership_snapshot.outside.len() as u64, load.values().sum::<u64>());
-        let idle = n.saturating_sub(load.len() as u64) * k * k;
-        part += load.values().map(|count| (n * count).abs_diff(k).pow(2)).sum::<u64>() + idle;
-        whole += n * k * k;
+        let (more, of) = relative_variance(&load, u64::from(nodes) - ownership_snapshot.outside.len() as u64);
+        (part, whole) = (part + more, whole + of);
     }
     if whole == 0 { Sample::Nothing } else { Sample::Ratio(part, whole) }
 }
 
-/// Measures the share of keys with a new owner after the first change, if this is a join. Only keys that clients asked
-/// for before and after the change count.
+/// Returns the numerator and the denominator of the relative variance for `n` members.
+pub(super) fn relative_variance(load: &SortedMap<NodeId, u64>, n: u64) -> (u64, u64) {
+    let k = load.values().sum::<u64>();
+    let idle = n.saturating_sub(load.len() as u64) * k * k;
+    (load.values().map(|count| (n * count).abs_diff(k).pow(2)).sum::<u64>() + idle, n * k * k)
+}
+
+/// Measures the share of keys with a new owner after the first change. Only keys that clients asked for before and
+/// after the change count.
 fn moved(ownership_snapshots: &[OwnershipSnapshot]) -> Sample {
     let by_changes =
         |changed| ownership_snapshots.iter().find(|ownership_snapshot| ownership_snapshot.changed == changed);
     let (Some(before), Some(after)) = (by_changes(0), by_changes(1)) else { return Sample::Nothing };
-    if after.outside.len() + 1 != before.outside.len() {
+    if after.outside.len().abs_diff(before.outside.len()) != 1 {
         return Sample::Nothing;
     }
     let both = before.owners.iter().filter_map(|(key, owner)| Some((owner, after.owners.get(key)?)));
@@ -85,7 +94,7 @@ mod tests {
     }
 
     #[test]
-    fn what_moves_is_counted_for_the_first_join_only() {
+    fn what_moves_is_counted_for_the_first_change_only() {
         let before = ownership_snapshot(0, &[2, 3], &[Some(0), Some(1), Some(0), None]);
         let after = ownership_snapshot(1, &[3], &[Some(0), Some(2), Some(2), Some(2)]);
         let later = ownership_snapshot(2, &[], &[Some(3); 4]);
@@ -96,6 +105,10 @@ mod tests {
             "one key was asked for"
         );
         assert_eq!(moved(&[before.clone(), later]), Sample::Nothing, "nobody looked in between");
-        assert_eq!(moved(&[before, ownership_snapshot(1, &[1, 2, 3], &[Some(0); 4])]), Sample::Nothing, "a node left");
+        assert_eq!(
+            moved(&[before, ownership_snapshot(1, &[1, 2, 3], &[Some(0); 4])]),
+            Sample::Share(2, 4),
+            "a node left"
+        );
     }
 }

@@ -28,6 +28,7 @@ mod measures;
 mod oracle;
 mod ownership_snapshot;
 mod silence;
+mod story;
 mod views;
 mod words;
 

@@ -28,6 +28,7 @@ mod load;
 mod master;
 mod oracle;
 mod repairs;
+mod story;
 mod survivors;
 mod tables;
 mod timers;

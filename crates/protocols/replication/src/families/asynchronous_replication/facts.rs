@@ -7,6 +7,7 @@ use splitbrain_core::node::{Family, NodeId};
 use splitbrain_core::spec::family::{FactRoles, FactShape, FamilySpec, Invariant, Leadership, facts};
 use splitbrain_core::spec::history_check::HistoryCheck;
 use splitbrain_core::spec::measure::Measure;
+use splitbrain_core::spec::story::{Narrator, Remarks, Setting};
 use splitbrain_families::store::linearizable::linearizable_check;
 use splitbrain_families::store::measures::{lost_appends_measure, lost_writes_measure, stale_reads_measure};
 use splitbrain_families::store::{Key, Load, OPERATIONS, Op, Reply, parse_op};
@@ -257,6 +258,10 @@ impl FamilySpec for AsynchronousReplication {
     fn reads_only(op: &Op) -> bool {
         matches!(op, Op::Get(_))
     }
+    fn narrator(_: &Setting) -> Box<dyn Narrator<Self>> {
+        Remarks::narrator(super::story::remark_on)
+    }
+
     fn parse_op(text: &str) -> Result<Op, String> {
         parse_op(text)
     }

@@ -35,6 +35,7 @@ mod replies;
 mod rules;
 mod sentinels;
 mod servers;
+mod story;
 mod timers;
 mod words;
 

@@ -12,6 +12,7 @@ use splitbrain_core::spec::family::{FactRoles, FactShape, FamilySpec, Invariant,
 use splitbrain_core::spec::history::History;
 use splitbrain_core::spec::history_check::{Checked, HistoryCheck};
 use splitbrain_core::spec::measure::Measure;
+use splitbrain_core::spec::story::{Narrator, Remarks, Setting};
 use splitbrain_families::replicated_log::{LogFact, ReplicatedLog};
 use splitbrain_families::store::measures::{STALE_READS, stale_reads};
 use splitbrain_families::store::sessions::{Op, Reply, parse_op, plain_history};
@@ -211,6 +212,10 @@ impl FamilySpec for SharedObjects {
         let promised = Settings::of(config).promises;
         let is_promised = |name: &&str| Some(*name) == promised.as_deref() && Self::applies(name, config, false);
         CHECKS.iter().map(|check| check.invariant.name).find(is_promised).or(Some("convergent"))
+    }
+
+    fn narrator(_: &Setting) -> Box<dyn Narrator<Self>> {
+        Remarks::narrator(super::story::remark_on)
     }
 
     fn parse_op(text: &str) -> Result<Op, String> {

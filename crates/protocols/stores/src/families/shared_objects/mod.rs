@@ -24,6 +24,7 @@ mod quorums;
 mod requests;
 mod sessions;
 mod settings;
+mod story;
 
 pub(crate) use checks::{LOG_CHECKS, log_checks_and};
 pub use facts::{ObjectFact, SharedObjects};

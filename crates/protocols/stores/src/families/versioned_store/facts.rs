@@ -12,6 +12,7 @@ use splitbrain_core::spec::family::{FactRoles, FactShape, FamilySpec, Invariant,
 use splitbrain_core::spec::field::field_values;
 use splitbrain_core::spec::history_check::{Checked, HistoryCheck};
 use splitbrain_core::spec::measure::Measure;
+use splitbrain_core::spec::story::{Narrator, Remarks, Setting};
 use splitbrain_families::store::linearizable::{LINEARIZABLE, linearizable};
 use splitbrain_families::store::sessions::{Op, Reply, parse_op, plain_history};
 use splitbrain_families::store::{Element, Key};
@@ -339,6 +340,10 @@ impl FamilySpec for VersionedStore {
 
     fn exported_model(config: Option<&Value>) -> Option<&'static str> {
         (!Rules::of(config).has_transactions()).then_some("convergent")
+    }
+
+    fn narrator(_: &Setting) -> Box<dyn Narrator<Self>> {
+        Remarks::narrator(super::story::remark_on)
     }
 
     fn parse_op(text: &str) -> Result<Op, String> {

@@ -19,6 +19,7 @@ mod replicas;
 mod replies;
 mod rings;
 mod rules;
+mod story;
 mod timers;
 mod transactions;
 mod versions;

@@ -1,0 +1,62 @@
+//! Collects the story of a run, if the caller wants one.
+
+use crate::cluster::nodes::Nodes;
+use crate::cluster::panics::catch_panic;
+use crate::cluster::state::Cluster;
+use crate::cluster::transport::Meaning;
+use crate::observe::chronicle::Chronicle;
+use crate::observe::story::Story;
+use crate::observe::summary::Ending;
+use splitbrain_core::node::NodeId;
+use splitbrain_core::spec::story::{Moment, Sentence, Setting};
+
+impl Cluster {
+    /// Starts the story, before the first step.
+    pub fn begin_story(&mut self, nodes: &mut dyn Nodes, has_default_mix: bool) {
+        let mut setting = Setting::default();
+        (setting.nodes, setting.config, setting.has_default_mix) =
+            (self.nodes(), nodes.configuration(), has_default_mix);
+        nodes.oracle().begin_story(&setting);
+        self.chronicle = Some(Box::default());
+    }
+
+    pub fn moment(&self) -> Moment {
+        Moment::new(self.now, self.steps)
+    }
+
+    /// Adds something to the story.
+    pub fn narrate(&mut self, add: impl FnOnce(&mut Chronicle, Moment)) {
+        let now = self.moment();
+        if let Some(chronicle) = &mut self.chronicle {
+            add(chronicle, now);
+        }
+    }
+
+    pub fn narrate_leadership(&mut self, node: NodeId, meaning: &Meaning) {
+        self.narrate(|chronicle, now| match (meaning.leads, meaning.leads_group) {
+            (Some(change), _) => chronicle.leadership(now, node, None, change),
+            (None, Some((group, change))) => chronicle.leadership(now, node, Some(group), change),
+            (None, None) => {}
+        });
+    }
+
+    /// Keeps the story so far. The recovery heals some nodes and cuts off others, which no scenario has asked for.
+    pub fn keep_story(&mut self, nodes: &mut dyn Nodes) {
+        let story = self.story_so_far(nodes);
+        self.narrate(|chronicle, _| chronicle.before_settling = story);
+    }
+
+    pub fn end_story(&mut self, nodes: &mut dyn Nodes, ending: &Ending) -> Option<Story> {
+        let ends_in_violation = matches!(ending, Ending::Violated(_));
+        let kept = self.chronicle.as_mut()?.before_settling.take().filter(|_| !ends_in_violation);
+        kept.or_else(|| Some(Story { ends_in_violation, ..self.story_so_far(nodes)? }))
+    }
+
+    fn story_so_far(&self, nodes: &mut dyn Nodes) -> Option<Story> {
+        let mut story = self.chronicle.as_ref()?.story(self.now);
+        if let Err(panic) = catch_panic(|| nodes.oracle().add_to_story(&mut story)) {
+            story.of_family = vec![Sentence::summary(format!("the family's narrator panics: {}", panic.of_others()))];
+        }
+        Some(story)
+    }
+}

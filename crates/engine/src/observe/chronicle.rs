@@ -1,0 +1,224 @@
+//! Notes the faults and the leaders of a run for its [`Story`].
+
+use crate::faults::plan::NodeFault;
+use crate::observe::story::Story;
+use splitbrain_core::node::{Nanos, NodeId};
+use splitbrain_core::spec::family::Leadership;
+use splitbrain_core::spec::story::{Moment, Sentence, by_number, some_of};
+
+#[derive(Default)]
+pub(crate) struct Chronicle {
+    crashes: Periods<Crash>,
+    cuts: Periods<Cut>,
+    others: Periods<Injected>,
+    terms: Periods<Term>,
+    /// The story up to the end of the faults.
+    pub before_settling: Option<Story>,
+}
+
+struct Crash {
+    node: NodeId,
+    was_leader: bool,
+}
+
+struct Cut {
+    from: Vec<NodeId>,
+    to: Vec<NodeId>,
+}
+
+/// A fault that is neither a crash nor a cut between nodes.
+struct Injected {
+    occurrence: usize,
+    text: String,
+}
+
+struct Term {
+    leader: NodeId,
+    group: Option<u32>,
+    number: u64,
+    /// The moment at which another node began to lead, if this one did not notice.
+    replaced: Option<Moment>,
+}
+
+struct Period<T> {
+    what: T,
+    from: Moment,
+    until: Option<Moment>,
+}
+
+struct Periods<T> {
+    all: Vec<Period<T>>,
+    /// The indexes of those that have not ended.
+    open: Vec<usize>,
+}
+
+impl<T> Default for Periods<T> {
+    fn default() -> Self {
+        Periods { all: Vec::new(), open: Vec::new() }
+    }
+}
+
+impl<T> Periods<T> {
+    fn begin(&mut self, from: Moment, what: T) {
+        self.open.push(self.all.len());
+        self.all.push(Period { what, from, until: None });
+    }
+
+    /// Ends the oldest open period that matches, and returns whether there was one.
+    fn end(&mut self, now: Moment, matches: impl Fn(&T) -> bool) -> bool {
+        let Some(place) = self.open.iter().position(|index| matches(&self.all[*index].what)) else { return false };
+        self.all[self.open.remove(place)].until = Some(now);
+        true
+    }
+
+    /// Groups the periods that begin in consecutive steps, and have the same times.
+    fn simultaneous(&self) -> impl Iterator<Item = &[Period<T>]> {
+        let times = |period: &Period<T>| (period.from.time, period.until.map(|until| until.time));
+        self.all.chunk_by(move |one, next| times(one) == times(next) && next.from.step <= one.from.step + 1)
+    }
+
+    fn last_end(&self, now: Nanos) -> Option<Nanos> {
+        self.all.iter().map(|period| period.until.map_or(now, |until| until.time)).max()
+    }
+}
+
+impl<T> Period<T> {
+    /// Completes a sentence with the end of the period.
+    fn lasting(&self, text: &str) -> Sentence {
+        let end = match self.until {
+            Some(until) if until == self.from => String::new(),
+            Some(until) => format!(" until {until}"),
+            None => " from now on".to_owned(),
+        };
+        Sentence::event(self.from, format!("{text}{end}"))
+    }
+}
+
+impl Chronicle {
+    pub fn crashed(&mut self, now: Moment, node: NodeId) {
+        let mut was_leader = false;
+        // A node can lead several groups.
+        while self.terms.end(now, |term| term.leader == node) {
+            was_leader = true;
+        }
+        self.crashes.begin(now, Crash { node, was_leader });
+    }
+
+    pub fn started(&mut self, now: Moment, node: NodeId) {
+        self.crashes.end(now, |crash| crash.node == node);
+    }
+
+    pub fn links(&mut self, now: Moment, healed: bool, from: &[NodeId], to: &[NodeId]) {
+        if healed {
+            self.cuts.end(now, |cut| cut.from == from && cut.to == to);
+        } else if !from.is_empty() && !to.is_empty() {
+            self.cuts.begin(now, Cut { from: from.to_vec(), to: to.to_vec() });
+        }
+    }
+
+    pub fn fault_begins(&mut self, now: Moment, occurrence: usize, text: String) {
+        self.others.begin(now, Injected { occurrence, text });
+    }
+
+    pub fn fault_ends(&mut self, now: Moment, occurrence: usize) {
+        self.others.end(now, |injected| injected.occurrence == occurrence);
+    }
+
+    pub fn settles(&mut self, now: Moment) {
+        while self.others.end(now, |_| true) {}
+        self.strikes(now, "the faults end, and the nodes that heal must recover".to_owned());
+    }
+
+    /// Notes a fault that takes no time.
+    pub fn strikes(&mut self, now: Moment, text: String) {
+        self.others.all.push(Period { what: Injected { occurrence: usize::MAX, text }, from: now, until: Some(now) });
+    }
+
+    pub fn leadership(&mut self, now: Moment, node: NodeId, group: Option<u32>, change: Leadership) {
+        self.terms.end(now, |term| term.leader == node && term.group == group);
+        let Leadership::Begins(number) = change else { return };
+
+        for index in &self.terms.open {
+            let earlier = &mut self.terms.all[*index].what;
+            if earlier.group == group && earlier.number <= number {
+                earlier.replaced.get_or_insert(now);
+            }
+        }
+        self.terms.begin(now, Term { leader: node, group, number, replaced: None });
+    }
+
+    /// Returns the part of the story that needs no family.
+    pub fn story(&self, now: Nanos) -> Story {
+        let mut faults: Vec<Sentence> = self.crashes.simultaneous().map(tell_crashes).collect();
+        faults.extend(self.cuts.simultaneous().map(tell_cuts));
+        faults.extend(self.others.all.iter().map(|period| period.lasting(&period.what.text)));
+
+        let has_groups = self.terms.all.iter().any(|term| term.what.group > Some(0));
+        let leaders = self.terms.all.iter().map(|term| tell_term(term, has_groups)).collect();
+
+        let faults_end = self.crashes.last_end(now).max(self.cuts.last_end(now)).max(self.others.last_end(now));
+        Story { faults, leaders, faults_end, end: now, ..Story::default() }
+    }
+}
+
+fn tell_crashes(crashes: &[Period<Crash>]) -> Sentence {
+    let name = |crash: &Crash| format!("{}{}", crash.node, if crash.was_leader { " (leader)" } else { "" });
+    let nodes = some_of(crashes.iter().map(|crash| name(&crash.what)));
+    let verbs = by_number(crashes.len(), "crashes, and is down", "crash, and are down");
+    crashes[0].lasting(&format!("{nodes} {verbs}"))
+}
+
+fn tell_cuts(cuts: &[Period<Cut>]) -> Sentence {
+    const PARTS_MAX: usize = 3;
+
+    let mut parts = Vec::new();
+    for (place, Period { what: Cut { from, to }, .. }) in cuts.iter().enumerate() {
+        let reverse = cuts.iter().position(|other| other.what.from == *to && other.what.to == *from);
+        match reverse {
+            Some(earlier) if earlier < place => {}
+            Some(_) => {
+                let (few, many) = if to.len() < from.len() { (to, from) } else { (from, to) };
+                let verb = by_number(few.len(), "is", "are");
+                parts.push(format!("{} {verb} cut off from {}", some_of(few), some_of(many)));
+            }
+            None => parts.push(format!("{} cannot reach {}", some_of(from), some_of(to))),
+        }
+    }
+
+    if parts.len() > PARTS_MAX {
+        parts.truncate(PARTS_MAX - 1);
+        parts.push("further links are cut".to_owned());
+    }
+    cuts[0].lasting(&parts.join("; "))
+}
+
+fn tell_term(period: &Period<Term>, has_groups: bool) -> Sentence {
+    let Term { leader, group, number, replaced } = period.what;
+    let group = group.filter(|_| has_groups).map_or(String::new(), |group| format!(" g{group}"));
+
+    let mut sentence = period.lasting(&format!("{leader} leads{group} in term {number}"));
+    if let Some(replaced) = replaced {
+        sentence.text += &format!(", although it is replaced at {replaced}");
+    }
+    sentence
+}
+
+/// Describes a fault of some nodes.
+pub(crate) fn describe(fault: NodeFault, nodes: &[NodeId]) -> String {
+    let (names, is) = (some_of(nodes), by_number(nodes.len(), "is", "are"));
+    let each = by_number(nodes.len(), "", "each of ");
+    let shift = |by: i64| format!("{} {}", Nanos(by.unsigned_abs()).rounded(), if by < 0 { "back" } else { "ahead" });
+    match fault {
+        NodeFault::Paused => format!("{names} {is} paused"),
+        NodeFault::Killed => format!("the server on {each}{names} is killed, and is down"),
+        NodeFault::Slow(takes) => format!("a step of {names} takes up to {}", takes.max.rounded()),
+        NodeFault::SlowSync(takes) => format!("a sync of {names} takes up to {}", takes.max.rounded()),
+        NodeFault::Stalled => format!("the disk of {each}{names} stalls"),
+        NodeFault::Full => format!("the disk of {each}{names} is full"),
+        NodeFault::Lies => format!("the disk of {each}{names} only pretends to sync"),
+        NodeFault::Offset(by) | NodeFault::Jumped(by) => format!("the clock of {each}{names} is set {}", shift(by)),
+        NodeFault::Strobes { .. } => format!("the clock of {each}{names} jumps back and forth"),
+        NodeFault::Drifts(ppm) => format!("the clock of {each}{names} drifts by {ppm}ppm"),
+        NodeFault::Frozen => format!("the clock of {each}{names} stands still"),
+    }
+}

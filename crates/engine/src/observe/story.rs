@@ -1,0 +1,86 @@
+//! The story of a run: its faults, its leaders and what its family adds, in a few lines.
+
+use splitbrain_core::compact::CompactSort;
+use splitbrain_core::node::Nanos;
+use splitbrain_core::spec::measure::Sample;
+use splitbrain_core::spec::story::{Sentence, by_number};
+
+const LINES_MAX: usize = 12;
+const SUMMARIES_MAX: usize = 4;
+
+/// What has happened in a run. Unless a step violates a check, the story ends with the faults.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Story {
+    pub(crate) faults: Vec<Sentence>,
+    pub(crate) leaders: Vec<Sentence>,
+    pub(crate) of_family: Vec<Sentence>,
+    /// The time at which the last fault ended, and at which the story does.
+    pub(crate) faults_end: Option<Nanos>,
+    pub(crate) end: Nanos,
+    /// The narrator's samples, in the order of the family's measures.
+    pub(crate) samples: Vec<Sample>,
+    pub(crate) ends_in_violation: bool,
+}
+
+/// The events of one kind that a story has not told yet, with the most important one last.
+struct Topic<'s> {
+    untold: Vec<&'s Sentence>,
+    one: &'static str,
+    several: &'static str,
+}
+
+impl Story {
+    /// Returns at most a dozen lines: events in their order, and then summaries. If there are too many events, it keeps
+    /// the first ones of each kind, or the last ones before a violation.
+    pub fn lines(&self) -> Vec<Sentence> {
+        let summaries = self.of_family.iter().filter(|sentence| sentence.at.is_none()).take(SUMMARIES_MAX);
+        let calm = self.faults.is_empty().then(|| Sentence::summary("no fault is injected"));
+        let summaries: Vec<Sentence> = calm.into_iter().chain(summaries.cloned()).collect();
+
+        let mut topics = [
+            self.topic(&self.faults, "fault", "faults"),
+            self.topic(&self.leaders, "election", "elections"),
+            self.topic(&self.of_family, "other event", "other events"),
+        ];
+        let events: usize = topics.iter().map(|topic| topic.untold.len()).sum();
+        let room = LINES_MAX - summaries.len();
+        let shown = if events > room { room - 1 } else { events };
+
+        let mut lines = Vec::new();
+        for turn in (0..topics.len()).cycle() {
+            if lines.len() == shown {
+                break;
+            }
+            lines.extend(topics[turn].untold.pop().cloned());
+        }
+        lines.compact_sort_by_key(|line| line.at);
+
+        lines.extend(self.left_out(&topics));
+        lines.extend(summaries);
+        lines
+    }
+
+    /// Returns the narrator's sample of the measure at this index of the family's measures.
+    #[doc(hidden)]
+    pub fn sample(&self, place: usize) -> Sample {
+        self.samples.get(place).copied().unwrap_or(Sample::Nothing)
+    }
+
+    fn topic<'s>(&self, sentences: &'s [Sentence], one: &'static str, several: &'static str) -> Topic<'s> {
+        let mut untold: Vec<&Sentence> = sentences.iter().filter(|sentence| sentence.at.is_some()).collect();
+        untold.compact_sort_by_key(|sentence| sentence.at);
+        if !self.ends_in_violation {
+            untold.reverse();
+        }
+        Topic { untold, one, several }
+    }
+
+    fn left_out(&self, topics: &[Topic]) -> Option<Sentence> {
+        let count = |Topic { untold, one, several }: &Topic| {
+            (!untold.is_empty()).then(|| format!("{} {}", untold.len(), by_number(untold.len(), one, several)))
+        };
+        let counts: Vec<String> = topics.iter().filter_map(count).collect();
+        let when = if self.ends_in_violation { "earlier" } else { "later" };
+        (!counts.is_empty()).then(|| Sentence::summary(format!("{when}, and not shown: {}", counts.join(", "))))
+    }
+}

@@ -1,0 +1,93 @@
+//! The family's part of a story: which sites are blocked, and why transactions abort.
+
+use super::{AtomicCommit, CommitFact, Decision, Site, Txn};
+use splitbrain_core::node::{SortedMap, SortedSet};
+use splitbrain_core::spec::oracle::Observed;
+use splitbrain_core::spec::story::{Moment, Narrator, Sentence, by_number, some_of};
+
+#[derive(Default)]
+pub(super) struct Outcomes {
+    sites: u32,
+    transactions: SortedMap<Txn, Transaction>,
+}
+
+#[derive(Default)]
+struct Transaction {
+    /// The sites that have not voted.
+    silent: SortedSet<Site>,
+    first_prepared: Option<Moment>,
+    /// The sites that have waited too long for the decision, and when each has carried it out.
+    blocked: SortedMap<Site, Option<Moment>>,
+    has_timed_out: bool,
+    decision: Option<Decision>,
+}
+
+impl Transaction {
+    fn doubt(&self, txn: Txn) -> Option<Sentence> {
+        let ends: Option<Vec<Moment>> = self.blocked.values().copied().collect();
+        let end = match (ends, self.decision) {
+            (Some(ends), Some(Decision::Commit)) => format!("until it commits at {}", ends.iter().max()?),
+            (Some(ends), _) => format!("until it aborts at {}", ends.iter().max()?),
+            (None, _) => "from now on".to_owned(),
+        };
+        let (sites, verb) = (some_of(self.blocked.keys()), by_number(self.blocked.len(), "is", "are"));
+        Some(Sentence::event(self.first_prepared?, format!("{sites} {verb} blocked, in doubt about {txn}, {end}")))
+    }
+}
+
+impl Outcomes {
+    fn of(&mut self, txn: Txn) -> &mut Transaction {
+        self.transactions.entry(txn).or_default()
+    }
+
+    fn count(&self, decision: Decision) -> usize {
+        self.transactions.values().filter(|transaction| transaction.decision == Some(decision)).count()
+    }
+
+    /// Names the sites for which the coordinator has waited in vain.
+    fn missing_votes(&self) -> Option<Sentence> {
+        let mut missing: SortedMap<Site, u64> = SortedMap::new();
+        for site in self.transactions.values().filter(|one| one.has_timed_out).flat_map(|one| &one.silent) {
+            *missing.entry(*site).or_default() += 1;
+        }
+
+        let sites = some_of(missing.iter().map(|(site, count)| format!("{count} of {site}")));
+        let text = format!("missing votes: {sites}; a client repeats its transaction until `workload.deadline`");
+        (!missing.is_empty()).then(|| Sentence::summary(text))
+    }
+}
+
+impl Narrator<AtomicCommit> for Outcomes {
+    fn observe(&mut self, now: Moment, seen: &Observed<AtomicCommit>) {
+        let Observed::Fact(_, fact) = *seen else { return };
+        match *fact {
+            CommitFact::Configured { sites, .. } => self.sites = sites,
+            // Each replica of a coordinator emits this fact.
+            CommitFact::Began { txn, ref op, .. } if self.sites > 0 && !self.transactions.contains_key(&txn) => {
+                self.of(txn).silent = op.sites(self.sites).into_iter().collect();
+            }
+            CommitFact::Prepared { site, txn, .. } => {
+                self.of(txn).silent.remove(&site);
+                self.of(txn).first_prepared.get_or_insert(now);
+            }
+            CommitFact::VotedNo { site, txn, .. } => _ = self.of(txn).silent.remove(&site),
+            CommitFact::TimedOut { txn } => self.of(txn).has_timed_out = true,
+            CommitFact::InDoubt { site, txn } => _ = self.of(txn).blocked.entry(site).or_default(),
+            CommitFact::Decided { txn, decision } => _ = self.of(txn).decision.get_or_insert(decision),
+            CommitFact::Finished { site, txn, decision } => {
+                self.of(txn).decision.get_or_insert(decision);
+                if let Some(end) = self.of(txn).blocked.get_mut(&site) {
+                    end.get_or_insert(now);
+                }
+            }
+            _ => {}
+        }
+    }
+
+    fn sentences(&mut self) -> Vec<Sentence> {
+        let doubts = self.transactions.iter().filter_map(|(txn, transaction)| transaction.doubt(*txn));
+        let (commits, aborts) = (self.count(Decision::Commit), self.count(Decision::Abort));
+        let summary = Sentence::summary(format!("transactions: {commits} committed, {aborts} aborted"));
+        doubts.chain([summary]).chain(self.missing_votes()).collect()
+    }
+}

@@ -1,0 +1,98 @@
+//! The parts of a report that the summary of a run lacks: its story and the availability of its cluster.
+
+use crate::shrunk::aliases;
+use serde_json::{Value, json};
+use splitbrain_core::node::Nanos;
+use splitbrain_core::spec::story::Sentence;
+use splitbrain_engine::observe::availability::Availability;
+use splitbrain_engine::observe::story::Story;
+use splitbrain_engine::observe::summary::{Ending, Summary};
+use splitbrain_scenario::Runnable;
+
+/// The story of a run, and what probes have measured with its seed.
+#[derive(Default)]
+pub struct Account {
+    story: Vec<Sentence>,
+    aliases: Option<String>,
+    probed: Option<Availability>,
+    /// The time at which the clients had no operations left, if a fault lasted longer.
+    ran_out: Option<Nanos>,
+}
+
+impl Account {
+    /// Completes the run from `seed`. Sends probes if anything has disturbed it.
+    pub fn of(ready: &dyn Runnable, seed: u64, summary: &Summary, story: &Story) -> Self {
+        let is_whole = matches!(summary.ending, Ending::Completed | Ending::Stalled(_));
+        let (down, _) = summary.clients.service.downtime(Nanos::ZERO, None);
+        let is_disturbed = summary.disturbed_until(story).is_some() || down > Nanos::ZERO;
+        Account {
+            story: story.lines(),
+            aliases: aliases(&ready.harness()),
+            probed: (is_whole && is_disturbed).then(|| ready.availability(seed, None)).flatten(),
+            ran_out: summary.ran_out(story).filter(|_| is_whole),
+        }
+    }
+
+    pub(crate) fn story(&self) -> Vec<String> {
+        let has_times = self.story.iter().filter_map(|line| line.at).any(|at| at.time > Nanos::ZERO);
+        let line = |sentence: &Sentence| match sentence.at {
+            Some(at) if has_times => format!("{:<7} {}", at.time.rounded(), sentence.text),
+            Some(at) => format!("{:<7} {}", at.to_string(), sentence.text),
+            None => sentence.text.clone(),
+        };
+        self.story.iter().map(line).collect()
+    }
+
+    pub(crate) fn names(&self) -> Vec<String> {
+        self.aliases.iter().cloned().collect()
+    }
+
+    /// Returns what the report says about the service that the scenario's own clients got.
+    pub(crate) fn of_clients(&self, summary: &Summary) -> Vec<String> {
+        let (down, all) = summary.clients.service.downtime(Nanos::ZERO, None);
+        let mut lines = Vec::new();
+        match self.probed {
+            _ if down == Nanos::ZERO => {}
+            Some(_) => lines.push(format!("none of them was served for {} of {}", down.rounded(), all.rounded())),
+            None => lines.push(format!("{}, as these clients saw it", available(down, all))),
+        }
+
+        if let Some(time) = self.ran_out {
+            lines.push(format!("they ran out of operations at {}, before the faults ended;", time.rounded()));
+            lines.push("their figures cover only the time until then: raise `workload.operations`".to_owned());
+        }
+        lines
+    }
+
+    pub(crate) fn of_cluster(&self) -> Vec<String> {
+        let Some(probed) = self.probed.as_ref().filter(|probed| probed.measured(Nanos::ZERO) > Nanos::ZERO) else {
+            return Vec::new();
+        };
+        let deadline = probed.deadline().rounded();
+        vec![
+            available(probed.downtime(Nanos::ZERO), probed.measured(Nanos::ZERO)),
+            format!("measured in a second run, with probes that must be served within {deadline}"),
+        ]
+    }
+
+    /// Adds itself to the result of [`json::run`](crate::json::run).
+    pub fn add_to(&self, report: &mut Value) {
+        let line = |Sentence { at, text, .. }: &Sentence| json!({ "time_ns": at.map(|at| at.time.0), "step": at.map(|at| at.step), "text": text });
+        report["story"] = self.story.iter().map(line).collect();
+
+        let clients = &mut report["clients"];
+        clients["ran_out_ns"] = json!(self.ran_out.map(|time| time.0));
+        clients["unserved_ns"] = clients["downtime_ns"].clone();
+        clients["probe_deadline_ns"] = json!(self.probed.as_ref().map(|probed| probed.deadline().0));
+        if let Some(probed) = &self.probed {
+            clients["downtime_ns"] = json!(probed.downtime(Nanos::ZERO).0);
+            clients["measured_ns"] = json!(probed.measured(Nanos::ZERO).0);
+        }
+    }
+}
+
+fn available(down: Nanos, all: Nanos) -> String {
+    let permille = u128::from((all - down).0) * 1000 / u128::from(all.0);
+    let (down, all) = (down.rounded(), all.rounded());
+    format!("available {}.{} % of the time: down for {down} of {all}", permille / 10, permille % 10)
+}
