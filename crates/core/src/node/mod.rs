@@ -23,6 +23,7 @@ pub mod details;
 mod digest;
 mod feature;
 mod foreign;
+mod harness;
 mod hosting;
 mod id;
 #[doc(hidden)]
@@ -49,6 +50,7 @@ pub use deprecated::*;
 pub use digest::Digest;
 pub use feature::Feature;
 pub use foreign::{Foreign, Wrapped};
+pub use harness::Harness;
 #[doc(hidden)]
 pub use hosting::{HostedBy, Hosting};
 #[doc(hidden)]
@@ -58,7 +60,7 @@ pub use id::{debug_is_display, debug_is_inner, deserialised_from_text, serialise
 pub use leaders::Leaders;
 pub use part::{Answers, Hosts};
 pub use planted::{BugCount, Bugs, PlantedBug, planted_bugs};
-pub use protocol::{Deadline, Delays, FinalReads, Harness, Need, Protocol, StateConstraint, schema_of};
+pub use protocol::{Deadline, Delays, FinalReads, Need, Protocol, StateConstraint, schema_of};
 pub use random::{Chance, Purpose, Stream, below, exponential, mix, within};
 pub use replayed::{Replayed, Seen};
 #[doc(hidden)]

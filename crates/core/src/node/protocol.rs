@@ -1,6 +1,6 @@
 //! The trait [`Protocol`]: everything splitbrain needs to know about a node besides its behaviour.
 
-use crate::node::{BugCount, Chance, Feature, FormerBehaviour, Leaders, Nanos, Node, NodeId, PlantedBug, deprecated};
+use crate::node::{BugCount, Feature, FormerBehaviour, Harness, Nanos, Node, NodeId, PlantedBug, deprecated};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
@@ -100,52 +100,6 @@ pub struct FinalReads {
     pub after: Nanos,
     /// The nodes to read from, if they have survived.
     pub nodes: Vec<NodeId>,
-}
-
-/// The surroundings for which an external program was written, if they differ from the usual ones.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
-pub struct Harness {
-    /// The number of nodes at the end of the cluster that only provide services to the others. No client asks them, and
-    /// no fault chooses them or cuts their links.
-    pub helpers: u32,
-    /// Whether each client runs next to one node. It then asks no other, and its messages are quick and never lost.
-    pub has_local_clients: bool,
-    /// Whether the nodes work on their own. Runs then have no clients, whatever the workload says.
-    pub has_no_clients: bool,
-    /// Whether a run can pass although its faults had no effect, because the program may not use the network at all.
-    pub allows_idle_faults: bool,
-    /// Whether two runs differ so seldom that a long run is repeated only if it does not pass. See
-    /// [`Protocol::may_differ`].
-    pub seldom_differs: bool,
-    /// The lowest share of the operations that must complete.
-    pub availability: Option<Chance>,
-    /// The name by which the program knows each node. Empty if these are the usual names.
-    pub names: Vec<String>,
-    /// Why a correct program may fail here, although nothing in the run would show it.
-    pub warning: Option<&'static str>,
-    /// Whether each node is a machine with a real server. The fault `kill` then fires the node's timers `Kill` and
-    /// `Restart`, hunts use shorter runs, and shrinking keeps the times of faults and operations.
-    pub runs_servers: bool,
-    /// Why no leader is ever known although the family has leaders. Plans then hit random nodes instead, and a scenario
-    /// must not target one.
-    pub hides_leaders: Option<&'static str>,
-    /// The names that the fact `Logged` can have, if the nodes run servers.
-    pub logged: Vec<String>,
-    /// The files with the code that the nodes run. A failure file has a hash of each.
-    pub executables: Vec<std::path::PathBuf>,
-    /// The nodes that the targets `leader` and `follower` mean, if the family has no leader of the whole cluster.
-    pub leaders: Option<Leaders>,
-    /// The nodes that facts and violations call by another name, such as `s2`.
-    pub aliases: Vec<(NodeId, String)>,
-    /// A key of `config` that plans an action, and its time. Splitbrain warns if the run is too short for it.
-    pub planned: Option<(&'static str, Nanos)>,
-}
-
-impl Harness {
-    /// If the ending of a run without faults contains these words, the scenario is wrong and not the server.
-    #[doc(hidden)]
-    pub const NO_START: &str = "does not start";
 }
 
 /// A state constraint, as in TLC: it limits the states from which the exhaustive search continues, so that the search
