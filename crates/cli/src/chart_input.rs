@@ -110,7 +110,7 @@ fn of_scenarios(catalog: &Catalog, paths: &[PathBuf], args: &ChartArgs) -> Resul
 
     let written = |(name, scenario): &(String, Scenario)| {
         let name = if scenarios.len() == 1 { &scenario.file.protocol } else { name };
-        (name.clone(), without_defaults(&scenario.file, &args.vary))
+        (name.clone(), without_defaults(scenario.to_json(), &args.vary))
     };
     let command = repeat(&origins, args);
     let seeds = in_block(args.seeds.unwrap_or(Sketch::SEEDS), args.block)?;
@@ -174,10 +174,9 @@ pub(crate) fn named_scenarios(
 }
 
 /// Returns a scenario as JSON without the sections that only have default values, unless a varied path leads into them.
-fn without_defaults(file: &ScenarioFile, vary: &[String]) -> Value {
+fn without_defaults(mut scenario: Value, vary: &[String]) -> Value {
     let least = json!({ "about": "", "protocol": "", "nodes": 0 });
     let defaults = serde_json::from_value::<ScenarioFile>(least).map(|defaults| json!(defaults)).unwrap_or_default();
-    let mut scenario = json!(file);
     if let Some(keys) = scenario.as_object_mut() {
         keys.retain(|key, value| {
             key == "about" || defaults[key] != *value || vary.iter().any(|text| text.starts_with(key))

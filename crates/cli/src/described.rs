@@ -42,10 +42,11 @@ pub(crate) fn described(catalog: &Catalog, of: Option<&[&str]>) -> Result<[Vec<(
 
 /// Reads the scenario with exactly this path. The program need not know its protocol.
 fn scenario(catalog: &Catalog, path: &Path) -> Result<Scenario, ScenarioError> {
-    match catalog.text(path) {
-        Some(text) => Scenario::parse(text, &path.to_string_lossy(), &[]),
-        None => Scenario::read(path, &[]),
-    }
+    let scenario = match catalog.text(path) {
+        Some(text) => Scenario::parse_so_far(text, &path.to_string_lossy(), &[]),
+        None => Scenario::read_so_far(path, &[]),
+    }?;
+    if scenario.is_whole() || scenario.needs_roles() { Ok(scenario) } else { Err(scenario.error(Vec::new())) }
 }
 
 /// Explains a scenario, an experiment or a claim, with the command that runs it.

@@ -77,7 +77,7 @@ fn changed(catalog: &Catalog, text: String, args: &NewArgs) -> Result<String, Fa
     if overrides.is_empty() {
         return Ok(text);
     }
-    let scenario = Scenario::parse(&text, "the new scenario", &overrides).map_err(Failure::Scenario)?;
+    let scenario = Scenario::parse_so_far(&text, "the new scenario", &overrides).map_err(Failure::Scenario)?;
     let entry = splitbrain_registry::find(catalog.entries, &scenario).map_err(Failure::Scenario)?;
     // An external program need not be installed yet.
     if !entry.is_external() || scenario.file.config.contains_key("bugs") {

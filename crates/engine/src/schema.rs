@@ -66,9 +66,10 @@ impl JsonSchema for Target {
         let mut any: Vec<Value> = words.map(|(word, about)| json!({ "const": word, "description": about })).collect();
         let node = json!({ "type": "string", "pattern": "^[nN][1-9][0-9]*$", "description": "This node." });
         let of_group = format!("^{}[0-9]+$", any_case("leader of g"));
-        any.push(node.clone());
+        any.push(node);
         any.push(json!({ "type": "string", "pattern": of_group, "description": "A group's leader." }));
-        any.push(json!({ "type": "array", "items": node, "minItems": 1, "uniqueItems": true }));
+        any.push(json!({ "type": "string", "description": "A zone, or a role such as `coordinator`." }));
+        any.push(json!({ "type": "array", "items": { "type": "string" }, "minItems": 1, "uniqueItems": true }));
         json_schema!({ "description": "The nodes that a fault affects.", "anyOf": any })
     }
 }

@@ -236,7 +236,7 @@ fn spot(axis: &str, place: &Place) -> String {
 }
 
 fn ready(entries: &[Entry], text: &str, origin: &str) -> Result<Box<dyn Runnable>, ScenarioError> {
-    let scenario = Scenario::parse(text, origin, &[])?;
+    let scenario = Scenario::parse_so_far(text, origin, &[])?;
     find(entries, &scenario)?.load(scenario)
 }
 

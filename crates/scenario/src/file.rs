@@ -22,6 +22,7 @@ pub struct ScenarioFile {
     #[serde(default, rename = "$schema", skip_serializing_if = "Option::is_none")]
     pub schema: Option<String>,
     /// One sentence about what the scenario shows.
+    #[serde(default)]
     pub about: String,
     /// The paper, incident or issue that the scenario is based on.
     #[serde(default, skip_serializing_if = "Option::is_none")]

@@ -1,9 +1,12 @@
 //! Loads scenarios: parses the text, applies overrides, and makes the checks that need no protocol.
 
 mod check;
+mod hints;
 mod overrides;
 mod place;
 mod reader;
+mod roles;
+mod short_forms;
 mod source;
 mod strict;
 mod syntax;
@@ -19,6 +22,8 @@ use serde_json::Value;
 pub use source::bytes_of;
 use source::{STDIN, text_of};
 use splitbrain_core::compact::CompactSort;
+use splitbrain_core::node::NodeRole;
+use splitbrain_core::spec::story::some_of;
 use std::collections::BTreeSet;
 use std::path::Path;
 pub use strict::Strict;
@@ -46,6 +51,8 @@ pub struct Scenario {
     problems: Vec<Problem>,
     /// The keys of the parts that could not be parsed.
     broken: BTreeSet<String>,
+    /// The names in faults that may be roles of the protocol.
+    unknown_targets: Vec<String>,
 }
 
 impl Scenario {
@@ -54,6 +61,7 @@ impl Scenario {
         let mut scenario = self.clone();
         scenario.file.faults = Vec::new();
         scenario.file.plan = None;
+        scenario.unknown_targets.clear();
         let Expect { holds, except, .. } = std::mem::take(&mut scenario.file.expect);
         scenario.file.expect = Expect { holds, except, ..Expect::default() };
         scenario
@@ -70,7 +78,7 @@ impl Scenario {
     /// Parses a scenario and applies `overrides`. Errors show `origin` as the name of the file.
     ///
     /// # Errors
-    /// If the text contains an error.
+    /// If the text contains an error, or a role as a target. [`Simulation`](crate::Simulation) knows the roles.
     pub fn parse(text: &str, origin: &str, overrides: &[String]) -> Result<Self, ScenarioError> {
         Self::parse_so_far(text, origin, overrides)?.whole()
     }
@@ -88,22 +96,72 @@ impl Scenario {
 
     #[doc(hidden)]
     pub fn parse_so_far(text: &str, origin: &str, overrides: &[String]) -> Result<Self, ScenarioError> {
+        Self::parse_with_roles(text, origin, overrides, &[])
+    }
+
+    fn parse_with_roles(
+        text: &str,
+        origin: &str,
+        overrides: &[String],
+        roles: &[NodeRole],
+    ) -> Result<Self, ScenarioError> {
         let error = |problems| ScenarioError { origin: origin.to_owned(), problems, text: Some(text.to_owned()) };
-        let (tree, mut understood) = parse_text(text).map_err(|problem| error(vec![problem]))?;
+        let mut value = as_written(text, &[]).map_err(|problem| error(vec![problem]))?;
+        let mut unknown_targets = roles::resolve(&mut value, roles);
+        let (tree, mut understood) = parse_text(text, value).map_err(|problem| error(vec![problem]))?;
         if !overrides.is_empty() {
             // The original file must be valid too, so that its errors keep their positions.
-            if !understood.problems.is_empty() {
+            if !understood.problems.is_empty() && unknown_targets.is_empty() {
                 return Err(error(placed(understood.problems, &tree)));
             }
-            understood = overridden(text, overrides).map_err(|problem| error(vec![problem]))?;
+            let mut value = as_written(text, overrides).map_err(|problem| error(vec![problem]))?;
+            unknown_targets.extend(roles::resolve(&mut value, roles));
+            understood = overridden(value);
         }
-        let Parsed { file, mut problems, mut broken } = understood;
+        let Parsed { mut file, mut problems, mut broken } = understood;
+        if file.about.is_empty() {
+            file.about = format!("A cluster runs {}", file.protocol);
+        }
         let found: Vec<Problem> = check(&file).into_iter().filter(|problem| counts(problem, &broken)).collect();
         broken.extend(found.iter().map(|problem| problem.key.clone()).filter(|key| key == "nodes"));
         problems.extend(found);
         let id = id_of(Path::new(origin));
         let (origin, overrides, text) = (origin.to_owned(), overrides.to_vec(), text.to_owned());
-        Ok(Scenario { id, origin, overrides, file, drawn: None, text, problems, broken })
+        Ok(Scenario { id, origin, overrides, file, drawn: None, text, problems, broken, unknown_targets })
+    }
+
+    /// Returns whether a fault has a target that only the protocol can know.
+    #[doc(hidden)]
+    pub fn needs_roles(&self) -> bool {
+        !self.unknown_targets.is_empty()
+    }
+
+    /// Reads the text again, with the roles of its protocol.
+    pub(crate) fn with_roles(self, roles: &[NodeRole]) -> Result<Self, ScenarioError> {
+        let mut again = Self::parse_with_roles(&self.text, &self.origin, &self.overrides, roles)?;
+
+        let names = roles.iter().map(|role| &role.name).chain(again.file.network.zones.keys());
+        let names = some_of(names.map(|name| format!("`{name}`")));
+        for name in again.unknown_targets.iter().filter(|_| !names.is_empty()) {
+            let quotes = |problem: &&mut Problem| problem.message.starts_with(&format!("`{name}`"));
+            for problem in again.problems.iter_mut().filter(quotes).filter(|found| !found.message.ends_with(&names)) {
+                problem.message += &format!("; this cluster also has {names}");
+            }
+        }
+
+        // The caller may have changed other parts since.
+        let file = ScenarioFile { faults: again.file.faults, ..self.file };
+        Ok(Scenario { file, id: self.id, drawn: self.drawn, unknown_targets: Vec::new(), ..again })
+    }
+
+    /// Returns the content as JSON. Roles stay names, because their nodes depend on the other settings.
+    #[doc(hidden)]
+    pub fn to_json(&self) -> Value {
+        let mut scenario = self.file.to_json().expect("a scenario is plain data");
+        if self.needs_roles() {
+            scenario["faults"] = as_written(&self.text, &self.overrides).expect("it was read before")["faults"].take();
+        }
+        scenario
     }
 
     /// Returns a variant of the scenario with the same name and overrides.
@@ -113,7 +171,7 @@ impl Scenario {
     #[doc(hidden)]
     pub fn with_file(&self, file: ScenarioFile) -> Result<Self, ScenarioError> {
         let problems = check(&file);
-        Scenario { file, problems, broken: BTreeSet::new(), ..self.clone() }.whole()
+        Scenario { file, problems, broken: BTreeSet::new(), unknown_targets: Vec::new(), ..self.clone() }.whole()
     }
 
     fn whole(self) -> Result<Self, ScenarioError> {
@@ -121,7 +179,8 @@ impl Scenario {
     }
 
     /// Returns whether no error has been found so far.
-    pub(crate) fn is_whole(&self) -> bool {
+    #[doc(hidden)]
+    pub fn is_whole(&self) -> bool {
         self.problems.is_empty()
     }
 
@@ -192,8 +251,7 @@ fn placed(mut problems: Vec<Problem>, tree: &Tree) -> Vec<Problem> {
 }
 
 /// Parses a text into the positions of its keys and, as far as possible, into a scenario.
-fn parse_text(text: &str) -> Result<(Tree, Parsed), Problem> {
-    let mut value = parse_json(text)?;
+fn parse_text(text: &str, mut value: Value) -> Result<(Tree, Parsed), Problem> {
     let (tree, twice) = Tree::of(text).ok_or_else(|| Problem::at("", "nested too deep"))?;
     let mut problems = stands_twice(text, twice);
     let mut invalid = BTreeSet::new();
@@ -250,10 +308,13 @@ fn lists_for_objects(said: &Value, meant: &Value, path: String, problems: &mut V
     }
 }
 
-fn overridden(text: &str, overrides: &[String]) -> Result<Parsed, Problem> {
+/// Returns the JSON of a scenario with its overrides, and without short forms.
+fn as_written(text: &str, overrides: &[String]) -> Result<Value, Problem> {
     let mut value = parse_json(text)?;
+    short_forms::expand(&mut value);
+
     // These limits were measured for other settings. They go first, so that an override can set new ones.
-    let keeps_limits = overrides.iter().any(|change| change == "expect.as-written=false");
+    let keeps_limits = overrides.is_empty() || overrides.iter().any(|change| change == "expect.as-written=false");
     if !keeps_limits
         && let Some(Value::Object(expect)) = value.get_mut("expect")
         && expect.get("as-written") == Some(&Value::Bool(true))
@@ -265,12 +326,17 @@ fn overridden(text: &str, overrides: &[String]) -> Result<Parsed, Problem> {
 
     for change in overrides {
         apply_override(&mut value, change)?;
+        short_forms::expand(&mut value);
     }
+    Ok(value)
+}
+
+fn overridden(value: Value) -> Parsed {
     let mut understood = understand(value, &BTreeSet::new());
     for problem in &mut understood.problems {
         problem.message.push_str(" (after --set)");
     }
-    Ok(understood)
+    understood
 }
 
 /// Returns the id of a scenario: its path under `scenarios/`, or just the name of the file. Both without extension.

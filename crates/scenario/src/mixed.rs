@@ -3,7 +3,7 @@
 
 use crate::protocol::{Configured, ProtocolType};
 use serde_json::Value;
-use splitbrain_core::node::{BugCount, Deadline, Delays, FinalReads, Harness, Nanos, Need};
+use splitbrain_core::node::{BugCount, Deadline, Delays, FinalReads, Harness, Nanos, Need, NodeRole};
 use splitbrain_engine::erased::{Blueprint, Variants};
 use std::any::Any;
 use std::sync::Arc;
@@ -93,6 +93,10 @@ impl Configured for Mixed {
 
     fn mixed_configuration(&self) -> Option<Value> {
         self.configuration()
+    }
+
+    fn roles(&self, nodes: u32) -> Vec<NodeRole> {
+        self.union(|config| config.roles(nodes))
     }
 
     fn needs(&self, nodes: u32) -> Vec<Need> {

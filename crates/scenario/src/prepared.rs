@@ -10,7 +10,7 @@ use crate::plan::faults_of;
 use crate::protocol::{Configured, ProtocolType};
 use crate::variants::with_variants;
 use crate::{Problem, Scenario, ScenarioError, ScenarioFile};
-use splitbrain_core::node::{Delays, FormerBehaviour, Leaders};
+use splitbrain_core::node::{Delays, FormerBehaviour, Leaders, NodeRole};
 use splitbrain_engine::cluster::panics::{Panic, catch_panic};
 use splitbrain_engine::erased::{AnyOp, TimedOp};
 use splitbrain_engine::network::model::NetworkModel;
@@ -39,6 +39,10 @@ impl Prepared {
         }
         if let Err(why) = check_catchers(protocol) {
             found.push(Problem::at("protocol", why));
+        }
+        if scenario.needs_roles() {
+            let roles = roles_in(protocol, &scenario.file);
+            scenario = scenario.with_roles(&roles)?;
         }
         crate::spelling::respell_names(&mut scenario.file, protocol);
         check_bugs(&mut scenario.file, protocol.bugs, &mut found);
@@ -131,6 +135,23 @@ impl Prepared {
     pub(crate) fn protocol(&self) -> &'static ProtocolType {
         self.config.protocol()
     }
+}
+
+/// Returns the names that the protocol has for nodes. If the configuration has errors, which are reported later, these
+/// are the names of the default one.
+fn roles_in(protocol: &ProtocolType, file: &ScenarioFile) -> Vec<NodeRole> {
+    let mut file = file.clone();
+    crate::spelling::respell_names(&mut file, protocol);
+    let config = checked_config(protocol, &file, &mut Vec::new()).or_else(|| {
+        file.config.clear();
+        checked_config(protocol, &file, &mut Vec::new())
+    });
+
+    let roles = |config: Box<dyn Configured>| {
+        let aliases = config.harness(file.nodes).aliases.into_iter().map(|(node, name)| NodeRole::of(&name, [node]));
+        config.roles(file.nodes).into_iter().chain(aliases).collect()
+    };
+    config.and_then(|config| catch_panic(|| roles(config)).ok()).unwrap_or_default()
 }
 
 /// Returns the delays of a cluster without active faults.

@@ -3,7 +3,7 @@
 use crate::load::{ReadError, read};
 use serde_json::Value;
 use splitbrain_core::node::{
-    BugCount, Deadline, Delays, FinalReads, FormerBehaviour, Harness, Nanos, Need, PlantedBug, Protocol,
+    BugCount, Deadline, Delays, FinalReads, FormerBehaviour, Harness, Nanos, Need, NodeRole, PlantedBug, Protocol,
 };
 use splitbrain_core::spec::family::{FamilySpec, Invariant};
 use splitbrain_core::spec::measure::MeasureInfo;
@@ -87,6 +87,7 @@ pub(crate) trait Configured: Any + Send + Sync {
     fn configuration(&self) -> Option<Value>;
     fn mixed_configuration(&self) -> Option<Value>;
     fn needs(&self, nodes: u32) -> Vec<Need>;
+    fn roles(&self, nodes: u32) -> Vec<NodeRole>;
     fn disk_groups(&self, nodes: u32) -> Vec<Need>;
     fn unused_options(&self) -> Vec<(&'static str, &'static str)>;
     fn deadlines(&self, nodes: u32) -> Vec<Deadline>;
@@ -149,6 +150,10 @@ impl<N: Protocol<Family: FamilySpec>> Configured for ConfigOf<N> {
 
     fn configuration(&self) -> Option<Value> {
         N::configuration(&self.0)
+    }
+
+    fn roles(&self, nodes: u32) -> Vec<NodeRole> {
+        N::named_nodes(&self.0, nodes)
     }
 
     fn needs(&self, nodes: u32) -> Vec<Need> {

@@ -7,13 +7,24 @@ use crate::{Expect, ScenarioFile, plans};
 use serde_json::Value;
 use splitbrain_core::spec::names::meant;
 
-/// The common short names of protocols, and their full names.
-pub const SHORT_NAMES: [(&str, &str); 2] = [("2pc", "two-phase-commit"), ("3pc", "three-phase-commit")];
+/// Other common names of protocols, and their full names.
+pub const SHORT_NAMES: [(&str, &str); 9] = [
+    ("2pc", "two-phase-commit"),
+    ("3pc", "three-phase-commit"),
+    ("consistent-hashing", "hash-ring"),
+    ("consistent-hash", "hash-ring"),
+    ("basic-paxos", "paxos"),
+    ("single-decree-paxos", "paxos"),
+    ("multipaxos", "multi-paxos"),
+    ("paxos-commit", "replicated-commit"),
+    ("mapreduce", "map-reduce"),
+];
 
 /// Returns the name of the protocol that a user means.
 pub fn protocol_meant<'a>(found: &str, protocols: &[&'a str]) -> Option<&'a str> {
-    let full = SHORT_NAMES.iter().find(|(short, _)| short.eq_ignore_ascii_case(found)).map(|(_, full)| *full);
-    meant(found, protocols).or_else(|| meant(full?, protocols))
+    let dashed = found.replace(['_', ' '], "-");
+    let full = SHORT_NAMES.iter().find(|(short, _)| short.eq_ignore_ascii_case(&dashed)).map(|(_, full)| *full);
+    meant(found, protocols).or_else(|| meant(full.unwrap_or(&dashed), protocols))
 }
 
 fn respell(name: &mut String, allowed: &[&str]) {

@@ -49,6 +49,7 @@ impl Swarm {
     /// If the scenario itself is invalid.
     pub fn new(scenario: Scenario, choices: Choices, prepare: Box<Prepare>) -> Result<Self, ScenarioError> {
         let plain = prepare(scenario.clone())?;
+        let scenario = with_nodes_for_roles(scenario, plain.scenario())?;
         for (path, values) in &scenario.file.swarm {
             // A single value may need others. But if none fits, the path or the values are wrong.
             let fits = |value: &Value| {
@@ -270,6 +271,15 @@ fn with(file: &ScenarioFile, path: &str, value: &Value) -> Result<ScenarioFile, 
     let mut changed = file.to_json().map_err(|error| error.to_string())?;
     apply_value(&mut changed, path, value.clone())?;
     ScenarioFile::from_json(&changed).map_err(|error| error.to_string())
+}
+
+/// Takes the declared faults from the prepared scenario, in which nodes have replaced the roles.
+fn with_nodes_for_roles(scenario: Scenario, prepared: &Scenario) -> Result<Scenario, ScenarioError> {
+    if !scenario.needs_roles() {
+        return Ok(scenario);
+    }
+    let faults = prepared.file.faults[..scenario.file.faults.len()].to_vec();
+    scenario.with_file(ScenarioFile { faults, ..scenario.file.clone() })
 }
 
 /// Returns the first problem of a scenario.

@@ -36,6 +36,7 @@ mod random;
 mod replayed;
 mod revision;
 mod rng;
+mod role;
 mod schema;
 mod sorted;
 mod time;
@@ -66,6 +67,7 @@ pub use replayed::{Replayed, Seen};
 #[doc(hidden)]
 pub use revision::{FormerBehaviour, Revision};
 pub use rng::NodeRng;
+pub use role::NodeRole;
 pub use sorted::{Entry, SortedMap, SortedSet};
 #[doc(hidden)]
 pub use time::duration_pattern;

@@ -1,6 +1,6 @@
 //! The trait [`Protocol`]: everything splitbrain needs to know about a node besides its behaviour.
 
-use crate::node::{BugCount, Feature, FormerBehaviour, Harness, Nanos, Node, NodeId, PlantedBug, deprecated};
+use crate::node::{BugCount, Feature, FormerBehaviour, Harness, Nanos, Node, NodeId, NodeRole, PlantedBug, deprecated};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
@@ -258,6 +258,12 @@ pub trait Protocol: Node<Config: Clone + Serialize + DeserializeOwned + Send + S
     fn harness(config: &Self::Config, nodes: u32) -> Harness {
         let _ = (config, nodes);
         Harness::default()
+    }
+
+    /// Returns the names that faults can use for the nodes, besides the usual targets and [`Harness::aliases`].
+    fn named_nodes(config: &Self::Config, nodes: u32) -> Vec<NodeRole> {
+        let _ = (config, nodes);
+        Vec::new()
     }
 
     /// Returns the reads with which a run ends if the protocol is only eventually consistent.

@@ -26,7 +26,7 @@ schemas! {
     Span, "Interval", {
         "description": "A length of time, or an interval from which it is drawn: `[\"150ms\", \"300ms\"]`.",
         "anyOf": [
-            { "type": "string", "pattern": format!("^{}$", duration_pattern()) },
+            { "type": "string", "pattern": format!("^{0}( *(-|[.][.]) *{0})?$", duration_pattern()) },
             { "type": "array", "minItems": 2, "maxItems": 2,
               "items": { "type": "string", "pattern": format!("^{}$", duration_pattern()) } }
         ]

@@ -245,7 +245,11 @@ impl<'de> Visitor<'de> for SpanText {
         f.write_str("a duration such as \"150ms\", or two of them as an interval: [\"150ms\", \"300ms\"]")
     }
     fn visit_str<E: de::Error>(self, text: &str) -> Result<Span, E> {
-        text.parse::<Nanos>().map(Span::from).map_err(E::custom)
+        let ends = text.split_once("..").or_else(|| text.split_once('-'));
+        match ends.filter(|(min, _)| min.ends_with(|c: char| c.is_alphabetic() || c == ' ')) {
+            Some((min, max)) => self.visit_seq(de::value::SeqDeserializer::new([min.trim(), max.trim()].into_iter())),
+            None => text.parse::<Nanos>().map(Span::from).map_err(E::custom),
+        }
     }
     fn visit_seq<A: SeqAccess<'de>>(self, mut seq: A) -> Result<Span, A::Error> {
         let min: Nanos = seq.next_element()?.ok_or_else(|| de::Error::invalid_length(0, &self))?;

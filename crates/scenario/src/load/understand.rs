@@ -1,6 +1,6 @@
 //! Converts JSON to a scenario. Each part is parsed separately, so that one error does not hide others.
 
-use crate::load::{ReadError, read};
+use crate::load::{ReadError, apply_value, read};
 use crate::{Problem, ProblemKind, ScenarioFile};
 use serde::de::DeserializeOwned;
 use serde_json::{Map, Value, json};
@@ -33,7 +33,7 @@ pub(super) fn understand(value: Value, invalid: &BTreeSet<usize>) -> Parsed {
     let faults = parts.faults(invalid);
     let file = ScenarioFile {
         schema: parts.part("$schema"),
-        about: parts.needed("about").unwrap_or_default(),
+        about: parts.part("about"),
         source: parts.part("source"),
         protocol: parts.needed("protocol").unwrap_or_default(),
         nodes: parts.needed("nodes").unwrap_or(1),
@@ -94,11 +94,14 @@ impl Parts {
         let mut faults = Vec::new();
         for (place, fault) in list.into_iter().enumerate() {
             let key = format!("faults[{place}]");
-            let before = self.problems.len();
-            let read = if invalid.contains(&place) { None } else { section(&key, fault, &mut self.problems) };
+            let mut problems = Vec::new();
+            let read = if invalid.contains(&place) { None } else { section(&key, fault.clone(), &mut problems) };
+            super::hints::complete(&key, &fault, &mut problems);
+
             // If anything except unknown keys was removed from a fault, the rest is not what the user meant.
             let is_key = |problem: &Problem| matches!(problem.kind, ProblemKind::UnknownKey(_));
-            let whole = self.problems[before..].iter().all(is_key);
+            let whole = problems.iter().all(is_key);
+            self.problems.extend(problems);
             let understood = read.filter(|_| whole);
             faults.push(understood.unwrap_or_else(|| {
                 self.broken.insert(key);
@@ -134,33 +137,47 @@ pub(crate) fn section_with<T>(
     read: fn(&Value) -> Result<T, ReadError>,
 ) -> Option<T> {
     let mut part = None;
-    remove_bad_values(key, value, problems, &mut |value| read(value).map(|read| part = Some(read)));
-    part
+    let is_complete = remove_bad_values(key, value, problems, &mut |value| read(value).map(|read| part = Some(read)));
+    part.filter(|_| is_complete)
 }
 
-/// Removes and records bad values until `read` accepts the rest, or until that is hopeless.
+/// Gives a missing key any value that its type accepts, because serde names only the first one. Returns false if it
+/// finds none.
+fn fill_in(value: &mut Value, path: &str, read: &mut dyn FnMut(&Value) -> Result<(), ReadError>) -> bool {
+    [json!(1), json!("1s"), json!("n1"), json!("split"), json!({}), json!([]), json!(false)].into_iter().any(|any| {
+        apply_value(value, path, any).is_ok() && read(value).err().is_none_or(|error| !lies_in(error.path(), path))
+    })
+}
+
+/// Removes and records bad values until `read` accepts the rest, or until that is hopeless. Returns whether
+/// the rest has all keys that it needs.
 fn remove_bad_values(
     key: &str,
     mut value: Value,
     problems: &mut Vec<Problem>,
     read: &mut dyn FnMut(&Value) -> Result<(), ReadError>,
-) {
-    let mut taken: Vec<String> = Vec::new();
+) -> bool {
+    let (mut taken, mut is_complete) = (Vec::<String>::new(), true);
     for _ in 0..PROBLEMS_MAX {
-        let Err(error) = read(&value) else { return };
+        let Err(error) = read(&value) else { return is_complete };
         let (problem, _) = Problem::from_serde(error.path(), error.inner());
         if let ProblemKind::MissingKey(missing) = &problem.kind {
-            let path = format!("{}.{missing}", problem.key);
+            let path = format!("{}.{missing}", problem.key).trim_start_matches('.').to_owned();
+            let is_repeated = problems.contains(&problem.clone().under(key));
             // If the key was removed earlier, it is not missing but wrong, and already reported.
-            if !taken.iter().any(|taken| lies_in(taken, path.trim_start_matches('.'))) {
+            if !is_repeated && !taken.iter().any(|taken| lies_in(taken, &path)) {
                 problems.push(problem.under(key));
             }
-            return;
+            if is_repeated || !fill_in(&mut value, &path, read) {
+                return false;
+            }
+            is_complete = false;
+            continue;
         }
         if taken.iter().any(|taken| lies_in(taken, &problem.key)) {
             // This error is caused by an earlier removal, so this value is removed without a report.
             if !take_away(&mut value, &problem.key) {
-                return;
+                return false;
             }
             taken.push(problem.key);
             continue;
@@ -168,11 +185,12 @@ fn remove_bad_values(
         let path = problem.key.clone();
         problems.push(problem.under(key));
         if !take_away(&mut value, &path) {
-            return;
+            return false;
         }
         taken.push(path);
     }
     problems.push(Problem::at(key, format!("more than {PROBLEMS_MAX} problems; the remaining ones are not reported")));
+    false
 }
 
 /// Returns whether `path` is equal to `part` or inside it.

@@ -12,6 +12,9 @@ const OCCURRENCES_MAX: u64 = 1_000_000;
 type Wrong = (String, String);
 
 impl Fault {
+    #[doc(hidden)]
+    pub const NO_TRIGGER: &'static str = "does not say when: it needs one of `at`, `every`, `when` and `whenever`";
+
     /// Checks the fault for a cluster of `nodes` nodes with the family `F`. `run_for` is the time at which the faults
     /// end.
     ///
@@ -42,17 +45,15 @@ impl Fault {
     fn check_trigger(&self, run_for: Nanos) -> Result<(), (&'static str, String)> {
         let timing = self.timing();
         let given = [
-            ("at", timing.at.is_some()),
+            // With `every`, it is only the time of the first occurrence.
+            ("at", timing.at.is_some() && timing.every.is_none()),
             ("every", timing.every.is_some()),
             ("when", timing.when.is_some()),
             ("whenever", timing.whenever.is_some()),
         ];
         let mut given = given.iter().filter(|(_, given)| *given).map(|(key, _)| *key);
         match (given.next(), given.next()) {
-            (None, _) => {
-                let why = "does not say when: it needs one of `at`, `every`, `when` and `whenever`";
-                return Err(("", why.to_owned()));
-            }
+            (None, _) => return Err(("", Fault::NO_TRIGGER.to_owned())),
             (Some(first), Some(second)) => {
                 return Err((second, format!("cannot be combined with `{first}`")));
             }

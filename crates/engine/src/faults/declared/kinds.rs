@@ -25,7 +25,7 @@ macro_rules! fault_kinds {
                 /// The name by which expectations refer to the fault.
                 #[serde(default, skip_serializing_if = "Option::is_none")]
                 pub name: Option<String>,
-                /// Occurs once, at this time.
+                /// Occurs once, at this time. With `every`, this is the time of the first occurrence.
                 #[serde(default, skip_serializing_if = "Option::is_none")]
                 pub at: Option<Span>,
                 /// Occurs repeatedly. The time until the next occurrence is drawn from this interval.

@@ -5,7 +5,7 @@ use serde::{Serialize, Serializer};
 use splitbrain_core::node::{Chance, Nanos, Span};
 use splitbrain_core::spec::pattern::Pattern;
 
-/// The timing that every fault has. Exactly one of `at`, `every`, `when` and `whenever` is set.
+/// The timing that every fault has. It has one of `at`, `every`, `when` and `whenever`, or the first two.
 #[derive(Clone, Copy, Debug)]
 pub struct Timing<'a> {
     /// The name by which expectations refer to the fault.
@@ -36,7 +36,8 @@ impl<'a> Timing<'a> {
 
     /// Returns whether a random draw can prevent every occurrence in a run whose faults last `run_for`.
     pub fn may_be_missing(&self, run_for: Nanos) -> bool {
-        let may_be_late = self.every.is_some_and(|every| every.min < run_for && every.max >= run_for);
+        let may_be_late =
+            self.at.is_none() && self.every.is_some_and(|every| every.min < run_for && every.max >= run_for);
         self.seeds.is_some() || self.chance.is_some() || may_be_late
     }
 }

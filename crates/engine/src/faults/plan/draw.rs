@@ -87,11 +87,12 @@ impl Draws {
                 continue;
             }
             let timing = fault.timing();
+            let mut at = Nanos::ZERO;
             if let Some(once) = timing.at {
+                at = self.next(place).part(part::TIME).within(once);
                 planned.extend(self.occurrence(place, fault, |time| time.within(once)));
             }
             if let Some(every) = timing.every {
-                let mut at = Nanos::ZERO;
                 while at < self.run_for {
                     let earlier = at;
                     at += self.next(place).part(part::TIME).within(every);

@@ -1,6 +1,6 @@
 //! Describes the roles of the nodes for faults and reports.
 
-use splitbrain_core::node::{Harness, Leaders, NodeId};
+use splitbrain_core::node::{Harness, Leaders, NodeId, NodeRole};
 use splitbrain_families::atomic_commit::Site;
 
 /// Describes a cluster in which the nodes from the index `first` on are the sites.
@@ -15,4 +15,13 @@ pub(crate) fn with_coordinator(nodes: u32) -> Harness {
     let mut harness = with_sites_from(1, nodes);
     harness.leaders = Some(Leaders::appointed(NodeId::new(0), nodes));
     harness
+}
+
+/// Names the sites, which are the nodes from the index `first` on.
+pub(crate) fn roles_of_sites(first: u32, nodes: u32) -> Vec<NodeRole> {
+    ["site", "participant"].map(|name| NodeRole::group(name, (first..nodes).map(NodeId::new))).concat()
+}
+
+pub(crate) fn roles_with_coordinator(nodes: u32) -> Vec<NodeRole> {
+    [vec![NodeRole::of("coordinator", [NodeId::new(0)])], roles_of_sites(1, nodes)].concat()
 }

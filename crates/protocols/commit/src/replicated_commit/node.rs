@@ -10,7 +10,8 @@ use crate::replicated_commit::{
 };
 use splitbrain_core::node::{
     BugCount, Context, Deadline, Delays, Fact, Feature, FormerBehaviour, Harness, Leaders, Nanos, Need, Node, NodeId,
-    NotDurable, PlantedBug, Protocol, Record, RequestId, Requires, Revision, SortedMap, StateConstraint, schema_of,
+    NodeRole, NotDurable, PlantedBug, Protocol, Record, RequestId, Requires, Revision, SortedMap, StateConstraint,
+    schema_of,
 };
 use splitbrain_families::atomic_commit::{AtomicCommit, CommitFact, Decision, Op, Part, Site, Txn};
 use splitbrain_families::consensus::Ballot;
@@ -256,6 +257,17 @@ impl Protocol for ReplicatedCommit {
         let mut leaders = Leaders::elected(nodes);
         leaders.other_groups = config.sites;
         leaders.into()
+    }
+
+    fn named_nodes(config: &Config, nodes: u32) -> Vec<NodeRole> {
+        if config.via != Via::PaxosCommit {
+            return vec![NodeRole::leader("coordinator")];
+        }
+        [
+            NodeRole::group("acceptor", config.acceptors()),
+            crate::parts::harness::roles_of_sites(config.acceptors, nodes),
+        ]
+        .concat()
     }
 
     fn check_config(config: &Config, nodes: u32) -> Result<(), (&'static str, String)> {

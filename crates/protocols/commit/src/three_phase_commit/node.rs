@@ -8,8 +8,8 @@ use crate::three_phase_commit::state::{node_of, site_of, sites};
 use crate::three_phase_commit::{Change, Config, Disk, Message, State, ThreePhaseCommit, Timer, View, bugs};
 use serde_json::json;
 use splitbrain_core::node::{
-    BugCount, Context, Deadline, Delays, Fact, Feature, Harness, Nanos, Need, Node, NodeId, NotDurable, PlantedBug,
-    Protocol, Record, RequestId, Requires, SortedMap, StateConstraint, schema_of,
+    BugCount, Context, Deadline, Delays, Fact, Feature, Harness, Nanos, Need, Node, NodeId, NodeRole, NotDurable,
+    PlantedBug, Protocol, Record, RequestId, Requires, SortedMap, StateConstraint, schema_of,
 };
 use splitbrain_families::atomic_commit::{AtomicCommit, CommitFact, Decision, Op, Part};
 impl Node for ThreePhaseCommit {
@@ -223,6 +223,10 @@ impl Protocol for ThreePhaseCommit {
     /// The coordinator leads the sites. An elected site only finishes single transactions.
     fn harness(_: &Config, nodes: u32) -> Harness {
         crate::parts::harness::with_coordinator(nodes)
+    }
+
+    fn named_nodes(_: &Config, nodes: u32) -> Vec<NodeRole> {
+        crate::parts::harness::roles_with_coordinator(nodes)
     }
 
     fn check_config(config: &Config, nodes: u32) -> Result<(), (&'static str, String)> {

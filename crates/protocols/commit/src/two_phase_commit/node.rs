@@ -7,8 +7,8 @@ use crate::parts::transaction_requests::TransactionRequests;
 use crate::two_phase_commit::state::{node_of, site_of, sites};
 use crate::two_phase_commit::{Bug, Change, Config, Disk, Message, Timer, TwoPhaseCommit, View, bugs};
 use splitbrain_core::node::{
-    BugCount, Context, Deadline, Delays, Fact, Feature, Harness, Nanos, Need, Node, NodeId, NotDurable, PlantedBug,
-    Protocol, Record, RequestId, Requires, SortedMap, StateConstraint, schema_of,
+    BugCount, Context, Deadline, Delays, Fact, Feature, Harness, Nanos, Need, Node, NodeId, NodeRole, NotDurable,
+    PlantedBug, Protocol, Record, RequestId, Requires, SortedMap, StateConstraint, schema_of,
 };
 use splitbrain_families::atomic_commit::{AtomicCommit, CommitFact, Decision, Op, Part, Txn};
 impl Node for TwoPhaseCommit {
@@ -172,6 +172,10 @@ impl Protocol for TwoPhaseCommit {
     /// The coordinator leads the sites.
     fn harness(_: &Config, nodes: u32) -> Harness {
         crate::parts::harness::with_coordinator(nodes)
+    }
+
+    fn named_nodes(_: &Config, nodes: u32) -> Vec<NodeRole> {
+        crate::parts::harness::roles_with_coordinator(nodes)
     }
 
     fn check_config(config: &Config, nodes: u32) -> Result<(), (&'static str, String)> {

@@ -2,8 +2,8 @@
 
 use crate::paxos::{Change, Config, Disk, Message, Paxos, Timer, View, bugs, features};
 use splitbrain_core::node::{
-    BugCount, Context, Deadline, Delays, Fact, Feature, Nanos, Need, Node, NodeId, NotDurable, PlantedBug, Protocol,
-    Record, RequestId, Requires, SortedMap, StateConstraint, schema_of,
+    BugCount, Context, Deadline, Delays, Fact, Feature, Nanos, Need, Node, NodeId, NodeRole, NotDurable, PlantedBug,
+    Protocol, Record, RequestId, Requires, SortedMap, StateConstraint, schema_of,
 };
 use splitbrain_families::consensus::{Consensus, ConsensusFact, Decree, Op};
 impl Node for Paxos {
@@ -187,14 +187,27 @@ impl Protocol for Paxos {
         vec![("toss_again", "`leader_by_first_head` is off")]
     }
 
+    fn named_nodes(config: &Config, nodes: u32) -> Vec<NodeRole> {
+        let roles = config.roles;
+        // Separate proposers learn too, but a scenario counts them only as proposers.
+        let learners = roles.learners(nodes).filter(|node| roles.is_acceptor(*node) || !roles.is_proposer(*node));
+        [
+            NodeRole::group("proposer", NodeId::all(roles.proposer_count(nodes))),
+            NodeRole::group("acceptor", roles.acceptors(nodes)),
+            NodeRole::group("learner", learners),
+        ]
+        .concat()
+    }
+
     fn check_config(config: &Config, nodes: u32) -> Result<(), (&'static str, String)> {
-        let never = |key, time: Option<Nanos>| match time {
-            Some(Nanos::ZERO) => Err((key, "0s is not allowed: expected more than 0s".to_owned())),
-            Some(_) | None => Ok(()),
-        };
-        never("patience", Some(config.patience))?;
-        never("backoff", config.backoff)?;
-        never("catch_up", config.catch_up)?;
+        if config.patience == Nanos::ZERO {
+            return Err(("patience", "0s is not allowed: expected more than 0s".to_owned()));
+        }
+        for (key, time) in [("backoff", config.backoff), ("catch_up", config.catch_up)] {
+            if time == Some(Nanos::ZERO) {
+                return Err((key, "0s is not allowed: expected more than 0s, or null for none".to_owned()));
+            }
+        }
         config.check_roles(nodes)
     }
 

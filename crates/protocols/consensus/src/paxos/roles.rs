@@ -26,6 +26,7 @@ pub struct Apart {
     /// The number of acceptors. At least 1.
     pub acceptors: u32,
     /// The number of nodes that only learn.
+    #[serde(default)]
     pub learners: u32,
 }
 

@@ -7,7 +7,7 @@ use serde_json::json;
 use splitbrain_consensus::raft::{self, Raft};
 use splitbrain_core::node::{
     BugCount, Bugs, Chance, Deadline, Delays, Feature, FormerBehaviour, Harness, Leaders, Nanos, Need, NodeId,
-    PlantedBug, Protocol, Revision, schema_of,
+    NodeRole, PlantedBug, Protocol, Revision, schema_of,
 };
 use splitbrain_parts::features::{lost_node, other_settings};
 use splitbrain_parts::quorum::majority;
@@ -150,6 +150,10 @@ impl Protocol for FileSystem {
 
     fn harness(config: &Config, _: u32) -> Harness {
         Leaders::elected(config.masters).into()
+    }
+
+    fn named_nodes(config: &Config, nodes: u32) -> Vec<NodeRole> {
+        [vec![NodeRole::leader("master")], NodeRole::group("chunk-server", config.chunk_servers(nodes))].concat()
     }
 
     fn check_config(config: &Config, nodes: u32) -> Result<(), (&'static str, String)> {

@@ -6,8 +6,8 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use splitbrain_core::node::{
-    BugCount, Bugs, Deadline, Delays, Feature, FormerBehaviour, Harness, Leaders, Nanos, Need, NodeId, PlantedBug,
-    Protocol, Revision, Span, schema_of,
+    BugCount, Bugs, Deadline, Delays, Feature, FormerBehaviour, Harness, Leaders, Nanos, Need, NodeId, NodeRole,
+    PlantedBug, Protocol, Revision, Span, schema_of,
 };
 use splitbrain_parts::features::{lost_node, other_settings};
 use splitbrain_parts::settings::{check_count, check_times};
@@ -127,6 +127,10 @@ impl Protocol for MapReduce {
     /// The master of the jobs leads the workers.
     fn harness(_: &Config, nodes: u32) -> Harness {
         Leaders::appointed(NodeId::new(0), nodes).into()
+    }
+
+    fn named_nodes(_: &Config, nodes: u32) -> Vec<NodeRole> {
+        [vec![NodeRole::leader("master")], NodeRole::group("worker", NodeId::all(nodes).skip(1))].concat()
     }
 
     fn check_config(config: &Config, nodes: u32) -> Result<(), (&'static str, String)> {

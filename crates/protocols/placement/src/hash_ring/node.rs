@@ -6,8 +6,8 @@ use crate::hash_ring::turns::Turns;
 use crate::hash_ring::{Change, Config, Disk, HashRing, Look, Message, Timer, bugs, features};
 use splitbrain_core::compact::Cached;
 use splitbrain_core::node::{
-    BugCount, Context, Delays, Fact, Feature, Nanos, Node, NodeId, NotDurable, PlantedBug, Protocol, Record, RequestId,
-    Requires, SortedMap, StateConstraint, schema_of,
+    BugCount, Context, Delays, Fact, Feature, Nanos, Node, NodeId, NodeRole, NotDurable, PlantedBug, Protocol, Record,
+    RequestId, Requires, SortedMap, StateConstraint, schema_of,
 };
 
 impl Node for HashRing {
@@ -135,6 +135,10 @@ impl Protocol for HashRing {
 
     fn bugs(config: &Config) -> Vec<BugCount> {
         config.bugs.counts()
+    }
+
+    fn named_nodes(config: &Config, _: u32) -> Vec<NodeRole> {
+        config.zones.iter().map(|(zone, members)| NodeRole::of(zone, members.iter().copied())).collect()
     }
 
     fn check_config(config: &Config, nodes: u32) -> Result<(), (&'static str, String)> {

@@ -6,8 +6,8 @@ use crate::hash_table::config::rounds_to_all;
 use crate::hash_table::{Change, Config, Disk, HashTable, Message, RingView, Timer, View, bugs, constraints, features};
 use splitbrain_core::node::{
     BugCount, Context, Deadline, Delays, Fact, Feature, FormerBehaviour, Harness, Leaders, Nanos, Need, Node, NodeId,
-    NotDurable, PlantedBug, Protocol, Record, RequestId, Requires, Revision, SortedMap, SortedSet, StateConstraint,
-    schema_of,
+    NodeRole, NotDurable, PlantedBug, Protocol, Record, RequestId, Requires, Revision, SortedMap, SortedSet,
+    StateConstraint, schema_of,
 };
 use splitbrain_families::store::Op;
 use splitbrain_parts::quorum::{Tally, majority};
@@ -213,6 +213,10 @@ impl Protocol for HashTable {
 
     fn harness(config: &Config, nodes: u32) -> Harness {
         Leaders::appointed(config.master, nodes).into()
+    }
+
+    fn named_nodes(config: &Config, _: u32) -> Vec<NodeRole> {
+        vec![NodeRole::of("master", [config.master])]
     }
 
     fn check_config(config: &Config, nodes: u32) -> Result<(), (&'static str, String)> {

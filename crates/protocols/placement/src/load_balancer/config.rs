@@ -5,7 +5,7 @@ use crate::families::load_balancing::Policy;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use splitbrain_core::node::{
-    BugCount, Bugs, Chance, Deadline, Delays, Feature, Nanos, Need, NodeId, PlantedBug, Protocol, schema_of,
+    BugCount, Bugs, Chance, Deadline, Delays, Feature, Nanos, Need, NodeId, NodeRole, PlantedBug, Protocol, schema_of,
 };
 use splitbrain_parts::settings::{check_count, check_times};
 
@@ -116,6 +116,11 @@ impl Protocol for LoadBalancer {
 
     fn bugs(config: &Config) -> Vec<BugCount> {
         config.bugs.counts()
+    }
+
+    fn named_nodes(config: &Config, nodes: u32) -> Vec<NodeRole> {
+        let backends = NodeId::all(nodes).skip(config.balancers as usize);
+        [NodeRole::group("balancer", NodeId::all(config.balancers)), NodeRole::group("backend", backends)].concat()
     }
 
     fn check_config(config: &Config, nodes: u32) -> Result<(), (&'static str, String)> {

@@ -9,8 +9,8 @@ use crate::redis_cache::{
 };
 use serde_json::json;
 use splitbrain_core::node::{
-    BugCount, Context, Deadline, Delays, Fact, Feature, Harness, Nanos, Need, Node, NodeId, NotDurable, Outcome,
-    PlantedBug, Protocol, Record, RequestId, Requires, StateConstraint, schema_of,
+    BugCount, Context, Deadline, Delays, Fact, Feature, Harness, Nanos, Need, Node, NodeId, NodeRole, NotDurable,
+    Outcome, PlantedBug, Protocol, Record, RequestId, Requires, StateConstraint, schema_of,
 };
 use splitbrain_families::store::{Key, Op};
 use splitbrain_parts::quorum::majority;
@@ -211,6 +211,15 @@ impl Protocol for RedisCache {
         let mut described = Self::configuration(config)?;
         described["mechanisms"].take();
         Some(described)
+    }
+
+    fn named_nodes(config: &Config, nodes: u32) -> Vec<NodeRole> {
+        [
+            vec![NodeRole::leader("master"), NodeRole::leader("primary")],
+            NodeRole::group("server", config.servers()),
+            NodeRole::group("sentinel", config.sentinels(nodes)),
+        ]
+        .concat()
     }
 
     fn check_config(config: &Config, nodes: u32) -> Result<(), (&'static str, String)> {

@@ -5,8 +5,8 @@ use crate::views::{Change, Disk, Layout, Message, Server, Shared, Shown, Timer, 
 use serde_json::json;
 use splitbrain_consensus::raft::{self, HostsLog, Log, LogChange, LogMessage, check_hosted, hosted_deadlines};
 use splitbrain_core::node::{
-    BugCount, Context, Deadline, Delays, Fact, Feature, Nanos, Need, Node, NodeId, NotDurable, Outcome, PlantedBug,
-    Protocol, Record, RequestId, Requires, StateConstraint, schema_of,
+    BugCount, Context, Deadline, Delays, Fact, Feature, Nanos, Need, Node, NodeId, NodeRole, NotDurable, Outcome,
+    PlantedBug, Protocol, Record, RequestId, Requires, StateConstraint, schema_of,
 };
 use splitbrain_families::replicated_log::{LogFact, NodeSet, ReplicatedLog};
 use splitbrain_families::store::Op;
@@ -176,6 +176,17 @@ impl<L: Layout> Protocol for ViewNode<L> {
     fn unused_options(_: &L::Config) -> Vec<(&'static str, &'static str)> {
         let why = "the view service does not read through Raft";
         vec![("raft.reads", why), ("raft.clock_drift", why)]
+    }
+
+    fn named_nodes(config: &L::Config, nodes: u32) -> Vec<NodeRole> {
+        let shared = L::shared(config);
+        let leader = NodeRole::leader(if L::PASSES_ON { "head" } else { "primary" });
+        [
+            vec![leader],
+            NodeRole::group("server", shared.servers(nodes)),
+            NodeRole::group("view-server", shared.view_servers()),
+        ]
+        .concat()
     }
 
     fn check_config(config: &L::Config, nodes: u32) -> Result<(), (&'static str, String)> {

@@ -1,0 +1,69 @@
+//! Adds advice to the errors of faults that users write from memory.
+
+use super::read;
+use crate::{Problem, ProblemKind, plans};
+use serde_json::Value;
+use splitbrain_engine::faults::declared::{Fault, Shape, Target};
+
+/// Completes the problems of the fault at `key`.
+pub(super) fn complete(key: &str, fault: &Value, problems: &mut Vec<Problem>) {
+    let Some((kind, keys)) = fault.as_object().filter(|kinds| kinds.len() == 1).and_then(|kinds| kinds.iter().next())
+    else {
+        return;
+    };
+
+    for problem in problems.iter_mut() {
+        let hint = match &problem.kind {
+            ProblemKind::UnknownName(name) if name == kind => instead_of_fault(name),
+            _ if problem.key == format!("{key}.{kind}.shape") => instead_of_shape(&keys["shape"]),
+            ProblemKind::UnknownKey(name) if problem.key == format!("{key}.{kind}.{name}") => {
+                instead_of_key(name, keys)
+            }
+            _ => None,
+        };
+        problem.message.extend(hint.map(|hint| format!("; {hint}")));
+    }
+
+    // Triggers are checked only in a fault that can be read, which would take the user another attempt.
+    let lacks_key = problems.iter().any(|problem| matches!(problem.kind, ProblemKind::MissingKey(_)));
+    if lacks_key && ["at", "every", "when", "whenever"].iter().all(|trigger| keys.get(trigger).is_none()) {
+        problems.push(Problem::at(format!("{key}.{kind}"), Fault::NO_TRIGGER));
+    }
+}
+
+fn instead_of_fault(name: &str) -> Option<String> {
+    let name = name.replace('_', "-");
+    let hint = match name.as_str() {
+        "restart" | "recover" | "heal" | "resume" => "a fault ends by itself after the time in its key `for`",
+        "join" | "leave" | "add-node" | "remove-node" => {
+            r#"members change through `config`, or through clients: "workload": { "script": ["2s c1 n1 leave n3"] }"#
+        }
+        "loss" | "drop" | "delay" | "latency" | "packet-loss" | "message-loss" => {
+            r#"links change with { "degrade": { "at": "1s", "network": { "loss": 0.2 } } }"#
+        }
+        "isolate" => r#"it is a shape: { "partition": { "at": "1s", "shape": { "isolate": "n1" } } }"#,
+        _ if plans().iter().any(|plan| plan.name == name) => {
+            return Some(format!(r#"`{name}` is a plan: write "plan": "{name}" instead"#));
+        }
+        _ => return None,
+    };
+    Some(hint.to_owned())
+}
+
+fn instead_of_shape(shape: &Value) -> Option<String> {
+    let is_target = read::<Shape>(shape).is_err() && read::<Target>(shape).is_ok();
+    is_target.then(|| format!(r#"write {{ "isolate": {shape} }}, or {{ "groups": [["n1"], ["others"]] }}"#))
+}
+
+fn instead_of_key(name: &str, keys: &Value) -> Option<String> {
+    let value = &keys[name];
+    match name {
+        "target" | "node" | "nodes"
+            if keys.get("shape").is_none() && (name == "target" || keys.get("target").is_none()) =>
+        {
+            Some(format!(r#"a fault of links has a shape, such as "shape": {{ "isolate": {value} }}"#))
+        }
+        "loss" | "latency" | "duplication" => Some(format!(r#"`degrade` has "network": {{ "{name}": {value} }}"#)),
+        _ => None,
+    }
+}

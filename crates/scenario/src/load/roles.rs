@@ -1,0 +1,77 @@
+//! Replaces the zones and roles in faults by their nodes.
+//!
+//! Zones are in the file. Roles depend on the protocol, so a fault with one is an error until the protocol is known.
+
+use super::read;
+use super::short_forms::{SHAPES, items};
+use serde_json::{Value, json};
+use splitbrain_core::node::{NodeId, NodeRole};
+use splitbrain_core::spec::names::meant;
+use splitbrain_engine::faults::declared::Party;
+
+/// Replaces all known names. Returns the other ones that are no targets.
+pub(super) fn resolve(scenario: &mut Value, roles: &[NodeRole]) -> Vec<String> {
+    let mut names = Names { known: [&zones(scenario), roles].concat(), unknown: Vec::new() };
+    let faults = items(scenario.get_mut("faults")).filter_map(Value::as_object_mut);
+    for fault in faults.flat_map(|kinds| kinds.values_mut()) {
+        fault.get_mut("target").into_iter().for_each(|target| names.replace(target));
+        fault.get_mut("shape").into_iter().for_each(|shape| names.replace_in_shape(shape));
+    }
+    names.unknown
+}
+
+fn zones(scenario: &Value) -> Vec<NodeRole> {
+    let zones = scenario["network"]["zones"].as_object().into_iter().flatten();
+    zones.filter_map(|(name, members)| Some(NodeRole::of(name, read::<Vec<NodeId>>(members).ok()?))).collect()
+}
+
+struct Names {
+    known: Vec<NodeRole>,
+    unknown: Vec<String>,
+}
+
+impl Names {
+    fn replace_in_shape(&mut self, shape: &mut Value) {
+        let [groups, links, around_target @ ..] = SHAPES;
+        for group in items(shape.get_mut(groups)) {
+            if group.as_str().is_some_and(|name| read::<Party>(&json!(name)).is_err() || name == "others") {
+                *group = json!([group.take()]);
+            }
+            self.replace(group);
+        }
+
+        let routes = items(shape.get_mut(links)).filter_map(Value::as_object_mut);
+        routes.flat_map(|route| route.values_mut()).for_each(|end| self.replace(end));
+
+        for key in around_target {
+            shape.get_mut(key).into_iter().for_each(|target| self.replace(target));
+        }
+    }
+
+    /// Replaces a name, or each name in a list.
+    fn replace(&mut self, written: &mut Value) {
+        *written = match written.take() {
+            Value::Array(names) => names.into_iter().flat_map(|name| self.meaning(name)).collect(),
+            name => match <[Value; 1]>::try_from(self.meaning(name)) {
+                Ok([only]) => only,
+                Err(several) => Value::Array(several),
+            },
+        };
+    }
+
+    fn meaning(&mut self, written: Value) -> Vec<Value> {
+        // A zone called `leader` must not change what older files mean.
+        let Some(name) = written.as_str().filter(|_| read::<Party>(&written).is_err()) else { return vec![written] };
+
+        let names: Vec<&str> = self.known.iter().map(|role| role.name.as_str()).collect();
+        let meant = meant(name, &names).or_else(|| meant(&name.replace(['_', ' '], "-"), &names));
+        match self.known.iter().find(|role| Some(role.name.as_str()) == meant).map(|role| &role.nodes) {
+            Some(Some(nodes)) => nodes.iter().map(|node| json!(node)).collect(),
+            Some(None) => vec![json!("leader")],
+            None => {
+                self.unknown.push(name.to_owned());
+                vec![written]
+            }
+        }
+    }
+}

@@ -1,0 +1,119 @@
+//! Rewrites the forms that users write from memory, if they have only one meaning. Anything else stays for its error.
+
+use super::read;
+use serde_json::{Map, Value, json};
+use splitbrain_core::node::{Nanos, Span};
+use splitbrain_core::spec::names::meant;
+use splitbrain_engine::faults::declared::Fault;
+
+type Object = Map<String, Value>;
+
+/// Other names of the keys of a fault.
+const FAULT_KEYS: [(&str, &str); 6] = [
+    ("duration", "for"),
+    ("restart_after", "for"),
+    ("heal_after", "for"),
+    ("start", "at"),
+    ("time", "at"),
+    ("probability", "chance"),
+];
+/// The shapes that have a value, and can therefore stand directly in a fault.
+pub(super) const SHAPES: [&str; 5] = ["groups", "links", "isolate", "one-way-in", "one-way-out"];
+
+pub(super) fn expand(scenario: &mut Value) {
+    let Some(keys) = scenario.as_object_mut() else { return };
+    for other in ["description", "name"] {
+        rename(keys, other, "about");
+    }
+    move_into(keys, "duration", "run");
+    if keys.get("clients").is_some_and(Value::is_number) {
+        move_into(keys, "clients", "workload");
+    }
+
+    if let Some(Value::Object(run)) = keys.get_mut("run") {
+        rename(run, "duration", "for");
+    }
+    if let Some(network) = keys.get_mut("network") {
+        expand_links(network);
+        items(network.get_mut("overrides")).filter_map(|links| links.get_mut("network")).for_each(expand_links);
+    }
+    items(keys.get_mut("faults")).for_each(expand_fault);
+}
+
+pub(super) fn items(list: Option<&mut Value>) -> impl Iterator<Item = &mut Value> {
+    list.and_then(Value::as_array_mut).into_iter().flatten()
+}
+
+/// Renames a key, unless that would replace another value.
+fn rename(keys: &mut Object, other: &str, usual: &str) {
+    if !keys.contains_key(usual)
+        && let Some(value) = keys.remove(other)
+    {
+        keys.insert(usual.to_owned(), value);
+    }
+}
+
+/// Moves a key into a section, under the same condition.
+fn move_into(keys: &mut Object, key: &str, section: &str) {
+    let has_room = keys.get(section).is_none_or(|section| section.is_object() && section.get(key).is_none());
+    if has_room && let Some(value) = keys.remove(key) {
+        keys.entry(section).or_insert(json!({}))[key] = value;
+    }
+}
+
+/// A latency without a distribution is constant, or uniform between its ends.
+fn expand_links(network: &mut Value) {
+    let Some(latency) = network.get_mut("latency") else { return };
+    let has_only_ends = latency.as_object().is_some_and(|keys| keys.len() == 2);
+    let written = if has_only_ends { json!([latency["min"], latency["max"]]) } else { latency.clone() };
+    match read::<Span>(&written) {
+        Ok(span) if span.min == span.max => *latency = json!({ "constant": span.min }),
+        Ok(span) => *latency = json!({ "uniform": span }),
+        Err(_) => {}
+    }
+}
+
+fn expand_fault(fault: &mut Value) {
+    let Some(outer) = fault.as_object_mut() else { return };
+    if let Some(tag) = ["type", "kind"].into_iter().find(|tag| outer.get(*tag).is_some_and(Value::is_string))
+        && let Some(Value::String(kind)) = outer.remove(tag)
+    {
+        *outer = Map::from_iter([(kind, Value::Object(std::mem::take(outer)))]);
+    }
+
+    for (kind, keys) in outer {
+        let known = Fault::KINDS.iter().find(|(name, ..)| meant(kind, &[name]).is_some());
+        let (Some((.., own_keys)), Value::Object(keys)) = (known, keys) else { continue };
+
+        FAULT_KEYS.iter().for_each(|(other, usual)| rename(keys, other, usual));
+        expand_until(keys);
+        if own_keys.contains(&"target") {
+            ["node", "nodes", "targets"].iter().for_each(|other| rename(keys, other, "target"));
+        }
+        if own_keys.contains(&"shape") {
+            expand_shape(keys);
+        }
+        keys.get_mut("network").into_iter().for_each(expand_links);
+    }
+}
+
+fn expand_until(keys: &mut Object) {
+    let time = |key| read::<Nanos>(keys.get(key)?).ok();
+    let Some((at, until)) = time("at").zip(time("until")) else { return };
+    // For a repeated fault, it could also be the end of the repetitions.
+    if at < until && !keys.contains_key("for") && !keys.contains_key("every") {
+        keys.remove("until");
+        keys.insert("for".to_owned(), json!(until - at));
+    }
+}
+
+fn expand_shape(keys: &mut Object) {
+    if let Some(shape) = SHAPES.into_iter().find(|shape| keys.contains_key(*shape) && !keys.contains_key("shape")) {
+        move_into(keys, shape, "shape");
+    }
+    if let Some(shape) = keys.get_mut("shape")
+        && shape.as_array().is_some_and(|groups| groups.iter().all(Value::is_array))
+    {
+        *shape = json!({ "groups": shape.take() });
+    }
+}
