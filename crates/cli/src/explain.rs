@@ -4,44 +4,46 @@ use crate::advice::advice;
 use crate::args::ExplainArgs;
 use crate::article::Article;
 use crate::catalog::Catalog;
+use crate::described;
 use crate::glossary::{TERMS, Term};
+use crate::keys::{self, Keys, plain};
 use crate::output::{Failure, print, print_json};
-use crate::{described, keys};
 use splitbrain_core::spec::escape::joined;
 use splitbrain_core::spec::family::Invariant;
 use splitbrain_core::spec::names::nearest;
-use splitbrain_engine::faults::declared::{Fault, Shape, Target};
+use splitbrain_engine::faults::declared::{Shape, Target};
 use splitbrain_engine::observe::checks::GENERIC;
 use splitbrain_engine::observe::liveness::LIVENESS;
 use splitbrain_experiment as experiment;
-use splitbrain_registry::{Entry, scenario_schema};
+use splitbrain_registry::{Entry, named, scenario_schema};
 use splitbrain_report::run::program;
 use splitbrain_scenario::plans;
 use std::collections::BTreeSet;
 use std::path::Path;
 
-/// Returns a name in the form in which names are compared: `PreVote`, `pre_vote` and `pre-vote` differ only in this.
-fn plain(name: &str) -> String {
-    name.to_lowercase().replace(['_', ' '], "-")
-}
-
 pub(crate) fn run(catalog: &Catalog, args: &ExplainArgs) -> Result<u8, Failure> {
-    let articles = all(catalog.entries);
-    let exact = articles.iter().filter(|article| article.name == args.name);
-    let mut found: Vec<&Article> = exact.collect();
-    if found.is_empty() {
-        // A key can also be named with its whole path.
-        let path = format!(": `{}`", args.name);
-        let is_it = |article: &&Article| plain(&article.name) == plain(&args.name) || article.what.ends_with(&path);
-        found.extend(articles.iter().filter(is_it));
+    let (schema, files) = (experiment::schema(scenario_schema(catalog.entries)), keys::built_in(catalog));
+    let keys = Keys::of(&schema, &files);
+    let mut articles = all(catalog.entries);
+    articles.extend(keys::metrics_and_laws(&schema));
+
+    let mut found: Vec<&Article> = articles.iter().filter(|article| article.name == args.name).collect();
+    // A fact such as `Elected` is not the key with the same letters.
+    let is_fact = !found.is_empty() && args.name.contains(char::is_uppercase);
+    let of_keys = if is_fact { Vec::new() } else { keys.articles(&args.name) };
+    if found.is_empty() && of_keys.is_empty() {
+        let name = named(catalog.entries, &args.name).map_or(&*args.name, |entry| entry.name);
+        found.extend(articles.iter().filter(|article| plain(&article.name) == plain(name)));
     }
+    found.extend(&of_keys);
+
     if found.is_empty() {
         let path = Path::new(&args.name);
         if let Some(file) = catalog.file(path).filter(|file| file.extension() == Some("json".as_ref())) {
             return show(&[&described::article(catalog, &file)?], args.json);
         }
 
-        let names: Vec<&str> = articles.iter().map(|article| article.name.as_str()).collect();
+        let names: Vec<&str> = articles.iter().map(|article| article.name.as_str()).chain(keys.names()).collect();
         let hint = match nearest(&args.name, &names) {
             _ if args.name.contains('/') => advice(catalog, path),
             Some(near) => format!("; did you mean `{near}`?"),
@@ -91,7 +93,6 @@ fn all(entries: &[Entry]) -> Vec<Article> {
     articles.extend(GENERIC.iter().chain(LIVENESS).map(|invariant| check(invariant, "every family")));
     articles.extend(faults());
     articles.extend(exit_codes());
-    articles.extend(keys::articles(&experiment::schema(scenario_schema(entries))));
     articles.extend(TERMS.iter().flat_map(general));
     articles
 }
@@ -151,14 +152,7 @@ fn faults() -> Vec<Article> {
         what: what.to_owned(),
         lines: vec![about.trim().to_owned()],
     };
-    let mut articles: Vec<Article> = Fault::KINDS
-        .iter()
-        .map(|(word, about, keys)| Article {
-            name: (*word).to_owned(),
-            what: "a fault".to_owned(),
-            lines: vec![about.trim().to_owned(), format!("keys: {}", keys.join(", "))],
-        })
-        .collect();
+    let mut articles = Vec::new();
     articles.extend(Target::words().map(|(word, about)| article(word, "a target of faults on nodes", about)));
     articles.extend(Shape::words().iter().map(|(word, about)| article(word, "a shape of faults on links", about)));
     articles.extend(plans().iter().map(|plan| Article {
@@ -175,6 +169,12 @@ fn exit_codes() -> impl Iterator<Item = Article> {
         ("0", "pass", "the run ended as the scenario expects"),
         ("1", "violated", "a check failed, or an expectation was not met"),
         ("2", "bad", "the command or the scenario has an error, so nothing ran"),
+        (
+            "2",
+            "unplayable",
+            "a line of a schedule is impossible, usually because the protocol or its settings have changed; \
+             `run --lenient` skips such lines",
+        ),
         (
             "3",
             "stalled",

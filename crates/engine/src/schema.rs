@@ -13,7 +13,7 @@ use std::borrow::Cow;
 
 schemas! {
     Length, "Length", {
-        "description": "How long: a length of time, an interval, or `forever`.",
+        "description": "A length of time such as `2s`, an interval, or `forever`.",
         "anyOf": [
             { "type": "string", "pattern": format!("^({}|{})$", duration_pattern(), any_case("forever")) },
             { "type": "array", "minItems": 2, "maxItems": 2,

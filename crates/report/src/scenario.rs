@@ -24,7 +24,9 @@ fn section(value: &Value) -> String {
     }
 }
 
-fn inline(value: &Value) -> String {
+/// Formats a value on one line.
+#[doc(hidden)]
+pub fn inline(value: &Value) -> String {
     match value {
         Value::Object(keys) if !keys.is_empty() => {
             let parts = keys.iter().map(|(key, value)| format!("{}: {}", Value::from(key.as_str()), inline(value)));

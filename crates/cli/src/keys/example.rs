@@ -1,0 +1,72 @@
+//! Finds an example for the value of a key.
+
+use super::forms;
+use serde_json::{Value, json};
+use splitbrain_report::scenario::inline;
+
+/// Returns a short value from the built-in files, or else the default, or else any value that the schema allows.
+pub(super) fn of(schema: &Value, written: &[&Value], definitions: &Value) -> String {
+    let mut texts: Vec<String> =
+        written.iter().filter(|value| says_something(value)).map(|value| inline(value)).collect();
+    texts.sort_by_key(String::len);
+    // The very shortest is often a special case, such as `0s`.
+    let typical = texts.get(texts.len() / 4).filter(|text| text.len() <= LENGTH_MAX).or(texts.first());
+    typical.cloned().unwrap_or_else(|| inline(&made_up(schema, definitions)))
+}
+
+const LENGTH_MAX: usize = 100;
+
+fn says_something(value: &Value) -> bool {
+    ![Value::Null, json!([]), json!({}), json!("")].contains(value)
+}
+
+fn made_up(schema: &Value, definitions: &Value) -> Value {
+    if says_something(&schema["default"]) {
+        return schema["default"].clone();
+    }
+
+    let Some(form) = forms(schema, definitions).first().copied() else { return Value::Null };
+    if let Some(value) = form.get("const").or(form["enum"].get(0)) {
+        return value.clone();
+    }
+
+    match form["type"].as_str().or(form["type"][0].as_str()) {
+        Some("object") => made_up_object(form, definitions),
+        Some("array") => {
+            vec![made_up(&form["items"], definitions); form["minItems"].as_u64().unwrap_or(1) as usize].into()
+        }
+        Some("boolean") => json!(true),
+        Some("integer") => json!(2),
+        Some("number") => json!(0.5),
+        _ => json!(text_for(schema, definitions)),
+    }
+}
+
+fn made_up_object(form: &Value, definitions: &Value) -> Value {
+    let Some(keys) = form["properties"].as_object() else {
+        return json!({ "n1": made_up(&form["additionalProperties"], definitions) });
+    };
+    let is_shown = |name: &String| match form["required"].as_array() {
+        Some(required) => required.contains(&json!(name)),
+        None => keys.keys().next() == Some(name),
+    };
+    keys.iter()
+        .filter(|(name, _)| is_shown(name))
+        .map(|(name, key)| (name.clone(), made_up(key, definitions)))
+        .collect()
+}
+
+/// Returns the text that the description of a type or a key quotes.
+fn text_for<'v>(schema: &'v Value, definitions: &'v Value) -> &'v str {
+    let reference = schema["$ref"].as_str().or(schema["anyOf"][0]["$ref"].as_str());
+    let definition = reference.and_then(|reference| definitions.get(reference.rsplit('/').next()?));
+    let descriptions = definition.into_iter().chain([schema]).filter_map(|one| one["description"].as_str());
+    descriptions.filter_map(quoted_example).next().unwrap_or("text")
+}
+
+/// Returns the first value after `: ` or `such as`. Of a list, this is its first item.
+fn quoted_example(description: &str) -> Option<&str> {
+    let (_, rest) = description.split_once(": `").or_else(|| description.split_once("such as `"))?;
+    let quoted = rest.split('`').next()?;
+    Some(quoted.split('"').nth(1).unwrap_or(quoted))
+}
