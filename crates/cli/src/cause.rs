@@ -3,7 +3,7 @@
 use crate::args::CauseArgs;
 use crate::catalog::Catalog;
 use crate::doing::doing;
-use crate::open::{Opened, failing_seed, load, no_seed_for_a_schedule, open};
+use crate::open::{Opened, check_schedule, failing_seed, load, no_seed_for_a_schedule, open};
 use crate::output::{Failure, print, print_json};
 use crate::progress::Progress;
 use crate::signals::{EXIT_CODE, listen};
@@ -14,17 +14,18 @@ use splitbrain_core::spec::escape::joined;
 use splitbrain_engine::observe::trace::Recording;
 use splitbrain_engine::run::interrupt;
 use splitbrain_report::run::command;
-use splitbrain_report::{cause as text, trace};
-use splitbrain_scenario::ScenarioFile;
+use splitbrain_report::why::{BUDGET, Explanation};
+use splitbrain_report::{cause as text, shrunk, trace};
+use splitbrain_scenario::{Scenario, ScenarioFile};
 use splitbrain_search::cause::{Branching, branch};
-use splitbrain_search::shrink::first_failure;
+use splitbrain_search::shrink::{Reason, first_failure};
 
 pub(crate) fn run(catalog: &Catalog, args: &CauseArgs, quiet: bool) -> Result<u8, Failure> {
     let opened = open(catalog, &args.run.scenario)?;
     no_seed_for_a_schedule(&opened.scenario, args.run.seed.is_some())?;
+    check_schedule(&opened)?;
     if opened.scenario.file.schedule.is_some() {
-        let why = "is a schedule, which leaves nothing to chance: `trace --why` explains it";
-        return Err(Failure::Bad(format!("{} {why}", opened.scenario.origin)));
+        return of_schedule(&opened, args.json);
     }
     let pool = workers(args.jobs)?;
     let listening = listen();
@@ -66,18 +67,57 @@ pub(crate) fn run(catalog: &Catalog, args: &CauseArgs, quiet: bool) -> Result<u8
         return print_json(&report).map(|()| code);
     }
 
-    let verdict = if failure.reason.is_stall() { check.clone() } else { format!("violated {check}") };
-    let mut lines = vec![
-        format!("{}: {}", scenario.id, scenario.file.about),
-        String::new(),
-        format!("verdict    {verdict}: {}", failure.evidence),
-        format!("futures    {} after each step, with the same planned faults", args.futures),
-        String::new(),
-    ];
+    let mut lines = heading(&scenario, &failure.reason, &failure.evidence);
+    lines.extend([format!("futures    {} after each step, with the same planned faults", args.futures), String::new()]);
     lines.extend(text::table(&branchings, args.futures));
     lines.extend([String::new(), conclusion]);
     lines.extend(rises.into_iter().map(|line| format!("  {line}")));
     print(&joined(lines)).map(|()| code)
+}
+
+/// A schedule has only one future. Its cause is the steps without which the failure disappears.
+fn of_schedule(Opened { scenario, ready, .. }: &Opened, as_json: bool) -> Result<u8, Failure> {
+    let _listening = listen();
+    let finished = ready.run(0, true);
+    let nothing =
+        || Failure::Bad(format!("{}: the schedule does not fail, so there is no cause to find", scenario.origin));
+    let (reason, evidence) = Reason::of(&finished.summary, &scenario.file.expect).ok_or_else(nothing)?;
+    let explanation =
+        Explanation::of(&**ready, (0, &finished), BUDGET, interrupt::flag(), &mut |_| {}).ok_or_else(nothing)?;
+    let steps = explanation.lines(finished.recording.as_ref().expect("the run was recorded"));
+
+    let conclusion = "a schedule leaves nothing to chance; these steps lead to its failure";
+    let code = if interrupt::is_set() { EXIT_CODE } else { 0 };
+    if as_json {
+        let steps = steps.iter().filter(|line| trace::begins_step(&line.what));
+        let steps: Value =
+            steps.map(|line| json!({ "step": line.step, "time_ns": line.time.0, "failing": 1 })).collect();
+        let report = json!({
+            "scenario": scenario.id,
+            "seed": 0,
+            "check": reason.check,
+            "evidence": evidence,
+            "futures": 1,
+            "steps": steps,
+            "conclusion": conclusion,
+            "interrupted": interrupt::is_set(),
+        });
+        return print_json(&report).map(|()| code);
+    }
+
+    let mut lines = heading(scenario, &reason, &evidence);
+    lines.push(format!("cause      {conclusion}"));
+    lines.extend(shrunk::story_of(&steps, scenario.file.nodes));
+    print(&joined(lines)).map(|()| code)
+}
+
+fn heading(scenario: &Scenario, reason: &Reason, evidence: &str) -> Vec<String> {
+    let verdict = if reason.is_stall() { reason.check.clone() } else { format!("violated {}", reason.check) };
+    vec![
+        format!("{}: {}", scenario.id, scenario.file.about),
+        String::new(),
+        format!("verdict    {verdict}: {evidence}"),
+    ]
 }
 
 /// Returns the number and the time of each step before `end` after which a future can differ.

@@ -8,8 +8,8 @@ use crate::doing::take_command;
 use crate::output::{Failure, output_failed, print_bytes, print_data, print_error, say};
 use crate::write::{NewFile, write_files};
 use crate::{
-    bugs, cause, check, explain, explore, hunt, lint, list, maelstrom, man, merge, new, replay, run, shrink, signals,
-    sweep, trace, validate, view,
+    bugs, cause, check, explain, explore, hunt, lint, list, maelstrom, man, merge, new, provenance, replay, run,
+    shrink, signals, sweep, trace, validate, view,
 };
 #[cfg(feature = "charts")]
 use crate::{chart, claims, profile};
@@ -60,6 +60,8 @@ pub fn main_with_bundle(entries: &[Entry], bundle: &Bundle, args: Vec<OsString>)
         );
     }
     signals::install();
+    bundle.version.into_iter().for_each(provenance::set_version);
+    provenance::set_command(&args.iter().skip(1).map(|word| word.to_string_lossy().into_owned()).collect::<Vec<_>>());
     let catalog = Catalog { entries, built_in: bundle.files, stored: &[] };
     match catch_unwind(AssertUnwindSafe(|| dispatch(&catalog, bundle, &cli, &args))) {
         Ok(Ok(code)) => ExitCode::from(code),
@@ -127,7 +129,7 @@ fn dispatch(catalog: &Catalog, bundle: &Bundle, cli: &Cli, words: &[OsString]) -
         Command::Run(args) => run::run(catalog, args, cli.quiet),
         Command::Sweep(args) => sweep::run(catalog, args, typed, cli.quiet),
         Command::Cause(args) => cause::run(catalog, args, cli.quiet),
-        Command::Replay(args) => replay::run(catalog.entries, args),
+        Command::Replay(args) => replay::run(catalog, args),
         Command::Hunt(args) => hunt::run(catalog, args, typed, cli.quiet),
         Command::Merge(args) => merge::run(catalog, args, cli.quiet),
         Command::Bugs(args) => bugs::run(catalog, args, cli.quiet),

@@ -4,6 +4,7 @@ use crate::args::ExploreArgs;
 use crate::catalog::Catalog;
 use crate::output::{Failure, print, print_json, say};
 use crate::progress::Progress;
+use crate::provenance::stamped;
 use crate::read;
 use crate::signals::{EXIT_CODE, listen};
 use crate::workers::threads;
@@ -46,7 +47,7 @@ pub(crate) fn run(catalog: &Catalog, args: &ExploreArgs, quiet: bool) -> Result<
     }
     if let Some(path) = &args.out {
         match counterexample(&scenario, &explored.exploration) {
-            Some(found) => write_files(&[NewFile::data(path.clone(), &scenario::text(&found))])?,
+            Some(found) => write_files(&[NewFile::data(path.clone(), &scenario::text(&stamped(found)))])?,
             None => say(&format!("{} was not written, because there is no violation to replay", path.display())),
         }
     }

@@ -1,5 +1,6 @@
 //! Creates scenario files that repeat a run with the same digest.
 
+use crate::provenance::stamped;
 use serde_json::json;
 use splitbrain_engine::run::schedule;
 use splitbrain_report::scenario;
@@ -21,7 +22,7 @@ pub(crate) fn as_schedule(scenario: &Scenario, seed: u64, finished: &Finished) -
     if !file.node_config.is_empty() {
         played["node_config"] = json!(file.node_config);
     }
-    scenario::text(&played)
+    scenario::text(&stamped(played))
 }
 
 /// Returns the scenario with every default filled in, including the configuration of the protocol, and with the faults

@@ -3,16 +3,18 @@
 use crate::executables;
 use crate::export::resolved;
 use crate::files::in_folder;
-use crate::open::Opened;
-use crate::output::{Failure, print, say};
+use crate::open::{Opened, failing_seed, playable};
+use crate::output::{Failure, print, say, warn_once};
+use crate::provenance::stamped;
 use crate::read;
 use crate::write::{NewFile, write_files};
+use serde_json::Value;
 use splitbrain_core::spec::escape::joined;
 use splitbrain_registry::{Entry, find};
 use splitbrain_report::failure::FailureFile;
 use splitbrain_report::json::ENGINE;
 use splitbrain_report::table::number;
-use splitbrain_scenario::{Runnable, Scenario, json_of};
+use splitbrain_scenario::{Runnable, Scenario, VerdictKind, json_of};
 use splitbrain_search::shrink::Reason;
 use std::path::{Path, PathBuf};
 
@@ -20,7 +22,7 @@ use std::path::{Path, PathBuf};
 pub(crate) fn replay_all(entries: &[Entry], folder: &Path, is_data: bool) -> Result<(), Failure> {
     let mut lines = Vec::new();
     for path in in_folder(folder).unwrap_or_default() {
-        lines.push(replay(entries, &path, false)?.line);
+        lines.push(replay(entries, &path, &text_of(&path)?, false)?.line);
     }
     match is_data {
         true => lines.iter().for_each(|line| say(line)),
@@ -38,11 +40,13 @@ pub(crate) struct Replayed {
 }
 
 /// Repeats one failure.
-pub(crate) fn replay(entries: &[Entry], path: &Path, update: bool) -> Result<Replayed, Failure> {
+pub(crate) fn replay(entries: &[Entry], path: &Path, text: &str, update: bool) -> Result<Replayed, Failure> {
     let name = path.display();
-    let text = read::text(path).map_err(|why| Failure::Bad(format!("{name}: {why}")))?;
-    let mut file: FailureFile =
-        json_of(&text).map_err(|error| Failure::Bad(format!("{name}: this is not a failure file: {error}")))?;
+    if json_of::<Value>(text).is_ok_and(|file| file.get("protocol").is_some()) {
+        return replay_scenario(entries, path, text, update);
+    }
+    let mut file: FailureFile = json_of(text)
+        .map_err(|error| Failure::Bad(format!("{name}: this is not a failure file or a scenario: {error}")))?;
     let scenario = Scenario::parse(&file.scenario.to_string(), &name.to_string(), &[]).map_err(Failure::Scenario)?;
     let entry = find(entries, &scenario).map_err(Failure::Scenario)?;
     let ready = entry.load(scenario).map_err(Failure::Scenario)?;
@@ -82,6 +86,52 @@ pub(crate) fn replay(entries: &[Entry], path: &Path, update: bool) -> Result<Rep
     Ok(Replayed { fails: reason.is_some(), line, json })
 }
 
+pub(crate) fn text_of(path: &Path) -> Result<String, Failure> {
+    read::text(path).map_err(|why| Failure::Bad(format!("{}: {why}", path.display())))
+}
+
+/// Repeats a scenario or a schedule. The failure that it records is the one that it expects.
+fn replay_scenario(entries: &[Entry], path: &Path, text: &str, update: bool) -> Result<Replayed, Failure> {
+    let name = path.display().to_string();
+    let scenario = Scenario::parse_so_far(text, &name, &[])?;
+    let entry = find(entries, &scenario)?;
+    let ready = entry.load(scenario)?;
+    ready.try_start()?;
+    ready.warnings().into_iter().for_each(warn_once);
+    if update {
+        warn_once(format!("{name} is not a failure file, so --update leaves it as it is"));
+    }
+
+    let opened = Opened { entry, scenario: ready.scenario().clone(), ready, swarm: None };
+    let finished = opened.ready.run(failing_seed(&opened, None).unwrap_or_default(), false);
+    playable(&opened.scenario, &finished)?;
+
+    let expect = &opened.scenario.file.expect;
+    let expected = expect.violates.as_deref().or(expect.stalls.as_ref().map(|_| "stalled"));
+    let (check, details) = match Reason::of(&finished.summary, expect) {
+        Some((reason, evidence)) => (Some(reason.check), evidence),
+        // An undecided run and an unmet limit are no pass.
+        None if finished.verdict.kind != VerdictKind::Pass
+            && !matches!(finished.verdict.unmet, Some("violates" | "stalls")) =>
+        {
+            (Some(finished.verdict.kind.to_string()), finished.verdict.reasons.join("; "))
+        }
+        None => (None, "all checks hold".to_owned()),
+    };
+    let state = match (check.as_deref(), expected) {
+        (Some(found), Some(expected)) if found == expected => "still fails",
+        (Some(_), Some(_)) => "fails differently",
+        (Some(_), None) => "fails",
+        (None, Some(_)) => "no longer fails",
+        (None, None) => "does not fail",
+    };
+
+    let (fails, check) = (check.is_some(), check.as_deref().or(expected));
+    let line = format!("{name}: {state}{} ({details})", check.map_or(String::new(), |check| format!(": {check}")));
+    let json = serde_json::json!({ "file": name, "check": check, "fails": fails, "state": state, "details": details });
+    Ok(Replayed { fails, line, json })
+}
+
 fn write(path: PathBuf, file: &FailureFile) -> Result<(), Failure> {
     let text = serde_json::to_string_pretty(file).map_err(|error| Failure::Internal(error.to_string()))?;
     write_files(&[NewFile::data(path, &format!("{text}\n"))])
@@ -114,7 +164,7 @@ pub(crate) fn record_run(folder: &Path, ready: &dyn Runnable, seed: u64) -> Resu
     let recording = finished.recording.unwrap_or_default();
     let whole = serde_json::from_str(&resolved(ready)).map_err(|error| Failure::Internal(error.to_string()))?;
     let run = (scenario.id.as_str(), seed, finished.summary.digest.as_str());
-    let mut file = FailureFile::new(whole, run, (&reason, &evidence), &recording);
+    let mut file = FailureFile::new(stamped(whole), run, (&reason, &evidence), &recording);
     file.executables = executables::hashes(ready);
     let path = folder.join(file.name());
     write(path.clone(), &file)?;

@@ -49,6 +49,7 @@ mod output;
 #[cfg(feature = "charts")]
 mod profile;
 mod progress;
+mod provenance;
 mod read;
 mod replay;
 mod run;

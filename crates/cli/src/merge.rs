@@ -24,6 +24,7 @@ pub(crate) fn run(catalog: &Catalog, args: &MergeArgs, quiet: bool) -> Result<u8
     }
 
     note_differences(&folder);
+    crate::provenance::set_command(&campaign.command);
 
     let catalog = Catalog { stored: &campaign.inputs, ..*catalog };
     let merge = Invocation::Merge(&folder, &args.results);

@@ -4,9 +4,11 @@ use crate::args::{Changes, ScenarioArgs};
 use crate::catalog::Catalog;
 use crate::output::{Failure, instead, warn_once};
 use crate::read;
+use splitbrain_engine::observe::summary::Ending;
 use splitbrain_engine::run::interrupt;
 use splitbrain_registry::{Entry, find};
-use splitbrain_scenario::{Plan, Runnable, Scenario, ScenarioFile, Seed, Seeded, plans};
+use splitbrain_report::run::command;
+use splitbrain_scenario::{Finished, Plan, Problem, Runnable, Scenario, ScenarioFile, Seed, Seeded, plans};
 use splitbrain_search::first::first;
 use splitbrain_search::hunt::Candidate;
 use splitbrain_search::swarm::Swarm;
@@ -139,4 +141,20 @@ pub(crate) fn no_seed_for_a_schedule(scenario: &Scenario, given: bool) -> Result
         return Err(Failure::Bad(format!("{} is a schedule: it takes no seed", scenario.origin)));
     }
     Ok(())
+}
+
+/// Rejects the run of a schedule that has an impossible line, with advice.
+pub(crate) fn playable(scenario: &Scenario, finished: &Finished) -> Result<(), Failure> {
+    let Ending::Unplayable(line) = &finished.summary.ending else { return Ok(()) };
+    let advice = format!("`{}` says what to do", command("run", scenario, 0));
+    let problem = Problem::at(format!("schedule[{}]", line.place), format!("unplayable: {}; {advice}", line.why));
+    Err(Failure::Scenario(scenario.error(vec![problem])))
+}
+
+/// Does the same for a scenario that has not run yet.
+pub(crate) fn check_schedule(opened: &Opened) -> Result<(), Failure> {
+    if opened.scenario.file.schedule.is_none() || opened.ready.is_external() {
+        return Ok(());
+    }
+    playable(&opened.scenario, &opened.ready.run(0, false))
 }

@@ -3,7 +3,7 @@
 use crate::args::ShrinkArgs;
 use crate::catalog::Catalog;
 use crate::doing::doing;
-use crate::open::{Opened, failing_seed, no_seed_for_a_schedule, open};
+use crate::open::{Opened, check_schedule, failing_seed, no_seed_for_a_schedule, open};
 use crate::output::{Failure, print, print_json, print_report};
 use crate::signals::{EXIT_CODE, listen};
 use crate::smallest::{as_json, show, shrink_seed, write};
@@ -15,6 +15,7 @@ use splitbrain_report::run::command;
 pub(crate) fn run(catalog: &Catalog, args: &ShrinkArgs, quiet: bool) -> Result<u8, Failure> {
     let opened = open(catalog, &args.run.scenario)?;
     no_seed_for_a_schedule(&opened.scenario, args.run.seed.is_some())?;
+    check_schedule(&opened)?;
     let pool = workers(args.jobs)?;
     let listening = listen();
     let Some(seed) = failing_seed(&opened, args.run.seed) else { return Ok(EXIT_CODE) };

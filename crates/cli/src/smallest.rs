@@ -3,6 +3,7 @@
 use crate::open::load;
 use crate::output::{Failure, print, print_report};
 use crate::progress::Progress;
+use crate::provenance::stamped;
 use crate::write::{NewFile, write_files};
 use serde_json::{Map, Value, json};
 use splitbrain_core::spec::escape::joined;
@@ -264,7 +265,9 @@ fn concise(scenario: &Scenario, smallest: &Smallest) -> Value {
     file.about = format!("The smallest {what} found that {check}, shrunk from {}", scenario.id);
     let bare = ScenarioFile::from_json(&json!({ "about": "", "protocol": "", "nodes": 0 }));
     match (file.to_json(), bare.and_then(|bare| bare.to_json())) {
-        (Ok(Value::Object(file)), Ok(Value::Object(default))) => Value::Object(without_defaults(file, &default)),
+        (Ok(Value::Object(file)), Ok(Value::Object(default))) => {
+            stamped(Value::Object(without_defaults(file, &default)))
+        }
         (file, _) => file.unwrap_or_default(),
     }
 }

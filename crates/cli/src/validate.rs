@@ -4,7 +4,7 @@ use crate::args::{ScenarioArgs, ValidateArgs};
 use crate::catalog::Catalog;
 use crate::claim_file;
 use crate::export::resolved;
-use crate::open::{Opened, open_without_start};
+use crate::open::{Opened, check_schedule, open_without_start};
 use crate::output::{Failure, print, print_data, print_error, print_json};
 use crate::read::{self, Kind};
 use serde_json::{Value, json};
@@ -41,7 +41,9 @@ pub(crate) fn run(catalog: &Catalog, args: &ValidateArgs) -> Result<u8, Failure>
             open_without_start(catalog, &scenario)
                 .and_then(|opened| print_data(&resolved(opened.drawn(seed).ready.as_ref())))
         } else {
-            open_without_start(catalog, &scenario).and_then(|Opened { entry, scenario, .. }| {
+            open_without_start(catalog, &scenario).and_then(|opened| {
+                check_schedule(&opened)?;
+                let Opened { entry, scenario, .. } = opened;
                 valid(format!("{}, {} nodes", entry.name, scenario.file.nodes))
             })
         };

@@ -10,10 +10,12 @@ pub(crate) fn advice(scenario: &Scenario) -> Vec<String> {
             "a schedule fits only the code and the settings that it was written for, and this command changes some"
         }
     };
-    vec![
+    let mut lines = vec![
         cause.to_owned(),
         "correct or remove this line; or skip all that the current protocol cannot do, which may be most:".to_owned(),
         format!("  {}", command_on("run", scenario, " --lenient")),
         "to record it again, run the original scenario with `trace --format schedule`, `shrink` or `hunt`".to_owned(),
-    ]
+    ];
+    lines.extend(scenario.file.source.iter().map(|source| format!("its source: {source}")));
+    lines
 }

@@ -20,7 +20,7 @@ use place::{DuplicateKey, Tree};
 pub(crate) use reader::{ReadError, read};
 use serde_json::Value;
 pub use source::bytes_of;
-use source::{STDIN, text_of};
+use source::{STDIN, in_failure_file, text_of};
 use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::NodeRole;
 use splitbrain_core::spec::story::some_of;
@@ -96,7 +96,7 @@ impl Scenario {
 
     #[doc(hidden)]
     pub fn parse_so_far(text: &str, origin: &str, overrides: &[String]) -> Result<Self, ScenarioError> {
-        Self::parse_with_roles(text, origin, overrides, &[])
+        Self::parse_with_roles(in_failure_file(text).as_deref().unwrap_or(text), origin, overrides, &[])
     }
 
     fn parse_with_roles(

@@ -1,6 +1,7 @@
 //! Reads the text of a scenario or a similar file, from disk or from standard input.
 
 use crate::{Problem, ScenarioError};
+use serde_json::Value;
 use splitbrain_core::text::decode;
 use std::collections::BTreeMap;
 use std::fs::File;
@@ -60,4 +61,20 @@ pub fn bytes_of(path: &Path) -> Result<Vec<u8>, String> {
 fn plain(error: &std::io::Error) -> String {
     let text = error.to_string();
     text.split(" (os error").next().unwrap_or(&text).to_lowercase()
+}
+
+/// Returns the scenario in a failure file, with the seed of the failure. Returns `None` for any other text.
+pub(super) fn in_failure_file(text: &str) -> Option<String> {
+    // Hunts parse a scenario for each seed, and must not do so twice.
+    if !text.contains("\"milestones\"") {
+        return None;
+    }
+
+    let file: Value = super::json_of(text).ok()?;
+    let mut scenario = file.get("milestones").and(file.get("scenario"))?.as_object()?.clone();
+    if !scenario.contains_key("schedule") {
+        scenario.remove("seeds");
+        scenario.insert("seed".to_owned(), file.get("seed")?.clone());
+    }
+    Some(format!("{:#}\n", Value::Object(scenario)))
 }
