@@ -10,6 +10,7 @@ use serde_json::json;
 use splitbrain_core::node::{Nanos, Span};
 use splitbrain_scenario::{Runnable, Scenario, ScenarioError, Simulation};
 use std::any::{Any, type_name};
+use std::io::Write;
 use std::ops::Range;
 use std::sync::Arc;
 
@@ -285,7 +286,11 @@ impl<A: Actor> Cluster<A> {
 #[track_caller]
 fn passed(result: Result<Passed, Box<Failure>>) -> Passed {
     match result {
-        Ok(passed) => passed,
+        Ok(passed) => {
+            // The test harness captures `println!` and drops it for a test that passes.
+            _ = writeln!(std::io::stderr(), "{passed}");
+            passed
+        }
         Err(failure) => panic!("{failure}"),
     }
 }

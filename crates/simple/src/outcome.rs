@@ -19,6 +19,17 @@ pub struct Passed {
     pub states: u64,
 }
 
+impl fmt::Display for Passed {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let tried = if self.seeds > 0 { count(self.seeds, "seed") } else { count(self.states, "state") };
+        write!(f, "passed     {tried}, {}", count(self.steps, "step"))
+    }
+}
+
+fn count(number: u64, what: &str) -> String {
+    format!("{number} {what}{}", if number == 1 { "" } else { "s" })
+}
+
 /// The ways in which a test can fail.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
