@@ -12,7 +12,7 @@ use splitbrain_engine::observe::summary::Summary;
 use splitbrain_engine::observe::trace::Recording;
 use splitbrain_engine::run::{interrupt, schedule};
 use splitbrain_registry::Entry;
-use splitbrain_report::run::{program, quoted_path};
+use splitbrain_report::run::{program, quoted_path, required};
 use splitbrain_report::why::Explanation;
 use splitbrain_report::{scenario::text, shrunk, table::count, table::number};
 use splitbrain_scenario::{Expect, Scenario, ScenarioFile};
@@ -42,6 +42,8 @@ struct Smallest {
     condensed: Option<(Recording, Explanation)>,
     /// The other names of nodes.
     aliases: Option<String>,
+    /// What the violated check requires, and the settings that the failure needs.
+    notes: Vec<String>,
 }
 
 impl Smallest {
@@ -50,7 +52,17 @@ impl Smallest {
             file.expect.stalls = file.expect.stalls.or_else(|| phrase(&evidence));
         }
         let (parts, timeline) = Default::default();
-        Smallest { file, steps, evidence, schedule: None, parts, timeline, condensed: None, aliases: None }
+        Smallest {
+            file,
+            steps,
+            evidence,
+            schedule: None,
+            parts,
+            timeline,
+            condensed: None,
+            aliases: None,
+            notes: Vec::new(),
+        }
     }
 
     /// Returns the lengths of the prefix and of the cycle, if the run ends in one.
@@ -88,8 +100,31 @@ pub(crate) fn shrink_seed(
     let mut progress = Progress::new(quiet);
     let mut smallest = shrink(&load, start, by_steps, &mut progress);
     smallest.aliases = load(&smallest.file).and_then(|ready| shrunk::aliases(&ready.harness()));
+    smallest.notes.extend(required(entry, &failed.reason.check));
+    if !entry.is_external() {
+        drop_needless_settings(&load, &mut smallest.file);
+        let settings = shrunk::settings(&smallest.file);
+        smallest.notes.extend((!settings.is_empty()).then(|| format!("settings   {}", settings.join(", "))));
+    }
     progress.clear();
     Some(Shrunk { failed, smallest })
+}
+
+/// Removes the keys of `config` without which the run is exactly the same.
+fn drop_needless_settings(load: &Load, file: &mut ScenarioFile) {
+    let result = |file: &ScenarioFile| {
+        let summary = load(file)?.run(file.seeds_to_run().first, false).summary;
+        Some((summary.digest, summary.ending))
+    };
+    let Some(wanted) = result(file).filter(|_| !interrupt::is_set()) else { return };
+
+    for key in file.config.clone().keys() {
+        let mut fewer = file.clone();
+        fewer.config.remove(key);
+        if result(&fewer).as_ref() == Some(&wanted) {
+            *file = fewer;
+        }
+    }
 }
 
 /// Prints a shrunk run, and writes it to a file if the user wants that.
@@ -228,6 +263,7 @@ fn report(failed: &Found, smallest: &Smallest) -> String {
             count(prefix as u64, "step")
         ));
     }
+    lines.extend(smallest.notes.iter().cloned());
     lines.extend(smallest.aliases.iter().map(|aliases| format!("names      {aliases}")));
 
     let nodes = smallest.file.nodes;

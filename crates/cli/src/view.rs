@@ -13,10 +13,10 @@ use splitbrain_core::spec::escape::joined;
 use splitbrain_engine::observe::summary::Ending;
 use splitbrain_engine::observe::trace::TraceEvent;
 use splitbrain_engine::run::interrupt;
-use splitbrain_report::page;
 use splitbrain_report::run::{command, quoted_path};
 use splitbrain_report::table::number;
 use splitbrain_report::why::{BUDGET, Explanation};
+use splitbrain_report::{page, shrunk};
 use splitbrain_scenario::{Finished, Parting, Runnable};
 use std::path::{Path, PathBuf};
 
@@ -87,6 +87,9 @@ fn about(ready: &dyn Runnable, seed: u64, finished: &Finished) -> Value {
     let scenario = ready.scenario();
     let aliases: Map<String, Value> =
         ready.harness().aliases.iter().map(|(node, name)| (node.to_string(), json!(name))).collect();
+    // Nothing else on the page says why a shrunk run needs only two votes of five nodes, for example.
+    let shows_settings = scenario.file.schedule.is_some() && scenario.overrides.is_empty() && !ready.is_external();
+    let changes = if shows_settings { shrunk::settings(&scenario.file) } else { scenario.overrides.clone() };
     json!({
         "scenario": scenario.id,
         "about": scenario.file.about,
@@ -94,7 +97,7 @@ fn about(ready: &dyn Runnable, seed: u64, finished: &Finished) -> Value {
         // JavaScript would round a large number.
         "seed": scenario.file.schedule.is_none().then(|| seed.to_string()),
         "aliases": aliases,
-        "changes": scenario.overrides,
+        "changes": changes,
         "verdict": finished.verdict.kind.to_string(),
         "reasons": finished.verdict.reasons,
     })

@@ -8,6 +8,8 @@ use crate::twice;
 use splitbrain_core::node::{BugCount, Nanos};
 use splitbrain_core::spec::escape::joined;
 use splitbrain_core::spec::pattern::times;
+use splitbrain_engine::observe::checks::GENERIC;
+use splitbrain_engine::observe::liveness::LIVENESS;
 use splitbrain_engine::observe::summary::{Ending, FaultCount, Summary};
 use splitbrain_registry::Entry;
 use splitbrain_scenario::{Finished, Scenario, SeedRange, Twice, VerdictKind};
@@ -44,6 +46,9 @@ pub fn text_with(
     let summary = &finished.summary;
     let mut lines = vec![format!("{}: {}", scenario.id, scenario.file.about), String::new()];
     lines.extend(verdict(finished));
+    if let Ending::Violated(violation) = &summary.ending {
+        lines.extend(required(entry, violation.invariant));
+    }
     match &finished.twice {
         None | Some(Twice::Interrupted) => {}
         Some(Twice::Same) => lines.push("twice      the seed was run twice, and both runs are the same".to_owned()),
@@ -97,6 +102,13 @@ pub fn text_with(
     lines.push(format!("digest     {}", summary.digest));
     lines.push(format!("repeat     {}", repeat(scenario, seed, finished)));
     joined(lines)
+}
+
+/// Returns a line about what a check requires. Its evidence says what has happened instead.
+#[doc(hidden)]
+pub fn required(entry: &Entry, check: &str) -> Option<String> {
+    let invariant = entry.family.checks().chain(GENERIC).chain(LIVENESS).find(|invariant| invariant.name == check)?;
+    Some(format!("required   {}", invariant.meaning))
 }
 
 /// Describes the variant of a scenario that was drawn for a seed, if it was.

@@ -148,3 +148,14 @@ fn below(effects: &mut Vec<String>, indent: &str) -> Option<String> {
     effects.clear();
     line
 }
+
+/// Lists the settings of the protocol that a scenario makes, each as `key=value`.
+#[doc(hidden)]
+pub fn settings(file: &ScenarioFile) -> Vec<String> {
+    let common = file.config.iter().map(|(key, value)| format!("{key}={value}"));
+    let of_nodes = file
+        .node_config
+        .iter()
+        .flat_map(|(node, keys)| keys.iter().map(move |(key, value)| format!("{key}={value} at {node}")));
+    common.chain(of_nodes).collect()
+}

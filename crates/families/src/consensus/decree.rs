@@ -136,20 +136,18 @@ impl Progress {
         if shows(None) || for_value.map(|vote| vote.ballot).any(|c| shows(Some(c))) {
             return Ok(());
         }
-        let others: Vec<String> = self
-            .acceptors
-            .iter()
-            .zip(NodeId::all(self.acceptors.len() as u32))
-            .filter_map(|(acceptor, other)| Some((other, acceptor.last_vote_below(ballot)?)))
-            .map(|(other, vote)| format!("{other} voted for {} in {}", vote.value, vote.ballot))
-            .collect();
-        let others =
-            if others.is_empty() { "no acceptor has voted in a lower ballot".to_owned() } else { others.join(", ") };
-        let (have, need) = (last.len(), rules.phase1);
-        Err(format!(
-            "{node} voted for {value} in {ballot}, but no quorum shows that this is safe: {ballot} has {have} of \
-             the {need} promises that it needs; {others}"
-        ))
+
+        let (have, need) = (last.len(), rules.phase1 as usize);
+        let highest = last.iter().flatten().max_by_key(|vote| vote.ballot).filter(|_| have >= need);
+        Err(match highest {
+            Some(Vote { ballot: earlier, value: reported }) => format!(
+                "{ballot} had to propose {reported}, which an acceptor that promised it had accepted in {earlier}, \
+                 but it proposed {value}, and {node} voted for that"
+            ),
+            None => format!(
+                "{node} voted for {value} in {ballot}, which has only {have} of the {need} promises that it needs"
+            ),
+        })
     }
 
     /// Records a vote, and checks that at most one value is chosen.

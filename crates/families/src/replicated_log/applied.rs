@@ -96,6 +96,9 @@ impl Applied {
         if expected == state {
             return Ok(());
         }
+        if first == node {
+            return Err(format!("{node} has applied the log up to {index} twice, but its two states differ"));
+        }
         Err(format!("{first} and {node} have both applied the log up to {index}, but their states differ"))
     }
 

@@ -315,7 +315,10 @@ fn distinct(expected: &ExpectedOwners, members: &[NodeId], key: u32, replicas: &
         ));
     }
     if different != replicas.len() || different != due {
-        return Err(format!("an answer names the replicas {replicas:?} for {}, but there should be {due}", Key(key)));
+        return Err(format!(
+            "an answer names the replicas {replicas:?} for {}, but there should be {due} distinct ones",
+            Key(key)
+        ));
     }
     let (met, due) = (zones(replicas), zones(members).min(due));
     if met == due {
