@@ -11,8 +11,8 @@ use crate::workers::threads;
 use crate::write::{NewFile, make_folder, write_files, write_new};
 use splitbrain_engine::run::interrupt;
 use splitbrain_experiment::{
-    ChartKind, Checkpoint, ControlFinding, Expectation, Experiment, Identity, Measured, Sample, Unmeasured, controls,
-    drawn, failed_run, measure, timeline,
+    ChartKind, Checkpoint, ControlFinding, Expectation, Experiment, Identity, Measured, Unmeasured, controls, drawn,
+    failed_run, measure, timeline,
 };
 use splitbrain_report::chart::{Files, Gallery, Style, of_results, of_run};
 use splitbrain_report::charted::Results;
@@ -102,8 +102,8 @@ fn draw_all(
         } else {
             print(&format!("{}{}", if place > 0 { "\n" } else { "" }, found.results.text(experiment, &written)))?;
         }
-        if !found.is_measured {
-            say(&format!("{}: vacuous: no run had anything to measure, and the plot is empty", experiment.id));
+        for reason in &found.results.vacuous {
+            say(&format!("{}: vacuous: {reason}", experiment.id));
             verdicts.push(VerdictKind::Vacuous);
         }
         verdicts.extend(failures(&found.results));
@@ -213,8 +213,6 @@ fn check_stems(inputs: &[Input], folder: &Path) -> Result<(), Failure> {
 
 /// The results of an experiment.
 struct Found {
-    /// Whether each plot has at least one sample.
-    is_measured: bool,
     files: Files,
     results: Results,
 }
@@ -248,12 +246,10 @@ fn one(
         // The picture shows one run, so there is nothing to say about other runs.
         results.bounds.clear();
         let files = of_run(experiment, &timeline(experiment)?, style).map_err(Unmeasured::Failed)?;
-        return Ok(Found { is_measured: true, files, results });
+        return Ok(Found { files, results });
     }
     let files = of_results(experiment, &measured, &drawn(experiment, &measured), &results, style);
-    let is_measured =
-        measured.plots().all(|plot| plot.samples.iter().flatten().any(|sample| *sample != Sample::Nothing));
-    Ok(Found { is_measured, files: files.map_err(Unmeasured::Failed)?, results })
+    Ok(Found { files: files.map_err(Unmeasured::Failed)?, results })
 }
 
 fn write(stem: &str, folder: &Path, files: &Files) -> Result<Vec<PathBuf>, Failure> {

@@ -119,6 +119,7 @@ fn of_scenarios(catalog: &Catalog, paths: &[PathBuf], args: &ChartArgs) -> Resul
         source: &command,
         vary: &args.vary,
         measure: &args.measure,
+        laws: &args.law,
         set: &crashes,
         seeds,
     };
@@ -130,11 +131,18 @@ fn of_scenarios(catalog: &Catalog, paths: &[PathBuf], args: &ChartArgs) -> Resul
         let problem = &error.problems[0];
         Failure::Bad(match problem.key.split(['.', '[']).next() {
             Some("metric" | "below") => format!("--measure: {}", problem.message),
+            Some("laws") => format!("--law: {}", problem.message),
             Some("seeds") => format!("--seeds: {}", problem.message),
             _ if args.vary.is_empty() => format!("--set: {}", problem.message),
             _ => format!("--vary: `{}`: {}", args.vary.join("`, `"), problem.message),
         })
     })?;
+
+    // A varied value can deserve a warning that the scenario itself does not. One point of each series is enough.
+    for series in experiment.points.chunk_by(|one, next| one.series == next.series) {
+        let mut warnings = series.iter().map(|point| point.ready.warnings());
+        warnings.find(|found| !found.is_empty()).into_iter().flatten().for_each(warn_once);
+    }
 
     let stems: Vec<&str> = scenarios.iter().map(|(_, scenario)| last_part(&scenario.id)).collect();
     let stem = if stems.len() > 4 { "comparison".to_owned() } else { stems.join("-vs-") };
@@ -199,9 +207,12 @@ fn repeat(origins: &[&str], args: &ChartArgs) -> String {
     words.extend(args.compare.then(|| "--compare".to_owned()));
     words.extend(args.seeds.map(|seeds| format!("--seeds {seeds}")));
     words.extend((args.block > 0).then(|| format!("--block {}", args.block)));
-    for (option, values) in
-        [("--set", &args.settings.overrides()), ("--vary", &args.vary), ("--measure", &args.measure)]
-    {
+    for (option, values) in [
+        ("--set", &args.settings.overrides()),
+        ("--vary", &args.vary),
+        ("--measure", &args.measure),
+        ("--law", &args.law),
+    ] {
         words.extend(values.iter().map(|value| format!("{option} {}", quoted(value))));
     }
     words.join(" ")

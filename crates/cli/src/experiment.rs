@@ -3,8 +3,9 @@
 use crate::output::Failure;
 use crate::vary::axes;
 use serde_json::{Map, Value, json};
-use splitbrain_core::node::Nanos;
-use splitbrain_scenario::SeedRange;
+use splitbrain_core::node::{Nanos, Span};
+use splitbrain_scenario::{SeedRange, value_of_text};
+use std::collections::BTreeSet;
 
 /// The paths that crash nodes. They belong to experiments, not to scenarios.
 pub(crate) const CRASHES: [&str; 2] = ["crashed", "down"];
@@ -20,6 +21,8 @@ pub(crate) struct Sketch<'a> {
     pub vary: &'a [String],
     /// The metrics or their names.
     pub measure: &'a [String],
+    /// Formulas to draw for comparison.
+    pub laws: &'a [String],
     /// Overrides of the form `path=value`, with a path from [`CRASHES`].
     pub set: &'a [String],
     pub seeds: SeedRange,
@@ -71,6 +74,7 @@ impl Sketch<'_> {
             ("from", json!(self.crash_time(&axes))),
             ("metric", plots[0].1.clone()),
             ("statistic", json!(statistic(&plots[0].0))),
+            ("laws", self.laws()),
             ("below", below),
             ("chart", json!(chart)),
         ];
@@ -79,6 +83,11 @@ impl Sketch<'_> {
         let scenario = self.scenarios[0].1.as_object().into_iter().flatten();
         let lines: Vec<String> = scenario.map(|(key, value)| format!("    \"{key}\": {value}")).collect();
         Ok(format!("{{\n{}  \"scenario\": {{\n{}\n  }}\n}}\n", head.collect::<String>(), lines.join(",\n")))
+    }
+
+    fn laws(&self) -> Value {
+        let law = |formula| json!({ "name": formula, "law": { "formula": { "is": formula } }, "holds": "reference" });
+        if self.laws.is_empty() { Value::Null } else { self.laws.iter().map(law).collect() }
     }
 
     fn about(&self, axes: &[(&str, Vec<String>)]) -> Value {
@@ -121,7 +130,7 @@ impl Sketch<'_> {
                 self.set
                     .iter()
                     .filter_map(|change| change.split_once('='))
-                    .map(|(path, text)| (path.to_owned(), parsed(text))),
+                    .map(|(path, text)| (path.to_owned(), value_of_text(text))),
             );
             let is_named = self.scenarios.len() > 1 || further.is_empty();
             let name = if axes.first().is_some_and(|(path, _)| *path == "protocol") { "measured" } else { name };
@@ -131,7 +140,7 @@ impl Sketch<'_> {
             let mut longer = Vec::new();
             for ((names, set), text) in all.iter().flat_map(|series| values.iter().map(move |text| (series, text))) {
                 let mut set = set.clone();
-                set.insert((*path).to_owned(), parsed(text));
+                set.insert((*path).to_owned(), value_of_text(text));
                 longer.push(([&names[..], &[format!("{path}={text}")]].concat(), set));
             }
             all = longer;
@@ -159,13 +168,10 @@ fn statistic(metric: &str) -> &'static str {
     if ["data-loss", "lost-appends", "in-doubt"].contains(&metric) { "max" } else { "median" }
 }
 
-fn parsed(text: &str) -> Value {
-    serde_json::from_str(text).unwrap_or_else(|_| json!(text))
-}
-
 fn title(path: &str) -> &str {
     match path {
         "crashed" => "the number of crashed nodes",
+        "loss" => "the loss between nodes",
         "down" => "the probability of a crash",
         _ => path,
     }
@@ -184,16 +190,57 @@ fn no_axis() -> (Value, &'static str) {
 
 /// Returns the x axis and the type of chart that suits its values.
 fn x_axis(path: &str, texts: &[String]) -> (Value, &'static str) {
-    let values: Vec<Value> = texts.iter().map(|text| parsed(text)).collect();
+    let values: Vec<Value> = texts.iter().map(|text| value_of_text(text)).collect();
     let name = title(path).trim_start_matches("the ");
     if values.iter().all(Value::is_number) {
         (json!({ "name": name, "path": path, "values": values }), "line")
     } else if texts.iter().all(|text| text.parse::<Nanos>().is_ok()) {
         (json!({ "name": name, "unit": "ms", "path": path, "values": values }), "line")
+    } else if let Some((unit, places)) =
+        ranges(&values).map(|places| ("ms", places)).or_else(|| Some(("%", percentages(texts)?)))
+    {
+        let point = |(Place { at, label }, value)| json!({ "at": at, "label": label, "set": { path: value } });
+        (
+            json!({ "name": name, "unit": unit, "points": places.into_iter().zip(values).map(point).collect::<Vec<_>>() }),
+            "line",
+        )
     } else {
         let point = |at: usize| json!({ "at": at, "label": texts[at], "set": { path: values[at] } });
         (json!({ "name": name, "points": (0..values.len()).map(point).collect::<Vec<_>>() }), "bars")
     }
+}
+
+/// A value on a numeric axis.
+struct Place {
+    at: f64,
+    label: String,
+}
+
+/// Places ranges of time at their lower ends, or at their upper ends if only those all differ.
+fn ranges(values: &[Value]) -> Option<Vec<Place>> {
+    let span = |value: &Value| {
+        let inner = value.get("uniform").or(value.get("constant")).unwrap_or(value);
+        serde_json::from_value::<Span>(inner.clone()).ok()
+    };
+    let spans: Vec<Span> = values.iter().map(span).collect::<Option<_>>()?;
+
+    let ends: [fn(&Span) -> Nanos; 2] = [|span| span.min, |span| span.max];
+    let end = ends.into_iter().find(|end| spans.iter().map(end).collect::<BTreeSet<_>>().len() == spans.len())?;
+
+    let millis = |time: Nanos| time.0 as f64 / 1e6;
+    let place = |span: &Span| {
+        let upper = if span.min < span.max { format!("–{}", millis(span.max)) } else { String::new() };
+        Place { at: millis(end(span)), label: format!("{}{upper}", millis(span.min)) }
+    };
+    Some(spans.iter().map(place).collect())
+}
+
+fn percentages(texts: &[String]) -> Option<Vec<Place>> {
+    let place = |text: &String| {
+        let number = if text == "0" { text } else { text.strip_suffix('%')? };
+        Some(Place { at: number.parse().ok()?, label: number.to_owned() })
+    };
+    texts.iter().map(place).collect()
 }
 
 /// Returns the name and the JSON of a metric.
@@ -201,6 +248,7 @@ fn metric(text: &str) -> (String, Value) {
     let percentile = text.strip_prefix("latency-p").and_then(|digits| digits.parse::<u64>().ok());
     match (percentile, serde_json::from_str(text)) {
         (Some(percentile), _) => ("latency".to_owned(), json!({ "latency": { "percentile": percentile } })),
+        _ if ["failover", "failover-time"].contains(&text) => ("failover time".to_owned(), json!({ "leaderless": {} })),
         _ if text == "latency" => ("latency".to_owned(), json!({ "latency": { "percentile": 50 } })),
         (None, Ok(Value::Object(metric))) => (metric.keys().next().cloned().unwrap_or_default(), json!(metric)),
         (None, _) => (text.to_owned(), json!({ text: {} })),

@@ -38,7 +38,8 @@ pub(crate) fn run(catalog: &Catalog, args: &NewArgs) -> Result<u8, Failure> {
     let text = Sketch {
         scenarios: vec![(entry.name.to_owned(), scenario)],
         source: "Own measurement",
-        vary: &["network.loss=0:0.1:0.02".to_owned()],
+        vary: &["loss=0:0.5:0.1".to_owned()],
+        laws: &[],
         measure: &["latency-p90".to_owned()],
         set: &[],
         seeds: Sketch::SEEDS,

@@ -36,7 +36,7 @@ pub(crate) fn axes(vary: &[String]) -> Result<Vec<(&str, Vec<String>)>, Failure>
 fn axis(text: &str) -> Result<(&str, Vec<String>), Failure> {
     let bad = |why: &str| Failure::Bad(format!("--vary: `{text}`: {why}"));
     let Some((path, list)) = text.split_once('=').filter(|(path, list)| !path.is_empty() && !list.is_empty()) else {
-        return Err(bad("expected a path and its values, such as `network.loss=0,0.01,0.1`"));
+        return Err(bad("expected a path and its values, such as `loss=0,0.01,0.1`"));
     };
     if list.starts_with(|c: char| c.is_ascii_digit()) && list.contains(':') {
         let why = "expected first:last:step in one unit, for 2 to 1,000 rising values, such as `0:0.3:0.05`";

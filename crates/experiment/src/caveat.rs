@@ -3,8 +3,10 @@
 use crate::estimate::{estimate, is_amount};
 use crate::file::{ChartKind, Statistic};
 use crate::interval::{RUNS_FOR_A_MEAN, RUNS_FOR_A_MEDIAN};
-use crate::load::Experiment;
+use crate::load::{Experiment, Point};
 use crate::measure::Measured;
+use crate::metric::Metric;
+use splitbrain_core::node::Nanos;
 use splitbrain_core::spec::measure::Sample;
 
 /// Returns a sentence for each limit of the samples, for all plots.
@@ -19,24 +21,63 @@ pub fn caveats(experiment: &Experiment, measured: &Measured) -> Vec<String> {
         sentences.extend(found.into_iter().map(|sentence| format!("{prefix}{sentence}")));
     }
     sentences.extend(idle_series(experiment));
+    sentences.extend(flat_availability(experiment));
     sentences
 }
 
-/// Names the series whose clients have finished before the faults or the measurement begin. Such a series looks
-/// healthy whatever happens. One run at its last point shows this.
-fn idle_series(experiment: &Experiment) -> Option<String> {
-    let mut idle = Vec::new();
+/// Names the series whose clients have finished before the measurement begins, or before the faults end. Such a series
+/// misses what happens later. One run at its last point shows this.
+fn idle_series(experiment: &Experiment) -> Vec<String> {
+    let (mut idle, mut early) = (Vec::new(), Vec::new());
     for (series, each) in experiment.file.series.iter().enumerate() {
         let Some(point) = experiment.points.iter().rfind(|point| point.series == series) else { continue };
         if !experiment.plots().any(|plot| plot.file.metric.needs_demand(point.ready.has_probes())) {
             continue;
         }
-        let service = point.ready.run(experiment.file.seeds.first, false).summary.clients.service;
+
+        let (finished, story) = point.ready.run_with_story(experiment.file.seeds.first, false);
+        let service = &finished.summary.clients.service;
         let begins = service.first_fault.unwrap_or_default().max(experiment.file.from);
-        idle.extend((service.end <= begins && service.demand_until < begins).then_some(each.name.as_str()));
+        if service.end <= begins && service.demand_until < begins {
+            idle.push(each.name.as_str());
+        } else if begins > Nanos::ZERO && finished.summary.ran_out(&story).is_some() {
+            early.push(each.name.as_str());
+        }
     }
-    let why = "have finished before the faults or the measurement begin: raise `workload.operations`";
-    (!idle.is_empty()).then(|| format!("the clients of {} {why}", idle.join(", ")))
+
+    let reasons = [
+        (idle, "have finished before the faults or the measurement begin"),
+        (early, "run out of operations before the faults end, and the rest is not measured"),
+    ];
+    let sentence = |(names, why): (Vec<&str>, _)| {
+        format!("the clients of {} {why}: raise `workload.operations`", names.join(", "))
+    };
+    reasons.into_iter().filter(|(names, _)| !names.is_empty()).map(sentence).collect()
+}
+
+/// Says why the availability is the same everywhere, if the scenarios leave no other result.
+fn flat_availability(experiment: &Experiment) -> Vec<String> {
+    let is_availability = |plot: &Experiment| matches!(plot.file.metric, Metric::Availability { .. });
+    if !experiment.plots().any(is_availability) || !experiment.points.iter().all(|point| point.ready.has_probes()) {
+        return Vec::new();
+    }
+
+    let mut sentences = Vec::new();
+    if experiment.points.iter().all(Point::is_calm) {
+        sentences.push("nothing fails in these runs: add a fault, such as `--set loss=0.2` or `--set crashed=1`");
+    }
+    let clients = |point: &Point| {
+        let workload = &point.ready.scenario().file.workload;
+        (workload.clients, workload.operations, workload.think, workload.backoff, workload.deadline)
+    };
+    if experiment
+        .points
+        .windows(2)
+        .any(|pair| pair[0].series == pair[1].series && clients(&pair[0]) != clients(&pair[1]))
+    {
+        sentences.push("availability does not depend on the clients: `latency` and `throughput` show what they get");
+    }
+    sentences.into_iter().map(str::to_owned).collect()
 }
 
 /// Returns these sentences for the samples of some points.

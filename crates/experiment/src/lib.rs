@@ -30,6 +30,7 @@ mod recorded;
 mod resume;
 mod schema;
 mod testable;
+mod vacuous;
 mod vary;
 
 pub use bounds::{Bound, bounds};
@@ -52,3 +53,5 @@ pub use recorded::Recorded;
 pub use resume::{Checkpoint, Identity};
 pub use schema::schema;
 pub use splitbrain_core::spec::measure::{Sample, Unit};
+#[doc(hidden)]
+pub use vacuous::why_vacuous;

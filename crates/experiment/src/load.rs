@@ -46,6 +46,15 @@ pub struct Point {
     pub text: String,
 }
 
+impl Point {
+    /// Returns whether the scenario has neither faults nor links that lose messages.
+    pub(crate) fn is_calm(&self) -> bool {
+        let file = &self.ready.scenario().file;
+        let mut losses = file.network.overrides.iter().filter_map(|links| links.network.loss);
+        file.faults.is_empty() && file.network.loss.is_never() && losses.all(|loss| loss.is_never())
+    }
+}
+
 /// The maximum number of points in an experiment.
 pub const POINTS_MAX: usize = 10_000;
 /// The maximum numbers of seeds per point and of all runs. The samples of all runs are kept in memory.

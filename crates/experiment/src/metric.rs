@@ -207,7 +207,7 @@ impl FamilyMetric {
     ///
     /// # Panics
     /// Panics if the experiment has not been loaded.
-    fn info(&self) -> MeasureInfo {
+    pub(crate) fn info(&self) -> MeasureInfo {
         self.info.expect("a measure is looked up as its experiment is loaded")
     }
 }

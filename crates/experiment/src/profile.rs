@@ -150,6 +150,8 @@ pub struct Profile {
     pub length: Nanos,
     /// The points by stress, then by subject, then by level. They have no runs before [`Profile::measure`].
     pub points: Vec<ProfilePoint>,
+    /// Whether probes measure the availability of all subjects.
+    pub has_probes: bool,
     entries: Vec<Entry>,
 }
 
@@ -175,8 +177,11 @@ impl Profile {
         }
 
         let length = subjects.iter().map(|subject| subject.scenario.file.run.length).max().unwrap_or_default();
-        let profile = Profile { subjects, seeds, from: Nanos(length.0 / 5), length, points, entries: entries.to_vec() };
-        profile.points.iter().try_for_each(|point| profile.ready(point, seeds.first).map(drop))?;
+        let (from, entries) = (Nanos(length.0 / 5), entries.to_vec());
+        let mut profile = Profile { subjects, seeds, from, length, points, has_probes: true, entries };
+        for point in &profile.points {
+            profile.has_probes &= profile.ready(point, seeds.first)?.has_probes();
+        }
         Ok(profile)
     }
 

@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 use splitbrain_core::spec::escape::joined;
 use splitbrain_core::spec::measure::Sample;
 use splitbrain_experiment::{
-    Bound, ControlFinding, Expectation, Experiment, Finding, Measured, bounds, caveats, findings,
+    Bound, ControlFinding, Expectation, Experiment, Finding, Measured, bounds, caveats, findings, why_vacuous,
 };
 use std::path::PathBuf;
 
@@ -22,6 +22,8 @@ pub struct Results {
     pub caveats: Vec<String>,
     /// The results of the controls.
     pub controls: Vec<ControlFinding>,
+    /// The reasons why the chart shows nothing.
+    pub vacuous: Vec<String>,
 }
 
 impl Results {
@@ -37,6 +39,7 @@ impl Results {
                 .collect(),
             caveats: caveats(experiment, measured),
             controls,
+            vacuous: why_vacuous(experiment, measured),
         }
     }
 
@@ -75,6 +78,7 @@ impl Results {
             "controls": self.controls.iter().map(control).collect::<Value>(),
             "bounds": self.bounds.iter().map(bound).collect::<Value>(),
             "notes": self.caveats,
+            "vacuous": self.vacuous,
             "written": written.iter().map(|path| path.display().to_string()).collect::<Value>(),
         });
         format!("{line}\n")

@@ -156,7 +156,7 @@ impl Prepared {
             run_for: file.run.length,
             events_max: file.run.events,
             bounds: bounds(&self.network),
-            too_short: too_short(&*self.config, file, &delays),
+            too_short: too_short(&*self.config, file, &delays).or_else(|| self.equal_timeouts()),
             after_faults: file.run.after_faults.unwrap_or_default(),
             bounds_after_faults: bounds(&healed(&self.network)),
             deaf_are_harmless: self.config.deaf_are_harmless(),

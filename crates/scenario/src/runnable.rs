@@ -203,7 +203,12 @@ impl Runnable for Prepared {
         let expects_all = self.scenario.file.expect.holds.iter().any(|check| check == "all");
         let others = [self.harness().warning, (expects_all && self.config.weakens_checks()).then_some(mixed)];
         let others = others.into_iter().flatten().map(str::to_owned);
-        self.unused_options().into_iter().chain(others).chain(self.warning_of_migration()).collect()
+        self.unused_options()
+            .into_iter()
+            .chain(others)
+            .chain(self.equal_timeouts())
+            .chain(self.warning_of_migration())
+            .collect()
     }
 
     fn run_with_story(&self, seed: u64, record: bool) -> (Finished, Story) {

@@ -14,15 +14,18 @@ pub(crate) struct ChartArgs {
     #[arg(long, conflicts_with_all = ["experiments", "vary", "measure", "compare", "set", "save", "name"])]
     #[arg(conflicts_with_all = ["plan", "bugs"])]
     pub all: bool,
-    /// Vary a value of a scenario: a range with its step, `network.loss=0:0.3:0.05`, or a list, `nodes=3,5,7`.
-    /// `crashed` is a number of crashed nodes, and `down` the probability that each has crashed. The first --vary is
-    /// the x axis, and further ones give a series for each value
+    /// Vary a value of a scenario: a range with its step, `loss=0:0.3:0.05`, or a list, `nodes=3,5,7`. `loss` affects
+    /// the messages between nodes, `crashed` is a number of crashed nodes, and `down` the probability that each has
+    /// crashed. The first --vary is the x axis, and further ones give a series for each value
     #[arg(long, value_name = "PATH=VALUES")]
     pub vary: Vec<String>,
     /// A name from `list metrics`, `latency-p99`, or JSON as in an experiment. Each --measure has its own plot
     /// [default: availability]
     #[arg(long, value_name = "METRIC")]
     pub measure: Vec<String>,
+    /// Draw a formula of `x` and the number of nodes `n` in the first plot, such as `1/n`. Times are in milliseconds
+    #[arg(long, value_name = "FORMULA", requires = "vary")]
+    pub law: Vec<String>,
     /// Draw the scenarios as series of one chart
     #[arg(long)]
     pub compare: bool,

@@ -34,7 +34,7 @@ pub(crate) struct SweepArgs {
     /// or 0..1000]
     #[arg(long, value_name = "A..B")]
     pub seeds: Option<SeedRange>,
-    /// Repeat the sweep for each of these values, such as `network.loss=0,0.01,0.1`. If given several times, every
+    /// Repeat the sweep for each of these values, such as `loss=0,0.01,0.1`. If given several times, every
     /// combination runs
     #[arg(long, value_name = "PATH=VALUES")]
     pub vary: Vec<String>,

@@ -53,7 +53,7 @@ impl Stress {
     /// Returns a sentence that says what happens to the cluster.
     pub fn about(self) -> &'static str {
         match self {
-            Stress::Loss => "Messages between nodes are lost at random.",
+            Stress::Loss => "Messages between nodes are lost at random, but not those of clients.",
             Stress::Crashes => "Nodes crash together and stay down until the faults end. Each seed chooses them.",
             Stress::Partitions => {
                 "Four times, a random minority is cut off from the other nodes, but not from clients."

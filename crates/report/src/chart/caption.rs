@@ -6,14 +6,20 @@ use crate::charted::{Results, of_control, of_law};
 use crate::json::ENGINE;
 use crate::table::{count, number};
 use serde_json::{Value, json};
+use splitbrain_core::node::{Chance, Nanos};
+use splitbrain_engine::faults::declared::Fault;
 use splitbrain_experiment::{
-    ChartKind, Expectation, Experiment, Measured, Sample, Statistic, are_equal, estimate, is_lower_bound,
+    ChartKind, Expectation, Experiment, Measured, Metric, Sample, Statistic, are_equal, estimate, is_lower_bound,
 };
+use splitbrain_scenario::ScenarioFile;
+use std::collections::BTreeSet;
 
 /// Returns the paragraphs with their colours. A chart of a single run has no `measured` samples.
 pub fn caption(experiment: &Experiment, measured: Option<&Measured>, results: &Results) -> Vec<(String, Colour)> {
     let file = &experiment.file;
     let mut lines = vec![(file.about.clone(), LAW)];
+    lines.extend(results.vacuous.iter().map(|reason| (format!("THIS SHOWS NOTHING. {reason}."), CLAIM)));
+    lines.extend(meaning_of_availability(experiment).map(|meaning| (meaning, LAW)));
     for finding in &results.findings {
         // For a law that agrees, the legend says enough. A distribution has no laws in its legend.
         if !finding.kept || finding.expectation == Expectation::Refuted {
@@ -99,15 +105,16 @@ fn set_up(experiment: &Experiment) -> Vec<String> {
     let (fewest, most) = (sizes().min().unwrap_or(0), sizes().max().unwrap_or(0));
     let from = if fewest < most { format!("{} to ", number(fewest)) } else { String::new() };
     let mut parts = vec![values("/protocol").join(", "), format!("{from}{}", count(most, "node"))];
-    for key in ["latency", "loss"] {
-        match values(&format!("/network/{key}")).as_slice() {
-            [] => {}
-            [only] if only.parse() == Ok(0.0) => {}
-            [only] => parts.push(format!("{key} {only}")),
-            _ => parts.push(format!("{key} varies")),
-        }
+    match values("/network/latency").as_slice() {
+        [only] => parts.push(format!("latency {only}")),
+        _ => parts.push("latency varies".to_owned()),
     }
-    parts.extend(values("/network/overrides").first().map(|_| "some links have their own settings".to_owned()));
+    let scenarios: Vec<&ScenarioFile> = experiment.points.iter().map(|point| &point.ready.scenario().file).collect();
+    parts.extend(losses(&scenarios));
+    let mut overrides = scenarios.iter().flat_map(|file| &file.network.overrides);
+    if overrides.any(|links| links.network.changes() != ["loss"]) {
+        parts.push("some links have their own settings".to_owned());
+    }
     let mut faults: Vec<&str> = Vec::new();
     for fault in files.iter().filter_map(|file| file["faults"].as_array()).flatten() {
         let kind = fault.as_object().and_then(|keys| keys.keys().next());
@@ -116,6 +123,56 @@ fn set_up(experiment: &Experiment) -> Vec<String> {
     parts.push(if faults.is_empty() { "no faults".to_owned() } else { format!("faults: {}", faults.join(", ")) });
     parts.extend(values("/config/bugs").iter().map(|bugs| format!("planted bug: {bugs}")));
     parts
+}
+
+/// Says which links lose messages, and how many.
+pub(super) fn losses(scenarios: &[&ScenarioFile]) -> Vec<String> {
+    let (mut everywhere, mut between_nodes, mut on_some) = (BTreeSet::new(), BTreeSet::new(), BTreeSet::new());
+    for file in scenarios {
+        everywhere.insert(file.network.loss);
+        for links in &file.network.overrides {
+            let are_all = links.between.iter().flatten().chain(&links.from).chain(&links.to).all(|side| side == "all");
+            if are_all { &mut between_nodes } else { &mut on_some }.extend(links.network.loss);
+        }
+        for fault in &file.faults {
+            if let Fault::Degrade(degrade) = fault {
+                if degrade.shape.is_none() { &mut between_nodes } else { &mut on_some }.extend(degrade.network.loss);
+            }
+        }
+    }
+
+    let spares_clients = everywhere.iter().all(Chance::is_never);
+    let kinds = [
+        (everywhere, "on all links, including those of clients"),
+        (between_nodes, if spares_clients { "between nodes, none on the links of clients" } else { "between nodes" }),
+        (on_some, "on some links between nodes"),
+    ];
+    let part = |(losses, links): (BTreeSet<Chance>, &str)| {
+        let highest = losses.last().filter(|loss| !loss.is_never())?;
+        Some(format!("loss {}{} {links}", if losses.len() > 1 { "up to " } else { "" }, json!(highest)))
+    };
+    kinds.into_iter().filter_map(part).collect()
+}
+
+/// Says who has measured the availability, if a plot shows it.
+fn meaning_of_availability(experiment: &Experiment) -> Option<String> {
+    let grace = experiment.plots().find_map(|plot| match plot.file.metric {
+        Metric::Availability { grace, .. } => Some(Some(grace).filter(|grace| *grace > Nanos::ZERO)),
+        _ => None,
+    })?;
+
+    let series = experiment.points.chunk_by(|one, next| one.series == next.series);
+    let probed = series.filter_map(|points| points.last()?.ready.availability(experiment.file.seeds.first, grace));
+    let deadlines: BTreeSet<Nanos> = probed.map(|probed| probed.deadline()).collect();
+    let within = match deadlines.first().zip(deadlines.last()) {
+        None => return Some("Availability is the share of the time in which any client is served.".to_owned()),
+        Some((least, most)) if least == most => least.rounded(),
+        Some((least, most)) => format!("{} to {}", least.rounded(), most.rounded()),
+    };
+    Some(format!(
+        "Availability is the share of probes that are served in time (at the last point: {within}). The links of probes \
+         lose nothing."
+    ))
 }
 
 /// Writes a setting without quotes and braces: `uniform 1ms to 10ms`.

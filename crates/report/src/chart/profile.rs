@@ -3,6 +3,7 @@
 mod page;
 
 use crate::chart::canvas::Style;
+use crate::chart::caption::losses;
 use crate::chart::compose::around;
 use crate::chart::csv::number;
 use crate::chart::files::{Files, painted};
@@ -43,8 +44,7 @@ fn overview(profile: &Profile) -> Picture {
     let cells: Vec<(Stress, Gauge)> = cells.collect();
     let x: Vec<Ruler> = cells.iter().map(|(stress, _)| x_axis(profile, *stress, 5)).collect();
     let panels = cells.iter().zip(&x).map(|((stress, gauge), x)| panel(profile, *stress, *gauge, x)).collect();
-    let about =
-        &format!("Availability is the share of the time in which clients are served. {}", longest_wait(profile));
+    let about = &format!("{} {} {}", meaning(profile), Stress::Loss.about(), longest_wait(profile));
     Picture {
         title: "How much failure does each protocol tolerate?".to_owned(),
         x,
@@ -74,6 +74,14 @@ fn of_stress(profile: &Profile, stress: Stress) -> Picture {
     }
 }
 
+fn meaning(profile: &Profile) -> &'static str {
+    if !profile.has_probes {
+        return "Availability is the share of the time in which requests are served.";
+    }
+    "Availability is the share of probes that are served in time: usually within 100 ms, but within the clients' \
+     timeout for disks and clocks."
+}
+
 fn longest_wait(profile: &Profile) -> String {
     format!("A latency near {} means that clients waited until the faults ended.", profile.length - profile.from)
 }
@@ -99,6 +107,8 @@ fn caption(profile: &Profile, about: &str, cells: &[(Stress, Gauge)]) -> Vec<(St
     };
 
     let mut parts = vec![sizes.join(", "), method(profile), "times are medians of the runs".to_owned()];
+    let scenarios: Vec<_> = profile.subjects.iter().map(|subject| subject.scenario.without_faults().file).collect();
+    parts.extend(losses(&scenarios.iter().collect::<Vec<_>>()).iter().map(|loss| format!("besides, {loss}")));
     parts.extend(dots.iter().any(|dot| dot.interval.is_some()).then(|| "intervals at 99.9 % confidence".to_owned()));
     parts.extend(dots.iter().any(|dot| dot.is_lower_bound).then(|| "an arrow marks a lower bound".to_owned()));
     parts.extend((profile.subjects.len() > 1).then(|| "equal marks stand side by side".to_owned()));

@@ -2,7 +2,7 @@
 
 use crate::Problem;
 use serde_json::{Value, json};
-use splitbrain_core::node::Chance;
+use splitbrain_core::node::{Chance, Span};
 use splitbrain_core::spec::names::meant;
 
 /// The maximum number of keys in the path of an override.
@@ -23,12 +23,21 @@ pub fn apply_override(scenario: &mut Value, change: &str) -> Result<(), Problem>
     if path.split(['.', '[']).any(str::is_empty) {
         return Err(Problem::at("--set", wrong()));
     }
-    let value = super::json_of(text).unwrap_or_else(|_| Value::String(text.to_owned()));
+    let value = value_of_text(text);
     let applied = match path.strip_suffix('+') {
         Some(list) => append_value(scenario, list, value),
         None => apply_value(scenario, path, value),
     };
     applied.map_err(|why| Problem::at("--set", why))
+}
+
+/// Reads a value from the command line. The shell may have removed the quotes in a range of times: `[150ms,300ms]`.
+pub fn value_of_text(text: &str) -> Value {
+    let range = || {
+        let ends: Value = text.strip_prefix('[')?.strip_suffix(']')?.split(',').map(str::trim).collect();
+        super::read::<Span>(&ends).is_ok().then_some(ends)
+    };
+    super::json_of(text).ok().or_else(range).unwrap_or_else(|| Value::String(text.to_owned()))
 }
 
 /// Appends a value to the list at a path of a scenario. Creates the list if it is missing.

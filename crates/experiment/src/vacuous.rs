@@ -1,0 +1,142 @@
+//! Finds the reasons why a chart shows nothing, and says what it needs.
+//!
+//! Samples do not say whether a run had a leader or a fault, so runs are repeated until one has. For a chart that shows
+//! something, this is usually the first one of each series.
+
+use crate::load::{Experiment, Point};
+use crate::measure::Measured;
+use crate::metric::Metric;
+use splitbrain_core::node::{Nanos, SortedMap};
+use splitbrain_core::spec::measure::Sample;
+use splitbrain_engine::observe::summary::{Ending, Summary};
+use splitbrain_engine::run::interrupt;
+
+/// Returns a sentence for each reason why a series or a plot says nothing about its question.
+pub fn why_vacuous(experiment: &Experiment, measured: &Measured) -> Vec<String> {
+    let mut reasons = Vec::new();
+    for (series, each) in experiment.file.series.iter().enumerate() {
+        let plots = experiment.plots().zip(measured.plots());
+        let mut found: Vec<String> =
+            plots.filter_map(|(plot, measured)| without_data(experiment, plot, measured, series)).collect();
+
+        // A control is better evidence, and lets a chart show on purpose that a fault does not matter.
+        if experiment.file.controls.is_empty() {
+            found.extend(Seen::in_series(experiment, series).lacks());
+        }
+        reasons.extend(found.into_iter().map(|reason| format!("{}: {reason}", each.name)));
+    }
+    reasons
+}
+
+fn without_data(experiment: &Experiment, plot: &Experiment, measured: &Measured, series: usize) -> Option<String> {
+    let of_series = || plot.points.iter().zip(&measured.samples).filter(|(point, _)| point.series == series);
+    let metric = &plot.file.metric;
+    of_series().next()?;
+
+    // A violation ends a run before its measurements, and another plot then shows that.
+    let may_end_early = experiment.plots().any(|plot| plot.file.metric.counts_violations());
+    if !may_end_early && of_series().flat_map(|(_, samples)| samples).all(|sample| *sample == Sample::Nothing) {
+        return Some(format!("no run had anything to measure for “{}”. {}", metric.title(), metric.needs()));
+    }
+
+    let is_calm = plot.points.iter().all(Point::is_calm);
+    let is_zero = measured.samples.iter().flatten().all(|sample| *sample == Sample::Amount(0));
+    (is_calm && is_zero && metric.is_about_leaders())
+        .then(|| format!("no run loses its leader: add a fault, such as {CRASH_OF_LEADER}"))
+}
+
+const CRASH_OF_LEADER: &str = r#"--set 'faults=[{"crash":{"at":"5s","target":"leader"}}]'"#;
+
+/// What the runs of a series have shown so far.
+#[derive(Default)]
+struct Seen {
+    has_run: bool,
+    /// Whether a leader was elected, or none is needed.
+    has_leader: bool,
+    /// The faults by their index in the scenario.
+    faults: SortedMap<usize, SeenFault>,
+}
+
+#[derive(Default)]
+struct SeenFault {
+    headline: String,
+    is_optional: bool,
+    was_applied: bool,
+    was_effective: bool,
+}
+
+impl Seen {
+    fn in_series(experiment: &Experiment, series: usize) -> Seen {
+        let points: Vec<&Point> = experiment.points.iter().rev().filter(|point| point.series == series).collect();
+        let most_faults = points.iter().map(|point| point.ready.scenario().file.faults.len()).max().unwrap_or(0);
+
+        let mut seen = Seen::default();
+        for (seed, point) in experiment.file.seeds.all().flat_map(|seed| points.iter().map(move |point| (seed, point)))
+        {
+            let drawn = experiment.with_drawn(point, seed).ok().flatten();
+            seen.add(&drawn.as_ref().unwrap_or(&point.ready).run(seed, false).summary);
+            if interrupt::is_set() {
+                return Seen::default();
+            }
+            if seen.faults.len() == most_faults && seen.lacks().is_empty() {
+                break;
+            }
+        }
+        seen
+    }
+
+    fn add(&mut self, summary: &Summary) {
+        // A violation can end a run before its first election and its faults.
+        let is_cut_short = matches!(summary.ending, Ending::Violated(_));
+        self.has_run = true;
+        self.has_leader |= is_cut_short || summary.leaderless_since != Some(Nanos::ZERO);
+
+        for (place, count) in summary.faults.iter().enumerate() {
+            let fault = self.faults.entry(place).or_default();
+            (fault.headline, fault.is_optional) = (count.fault.clone(), count.may_be_missing);
+            fault.was_applied |= count.applied > 0;
+            fault.was_effective |= count.effective > 0 || is_cut_short;
+        }
+    }
+
+    fn lacks(&self) -> Vec<String> {
+        if self.has_run && !self.has_leader {
+            let needs = "the election timeout must be a range such as 150ms..300ms, well above a round trip and well \
+                         below `run.for`";
+            return vec![format!("no run elects a leader: {needs}")];
+        }
+
+        // One fault of a plan may be idle, but not all of them.
+        let any_acts = self.faults.values().any(|fault| fault.was_effective);
+        let idle = self.faults.values().filter(|fault| !(fault.was_effective || fault.is_optional && any_acts));
+        let reason = |SeenFault { headline, was_applied, .. }: &SeenFault| match was_applied {
+            true => format!(
+                "the fault `{headline}` never has an effect: it needs traffic or writes to disturb, so move it or \
+                 raise `workload.operations`"
+            ),
+            false => {
+                format!("the fault `{headline}` never occurs: its trigger and its target must exist before `run.for`")
+            }
+        };
+        idle.map(reason).collect()
+    }
+}
+
+impl Metric {
+    fn is_about_leaders(&self) -> bool {
+        matches!(self, Metric::Leaderless { .. } | Metric::TermBumps {} | Metric::LeaderChanges {})
+    }
+
+    /// Says what a run must have for a sample.
+    fn needs(&self) -> &'static str {
+        match self {
+            Metric::OfFamily(family) => family.info().about,
+            _ if self.is_about_leaders() => "It needs a protocol with one elected leader, such as raft",
+            Metric::InDoubt {} => "It needs sites that vote, as in two-phase-commit",
+            Metric::DataLoss {} => "It needs runs that recover, read their writes back, and have all checks",
+            Metric::Counted { .. } => "It needs a name that `run` lists under `counted`",
+            Metric::Facts { .. } => "It needs a protocol with this fact",
+            _ => "It needs clients that are busy while it measures: see `workload.clients` and `workload.operations`",
+        }
+    }
+}
