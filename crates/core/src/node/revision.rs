@@ -12,6 +12,8 @@ pub enum Revision {
     First,
     /// The behaviour of the release 1638fea.
     Second,
+    /// The behaviour of the release 47a0bbad.
+    Third,
     /// The behaviour of this version.
     Current,
 }

@@ -9,7 +9,8 @@ use serde_json::json;
 use splitbrain_consensus::multi_paxos::{self, MultiPaxos};
 use splitbrain_consensus::raft::{self, Raft};
 use splitbrain_core::node::{
-    BugCount, Bugs, Deadline, Delays, Feature, Nanos, Need, PlantedBug, Protocol, Span, schema_of,
+    BugCount, Bugs, Deadline, Delays, Feature, FormerBehaviour, Nanos, Need, PlantedBug, Protocol, Revision, Span,
+    schema_of,
 };
 use splitbrain_families::atomic_commit::Key;
 use splitbrain_parts::quorum::majority;
@@ -114,6 +115,10 @@ impl Protocol for ShardedLog {
         "raft",
         "retry",
     ]);
+    const FORMER_BEHAVIOURS: &'static [FormerBehaviour] = &[FormerBehaviour {
+        revision: Revision::Third,
+        difference: "a leader of Multi-Paxos writes each commit index at once",
+    }];
     const SIZES: &'static [u32] = &[5, 3, 7, 12];
     const NOT_EXPLORED: Option<&'static str> =
         Some("repeated messages make its logs grow without a limit; explore `raft` or `multi-paxos` instead");

@@ -93,10 +93,13 @@ impl MultiPaxos {
             return;
         }
         self.commit = index;
-        if cx.stable().commit < index {
-            // No message depends on this record: a node that loses it learns the commit index again.
-            cx.write_lazy(Change::Commit { index });
+
+        // A leader writes the index with its next proposal. A sync of its own would make that proposal, and the
+        // heartbeats behind it, wait for two syncs. On slow disks, the followers would time out.
+        if !matches!(self.role, Role::Leader { .. }) || cx.revision() <= Revision::Third {
+            self.write_commit(cx);
         }
+
         let (term, entry) = (cx.stable().promised, cx.stable().entry(index));
         cx.fact(LogFact::Committed { index, entry_term: entry.map_or(Term(0), |entry| entry.term), term });
         while self.applied < self.commit {
@@ -107,6 +110,13 @@ impl MultiPaxos {
             self.compact(cx);
         }
         self.proceed(cx);
+    }
+
+    /// Writes the commit index. No message depends on this record: a node that loses it learns the index again.
+    pub(super) fn write_commit(&self, cx: &mut Context<Self>) {
+        if cx.stable().commit < self.commit {
+            cx.write_lazy(Change::Commit { index: self.commit });
+        }
     }
 
     /// "A replica … performs the command on its state, and responds to the client." (PMMC, 2.3)

@@ -186,10 +186,13 @@ impl Protocol for MultiPaxos {
     const SOURCE: &'static str =
         "van Renesse & Altınbüken 2015 (PMMC); Chandra, Griesemer & Redstone 2007; Lamport 2001";
     const BUGS: &'static [PlantedBug] = bugs::BUGS;
-    const FORMER_BEHAVIOURS: &'static [FormerBehaviour] = &[FormerBehaviour {
-        revision: Revision::Second,
-        difference: "a leader stays in office when a higher term has chosen a slot",
-    }];
+    const FORMER_BEHAVIOURS: &'static [FormerBehaviour] = &[
+        FormerBehaviour { revision: Revision::Third, difference: "a leader writes each commit index at once" },
+        FormerBehaviour {
+            revision: Revision::Second,
+            difference: "a leader stays in office when a higher term has chosen a slot",
+        },
+    ];
     const NODE_OPTIONS: Option<&'static [&'static str]> =
         Some(&["batch", "bugs", "election_timeout", "heartbeat", "reads", "snapshot_every", "sometimes"]);
     // These are rules of Raft's log. Here a leader fills single slots, and new members count α slots later.

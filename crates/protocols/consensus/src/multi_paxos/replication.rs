@@ -1,7 +1,7 @@
 //! Phase 2: a leader proposes commands and collects votes (PMMC, section 2.2, commanders).
 
 use crate::multi_paxos::{Bug, Change, Message, MultiPaxos, Role, Timer};
-use splitbrain_core::node::{Context, NodeId};
+use splitbrain_core::node::{Context, NodeId, Revision};
 use splitbrain_families::replicated_log::{Command, Entry, Index, Term};
 use splitbrain_parts::quorum::Tally;
 
@@ -54,6 +54,10 @@ impl MultiPaxos {
             // All messages wait until this write is durable. So the leader can count itself now.
             votes.insert(*index, Tally::of(cx.id()));
         }
+        if cx.revision() > Revision::Third {
+            self.write_commit(cx);
+        }
+
         let commit = self.commit;
         let single = slots.len() > 1 && cx.sometimes(cx.config().sometimes.single_entry);
         for slots in slots.chunks(if single { 1 } else { cx.config().batch as usize }) {
