@@ -100,8 +100,8 @@ const LINES: &[(&str, &str, &str)] = &[
     (r#""faults": [{"crsh": {}}]"#, "3:15: `faults[0]`", "did you mean `crash`?"),
     (r#""faults": [{"crash": {"target": "n1"}}]"#, "3:24: `faults[0].crash`", "does not say when: it needs one of"),
     (
-        r#""faults": [{"crash": {"target": "n1", "at": "1s", "every": "1s"}}]"#,
-        "3:62: `faults[0].crash.every`",
+        r#""faults": [{"crash": {"target": "n1", "at": "1s", "when": "Elected"}}]"#,
+        "3:61: `faults[0].crash.when`",
         "cannot be combined with `at`",
     ),
     (r#""faults": [{"crash": {"target": "n1", "every": "0s"}}]"#, "3:50: `faults[0].crash.every`", "0s is not allowed"),

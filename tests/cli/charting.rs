@@ -158,7 +158,7 @@ fn a_chart_says_if_its_clients_have_finished_before_the_fault() {
         let faults = r#"faults=[{"crash":{"at":"2s","target":"all"}}]"#;
         in_folder(
             &here,
-            &format!("chart echo --set {faults} --set workload.operations={operations} --compare --seeds 0..2"),
+            &format!("chart echo --set {faults} --set workload.operations={operations} --measure windows --seeds 0..2"),
         )
         .out
     };

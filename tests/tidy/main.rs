@@ -172,13 +172,14 @@ fn output_has_one_way_out() {
         ("println!(", &[]),
         (" print!(", &[]),
         ("io::stdout()", &["crates/cli/src/output.rs", "crates/cli/src/dispatch.rs", DRIVER]),
-        // These files report panics, and the seeds that cause them.
+        // These files report panics, the seeds that cause them, and the numbers of a test that passes.
         (
             "io::stderr()",
             &[
                 "crates/cli/src/output.rs",
                 "crates/engine/src/cluster/panics.rs",
                 "crates/search/src/sweep/seed.rs",
+                "crates/simple/src/cluster.rs",
                 DRIVER,
             ],
         ),

@@ -10,7 +10,7 @@ use crate::read::{self, Kind};
 use serde_json::{Value, json};
 use splitbrain_experiment::{Experiment, ExperimentFile};
 use splitbrain_report::run::{program, quoted, quoted_path};
-use splitbrain_scenario::{Scenario, ScenarioError, ScenarioFile, SeedRange, Strict, apply_override};
+use splitbrain_scenario::{Scenario, ScenarioError, ScenarioFile, SeedRange, Strict, apply_override, full_path};
 use std::path::{Path, PathBuf};
 
 /// An experiment to draw.
@@ -108,16 +108,19 @@ fn of_scenarios(catalog: &Catalog, paths: &[PathBuf], args: &ChartArgs) -> Resul
     let scenarios = named_scenarios(catalog, paths, &set)?;
     let origins: Vec<&str> = scenarios.iter().map(|(_, scenario)| scenario.origin.as_str()).collect();
 
+    let with_section =
+        |text: &String| text.split_once('=').map_or(text.clone(), |(path, list)| format!("{}={list}", full_path(path)));
+    let vary: Vec<String> = args.vary.iter().map(with_section).collect();
     let written = |(name, scenario): &(String, Scenario)| {
         let name = if scenarios.len() == 1 { &scenario.file.protocol } else { name };
-        (name.clone(), without_defaults(scenario.to_json(), &args.vary))
+        (name.clone(), without_defaults(scenario.to_json(), &vary))
     };
     let command = repeat(&origins, args);
     let seeds = in_block(args.seeds.unwrap_or(Sketch::SEEDS), args.block)?;
     let sketch = Sketch {
         scenarios: scenarios.iter().map(written).collect(),
         source: &command,
-        vary: &args.vary,
+        vary: &vary,
         measure: &args.measure,
         laws: &args.law,
         set: &crashes,
@@ -134,7 +137,7 @@ fn of_scenarios(catalog: &Catalog, paths: &[PathBuf], args: &ChartArgs) -> Resul
             Some("laws") => format!("--law: {}", problem.message),
             Some("seeds") => format!("--seeds: {}", problem.message),
             _ if args.vary.is_empty() => format!("--set: {}", problem.message),
-            _ => format!("--vary: `{}`: {}", args.vary.join("`, `"), problem.message),
+            _ => format!("--vary: `{}`: {}{}", args.vary.join("`, `"), problem.message, advice_on_paths(&vary)),
         })
     })?;
 
@@ -151,6 +154,19 @@ fn of_scenarios(catalog: &Catalog, paths: &[PathBuf], args: &ChartArgs) -> Resul
     }
     let source = |(path, (_, scenario)): (&PathBuf, &(String, Scenario))| input(path, &scenario.origin, &scenario.text);
     Ok(Input { experiment, stem, command, text, sources: paths.iter().zip(&scenarios).map(source).collect() })
+}
+
+/// Says where to find the right path, if one begins with no key of a scenario.
+fn advice_on_paths(vary: &[String]) -> String {
+    let mut keys = vary.iter().filter_map(|text| text.split(['.', '[', '=']).next());
+    let unknown = keys.find(|key| ![ScenarioFile::KEYS, &CRASHES, &["loss"]].concat().contains(key));
+    unknown.map_or(String::new(), |key| {
+        format!(
+            "; `{0} explain {1}` gives the path of a key, and `{0} list scenarios` has ready charts",
+            program(),
+            quoted(key)
+        )
+    })
 }
 
 fn is_experiment(catalog: &Catalog, name: &Path) -> bool {

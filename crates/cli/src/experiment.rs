@@ -172,6 +172,7 @@ fn title(path: &str) -> &str {
     match path {
         "crashed" => "the number of crashed nodes",
         "loss" => "the loss between nodes",
+        "nodes" => "the number of nodes",
         "down" => "the probability of a crash",
         _ => path,
     }
@@ -193,21 +194,30 @@ fn x_axis(path: &str, texts: &[String]) -> (Value, &'static str) {
     let values: Vec<Value> = texts.iter().map(|text| value_of_text(text)).collect();
     let name = title(path).trim_start_matches("the ");
     if values.iter().all(Value::is_number) {
-        (json!({ "name": name, "path": path, "values": values }), "line")
+        let mut axis = json!({ "name": name, "path": path, "values": values });
+        if grow_by_factors(&values) {
+            axis["log"] = json!(true);
+        }
+        (axis, "line")
     } else if texts.iter().all(|text| text.parse::<Nanos>().is_ok()) {
         (json!({ "name": name, "unit": "ms", "path": path, "values": values }), "line")
     } else if let Some((unit, places)) =
         ranges(&values).map(|places| ("ms", places)).or_else(|| Some(("%", percentages(texts)?)))
     {
         let point = |(Place { at, label }, value)| json!({ "at": at, "label": label, "set": { path: value } });
-        (
-            json!({ "name": name, "unit": unit, "points": places.into_iter().zip(values).map(point).collect::<Vec<_>>() }),
-            "line",
-        )
+        let points: Value = places.into_iter().zip(values).map(point).collect();
+        (json!({ "name": name, "unit": unit, "points": points }), "line")
     } else {
         let point = |at: usize| json!({ "at": at, "label": texts[at], "set": { path: values[at] } });
         (json!({ "name": name, "points": (0..values.len()).map(point).collect::<Vec<_>>() }), "bars")
     }
+}
+
+/// Returns whether numbers such as 1, 10 and 100 would crowd at the start of a linear axis.
+fn grow_by_factors(values: &[Value]) -> bool {
+    let numbers: Vec<f64> = values.iter().filter_map(Value::as_f64).collect();
+    matches!(numbers[..], [first, second, .., last] if first > 0.0 && second >= 2.0 * first && last >= 10.0 * second)
+        && numbers.windows(2).all(|pair| pair[1] >= 1.5 * pair[0])
 }
 
 /// A value on a numeric axis.

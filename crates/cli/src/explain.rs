@@ -106,10 +106,17 @@ fn general(term: &'static Term) -> impl Iterator<Item = Article> {
 }
 
 fn protocol(entry: &Entry) -> Article {
+    let schema = (entry.config_schema)().unwrap_or_default();
+    let settings: Vec<&str> = schema["properties"].as_object().into_iter().flatten().map(|(key, _)| &**key).collect();
     Article {
         name: entry.name.to_owned(),
         what: format!("a protocol of the family {}", entry.family.name),
-        lines: vec![entry.about.to_owned(), format!("source: {}", entry.source)],
+        lines: vec![
+            entry.about.to_owned(),
+            format!("source: {}", entry.source),
+            format!("keys of `config`: {}", settings.join(", ")),
+            format!("operations: {}", entry.family.operations.join(", ")),
+        ],
     }
 }
 

@@ -108,25 +108,22 @@ fn replay_scenario(entries: &[Entry], path: &Path, text: &str, update: bool) -> 
 
     let expect = &opened.scenario.file.expect;
     let expected = expect.violates.as_deref().or(expect.stalls.as_ref().map(|_| "stalled"));
-    let (check, details) = match Reason::of(&finished.summary, expect) {
-        Some((reason, evidence)) => (Some(reason.check), evidence),
-        // An undecided run and an unmet limit are no pass.
-        None if finished.verdict.kind != VerdictKind::Pass
-            && !matches!(finished.verdict.unmet, Some("violates" | "stalls")) =>
-        {
-            (Some(finished.verdict.kind.to_string()), finished.verdict.reasons.join("; "))
-        }
-        None => (None, "all checks hold".to_owned()),
-    };
-    let state = match (check.as_deref(), expected) {
-        (Some(found), Some(expected)) if found == expected => "still fails",
-        (Some(_), Some(_)) => "fails differently",
-        (Some(_), None) => "fails",
-        (None, Some(_)) => "no longer fails",
-        (None, None) => "does not fail",
+    let is_fixed = matches!(finished.verdict.unmet, Some("violates" | "stalls"));
+    let (check, evidence) =
+        Reason::of(&finished.summary, expect).map(|(reason, evidence)| (reason.check, evidence)).unzip();
+    let (state, fails) = match (check.as_deref(), expected, finished.verdict.kind) {
+        (Some(found), Some(expected), _) if found == expected => ("still fails", true),
+        (Some(_), Some(_), _) => ("fails differently", true),
+        (Some(_), None, _) => ("fails", true),
+        (None, _, _) if is_fixed => ("no longer fails", false),
+        (None, _, VerdictKind::Pass | VerdictKind::Vacuous) => ("does not fail", false),
+        (None, _, VerdictKind::Undecided) => ("is undecided", true),
+        (None, _, _) => ("misses an expectation", true),
     };
 
-    let (fails, check) = (check.is_some(), check.as_deref().or(expected));
+    let details =
+        evidence.or(finished.verdict.reasons.first().cloned()).unwrap_or_else(|| "all checks hold".to_owned());
+    let check = check.as_deref().or(expected);
     let line = format!("{name}: {state}{} ({details})", check.map_or(String::new(), |check| format!(": {check}")));
     let json = serde_json::json!({ "file": name, "check": check, "fails": fails, "state": state, "details": details });
     Ok(Replayed { fails, line, json })

@@ -131,7 +131,9 @@ impl<'v> Keys<'v> {
             default => lines.push(format!("default: {default}")),
         }
         lines.extend(choices(key.schema, self.definitions));
-        lines.push(format!("example: \"{last}\": {}", example::of(key.schema, &key.written, self.definitions)));
+        let example = example::by_path(&key.path).map(str::to_owned);
+        let example = example.unwrap_or_else(|| example::of(key.schema, &key.written, self.definitions));
+        lines.push(format!("example: \"{last}\": {example}"));
 
         let others =
             group.iter().filter(|other| !std::ptr::eq(**other, *key)).map(|other| match other.owner == key.owner {

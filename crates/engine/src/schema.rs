@@ -69,7 +69,9 @@ impl JsonSchema for Target {
         any.push(node);
         any.push(json!({ "type": "string", "pattern": of_group, "description": "A group's leader." }));
         any.push(json!({ "type": "string", "description": "A zone, or a role such as `coordinator`." }));
-        any.push(json!({ "type": "array", "items": { "type": "string" }, "minItems": 1, "uniqueItems": true }));
+        let words: Vec<&str> = Target::words().map(|(word, _)| word).collect();
+        let fixed = json!({ "type": "string", "not": { "enum": words } });
+        any.push(json!({ "type": "array", "items": fixed, "minItems": 1, "uniqueItems": true }));
         json_schema!({ "description": "The nodes that a fault affects.", "anyOf": any })
     }
 }

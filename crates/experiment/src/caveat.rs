@@ -21,6 +21,7 @@ pub fn caveats(experiment: &Experiment, measured: &Measured) -> Vec<String> {
         sentences.extend(found.into_iter().map(|sentence| format!("{prefix}{sentence}")));
     }
     sentences.extend(idle_series(experiment));
+    sentences.extend(local_answers(experiment));
     sentences.extend(flat_availability(experiment));
     sentences
 }
@@ -53,6 +54,20 @@ fn idle_series(experiment: &Experiment) -> Vec<String> {
         format!("the clients of {} {why}: raise `workload.operations`", names.join(", "))
     };
     reasons.into_iter().filter(|(names, _)| !names.is_empty()).map(sentence).collect()
+}
+
+/// Says if the default workload makes a latency look short, because one node answers some operations alone.
+fn local_answers(experiment: &Experiment) -> Option<String> {
+    experiment.plots().find(|plot| matches!(plot.file.metric, Metric::Latency { .. } | Metric::MeanLatency { .. }))?;
+    let point = experiment.points.last().filter(|point| point.ready.scenario().file.workload.mix.is_empty())?;
+    let calls = point.ready.run(experiment.file.seeds.first, false).summary.clients.service.calls;
+
+    let mean = |is_progress| {
+        let of_kind = || calls.iter().filter(move |call| call.is_progress == is_progress);
+        of_kind().map(|call| (call.ended - call.begun).0).sum::<u64>().checked_div(of_kind().count() as u64)
+    };
+    let text = "the latency includes quick reads that one node answers alone: set `workload.mix` to leave them out";
+    (experiment.file.controls.is_empty() && mean(false)? * 3 < mean(true)? * 2).then(|| text.to_owned())
 }
 
 /// Says why the availability is the same everywhere, if the scenarios leave no other result.

@@ -87,8 +87,8 @@ pub enum Metric {
         #[serde(default)]
         from: Nanos,
     },
-    /// The longest time without a leader, apart from the first election. If there is still none when the faults end,
-    /// the result is a lower bound.
+    /// The longest time without a leader, apart from the first election: the failover time. It includes the time until
+    /// a leader that is cut off or paused is replaced. If there is none when the faults end, it is a lower bound.
     Leaderless {
         /// The time from which the measurement counts.
         #[serde(default)]
@@ -291,6 +291,21 @@ impl Metric {
             Metric::Violations { invariant: Some(name) } => format!("runs that violate {name}"),
             Metric::Violations { invariant: None } => "runs with a violation".to_owned(),
         }
+    }
+
+    /// Returns the definition for a caption, if the title can be misread without it.
+    #[doc(hidden)]
+    pub fn definition(&self) -> Option<String> {
+        let text = match self {
+            Metric::OfFamily(family) => family.info().about,
+            Metric::Messages {} => "Messages between nodes count for the whole run, including heartbeats",
+            Metric::Unavailable {} | Metric::UnavailableFrom { .. } => {
+                "A client that asks a dead node waits for its timeout, so the time without service is seldom shorter"
+            }
+            Metric::Throughput {} => "Each client has one open operation, which limits the throughput",
+            _ => return None,
+        };
+        Some(format!("{text}."))
     }
 
     /// Returns whether the metric finds the largest position on the second axis.

@@ -53,7 +53,7 @@ impl Account {
         let mut lines = Vec::new();
         match self.probed {
             _ if down == Nanos::ZERO => {}
-            Some(_) => lines.push(format!("none of them was served for {} of {}", down.rounded(), all.rounded())),
+            Some(_) => lines.push(format!("{} in all without an answer to any of them", down.rounded())),
             None => lines.push(format!("{}, as these clients saw it", available(down, all))),
         }
 
@@ -77,17 +77,25 @@ impl Account {
 
     /// Adds itself to the result of [`json::run`](crate::json::run).
     pub fn add_to(&self, report: &mut Value) {
-        let line = |Sentence { at, text, .. }: &Sentence| json!({ "time_ns": at.map(|at| at.time.0), "step": at.map(|at| at.step), "text": text });
-        report["story"] = self.story.iter().map(line).collect();
+        report["story"] = self.story.iter().map(as_json).collect();
 
         let clients = &mut report["clients"];
-        clients["ran_out_ns"] = json!(self.ran_out.map(|time| time.0));
+        if let Some(time) = self.ran_out {
+            clients["ran_out_ns"] = json!(time.0);
+        }
         clients["unserved_ns"] = clients["downtime_ns"].clone();
-        clients["probe_deadline_ns"] = json!(self.probed.as_ref().map(|probed| probed.deadline().0));
         if let Some(probed) = &self.probed {
+            clients["probe_deadline_ns"] = json!(probed.deadline().0);
             clients["downtime_ns"] = json!(probed.downtime(Nanos::ZERO).0);
             clients["measured_ns"] = json!(probed.measured(Nanos::ZERO).0);
         }
+    }
+}
+
+fn as_json(Sentence { at, text, .. }: &Sentence) -> Value {
+    match at {
+        Some(at) => json!({ "time_ns": at.time.0, "step": at.step, "text": text }),
+        None => json!({ "text": text }),
     }
 }
 

@@ -46,7 +46,7 @@ pub use file::{RunConfig, ScenarioFile, Seed, SeedRange};
 pub use interned::Name;
 pub use load::{Scenario, Strict, apply_override, apply_value, id_of};
 #[doc(hidden)]
-pub use load::{bytes_of, json_of, value_of_text};
+pub use load::{bytes_of, full_path, json_of, value_of_text};
 #[doc(hidden)]
 pub use names::check_catchers;
 pub use plan::{Plan, plans};

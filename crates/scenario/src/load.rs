@@ -15,7 +15,7 @@ mod understand;
 use crate::error::line_and_column;
 use crate::{Expect, Problem, ProblemKind, ScenarioError, ScenarioFile};
 use check::check;
-pub use overrides::{apply_override, apply_value, value_of_text};
+pub use overrides::{apply_override, apply_value, full_path, value_of_text};
 use place::{DuplicateKey, Tree};
 pub(crate) use reader::{ReadError, read};
 use serde_json::Value;

@@ -14,6 +14,9 @@ fn formulas_agree_and_other_formulas_do_not() {
         ("moves-and-balance", "0..1"),
         ("stragglers", "0..2"),
         ("lease-and-outage", "0..10"),
+        ("coordinator-downtime", "0..2"),
+        ("paxos-proposers", "0..200"),
+        ("keys-moved-on-leave", "0..40"),
     ] {
         let mut one = experiment(name, seeds, |_| ());
         let samples = measured(&one);

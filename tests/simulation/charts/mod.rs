@@ -59,7 +59,7 @@ fn every_experiment_is_in_order() {
         assert!(!experiment.points.is_empty(), "{}", experiment.id);
         count += 1;
     }
-    assert_eq!(count, 51, "an experiment is missing, or new: tell its statement in a test");
+    assert_eq!(count, 54, "an experiment is missing, or new: tell its statement in a test");
 }
 
 #[test]

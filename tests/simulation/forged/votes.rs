@@ -84,7 +84,7 @@ pub fn cases() -> Vec<Case<AtomicCommit>> {
         // Two acceptors have accepted the vote to commit, so it is chosen. The third one presumes an abort.
         Case::new(
             "votes-safe",
-            &["s1's vote on t1.1", "n3 voted for 0 in b1.n3", "no quorum shows that this is safe"],
+            &["s1's vote on t1.1", "n3 voted for 0 in b1.n3", "b1.n3 had to propose 1"],
             voted([
                 accepts(1, 1, OWN, Commit),
                 accepts(2, 1, OWN, Commit),

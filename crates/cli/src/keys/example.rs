@@ -16,12 +16,34 @@ pub(super) fn of(schema: &Value, written: &[&Value], definitions: &Value) -> Str
 
 const LENGTH_MAX: usize = 100;
 
+/// Examples for keys whose type says too little, by the end of their path.
+pub(super) fn by_path(path: &[&str]) -> Option<&'static str> {
+    Some(match path {
+        ["$schema"] => r#""splitbrain.schema.json""#,
+        ["schedule"] => r#"["fire n1 election", "crash n2"]"#,
+        ["swarm"] => r#"{ "nodes": [3, 5] }"#,
+        ["scenario"] => r#"{ "protocol": "raft", "nodes": 3 }"#,
+        [.., "script"] => r#"["1500ms c1 n2 put k1 5"]"#,
+        [.., "draws", "timer"] => r#"{ "node": "n1", "timer": "Election", "number": 2, "lasts": "150ms" }"#,
+        [.., "timer"] => r#""Election""#,
+        [.., "bin"] => r#""./node.py""#,
+        [.., "args"] => r#"["--verbose"]"#,
+        [.., "names"] => r#"["n0", "n1", "n2"]"#,
+        [.., "env" | "environment"] => r#"{ "LOG_LEVEL": "debug" }"#,
+        [.., "restart"] => r#"{ "command": "./server --rejoin" }"#,
+        [.., "restart", "command"] => r#""./server --rejoin""#,
+        [.., "files", "from"] => r#""server.conf""#,
+        [.., "changes", "split"] => r#""s3""#,
+        _ => return None,
+    })
+}
+
 fn says_something(value: &Value) -> bool {
     ![Value::Null, json!([]), json!({}), json!("")].contains(value)
 }
 
 fn made_up(schema: &Value, definitions: &Value) -> Value {
-    if says_something(&schema["default"]) {
+    if says_something(&schema["default"]) && !schema["default"].is_object() {
         return schema["default"].clone();
     }
 
@@ -44,11 +66,12 @@ fn made_up(schema: &Value, definitions: &Value) -> Value {
 
 fn made_up_object(form: &Value, definitions: &Value) -> Value {
     let Some(keys) = form["properties"].as_object() else {
-        return json!({ "n1": made_up(&form["additionalProperties"], definitions) });
+        let entry = form.get("additionalProperties").filter(|entry| entry.is_object());
+        return entry.map_or(json!({}), |entry| json!({ "n1": made_up(entry, definitions) }));
     };
     let is_shown = |name: &String| match form["required"].as_array() {
         Some(required) => required.contains(&json!(name)),
-        None => keys.keys().next() == Some(name),
+        None => keys.keys().find(|key| *key != "bugs") == Some(name),
     };
     keys.iter()
         .filter(|(name, _)| is_shown(name))

@@ -21,8 +21,36 @@ pub fn any_case(name: &str) -> String {
     pattern
 }
 
+/// Terms of textbooks and other tools, and the names that they may mean here.
+const SYNONYMS: &[(&[&str], &[&str])] = &[
+    (&["n", "replication_factor", "replication", "replicas", "copies"], &["copies", "replicas"]),
+    (&["r", "read_quorum"], &["reads"]),
+    (&["w", "write_quorum"], &["writes"]),
+    (&["vnodes", "tokens", "points"], &["virtual_nodes"]),
+    (&["proposers", "acceptors", "learners"], &["roles"]),
+    (&["timeout", "prepare_timeout"], &["vote_timeout", "patience", "election_timeout"]),
+    (&["delay", "rtt", "jitter", "time_to_decide", "response_time"], &["latency"]),
+    (&["reorder", "reordering", "fifo"], &["order"]),
+    (&["read_ratio", "write_ratio"], &["mix"]),
+    (&["rate"], &["arrivals"]),
+    (&["check", "checks", "invariants"], &["expect", "holds"]),
+    (&["lost", "wiped"], &["empty"]),
+    (&["downtime", "outage"], &["unavailable"]),
+    (&["election_time"], &["leaderless"]),
+    (&["keys_moved"], &["moved"]),
+    (&["load", "balance", "load_balance", "load_imbalance"], &["imbalance"]),
+    (&["blocked", "blocking", "blocking_time", "blocked_time"], &["in-doubt"]),
+    (&["ballots"], &["rounds"]),
+];
+
 /// Returns the allowed name that is most similar to `found`, or `None` if none is similar enough.
 pub fn nearest<'a>(found: &str, allowed: &[&'a str]) -> Option<&'a str> {
+    let plain = found.to_ascii_lowercase().replace('-', "_");
+    let synonyms = SYNONYMS.iter().filter(|(others, _)| others.contains(&plain.as_str())).flat_map(|(_, ours)| *ours);
+    if let Some(name) = synonyms.filter_map(|ours| meant(ours, allowed)).next() {
+        return Some(name);
+    }
+
     let likeness = |name: &str| strsim::jaro_winkler(&found.to_ascii_lowercase(), &name.to_ascii_lowercase());
     let best = allowed.iter().copied().max_by(|a, b| likeness(a).total_cmp(&likeness(b)))?;
     (likeness(best) > 0.8).then_some(best)

@@ -5,6 +5,7 @@ use crate::observe::story::Story;
 use splitbrain_core::node::{Nanos, NodeId};
 use splitbrain_core::spec::family::Leadership;
 use splitbrain_core::spec::story::{Moment, Sentence, by_number, some_of};
+use std::ops::Range;
 
 #[derive(Default)]
 pub(crate) struct Chronicle {
@@ -12,6 +13,7 @@ pub(crate) struct Chronicle {
     cuts: Periods<Cut>,
     others: Periods<Injected>,
     terms: Periods<Term>,
+    failovers: Vec<Range<Nanos>>,
     /// The story up to the end of the faults.
     pub before_settling: Option<Story>,
 }
@@ -30,6 +32,8 @@ struct Cut {
 struct Injected {
     occurrence: usize,
     text: String,
+    /// The nodes that send nothing meanwhile.
+    silent: Vec<NodeId>,
 }
 
 struct Term {
@@ -69,6 +73,11 @@ impl<T> Periods<T> {
         let Some(place) = self.open.iter().position(|index| matches(&self.all[*index].what)) else { return false };
         self.all[self.open.remove(place)].until = Some(now);
         true
+    }
+
+    fn open_since(&self, matches: impl Fn(&T) -> bool) -> Option<Nanos> {
+        let mut open = self.open.iter().map(|index| &self.all[*index]);
+        open.find(|period| matches(&period.what)).map(|period| period.from.time)
     }
 
     /// Groups the periods that begin in consecutive steps, and have the same times.
@@ -117,7 +126,13 @@ impl Chronicle {
     }
 
     pub fn fault_begins(&mut self, now: Moment, occurrence: usize, text: String) {
-        self.others.begin(now, Injected { occurrence, text });
+        self.others.begin(now, Injected { occurrence, text, silent: Vec::new() });
+    }
+
+    pub fn node_fault_begins(&mut self, now: Moment, occurrence: usize, fault: NodeFault, nodes: &[NodeId]) {
+        let is_silent = matches!(fault, NodeFault::Paused | NodeFault::Stalled | NodeFault::Full);
+        let silent = if is_silent { nodes.to_vec() } else { Vec::new() };
+        self.others.begin(now, Injected { occurrence, text: describe(fault, nodes), silent });
     }
 
     pub fn fault_ends(&mut self, now: Moment, occurrence: usize) {
@@ -131,7 +146,11 @@ impl Chronicle {
 
     /// Notes a fault that takes no time.
     pub fn strikes(&mut self, now: Moment, text: String) {
-        self.others.all.push(Period { what: Injected { occurrence: usize::MAX, text }, from: now, until: Some(now) });
+        self.others.all.push(Period {
+            what: Injected { occurrence: usize::MAX, text, silent: Vec::new() },
+            from: now,
+            until: Some(now),
+        });
     }
 
     pub fn leadership(&mut self, now: Moment, node: NodeId, group: Option<u32>, change: Leadership) {
@@ -139,12 +158,20 @@ impl Chronicle {
         let Leadership::Begins(number) = change else { return };
 
         for index in &self.terms.open {
-            let earlier = &mut self.terms.all[*index].what;
-            if earlier.group == group && earlier.number <= number {
-                earlier.replaced.get_or_insert(now);
+            let Period { what: earlier, from, .. } = &self.terms.all[*index];
+            if earlier.group == group && earlier.number <= number && earlier.replaced.is_none() {
+                let since = self.silent_since(earlier.leader).map(|since| since.max(from.time));
+                self.failovers.extend(since.map(|since| since..now.time));
+                self.terms.all[*index].what.replaced = Some(now);
             }
         }
         self.terms.begin(now, Term { leader: node, group, number, replaced: None });
+    }
+
+    /// Returns the time since which a node has been stopped, or on the smaller side of a cut.
+    fn silent_since(&self, node: NodeId) -> Option<Nanos> {
+        let cut_off = self.cuts.open_since(|cut| cut.from.contains(&node) && cut.from.len() <= cut.to.len());
+        cut_off.into_iter().chain(self.others.open_since(|injected| injected.silent.contains(&node))).min()
     }
 
     /// Returns the part of the story that needs no family.
@@ -157,7 +184,7 @@ impl Chronicle {
         let leaders = self.terms.all.iter().map(|term| tell_term(term, has_groups)).collect();
 
         let faults_end = self.crashes.last_end(now).max(self.cuts.last_end(now)).max(self.others.last_end(now));
-        Story { faults, leaders, faults_end, end: now, ..Story::default() }
+        Story { faults, leaders, faults_end, end: now, failovers: self.failovers.clone(), ..Story::default() }
     }
 }
 
@@ -198,13 +225,13 @@ fn tell_term(period: &Period<Term>, has_groups: bool) -> Sentence {
 
     let mut sentence = period.lasting(&format!("{leader} leads{group} in term {number}"));
     if let Some(replaced) = replaced {
-        sentence.text += &format!(", although it is replaced at {replaced}");
+        sentence.text += &format!(", unaware that it is replaced at {replaced}");
     }
     sentence
 }
 
 /// Describes a fault of some nodes.
-pub(crate) fn describe(fault: NodeFault, nodes: &[NodeId]) -> String {
+fn describe(fault: NodeFault, nodes: &[NodeId]) -> String {
     let (names, is) = (some_of(nodes), by_number(nodes.len(), "is", "are"));
     let each = by_number(nodes.len(), "", "each of ");
     let shift = |by: i64| format!("{} {}", Nanos(by.unsigned_abs()).rounded(), if by < 0 { "back" } else { "ahead" });

@@ -7,7 +7,6 @@ use crate::faults::declared::{Clock, ClockChange, Fault};
 use crate::faults::frozen::frozen;
 use crate::faults::plan::{Action, Links, NodeFault, Planned, Window, links_around};
 use crate::network::state::Cut;
-use crate::observe::chronicle::describe;
 use crate::observe::summary::FaultCount;
 use crate::run::event::{Event, PendingCrash};
 use crate::run::timed::TimedRun;
@@ -132,7 +131,7 @@ impl TimedRun<'_> {
             }
         }
         if !affected.is_empty() {
-            self.cluster.narrate(|chronicle, now| chronicle.fault_begins(now, by, describe(node_fault, &affected)));
+            self.cluster.narrate(|chronicle, now| chronicle.node_fault_begins(now, by, node_fault, &affected));
         }
         if let Some(period) = self.strobe_period(by) {
             self.transport.queue.push(self.cluster.now + period, Event::Strobe { planned: by });

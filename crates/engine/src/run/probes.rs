@@ -18,10 +18,9 @@ use crate::run::timed::TimedRun;
 use splitbrain_core::node::{Chance, ClientId, Nanos, NodeId};
 use splitbrain_core::spec::outline::Outline;
 
-/// The usual time between two probes. It is a prime, so that probes do not keep step with heartbeats or faults.
-const INTERVAL: Nanos = Nanos::from_millis(47);
-/// A short run has a shorter interval, to get this many probes.
-const PROBES_MIN: u64 = 199;
+/// The time between two probes, in percent of their usual deadline. More probes would queue behind each other on slow
+/// disks. It is a prime, so that they do not keep step with heartbeats or faults.
+const INTERVAL_PERCENT: u64 = 47;
 /// The number of operations that show the latency of the healthy cluster.
 const TRIAL_OPERATIONS: u64 = 40;
 /// A probe can ask this many nodes before its deadline, if each refuses at once.
@@ -80,7 +79,7 @@ impl Pace {
         let deadline = deadline.unwrap_or(usual);
 
         let shortest = (median * 2).max(Nanos(deadline.0.div_ceil(OVERLAP_MAX)));
-        Pace { interval: INTERVAL.min(Nanos(setup.run_for.0 / PROBES_MIN)).max(shortest), deadline }
+        Pace { interval: Nanos(usual.0 / 100 * INTERVAL_PERCENT).max(shortest), deadline }
     }
 }
 

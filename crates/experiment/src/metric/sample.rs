@@ -4,6 +4,7 @@ use super::Metric;
 use splitbrain_core::node::Nanos;
 use splitbrain_core::spec::history::Operation;
 use splitbrain_core::spec::measure::Sample;
+use splitbrain_engine::faults::declared::Fault;
 use splitbrain_engine::observe::service::{Answer, Measurement, Service};
 use splitbrain_engine::observe::summary::{Ending, Summary};
 use splitbrain_scenario::{Finished, Runnable, ScenarioFile};
@@ -27,14 +28,28 @@ impl Metric {
         self.sample_between(run, from, scenario.run.length)
     }
 
-    /// Returns the sample of the run of `ready` from `seed`. Only this function can send probes.
+    /// Returns the sample of the run of `ready` from `seed`. Some metrics run the seed again.
     pub(crate) fn sample_of_seed(&self, ready: &dyn Runnable, seed: u64, run: &Finished, start: Nanos) -> Sample {
+        let scenario = &ready.scenario().file;
+        let sample = || self.sample_from(run, scenario, start);
+        // The summary counts a leader until it crashes or steps down, even if nobody hears from it.
+        let has_silent_faults = scenario.faults.iter().any(|fault| !matches!(fault, Fault::Crash(_)));
+
         match self {
             Metric::Availability { from, grace } if ready.has_probes() => {
                 let probed = ready.availability(seed, Some(*grace).filter(|grace| *grace > Nanos::ZERO));
                 probed.map_or(Sample::Nothing, |probed| probed.sample(start.max(*from)))
             }
-            _ => self.sample_from(run, &ready.scenario().file, start),
+            Metric::Leaderless { from } if run.summary.leader_changes > Some(0) && has_silent_faults => {
+                match sample() {
+                    Sample::Amount(longest) => {
+                        let (_, story) = ready.run_with_story(seed, false);
+                        Sample::Amount(longest.max(story.longest_failover(start.max(*from)).0))
+                    }
+                    other => other,
+                }
+            }
+            _ => sample(),
         }
     }
 

@@ -19,6 +19,7 @@ struct Transaction {
     /// The sites that have waited too long for the decision, and when each has carried it out.
     blocked: SortedMap<Site, Option<Moment>>,
     has_timed_out: bool,
+    has_veto: bool,
     decision: Option<Decision>,
 }
 
@@ -70,7 +71,10 @@ impl Narrator<AtomicCommit> for Outcomes {
                 self.of(txn).silent.remove(&site);
                 self.of(txn).first_prepared.get_or_insert(now);
             }
-            CommitFact::VotedNo { site, txn, .. } => _ = self.of(txn).silent.remove(&site),
+            CommitFact::VotedNo { site, txn, .. } => {
+                self.of(txn).silent.remove(&site);
+                self.of(txn).has_veto = true;
+            }
             CommitFact::TimedOut { txn } => self.of(txn).has_timed_out = true,
             CommitFact::InDoubt { site, txn } => _ = self.of(txn).blocked.entry(site).or_default(),
             CommitFact::Decided { txn, decision } => _ = self.of(txn).decision.get_or_insert(decision),
@@ -87,7 +91,11 @@ impl Narrator<AtomicCommit> for Outcomes {
     fn sentences(&mut self) -> Vec<Sentence> {
         let doubts = self.transactions.iter().filter_map(|(txn, transaction)| transaction.doubt(*txn));
         let (commits, aborts) = (self.count(Decision::Commit), self.count(Decision::Abort));
-        let summary = Sentence::summary(format!("transactions: {commits} committed, {aborts} aborted"));
+        let vetoed = self.transactions.values().filter(|one| one.has_veto && one.decision == Some(Decision::Abort));
+        let summary = Sentence::summary(match vetoed.count() {
+            0 => format!("transactions: {commits} committed, {aborts} aborted"),
+            vetoed => format!("transactions: {commits} committed, {aborts} aborted ({vetoed} after a site voted no)"),
+        });
         doubts.chain([summary]).chain(self.missing_votes()).collect()
     }
 }

@@ -3,6 +3,7 @@
 use crate::consensus::oracle::Rules;
 use crate::consensus::{Ballot, Value, Vote};
 use splitbrain_core::node::{NodeId, SortedMap, SortedSet};
+use std::cmp::Reverse;
 /// The promises and votes of an acceptor. They stay here even if the acceptor forgets them, because other nodes rely on
 /// them.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
@@ -138,16 +139,19 @@ impl Progress {
         }
 
         let (have, need) = (last.len(), rules.phase1 as usize);
-        let highest = last.iter().flatten().max_by_key(|vote| vote.ballot).filter(|_| have >= need);
-        Err(match highest {
-            Some(Vote { ballot: earlier, value: reported }) => format!(
-                "{ballot} had to propose {reported}, which an acceptor that promised it had accepted in {earlier}, \
-                 but it proposed {value}, and {node} voted for that"
-            ),
-            None => format!(
-                "{node} voted for {value} in {ballot}, which has only {have} of the {need} promises that it needs"
-            ),
-        })
+        let promisers = NodeId::all(self.acceptors.len() as u32)
+            .zip(&self.acceptors)
+            .filter(|(_, acceptor)| acceptor.promised >= ballot);
+        let reports = promisers.filter_map(|(promiser, acceptor)| Some((promiser, acceptor.last_vote_below(ballot)?)));
+        let why = match reports.min_by_key(|(_, vote)| Reverse(vote.ballot)).filter(|_| have >= need) {
+            Some((promiser, Vote { ballot: earlier, value: reported })) => {
+                format!(
+                    "had to propose {reported}, because {promiser} voted for {reported} in {earlier} before its promise"
+                )
+            }
+            None => format!("has {have} of the {need} promises that it needs"),
+        };
+        Err(format!("{node} voted for {value} in {ballot}, but {ballot} {why}"))
     }
 
     /// Records a vote, and checks that at most one value is chosen.

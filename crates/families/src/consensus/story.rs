@@ -50,12 +50,15 @@ impl Contest {
 
     fn sentence(&self, decree: Decree) -> Sentence {
         let result = match &self.choice {
-            Some(Choice { at, ballot, value }) => format!("{ballot} chooses {value} at {at}"),
+            Some(Choice { at, ballot, value }) => format!("ballot {ballot} chooses the value {value} at {at}"),
             None => "no value is chosen".to_owned(),
         };
         let verb = by_number(self.proposers.len(), "proposes", "compete");
         let ballots = format!("{} {}", self.ballots, by_number(self.ballots, "ballot", "ballots"));
-        Sentence::event(self.began, format!("{} {verb} for {decree} in {ballots}; {result}", some_of(&self.proposers)))
+        Sentence::event(
+            self.began,
+            format!("{} {verb} for decree {decree} in {ballots}; {result}", some_of(&self.proposers)),
+        )
     }
 }
 

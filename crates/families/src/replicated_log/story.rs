@@ -50,7 +50,7 @@ fn remark_on(node: NodeId, fact: &LogFact) -> Option<Remark> {
         }
         LogFact::Appended { index, entry } | LogFact::Accepted { index, entry } => match entry.command {
             Command::Configure(members) | Command::Reconfigure(members, _) => {
-                Remark::once(format!("{index} proposes the members {members}"))
+                Remark::once(format!("the log proposes the members {members} at {index}"))
             }
             Command::Noop | Command::Apply(..) | Command::Opaque(_) => return None,
         },

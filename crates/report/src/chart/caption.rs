@@ -7,6 +7,7 @@ use crate::json::ENGINE;
 use crate::table::{count, number};
 use serde_json::{Value, json};
 use splitbrain_core::node::{Chance, Nanos};
+use splitbrain_core::spec::story::some_of;
 use splitbrain_engine::faults::declared::Fault;
 use splitbrain_experiment::{
     ChartKind, Expectation, Experiment, Measured, Metric, Sample, Statistic, are_equal, estimate, is_lower_bound,
@@ -20,6 +21,10 @@ pub fn caption(experiment: &Experiment, measured: Option<&Measured>, results: &R
     let mut lines = vec![(file.about.clone(), LAW)];
     lines.extend(results.vacuous.iter().map(|reason| (format!("THIS SHOWS NOTHING. {reason}."), CLAIM)));
     lines.extend(meaning_of_availability(experiment).map(|meaning| (meaning, LAW)));
+    // A chart with controls has an author, who has explained it.
+    if file.controls.is_empty() {
+        lines.extend(experiment.plots().filter_map(|plot| plot.file.metric.definition()).map(|text| (text, LAW)));
+    }
     for finding in &results.findings {
         // For a law that agrees, the legend says enough. A distribution has no laws in its legend.
         if !finding.kept || finding.expectation == Expectation::Refuted {
@@ -115,6 +120,12 @@ fn set_up(experiment: &Experiment) -> Vec<String> {
     if overrides.any(|links| links.network.changes() != ["loss"]) {
         parts.push("some links have their own settings".to_owned());
     }
+    if experiment.file.controls.is_empty() {
+        let mix = values("/workload/mix");
+        let mix = if mix.is_empty() { "all operations alike".to_owned() } else { some_of(mix) };
+        let (clients, timeout) = (some_of(values("/workload/clients")), some_of(values("/workload/timeout")));
+        parts.push(format!("clients: {clients}, with a timeout of {timeout} · mix: {mix}"));
+    }
     let mut faults: Vec<&str> = Vec::new();
     for fault in files.iter().filter_map(|file| file["faults"].as_array()).flatten() {
         let kind = fault.as_object().and_then(|keys| keys.keys().next());
@@ -170,8 +181,8 @@ fn meaning_of_availability(experiment: &Experiment) -> Option<String> {
         Some((least, most)) => format!("{} to {}", least.rounded(), most.rounded()),
     };
     Some(format!(
-        "Availability is the share of probes that are served in time (at the last point: {within}). The links of probes \
-         lose nothing."
+        "Availability is the share of probes that are served in time (at the last point: {within}). The links of \
+         probes lose nothing."
     ))
 }
 

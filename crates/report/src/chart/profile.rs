@@ -78,8 +78,8 @@ fn meaning(profile: &Profile) -> &'static str {
     if !profile.has_probes {
         return "Availability is the share of the time in which requests are served.";
     }
-    "Availability is the share of probes that are served in time: usually within 100 ms, but within the clients' \
-     timeout for disks and clocks."
+    "Availability is the share of probes that are served in time: usually 100 ms, or the clients' timeout for \
+     disks and clocks."
 }
 
 fn longest_wait(profile: &Profile) -> String {

@@ -63,6 +63,8 @@ fn instead_of_key(name: &str, keys: &Value) -> Option<String> {
         {
             Some(format!(r#"a fault of links has a shape, such as "shape": {{ "isolate": {value} }}"#))
         }
+        "count" => Some(r#"for several nodes, the target is `minority` or a list such as ["n1", "n2"]"#.to_owned()),
+        "lose_disk" | "wipe" | "wipe_disk" | "amnesia" => Some(r#"a crash can have "disk": "empty""#.to_owned()),
         "loss" | "latency" | "duplication" => Some(format!(r#"`degrade` has "network": {{ "{name}": {value} }}"#)),
         _ => None,
     }

@@ -23,12 +23,25 @@ pub fn apply_override(scenario: &mut Value, change: &str) -> Result<(), Problem>
     if path.split(['.', '[']).any(str::is_empty) {
         return Err(Problem::at("--set", wrong()));
     }
-    let value = value_of_text(text);
+    let (path, value) = (&full_path(path), value_of_text(text));
     let applied = match path.strip_suffix('+') {
         Some(list) => append_value(scenario, list, value),
         None => apply_value(scenario, path, value),
     };
     applied.map_err(|why| Problem::at("--set", why))
+}
+
+/// Puts the section in front of a key that only one section can have: `latency` is `network.latency`.
+pub fn full_path(path: &str) -> String {
+    let key = path.split(['.', '[', '+']).next().unwrap_or_default();
+    let section = match key {
+        "latency" | "duplication" | "bandwidth" => "network.",
+        "clients" | "operations" | "think" | "mix" => "workload.",
+        "sync" => "disk.",
+        "election_timeout" | "heartbeat" | "virtual_nodes" | "replicas" | "batch" | "placement" => "config.",
+        _ => "",
+    };
+    format!("{section}{path}")
 }
 
 /// Reads a value from the command line. The shell may have removed the quotes in a range of times: `[150ms,300ms]`.

@@ -64,6 +64,11 @@ impl ReadError {
         }
     }
 
+    /// Adds the way to switch an option off, if the user has tried that with `false`.
+    fn in_option(self, value: &Value) -> Self {
+        if *value == false { ReadError::custom(format!("{}, or null for none", self.inner())) } else { self }
+    }
+
     fn under(mut self, step: Step) -> Self {
         let (path, _) = &mut *self.0;
         *path = match step {
@@ -160,7 +165,12 @@ impl<'v> Deserializer<'v> for Reader<'v> {
     }
 
     fn deserialize_option<V: Visitor<'v>>(self, visitor: V) -> Result<V::Value, ReadError> {
-        if self.0.is_null() { visitor.visit_none() } else { visitor.visit_some(self) }
+        let value = self.0;
+        if value.is_null() {
+            visitor.visit_none()
+        } else {
+            visitor.visit_some(self).map_err(|error| error.in_option(value))
+        }
     }
 
     fn deserialize_seq<V: Visitor<'v>>(self, visitor: V) -> Result<V::Value, ReadError> {

@@ -68,6 +68,7 @@ impl Names {
         match self.known.iter().find(|role| Some(role.name.as_str()) == meant).map(|role| &role.nodes) {
             Some(Some(nodes)) => nodes.iter().map(|node| json!(node)).collect(),
             Some(None) => vec![json!("leader")],
+            None if name == "rest" => vec![json!("others")],
             None => {
                 self.unknown.push(name.to_owned());
                 vec![written]

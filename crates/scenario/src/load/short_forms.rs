@@ -17,6 +17,7 @@ const FAULT_KEYS: [(&str, &str); 6] = [
     ("time", "at"),
     ("probability", "chance"),
 ];
+const LINK_KEYS: [(&str, &str); 3] = [("delay", "latency"), ("drop", "loss"), ("duplicate", "duplication")];
 /// The shapes that have a value, and can therefore stand directly in a fault.
 pub(super) const SHAPES: [&str; 5] = ["groups", "links", "isolate", "one-way-in", "one-way-out"];
 
@@ -32,6 +33,14 @@ pub(super) fn expand(scenario: &mut Value) {
 
     if let Some(Value::Object(run)) = keys.get_mut("run") {
         rename(run, "duration", "for");
+    }
+    if !keys.contains_key("seed")
+        && let Some(seed) = keys.get_mut("run").and_then(|run| run.as_object_mut()?.remove("seed"))
+    {
+        keys.insert("seed".to_owned(), seed);
+    }
+    if let Some(Value::Object(workload)) = keys.get_mut("workload") {
+        ["ops", "requests", "transactions"].iter().for_each(|other| rename(workload, other, "operations"));
     }
     if let Some(network) = keys.get_mut("network") {
         expand_links(network);
@@ -63,6 +72,10 @@ fn move_into(keys: &mut Object, key: &str, section: &str) {
 
 /// A latency without a distribution is constant, or uniform between its ends.
 fn expand_links(network: &mut Value) {
+    if let Value::Object(keys) = network {
+        LINK_KEYS.iter().for_each(|(other, usual)| rename(keys, other, usual));
+    }
+
     let Some(latency) = network.get_mut("latency") else { return };
     let has_only_ends = latency.as_object().is_some_and(|keys| keys.len() == 2);
     let written = if has_only_ends { json!([latency["min"], latency["max"]]) } else { latency.clone() };

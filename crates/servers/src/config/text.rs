@@ -56,6 +56,7 @@ pub enum Content {
     Lines(Vec<String>),
     /// A file of the host, unchanged.
     Copy {
+        /// The path of a file of the host, which is copied unchanged.
         from: String,
     },
 }

@@ -13,6 +13,7 @@ pub(crate) fn with_sites_from(first: u32, nodes: u32) -> Harness {
 /// Describes a cluster in which the first node coordinates and all others are sites.
 pub(crate) fn with_coordinator(nodes: u32) -> Harness {
     let mut harness = with_sites_from(1, nodes);
+    harness.aliases.insert(0, (NodeId::new(0), "coordinator".to_owned()));
     harness.leaders = Some(Leaders::appointed(NodeId::new(0), nodes));
     harness
 }
@@ -20,8 +21,4 @@ pub(crate) fn with_coordinator(nodes: u32) -> Harness {
 /// Names the sites, which are the nodes from the index `first` on.
 pub(crate) fn roles_of_sites(first: u32, nodes: u32) -> Vec<NodeRole> {
     ["site", "participant"].map(|name| NodeRole::group(name, (first..nodes).map(NodeId::new))).concat()
-}
-
-pub(crate) fn roles_with_coordinator(nodes: u32) -> Vec<NodeRole> {
-    [vec![NodeRole::of("coordinator", [NodeId::new(0)])], roles_of_sites(1, nodes)].concat()
 }

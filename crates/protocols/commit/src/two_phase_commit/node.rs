@@ -175,7 +175,7 @@ impl Protocol for TwoPhaseCommit {
     }
 
     fn named_nodes(_: &Config, nodes: u32) -> Vec<NodeRole> {
-        crate::parts::harness::roles_with_coordinator(nodes)
+        crate::parts::harness::roles_of_sites(1, nodes)
     }
 
     fn check_config(config: &Config, nodes: u32) -> Result<(), (&'static str, String)> {

@@ -11,7 +11,8 @@ pub(super) const MEASURES: &[Measure<Placement>] = &[
     Measure {
         info: MeasureInfo {
             name: "imbalance",
-            about: "The standard deviation of the number of keys that a member owns, divided by the mean",
+            about: "The standard deviation of the number of keys that a member owns, divided by the mean. The same \
+                    members form the same ring in every seed; the chart `load-imbalance` averages over many rings",
             title: "standard deviation of a node's load / mean",
             unit: Unit::Number,
             is_root: true,

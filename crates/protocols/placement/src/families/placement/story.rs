@@ -5,7 +5,7 @@
 use super::configured::Configured;
 use super::measures::{MOVED, relative_variance};
 use super::{ExpectedOwners, Placement, PlacementFact, Standing, Status};
-use splitbrain_core::node::{NodeId, SortedMap, SortedSet};
+use splitbrain_core::node::{NodeId, Outcome, SortedMap, SortedSet};
 use splitbrain_core::spec::measure::Sample;
 use splitbrain_core::spec::oracle::Observed;
 use splitbrain_core::spec::story::{Moment, Narrator, Remarks, Sentence, Setting, by_number, some_of};
@@ -34,6 +34,8 @@ pub(super) fn narrator(setting: &Setting) -> Box<dyn Narrator<Placement>> {
         reference: (are_enough && is_correct).then(|| ExpectedOwners::new(rules, traits)),
         keys: keys as u32,
         evicts: rules.evicts,
+        replicas: rules.replicas,
+        refusal: None,
         has_default_mix: setting.has_default_mix,
         members: first.clone(),
         first,
@@ -47,6 +49,9 @@ struct Moves {
     reference: Option<ExpectedOwners>,
     keys: u32,
     evicts: bool,
+    replicas: u32,
+    /// The first change that a node has refused.
+    refusal: Option<Sentence>,
     has_default_mix: bool,
     /// The members at the start, and after all changes that any node has ordered.
     first: SortedSet<NodeId>,
@@ -131,6 +136,11 @@ impl Moves {
                 r#"by default, clients also order joins and leaves: set `workload.mix` to {"lookup": 1} for none"#;
             sentences.push(Sentence::summary(text));
         }
+        if self.replicas > 1 && !self.crashed.is_empty() {
+            let text =
+                format!("a key is available while one of its {} replicas is up: see `config.replicas`", self.replicas);
+            sentences.push(Sentence::summary(text));
+        }
         if !self.evicts && !self.crashed.is_empty() {
             let (nodes, verb) = (some_of(&self.crashed), by_number(self.crashed.len(), "is", "are"));
             let text = format!("{nodes} {verb} never evicted, so a crash moves no keys: set `config.evict_after`");
@@ -144,6 +154,9 @@ impl Narrator<Placement> for Moves {
     fn observe(&mut self, now: Moment, seen: &Observed<Placement>) {
         match *seen {
             Observed::Crashed(node) if self.members.contains(&node) => _ = self.crashed.insert(node),
+            Observed::Answered(node, request, Outcome::Refused(why)) if self.refusal.is_none() => {
+                self.refusal = Some(Sentence::event(now, format!("{node} refuses the change {request}: {why}")));
+            }
             // Several nodes can order the same change, or one that is already outdated.
             Observed::Fact(by, &PlacementFact::Ordered { about, standing })
                 if self.standings.get(&about) < Some(&standing) =>
@@ -160,6 +173,7 @@ impl Narrator<Placement> for Moves {
 
     fn sentences(&mut self) -> Vec<Sentence> {
         let mut sentences = self.tell_changes();
+        sentences.extend(self.refusal.clone());
         if let Some(owners) = self.owners(&self.members.clone()) {
             sentences.push(Sentence::summary(format!("owners in the end: {}", self.shares(&owners))));
         }
