@@ -10,7 +10,7 @@ pub fn in_folder(folder: &Path, line: &str) -> Ran {
 }
 
 /// Returns the measured values of a chart: the kind, the series, the position and the value.
-fn values(folder: &Path, name: &str) -> Vec<(String, String, String, f64)> {
+pub fn values(folder: &Path, name: &str) -> Vec<(String, String, String, f64)> {
     let text = read_to_string(folder.join(format!("output/charts/{name}.csv"))).unwrap();
     let row = |line: &str| {
         let cells: Vec<&str> = line.split(',').collect();

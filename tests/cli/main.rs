@@ -1,6 +1,7 @@
 //! Tests the command line as a user sees it: the program, its output and its exit codes.
 
 mod alarms;
+mod availability;
 mod bad_input;
 mod browser;
 mod built_in;
@@ -8,11 +9,13 @@ mod charting;
 mod check;
 mod claims;
 mod commands;
+mod empty_charts;
 mod escaping;
 mod examples;
 mod exploring;
 mod exports;
 mod files;
+mod from_memory;
 mod histories;
 mod hunting;
 mod incidents;
@@ -24,6 +27,7 @@ mod mixed;
 mod new_crate;
 mod old_schedules;
 mod one;
+mod one_file;
 mod options;
 mod profile;
 mod reading;
@@ -35,6 +39,7 @@ mod seeds;
 mod servers;
 mod shards;
 mod shrinking;
+mod stories;
 mod supervised;
 mod terminal;
 mod typed;

@@ -1,0 +1,74 @@
+//! Availability describes the cluster: each figure is compared with one that was derived by hand.
+
+use crate::charting::{in_folder, values};
+use crate::{Ran, folder, splitbrain};
+
+pub fn run(protocol: &str, changes: &[&str], option: &str) -> Ran {
+    let changes = changes.iter().flat_map(|change| ["--set", change]);
+    splitbrain(&["run", protocol, option].into_iter().chain(changes).collect::<Vec<_>>())
+}
+
+fn percent(protocol: &str, changes: &[&str]) -> f64 {
+    let clients = &run(protocol, changes, "--json").json()["clients"];
+    100.0 - 100.0 * clients["downtime_ns"].as_f64().unwrap() / clients["measured_ns"].as_f64().unwrap()
+}
+
+#[test]
+fn the_figure_is_that_of_theory_for_any_number_of_clients() {
+    let coordinator = r#"faults=[{"crash":{"when":"Prepared x300","target":"coordinator","for":"5s"}}]"#;
+    let site = r#"faults=[{"crash":{"at":"0s","target":"s2"}}]"#;
+    let four = r#"faults=[{"crash":{"at":"0s","target":["n1","n2","n3","n4"]}}]"#;
+    let cases: [(&str, &[&str], f64); 5] = [
+        ("raft", &["network.loss=0.1"], 100.0),
+        ("2pc", &[coordinator], 50.0),
+        // Three requests for votes and three votes must arrive: 0.9^6.
+        ("2pc", &["loss=0.1", r#"workload.mix={"audit":1}"#, "run.for=60s"], 53.1),
+        // A transfer needs two accounts, and each is on a live site with a probability of 2/3.
+        ("2pc", &[site, r#"workload={"keys":300,"mix":{"transfer":1}}"#, "run.for=60s"], 44.4),
+        // The survivor is one of the three owners for 3/5 of the keys.
+        ("hash-ring", &[four, "workload.keys=1000", "config.virtual_nodes=500", "run.for=60s"], 60.0),
+    ];
+    for (protocol, changes, expected) in cases {
+        for clients in ["clients=1", "clients=4", "clients=16"] {
+            let found = percent(protocol, &[changes, &[clients]].concat());
+            assert!((found - expected).abs() < 5.0, "{protocol} {changes:?} {clients}: {found}, not {expected}");
+        }
+    }
+}
+
+#[test]
+fn a_report_says_when_its_clients_have_run_out_of_operations() {
+    let outage = r#"faults=[{"crash":{"at":"4s","target":"all","for":"5s"}}]"#;
+    let report = |operations| run("raft", &[outage, operations], "--quiet").out;
+    assert!(report("operations=5").contains("ran out of operations at"));
+    assert!(!report("operations=100000").contains("ran out"));
+    assert!((45.0..50.0).contains(&percent("raft", &[outage, "operations=5"])));
+}
+
+#[test]
+fn loss_spares_the_clients_and_the_caption_says_so() {
+    // A ring answers without asking another node, so only the links of clients can cause a retry.
+    let retries = |loss| {
+        run("hash-ring", &[loss, r#"mix={"lookup":1}"#, "run.survivors=all"], "--json").json()["clients"]["retries"]
+            .as_u64()
+    };
+    assert!(retries("loss=0.3") == Some(0) && retries("network.loss=0.3") > Some(0));
+
+    let here = folder("chart-loss");
+    for (path, links) in [("loss", "between nodes, none on the links of clients"), ("network.loss", "on all links")] {
+        let ran =
+            in_folder(&here, &format!("chart raft --vary {path}=0.1,0.9 --vary clients=1,16 --seeds 0..3 --scale 1"));
+        assert_eq!(ran.code, 0, "{}", ran.err);
+        let found: Vec<f64> = values(&here, "raft").iter().map(|row| row.3).collect();
+        assert!(found[0] > 0.98 && found[1] < 0.1 && found[..2] == found[2..], "{found:?}");
+        assert!(std::fs::read_to_string(here.join("output/charts/raft.svg")).unwrap().contains(links), "{path}");
+    }
+}
+
+#[test]
+fn multi_paxos_keeps_its_leader_on_disks_on_which_raft_does() {
+    let slow = r#"faults=[{"disk-slow":{"at":"2s","target":"all","sync":"90ms"}}]"#;
+    for protocol in ["raft", "multi-paxos"] {
+        assert_eq!(run(protocol, &[slow, "nodes=5", "think=20ms"], "--json").json()["term_bumps"], 0, "{protocol}");
+    }
+}

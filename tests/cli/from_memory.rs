@@ -1,0 +1,111 @@
+//! Scenarios as users write them without the manual.
+
+use crate::charting::{in_folder, values};
+use crate::{Ran, file, folder, splitbrain};
+use serde_json::{Value, json};
+use std::collections::BTreeSet;
+
+fn run(name: &str, protocol: &str, keys: &str) -> Ran {
+    let text = format!(r#"{{ "protocol": "{protocol}", "nodes": 5, {keys} }}"#);
+    splitbrain(&["run", &file(&format!("memory-{name}"), text)])
+}
+
+#[test]
+fn a_short_form_gives_the_run_of_the_usual_one() {
+    let zones = r#""network": {"zones": {"east": ["n1", "n2"]}}, "faults": [@]"#;
+    let crash = r#""faults": [{"crash": {"at": "1s", "for": "1s", "target": @}}]"#;
+    let apart = format!(r#""config": {{"roles": {{"apart": {{"proposers": 2, "acceptors": 3}}}}}}, {crash}"#);
+    let cut = r#"{"partition": {"at": "1s", "for": "2s", "shape": {"groups": [["n1", "n2"], ["others"]]}}}"#;
+    let down = r#"{"crash": {"at": "1s", "for": "2s", "target": ["n1", "n2"]}}"#;
+    for (protocol, frame, short, usual) in [
+        ("2pc", crash, r#""coordinator""#, r#""n1""#),
+        ("Two Phase Commit", crash, r#"["s2", "Coordinator"]"#, r#"["n1", "n3"]"#),
+        ("3pc", crash, r#""participants""#, r#"["n2", "n3", "n4", "n5"]"#),
+        ("paxos", &apart, r#""acceptor""#, r#""n3""#),
+        ("primary_backup", crash, r#""primary""#, r#""leader""#),
+        ("raft", zones, r#"{"crash": {"at": "1s", "until": "3s", "target": "east"}}"#, down),
+        ("raft", zones, r#"{"type": "crash", "time": "1s", "duration": "2s", "nodes": ["n1", "n2"]}"#, down),
+        ("raft", zones, r#"{"partition": {"at": "1s", "for": "2s", "groups": ["east", "rest"]}}"#, cut),
+        ("raft", zones, r#"{"partition": {"at": "1s", "for": "2s", "shape": [["east"], ["others"]]}}"#, cut),
+        ("consistent-hashing", r#""network": @"#, r#"{"latency": "9ms"}"#, r#"{"latency": {"constant": "9ms"}}"#),
+        ("raft", r#""network": @"#, r#"{"delay": "2ms..9ms"}"#, r#"{"latency": {"uniform": ["2ms", "9ms"]}}"#),
+        ("raft", "@", r#""duration": "2s", "clients": 2"#, r#""run": {"for": "2s"}, "workload": {"clients": 2}"#),
+    ] {
+        let [short, usual] = [short, usual].map(|form| run("short", protocol, &frame.replace('@', form)));
+        assert_eq!((short.code, short.err.as_str()), (0, ""), "{protocol}: {frame}");
+        assert_eq!(short.value("digest"), usual.value("digest"), "{}", short.out);
+    }
+}
+
+#[test]
+fn a_repeated_fault_can_have_a_first_time() {
+    let ran =
+        run("first", "echo", r#""faults": [{"crash": {"at": "5s", "every": "2s", "for": "1s", "target": "next"}}]"#);
+    let told = ["5.00s   n1 crashes", "7.00s   n2 crashes", "9.00s   n3 crashes", "3 scheduled"];
+    assert!(told.iter().all(|line| ran.out.contains(line)), "{}", ran.out);
+}
+
+#[test]
+fn one_attempt_names_all_that_is_missing_and_the_right_form() {
+    let cases: [(&str, &str, &[&str]); 9] = [
+        ("paxos", r#""config": {"roles": {"apart": {}}}"#, &["key `proposers`", "key `acceptors`"]),
+        ("raft", r#""faults": [{"disk-slow": {}}]"#, &["key `target`", "key `sync`", "does not say when"]),
+        ("raft", r#""faults": [{"rolling-restart": {}}]"#, &[r#""plan": "rolling-restart""#]),
+        ("raft", r#""faults": [{"partition": {"at": "1s", "shape": ["n1", "n2"]}}]"#, &[r#""groups""#]),
+        ("paxos", r#""config": {"backoff": "0ms"}"#, &["null"]),
+        ("paxos", r#""config": {"backoff": false}"#, &["null"]),
+        ("hash-ring", r#""config": {"vnodes": 3}"#, &["did you mean `virtual_nodes`?"]),
+        ("2pc", r#""faults": [{"crash": {"at": "1s", "target": "boss"}}]"#, &["also has", "`coordinator`"]),
+        // A short form never replaces another value.
+        ("raft", r#""duration": "2s", "run": {"for": "3s"}"#, &["unknown key `duration`"]),
+    ];
+    for (protocol, keys, hints) in cases {
+        let ran = run("hints", protocol, keys);
+        assert!(ran.code == 2 && hints.iter().all(|hint| ran.err.contains(hint)), "{keys}: {}", ran.err);
+    }
+}
+
+#[test]
+fn roles_work_in_searches_and_follow_the_size_of_the_cluster() {
+    let here = folder("memory-roles");
+    let faults = json!([{ "crash": { "at": "1s", "target": "sites" } }]);
+    let scenario = json!({ "protocol": "2pc", "nodes": 3, "duration": "2s", "faults": faults });
+    std::fs::write(here.join("it.json"), scenario.to_string()).unwrap();
+    for command in
+        ["sweep", "sweep --compare-without-faults", "hunt", "profile --scale 1", "chart --vary nodes=2,9 --scale 1"]
+    {
+        let ran = in_folder(&here, &format!("{command} it.json --seeds 0..3"));
+        assert_eq!(ran.code, 0, "{command}: {}{}", ran.out, ran.err);
+    }
+    assert!(values(&here, "it").iter().all(|row| (0.47..0.53).contains(&row.3)));
+}
+
+fn keys_in(schema: &Value, keys: &mut BTreeSet<String>) {
+    keys.extend(schema["properties"].as_object().into_iter().flat_map(|named| named.keys().cloned()));
+    let parts = schema.as_object().into_iter().flat_map(|parts| parts.values());
+    parts.chain(schema.as_array().into_iter().flatten()).for_each(|part| keys_in(part, keys));
+}
+
+fn assert_explained(key: &str) {
+    let ran = splitbrain(&["explain", key]);
+    let examples: Vec<&str> = ran.out.lines().filter_map(|line| line.strip_prefix("  example: ")).collect();
+    let is_good =
+        |text: &&str| serde_json::from_str::<Value>(&format!("{{{text}}}")).is_ok() && !text.contains("\"text\"");
+    assert!(!examples.is_empty() && examples.iter().all(is_good), "{key}: {}{}", ran.out, ran.err);
+}
+
+#[test]
+fn a_key_is_explained_by_its_name_or_its_path() {
+    ["shape", "when", "partition", "roles.apart", "faults[0].crash.at", "Pre-Vote"]
+        .into_iter()
+        .for_each(assert_explained);
+}
+
+#[test]
+#[ignore = "slow: `.ci/run slow` runs it"]
+fn every_key_is_explained_with_an_example() {
+    let mut keys = BTreeSet::new();
+    keys_in(&splitbrain(&["schema", "experiments"]).json(), &mut keys);
+    assert!(keys.len() > 300);
+    keys.iter().for_each(|key| assert_explained(key));
+}

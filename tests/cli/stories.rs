@@ -1,0 +1,82 @@
+//! The story in the report of a run.
+
+use crate::availability::run;
+use crate::splitbrain;
+
+fn story(scenario: &str, changes: &[&str]) -> Vec<String> {
+    let report = run(scenario, changes, "--json").json();
+    report["story"].as_array().unwrap().iter().map(|line| line["text"].as_str().unwrap().to_owned()).collect()
+}
+
+fn assert_tells(story: &[String], phrases: &[&str]) {
+    let mut lines = story.iter();
+    assert!(phrases.iter().all(|phrase| lines.any(|line| line.contains(phrase))), "{phrases:?} in {story:#?}");
+}
+
+#[test]
+fn a_minority_keeps_its_leader_until_the_partition_heals() {
+    let first = r#"node_config={"n1":{"election_timeout":["100ms","110ms"]}}"#;
+    let cut = r#"faults=[{"partition":{"at":"2s","for":"3s","groups":[["n1","n2"],["others"]]}}]"#;
+    let told = story("raft", &["nodes=5", first, cut]);
+    assert_tells(
+        &told,
+        &["n1 leads in term 1 until 5.0", "n1, n2 are cut off from n3, n4, n5 until 5.00s", "leads", "n1 drops"],
+    );
+    assert!(told[0].contains("unaware that it is replaced at 2."), "{told:?}");
+}
+
+#[test]
+fn sites_are_blocked_while_their_coordinator_is_down() {
+    let crash = r#"faults=[{"crash":{"when":"Prepared x6","target":"coordinator","for":"3s"}}]"#;
+    let told = story("2pc", &[crash, r#"workload={"clients":1,"operations":3,"mix":{"audit":1}}"#]);
+    assert_tells(
+        &told,
+        &["s1, s2, s3 are blocked, in doubt about t1.2, until it aborts at 3.", "n1 crashes", "3 committed"],
+    );
+}
+
+#[test]
+fn a_duel_counts_its_ballots() {
+    assert_tells(&story("paxos/duel-without-backoff", &[]), &["n1, n2 compete for decree d1", "preempted"]);
+    assert_tells(
+        &story("paxos", &["clients=1", "operations=1"]),
+        &["in 1 ballot", "decided: 1 of 1; ballots preempted or timed out: 0"],
+    );
+}
+
+#[test]
+fn a_ring_says_which_keys_move_and_which_defaults_apply() {
+    let (crash, lookups) = (r#"faults=[{"crash":{"at":"1s","target":"n3"}}]"#, r#"mix={"lookup":1}"#);
+    let unchanged = story("hash-ring", &[crash, lookups]).concat();
+    assert!(unchanged.contains("`config.evict_after`") && !unchanged.contains("`workload.mix`"), "{unchanged}");
+    assert_tells(&story("hash-ring", &[]), &["leaves", "not shown", "`workload.mix`"]);
+
+    // Exactly the keys of the evicted node move.
+    let share = unchanged.split(", n3 ").nth(1).unwrap().split(',').next().unwrap();
+    let evicted = story("hash-ring", &[crash, lookups, "config.evict_after=1s"]);
+    assert_tells(&evicted, &["n3 crashes", &format!("evicts n3: {share} of the keys move, to n1")]);
+}
+
+#[test]
+fn every_protocol_tells_a_harsh_run_in_a_dozen_lines() {
+    for entry in splitbrain::registry::built_in() {
+        let told = story(entry.name, &["plan=churn"]);
+        assert!((2..=12).contains(&told.len()) && !told.concat().contains("panics"), "{}: {told:#?}", entry.name);
+    }
+}
+
+#[test]
+fn a_stall_names_equal_election_timeouts() {
+    let ran = run("raft", &["config.election_timeout=200ms"], "--quiet");
+    assert!(ran.code == 3 && ran.out.contains("give a range such as 200ms..400ms"), "{}", ran.out);
+}
+
+#[test]
+fn a_shrunk_failure_names_the_settings_that_it_needs() {
+    let set =
+        r#"config={"roles":{"apart":{"proposers":2,"acceptors":3}},"patience":"123ms","bugs":["own-value-kept"]}"#;
+    let ran = splitbrain(&["hunt", "paxos", "--set", "nodes=5", "--set", set]);
+    let settings = ran.value("settings");
+    assert!(settings.contains("own-value-kept") && !settings.contains("patience"), "{}", ran.out);
+    assert!(ran.out.contains("had to propose") && !ran.value("required").is_empty(), "{}", ran.out);
+}
