@@ -59,3 +59,15 @@ fn a_ring_moves_the_share_of_the_node_that_goes() {
         assert_eq!(found[2..], [0.25, 0.1], "the law");
     }
 }
+
+#[test]
+fn a_comparison_is_not_decided_by_local_reads_or_a_silent_timeout() {
+    let here = folder("chart-like-with-like");
+    let line = "chart paxos multi-paxos 2pc --compare --vary latency=10ms,60ms --set clients=1 --measure latency";
+    let ran = in_folder(&here, &format!("{line} {QUICK}"));
+    assert!(ran.out.contains("two-phase-commit: at 60") && ran.out.contains("vote_timeout"), "{}{}", ran.out, ran.err);
+
+    // Besides the round trip of the client, Paxos has two and Multi-Paxos has one.
+    let found = values(&here, "it");
+    assert_eq!([found[0].3, found[2].3], [60.0, 40.0]);
+}

@@ -3,12 +3,14 @@
 use crate::args::{Changes, ChartArgs, ScenarioArgs};
 use crate::campaign::input;
 use crate::catalog::{CHARTS, Catalog};
-use crate::experiment::{CRASHES, Sketch};
+use crate::experiment::{CRASHES, Sketch, is_cost};
 use crate::open::open;
 use crate::output::{Failure, instead, warn_once};
 use crate::read::{self, Kind};
 use serde_json::{Value, json};
+use splitbrain_core::spec::names::nearest;
 use splitbrain_experiment::{Experiment, ExperimentFile};
+use splitbrain_registry::find;
 use splitbrain_report::run::{program, quoted, quoted_path};
 use splitbrain_scenario::{Scenario, ScenarioError, ScenarioFile, SeedRange, Strict, apply_override, full_path};
 use std::path::{Path, PathBuf};
@@ -105,7 +107,10 @@ fn of_scenarios(catalog: &Catalog, paths: &[PathBuf], args: &ChartArgs) -> Resul
 
     let is_crash = |change: &String| change.split('=').next().is_some_and(|path| CRASHES.contains(&path));
     let (crashes, set): (Vec<String>, Vec<String>) = args.settings.overrides().into_iter().partition(is_crash);
-    let scenarios = named_scenarios(catalog, paths, &set)?;
+    let mut scenarios = named_scenarios(catalog, paths, &set)?;
+    if paths.iter().all(|path| catalog.protocol(path).is_some()) && args.measure.iter().any(|name| is_cost(name)) {
+        compare_like_with_like(catalog, &mut scenarios)?;
+    }
     let origins: Vec<&str> = scenarios.iter().map(|(_, scenario)| scenario.origin.as_str()).collect();
 
     let with_section =
@@ -142,7 +147,7 @@ fn of_scenarios(catalog: &Catalog, paths: &[PathBuf], args: &ChartArgs) -> Resul
     })?;
 
     // A varied value can deserve a warning that the scenario itself does not. One point of each series is enough.
-    for series in experiment.points.chunk_by(|one, next| one.series == next.series) {
+    for series in experiment.by_series() {
         let mut warnings = series.iter().map(|point| point.ready.warnings());
         warnings.find(|found| !found.is_empty()).into_iter().flatten().for_each(warn_once);
     }
@@ -156,11 +161,32 @@ fn of_scenarios(catalog: &Catalog, paths: &[PathBuf], args: &ChartArgs) -> Resul
     Ok(Input { experiment, stem, command, text, sources: paths.iter().zip(&scenarios).map(source).collect() })
 }
 
+/// Gives protocols of different families only the operations that need their cluster. Half of the default operations
+/// of Paxos are local reads, so it would look faster than Multi-Paxos.
+fn compare_like_with_like(catalog: &Catalog, scenarios: &mut [(String, Scenario)]) -> Result<(), Failure> {
+    let entries =
+        scenarios.iter().map(|(_, scenario)| find(catalog.entries, scenario)).collect::<Result<Vec<_>, _>>()?;
+    if entries.iter().all(|entry| entry.family.name == entries[0].family.name) {
+        return Ok(());
+    }
+
+    for (entry, (_, scenario)) in entries.iter().zip(scenarios) {
+        if scenario.file.workload.mix.is_empty() {
+            let operations = entry.load(scenario.clone())?.probing_operations();
+            scenario.file.workload.mix = operations.iter().map(|name| ((*name).to_owned(), 1)).collect();
+        }
+    }
+    Ok(())
+}
+
 /// Says where to find the right path, if one begins with no key of a scenario.
 fn advice_on_paths(vary: &[String]) -> String {
     let mut keys = vary.iter().filter_map(|text| text.split(['.', '[', '=']).next());
     let unknown = keys.find(|key| ![ScenarioFile::KEYS, &CRASHES, &["loss"]].concat().contains(key));
     unknown.map_or(String::new(), |key| {
+        if let Some(path) = nearest(key, &CRASHES) {
+            return format!("; for nodes that crash, vary `{path}`");
+        }
         format!(
             "; `{0} explain {1}` gives the path of a key, and `{0} list scenarios` has ready charts",
             program(),

@@ -4,6 +4,7 @@ use crate::output::Failure;
 use crate::vary::axes;
 use serde_json::{Map, Value, json};
 use splitbrain_core::node::{Nanos, Span};
+use splitbrain_experiment::Metric;
 use splitbrain_scenario::{SeedRange, value_of_text};
 use std::collections::BTreeSet;
 
@@ -201,12 +202,10 @@ fn x_axis(path: &str, texts: &[String]) -> (Value, &'static str) {
         (axis, "line")
     } else if texts.iter().all(|text| text.parse::<Nanos>().is_ok()) {
         (json!({ "name": name, "unit": "ms", "path": path, "values": values }), "line")
-    } else if let Some((unit, places)) =
-        ranges(&values).map(|places| ("ms", places)).or_else(|| Some(("%", percentages(texts)?)))
-    {
-        let point = |(Place { at, label }, value)| json!({ "at": at, "label": label, "set": { path: value } });
+    } else if let Some(Scale { unit, part, places }) = ranges(&values).or_else(|| percentages(texts)) {
+        let point = |(at, value)| json!({ "at": at, "set": { path: value } });
         let points: Value = places.into_iter().zip(values).map(point).collect();
-        (json!({ "name": name, "unit": unit, "points": points }), "line")
+        (json!({ "name": format!("{name}{part}"), "unit": unit, "points": points }), "line")
     } else {
         let point = |at: usize| json!({ "at": at, "label": texts[at], "set": { path: values[at] } });
         (json!({ "name": name, "points": (0..values.len()).map(point).collect::<Vec<_>>() }), "bars")
@@ -220,37 +219,42 @@ fn grow_by_factors(values: &[Value]) -> bool {
         && numbers.windows(2).all(|pair| pair[1] >= 1.5 * pair[0])
 }
 
-/// A value on a numeric axis.
-struct Place {
-    at: f64,
-    label: String,
+/// The places of values on a numeric axis.
+struct Scale {
+    unit: &'static str,
+    /// The part of each value that decides its place, as the end of the title.
+    part: &'static str,
+    places: Vec<f64>,
 }
 
 /// Places ranges of time at their lower ends, or at their upper ends if only those all differ.
-fn ranges(values: &[Value]) -> Option<Vec<Place>> {
+fn ranges(values: &[Value]) -> Option<Scale> {
     let span = |value: &Value| {
         let inner = value.get("uniform").or(value.get("constant")).unwrap_or(value);
         serde_json::from_value::<Span>(inner.clone()).ok()
     };
     let spans: Vec<Span> = values.iter().map(span).collect::<Option<_>>()?;
 
-    let ends: [fn(&Span) -> Nanos; 2] = [|span| span.min, |span| span.max];
-    let end = ends.into_iter().find(|end| spans.iter().map(end).collect::<BTreeSet<_>>().len() == spans.len())?;
-
-    let millis = |time: Nanos| time.0 as f64 / 1e6;
-    let place = |span: &Span| {
-        let upper = if span.min < span.max { format!("–{}", millis(span.max)) } else { String::new() };
-        Place { at: millis(end(span)), label: format!("{}{upper}", millis(span.min)) }
+    let scale = |part, end: fn(&Span) -> Nanos| {
+        let are_distinct = spans.iter().map(end).collect::<BTreeSet<_>>().len() == spans.len();
+        let part = if spans.iter().any(|span| span.min < span.max) { part } else { "" };
+        are_distinct.then(|| Scale {
+            unit: "ms",
+            part,
+            places: spans.iter().map(|span| end(span).0 as f64 / 1e6).collect(),
+        })
     };
-    Some(spans.iter().map(place).collect())
+    scale(", lower end", |span| span.min).or_else(|| scale(", upper end", |span| span.max))
 }
 
-fn percentages(texts: &[String]) -> Option<Vec<Place>> {
-    let place = |text: &String| {
-        let number = if text == "0" { text } else { text.strip_suffix('%')? };
-        Some(Place { at: number.parse().ok()?, label: number.to_owned() })
-    };
-    texts.iter().map(place).collect()
+fn percentages(texts: &[String]) -> Option<Scale> {
+    let place = |text: &String| if text == "0" { Some(0.0) } else { text.strip_suffix('%')?.parse().ok() };
+    Some(Scale { unit: "%", part: "", places: texts.iter().map(place).collect::<Option<_>>()? })
+}
+
+/// Returns whether a `--measure` asks for the cost of an operation.
+pub(crate) fn is_cost(text: &str) -> bool {
+    serde_json::from_value::<Metric>(metric(text).1).is_ok_and(|metric| metric.is_cost())
 }
 
 /// Returns the name and the JSON of a metric.
@@ -258,7 +262,9 @@ fn metric(text: &str) -> (String, Value) {
     let percentile = text.strip_prefix("latency-p").and_then(|digits| digits.parse::<u64>().ok());
     match (percentile, serde_json::from_str(text)) {
         (Some(percentile), _) => ("latency".to_owned(), json!({ "latency": { "percentile": percentile } })),
-        _ if ["failover", "failover-time"].contains(&text) => ("failover time".to_owned(), json!({ "leaderless": {} })),
+        _ if ["failover", "failover-time", "failover_time"].contains(&text) => {
+            ("failover time".to_owned(), json!({ "leaderless": {} }))
+        }
         _ if text == "latency" => ("latency".to_owned(), json!({ "latency": { "percentile": 50 } })),
         (None, Ok(Value::Object(metric))) => (metric.keys().next().cloned().unwrap_or_default(), json!(metric)),
         (None, _) => (text.to_owned(), json!({ text: {} })),

@@ -32,8 +32,10 @@ pub(crate) fn run(catalog: &Catalog, args: &ExplainArgs) -> Result<u8, Failure> 
     let is_fact = !found.is_empty() && args.name.contains(char::is_uppercase);
     let of_keys = if is_fact { Vec::new() } else { keys.articles(&args.name) };
     if found.is_empty() && of_keys.is_empty() {
-        let name = named(catalog.entries, &args.name).map_or(&*args.name, |entry| entry.name);
-        found.extend(articles.iter().filter(|article| plain(&article.name) == plain(name)));
+        found.extend(articles.iter().filter(|article| plain(&article.name) == plain(&args.name)));
+    }
+    if let Some(entry) = named(catalog.entries, &args.name).filter(|entry| entry.name != plain(&args.name)) {
+        found.extend(articles.iter().find(|article| article.name == entry.name));
     }
     found.extend(&of_keys);
 

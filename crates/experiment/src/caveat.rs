@@ -21,7 +21,13 @@ pub fn caveats(experiment: &Experiment, measured: &Measured) -> Vec<String> {
         sentences.extend(found.into_iter().map(|sentence| format!("{prefix}{sentence}")));
     }
     sentences.extend(idle_series(experiment));
-    sentences.extend(local_answers(experiment));
+    // A chart with controls has an author, who has chosen these settings.
+    if experiment.file.controls.is_empty() {
+        for points in experiment.by_series() {
+            let notes = local_answers(experiment, points).into_iter().chain(short_timeout(experiment, points));
+            sentences.extend(notes.map(|note| format!("{}: {note}", experiment.file.series[points[0].series].name)));
+        }
+    }
     sentences.extend(flat_availability(experiment));
     sentences
 }
@@ -56,18 +62,25 @@ fn idle_series(experiment: &Experiment) -> Vec<String> {
     reasons.into_iter().filter(|(names, _)| !names.is_empty()).map(sentence).collect()
 }
 
-/// Says if the default workload makes a latency look short, because one node answers some operations alone.
-fn local_answers(experiment: &Experiment) -> Option<String> {
-    experiment.plots().find(|plot| matches!(plot.file.metric, Metric::Latency { .. } | Metric::MeanLatency { .. }))?;
-    let point = experiment.points.last().filter(|point| point.ready.scenario().file.workload.mix.is_empty())?;
+/// Says if the default workload makes a protocol look cheap, because one node answers some operations alone.
+fn local_answers(experiment: &Experiment, points: &[Point]) -> Option<String> {
+    experiment.plots().find(|plot| plot.file.metric.is_cost())?;
+    let point = points.last().filter(|point| point.ready.scenario().file.workload.mix.is_empty())?;
     let calls = point.ready.run(experiment.file.seeds.first, false).summary.clients.service.calls;
 
     let mean = |is_progress| {
         let of_kind = || calls.iter().filter(move |call| call.is_progress == is_progress);
         of_kind().map(|call| (call.ended - call.begun).0).sum::<u64>().checked_div(of_kind().count() as u64)
     };
-    let text = "the latency includes quick reads that one node answers alone: set `workload.mix` to leave them out";
-    (experiment.file.controls.is_empty() && mean(false)? * 3 < mean(true)? * 2).then(|| text.to_owned())
+    let text = "the workload includes cheap reads that one node answers alone: set `workload.mix` to leave them out";
+    (mean(false)? * 3 < mean(true)? * 2).then(|| text.to_owned())
+}
+
+/// Names the first point at which a timeout decides the result, and not the protocol.
+fn short_timeout(experiment: &Experiment, points: &[Point]) -> Option<String> {
+    let (point, why) = points.iter().find_map(|point| Some((point, point.ready.short_timeout()?)))?;
+    let (_, label) = &experiment.xs[point.x];
+    Some(if label.is_empty() { why } else { format!("at {label}, {why}") })
 }
 
 /// Says why the availability is the same everywhere, if the scenarios leave no other result.

@@ -151,6 +151,12 @@ impl Experiment {
         std::iter::successors(Some(self), |plot| plot.below.as_deref())
     }
 
+    /// Returns the points of each series that has any.
+    #[doc(hidden)]
+    pub fn by_series(&self) -> impl Iterator<Item = &[Point]> {
+        self.points.chunk_by(|one, next| one.series == next.series)
+    }
+
     /// Returns a point with further changes of its scenario.
     pub(crate) fn changed(&self, point: &Point, set: &Map<String, Value>) -> Result<Point, String> {
         let mut scenario: Value = serde_json::from_str(&point.text).map_err(|error| error.to_string())?;

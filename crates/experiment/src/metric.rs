@@ -298,7 +298,10 @@ impl Metric {
     pub fn definition(&self) -> Option<String> {
         let text = match self {
             Metric::OfFamily(family) => family.info().about,
-            Metric::Messages {} => "Messages between nodes count for the whole run, including heartbeats",
+            Metric::Messages {} => {
+                "Messages between nodes count for the whole run, including heartbeats. An operation need not \
+                 involve all nodes"
+            }
             Metric::Unavailable {} | Metric::UnavailableFrom { .. } => {
                 "A client that asks a dead node waits for its timeout, so the time without service is seldom shorter"
             }
@@ -306,6 +309,15 @@ impl Metric {
             _ => return None,
         };
         Some(format!("{text}."))
+    }
+
+    /// Returns whether the metric is about the cost of an operation.
+    #[doc(hidden)]
+    pub fn is_cost(&self) -> bool {
+        matches!(
+            self,
+            Metric::Latency { .. } | Metric::MeanLatency { .. } | Metric::Throughput {} | Metric::Messages {}
+        )
     }
 
     /// Returns whether the metric finds the largest position on the second axis.

@@ -40,7 +40,8 @@ fn without_data(experiment: &Experiment, plot: &Experiment, measured: &Measured,
     }
 
     let is_calm = plot.points.iter().all(Point::is_calm);
-    let is_zero = measured.samples.iter().flatten().all(|sample| *sample == Sample::Amount(0));
+    let is_zero =
+        measured.samples.iter().flatten().all(|sample| matches!(sample, Sample::Amount(0) | Sample::AtLeast(_)));
     (is_calm && is_zero && metric.is_about_leaders())
         .then(|| format!("no run loses its leader: add a fault, such as {CRASH_OF_LEADER}"))
 }

@@ -15,6 +15,8 @@ pub struct Account {
     story: Vec<Sentence>,
     aliases: Option<String>,
     probed: Option<Availability>,
+    /// Whether the service that the clients got is no measure of the availability.
+    are_clients_biased: bool,
     /// The time at which the clients had no operations left, if a fault lasted longer.
     ran_out: Option<Nanos>,
 }
@@ -29,6 +31,7 @@ impl Account {
             story: story.lines(),
             aliases: aliases(&ready.harness()),
             probed: (is_whole && is_disturbed).then(|| ready.availability(seed, None)).flatten(),
+            are_clients_biased: ready.has_probes() || !is_whole || summary.disturbed_until(story).is_none(),
             ran_out: summary.ran_out(story).filter(|_| is_whole),
         }
     }
@@ -51,10 +54,10 @@ impl Account {
     pub(crate) fn of_clients(&self, summary: &Summary) -> Vec<String> {
         let (down, all) = summary.clients.service.downtime(Nanos::ZERO, None);
         let mut lines = Vec::new();
-        match self.probed {
+        match self.are_clients_biased {
             _ if down == Nanos::ZERO => {}
-            Some(_) => lines.push(format!("{} in all without an answer to any of them", down.rounded())),
-            None => lines.push(format!("{}, as these clients saw it", available(down, all))),
+            true => lines.push(format!("{} in all without an answer to any of them", down.rounded())),
+            false => lines.push(format!("{}, as these clients saw it", available(down, all))),
         }
 
         if let Some(time) = self.ran_out {
@@ -64,15 +67,23 @@ impl Account {
         lines
     }
 
-    pub(crate) fn of_cluster(&self) -> Vec<String> {
+    pub(crate) fn of_cluster(&self, summary: &Summary) -> Vec<String> {
         let Some(probed) = self.probed.as_ref().filter(|probed| probed.measured(Nanos::ZERO) > Nanos::ZERO) else {
             return Vec::new();
         };
         let deadline = probed.deadline().rounded();
-        vec![
-            available(probed.downtime(Nanos::ZERO), probed.measured(Nanos::ZERO)),
+        let (down, all) = (probed.downtime(Nanos::ZERO), probed.measured(Nanos::ZERO));
+        let mut lines = vec![
+            available(down, all),
             format!("measured in a second run, with probes that must be served within {deadline}"),
-        ]
+        ];
+
+        let (unserved, _) = summary.clients.service.downtime(Nanos::ZERO, None);
+        if unserved > down + Nanos(all.0 / 10) {
+            let why = "the clients fare worse: they also wait for each other, for dead nodes and for lost replies";
+            lines.push(why.to_owned());
+        }
+        lines
     }
 
     /// Adds itself to the result of [`json::run`](crate::json::run).

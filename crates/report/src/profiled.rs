@@ -35,7 +35,7 @@ pub(crate) fn limits(profile: &Profile, subject: usize, stress: Stress) -> [Limi
 
     let mut serving = match (limits.stops_serving, limits.unmeasured) {
         (Some(point), _) => match point.estimate(Gauge::Availability).map_or(0.0, |share| share.value * 100.0) {
-            left @ 1.0.. => format!("at {} ({left:.0} % left)", amount(point)),
+            left @ 5.0.. => format!("at {} ({left:.0} % left)", amount(point)),
             _ => format!("at {}", amount(point)),
         },
         (None, Some(point)) => format!("unknown at {}", amount(point)),

@@ -79,7 +79,7 @@ pub fn text_with(
     section(&mut lines, "faults", faults(summary));
     section(&mut lines, "bugs", bugs(summary));
     section(&mut lines, "clients", clients(summary, account));
-    section(&mut lines, "cluster", account.of_cluster());
+    section(&mut lines, "cluster", account.of_cluster(summary));
     section(&mut lines, "messages", messages(summary).filter(|_| entry.is_external()).into_iter().collect());
     section(&mut lines, "leaders", leaders(summary));
     section(&mut lines, "in doubt", doubts(summary));

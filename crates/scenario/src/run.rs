@@ -134,13 +134,19 @@ impl Prepared {
         }
     }
 
-    pub(crate) fn setup(&self, seed: u64, record: bool) -> Setup {
+    pub(crate) fn usually_too_short(&self) -> Option<String> {
         let file = &self.scenario.file;
         let delays = delays(file, &self.network);
         let sync_median = within(1 << 63, file.disk.sync);
         let usual = Delays { message_max: self.network.message_median(), sync_max: sync_median, ..delays };
+        too_short(&*self.config, file, &usual)
+    }
+
+    pub(crate) fn setup(&self, seed: u64, record: bool) -> Setup {
+        let file = &self.scenario.file;
+        let delays = delays(file, &self.network);
         // The limits leave room for timeouts that expire occasionally, so median delays are enough for this decision.
-        let is_quick = too_short(&*self.config, file, &usual).is_none();
+        let is_quick = self.usually_too_short().is_none();
         let bounds = |network: &NetworkModel| {
             let bounds = liveness_bounds(&*self.config, file.nodes, &delays, network).filter(|_| is_quick)?;
             // A client that asks a random node may be refused by nodes that know no leader.

@@ -93,6 +93,16 @@ pub trait Runnable: Seeded {
     fn run_with_story(&self, seed: u64, record: bool) -> (Finished, Story) {
         (self.run(seed, record), Story::default())
     }
+    /// Returns [`FamilySpec::PROBING`](splitbrain_core::spec::family::FamilySpec::PROBING).
+    #[doc(hidden)]
+    fn probing_operations(&self) -> &'static [&'static str] {
+        &[]
+    }
+    /// Names a timeout of the protocol that is too short for the usual delays of the network and the disks.
+    #[doc(hidden)]
+    fn short_timeout(&self) -> Option<String> {
+        None
+    }
     /// Returns whether probes measure the availability. Otherwise the scenario's own clients do.
     fn has_probes(&self) -> bool {
         false
@@ -214,6 +224,14 @@ impl Runnable for Prepared {
     fn run_with_story(&self, seed: u64, record: bool) -> (Finished, Story) {
         let (run, story) = self.run_narrated(seed, record);
         (self.finished(run), story)
+    }
+
+    fn probing_operations(&self) -> &'static [&'static str] {
+        self.protocol().family.probing
+    }
+
+    fn short_timeout(&self) -> Option<String> {
+        self.usually_too_short()
     }
 
     fn has_probes(&self) -> bool {

@@ -32,6 +32,7 @@ const SYNONYMS: &[(&[&str], &[&str])] = &[
     (&["delay", "rtt", "jitter", "time_to_decide", "response_time"], &["latency"]),
     (&["reorder", "reordering", "fifo"], &["order"]),
     (&["read_ratio", "write_ratio"], &["mix"]),
+    (&["slow_disk"], &["disk-slow"]),
     (&["rate"], &["arrivals"]),
     (&["check", "checks", "invariants"], &["expect", "holds"]),
     (&["lost", "wiped"], &["empty"]),

@@ -60,6 +60,8 @@ pub(crate) struct Clients {
     retries: bool,
     /// Whether each client stays with its node even after the faults.
     are_local: bool,
+    /// Whether the clients are probes of the availability.
+    pub are_probes: bool,
     pub operations: Rc<dyn Operations>,
     clients: Vec<Client>,
     /// Whether the faults have ended. Clients may then exceed the configured number of operations.
@@ -139,6 +141,7 @@ impl Clients {
             has_progress,
             retries: family.retries,
             are_local: false,
+            are_probes: false,
             operations,
             clients: (0..config.clients).map(client).collect(),
             faults_ended: None,
@@ -265,7 +268,10 @@ impl Clients {
             }
             Stage::Fail => self.count.refused += 1,
             Stage::Info => {
-                self.operations.learn_for(id, open.op, None);
+                // A generator may retire the key after this. Probes would then drift to the keys that still work.
+                if !self.are_probes {
+                    self.operations.learn_for(id, open.op, None);
+                }
                 self.count.unknown += 1;
                 client.process += clients;
             }

@@ -47,9 +47,14 @@ impl Cluster {
     }
 
     pub fn end_story(&mut self, nodes: &mut dyn Nodes, ending: &Ending) -> Option<Story> {
-        let ends_in_violation = matches!(ending, Ending::Violated(_));
-        let kept = self.chronicle.as_mut()?.before_settling.take().filter(|_| !ends_in_violation);
-        kept.or_else(|| Some(Story { ends_in_violation, ..self.story_so_far(nodes)? }))
+        let kept = self.chronicle.as_mut()?.before_settling.take();
+        let Ending::Violated(violation) = ending else { return kept.or_else(|| self.story_so_far(nodes)) };
+
+        let mut story = Story { ends_in_violation: true, ..self.story_so_far(nodes)? };
+        let place = violation.node.map_or(String::new(), |node| format!(" at {node}"));
+        let text = format!("{} is violated{place}, which ends the run", violation.invariant);
+        story.of_family.push(Sentence::event(self.moment(), text));
+        Some(story)
     }
 
     fn story_so_far(&self, nodes: &mut dyn Nodes) -> Option<Story> {

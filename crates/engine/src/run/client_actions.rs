@@ -87,7 +87,7 @@ impl TimedRun<'_> {
                 let now = self.cluster.now;
                 let Some((request, op, attempt)) = self.clients.attempt(id) else { return };
                 // The wait for a dead node would measure the timeout of the probe, and not the cluster.
-                if self.is_probing && !self.cluster.is_up(node) {
+                if self.clients.are_probes && !self.cluster.is_up(node) {
                     let action = self.clients.answered(request, (node, 0), Outcome::Refused("the node is down"), now);
                     return self.perform(id, action);
                 }

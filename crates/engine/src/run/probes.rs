@@ -160,7 +160,6 @@ fn named_clients(setup: &Setup) -> u32 {
 impl<'s> TimedRun<'s> {
     fn with_probes(setup: &'s Setup, blueprint: Blueprint) -> Self {
         let mut run = TimedRun::new(setup, blueprint);
-        run.is_probing = true;
         run.clients.become_probes(run.cluster.judge.family);
         run
     }

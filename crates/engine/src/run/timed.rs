@@ -111,8 +111,6 @@ pub(crate) struct TimedRun<'s> {
     pub next_limit_check: u64,
     /// The state of the livelock detection.
     pub livelock: LivelockWatch,
-    /// Whether the clients are probes of the availability.
-    pub is_probing: bool,
     pub last_result: Option<LastResult>,
 }
 
@@ -174,7 +172,7 @@ impl<'s> TimedRun<'s> {
             events: 0,
             next_limit_check: setup.events_max.min(PENDING_CHECKED_EVERY),
             livelock: LivelockWatch::default(),
-            is_probing: false,
+
             last_result: None,
         }
     }

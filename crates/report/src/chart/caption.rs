@@ -10,7 +10,7 @@ use splitbrain_core::node::{Chance, Nanos};
 use splitbrain_core::spec::story::some_of;
 use splitbrain_engine::faults::declared::Fault;
 use splitbrain_experiment::{
-    ChartKind, Expectation, Experiment, Measured, Metric, Sample, Statistic, are_equal, estimate, is_lower_bound,
+    ChartKind, Expectation, Experiment, Measured, Metric, Point, Sample, Statistic, are_equal, estimate, is_lower_bound,
 };
 use splitbrain_scenario::ScenarioFile;
 use std::collections::BTreeSet;
@@ -110,6 +110,9 @@ fn set_up(experiment: &Experiment) -> Vec<String> {
     let (fewest, most) = (sizes().min().unwrap_or(0), sizes().max().unwrap_or(0));
     let from = if fewest < most { format!("{} to ", number(fewest)) } else { String::new() };
     let mut parts = vec![values("/protocol").join(", "), format!("{from}{}", count(most, "node"))];
+    if let Some(sizes) = sizes_by_series(experiment).filter(|_| fewest < most && experiment.file.controls.is_empty()) {
+        parts[1] = sizes;
+    }
     match values("/network/latency").as_slice() {
         [only] => parts.push(format!("latency {only}")),
         _ => parts.push("latency varies".to_owned()),
@@ -134,6 +137,18 @@ fn set_up(experiment: &Experiment) -> Vec<String> {
     parts.push(if faults.is_empty() { "no faults".to_owned() } else { format!("faults: {}", faults.join(", ")) });
     parts.extend(values("/config/bugs").iter().map(|bugs| format!("planted bug: {bugs}")));
     parts
+}
+
+/// Lists the number of nodes of each series, unless it changes along the axis.
+fn sizes_by_series(experiment: &Experiment) -> Option<String> {
+    let size = |points: &[Point]| {
+        let (name, nodes) = (&experiment.file.series[points[0].series].name, experiment.nodes(&points[0]));
+        points
+            .iter()
+            .all(|point| experiment.nodes(point) == nodes)
+            .then(|| format!("{name}: {}", count(nodes.into(), "node")))
+    };
+    experiment.by_series().map(size).collect::<Option<Vec<_>>>().map(some_of)
 }
 
 /// Says which links lose messages, and how many.
@@ -172,7 +187,7 @@ fn meaning_of_availability(experiment: &Experiment) -> Option<String> {
         _ => None,
     })?;
 
-    let series = experiment.points.chunk_by(|one, next| one.series == next.series);
+    let series = experiment.by_series();
     let probed = series.filter_map(|points| points.last()?.ready.availability(experiment.file.seeds.first, grace));
     let deadlines: BTreeSet<Nanos> = probed.map(|probed| probed.deadline()).collect();
     let within = match deadlines.first().zip(deadlines.last()) {

@@ -44,7 +44,13 @@ fn overview(profile: &Profile) -> Picture {
     let cells: Vec<(Stress, Gauge)> = cells.collect();
     let x: Vec<Ruler> = cells.iter().map(|(stress, _)| x_axis(profile, *stress, 5)).collect();
     let panels = cells.iter().zip(&x).map(|((stress, gauge), x)| panel(profile, *stress, *gauge, x)).collect();
-    let about = &format!("{} {} {}", meaning(profile), Stress::Loss.about(), longest_wait(profile));
+    let about = &format!(
+        "{} {} {} {}",
+        meaning(profile),
+        Stress::Loss.about(),
+        Stress::Partitions.about(),
+        longest_wait(profile)
+    );
     Picture {
         title: "How much failure does each protocol tolerate?".to_owned(),
         x,
@@ -91,7 +97,13 @@ fn points(profile: &Profile, stress: Stress) -> impl Iterator<Item = &ProfilePoi
 }
 
 fn legend(profile: &Profile) -> Vec<Entry> {
-    profile.subjects.iter().enumerate().map(|(series, subject)| in_legend(series, &subject.name)).collect()
+    let nodes = |subject: &Subject| subject.scenario.file.nodes;
+    let are_alike = profile.subjects.windows(2).all(|pair| nodes(&pair[0]) == nodes(&pair[1]));
+    let name = |subject: &Subject| match are_alike {
+        true => subject.name.clone(),
+        false => format!("{} ({})", subject.name, count(nodes(subject).into(), "node")),
+    };
+    profile.subjects.iter().enumerate().map(|(series, subject)| in_legend(series, &name(subject))).collect()
 }
 
 fn caption(profile: &Profile, about: &str, cells: &[(Stress, Gauge)]) -> Vec<(String, Colour)> {

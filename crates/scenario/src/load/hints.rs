@@ -16,6 +16,11 @@ pub(super) fn complete(key: &str, fault: &Value, problems: &mut Vec<Problem>) {
         let hint = match &problem.kind {
             ProblemKind::UnknownName(name) if name == kind => instead_of_fault(name),
             _ if problem.key == format!("{key}.{kind}.shape") => instead_of_shape(&keys["shape"]),
+            _ if problem.key == format!("{key}.{kind}.after")
+                && keys.get("when").or(keys.get("whenever")).is_none() =>
+            {
+                Some("to wait for an event, use `when` with a name from `list facts`".to_owned())
+            }
             ProblemKind::UnknownKey(name) if problem.key == format!("{key}.{kind}.{name}") => {
                 instead_of_key(name, keys)
             }

@@ -42,9 +42,15 @@ pub(super) fn expand(scenario: &mut Value) {
     if let Some(Value::Object(workload)) = keys.get_mut("workload") {
         ["ops", "requests", "transactions"].iter().for_each(|other| rename(workload, other, "operations"));
     }
+    if let Some(Value::Object(disk)) = keys.get_mut("disk") {
+        rename(disk, "fsync", "sync");
+    }
+    if let Some(Value::Object(network)) = keys.get_mut("network") {
+        ["datacenters", "regions"].iter().for_each(|other| rename(network, other, "zones"));
+    }
     if let Some(network) = keys.get_mut("network") {
         expand_links(network);
-        items(network.get_mut("overrides")).filter_map(|links| links.get_mut("network")).for_each(expand_links);
+        items(network.get_mut("overrides")).filter_map(Value::as_object_mut).for_each(expand_change_of_links);
     }
     items(keys.get_mut("faults")).for_each(expand_fault);
 }
@@ -106,8 +112,15 @@ fn expand_fault(fault: &mut Value) {
         if own_keys.contains(&"shape") {
             expand_shape(keys);
         }
-        keys.get_mut("network").into_iter().for_each(expand_links);
+        if own_keys.contains(&"network") {
+            expand_change_of_links(keys);
+        }
     }
+}
+
+fn expand_change_of_links(keys: &mut Object) {
+    ["latency", "delay", "loss", "bandwidth"].iter().for_each(|key| move_into(keys, key, "network"));
+    keys.get_mut("network").into_iter().for_each(expand_links);
 }
 
 fn expand_until(keys: &mut Object) {

@@ -7,6 +7,8 @@ use splitbrain_core::spec::outline::Outline;
 impl Clients {
     /// Keeps only the operations that suit a probe, unless the workload has none of them.
     pub fn become_probes(&mut self, family: &Outline) {
+        self.are_probes = true;
+
         let weighted = family.operations.iter().zip(&self.weights);
         let weights: Vec<u64> =
             weighted.map(|(name, weight)| weight * u64::from(family.probing.contains(name))).collect();

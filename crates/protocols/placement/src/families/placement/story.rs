@@ -155,7 +155,8 @@ impl Narrator<Placement> for Moves {
         match *seen {
             Observed::Crashed(node) if self.members.contains(&node) => _ = self.crashed.insert(node),
             Observed::Answered(node, request, Outcome::Refused(why)) if self.refusal.is_none() => {
-                self.refusal = Some(Sentence::event(now, format!("{node} refuses the change {request}: {why}")));
+                let rule = "`nodes` counts all that can join, and `config.members` lists the first members";
+                self.refusal = Some(Sentence::event(now, format!("{node} refuses {request}: {why} ({rule})")));
             }
             // Several nodes can order the same change, or one that is already outdated.
             Observed::Fact(by, &PlacementFact::Ordered { about, standing })
