@@ -47,7 +47,10 @@ fn idle_series(experiment: &Experiment) -> Vec<String> {
         let begins = service.first_fault.unwrap_or_default().max(experiment.file.from);
         if service.end <= begins && service.demand_until < begins {
             idle.push(each.name.as_str());
-        } else if begins > Nanos::ZERO && finished.summary.ran_out(&story).is_some() {
+        } else if experiment.file.controls.is_empty()
+            && begins > Nanos::ZERO
+            && finished.summary.ran_out(&story).is_some()
+        {
             early.push(each.name.as_str());
         }
     }
