@@ -17,21 +17,14 @@ fn percent(protocol: &str, changes: &[&str]) -> f64 {
 fn the_figure_is_that_of_theory_for_any_number_of_clients() {
     let coordinator = r#"faults=[{"crash":{"when":"Prepared x300","target":"coordinator","for":"5s"}}]"#;
     let site = r#"faults=[{"crash":{"at":"0s","target":"s2"}}]"#;
-    let three = r#"faults=[{"crash":{"at":"0s","target":["n1","n2","n3"]}}]"#;
     let four = r#"faults=[{"crash":{"at":"0s","target":["n1","n2","n3","n4"]}}]"#;
-    let cases: [(&str, &[&str], f64); 6] = [
+    let cases: [(&str, &[&str], f64); 5] = [
         ("raft", &["network.loss=0.1"], 100.0),
         ("2pc", &[coordinator], 50.0),
         // Three requests for votes and three votes must arrive: 0.9^6.
         ("2pc", &["loss=0.1", r#"workload.mix={"audit":1}"#, "run.for=60s"], 53.1),
         // A transfer needs two accounts, and each is on a live site with a probability of 2/3.
         ("2pc", &[site, r#"workload={"keys":300,"mix":{"transfer":1}}"#, "run.for=60s"], 44.4),
-        // Two live nodes hold two of the three copies for 3/10 of the keys.
-        (
-            "hash-table",
-            &[three, r#"config={"partitions":256,"virtual_nodes":256}"#, "workload.keys=400", "run.for=60s"],
-            30.0,
-        ),
         // The survivor is one of the three owners for 3/5 of the keys.
         ("hash-ring", &[four, "workload.keys=1000", "config.virtual_nodes=500", "run.for=60s"], 60.0),
     ];
@@ -41,6 +34,18 @@ fn the_figure_is_that_of_theory_for_any_number_of_clients() {
             assert!((found - expected).abs() < 5.0, "{protocol} {changes:?} {clients}: {found}, not {expected}");
         }
     }
+}
+
+/// Two live nodes hold two of a key's three copies for 3 of the 10 pairs. A single pair depends on the placement.
+#[test]
+fn two_of_five_nodes_serve_three_tenths_of_a_hash_table() {
+    let pairs = (1..=5).flat_map(|first| (first + 1..=5).map(move |second| [first, second]));
+    let served = pairs.map(|alive| {
+        let dead: Vec<String> = (1..=5).filter(|node| !alive.contains(node)).map(|node| format!("n{node}")).collect();
+        percent("hash-table", &[&format!(r#"faults=[{{"crash":{{"at":"0s","target":{dead:?}}}}}]"#)])
+    });
+    let mean = served.sum::<f64>() / 10.0;
+    assert!((mean - 30.0).abs() < 5.0, "{mean}");
 }
 
 #[test]
