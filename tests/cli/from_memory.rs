@@ -109,3 +109,20 @@ fn every_key_is_explained_with_an_example() {
     assert!(keys.len() > 300);
     keys.iter().for_each(|key| assert_explained(key));
 }
+
+#[test]
+fn a_swarm_draws_the_same_variant_with_a_short_form() {
+    let crash = |key: &str, target: &str| format!(r#"{{"crash":{{"at":"1s",{key},"target":"{target}"}}}}"#);
+    let short_crash = format!("faults+={}", crash(r#""until":"3s""#, "coordinator"));
+    let usual_crash = format!("faults=[{}]", crash(r#""for":"2s""#, "n1"));
+    for changes in [
+        ["latency=3ms", r#"network.latency={"constant":"3ms"}"#],
+        ["duration=4s", "run.for=4s"],
+        ["disk.fsync=2ms", "disk.sync=2ms"],
+        [&short_crash, &usual_crash],
+    ] {
+        let [short, usual] = changes.map(|change| splitbrain(&["run", "2pc", "--swarm", "--set", change]));
+        assert_eq!(short.value("digest"), usual.value("digest"), "{changes:?}");
+        assert_ne!(short.value("digest"), splitbrain(&["run", "2pc", "--set", changes[0]]).value("digest"));
+    }
+}

@@ -53,6 +53,8 @@ pub struct Scenario {
     broken: BTreeSet<String>,
     /// The names in faults that may be roles of the protocol.
     unknown_targets: Vec<String>,
+    /// The roles that have replaced such names.
+    roles: Vec<NodeRole>,
 }
 
 impl Scenario {
@@ -127,7 +129,18 @@ impl Scenario {
         problems.extend(found);
         let id = id_of(Path::new(origin));
         let (origin, overrides, text) = (origin.to_owned(), overrides.to_vec(), text.to_owned());
-        Ok(Scenario { id, origin, overrides, file, drawn: None, text, problems, broken, unknown_targets })
+        Ok(Scenario {
+            id,
+            origin,
+            overrides,
+            file,
+            drawn: None,
+            text,
+            problems,
+            broken,
+            unknown_targets,
+            roles: roles.to_vec(),
+        })
     }
 
     /// Returns whether a fault has a target that only the protocol can know.
@@ -162,6 +175,12 @@ impl Scenario {
             scenario["faults"] = as_written(&self.text, &self.overrides).expect("it was read before")["faults"].take();
         }
         scenario
+    }
+
+    /// Rewrites the short forms, zones and roles in the JSON of a variant.
+    pub(crate) fn spell_out(&self, variant: &mut Value) {
+        short_forms::expand(variant);
+        roles::resolve(variant, &self.roles);
     }
 
     /// Returns a variant of the scenario with the same name and overrides.

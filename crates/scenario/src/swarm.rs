@@ -52,9 +52,8 @@ impl Swarm {
         let scenario = with_nodes_for_roles(scenario, plain.scenario())?;
         for (path, values) in &scenario.file.swarm {
             // A single value may need others. But if none fits, the path or the values are wrong.
-            let fits = |value: &Value| {
-                prepare(scenario.with_file(with(&scenario.file, path, value)?).map_err(why)?).map_err(why)
-            };
+            let fits =
+                |value: &Value| prepare(scenario.with_file(with(&scenario, path, value)?).map_err(why)?).map_err(why);
             let wrong: Vec<String> = values.iter().map_while(|value| fits(value).err()).collect();
             if let Some(why) = wrong.first().filter(|_| wrong.len() == values.len()) {
                 return Err(scenario.error(vec![Problem::at(format!("swarm.{path}"), format!("no value fits: {why}"))]));
@@ -147,13 +146,17 @@ impl Swarm {
         for (path, values) in &self.scenario.file.swarm {
             let value = &values[draws.of(path).below(values.len() as u64) as usize];
             apply_value(&mut scenario, path, value.clone()).ok()?;
+            self.scenario.spell_out(&mut scenario);
         }
         let mut overrides = self.scenario.overrides.clone();
         if !redraw.is_empty() {
             overrides.push(format!("run.redraw={}", json!(redraw)));
         }
-        for change in &overrides {
+        // The faults already contain their overrides, and `faults+=…` must not add one twice.
+        let draws_faults = self.scenario.file.swarm.keys().any(|path| path.starts_with("faults"));
+        for change in overrides.iter().filter(|change| draws_faults || !change.starts_with("faults")) {
             apply_override(&mut scenario, change).ok()?;
+            self.scenario.spell_out(&mut scenario);
         }
         // This follows the overrides, because a hunt selects each plan with an override that clears the faults.
         if let Some(Value::Array(more)) = more_faults {
@@ -267,9 +270,10 @@ fn allows(feature: &Feature, keys: &[&str]) -> bool {
 }
 
 /// Returns a copy of a scenario with another value at a path.
-fn with(file: &ScenarioFile, path: &str, value: &Value) -> Result<ScenarioFile, String> {
-    let mut changed = file.to_json().map_err(|error| error.to_string())?;
+fn with(scenario: &Scenario, path: &str, value: &Value) -> Result<ScenarioFile, String> {
+    let mut changed = scenario.file.to_json().map_err(|error| error.to_string())?;
     apply_value(&mut changed, path, value.clone())?;
+    scenario.spell_out(&mut changed);
     ScenarioFile::from_json(&changed).map_err(|error| error.to_string())
 }
 
@@ -279,7 +283,7 @@ fn with_nodes_for_roles(scenario: Scenario, prepared: &Scenario) -> Result<Scena
         return Ok(scenario);
     }
     let faults = prepared.file.faults[..scenario.file.faults.len()].to_vec();
-    scenario.with_file(ScenarioFile { faults, ..scenario.file.clone() })
+    prepared.with_file(ScenarioFile { faults, ..scenario.file })
 }
 
 /// Returns the first problem of a scenario.

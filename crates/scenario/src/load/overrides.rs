@@ -38,10 +38,11 @@ pub fn full_path(path: &str) -> String {
         "latency" | "duplication" | "bandwidth" => "network.",
         "clients" | "operations" | "think" | "mix" => "workload.",
         "sync" => "disk.",
+        "duration" => "run.",
         "election_timeout" | "heartbeat" | "virtual_nodes" | "replicas" | "batch" | "placement" => "config.",
         _ => "",
     };
-    format!("{section}{path}")
+    super::short_forms::usual_path(&format!("{section}{path}"))
 }
 
 /// Reads a value from the command line. The shell may have removed the quotes in a range of times: `[150ms,300ms]`.

@@ -18,6 +18,16 @@ const FAULT_KEYS: [(&str, &str); 6] = [
     ("probability", "chance"),
 ];
 const LINK_KEYS: [(&str, &str); 3] = [("delay", "latency"), ("drop", "loss"), ("duplicate", "duplication")];
+/// Other names of keys in sections: the section, the other name and the usual one.
+const SECTION_KEYS: [[&str; 3]; 7] = [
+    ["run", "duration", "for"],
+    ["workload", "ops", "operations"],
+    ["workload", "requests", "operations"],
+    ["workload", "transactions", "operations"],
+    ["disk", "fsync", "sync"],
+    ["network", "datacenters", "zones"],
+    ["network", "regions", "zones"],
+];
 /// The shapes that have a value, and can therefore stand directly in a fault.
 pub(super) const SHAPES: [&str; 5] = ["groups", "links", "isolate", "one-way-in", "one-way-out"];
 
@@ -31,28 +41,40 @@ pub(super) fn expand(scenario: &mut Value) {
         move_into(keys, "clients", "workload");
     }
 
-    if let Some(Value::Object(run)) = keys.get_mut("run") {
-        rename(run, "duration", "for");
+    for [section, other, usual] in SECTION_KEYS {
+        if let Some(Value::Object(section)) = keys.get_mut(section) {
+            rename(section, other, usual);
+        }
     }
     if !keys.contains_key("seed")
         && let Some(seed) = keys.get_mut("run").and_then(|run| run.as_object_mut()?.remove("seed"))
     {
         keys.insert("seed".to_owned(), seed);
     }
-    if let Some(Value::Object(workload)) = keys.get_mut("workload") {
-        ["ops", "requests", "transactions"].iter().for_each(|other| rename(workload, other, "operations"));
-    }
-    if let Some(Value::Object(disk)) = keys.get_mut("disk") {
-        rename(disk, "fsync", "sync");
-    }
-    if let Some(Value::Object(network)) = keys.get_mut("network") {
-        ["datacenters", "regions"].iter().for_each(|other| rename(network, other, "zones"));
-    }
     if let Some(network) = keys.get_mut("network") {
         expand_links(network);
         items(network.get_mut("overrides")).filter_map(Value::as_object_mut).for_each(expand_change_of_links);
     }
     items(keys.get_mut("faults")).for_each(expand_fault);
+}
+
+/// Gives the keys of a path their usual names, so that an override replaces the value under that name.
+pub(super) fn usual_path(path: &str) -> String {
+    let mut keys: Vec<&str> = path.split('.').collect();
+    let rename = |key: &mut &str, names: &[(&str, &'static str)]| {
+        *key = names.iter().find(|(other, _)| other == key).map_or(*key, |(_, usual)| usual);
+    };
+    match &mut keys[..] {
+        ["description" | "name"] => return "about".to_owned(),
+        ["run", "seed"] => return "seed".to_owned(),
+        [fault, _, key] if fault.starts_with("faults[") => rename(key, &FAULT_KEYS),
+        ["network", key, ..] => rename(key, &LINK_KEYS),
+        _ => {}
+    }
+    if let Some([.., usual]) = SECTION_KEYS.iter().find(|names| keys.starts_with(&names[..2])) {
+        keys[1] = usual;
+    }
+    keys.join(".")
 }
 
 pub(super) fn items(list: Option<&mut Value>) -> impl Iterator<Item = &mut Value> {
