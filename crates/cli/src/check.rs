@@ -5,7 +5,7 @@ use crate::output::{Failure, print, print_data, say};
 use crate::progress::Progress;
 use crate::signals::{EXIT_CODE, unless_interrupted};
 use crate::write::{NewFile, write_files};
-use load::{Content, Loaded, load};
+use load::{Content, Loaded, Source};
 use serde_json::json;
 use splitbrain_consistency::format::{Notes, converted};
 use splitbrain_consistency::history::History;
@@ -17,7 +17,9 @@ use splitbrain_report::{consistency, page};
 use splitbrain_scenario::VerdictKind;
 use std::path::Path;
 
+mod fields;
 mod guesses;
+mod hints;
 mod load;
 mod stores;
 mod verdict;
@@ -54,9 +56,12 @@ pub(crate) fn run(args: &CheckArgs, quiet: bool) -> Result<u8, Failure> {
 /// Checks one history and writes its files. Returns `None` after converting it instead.
 fn one(path: &Path, args: &CheckArgs, quiet: bool) -> Result<Option<Checked>, Failure> {
     let mut progress = Progress::new(quiet);
-    let loaded = load(path, args, &mut progress);
+    let mut source = Source::new(path)?;
+    let loaded = source.load(args, &mut progress);
     progress.clear();
     let mut loaded = loaded?;
+    fields::require_given(&loaded, args)?;
+
     if let (Some(format), Content::Operations(history)) = (args.convert, &loaded.content) {
         remarks(&loaded.notes, args.order).iter().for_each(|line| say(line));
         let lines = converted(history, format == Converted::Jsonl, loaded.notes.promised.as_deref());
@@ -67,6 +72,8 @@ fn one(path: &Path, args: &CheckArgs, quiet: bool) -> Result<Option<Checked>, Fa
     let checked = in_both_orders(&mut loaded, args);
     progress.clear();
     let (mut checked, Loaded { name, format, notes, content, .. }) = (checked?, &loaded);
+    fields::Judged { loaded: &loaded, args, verdict: checked.kind }.require_certainty(&mut source)?;
+
     if let (Some(page), Content::Operations(history)) = (&args.html, content) {
         let model = if let Some(DataType::Object(model)) = args.model { Some(model) } else { None };
         write_page(page, (name, model), history, &checked)?;
@@ -80,6 +87,7 @@ fn one(path: &Path, args: &CheckArgs, quiet: bool) -> Result<Option<Checked>, Fa
     checked.json["operations"] = json!(loaded.operations);
     checked.json["unknown_lines"] = json!(notes.unknown);
     checked.json["ignored_fields"] = json!(notes.ignored);
+    checked.json["cut_line"] = json!(notes.cut_line);
     checked.json["process_names"] = json!(notes.names);
     Ok(Some(checked))
 }
@@ -111,9 +119,16 @@ fn remarks(notes: &Notes, order: Option<Order>) -> Vec<String> {
     if let Some(first) = notes.first_unknown {
         lines.push(format!("skipped    {}; the first is line {first}", count(notes.unknown, "unknown line")));
     }
+    if let Some(line) = notes.cut_line {
+        lines.push(format!("skipped    line {line}, the last one, because it is cut off"));
+    }
+    if !notes.layout.renamed.is_empty() {
+        let names = notes.layout.renamed.iter().map(|(name, meaning)| format!("{name} as {}", meaning.word()));
+        lines.push(format!("read       {}", names.collect::<Vec<_>>().join(", ")));
+    }
     if !notes.ignored.is_empty() {
         let names = notes.ignored.iter().map(String::as_str).collect::<Vec<_>>().join(", ");
-        lines.push(format!("ignored    {names}: only `key` names an object, and only `value` an argument or a result"));
+        lines.push(format!("ignored    {names}: `--field` gives a field a meaning"));
     }
     if let Some(first) = notes.first_foreign {
         lines.push(format!("encoding   bytes that are not UTF-8 were read as Latin-1; the first is in line {first}"));

@@ -80,6 +80,10 @@ fn end(operation: &mut Operation, event: Event, place: u32) -> Result<(), BadLin
         let message = format!("`{f}` of {asked} on line {line} ends as one of {returned}: expected {asked} or nil");
         return Err(BadLine { line: event.line, message });
     }
+    // Some clients record the key only with the result.
+    if operation.key.is_none() {
+        operation.key = event.key;
+    }
     operation.end_line = Some(event.line);
     operation.end_time = event.time;
     // Some clients put the error in `:value` instead of `:error`.

@@ -1,7 +1,7 @@
 //! The arguments of `check`.
 
 use clap::{Args, ValueEnum};
-use splitbrain_consistency::format::{Format, edn};
+use splitbrain_consistency::format::{Format, Meaning, edn};
 use splitbrain_consistency::history::Value;
 use splitbrain_consistency::linearizable::translate::Model;
 use splitbrain_consistency::workloads::Workload;
@@ -18,6 +18,13 @@ pub(crate) struct CheckArgs {
     /// File format: jepsen-log, edn, jsonl, json, plume, polysi, awdit or dbcop [default: detected]
     #[arg(long, value_parser = |word: &str| named("format", word, Format::ALL))]
     pub format: Option<Format>,
+    /// Say what a field means, as in `key=path` or `key=value.id`: process, type, f, key, value, result, error, time,
+    /// start or end
+    #[arg(long, value_name = "MEANING=NAME", value_delimiter = ',')]
+    pub field: Vec<NamedField>,
+    /// Fields that say nothing about the operations, separated by commas
+    #[arg(long, value_name = "NAMES", value_delimiter = ',')]
+    pub ignore_field: Vec<String>,
     /// Type of the objects, or workload: register, key-value, queue, mutex, lock, consensus, bank, counter,
     /// eventual-counter, set, set-full, total-queue, unique-ids, kafka, monotonic, list-append, rw-register,
     /// multi-register or long-fork [default: detected]
@@ -82,6 +89,21 @@ pub(crate) enum Order {
     Time,
     /// Keep the order of the lines, as for clients whose clocks differ
     Lines,
+}
+
+/// A field whose meaning the user gives.
+#[derive(Clone, Debug)]
+pub(crate) struct NamedField {
+    pub meaning: Meaning,
+    pub name: String,
+}
+
+impl std::str::FromStr for NamedField {
+    type Err = String;
+    fn from_str(text: &str) -> Result<Self, String> {
+        let (meaning, name) = text.split_once('=').ok_or("expected a meaning and a name, such as `key=path`")?;
+        Ok(NamedField { meaning: named("meaning", meaning, Meaning::ALL)?, name: name.trim_start_matches(':').into() })
+    }
 }
 
 /// What the operations of a history mean.

@@ -9,7 +9,7 @@ use splitbrain_report::check::Checked;
 /// The maximum length of a value in a hint, in bytes.
 const VALUE_MAX: usize = 40;
 
-fn add(checked: &mut Checked, label: &str, sentence: String) {
+pub(super) fn add(checked: &mut Checked, label: &str, sentence: String) {
     checked.lines.push(format!("{label:<10} {sentence}"));
     match checked.json["assumptions"].as_array_mut() {
         Some(list) => list.push(json!(sentence)),
@@ -49,10 +49,22 @@ pub(super) fn of_calls(checked: &mut Checked) {
     add(checked, "guess", format!("the history has no `invoke`, so {guess}; a stale read can pass"));
 }
 
+/// In which sense nobody wrote a value.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Unwritten {
+    Ever,
+    /// Not before it was read.
+    Yet,
+    ByTransactions,
+}
+
 /// Says how to declare a value that was read but never written.
-pub(super) fn of_initial(checked: &mut Checked, value: &str, has_transactions: bool) {
+pub(super) fn of_initial(checked: &mut Checked, value: &str, unwritten: Unwritten) {
     let is_plain = value.len() <= VALUE_MAX && value.chars().all(|c| c.is_ascii_alphanumeric() || "-:".contains(c));
     let (what, argument) = if is_plain { (value, value) } else { ("a value that was read", "VALUE") };
+    let has_transactions = unwritten == Unwritten::ByTransactions;
+    let when = if unwritten == Unwritten::Yet { " before it was read" } else { "" };
     let each = if has_transactions { ", or `--unknown-initial` if each has its own value" } else { "" };
-    add(checked, "hint", format!("nobody wrote {what}: use `--initial {argument}` if registers began with it{each}"));
+    let advice = format!("use `--initial {argument}` if registers began with it{each}");
+    add(checked, "hint", format!("nobody wrote {what}{when}: {advice}"));
 }

@@ -1,7 +1,9 @@
 //! Reads the history for `check` from a file or from standard input.
 
+use super::fields;
 use crate::args::{CheckArgs, DataType, Order};
-use crate::output::{Failure, plain};
+use crate::files::unreadable;
+use crate::output::Failure;
 use crate::progress::Progress;
 use flate2::read::MultiGzDecoder;
 use splitbrain_consistency::format::streamed::{Objects, Transactions, calls_and_bytes};
@@ -40,28 +42,77 @@ pub(super) fn in_file(name: &str, bad: &BadLine) -> Failure {
     Failure::Bad(format!("{name}:{}: {}", bad.line, bad.message))
 }
 
-pub(super) fn load(path: &Path, args: &CheckArgs, progress: &mut Progress) -> Result<Loaded, Failure> {
-    let name = path.display().to_string();
-    let mut attempt =
-        |may_give_up| read(open(path)?, &name, args, may_give_up, progress).map_err(|bad| in_file(&name, &bad));
+/// A pipe of up to this size is kept in memory, so that it can be read again.
+const PIPE_BYTES_MAX: u64 = 4 << 20;
 
-    // Only a regular file can be read twice.
-    if name != "-"
-        && path.is_file()
-        && let Some(loaded) = attempt(true)?
-    {
-        return Ok(loaded);
-    }
-    Ok(attempt(false)?.expect("it may not give up"))
+/// A file or a pipe with a history.
+pub(super) struct Source<'p> {
+    path: &'p Path,
+    /// The beginning of a pipe.
+    head: Vec<u8>,
+    /// The rest of it. `None` for a regular file.
+    rest: Option<Box<dyn Read>>,
 }
 
-fn open(path: &Path) -> Result<Box<dyn Read>, Failure> {
-    let unreadable = |why| Failure::Bad(format!("{} cannot be read: {}", path.display(), plain(&why)));
-    let mut input: Box<dyn Read> =
-        if path == "-" { Box::new(io::stdin().lock()) } else { Box::new(File::open(path).map_err(unreadable)?) };
+impl<'p> Source<'p> {
+    pub fn new(path: &'p Path) -> Result<Self, Failure> {
+        let mut rest: Box<dyn Read> = match path {
+            _ if path == "-" => Box::new(io::stdin().lock()),
+            _ if path.is_file() => return Ok(Source { path, head: Vec::new(), rest: None }),
+            _ => Box::new(File::open(path).map_err(|why| unreadable(path, &why))?),
+        };
 
+        let mut head = Vec::new();
+        rest.by_ref().take(PIPE_BYTES_MAX).read_to_end(&mut head).map_err(|why| unreadable(path, &why))?;
+        Ok(Source { path, head, rest: Some(rest) })
+    }
+
+    pub fn can_be_read_again(&self) -> bool {
+        (self.head.len() as u64) < PIPE_BYTES_MAX
+    }
+
+    pub fn load(&mut self, args: &CheckArgs, progress: &mut Progress) -> Result<Loaded, Failure> {
+        if self.can_be_read_again()
+            && let Some(loaded) = self.attempt(args, true, progress)?
+        {
+            return Ok(loaded);
+        }
+        Ok(self.attempt(args, false, progress)?.expect("it may not give up"))
+    }
+
+    fn attempt(
+        &mut self,
+        args: &CheckArgs,
+        may_give_up: bool,
+        progress: &mut Progress,
+    ) -> Result<Option<Loaded>, Failure> {
+        let path = self.path;
+        let name = path.display().to_string();
+        let input = self.open().and_then(unpacked).map_err(|why| unreadable(path, &why))?;
+
+        let mut reader = Reader::new(input, args.format).map_err(|bad| in_file(&name, &bad))?;
+        reader.allows_any_times = args.order.is_some();
+        reader.skips_cut_line = true;
+        reader.notes.layout = fields::layout(args)?;
+
+        read(&mut reader, &name, args, may_give_up, progress).map_err(|bad| {
+            in_file(&name, &BadLine { message: bad.message + &fields::advice(&reader.notes.layout), ..bad })
+        })
+    }
+
+    fn open(&mut self) -> io::Result<Box<dyn Read + '_>> {
+        let is_complete = self.can_be_read_again();
+        Ok(match &mut self.rest {
+            None => Box::new(File::open(self.path)?),
+            Some(_) if is_complete => Box::new(self.head.as_slice()),
+            Some(rest) => Box::new(self.head.as_slice().chain(rest)),
+        })
+    }
+}
+
+fn unpacked<'i>(mut input: Box<dyn Read + 'i>) -> io::Result<Box<dyn Read + 'i>> {
     let mut start = Vec::new();
-    input.by_ref().take(2).read_to_end(&mut start).map_err(unreadable)?;
+    input.by_ref().take(2).read_to_end(&mut start)?;
     let is_gzip = start == [0x1f, 0x8b];
     let input = io::Cursor::new(start).chain(input);
     Ok(if is_gzip { Box::new(MultiGzDecoder::new(input)) } else { Box::new(input) })
@@ -91,14 +142,12 @@ impl Target {
 
 /// Returns `None` if it has dropped events that turn out to be needed. That happens only with `may_give_up`.
 fn read(
-    input: impl Read,
+    reader: &mut Reader<impl Read>,
     name: &str,
     args: &CheckArgs,
     may_give_up: bool,
     progress: &mut Progress,
 ) -> Result<Option<Loaded>, BadLine> {
-    let mut reader = Reader::new(input, args.format)?;
-    reader.allows_any_times = args.order.is_some();
     let needs_both_orders = |notes: &Notes| args.order.is_none() && notes.first_early.is_some();
 
     let (mut events, mut target) = (Vec::new(), None);
@@ -154,6 +203,6 @@ fn read(
             Content::Operations(history)
         }
     };
-    let Reader { format, notes, .. } = reader;
+    let (format, notes) = (reader.format, std::mem::take(&mut reader.notes));
     Ok(Some(Loaded { name: name.to_owned(), format, notes, content, by_time, operations, bytes }))
 }

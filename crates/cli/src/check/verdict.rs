@@ -1,7 +1,8 @@
 //! Selects the checker for a history, and rejects options that it would ignore.
 
-use super::guesses;
+use super::guesses::{self, Unwritten};
 use super::load::{Content, Loaded, in_file};
+use super::{fields, hints};
 use crate::args::{CheckArgs, Consistency, DataType};
 use crate::output::Failure;
 use crate::write::{NewFile, write_files};
@@ -136,13 +137,9 @@ impl Check<'_> {
         if is_bank && args.initial.is_none() {
             guesses::of_total(&mut checked);
         }
-        let may_lack_initial = checked.kind == VerdictKind::Violated && args.initial.is_none();
-        if may_lack_initial
-            && matches!(model, Some(DataType::Object(_)))
-            && are_registers(history)
-            && let Some(value) = history.unwritten_value()
+        if checked.kind == VerdictKind::Violated && matches!(model, Some(DataType::Object(_))) && are_registers(history)
         {
-            guesses::of_initial(&mut checked, &value.to_string(), false);
+            hints::of_registers(&mut checked, history, args.initial.as_ref());
         }
         Ok(checked)
     }
@@ -164,6 +161,7 @@ impl Check<'_> {
         let initial = self.args.initial.clone().unwrap_or(Value::Nil);
         let why = "--initial needs registers: only reads, writes and cas";
         self.require(are_registers(history) || initial == Value::Nil, why)?;
+        self.at(fields::require_no_key_in_values(history))?;
         if self.args.html.is_none() {
             history.events = Vec::new();
         }
@@ -256,7 +254,7 @@ impl Check<'_> {
         let is_default = self.consistency.is_none() && self.model != Some(DataType::Transactions(asked));
         let may_lack_initial = is_violated && args.initial.is_none() && !args.unknown_initial;
         if may_lack_initial && let Some(value) = history.unwritten_value() {
-            guesses::of_initial(&mut checked, value, true);
+            guesses::of_initial(&mut checked, value, Unwritten::ByTransactions);
         } else if let (Some(model), true) = (asked, is_violated && is_default) {
             guesses::of_consistency(&mut checked, model.name());
         }

@@ -144,7 +144,7 @@ fn with_latin_1(bytes: &[u8]) -> String {
 }
 
 /// Returns the end of the last complete event in EDN or JSON, and the bracket that encloses it, if any does.
-fn last_event(bytes: &[u8], is_enclosed: bool) -> Option<(usize, Option<u8>)> {
+pub(super) fn last_event(bytes: &[u8], is_enclosed: bool) -> Option<(usize, Option<u8>)> {
     let (mut depth, mut last, mut outermost, mut end) = (0_usize, None, None, 0);
     while let Some(skipped) = bytes.get(end..).and_then(|rest| rest.iter().position(|byte| IS_MARK[*byte as usize])) {
         end += skipped + 1;

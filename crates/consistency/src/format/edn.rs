@@ -192,10 +192,8 @@ fn event(form: &Edn<'_>, line: u32, notes: &mut Notes) -> Result<Option<Event>, 
         Edn::Tagged(_, inner) if matches!(**inner, Edn::Map(_)) => return event(inner, line, notes),
         Edn::Map(map) => {
             for (name, inner) in map {
-                if let Edn::Key(name) = name
-                    && let Some(field) = fields.named(name, notes)
-                {
-                    *field = Some(value(inner, line, 0)?);
+                if let Edn::Key(name) = name {
+                    fields.set(name, notes, || value(inner, line, 0))?;
                 }
             }
         }

@@ -1,17 +1,19 @@
 //! Creates events from their fields, which are the same in EDN, in JSON and in Jepsen's logs.
 
+use crate::format::layout::{Layout, OtherField};
+use crate::format::meaning::Meaning;
 use crate::format::times::{Stamp, stamp};
+use crate::format::whole::Call;
 use crate::history::{BadLine, Event, Kind, Value, WRITES};
-use crate::workloads::FINAL_READ;
+use crate::linearizable::translate::Model;
+use crate::workloads::{FINAL_READ, Workload};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The number of the first process that has a name instead of a number.
 const FIRST_NAMED: u64 = 1_000_000;
 
 /// The fields of Jepsen and splitbrain that no checker needs.
-const UNNEEDED: [&str; 4] = ["node", "exception", "request", "consistency"];
-/// The maximum number of other fields that are noted.
-const IGNORED_MAX: usize = 10;
+pub(super) const UNNEEDED: [&str; 4] = ["node", "exception", "request", "consistency"];
 
 /// What a reader has noticed besides the events.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -32,6 +34,17 @@ pub struct Notes {
     pub first_foreign: Option<u32>,
     /// The first line whose time is earlier than one above it.
     pub first_early: Option<u32>,
+    /// The last line, if it was skipped because it ends in the middle of an event.
+    #[doc(hidden)]
+    pub cut_line: Option<u32>,
+    /// The meanings of the fields.
+    #[doc(hidden)]
+    pub layout: Layout,
+    /// Whether each line is a whole operation. The first one decides.
+    pub(super) has_whole_operations: Option<bool>,
+    /// The calls of those in the current chunk.
+    pub(super) calls: Vec<Call>,
+    pub(super) is_json: bool,
     /// The time of each event of the current chunk, unless the format has no other times than those in its events.
     pub(super) stamps: Vec<Option<Stamp>>,
     pub(super) has_calls: bool,
@@ -43,23 +56,30 @@ pub struct Notes {
 /// The fields of an event. A missing process is 0, and a missing `f` is `txn`, as in Elle.
 #[derive(Default)]
 pub(super) struct Fields {
-    process: Option<Value>,
+    pub process: Option<Value>,
     kind: Option<Value>,
-    f: Option<Value>,
-    key: Option<Value>,
-    value: Option<Value>,
+    pub f: Option<Value>,
+    pub key: Option<Value>,
+    pub value: Option<Value>,
     error: Option<Value>,
     time: Option<Value>,
     is_final: Option<Value>,
     /// A time that is compared with other times, but has no known unit.
     timestamp: Option<Value>,
     index: Option<Value>,
+    result: Option<Value>,
+    start: Option<Value>,
+    end: Option<Value>,
+    pub others: Vec<OtherField>,
+    /// Whether the event has a map as its input or output.
+    pub is_of_porcupine: bool,
 }
 
 impl Fields {
     /// Returns the place for a field, or `None` if no checker needs it.
-    pub fn named(&mut self, name: &str, notes: &mut Notes) -> Option<&mut Option<Value>> {
+    pub fn named(&mut self, name: &str, notes: &Notes) -> Option<&mut Option<Value>> {
         Some(match name {
+            _ if !notes.layout.given.is_empty() && notes.layout.explains(name) => self.other(name),
             "process" => &mut self.process,
             "type" => &mut self.kind,
             "f" => &mut self.f,
@@ -70,13 +90,48 @@ impl Fields {
             "index" => &mut self.index,
             "final?" => &mut self.is_final,
             _ if is_time(name) => &mut self.timestamp,
-            _ => {
-                if notes.ignored.len() < IGNORED_MAX && !UNNEEDED.contains(&name) && !notes.ignored.contains(name) {
-                    notes.ignored.insert(name.to_owned());
-                }
-                return None;
-            }
+            // Without a process, the node may be the client.
+            _ if UNNEEDED.contains(&name) && (notes.layout.has_process || name != "node") => return None,
+            _ => self.other(name),
         })
+    }
+
+    /// Stores a field. One that cannot be parsed is an error only if its name has a meaning.
+    pub fn set<E>(&mut self, name: &str, notes: &Notes, parse: impl FnOnce() -> Result<Value, E>) -> Result<(), E> {
+        let Some(field) = self.named(name, notes) else { return Ok(()) };
+        match parse() {
+            Err(error) if Meaning::of(name).is_some() || notes.layout.explains(name) => return Err(error),
+            parsed => *field = parsed.ok(),
+        }
+        Ok(())
+    }
+
+    fn other(&mut self, name: &str) -> &mut Option<Value> {
+        let place = self.others.iter().position(|other| other.name == name).unwrap_or(self.others.len());
+        if place == self.others.len() {
+            self.others.push(OtherField { name: name.to_owned(), value: None });
+        }
+        &mut self.others[place].value
+    }
+
+    pub fn place_of(&mut self, meaning: Meaning) -> &mut Option<Value> {
+        match meaning {
+            Meaning::Process => &mut self.process,
+            Meaning::Type => &mut self.kind,
+            Meaning::F => &mut self.f,
+            Meaning::Key => &mut self.key,
+            Meaning::Value => &mut self.value,
+            Meaning::Result => &mut self.result,
+            Meaning::Error => &mut self.error,
+            Meaning::Time if self.time.is_some() => &mut self.time,
+            Meaning::Time => &mut self.timestamp,
+            Meaning::Start => &mut self.start,
+            Meaning::End => &mut self.end,
+        }
+    }
+
+    pub fn lacks(&mut self, meaning: Meaning) -> bool {
+        self.place_of(meaning).is_none()
     }
 
     /// Takes the process, the type, the name, the value and perhaps an error, in this order.
@@ -88,55 +143,166 @@ impl Fields {
 
     /// Returns the event, or `None` if it does not belong to a client. `names` lists all its fields for an error.
     pub fn event(
-        self,
+        &mut self,
         line: u32,
         notes: &mut Notes,
         names: &dyn Fn() -> Vec<String>,
     ) -> Result<Option<Event>, BadLine> {
-        let bad = |field: &str, found: Option<&Value>, expected: &str| {
-            let found = found.map_or("missing".to_owned(), |found| quoted(&found.to_string()));
-            BadLine { line, message: format!("`:{field}` is {found}: expected {expected}") }
-        };
-        let kind = self.kind.as_ref().and_then(Value::word).and_then(kind);
-        let process = match self.process {
-            None | Some(Value::Nil) => 0,
-            Some(Value::Int(process @ 0..)) => process as u64,
-            Some(Value::Word(name) | Value::Text(name)) => {
-                // Processes that inject faults only ever report `info`.
-                let f = self.f.as_ref().and_then(Value::word).unwrap_or("txn");
-                let is_client =
-                    notes.names.contains_key(&name) || WRITES.contains(&f) || matches!(f, "txn" | "cas" | "add");
-                if name.contains("nemesis") || (kind == Some(Kind::Info) && !is_client) {
-                    return Ok(None);
-                }
-                let next = FIRST_NAMED + notes.names.len() as u64;
-                *notes.names.entry(name).or_insert(next)
-            }
-            Some(other) => return Err(bad("process", Some(&other), "a number from 0, or a name")),
-        };
-        let kind = kind.ok_or_else(|| bad("type", self.kind.as_ref(), "`:invoke`, `:ok`, `:fail` or `:info`"))?;
-        let f = match self.f {
-            None | Some(Value::Nil) => "txn".to_owned(),
-            Some(f) if f.word() == Some("read") && self.is_final == Some(Value::Bool(true)) => FINAL_READ.to_owned(),
-            Some(Value::Word(f) | Value::Text(f)) => f,
-            Some(other) => return Err(bad("f", Some(&other), "a keyword such as `:read`")),
-        };
-
-        // Jepsen leaves out a value that says nothing. If it is needed, nil in its place would hide every mistake.
-        notes.has_calls |= kind == Kind::Invoke;
-        if self.value.is_none() && needs_value(&f, kind, notes.has_calls) {
-            let message = format!(
-                "`:value` is missing: expected it in the `{}` of a `{f}`, even if it is nil; found {}",
-                kind.word(),
-                quoted(&names().join(", "))
-            );
-            return Err(BadLine { line, message });
+        let place = Place { line, colon: if notes.is_json { "" } else { ":" }, names };
+        if !self.others.is_empty() {
+            self.place_others(&mut notes.layout);
         }
 
-        notes.stamps.push([&self.time, &self.timestamp, &self.index].into_iter().flatten().find_map(stamp));
-        let (value, time) = (self.value.unwrap_or(Value::Nil), self.time.as_ref().and_then(Value::int));
-        Ok(Some(Event { line, process, kind, f, key: self.key, value, error: self.error, time }))
+        let kind = self.kind();
+        let f = self.take_name(&place);
+        let Some(process) = self.client(kind, f.as_deref().unwrap_or("txn"), notes, &place)? else { return Ok(None) };
+        let kind = kind.ok_or_else(|| {
+            let expected = "`:invoke`, `:ok`, `:fail` or `:info`".replace(':', place.colon);
+            place.wrong(Meaning::Type, self.kind.as_ref(), &expected)
+        })?;
+        let f = f?;
+        notes.has_calls |= kind == Kind::Invoke;
+
+        if matches!(self.value, Some(Value::Map(_))) && Model::KeyValue.operations().contains(&f.as_str()) {
+            self.take_key_from_value(&mut notes.layout);
+        }
+        let has_span = self.start.is_some() && !notes.has_calls && !notes.layout.keeps_lines;
+        let is_whole = *notes.has_whole_operations.get_or_insert(has_span);
+        let call = is_whole.then(|| self.call(&f, kind, &place)).transpose()?;
+        if self.result.is_some() && kind == Kind::Ok {
+            self.take_result(&f);
+        }
+
+        // Jepsen leaves out a value that says nothing. If it is needed, nil in its place would hide every mistake.
+        if self.value.is_none() && needs_value(&f, kind, notes.has_calls) {
+            let expected = format!("it in the `{}` of a `{f}`, even if it is nil", kind.word());
+            return Err(place.wrong(Meaning::Value, None, &expected));
+        }
+
+        let own_end = if kind == Kind::Invoke { &self.start } else { &self.end };
+        notes.stamps.push([&self.time, &self.timestamp, own_end, &self.index].into_iter().flatten().find_map(stamp));
+        notes.calls.extend(call);
+        if !self.others.is_empty() {
+            self.note_unknown(process, kind, notes);
+        }
+
+        let (value, time) = (self.value.take().unwrap_or(Value::Nil), self.time.as_ref().and_then(Value::int));
+        Ok(Some(Event { line, process, kind, f, key: self.key.take(), value, error: self.error.take(), time }))
     }
+
+    /// Returns the type. A whole operation needs none: its outcome is unknown if it has an error or never ended.
+    fn kind(&self) -> Option<Kind> {
+        if let Some(written) = &self.kind {
+            return written.word().and_then(|word| kind(word).or_else(|| kind(&word.to_ascii_lowercase())));
+        }
+
+        let is_error = |error: &Value| !matches!(error, Value::Nil | Value::Bool(false)) && error.word() != Some("");
+        let is_open = matches!(self.end, None | Some(Value::Nil | Value::Int(-1)));
+        self.start.as_ref().map(|_| if is_open || self.error.iter().any(is_error) { Kind::Info } else { Kind::Ok })
+    }
+
+    fn take_name(&mut self, place: &Place) -> Result<String, BadLine> {
+        const PORCUPINE: &str = "`Op`, `Key` and `Value` in `Input`; of Porcupine's operations, only those of a \
+                                 key-value store are known";
+        match self.f.take() {
+            Some(f) if f.word() == Some("read") && self.is_final == Some(Value::Bool(true)) => Ok(FINAL_READ.into()),
+            Some(Value::Word(f) | Value::Text(f)) => Ok(in_usual_case(f)),
+            other if self.is_of_porcupine => Err(place.wrong(Meaning::F, other.as_ref(), PORCUPINE)),
+            None | Some(Value::Nil) => Ok("txn".to_owned()),
+            other if place.colon.is_empty() => Err(place.wrong(Meaning::F, other.as_ref(), "a name such as `read`")),
+            other => Err(place.wrong(Meaning::F, other.as_ref(), "a keyword such as `:read`")),
+        }
+    }
+
+    /// Returns the number of the process, or `None` if it is no client.
+    fn client(&self, kind: Option<Kind>, f: &str, notes: &mut Notes, place: &Place) -> Result<Option<u64>, BadLine> {
+        notes.layout.has_process = self.process.is_some();
+        let name = match &self.process {
+            None | Some(Value::Nil) => return Ok(Some(0)),
+            Some(Value::Int(process @ 0..)) => return Ok(Some(*process as u64)),
+            Some(Value::Word(name) | Value::Text(name)) => name,
+            other => return Err(place.wrong(Meaning::Process, other.as_ref(), "a number from 0, or a name")),
+        };
+        if let Some(number) =
+            name.parse::<u64>().ok().filter(|number| *number < FIRST_NAMED && number.to_string() == *name)
+        {
+            return Ok(Some(number));
+        }
+
+        // Processes that inject faults only ever report `info`.
+        let changes = WRITES.contains(&f) || matches!(f, "txn" | "cas" | "add");
+        let is_client = notes.names.contains_key(name) || changes || self.start.is_some();
+        if name.contains("nemesis") || (kind == Some(Kind::Info) && !is_client) {
+            return Ok(None);
+        }
+        let next = FIRST_NAMED + notes.names.len() as u64;
+        Ok(Some(*notes.names.entry(name.clone()).or_insert(next)))
+    }
+
+    /// Returns the call of a line that is a whole operation.
+    fn call(&self, f: &str, kind: Kind, place: &Place) -> Result<Call, BadLine> {
+        if kind == Kind::Invoke {
+            return Err(place.wrong(Meaning::Type, self.kind.as_ref(), "a whole operation, like the first one"));
+        }
+
+        let start = self.start.as_ref().and_then(stamp);
+        let start = start.ok_or_else(|| place.wrong(Meaning::Start, self.start.as_ref(), "a number or a date"))?;
+        // An operation with an unknown outcome can take effect at any later time, so its end says nothing.
+        let end = if kind == Kind::Info { Some(start) } else { self.end.as_ref().and_then(stamp) };
+        let end = end.filter(|end| *end >= start);
+        let end = end.ok_or_else(|| place.wrong(Meaning::End, self.end.as_ref(), "a time from the start on"))?;
+
+        let asked = self.value.clone().filter(|_| !matches!(f, "read" | "get")).unwrap_or(Value::Nil);
+        Ok(Call { asked, start, end })
+    }
+
+    /// Replaces the argument of a successful operation by its result. That of a write only confirms it.
+    fn take_result(&mut self, f: &str) {
+        let is_open = matches!(self.value, None | Some(Value::Nil)) || self.is_of_porcupine;
+        let is_answer = match &self.result {
+            Some(Value::Bool(_)) => f == "cas",
+            Some(Value::List(_)) => f == "txn" && self.start.is_some(),
+            _ => false,
+        };
+        if !WRITES.contains(&f) && (is_answer || is_open) {
+            self.value = self.result.take();
+        } else if !WRITES.contains(&f) {
+            *self.other(Meaning::Result.word()) = self.result.take();
+        }
+    }
+}
+
+/// What an error in an event needs.
+struct Place<'p> {
+    line: u32,
+    /// What stands before the name of a field.
+    colon: &'static str,
+    names: &'p dyn Fn() -> Vec<String>,
+}
+
+impl Place<'_> {
+    fn wrong(&self, meaning: Meaning, found: Option<&Value>, expected: &str) -> BadLine {
+        let (colon, field) = (self.colon, meaning.word());
+        let message = match found {
+            Some(found) => format!("`{colon}{field}` is {}: expected {expected}", quoted(&found.to_string())),
+            None => format!(
+                "`{colon}{field}` is missing: expected {expected}; found {}. `--field {field}=NAME` reads it from \
+                 another field",
+                quoted(&(self.names)().join(", "))
+            ),
+        };
+        BadLine { line: self.line, message }
+    }
+}
+
+/// Turns `Put` into `put`. A name that no model has stays as it is.
+fn in_usual_case(f: String) -> String {
+    if !f.bytes().any(|byte| byte.is_ascii_uppercase()) {
+        return f;
+    }
+    let objects = Model::ALL.iter().flat_map(|(_, model)| model.operations());
+    let mut known = objects.chain(Workload::ALL.iter().flat_map(|(_, workload)| workload.operations()));
+    known.find(|known| known.eq_ignore_ascii_case(&f)).map_or(f, |known| (*known).to_owned())
 }
 
 /// Returns whether a field has the time of its event, such as `ts`, `@timestamp` or `time_ms`.

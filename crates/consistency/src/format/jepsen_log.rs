@@ -127,7 +127,7 @@ fn event(said: &str, is_oldest: bool, line: u32, notes: &mut Notes) -> Result<Op
         rest = after.trim_start();
         word.parse().map_or_else(|_| Value::Word(word.trim_matches([':', '"']).to_owned()), Value::Int)
     };
-    let fields = Fields::of_tuple([word(), word(), word(), Value::Nil]);
+    let mut fields = Fields::of_tuple([word(), word(), word(), Value::Nil]);
     let Some(mut event) = fields.event(line, notes, &Vec::new)? else { return Ok(None) };
     if rest.is_empty() {
         return Err(BadLine {

@@ -65,12 +65,10 @@ pub(super) fn events(text: &str, notes: &mut Notes) -> Result<Vec<Event>, BadLin
         let mut fields = Fields::default();
         let Object(object) = object.map_err(wrong)?;
         for (name, raw) in &object {
-            if name == "op" {
+            if name == "op" && raw.get().starts_with('"') && raw.get().contains(' ') {
                 return Err(BadLine { line, message: "events with `op` must be one object per line".to_owned() });
             }
-            if let Some(field) = fields.named(name, notes) {
-                *field = Some(value(raw).map_err(wrong)?);
-            }
+            fields.set(name, notes, || value(raw)).map_err(wrong)?;
         }
         events.extend(fields.event(line, notes, &|| object.keys().map(Cow::to_string).collect())?);
         line += newlines(&next[..objects.byte_offset()]);

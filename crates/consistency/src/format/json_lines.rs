@@ -53,6 +53,14 @@ pub fn events(text: &str) -> Result<Vec<Event>, BadLine> {
     lines.iter().map(|(line, number)| event(line, *number, words)).collect()
 }
 
+/// Returns whether a text begins with such lines. Other tools have only the name of the operation in `op`.
+pub(super) fn are_own(head: &str) -> bool {
+    let events = head.lines().take(100).filter_map(|line| serde_json::from_str::<serde_json::Value>(line).ok());
+    let is_name = |op: &str| op.starts_with(char::is_alphabetic) && !op.contains(' ');
+    let mut with_op = events.take_while(|event| event["op"].is_string());
+    with_op.any(|event| !event["op"].as_str().is_some_and(is_name) || event["request"].is_string())
+}
+
 const SHAPE: &str = r#"expected `{"process":0,"type":"invoke","op":"get k1"}`"#;
 
 fn read(text: &str, line: u32) -> Result<Line, BadLine> {

@@ -13,6 +13,8 @@ mod independent;
 pub mod jepsen_log;
 mod json;
 pub mod json_lines;
+mod layout;
+mod meaning;
 mod own_transactions;
 mod plain;
 mod promise;
@@ -21,10 +23,15 @@ mod sessions;
 #[doc(hidden)]
 pub mod streamed;
 mod times;
+mod whole;
 mod write;
 
 pub use convert::converted;
 pub use fields::Notes;
+#[doc(hidden)]
+pub use layout::{Layout, UnknownField};
+#[doc(hidden)]
+pub use meaning::Meaning;
 pub use own_transactions::only_lists;
 pub use promise::promised;
 pub use read::{Format, Reader, read};

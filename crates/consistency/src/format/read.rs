@@ -1,9 +1,9 @@
 //! Detects the format of a history and reads it.
 
-use crate::format::chunks::{Chunks, Cut};
+use crate::format::chunks::{Chunks, Cut, count_lines, last_event};
 use crate::format::fields::{Notes, quoted};
 use crate::format::times::Timeline;
-use crate::format::{edn, independent, jepsen_log, json, json_lines, own_transactions, promised, sessions};
+use crate::format::{edn, independent, jepsen_log, json, json_lines, own_transactions, promised, sessions, whole};
 use crate::history::{BadLine, Event, History, Kind, Value};
 use crate::workloads::FINAL_READ;
 use splitbrain_core::compact::{CompactSort, Lookup};
@@ -114,6 +114,9 @@ pub struct Reader<R> {
     pub notes: Notes,
     /// Whether times may contradict the order of the lines. See [`Reader::sorted`].
     pub allows_any_times: bool,
+    /// Whether to skip a last line that ends in the middle of an event, as after a kill.
+    #[doc(hidden)]
+    pub skips_cut_line: bool,
     timeline: Timeline,
     chunks: Chunks<R>,
     /// The parser for a chunk of text, and where chunks may end. `None` for bincode.
@@ -129,25 +132,31 @@ impl<R: Read> Reader<R> {
         let (chunks, timeline, allows_any_times) = (Chunks::new(input)?, Timeline::default(), false);
         if format.is_none_or(|format| format == Format::Dbcop) && sessions::is_bincode(&chunks.buffer) {
             let (format, notes) = (Format::Dbcop, Notes::default());
-            return Ok(Reader { format, notes, allows_any_times, timeline, chunks, parser: None });
+            return Ok(Reader {
+                format,
+                notes,
+                allows_any_times,
+                skips_cut_line: false,
+                timeline,
+                chunks,
+                parser: None,
+            });
         }
         let head = String::from_utf8_lossy(&chunks.buffer);
         let (format, start) = (format.map_or_else(|| Format::of(&head), Ok)?, squeezed(&head));
-        let first = content(&head).next().and_then(|(line, _)| serde_json::from_str::<serde_json::Value>(line).ok());
         let parser: (Parse, Cut) = match format {
             Format::JepsenLog => (jepsen_log::parse_events, Cut::Lines),
             Format::Edn => (edn::parse_events, Cut::Brackets(edn::is_enclosed(&start))),
-            Format::JsonLines if first.is_some_and(|first| first.get("op").is_some()) => {
-                (|text, _| json_lines::events(text), Cut::Never)
-            }
+            Format::JsonLines if json_lines::are_own(&head) => (|text, _| json_lines::events(text), Cut::Never),
             Format::JsonLines | Format::Json => (json::events, Cut::Brackets(start.starts_with('['))),
             Format::Plume => (|text, _| sessions::plume(text), Cut::Never),
             Format::Awdit => (|text, _| sessions::awdit(text), Cut::Never),
             Format::Dbcop if start.contains('{') => (|text, _| sessions::dbcop_json(text), Cut::Never),
             Format::Dbcop => (|text, _| sessions::dbcop_text(text), Cut::Never),
         };
-        let notes = Notes { promised: promised(&head, format), ..Notes::default() };
-        Ok(Reader { format, notes, allows_any_times, timeline, chunks, parser: Some(parser) })
+        let is_json = matches!(format, Format::Json | Format::JsonLines);
+        let notes = Notes { promised: promised(&head, format), is_json, ..Notes::default() };
+        Ok(Reader { format, notes, allows_any_times, skips_cut_line: false, timeline, chunks, parser: Some(parser) })
     }
 
     /// Returns the next events, or `None` at the end.
@@ -162,16 +171,38 @@ impl<R: Read> Reader<R> {
             self.add_times(events.as_deref().unwrap_or_default())?;
             return Ok(events);
         };
+        let Some(mut events) = self.next_chunk(parse, cut)? else { return Ok(None) };
+
+        // Any later line can have the earliest call.
+        if self.notes.has_whole_operations == Some(true) {
+            let mut calls = std::mem::take(&mut self.notes.calls);
+            while let Some(more) = self.next_chunk(parse, cut)? {
+                events.extend(more);
+                calls.append(&mut self.notes.calls);
+                self.notes.stamps.clear();
+            }
+            events = whole::in_order(calls, events)?;
+            self.notes.stamps = (0..).map(Some).take(events.len()).collect();
+        }
+
+        self.add_times(&events)?;
+        Ok(Some(events))
+    }
+
+    fn next_chunk(&mut self, parse: Parse, cut: Cut) -> Result<Option<Vec<Event>>, BadLine> {
         let Notes { known, unknown, first_unknown, .. } = self.notes;
         let Some((text, before)) = self.chunks.next(cut)? else {
             let message = format!("{unknown} of {} lines are unknown, like this one: expected a log", known + unknown);
             return first_unknown.filter(|_| unknown > known).map_or(Ok(None), |line| Err(BadLine { line, message }));
         };
-        let mut events = parse(&text, &mut self.notes).map_err(|bad| BadLine { line: bad.line + before, ..bad })?;
+        let complete = without_cut_line(&text, self.format, cut).filter(|_| self.skips_cut_line);
+        self.notes.cut_line = complete.map(|text| before + count_lines(text.as_bytes()) + 1);
+
+        let text = complete.unwrap_or(&text);
+        let mut events = parse(text, &mut self.notes).map_err(|bad| BadLine { line: bad.line + before, ..bad })?;
         move_down(&mut events, before);
         self.notes.first_unknown = first_unknown.or(self.notes.first_unknown.map(|line| line + before));
         self.notes.first_foreign = self.chunks.first_foreign;
-        self.add_times(&events)?;
         Ok(Some(events))
     }
 
@@ -213,6 +244,19 @@ impl<R: Read> Reader<R> {
     pub fn history(&self, events: Vec<Event>) -> Result<History, BadLine> {
         history_of(events, self.format)
     }
+}
+
+/// Returns the complete lines of a text whose last one ends in the middle of an event.
+fn without_cut_line(text: &str, format: Format, cut: Cut) -> Option<&str> {
+    let (complete, last) = text.split_at(text.rfind('\n')? + 1);
+    let is_cut = match (format, cut) {
+        (Format::JepsenLog, _) => jepsen_log::parse_events(last, &mut Notes::default()).is_err(),
+        (_, Cut::Brackets(false)) | (Format::JsonLines, Cut::Never) => {
+            last.starts_with(['{', '[', '#']) && last_event(last.as_bytes(), false).is_none()
+        }
+        _ => false,
+    };
+    is_cut.then_some(complete)
 }
 
 // The loops over events are outside of `Reader`, for the reason that `chunks` gives.

@@ -1,0 +1,144 @@
+//! Refuses a history whose verdict may depend on a field without a known meaning.
+//!
+//! Such a field could be the client, the key or the time, if the file has no other. The history is checked again with
+//! each meaning that fits the field's values.
+
+use super::load::{Content, Loaded, Source};
+use super::verdict;
+use crate::args::{CheckArgs, NamedField, Order};
+use crate::output::Failure;
+use crate::progress::Progress;
+use splitbrain_consistency::format::{Layout, Meaning, UnknownField};
+use splitbrain_consistency::history::{BadLine, History, Operation};
+use splitbrain_core::spec::story::some_of;
+use splitbrain_scenario::VerdictKind;
+
+/// Returns what the options say about the fields.
+pub(super) fn layout(args: &CheckArgs) -> Result<Layout, Failure> {
+    let mut layout = Layout::default();
+    layout.keeps_lines = args.order == Some(Order::Lines);
+
+    let ignored = args.ignore_field.iter().map(|name| (name.trim_start_matches(':'), None));
+    for (name, meaning) in args.field.iter().map(|field| (field.name.as_str(), Some(field.meaning))).chain(ignored) {
+        if layout.given.insert(name.to_owned(), meaning).is_some_and(|other| other != meaning) {
+            return Err(Failure::Bad(format!("--field: found two meanings for `{name}`, expected one")));
+        }
+    }
+    Ok(layout)
+}
+
+/// Rejects a `--field` that no event has.
+pub(super) fn require_given(loaded: &Loaded, args: &CheckArgs) -> Result<(), Failure> {
+    let layout = &loaded.notes.layout;
+    let Some(absent) = args.field.iter().find(|field| !layout.renamed.contains_key(&field.name)) else { return Ok(()) };
+    let others = if layout.unknown.is_empty() { String::new() } else { format!("; found {}", unknown(layout)) };
+    Err(Failure::Bad(format!("{}: --field: no event has a field `{}`{others}", loaded.name, absent.name)))
+}
+
+/// Returns the end of an error that may come from taking all clients for one.
+pub(super) fn advice(layout: &Layout) -> String {
+    if !layout.missing.contains(&Meaning::Process) {
+        return String::new();
+    }
+    format!(". The events have no `process`, but {}: name the client with `--field process=NAME`", unknown(layout))
+}
+
+fn unknown(layout: &Layout) -> String {
+    some_of(layout.unknown.keys().map(|name| format!("`{name}`")))
+}
+
+/// Rejects a read of a single register that asks with a map. That map can only say which object to read.
+pub(super) fn require_no_key_in_values(history: &History) -> Result<(), BadLine> {
+    // Knossos copies the result into the call.
+    let has_argument = |one: &Operation| one.asked.pairs().is_some() && one.result().is_some_and(|r| *r != one.asked);
+    let mut reads = history.operations.iter().filter(|one| one.key.is_none() && ["read", "get"].contains(&&*one.f));
+    let Some(read) = reads.find(|read| has_argument(read)) else { return Ok(()) };
+
+    let message = "this read asks with a map: expected nil. If the map has the key, use `--field key=value.NAME`; if \
+                   it has several registers, use `--model multi-register`";
+    Err(BadLine { line: read.line, message: message.to_owned() })
+}
+
+/// A history, and its verdict without the unknown fields.
+pub(super) struct Judged<'j> {
+    pub loaded: &'j Loaded,
+    pub args: &'j CheckArgs,
+    pub verdict: VerdictKind,
+}
+
+impl Judged<'_> {
+    /// Fails if an unknown field could reverse the verdict.
+    pub fn require_certainty(&self, source: &mut Source) -> Result<(), Failure> {
+        let opposite = match self.verdict {
+            VerdictKind::Pass => VerdictKind::Violated,
+            VerdictKind::Violated => VerdictKind::Pass,
+            _ => return Ok(()),
+        };
+
+        for (name, field) in &self.loaded.notes.layout.unknown {
+            let refusal = |doubt: &str, options: &str| {
+                let choice = format!("If so, use `{options}`. If not, use `--ignore-field {name}`");
+                Err(Failure::Bad(format!(
+                    "{}: the verdict depends on whether `{name}` {doubt}. {choice}",
+                    self.loaded.name
+                )))
+            };
+
+            if self.may_show_stale_read(field) {
+                return refusal("says when an operation began or ended", "--field start=NAME,end=NAME");
+            }
+            if self.may_show_failure(field) {
+                return refusal("says that an operation failed", &format!("--field type={name}"));
+            }
+
+            for meaning in [Meaning::Process, Meaning::Key, Meaning::Time].into_iter().filter(|m| self.fits(field, *m))
+            {
+                let guess = NamedField { meaning, name: name.clone() };
+                if !source.can_be_read_again() || self.verdict_with(guess, source) == Some(opposite) {
+                    let order = if meaning == Meaning::Time { " --order time" } else { "" };
+                    let meaning = meaning.word();
+                    return refusal(&format!("is the {meaning}"), &format!("--field {meaning}={name}{order}"));
+                }
+            }
+        }
+        Ok(())
+    }
+
+    fn lacks(&self, meaning: Meaning) -> bool {
+        self.loaded.notes.layout.missing.contains(&meaning)
+    }
+
+    /// Without calls, real time is not checked.
+    fn may_show_stale_read(&self, field: &UnknownField) -> bool {
+        let lacks_calls = matches!(&self.loaded.content, Content::Operations(history) if history.lacks_calls);
+        let is_time = field.may_be_time && (field.varies || !self.lacks(Meaning::Time));
+        self.verdict == VerdictKind::Pass && lacks_calls && is_time && self.args.order != Some(Order::Lines)
+    }
+
+    /// Without types, an operation that has ended counts as successful.
+    fn may_show_failure(&self, field: &UnknownField) -> bool {
+        let differs = field.varies || field.operations < self.loaded.operations;
+        self.verdict == VerdictKind::Violated && self.lacks(Meaning::Type) && differs && !field.may_be_time
+    }
+
+    fn fits(&self, field: &UnknownField, meaning: Meaning) -> bool {
+        let has_form = match meaning {
+            Meaning::Time => !field.is_label && field.may_be_time && field.falls && self.args.order.is_none(),
+            // Any label, such as that of a server, splits a correct history into wrong ones.
+            Meaning::Key => field.is_label && (field.has_name_of_key || self.verdict == VerdictKind::Violated),
+            _ => true,
+        };
+        has_form && self.lacks(meaning) && field.varies && field.operations >= self.loaded.operations
+    }
+
+    /// Returns `None` if the history makes no sense with this guess.
+    fn verdict_with(&self, guess: NamedField, source: &mut Source) -> Option<VerdictKind> {
+        let meaning = guess.meaning;
+        let mut args = CheckArgs { dot: None, html: None, ..self.args.clone() };
+        args.order = args.order.or((meaning == Meaning::Time).then_some(Order::Time));
+        args.field.push(guess);
+
+        let mut loaded = source.load(&args, &mut Progress::new(true)).ok()?;
+        Some(verdict::check(&mut loaded, &args).ok()?.kind)
+    }
+}

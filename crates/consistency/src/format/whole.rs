@@ -1,0 +1,34 @@
+//! Histories with one line for each whole operation, which has the times of its call and of its return.
+
+use crate::format::times::{Stamp, Timeline};
+use crate::history::{BadLine, Event, Kind, Value};
+use splitbrain_core::compact::CompactSort;
+
+/// What such a line has besides its return.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct Call {
+    pub asked: Value,
+    pub start: Stamp,
+    pub end: Stamp,
+}
+
+/// Returns the calls and the returns in the order of their times.
+pub(super) fn in_order(calls: Vec<Call>, returns: Vec<Event>) -> Result<Vec<Event>, BadLine> {
+    assert_eq!(calls.len(), returns.len(), "either all lines are whole operations, or none");
+    let mut operations: Vec<(Call, Event)> = calls.into_iter().zip(returns).collect();
+    operations.compact_sort_by_key(|(call, _)| (call.start, call.end));
+
+    // Porcupine needs no client, so all operations may have the number 0.
+    let neighbours = || operations.iter().zip(operations.iter().skip(1));
+    let overlap = neighbours().any(|((first, _), (second, _))| second.start <= first.end);
+    let lacks_clients = overlap && operations.iter().all(|(_, event)| event.process == 0);
+
+    let mut timeline = Timeline::default();
+    let mut events = Vec::with_capacity(operations.len() * 2);
+    for ((Call { asked, start, end }, event), number) in operations.into_iter().zip(0..) {
+        let event = Event { process: if lacks_clients { number } else { event.process }, time: None, ..event };
+        events.extend([Event { kind: Kind::Invoke, value: asked, error: None, ..event.clone() }, event]);
+        timeline.stamps.extend([Some(start), Some(end)]);
+    }
+    timeline.sorted(events)
+}
