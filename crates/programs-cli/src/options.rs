@@ -47,6 +47,9 @@ pub struct Options {
     /// Distribution of the delays
     #[arg(long, default_value = "constant")]
     pub latency_dist: Distribution,
+    /// Let messages on a link overtake each other. In `test`, a constant latency otherwise keeps their order
+    #[arg(long)]
+    pub reorder: bool,
     /// Faults, separated by commas
     #[arg(long, value_delimiter = ',')]
     pub nemesis: Vec<Nemesis>,

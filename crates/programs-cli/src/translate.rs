@@ -84,10 +84,19 @@ impl Test {
         let least = if self.1.as_maelstrom { NO_LATENCY[0] } else { Nanos::ZERO };
         self.mean_latency().map(|mean| match self.0.latency_dist {
             _ if mean < least => json!({ "uniform": NO_LATENCY }),
+            Distribution::Constant if self.0.reorder => {
+                json!({ "uniform": [mean + NO_LATENCY[0], mean + NO_LATENCY[1]] })
+            }
             Distribution::Constant => json!({ "constant": mean }),
             Distribution::Uniform => json!({ "uniform": [least, mean * 2 - least] }),
             Distribution::Exponential => json!({ "exponential": { "min": least, "mean": mean } }),
         })
+    }
+
+    /// Maelstrom delivers by the time of sending plus the latency, so only different latencies reorder messages.
+    fn keeps_order(&self) -> bool {
+        let is_constant = matches!(self.0.latency_dist, Distribution::Constant);
+        self.1.as_maelstrom && !self.0.reorder && (is_constant || self.mean_latency() == Some(Nanos::ZERO))
     }
 
     /// Each kind of fault is active half of the time. In Maelstrom, it begins soon after the start.
@@ -182,6 +191,7 @@ impl Test {
             ("config.max_writes_per_key", json!(options.max_writes_per_key)),
             ("nodes", json!(self.nodes() + u32::from(has_services))),
             ("network.latency", json!(self.latency())),
+            ("network.order", json!(self.keeps_order().then_some("fifo"))),
             ("faults", json!((!faults.is_empty()).then_some(faults))),
             ("plan", json!(options.plan)),
             ("run.for", json!(self.length())),

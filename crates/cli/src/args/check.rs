@@ -52,6 +52,9 @@ pub(crate) struct CheckArgs {
     /// Assume that the versions of a register agree with real time, like Elle's `linearizable-keys`
     #[arg(long)]
     pub linearizable_keys: bool,
+    /// Assume that a write overwrites the version that its transaction has read, like Elle's `wfr-keys`
+    #[arg(long)]
+    pub wfr_keys: bool,
     /// Approximate limit for the history and the search, such as 512MB or 4GiB [default: 1GiB for the search]
     #[arg(long, value_name = "SIZE")]
     pub memory: Option<Size>,

@@ -109,6 +109,8 @@ impl Check<'_> {
             args.dot.is_some() || args.sequential_keys || args.linearizable_keys || args.unknown_initial;
         let why = "--dot, --sequential-keys, --linearizable-keys and --unknown-initial need a history of transactions";
         self.require(!needs_transactions || matches!(model, Some(DataType::Transactions(_))), why)?;
+        let why = "--wfr-keys needs a history of transactions";
+        self.require(!args.wfr_keys || matches!(model, Some(DataType::Transactions(_))), why)?;
         let checked = match model {
             Some(DataType::Workload(workload)) => self.workload(history, workload)?,
             Some(DataType::Transactions(_)) => match RecordedTransactions::of(history) {
@@ -227,6 +229,7 @@ impl Check<'_> {
         let args = self.args;
         let usual = (self.format == Format::Plume && !args.unknown_initial).then_some(&Value::Int(0));
         builder.has_unknown_initial = args.unknown_initial;
+        builder.writes_follow_reads = args.wfr_keys;
         builder.initial = args.initial.as_ref().or(usual).map(Value::to_string);
         let history = builder.finish();
         let all = report::transactions::applicable(&history);

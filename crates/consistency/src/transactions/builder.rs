@@ -13,6 +13,9 @@ pub struct Builder {
     pub has_unknown_initial: bool,
     /// Whether the order of events says nothing about real time.
     pub lacks_real_time: bool,
+    /// Whether a transaction that reads a register and then writes it has overwritten what it read, even under
+    /// `read-uncommitted`. Elle calls this `wfr-keys`.
+    pub writes_follow_reads: bool,
     transactions: Vec<Transaction>,
     stored: Vec<Stored>,
     pub(super) keys: Names,
@@ -183,6 +186,7 @@ impl Builder {
             initial,
             has_unknown_initial: self.has_unknown_initial,
             lacks_real_time: self.lacks_real_time,
+            writes_follow_reads: self.writes_follow_reads,
         }
     }
 }

@@ -117,6 +117,7 @@ pub struct History {
     pub(super) initial: Option<u32>,
     pub(super) has_unknown_initial: bool,
     pub(super) lacks_real_time: bool,
+    pub(super) writes_follow_reads: bool,
 }
 
 impl History {

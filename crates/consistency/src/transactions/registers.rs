@@ -76,6 +76,9 @@ pub(super) fn order(index: &Index, key: u32, assume: Assume, findings: &mut Chec
             order.fans.push(Fan { version, readers, writers });
         }
     }
+    if index.history.writes_follow_reads {
+        order.links.extend(overwrites(index, key, &order.tail));
+    }
     order.read = read.into_iter().collect();
     order
 }
@@ -89,6 +92,18 @@ fn written_after_read(writers: &[u32], read: &BTreeMap<u32, u32>) -> Later {
         }
     }
     later
+}
+
+/// Returns the pairs of `writers` of which the second has read the final version of the first.
+fn overwrites(index: &Index, key: u32, writers: &[u32]) -> Vec<(u32, u32)> {
+    let wrote: LookupSet<u32> = writers.iter().copied().collect();
+    let reads = index.reads_of(key).iter().filter(|read| read.external && wrote.contains(&read.transaction));
+    let pairs = reads.filter_map(|read| {
+        let Source::Write(write) = index.source(key, read.seen) else { return None };
+        let write = &index.writes[write as usize];
+        (write.last && wrote.contains(&write.transaction)).then_some((write.transaction, read.transaction))
+    });
+    pairs.filter(|(first, second)| first != second).collect()
 }
 
 fn touches(index: &Index, writers: &[u32], read: &BTreeMap<u32, u32>) -> Vec<Touch> {

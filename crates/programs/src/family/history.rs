@@ -192,11 +192,18 @@ fn linearizable(history: &History) -> Result<Found, BadLine> {
 fn isolation(history: &History, model: Model) -> Result<Found, BadLine> {
     let mut builder = Builder::default();
     builder.initial = Some("nil".to_owned());
+    // Maelstrom assumes this. Stronger models find the same cycles through their reads.
+    builder.writes_follow_reads = model == Model::ReadUncommitted;
     history.operations.iter().try_for_each(|operation| builder.add_operation(operation))?;
-    let report = judge_models(&builder.finish(), Assume::default(), &[model], Budget::default());
+
+    let history = builder.finish();
+    let reads_zero = history.unwritten_value() == Some("0");
+    let advice = if reads_zero { "; answer `null` for a new key, although Maelstrom does not check this" } else { "" };
+
+    let report = judge_models(&history, Assume::default(), &[model], Budget::default());
     Ok(match report.against(model).next() {
         Some(finding) => Found::Anomaly(
-            format!("{} ({})", finding.anomaly.kind.meaning(), finding.anomaly),
+            format!("{} ({}{advice})", finding.anomaly.kind.meaning(), finding.anomaly),
             finding.transactions.iter().map(|transaction| *transaction as usize).collect(),
         ),
         None if report.standing(model) == Standing::Holds => Found::Nothing,
