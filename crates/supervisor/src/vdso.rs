@@ -2,6 +2,8 @@
 //!
 //! The replacement is a tiny shared library with one function, `clock_gettime`, which reads the page of `clock.rs`.
 //! For all other functions of a vDSO, programs fall back to system calls.
+//!
+//! The page is at 0x7e9000000000: far below the libraries, but in the range that ThreadSanitizer leaves to programs.
 
 use crate::clock::READING;
 use crate::machine::CLOCK_FILE;
@@ -15,7 +17,7 @@ use nix::unistd::Pid;
 const CLOCK_GETTIME: &[&[u8]] = &[
     &[0x83, 0xff, 0x07],                            //        cmp edi, 7        ; not one of the usual clocks?
     &[0x77, 0x39],                                  //        ja slow
-    &[0x49, 0xb8, 0, 0, 0, 0, 0, 0x70, 0, 0],       //        mov r8, PAGE
+    &[0x49, 0xb8, 0, 0, 0, 0, 0x90, 0x7e, 0, 0],    //        mov r8, PAGE
     &[0x49, 0xff, 0x08],                            //        dec qword [r8]    ; too many readings?
     &[0x78, 0x2a],                                  //        js slow
     &[0x49, 0x83, 0x40, 0x08, READING],             //        add qword [r8+8], READING
@@ -45,7 +47,7 @@ const MAP_PAGE: &[&[u8]] = &[
     &[0xb8, 0x02, 0, 0, 0],                         // mov eax, SYS_open
     &[0x0f, 0x05],                                  // syscall
     &[0x49, 0x89, 0xc0],                            // mov r8, rax
-    &[0x48, 0xbf, 0, 0, 0, 0, 0, 0x70, 0, 0],       // mov rdi, PAGE
+    &[0x48, 0xbf, 0, 0, 0, 0, 0x90, 0x7e, 0, 0],    // mov rdi, PAGE
     &[0xbe, 0x00, 0x10, 0, 0],                      // mov esi, 4096
     &[0xba, 0x03, 0, 0, 0],                         // mov edx, PROT_READ | PROT_WRITE
     &[0x41, 0xba, 0x11, 0, 0, 0],                   // mov r10d, MAP_SHARED | MAP_FIXED
