@@ -7,6 +7,7 @@ use crate::experiment::{CRASHES, Sketch, is_cost};
 use crate::open::open;
 use crate::output::{Failure, instead, warn_once};
 use crate::read::{self, Kind};
+use crate::set_aside;
 use serde_json::{Value, json};
 use splitbrain_core::spec::names::nearest;
 use splitbrain_experiment::{Experiment, ExperimentFile};
@@ -52,6 +53,9 @@ pub(crate) fn inputs(catalog: &Catalog, args: &ChartArgs) -> Result<Vec<Input>, 
             if has_scenarios { of_scenarios(catalog, paths, args)? } else { of_file(catalog, &paths[0], args)? };
         input.stem = args.name.clone().unwrap_or(input.stem);
         warn_of_missing_points(&input.experiment);
+        for point in &input.experiment.points {
+            set_aside::in_measurement(&input.experiment.origin, point.ready.scenario());
+        }
         inputs.push(input);
     }
     Ok(inputs)

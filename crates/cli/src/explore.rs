@@ -6,6 +6,7 @@ use crate::output::{Failure, print, print_json, say};
 use crate::progress::Progress;
 use crate::provenance::stamped;
 use crate::read;
+use crate::set_aside;
 use crate::signals::{EXIT_CODE, listen};
 use crate::workers::threads;
 use crate::write::{NewFile, write_files};
@@ -23,6 +24,10 @@ pub(crate) fn run(catalog: &Catalog, args: &ExploreArgs, quiet: bool) -> Result<
     let scenario = read::scenario_of_size(catalog, &args.scenario, &overrides, |entry| entry.explored_size)?;
     let entry = find(catalog.entries, &scenario)?;
     let (limits, options) = (limits(args), options(args));
+
+    let mut kept = scenario.file.expect.clone();
+    kept.forget_as_written();
+    set_aside::warn(&scenario.origin, &scenario.file.expect, &kept, "a search has no time and no workload");
 
     let listening = listen();
     let mut progress = Progress::new(quiet);

@@ -53,6 +53,7 @@ mod provenance;
 mod read;
 mod replay;
 mod run;
+mod set_aside;
 mod shrink;
 mod signals;
 mod smallest;

@@ -4,6 +4,7 @@ use crate::args::{Changes, ScenarioArgs};
 use crate::catalog::Catalog;
 use crate::output::{Failure, instead, warn_once};
 use crate::read;
+use crate::set_aside;
 use splitbrain_engine::observe::summary::Ending;
 use splitbrain_engine::run::interrupt;
 use splitbrain_registry::{Entry, find};
@@ -61,7 +62,9 @@ pub(crate) fn open_without_start<'e>(catalog: &Catalog<'e>, args: &ScenarioArgs)
         let mut scenario = ready.scenario().clone();
         if swarm.is_some() {
             scenario.drawn = Some(Vec::new());
-            scenario.file.expect = scenario.file.expect.of_variants();
+            let kept = scenario.file.expect.of_swarm(&scenario.overrides);
+            set_aside::warn(&scenario.origin, &scenario.file.expect, &kept, "each seed draws other conditions");
+            scenario.file.expect = kept;
         }
         Ok(Opened { entry, scenario, ready, swarm })
     };
@@ -91,13 +94,19 @@ pub(crate) fn candidates<'e>(
     catalog: &Catalog<'e>,
     args: &ScenarioArgs,
 ) -> Result<(Opened<'e>, Vec<Candidate>), Failure> {
-    let changes = Changes { swarm: true, ..args.changes.clone() };
+    let mut changes = Changes { swarm: true, ..args.changes.clone() };
     let mut opened = open(catalog, &ScenarioArgs { scenario: args.scenario.clone(), changes: changes.clone() })?;
     let chosen = changes.overrides().iter().rev().find_map(|change| change.strip_prefix("plan=")).map(str::to_owned);
     let has_faults = !opened.scenario.file.faults.is_empty() || chosen.is_some();
     let own = opened.swarm.take().filter(|_| has_faults);
     let plan = chosen.clone().unwrap_or_else(|| OWN.to_owned());
     let mut candidates: Vec<Candidate> = own.into_iter().map(|swarm| Candidate { plan: plan.clone(), swarm }).collect();
+
+    // This names a fault of the scenario, so it would make every plan invalid.
+    if opened.ready.scenario().file.expect.blocks.is_some() {
+        changes.settings.set.push("expect.blocks=null".to_owned());
+    }
+
     let entry = opened.entry;
     let fit = |plan: &Plan| chosen.is_none() && !entry.not_under.contains(&plan.name);
     for plan in plans().iter().filter(|plan| fit(plan)) {

@@ -5,6 +5,7 @@ use crate::catalog::Catalog;
 use crate::chart_input::named_scenarios;
 use crate::output::{Failure, print, print_data, say};
 use crate::progress::Progress;
+use crate::set_aside;
 use crate::signals::{EXIT_CODE, listen};
 use crate::write::{NewFile, make_folder, write_files};
 use splitbrain_engine::run::interrupt;
@@ -20,6 +21,7 @@ pub(crate) fn run(catalog: &Catalog, args: &ProfileArgs, quiet: bool) -> Result<
     let scenarios = named_scenarios(catalog, &args.scenarios, &args.settings.overrides())?;
     for (_, scenario) in &scenarios {
         find(catalog.entries, scenario)?.load(scenario.clone())?.try_start()?;
+        set_aside::in_measurement(&scenario.origin, scenario);
     }
     let subjects = scenarios.into_iter().map(|(name, scenario)| Subject { name, scenario }).collect();
     let mut profile = Profile::plan(catalog.entries, subjects, args.seeds).map_err(Failure::Bad)?;

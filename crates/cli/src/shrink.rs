@@ -5,6 +5,7 @@ use crate::catalog::Catalog;
 use crate::doing::doing;
 use crate::open::{Opened, check_schedule, failing_seed, no_seed_for_a_schedule, open};
 use crate::output::{Failure, print, print_json, print_report};
+use crate::set_aside;
 use crate::signals::{EXIT_CODE, listen};
 use crate::smallest::{as_json, show, shrink_seed, write};
 use crate::workers::workers;
@@ -29,6 +30,7 @@ pub(crate) fn run(catalog: &Catalog, args: &ShrinkArgs, quiet: bool) -> Result<u
     drop(listening);
     let nothing = || format!("{}: seed {seed} does not fail, so there is nothing to shrink", scenario.origin);
     let shrunk = shrunk.ok_or_else(|| Failure::Bad(nothing()))?;
+    set_aside::warn(&scenario.origin, &scenario.file.expect, shrunk.expectations(), "only the failure is kept");
     if args.json {
         print_json(&as_json(&scenario, &shrunk))?;
         args.out.iter().try_for_each(|path| write(&scenario, &shrunk, path))?;

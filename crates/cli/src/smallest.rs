@@ -79,6 +79,11 @@ pub(crate) struct Shrunk {
 }
 
 impl Shrunk {
+    /// Returns what the smallest scenario expects.
+    pub fn expectations(&self) -> &Expect {
+        &self.smallest.file.expect
+    }
+
     /// Returns the number of steps that remain. For a stall, these are its prefix and one round of its cycle.
     pub fn steps(&self) -> u64 {
         self.smallest.lasso().map_or(self.smallest.steps, |(prefix, cycle)| (prefix + cycle) as u64)

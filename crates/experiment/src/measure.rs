@@ -9,6 +9,7 @@ use splitbrain_engine::observe::summary::Ending;
 use splitbrain_engine::run::interrupt;
 use splitbrain_results::{Journal, Record};
 use splitbrain_scenario::Finished;
+use splitbrain_scenario::forbidden_fact;
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
@@ -169,7 +170,7 @@ pub fn timeline(experiment: &Experiment) -> Result<Finished, Unmeasured> {
     if interrupt::is_set() {
         return Err(Unmeasured::Interrupted(0, 1));
     }
-    check(experiment, &finished, &format!("seed {seed}")).map_err(Unmeasured::Wrong)?;
+    check(experiment, point, &finished, &format!("seed {seed}")).map_err(Unmeasured::Wrong)?;
     Ok(finished)
 }
 
@@ -190,7 +191,7 @@ fn run(experiment: &Experiment, point: &Point, seed: u64) -> Result<Record<Vec<S
     let first = metrics.find(|metric| matches!(metric, Metric::OfFamily(_))).unwrap_or(&experiment.file.metric);
     let finished = run_for(first);
     let (series, x) = (&experiment.file.series[point.series].name, &experiment.xs[point.x].1);
-    let failure = check(experiment, &finished, &format!("series `{series}`, x = {x}, seed {seed}")).err();
+    let failure = check(experiment, point, &finished, &format!("series `{series}`, x = {x}, seed {seed}")).err();
 
     let sample = |plot: &Experiment| match &plot.file.metric {
         // A violation ends the run, so its other measurements are incomplete.
@@ -205,7 +206,11 @@ fn run(experiment: &Experiment, point: &Point, seed: u64) -> Result<Record<Vec<S
 }
 
 /// Returns an error if a run cannot be measured.
-fn check(experiment: &Experiment, finished: &Finished, spot: &str) -> Result<(), String> {
+fn check(experiment: &Experiment, point: &Point, finished: &Finished, spot: &str) -> Result<(), String> {
+    if let Some(fact) = forbidden_fact(&finished.summary, &point.ready.scenario().file.expect) {
+        return Err(format!("{spot}: {fact} has occurred, which `expect.at-most` rules out"));
+    }
+
     let metrics = || experiment.plots().map(|plot| &plot.file.metric);
     match &finished.summary.ending {
         Ending::Violated(violation) if !metrics().any(Metric::counts_violations) => {

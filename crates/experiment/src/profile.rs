@@ -21,7 +21,7 @@ use splitbrain_core::spec::measure::{Sample, Unit};
 use splitbrain_engine::observe::liveness::LIVENESS;
 use splitbrain_engine::observe::summary::Ending;
 use splitbrain_registry::{Entry, find};
-use splitbrain_scenario::{Runnable, Scenario, ScenarioFile, SeedRange};
+use splitbrain_scenario::{Runnable, Scenario, ScenarioFile, SeedRange, forbidden_fact};
 use std::sync::atomic::{AtomicBool, Ordering};
 
 /// What a profile measures in each run.
@@ -226,8 +226,7 @@ impl Profile {
     /// Returns the overrides that give a scenario steady demand, and nothing but the stress to cope with.
     fn set_up(&self, file: &ScenarioFile) -> Vec<String> {
         const THINK_MIN: Nanos = Nanos::from_millis(20);
-        let checks = json!({ "holds": file.expect.holds, "except": file.expect.except });
-        let has_expectations = serde_json::from_value(checks.clone()).ok().as_ref() != Some(&file.expect);
+        let checks = file.expect.of_measurements();
         let changes = [
             (true, "workload.operations=1000000".to_owned()),
             // Without a pause, clients on a fast network would use up any number of operations.
@@ -237,7 +236,7 @@ impl Profile {
             (file.run.length != self.length, format!("run.for={}", self.length)),
             (file.run.after_faults.is_some_and(|time| time > Nanos::ZERO), "run.after_faults=0s".to_owned()),
             (file.plan.is_some(), "plan=null".to_owned()),
-            (has_expectations, format!("expect={checks}")),
+            (checks != file.expect, format!("expect={}", json!(checks))),
         ];
         changes.into_iter().filter_map(|(is_needed, change)| is_needed.then_some(change)).collect()
     }
@@ -261,7 +260,7 @@ impl Profile {
             Ending::Violated(violation) if LIVENESS.iter().all(|check| check.name != violation.invariant) => {
                 Some(violation.invariant)
             }
-            _ => None,
+            _ => forbidden_fact(&finished.summary, &ready.scenario().file.expect).map(|_| "at-most"),
         };
 
         let sample = |gauge: Gauge| match gauge {

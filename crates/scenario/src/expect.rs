@@ -2,6 +2,7 @@
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
 use splitbrain_core::node::Nanos;
 use splitbrain_core::spec::pattern::Pattern;
 use splitbrain_engine::observe::liveness::LIVENESS;
@@ -140,13 +141,49 @@ impl Expect {
     }
 
     /// Returns the expectations that apply to every variant of a scenario. Limits and facts that must occur were chosen
-    /// for the scenario itself. With `all`, really all checks count.
+    /// for the scenario itself, but facts that must never occur stay. With `all`, really all checks count.
     pub fn of_variants(&self) -> Expect {
         let Expect { mut holds, except, violates, stalls, .. } = self.clone();
         if holds.iter().any(|name| name == "all") {
             holds.extend(ONLY_IF_NAMED.map(str::to_owned).into_iter().filter(|name| !self.holds.contains(name)));
         }
-        Expect { holds, except, violates, stalls, ..Expect::default() }
+        Expect { holds, except, violates, stalls, ..self.of_measurements() }
+    }
+
+    /// Does the same, but keeps the limits that `violates` or one of the `overrides` names.
+    #[doc(hidden)]
+    pub fn of_swarm(&self, overrides: &[String]) -> Expect {
+        let set =
+            overrides.iter().filter_map(|change| change.strip_prefix("expect.")?.split(['=', '+', '[', ' ']).next());
+        let named = set.chain(self.violates.as_deref()).filter(|key| self.bounds().contains(key));
+
+        let mut kept = json!(self.of_variants());
+        named.for_each(|key| kept[key] = json!(self)[key].take());
+        crate::load::read(&kept).expect("its parts were valid")
+    }
+
+    /// Returns what must hold under any fault and any load: the checks, and the facts that must never occur.
+    #[doc(hidden)]
+    pub fn of_measurements(&self) -> Expect {
+        let at_most = self.at_most.iter().filter(|pattern| pattern.times == 0).cloned().collect();
+        Expect { holds: self.holds.clone(), except: self.except.clone(), at_most, ..Expect::default() }
+    }
+
+    /// Returns the expectations that `kept` lacks, each as its key and perhaps a fact.
+    #[doc(hidden)]
+    pub fn set_aside(&self, kept: &Expect) -> Vec<String> {
+        let (all, kept) = (json!(self), json!(kept));
+        let mut missing = Vec::new();
+        for (key, value) in all.as_object().into_iter().flatten().filter(|(key, _)| *key != "as-written") {
+            let is_kept = |item: &Value| kept[key].as_array().is_some_and(|items| items.contains(item));
+            match value.as_array() {
+                Some(items) => {
+                    missing.extend(items.iter().filter(|item| !is_kept(item)).map(|item| format!("`{key}` {item}")))
+                }
+                None => missing.extend((kept[key] != *value).then(|| format!("`{key}`"))),
+            }
+        }
+        missing
     }
 
     /// Removes the limits that apply only to the scenario as it is written. Call this after changing a scenario.

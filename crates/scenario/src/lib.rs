@@ -64,4 +64,6 @@ pub use twice::{Difference, Parting, Twice};
 pub use vacuous::true_at_start;
 #[doc(hidden)]
 pub use verdict::broken_bounds;
+#[doc(hidden)]
+pub use verdict::forbidden_fact;
 pub use verdict::{Verdict, VerdictKind};

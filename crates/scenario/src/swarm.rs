@@ -163,7 +163,7 @@ impl Swarm {
             scenario.as_object_mut()?.entry("faults").or_insert(json!([])).as_array_mut()?.extend(more);
         }
         let mut file = ScenarioFile::from_json(&scenario).ok()?;
-        file.expect = file.expect.of_variants();
+        file.expect = file.expect.of_swarm(&overrides);
         (file.seed, file.seeds) = (None, None);
         file.swarm.clear();
         let mut variant = self.scenario.with_file(file).ok()?;
