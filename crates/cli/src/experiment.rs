@@ -131,7 +131,7 @@ impl Sketch<'_> {
                 self.set
                     .iter()
                     .filter_map(|change| change.split_once('='))
-                    .map(|(path, text)| (path.to_owned(), value_of_text(text))),
+                    .map(|(path, text)| (path.to_owned(), value_of_text(path, text))),
             );
             let is_named = self.scenarios.len() > 1 || further.is_empty();
             let name = if axes.first().is_some_and(|(path, _)| *path == "protocol") { "measured" } else { name };
@@ -141,7 +141,7 @@ impl Sketch<'_> {
             let mut longer = Vec::new();
             for ((names, set), text) in all.iter().flat_map(|series| values.iter().map(move |text| (series, text))) {
                 let mut set = set.clone();
-                set.insert((*path).to_owned(), value_of_text(text));
+                set.insert((*path).to_owned(), value_of_text(path, text));
                 longer.push(([&names[..], &[format!("{path}={text}")]].concat(), set));
             }
             all = longer;
@@ -192,7 +192,7 @@ fn no_axis() -> (Value, &'static str) {
 
 /// Returns the x axis and the type of chart that suits its values.
 fn x_axis(path: &str, texts: &[String]) -> (Value, &'static str) {
-    let values: Vec<Value> = texts.iter().map(|text| value_of_text(text)).collect();
+    let values: Vec<Value> = texts.iter().map(|text| value_of_text(path, text)).collect();
     let name = title(path).trim_start_matches("the ");
     if values.iter().all(Value::is_number) {
         let mut axis = json!({ "name": name, "path": path, "values": values });

@@ -14,7 +14,7 @@ use splitbrain_registry::{Entry, find};
 use splitbrain_report::failure::FailureFile;
 use splitbrain_report::json::ENGINE;
 use splitbrain_report::table::number;
-use splitbrain_scenario::{Runnable, Scenario, VerdictKind, json_of};
+use splitbrain_scenario::{Problem, Runnable, Scenario, VerdictKind, json_of};
 use splitbrain_search::shrink::Reason;
 use std::path::{Path, PathBuf};
 
@@ -45,8 +45,10 @@ pub(crate) fn replay(entries: &[Entry], path: &Path, text: &str, update: bool) -
     if json_of::<Value>(text).is_ok_and(|file| file.get("protocol").is_some()) {
         return replay_scenario(entries, path, text, update);
     }
-    let mut file: FailureFile = json_of(text)
-        .map_err(|error| Failure::Bad(format!("{name}: this is not a failure file or a scenario: {error}")))?;
+    let mut file: FailureFile = json_of(text).map_err(|error| {
+        let why = Problem::in_json(&error);
+        Failure::Bad(format!("{name}: this is not a failure file or a scenario: {why}"))
+    })?;
     let scenario = Scenario::parse(&file.scenario.to_string(), &name.to_string(), &[]).map_err(Failure::Scenario)?;
     let entry = find(entries, &scenario).map_err(Failure::Scenario)?;
     let ready = entry.load(scenario).map_err(Failure::Scenario)?;

@@ -5,9 +5,10 @@ use crate::catalog::Catalog;
 use crate::claim_file;
 use crate::export::resolved;
 use crate::open::{Opened, check_schedule, open_without_start};
-use crate::output::{Failure, print, print_data, print_error, print_json};
+use crate::output::{Failure, print, print_data, print_error, print_json, warn_once};
 use crate::read::{self, Kind};
 use serde_json::{Value, json};
+use splitbrain_core::node::dry_run::without_programs;
 use splitbrain_core::spec::escape::joined;
 use splitbrain_report::table::count;
 use splitbrain_scenario::{Problem, ScenarioError, Seed};
@@ -38,8 +39,10 @@ pub(crate) fn run(catalog: &Catalog, args: &ValidateArgs) -> Result<u8, Failure>
             claim_file::read(catalog, path).and_then(|_| valid("a claim".to_owned()))
         } else if args.resolved {
             let Seed(seed) = args.seed.unwrap_or(Seed(0));
-            open_without_start(catalog, &scenario)
-                .and_then(|opened| print_data(&resolved(opened.drawn(seed).ready.as_ref())))
+            let text = |opened: Opened| resolved(opened.drawn(seed).ready.as_ref());
+            let (text, missing) = without_programs(|| open_without_start(catalog, &scenario).map(text));
+            missing.into_iter().for_each(warn_once);
+            text.and_then(|text| print_data(&text))
         } else {
             open_without_start(catalog, &scenario).and_then(|opened| {
                 check_schedule(&opened)?;

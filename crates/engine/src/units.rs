@@ -62,6 +62,23 @@ fn parse(text: &str, unit_behind: &str, example: &str) -> Result<u64, String> {
     })
 }
 
+/// Parses a rate in bytes, or in bits such as `8Mbit/s` or `8Mbps`.
+fn parse_rate(text: &str) -> Result<u64, String> {
+    const BITS: [(&str, u64); 3] = [("k", 1_000), ("m", 1_000_000), ("g", 1_000_000_000)];
+    let in_bits = || {
+        let (number, unit, rest) = split_amount(text);
+        let prefix = match rest.trim_end() {
+            "" => unit.strip_suffix("bps").or(unit.strip_suffix("bit"))?,
+            "/s" => unit.trim_end_matches('s').strip_suffix("bit")?,
+            _ => return None,
+        };
+        // For `tc`, `mbps` and `gbps` are bytes.
+        let bits = BITS.iter().find(|(name, _)| name.eq_ignore_ascii_case(prefix) && !["mbps", "gbps"].contains(&unit));
+        scaled(number, bits?.1 / 8).ok()
+    };
+    in_bits().map_or_else(|| parse(text, "/s", "1MB/s"), Ok)
+}
+
 fn text(bytes: u64) -> String {
     let (unit, size) = UNITS.iter().find(|(_, size)| bytes.is_multiple_of(*size)).expect("1 divides all");
     if bytes == 0 { "0B".to_owned() } else { format!("{}{unit}", bytes / size) }
@@ -109,7 +126,7 @@ impl<'de> Deserialize<'de> for Size {
 impl<'de> Deserialize<'de> for Rate {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         let found = String::deserialize(deserializer)?;
-        match parse(&found, "/s", "1MB/s").map_err(de::Error::custom)? {
+        match parse_rate(&found).map_err(de::Error::custom)? {
             0 => Err(de::Error::custom(format!("`{found}` is not allowed: expected more than 0"))),
             rate => Ok(Rate(rate)),
         }

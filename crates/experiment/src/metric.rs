@@ -215,9 +215,12 @@ impl FamilyMetric {
 /// Reads a metric. An unknown name may be a metric of the family, which is only known later.
 ///
 /// # Errors
-/// Returns an error if the value is not an object with one key, or if a general metric has wrong arguments.
+/// Returns an error if the value is no name or object with one key, or if a general metric has wrong arguments.
 pub(super) fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Metric, D::Error> {
-    let map = Map::<String, Value>::deserialize(deserializer)?;
+    let map = match Value::deserialize(deserializer)? {
+        Value::String(name) => Map::from_iter([(name, Value::Object(Map::new()))]),
+        other => Map::deserialize(other).map_err(D::Error::custom)?,
+    };
     let mut names = map.keys();
     let (Some(name), None) = (names.next(), names.next()) else {
         return Err(D::Error::custom(format!("found {} keys, expected the name of one metric", map.len())));

@@ -58,6 +58,13 @@ impl Problem {
         self
     }
 
+    /// Describes an error of serde without the terms of Rust.
+    #[doc(hidden)]
+    pub fn in_json(error: &serde_json::Error) -> String {
+        let (problem, (line, column)) = Self::from_serde("", error);
+        format!("{} at line {line} column {column}", problem.message)
+    }
+
     /// Converts an error of serde. Also returns the line and the column at which serde stopped reading.
     pub(crate) fn from_serde(path: &str, inner: &serde_json::Error) -> (Self, (usize, usize)) {
         let position = (inner.line(), inner.column().max(1));

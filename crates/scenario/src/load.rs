@@ -5,12 +5,14 @@ mod hints;
 mod overrides;
 mod place;
 mod reader;
+mod retype;
 mod roles;
 mod short_forms;
 mod source;
 mod strict;
 mod syntax;
 mod understand;
+mod verbatim;
 
 use crate::error::line_and_column;
 use crate::{Expect, Problem, ProblemKind, ScenarioError, ScenarioFile};

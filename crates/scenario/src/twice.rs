@@ -52,6 +52,10 @@ impl Parting {
 /// difference: a set of two elements has the same order in every other run.
 const PAIRS_MAX: u32 = 32;
 
+/// The supervisor cannot intercept this instruction.
+const LIKELY_CAUSE: &str = "a likely cause is the instruction `rdrand`: in C++, `std::random_device` uses it unless you \
+    pass it \"/dev/urandom\"";
+
 impl Prepared {
     /// Runs every handler a second time on a copy of its node, unless the scenario is a schedule.
     pub(crate) fn run_with_twins(&self, seed: u64) -> AnyRun {
@@ -94,6 +98,7 @@ impl Prepared {
         } else if self.config.may_differ() && run.verdict.kind == VerdictKind::Unmet {
             run.verdict.kind = VerdictKind::Undecided;
         }
+        run.verdict.reasons.extend(self.config.may_differ().then(|| LIKELY_CAUSE.to_owned()));
         (run, Twice::Differs(Box::new(difference)))
     }
 
@@ -160,7 +165,8 @@ impl Finished {
                 self.verdict.reasons.push(says);
             } else {
                 let kind = self.verdict.kind;
-                let before = (kind != VerdictKind::Pass).then(|| format!("besides, one of them ended as {kind}:"));
+                let before = (kind != VerdictKind::Pass && difference.verdicts.contains(&kind))
+                    .then(|| format!("besides, one of them ended as {kind}:"));
                 let reasons = [says].into_iter().chain(before).chain(self.verdict.reasons).collect();
                 self.verdict = Verdict { kind: VerdictKind::Nondeterministic, reasons, unmet: None };
             }

@@ -21,6 +21,8 @@ mod deprecated;
 #[doc(hidden)]
 pub mod details;
 mod digest;
+#[doc(hidden)]
+pub mod dry_run;
 mod feature;
 mod foreign;
 mod harness;

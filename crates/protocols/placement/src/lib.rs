@@ -6,6 +6,7 @@ pub mod hash_ring;
 pub mod hash_table;
 pub mod load_balancer;
 pub mod parts;
+mod percent;
 
 use splitbrain_registry::{Entry, entry, explorable_entry};
 

@@ -1,8 +1,9 @@
 //! Overrides: changes of single values in the text of a scenario, by path.
 
+use super::verbatim::{is_text, keep_spelling};
 use crate::Problem;
 use serde_json::{Value, json};
-use splitbrain_core::node::{Chance, Span};
+use splitbrain_core::node::Chance;
 use splitbrain_core::spec::names::meant;
 
 /// The maximum number of keys in the path of an override.
@@ -23,7 +24,7 @@ pub fn apply_override(scenario: &mut Value, change: &str) -> Result<(), Problem>
     if path.split(['.', '[']).any(str::is_empty) {
         return Err(Problem::at("--set", wrong()));
     }
-    let (path, value) = (&full_path(path), value_of_text(text));
+    let (path, value) = (&full_path(path), value_of_text(path, text));
     let applied = match path.strip_suffix('+') {
         Some(list) => append_value(scenario, list, value),
         None => apply_value(scenario, path, value),
@@ -45,13 +46,31 @@ pub fn full_path(path: &str) -> String {
     super::short_forms::usual_path(&format!("{section}{path}"))
 }
 
-/// Reads a value from the command line. The shell may have removed the quotes in a range of times: `[150ms,300ms]`.
-pub fn value_of_text(text: &str) -> Value {
-    let range = || {
-        let ends: Value = text.strip_prefix('[')?.strip_suffix(']')?.split(',').map(str::trim).collect();
-        super::read::<Span>(&ends).is_ok().then_some(ends)
+/// Reads the value for a path from the command line. The shell may have removed its quotes: `[150ms,300ms]`.
+pub fn value_of_text(path: &str, text: &str) -> Value {
+    let parse = |json: &str| {
+        let mut value = super::json_of::<Value>(json).ok()?;
+        keep_spelling(&mut value, json, path);
+        Some(value)
     };
-    super::json_of(text).ok().or_else(range).unwrap_or_else(|| Value::String(text.to_owned()))
+    let has_brackets = text.starts_with(['[', '{']) && !text.contains('"') && !is_text(path);
+    let requoted =
+        || ["[]{},:", "[],"].iter().filter(|_| has_brackets).find_map(|marks| parse(&with_quotes(text, marks)));
+
+    // In a text, `//` begins no comment, and spaces count.
+    let is_shortened = |value: &Value| (value.is_number() || value.is_boolean()) && value.to_string().as_str() != text;
+    parse(text).filter(|value| !(is_text(path) && is_shortened(value))).or_else(requoted).unwrap_or_else(|| text.into())
+}
+
+/// Quotes the words between the `marks`, except for numbers and the other literals of JSON.
+fn with_quotes(text: &str, marks: &str) -> String {
+    let is_mark = |c: char| marks.contains(c);
+    let quoted = |part: &str| {
+        let (word, mark) = part.split_at(part.trim_end_matches(is_mark).len());
+        let is_literal = word.trim().is_empty() || serde_json::from_str::<Value>(word).is_ok();
+        if is_literal { part.to_owned() } else { format!("{}{mark}", json!(word.trim().trim_matches('\''))) }
+    };
+    text.split_inclusive(is_mark).map(quoted).collect()
 }
 
 /// Appends a value to the list at a path of a scenario. Creates the list if it is missing.
@@ -91,10 +110,22 @@ fn place<'v>(scenario: &'v mut Value, path: &str) -> Result<&'v mut Value, Strin
         return Err(nowhere(format!("the limit is {OVERRIDE_DEPTH_MAX} keys")));
     }
     let mut here = scenario;
+    let mut parent = "";
     for key in path_text.split('.') {
         if key.is_empty() {
             return Err(nowhere("a key is empty".to_owned()));
         }
+
+        // These have exactly one key, so another one replaces it.
+        if ["latency", "shape"].contains(&parent)
+            && here.get(key).is_none()
+            && !here.is_array()
+            && !path.starts_with("config")
+        {
+            *here = json!({});
+        }
+        parent = key;
+
         let place = key.parse::<usize>().ok();
         here = match here {
             Value::Object(_) if place.is_some() => {

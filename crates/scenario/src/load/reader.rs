@@ -4,6 +4,8 @@
 //! lists. Scenarios and configurations have more than a hundred structs. This reader handles them and the types between
 //! them with half the code, and leaves all other types to that crate.
 
+use super::lies_in;
+use super::retype::retyped;
 use crate::spelling::respell_variant;
 use serde::de::value::{BorrowedStrDeserializer, UsizeDeserializer};
 use serde::de::{self, DeserializeOwned, DeserializeSeed, Deserializer, Error as _, Expected, Unexpected, Visitor};
@@ -12,14 +14,37 @@ use serde_path_to_error::Track;
 use std::borrow::Cow;
 use std::fmt;
 
-/// Reads a value. The names of variants may have letters of any case.
+/// Reads a value. The names of variants may have letters of any case, and numbers may be in quotes.
 pub(crate) fn read<T: DeserializeOwned>(value: &Value) -> Result<T, ReadError> {
-    let mut value = Cow::Borrowed(value);
+    let mut attempt = Attempt { value: Cow::Borrowed(value), wrong_type: None };
     loop {
-        match T::deserialize(Reader(&value)) {
-            Err(error) if respell_variant(value.to_mut(), &error).is_some() => {}
-            result => return result,
+        match T::deserialize(Reader(&attempt.value)) {
+            Ok(read) => return Ok(read),
+            Err(error) => attempt.correct(error)?,
         }
+    }
+}
+
+/// A value with the corrections so far.
+struct Attempt<'v> {
+    value: Cow<'v, Value>,
+    /// The error that has led to the latest change of a type.
+    wrong_type: Option<ReadError>,
+}
+
+impl Attempt<'_> {
+    fn correct(&mut self, error: ReadError) -> Result<(), ReadError> {
+        // The other type does not fit either, so describe what the user wrote.
+        let is_same_place = |first: &ReadError| first.path().is_empty() || lies_in(error.path(), first.path());
+        if let Some(first) = self.wrong_type.take().filter(is_same_place) {
+            return Err(first);
+        }
+
+        if respell_variant(self.value.to_mut(), &error).is_none() {
+            let Some(value) = retyped(&self.value, &error) else { return Err(error) };
+            *self = Attempt { value: Cow::Owned(value), wrong_type: Some(error) };
+        }
+        Ok(())
     }
 }
 

@@ -62,10 +62,16 @@ pub(super) fn parse_json(text: &str) -> Result<Value, Problem> {
     if text.trim().is_empty() {
         return at(0, "the file is empty: a scenario is a JSON object");
     }
+    if let Some(language) = other_language(text) {
+        let example = r#"{ "protocol": "raft", "nodes": 3 }"#;
+        let first = text.len() - text.trim_start().len();
+        return at(first, &format!("this looks like {language}: expected JSON, such as {example}"));
+    }
+
     let mut deserializer = serde_json::Deserializer::from_str(text);
     let mut track = serde_path_to_error::Track::new();
     let tracked = serde_path_to_error::Deserializer::new(&mut deserializer, &mut track);
-    let value = Value::deserialize(tracked).map_err(|error| {
+    let mut value = Value::deserialize(tracked).map_err(|error| {
         let path = track.path().to_string();
         let (mut problem, (line, column)) = Problem::from_serde(path.trim_end_matches(".?"), &error);
         let at = byte_at(text, line, column);
@@ -78,12 +84,30 @@ pub(super) fn parse_json(text: &str) -> Result<Value, Problem> {
         }
         Problem { at: Some(at..at + 1), ..problem }
     })?;
+    super::verbatim::keep_spelling(&mut value, text, "");
     match deserializer.end() {
         Ok(()) => Ok(value),
         Err(error) => {
             let place = byte_at(text, error.line(), error.column());
             at(place, habit(&text[place..]).unwrap_or("unexpected text after the JSON object"))
         }
+    }
+}
+
+/// Recognises YAML and TOML by their first line that is no comment.
+fn other_language(text: &str) -> Option<&'static str> {
+    let line = text.lines().map(str::trim).find(|line| !line.is_empty() && !line.starts_with('#'))?;
+    if line.starts_with("---") || line.starts_with("%YAML") || line.starts_with("- ") {
+        return Some("YAML");
+    }
+
+    let name = line.trim_start_matches('[');
+    let rest =
+        name.strip_prefix(char::is_alphabetic)?.trim_start_matches(|c: char| c.is_alphanumeric() || "_-.".contains(c));
+    match rest.trim_start().chars().next()? {
+        ':' if name == line => Some("YAML"),
+        '=' | ']' if text.contains('=') => Some("TOML"),
+        _ => None,
     }
 }
 

@@ -5,6 +5,7 @@ use super::placeholders::{Placeholders, RESERVED, address};
 use super::text::{Content, Scalar, Words};
 use regex_lite::Regex;
 use splitbrain_core::node::NodeId;
+use splitbrain_core::node::dry_run;
 use splitbrain_core::spec::names::unknown;
 use splitbrain_families::store::OPERATIONS;
 use splitbrain_supervisor::{Command, Options, WORKING_DIRECTORY};
@@ -212,7 +213,7 @@ fn command(
     };
     let program = match program.strip_prefix(&format!("{WORKING_DIRECTORY}/")).unwrap_or(program) {
         name if is_own(name) && program.contains('/') => Path::new(WORKING_DIRECTORY).join(name),
-        _ => find(program, environment)?,
+        _ => find(program, environment).or_else(|why| dry_run::excuse(why).map(|()| program.into()))?,
     };
     Ok(Command { program, arguments: arguments.iter().map(argument).collect(), environment: environment.clone() })
 }

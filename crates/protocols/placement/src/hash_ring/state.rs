@@ -24,6 +24,7 @@ pub struct Config {
     /// The number of keys, up to 2^20. A survey lists the owner of each, and bounded loads are shares of this number.
     pub keys: u32,
     /// With bounded loads: how far a member's load may exceed its fair share, in percent.
+    #[serde(deserialize_with = "crate::percent::required")]
     pub slack: u32,
     /// The number of nodes that store a key.
     pub replicas: u32,

@@ -49,6 +49,7 @@ pub struct Config {
     /// How often a failed `get` is repeated.
     pub retries: u32,
     /// The limit of retries and hedges, in percent of the first attempts. `null` means no limit.
+    #[serde(deserialize_with = "crate::percent::optional")]
     pub retry_budget: Option<u32>,
     /// The time after which a `get` without an answer is sent a second time. Default: never.
     pub hedge: Option<Nanos>,
