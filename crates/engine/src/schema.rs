@@ -68,7 +68,9 @@ impl JsonSchema for Target {
         let of_group = format!("^{}[0-9]+$", any_case("leader of g"));
         any.push(node);
         any.push(json!({ "type": "string", "pattern": of_group, "description": "A group's leader." }));
-        any.push(json!({ "type": "string", "description": "A zone, or a role such as `coordinator`." }));
+        // Any other text is more often a typing mistake than a zone.
+        let roles = "^(coordinator|participant|site|proposer|acceptor|learner|primary|master|s[0-9]+)s?$";
+        any.push(json!({ "type": "string", "pattern": roles, "description": "A role in the protocol." }));
         let words: Vec<&str> = Target::words().map(|(word, _)| word).collect();
         let fixed = json!({ "type": "string", "not": { "enum": words } });
         any.push(json!({ "type": "array", "items": fixed, "minItems": 1, "uniqueItems": true }));
