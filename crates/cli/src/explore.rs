@@ -25,10 +25,6 @@ pub(crate) fn run(catalog: &Catalog, args: &ExploreArgs, quiet: bool) -> Result<
     let entry = find(catalog.entries, &scenario)?;
     let (limits, options) = (limits(args), options(args));
 
-    let mut kept = scenario.file.expect.clone();
-    kept.forget_as_written();
-    set_aside::warn(&scenario.origin, &scenario.file.expect, &kept, "a search has no time and no workload");
-
     let listening = listen();
     let mut progress = Progress::new(quiet);
     progress.say(&format!("{}: exploring", scenario.id));
@@ -37,6 +33,10 @@ pub(crate) fn run(catalog: &Catalog, args: &ExploreArgs, quiet: bool) -> Result<
     drop(listening);
 
     let explored = explored?;
+    let mut kept = scenario.file.expect.clone();
+    kept.forget_as_written();
+    set_aside::warn(&scenario.origin, &scenario.file.expect, &kept, "a search has no time and no workload");
+
     let (code, verdict) = verdict(&explored, &limits);
     if args.json {
         let mut json = json_with(&scenario, &explored, &options);

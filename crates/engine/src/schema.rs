@@ -69,7 +69,8 @@ impl JsonSchema for Target {
         any.push(node);
         any.push(json!({ "type": "string", "pattern": of_group, "description": "A group's leader." }));
         // Any other text is more often a typing mistake than a zone.
-        let roles = "^(coordinator|participant|site|proposer|acceptor|learner|primary|master|s[0-9]+)s?$";
+        let roles = "^(coordinator|participant|site|proposer|acceptor|learner|primary|master|head|backend|balancer|\
+                     sentinel|worker|(chunk-|view-)?server|s[0-9]+)s?$";
         any.push(json!({ "type": "string", "pattern": roles, "description": "A role in the protocol." }));
         let words: Vec<&str> = Target::words().map(|(word, _)| word).collect();
         let fixed = json!({ "type": "string", "not": { "enum": words } });

@@ -53,8 +53,8 @@ impl Parting {
 const PAIRS_MAX: u32 = 32;
 
 /// The supervisor cannot intercept this instruction.
-const LIKELY_CAUSE: &str = "a likely cause is the instruction `rdrand`: in C++, `std::random_device` uses it unless you \
-    pass it \"/dev/urandom\"";
+const LIKELY_CAUSE: &str = "a likely cause is the instruction `rdrand`: in C++, `std::random_device` uses it unless \
+    you pass it \"/dev/urandom\"";
 
 impl Prepared {
     /// Runs every handler a second time on a copy of its node, unless the scenario is a schedule.
