@@ -36,7 +36,7 @@ const LINES: &[(&str, &str, &str)] = &[
     (r#""nodes": 4"#, "3:3: `nodes`", "duplicate key; the first one is in line 2"),
     (r#""config": {"batch": 1, "batch": 2}"#, "3:26: `config.batch`", "duplicate key"),
     (r#""config": {"max_inflight": 0}"#, "3:30: `config.max_inflight`", "found 0, expected at least 1"),
-    (r#""workload": {"clients": "4"}"#, "3:27: `workload.clients`", "found string \"4\", expected a whole number"),
+    (r#""workload": {"clients": "a"}"#, "3:27: `workload.clients`", "found string \"a\", expected a whole number"),
     (r#""workload": {"clients": -4}"#, "3:27: `workload.clients`", "found integer `-4`, expected a whole number"),
     (r#""workload": {"clients": 1e999}"#, "3:31: `workload.clients`", "number out of range"),
     (

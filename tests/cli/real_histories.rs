@@ -10,7 +10,7 @@ const STALE: &str = "0 :invoke :write 1\n0 :ok :write 1\n0 :invoke :write 2\n0 :
 
 /// Checks a history, and requires an exit code and a part of the output.
 #[track_caller]
-fn check(history: impl AsRef<[u8]>, options: &[&str], code: i32, part: &str) -> Ran {
+pub fn check(history: impl AsRef<[u8]>, options: &[&str], code: i32, part: &str) -> Ran {
     let path = file(std::thread::current().name().unwrap().rsplit(':').next().unwrap(), &history);
     let ran = splitbrain(&[&["check", &path], options].concat());
     let shown = String::from_utf8_lossy(history.as_ref());
@@ -19,7 +19,7 @@ fn check(history: impl AsRef<[u8]>, options: &[&str], code: i32, part: &str) -> 
 }
 
 /// Converts lines such as `0 ok read 1 40` to JSON lines. The last word is the time.
-fn timed(lines: &str) -> String {
+pub fn timed(lines: &str) -> String {
     let event = |line: &str| {
         let [process, kind, f, value, time] = line.split_whitespace().collect::<Vec<_>>()[..] else { panic!("{line}") };
         format!("{{\"process\":{process},\"type\":\"{kind}\",\"f\":\"{f}\",\"value\":{value},\"time\":{time}}}\n")
@@ -59,10 +59,10 @@ fn only_in_dbcop_an_unwritten_zero_is_the_initial_value() {
 
 #[test]
 fn a_missing_value_is_an_error_that_names_the_other_fields() {
-    let json = timed("0 invoke write 1 1; 0 ok write 1 2").replace("value", "val");
-    check(json, &[], 2, ":1: `:value` is missing: expected it in the `invoke` of a `write`, even if it is nil");
-    let edn = "{:process 0, :type :invoke, :f :read}\n{:process 0, :type :ok, :f :read, :result 3}\n";
-    assert!(check(edn, &[], 2, ":2: `:value` is missing").err.contains(":result"));
+    let json = timed("0 invoke write 1 1; 0 ok write 1 2").replace("value", "data");
+    check(json, &[], 2, ":1: `value` is missing: expected it in the `invoke` of a `write`, even if it is nil");
+    let edn = "{:process 0, :type :invoke, :f :read}\n{:process 0, :type :ok, :f :read, :seen 3}\n";
+    assert!(check(edn, &[], 2, ":2: `:value` is missing").err.contains(":seen"));
     check("{:process 0, :type :ok, :f :write, :v 3}\n", &[], 2, ":1: `:value` is missing");
     let own = r#"{"process":0,"type":"invoke","op":"get k1"}"#;
     check(format!("{own}\n{}\n", own.replace("invoke", "ok")), &[], 2, ":2: `value` is missing");
@@ -116,7 +116,7 @@ fn a_small_disorder_that_does_not_matter_is_only_mentioned() {
 #[test]
 fn what_is_not_checked_is_mentioned() {
     let json = timed("0 invoke write 1 1; 0 ok write 1 1; 1 invoke read null 2; 1 ok read 1 2");
-    check(json.replace("time", "k"), &[], 0, "ignored    k: only `key` names an object");
+    check(json.replace("time", "trace"), &[], 0, "ignored    trace: `--field`");
     check(timed("0 ok write 1 1; 1 ok read null 2"), &[], 0, "the history has no `invoke`");
     let log: String = STALE.lines().map(|line| format!("INFO jepsen.util - {line}\n")).collect();
     check(log.replace("1 :ok :read 1", "1"), &[], 5, "1 unknown line; the first is line 6");

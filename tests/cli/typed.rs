@@ -163,3 +163,67 @@ fn a_list_of_nodes_fails_together_and_is_written_back() {
     let written = splitbrain(&["validate", &path, "--resolved"]).json();
     assert_eq!(written["faults"][0]["crash"]["target"], serde_json::json!(["n1", "n3"]));
 }
+
+fn resolved(protocol: &str, change: &str) -> serde_json::Value {
+    let ran = splitbrain(&["validate", "--resolved", protocol, "--set", change]);
+    assert_eq!(ran.code, 0, "{change}: {}", ran.err);
+    ran.json()
+}
+
+#[test]
+fn a_value_with_one_meaning_is_the_usual_one() {
+    for (protocol, typed, usual) in [
+        ("raft", "bandwidth=8Mbit/s", "bandwidth=1MB/s"),
+        ("raft", "bandwidth=1.6 Gbps", "bandwidth=200MB/s"),
+        ("raft", r#"nodes="7""#, "nodes=7"),
+        ("raft", "nodes=7.0", "nodes=7"),
+        ("raft", "operations=1e3", "operations=1000"),
+        ("raft", r#"mix={"get":"2","put":1.0}"#, r#"mix={"get":2,"put":1}"#),
+        ("raft", r#"config.pre_vote="true""#, "config.pre_vote=true"),
+        ("raft", r#"network.loss="0.25""#, "network.loss=0.25"),
+        ("load-balancer", "config.retry_budget=35%", "config.retry_budget=35"),
+        ("raft", "config.bugs=[half-is-a-majority]", r#"config.bugs=["half-is-a-majority"]"#),
+        ("raft", "faults=[{crash:{at:1s,target:[n1, n2]}}]", r#"faults=[{"crash":{"at":"1s","target":["n1","n2"]}}]"#),
+        ("raft/leader-crash", "network.latency.constant=5ms", "latency=5ms"),
+    ] {
+        assert_eq!(resolved(protocol, typed), resolved(protocol, usual), "{typed}");
+    }
+    for wrong in ["nodes=3.5", r#"nodes="3x""#, "operations=1e17", "bandwidth=8Mb/s"] {
+        assert_eq!(splitbrain(&["validate", "raft", "--set", wrong]).code, 2, "{wrong}");
+    }
+}
+
+#[test]
+fn a_metric_without_arguments_can_be_a_name() {
+    let mut experiment: serde_json::Value =
+        serde_json::from_str(&splitbrain(&["new", "charts/keys-moved"]).out).unwrap();
+    experiment.as_object_mut().unwrap().retain(|key, _| !["laws", "controls", "tolerances"].contains(&key.as_str()));
+    for (name, code) in [("availability", 0), ("availabilty", 2)] {
+        experiment["metric"] = name.into();
+        let ran = splitbrain(&["validate", &file("metric-by-name", experiment.to_string())]);
+        assert_eq!(ran.code, code, "{}", ran.err);
+    }
+}
+
+#[test]
+fn other_languages_are_named() {
+    for (text, language) in
+        [("---\nnodes: 3", "YAML"), ("# A\nnodes: 3", "YAML"), ("nodes = 3", "TOML"), ("[run]\nfor = 1", "TOML")]
+    {
+        assert!(run(text).err.contains(&format!("looks like {language}: expected JSON")), "{text}");
+    }
+}
+
+#[test]
+#[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+fn a_server_gets_numbers_as_they_were_typed() {
+    let config = r#"{ "command": ["not-installed", 1e3, 7], "driver": "sh", "environment": { "VERSION": 1.10 } }"#;
+    let path = file("as-typed", format!(r#"{{ "protocol": "servers", "nodes": 1, "config": {config} }}"#));
+    assert!(splitbrain(&["validate", "--resolved", &path]).err.contains("warning: `not-installed` is not in `PATH`"));
+
+    for text in ["3.20", "0.000001", "-0", "123456789012345678901234", "[::1]", "1//2"] {
+        let config = &resolved(&path, &format!("config.environment.OTHER={text}"))["config"];
+        assert_eq!(config["environment"], serde_json::json!({ "VERSION": "1.10", "OTHER": text }));
+        assert_eq!(config["command"], serde_json::json!(["not-installed", "1e3", "7"]));
+    }
+}

@@ -12,6 +12,12 @@ fn native_probe() -> Folder {
 }
 
 #[test]
+fn a_program_can_use_thread_sanitizer() {
+    let folder = Folder::empty().build("cc", &["-fsanitize=thread"], &source("probe.c"), "ThreadSanitizer");
+    folder.expect(&format!("{PROBE} files"), 0, "pass");
+}
+
+#[test]
 fn both_kinds_of_process_behave_alike() {
     for folder in [Folder::with("probe.c"), native_probe()] {
         for (arguments, code, part) in [

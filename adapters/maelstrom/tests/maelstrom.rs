@@ -54,6 +54,24 @@ fn wrong_programs_fail() {
 }
 
 #[test]
+fn a_link_keeps_its_order_unless_asked() {
+    for (option, code) in
+        [("", 0), ("--reorder", 1), ("--latency 5 --reorder", 1), ("--latency 5 --latency-dist uniform", 1)]
+    {
+        case(&format!("-w broadcast --node-count 2 --time-limit 5 {option}"), "needs-order", code, "verdict");
+    }
+}
+
+#[test]
+fn read_uncommitted_rules_out_write_cycles() {
+    let test = "-w txn-rw-register --node-count 1 --time-limit 5 --rate 1000 --key-count 2 --max-txn-length 8 \
+                --consistency-models read-uncommitted";
+    case(&format!("{test} --concurrency 4"), "interleaves", 1, "G0");
+    case(test, "interleaves", 0, "pass");
+    case(test, "reads-zero", 1, "answer `null`");
+}
+
+#[test]
 fn faults_and_clients_leave_the_services_alone() {
     case("-w unique-ids --node-count 2 --nemesis partition --availability total", "service", 0, "all done");
     case("-w unique-ids --node-count 2 --nemesis partition --time-limit 3 --seeds 0..2", "service", 0, "0 effective");
@@ -138,6 +156,7 @@ fn what_escapes_the_supervisor_is_never_a_violation() {
     for search in ["", "--seeds 0..1", "--hunt"] {
         let output = case(&format!("{options} {search}"), "escapes", 6, "differ");
         assert!(search == "--hunt" || output.contains("first run   n1 thread 1 calls "), "{output}");
+        assert!(!search.is_empty() || output.contains("`rdrand`") && !output.contains("ended as"), "{output}");
     }
 }
 

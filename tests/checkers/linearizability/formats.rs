@@ -195,11 +195,11 @@ fn a_line_that_is_wrong_is_named() {
             "it ends at 4, but was asked at 5, on line 1",
         ),
         (wrote, 2, "`write` of 1 on line 1 ends as one of 2: expected 1 or nil"),
-        ("[\n {\"process\":0,\"type\":\"begin\"}]", 2, "expected `:invoke`"),
+        ("[\n {\"process\":0,\"type\":\"begin\"}]", 2, "expected `invoke`"),
         (r#"{"process":0,"type":"ok","type":"invoke","f":"read"}"#, 1, r#"duplicate key "type""#),
         (r#"{"process":0,"type":"invoke","f":"write","value":1,"value":2}"#, 1, r#"duplicate key "value""#),
         (r#"{"process":0,"type":"invoke","f":"write","value":["a:b",{"0":9,"0":5}]}"#, 1, r#"duplicate key "0""#),
-        (r#"{"process":0,"f":"read"}"#, 1, "`:type` is missing"),
+        (r#"{"process":0,"f":"read"}"#, 1, "`type` is missing"),
         (r#"{"process":-1,"type":"invoke","op":"get k1"}"#, 1, "expected u64"),
         (r#"{"process":0,"type":"begin","op":"get k1"}"#, 1, "expected invoke, ok, fail or info"),
     ];

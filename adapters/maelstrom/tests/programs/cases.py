@@ -47,13 +47,17 @@ def topology(body, reply):
 
 def spread(value, rounds):
     for node in neighbours:
-        send(node, {"type": "one", "message": value})
+        if CASE == "needs-order":
+            send(node, {"type": "offer", "message": value})
+        send(node, {"type": "one", "message": value, "offered": CASE == "needs-order"})
     if rounds > 1:
         threading.Timer(0.5, spread, (value, rounds - 1)).start()
 
 
 def one(body, _):
     value = body["message"]
+    if body.get("offered") and value not in logs["offers"]:
+        return
     if (value not in known or CASE == "storm") and (value or CASE != "drops-zero"):
         known.add(value)
         spread(value, 8 if CASE == "short-retry" else 1)
@@ -125,9 +129,22 @@ def poll(body, reply):
     reply(msgs={key: logs[min(asked) if CASE == "mixes-keys" else key][at:end][:5] for key, at in asked.items()})
 
 
+def txn(body, reply, place=0):
+    """Takes a step every 5 ms, without any isolation."""
+    if place == len(body["txn"]):
+        return reply(txn=body["txn"])
+    step = body["txn"][place]
+    if step[0] == "w":
+        logs[step[1]] = step[2]
+    step[2] = logs.get(step[1], 0 if CASE == "reads-zero" else None)
+    threading.Timer(0.005, txn, (body, reply, place + 1)).start()
+
+
 START = time.time_ns()
 HANDLERS = {
     **{handler.__name__: handler for handler in (init, topology, one, broadcast, read, echo, generate, poll)},
+    "txn": txn,
+    "offer": lambda body, _: logs["offers"].append(body["message"]),
     "send": append,
     "write": lambda _, reply: reply(),
     "cas": lambda _, reply: reply(type="error", code=13),

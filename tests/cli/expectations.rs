@@ -1,0 +1,86 @@
+//! No command drops an expectation or a scenario without a word.
+
+use crate::shards::run;
+use crate::{Ran, folder, splitbrain};
+use serde_json::{Value, json};
+
+const COMMANDS: [&str; 7] = [
+    "run s.json --swarm",
+    "sweep s.json --swarm --seeds 0..2",
+    "hunt s.json --seeds 0..2",
+    "shrink s.json",
+    "explore s.json --states 2000",
+    "chart s.json --measure throughput --seeds 0..1 --scale 1",
+    "profile s.json --seeds 0..1 --scale 1",
+];
+
+fn with(name: &str, protocol: &str, expect: &Value, command: &str) -> Ran {
+    let pause = json!({ "pause": { "name": "nap", "at": "400ms", "target": "n3", "for": "300ms" } });
+    let scenario =
+        json!({ "protocol": protocol, "nodes": 3, "faults": [pause], "run": { "for": "1s" }, "expect": expect });
+    let place = folder(name);
+    std::fs::write(place.join("s.json"), scenario.to_string()).unwrap();
+    run(&place, command)
+}
+
+#[test]
+fn every_command_keeps_a_fact_that_must_never_occur() {
+    for command in COMMANDS {
+        let ran = with("never", "raft", &json!({ "at-most": ["Elected x0"] }), command);
+        assert_eq!(ran.code, i32::from(!command.starts_with("shrink")), "{command}: {}{}", ran.out, ran.err);
+        assert!(!ran.err.contains("set aside"), "{command}: {}", ran.err);
+    }
+}
+
+#[test]
+fn every_command_checks_or_names_each_key() {
+    let of_raft = json!({
+        "at-most": ["Elected x9", "Elected x0"], "reaches": ["Elected x99"], "blocks": { "while": "nap" },
+        "leader-within": "1ms", "unavailable-at-most": "1ms", "term-bumps-at-most": 0, "settles-within": "1ms",
+        "done-at-least": 10, "as-written": true, "holds": ["all"], "except": ["progress"],
+    });
+    let of_commit = json!({ "in-doubt-at-most": "2ms", "in-doubt-at-least": "1ms", "at-most": ["Prepared x0"] });
+    let [violates, stalls] = [json!({ "violates": "election-safety" }), json!({ "stalls": "never" })];
+    let cases = [("raft", of_raft), ("2pc", of_commit), ("raft", violates), ("raft", stalls)];
+
+    let schema = splitbrain(&["schema"]).json();
+    for key in schema["$defs"]["Expect"]["properties"].as_object().unwrap().keys() {
+        assert!(cases.iter().any(|(_, expect)| expect.get(key).is_some()), "no case has `{key}`");
+    }
+
+    for ((protocol, expect), command) in cases.iter().flat_map(|case| COMMANDS.map(|command| (case, command))) {
+        let ran = with("every-key", protocol, expect, command);
+        for key in expect.as_object().unwrap().keys() {
+            let is_checked = match (key.as_str(), command.split(' ').next().unwrap()) {
+                ("holds" | "except" | "as-written", _) | ("reaches", "explore") | ("at-most", "shrink") => true,
+                ("at-most", _) => *protocol == "2pc",
+                ("violates" | "stalls", _) => ran.code != 0,
+                _ => false,
+            };
+            assert!(is_checked || ran.err.contains(&format!("{key}`")), "{command}, {key}: {}{}", ran.out, ran.err);
+        }
+    }
+}
+
+#[test]
+fn a_hunt_keeps_its_plans_and_a_limit_from_the_command_line() {
+    let hunt = |expect: Value, more: &str| with("kept", "raft", &expect, &format!("hunt s.json --seeds 0..3{more}"));
+    assert_eq!(hunt(json!({ "blocks": { "while": "nap" } }), "").value("seeds"), hunt(json!({}), "").value("seeds"));
+    assert!(hunt(json!({}), " --set expect.leader-within=1ms").out.contains("violated leader-within"));
+}
+
+#[test]
+fn a_folder_runs_each_scenario_or_names_it() {
+    let place = folder("mixed-folder");
+    let calm = r#"{ "protocol": "raft", "nodes": 3 }"#;
+    let failing = calm.replace('}', r#", "expect": { "at-most": ["Elected x0"] } }"#);
+    for (name, text) in
+        [("a.JSON", calm), ("b.jsonc", &failing), ("c.yml", "protocol: raft"), ("d", calm), ("e.md", "protocol")]
+    {
+        std::fs::write(place.join(name), text).unwrap();
+    }
+
+    assert_eq!(run(&place, "sweep . --seeds 0..1").code, 1);
+    let ran = run(&place, "validate .");
+    assert_eq!((ran.out.matches(": valid").count(), ran.err.matches("is skipped").count()), (2, 2), "{}", ran.err);
+}

@@ -1,0 +1,138 @@
+//! Histories of other tools: `check` uses each field that can decide the verdict, or refuses the file.
+
+use crate::real_histories::{check, timed};
+use serde_json::{Value, json};
+
+/// Correct if its last words are keys, and a stale read otherwise.
+const TWO_KEYS: &str = "0 invoke write 1 7; 0 ok write 1 7; 0 invoke write 2 8; 0 ok write 2 8; \
+                        1 invoke read null 7; 1 ok read 1 7";
+
+fn lines(events: impl IntoIterator<Item = Value>) -> String {
+    events.into_iter().map(|event| format!("{event}\n")).collect()
+}
+
+fn changed(history: &str, change: impl Fn(Value) -> Value) -> String {
+    lines(history.lines().map(|line| change(serde_json::from_str(line).unwrap())))
+}
+
+#[test]
+fn clients_under_other_names_stay_apart() {
+    let theft = timed("1 invoke acquire null 1; 1 ok acquire null 2; 2 invoke release null 3; 2 ok release null 4");
+    let lagging = timed("0 invoke write 1 1; 0 ok write 1 2; 1 invoke read null 3; 1 ok read null 4");
+    for (history, model, code) in [(theft, "--model=lock", 1), (lagging, "--consistency=sequential", 0)] {
+        for name in ["client", "p", "proc", "ClientId", "thread_id", "Process"] {
+            check(history.replace("process", name), &[model], code, &format!("{name} as process"));
+        }
+        for name in ["who", "node"] {
+            let history = history.replace("process", name);
+            check(&history, &[model], 2, &format!("--field process={name}"));
+            check(&history, &[model, "--field", &format!("process={name}")], code, "as process");
+            check(&history, &[model, "--ignore-field", name], 1 - code, "operations");
+        }
+    }
+
+    let overlapping = timed("0 invoke write 1 1; 1 invoke read null 2; 1 ok read 1 3");
+    check(overlapping.replace("process", "who"), &[], 2, "no `process`, but `who`");
+    check(&overlapping, &["--field", "process=who"], 2, "no event has a field `who`");
+    assert!(!check(overlapping.replace("\"process\":1", "\"process\":\"1\""), &[], 0, "holds").out.contains("1000000"));
+}
+
+#[test]
+fn keys_under_other_names_and_inside_values_stay_apart() {
+    let history = timed(TWO_KEYS);
+    check(history.replace("time", "Key"), &[], 0, "Key as key");
+    check(history.replace("time", "shelf"), &[], 2, "--field key=shelf");
+    check(history.replace("time", "shelf"), &["--field", "key=shelf"], 0, "holds");
+    // The read returns the value of the other key.
+    check(timed(&TWO_KEYS.replace("read 1", "read 2")).replace("time", "path"), &[], 2, "--field key=path");
+
+    let inside = changed(&history, |mut event| {
+        event["value"] = json!({ "key": event["time"].take(), "value": event["value"] });
+        event
+    });
+    check(&inside, &[], 0, "value.key as key");
+    check(inside.replace("\"key\":8", "\"key\":7"), &[], 1, "violated");
+    check(inside.replace("key", "id"), &[], 2, "--field key=value.NAME");
+    check(inside.replace("key", "id"), &["--field", "key=value.id"], 0, "holds");
+}
+
+#[test]
+fn times_under_other_names_are_compared_with_the_lines() {
+    let joined = timed("1 invoke read null 3; 1 ok read null 4; 0 invoke write 1 1; 0 ok write 1 2");
+    for name in ["wall_ms", "mono_ns", "timeNanos"] {
+        check(joined.replace("time", name), &[], 2, "the times contradict");
+    }
+    check(joined.replace("time", "tick"), &[], 2, "--field time=tick --order time");
+    check(joined.replace("time", "tick"), &["--field", "time=tick", "--order", "time"], 1, "violated");
+}
+
+/// A read of 1 that begins at this time, and writes of 1 and then 2 that end at 15. The read has the first line.
+fn whole(read_at: u64) -> String {
+    let operations = [(2, "get", 1, read_at), (0, "put", 1, 0), (1, "put", 2, 10)];
+    lines(operations.map(|(process, f, value, at)| {
+        json!({ "process": process, "type": "ok", "f": f, "value": value, "start": at, "end": at + 5 })
+    }))
+}
+
+#[test]
+fn a_line_can_be_a_whole_operation() {
+    for (history, code) in [(whole(15), 0), (whole(16), 1)] {
+        check(&history, &[], code, "3 operations");
+        check(
+            history.replace("start", "call_ns").replace("end", "ReturnTime").replace("\"f\"", "\"op\""),
+            &[],
+            code,
+            "op as f",
+        );
+
+        let unknown = history.replace("start", "t0").replace("end", "t1");
+        check(&unknown, &[], 2, "--field start=NAME,end=NAME");
+        check(&unknown, &["--field", "start=t0,end=t1"], code, "t0 as start");
+
+        let porcupine = changed(&history, |line| {
+            let text = |f: &str| if line["f"] == f { line["value"].to_string() } else { String::new() };
+            json!({
+                "ClientId": 0, "Input": { "Op": line["f"], "Key": "x", "Value": text("put") },
+                "Call": line["start"], "Output": { "Value": text("get") }, "Return": line["end"],
+            })
+        });
+        check(&porcupine, &[], code, "Input.Key as key");
+        check(porcupine.replace("\"get\"", "0").replace("\"put\"", "1"), &[], code, "3 operations");
+        check(porcupine.replace("\"Op\"", "\"Range\""), &[], 2, "Porcupine");
+    }
+
+    let untyped = whole(16).replace(",\"type\":\"ok\"", "");
+    check(&untyped, &[], 1, "violated");
+    check(untyped.replace("\"end\":15", "\"end\":null"), &[], 0, "holds");
+    check(untyped.replace("\"end\":15", "\"end\":15,\"error\":\"timeout\""), &[], 0, "holds");
+    check(untyped.replace("\"end\":15", "\"end\":15,\"acked\":false"), &[], 2, "whether `acked`");
+    check(untyped.replace("\"end\":15", "\"end\":9"), &[], 2, ":3: `end` is `9`");
+}
+
+#[test]
+fn capitals_and_a_last_line_that_is_cut_off_are_read() {
+    let stale = timed("0 Invoke Put 1 1; 0 OK Put 1 2; 1 invoke GET null 3; 1 ok GET null 4");
+    check(stale.replace("GET\",\"value\":null", "Get\",\"value\":1"), &[], 0, "holds");
+    check(format!("{stale}{{\"process\":0,\"ty"), &[], 1, "line 5, the last one");
+    check(format!("{stale}{{\"process\":0,\"ty\n{stale}"), &[], 2, "expected an event");
+    check("[0 :invoke :read nil]\n[0 :ok :read nil]\n[0 :inv", &[], 0, "line 3, the last one");
+}
+
+#[test]
+fn a_value_that_no_write_explains_gets_its_likely_cause() {
+    let read = "1 :invoke :read nil\n1 :ok :read 4\n";
+    check(format!("{read}0 :invoke :write 4\n0 :ok :write 4\n"), &[], 1, "before it was read: use `--initial 4`");
+    let failed = check(format!("0 :invoke :write 4\n0 :fail :write 4\n{read}"), &[], 1, "`:fail` on line 2");
+    assert!(failed.out.contains("`:info`"));
+    let typed = check(format!("0 :invoke :write \"4\"\n0 :ok :write \"4\"\n{read}"), &[], 1, "but the text \"4\"");
+    assert!(!typed.out.contains("--initial"));
+}
+
+#[test]
+fn transactions_that_overwrite_what_they_read_from_each_other_are_a_write_cycle() {
+    let history = "[0 :ok :txn [[:w :x 1] [:r :y 1] [:w :y 2]]]\n[1 :ok :txn [[:w :y 1] [:r :x 1] [:w :x 2]]]\n";
+    let model = "--consistency=read-uncommitted";
+    check(history, &[model], 0, "holds");
+    check(history, &[model, "--wfr-keys"], 1, "G0");
+    check(history.replace(" [:w :x 2]", ""), &[model, "--wfr-keys"], 0, "holds");
+}
