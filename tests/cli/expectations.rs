@@ -37,11 +37,12 @@ fn every_command_checks_or_names_each_key() {
     let of_raft = json!({
         "at-most": ["Elected x9", "Elected x0"], "reaches": ["Elected x99"], "blocks": { "while": "nap" },
         "leader-within": "1ms", "unavailable-at-most": "1ms", "term-bumps-at-most": 0, "settles-within": "1ms",
-        "done-at-least": 10, "as-written": true, "holds": ["all"], "except": ["progress"],
+        "holds": ["all"], "except": ["progress"],
     });
     let of_commit = json!({ "in-doubt-at-most": "2ms", "in-doubt-at-least": "1ms", "at-most": ["Prepared x0"] });
-    let [violates, stalls] = [json!({ "violates": "election-safety" }), json!({ "stalls": "never" })];
-    let cases = [("raft", of_raft), ("2pc", of_commit), ("raft", violates), ("raft", stalls)];
+    let stalls = json!({ "stalls": "never" });
+    let as_written = json!({ "done-at-least": 10, "as-written": true, "violates": "election-safety" });
+    let cases = [("raft", of_raft), ("2pc", of_commit), ("raft", as_written), ("raft", stalls)];
 
     let schema = splitbrain(&["schema"]).json();
     for key in schema["$defs"]["Expect"]["properties"].as_object().unwrap().keys() {
@@ -54,10 +55,17 @@ fn every_command_checks_or_names_each_key() {
             let is_checked = match (key.as_str(), command.split(' ').next().unwrap()) {
                 ("holds" | "except" | "as-written", _) | ("reaches", "explore") | ("at-most", "shrink") => true,
                 ("at-most", _) => *protocol == "2pc",
+                // This run does not fail, so nothing is shrunk.
+                ("done-at-least", "shrink") => ran.code == 2,
                 ("violates" | "stalls", _) => ran.code != 0,
                 _ => false,
             };
-            assert!(is_checked || ran.err.contains(&format!("{key}`")), "{command}, {key}: {}{}", ran.out, ran.err);
+            assert!(
+                is_checked || ran.err.contains(&format!("`{key}`")) || ran.err.contains(&format!("`expect.{key}")),
+                "{command}, {key}: {}{}",
+                ran.out,
+                ran.err
+            );
         }
     }
 }

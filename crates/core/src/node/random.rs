@@ -260,7 +260,9 @@ impl<'de> serde::Deserialize<'de> for Chance {
                 let wrong = || format!("`{text}` is not a probability: expected `0%` to `100%`");
                 return Chance::of_percentage(&text).ok_or_else(|| serde::de::Error::custom(wrong()));
             }
-            serde_json::Value::String(text) => text.parse().map_err(|_| serde::de::Error::custom(EXPECTED))?,
+            serde_json::Value::String(text) if !text.starts_with('-') => {
+                text.parse().map_err(|_| serde::de::Error::custom(EXPECTED))?
+            }
             _ => return Err(serde::de::Error::custom(EXPECTED)),
         };
         // This is the text from the file, because a number is printed in its shortest form.

@@ -33,7 +33,7 @@ schemas! {
     };
     Chance, "Chance", {
         "description": "A probability: `0.05` or `5%`.", "type": ["number", "string"], "minimum": 0, "maximum": 1,
-        "pattern": "^ *0*([0-9]{1,2}|[0-9]{0,2}[.][0-9]+|100([.]0+)?) *%$"
+        "pattern": "^ *0*([0-9]{1,2}|[0-9]{0,2}[.][0-9]+|100([.]0+)?) *%$|^(0([.][0-9]+)?|1([.]0+)?)$"
     };
     NodeId, "Node", { "description": "A node: `n1`.", "type": "string", "pattern": "^[nN][1-9][0-9]*$" };
     RequestId, "Request", {
