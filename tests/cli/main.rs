@@ -8,6 +8,7 @@ mod built_in;
 mod charting;
 mod check;
 mod claims;
+mod client_links;
 mod commands;
 mod empty_charts;
 mod escaping;

@@ -17,6 +17,8 @@ const PAIRS_MAX: usize = 1 << 20;
 const LOCAL_LATENCY: Nanos = Nanos(100_000);
 /// The name for all nodes in an override.
 const ALL: &str = "all";
+/// The same for all clients, unless a zone has this name.
+const CLIENTS: &str = "clients";
 
 /// Returns the link models of a cluster with `nodes` nodes.
 ///
@@ -31,7 +33,8 @@ pub(super) fn resolve_network(
     check_latency(&config.latency, "network.latency")?;
     check_zones(config, nodes)?;
     let base = base_model(config);
-    let sides = config.overrides.iter().enumerate();
+    let overrides = || config.overrides.iter().enumerate();
+    let sides = overrides().filter(|(_, change)| !names_clients(config, change));
     let sides = sides.map(|(place, change)| Sides::of(config, place, change, nodes)).collect::<Result<Vec<_>, _>>()?;
     let mut network = NetworkModel::uniform(base.clone(), nodes);
     network.clients = if harness.has_local_clients {
@@ -39,6 +42,10 @@ pub(super) fn resolve_network(
     } else {
         client_model(&base)
     };
+    for (place, change) in overrides().filter(|(_, change)| names_clients(config, change)) {
+        network.clients = network.clients.with(&change_for_clients(change, place)?);
+    }
+
     classify(&mut network, &sides)?;
     let no_change = LinkChange::default();
     for (place, fault) in faults.iter().enumerate() {
@@ -46,6 +53,28 @@ pub(super) fn resolve_network(
         network.changes.push(resolve_change(change, &format!("faults[{place}].degrade.network"))?);
     }
     Ok(network)
+}
+
+fn names_clients(config: &NetworkConfig, change: &Override) -> bool {
+    let mut ends = change.between.iter().flatten().chain(&change.from).chain(&change.to);
+    ends.any(|end| end == CLIENTS) && !config.zones.contains_key(CLIENTS)
+}
+
+fn change_for_clients(change: &Override, place: usize) -> Result<ModelChange, Problem> {
+    let key = format!("network.overrides[{place}]");
+    let has_all = change.between.iter().flatten().any(|end| end == ALL);
+    if !has_all || change.from.is_some() || change.to.is_some() {
+        return Err(Problem::at(key, r#"all links of clients are alike: expected `"between": ["clients", "all"]`"#));
+    }
+
+    let key = format!("{key}.network");
+    if change.network.is_empty() || change.network.bandwidth.is_some() || change.network.queue.is_some() {
+        return Err(Problem::at(
+            key,
+            "expected at least one key, but no `bandwidth` or `queue`: requests have no size",
+        ));
+    }
+    resolve_change(&change.network, &key)
 }
 
 fn check_latency(latency: &Latency, key: &str) -> Result<(), Problem> {

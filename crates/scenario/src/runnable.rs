@@ -120,6 +120,12 @@ pub trait Runnable: Seeded {
     fn try_start(&self) -> Result<(), ScenarioError> {
         Ok(())
     }
+
+    /// Returns whether clients repeat requests, so that the protocol must cope with copies.
+    #[doc(hidden)]
+    fn repeats_requests(&self) -> bool {
+        false
+    }
 }
 
 impl Seeded for Prepared {
@@ -228,6 +234,10 @@ impl Runnable for Prepared {
 
     fn probing_operations(&self) -> &'static [&'static str] {
         self.protocol().family.probing
+    }
+
+    fn repeats_requests(&self) -> bool {
+        self.protocol().family.retries
     }
 
     fn short_timeout(&self) -> Option<String> {

@@ -143,6 +143,9 @@ impl Swarm {
         }
         let more_faults = changes.remove("faults");
         merge(scenario.as_object_mut()?, &changes, true);
+        if !draws.are_ordinary() && !self.plain.is_external() {
+            self.strain_clients(pace, draws, changes.contains_key("workload"), &mut scenario)?;
+        }
         for (path, values) in &self.scenario.file.swarm {
             let value = &values[draws.of(path).below(values.len() as u64) as usize];
             apply_value(&mut scenario, path, value.clone()).ok()?;
@@ -188,6 +191,27 @@ impl Swarm {
         let variants = if draws.are_ordinary() { 6 } else { 3 };
         let selected = (draws.of(group).below(count * variants) / 2) as usize;
         members.nth(selected).is_some_and(|selected| selected == feature)
+    }
+
+    /// Gives some variants clients that trust the first refusal, or whose requests arrive late or twice. The
+    /// clients stay as they are if a feature `has_workload`.
+    fn strain_clients(&self, pace: Nanos, draws: &Draws, has_workload: bool, scenario: &mut Value) -> Option<()> {
+        let delay = Span::new(pace, pace * 6);
+        let links = match draws.of("strain").below(12) {
+            // A retry would hide a refused operation that has taken effect.
+            0 if self.plain.repeats_requests() && !has_workload => {
+                let workload = json!({ "clients": 3, "keys": 16, "deadline": pace * 20, "backoff": pace * 20 });
+                merge(scenario["workload"].as_object_mut()?, workload.as_object()?, true);
+                return Some(());
+            }
+            1 if self.choices.any_network => json!({ "straggle": { "chance": percent(10), "for": delay } }),
+            2 if self.choices.any_network && self.plain.repeats_requests() => {
+                json!({ "replay": { "chance": percent(30), "after": delay } })
+            }
+            _ => return Some(()),
+        };
+        let change = json!({ "between": ["clients", "all"], "network": links });
+        apply_override(scenario, &format!("network.overrides+={change}")).ok()
     }
 
     fn workload(&self, pace: Nanos, draws: &Draws, set: &mut impl FnMut(&str, Value) -> Option<()>) -> Option<()> {

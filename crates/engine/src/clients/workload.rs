@@ -58,6 +58,8 @@ pub(crate) struct Clients {
     has_progress: bool,
     /// Whether clients repeat a request that fails or gets no answer.
     retries: bool,
+    /// Whether the network can copy a request. A refusal then says nothing about the copy.
+    pub has_copies: bool,
     /// Whether each client stays with its node even after the faults.
     are_local: bool,
     /// Whether the clients are probes of the availability.
@@ -140,6 +142,7 @@ impl Clients {
             proving: family.operations.iter().map(proves).collect(),
             has_progress,
             retries: family.retries,
+            has_copies: false,
             are_local: false,
             are_probes: false,
             operations,

@@ -22,6 +22,9 @@ impl TimedRun<'_> {
 
     /// Lets every client begin, or wait for the arrivals of an open workload.
     pub fn start_clients(&mut self) {
+        let links = &self.setup.network.clients;
+        self.clients.has_copies = !links.duplication.is_never() || links.replay.is_some();
+
         for id in self.clients.ids() {
             if !self.clients.put_back(id) {
                 self.perform(id, ClientAction::BeginAt(Nanos::ZERO));

@@ -158,7 +158,7 @@ impl TimedTransport {
         if self.cuts_client(request.client, node, Direction::Request) {
             return false;
         }
-        if let Some(at) = fate.copy_arrives {
+        for at in [fate.copy_arrives, fate.replayed].into_iter().flatten() {
             self.queue.push(at, Event::Request { node, request, op });
         }
         if let Ok(at) = fate.arrives {
@@ -295,7 +295,7 @@ impl Transport for TimedTransport {
             return;
         }
         let number = fate.number;
-        if let Some(at) = fate.copy_arrives {
+        for at in [fate.copy_arrives, fate.replayed].into_iter().flatten() {
             self.queue.push(at, Event::Answer { from: node, request, number, outcome });
         }
         if let Ok(at) = fate.arrives {

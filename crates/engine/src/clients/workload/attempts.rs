@@ -46,7 +46,7 @@ impl Clients {
         // In the end, every client begins something new, so nobody may come to do what this operation waits for.
         let in_vain = self.settled_from.is_some() && self.operations.depends_on_others(open.op);
         if now >= open.deadline || in_vain || !is_allowed {
-            let refused = open.refused == open.attempts;
+            let refused = open.refused == open.attempts && !self.has_copies;
             let (request, process) = (open.request, client.process + self.config.clients);
             if let Some(log) = &mut self.log {
                 log.push(if refused {
