@@ -118,7 +118,8 @@ struct Origin {
 /// The plans that find the most planted bugs on their own: see docs/find-failures.md.
 const BROAD: [&str; 2] = ["default", "priorities"];
 
-/// The number of rounds in which these plans get more seeds. Afterwards, plans that test a feature of the protocol do.
+/// The number of rounds in which these plans get more seeds, in turn with plans that test a feature of the protocol.
+/// Afterwards, only those do.
 const BROAD_ROUNDS: u64 = 10;
 
 /// Runs `seeds`. Calls `progress` after each round. An interrupt ends the hunt early.
@@ -154,7 +155,8 @@ pub fn hunt_with(
 
     let mut own = journal.own(seeds);
     for round in 0.. {
-        let favourites = if round < BROAD_ROUNDS { &broad } else { &aimed };
+        let is_turn_of_broad = round < BROAD_ROUNDS && (round % 4 == 1 || aimed.is_empty());
+        let favourites = if is_turn_of_broad { &broad } else { &aimed };
         let draws = Stream::new(seeds.first, Purpose::Swarm, shard).part(round);
         let seeds: Vec<u64> = own.by_ref().take(candidates.len()).collect();
         let jobs = hunt.jobs((&seeds, favourites, first_plan), method, draws, round);

@@ -1,6 +1,7 @@
 //! Paxos, Multi-Paxos and Raft.
 
 mod deprecated;
+mod features;
 pub mod multi_paxos;
 pub mod paxos;
 pub mod raft;

@@ -1,5 +1,6 @@
 //! The optional parts of Multi-Paxos that a swarm combines.
 
+use crate::features::{reads, strained_lease, swift_moves};
 use serde_json::json;
 use splitbrain_core::node::Feature;
 
@@ -14,6 +15,9 @@ pub(super) fn features() -> Vec<Feature> {
     let all = json!(["n1", "n2", "n3", "n4", "n5"]);
     vec![
         busy_elections(),
+        swift_moves(json!({ "reads": "log", "election_timeout": ["40ms", "80ms"], "heartbeat": "10ms" }))
+            .reserved_for(&["duplicate-everything"]),
+        strained_lease(json!({})),
         // A new leader repeats old proposals one by one, which takes long if it has missed many.
         Feature::config("one-by-one", json!({ "batch": 1 })).not_under(&[
             "duplicate-everything",
@@ -26,9 +30,7 @@ pub(super) fn features() -> Vec<Feature> {
         Feature::config("single-entries", json!({ "sometimes": { "single_entry": 0.2 } })),
         reads("quorum-reads", json!({ "reads": "quorum" })),
         // A lease relies on clocks that run at about the same speed.
-        reads("lease", json!({ "reads": "lease" }))
-            .not_under(&["swarm", "skew-one", "drift", "deaf-candidate"])
-            .tested_by(&["bridge-restarts"]),
+        reads("lease", json!({ "reads": "lease" })).not_under(&["swarm", "skew-one", "drift", "deaf-candidate"]),
         Feature::config("window", json!({ "alpha": 3 })),
         Feature::of("some-voters", json!({ "nodes": 5, "config": { "reads": "log", "voters": ["n1", "n2", "n3"] } })),
         Feature::config("rare-heartbeats", json!({ "election_timeout": ["150ms", "200ms"], "heartbeat": "100ms" })),
@@ -53,13 +55,6 @@ fn hasty_changes() -> Feature {
     });
     let feature = Feature::of("hasty-changes", json!({ "nodes": 5, "config": config })).one_of("members");
     feature.tested_by(&["duplicate-everything", "old-copies"])
-}
-
-/// Only clients that read much notice a stale read, and only if others write the same keys.
-fn reads(name: &'static str, config: serde_json::Value) -> Feature {
-    let mix = json!({ "get": 40, "put": 2, "append": 1, "cas": 0, "delete": 0 });
-    let workload = json!({ "clients": 8, "keys": 2, "mix": mix, "timeout": "50ms", "think": "0s", "roam": 0.3 });
-    Feature::of(name, json!({ "config": config, "workload": workload })).one_of("reads")
 }
 
 /// Leaders change hundreds of times while many slots are open.

@@ -1,5 +1,6 @@
 //! The optional parts of Raft that a swarm combines.
 
+use crate::features::{reads, strained_lease, swift_moves};
 use serde_json::{Value, json};
 use splitbrain_core::node::Feature;
 
@@ -13,6 +14,9 @@ pub(super) fn features() -> Vec<Feature> {
         pre_vote_of_three(),
         stable_leader("check-quorum-alone", false),
         stable_leader("check-quorum-and-pre-vote", true),
+        strained_lease(json!({ "check_quorum": true, "pre_vote": true })),
+        swift_moves(json!({ "check_quorum": true, "election_timeout": ["150ms", "300ms"] }))
+            .reserved_for(&["leader-assassin"]),
         Feature::config("pre-vote", json!({ "pre_vote": true })).tested_by(&["one-link", "deaf-candidate"]),
         Feature::config("check-quorum", json!({ "check_quorum": true })).tested_by(&["one-link"]),
         Feature::config("rare-heartbeats", json!({ "election_timeout": ["300ms", "350ms"], "heartbeat": "250ms" })),
@@ -40,7 +44,6 @@ pub(super) fn features() -> Vec<Feature> {
         reads("cautious-lease", json!({ "reads": "lease", "check_quorum": true, "clock_drift": 300_000 }))
             .not_under(&["swarm", "skew-one", "deaf-candidate"])
             .tested_by(&["drift"]),
-        strained_lease(),
         Feature::config("transfer", json!({ "transfer": ["200ms", "600ms"] })),
         Feature::of("some-voters", json!({ "nodes": 5, "config": { "voters": ["n1", "n2", "n3"] } })).one_of("members"),
         changes("joint-changes", &["n1", "n2", "n3"], json!(["300ms", "1s"]), joint, false),
@@ -64,49 +67,24 @@ pub(super) fn features() -> Vec<Feature> {
     ]
 }
 
-/// Only clients that read much notice a stale read, and only if others write the same keys.
-fn reads(name: &'static str, config: Value) -> Feature {
-    let mix = json!({ "get": 40, "put": 2, "append": 1, "cas": 0, "delete": 0 });
-    let workload = json!({ "clients": 8, "keys": 2, "mix": mix, "timeout": "50ms", "think": "0s", "roam": 0.3 });
-    Feature::of(name, json!({ "config": config, "workload": workload })).one_of("reads")
-}
-
 /// Only a cluster with check-quorum must withstand a deaf candidate. Votes and pre-votes have separate handlers.
 fn stable_leader(name: &'static str, pre_vote: bool) -> Feature {
-    let config = json!({ "check_quorum": true, "pre_vote": pre_vote });
+    let config = json!({ "check_quorum": true, "pre_vote": pre_vote, "transfer": null, "voters": null });
     let scenario = json!({ "nodes": 5, "config": config, "network": { "loss": 0 } });
     Feature::of(name, scenario).one_of("elections").reserved_for(&["deaf-candidate"])
 }
 
 /// If a link of the leader breaks, a single pre-vote decides whether the follower behind it deposes the leader.
 fn pre_vote_of_three() -> Feature {
-    let config = json!({ "check_quorum": true, "pre_vote": true });
+    let config = json!({ "check_quorum": true, "pre_vote": true, "transfer": null });
     let scenario = json!({ "nodes": 3, "config": config, "network": { "loss": 0 } });
-    Feature::of("pre-vote-of-three", scenario).only_under(&["one-link"])
+    Feature::of("pre-vote-of-three", scenario).reserved_for(&["one-link"])
 }
 
 /// A leader hands over its role while it holds a lease.
 fn lease_and_transfer() -> Feature {
     let config = json!({ "reads": "lease", "check_quorum": true, "transfer": ["200ms", "500ms"] });
     Feature { group: None, ..reads("lease-and-transfer", config) }.reserved_for(&["deaf-leader"])
-}
-
-/// A lease that is renewed just before it ends. Some clients stay with the old leader.
-fn strained_lease() -> Feature {
-    let config = json!({
-        "reads": "lease",
-        "check_quorum": true,
-        "pre_vote": true,
-        "election_timeout": ["400ms", "450ms"],
-        "heartbeat": "350ms",
-    });
-    let mix = json!({ "get": 3, "put": 1, "append": 0, "cas": 0, "delete": 0 });
-    let workload =
-        json!({ "clients": 6, "bound": 6, "operations": 5000, "keys": 1, "mix": mix, "think": ["20ms", "100ms"] });
-    Feature::of("strained-lease", json!({ "config": config, "workload": workload, "run": { "for": "60s" } }))
-        .one_of("reads")
-        .not_under(&["swarm", "skew-one", "drift", "deaf-candidate"])
-        .tested_by(&["bridge-restarts"])
 }
 
 /// Removed servers can depose every leader, unless voters that hear from a leader ignore them (6 and thesis, 4.2.3).

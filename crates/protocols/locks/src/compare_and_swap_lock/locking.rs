@@ -4,6 +4,7 @@ use crate::compare_and_swap_lock::client::Attempt;
 use crate::compare_and_swap_lock::server::Server;
 use crate::compare_and_swap_lock::{Config, Message, Register, Swap, bugs};
 use crate::families::mutual_exclusion::{LeaseTerms, Lock, LockFact, Owner};
+use crate::parts::critical_section::contended;
 use crate::parts::critical_section::{
     Change, Cx, Disk, Event, LockUser, Locking, Message as Sent, ResourceBug, Shared, Timer as At, unfenced,
 };
@@ -214,6 +215,7 @@ impl Locking for CompareAndSwap {
     fn features() -> Vec<Feature> {
         let raft = |name, raft: serde_json::Value| Feature::config(name, json!({ "raft": raft }));
         vec![
+            contended(json!({ "ttl": "1s", "renew_deadline": "900ms", "work": "800ms" }), &["split-then-swap"]),
             raft("pre-vote", json!({ "pre_vote": true })),
             raft("check-quorum", json!({ "check_quorum": true })),
             Feature::config("one-server", json!({ "servers": 1 })),

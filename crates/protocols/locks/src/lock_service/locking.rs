@@ -5,6 +5,7 @@ use crate::lock_service::client::Attempt;
 use crate::lock_service::server::Server;
 use crate::lock_service::session::Connection;
 use crate::lock_service::{Command, Config, Message, Session, bugs};
+use crate::parts::critical_section::contended;
 use crate::parts::critical_section::{
     Change, Cx, Disk, Event, LockUser, Locking, Message as Sent, ResourceBug, Shared, Timer as At, unfenced,
 };
@@ -280,6 +281,10 @@ impl Locking for Sessions {
             "workload": { "keys": 1, "deadline": "200s" },
         });
         vec![
+            contended(
+                json!({ "servers": 1, "session_timeout": "3s", "lock_delay": "0s", "work": "2s" }),
+                &["crash-loop"],
+            ),
             raft("pre-vote", json!({ "pre_vote": true })),
             raft("check-quorum", json!({ "check_quorum": true })),
             Feature::config("one-server", json!({ "servers": 1 })),

@@ -96,6 +96,13 @@ pub fn unfenced(name: &'static str, mut config: Value) -> Feature {
     feature.only_under(IN_TIME).tested_by(&["churn", "split-then-swap", "crash-loop"])
 }
 
+/// The same, with clients that all wait for one lock, so that the next one enters as soon as the lock seems free.
+pub(crate) fn contended(config: Value, plans: &'static [&'static str]) -> Feature {
+    let mut feature = unfenced("contended", config).reserved_for(plans);
+    feature.scenario["workload"] = json!({ "clients": 6, "keys": 1, "think": "0s", "deadline": "200s" });
+    feature
+}
+
 /// A lock protocol. It contains the state of a node: that of a server, or that of all clients on the node.
 pub trait Locking: Clone + Debug + Eq + Hash + Sized + 'static {
     /// A description of the protocol in one line.

@@ -29,6 +29,7 @@ mod state;
 mod worker;
 
 pub use keys::{Key, KeyBug, KeyChange, KeyServer, Keys, Server, fact_of_key};
+pub(crate) use locking::contended;
 pub use locking::{Cx, Event, Locking, ResourceBug, Shared, unfenced};
 pub use resource::{Counter, Resource, ResourceChange, ResourceMessage};
 pub(crate) use search::Search;
