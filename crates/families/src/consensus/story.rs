@@ -45,7 +45,7 @@ struct Choice {
 
 impl Contest {
     fn rounds(&self) -> u64 {
-        self.choice.as_ref().map_or(self.highest_round, |choice| u64::from(choice.ballot.round))
+        self.choice.as_ref().map_or(self.highest_round, |choice| choice.ballot.round)
     }
 
     fn sentence(&self, decree: Decree) -> Sentence {
@@ -78,7 +78,7 @@ impl Narrator<Consensus> for Contests {
                 if contest.choice.is_none() {
                     contest.proposers.insert(node);
                     contest.ballots += 1;
-                    contest.highest_round = contest.highest_round.max(u64::from(ballot.round));
+                    contest.highest_round = contest.highest_round.max(ballot.round);
                 }
             }
             ConsensusFact::Accepted { decree, ballot, value } => {

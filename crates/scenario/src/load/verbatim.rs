@@ -37,10 +37,10 @@ pub(super) fn keep_spelling(value: &mut Value, text: &str, path: &str) {
 
 fn restore(value: &mut Value, syntax: &Syntax, is_for_program: bool) {
     match syntax {
-        Syntax::NumberLit(typed) if is_for_program => {
-            if value.as_number().is_some_and(|number| number.to_string() != typed.value) {
-                *value = typed.value.into();
-            }
+        Syntax::NumberLit(typed)
+            if is_for_program && value.as_number().is_some_and(|number| number.to_string() != typed.value) =>
+        {
+            *value = typed.value.into();
         }
         Syntax::Array(list) => {
             for (item, syntax) in value.as_array_mut().into_iter().flatten().zip(&list.elements) {
