@@ -23,6 +23,7 @@ pub fn check(release: &Release, name: &str) {
         if changed.contains(&outcome.command) {
             result = match line.strip_prefix("same ") {
                 Some(files) => compare_corrected_chart(outcome, release, files, &folder),
+                None if line.starts_with("prints ") && line.contains(" steps") => prints_other_steps(&line, outcome),
                 None => of_changed_run(&line, result),
             };
         }
@@ -50,6 +51,18 @@ fn of_changed_run(line: &str, result: Result<(), String>) -> Result<(), String> 
         Some("values .digest" | "values .steps") => Ok(()),
         _ => result,
     }
+}
+
+/// Judges a sentence with the number of steps of such runs. All other words must still be the same.
+fn prints_other_steps(line: &str, outcome: &Outcome) -> Result<(), String> {
+    let without_number = |text: &str| {
+        let (before, after) = text.split_once(" steps")?;
+        Some(format!("{}{after}", before.trim_end_matches(|c: char| c.is_ascii_digit())))
+    };
+
+    let expected = without_number(line.trim_start_matches("prints "));
+    let is_printed = outcome.stdout.lines().any(|printed| without_number(printed) == expected);
+    if is_printed { Ok(()) } else { Err(format!("found\n{}", outcome.stdout)) }
 }
 
 /// Judges the CSV of a chart whose values were corrected. It must have the columns and points of the stored file, and
