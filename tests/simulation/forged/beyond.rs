@@ -151,20 +151,6 @@ fn about_leaving_and_joining() -> Vec<Case<ReplicatedLog>> {
             &["n1", "i1", "{n1,n2,n3}"],
             vec![step(1, [appends(1, members(1, &[1, 2, 3], &[1, 2, 3])), commits(1, 1, 1)])],
         ),
-        // The old voters alone can elect a leader until it is committed, and the new ones afterwards.
-        Case::new(
-            "committed-is-durable",
-            &["i1"],
-            vec![step(1, [appends(1, members(1, &[1, 2, 3], &[1])), commits(1, 1, 1)])],
-        ),
-        Case::new(
-            "committed-is-durable",
-            &["i2"],
-            vec![step(
-                1,
-                [appends(1, members(1, &[1], &[1, 2, 3])), commits(1, 1, 1), appends(2, noop(1)), commits(2, 1, 1)],
-            )],
-        ),
         Case::new(
             "replies-match-model",
             &["n2", "c2#1", "k1", "i1"],

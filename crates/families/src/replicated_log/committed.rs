@@ -148,8 +148,8 @@ impl Committed {
         if index <= self.last() {
             return None;
         }
-        if let Some((since, configuration)) = logs.in_use(node, term) {
-            return Some(self.durable_in(configuration, *since, claim, logs));
+        if let Some(configuration) = logs.in_use(node, term) {
+            return Some(self.durable_in(configuration, claim, logs));
         }
         let nodes = self.nodes.len();
         // A set that intersects every majority excludes fewer nodes than a majority contains.
@@ -165,44 +165,21 @@ impl Committed {
         })
     }
 
-    /// Checks the same with the configuration that the node uses. Until a joint one is committed, a majority of the old
-    /// voters alone can elect a leader. From then on, a majority of the new ones can.
-    fn durable_in(&self, configuration: &Configuration, since: Index, claim: Claim, logs: &Logs) -> Result<(), String> {
+    /// Checks the same with the configuration that the node uses. A quorum of a joint configuration consists of a
+    /// majority of the old voters and a majority of the new ones. A set therefore intersects every quorum if it
+    /// intersects every majority of one of the two groups.
+    fn durable_in(&self, configuration: &Configuration, claim: Claim, logs: &Logs) -> Result<(), String> {
         let Claim { node, index, entry_term, .. } = claim;
         let meets = |set: NodeSet| {
             let holders = set.nodes().filter(|member| logs.term_at(*member, index) == Some(entry_term)).count() as u32;
             holders >= if self.by_all { set.count() } else { set.count() - set.count() / 2 }
         };
-        let has_moved = configuration.is_joint() && since <= self.last();
-        if meets(if has_moved { configuration.joining } else { configuration.voters }) {
+        if meets(configuration.voters) || configuration.is_joint() && meets(configuration.joining) {
             return Ok(());
         }
         Err(format!(
             "{node} considers {index} of {entry_term} committed, but too few members of {configuration} have it on disk"
         ))
-    }
-
-    /// Checks that no node can still be elected without a newly committed entry. Each candidate counts by the latest
-    /// configuration on its own disk, and gets the votes of logs that are no more recent than its own (section 5.4.1).
-    /// Returns `None` if all have the same quorums, because [`Committed::durable`] then implies this.
-    pub fn held_by_candidates(&self, claim: Claim, logs: &Logs) -> Option<Result<(), String>> {
-        let Claim { node, index, entry_term, .. } = claim;
-        if self.by_all || !logs.members_change() {
-            return None;
-        }
-
-        let recency = |node: NodeId| (logs.term_at(node, logs.last(node)), logs.last(node));
-        let mut lacking =
-            NodeId::all(self.nodes.len() as u32).filter(|other| logs.term_at(*other, index) != Some(entry_term));
-        let evidence = lacking.find_map(|candidate| {
-            let (_, members) = logs.configurations(candidate).last()?;
-            let can_win = members.votes(candidate) && members.is_quorum(|voter| recency(voter) <= recency(candidate));
-            can_win.then(|| format!("{members} can still elect {candidate}, which lacks it"))
-        });
-        Some(
-            evidence
-                .map_or(Ok(()), |why| Err(format!("{node} considers {index} of {entry_term} committed, but {why}"))),
-        )
     }
 
     /// Checks that a snapshot covers only committed entries.

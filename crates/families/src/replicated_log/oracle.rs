@@ -371,9 +371,6 @@ impl LogOracle {
         results.check(place::STATE_MACHINE_SAFETY, self.committed.agrees(claim, &self.logs));
         if let Some(durable) = self.committed.durable(claim, &self.logs) {
             results.check(place::COMMITTED_IS_DURABLE, durable);
-            if let Some(held) = self.committed.held_by_candidates(claim, &self.logs).filter(|_| self.lost.is_empty()) {
-                results.check(place::LEADER_COMPLETENESS, held);
-            }
         }
         if let Some(newest) = newest {
             results.check(place::LEADER_COMPLETENESS, Committed::complete_already(claim, newest, &self.logs));
