@@ -136,3 +136,22 @@ fn transactions_that_overwrite_what_they_read_from_each_other_are_a_write_cycle(
     check(history, &[model, "--wfr-keys"], 1, "G0");
     check(history.replace(" [:w :x 2]", ""), &[model, "--wfr-keys"], 0, "holds");
 }
+
+#[test]
+fn without_a_type_no_sign_of_a_failure_is_ignored() {
+    // The read returns the second write, which has the other value of the field.
+    let with = |name: &str, usual: Value, other: Value| {
+        changed(&whole(16), |mut line| {
+            line.as_object_mut().unwrap().remove("type");
+            line[name] = if line["process"] == 1 { other.clone() } else { usual.clone() };
+            line["value"] = json!(if line["process"] == 0 { 1 } else { 2 });
+            line
+        })
+    };
+    check(with("ok", json!(true), json!(false)), &[], 2, "--field type=ok");
+    check(with("ok", json!(true), json!(false)), &["--field", "type=ok"], 1, "violated");
+    check(with("code", json!(200), json!(409)), &[], 2, "whether `code`");
+    check(with("result", json!("ok"), json!("fail")), &[], 2, "whether `result`");
+    check(with("exception", json!(null), json!("Timeout")), &[], 0, "exception as error");
+    check(with("host", json!("a"), json!("a")), &[], 0, "holds");
+}

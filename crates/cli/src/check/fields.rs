@@ -79,16 +79,13 @@ impl Judged<'_> {
             let refusal = |doubt: &str, options: &str| {
                 let choice = format!("If so, use `{options}`. If not, use `--ignore-field {name}`");
                 Err(Failure::Bad(format!(
-                    "{}: the verdict depends on whether `{name}` {doubt}. {choice}",
+                    "{}: the verdict may depend on whether `{name}` {doubt}. {choice}",
                     self.loaded.name
                 )))
             };
 
             if self.may_show_stale_read(field) {
                 return refusal("says when an operation began or ended", "--field start=NAME,end=NAME");
-            }
-            if self.may_show_failure(field) {
-                return refusal("says that an operation failed", &format!("--field type={name}"));
             }
 
             for meaning in [Meaning::Process, Meaning::Key, Meaning::Time].into_iter().filter(|m| self.fits(field, *m))
@@ -99,6 +96,11 @@ impl Judged<'_> {
                     let meaning = meaning.word();
                     return refusal(&format!("is the {meaning}"), &format!("--field {meaning}={name}{order}"));
                 }
+            }
+
+            if self.may_show_failure(field) {
+                let options = format!("--field type={name}`, `--field error={name}` or `--field result={name}");
+                return refusal("says how an operation ended", &options);
             }
         }
         Ok(())
@@ -117,8 +119,9 @@ impl Judged<'_> {
 
     /// Without types, an operation that has ended counts as successful.
     fn may_show_failure(&self, field: &UnknownField) -> bool {
-        let differs = field.varies || field.operations < self.loaded.operations;
-        self.verdict == VerdictKind::Violated && self.lacks(Meaning::Type) && differs && !field.may_be_time
+        let is_everywhere = field.operations >= self.loaded.operations;
+        let is_id = is_everywhere && field.may_be_time && !field.repeats;
+        self.lacks(Meaning::Type) && (field.varies || !is_everywhere) && !is_id
     }
 
     fn fits(&self, field: &UnknownField, meaning: Meaning) -> bool {

@@ -90,6 +90,8 @@ impl Fields {
             "index" => &mut self.index,
             "final?" => &mut self.is_final,
             _ if is_time(name) => &mut self.timestamp,
+            // A whole operation may have no type that shows its failure.
+            "exception" if notes.has_whole_operations != Some(false) => self.other(name),
             // Without a process, the node may be the client.
             _ if UNNEEDED.contains(&name) && (notes.layout.has_process || name != "node") => return None,
             _ => self.other(name),
@@ -157,7 +159,8 @@ impl Fields {
         let f = self.take_name(&place);
         let Some(process) = self.client(kind, f.as_deref().unwrap_or("txn"), notes, &place)? else { return Ok(None) };
         let kind = kind.ok_or_else(|| {
-            let expected = "`:invoke`, `:ok`, `:fail` or `:info`".replace(':', place.colon);
+            let expected = "`:invoke`, `:ok`, `:fail` or `:info`, or else the fields `:start` and `:end`"
+                .replace(':', place.colon);
             place.wrong(Meaning::Type, self.kind.as_ref(), &expected)
         })?;
         let f = f?;
@@ -193,7 +196,7 @@ impl Fields {
     /// Returns the type. A whole operation needs none: its outcome is unknown if it has an error or never ended.
     fn kind(&self) -> Option<Kind> {
         if let Some(written) = &self.kind {
-            return written.word().and_then(|word| kind(word).or_else(|| kind(&word.to_ascii_lowercase())));
+            return written.word().and_then(kind).or_else(|| foreign_kind(written));
         }
 
         let is_error = |error: &Value| !matches!(error, Value::Nil | Value::Bool(false)) && error.word() != Some("");
@@ -264,9 +267,12 @@ impl Fields {
             Some(Value::List(_)) => f == "txn" && self.start.is_some(),
             _ => false,
         };
+        let is_plain = |result: &Value| ["", "nil", "ok", "true"].contains(&result.name().to_lowercase().as_str());
+        let confirms = self.kind.is_some() || self.result == self.value || self.result.iter().all(is_plain);
+
         if !WRITES.contains(&f) && (is_answer || is_open) {
             self.value = self.result.take();
-        } else if !WRITES.contains(&f) {
+        } else if !WRITES.contains(&f) || !confirms {
             *self.other(Meaning::Result.word()) = self.result.take();
         }
     }
@@ -327,6 +333,17 @@ pub(super) fn needs_value(f: &str, kind: Kind, has_calls: bool) -> bool {
 /// Parses the type of an event.
 pub(super) fn kind(word: &str) -> Option<Kind> {
     [Kind::Invoke, Kind::Ok, Kind::Fail, Kind::Info].into_iter().find(|kind| kind.word() == word)
+}
+
+/// Parses the types of other tools. `error` is none, because it does not say whether the operation had an effect.
+fn foreign_kind(written: &Value) -> Option<Kind> {
+    match written.name().to_ascii_lowercase().as_str() {
+        "call" => Some(Kind::Invoke),
+        "true" | "success" => Some(Kind::Ok),
+        "false" | "failed" => Some(Kind::Fail),
+        "timeout" | "unknown" => Some(Kind::Info),
+        other => kind(other),
+    }
 }
 
 /// Quotes the first 60 characters of a text.

@@ -34,6 +34,8 @@ pub struct UnknownField {
     pub operations: u64,
     /// Whether it has more than one value.
     pub varies: bool,
+    /// Whether it has had the same number twice in a row, or its first value again. An ID never has.
+    pub repeats: bool,
     /// Whether all values are numbers or dates.
     pub may_be_time: bool,
     /// Whether one of those is smaller than the one before it.
@@ -54,6 +56,7 @@ impl UnknownField {
         Self {
             operations: 0,
             varies: false,
+            repeats: false,
             may_be_time: true,
             falls: false,
             has_name_of_key,
@@ -73,6 +76,7 @@ impl UnknownField {
         self.varies |= *value != self.first;
 
         let time = stamp(value);
+        self.repeats |= self.operations > 0 && (*value == self.first || time == self.previous);
         self.may_be_time &= time.is_some();
         self.falls |= time < self.previous;
         self.previous = time;

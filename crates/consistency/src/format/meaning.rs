@@ -58,7 +58,7 @@ impl Meaning {
                 "key" | "k" | "inputkey" => Meaning::Key,
                 "value" | "val" | "input" | "inputvalue" => Meaning::Value,
                 "result" | "output" | "outputvalue" => Meaning::Result,
-                "error" | "err" => Meaning::Error,
+                "error" | "err" | "exception" => Meaning::Error,
                 _ => return Meaning::of_time(&name),
             },
         })
@@ -77,8 +77,10 @@ impl Meaning {
 
 /// Returns whether a name often belongs to a key, although it has other uses too.
 pub(super) fn may_be_key(name: &str) -> bool {
-    const WORDS: [&str; 11] =
-        ["key", "path", "obj", "register", "resource", "name", "item", "row", "var", "doc", "addr"];
+    const WORDS: [&str; 14] = [
+        "key", "path", "obj", "register", "resource", "name", "item", "row", "var", "doc", "addr", "queue", "lock",
+        "topic",
+    ];
     let name = letters(name);
     WORDS.iter().any(|word| name.starts_with(word)) || name.ends_with("key")
 }
