@@ -66,7 +66,7 @@ fn a_link_keeps_its_order_unless_asked() {
 fn read_uncommitted_rules_out_write_cycles() {
     let test = "-w txn-rw-register --node-count 1 --time-limit 5 --rate 1000 --key-count 2 --max-txn-length 8 \
                 --consistency-models read-uncommitted";
-    case(&format!("{test} --concurrency 4"), "interleaves", 1, "G0");
+    case(&format!("{test} --concurrency 2"), "interleaves", 1, "G0");
     case(test, "interleaves", 0, "pass");
     case(test, "reads-zero", 1, "answer `null`");
 }

@@ -129,15 +129,20 @@ def poll(body, reply):
     reply(msgs={key: logs[min(asked) if CASE == "mixes-keys" else key][at:end][:5] for key, at in asked.items()})
 
 
-def txn(body, reply, place=0):
-    """Takes a step every 5 ms, without any isolation."""
-    if place == len(body["txn"]):
-        return reply(txn=body["txn"])
-    step = body["txn"][place]
-    if step[0] == "w":
-        logs[step[1]] = step[2]
-    step[2] = logs.get(step[1], 0 if CASE == "reads-zero" else None)
-    threading.Timer(0.005, txn, (body, reply, place + 1)).start()
+def txn(body, reply):
+    """Writes at once and reads 20 ms later, without any isolation."""
+    written = {key: value for kind, key, value in body["txn"] if kind == "w"}
+    logs["writes"].append(written)
+
+    def finish():
+        state = {key: value for other in logs["writes"] if other is not written for key, value in other.items()}
+        for step in body["txn"]:
+            if step[0] == "w":
+                state[step[1]] = step[2]
+            step[2] = state.get(step[1], 0 if CASE == "reads-zero" else None)
+        reply(txn=body["txn"])
+
+    threading.Timer(0.02, finish).start()
 
 
 START = time.time_ns()
