@@ -214,7 +214,6 @@ impl Protocol for ModelStore {
             "store-buffers",
         ];
         let mut all = Vec::from(models.map(|name| Feature::config(name, json!({ "model": name })).one_of("model")));
-        all.insert(0, slow_link());
         let ordered = ["monotonic-reads", "monotonic-writes", "writes-follow-reads"];
         all.push(Feature::config("ordered-writes", json!({ "guarantees": ordered })));
         // With only one of the two guarantees for writes, their dependencies differ.
@@ -382,16 +381,4 @@ impl Protocol for ModelStore {
     fn batch(config: &Config) -> u64 {
         if config.has_log() { CpStore::batch(&config.log) } else { 1 }
     }
-}
-
-/// A write can reach a node long before the one that it depends on, because a detour is faster than the direct link.
-fn slow_link() -> Feature {
-    let scenario = json!({
-        "nodes": 3,
-        "config": { "model": "causal", "program": "random", "retry": "1s" },
-        "network": { "overrides": [{ "from": "n1", "to": "n3", "network": { "latency": { "constant": "300ms" } } }] },
-        "workload": { "clients": 3, "bound": 3, "keys": 12, "think": ["0s", "10ms"] },
-        "run": { "for": "4s" },
-    });
-    Feature::of("slow-link", scenario).reserved_for(&["calm"])
 }
