@@ -306,6 +306,20 @@ fn other_machines_do_not_change_the_table_of_mounts() {
 }
 
 #[test]
+fn a_change_in_a_folder_of_the_host_leaves_its_times_alone() {
+    let folder = concat!(env!("CARGO_TARGET_TMPDIR"), "/supervisor-folder");
+    std::fs::create_dir_all(folder).unwrap();
+    let stat = machine(Path::new("/bin/sh"), &["-c", "stat -c '%X %Y %Z' \"$0\"", folder]);
+
+    let [before, after] = [1000, 2000].map(|seconds| {
+        let changed = std::time::UNIX_EPOCH + std::time::Duration::from_secs(seconds);
+        std::fs::File::open(folder).unwrap().set_modified(changed).unwrap();
+        run(&mut start(&stat, 0, Nanos::ZERO), Nanos::ZERO, NEVER)
+    });
+    assert_eq!((after, before.1), ((before.0, SUCCESS), SUCCESS));
+}
+
+#[test]
 fn a_machine_that_another_thread_creates_keeps_no_pipe_open() {
     let is_over = AtomicBool::new(false);
     std::thread::scope(|scope| {

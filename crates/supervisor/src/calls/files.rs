@@ -4,7 +4,9 @@ use super::dispatch::{Action, After, Call, Handled, RUN};
 use crate::clock::EPOCH;
 use crate::memory::{Memory, SECOND};
 use crate::supervisor::Supervisor;
-use nix::libc::{self, CLOSE_RANGE_CLOEXEC, F_DUPFD, F_DUPFD_CLOEXEC, O_ACCMODE, O_CREAT, S_IFIFO, S_IFMT, S_IFSOCK};
+use nix::libc::{
+    self, CLOSE_RANGE_CLOEXEC, F_DUPFD, F_DUPFD_CLOEXEC, O_ACCMODE, O_CREAT, S_IFDIR, S_IFIFO, S_IFMT, S_IFSOCK,
+};
 use nix::sys::stat::makedev;
 
 /// The structure that has the status of a file.
@@ -53,8 +55,8 @@ impl Supervisor {
         }))
     }
 
-    /// Removes from the status of a file what differs between runs: the time of the last access, and for the machine's
-    /// own files all times and the numbers that the kernel has chosen.
+    /// Removes from the status of a file what differs between runs: the time of the last access, the times of folders,
+    /// and for the machine's own files all times and the numbers that the kernel has chosen.
     pub(super) fn disguise(&mut self, memory: Memory, address: u64, layout: &Layout) -> nix::Result<()> {
         let mut words: [u64; 18] = memory.words(address)?;
 
@@ -69,7 +71,8 @@ impl Supervisor {
         };
 
         let is_private = device == self.machine.devices[0];
-        if is_private || device == self.machine.devices[1] || matches!(mode & S_IFMT, S_IFIFO | S_IFSOCK | 0) {
+        let is_own = is_private || device == self.machine.devices[1] || matches!(mode & S_IFMT, S_IFIFO | S_IFSOCK | 0);
+        if is_own {
             let file = (device, words[inode_at]);
             if !is_private {
                 let known = self.inodes.iter().position(|other| *other == file);
@@ -78,6 +81,11 @@ impl Supervisor {
             }
             let minor = if is_private { 254 } else { 255 };
             words[device_at] = if matches!(layout, Layout::Stat) { minor } else { minor << 32 };
+        }
+
+        // Any process on the host can add a file to a folder. Python watches the times of those in which it looks for
+        // modules, and would list them again.
+        if is_own || mode & S_IFMT == S_IFDIR {
             for time in times {
                 words[*time..][..2].copy_from_slice(&[EPOCH / SECOND, 0]);
             }
