@@ -43,3 +43,16 @@ fn a_schedule_that_fits_no_behaviour_gets_its_wrong_line_and_advice() {
     let viewed = splitbrain(&["view", &path, "--out", &format!("{path}.html")]);
     assert!(viewed.value("unplayable").contains(&format!("line {last} of the schedule")), "{}", viewed.out);
 }
+
+#[test]
+fn an_old_failure_file_keeps_its_run_until_the_user_changes_it() {
+    let path = "tests/compatibility/47a0bbad/files/changed-failures/multi-paxos.json";
+    let warning = "repeats with `multi-paxos` of an earlier release";
+
+    let replayed = splitbrain(&["replay", path]);
+    assert!(replayed.out.contains("still fails: leader-completeness (the run is the same"), "{}", replayed.out);
+    assert!(replayed.err.contains(warning) && splitbrain(&["run", path]).err.contains(warning));
+
+    let corrected = splitbrain(&["run", path, "--set", "config.bugs=[]"]);
+    assert!(corrected.code != 1 && !corrected.err.contains(warning), "{}{}", corrected.out, corrected.err);
+}

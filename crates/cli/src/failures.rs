@@ -49,10 +49,11 @@ pub(crate) fn replay(entries: &[Entry], path: &Path, text: &str, update: bool) -
         let why = Problem::in_json(&error);
         Failure::Bad(format!("{name}: this is not a failure file or a scenario: {why}"))
     })?;
-    let scenario = Scenario::parse(&file.scenario.to_string(), &name.to_string(), &[]).map_err(Failure::Scenario)?;
+    let scenario = Scenario::parse(text, &name.to_string(), &[]).map_err(Failure::Scenario)?;
     let entry = find(entries, &scenario).map_err(Failure::Scenario)?;
     let ready = entry.load(scenario).map_err(Failure::Scenario)?;
     ready.try_start()?;
+    ready.warnings().into_iter().for_each(warn_once);
     let finished = ready.run(file.seed.0, true);
     let reason = Reason::of(&finished.summary, &ready.scenario().file.expect);
     let recording = finished.recording.unwrap_or_default();

@@ -28,7 +28,7 @@ pub struct Blueprint {
     pub(crate) operations: Rc<dyn Operations>,
     /// Creates the nodes. This runs code of the protocol and its family, which may panic.
     pub(crate) build: Box<dyn FnOnce(Layout) -> Box<dyn Nodes>>,
-    /// The revision of the protocol that plays a schedule.
+    /// The revision of the protocol that runs.
     pub revision: Revision,
     /// Whether clients read back what they have written at the end of a timed run.
     pub read_back: bool,

@@ -57,6 +57,8 @@ pub struct Scenario {
     unknown_targets: Vec<String>,
     /// The roles that have replaced such names.
     roles: Vec<NodeRole>,
+    /// The digest of the run, if the scenario comes from a failure file.
+    pub(crate) recorded_digest: Option<String>,
 }
 
 impl Scenario {
@@ -100,7 +102,9 @@ impl Scenario {
 
     #[doc(hidden)]
     pub fn parse_so_far(text: &str, origin: &str, overrides: &[String]) -> Result<Self, ScenarioError> {
-        Self::parse_with_roles(in_failure_file(text).as_deref().unwrap_or(text), origin, overrides, &[])
+        let Some(recorded) = in_failure_file(text) else { return Self::parse_with_roles(text, origin, overrides, &[]) };
+        let scenario = Self::parse_with_roles(&recorded.scenario, origin, overrides, &[])?;
+        Ok(Scenario { recorded_digest: recorded.digest, ..scenario })
     }
 
     fn parse_with_roles(
@@ -142,6 +146,7 @@ impl Scenario {
             broken,
             unknown_targets,
             roles: roles.to_vec(),
+            recorded_digest: None,
         })
     }
 
@@ -192,7 +197,9 @@ impl Scenario {
     #[doc(hidden)]
     pub fn with_file(&self, file: ScenarioFile) -> Result<Self, ScenarioError> {
         let problems = check(&file);
-        Scenario { file, problems, broken: BTreeSet::new(), unknown_targets: Vec::new(), ..self.clone() }.whole()
+        let recorded_digest = self.recorded_digest.clone().filter(|_| file == self.file);
+        let (broken, unknown_targets) = Default::default();
+        Scenario { file, problems, broken, unknown_targets, recorded_digest, ..self.clone() }.whole()
     }
 
     fn whole(self) -> Result<Self, ScenarioError> {

@@ -1,9 +1,9 @@
-//! Finds the behaviour of its protocol that a schedule was written for.
+//! Finds the behaviour of its protocol that a schedule or a failure file was written for.
 //!
 //! A schedule does not name its release, so it is tried with each behaviour. The current one wins unless a former one
 //! fits better. A violation in the current protocol is never traded for a pass.
 
-use crate::{Prepared, VerdictKind};
+use crate::{Prepared, Seed, VerdictKind};
 use splitbrain_engine::observe::summary::Ending;
 
 /// How well a schedule fits a behaviour, from worst to best.
@@ -19,16 +19,36 @@ enum Fit {
 }
 
 impl Prepared {
-    /// Selects the behaviour that fits the schedule best, if the scenario is one. With `lenient`, the user asks what
-    /// the current protocol does.
-    pub(crate) fn migrated(mut self) -> Self {
-        let behaviours = self.protocol().former_behaviours;
-        if self.schedule.is_none() || self.scenario.file.lenient || behaviours.is_empty() {
+    /// Selects the behaviour that fits a stored run. With `lenient`, the user asks what the current protocol does.
+    pub(crate) fn migrated(self) -> Self {
+        if self.scenario.file.lenient || self.protocol().former_behaviours.is_empty() {
             return self;
         }
+        if self.schedule.is_some() { self.with_best_fit() } else { self.with_recorded_digest() }
+    }
 
+    /// Selects the behaviour with which the seed of a failure file gives the recorded run.
+    fn with_recorded_digest(mut self) -> Self {
+        let (Some(digest), Some(Seed(seed))) = (self.scenario.recorded_digest.clone(), self.scenario.file.seed) else {
+            return self;
+        };
+
+        // A failure that a corrected mistake has caused must not come back. Earlier behaviours had that mistake too.
+        let is_planted = self.scenario.file.without_bugs().is_some();
+        let former = self.protocol().former_behaviours.iter().take_while(|former| is_planted || !former.is_mistake);
+
+        for behaviour in [None].into_iter().chain(former.copied().map(Some)) {
+            self.former = behaviour;
+            if self.run_from(seed, false).summary.digest == digest {
+                return self;
+            }
+        }
+        Prepared { former: None, ..self }
+    }
+
+    fn with_best_fit(mut self) -> Self {
         let mut best = self.fit();
-        for &behaviour in behaviours {
+        for &behaviour in self.protocol().former_behaviours {
             if best == Fit::Whole {
                 break;
             }
@@ -59,6 +79,7 @@ impl Prepared {
         let difference = self.former?.difference;
         let origin = &self.scenario.origin;
         let protocol = &self.scenario.file.protocol;
-        Some(format!("{origin}: this schedule plays with `{protocol}` of an earlier release, in which {difference}"))
+        let runs = if self.schedule.is_some() { "schedule plays" } else { "failure repeats" };
+        Some(format!("{origin}: this {runs} with `{protocol}` of an earlier release, in which {difference}"))
     }
 }

@@ -203,7 +203,7 @@ impl Prepared {
 
     /// Prepares the protocol for a timed run.
     pub(crate) fn timed_blueprint(&self) -> Blueprint {
-        let mut blueprint = self.config.blueprint();
+        let mut blueprint = self.scripted_blueprint();
         blueprint.read_back = self.scenario.file.run.read_back;
         blueprint.cut_off = self.scenario.file.run.cut_off;
         blueprint.harness = self.harness();

@@ -144,9 +144,11 @@ impl<'s> TimedRun<'s> {
         script.into_iter().for_each(|script| clients.follow(script));
         let mut transport = TimedTransport::new(setup, family);
         transport.group_leaders = GroupLeaders::new(harness.leaders.as_ref().and_then(|leaders| leaders.first));
+        let mut cluster = Cluster::new(judge, choices, immediate, setup.record);
+        cluster.revision = blueprint.revision;
         TimedRun {
             setup,
-            cluster: Cluster::new(judge, choices, immediate, setup.record),
+            cluster,
             nodes,
             transport,
             members,

@@ -63,8 +63,15 @@ fn plain(error: &std::io::Error) -> String {
     text.split(" (os error").next().unwrap_or(&text).to_lowercase()
 }
 
-/// Returns the scenario in a failure file, with the seed of the failure. Returns `None` for any other text.
-pub(super) fn in_failure_file(text: &str) -> Option<String> {
+/// The run in a failure file.
+pub(super) struct RecordedRun {
+    /// The text of the scenario, with the seed of the failure.
+    pub scenario: String,
+    pub digest: Option<String>,
+}
+
+/// Returns `None` for any text but that of a failure file.
+pub(super) fn in_failure_file(text: &str) -> Option<RecordedRun> {
     // Hunts parse a scenario for each seed, and must not do so twice.
     if !text.contains("\"milestones\"") {
         return None;
@@ -76,5 +83,6 @@ pub(super) fn in_failure_file(text: &str) -> Option<String> {
         scenario.remove("seeds");
         scenario.insert("seed".to_owned(), file.get("seed")?.clone());
     }
-    Some(format!("{:#}\n", Value::Object(scenario)))
+    let digest = file["digest"].as_str().map(str::to_owned);
+    Some(RecordedRun { scenario: format!("{:#}\n", Value::Object(scenario)), digest })
 }

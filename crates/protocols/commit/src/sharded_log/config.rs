@@ -118,6 +118,7 @@ impl Protocol for ShardedLog {
     const FORMER_BEHAVIOURS: &'static [FormerBehaviour] = &[FormerBehaviour {
         revision: Revision::Third,
         difference: "a leader of Multi-Paxos writes each commit index at once",
+        is_mistake: false,
     }];
     const SIZES: &'static [u32] = &[5, 3, 7, 12];
     const NOT_EXPLORED: Option<&'static str> =

@@ -187,10 +187,15 @@ impl Protocol for MultiPaxos {
         "van Renesse & Altınbüken 2015 (PMMC); Chandra, Griesemer & Redstone 2007; Lamport 2001";
     const BUGS: &'static [PlantedBug] = bugs::BUGS;
     const FORMER_BEHAVIOURS: &'static [FormerBehaviour] = &[
-        FormerBehaviour { revision: Revision::Third, difference: "a leader writes each commit index at once" },
+        FormerBehaviour {
+            revision: Revision::Third,
+            difference: "a leader writes each commit index at once",
+            is_mistake: false,
+        },
         FormerBehaviour {
             revision: Revision::Second,
             difference: "a leader stays in office when a higher term has chosen a slot",
+            is_mistake: true,
         },
     ];
     const NODE_OPTIONS: Option<&'static [&'static str]> =

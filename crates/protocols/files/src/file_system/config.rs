@@ -99,6 +99,7 @@ impl Protocol for FileSystem {
     const FORMER_BEHAVIOURS: &'static [FormerBehaviour] = &[FormerBehaviour {
         revision: Revision::Second,
         difference: "snapshots come before clones, and `cache-never-expires` keeps unused locations too",
+        is_mistake: true,
     }];
     const NODE_OPTIONS: Option<&'static [&'static str]> = Some(&["bugs", "heartbeat", "raft"]);
     const SIZES: &'static [u32] = &[5, 4, 7, 8];

@@ -79,7 +79,7 @@ impl Protocol for MapReduce {
     const SOURCE: &'static str = "Dean & Ghemawat 2004, sections 3 and 4";
     const BUGS: &'static [PlantedBug] = bugs::BUGS;
     const FORMER_BEHAVIOURS: &'static [FormerBehaviour] =
-        &[FormerBehaviour { revision: Revision::Second, difference: "all jobs share one input" }];
+        &[FormerBehaviour { revision: Revision::Second, difference: "all jobs share one input", is_mistake: false }];
     const NODE_OPTIONS: Option<&'static [&'static str]> =
         Some(&["bugs", "file_system.bugs", "file_system.heartbeat", "file_system.raft", "heartbeat"]);
     const SIZES: &'static [u32] = &[5, 4, 7];

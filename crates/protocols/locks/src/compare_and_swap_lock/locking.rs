@@ -96,6 +96,7 @@ impl Locking for CompareAndSwap {
     const FORMER_BEHAVIOURS: &'static [FormerBehaviour] = &[FormerBehaviour {
         revision: Revision::Second,
         difference: "clients do not skip the servers that were silent",
+        is_mistake: true,
     }];
     const NODE_OPTIONS: Option<&'static [&'static str]> =
         Some(&["bugs", "raft", "renew_deadline", "resend", "retry", "ttl", "work"]);

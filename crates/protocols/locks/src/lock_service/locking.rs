@@ -120,6 +120,7 @@ impl Locking for Sessions {
     const FORMER_BEHAVIOURS: &'static [FormerBehaviour] = &[FormerBehaviour {
         revision: Revision::Second,
         difference: "clients do not skip the servers that were silent",
+        is_mistake: true,
     }];
     const NODE_OPTIONS: Option<&'static [&'static str]> =
         Some(&["bugs", "grace", "lock_delay", "raft", "resend", "retry", "session_timeout", "work"]);

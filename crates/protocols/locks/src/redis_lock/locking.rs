@@ -63,8 +63,11 @@ impl Locking for Redis {
     const SOURCE: &'static str =
         "Redis documentation, Distributed Locks with Redis; Kleppmann 2016, How to Do Distributed Locking";
     const BUGS: &'static [PlantedBug] = bugs::BUGS;
-    const FORMER_BEHAVIOURS: &'static [FormerBehaviour] =
-        &[FormerBehaviour { revision: Revision::Second, difference: "a crash can undo the demotion of a master" }];
+    const FORMER_BEHAVIOURS: &'static [FormerBehaviour] = &[FormerBehaviour {
+        revision: Revision::Second,
+        difference: "a crash can undo the demotion of a master",
+        is_mistake: true,
+    }];
     const NODE_OPTIONS: Option<&'static [&'static str]> = Some(&["bugs", "renew", "resend", "retry", "ttl", "work"]);
     const SIZES: &'static [u32] = &[5, 4, 7];
     const INAPPLICABLE_CHECKS: &'static [&'static str] = &[

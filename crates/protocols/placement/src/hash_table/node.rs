@@ -196,6 +196,7 @@ impl Protocol for HashTable {
     const FORMER_BEHAVIOURS: &'static [FormerBehaviour] = &[FormerBehaviour {
         revision: Revision::Second,
         difference: "a read counts the write-backs of its earlier attempts",
+        is_mistake: true,
     }];
     const NODE_OPTIONS: Option<&'static [&'static str]> = Some(&["bugs"]);
     const SIZES: &'static [u32] = &[5, 4, 3, 7];

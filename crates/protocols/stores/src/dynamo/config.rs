@@ -116,8 +116,11 @@ impl Protocol for Dynamo {
         "a store like Dynamo and Cassandra: sloppy quorums, hints, Merkle trees, siblings or timestamps";
     const SOURCE: &'static str = "DeCandia et al. 2007 (Dynamo), section 4; Lakshman & Malik 2010 (Cassandra)";
     const BUGS: &'static [PlantedBug] = bugs::BUGS;
-    const FORMER_BEHAVIOURS: &'static [FormerBehaviour] =
-        &[FormerBehaviour { revision: Revision::Second, difference: "`suspects-leave-ring` affects only writes" }];
+    const FORMER_BEHAVIOURS: &'static [FormerBehaviour] = &[FormerBehaviour {
+        revision: Revision::Second,
+        difference: "`suspects-leave-ring` affects only writes",
+        is_mistake: false,
+    }];
     const NODE_OPTIONS: Option<&'static [&'static str]> = Some(&["anti_entropy", "bugs", "timeout"]);
     const SIZES: &'static [u32] = &[5, 4, 3, 7];
     const NOT_EXPLORED: Option<&'static str> = Some("every version has a timestamp, and the search has no clocks");
