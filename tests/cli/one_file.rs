@@ -49,3 +49,13 @@ fn every_command_names_an_impossible_line() {
     assert!(in_folder(&here, "run old.json").out.contains("its source: a hunt"));
     assert!(in_folder(&here, "explain unplayable").out.contains("--lenient"));
 }
+
+#[test]
+fn failure_files_put_no_text_between_the_results_of_seeds() {
+    let failures = crate::folder("per-seed-failures");
+    let command = "sweep echo --bug heard-not-noted --seeds 0..2 --per-seed json --failures";
+    for _ in ["records", "replays"] {
+        let ran = crate::splitbrain(&command.split(' ').chain(failures.to_str()).collect::<Vec<_>>());
+        assert_eq!((ran.code, ran.out.lines().count()), (1, 2), "{}{}", ran.out, ran.err);
+    }
+}

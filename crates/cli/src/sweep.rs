@@ -60,7 +60,7 @@ fn report_all(
     quiet: bool,
 ) -> Result<u8, Failure> {
     if let Some(folder) = args.failures.as_deref().filter(|folder| folder.is_dir()) {
-        replay_all(catalog.entries, folder, args.json)?;
+        replay_all(catalog.entries, folder, args.json || args.per_seed.is_some())?;
     }
     if args.per_seed == Some(PerSeed::Csv) {
         print_data(&measured::csv_head(all.first().map_or(&[], |first| first.set)))?;
@@ -264,7 +264,7 @@ fn after(opened: &Opened, report: &SweepReport, args: &SweepArgs, quiet: bool) -
     let seeds: Vec<u64> = groups.filter_map(|group: &Group| group.shortest.parse().ok()).collect();
     if let Some(folder) = &args.failures {
         for seed in &seeds {
-            if let Some(line) = record(folder, opened, *seed)?.filter(|_| !args.json) {
+            if let Some(line) = record(folder, opened, *seed)?.filter(|_| !args.json && args.per_seed.is_none()) {
                 print(&joined([line]))?;
             }
         }
