@@ -63,11 +63,18 @@ impl Locking for Redis {
     const SOURCE: &'static str =
         "Redis documentation, Distributed Locks with Redis; Kleppmann 2016, How to Do Distributed Locking";
     const BUGS: &'static [PlantedBug] = bugs::BUGS;
-    const FORMER_BEHAVIOURS: &'static [FormerBehaviour] = &[FormerBehaviour {
-        revision: Revision::Second,
-        difference: "a crash can undo the demotion of a master",
-        is_mistake: true,
-    }];
+    const FORMER_BEHAVIOURS: &'static [FormerBehaviour] = &[
+        FormerBehaviour {
+            revision: Revision::Third,
+            difference: "a master goes on although the resource rejects its tokens",
+            is_mistake: true,
+        },
+        FormerBehaviour {
+            revision: Revision::Second,
+            difference: "a crash can undo the demotion of a master",
+            is_mistake: true,
+        },
+    ];
     const NODE_OPTIONS: Option<&'static [&'static str]> = Some(&["bugs", "renew", "resend", "retry", "ttl", "work"]);
     const SIZES: &'static [u32] = &[5, 4, 7];
     const INAPPLICABLE_CHECKS: &'static [&'static str] = &[
@@ -193,6 +200,13 @@ impl Locking for Redis {
     }
     fn abandon(&mut self, owner: Owner, cx: Cx<'_, '_, Self>) {
         self.leave_to_expire(owner, cx);
+    }
+
+    fn reports_rejections(cx: Cx<'_, '_, Self>) -> bool {
+        cx.config().failover.is_some() && cx.revision() > Revision::Third
+    }
+    fn on_rejection(owner: Owner, cx: Cx<'_, '_, Self>) {
+        Redis::step_down_if_fenced(owner, cx);
     }
 
     fn facts_of(record: &KeyChange, emit: &mut impl FnMut(LockFact)) {

@@ -27,7 +27,8 @@
 //!
 //! **Failover.** With `failover`, a second server copies the keys. It takes over if it has not heard from the master
 //! for this time. It may not know the last locks, so two clients can hold the same one. Fencing protects the resource
-//! even then, because the tokens of a new master are higher than all earlier ones.
+//! even then, because the tokens of a new master are higher than all earlier ones. A master learns that it is
+//! replaced from a copy of its successor, or from a client that the resource has rejected.
 //!
 //! **What is left out.** A fair order: clients try at random, so one of them may wait for a long time.
 

@@ -35,6 +35,23 @@ impl Redis {
         }
     }
 
+    /// Steps down if the resource has rejected the latest token of a lock. Only a successor can have granted a higher
+    /// one. If that is lost before any of its copies arrives, this server takes over again, with higher tokens still.
+    pub(super) fn step_down_if_fenced(owner: Owner, cx: Cx<'_, '_, Self>) {
+        if !Self::is_master(cx) {
+            return;
+        }
+
+        // An inherited key proves nothing: the former master may have granted the lock again.
+        let disk = &cx.stable().lock;
+        let is_own_grant = |key: &Key| key.owner == owner && key.fence > Fence::before(disk.epoch());
+        let Some((lock, _)) = disk.keys().find(|(_, key)| is_own_grant(key)) else { return };
+
+        let (epoch, keys) = (disk.epoch() + 1, disk.keys().filter(|(other, _)| *other != lock).collect());
+        cx.write(Change::Lock(KeyChange::Copied { epoch, keys, dropped: vec![(lock, owner)] }));
+        Self::start_replication(cx);
+    }
+
     /// Returns whether this server has stored a token of a later epoch than its own.
     fn has_later_tokens(cx: Cx<'_, '_, Self>) -> bool {
         let disk = &cx.stable().lock;

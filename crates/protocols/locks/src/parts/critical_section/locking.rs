@@ -191,6 +191,15 @@ pub trait Locking: Clone + Debug + Eq + Hash + Sized + 'static {
         true
     }
 
+    /// Returns whether clients pass a rejection by the resource on to the lock servers.
+    #[doc(hidden)]
+    fn reports_rejections(_: Cx<'_, '_, Self>) -> bool {
+        false
+    }
+    /// Handles such a report at a lock server.
+    #[doc(hidden)]
+    fn on_rejection(_: Owner, _: Cx<'_, '_, Self>) {}
+
     /// Emits the facts that follow from a record of a lock server.
     fn facts_of(record: &<Self::Disk as Stable>::Record, emit: &mut impl FnMut(LockFact));
     /// Checks that a lock server's disk contains what a message claims.

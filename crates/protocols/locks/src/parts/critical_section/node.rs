@@ -40,6 +40,7 @@ impl<L: Locking> Node for LockUser<L> {
             }
             Message::Resource(message) => match message {
                 ResourceMessage::Enter { .. } | ResourceMessage::Write { .. } => self.on_access(from, &message, cx),
+                ResourceMessage::Rejected { owner } if self.role == Role::Server => L::on_rejection(owner, cx),
                 ResourceMessage::Counter { .. }
                 | ResourceMessage::Written { .. }
                 | ResourceMessage::Rejected { .. }

@@ -137,6 +137,12 @@ impl<L: Locking> LockUser<L> {
     /// Gives up the lock whose token is too old, and waits before the next attempt.
     fn on_rejected(&mut self, owner: Owner, cx: Cx<'_, '_, L>) {
         let Some(section) = self.section(owner).cloned() else { return };
+        if L::reports_rejections(cx) {
+            for server in L::shared(cx.config()).servers() {
+                cx.send(server, Message::Resource(ResourceMessage::Rejected { owner }));
+            }
+        }
+
         self.leave(owner.number, true, cx);
         self.sections.insert(owner.number, Section { stage: Stage::Rejected, ..section });
         cx.set_timer(Timer::Answer(owner.number), L::shared(cx.config()).resend);
