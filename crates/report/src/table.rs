@@ -2,15 +2,7 @@
 
 /// Formats a whole number with commas between groups of three digits: `48,211`.
 pub fn number(number: u64) -> String {
-    let digits = number.to_string();
-    let mut text = String::new();
-    for (place, digit) in digits.chars().enumerate() {
-        if place > 0 && (digits.len() - place).is_multiple_of(3) {
-            text.push(',');
-        }
-        text.push(digit);
-    }
-    text
+    splitbrain_core::spec::story::grouped(number)
 }
 
 /// Aligns cells in columns with two spaces in between. The first column is aligned to the left, the others to the

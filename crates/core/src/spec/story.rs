@@ -156,7 +156,8 @@ impl Made {
     }
 
     fn sentences(&self) -> Vec<Sentence> {
-        let counts: Vec<String> = self.counts.iter().map(|(things, count)| format!("{things}: {count}")).collect();
+        let counts: Vec<String> =
+            self.counts.iter().map(|(things, count)| format!("{things}: {}", grouped(*count))).collect();
         let summary = (!counts.is_empty()).then(|| Sentence::summary(counts.join("; ")));
         self.events.iter().cloned().chain(summary).collect()
     }
@@ -178,4 +179,18 @@ pub fn some_of(items: impl IntoIterator<Item = impl Display>) -> String {
 #[doc(hidden)]
 pub fn by_number(count: usize, one: &'static str, several: &'static str) -> &'static str {
     if count == 1 { one } else { several }
+}
+
+/// Writes a number with commas between groups of three digits.
+#[doc(hidden)]
+pub fn grouped(number: u64) -> String {
+    let digits = number.to_string();
+    let mut text = String::new();
+    for (place, digit) in digits.chars().enumerate() {
+        if place > 0 && (digits.len() - place).is_multiple_of(3) {
+            text.push(',');
+        }
+        text.push(digit);
+    }
+    text
 }

@@ -3,7 +3,7 @@
 use super::{AtomicCommit, CommitFact, Decision, Site, Txn};
 use splitbrain_core::node::{SortedMap, SortedSet};
 use splitbrain_core::spec::oracle::Observed;
-use splitbrain_core::spec::story::{Moment, Narrator, Sentence, by_number, some_of};
+use splitbrain_core::spec::story::{Moment, Narrator, Sentence, by_number, grouped, some_of};
 
 #[derive(Default)]
 pub(super) struct Outcomes {
@@ -90,7 +90,8 @@ impl Narrator<AtomicCommit> for Outcomes {
 
     fn sentences(&mut self) -> Vec<Sentence> {
         let doubts = self.transactions.iter().filter_map(|(txn, transaction)| transaction.doubt(*txn));
-        let (commits, aborts) = (self.count(Decision::Commit), self.count(Decision::Abort));
+        let [commits, aborts] =
+            [Decision::Commit, Decision::Abort].map(|decision| grouped(self.count(decision) as u64));
         let vetoed = self.transactions.values().filter(|one| one.has_veto && one.decision == Some(Decision::Abort));
         let summary = Sentence::summary(match vetoed.count() {
             0 => format!("transactions: {commits} committed, {aborts} aborted"),

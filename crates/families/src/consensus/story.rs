@@ -4,7 +4,7 @@ use super::{Ballot, Consensus, ConsensusFact, Decree, Value};
 use splitbrain_core::node::{NodeId, SortedMap, SortedSet};
 use splitbrain_core::spec::measure::{Measure, MeasureInfo, Sample, Unit};
 use splitbrain_core::spec::oracle::Observed;
-use splitbrain_core::spec::story::{Moment, Narrator, Sentence, by_number, some_of};
+use splitbrain_core::spec::story::{Moment, Narrator, Sentence, by_number, grouped, some_of};
 
 pub(super) const ROUNDS: Measure<Consensus> = Measure {
     info: MeasureInfo {
@@ -104,7 +104,7 @@ impl Narrator<Consensus> for Contests {
 
         let (decided, all) = (self.decided(), self.decrees.len());
         let ballots: usize = self.decrees.values().map(|contest| contest.ballots).sum();
-        let lost = ballots - all;
+        let [decided, all, lost, ballots] = [decided, all, ballots - all, ballots].map(|count| grouped(count as u64));
         let summary =
             format!("decrees decided: {decided} of {all}; ballots preempted or timed out: {lost} of {ballots}");
         sentences.push(Sentence::summary(summary));

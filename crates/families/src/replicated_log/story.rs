@@ -3,7 +3,7 @@
 use super::{Command, Index, LogFact, ReplicatedLog, Term};
 use splitbrain_core::node::{NodeId, SortedSet};
 use splitbrain_core::spec::oracle::Observed;
-use splitbrain_core::spec::story::{Moment, Narrator, Remark, Remarks, Sentence, by_number};
+use splitbrain_core::spec::story::{Moment, Narrator, Remark, Remarks, Sentence, by_number, grouped};
 
 pub(super) fn narrator() -> Box<dyn Narrator<ReplicatedLog>> {
     let (entered, won) = Default::default();
@@ -29,8 +29,8 @@ impl Narrator<ReplicatedLog> for LogStory {
     }
 
     fn sentences(&mut self) -> Vec<Sentence> {
-        let entries = self.committed.0 as usize;
-        let mut summary = format!("{entries} {} committed", by_number(entries, "entry is", "entries are"));
+        let entries = by_number(self.committed.0 as usize, "entry is", "entries are");
+        let mut summary = format!("{} {entries} committed", grouped(self.committed.0));
 
         let failed = self.entered.iter().filter(|term| !self.won.contains(term)).count();
         if failed > 0 {
