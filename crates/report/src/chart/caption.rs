@@ -127,7 +127,11 @@ fn set_up(experiment: &Experiment) -> Vec<String> {
         let mix = values("/workload/mix");
         let mix = if mix.is_empty() { "all operations alike".to_owned() } else { some_of(mix) };
         let (clients, timeout) = (some_of(values("/workload/clients")), some_of(values("/workload/timeout")));
-        parts.push(format!("clients: {clients}, with a timeout of {timeout} · mix: {mix}"));
+        // Probes replace the clients.
+        let is_probed = experiment.plots().all(|plot| matches!(plot.file.metric, Metric::Availability { .. }))
+            && experiment.points.iter().all(|point| point.ready.has_probes());
+        parts.extend((!is_probed).then(|| format!("clients: {clients}, with a timeout of {timeout}")));
+        parts.push(format!("mix: {mix}"));
     }
     let mut faults: Vec<&str> = Vec::new();
     for fault in files.iter().filter_map(|file| file["faults"].as_array()).flatten() {
