@@ -7,6 +7,7 @@ use splitbrain_core::node::{Family, NodeId, SortedSet};
 use splitbrain_core::spec::family::{FactRoles, FactShape, FamilySpec, Invariant, Leadership, fact, invariant};
 use splitbrain_core::spec::history_check::HistoryCheck;
 use splitbrain_core::spec::oracle::{CheckResults, Observed, Oracle};
+use splitbrain_core::spec::story::{Narrator, Setting};
 use splitbrain_families::store::linearizable::linearizable_check;
 use splitbrain_families::store::{self, Op, Reply};
 use std::cell::RefCell;
@@ -108,6 +109,9 @@ impl<A: Actor> FamilySpec for Actors<A> {
     }
     fn reads_only(op: &Op) -> bool {
         matches!(op, Op::Get(_))
+    }
+    fn narrator(_: &Setting) -> Box<dyn Narrator<Self>> {
+        crate::story::narrator()
     }
     fn parse_op(text: &str) -> Result<Op, String> {
         store::parse_op(text)

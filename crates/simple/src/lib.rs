@@ -47,6 +47,7 @@ mod seeded;
 mod setup;
 mod show;
 mod shrink;
+mod story;
 
 pub use actor::{Actor, Cx};
 pub use cluster::Cluster;

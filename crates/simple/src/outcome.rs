@@ -66,11 +66,22 @@ pub struct Failure {
     pub page: Option<PathBuf>,
     /// The reason why the page could not be written.
     pub(crate) page_error: Option<String>,
+    /// The events of the run in a few lines.
+    pub(crate) story: Vec<String>,
 }
 
 impl Failure {
     pub(crate) fn new(kind: FailureKind, evidence: Vec<String>) -> Box<Self> {
-        Box::new(Failure { kind, check: None, evidence, seed: None, steps: Vec::new(), page: None, page_error: None })
+        Box::new(Failure {
+            kind,
+            check: None,
+            evidence,
+            seed: None,
+            steps: Vec::new(),
+            page: None,
+            page_error: None,
+            story: Vec::new(),
+        })
     }
 
     pub(crate) fn because(kind: FailureKind, why: impl Into<String>) -> Box<Self> {
@@ -98,6 +109,9 @@ impl fmt::Display for Failure {
         for (place, evidence) in self.evidence.iter().enumerate() {
             let label = if place == 0 { self.kind.to_string() } else { String::new() };
             lines.push(labelled(&label, evidence));
+        }
+        for (place, line) in self.story.iter().enumerate() {
+            lines.push(labelled(if place == 0 { "story" } else { "" }, line));
         }
 
         if !self.steps.is_empty() {

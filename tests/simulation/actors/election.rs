@@ -74,6 +74,7 @@ fn a_failure_has_its_seed_few_steps_and_a_page() {
         let found = failure(result, FailureKind::Violated, Some("one leader"));
         let (seed, text) = (found.seed.unwrap(), found.to_string());
         assert!(text.contains(&format!("SPLITBRAIN_SEED={seed}")) && text.contains("crash"), "{text}");
+        assert!(text.contains("\nstory ") && text.contains(" restarts as "), "{text}");
         assert!(found.steps.len() < 30, "{text}");
         assert!(std::fs::read_to_string(found.page.as_ref().unwrap()).unwrap().contains("</html>"));
     }

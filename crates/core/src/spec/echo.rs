@@ -4,6 +4,7 @@ use crate::compact::Lookup;
 use crate::node::{ClientId, Family, NodeId, Outcome, RequestId, Stream};
 use crate::spec::family::{FactRoles, FactShape, FamilySpec, Generator, Invariant, Leadership, facts};
 use crate::spec::oracle::{CheckResults, Observed, Oracle};
+use crate::spec::story::{Narrator, Remark, Remarks, Setting};
 use serde::Serialize;
 /// The problem: a client says a word to a node. All nodes store the word, and then the client gets it back.
 #[derive(Clone, Copy, Debug)]
@@ -69,6 +70,12 @@ impl FamilySpec for Echo {
     }
     fn reads_only(_: &u64) -> bool {
         true
+    }
+    fn narrator(_: &Setting) -> Box<dyn Narrator<Self>> {
+        Remarks::narrator(|_, fact| match fact {
+            EchoFact::Asked { .. } => Some(Remark::Count("words heard from clients")),
+            EchoFact::Noted { .. } => Some(Remark::Count("words stored by other nodes")),
+        })
     }
     fn parse_op(text: &str) -> Result<u64, String> {
         text.parse().map_err(|_| format!("`{text}` is not a word to say: expected a whole number"))

@@ -9,6 +9,7 @@ mod oracle;
 mod request;
 mod schema;
 mod spec;
+mod story;
 
 pub use facts::Fact;
 pub use history::{short, transaction_models};

@@ -7,6 +7,7 @@ use splitbrain_core::node::Family;
 use splitbrain_core::spec::family::{FactRoles, FactShape, FamilySpec, Invariant, Leadership};
 use splitbrain_core::spec::history::History;
 use splitbrain_core::spec::history_check::HistoryCheck;
+use splitbrain_core::spec::story::{Narrator, Setting};
 use splitbrain_families::replicated_log::ReplicatedLog;
 
 /// The family. With `LOG`, programs also report the facts of a replicated log.
@@ -93,6 +94,10 @@ impl<const LOG: bool> FamilySpec for Maelstrom<LOG> {
         let (f, key, value) = request.event(reply);
         let fields = [("f", json!(f)), ("value", value)].into_iter().chain(key.map(|key| ("key", key.clone())));
         Some(fields.map(|(name, value)| (name.to_owned(), value)).collect())
+    }
+
+    fn narrator(setting: &Setting) -> Box<dyn Narrator<Self>> {
+        super::story::narrator(setting)
     }
 
     fn parse_op(text: &str) -> Result<Request, String> {

@@ -51,7 +51,7 @@ pub enum ResourceMessage {
         /// The count that it has set.
         count: u64,
     },
-    /// Resource to client: the fencing token is too old.
+    /// Resource to client: the fencing token is too old. The client may pass this on to the lock servers.
     Rejected {
         /// The owner.
         owner: Owner,
