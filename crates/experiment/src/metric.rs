@@ -303,7 +303,8 @@ impl Metric {
             Metric::OfFamily(family) => family.info().about,
             Metric::Messages {} => {
                 "Messages between nodes count for the whole run, including heartbeats. An operation need not \
-                 involve all nodes"
+                 involve all nodes. With several clients, batches and entries that a leader sends again decide the \
+                 count: `--set clients=1` compares the rounds of protocols"
             }
             Metric::Unavailable {} | Metric::UnavailableFrom { .. } => {
                 "A client that asks a dead node waits for its timeout, so the time without service is seldom shorter"

@@ -9,7 +9,9 @@ use splitbrain_core::spec::story::{Moment, Narrator, Sentence, by_number, groupe
 pub(super) const ROUNDS: Measure<Consensus> = Measure {
     info: MeasureInfo {
         name: "rounds",
-        about: "The rounds of ballots for each chosen value: 1 if a first ballot wins. It needs clients that propose",
+        about: "The rounds of ballots for each chosen value: 1 if a first ballot wins. It needs clients that propose. \
+                They spread over `workload.keys` decrees and seldom compete unless that is 1, as in the chart \
+                `paxos-proposers`",
         title: "rounds to decide",
         unit: Unit::Number,
         is_root: false,

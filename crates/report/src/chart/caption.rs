@@ -131,14 +131,15 @@ fn set_up(experiment: &Experiment) -> Vec<String> {
         let is_probed = experiment.plots().all(|plot| matches!(plot.file.metric, Metric::Availability { .. }))
             && experiment.points.iter().all(|point| point.ready.has_probes());
         parts.extend((!is_probed).then(|| format!("clients: {clients}, with a timeout of {timeout}")));
-        parts.push(format!("mix: {mix}"));
+        parts.push(format!("keys: {} · mix: {mix}", some_of(values("/workload/keys"))));
     }
-    let mut faults: Vec<&str> = Vec::new();
-    for fault in files.iter().filter_map(|file| file["faults"].as_array()).flatten() {
-        let kind = fault.as_object().and_then(|keys| keys.keys().next());
-        faults.extend(kind.map(String::as_str).filter(|kind| !faults.contains(kind)));
+    let mut faults: Vec<String> = Vec::new();
+    for fault in scenarios.iter().flat_map(|file| &file.faults) {
+        // A chart with controls has an author, who has said whom the faults hit.
+        let name = if experiment.file.controls.is_empty() { fault.headline() } else { fault.kind().to_owned() };
+        faults.extend((!faults.contains(&name)).then_some(name));
     }
-    parts.push(if faults.is_empty() { "no faults".to_owned() } else { format!("faults: {}", faults.join(", ")) });
+    parts.push(if faults.is_empty() { "no faults".to_owned() } else { format!("faults: {}", some_of(faults)) });
     parts.extend(values("/config/bugs").iter().map(|bugs| format!("planted bug: {bugs}")));
     parts
 }

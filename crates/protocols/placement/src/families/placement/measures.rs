@@ -12,7 +12,8 @@ pub(super) const MEASURES: &[Measure<Placement>] = &[
         info: MeasureInfo {
             name: "imbalance",
             about: "The standard deviation of the number of keys that a member owns, divided by the mean. The same \
-                    members form the same ring in every seed; the chart `load-imbalance` averages over many rings",
+                    members form the same ring in every seed; the chart `load-imbalance` averages over many rings. \
+                    The default mix has joins and leaves, whose rings count too: `--set mix.survey=1` keeps the members",
             title: "standard deviation of a node's load / mean",
             unit: Unit::Number,
             is_root: true,
@@ -24,7 +25,8 @@ pub(super) const MEASURES: &[Measure<Placement>] = &[
         info: MeasureInfo {
             name: MOVED,
             about: "The share of the keys whose owner changes with the first join, leave or eviction. It needs \
-                    `join` or `leave` in `workload.mix`, or a crash and `config.evict_after`",
+                    `join` or `leave` in `workload.mix`, or a crash and `config.evict_after`. Unless `config.members` \
+                    leaves a node out, the first change cannot be a join",
             title: "keys moved",
             unit: Unit::Share,
             is_root: false,
