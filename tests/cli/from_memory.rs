@@ -126,3 +126,14 @@ fn a_swarm_draws_the_same_variant_with_a_short_form() {
         assert_ne!(short.value("digest"), splitbrain(&["run", "2pc", "--set", changes[0]]).value("digest"));
     }
 }
+
+#[test]
+fn a_flat_fault_has_a_flat_path_and_its_target_next_to_its_shape() {
+    let flat = crate::raft(r#""faults":[{"kind":"partition","shape":"isolate","target":"n2","at":"1s","for":"2s"}]"#);
+    let flat = crate::file("flat-fault", flat);
+    for change in ["faults.0.for=3s", "faults[0].duration=3s", "faults.0.partition.for=3s"] {
+        let resolved = crate::splitbrain(&["validate", "--resolved", &flat, "--set", change]).json();
+        let fault = &resolved["faults"][0]["partition"];
+        assert_eq!([&fault["for"], &fault["shape"]["isolate"]], ["3s", "n2"], "{change}");
+    }
+}

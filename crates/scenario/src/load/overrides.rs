@@ -5,6 +5,7 @@ use crate::Problem;
 use serde_json::{Value, json};
 use splitbrain_core::node::Chance;
 use splitbrain_core::spec::names::meant;
+use splitbrain_engine::faults::declared::Fault;
 
 /// The maximum number of keys in the path of an override.
 const OVERRIDE_DEPTH_MAX: usize = 64;
@@ -102,6 +103,12 @@ fn lose_between_nodes(scenario: &mut Value, loss: Value) -> Result<(), String> {
     append_value(scenario, "network.overrides", json!({ "between": ["all", "all"], "network": { "loss": loss } }))
 }
 
+/// Returns the kind of a fault, if `key` is no kind and must therefore be one of its keys.
+fn kind_with(fault: &Value, key: &str) -> Option<String> {
+    let is_kind = Fault::KINDS.iter().any(|(kind, ..)| kind.eq_ignore_ascii_case(key));
+    fault.as_object().filter(|kinds| kinds.len() == 1 && !is_kind)?.keys().next().cloned()
+}
+
 /// Returns the value at a path. Creates missing keys of objects, with an empty object as their value.
 fn place<'v>(scenario: &'v mut Value, path: &str) -> Result<&'v mut Value, String> {
     let path_text = path.replace('[', ".").replace(']', "");
@@ -111,9 +118,14 @@ fn place<'v>(scenario: &'v mut Value, path: &str) -> Result<&'v mut Value, Strin
     }
     let mut here = scenario;
     let mut parent = "";
-    for key in path_text.split('.') {
+    for (depth, key) in path_text.split('.').enumerate() {
         if key.is_empty() {
             return Err(nowhere("a key is empty".to_owned()));
+        }
+
+        // A file can name the kind of a fault next to its keys, so a path need not name it.
+        if let Some(kind) = kind_with(here, key).filter(|_| depth == 2 && path_text.starts_with("faults.")) {
+            here = &mut here[kind];
         }
 
         // These have exactly one key, so another one replaces it.

@@ -67,7 +67,8 @@ pub(super) fn usual_path(path: &str) -> String {
     match &mut keys[..] {
         ["description" | "name"] => return "about".to_owned(),
         ["run", "seed"] => return "seed".to_owned(),
-        [fault, _, key] if fault.starts_with("faults[") => rename(key, &FAULT_KEYS),
+        [fault, _, key] | [fault, key] if fault.starts_with("faults[") => rename(key, &FAULT_KEYS),
+        ["faults", _, _, key] | ["faults", _, key] => rename(key, &FAULT_KEYS),
         ["network", key, ..] => rename(key, &LINK_KEYS),
         _ => {}
     }
@@ -156,6 +157,12 @@ fn expand_until(keys: &mut Object) {
 }
 
 fn expand_shape(keys: &mut Object) {
+    let [_, _, around_target @ ..] = SHAPES;
+    if let Some(shape) = around_target.into_iter().find(|shape| keys.get("shape").is_some_and(|name| name == shape))
+        && let Some(target) = keys.remove("target")
+    {
+        keys["shape"] = json!({ shape: target });
+    }
     if let Some(shape) = SHAPES.into_iter().find(|shape| keys.contains_key(*shape) && !keys.contains_key("shape")) {
         move_into(keys, shape, "shape");
     }
