@@ -74,6 +74,9 @@ impl Progress {
         if ballot > before {
             return Ok(());
         }
+        if ballot == before {
+            return Err(format!("{node} promised {ballot} a second time, but a new promise must be higher"));
+        }
         Err(format!("{node} promised {ballot}, but had promised {before}"))
     }
 
