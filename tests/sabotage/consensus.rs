@@ -18,6 +18,7 @@ pub fn victims() -> Vec<Victim> {
             .exempt(Sabotage::FirstValue, "a decree never changes: its first value is the right one")
             .exempt(Sabotage::ExecuteTwice, "proposals need not run once: a second one changes nothing"),
         Victim::of::<echo::Echo, Words>("echo")
+            .exempt(Sabotage::RefuseWrite, "no client can see the effect of a word")
             .exempt(Sabotage::TenTimesSlower, clients_drive)
             .exempt(Sabotage::DropWrite, stores_nothing)
             .exempt(Sabotage::ExecuteTwice, stores_nothing),

@@ -7,7 +7,7 @@ use splitbrain::node::{
     NotDurable, Op, Outcome, PlantedBug, Protocol, Record, Reply, RequestId, Requires, Span,
 };
 use splitbrain::spec::family::FamilySpec;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::marker::PhantomData;
 use std::sync::{Mutex, MutexGuard};
 
@@ -16,6 +16,8 @@ use std::sync::{Mutex, MutexGuard};
 pub enum Sabotage {
     /// Acknowledges every third request of a client without executing it, if it is a write.
     DropWrite,
+    /// Executes each write, and then refuses it. A further attempt gets the true answer.
+    RefuseWrite,
     /// Answers reads as if nothing had ever been written.
     ReadNothing,
     /// Answers each read with the first value that the same read has ever returned.
@@ -54,6 +56,7 @@ pub struct Config<N: Node> {
 
 struct Memory<N: Node> {
     asked: BTreeMap<RequestId, Op<N>>,
+    refused: BTreeSet<RequestId>,
     /// The first value of each subject, or the latest result of each kind of operation.
     results: BTreeMap<String, (RequestId, Reply<N>)>,
     /// The number of times that the sabotage has made a difference.
@@ -62,7 +65,7 @@ struct Memory<N: Node> {
 
 impl<N: Node> Config<N> {
     fn new(inner: N::Config, sabotage: Option<Sabotage>) -> Self {
-        let memory = Memory { asked: BTreeMap::new(), results: BTreeMap::new(), acted: 0 };
+        let memory = Memory { asked: BTreeMap::new(), refused: BTreeSet::new(), results: BTreeMap::new(), acted: 0 };
         Config { inner, sabotage, memory: Mutex::new(memory) }
     }
 
@@ -122,6 +125,9 @@ impl<N: Protocol<Family: FamilySpec>, V: Vocabulary<N::Family>> Saboteur<N, V> {
         cx.intercept(&config.inner, &|now| Nanos(now.0 / slowdown), step, &mut |effect| {
             Some(match effect {
                 Effect::Reply { request, .. } if request.client.index() >= GHOSTS as usize => return None,
+                Effect::Reply { request, outcome: Outcome::Done(_) } if Self::refuses(config, request) => {
+                    Effect::Reply { request, outcome: Outcome::Refused("sabotage") }
+                }
                 Effect::Reply { request, outcome } => {
                     Effect::Reply { request, outcome: outcome.map(|reply| Self::falsify(config, request, reply)) }
                 }
@@ -139,6 +145,14 @@ impl<N: Protocol<Family: FamilySpec>, V: Vocabulary<N::Family>> Saboteur<N, V> {
                 Effect::Log(text) => Effect::Log(text),
             })
         });
+    }
+
+    fn refuses(config: &Config<N>, request: RequestId) -> bool {
+        let mut memory = config.memory();
+        let is_write = memory.asked.get(&request).is_some_and(|op| !N::Family::reads_only(op));
+        let refuses = config.sabotage == Some(Sabotage::RefuseWrite) && is_write && memory.refused.insert(request);
+        memory.acted += u64::from(refuses);
+        refuses
     }
 
     /// Returns the result that the client gets instead of the true one.

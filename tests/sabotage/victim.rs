@@ -10,8 +10,14 @@ use splitbrain::search::swarm::Swarm;
 use splitbrain::spec::family::FamilySpec;
 
 /// The sabotages of results. Each must be noticed with every feature of a protocol.
-const OF_RESULTS: [Sabotage; 5] =
-    [Sabotage::DropWrite, Sabotage::ReadNothing, Sabotage::FirstValue, Sabotage::OtherAnswer, Sabotage::ExecuteTwice];
+const OF_RESULTS: [Sabotage; 6] = [
+    Sabotage::DropWrite,
+    Sabotage::RefuseWrite,
+    Sabotage::ReadNothing,
+    Sabotage::FirstValue,
+    Sabotage::OtherAnswer,
+    Sabotage::ExecuteTwice,
+];
 
 /// The maximum number of runs until a sabotage is noticed.
 const RUNS: usize = 60;

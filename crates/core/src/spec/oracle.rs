@@ -44,6 +44,12 @@ pub trait Oracle<F: Family>: Clone + Eq + Hash {
     }
     /// Observes an event and reports every check to `results`. The cost must not grow with the length of the run.
     fn observe(&mut self, seen: &Observed<F>, results: &mut CheckResults);
+    /// Returns the index of the check that fails if this request has taken effect, or `None` if it has had none. The
+    /// engine asks while nodes have refused or redirected every attempt at it. The exhaustive search does not ask.
+    fn contradicts_refusal(&self, request: RequestId) -> Option<usize> {
+        let _ = request;
+        None
+    }
     /// Makes the checks that need a whole run: the cluster has settled, and clients have read everything back.
     /// `survivors` is indexed by node. Schedules and the exhaustive search never get this far.
     fn at_end(&mut self, survivors: &[bool], results: &mut CheckResults) {

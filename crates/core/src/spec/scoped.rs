@@ -1,7 +1,7 @@
 //! Several instances of one problem in one cluster, such as the Raft groups of a sharded store. Each instance is a
 //! *scope*. Facts carry their scope, and every scope is checked separately.
 
-use crate::node::{ClientId, Family, Outcome, SortedMap, Stream};
+use crate::node::{ClientId, Family, Outcome, RequestId, SortedMap, Stream};
 use crate::spec::family::{FactRoles, FactShape, FamilySpec, Generator, Invariant, Leadership, ReadBack};
 use crate::spec::oracle::{Backlog, CheckResults, Observed, Oracle};
 use serde::Serialize;
@@ -78,6 +78,10 @@ impl<F: FamilySpec> Oracle<Scoped<F>> for PerScope<F::Oracle> {
             Observed::Holds(node, fact) => of(fact.scope, Observed::Holds(*node, &fact.inner)),
             Observed::Restarted(node) => self.everywhere(Observed::Restarted(*node), results),
         }
+    }
+
+    fn contradicts_refusal(&self, request: RequestId) -> Option<usize> {
+        self.scopes.values().find_map(|oracle| oracle.contradicts_refusal(request))
     }
 
     fn at_end(&mut self, survivors: &[bool], results: &mut CheckResults) {

@@ -4,6 +4,7 @@ use crate::cluster::nodes::AnyOracle;
 use crate::cluster::state::Cluster;
 use crate::cluster::transport::{Meaning, Transport};
 use crate::observe::checks::Outgoing;
+use crate::observe::refusals::{Refusal, Refusals};
 use crate::observe::story::Story;
 use splitbrain_core::node::{Digest, NodeId, NotDurable, Outcome, RequestId, Requires, Stream};
 use splitbrain_core::spec::family::{FamilySpec, kind};
@@ -19,6 +20,7 @@ pub(super) struct Checks<F: FamilySpec> {
     narrator: Option<Box<dyn Narrator<F>>>,
     /// The last fact that a message required, with its emitter. The next message usually requires the same one.
     last_required: Option<(F::Fact, Option<NodeId>)>,
+    refusals: Refusals,
 }
 
 impl<F: FamilySpec> Checks<F> {
@@ -27,7 +29,7 @@ impl<F: FamilySpec> Checks<F> {
         if let Some(config) = &config {
             oracle.configured(config);
         }
-        Checks { oracle, narrator: None, last_required: None }
+        Checks { oracle, narrator: None, last_required: None, refusals: Refusals::default() }
     }
 
     #[inline(always)]
@@ -74,6 +76,31 @@ impl<F: FamilySpec> Checks<F> {
         }
     }
 
+    /// Observes the arrival of a request.
+    #[inline]
+    pub fn asked(&mut self, id: NodeId, request: RequestId, op: &F::Op, cluster: &mut Cluster) {
+        if !F::reads_only(op) {
+            // After this moment, the new attempt could explain an effect, or replace it.
+            self.check_last_refusal(request, &mut cluster.judge.results);
+            self.refusals.arrived(id, request);
+        }
+        self.observe(id, &Observed::Asked(request, op), cluster);
+    }
+
+    /// Checks the last refusal that the client of a request has got.
+    fn check_last_refusal(&self, request: RequestId, results: &mut CheckResults) {
+        if let Some(refusal) = self.refusals.last_of(request.client) {
+            self.check_refusal(refusal, results);
+        }
+    }
+
+    #[inline(never)]
+    fn check_refusal(&self, refusal: Refusal, results: &mut CheckResults) {
+        if let Some(check) = self.oracle.contradicts_refusal(refusal.request) {
+            results.check(check, Err(refusal.evidence()));
+        }
+    }
+
     /// Records and checks a reply. `was_made` says whether a client has made the request.
     pub fn check_reply(
         &mut self,
@@ -94,6 +121,11 @@ impl<F: FamilySpec> Checks<F> {
         }
         if !was_made {
             cluster.judge.unrequested(cluster.context(id), request);
+        }
+
+        if matches!(outcome, Outcome::Refused(_) | Outcome::Redirect(_)) {
+            self.refusals.refused(id, request);
+            self.check_last_refusal(request, &mut cluster.judge.results);
         }
 
         cluster.judge.answered += 1;
@@ -167,6 +199,7 @@ impl<F: FamilySpec> AnyOracle for Checks<F> {
 
     fn at_end(&mut self, survivors: &[bool], results: &mut CheckResults) {
         self.oracle.at_end(survivors, results);
+        self.refusals.all().for_each(|refusal| self.check_refusal(refusal, results));
     }
 
     fn begin_bound(&mut self) {

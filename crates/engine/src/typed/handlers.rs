@@ -11,7 +11,6 @@ use crate::typed::nodes::Typed;
 use splitbrain_core::node::input::Input;
 use splitbrain_core::node::{Context, Node, NodeId, RequestId, StepEnv};
 use splitbrain_core::spec::family::FamilySpec;
-use splitbrain_core::spec::oracle::Observed;
 use std::hash::Hash;
 
 const IS_UP: &str = "a step of a node that is up";
@@ -78,7 +77,7 @@ impl<N: Node<Family: FamilySpec>> Typed<N> {
         if cluster.is_recording() {
             cluster.record_request(id, request, &op);
         }
-        self.checks.observe(id, &Observed::Asked(request, &op), cluster);
+        self.checks.asked(id, request, &op, cluster);
 
         let (node, mut cx) = self.enter(id, cluster);
         node.expect(IS_UP).on_request(request, op, &mut cx);

@@ -63,6 +63,10 @@ impl Oracle<AtomicCommit> for CommitOracle {
         self.event(seen, &mut Findings { results, first: 0, count: INVARIANTS.len() });
     }
 
+    fn contradicts_refusal(&self, request: RequestId) -> Option<usize> {
+        self.committed.contains_key(&request).then_some(place::EXACTLY_ONCE)
+    }
+
     /// Checks that no surviving site is in doubt, and that each has executed all commits that concern it.
     fn is_quiescent(&self, survivors: &[bool]) -> Result<(), String> {
         for (site, store) in self.stores.iter().filter(|(site, _)| self.serves(**site, survivors)) {

@@ -187,6 +187,10 @@ impl Progress {
         self.ballots.values().any(|voted| *voted == value)
     }
 
+    pub fn has_chosen(&self, value: Value) -> bool {
+        self.chosen.contains(&value)
+    }
+
     /// Checks that a learned value is chosen.
     pub fn is_chosen(&self, node: NodeId, value: Value, rules: &Rules) -> Result<(), String> {
         if self.chosen.contains(&value) {

@@ -43,8 +43,8 @@ pub struct ConsensusOracle {
     /// Whether the rules come from the scenario. If so, the oracle ignores what nodes claim.
     configured: bool,
     decrees: SortedMap<Decree, Progress>,
-    /// The decree of each request, to check the replies.
-    asked: Lookup<RequestId, Decree>,
+    /// The operation of each request, to check the replies.
+    asked: Lookup<RequestId, Op>,
 }
 
 impl Oracle<Consensus> for ConsensusOracle {
@@ -83,6 +83,13 @@ impl Oracle<Consensus> for ConsensusOracle {
                 | ConsensusFact::Accepted { .. },
             ) => {}
         }
+    }
+
+    fn contradicts_refusal(&self, request: RequestId) -> Option<usize> {
+        let op @ Op::Propose(decree, value) = *self.asked.get(&request)? else { return None };
+        // In a script, another client may propose the same value.
+        let is_unique = || self.asked.sorted_where(|_, other| *other == op).len() == 1;
+        (self.decrees.get(&decree)?.has_chosen(value) && is_unique()).then_some(place::VALIDITY)
     }
 
     /// Checks that if one survivor has learned a decree, all surviving learners have.
@@ -128,7 +135,7 @@ impl ConsensusOracle {
     }
 
     fn asked(&mut self, request: RequestId, op: Op) {
-        self.asked.insert(request, op.decree());
+        self.asked.insert(request, op);
         if let Op::Propose(decree, value) = op {
             self.of(decree).proposed(value);
         }
@@ -189,8 +196,8 @@ impl ConsensusOracle {
     /// Checks that a reply contains the value that the node has learned, for the decree of the request.
     fn answered(&self, node: NodeId, request: RequestId, answer: Decided) -> Result<(), String> {
         let Decided { decree, value } = answer;
-        match self.asked.get(&request) {
-            Some(asked) if *asked != decree => {
+        match self.asked.get(&request).map(|op| op.decree()) {
+            Some(asked) if asked != decree => {
                 return Err(format!("{node} answered {request} with `{answer}`, but the request was about {asked}"));
             }
             None => {

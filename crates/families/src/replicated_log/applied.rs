@@ -74,6 +74,10 @@ impl Applied {
         }
     }
 
+    pub fn has_executed(&self, request: RequestId) -> bool {
+        self.replied(request).is_some()
+    }
+
     /// Returns the model's reply to a request.
     fn replied(&self, request: RequestId) -> Option<&Replied> {
         let replies = self.replies.get(&request.client)?;

@@ -110,6 +110,10 @@ impl Oracle<ReplicatedLog> for LogOracle {
         }
     }
 
+    fn contradicts_refusal(&self, request: RequestId) -> Option<usize> {
+        self.applied.has_executed(request).then_some(place::REPLIES_MATCH_MODEL)
+    }
+
     fn counted(&self) -> Vec<(&'static str, u64)> {
         let disks = Disks { logs: &self.logs, committed: &self.committed, lost: &self.lost };
         self.in_sync.as_ref().map_or_else(Vec::new, |in_sync| in_sync.counted(disks))

@@ -7,7 +7,7 @@ use super::transactions::Transactions;
 use super::{Assignment, Edit, Group, Placement, Shard, ShardFact, ShardedStore};
 use serde::Deserialize;
 use splitbrain_core::compact::Lookup;
-use splitbrain_core::node::{Digest, NodeId, SortedMap};
+use splitbrain_core::node::{Digest, NodeId, RequestId, SortedMap};
 use splitbrain_core::spec::oracle::{Backlog, CheckResults, Observed, Oracle, read_config};
 use splitbrain_families::atomic_commit::Key;
 use splitbrain_families::replicated_log::{LogOracle, ReplicatedLog};
@@ -230,6 +230,10 @@ impl Oracle<ShardedStore> for ShardOracle {
             }
             Observed::Answered(..) | Observed::Restarted(_) => {}
         }
+    }
+
+    fn contradicts_refusal(&self, request: RequestId) -> Option<usize> {
+        self.transactions.contradicts_refusal(request)
     }
 
     fn at_end(&mut self, _: &[bool], results: &mut CheckResults) {

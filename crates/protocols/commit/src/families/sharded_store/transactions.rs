@@ -61,6 +61,10 @@ impl Transactions {
         }
     }
 
+    pub fn contradicts_refusal(&self, request: RequestId) -> Option<usize> {
+        Some(FIRST_OF_TRANSACTIONS + self.oracle.contradicts_refusal(request)?)
+    }
+
     fn fact(&mut self, fact: &CommitFact, results: &mut CheckResults) {
         self.observe(&Observed::Fact(REPORTER, fact), results);
     }

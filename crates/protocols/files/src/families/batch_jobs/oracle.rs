@@ -209,6 +209,13 @@ impl Oracle<BatchJobs> for JobOracle {
         }
     }
 
+    fn contradicts_refusal(&self, request: RequestId) -> Option<usize> {
+        // Clients that want the same program share a job.
+        let program = self.asked.get(&request)?;
+        let is_unique = self.asked.sorted_where(|_, other| other == program).len() == 1;
+        (is_unique && self.jobs.values().any(|job| job.program == *program)).then_some(Check::Reference as usize)
+    }
+
     fn at_end(&mut self, _: &[bool], results: &mut CheckResults) {
         if let Some(period) = self.rules.checkpoint {
             self.checkpoints.at_end(period, results);

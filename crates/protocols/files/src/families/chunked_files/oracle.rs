@@ -256,6 +256,11 @@ impl Oracle<ChunkedFiles> for FileOracle {
         }
     }
 
+    fn contradicts_refusal(&self, request: RequestId) -> Option<usize> {
+        let (_, result) = self.request(request)?;
+        result.map(|_| Check::Namespace as usize)
+    }
+
     fn is_quiescent(&self, survivors: &[bool]) -> Result<(), String> {
         if let Some(Unsettled { chunk, current, goal, garbage }) = self.unsettled(survivors).next() {
             return Err(if current == 0 && goal > 0 {

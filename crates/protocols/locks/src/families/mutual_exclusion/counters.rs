@@ -117,6 +117,11 @@ impl Counters {
         });
     }
 
+    pub(super) fn contradicts_refusal(&self, request: RequestId) -> Option<usize> {
+        let (last, _) = self.executed.get(&request.client)?;
+        (*last == request.sequence).then_some(place::REPLIES_MATCH_COUNTER)
+    }
+
     pub(super) fn counted(&mut self, lock: Lock, owner: Owner, count: u64, results: &mut CheckResults) {
         let counter = self.counters.entry(lock).or_default();
         let entry = counter.inside.remove(&owner);

@@ -5,7 +5,7 @@ use crate::families::mutual_exclusion::decisions::Decisions;
 use crate::families::mutual_exclusion::invariants::INVARIANTS;
 use crate::families::mutual_exclusion::servers::{Kind, Servers};
 use crate::families::mutual_exclusion::{LeaseTerms, LockFact, MutualExclusion};
-use splitbrain_core::node::{NodeId, Outcome};
+use splitbrain_core::node::{NodeId, Outcome, RequestId};
 use splitbrain_core::spec::oracle::{CheckResults, Observed, Oracle, read_setting};
 
 /// Follows the locks at their servers and at their holders, and the accesses to the guarded resource.
@@ -55,6 +55,10 @@ impl Oracle<MutualExclusion> for LockOracle {
                 self.decisions = None;
             }
         }
+    }
+
+    fn contradicts_refusal(&self, request: RequestId) -> Option<usize> {
+        self.counters.contradicts_refusal(request)
     }
 
     fn at_end(&mut self, _survivors: &[bool], results: &mut CheckResults) {

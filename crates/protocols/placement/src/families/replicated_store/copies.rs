@@ -46,6 +46,12 @@ impl Copies {
         }
     }
 
+    /// Returns whether any node's copy has this write.
+    pub fn contain(&self, request: RequestId) -> bool {
+        let of_key = self.asked.get(&request).and_then(|(op, _)| self.keys.get(&op.key()));
+        of_key.is_some_and(|of_key| of_key.copies.values().any(|Copy(writes)| writes.contains(&request)))
+    }
+
     /// Returns the key of a request.
     pub fn key_of(&self, request: RequestId) -> Option<Key> {
         self.asked.get(&request).map(|(op, _)| op.key())

@@ -124,6 +124,10 @@ impl Oracle<ReplicatedStore> for StoreOracle {
         }
     }
 
+    fn contradicts_refusal(&self, request: RequestId) -> Option<usize> {
+        self.copies.contain(request).then_some(place::VALIDITY)
+    }
+
     fn begin_bound(&mut self) {
         self.rounds.end_faults();
     }

@@ -241,6 +241,12 @@ impl Branches {
         content
     }
 
+    /// Returns whether this is the last write of its client in any history.
+    pub(super) fn has_executed(&self, request: RequestId) -> bool {
+        let mut last = self.all.values().filter_map(|branch| branch.content.executed.get(&request.client));
+        last.any(|(sequence, _)| *sequence == request.sequence)
+    }
+
     /// Returns the requests that the latest history has executed, including those that it has inherited.
     pub(super) fn latest_requests(&self) -> BTreeSet<RequestId> {
         let mut requests = BTreeSet::new();

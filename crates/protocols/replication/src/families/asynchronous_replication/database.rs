@@ -38,6 +38,11 @@ pub(super) fn hash_of(key: Key, value: &[Element]) -> u64 {
 }
 
 impl Database {
+    /// Returns whether this is the last write of its client.
+    pub(super) fn has_executed(&self, request: RequestId) -> bool {
+        self.writes.get(&request.client).is_some_and(|last| last.sequence == request.sequence)
+    }
+
     pub fn version(&self) -> u64 {
         self.version
     }

@@ -9,7 +9,7 @@ use crate::families::asynchronous_replication::sentinels::{Sentinel, describe};
 use crate::families::asynchronous_replication::servers::{Known, Servers};
 use crate::families::asynchronous_replication::timers::Timers;
 use crate::families::asynchronous_replication::{AsynchronousReplication, Epoch, Position, ReplicationFact, Write};
-use splitbrain_core::node::{ClientId, NodeId, SortedMap};
+use splitbrain_core::node::{ClientId, NodeId, RequestId, SortedMap};
 use splitbrain_core::spec::oracle::{Backlog, CheckResults, Observed, Oracle, read_config};
 
 /// Follows the histories of the masters, the data of each server, and the knowledge of each sentinel.
@@ -90,6 +90,11 @@ impl Oracle<AsynchronousReplication> for ReplicationOracle {
             }
             Observed::Holds(..) => {}
         }
+    }
+
+    fn contradicts_refusal(&self, request: RequestId) -> Option<usize> {
+        (self.branches.has_executed(request) || self.database.has_executed(request))
+            .then_some(place::REPLIES_MATCH_DATA)
     }
 
     fn at_end(&mut self, survivors: &[bool], results: &mut CheckResults) {
