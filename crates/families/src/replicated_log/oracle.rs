@@ -6,6 +6,7 @@ use crate::replicated_log::elections::Elections;
 use crate::replicated_log::in_sync::{Disks, InSync, Rules};
 use crate::replicated_log::invariants::place;
 use crate::replicated_log::logs::Logs;
+use crate::replicated_log::members;
 use crate::replicated_log::slots::Slots;
 use crate::replicated_log::{Command, Configuration, Entry, Index, LogFact, ReplicatedLog, Term};
 use crate::store::{Op, Reply};
@@ -324,7 +325,10 @@ impl LogOracle {
         if let Command::Configure(configuration) = entry.command
             && self.elections.leads(node) == Some(entry.term)
         {
-            results.check(place::NEWCOMERS_CAUGHT_UP, self.caught_up(node, index, configuration));
+            results.check(
+                place::NEWCOMERS_CAUGHT_UP,
+                members::caught_up(node, index, configuration, &self.logs, &self.lost),
+            );
         }
         // Overwriting an entry with a different one deletes it. Writing the same entry again changes nothing.
         let overwrites = self.logs.overwrites(node, index, entry);
@@ -335,24 +339,6 @@ impl LogOracle {
         // If a service outside of the log decides on the members, it also puts their changes in order.
         if let (Command::Configure(_), false) = (entry.command, self.committed.needs_all()) {
             results.check(place::ONE_CHANGE_AT_A_TIME, self.committed.one_change(node, &self.logs));
-        }
-    }
-
-    /// Checks a configuration that a leader writes: the logs of new voters must contain the previous configuration.
-    fn caught_up(&self, leader: NodeId, at: Index, configuration: Configuration) -> Result<(), String> {
-        let earlier = self.logs.configurations(leader).iter().rev().find(|(before, _)| *before < at);
-        let Some((before, _)) = earlier else { return Ok(()) };
-        let newcomers = configuration.joining.without(configuration.voters);
-        let lags = |node: &NodeId| self.logs.last(*node) < *before && !self.lost.contains(node);
-        match newcomers.nodes().find(lags) {
-            None => Ok(()),
-            Some(node) => {
-                let last = self.logs.last(node);
-                Err(format!(
-                    "{leader} makes {node} a voter at {at}, but the log of {node} ends at {last}, before the previous \
-                     configuration at {before}"
-                ))
-            }
         }
     }
 
