@@ -6,6 +6,10 @@ use super::words::{LogAct, LogMove, appends, applies, asked, commits, election, 
 use splitbrain::spec::replicated_log::{Command, Configuration, Entry, Index, LogFact, NodeSet, ReplicatedLog, Term};
 use splitbrain::spec::store::{Element, Reply};
 
+fn at_append() -> LogMove {
+    Move::Configured(serde_json::json!({ "reconfigures_at_append": true }))
+}
+
 fn set(nodes: &[u32]) -> NodeSet {
     nodes.iter().map(|node| n(*node)).collect()
 }
@@ -150,6 +154,23 @@ fn about_leaving_and_joining() -> Vec<Case<ReplicatedLog>> {
             "committed-is-durable",
             &["n1", "i1", "{n1,n2,n3}"],
             vec![step(1, [appends(1, members(1, &[1, 2, 3], &[1, 2, 3])), commits(1, 1, 1)])],
+        ),
+        // The old voters alone can elect a leader until it is committed, and the new ones afterwards.
+        Case::new(
+            "committed-is-durable",
+            &["i1"],
+            vec![at_append(), step(1, [appends(1, members(1, &[1, 2, 3], &[1])), commits(1, 1, 1)])],
+        ),
+        Case::new(
+            "committed-is-durable",
+            &["i2"],
+            vec![
+                at_append(),
+                step(
+                    1,
+                    [appends(1, members(1, &[1], &[1, 2, 3])), commits(1, 1, 1), appends(2, noop(1)), commits(2, 1, 1)],
+                ),
+            ],
         ),
         Case::new(
             "replies-match-model",

@@ -23,6 +23,9 @@ pub(super) struct Committed {
     nodes: Vec<Reached>,
     /// Whether all voters must have an entry, not only a majority.
     by_all: bool,
+    /// Whether nodes use a configuration as soon as it is in their log (section 6). Some libraries wait until they
+    /// apply it, and the checks cannot see that moment.
+    pub reconfigures_at_append: bool,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
@@ -42,7 +45,12 @@ pub(super) struct Claim {
 
 impl Committed {
     pub fn new(nodes: u32) -> Self {
-        Committed { log: Vec::new(), nodes: vec![Reached::default(); nodes as usize], by_all: false }
+        Committed {
+            log: Vec::new(),
+            nodes: vec![Reached::default(); nodes as usize],
+            by_all: false,
+            reconfigures_at_append: false,
+        }
     }
 
     /// Requires that all voters have an entry before it is committed.
@@ -148,8 +156,8 @@ impl Committed {
         if index <= self.last() {
             return None;
         }
-        if let Some(configuration) = logs.in_use(node, term) {
-            return Some(self.durable_in(configuration, claim, logs));
+        if let Some((since, configuration)) = logs.in_use(node, term) {
+            return Some(self.durable_in(configuration, *since, claim, logs));
         }
         let nodes = self.nodes.len();
         // A set that intersects every majority excludes fewer nodes than a majority contains.
@@ -168,13 +176,19 @@ impl Committed {
     /// Checks the same with the configuration that the node uses. A quorum of a joint configuration consists of a
     /// majority of the old voters and a majority of the new ones. A set therefore intersects every quorum if it
     /// intersects every majority of one of the two groups.
-    fn durable_in(&self, configuration: &Configuration, claim: Claim, logs: &Logs) -> Result<(), String> {
+    fn durable_in(&self, configuration: &Configuration, since: Index, claim: Claim, logs: &Logs) -> Result<(), String> {
         let Claim { node, index, entry_term, .. } = claim;
         let meets = |set: NodeSet| {
             let holders = set.nodes().filter(|member| logs.term_at(*member, index) == Some(entry_term)).count() as u32;
             holders >= if self.by_all { set.count() } else { set.count() - set.count() / 2 }
         };
-        if meets(configuration.voters) || configuration.is_joint() && meets(configuration.joining) {
+        let meets_every_quorum = match (configuration.is_joint(), self.reconfigures_at_append) {
+            (false, _) => meets(configuration.voters),
+            (true, false) => meets(configuration.voters) || meets(configuration.joining),
+            // Until it is committed, the old voters alone can elect a leader too. From then on, the new ones can.
+            (true, true) => meets(if since <= self.last() { configuration.joining } else { configuration.voters }),
+        };
+        if meets_every_quorum {
             return Ok(());
         }
         Err(format!(

@@ -119,7 +119,7 @@ impl Logs {
         &self.configurations[node.index()]
     }
 
-    /// Returns the configuration that a leader of `term` uses, or `None` if all nodes are members.
+    /// Returns the configuration that a leader of `term` uses with its index, or `None` if all nodes are members.
     ///
     /// A leader uses the latest configuration in its log "regardless of whether the entry is committed" (section 6),
     /// and even if its own lazy write of the entry is not durable yet. Its log contains everything on its disk, and all
@@ -128,10 +128,9 @@ impl Logs {
     /// The leader may have appended one more configuration that has not reached any disk. It cannot be more than one,
     /// because the previous one must be committed first. Quorums of two successive configurations always intersect, so
     /// the previous one can take its place.
-    pub fn in_use(&self, node: NodeId, term: Term) -> Option<&Configuration> {
+    pub fn in_use(&self, node: NodeId, term: Term) -> Option<&(Index, Configuration)> {
         let own = self.configurations(node).last();
-        let latest = own.into_iter().chain(self.of_terms.get(&term)).max_by_key(|(at, _)| *at);
-        latest.map(|(_, configuration)| configuration)
+        own.into_iter().chain(self.of_terms.get(&term)).max_by_key(|(at, _)| *at)
     }
 
     /// Returns whether any disk has contained a configuration that is not at the start of all logs.

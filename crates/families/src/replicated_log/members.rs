@@ -1,5 +1,6 @@
 //! The checks of logs whose members change.
 
+use crate::replicated_log::committed::Claim;
 use crate::replicated_log::logs::Logs;
 use crate::replicated_log::{Configuration, Index};
 use splitbrain_core::node::{NodeId, SortedSet};
@@ -26,4 +27,22 @@ pub(super) fn caught_up(
             ))
         }
     }
+}
+
+/// Checks that no node can still be elected without a newly committed entry. Each candidate counts by the latest
+/// configuration on its own disk, and gets the votes of logs that are no more recent than its own (section 5.4.1).
+pub(super) fn held_by_candidates(claim: Claim, nodes: u32, logs: &Logs) -> Result<(), String> {
+    let Claim { node, index, entry_term, .. } = claim;
+    let recency = |node: NodeId| (logs.term_at(node, logs.last(node)), logs.last(node));
+
+    for candidate in NodeId::all(nodes).filter(|other| logs.term_at(*other, index) != Some(entry_term)) {
+        let Some((_, members)) = logs.configurations(candidate).last() else { continue };
+        if members.votes(candidate) && members.is_quorum(|voter| recency(voter) <= recency(candidate)) {
+            return Err(format!(
+                "{node} considers {index} of {entry_term} committed, but {members} can still elect {candidate}, which \
+                 lacks it"
+            ));
+        }
+    }
+    Ok(())
 }

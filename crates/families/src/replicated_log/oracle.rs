@@ -54,6 +54,8 @@ impl Oracle<ReplicatedLog> for LogOracle {
         if read_setting::<Option<String>>(config, "quorums").as_deref() == Some("all") {
             self.committed.need_all();
         }
+        self.committed.reconfigures_at_append =
+            read_setting::<Option<bool>>(config, "reconfigures_at_append") == Some(true);
         let rules: Option<Rules> = read_setting(config, "in_sync_sets");
         self.in_sync = rules.map(|rules| Box::new(InSync::new(rules, self.committed.nodes())));
     }
@@ -361,6 +363,12 @@ impl LogOracle {
         results.check(place::STATE_MACHINE_SAFETY, self.committed.agrees(claim, &self.logs));
         if let Some(durable) = self.committed.durable(claim, &self.logs) {
             results.check(place::COMMITTED_IS_DURABLE, durable);
+
+            // While all nodes have the same quorums, the check above implies this one.
+            if self.committed.reconfigures_at_append && self.logs.members_change() && self.lost.is_empty() {
+                let held = members::held_by_candidates(claim, self.committed.nodes(), &self.logs);
+                results.check(place::LEADER_COMPLETENESS, held);
+            }
         }
         if let Some(newest) = newest {
             results.check(place::LEADER_COMPLETENESS, Committed::complete_already(claim, newest, &self.logs));

@@ -119,7 +119,9 @@ impl Node for Raft {
     }
 
     fn configuration(config: &Config) -> Option<serde_json::Value> {
-        serde_json::to_value(config).ok()
+        let mut settings = serde_json::to_value(config).ok()?;
+        settings["reconfigures_at_append"] = true.into();
+        Some(settings)
     }
 
     fn facts_of(record: &Record<Self>, emit: &mut impl FnMut(Fact<Self>)) {
