@@ -40,6 +40,8 @@ pub struct Harness {
     pub aliases: Vec<(NodeId, String)>,
     /// A key of `config` that plans an action, and its time. Splitbrain warns if the run is too short for it.
     pub planned: Option<(&'static str, Nanos)>,
+    /// Whether the limits on time hold while a deposed leader, which hears nobody, keeps sending to the other nodes.
+    pub ignores_deposed_leaders: bool,
 }
 
 impl Harness {

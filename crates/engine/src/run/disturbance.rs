@@ -61,7 +61,7 @@ impl TimedRun<'_> {
         let network = &self.transport.network;
         let oracle = self.nodes.oracle();
         let suffice = |nodes: &Vec<bool>| oracle.suffice(nodes);
-        let undisturbed = undisturbed_group(&conditions, network, self.setup.deaf_are_harmless).filter(suffice);
+        let undisturbed = undisturbed_group(&conditions, network).filter(suffice);
         let around = || self.transport.led().filter(|_| self.setup.keeps_connected_leaders).map(|(leader, _)| leader);
         let (liveness, only_leader) = match undisturbed {
             None => (around().and_then(|leader| group_around(leader, &conditions, network)).filter(suffice), true),
@@ -123,7 +123,12 @@ impl TimedRun<'_> {
             let sound = self.transport.active_faults.of(id).next().is_none() && is_right;
             self.cluster.is_up(id) && self.cluster.slots[id.index()].crash_point.is_none() && !held && sound
         };
-        NodeId::all(self.setup.nodes).map(|id| Condition { up: self.cluster.is_up(id), well: well(id) }).collect()
+        let condition = |id| Condition {
+            up: self.cluster.is_up(id),
+            well: well(id),
+            harmless_if_deaf: self.setup.deaf_are_harmless || self.transport.is_ignored(id),
+        };
+        NodeId::all(self.setup.nodes).map(condition).collect()
     }
 
     /// Makes the pending checks when the faults end, or at the end of the stable period after them.
@@ -138,14 +143,16 @@ struct Condition {
     up: bool,
     /// Whether it is up and no fault affects it.
     well: bool,
+    /// Whether the other nodes work in spite of its messages, if it hears none of them.
+    harmless_if_deaf: bool,
 }
 
-/// Returns the largest group of connected nodes that are well and cut off from every other node that is up. If deaf
-/// nodes are harmless, the others may still send messages to the group.
+/// Returns the largest group of connected nodes that are well and cut off from every other node that is up. A deaf
+/// node that is harmless may still send messages to the group.
 ///
 /// Returns `None` if there is no such group. `nodes` is empty if links are changed or clients are cut off, which may
 /// affect any operation.
-fn undisturbed_group(nodes: &[Condition], network: &Network, deaf_are_harmless: bool) -> Option<Vec<bool>> {
+fn undisturbed_group(nodes: &[Condition], network: &Network) -> Option<Vec<bool>> {
     if nodes.is_empty() {
         return None;
     }
@@ -166,7 +173,8 @@ fn undisturbed_group(nodes: &[Condition], network: &Network, deaf_are_harmless: 
         let is_in = |id: &NodeId| group[id.index()];
         let met = all().filter(is_in).all(|one| all().filter(is_in).all(|other| !cut(one, other)));
         let mut outside = all().filter(|id| !is_in(id) && nodes[id.index()].up);
-        met && outside.all(|out| all().filter(is_in).all(|one| (deaf_are_harmless || cut(out, one)) && cut(one, out)))
+        let is_apart = |out: NodeId, one| (nodes[out.index()].harmless_if_deaf || cut(out, one)) && cut(one, out);
+        met && outside.all(|out| all().filter(is_in).all(|one| is_apart(out, one)))
     };
     let groups = all().filter(|id| well[id.index()]).map(connected);
     groups.filter(closed).max_by_key(|group| group.iter().filter(|is_in| **is_in).count())

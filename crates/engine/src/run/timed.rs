@@ -143,6 +143,7 @@ impl<'s> TimedRun<'s> {
         let reads_back = read_back && script.is_none();
         script.into_iter().for_each(|script| clients.follow(script));
         let mut transport = TimedTransport::new(setup, family);
+        transport.ignores_deposed_leaders = harness.ignores_deposed_leaders;
         transport.group_leaders = GroupLeaders::new(harness.leaders.as_ref().and_then(|leaders| leaders.first));
         let mut cluster = Cluster::new(judge, choices, immediate, setup.record);
         cluster.revision = blueprint.revision;

@@ -60,6 +60,7 @@ pub(crate) struct TimedTransport {
     /// Planned faults that wait for a leader.
     pub awaiting_leader: Vec<usize>,
     pub group_leaders: GroupLeaders,
+    pub ignores_deposed_leaders: bool,
     /// The crash that each node is about to suffer.
     pub pending_crashes: Vec<Option<PendingCrash>>,
     /// The crashes after which the node crashes again. They are too large for an event.
@@ -109,6 +110,7 @@ impl TimedTransport {
             doubts: Doubts::default(),
             awaiting_leader: Vec::new(),
             group_leaders: GroupLeaders::default(),
+            ignores_deposed_leaders: false,
             pending_crashes: vec![None; count],
             repeated_crashes: Vec::new(),
             effective: Vec::new(),
@@ -133,6 +135,11 @@ impl TimedTransport {
         self.leader().zip(self.led_since)
     }
 
+    /// Returns whether a node still leads an earlier term, and the protocol promises to ignore it.
+    pub fn is_ignored(&self, node: NodeId) -> bool {
+        self.ignores_deposed_leaders && (1..self.highest).contains(&self.leads[node.index()])
+    }
+
     /// Tries the faults again that wait for a leader.
     fn retry_faults(&mut self, now: Nanos) {
         for planned in std::mem::take(&mut self.awaiting_leader) {
@@ -142,6 +149,8 @@ impl TimedTransport {
 
     fn leads_no_more(&mut self, node: NodeId, now: Nanos) {
         if self.leads[node.index()] > 0 {
+            // As a candidate, it can disturb the nodes that have ignored it.
+            self.disturbed |= self.is_ignored(node) && self.network.cuts_any();
             self.leads[node.index()] = 0;
             self.measures.leader(now, self.leader().is_some());
         }

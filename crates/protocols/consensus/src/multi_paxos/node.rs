@@ -5,8 +5,8 @@ use crate::multi_paxos::{
     Bug, Change, Config, Configurations, Disk, Message, MultiPaxos, Phase1, Role, Timer, View, bugs, features,
 };
 use splitbrain_core::node::{
-    BugCount, Context, Deadline, Delays, Fact, Feature, FormerBehaviour, Nanos, Need, Node, NodeId, NotDurable,
-    PlantedBug, Protocol, Record, RequestId, Requires, Revision, StateConstraint, schema_of,
+    BugCount, Context, Deadline, Delays, Fact, Feature, FormerBehaviour, Harness, Nanos, Need, Node, NodeId,
+    NotDurable, PlantedBug, Protocol, Record, RequestId, Requires, Revision, StateConstraint, schema_of,
 };
 use splitbrain_families::replicated_log::{Command, Configuration, Entry, Index, LogFact, ReplicatedLog, Term};
 use splitbrain_families::store::Op;
@@ -249,6 +249,13 @@ impl Protocol for MultiPaxos {
 
     fn config_schema() -> Option<serde_json::Value> {
         Some(schema_of::<Config>())
+    }
+
+    /// An acceptor rejects every ballot below its promise.
+    fn harness(_: &Config, _: u32) -> Harness {
+        let mut harness = Harness::default();
+        harness.ignores_deposed_leaders = true;
+        harness
     }
 
     fn base_timeout(config: &Config) -> Nanos {

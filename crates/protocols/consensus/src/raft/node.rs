@@ -3,8 +3,8 @@
 use crate::raft::{Bug, Change, Config, Disk, Message, Raft, Reads, Role, Timer, View, bugs, features};
 use splitbrain_core::compact::Cached;
 use splitbrain_core::node::{
-    BugCount, Context, Deadline, Delays, Fact, Feature, Nanos, Need, Node, NodeId, NotDurable, PlantedBug, Protocol,
-    Record, RequestId, Requires, StateConstraint, schema_of,
+    BugCount, Context, Deadline, Delays, Fact, Feature, Harness, Nanos, Need, Node, NodeId, NotDurable, PlantedBug,
+    Protocol, Record, RequestId, Requires, StateConstraint, schema_of,
 };
 use splitbrain_families::replicated_log::{Command, Entry, Index, LogFact, ReplicatedLog, Term};
 use splitbrain_families::store::Op;
@@ -269,6 +269,13 @@ impl Protocol for Raft {
 
     fn config_schema() -> Option<serde_json::Value> {
         Some(schema_of::<Config>())
+    }
+
+    /// "If a server receives a request with a stale term number, it rejects the request." (5.1)
+    fn harness(_: &Config, _: u32) -> Harness {
+        let mut harness = Harness::default();
+        harness.ignores_deposed_leaders = true;
+        harness
     }
 
     fn base_timeout(config: &Config) -> Nanos {
