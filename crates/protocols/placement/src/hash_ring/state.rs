@@ -127,7 +127,10 @@ impl Stable for Disk {
 
     fn apply(&mut self, change: Change) {
         match change {
-            Change::Boot { generation } => self.generation = generation,
+            Change::Boot { generation } => {
+                assert!(generation > self.generation, "the other nodes would ignore the heartbeats of this life");
+                self.generation = generation;
+            }
             Change::Order { about, standing } | Change::Note { about, standing } => {
                 self.view.0.insert(about, standing);
             }
