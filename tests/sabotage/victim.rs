@@ -5,7 +5,7 @@ use serde_json::json;
 use splitbrain::engine::observe::summary::Ending;
 use splitbrain::node::Protocol;
 use splitbrain::registry::{Entry, entry};
-use splitbrain::scenario::{Runnable, Scenario, plans};
+use splitbrain::scenario::{Runnable, Scenario};
 use splitbrain::search::swarm::Swarm;
 use splitbrain::spec::family::FamilySpec;
 
@@ -117,7 +117,13 @@ impl Victim {
         };
         let preferred =
             if sabotage == Sabotage::TenTimesSlower { ["default", "rolling-restart"] } else { ["calm", "default"] };
-        let others = plans().iter().map(|plan| plan.name).filter(|plan| !preferred.contains(plan)).collect::<Vec<_>>();
+        let others = self
+            .entry
+            .plans()
+            .iter()
+            .map(|plan| plan.name)
+            .filter(|plan| !preferred.contains(plan))
+            .collect::<Vec<_>>();
 
         let swarm = |plan: &str| {
             self.entry.sizes.iter().find_map(|nodes| {

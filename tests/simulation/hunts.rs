@@ -2,7 +2,7 @@
 
 use serde_json::json;
 use splitbrain::registry::{Entry, built_in};
-use splitbrain::scenario::{Scenario, SeedRange, plans};
+use splitbrain::scenario::{Scenario, SeedRange};
 use splitbrain::search::hunt::{Candidate, Method, hunt};
 use std::sync::atomic::AtomicBool;
 
@@ -14,7 +14,7 @@ fn scenario(entry: &Entry, nodes: u32, plan: &str) -> Scenario {
 /// Returns the swarms of `splitbrain hunt PROTOCOL`.
 fn candidates(entry: &Entry) -> Vec<Candidate> {
     let mut candidates = Vec::new();
-    for plan in plans().iter().filter(|plan| !entry.not_under.contains(&plan.name)) {
+    for plan in entry.plans() {
         let swarm = entry.sizes.iter().find_map(|nodes| entry.swarm(scenario(entry, *nodes, plan.name)).ok());
         candidates.extend(swarm.map(|swarm| Candidate { plan: plan.name.to_owned(), swarm }));
     }

@@ -2,7 +2,7 @@
 
 use splitbrain::node::Nanos;
 use splitbrain::registry::{Entry, built_in};
-use splitbrain::scenario::{Scenario, plans};
+use splitbrain::scenario::Scenario;
 use splitbrain::search::hunt::{Candidate, Method, hunt};
 use splitbrain::search::swarm::Swarm;
 use std::collections::BTreeSet;
@@ -84,15 +84,13 @@ fn every_feature_can_be_drawn() {
 #[ignore = "slow: `.ci/run slow` runs it"]
 fn correct_protocols_survive_every_plan() {
     for entry in built_in() {
-        let fit = |name: &&str| !entry.not_under.contains(name);
         let candidate = |plan: &str| {
             let overrides = ["faults=[]".to_owned(), format!("plan={plan}")];
             let text = format!(r#"{{ "about": "x", "protocol": "{}", "nodes": {} }}"#, entry.name, entry.sizes[0]);
             let swarm = entry.swarm(Scenario::parse(&text, entry.name, &overrides).unwrap()).ok()?;
             Some(Candidate { plan: plan.to_owned(), swarm })
         };
-        let candidates: Vec<Candidate> =
-            plans().iter().map(|plan| plan.name).filter(fit).filter_map(candidate).collect();
+        let candidates: Vec<Candidate> = entry.plans().iter().map(|plan| plan.name).filter_map(candidate).collect();
         let count = candidates.len() as u64;
         let seeds = format!("5000..{}", 5000 + count).parse().unwrap();
         let hunted = hunt(&candidates, seeds, Method { first: true, guided: false }, &AtomicBool::new(false), |_| {});

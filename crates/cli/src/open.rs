@@ -9,7 +9,7 @@ use splitbrain_engine::observe::summary::Ending;
 use splitbrain_engine::run::interrupt;
 use splitbrain_registry::{Entry, find};
 use splitbrain_report::run::command;
-use splitbrain_scenario::{Finished, Plan, Problem, Runnable, Scenario, ScenarioFile, Seed, Seeded, plans};
+use splitbrain_scenario::{Finished, Problem, Runnable, Scenario, ScenarioFile, Seed, Seeded};
 use splitbrain_search::first::first;
 use splitbrain_search::hunt::Candidate;
 use splitbrain_search::swarm::Swarm;
@@ -108,8 +108,7 @@ pub(crate) fn candidates<'e>(
     }
 
     let entry = opened.entry;
-    let fit = |plan: &Plan| chosen.is_none() && !entry.not_under.contains(&plan.name);
-    for plan in plans().iter().filter(|plan| fit(plan)) {
+    for plan in entry.plans().iter().filter(|_| chosen.is_none()) {
         let changes = Changes { only_plan: Some(plan.name.to_owned()), ..changes.clone() };
         let scenario = read::scenario(catalog, &args.scenario, &changes.overrides()).map_err(Failure::Scenario)?;
         // Some plans need more nodes than the scenario has. The swarm draws their number anyway.

@@ -12,7 +12,9 @@ use splitbrain_explore::{Explorable, Exploration, Explored, Limits, Options, exp
 use splitbrain_scenario::exercised::Exercised;
 use splitbrain_scenario::schema::{self, ProtocolWords};
 use splitbrain_scenario::swarm::{Choices, Swarm};
-use splitbrain_scenario::{Prepared, Problem, ProtocolType, Runnable, Scenario, ScenarioError, check_catchers};
+use splitbrain_scenario::{
+    Plan, Prepared, Problem, ProtocolType, Runnable, Scenario, ScenarioError, check_catchers, plans,
+};
 use std::hash::Hash;
 use std::panic::RefUnwindSafe;
 use std::path::Path;
@@ -243,6 +245,16 @@ impl Entry {
     /// Iterates over all checks that apply to the protocol.
     pub fn invariants(&self) -> impl Iterator<Item = &'static Invariant> {
         self.family.checks().chain(GENERIC).chain(LIVENESS)
+    }
+
+    /// Returns the plans of the default hunt. Some of them may not fit a given cluster.
+    #[doc(hidden)]
+    pub fn plans(&self) -> Vec<Plan> {
+        let features = (self.features)();
+        plans()
+            .into_iter()
+            .filter(|plan| !self.not_under.contains(&plan.name) && plan.is_wanted_by(&features))
+            .collect()
     }
 }
 

@@ -12,7 +12,7 @@ use crate::load::read;
 use crate::protocol::Configured;
 use serde::Deserialize;
 use serde_json::Value;
-use splitbrain_core::node::Nanos;
+use splitbrain_core::node::{Feature, Nanos};
 use splitbrain_core::spec::family::FactRoles;
 use splitbrain_core::spec::names::unknown;
 use splitbrain_engine::faults::declared::Fault;
@@ -60,6 +60,9 @@ const TEXTS: &[(&str, &str)] = plans![
     "second-failure",
     "pause-and-restart",
     "restart-storm",
+    "deaf-predecessor",
+    "old-against-new",
+    "returning-leaders",
 ];
 
 /// A named plan, not yet scaled to a protocol.
@@ -73,7 +76,16 @@ pub struct Plan {
     pub about: String,
     /// The paper, tool or incident that the plan is based on.
     pub source: String,
+    #[serde(default)]
+    optional: bool,
     faults: Vec<Value>,
+}
+
+impl Plan {
+    /// Returns whether a hunt uses the plan for a protocol with these features. An optional plan must test one of them.
+    pub fn is_wanted_by(&self, features: &[Feature]) -> bool {
+        !self.optional || features.iter().any(|feature| feature.tested_by.contains(&self.name))
+    }
 }
 
 /// Returns all plans.

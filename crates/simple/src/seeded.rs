@@ -76,7 +76,7 @@ impl Swarms {
     fn of(subject: &Subject) -> Result<Self, Box<Failure>> {
         let names = match &subject.setup.plan {
             Some(plan) => vec![plan.as_str()],
-            None => plans().iter().map(|plan| plan.name).collect(),
+            None => plans().iter().filter(|plan| plan.is_wanted_by(&[])).map(|plan| plan.name).collect(),
         };
         let mut swarms = Swarms { all: Vec::new(), broad: Vec::new() };
         for name in names {

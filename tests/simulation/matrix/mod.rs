@@ -54,7 +54,9 @@ fn plan_names() -> Vec<&'static str> {
 fn all_cells(entries: &[Entry]) -> (Vec<Cell>, BTreeMap<(&'static str, &'static str), String>) {
     let (mut all, mut unfit) = (Vec::new(), BTreeMap::new());
     for table in tables() {
-        for (place, plan) in plan_names().into_iter().enumerate() {
+        let entry = entries.iter().find(|entry| entry.name == table.protocol()).expect("a protocol");
+        let wanted = plans().into_iter().filter(|plan| plan.is_wanted_by(&(entry.features)()));
+        for (place, plan) in wanted.map(|plan| plan.name).enumerate() {
             match cells(entries, &table, plan, place) {
                 Ok(cells) => all.extend(cells),
                 Err(why) => drop(unfit.insert((table.name, plan), why)),

@@ -18,17 +18,27 @@ pub(crate) fn strained_lease(mut config: Value) -> Feature {
 
     let mix = json!({ "get": 3, "put": 1, "append": 0, "cas": 0, "delete": 0 });
     let workload =
-        json!({ "clients": 6, "bound": 6, "operations": 5000, "keys": 1, "mix": mix, "think": ["20ms", "100ms"] });
-    Feature::of("strained-lease", json!({ "config": config, "workload": workload, "run": { "for": "60s" } }))
+        json!({ "clients": 6, "bound": 6, "operations": 5000, "keys": 1, "mix": mix, "think": ["50ms", "150ms"] });
+    Feature::of("strained-lease", json!({ "config": config, "workload": workload, "run": { "for": "150s" } }))
         .one_of("reads")
         .not_under(&["swarm", "skew-one", "drift", "deaf-candidate"])
         .tested_by(&["bridge-restarts"])
 }
 
-/// All members are replaced again and again. `config` has the timeouts.
-pub(crate) fn swift_moves(mut config: Value) -> Feature {
-    let (old, new) = (["n1", "n2", "n3"], ["n4", "n5", "n6"]);
-    config["voters"] = json!(old);
-    config["membership"] = json!({ "every": ["20ms", "60ms"], "sets": [old, new], "single": false });
-    Feature::of("swift-moves", json!({ "nodes": 6, "config": config, "workload": { "think": "0s" } }))
+/// Two nodes are a minority, and can replicate entries that never commit. Each node leads many terms.
+pub(crate) fn five_voters() -> Feature {
+    let scenario = json!({
+        "nodes": 5,
+        "config": { "voters": null, "election_timeout": ["40ms", "80ms"], "heartbeat": "10ms" },
+        "network": { "latency": { "uniform": ["1ms", "5ms"] } },
+        "workload": { "clients": 3, "operations": 100_000, "think": "0s", "timeout": "60ms" },
+        "run": { "for": "60s" },
+    });
+    Feature::of("five-voters", scenario).reserved_for(&["returning-leaders"])
+}
+
+/// Fixed members on a reliable network have the strictest limits on time.
+pub(crate) fn steady(name: &'static str, mut config: Value) -> Feature {
+    config["voters"] = Value::Null;
+    Feature::of(name, json!({ "config": config, "network": { "loss": 0 } }))
 }

@@ -1,6 +1,6 @@
 //! The optional parts of Multi-Paxos that a swarm combines.
 
-use crate::features::{reads, strained_lease, swift_moves};
+use crate::features::{five_voters, reads, steady, strained_lease};
 use serde_json::json;
 use splitbrain_core::node::Feature;
 
@@ -15,13 +15,15 @@ pub(super) fn features() -> Vec<Feature> {
     let all = json!(["n1", "n2", "n3", "n4", "n5"]);
     vec![
         busy_elections(),
-        swift_moves(json!({ "reads": "log", "election_timeout": ["40ms", "80ms"], "heartbeat": "10ms" }))
-            .reserved_for(&["duplicate-everything"]),
+        five_voters(),
+        steady("persistent-leader", json!({})).reserved_for(&["deaf-predecessor"]),
+        swift_moves(),
         strained_lease(json!({})),
         // A new leader repeats old proposals one by one, which takes long if it has missed many.
         Feature::config("one-by-one", json!({ "batch": 1 })).not_under(&[
             "duplicate-everything",
             "old-copies",
+            "returning-leaders",
             "swarm",
         ]),
         Feature::config("small-batches", json!({ "batch": 2 })),
@@ -67,4 +69,18 @@ fn busy_elections() -> Feature {
         "run": { "for": "30s" },
     });
     Feature::of("busy-elections", scenario).reserved_for(&["old-copies"])
+}
+
+/// All members are replaced again and again.
+fn swift_moves() -> Feature {
+    let (old, new) = (["n1", "n2", "n3"], ["n4", "n5", "n6"]);
+    let config = json!({
+        "reads": "log",
+        "voters": old,
+        "membership": { "every": ["20ms", "60ms"], "sets": [old, new], "single": false },
+        "election_timeout": ["40ms", "80ms"],
+        "heartbeat": "10ms",
+    });
+    Feature::of("swift-moves", json!({ "nodes": 6, "config": config, "workload": { "think": "0s" } }))
+        .reserved_for(&["duplicate-everything", "old-against-new"])
 }

@@ -1,6 +1,6 @@
 //! The optional parts of Raft that a swarm combines.
 
-use crate::features::{reads, strained_lease, swift_moves};
+use crate::features::{five_voters, reads, steady, strained_lease};
 use serde_json::{Value, json};
 use splitbrain_core::node::Feature;
 
@@ -13,11 +13,14 @@ pub(super) fn features() -> Vec<Feature> {
         lease_and_transfer(),
         pre_vote_of_three(),
         even_changes(),
+        five_voters(),
+        steady("persistent-leader", json!({ "check_quorum": false, "transfer": null }))
+            .reserved_for(&["deaf-predecessor"]),
+        steady("resigning-leader", json!({ "check_quorum": true, "transfer": null })).reserved_for(&["deaf-node"]),
         stable_leader("check-quorum-alone", false),
         stable_leader("check-quorum-and-pre-vote", true),
         strained_lease(json!({ "check_quorum": true, "pre_vote": true })),
-        swift_moves(json!({ "check_quorum": true, "election_timeout": ["150ms", "300ms"] }))
-            .reserved_for(&["leader-assassin"]),
+        interrupted_moves(),
         Feature::config("pre-vote", json!({ "pre_vote": true })).tested_by(&["one-link", "deaf-candidate"]),
         Feature::config("check-quorum", json!({ "check_quorum": true })).tested_by(&["one-link"]),
         Feature::config("rare-heartbeats", json!({ "election_timeout": ["300ms", "350ms"], "heartbeat": "250ms" })),
@@ -26,6 +29,7 @@ pub(super) fn features() -> Vec<Feature> {
         Feature::config("one-by-one", json!({ "batch": 1 })).not_under(&[
             "duplicate-everything",
             "old-copies",
+            "returning-leaders",
             "swarm",
         ]),
         Feature::config("pipelining", json!({ "batch": 3, "max_inflight": 2 })),
@@ -128,4 +132,13 @@ fn moves() -> Feature {
     let far = json!([{ "between": ["old", "new"], "network": { "latency": { "uniform": ["30ms", "90ms"] } } }]);
     let network = json!({ "zones": { "old": old, "new": new }, "overrides": far });
     Feature::of("moves", json!({ "nodes": 6, "config": config, "network": network })).one_of("members")
+}
+
+/// The same, with so few requests and pauses that a fault usually meets a joint configuration.
+fn interrupted_moves() -> Feature {
+    let mut scenario = moves().scenario;
+    scenario["config"]["membership"]["every"] = json!(["20ms", "60ms"]);
+    scenario["workload"] = json!({ "clients": 2, "think": "200ms" });
+    scenario["run"] = json!({ "for": "120s" });
+    Feature::of("interrupted-moves", scenario).reserved_for(&["old-against-new"])
 }
