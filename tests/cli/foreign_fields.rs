@@ -155,3 +155,23 @@ fn without_a_type_no_sign_of_a_failure_is_ignored() {
     check(with("exception", json!(null), json!("Timeout")), &[], 0, "exception as error");
     check(with("host", json!("a"), json!("a")), &[], 0, "holds");
 }
+
+#[test]
+fn a_missing_key_mixed_units_and_a_wrapped_result_hide_nothing() {
+    let history = |field: &str, value: Value| {
+        lines([
+            json!({ "client": 0, "op": "write", "value": 1, "start": 10, "end": 20 }),
+            json!({ "client": 1, "op": "read", "result": 1, "start": 30, "end": 40 }),
+            json!({ "client": 1, "op": "read", field: value, "start": 50, "end": 60 }),
+        ])
+    };
+    check(history("error", json!("Key not found")), &[], 1, "violated");
+    check(history("error", json!("leader not found")), &[], 0, "holds");
+
+    let mixed = history("result", json!(1)).replace("start", "start_ms").replace("end", "end_ns");
+    check(mixed, &[], 2, "expected times in one unit");
+
+    let wrapped = history("result", json!({ "data": 1, "version": 7 }));
+    check(&wrapped, &[], 1, "--field result=FIELD.data");
+    check(&wrapped, &["--field", "result=result.data"], 0, "holds");
+}

@@ -27,12 +27,28 @@ pub(super) fn layout(args: &CheckArgs) -> Result<Layout, Failure> {
     Ok(layout)
 }
 
-/// Rejects a `--field` that no event has.
+/// Rejects a `--field` that no event has, and times in two units.
 pub(super) fn require_given(loaded: &Loaded, args: &CheckArgs) -> Result<(), Failure> {
     let layout = &loaded.notes.layout;
+    require_one_unit(layout).map_err(|why| Failure::Bad(format!("{}: {why}", loaded.name)))?;
+
     let Some(absent) = args.field.iter().find(|field| !layout.renamed.contains_key(&field.name)) else { return Ok(()) };
     let others = if layout.unknown.is_empty() { String::new() } else { format!("; found {}", unknown(layout)) };
     Err(Failure::Bad(format!("{}: --field: no event has a field `{}`{others}", loaded.name, absent.name)))
+}
+
+/// With an end in a finer unit than the start, all operations would overlap, and any order would be allowed.
+fn require_one_unit(layout: &Layout) -> Result<(), String> {
+    const UNITS: [[&str; 2]; 3] = [["ms", "millis"], ["us", "micros"], ["ns", "nanos"]];
+    let unit = |name: &str| UNITS.iter().position(|words| words.iter().any(|word| name.to_lowercase().ends_with(word)));
+
+    let ends = layout.renamed.iter().filter(|(_, meaning)| matches!(meaning, Meaning::Start | Meaning::End));
+    let mut names = ends.map(|(name, _)| name).filter(|name| unit(name).is_some());
+    let Some(first) = names.next() else { return Ok(()) };
+    match names.find(|other| unit(other) != unit(first)) {
+        Some(other) => Err(format!("found `{first}` and `{other}`, expected times in one unit")),
+        None => Ok(()),
+    }
 }
 
 /// Returns the end of an error that may come from taking all clients for one.

@@ -19,6 +19,12 @@ pub(super) fn of_registers(checked: &mut Checked, history: &History, initial: Op
         return guesses::add(checked, "hint", format!("{seen} was read, but {wrote} was written: record both alike"));
     }
 
+    let mut parts = value.pairs().into_iter().flatten();
+    if let Some((name, _)) = parts.find(|(_, part)| earlier().any(|write| written(write) == Some(part))) {
+        let option = format!("--field result=FIELD.{}", name.name());
+        return guesses::add(checked, "hint", format!("only a part of {value} was written: `{option}` selects it"));
+    }
+
     if let Some(write) = earlier().rfind(|write| write.has_failed() && written(write) == Some(value)) {
         let line = write.end_line.unwrap_or(write.line);
         let sentence = format!(

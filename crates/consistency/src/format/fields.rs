@@ -1,7 +1,7 @@
 //! Creates events from their fields, which are the same in EDN, in JSON and in Jepsen's logs.
 
 use crate::format::layout::{Layout, OtherField};
-use crate::format::meaning::Meaning;
+use crate::format::meaning::{Meaning, letters};
 use crate::format::times::{Stamp, stamp};
 use crate::format::whole::Call;
 use crate::history::{BadLine, Event, Kind, Value, WRITES};
@@ -155,6 +155,12 @@ impl Fields {
             self.place_others(&mut notes.layout);
         }
 
+        if self.kind.is_none() && self.misses_key() {
+            self.error = None;
+            self.result = Some(Value::Nil);
+            self.value = None;
+        }
+
         let kind = self.kind();
         let f = self.take_name(&place);
         let Some(process) = self.client(kind, f.as_deref().unwrap_or("txn"), notes, &place)? else { return Ok(None) };
@@ -191,6 +197,15 @@ impl Fields {
 
         let (value, time) = (self.value.take().unwrap_or(Value::Nil), self.time.as_ref().and_then(Value::int));
         Ok(Some(Event { line, process, kind, f, key: self.key.take(), value, error: self.error.take(), time }))
+    }
+
+    /// Returns whether a read reports a missing key as its error. As an unknown outcome, that would hide a lost write.
+    fn misses_key(&self) -> bool {
+        let says = |field: &Option<Value>, words: &[&str]| {
+            field.as_ref().and_then(Value::word).is_some_and(|word| words.contains(&letters(word).as_str()))
+        };
+        says(&self.f, &["read", "get"])
+            && says(&self.error, &["notfound", "keynotfound", "nosuchkey", "keydoesnotexist", "errnokey"])
     }
 
     /// Returns the type. A whole operation needs none: its outcome is unknown if it has an error or never ended.

@@ -86,7 +86,7 @@ pub(super) fn may_be_key(name: &str) -> bool {
 }
 
 /// Makes `ClientId`, `client_id` and `client-id` equal.
-fn letters(name: &str) -> String {
+pub(super) fn letters(name: &str) -> String {
     name.chars().filter(|c| c.is_alphanumeric()).map(|c| c.to_ascii_lowercase()).collect()
 }
 
