@@ -122,7 +122,12 @@ fn measure(catalog: &Catalog, entry: &Entry, bug: &PlantedBug, args: &BugsArgs) 
             candidates(catalog, &ScenarioArgs { scenario: entry.name.into(), changes })
         };
         // Some bugs exist only in a variant of the protocol.
-        let with_feature = || (entry.features)().iter().find_map(|feature| open(settings(feature)).ok());
+        let with_feature = || {
+            (entry.features)()
+                .iter()
+                .filter(|feature| feature.fits(None))
+                .find_map(|feature| open(settings(feature)).ok())
+        };
         let (_, candidates) = open(Vec::new()).or_else(|error| with_feature().ok_or(error))?;
         let mut seeds = Vec::new();
         for start in 0..args.starts {

@@ -63,6 +63,12 @@ const TEXTS: &[(&str, &str)] = plans![
     "deaf-predecessor",
     "old-against-new",
     "returning-leaders",
+    "uneven-links",
+    "long-bridge",
+    "absent-holder",
+    "slow-answers",
+    "outdated-node",
+    "failing-successor",
 ];
 
 /// A named plan, not yet scaled to a protocol.

@@ -210,7 +210,7 @@ impl Protocol for ThreePhaseCommit {
             "config": { "vote_timeout": "400ms" },
         });
         vec![
-            Feature::of("all-sites", all_sites).reserved_for(&["second-failure"]),
+            Feature::of("all-sites", all_sites).reserved_for(&["second-failure", "failing-successor"]),
             Feature::of("slow-disks", json!({ "disk": { "sync": ["1ms", "10ms"] } })),
             Feature::of("slow-messages", slow),
         ]

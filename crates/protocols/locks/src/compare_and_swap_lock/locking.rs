@@ -216,7 +216,11 @@ impl Locking for CompareAndSwap {
     fn features() -> Vec<Feature> {
         let raft = |name, raft: serde_json::Value| Feature::config(name, json!({ "raft": raft }));
         vec![
-            contended(json!({ "ttl": "1s", "renew_deadline": "900ms", "work": "800ms" }), &["split-then-swap"]),
+            contended(
+                "contended",
+                json!({ "ttl": "1s", "renew_deadline": "900ms", "work": "800ms" }),
+                &["slow-answers"],
+            ),
             raft("pre-vote", json!({ "pre_vote": true })),
             raft("check-quorum", json!({ "check_quorum": true })),
             Feature::config("one-server", json!({ "servers": 1 })),

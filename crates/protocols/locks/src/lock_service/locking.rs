@@ -283,9 +283,11 @@ impl Locking for Sessions {
         });
         vec![
             contended(
-                json!({ "servers": 1, "session_timeout": "3s", "lock_delay": "0s", "work": "2s" }),
-                &["crash-loop"],
+                "sections-within-sessions",
+                json!({ "session_timeout": "3s", "lock_delay": "0s", "work": "2s" }),
+                &["absent-holder"],
             ),
+            contended("outlasting-sections", json!({ "session_timeout": "1500ms", "work": "4s" }), &["long-bridge"]),
             raft("pre-vote", json!({ "pre_vote": true })),
             raft("check-quorum", json!({ "check_quorum": true })),
             Feature::config("one-server", json!({ "servers": 1 })),

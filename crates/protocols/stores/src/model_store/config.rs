@@ -214,6 +214,7 @@ impl Protocol for ModelStore {
             "store-buffers",
         ];
         let mut all = Vec::from(models.map(|name| Feature::config(name, json!({ "model": name })).one_of("model")));
+        all.splice(..0, [busy_clients("busy-register", "linearizable", 1), busy_clients("busy-keys", "causal", 12)]);
         let ordered = ["monotonic-reads", "monotonic-writes", "writes-follow-reads"];
         all.push(Feature::config("ordered-writes", json!({ "guarantees": ordered })));
         // With only one of the two guarantees for writes, their dependencies differ.
@@ -381,4 +382,15 @@ impl Protocol for ModelStore {
     fn batch(config: &Config) -> u64 {
         if config.has_log() { CpStore::batch(&config.log) } else { 1 }
     }
+}
+
+/// Each node has a client that reads and writes all the time, so that somebody sees every short inconsistency.
+fn busy_clients(name: &'static str, model: &str, keys: u32) -> Feature {
+    let mix = json!({ "read": 2, "write": 1 });
+    let scenario = json!({
+        "nodes": 3,
+        "config": { "model": model, "program": "random" },
+        "workload": { "clients": 3, "bound": 3, "operations": 2000, "keys": keys, "mix": mix, "think": ["0s", "10ms"] },
+    });
+    Feature::of(name, scenario).one_of("load").reserved_for(&["uneven-links"])
 }

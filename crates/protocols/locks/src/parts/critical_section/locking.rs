@@ -97,9 +97,13 @@ pub fn unfenced(name: &'static str, mut config: Value) -> Feature {
 }
 
 /// The same, with clients that all wait for one lock, so that the next one enters as soon as the lock seems free.
-pub(crate) fn contended(config: Value, plans: &'static [&'static str]) -> Feature {
-    let mut feature = unfenced("contended", config).reserved_for(plans);
-    feature.scenario["workload"] = json!({ "clients": 6, "keys": 1, "think": "0s", "deadline": "200s" });
+pub(crate) fn contended(name: &'static str, mut config: Value, plans: &'static [&'static str]) -> Feature {
+    config["servers"] = json!(3);
+    let mut feature = unfenced(name, config).reserved_for(plans);
+    feature.scenario["nodes"] = json!(6);
+    feature.scenario["workload"] =
+        json!({ "clients": 6, "keys": 1, "think": "0s", "timeout": "20s", "deadline": "200s" });
+    feature.scenario["run"] = json!({ "for": "200s" });
     feature
 }
 
