@@ -21,3 +21,14 @@ pub fn lost_node(name: &'static str, node: &str, mut scenario: Value) -> Feature
     scenario["faults"] = json!([{ "crash": { "at": ["500ms", "4s"], "target": node, "for": "forever" } }]);
     Feature::of(name, scenario).only_under(BROAD)
 }
+
+/// Creates a feature whose clients give a request up just before it arrives, so that it races with their next one.
+#[doc(hidden)]
+pub fn overtaken_requests() -> Feature {
+    let late = json!({ "straggle": { "chance": 0.1, "for": ["1s", "1020ms"] } });
+    let scenario = json!({
+        "network": { "loss": 0, "overrides": [{ "between": ["clients", "all"], "network": late }] },
+        "workload": { "clients": 3, "operations": 200, "keys": 64, "think": "0s", "timeout": "1s", "deadline": "1s" },
+    });
+    Feature::of("overtaken-requests", scenario).only_under(&["calm"])
+}

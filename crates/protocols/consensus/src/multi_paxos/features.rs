@@ -3,6 +3,7 @@
 use crate::features::{five_voters, reads, steady, strained_lease};
 use serde_json::json;
 use splitbrain_core::node::Feature;
+use splitbrain_parts::features::overtaken_requests;
 
 /// Returns all features. Those with members name nodes, so they fix the size of the cluster.
 pub(super) fn features() -> Vec<Feature> {
@@ -16,6 +17,7 @@ pub(super) fn features() -> Vec<Feature> {
     vec![
         busy_elections(),
         five_voters(),
+        overtaken_requests(),
         steady("persistent-leader", json!({})).reserved_for(&["deaf-predecessor"]),
         swift_moves(),
         strained_lease(json!({})),

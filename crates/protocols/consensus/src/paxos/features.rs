@@ -1,6 +1,6 @@
 //! The optional parts of Paxos that a swarm combines.
 
-use serde_json::json;
+use serde_json::{Value, json};
 use splitbrain_core::node::Feature;
 
 /// Returns all features. Some of them fix the size of the cluster.
@@ -21,5 +21,30 @@ pub(super) fn features() -> Vec<Feature> {
         quorums("large-second-quorum", 2, 4),
         Feature::config("long-backoff", json!({ "backoff": "60ms" })),
         Feature::config("rare-catch-up", json!({ "catch_up": "300ms" })),
+        calm("no-backoff", json!({ "config": { "backoff": null }, "workload": { "clients": 2 } })),
+        first_head(),
+        early_learner(),
     ]
+}
+
+/// Creates a feature that needs a run without faults to terminate.
+fn calm(name: &'static str, mut scenario: Value) -> Feature {
+    scenario["network"] = json!({ "loss": 0, "duplication": 0 });
+    scenario["workload"]["bound"] = json!(0);
+    scenario["run"] = json!({ "survivors": "all" });
+    Feature::of(name, scenario).one_of("proposers").only_under(&["calm"])
+}
+
+fn first_head() -> Feature {
+    calm("first-head", json!({ "config": { "roles": "collocated", "leader_by_first_head": true, "toss_again": true } }))
+}
+
+/// One client asks for each decree before the other one proposes a value, at the same node or at another.
+fn early_learner() -> Feature {
+    let lines = |decree: u32| {
+        let (time, node) = (decree * 400, 1 + decree % 2);
+        [format!("{time}ms c1 n1 learn d{decree}"), format!("{}ms c2 n{node} propose d{decree} {decree}", time + 60)]
+    };
+    let script: Vec<String> = (1..=12).flat_map(lines).collect();
+    calm("early-learner", json!({ "workload": { "clients": 2, "script": script } }))
 }

@@ -3,6 +3,7 @@
 use crate::features::{five_voters, reads, steady, strained_lease};
 use serde_json::{Value, json};
 use splitbrain_core::node::Feature;
+use splitbrain_parts::features::overtaken_requests;
 
 /// Returns all features. Those with members name nodes, so they fix the size of the cluster.
 pub(super) fn features() -> Vec<Feature> {
@@ -14,6 +15,7 @@ pub(super) fn features() -> Vec<Feature> {
         pre_vote_of_three(),
         even_changes(),
         five_voters(),
+        overtaken_requests(),
         steady("persistent-leader", json!({ "check_quorum": false, "transfer": null }))
             .reserved_for(&["deaf-predecessor"]),
         steady("resigning-leader", json!({ "check_quorum": true, "transfer": null })).reserved_for(&["deaf-node"]),
