@@ -171,7 +171,8 @@ fn a_missing_key_mixed_units_and_a_wrapped_result_hide_nothing() {
     let mixed = history("result", json!(1)).replace("start", "start_ms").replace("end", "end_ns");
     check(mixed, &[], 2, "expected times in one unit");
 
-    let wrapped = history("result", json!({ "data": 1, "version": 7 }));
+    let wrapped =
+        history("result", json!({ "data": 1, "version": 7 })).replace(r#""result":1"#, r#""result":{"data":1}"#);
     check(&wrapped, &[], 1, "--field result=FIELD.data");
     check(&wrapped, &["--field", "result=result.data"], 0, "holds");
 }

@@ -183,3 +183,19 @@ fn seeds_that_have_exposed_our_own_mistakes_pass() {
         assert_eq!(ran.code, 0, "{}", ran.out);
     }
 }
+
+#[test]
+fn a_deaf_leader_is_no_excuse_once_it_is_deposed() {
+    let limit_applies = |plan| {
+        let changes = ["--set", "run.for=14s", "--set", "run.after_faults=0s"];
+        let report = splitbrain(&[&["run", "raft", "--json", "--only-plan", plan][..], &changes].concat()).json();
+        report["checked"]["leader-elected"].as_u64() > Some(0)
+    };
+    assert_eq!(["deaf-node", "deaf-predecessor"].map(limit_applies), [false, true]);
+}
+
+#[test]
+fn an_optional_plan_needs_a_feature_that_it_tests() {
+    let is_used = |protocol| splitbrain(&["hunt", protocol, "--seeds", "0..40"]).out.contains("\nuneven-links ");
+    assert_eq!(["model-store", "echo"].map(is_used), [true, false]);
+}

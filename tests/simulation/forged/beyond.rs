@@ -6,10 +6,6 @@ use super::words::{LogAct, LogMove, appends, applies, asked, commits, election, 
 use splitbrain::spec::replicated_log::{Command, Configuration, Entry, Index, LogFact, NodeSet, ReplicatedLog, Term};
 use splitbrain::spec::store::{Element, Reply};
 
-fn at_append() -> LogMove {
-    Move::Configured(serde_json::json!({ "reconfigures_at_append": true }))
-}
-
 fn set(nodes: &[u32]) -> NodeSet {
     nodes.iter().map(|node| n(*node)).collect()
 }
@@ -155,23 +151,6 @@ fn about_leaving_and_joining() -> Vec<Case<ReplicatedLog>> {
             &["n1", "i1", "{n1,n2,n3}"],
             vec![step(1, [appends(1, members(1, &[1, 2, 3], &[1, 2, 3])), commits(1, 1, 1)])],
         ),
-        // The old voters alone can elect a leader until it is committed, and the new ones afterwards.
-        Case::new(
-            "committed-is-durable",
-            &["i1"],
-            vec![at_append(), step(1, [appends(1, members(1, &[1, 2, 3], &[1])), commits(1, 1, 1)])],
-        ),
-        Case::new(
-            "committed-is-durable",
-            &["i2"],
-            vec![
-                at_append(),
-                step(
-                    1,
-                    [appends(1, members(1, &[1], &[1, 2, 3])), commits(1, 1, 1), appends(2, noop(1)), commits(2, 1, 1)],
-                ),
-            ],
-        ),
         Case::new(
             "replies-match-model",
             &["n2", "c2#1", "k1", "i1"],
@@ -269,4 +248,20 @@ fn a_client_that_has_gone_on_hears_nothing() {
             ])
             .collect(),
     );
+}
+
+/// The old voters alone can elect a leader until it is committed, and the new ones afterwards.
+#[test]
+fn one_side_of_a_joint_configuration_is_too_few_if_nodes_use_it_at_once() {
+    for at_append in [true, false] {
+        let only_new = vec![appends(1, members(1, &[1, 2, 3], &[1])), commits(1, 1, 1)];
+        let only_old =
+            vec![appends(1, members(1, &[1], &[1, 2, 3])), commits(1, 1, 1), appends(2, noop(1)), commits(2, 1, 1)];
+
+        for acts in [only_new, only_old] {
+            let rule = Move::Configured(serde_json::json!({ "reconfigures_at_append": at_append }));
+            let summary = stage(3, true, vec![rule, step(1, acts)], &[]);
+            assert_eq!(violated(&summary).map(|(check, _)| check), at_append.then_some("committed-is-durable"));
+        }
+    }
 }
