@@ -26,13 +26,13 @@ pub(crate) fn strained_lease(mut config: Value) -> Feature {
 }
 
 /// Two nodes are a minority, and can replicate entries that never commit. Each node leads many terms.
-pub(crate) fn five_voters() -> Feature {
+pub(crate) fn five_voters(length: &str) -> Feature {
     let scenario = json!({
         "nodes": 5,
         "config": { "voters": null, "election_timeout": ["40ms", "80ms"], "heartbeat": "10ms" },
         "network": { "latency": { "uniform": ["1ms", "5ms"] } },
         "workload": { "clients": 3, "operations": 100_000, "think": "0s", "timeout": "60ms" },
-        "run": { "for": "60s" },
+        "run": { "for": length },
     });
     Feature::of("five-voters", scenario).reserved_for(&["returning-leaders"])
 }

@@ -16,7 +16,7 @@ pub(super) fn features() -> Vec<Feature> {
     let all = json!(["n1", "n2", "n3", "n4", "n5"]);
     vec![
         busy_elections(),
-        five_voters(),
+        five_voters("60s"),
         overtaken_requests(),
         steady("persistent-leader", json!({})).reserved_for(&["deaf-predecessor"]),
         swift_moves(),

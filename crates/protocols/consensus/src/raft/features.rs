@@ -14,7 +14,7 @@ pub(super) fn features() -> Vec<Feature> {
         lease_and_transfer(),
         pre_vote_of_three(),
         even_changes(),
-        five_voters(),
+        five_voters("15s"),
         overtaken_requests(),
         steady("persistent-leader", json!({ "check_quorum": false, "transfer": null }))
             .reserved_for(&["deaf-predecessor"]),
