@@ -131,7 +131,7 @@ fn set_up(experiment: &Experiment) -> Vec<String> {
         let is_probed = experiment.plots().all(|plot| matches!(plot.file.metric, Metric::Availability { .. }))
             && experiment.points.iter().all(|point| point.ready.has_probes());
         parts.extend((!is_probed).then(|| format!("clients: {clients}, with a timeout of {timeout}")));
-        parts.push(format!("keys: {} · mix: {mix}", some_of(values("/workload/keys"))));
+        parts.push(format!("workload.keys: {} · mix: {mix}", some_of(values("/workload/keys"))));
     }
     let mut faults: Vec<String> = Vec::new();
     for fault in scenarios.iter().flat_map(|file| &file.faults) {
@@ -139,7 +139,7 @@ fn set_up(experiment: &Experiment) -> Vec<String> {
         let name = if experiment.file.controls.is_empty() { fault.headline() } else { fault.kind().to_owned() };
         faults.extend((!faults.contains(&name)).then_some(name));
     }
-    parts.push(if faults.is_empty() { "no faults".to_owned() } else { format!("faults: {}", some_of(faults)) });
+    parts.push(if faults.is_empty() { "no faults".to_owned() } else { format!("faults: {}", faults.join(", ")) });
     parts.extend(values("/config/bugs").iter().map(|bugs| format!("planted bug: {bugs}")));
     parts
 }
