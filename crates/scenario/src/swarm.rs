@@ -100,7 +100,15 @@ impl Swarm {
         let keeps_faults = move |feature: &Feature| plan.is_some() || feature.scenario.get("faults").is_none();
         let own = self.scenario.file.keys_of_single_nodes();
         let fits = move |feature: &Feature| feature.fits(plan) && keeps_faults(feature) && allows(feature, &own);
-        self.choices.features.iter().filter(move |feature| fits(feature))
+        self.choices.features.iter().filter(move |feature| fits(feature) && !self.undermines(feature))
+    }
+
+    /// Returns whether the user replaces a setting from which the additional checks of a feature follow.
+    fn undermines(&self, feature: &Feature) -> bool {
+        let overridden = self.scenario.overrides.iter().filter_map(|change| Some(change.split_once('=')?.0.trim()));
+        let paths = overridden.chain(self.scenario.file.swarm.keys().map(String::as_str));
+        let mut keys = paths.filter_map(|path| path.strip_prefix("config."));
+        feature.scenario.get("expect").is_some() && keys.any(|key| feature.scenario["config"].get(key).is_some())
     }
 
     /// Draws the scenario for a seed with one of its features left out. Returns `None` if the rest is invalid.
@@ -142,6 +150,7 @@ impl Swarm {
             }
         }
         let more_faults = changes.remove("faults");
+        self.keep_checks(&mut changes);
         merge(scenario.as_object_mut()?, &changes, true);
         if !draws.are_ordinary() && !self.plain.is_external() {
             self.strain_clients(pace, draws, changes.contains_key("workload"), &mut scenario)?;
@@ -172,6 +181,16 @@ impl Swarm {
         let mut variant = self.scenario.with_file(file).ok()?;
         (variant.drawn, variant.overrides) = (Some(features), overrides);
         (self.prepare)(variant).ok()
+    }
+
+    /// Adds the user's checks to those of the features, which would replace them.
+    fn keep_checks(&self, changes: &mut Map<String, Value>) {
+        let Some(Value::Array(holds)) = changes.get_mut("expect").and_then(|expect| expect.get_mut("holds")) else {
+            return;
+        };
+        for check in self.scenario.file.expect.holds.iter().map(|check| json!(check)) {
+            holds.extend((!holds.contains(&check)).then_some(check));
+        }
     }
 
     /// Returns whether a variant has this feature. Some variants have few features and others most of them, so that
