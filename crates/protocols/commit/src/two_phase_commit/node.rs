@@ -11,7 +11,7 @@ use splitbrain_core::node::{
     PlantedBug, Protocol, Record, RequestId, Requires, SortedMap, StateConstraint, schema_of,
 };
 use splitbrain_families::atomic_commit::{AtomicCommit, CommitFact, Decision, Op, Part, Txn};
-use splitbrain_parts::features::overtaken_requests;
+use splitbrain_parts::features::{copied_requests, overtaken_requests};
 impl Node for TwoPhaseCommit {
     type Family = AtomicCommit;
     type Config = Config;
@@ -163,7 +163,11 @@ impl Protocol for TwoPhaseCommit {
         &[StateConstraint { name: "two-epochs", text: "epochs up to 2", within: |_, disk| disk.epoch() <= 2 }];
 
     fn features() -> Vec<Feature> {
-        vec![overtaken_requests(), Feature::config("coordinator-only", serde_json::json!({ "cooperative": false }))]
+        vec![
+            overtaken_requests(),
+            copied_requests(),
+            Feature::config("coordinator-only", serde_json::json!({ "cooperative": false })),
+        ]
     }
 
     fn bugs(config: &Config) -> Vec<BugCount> {

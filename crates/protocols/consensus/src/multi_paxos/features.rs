@@ -1,6 +1,6 @@
 //! The optional parts of Multi-Paxos that a swarm combines.
 
-use crate::features::{five_voters, reads, steady, strained_lease};
+use crate::features::{five_voters, reads, steady, strained_lease, uneven_snapshots};
 use serde_json::json;
 use splitbrain_core::node::Feature;
 use splitbrain_parts::features::overtaken_requests;
@@ -18,6 +18,7 @@ pub(super) fn features() -> Vec<Feature> {
         busy_elections(),
         five_voters("60s"),
         overtaken_requests(),
+        uneven_snapshots(),
         steady("persistent-leader", json!({})).reserved_for(&["deaf-predecessor"]),
         swift_moves(),
         strained_lease(json!({})),

@@ -39,12 +39,18 @@ fn first_head() -> Feature {
     calm("first-head", json!({ "config": { "roles": "collocated", "leader_by_first_head": true, "toss_again": true } }))
 }
 
-/// One client asks for each decree before the other one proposes a value, at the same node or at another.
+/// One client asks for each decree before or while the other one proposes a value, at the same node or at another.
 fn early_learner() -> Feature {
     let lines = |decree: u32| {
-        let (time, node) = (decree * 400, 1 + decree % 2);
-        [format!("{time}ms c1 n1 learn d{decree}"), format!("{}ms c2 n{node} propose d{decree} {decree}", time + 60)]
+        let (time, node) = (decree * 110, 1 + decree % 2);
+        let (learns, proposes) = (time + decree, time + 40);
+        let mut lines = [
+            format!("{learns}ms c1 n1 learn d{decree}"),
+            format!("{proposes}ms c2 n{node} propose d{decree} {decree}"),
+        ];
+        lines.rotate_left(usize::from(learns > proposes));
+        lines
     };
-    let script: Vec<String> = (1..=12).flat_map(lines).collect();
+    let script: Vec<String> = (1..=60).flat_map(lines).collect();
     calm("early-learner", json!({ "workload": { "clients": 2, "script": script } }))
 }

@@ -1,6 +1,6 @@
 //! The optional parts of Raft that a swarm combines.
 
-use crate::features::{five_voters, reads, steady, strained_lease};
+use crate::features::{five_voters, reads, steady, strained_lease, uneven_snapshots};
 use serde_json::{Value, json};
 use splitbrain_core::node::Feature;
 use splitbrain_parts::features::overtaken_requests;
@@ -14,8 +14,10 @@ pub(super) fn features() -> Vec<Feature> {
         lease_and_transfer(),
         pre_vote_of_three(),
         even_changes(),
+        smallest_groups(),
         five_voters("15s"),
         overtaken_requests(),
+        uneven_snapshots(),
         steady("persistent-leader", json!({ "check_quorum": false, "transfer": null }))
             .reserved_for(&["deaf-predecessor"]),
         steady("resigning-leader", json!({ "check_quorum": true, "transfer": null })).reserved_for(&["deaf-node"]),
@@ -143,4 +145,12 @@ fn interrupted_moves() -> Feature {
     scenario["workload"] = json!({ "clients": 2, "think": "200ms" });
     scenario["run"] = json!({ "for": "120s" });
     Feature::of("interrupted-moves", scenario).reserved_for(&["old-against-new"])
+}
+
+/// The only voter is replaced, so each quorum needs the node that leaves.
+fn smallest_groups() -> Feature {
+    let sets = json!([["n1"], ["n2"], ["n3"]]);
+    let mut scenario = changes("smallest-groups", &["n1", "n2"], json!(["30ms", "100ms"]), sets, true).scenario;
+    scenario["nodes"] = json!(3);
+    Feature::of("smallest-groups", scenario).only_under(&["cut-off-leaders", "old-copies", "leader-assassin", "churn"])
 }
