@@ -33,7 +33,7 @@ fn the_clock_and_the_random_numbers_of_a_process_follow_the_seed() {
 
     let [first, again, other] = runs.each_ref().map(|ran| {
         assert_eq!((ran.code, ran.value("verdict")), (0, "pass"), "{}{}", ran.out, ran.err);
-        assert!(ran.out.contains(" acknowledged operations: "), "{}", ran.out);
+        assert!(ran.out.contains(" successful answers: "), "{}", ran.out);
         ran.err.lines().find_map(|line| line.split("simulated: ").nth(1)).expect("the node logs a line")
     });
     assert_eq!(first, again);

@@ -41,7 +41,7 @@ fn remark_on(node: NodeId, fact: &Fact) -> Option<Remark> {
             let noun = by_number(entries.len(), "entry", "entries");
             Remark::about(node, format!("{node} recovers {term} and {} {noun}", entries.len()))
         }
-        Fact::Acknowledged { .. } => Remark::Count("acknowledged operations"),
+        Fact::Acknowledged { .. } => Remark::Count("successful answers"),
         _ => return None,
     })
 }
