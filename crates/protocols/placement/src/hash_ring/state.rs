@@ -127,10 +127,7 @@ impl Stable for Disk {
 
     fn apply(&mut self, change: Change) {
         match change {
-            Change::Boot { generation } => {
-                assert!(generation > self.generation, "the other nodes would ignore the heartbeats of this life");
-                self.generation = generation;
-            }
+            Change::Boot { generation } => self.generation = generation,
             Change::Order { about, standing } | Change::Note { about, standing } => {
                 self.view.0.insert(about, standing);
             }

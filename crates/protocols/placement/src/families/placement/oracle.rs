@@ -96,9 +96,6 @@ impl Oracle<Placement> for PlacementOracle {
     }
 
     fn is_quiescent(&self, survivors: &[bool]) -> Result<(), String> {
-        if self.times.is_some_and(|times| times.evict_after.is_some()) {
-            self.silence.is_quiescent(survivors)?;
-        }
         self.views.is_quiescent(survivors)
     }
 

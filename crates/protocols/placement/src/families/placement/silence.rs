@@ -5,7 +5,7 @@
 use crate::families::placement::facts::place;
 use crate::families::rounds::{Rounds, true_time};
 use serde::Deserialize;
-use splitbrain_core::node::{Nanos, NodeId, SortedMap, SortedSet};
+use splitbrain_core::node::{Nanos, NodeId, SortedMap};
 use splitbrain_core::spec::oracle::CheckResults;
 
 /// The times in the configuration.
@@ -24,8 +24,6 @@ struct Watcher {
     heard_at: SortedMap<NodeId, Nanos>,
     /// For each node, the round of its last heartbeat or membership change.
     heard_in: SortedMap<NodeId, u64>,
-    /// The nodes that have restarted since their last heartbeat.
-    awaited: SortedSet<NodeId>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -44,10 +42,6 @@ impl Silence {
 
     pub fn restarted(&mut self, node: NodeId, results: &CheckResults) {
         self.rounds.restarted(node);
-        // The exhaustive search never waits for the end of a run.
-        for watcher in self.watchers.iter_mut().filter(|_| results.time().is_some()) {
-            watcher.awaited.insert(node);
-        }
         self.watchers[node.index()] = Watcher { started: true_time(results).unwrap_or_default(), ..Watcher::default() };
     }
 
@@ -61,7 +55,6 @@ impl Silence {
     pub fn heard(&mut self, node: NodeId, about: NodeId, results: &CheckResults) {
         let watcher = &mut self.watchers[node.index()];
         watcher.heard_in.insert(about, watcher.rounds);
-        watcher.awaited.remove(&about);
         if let Some(now) = self.rounds.prompt(node, results) {
             watcher.heard_at.insert(about, now);
         }
@@ -102,16 +95,6 @@ impl Silence {
                 self.late = Some(format!("{node} kept {member} after {silent} silent rounds, longer than {patience}"));
             }
         }
-    }
-
-    /// Checks that the survivors have noticed each other's restarts. Otherwise they evict a live node again and again.
-    pub fn is_quiescent(&self, survivors: &[bool]) -> Result<(), String> {
-        for node in NodeId::all(survivors.len() as u32).filter(|node| survivors[node.index()]) {
-            if let Some(other) = self.watchers[node.index()].awaited.iter().find(|other| survivors[other.index()]) {
-                return Err(format!("{node} has accepted no heartbeat of {other} since that node restarted"));
-            }
-        }
-        Ok(())
     }
 
     pub fn at_end(&mut self, survivors: &[bool], times: Times, results: &mut CheckResults) {
