@@ -32,16 +32,3 @@ pub fn overtaken_requests() -> Feature {
     });
     Feature::of("overtaken-requests", scenario).only_under(&["calm"])
 }
-
-/// Creates a feature in which each request arrives again after a restart, while its client still thinks.
-#[doc(hidden)]
-pub fn copied_requests() -> Feature {
-    let again = json!({ "replay": { "chance": 1, "after": ["100ms", "1s"] } });
-    let scenario = json!({
-        "network": { "overrides": [{ "between": ["clients", "all"], "network": again }] },
-        "disk": { "sync": ["10ms", "25ms"] },
-        "workload": { "clients": 12, "operations": 5000, "keys": 2, "think": ["0s", "2s"], "deadline": "60s" },
-        "run": { "for": "120s" },
-    });
-    Feature::of("copied-requests", scenario).reserved_for(&["rolling-restart"])
-}

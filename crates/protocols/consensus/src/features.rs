@@ -50,5 +50,5 @@ pub(crate) fn uneven_snapshots() -> Feature {
         "config": { "snapshot_every": null, "sometimes": { "snapshot_now": 0 } },
         "node_config": { "n1": { "snapshot_every": 1 }, "n2": { "snapshot_every": 1 } },
     });
-    Feature::of("uneven-snapshots", scenario).only_under(&["late-replies", "old-copies", "churn", "returning-leaders"])
+    Feature::of("uneven-snapshots", scenario).only_under(&["late-replies", "old-copies", "churn", "figure-eight"])
 }

@@ -6,12 +6,13 @@ use crate::parts::resource::Work;
 use crate::parts::transaction_requests::TransactionRequests;
 use crate::two_phase_commit::state::{node_of, site_of, sites};
 use crate::two_phase_commit::{Bug, Change, Config, Disk, Message, Timer, TwoPhaseCommit, View, bugs};
+use serde_json::json;
 use splitbrain_core::node::{
     BugCount, Context, Deadline, Delays, Fact, Feature, Harness, Nanos, Need, Node, NodeId, NodeRole, NotDurable,
     PlantedBug, Protocol, Record, RequestId, Requires, SortedMap, StateConstraint, schema_of,
 };
 use splitbrain_families::atomic_commit::{AtomicCommit, CommitFact, Decision, Op, Part, Txn};
-use splitbrain_parts::features::{copied_requests, overtaken_requests};
+use splitbrain_parts::features::overtaken_requests;
 impl Node for TwoPhaseCommit {
     type Family = AtomicCommit;
     type Config = Config;
@@ -76,7 +77,7 @@ impl Node for TwoPhaseCommit {
     }
 
     fn configuration(_: &Config) -> Option<serde_json::Value> {
-        Some(serde_json::json!({ "retries_conflicts": true }))
+        Some(json!({ "retries_conflicts": true }))
     }
 
     fn facts_of(record: &Record<Self>, emit: &mut impl FnMut(Fact<Self>)) {
@@ -166,7 +167,7 @@ impl Protocol for TwoPhaseCommit {
         vec![
             overtaken_requests(),
             copied_requests(),
-            Feature::config("coordinator-only", serde_json::json!({ "cooperative": false })),
+            Feature::config("coordinator-only", json!({ "cooperative": false })),
         ]
     }
 
@@ -244,4 +245,18 @@ impl Protocol for TwoPhaseCommit {
     }
 
     splitbrain_core::former_names!(Protocol);
+}
+
+/// Each request arrives again after a restart, while its client still thinks. Swaps and transfers can fail the
+/// first time and succeed the second.
+fn copied_requests() -> Feature {
+    let again = json!({ "replay": { "chance": 1, "after": ["100ms", "1s"] } });
+    let mix = json!({ "swap": 20, "transfer": 20 });
+    let scenario = json!({
+        "network": { "overrides": [{ "between": ["clients", "all"], "network": again }] },
+        "disk": { "sync": ["10ms", "25ms"] },
+        "workload": { "clients": 12, "operations": 5000, "keys": 2, "think": ["0s", "2s"], "deadline": "60s", "mix": mix },
+        "run": { "for": "120s" },
+    });
+    Feature::of("copied-requests", scenario).reserved_for(&["rolling-restart"])
 }

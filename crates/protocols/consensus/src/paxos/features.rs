@@ -39,13 +39,14 @@ fn first_head() -> Feature {
     calm("first-head", json!({ "config": { "roles": "collocated", "leader_by_first_head": true, "toss_again": true } }))
 }
 
-/// One client asks for each decree before or while the other one proposes a value, at the same node or at another.
+/// One client asks for each decree before or while the other one proposes a value, at the same node or at one
+/// with lower ballots.
 fn early_learner() -> Feature {
     let lines = |decree: u32| {
-        let (time, node) = (decree * 110, 1 + decree % 2);
+        let (time, node) = (decree * 110, if decree.is_multiple_of(3) { 2 } else { 1 });
         let (learns, proposes) = (time + decree, time + 40);
         let mut lines = [
-            format!("{learns}ms c1 n1 learn d{decree}"),
+            format!("{learns}ms c1 n2 learn d{decree}"),
             format!("{proposes}ms c2 n{node} propose d{decree} {decree}"),
         ];
         lines.rotate_left(usize::from(learns > proposes));
