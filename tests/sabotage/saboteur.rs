@@ -3,8 +3,8 @@
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de, ser};
 use serde_json::{Value, json};
 use splitbrain::node::{
-    BugCount, ClientId, Context, Deadline, Delays, Effect, Fact, Feature, FinalReads, Nanos, Need, Node, NodeId,
-    NotDurable, Op, Outcome, PlantedBug, Protocol, Record, Reply, RequestId, Requires, Span,
+    BugCount, ClientId, Context, Deadline, Delays, Effect, Fact, Feature, FinalReads, Harness, Nanos, Need, Node,
+    NodeId, NotDurable, Op, Outcome, PlantedBug, Protocol, Record, Reply, RequestId, Requires, Span,
 };
 use splitbrain::spec::family::FamilySpec;
 use std::collections::{BTreeMap, BTreeSet};
@@ -284,6 +284,7 @@ impl<N: Protocol<Family: FamilySpec>, V: Vocabulary<N::Family>> Protocol for Sab
     const SAFE_ONLY_IN_TIME: bool = N::SAFE_ONLY_IN_TIME;
     const SIZES: &'static [u32] = N::SIZES;
     const NOT_UNDER: &'static [&'static str] = N::NOT_UNDER;
+    const NODE_OPTIONS: Option<&'static [&'static str]> = N::NODE_OPTIONS;
 
     fn features() -> Vec<Feature> {
         N::features()
@@ -300,6 +301,7 @@ impl<N: Protocol<Family: FamilySpec>, V: Vocabulary<N::Family>> Protocol for Sab
         fn deadlines(nodes: u32) -> Vec<Deadline>;
         fn not_guaranteed() -> Vec<&'static str>;
         fn survives_crashes() -> bool;
+        fn harness(nodes: u32) -> Harness;
         fn final_reads(nodes: u32) -> Option<FinalReads>;
         fn base_timeout() -> Nanos;
         fn liveness_bound(nodes: u32, delays: &Delays) -> Nanos;
