@@ -21,7 +21,7 @@ pub(super) fn of_registers(checked: &mut Checked, history: &History, initial: Op
 
     let mut parts = value.pairs().into_iter().flatten();
     if let Some((name, _)) = parts.find(|(_, part)| earlier().any(|write| written(write) == Some(part))) {
-        let option = format!("--field result=FIELD.{}", name.name());
+        let option = format!("--field result=FIELD.{} --ignore-field FIELD", name.name());
         return guesses::add(checked, "hint", format!("only a part of {value} was written: `{option}` selects it"));
     }
 

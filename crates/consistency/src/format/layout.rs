@@ -105,7 +105,8 @@ impl Layout {
 impl Fields {
     /// Moves each other field whose meaning is given or unambiguous to its place.
     pub(super) fn place_others(&mut self, layout: &mut Layout) {
-        for (path, meaning) in layout.given.clone() {
+        // An entry of a map comes before the map, whose rest may be ignored.
+        for (path, meaning) in layout.given.clone().into_iter().rev() {
             if let (Some(value), Some(meaning)) = (self.take_other(&path, meaning.is_some()), meaning) {
                 *self.place_of(meaning) = Some(value);
                 layout.note(&path, meaning);
