@@ -103,12 +103,25 @@ impl Swarm {
         self.choices.features.iter().filter(move |feature| fits(feature) && !self.undermines(feature))
     }
 
-    /// Returns whether the user replaces a setting from which the additional checks of a feature follow.
+    /// Returns whether the user sets a path that the feature relies on, or that it would overrule.
     fn undermines(&self, feature: &Feature) -> bool {
+        let parts = &feature.scenario;
+        let conflicts = |path: String| match path.split('.').collect::<Vec<_>>()[..] {
+            ["config", key, ..] => {
+                let adds_checks = parts.get("expect").is_some() && parts["config"].get(key).is_some();
+                let mut of_nodes = parts["node_config"].as_object().into_iter().flatten();
+                adds_checks || of_nodes.any(|(_, own)| own.get(key).is_some())
+            }
+            // Its timeouts fit only its own network.
+            ["network", "latency", ..] => parts["network"].get("latency").is_some() && parts.get("config").is_some(),
+            _ => false,
+        };
+
         let overridden = self.scenario.overrides.iter().filter_map(|change| Some(change.split_once('=')?.0.trim()));
         let paths = overridden.chain(self.scenario.file.swarm.keys().map(String::as_str));
-        let mut keys = paths.filter_map(|path| path.strip_prefix("config."));
-        feature.scenario.get("expect").is_some() && keys.any(|key| feature.scenario["config"].get(key).is_some())
+        // Every seed asks this for every feature, and few have one of these parts.
+        ["expect", "node_config", "network"].iter().any(|part| parts.get(part).is_some())
+            && paths.map(crate::full_path).any(conflicts)
     }
 
     /// Draws the scenario for a seed with one of its features left out. Returns `None` if the rest is invalid.

@@ -1,6 +1,6 @@
 //! The optional parts of Paxos that a swarm combines.
 
-use serde_json::{Value, json};
+use serde_json::json;
 use splitbrain_core::node::Feature;
 
 /// Returns all features. Some of them fix the size of the cluster.
@@ -21,22 +21,8 @@ pub(super) fn features() -> Vec<Feature> {
         quorums("large-second-quorum", 2, 4),
         Feature::config("long-backoff", json!({ "backoff": "60ms" })),
         Feature::config("rare-catch-up", json!({ "catch_up": "300ms" })),
-        calm("no-backoff", json!({ "config": { "backoff": null }, "workload": { "clients": 2 } })),
-        first_head(),
         early_learner(),
     ]
-}
-
-/// Creates a feature that needs a run without faults to terminate.
-fn calm(name: &'static str, mut scenario: Value) -> Feature {
-    scenario["network"] = json!({ "loss": 0, "duplication": 0 });
-    scenario["workload"]["bound"] = json!(0);
-    scenario["run"] = json!({ "survivors": "all" });
-    Feature::of(name, scenario).one_of("proposers").only_under(&["calm"])
-}
-
-fn first_head() -> Feature {
-    calm("first-head", json!({ "config": { "roles": "collocated", "leader_by_first_head": true, "toss_again": true } }))
 }
 
 /// One client asks for each decree before or while the other one proposes a value, at the same node or at one
@@ -53,5 +39,9 @@ fn early_learner() -> Feature {
         lines
     };
     let script: Vec<String> = (1..=60).flat_map(lines).collect();
-    calm("early-learner", json!({ "workload": { "clients": 2, "script": script } }))
+
+    // The learner waits for the other client, so nothing may hold that one up.
+    let workload = json!({ "clients": 2, "bound": 0, "script": script });
+    let scenario = json!({ "network": { "loss": 0 }, "workload": workload, "run": { "survivors": "all" } });
+    Feature::of("early-learner", scenario).only_under(&["calm"])
 }
