@@ -4,7 +4,7 @@ use crate::args::ShrinkArgs;
 use crate::catalog::Catalog;
 use crate::doing::doing;
 use crate::open::{Opened, check_schedule, failing_seed, no_seed_for_a_schedule, open};
-use crate::output::{Failure, print, print_json, print_report};
+use crate::output::{Failure, print, print_json, print_report, say};
 use crate::set_aside;
 use crate::signals::{EXIT_CODE, listen};
 use crate::smallest::{as_json, show, shrink_seed, write};
@@ -20,7 +20,13 @@ pub(crate) fn run(catalog: &Catalog, args: &ShrinkArgs, quiet: bool) -> Result<u
     let pool = workers(args.jobs)?;
     let listening = listen();
     let Some(seed) = failing_seed(&opened, args.run.seed) else { return Ok(EXIT_CODE) };
-    let Opened { entry, scenario, .. } = opened.drawn(seed);
+    let Opened { entry, scenario, ready, .. } = opened.drawn(seed);
+    if ready.scenario().has_former_behaviour() {
+        say(
+            "note: `shrink` runs this seed with the current protocol; `trace --format schedule` saves the recorded run",
+        );
+    }
+
     let command = command("shrink", &scenario, seed);
     doing(command.clone());
     if !args.json {

@@ -24,7 +24,7 @@ use serde_json::Value;
 pub use source::bytes_of;
 use source::{STDIN, in_failure_file, text_of};
 use splitbrain_core::compact::CompactSort;
-use splitbrain_core::node::NodeRole;
+use splitbrain_core::node::{FormerBehaviour, NodeRole};
 use splitbrain_core::spec::story::some_of;
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -59,6 +59,8 @@ pub struct Scenario {
     roles: Vec<NodeRole>,
     /// The digest of the run, if the scenario comes from a failure file.
     pub(crate) recorded_digest: Option<String>,
+    /// The former behaviour of the protocol that gives this digest. It is known once the scenario is prepared.
+    pub(crate) former: Option<FormerBehaviour>,
 }
 
 impl Scenario {
@@ -147,6 +149,7 @@ impl Scenario {
             unknown_targets,
             roles: roles.to_vec(),
             recorded_digest: None,
+            former: None,
         })
     }
 

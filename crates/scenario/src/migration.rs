@@ -3,7 +3,7 @@
 //! A schedule does not name its release, so it is tried with each behaviour. The current one wins unless a former one
 //! fits better. A violation in the current protocol is never traded for a pass.
 
-use crate::{Prepared, Seed, VerdictKind};
+use crate::{Prepared, Scenario, Seed, VerdictKind};
 use splitbrain_engine::observe::summary::Ending;
 
 /// How well a schedule fits a behaviour, from worst to best.
@@ -18,6 +18,14 @@ enum Fit {
     Whole,
 }
 
+impl Scenario {
+    /// Returns whether this is a prepared failure file that runs with a former behaviour of its protocol.
+    #[doc(hidden)]
+    pub fn has_former_behaviour(&self) -> bool {
+        self.former.is_some()
+    }
+}
+
 impl Prepared {
     /// Selects the behaviour that fits a stored run. With `lenient`, the user asks what the current protocol does.
     pub(crate) fn migrated(self) -> Self {
@@ -29,6 +37,11 @@ impl Prepared {
 
     /// Selects the behaviour with which the seed of a failure file gives the recorded run.
     fn with_recorded_digest(mut self) -> Self {
+        // The variants of a prepared failure, such as its other futures, keep its behaviour.
+        if self.scenario.former.is_some() {
+            return Prepared { former: self.scenario.former, ..self };
+        }
+
         let (Some(digest), Some(Seed(seed))) = (self.scenario.recorded_digest.clone(), self.scenario.file.seed) else {
             return self;
         };
@@ -40,6 +53,7 @@ impl Prepared {
         for behaviour in [None].into_iter().chain(former.copied().map(Some)) {
             self.former = behaviour;
             if self.run_from(seed, false).summary.digest == digest {
+                self.scenario.former = behaviour;
                 return self;
             }
         }

@@ -19,7 +19,7 @@ pub enum Revision {
 }
 
 /// A former behaviour that a protocol keeps for stored schedules and failure files.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct FormerBehaviour {
     /// The last revision that had it.
     pub revision: Revision,
