@@ -96,6 +96,10 @@ impl Sketch<'_> {
             [(_, only)] => only["about"].as_str().unwrap_or_default().trim_end_matches('.').to_owned(),
             all => format!("A comparison of {}", listed(all.iter().map(|(name, _)| name.as_str()))),
         };
+        // The description was written without these changes.
+        if !self.set.is_empty() {
+            about += &format!(", but with {}", listed(self.set.iter().map(String::as_str)));
+        }
         if let Some(time) = self.crash_time(axes) {
             about += &format!(". Random nodes crash at {time} and stay down");
         }

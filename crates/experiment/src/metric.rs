@@ -309,6 +309,10 @@ impl Metric {
             Metric::Unavailable {} | Metric::UnavailableFrom { .. } => {
                 "A client that asks a dead node waits for its timeout, so the time without service is seldom shorter"
             }
+            Metric::InDoubt {} => {
+                "A prepared site is in doubt while it is down too, even if it blocks no other site. For a node that \
+                 never returns, the value only shows how long the run waited"
+            }
             Metric::Throughput {} => "Each client has one open operation, which limits the throughput",
             _ => return None,
         };

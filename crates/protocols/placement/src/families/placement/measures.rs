@@ -13,7 +13,8 @@ pub(super) const MEASURES: &[Measure<Placement>] = &[
             name: "imbalance",
             about: "The standard deviation of the number of keys that a member owns, divided by the mean. The same \
                     members form the same ring in every seed; the chart `load-imbalance` averages over many rings. \
-                    The default mix has joins and leaves, whose rings count too: `--set mix.survey=1` avoids them",
+                    The default mix has joins and leaves, whose rings count too: `--set mix.survey=1` avoids them. \
+                    A small `config.keys` adds an imbalance of its own",
             title: "standard deviation of a node's load / mean",
             unit: Unit::Number,
             is_root: true,
