@@ -53,9 +53,9 @@ fn an_old_failure_file_keeps_its_run_until_the_user_changes_it() {
     assert!(replayed.out.contains("still fails: leader-completeness (the run is the same"), "{}", replayed.out);
     assert!(replayed.err.contains(warning) && splitbrain(&["run", path]).err.contains(warning));
 
-    let steps = splitbrain(&["run", path, "--json"]).json()["steps"].take();
-    let cause = splitbrain(&["cause", path, "--futures", "2"]).out.replace(',', "");
-    assert!(cause.contains(&format!("step {steps}")), "{steps}: {cause}");
+    let recorded: Value = serde_json::from_slice(&std::fs::read(path).unwrap()).unwrap();
+    let cause = splitbrain(&["cause", path, "--futures", "2"]).out;
+    assert!(cause.contains(recorded["evidence"].as_str().unwrap()), "{cause}");
 
     let corrected = splitbrain(&["run", path, "--set", "config.bugs=[]"]);
     assert!(corrected.code != 1 && !corrected.err.contains(warning), "{}{}", corrected.out, corrected.err);

@@ -251,11 +251,12 @@ impl Protocol for TwoPhaseCommit {
 /// first time and succeed the second.
 fn copied_requests() -> Feature {
     let again = json!({ "replay": { "chance": 1, "after": ["100ms", "1s"] } });
+    let think = ["0s", "2s"];
     let mix = json!({ "swap": 20, "transfer": 20 });
     let scenario = json!({
         "network": { "overrides": [{ "between": ["clients", "all"], "network": again }] },
         "disk": { "sync": ["10ms", "25ms"] },
-        "workload": { "clients": 12, "operations": 5000, "keys": 2, "think": ["0s", "2s"], "deadline": "60s", "mix": mix },
+        "workload": { "clients": 12, "operations": 5000, "keys": 2, "think": think, "deadline": "60s", "mix": mix },
         "run": { "for": "120s" },
     });
     Feature::of("copied-requests", scenario).reserved_for(&["rolling-restart"])
