@@ -95,17 +95,17 @@ fn a_folder_runs_each_scenario_or_names_it() {
 
 #[test]
 fn a_feature_adds_its_checks_to_those_of_the_user_and_only_with_its_settings() {
-    let path =
-        crate::file("more-checks", r#"{"protocol":"hash-table","nodes":5,"expect":{"holds":["all","regular"]}}"#);
+    let text = r#"{"protocol":"lock-service","nodes":6,"plan":"churn","expect":{"holds":["all","progress"]}}"#;
+    let path = crate::file("more-checks", text);
     let variants = |change: &str| -> Vec<String> {
         let draw = |seed: u64| {
             let command = ["validate", "--resolved", "--swarm", &path, "--set", change, "--seed", &seed.to_string()];
             crate::splitbrain(&command).json()["expect"]["holds"].to_string()
         };
-        (0..12).map(draw).filter(|holds| holds.contains("linearizable")).collect()
+        (0..12).map(draw).filter(|holds| holds.contains("exclusive-sections")).collect()
     };
 
-    let stricter = variants("run.for=1s");
-    assert!(!stricter.is_empty() && stricter.iter().all(|holds| holds.contains("regular")), "{stricter:?}");
-    assert!(variants("config.write_back=false").is_empty());
+    let stricter = variants("run.for=20s");
+    assert!(!stricter.is_empty() && stricter.iter().all(|holds| holds.contains("progress")), "{stricter:?}");
+    assert!(variants("config.fencing=true").is_empty());
 }

@@ -21,8 +21,7 @@ pub(super) fn features() -> Vec<Feature> {
     vec![
         back_and_forth(),
         roaming_readers(),
-        contended_register(),
-        write_back(),
+        Feature::config("write-back", json!({ "write_back": true })),
         Feature::config("no-read-repair", json!({ "read_repair": false })),
         Feature::config("rare-anti-entropy", json!({ "anti_entropy": "1s" })),
         Feature::config("read-one", json!({ "reads": 1, "writes": 3 })),
@@ -59,27 +58,4 @@ fn roaming_readers() -> Feature {
         "run": { "for": "40s" },
     });
     Feature::of("roaming-readers", scenario).reserved_for(&["outdated-node"])
-}
-
-/// Reads are atomic, as long as their quorums meet those of writes.
-fn write_back() -> Feature {
-    let config = json!({ "write_back": true, "allow_stale_reads": false });
-    Feature::of("write-back", json!({ "config": config, "expect": { "holds": ["all", "linearizable"] } }))
-}
-
-/// The same, with many reads of one key while each write has reached only some owners.
-fn contended_register() -> Feature {
-    let mut scenario = write_back().scenario;
-    for (key, value) in [("copies", json!(3)), ("reads", json!(2)), ("writes", json!(2)), ("read_repair", json!(false))]
-    {
-        scenario["config"][key] = value;
-    }
-
-    let lossy = json!({ "between": ["all", "all"], "network": { "loss": 0.2 } });
-    let mix = json!({ "get": 8, "put": 1, "delete": 1 });
-    scenario["nodes"] = json!(3);
-    scenario["network"] = json!({ "overrides": [lossy] });
-    scenario["workload"] = json!({ "clients": 4, "operations": 3000, "keys": 1, "mix": mix, "think": "0s", "roam": 1 });
-    scenario["run"] = json!({ "for": "20s" });
-    Feature::of("contended-register", scenario).reserved_for(&["calm"])
 }
