@@ -40,6 +40,7 @@ pub fn victims() -> Vec<Victim> {
     vec![
         Victim::of::<FileSystem, Files>("file-system"),
         Victim::of::<MapReduce, Jobs>("map-reduce")
+            .with_shared_effects()
             .exempt(Sabotage::ExecuteTwice, "a request starts a job at least once, and each job has its own files"),
     ]
 }

@@ -39,11 +39,17 @@ pub struct Exemption {
 pub struct Victim {
     pub entry: Entry,
     exemptions: Vec<Exemption>,
+    /// Whether requests share their effect, so that only that of a single client can contradict a refusal.
+    shares_effects: bool,
 }
 
 impl Victim {
     pub fn of<N: Protocol<Family: FamilySpec>, V: Vocabulary<N::Family>>(name: &'static str) -> Self {
-        Victim { entry: entry::<Saboteur<N, V>>(name), exemptions: Vec::new() }
+        Victim { entry: entry::<Saboteur<N, V>>(name), exemptions: Vec::new(), shares_effects: false }
+    }
+
+    pub fn with_shared_effects(self) -> Self {
+        Victim { shares_effects: true, ..self }
     }
 
     /// Exempts the protocol from a sabotage, `because` the protocol does not give some guarantee.
@@ -125,13 +131,16 @@ impl Victim {
             .filter(|plan| !preferred.contains(plan))
             .collect::<Vec<_>>();
 
+        let is_alone = self.shares_effects && sabotage == Sabotage::RefuseWrite;
+        let overrides = Vec::from_iter(is_alone.then(|| "workload.clients=1".to_owned()));
+
         let swarm = |plan: &str| {
             self.entry.sizes.iter().find_map(|nodes| {
                 let config = json!({ "sabotage": sabotage });
                 let text = json!({
                     "about": "sabotage", "protocol": self.entry.name, "nodes": nodes, "plan": plan, "config": config
                 });
-                self.entry.swarm(Scenario::parse(&text.to_string(), "sabotage.json", &[]).unwrap()).ok()
+                self.entry.swarm(Scenario::parse(&text.to_string(), "sabotage.json", &overrides).unwrap()).ok()
             })
         };
         let count = if sabotage == Sabotage::TenTimesSlower { usize::MAX } else { 2 };
