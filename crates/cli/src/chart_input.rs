@@ -133,6 +133,7 @@ fn of_scenarios(catalog: &Catalog, paths: &[PathBuf], args: &ChartArgs) -> Resul
         measure: &args.measure,
         laws: &args.law,
         set: &crashes,
+        applied: &set,
         seeds,
     };
     let text = sketch.text()?;

@@ -26,6 +26,8 @@ pub(crate) struct Sketch<'a> {
     pub laws: &'a [String],
     /// Overrides of the form `path=value`, with a path from [`CRASHES`].
     pub set: &'a [String],
+    /// The other overrides. The scenarios already contain them.
+    pub applied: &'a [String],
     pub seeds: SeedRange,
 }
 
@@ -97,8 +99,8 @@ impl Sketch<'_> {
             all => format!("A comparison of {}", listed(all.iter().map(|(name, _)| name.as_str()))),
         };
         // The description was written without these changes.
-        if !self.set.is_empty() {
-            about += &format!(", but with {}", listed(self.set.iter().map(String::as_str)));
+        if !self.applied.is_empty() {
+            about += &format!(", but with {}", listed(self.applied.iter().map(String::as_str)));
         }
         if let Some(time) = self.crash_time(axes) {
             about += &format!(". Random nodes crash at {time} and stay down");

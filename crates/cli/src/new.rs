@@ -42,6 +42,7 @@ pub(crate) fn run(catalog: &Catalog, args: &NewArgs) -> Result<u8, Failure> {
         laws: &[],
         measure: &["latency-p90".to_owned()],
         set: &[],
+        applied: &[],
         seeds: Sketch::SEEDS,
     }
     .text()?;
