@@ -91,7 +91,7 @@ impl Member {
         match message {
             Message::AskSite { site, txn, request, work } => self.on_ask_site(site, Ready { txn, request, work }, cx),
             Message::SiteVote { site, txn, vote } => self.on_site_vote(site, txn, vote, cx),
-            Message::SiteDecision { site, txn, decision } => self.on_site_decision(site, txn, decision),
+            Message::SiteDecision { site, txn, decision } => self.on_site_decision(site, txn, decision, cx),
             Message::SiteInquiry { site, txn } => self.on_site_inquiry(site, txn, cx),
             other => panic!("{other:?} is not between groups"),
         }

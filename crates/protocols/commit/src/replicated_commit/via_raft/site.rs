@@ -7,8 +7,12 @@ use crate::replicated_commit::via_raft::member::Member;
 use crate::replicated_commit::via_raft::storage::{COORDINATOR, Command, group_of};
 use crate::replicated_commit::voting::in_the_way;
 use crate::replicated_commit::{Bug, Message, ReplicatedCommit, Timer, Vote, Why};
-use splitbrain_core::node::{Context, RequestId, SortedMap, SortedSet};
+use splitbrain_core::node::{Context, RequestId, Revision, SortedMap, SortedSet};
 use splitbrain_families::atomic_commit::{CommitFact, Decision, Site, Txn, Value};
+
+/// The number of entries that wait for their commit, from which on a site's leader sheds load.
+const CONGESTED_ENTRIES: usize = 16;
+
 /// The state that a site's log determines.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct State {
@@ -35,6 +39,14 @@ impl Replica {
     pub(super) fn has_leader_state(&self) -> bool {
         let Replica { state: _, participant, voting, finishing } = self;
         *participant != Participant::default() || !voting.is_empty() || !finishing.is_empty()
+    }
+
+    /// Returns whether the leader leaves out the entries that only say no.
+    ///
+    /// One no aborts a transaction, so its client retries at the pace of the fastest site. Each attempt costs a slower
+    /// site two entries. Once its votes come too late, every attempt aborts, and the backlog sustains itself.
+    fn is_congested(&self, revision: Revision) -> bool {
+        self.voting.len() + self.finishing.len() >= CONGESTED_ENTRIES && revision > Revision::Third
     }
 }
 
@@ -194,8 +206,12 @@ impl Member {
     }
 
     fn propose_refusal(&mut self, site: Site, txn: Txn, why: Why, cx: &mut Context<ReplicatedCommit>) {
-        self.replica(site).voting.insert(txn);
-        self.propose(group_of(site), Command::Refuse { txn, why });
+        // Silence is always safe: the coordinator asks again, or aborts.
+        if !self.replica(site).is_congested(cx.revision()) {
+            self.replica(site).voting.insert(txn);
+            self.propose(group_of(site), Command::Refuse { txn, why });
+        }
+
         // The transaction has no locks, so this is safe before the entry is committed. The second release, when the
         // entry is applied, has no effect.
         self.let_go(site, txn, cx);
@@ -203,12 +219,24 @@ impl Member {
 
     /// Handles a decision at the site's leader. After an abort, the site will not prepare this transaction any more,
     /// even if a late request arrives.
-    pub(super) fn on_site_decision(&mut self, site: Site, txn: Txn, decision: Decision) {
+    pub(super) fn on_site_decision(
+        &mut self,
+        site: Site,
+        txn: Txn,
+        decision: Decision,
+        cx: &mut Context<ReplicatedCommit>,
+    ) {
         if !self.acts_for(group_of(site)) {
             return;
         }
         let replica = self.replica(site);
         let (resource, abort) = (&replica.state.resource, decision == Decision::Abort);
+
+        // If a late request still prepares the transaction, the site asks for the decision.
+        if replica.is_congested(cx.revision()) && resource.prepared(txn).is_none() && !replica.voting.contains(&txn) {
+            return self.let_go(site, txn, cx);
+        }
+
         let due = resource.finished(txn).is_none() && (abort || resource.prepared(txn).is_some());
         if due && replica.finishing.insert(txn) {
             self.propose(group_of(site), Command::Finish { txn, decision });
