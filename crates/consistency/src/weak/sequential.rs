@@ -46,7 +46,7 @@ pub(super) fn sequential(history: &Registers, budget: &Budget, work: &mut u64) -
         }
         Err(conflict) => return violated_by(history, &order, conflict, Pattern::CyclicOrder),
     }
-    Search::new(history, &order).run(budget)
+    Search::new(history, &order).run(budget, *work)
 }
 
 /// The content of a key.
@@ -72,6 +72,8 @@ struct Search<'a> {
     visited: LookupSet<Box<[u32]>>,
     /// The greatest number of operations that were ordered, and their frontier.
     furthest: (usize, Vec<u32>),
+    /// The number of sessions and clock entries that were looked at.
+    work: u64,
 }
 
 /// A frontier of the current attempt.
@@ -94,11 +96,12 @@ impl<'a> Search<'a> {
             trail: Vec::new(),
             visited: LookupSet::new(),
             furthest: (0, vec![0; history.sessions.len()]),
+            work: 0,
         }
     }
 
-    fn run(mut self, budget: &Budget) -> Verdict {
-        let words_max = budget.frontier_words;
+    fn run(mut self, budget: &Budget, work_max: u64) -> Verdict {
+        self.put_free();
         let mut stack = vec![self.frame(0)];
         while let Some(frame) = stack.last_mut() {
             if self.trail.len() == self.history.ops.len() {
@@ -112,45 +115,64 @@ impl<'a> Search<'a> {
             };
             let trail = self.trail.len();
             self.put(write);
-            let frame = self.frame(trail);
-            if !self.visited.insert(self.frontier.as_slice().into()) {
-                self.undo(trail);
-                continue;
-            }
-            if self.visited.len() > budget.frontiers || self.visited.len() * self.frontier.len() > words_max {
+            self.put_free();
+            let is_new = self.visited.insert(self.frontier.as_slice().into());
+
+            let words = self.visited.len() * self.frontier.len();
+            if self.visited.len() > budget.frontiers || words > budget.frontier_words || self.work > work_max {
                 return Verdict::Undecided(format!(
                     "{} frontiers were tried without finding an order, and not all",
                     self.visited.len()
                 ));
             }
-            stack.push(frame);
+
+            if is_new {
+                stack.push(self.frame(trail));
+            } else {
+                self.undo(trail);
+            }
         }
         self.none()
     }
 
-    /// Orders all operations that need no choice, records the progress, and collects the writes to try.
-    fn frame(&mut self, trail: usize) -> Frame {
+    /// Orders all operations that need no choice.
+    fn put_free(&mut self) {
         loop {
-            let free = self.ready().find(|op| self.is_free(*op));
-            let Some(op) = free else { break };
-            self.put(op);
+            let ordered = self.trail.len();
+            for session in 0..self.frontier.len() {
+                while let Some(op) = self.ready(session, Self::is_free) {
+                    self.put(op);
+                }
+            }
+            if self.trail.len() == ordered {
+                return;
+            }
         }
+    }
+
+    /// Records the progress, and collects the writes to try.
+    fn frame(&mut self, trail: usize) -> Frame {
         if self.trail.len() > self.furthest.0 {
             self.furthest = (self.trail.len(), self.frontier.clone());
         }
-        let mut next: Vec<usize> = self.ready().filter(|op| self.may_write(*op)).collect();
+        let mut next: Vec<usize> =
+            (0..self.frontier.len()).filter_map(|session| self.ready(session, Self::may_write)).collect();
         // Most real executions follow the order of the calls, so the earliest call is tried first.
         next.compact_sort_by(|a, b| b.cmp(a));
         Frame { trail, next }
     }
 
-    /// Returns the next operation of each session, if everything that must precede it is ordered.
-    fn ready(&self) -> impl Iterator<Item = usize> {
-        self.history.sessions.iter().enumerate().filter_map(|(session, ops)| {
-            let op = *ops.get(self.frontier[session] as usize)?;
-            let mut clock = self.order.clock(op).iter().enumerate();
-            clock.all(|(other, count)| other == session || *count <= self.frontier[other]).then_some(op)
-        })
+    /// Returns the next operation of a session, if it is wanted and everything that must precede it is ordered.
+    fn ready(&mut self, session: usize, is_wanted: fn(&Self, usize) -> bool) -> Option<usize> {
+        self.work += 1;
+        let op = *self.history.sessions[session].get(self.frontier[session] as usize)?;
+        if !is_wanted(self, op) {
+            return None;
+        }
+
+        self.work += self.frontier.len() as u64;
+        let mut clock = self.order.clock(op).iter().enumerate();
+        clock.all(|(other, count)| other == session || *count <= self.frontier[other]).then_some(op)
     }
 
     fn unread(&self, key: u32) -> u32 {
