@@ -310,8 +310,8 @@ impl Metric {
                 "A client that asks a dead node waits for its timeout, so the time without service is seldom shorter"
             }
             Metric::InDoubt {} => {
-                "A prepared site is in doubt while it is down too, even if it blocks no other site. For a node that \
-                 never returns, the value only shows how long the run waited"
+                "A prepared site is in doubt until it learns the decision, also across a restart. One that never \
+                 returns counts only until its crash"
             }
             Metric::Throughput {} => "Each client has one open operation, which limits the throughput",
             _ => return None,

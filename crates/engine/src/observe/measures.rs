@@ -91,32 +91,56 @@ impl Measures {
     }
 }
 
+/// A doubt that has not ended.
+#[derive(Clone, Copy, Debug)]
+struct OpenDoubt {
+    since: Nanos,
+    /// The node of the site. A replicated site has none, because it outlives each of its nodes.
+    node: Option<NodeId>,
+}
+
 /// The sites that are in doubt, and the times for which others were.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Doubts {
-    /// For each key, the start of the doubt, or `None` once it has ended.
-    known: Lookup<(u64, u64), Option<Nanos>>,
+    /// The doubt of each key, or `None` once it has ended.
+    known: Lookup<(u64, u64), Option<OpenDoubt>>,
     ended: Vec<Nanos>,
+    last_crashes: Lookup<NodeId, Nanos>,
 }
 
 impl Doubts {
     /// Registers the start or the end of a doubt.
-    pub fn see(&mut self, now: Nanos, doubt: Doubt) {
+    pub fn see(&mut self, now: Nanos, node: NodeId, doubt: Doubt) {
         match doubt {
-            Doubt::Begins(key) => drop(self.known.entry(key.into()).or_insert(Some(now))),
+            Doubt::Begins(key) => {
+                let first = OpenDoubt { since: now, node: Some(node) };
+                if let Some(open) = self.known.entry(key.into()).or_insert(Some(first)) {
+                    open.node = open.node.filter(|first| *first == node);
+                }
+            }
             Doubt::Ends(key) => {
-                if let Some(since) = self.known.insert(key.into(), None).flatten() {
-                    self.ended.push(now.saturating_sub(since));
+                if let Some(open) = self.known.insert(key.into(), None).flatten() {
+                    self.ended.push(now.saturating_sub(open.since));
                 }
             }
         }
     }
 
+    /// Registers a crash.
+    pub fn crashed(&mut self, now: Nanos, node: NodeId) {
+        self.last_crashes.insert(node, now);
+    }
+
     /// Returns the durations of all doubts. A doubt that still lasts is treated as if it ended now.
-    pub fn times(mut self, now: Nanos) -> DoubtTimes {
-        let open = self.known.sorted_where(|_, since| since.is_some());
-        let lasting = open.len() as u64;
-        self.ended.extend(open.iter().filter_map(|(_, since)| Some(now.saturating_sub((**since)?))));
+    ///
+    /// Only an operational site can be blocked (Skeen 1981), so the doubt of one that stays down ends with its crash.
+    pub fn times(mut self, now: Nanos, is_up: impl Fn(NodeId) -> bool) -> DoubtTimes {
+        let mut lasting = 0;
+        for open in self.known.sorted_where(|_, open| open.is_some()).into_iter().filter_map(|(_, open)| *open) {
+            let crash = open.node.filter(|node| !is_up(*node)).and_then(|node| self.last_crashes.get(&node));
+            lasting += u64::from(crash.is_none());
+            self.ended.push(crash.unwrap_or(&now).saturating_sub(open.since));
+        }
         self.ended.sort_unstable();
         DoubtTimes { lasting, times: self.ended }
     }
@@ -140,16 +164,30 @@ mod tests {
     fn a_doubt_is_as_long_as_from_its_first_fact_to_its_end() {
         let mut doubts = Doubts::default();
         let ms = Nanos::from_millis;
-        doubts.see(ms(1), Doubt::Begins([0, 1]));
-        doubts.see(ms(3), Doubt::Begins([0, 1]));
-        doubts.see(ms(6), Doubt::Ends([0, 1]));
+        doubts.see(ms(1), NodeId::new(0), Doubt::Begins([0, 1]));
+        doubts.see(ms(3), NodeId::new(0), Doubt::Begins([0, 1]));
+        doubts.see(ms(6), NodeId::new(0), Doubt::Ends([0, 1]));
         // A lagging node emits the fact again, and one doubt ends without a start.
-        doubts.see(ms(7), Doubt::Begins([0, 1]));
-        doubts.see(ms(8), Doubt::Ends([0, 1]));
-        doubts.see(ms(8), Doubt::Ends([0, 2]));
-        doubts.see(ms(9), Doubt::Begins([1, 1]));
-        let times = doubts.times(ms(19));
+        doubts.see(ms(7), NodeId::new(0), Doubt::Begins([0, 1]));
+        doubts.see(ms(8), NodeId::new(0), Doubt::Ends([0, 1]));
+        doubts.see(ms(8), NodeId::new(0), Doubt::Ends([0, 2]));
+        doubts.see(ms(9), NodeId::new(0), Doubt::Begins([1, 1]));
+        let times = doubts.times(ms(19), |_| true);
         assert_eq!((times.lasting, times.times.clone()), (1, vec![ms(5), ms(10)]));
         assert_eq!((times.shortest(), times.median(), times.longest()), (Some(ms(5)), Some(ms(5)), Some(ms(10))));
+    }
+
+    #[test]
+    fn a_site_that_stays_down_is_not_blocked_unless_it_has_replicas() {
+        let (mut doubts, ms) = (Doubts::default(), Nanos::from_millis);
+        let [dead, alive] = [0, 1].map(NodeId::new);
+        doubts.see(ms(1), dead, Doubt::Begins([0, 1]));
+        doubts.see(ms(2), dead, Doubt::Begins([1, 1]));
+        doubts.see(ms(3), alive, Doubt::Begins([1, 1]));
+        doubts.crashed(ms(5), dead);
+
+        assert_eq!(doubts.clone().times(ms(20), |_| true).times, [ms(18), ms(19)], "it has restarted");
+        let times = doubts.times(ms(20), |node| node == alive);
+        assert_eq!((times.lasting, times.times), (1, vec![ms(4), ms(18)]));
     }
 }

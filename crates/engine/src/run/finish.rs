@@ -54,7 +54,7 @@ impl TimedRun<'_> {
         let mut measures = self.transport.measures.clone();
         measures.close(self.cluster.now.min(self.setup.run_for));
         self.clients.count.latencies.sort_unstable();
-        let doubts = self.transport.doubts.clone().times(self.cluster.now);
+        let doubts = self.transport.doubts.clone().times(self.cluster.now, |node| self.cluster.is_up(node));
         let service = self.service();
         let has_leaders = self.cluster.judge.family.has_leaders;
 

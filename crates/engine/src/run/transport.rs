@@ -314,7 +314,7 @@ impl Transport for TimedTransport {
 
     fn fact(&mut self, now: Nanos, node: NodeId, meaning: &Meaning) {
         if let Some(doubt) = meaning.doubt {
-            self.doubts.see(now, doubt);
+            self.doubts.see(now, node, doubt);
         }
         if let Some(obligation) = meaning.obligation {
             let moment = Moment { now, step: 0, led: self.led() };
@@ -382,6 +382,7 @@ impl Transport for TimedTransport {
         self.disturbed = true;
         self.leads_no_more(node, now);
         self.group_leaders.crashed(node);
+        self.doubts.crashed(now, node);
         self.blocked[node.index()] = None;
         self.crashed_nodes.push((node, self.pending_crashes[node.index()].map(|crash| crash.by)));
         if let Some(crash) = self.pending_crashes[node.index()].take() {
