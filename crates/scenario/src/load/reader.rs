@@ -326,7 +326,10 @@ impl<'v> Variant<'v> {
         match self.content {
             Some(content) if fits(content) => Ok(Reader(content)),
             Some(content) => Err(self.locate(wrong_type(content, &kind))),
-            None => Err(self.locate(ReadError::invalid_type(Unexpected::UnitVariant, &kind))),
+            None => {
+                let expected = format!("this name with a value: {{\"{}\": …}}", self.name);
+                Err(self.locate(ReadError::invalid_type(Unexpected::Str(self.name), &expected.as_str())))
+            }
         }
     }
 
