@@ -71,3 +71,17 @@ fn a_comparison_is_not_decided_by_local_reads_or_a_silent_timeout() {
     let found = values(&here, "it");
     assert_eq!([found[0].3, found[2].3], [60.0, 40.0]);
 }
+
+#[test]
+fn a_caption_describes_all_seeds_and_all_series() {
+    let here = folder("chart-caption");
+    let line = format!("chart raft --vary crashed=1,2 --vary protocol=raft,multi-paxos --measure throughput {QUICK}");
+    assert_eq!(in_folder(&here, &line).code, 0);
+
+    let picture = std::fs::read_to_string(here.join("output/charts/it.svg")).unwrap();
+    let text = picture.lines().filter(|line| !line.starts_with('<')).collect::<Vec<_>>().join(" ");
+    for wanted in ["faults: crash random", "one open operation", "with a timeout of", "workload.keys"] {
+        assert!(text.contains(wanted), "{wanted}: {text}");
+    }
+    assert!(!text.contains("crash n") && !text.contains("runs raft"), "{text}");
+}

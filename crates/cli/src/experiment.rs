@@ -95,6 +95,9 @@ impl Sketch<'_> {
 
     fn about(&self, axes: &[(&str, Vec<String>)]) -> Value {
         let mut about = match &self.scenarios[..] {
+            [(name, _)] if axes.iter().any(|(path, _)| *path == "protocol") => {
+                format!("Each protocol runs with the settings of {name}")
+            }
             [(_, only)] => only["about"].as_str().unwrap_or_default().trim_end_matches('.').to_owned(),
             all => format!("A comparison of {}", listed(all.iter().map(|(name, _)| name.as_str()))),
         };

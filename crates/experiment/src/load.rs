@@ -1,6 +1,6 @@
 //! Loads experiments. The scenarios of all points are checked against their protocols before the first run.
 
-use crate::chosen::for_seed;
+use crate::chosen::{CRASHED, for_seed};
 use crate::file::{Axis, ChartKind, ExperimentFile, LawLine, Plot, Series};
 use crate::law::Expectation;
 use crate::metric::Metric;
@@ -47,6 +47,13 @@ pub struct Point {
 }
 
 impl Point {
+    /// Returns how many nodes the seed chooses to crash. Their crashes are the last faults of the scenario.
+    #[doc(hidden)]
+    pub fn random_crashes(&self) -> usize {
+        let scenario: Value = serde_json::from_str(&self.text).unwrap_or_default();
+        scenario[CRASHED].as_u64().unwrap_or(0) as usize
+    }
+
     /// Returns whether the scenario has neither faults nor links that lose messages.
     pub(crate) fn is_calm(&self) -> bool {
         let file = &self.ready.scenario().file;

@@ -133,15 +133,31 @@ fn set_up(experiment: &Experiment) -> Vec<String> {
         parts.extend((!is_probed).then(|| format!("clients: {clients}, with a timeout of {timeout}")));
         parts.push(format!("workload.keys: {} · mix: {mix}", some_of(values("/workload/keys"))));
     }
-    let mut faults: Vec<String> = Vec::new();
-    for fault in scenarios.iter().flat_map(|file| &file.faults) {
-        // A chart with controls has an author, who has said whom the faults hit.
-        let name = if experiment.file.controls.is_empty() { fault.headline() } else { fault.kind().to_owned() };
-        faults.extend((!faults.contains(&name)).then_some(name));
-    }
+    let faults = faults(experiment);
     parts.push(if faults.is_empty() { "no faults".to_owned() } else { format!("faults: {}", faults.join(", ")) });
     parts.extend(values("/config/bugs").iter().map(|bugs| format!("planted bug: {bugs}")));
     parts
+}
+
+/// Names each fault of the points once.
+fn faults(experiment: &Experiment) -> Vec<String> {
+    let mut names = Vec::new();
+    for point in &experiment.points {
+        let faults = &point.ready.scenario().file.faults;
+        let declared = faults.len().saturating_sub(point.random_crashes());
+        for (index, fault) in faults.iter().enumerate() {
+            let name = if !experiment.file.controls.is_empty() {
+                // A chart with controls has an author, who has said whom the faults hit.
+                fault.kind().to_owned()
+            } else if index < declared {
+                fault.headline()
+            } else {
+                "crash random".to_owned()
+            };
+            names.extend((!names.contains(&name)).then_some(name));
+        }
+    }
+    names
 }
 
 /// Lists the number of nodes of each series, unless it changes along the axis.
