@@ -13,7 +13,7 @@ pub struct Budget {
     pub frontiers: usize,
     /// The maximum memory for these frontiers, in words of 4 bytes.
     pub frontier_words: usize,
-    /// The maximum number of clock entries that are computed or compared.
+    /// The maximum number of clock entries that are computed while conclusions lead to further conclusions.
     pub work: u64,
 }
 

@@ -27,6 +27,10 @@ use super::saturate::{Conflict, Rules, saturate};
 use super::story::Story;
 use splitbrain_core::compact::{CompactSort, LookupSet};
 
+/// The sessions and clock entries that the search may look at, for each word of its memory. Attempts that end at a
+/// known frontier take no memory, but they take time.
+const WORK_PER_WORD: u64 = 128;
+
 /// Checks sequential consistency.
 pub(super) fn sequential(history: &Registers, budget: &Budget, work: &mut u64) -> Verdict {
     let mut order = match causal_order(history) {
@@ -46,7 +50,7 @@ pub(super) fn sequential(history: &Registers, budget: &Budget, work: &mut u64) -
         }
         Err(conflict) => return violated_by(history, &order, conflict, Pattern::CyclicOrder),
     }
-    Search::new(history, &order).run(budget, *work)
+    Search::new(history, &order).run(budget)
 }
 
 /// The content of a key.
@@ -100,7 +104,8 @@ impl<'a> Search<'a> {
         }
     }
 
-    fn run(mut self, budget: &Budget, work_max: u64) -> Verdict {
+    fn run(mut self, budget: &Budget) -> Verdict {
+        let work_max = (budget.frontier_words as u64).saturating_mul(WORK_PER_WORD);
         self.put_free();
         let mut stack = vec![self.frame(0)];
         while let Some(frame) = stack.last_mut() {
