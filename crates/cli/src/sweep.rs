@@ -182,8 +182,16 @@ fn one(
     let Swept { opened, baseline, set, .. } = swept;
     let (id, seeds, is_shard) = (&opened.scenario.id, swept.seeds(args), session.is_shard());
     let repeat = if args.twice || opened.ready.may_differ() { Repeat::All } else { Repeat::Some };
-    let work =
-        Work { ready: opened.seeded(), expect: &opened.scenario.file.expect, seeds, repeat, jobs: threads(args.jobs) };
+    // Shards must agree on where they can stop.
+    let is_slow = opened.ready.is_external() && !is_shard;
+    let work = Work {
+        ready: opened.seeded(),
+        expect: &opened.scenario.file.expect,
+        seeds,
+        repeat,
+        jobs: threads(args.jobs),
+        is_slow,
+    };
 
     let _listening = listen();
     session.journal.begin(swept.part());

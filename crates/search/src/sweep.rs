@@ -150,7 +150,7 @@ pub fn sweep(
     interrupted: &AtomicBool,
     mut goes_on: impl FnMut(Progress) -> bool,
 ) -> Result<SweepReport, String> {
-    let work = Work { ready, expect, seeds, repeat, jobs };
+    let work = Work { ready, expect, seeds, repeat, jobs, is_slow: false };
     sweep_with(&work, &mut Journal::none(), interrupted, &mut |progress, _| goes_on(progress))
 }
 
@@ -162,13 +162,15 @@ pub struct Work<'w> {
     pub seeds: SeedRange,
     pub repeat: Repeat,
     pub jobs: usize,
+    /// Whether runs take so long that the sweep asks after each round of its threads whether it goes on.
+    pub is_slow: bool,
 }
 
 /// Does the same as [`sweep`] for the seeds of a journal. For one of several shards, only the counts and the failures
 /// of the report have a meaning.
 #[doc(hidden)]
 pub fn sweep_with(
-    &Work { ready, expect, seeds, repeat, jobs }: &Work,
+    &Work { ready, expect, seeds, repeat, jobs, is_slow }: &Work,
     journal: &mut Journal,
     interrupted: &AtomicBool,
     goes_on: &mut dyn FnMut(Progress, &Journal) -> bool,
@@ -181,7 +183,7 @@ pub fn sweep_with(
     // would.
     let mut own = journal.own(seeds).peekable();
     while own.peek().is_some() && !total.stopped && !interrupted.load(Ordering::Relaxed) {
-        let chunk: Vec<u64> = own.by_ref().take(CHUNK).collect();
+        let chunk: Vec<u64> = own.by_ref().take(if is_slow { pool.current_num_threads() } else { CHUNK }).collect();
         let run = |seed| seed::run(ready, seed, repeat.has(seed), interrupted);
         let results = pool.install(|| journal.results(&chunk, &run));
 
