@@ -11,24 +11,25 @@ use std::net::SocketAddrV4;
 /// The size of the buffer for each direction.
 pub const BUFFER: usize = 256 << 10;
 /// The maximum number of bytes in a segment, as with jumbo frames.
-const SEGMENT_MAX: usize = 8960;
+const MSS: usize = 8960;
 
 const ACK_DELAY: Nanos = Nanos::from_millis(40);
-const TIMEOUT_MIN: Nanos = Nanos::from_millis(200);
-const HANDSHAKE_TIMEOUT: Nanos = Nanos::from_secs(1);
+const RTO_MIN: Nanos = Nanos::from_millis(200);
+const RTO_INITIAL: Nanos = Nanos::from_secs(1);
 /// Linux backs off to 120 s by default. A healed cluster would then seem stalled for minutes.
-const TIMEOUT_MAX: Nanos = Nanos::from_secs(8);
+const RTO_MAX: Nanos = Nanos::from_secs(8);
 
 /// The times after which Linux gives up a handshake, unacknowledged data, and the peer of a closed socket.
-const HANDSHAKE_PATIENCE: Nanos = Nanos::from_secs(127);
-const DATA_PATIENCE: Nanos = Nanos::from_secs(924);
-const ORPHAN_PATIENCE: Nanos = Nanos::from_secs(60);
+const HANDSHAKE_TIMEOUT: Nanos = Nanos::from_secs(127);
+const DATA_TIMEOUT: Nanos = Nanos::from_secs(924);
+const ORPHAN_TIMEOUT: Nanos = Nanos::from_secs(60);
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Phase {
-    Connecting,
-    Accepting,
-    Open,
+    SynSent,
+    SynReceived,
+    /// Also the states up to LAST-ACK, which follow from the FIN of each side.
+    Established,
     /// It was refused or reset, or has timed out.
     Closed,
 }
@@ -39,25 +40,26 @@ pub struct Connection {
     pub tokens: Tokens,
     pub phase: Phase,
 
-    /// The bytes from the offset `acknowledged` on. Those before `sent` are on their way.
-    unacknowledged: VecDeque<u8>,
-    acknowledged: u64,
-    sent: u64,
+    /// The bytes from the offset `snd_una` on. Those before `snd_nxt` are on their way.
+    send_buffer: VecDeque<u8>,
+    snd_una: u64,
+    snd_nxt: u64,
     /// The offset up to which the peer has room.
-    limit: u64,
+    snd_window_end: u64,
     /// Whether the program has ended its stream, and whether the peer knows that.
-    pub finishes: bool,
-    has_finished: bool,
+    pub is_fin_queued: bool,
+    is_fin_acknowledged: bool,
 
-    /// The bytes before the offset `received` that the program has not read.
-    pub readable: VecDeque<u8>,
-    pub received: u64,
+    /// The bytes before the offset `rcv_nxt` that the program has not read.
+    pub receive_buffer: VecDeque<u8>,
+    pub rcv_nxt: u64,
     /// The segments behind a gap.
-    early: BTreeMap<u64, Vec<u8>>,
-    peer_end: Option<u64>,
+    out_of_order: BTreeMap<u64, Vec<u8>>,
+    peer_fin: Option<u64>,
     pub ignores_input: bool,
     /// The acknowledgement and the limit in the last segment.
-    announced: (u64, u64),
+    last_ack_sent: u64,
+    last_window_end: u64,
 
     /// When a segment must leave even if there is no data.
     reply_due: Option<Nanos>,
@@ -66,12 +68,13 @@ pub struct Connection {
     /// The number of timeouts since the last progress, and the time of that progress.
     timeouts: u32,
     waiting_since: Nanos,
-    round_trip: Nanos,
+    srtt: Nanos,
     /// The time of the last segment from the peer, and its stamp.
     heard_at: Nanos,
-    echo: Nanos,
+    ts_recent: Nanos,
     /// The number of keepalive probes since, and the time of the last one.
-    keepalives: (u64, Nanos),
+    keepalives: u64,
+    last_keepalive: Nanos,
 }
 
 impl Connection {
@@ -81,27 +84,29 @@ impl Connection {
             remote,
             tokens,
             phase,
-            unacknowledged: VecDeque::new(),
-            acknowledged: 0,
-            sent: 0,
-            limit: BUFFER as u64,
-            finishes: false,
-            has_finished: false,
-            readable: VecDeque::new(),
-            received: 0,
-            early: BTreeMap::new(),
-            peer_end: None,
+            send_buffer: VecDeque::new(),
+            snd_una: 0,
+            snd_nxt: 0,
+            snd_window_end: BUFFER as u64,
+            is_fin_queued: false,
+            is_fin_acknowledged: false,
+            receive_buffer: VecDeque::new(),
+            rcv_nxt: 0,
+            out_of_order: BTreeMap::new(),
+            peer_fin: None,
             ignores_input: false,
-            announced: (0, BUFFER as u64),
+            last_ack_sent: 0,
+            last_window_end: BUFFER as u64,
             reply_due: Some(now),
             retransmission_due: None,
             must_probe: false,
             timeouts: 0,
             waiting_since: now,
-            round_trip: Nanos::ZERO,
+            srtt: Nanos::ZERO,
             heard_at: now,
-            echo: Nanos::ZERO,
-            keepalives: (0, now),
+            ts_recent: Nanos::ZERO,
+            keepalives: 0,
+            last_keepalive: now,
         }
     }
 
@@ -110,7 +115,7 @@ impl Connection {
     }
 
     pub fn has_whole_stream(&self) -> bool {
-        self.peer_end == Some(self.received)
+        self.peer_fin == Some(self.rcv_nxt)
     }
 
     pub fn is_at_end(&self) -> bool {
@@ -119,64 +124,66 @@ impl Connection {
 
     /// As in Linux, a full buffer must drain by a third before a writer wakes.
     pub fn is_writable(&self) -> bool {
-        let has_room = self.unacknowledged.len() <= BUFFER / 3 * 2;
-        self.phase == Phase::Closed || (self.phase == Phase::Open && (has_room || self.finishes))
+        let has_room = self.send_buffer.len() <= BUFFER / 3 * 2;
+        self.phase == Phase::Closed || (self.phase == Phase::Established && (has_room || self.is_fin_queued))
     }
 
     /// Returns whether the host can forget the connection after the program has closed it.
     pub fn is_done(&self) -> bool {
-        self.phase == Phase::Closed || (self.has_finished && self.has_whole_stream() && self.reply_due.is_none())
+        self.phase == Phase::Closed || (self.is_fin_acknowledged && self.has_whole_stream() && self.reply_due.is_none())
     }
 
     /// Takes as many bytes as fit, and returns their number.
     pub fn write(&mut self, bytes: &[u8]) -> Result<usize, Error> {
-        if self.phase == Phase::Closed || self.finishes {
+        if self.phase == Phase::Closed || self.is_fin_queued {
             return Err(Error::BrokenPipe);
         }
         if !self.is_writable() {
             return Err(Error::WouldBlock);
         }
-        let count = bytes.len().min(BUFFER - self.unacknowledged.len());
-        self.unacknowledged.extend(&bytes[..count]);
+        let count = bytes.len().min(BUFFER - self.send_buffer.len());
+        self.send_buffer.extend(&bytes[..count]);
         Ok(count)
     }
 
     /// Removes bytes that the program has read, and tells the peer if that frees much room.
     pub fn consume(&mut self, count: usize, now: Nanos) {
-        self.readable.drain(..count);
-        if self.own_limit() - self.announced.1 >= BUFFER as u64 / 2 {
+        self.receive_buffer.drain(..count);
+        if self.rcv_window_end() - self.last_window_end >= BUFFER as u64 / 2 {
             self.reply_due = Some(now);
         }
     }
 
-    fn own_limit(&self) -> u64 {
-        self.received + (BUFFER - self.readable.len()) as u64
+    fn rcv_window_end(&self) -> u64 {
+        self.rcv_nxt + (BUFFER - self.receive_buffer.len()) as u64
     }
 
     /// Returns the offset after the last byte that the program has written.
     fn end(&self) -> u64 {
-        self.acknowledged + self.unacknowledged.len() as u64
+        self.snd_una + self.send_buffer.len() as u64
     }
 
     fn awaits_answer(&self) -> bool {
-        self.phase != Phase::Open || !self.unacknowledged.is_empty() || (self.finishes && !self.has_finished)
+        self.phase != Phase::Established
+            || !self.send_buffer.is_empty()
+            || (self.is_fin_queued && !self.is_fin_acknowledged)
     }
 
     /// Handles a segment of this connection. An error closes it.
     pub fn on_segment(&mut self, tokens: Tokens, segment: Segment, now: Nanos) -> Result<(), Error> {
-        (self.heard_at, self.keepalives.0) = (now, 0);
+        (self.heard_at, self.keepalives) = (now, 0);
         match (segment, self.phase) {
-            (Segment::Reset, Phase::Connecting) => return Err(Error::Refused),
+            (Segment::Reset, Phase::SynSent) => return Err(Error::Refused),
             (Segment::Reset, _) => return Err(Error::Reset),
-            (Segment::SynAck, Phase::Connecting) => {
-                (self.tokens.receiver, self.phase, self.reply_due) = (tokens.sender, Phase::Open, Some(now));
+            (Segment::SynAck, Phase::SynSent) => {
+                (self.tokens.receiver, self.phase, self.reply_due) = (tokens.sender, Phase::Established, Some(now));
                 self.note_progress(now);
             }
             // The peer has not received the answer to the first copy.
             (Segment::Syn | Segment::SynAck, _) => self.reply_due = Some(now),
             (Segment::Data(data), phase) => {
-                if phase == Phase::Accepting {
-                    self.phase = Phase::Open;
+                if phase == Phase::SynReceived {
+                    self.phase = Phase::Established;
                     self.note_progress(now);
                 }
                 self.on_acknowledgement(&data, now);
@@ -191,24 +198,25 @@ impl Connection {
     }
 
     fn on_acknowledgement(&mut self, data: &Data, now: Nanos) {
-        self.limit = self.limit.max(data.limit);
+        self.snd_window_end = self.snd_window_end.max(data.limit);
         // A peer that answers but has no room is not dead.
-        if self.limit == self.acknowledged {
+        if self.snd_window_end == self.snd_una {
             self.waiting_since = now;
         }
-        if data.acknowledged <= self.acknowledged || self.has_finished {
+        if data.acknowledged <= self.snd_una || self.is_fin_acknowledged {
             return;
         }
 
-        self.has_finished = data.acknowledged > self.end();
-        let count = (data.acknowledged.min(self.end()) - self.acknowledged) as usize;
-        self.unacknowledged.drain(..count);
-        self.acknowledged += count as u64;
-        self.sent = self.sent.max(data.acknowledged);
+        assert!(data.acknowledged <= self.end() + 1, "the peer acknowledges only what was sent, and the FIN");
+        self.is_fin_acknowledged = data.acknowledged > self.end();
+        let count = (data.acknowledged.min(self.end()) - self.snd_una) as usize;
+        self.send_buffer.drain(..count);
+        self.snd_una += count as u64;
+        self.snd_nxt = self.snd_nxt.max(data.acknowledged);
 
+        // RFC 6298, section 2, with the timestamp of RFC 7323 as the sample.
         let sample = now.saturating_sub(data.echo);
-        self.round_trip =
-            if self.round_trip == Nanos::ZERO { sample } else { Nanos((self.round_trip.0 * 7 + sample.0) / 8) };
+        self.srtt = if self.srtt == Nanos::ZERO { sample } else { Nanos((self.srtt.0 * 7 + sample.0) / 8) };
         self.note_progress(now);
     }
 
@@ -216,44 +224,46 @@ impl Connection {
         if data.is_probe {
             self.reply_due = Some(now);
         }
-        if data.bytes.is_empty() && !data.is_last {
+        if data.bytes.is_empty() && !data.is_fin {
             return;
         }
         let end = data.offset + data.bytes.len() as u64;
-        let is_copy = end <= self.received;
-        self.echo = self.echo.max(data.stamp);
-        self.peer_end = self.peer_end.or(data.is_last.then_some(end));
+        let is_copy = end <= self.rcv_nxt;
+        self.ts_recent = self.ts_recent.max(data.stamp);
+        self.peer_fin = self.peer_fin.or(data.is_fin.then_some(end));
 
         // A retransmission can have other boundaries than the first copy.
-        if self.early.get(&data.offset).is_none_or(|known| known.len() < data.bytes.len()) {
-            self.early.insert(data.offset, data.bytes);
+        if self.out_of_order.get(&data.offset).is_none_or(|known| known.len() < data.bytes.len()) {
+            self.out_of_order.insert(data.offset, data.bytes);
         }
-        while let Some(next) = self.early.first_entry().filter(|next| *next.key() <= self.received) {
+        while let Some(next) = self.out_of_order.first_entry().filter(|next| *next.key() <= self.rcv_nxt) {
             let (offset, bytes) = next.remove_entry();
-            let new = bytes.get((self.received - offset) as usize..).unwrap_or_default();
-            self.readable.extend(new);
-            self.received += new.len() as u64;
+            let new = bytes.get((self.rcv_nxt - offset) as usize..).unwrap_or_default();
+            self.receive_buffer.extend(new);
+            self.rcv_nxt += new.len() as u64;
         }
 
+        assert!(self.receive_buffer.len() <= BUFFER, "the peer stays within the window");
+
         // An acknowledgement waits a moment, because data in the other direction can carry it.
-        let is_much = self.received.saturating_sub(self.announced.0) >= 2 * SEGMENT_MAX as u64;
-        let due = if is_copy || is_much || data.is_last || self.is_local() { now } else { now + ACK_DELAY };
+        let is_much = self.rcv_nxt.saturating_sub(self.last_ack_sent) >= 2 * MSS as u64;
+        let due = if is_copy || is_much || data.is_fin || self.is_local() { now } else { now + ACK_DELAY };
         self.reply_due = Some(self.reply_due.map_or(due, |earlier| earlier.min(due)));
     }
 
     /// Returns the time of the next keepalive probe.
     fn keepalive_due(&self, settings: &Settings) -> Option<Nanos> {
         let is_watched = settings.keeps_alive && !self.awaits_answer() && !self.is_local();
-        let (count, last) = self.keepalives;
+        let (count, last) = (self.keepalives, self.last_keepalive);
         is_watched.then(|| if count == 0 { self.heard_at + settings.keep_idle } else { last + settings.keep_interval })
     }
 
     /// Returns when the connection fails unless the peer answers.
     fn failure_due(&self, settings: &Settings, is_orphan: bool) -> Option<Nanos> {
         if self.retransmission_due.is_none() {
-            return is_orphan.then(|| self.heard_at.max(self.waiting_since) + ORPHAN_PATIENCE);
+            return is_orphan.then(|| self.heard_at.max(self.waiting_since) + ORPHAN_TIMEOUT);
         }
-        let usual = if self.phase == Phase::Open { DATA_PATIENCE } else { HANDSHAKE_PATIENCE };
+        let usual = if self.phase == Phase::Established { DATA_TIMEOUT } else { HANDSHAKE_TIMEOUT };
         Some(self.waiting_since + settings.user_timeout.unwrap_or(usual))
     }
 
@@ -276,16 +286,16 @@ impl Connection {
 
         if has_come(self.retransmission_due) {
             self.timeouts += 1;
-            (self.sent, self.retransmission_due) = (self.acknowledged, None);
+            (self.snd_nxt, self.retransmission_due) = (self.snd_una, None);
             // The news that the peer has room again may have been lost too.
             (self.must_probe, self.reply_due) = (true, Some(now));
         }
 
         if has_come(self.keepalive_due(settings)) {
-            if self.keepalives.0 >= settings.keep_count {
+            if self.keepalives >= settings.keep_count {
                 return Err(Error::TimedOut);
             }
-            self.keepalives = (self.keepalives.0 + 1, now);
+            (self.keepalives, self.last_keepalive) = (self.keepalives + 1, now);
             (self.must_probe, self.reply_due) = (true, Some(now));
         }
         Ok(())
@@ -296,40 +306,41 @@ impl Connection {
         if self.phase == Phase::Closed {
             return;
         }
-        while self.phase == Phase::Open && self.can_send() {
-            let start = (self.sent - self.acknowledged) as usize;
-            let count = (self.end().min(self.limit) - self.sent).min(SEGMENT_MAX as u64) as usize;
-            let bytes = self.unacknowledged.range(start..start + count).copied().collect();
-            let is_last = self.finishes && self.sent + count as u64 == self.end();
-            packets.push(self.data(bytes, is_last, now));
-            self.sent += count as u64 + u64::from(is_last);
+        while self.phase == Phase::Established && self.can_send() {
+            let start = (self.snd_nxt - self.snd_una) as usize;
+            let count = (self.end().min(self.snd_window_end) - self.snd_nxt).min(MSS as u64) as usize;
+            let bytes = self.send_buffer.range(start..start + count).copied().collect();
+            let is_fin = self.is_fin_queued && self.snd_nxt + count as u64 == self.end();
+            packets.push(self.data(bytes, is_fin, now));
+            self.snd_nxt += count as u64 + u64::from(is_fin);
         }
 
         if self.reply_due.take_if(|due| *due <= now).is_some() {
             packets.push(match self.phase {
-                Phase::Connecting => self.packet(Segment::Syn),
-                Phase::Accepting => self.packet(Segment::SynAck),
-                Phase::Open | Phase::Closed => self.data(Vec::new(), false, now),
+                Phase::SynSent => self.packet(Segment::Syn),
+                Phase::SynReceived => self.packet(Segment::SynAck),
+                Phase::Established | Phase::Closed => self.data(Vec::new(), false, now),
             });
         }
 
         if self.retransmission_due.is_none() && self.awaits_answer() {
-            let first = if self.phase == Phase::Open { TIMEOUT_MIN + self.round_trip * 2 } else { HANDSHAKE_TIMEOUT };
-            self.retransmission_due = Some(now + (first * (1 << self.timeouts.min(6))).min(TIMEOUT_MAX));
+            let first = if self.phase == Phase::Established { RTO_MIN + self.srtt * 2 } else { RTO_INITIAL };
+            self.retransmission_due = Some(now + (first * (1 << self.timeouts.min(6))).min(RTO_MAX));
             self.waiting_since = if self.timeouts == 0 { now } else { self.waiting_since };
         }
     }
 
     fn can_send(&self) -> bool {
-        self.sent < self.end().min(self.limit) || (self.finishes && self.sent == self.end())
+        self.snd_nxt < self.end().min(self.snd_window_end) || (self.is_fin_queued && self.snd_nxt == self.end())
     }
 
-    fn data(&mut self, bytes: Vec<u8>, is_last: bool, now: Nanos) -> Packet {
-        self.announced = (self.received + u64::from(self.has_whole_stream()), self.own_limit());
+    fn data(&mut self, bytes: Vec<u8>, is_fin: bool, now: Nanos) -> Packet {
+        (self.last_ack_sent, self.last_window_end) =
+            (self.rcv_nxt + u64::from(self.has_whole_stream()), self.rcv_window_end());
         self.reply_due = None;
-        let (acknowledged, limit) = self.announced;
-        let (offset, is_probe) = (self.sent, std::mem::take(&mut self.must_probe));
-        let data = Data { offset, bytes, is_last, is_probe, acknowledged, limit, stamp: now, echo: self.echo };
+        let (acknowledged, limit) = (self.last_ack_sent, self.last_window_end);
+        let (offset, is_probe) = (self.snd_nxt, std::mem::take(&mut self.must_probe));
+        let data = Data { offset, bytes, is_fin, is_probe, acknowledged, limit, stamp: now, echo: self.ts_recent };
         self.packet(Segment::Data(data))
     }
 

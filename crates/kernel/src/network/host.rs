@@ -176,7 +176,7 @@ impl Network {
         socket.local = Some(from);
         match &mut socket.state {
             State::Datagrams { peer, .. } => *peer = Some(to),
-            state => *state = State::Stream(Box::new(Connection::new(from, to, tokens, Phase::Connecting, now))),
+            state => *state = State::Stream(Box::new(Connection::new(from, to, tokens, Phase::SynSent, now))),
         }
         self.settle();
         Ok(())
@@ -192,7 +192,7 @@ impl Network {
     /// Returns how the handshake of a socket has ended.
     pub fn connected(&mut self, id: SocketId) -> Result<(), Error> {
         match &self.sockets[&id].state {
-            State::Stream(connection) if connection.phase == Phase::Connecting => Err(Error::WouldBlock),
+            State::Stream(connection) if connection.phase == Phase::SynSent => Err(Error::WouldBlock),
             State::Stream(connection) if connection.phase == Phase::Closed => {
                 Err(self.take_error(id).unwrap_or(Error::Refused))
             }
@@ -224,8 +224,8 @@ impl Network {
         let received = match &mut self.socket(id).state {
             State::Fresh | State::Listening { .. } => return Err(Error::NotConnected),
             // As in Linux, what has arrived before a reset can still be read.
-            State::Stream(connection) if !connection.readable.is_empty() || connection.has_whole_stream() => {
-                let bytes: Vec<u8> = connection.readable.iter().take(most).copied().collect();
+            State::Stream(connection) if !connection.receive_buffer.is_empty() || connection.has_whole_stream() => {
+                let bytes: Vec<u8> = connection.receive_buffer.iter().take(most).copied().collect();
                 connection.consume(if peeks { 0 } else { bytes.len() }, now);
                 Received { length: bytes.len(), bytes, from: None }
             }
@@ -252,7 +252,7 @@ impl Network {
     pub fn available(&self, id: SocketId) -> usize {
         match &self.sockets[&id].state {
             State::Fresh | State::Listening { .. } => 0,
-            State::Stream(connection) => connection.readable.len(),
+            State::Stream(connection) => connection.receive_buffer.len(),
             State::Datagrams { queue, .. } => queue.front().map_or(0, |(_, bytes)| bytes.len()),
         }
     }
@@ -260,9 +260,9 @@ impl Network {
     /// Ends one or both directions of a connection. A listener stops listening.
     pub fn shut_down(&mut self, id: SocketId, input: bool, output: bool) -> Result<(), Error> {
         match &mut self.socket(id).state {
-            State::Stream(connection) if connection.phase == Phase::Open => {
+            State::Stream(connection) if connection.phase == Phase::Established => {
                 connection.ignores_input |= input;
-                connection.finishes |= output;
+                connection.is_fin_queued |= output;
             }
             state @ State::Listening { .. } => {
                 *state = State::Fresh;
@@ -280,11 +280,11 @@ impl Network {
         socket.owner = Owner::Nobody;
         match &mut socket.state {
             State::Stream(connection)
-                if connection.phase == Phase::Open
-                    && connection.readable.is_empty()
+                if connection.phase == Phase::Established
+                    && connection.receive_buffer.is_empty()
                     && !socket.settings.resets_on_close =>
             {
-                connection.finishes = true;
+                connection.is_fin_queued = true;
             }
             _ => {
                 self.abort(id);
@@ -299,7 +299,8 @@ impl Network {
         match &mut self.socket(id).state {
             State::Stream(connection) => {
                 let phase = std::mem::replace(&mut connection.phase, Phase::Closed);
-                let reset = matches!(phase, Phase::Accepting | Phase::Open).then(|| connection.packet(Segment::Reset));
+                let reset =
+                    matches!(phase, Phase::SynReceived | Phase::Established).then(|| connection.packet(Segment::Reset));
                 self.packets.extend(reset);
             }
             State::Listening { queue, .. } => {
@@ -333,7 +334,7 @@ impl Network {
     /// Returns the address of the peer of a connected socket.
     pub fn peer_address(&self, id: SocketId) -> Result<SocketAddrV4, Error> {
         match &self.sockets[&id].state {
-            State::Stream(connection) if connection.phase == Phase::Open => Ok(connection.remote),
+            State::Stream(connection) if connection.phase == Phase::Established => Ok(connection.remote),
             State::Datagrams { peer: Some(peer), .. } => Ok(*peer),
             _ => Err(Error::NotConnected),
         }

@@ -44,7 +44,7 @@ pub(super) enum Segment {
 pub(super) struct Data {
     pub offset: u64,
     pub bytes: Vec<u8>,
-    pub is_last: bool,
+    pub is_fin: bool,
     /// Whether the receiver must answer at once.
     pub is_probe: bool,
     /// The sender has everything before this offset, and room up to the other one.
@@ -76,7 +76,7 @@ impl fmt::Debug for Packet {
             Content::Segment(_, Segment::Data(data)) if !data.bytes.is_empty() => {
                 ("Data", format!(", at {}{}", data.offset, preview(&data.bytes)))
             }
-            Content::Segment(_, Segment::Data(data)) if data.is_last => ("Fin", String::new()),
+            Content::Segment(_, Segment::Data(data)) if data.is_fin => ("Fin", String::new()),
             Content::Segment(_, Segment::Data(data)) if data.is_probe => ("Probe", String::new()),
             Content::Segment(_, Segment::Data(data)) => ("Ack", format!(", up to {}", data.acknowledged)),
         };

@@ -163,10 +163,10 @@ impl Socket {
                 Readiness { is_readable: !queue.is_empty() || quiet.has_error, is_writable: true, ..quiet }
             }
             State::Stream(connection) => Readiness {
-                is_readable: !connection.readable.is_empty(),
+                is_readable: !connection.receive_buffer.is_empty(),
                 is_writable: connection.is_writable(),
                 is_at_end: connection.is_at_end(),
-                is_over: connection.phase == Phase::Closed || (connection.is_at_end() && connection.finishes),
+                is_over: connection.phase == Phase::Closed || (connection.is_at_end() && connection.is_fin_queued),
                 ..quiet
             },
         }

@@ -67,8 +67,8 @@ impl Network {
         loop {
             self.transmit(Connection::is_local);
             let stays = |packet: &Packet| self.is_own(*packet.to.ip());
-            let Some(place) = self.packets.iter().position(stays) else { break };
-            let packet = self.packets.remove(place);
+            let Some(index) = self.packets.iter().position(stays) else { break };
+            let packet = self.packets.remove(index);
             self.arrive(packet);
         }
 
@@ -128,7 +128,7 @@ impl Network {
         let belongs = |connection: &Connection| {
             let is_for_it = tokens.receiver == connection.tokens.sender || matches!(segment, Segment::Syn);
             let is_from_peer = tokens.sender == connection.tokens.receiver
-                || (connection.phase == Phase::Connecting && matches!(segment, Segment::SynAck | Segment::Reset));
+                || (connection.phase == Phase::SynSent && matches!(segment, Segment::SynAck | Segment::Reset));
             (connection.local, connection.remote) == (to, from)
                 && connection.phase != Phase::Closed
                 && is_for_it
@@ -153,19 +153,19 @@ impl Network {
         let now = self.now;
         let socket = self.socket(id);
         let State::Stream(connection) = &mut socket.state else { return };
-        let (was_accepting, received) = (connection.phase == Phase::Accepting, connection.received);
+        let (was_accepting, received) = (connection.phase == Phase::SynReceived, connection.rcv_nxt);
 
         if let Err(error) = connection.on_segment(tokens, segment, now) {
             // After the end of the peer's stream, only a write can fail.
             socket.error = Some(error).filter(|_| !connection.has_whole_stream());
             connection.phase = Phase::Closed;
         }
-        let has_new_bytes = connection.received > received;
+        let has_new_bytes = connection.rcv_nxt > received;
         socket.arrivals += u64::from(has_new_bytes);
 
         match socket.owner {
             Owner::Nobody if has_new_bytes => self.abort(id),
-            Owner::Listener(listener) if was_accepting && connection.phase == Phase::Open => {
+            Owner::Listener(listener) if was_accepting && connection.phase == Phase::Established => {
                 let listener = self.socket(listener);
                 listener.arrivals += 1;
                 if let State::Listening { queue, .. } = &mut listener.state {
@@ -185,7 +185,7 @@ impl Network {
         // With a full queue, the peer hears nothing and tries again.
         if matches!(&listener.state, State::Listening { backlog, queue } if queue.len() <= *backlog) {
             let tokens = Tokens { sender: self.random.next_word() | 1, receiver: tokens.sender };
-            let state = State::Stream(Box::new(Connection::new(to, from, tokens, Phase::Accepting, self.now)));
+            let state = State::Stream(Box::new(Connection::new(to, from, tokens, Phase::SynReceived, self.now)));
             self.add(Socket { local: Some(to), ..Socket::new(state, Owner::Listener(*id), listener.settings) });
         }
         true
