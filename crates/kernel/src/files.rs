@@ -46,6 +46,20 @@ pub enum Change {
     },
 }
 
+/// What a program asks of its file system.
+#[derive(Clone, Debug)]
+pub enum Request {
+    Change {
+        path: String,
+        change: Change,
+    },
+    /// A thread waits until this file, or all files, are on the disk.
+    Sync {
+        id: u64,
+        file: Option<(Inode, String)>,
+    },
+}
+
 /// The permissions of a file, and its target if it is a symbolic link.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Attributes {

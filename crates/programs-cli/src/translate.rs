@@ -4,10 +4,10 @@ use crate::options::{Distribution, Nemesis, Options};
 use clap::error::ErrorKind;
 use clap::{CommandFactory, Parser};
 use serde_json::{Value, json};
+use splitbrain_core::node::external::{self, Obstacle};
 use splitbrain_core::node::{Digest, Nanos};
-use splitbrain_engine::observe::summary::Ending;
 use splitbrain_programs::config::Workload;
-use splitbrain_programs::{NEEDS_LOG, NEEDS_SERVICES, is_module};
+use splitbrain_programs::is_module;
 use splitbrain_registry::{Entry, find};
 use splitbrain_scenario::{Runnable, Scenario, apply_override};
 use std::ffi::OsString;
@@ -218,9 +218,9 @@ impl Test {
             let mut trial = self.settings(has_log, has_services);
             trial.overrides.retain(|change| !change.starts_with("faults") && !change.starts_with("plan="));
             trial.overrides.extend(["run.for=1s", "workload.operations=20"].map(str::to_owned));
-            match trial.ready(entries).map(|ready| ready.run(0, false).summary.ending) {
-                Some(Ending::Undecided(why)) if !has_log && why.contains(NEEDS_LOG) => has_log = true,
-                Some(Ending::Undecided(why)) if !has_services && why.contains(NEEDS_SERVICES) => has_services = true,
+            match trial.ready(entries).and_then(|ready| external::trial(|| ready.run(0, false)).1) {
+                Some(Obstacle::NeedsLog) if !has_log => has_log = true,
+                Some(Obstacle::NeedsServices) if !has_services => has_services = true,
                 _ => return self.settings(has_log, has_services),
             }
         }

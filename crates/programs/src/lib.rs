@@ -31,14 +31,11 @@ use elsewhere::native;
 use elsewhere::supervised;
 
 pub use node::{Host, entries};
+#[doc(hidden)]
+pub use program::is_module;
 pub use program::{Module, NativeOnly, Runtime};
 #[doc(hidden)]
 pub use splitbrain_kernel::files;
-#[doc(hidden)]
-pub use {
-    node::{NEEDS_LOG, NEEDS_SERVICES},
-    program::is_module,
-};
 
 /// Returns the protocols for native programs. They are compiled here, because the root crate is built again after every
 /// edit to a protocol.

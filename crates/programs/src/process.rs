@@ -3,6 +3,8 @@
 use crate::files::{Change, Inode};
 use splitbrain_core::node::Nanos;
 
+pub use splitbrain_host::log::Lines;
+
 /// A running program. Dropping it kills it.
 pub trait Process {
     /// Adds a line to the standard input. The program reads it when it runs next.
@@ -60,20 +62,6 @@ pub enum Wake {
     Time,
     /// The disk has answered, with success or with an error.
     Disk(bool),
-}
-
-/// Splits the bytes of a stream into lines.
-#[derive(Default)]
-pub struct Lines(Vec<u8>);
-
-impl Lines {
-    /// Adds bytes, and returns the lines that they complete. Skips blank lines.
-    pub fn add(&mut self, bytes: &[u8]) -> Vec<String> {
-        let end = bytes.iter().rposition(|byte| *byte == b'\n').map(|end| self.0.len() + end + 1);
-        self.0.extend(bytes);
-        let complete: Vec<u8> = self.0.drain(..end.unwrap_or(0)).collect();
-        String::from_utf8_lossy(&complete).lines().filter(|line| !line.trim().is_empty()).map(str::to_owned).collect()
-    }
 }
 
 /// The maximum number of lines and changes of files before a program waits again.

@@ -1,6 +1,7 @@
 //! Errors in a scenario. All of them are reported together, so that a user can fix a file in one pass.
 
 use splitbrain_core::spec::escape;
+use splitbrain_core::spec::escape::QUOTE;
 use splitbrain_core::spec::names::nearest;
 use std::fmt;
 use std::ops::Range;
@@ -161,7 +162,7 @@ impl fmt::Display for Problem {
         if !self.key.is_empty() {
             write!(f, "`{}`: ", shown(&self.key))?;
         }
-        f.write_str(&shown(&self.message))
+        f.write_str(&self.message.split(QUOTE).map(shown).collect::<Vec<_>>().join(QUOTE))
     }
 }
 

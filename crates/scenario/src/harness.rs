@@ -15,8 +15,11 @@ pub(crate) fn problems(file: &ScenarioFile, harness: &Harness) -> Vec<Problem> {
 fn impossible_fault(file: &ScenarioFile, harness: &Harness) -> Option<Problem> {
     file.faults.iter().enumerate().find_map(|(place, fault)| {
         let key = format!("faults[{place}].{}", fault.kind());
-        if matches!(fault, Fault::Kill(_)) && !harness.runs_servers {
-            let why = format!("only `servers` has processes to kill: expected `crash` for `{}`", file.protocol);
+        if matches!(fault, Fault::Kill(_)) && !harness.runs_servers && !harness.has_processes {
+            let why = format!(
+                "only `servers` and `maelstrom` have processes to kill: expected `crash` for `{}`",
+                file.protocol
+            );
             return Some(Problem::at(key, why));
         }
         let problem = |(target, inner)| Some(Problem::at(format!("{key}.{inner}"), why_missing(target, harness)?));

@@ -7,6 +7,7 @@ use crate::names::not_promised;
 use crate::prepared::{Prepared, delays};
 use crate::{Runnable, Seeded, Verdict, VerdictKind};
 use serde_json::json;
+use splitbrain_core::node::yield_points;
 use splitbrain_core::node::{Chance, Delays, Nanos, Need, Revision, within};
 use splitbrain_engine::cluster::panics::catch_panic;
 use splitbrain_engine::config::WorkloadConfig;
@@ -32,11 +33,11 @@ pub(crate) struct AnyRun {
 impl Prepared {
     /// Runs from `seed`, and records a trace if `record` is set.
     pub(crate) fn run_from(&self, seed: u64, record: bool) -> AnyRun {
-        let outcome = match &self.schedule {
+        let outcome = yield_points::settle(|| match &self.schedule {
             Some(lines) if self.scenario.file.lenient => self.play_leniently(lines, record),
             Some(lines) => self.play_strictly(lines, record),
             None => run_any(&self.setup(seed, record), self.timed_blueprint()),
-        };
+        });
         self.judged(outcome)
     }
 
@@ -49,9 +50,11 @@ impl Prepared {
             return (run, story.unwrap_or_default());
         }
 
-        let mut blueprint = self.timed_blueprint();
-        blueprint.tells_story = true;
-        let mut outcome = run_any(&self.setup(seed, record), blueprint);
+        let mut outcome = yield_points::settle(|| {
+            let mut blueprint = self.timed_blueprint();
+            blueprint.tells_story = true;
+            run_any(&self.setup(seed, record), blueprint)
+        });
         let story = outcome.story.take().unwrap_or_default();
         (self.judged(outcome), story)
     }

@@ -1,7 +1,8 @@
 //! Starts real servers once without faults. If that fails, the scenario is wrong, and no search should begin.
 
 use crate::{Expect, Prepared, Problem, RunConfig, ScenarioError, ScenarioFile};
-use splitbrain_core::node::{Harness, Nanos};
+use splitbrain_core::node::Nanos;
+use splitbrain_core::node::external::{self, Obstacle};
 use splitbrain_engine::config::{DiskConfig, NetworkConfig, WorkloadConfig};
 use splitbrain_engine::observe::summary::Ending;
 
@@ -22,16 +23,14 @@ impl Prepared {
             ..declared.clone()
         };
 
-        let ending = Prepared::of(self.protocol(), self.declared.with_file(file)?)?.run_from(0, false).summary.ending;
-        let is_start = |reason: &String| reason.contains(Harness::NO_START);
-        let why = match ending {
-            Ending::Violated(violation) => Some(violation.evidence).filter(is_start),
-            Ending::Undecided(why) => Some(why).filter(is_start),
-            Ending::Stalled(reasons) if reasons.iter().any(is_start) => reasons.into_iter().find(is_start),
-            Ending::Stalled(reasons) if declared.expect.stalls.is_none() => {
+        let calm = Prepared::of(self.protocol(), self.declared.with_file(file)?)?;
+        let why = match external::trial(|| calm.run_from(0, false).summary.ending) {
+            (Ending::Completed, _) => None,
+            (_, Some(Obstacle::NoStart(why))) => Some(why),
+            (Ending::Stalled(reasons), _) if declared.expect.stalls.is_none() => {
                 Some(format!("no operation succeeds, even without faults: {}", reasons.join("; ")))
             }
-            Ending::Stalled(_) | Ending::Completed | Ending::Unplayable(_) => None,
+            _ => None,
         };
         why.map_or(Ok(()), |why| Err(self.scenario.error(vec![Problem::at("config", why)])))
     }

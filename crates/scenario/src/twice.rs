@@ -4,6 +4,7 @@
 use crate::run::AnyRun;
 use crate::{Finished, Prepared, Verdict, VerdictKind};
 use splitbrain_core::node::details;
+use splitbrain_core::node::external;
 use splitbrain_engine::observe::summary::Ending;
 use splitbrain_engine::observe::trace::{Line, TraceEvent};
 use splitbrain_engine::run::{interrupt, setup::Setup, timed::run_any};
@@ -53,8 +54,13 @@ impl Parting {
 const PAIRS_MAX: u32 = 32;
 
 /// The supervisor cannot intercept this instruction.
-const LIKELY_CAUSE: &str = "a likely cause is the instruction `rdrand`: in C++, `std::random_device` uses it unless \
-    you pass it \"/dev/urandom\"";
+fn likely_source(host_inputs: &[String]) -> String {
+    const OTHERS: &str = "a file of the host that changes, or the instruction `rdrand` outside libstdc++ and OpenSSL";
+    match host_inputs {
+        [] => format!("the likely source is {OTHERS}"),
+        names => format!("the likely source is {}, which is not simulated; or else {OTHERS}", names.join(" or ")),
+    }
+}
 
 impl Prepared {
     /// Runs every handler a second time on a copy of its node, unless the scenario is a schedule.
@@ -72,7 +78,10 @@ impl Prepared {
     }
 
     pub(crate) fn compare_with_second_run(&self, first: AnyRun, seed: u64, record: bool) -> (AnyRun, Twice) {
+        external::take_host_inputs();
         let second = self.run_from(seed, record);
+        let host_inputs = external::take_host_inputs();
+
         let worse_is_second = second.verdict.kind.badness() > first.verdict.kind.badness();
         if interrupt::is_set() {
             return (if worse_is_second { second } else { first }, Twice::Interrupted);
@@ -98,7 +107,7 @@ impl Prepared {
         } else if self.config.may_differ() && run.verdict.kind == VerdictKind::Unmet {
             run.verdict.kind = VerdictKind::Undecided;
         }
-        run.verdict.reasons.extend(self.config.may_differ().then(|| LIKELY_CAUSE.to_owned()));
+        run.verdict.reasons.extend(self.config.may_differ().then(|| likely_source(&host_inputs)));
         (run, Twice::Differs(Box::new(difference)))
     }
 
@@ -111,7 +120,9 @@ impl Prepared {
 
     /// Records pairs of runs from `seed` until two traces differ. Returns `None` if all pairs are identical.
     pub(crate) fn record_until_parting(&self, seed: u64) -> Option<Parting> {
-        (0..PAIRS_MAX).find_map(|_| match self.compare_two_runs(seed, true).1 {
+        // Runs of programs are slow, and each pair that differs takes two more.
+        let pairs = if self.config.may_differ() { 2 } else { PAIRS_MAX };
+        (0..pairs).take_while(|_| !interrupt::is_set()).find_map(|_| match self.compare_two_runs(seed, true).1 {
             Twice::Same | Twice::Interrupted => None,
             Twice::Differs(difference) => difference.parting,
         })

@@ -47,10 +47,12 @@ impl Descriptor {
         let path = || std::fs::read_link(format!("/proc/self/fd/{}", duplicate.as_raw_fd())).unwrap_or_default();
         Ok(match status.st_mode & S_IFMT {
             S_IFCHR if [makedev(1, 8), makedev(1, 9)].contains(&status.st_rdev) => Descriptor::Entropy,
-            S_IFREG if status.st_dev == machine.devices[1] => {
+            S_IFREG if status.st_dev == machine.devices.proc => {
                 Volatile::of(&path()).map_or(Descriptor::File, |kind| Descriptor::Volatile(duplicate, kind))
             }
-            S_IFREG | S_IFDIR if status.st_dev == machine.devices[0] => Descriptor::Private(duplicate, status.st_ino),
+            S_IFREG | S_IFDIR if status.st_dev == machine.devices.private => {
+                Descriptor::Private(duplicate, status.st_ino)
+            }
             // Some kernels report objects such as an eventfd as empty regular files. They have no path.
             S_IFREG if status.st_size == 0 && !path().is_absolute() => Descriptor::Stream(duplicate),
             S_IFREG | S_IFDIR | S_IFCHR => Descriptor::File,

@@ -38,7 +38,7 @@ pub const WORKING_DIRECTORY: &str = "/run/node";
 /// The file with the page of the clocks.
 pub const CLOCK_FILE: &str = "/run/clock";
 
-/// The file whose first byte is the place of the command that the next process executes.
+/// The file whose first byte is the index of the command that the next process executes.
 const COMMAND_FILE: &CStr = c"/run/command";
 /// The socket from which the stand-ins for TCP and UDP sockets get their other ends.
 const PAIRING_SOCKET: &str = "/run/pairing";
@@ -124,10 +124,15 @@ pub struct Machine {
     /// The supervisor takes the output from the calls that write it, so these pipes stay empty.
     _unread: [PipeReader; 2],
     pub(crate) outputs: [(Identity, Channel); 3],
-    /// The devices of the private folders and of `/proc`.
-    pub(crate) devices: [u64; 2],
+    pub(crate) devices: Devices,
     pairing: UnixListener,
     journal: Mutex<Option<Journal>>,
+}
+
+/// The real numbers of a machine's file systems.
+pub struct Devices {
+    pub private: u64,
+    pub proc: u64,
 }
 
 /// The first process of a machine. Dropping it ends all others.
@@ -187,7 +192,10 @@ impl Machine {
             let [report, proc] = [REPORT_FILE, "/proc"].map(|path| stat(&inside(init.0, path)));
             let files =
                 [(fstat(&stdout.0)?, Channel::Out), (fstat(&stderr.0)?, Channel::Error), (report?, Channel::Report)];
-            Ok((files.map(|(file, channel)| ((file.st_dev, file.st_ino), channel)), [report?.st_dev, proc?.st_dev]))
+            Ok((
+                files.map(|(file, channel)| ((file.st_dev, file.st_ino), channel)),
+                Devices { private: report?.st_dev, proc: proc?.st_dev },
+            ))
         };
         let (outputs, devices) = inspect().map_err(StartError::of_tracing)?;
         let pairing = UnixListener::bind(inside(init.0, PAIRING_SOCKET));
@@ -244,7 +252,7 @@ impl Machine {
                 }
             }
         };
-        status().is_ok_and(|status| status.st_dev == self.devices[0])
+        status().is_ok_and(|status| status.st_dev == self.devices.private)
     }
 
     /// Returns the path under which the host reaches a file of the machine.

@@ -29,8 +29,8 @@ impl Memory {
     }
 
     pub fn write(self, address: u64, bytes: &[u8]) -> nix::Result<()> {
-        let place = RemoteIoVec { base: address as usize, len: bytes.len() };
-        let written = process_vm_writev(self.0, &[IoSlice::new(bytes)], &[place]);
+        let remote = RemoteIoVec { base: address as usize, len: bytes.len() };
+        let written = process_vm_writev(self.0, &[IoSlice::new(bytes)], &[remote]);
         if written == Ok(bytes.len()) { Ok(()) } else { Err(Errno::EFAULT) }
     }
 
@@ -55,13 +55,13 @@ impl Memory {
         if count > 1024 {
             return Err(Errno::EINVAL);
         }
-        let buffer = |place| self.words(address.wrapping_add(16 * place)).map(|[at, length]| (at, length as usize));
+        let buffer = |index| self.words(address.wrapping_add(16 * index)).map(|[at, length]| (at, length as usize));
         (0..count).map(buffer).collect()
     }
 
     /// Reads a path.
     pub fn text(self, address: u64) -> String {
-        let byte = |place| self.read((address.wrapping_add(place), 1)).ok().map(|bytes| bytes[0]);
+        let byte = |index| self.read((address.wrapping_add(index), 1)).ok().map(|bytes| bytes[0]);
         let bytes: Vec<u8> = (0..4096).map_while(byte).take_while(|byte| *byte != 0).collect();
         String::from_utf8_lossy(&bytes).into_owned()
     }

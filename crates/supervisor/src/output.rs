@@ -1,7 +1,8 @@
 //! What a supervisor reports about its program.
 
 use splitbrain_core::node::Nanos;
-use splitbrain_kernel::files::{Change, Inode};
+use splitbrain_kernel::files::Request;
+use std::fmt;
 
 /// Where a program writes to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -21,11 +22,8 @@ pub enum Output {
     Written(Channel, Vec<u8>),
     /// It made the call with this description. See [`describe_calls`](crate::Supervisor::describe_calls).
     Called(String),
-    /// It changed the file with this path in its working directory. See [`restore`](crate::Machine::restore).
-    Changed(String, Change),
-    /// A thread waits until this file, or all files, are on the disk. The number is for
-    /// [`end_sync`](crate::Supervisor::end_sync).
-    Syncs(u64, Option<(Inode, String)>),
+    /// It changed or synced its working directory. See [`restore`](crate::Machine::restore).
+    Disk(Request),
 }
 
 /// How a process has ended.
@@ -35,6 +33,16 @@ pub enum Exit {
     Code(i32),
     /// This signal has killed it.
     Signal(i32),
+}
+
+/// Completes a sentence about the program.
+impl fmt::Display for Exit {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Exit::Code(code) => write!(f, "exits with code {code}"),
+            Exit::Signal(signal) => write!(f, "dies of signal {signal}"),
+        }
+    }
 }
 
 /// Why a program does not run any further for now.

@@ -57,8 +57,8 @@ impl Drop for Pin {
     fn drop(&mut self) {
         let _ = sched_setaffinity(THIS_THREAD, &self.before);
         let mut taken = TAKEN.lock().unwrap_or_else(PoisonError::into_inner);
-        if let Some(place) = taken.iter().position(|processor| *processor == self.processor) {
-            taken.swap_remove(place);
+        if let Some(index) = taken.iter().position(|processor| *processor == self.processor) {
+            taken.swap_remove(index);
         }
     }
 }

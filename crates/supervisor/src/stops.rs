@@ -8,7 +8,7 @@ use crate::descriptor::Descriptors;
 use crate::memory::Memory;
 use crate::output::{Exit, Status};
 use crate::supervisor::Supervisor;
-use crate::thread::{Blocker, Pending, Process, Thread};
+use crate::thread::{Blocker, Parked, Pending, Process, Thread};
 use crate::{sys, vdso};
 use nix::errno::Errno;
 use nix::libc::{self, CLOCK_MONOTONIC, CLONE_THREAD, SIGSEGV, SIGSTOP, SIGTRAP, WIFSTOPPED, WSTOPSIG};
@@ -33,9 +33,9 @@ fn reap(thread: Pid) -> Option<i32> {
 
 impl Supervisor {
     /// Lets a thread continue until it is stopped before its next call, waits, or has ended.
-    pub(crate) fn resume(&mut self, place: usize, mut after: After) -> nix::Result<()> {
-        let Thread { id, process, .. } = self.threads[place];
-        let call = self.threads[place].call.take().map(|call| call.registers);
+    pub(crate) fn resume(&mut self, index: usize, mut after: After) -> nix::Result<()> {
+        let Thread { id, process, .. } = self.threads[index];
+        let call = self.threads[index].call.take().map(|call| call.registers);
         let number = call.map_or(-1, |registers| registers.orig_rax as i64);
         let mut signal = 0;
         loop {
@@ -45,9 +45,9 @@ impl Supervisor {
                 if matches!(after, After::Execute) { self.await_exec(id, process)? } else { sys::wait(Some(id))?.1 };
             match (status >> 16, WSTOPSIG(status)) {
                 _ if !WIFSTOPPED(status) => self.remove_process(process, Some(status)),
-                (libc::PTRACE_EVENT_SECCOMP, _) => self.threads[place].call = Some(Pending::new(ptrace::getregs(id)?)),
-                (libc::PTRACE_EVENT_EXEC, _) => self.executed(place)?,
-                (libc::PTRACE_EVENT_EXIT, _) if number == libc::SYS_exit && id != process => self.remove_thread(place),
+                (libc::PTRACE_EVENT_SECCOMP, _) => self.threads[index].call = Some(Pending::new(ptrace::getregs(id)?)),
+                (libc::PTRACE_EVENT_EXEC, _) => self.executed(index)?,
+                (libc::PTRACE_EVENT_EXIT, _) if number == libc::SYS_exit && id != process => self.remove_thread(index),
                 (libc::PTRACE_EVENT_EXIT, _) => self.remove_process(process, None),
 
                 (event @ (libc::PTRACE_EVENT_CLONE | libc::PTRACE_EVENT_FORK | libc::PTRACE_EVENT_VFORK), _) => {
@@ -56,18 +56,18 @@ impl Supervisor {
                     if event != libc::PTRACE_EVENT_VFORK {
                         continue;
                     }
-                    self.threads[place].parked = Some((Blocker::Vfork(child), None));
+                    self.threads[index].parked = Some(Parked { blocker: Blocker::Vfork(child), deadline: None });
                 }
 
                 (_, stop) if stop == SIGTRAP | 0x80 => {
                     let call = call.expect("only a call has an end");
-                    self.finish(place, &call, std::mem::replace(&mut after, After::Nothing))?;
-                    if self.threads.get(place).is_some_and(|thread| thread.id == id) && !self.has_killed(number) {
+                    self.finish(index, &call, std::mem::replace(&mut after, After::Nothing))?;
+                    if self.threads.get(index).is_some_and(|thread| thread.id == id) && !self.has_killed(number) {
                         continue;
                     }
                 }
 
-                (_, SIGSEGV) if self.emulate_rdtsc(id)? => self.threads[place].vain_calls += 1,
+                (_, SIGSEGV) if self.emulate_rdtsc(id)? => self.threads[index].vain_calls += 1,
                 (_, SIGSTOP) => self.end = Some(Status::Unsupported("stops a process with `SIGSTOP`".to_owned())),
                 (_, delivered) => {
                     // Without a terminal, the kernel discards the other signals that would stop a process.
@@ -111,9 +111,9 @@ impl Supervisor {
         }
     }
 
-    fn executed(&mut self, place: usize) -> nix::Result<()> {
-        let Thread { process, number, .. } = self.threads[place];
-        self.threads[place].id = process;
+    fn executed(&mut self, index: usize) -> nix::Result<()> {
+        let Thread { process, number, .. } = self.threads[index];
+        self.threads[index].id = process;
         self.threads.retain(|thread| thread.process != process || thread.number == number);
         self.timers.retain(|timer| timer.survives_exec(process));
         self.descriptors(process).forget_closed();
@@ -154,8 +154,8 @@ impl Supervisor {
         ptrace::setregs(id, registers).map(|()| true)
     }
 
-    fn remove_thread(&mut self, place: usize) {
-        let Thread { id, process, .. } = self.threads.remove(place);
+    fn remove_thread(&mut self, index: usize) {
+        let Thread { id, process, .. } = self.threads.remove(index);
         reap(id);
 
         // The kernel has cleared the word on which `pthread_join` waits, but its wake-up reaches no parked thread.

@@ -8,7 +8,7 @@ use crate::output::{Exit, Output, Status};
 use crate::pin::Pin;
 use crate::socket::SharedNetwork;
 use crate::sys::{self, SharedWords};
-use crate::thread::{Blocker, Process, Reason, Thread};
+use crate::thread::{Blocker, Parked, Process, Reason, Thread};
 use crate::watchdog::{Stuck, Watch};
 use nix::errno::Errno;
 use nix::fcntl::{FcntlArg, OFlag, fcntl, open};
@@ -214,8 +214,7 @@ impl Supervisor {
 
     /// Lets the thread continue that waits for a sync.
     pub fn end_sync(&mut self, number: u64, succeeds: bool) {
-        let waits =
-            |thread: &&mut Thread| matches!(thread.parked, Some((Blocker::Disk(awaited), _)) if awaited == number);
+        let waits = |thread: &&mut Thread| matches!(thread.parked, Some(Parked { blocker: Blocker::Disk(awaited), .. }) if awaited == number);
         if let Some(thread) = self.threads.iter_mut().find(waits) {
             thread.wake(if succeeds { Reason::Event } else { Reason::Failure });
         }
@@ -244,7 +243,11 @@ impl Supervisor {
                 continue;
             }
 
-            if !self.threads.iter().any(|thread| matches!(thread.parked, Some((Blocker::Preempted, _)))) {
+            if !self
+                .threads
+                .iter()
+                .any(|thread| matches!(thread.parked, Some(Parked { blocker: Blocker::Preempted, .. })))
+            {
                 (self.calls, self.written) = (0, (0, 0));
             }
             match self.next_deadline() {
@@ -257,17 +260,17 @@ impl Supervisor {
         }
     }
 
-    /// Returns the place of the thread that runs next.
+    /// Returns the index of the thread that runs next.
     fn pick(&mut self) -> Option<usize> {
-        let ready = || (0..self.threads.len()).filter(|place| self.threads[*place].parked.is_none());
+        let ready = || (0..self.threads.len()).filter(|index| self.threads[*index].parked.is_none());
         let count = ready().count() as u64;
         if count <= 1 {
             return ready().next();
         }
 
         // A thread that spins is waiting for another one.
-        let current = ready().find(|place| self.threads[*place].id == self.current);
-        let current = current.filter(|place| self.threads[*place].vain_calls == 0);
+        let current = ready().find(|index| self.threads[*index].id == self.current);
+        let current = current.filter(|index| self.threads[*index].vain_calls == 0);
         if current.is_some() && self.choices.below(TURN_LENGTH) > 0 {
             return current;
         }
@@ -275,16 +278,16 @@ impl Supervisor {
     }
 
     /// Handles the call of a thread, and lets the thread run to its next one unless it must wait.
-    fn take_turn(&mut self, place: usize) {
-        let Thread { id, vain_calls, call, .. } = self.threads[place];
+    fn take_turn(&mut self, index: usize) {
+        let Thread { id, vain_calls, call, .. } = self.threads[index];
         self.current = id;
         self.calls += u64::from(call.is_some());
         self.clock.advance_to(self.clock.after(self.calls.min(CALL_MAX)));
         self.clock.allow_readings();
 
         self.watch.begin_turn(id);
-        let action = if call.is_some() { self.handle(place) } else { Action::Run(After::Nothing) };
-        let result = self.carry_out(place, action);
+        let action = if call.is_some() { self.handle(index) } else { Action::Run(After::Nothing) };
+        let result = self.carry_out(index, action);
         self.watch.end_turn();
 
         let seconds = self.machine.options.patience;
@@ -304,8 +307,8 @@ impl Supervisor {
         self.end = Some(Status::Unsupported(why));
     }
 
-    fn carry_out(&mut self, place: usize, action: Action) -> nix::Result<()> {
-        let thread = &mut self.threads[place];
+    fn carry_out(&mut self, index: usize, action: Action) -> nix::Result<()> {
+        let thread = &mut self.threads[index];
         match action {
             Action::Return(result) => {
                 let mut registers = thread.call.expect("only a call has a result").registers;
@@ -315,14 +318,14 @@ impl Supervisor {
 
                 // Another thread may run before this one returns, unless this one has been chosen for a signal.
                 thread.call = None;
-                if self.has_signalled { self.resume(place, After::Nothing) } else { Ok(()) }
+                if self.has_signalled { self.resume(index, After::Nothing) } else { Ok(()) }
             }
             Action::Run(after) => {
                 self.has_moved_data = true;
-                self.resume(place, after)
+                self.resume(index, after)
             }
             Action::Park(blocker, deadline) => {
-                self.park(place, blocker, deadline);
+                self.park(index, blocker, deadline);
                 Ok(())
             }
             Action::AskForSpace => {
@@ -345,9 +348,12 @@ impl Supervisor {
         // For a thread that polls in a loop, a simulated second would otherwise take millions of calls.
         if thread.vain_calls > vain_before.max(VAIN_CALLS_MAX) {
             let pause = ((thread.vain_calls - VAIN_CALLS_MAX) * 5000).min(PAUSE_MAX);
-            thread.parked = Some((Blocker::Throttle, Some(self.clock.after(pause))));
+            thread.parked = Some(Parked { blocker: Blocker::Throttle, deadline: Some(self.clock.after(pause)) });
         } else if may_preempt && self.choices.below(PREEMPTION_INTERVAL) == 0 {
-            thread.parked = Some((Blocker::Preempted, Some(self.clock.after(self.choices.below(PAUSE_MAX)))));
+            thread.parked = Some(Parked {
+                blocker: Blocker::Preempted,
+                deadline: Some(self.clock.after(self.choices.below(PAUSE_MAX))),
+            });
         }
     }
 

@@ -21,8 +21,8 @@ pub struct Thread {
     pub number: u32,
     /// The call before which it has stopped. `None` if it has stopped elsewhere.
     pub call: Option<Pending>,
-    /// What it waits for, and the time at which it stops waiting. `None` if it is ready to run.
-    pub parked: Option<(Blocker, Option<u64>)>,
+    /// `None` if it is ready to run.
+    pub parked: Option<Parked>,
     /// The number of calls that achieved nothing since it has last done some work or waited.
     pub vain_calls: u64,
     /// Whether its `wait` has found no child that has ended.
@@ -46,6 +46,13 @@ impl Thread {
             has_waited: false,
         }
     }
+}
+
+/// The wait of a thread.
+pub struct Parked {
+    pub blocker: Blocker,
+    /// The time at which it stops waiting.
+    pub deadline: Option<u64>,
 }
 
 /// A call that has not been answered. Its handler runs again each time that the thread wakes.

@@ -2,7 +2,7 @@
 
 use crate::descriptor::Descriptor;
 use crate::supervisor::{LEAD_MAX, Supervisor};
-use crate::thread::{self, Blocker, Reason, Thread};
+use crate::thread::{self, Blocker, Parked, Reason, Thread};
 use nix::libc::{SIGCHLD, SIGCONT, SIGURG, SIGWINCH};
 use std::io::Write;
 
@@ -20,12 +20,13 @@ const SPINNING: u64 = 20;
 
 impl Thread {
     fn deadline(&self, slack: u64) -> Option<u64> {
-        let (blocker, deadline) = self.parked.as_ref()?;
+        let Parked { blocker, deadline } = self.parked.as_ref()?;
         deadline.map(|deadline| if matches!(blocker, Blocker::Nap) { deadline + slack } else { deadline })
     }
 
     pub fn wake(&mut self, reason: Reason) {
-        let was_in_call = !matches!(self.parked.take(), Some((Blocker::Throttle | Blocker::Preempted, _)));
+        let was_in_call =
+            !matches!(self.parked.take(), Some(Parked { blocker: Blocker::Throttle | Blocker::Preempted, .. }));
         if let Some(call) = self.call.as_mut().filter(|_| was_in_call) {
             call.woken_by = Some(reason);
         }
@@ -40,10 +41,10 @@ impl Thread {
         let pending = own | shared;
         let effective = pending & !ignored & (caught | !IGNORED_BY_DEFAULT);
         let reason = match &self.parked {
-            None | Some((Blocker::Vfork(_) | Blocker::Siblings | Blocker::Disk(_), _)) => None,
-            Some((Blocker::Throttle | Blocker::Preempted, _)) => None,
-            Some((Blocker::Signals(awaited), _)) if pending & awaited != 0 => Some(Reason::Event),
-            Some((Blocker::Descriptors(_, Some(mask)) | Blocker::Events(_, Some(mask)), _)) => {
+            None | Some(Parked { blocker: Blocker::Vfork(_) | Blocker::Siblings | Blocker::Disk(_), .. }) => None,
+            Some(Parked { blocker: Blocker::Throttle | Blocker::Preempted, .. }) => None,
+            Some(Parked { blocker: Blocker::Signals(awaited), .. }) if pending & awaited != 0 => Some(Reason::Event),
+            Some(Parked { blocker: Blocker::Descriptors(_, Some(mask)) | Blocker::Events(_, Some(mask)), .. }) => {
                 (effective & !mask != 0).then_some(Reason::Signal)
             }
             Some(_) => (effective & !blocked != 0).then_some(Reason::Signal),
@@ -53,18 +54,18 @@ impl Thread {
 }
 
 impl Supervisor {
-    pub(crate) fn park(&mut self, place: usize, blocker: Blocker, deadline: Option<u64>) {
+    pub(crate) fn park(&mut self, index: usize, blocker: Blocker, deadline: Option<u64>) {
         // A loop of tiny sleeps spins as much as one without them.
-        let thread = &mut self.threads[place];
+        let thread = &mut self.threads[index];
         let is_short = deadline.is_some_and(|deadline| deadline < self.clock.after(LEAD_MAX));
         thread.vain_calls = if is_short { thread.vain_calls + 1 } else { 0 };
-        thread.parked = Some((blocker, deadline));
+        thread.parked = Some(Parked { blocker, deadline });
 
         // A signal may have arrived while the thread was ready, or been blocked until this call.
         self.has_signalled |= self.has_pending_signals && thread.signals().1.is_some();
     }
 
-    /// Wakes the threads that can continue. Returns the place of one that must run next to receive its signal.
+    /// Wakes the threads that can continue. Returns the index of one that must run next to receive its signal.
     pub(crate) fn wake(&mut self) -> Option<usize> {
         self.fill_input();
         self.fire_timers();
@@ -77,7 +78,7 @@ impl Supervisor {
         let slack = self.slack();
         for thread in &mut self.threads {
             match &thread.parked {
-                Some((Blocker::Descriptors(all, _) | Blocker::Events(all, _), _))
+                Some(Parked { blocker: Blocker::Descriptors(all, _) | Blocker::Events(all, _), .. })
                     if has_moved_data && all.iter().any(|(descriptor, events)| descriptor.is_ready(*events)) =>
                 {
                     thread.wake(Reason::Event);
@@ -94,12 +95,12 @@ impl Supervisor {
     /// that runs, so no other may come between.
     fn wake_for_signal(&mut self) -> Option<usize> {
         self.has_pending_signals = false;
-        for (place, thread) in self.threads.iter_mut().enumerate() {
+        for (index, thread) in self.threads.iter_mut().enumerate() {
             let (is_pending, reason) = thread.signals();
             self.has_pending_signals |= is_pending;
             if let Some(reason) = reason {
                 thread.wake(reason);
-                return Some(place);
+                return Some(index);
             }
         }
         self.has_signalled = false;
@@ -109,7 +110,7 @@ impl Supervisor {
     /// Wakes the threads whose wait this function selects.
     pub(crate) fn wake_all(&mut self, is_over: impl Fn(&Thread, &Blocker) -> bool) {
         for thread in &mut self.threads {
-            if thread.parked.as_ref().is_some_and(|(blocker, _)| is_over(thread, blocker)) {
+            if thread.parked.as_ref().is_some_and(|parked| is_over(thread, &parked.blocker)) {
                 thread.wake(Reason::Event);
             }
         }
@@ -144,9 +145,10 @@ impl Supervisor {
     fn slack(&self) -> u64 {
         let is_content = |thread: &Thread| match &thread.parked {
             None => thread.vain_calls < SPINNING || thread.idle_sleeps > 0,
-            Some((Blocker::Time | Blocker::Nap | Blocker::Futex(_) | Blocker::Events(..) | Blocker::Preempted, _)) => {
-                true
-            }
+            Some(Parked {
+                blocker: Blocker::Time | Blocker::Nap | Blocker::Futex(_) | Blocker::Events(..) | Blocker::Preempted,
+                ..
+            }) => true,
             Some(_) => false,
         };
         if self.threads.iter().all(is_content) { NAP_SLACK } else { 0 }

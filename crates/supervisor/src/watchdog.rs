@@ -93,6 +93,6 @@ fn activity(thread: i32) -> Option<(bool, u64)> {
     let text = std::fs::read(format!("/proc/{thread}/task/{thread}/stat")).ok()?;
     let text = String::from_utf8_lossy(&text);
     let fields: Vec<&str> = text.rsplit_once(") ")?.1.split(' ').collect();
-    let time = |place: usize| fields.get(place)?.parse::<u64>().ok();
+    let time = |index: usize| fields.get(index)?.parse::<u64>().ok();
     Some((fields[0] == "S", time(11)? + time(12)?))
 }

@@ -2,7 +2,7 @@
 #![cfg(all(target_os = "linux", target_arch = "x86_64"))]
 
 use splitbrain_core::node::{Nanos, Purpose, Stream};
-use splitbrain_kernel::files::Files;
+use splitbrain_kernel::files::{Files, Request};
 use splitbrain_kernel::network::Network;
 use splitbrain_supervisor::{Channel, Command, Exit, Machine, Options, Output, StartError, Status, Supervisor};
 use std::cell::RefCell;
@@ -247,8 +247,8 @@ fn on_files(files: &mut Files, script: &str, has_space: bool) -> String {
         for output in outputs {
             match output {
                 Output::Written(_, bytes) => text += &String::from_utf8_lossy(&bytes),
-                Output::Changed(path, change) => files.change(path, change),
-                Output::Syncs(number, file) => {
+                Output::Disk(Request::Change { path, change }) => files.change(path, change),
+                Output::Disk(Request::Sync { id: number, file }) => {
                     text += &format!("[sync {}]", file.map_or("all".to_owned(), |(_, path)| path));
                     shell.end_sync(number, true);
                 }

@@ -1,5 +1,6 @@
 //! The interface between a handler and the outside world: [`Context`], and the [`Effect`]s that it collects.
 
+use crate::node::external::Surroundings;
 use crate::node::{
     Chance, Choices, Fact, Nanos, Node, NodeId, Outcome, Record, Reply, RequestId, Revision, Span, Stable,
 };
@@ -144,6 +145,7 @@ pub struct Context<'a, N: Node> {
     /// Whether this step has sent a message. Later records are then not part of what that message can rely on.
     sent: bool,
     revision: Revision,
+    surroundings: Option<&'a Surroundings>,
 }
 
 impl<'a, N: Node> Context<'a, N> {
@@ -157,7 +159,20 @@ impl<'a, N: Node> Context<'a, N> {
     #[doc(hidden)]
     #[inline(always)]
     pub fn of_revision(revision: Revision, env: StepEnv<'a, N>) -> Self {
-        Context { env, written: 0, sent: false, revision }
+        Context { env, written: 0, sent: false, revision, surroundings: None }
+    }
+
+    /// Adds what the machine of an external program needs.
+    #[doc(hidden)]
+    #[inline(always)]
+    pub fn within(self, surroundings: &'a Surroundings) -> Self {
+        Context { surroundings: Some(surroundings), ..self }
+    }
+
+    /// Returns that.
+    #[doc(hidden)]
+    pub fn surroundings(&self) -> Option<&'a Surroundings> {
+        self.surroundings
     }
 
     /// Returns the revision of the protocol that this run follows.

@@ -24,9 +24,12 @@ pub struct Harness {
     pub names: Vec<String>,
     /// Why a correct program may fail here, although nothing in the run would show it.
     pub warning: Option<&'static str>,
-    /// Whether each node is a machine with a real server. The fault `kill` then fires the node's timers `Kill` and
-    /// `Restart`, hunts use shorter runs, and shrinking keeps the times of faults and operations.
+    /// Whether each node is a machine with a real server. Hunts then use shorter runs, and shrinking keeps the times
+    /// of faults and operations.
     pub runs_servers: bool,
+    /// Whether the nodes have processes that the fault `kill` can end.
+    #[doc(hidden)]
+    pub has_processes: bool,
     /// Why no leader is ever known although the family has leaders. Plans then hit random nodes instead, and a scenario
     /// must not target one.
     pub hides_leaders: Option<&'static str>,
@@ -42,10 +45,4 @@ pub struct Harness {
     pub planned: Option<(&'static str, Nanos)>,
     /// Whether the limits on time hold while a deposed leader, which hears nobody, keeps sending to the other nodes.
     pub ignores_deposed_leaders: bool,
-}
-
-impl Harness {
-    /// If the ending of a run without faults contains these words, the scenario is wrong and not the server.
-    #[doc(hidden)]
-    pub const NO_START: &str = "does not start";
 }

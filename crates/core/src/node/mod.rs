@@ -23,6 +23,8 @@ pub mod details;
 mod digest;
 #[doc(hidden)]
 pub mod dry_run;
+#[doc(hidden)]
+pub mod external;
 mod feature;
 mod foreign;
 mod harness;
@@ -43,6 +45,8 @@ mod schema;
 mod sorted;
 mod time;
 mod traits;
+#[doc(hidden)]
+pub mod yield_points;
 
 #[doc(hidden)]
 pub use amount::{BadAmount, scaled, split_amount};

@@ -209,6 +209,13 @@ pub trait Node: Sized + 'static {
         let _ = (durable, cx);
     }
 
+    /// Returns the timer that stands for an event of the node's machine. It fires without being set, so a schedule
+    /// needs no other kind of step.
+    #[doc(hidden)]
+    fn timer_for(_: super::external::Event) -> Option<Self::Timer> {
+        None
+    }
+
     /// Starts a node with a damaged disk: the record with the number `damaged`, counted from 1, is unreadable.
     ///
     /// `cx.stable()` contains only the records before it. The damaged record and all later ones are lost, although they

@@ -63,11 +63,20 @@ pub fn data(text: &str) -> Cow<'_, str> {
     })
 }
 
+/// Begins a quoted line within a sentence, such as one of a server's log. Nothing else in a report starts like this.
+#[doc(hidden)]
+pub const QUOTE: &str = "\n             | ";
+
+/// Escapes a sentence like [`line()`], but leaves each [`QUOTE`] on a line of its own.
+fn quoting(text: &str) -> String {
+    text.split(QUOTE).map(line).collect::<Vec<_>>().join(QUOTE)
+}
+
 /// Joins the lines of a report. Each line is escaped separately, so none can pretend to be several lines.
 pub fn joined<T: AsRef<str>>(all: impl IntoIterator<Item = T>) -> String {
     let mut text = String::new();
     for one in all {
-        text.push_str(&line(one.as_ref()));
+        text.push_str(&quoting(one.as_ref()));
         text.push('\n');
     }
     text

@@ -6,6 +6,7 @@ use crate::cluster::state::Cluster;
 use crate::cluster::transport::Transport;
 use crate::faults::plan::Remains;
 use crate::observe::story::Story;
+use splitbrain_core::node::external;
 use splitbrain_core::node::{NodeId, RequestId, Stream};
 use splitbrain_core::spec::oracle::{Backlog, CheckResults};
 use splitbrain_core::spec::sometimes::Sometimes;
@@ -77,6 +78,8 @@ pub(crate) trait Nodes {
 
     /// Returns a timer of a node, or `None` if the node has set fewer timers.
     fn timer(&self, id: NodeId, timer: TimerId) -> Option<&dyn Debug>;
+    /// Returns the timer that stands for an event of the node's machine, if it has one.
+    fn timer_for(&mut self, id: NodeId, event: external::Event, transport: &mut dyn Transport) -> Option<TimerId>;
     fn message(&self, message: MessageId) -> &dyn AnyMessage;
     /// Drops one copy of a message that cannot arrive.
     fn discard(&mut self, message: MessageId);

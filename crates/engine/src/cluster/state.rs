@@ -10,6 +10,7 @@ use crate::observe::checks::{CheckContext, Judge};
 use crate::observe::chronicle::Chronicle;
 use crate::observe::summary::RecordsLost;
 use crate::observe::trace::{Recording, TraceEvent};
+use splitbrain_core::node::external::Surroundings;
 use splitbrain_core::node::{Choices, Nanos, NodeId, Revision};
 use splitbrain_core::spec::oracle::Time;
 use std::cell::Cell;
@@ -19,6 +20,7 @@ use std::hash::{Hash, Hasher};
 pub(crate) struct Slot {
     pub is_up: bool,
     pub clock: Clock,
+    pub surroundings: Surroundings,
     pub choices: Choices,
     /// The number of crashes so far. It identifies events that belong to an earlier run of the node.
     pub boot: u32,
@@ -75,7 +77,9 @@ pub(crate) struct Cluster {
 
 impl Cluster {
     pub fn new(judge: Judge, choices: Vec<Choices>, immediate: bool, record: bool) -> Self {
+        let surroundings = Surroundings::default();
         let slot = |choices| Slot {
+            surroundings: surroundings.clone(),
             is_up: false,
             clock: Clock::TRUE,
             choices,
@@ -295,9 +299,12 @@ impl Cluster {
     /// Changes the node's clock. This is a step in which no node runs.
     pub fn clock_put(&mut self, id: NodeId, clock: Clock) {
         self.begin(Step::Clock, id);
-        self.slots[id.index()].clock = clock;
+        let (slot, reads) = (&mut self.slots[id.index()], clock.read(self.now));
+        let step = reads.0.wrapping_sub(slot.clock.read(self.now).0).cast_signed();
+        slot.surroundings.clock_steps = slot.surroundings.clock_steps.wrapping_add(step);
+        slot.clock = clock;
         self.clocks_differ = true;
-        let reads: Nanos = clock.read(self.now);
+
         self.judge.digest.absorb(reads.0);
         self.judge.digest.absorb(clock.ppm() as u64);
         self.record(id, |_| TraceEvent::ClockPut { reads, ppm: clock.ppm() });

@@ -1,7 +1,6 @@
 //! Injects planned faults, ends them, and counts which of them had an effect.
 
 use crate::cluster::clocks::Wrong;
-use crate::cluster::nodes::TimerId;
 use crate::faults::active::ActiveFault;
 use crate::faults::declared::{Clock, ClockChange, Fault};
 use crate::faults::frozen::frozen;
@@ -10,6 +9,7 @@ use crate::network::state::Cut;
 use crate::observe::summary::FaultCount;
 use crate::run::event::{Event, PendingCrash};
 use crate::run::timed::TimedRun;
+use splitbrain_core::node::external;
 use splitbrain_core::node::{Nanos, NodeId};
 use splitbrain_core::spec::story::some_of;
 
@@ -117,7 +117,7 @@ impl TimedRun<'_> {
             match node_fault {
                 NodeFault::Paused | NodeFault::Slow(_) | NodeFault::Stalled | NodeFault::SlowSync(_) => {}
                 NodeFault::Killed => {
-                    if self.fire_early(*node, "Kill") {
+                    if self.notify(*node, external::Event::Kill) {
                         self.transport.effective.push(by);
                     }
                 }
@@ -138,15 +138,11 @@ impl TimedRun<'_> {
         }
     }
 
-    /// Fires a timer of a node that is up, and returns whether it has one with this name. The node keeps it set for
-    /// this purpose, so a schedule needs no other kind of step.
-    fn fire_early(&mut self, node: NodeId, name: &str) -> bool {
-        let mut names = (0..).map_while(|timer| self.nodes.timer(node, TimerId(timer)));
-        let Some(place) = names.position(|timer| format!("{timer:?}") == name).filter(|_| self.cluster.is_up(node))
-        else {
-            return false;
-        };
-        self.nodes.fire(node, TimerId(place as u32), &mut self.cluster, &mut self.transport);
+    /// Tells a node about an event of its machine. Returns whether it has one that is up.
+    fn notify(&mut self, node: NodeId, event: external::Event) -> bool {
+        let timer = self.nodes.timer_for(node, event, &mut self.transport);
+        let Some(timer) = timer.filter(|_| self.cluster.is_up(node)) else { return false };
+        self.nodes.fire(node, timer, &mut self.cluster, &mut self.transport);
         true
     }
 
@@ -180,7 +176,10 @@ impl TimedRun<'_> {
         let reads = self.transport.clocks[node.index()].clock.read(now);
         self.transport.note_clock_change(now, read_before, reads);
         self.cluster.clock_put(node, self.transport.clocks[node.index()].clock);
-        if self.transport.retime(node, now) {
+
+        let moves_timer = self.transport.retime(node, now);
+        let is_noticed = reads != read_before && self.notify(node, external::Event::ClockStep);
+        if moves_timer || is_noticed {
             self.transport.effective.push(by);
         }
     }
@@ -266,7 +265,7 @@ impl TimedRun<'_> {
                 NodeFault::Paused | NodeFault::Slow(_) => self.on_resumed(node),
                 NodeFault::Killed => {
                     if self.transport.active_faults.of(node).all(|left| left.node_fault != NodeFault::Killed) {
-                        self.fire_early(node, "Restart");
+                        self.notify(node, external::Event::Restart);
                     }
                 }
                 NodeFault::Stalled | NodeFault::Full => {

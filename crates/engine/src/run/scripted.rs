@@ -14,6 +14,7 @@ use crate::observe::trace::MessageName;
 use crate::run::schedule::{Line, ScheduleStep};
 use crate::run::scripted_transport::ScriptedTransport;
 use crate::run::timed::Outcome as RunOutcome;
+use splitbrain_core::node::external;
 use splitbrain_core::node::{Choices, Node, NodeId, Op};
 use splitbrain_core::spec::family::FamilySpec;
 use splitbrain_core::spec::pattern::Pattern;
@@ -333,6 +334,15 @@ impl ScriptedRun {
 
     fn fire(&mut self, node: NodeId, timer: &str) -> Result<(), String> {
         self.up(node)?;
+        for event in external::Event::ALL {
+            if let Some(id) = self.nodes.timer_for(node, event, &mut self.transport)
+                && self.transport.timer_names[node.index()][id.0 as usize] == timer
+            {
+                self.nodes.fire(node, id, &mut self.cluster, &mut self.transport);
+                return Ok(());
+            }
+        }
+
         let timers = &mut self.transport.timers[node.index()];
         let Some((found, due)) = timers.get(timer).copied() else {
             let set = timers.keys().cloned().collect::<Vec<_>>().join(", ");

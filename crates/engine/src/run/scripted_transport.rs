@@ -27,7 +27,7 @@ pub(in crate::run) struct ScriptedTransport {
     /// The timers that are set, each with the earliest time on the node's clock at which it expires in a timed run.
     pub timers: Vec<BTreeMap<String, (TimerId, Nanos)>>,
     /// The names of all timers that each node has ever set, by their numbers.
-    timer_names: Vec<Vec<String>>,
+    pub timer_names: Vec<Vec<String>>,
     pub clocks: Vec<Clock>,
     /// Whether a node has read its clock, so that its behavior depends on the time.
     pub clock_was_read: bool,

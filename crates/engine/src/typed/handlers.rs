@@ -100,20 +100,22 @@ impl<N: Node<Family: FamilySpec>> Typed<N> {
     ) -> (Option<&'a mut N>, Context<'a, N>, &'a mut Messages<N::Message>) {
         let member = &mut self.members[id.index()];
         cluster.running = Running::Node;
+        let (nodes, now, note_choices) = (cluster.nodes(), cluster.reads(id), cluster.is_recording());
+        let slot = &mut cluster.slots[id.index()];
         let env = StepEnv {
             id,
-            nodes: cluster.nodes(),
-            now: cluster.reads(id),
-            note_choices: cluster.is_recording(),
+            nodes,
+            now,
+            note_choices,
             now_read: &cluster.clock_read,
             config: &self.settings.configs[member.config],
             stable: &mut member.stable,
-            choices: &mut cluster.slots[id.index()].choices,
+            choices: &mut slot.choices,
             effects: &mut self.effects,
             disk_is_full: member.disk.is_full,
             shadow: Some(&mut member.disk.shadow),
         };
-        let cx = Context::of_revision(cluster.revision, env);
+        let cx = Context::of_revision(cluster.revision, env).within(&slot.surroundings);
         (member.node.as_mut(), cx, &mut self.messages)
     }
 
@@ -187,20 +189,22 @@ impl<N: Node<Family: FamilySpec>> Typed<N> {
         let member = &mut self.members[id.index()];
         let durable = member.disk.shadow.image.as_ref().expect("it is kept from now on");
         cluster.running = Running::Node;
+        let (nodes, now, note_choices) = (cluster.nodes(), cluster.reads(id), cluster.is_recording());
+        let slot = &mut cluster.slots[id.index()];
         let env = StepEnv {
             id,
-            nodes: cluster.nodes(),
-            now: cluster.reads(id),
-            note_choices: cluster.is_recording(),
+            nodes,
+            now,
+            note_choices,
             now_read: &cluster.clock_read,
             config: &self.settings.configs[member.config],
             stable: &mut member.stable,
-            choices: &mut cluster.slots[id.index()].choices,
+            choices: &mut slot.choices,
             effects: &mut self.effects,
             disk_is_full: member.disk.is_full,
             shadow: None,
         };
-        let mut cx = Context::of_revision(cluster.revision, env);
+        let mut cx = Context::of_revision(cluster.revision, env).within(&slot.surroundings);
         member.node.as_mut().expect(IS_UP).on_synced(durable, &mut cx);
         self.exit(id, cluster, transport);
         self.carry_out_all(id, cluster, transport);

@@ -14,6 +14,7 @@ use crate::typed::operations::Ledger;
 use crate::typed::settings::Settings;
 use crate::typed::timer_names::TimerNames;
 use crate::typed::twins::Twins;
+use splitbrain_core::node::external;
 use splitbrain_core::node::{Effect, Node, NodeId, RequestId};
 use splitbrain_core::spec::family::FamilySpec;
 use splitbrain_core::spec::oracle::Observed;
@@ -115,6 +116,14 @@ impl<N: Node<Family: FamilySpec>> Nodes for Typed<N> {
 
     fn timer(&self, id: NodeId, timer: TimerId) -> Option<&dyn Debug> {
         Some(self.members[id.index()].timers.all().get(timer.0 as usize)?)
+    }
+
+    fn timer_for(&mut self, id: NodeId, event: external::Event, transport: &mut dyn Transport) -> Option<TimerId> {
+        let (timer, timers) = (N::timer_for(event)?, &mut self.members[id.index()].timers);
+        Some(timers.find(timer).unwrap_or_else(|| {
+            transport.add_timer(id, &timer);
+            timers.add(timer)
+        }))
     }
 
     fn message(&self, message: MessageId) -> &dyn AnyMessage {

@@ -18,5 +18,4 @@ mod running;
 mod services;
 
 pub use host::Host;
-pub use output::{NEEDS_LOG, NEEDS_SERVICES};
 pub use protocol::entries;

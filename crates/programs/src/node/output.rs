@@ -8,13 +8,14 @@ use super::services::{self, Call};
 use crate::config::{Config, Workload};
 use crate::family::{Body, Fact, short};
 use serde_json::{Map, Value, json};
+use splitbrain_core::node::external::{self, Obstacle};
 use splitbrain_core::node::{Context, Digest, LONGEST, Nanos, NodeId, Outcome, RequestId};
 use splitbrain_families::replicated_log::LogFact;
 
 /// Why a run without services is undecided. The command `maelstrom` then adds them.
-pub const NEEDS_SERVICES: &str = "uses a service: set `config.services` to true, and add a node for the services";
+const NEEDS_SERVICES: &str = "uses a service: set `config.services` to true, and add a node for the services";
 /// Why a run without the checks of a log is undecided. The command `maelstrom` then adds them.
-pub const NEEDS_LOG: &str = "reports a fact: set `protocol` to `maelstrom-log`";
+const NEEDS_LOG: &str = "reports a fact: set `protocol` to `maelstrom-log`";
 
 /// The service that gives native programs the simulated time, timers and random numbers.
 const CLOCK: &str = "sim-clock";
@@ -125,7 +126,8 @@ impl Running {
             return self.evaluate(assertion, cx);
         }
         if !H::HAS_LOG {
-            return Err(NEEDS_LOG.to_owned());
+            blame_scenario(Obstacle::NeedsLog, NEEDS_LOG, cx);
+            return Ok(());
         }
 
         for field in ["candidate", "vote"] {
@@ -197,7 +199,8 @@ impl Running {
 
     fn call<H: Hosting>(&mut self, service: &'static str, body: Body, cx: &mut Context<H>) -> Result<(), String> {
         if !cx.config().services {
-            return Err(NEEDS_SERVICES.to_owned());
+            blame_scenario(Obstacle::NeedsServices, NEEDS_SERVICES, cx);
+            return Ok(());
         }
         if self.calls.is_empty() {
             cx.set_timer(Timer::Resend, resend_after(cx.config()));
@@ -248,6 +251,11 @@ impl Running {
         self.set_sleep_timer(cx);
         answers.into_iter().for_each(|answer| self.receive(CLOCK, answer, cx));
     }
+}
+
+fn blame_scenario<H: Hosting>(obstacle: Obstacle, why: &str, cx: &mut Context<H>) {
+    external::report(obstacle);
+    cx.fact(Fact::Unsupported { why: why.to_owned() });
 }
 
 /// Returns the time after which a call to a service is repeated. Maelstrom's services lose nothing, so a repetition

@@ -5,7 +5,6 @@ use super::host::Hosting;
 use super::launch::launch;
 use super::message::Timer;
 use super::names::Names;
-use super::output::{NEEDS_LOG, NEEDS_SERVICES};
 use super::services::Call;
 use crate::family::{Fact, short};
 use crate::process::{Output, Process, Wait, Wake};
@@ -200,11 +199,8 @@ impl Running {
         match output {
             Output::Line(line) => {
                 self.has_printed = true;
-                match self.interpret(&line, cx) {
-                    Ok(()) => {}
-                    // The scenario is to blame for these, and not the program.
-                    Err(why) if why == NEEDS_SERVICES || why == NEEDS_LOG => cx.fact(Fact::Unsupported { why }),
-                    Err(why) => cx.fact(Fact::Malformed { how: format!("{why}; it wrote `{}`", short(&line)) }),
+                if let Err(why) = self.interpret(&line, cx) {
+                    cx.fact(Fact::Malformed { how: format!("{why}; it wrote `{}`", short(&line)) });
                 }
             }
             Output::Log(line) => {

@@ -5,6 +5,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use splitbrain_core::node::{Chance, Nanos, NodeId};
 use splitbrain_families::store::OPERATIONS;
+use splitbrain_host::disk::FileSystem;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Declares a type with the keys that describe a server. Serde cannot reject unknown keys of a flattened struct.
@@ -118,19 +119,6 @@ pub struct Restart {
     /// Additional environment variables.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub environment: BTreeMap<String, Scalar>,
-}
-
-/// The guarantees of a file system.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "kebab-case")]
-pub enum FileSystem {
-    /// Only what was synced is safe. An append can leave holes and zeros.
-    Posix,
-    /// Appends survive in their order, and the sync of any directory keeps all earlier changes of names.
-    #[default]
-    Journaled,
-    /// The same, and so does the sync of a file.
-    Ext4,
 }
 
 fn all_operations() -> Vec<String> {

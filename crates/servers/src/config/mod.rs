@@ -5,6 +5,6 @@ mod placeholders;
 mod plan;
 mod text;
 
-pub use file::{Config, FileSystem};
+pub use file::Config;
 pub use placeholders::address;
 pub use plan::{Invalid, Plan};

@@ -8,10 +8,9 @@ use splitbrain_core::node::NodeId;
 use splitbrain_core::node::dry_run;
 use splitbrain_core::spec::names::unknown;
 use splitbrain_families::store::OPERATIONS;
+use splitbrain_host::machine::{self, Environment, PROCESSES_PER_NODE, find};
 use splitbrain_supervisor::{Command, Options, WORKING_DIRECTORY};
 use std::collections::BTreeMap;
-use std::ffi::OsString;
-use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 
 /// The key of `config` that is wrong, and why.
@@ -157,19 +156,9 @@ fn file(names: Placeholders, path: &str, content: &Content) -> Result<(String, V
     Ok((inside.to_owned(), bytes))
 }
 
-fn environment(
-    names: Placeholders,
-    given: &BTreeMap<&String, &Scalar>,
-) -> Result<BTreeMap<OsString, OsString>, String> {
-    let inherited = INHERITED.into_iter().filter_map(|name| Some((name.into(), std::env::var_os(name)?)));
-    let mut variables: BTreeMap<OsString, OsString> = inherited.collect();
-    variables.extend(
-        [("PWD", WORKING_DIRECTORY), ("PYTHONUNBUFFERED", "1")].map(|(name, value)| (name.into(), value.into())),
-    );
-    if names.config.processors.is_none() {
-        // Each further processor makes Go's scheduler spin.
-        variables.insert("GOMAXPROCS".into(), "1".into());
-    }
+fn environment(names: Placeholders, given: &BTreeMap<&String, &Scalar>) -> Result<Environment, String> {
+    let mut variables = machine::environment(|name| INHERITED.contains(&name), names.config.processors);
+    variables.insert("PYTHONUNBUFFERED".into(), "1".into());
 
     for (name, Scalar(value)) in given {
         if name.is_empty() || name.contains(['=', '\0']) || value.contains('\0') {
@@ -183,7 +172,7 @@ fn environment(
 fn command(
     names: Placeholders,
     words: &Words,
-    environment: &BTreeMap<OsString, OsString>,
+    environment: &Environment,
     files: &BTreeMap<String, Vec<u8>>,
 ) -> Result<Command, String> {
     let words: Vec<String> = match words {
@@ -216,27 +205,6 @@ fn command(
         _ => find(program, environment).or_else(|why| dry_run::excuse(why).map(|()| program.into()))?,
     };
     Ok(Command { program, arguments: arguments.iter().map(argument).collect(), environment: environment.clone() })
-}
-
-/// Returns the absolute path of a program on the host.
-fn find(program: &str, environment: &BTreeMap<OsString, OsString>) -> Result<PathBuf, String> {
-    let is_executable =
-        |path: &Path| path.metadata().is_ok_and(|file| file.is_file() && file.permissions().mode() & 0o111 != 0);
-    let found = match program {
-        "splitbrain" => std::env::current_exe().map_err(|error| format!("splitbrain cannot find itself: {error}"))?,
-        _ if !program.contains('/') => {
-            let folders = environment.get(&OsString::from("PATH")).into_iter().flat_map(std::env::split_paths);
-            let hint = if Path::new(program).is_file() { format!("write `./{program}`") } else { "install it".into() };
-            let found = folders.map(|folder| folder.join(program)).find(|path| is_executable(path));
-            found.ok_or_else(|| format!("`{program}` is not in `PATH`: {hint}, or give its path"))?
-        }
-        _ if is_executable(Path::new(program)) => program.into(),
-        _ if Path::new(program).exists() => {
-            return Err(format!("`{program}` is not an executable file: see `chmod +x`"));
-        }
-        _ => return Err(format!("`{program}` does not exist: a relative path starts at the current directory")),
-    };
-    std::path::absolute(found).map_err(|error| format!("`{program}` cannot be found: {error}"))
 }
 
 impl Config {
@@ -290,28 +258,11 @@ impl Config {
 
     /// Describes a machine of a node for the supervisor. The server has the number 0, and drivers the following ones.
     pub fn machine(&self, commands: &[Command], (node, nodes): (NodeId, u32), number: u32) -> Options {
-        // A program may need whatever the user has named, even if that is in a folder such as /tmp.
-        let mut visible: Vec<PathBuf> = std::env::current_dir().into_iter().collect();
-        for Command { program, arguments, environment } in commands {
-            visible.push(program.clone());
-            for text in arguments.iter().chain(environment.values()).map(|text| text.to_string_lossy()) {
-                let paths = text.split([':', '=', ' ']).chain([&*text]).filter(|part| part.starts_with('/'));
-                visible.extend(paths.map(PathBuf::from));
-            }
-        }
-
+        let alone = machine::options(commands.to_vec(), node, &node.to_string(), self.processors, self.patience);
         Options {
-            commands: commands.to_vec(),
-            visible,
-            host_name: node.to_string(),
             hosts: NodeId::all(nodes).map(|node| (node.to_string(), address(node))).collect(),
-            // Programs use their process ID to make values unique among the nodes.
-            first_process: 1000 + 128 * node.index() as u32 + number % 128,
-            processors: self.processors.unwrap_or(4),
-            avoids_root: true,
-            preempts: true,
-            patience: u32::try_from(self.patience.0.div_ceil(1_000_000_000)).unwrap_or(u32::MAX),
-            output_max: 16 << 20,
+            first_process: alone.first_process + number % PROCESSES_PER_NODE,
+            ..alone
         }
     }
 }

@@ -1,10 +1,10 @@
 //! The lines that a node and its drivers exchange.
 
-use super::program::short;
 use crate::config::address;
 use serde_json::{Value, json};
 use splitbrain_core::node::{NodeId, Outcome};
 use splitbrain_families::store::{Element, Op, Reply};
+use splitbrain_host::log::short;
 
 /// Why a line of a driver is no outcome.
 #[derive(Debug, PartialEq, Eq)]

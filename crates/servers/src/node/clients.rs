@@ -2,18 +2,20 @@
 
 use super::Server;
 use super::answer::{self, Wrong};
-use super::disk::initial_tree;
-use super::program::{Program, short};
+use super::host::no_start;
 use crate::family::Fact;
-use splitbrain_core::node::{Context, Harness, Nanos, NodeId, Outcome, RequestId};
+use splitbrain_core::node::{Context, Nanos, NodeId, Outcome, RequestId};
 use splitbrain_families::store::Op;
-use splitbrain_supervisor::{Channel, Machine, Output, StartError, Status};
+use splitbrain_host::disk::initial_tree;
+use splitbrain_host::log::{plain, short};
+use splitbrain_host::process::{Event, Process, ending};
+use splitbrain_supervisor::{Channel, Machine, StartError, Status, Supervisor};
 use std::sync::Arc;
 
 /// A machine for drivers. It shares the server's network, and has its own copy of the initial files.
 pub struct Driver {
     machine: Arc<Machine>,
-    pub program: Option<Program>,
+    pub program: Option<Process>,
     request: Option<(RequestId, Op)>,
 }
 
@@ -41,75 +43,71 @@ impl Server {
                 (program.due, *request) = (Some(Nanos::ZERO), Some((id, op)));
             }
             Ok(_) => unreachable!("the driver has been started"),
-            Err(why) => cx.fact(Fact::Undecided { why: format!("{} its driver: {why}", Harness::NO_START) }),
+            Err(why) => cx.fact(Fact::Undecided { why: no_start(cx.id(), &format!(" its driver: {why}")) }),
         }
     }
 
     fn idle_driver(&mut self, cx: &Context<Self>) -> Result<&mut Driver, StartError> {
         let idle = self.drivers.iter().enumerate().filter(|(_, driver)| driver.request.is_none());
-        let place =
-            idle.min_by_key(|(_, driver)| driver.program.is_none()).map_or(self.drivers.len(), |(place, _)| place);
-        if place == self.drivers.len() {
+        let index =
+            idle.min_by_key(|(_, driver)| driver.program.is_none()).map_or(self.drivers.len(), |(index, _)| index);
+        if index == self.drivers.len() {
             let machine = Machine::new(cx.config().machine(
                 self.plan.driver.as_slice(),
                 (cx.id(), cx.nodes()),
-                place as u32 + 1,
+                index as u32 + 1,
             ))?;
             machine.fill(&initial_tree(&self.plan.files))?;
             self.drivers.push(Driver { machine: Arc::new(machine), program: None, request: None });
         }
 
-        if self.drivers[place].program.is_none() {
-            let (random, machine) = (self.new_stream(), &self.drivers[place].machine);
-            self.drivers[place].program =
-                Some(Program::start((machine, 0), &self.network, cx.config(), random, cx.now())?);
+        if self.drivers[index].program.is_none() {
+            let (random, machine) = (self.new_stream(), &self.drivers[index].machine);
+            let supervisor = Supervisor::start(machine.clone(), 0, self.network.clone(), random, cx.now())?;
+            self.drivers[index].program = Some(Process::new(supervisor, cx.config().trace_calls));
         }
-        Ok(&mut self.drivers[place])
+        Ok(&mut self.drivers[index])
     }
 
     /// Lets a driver run until it waits.
-    pub(super) fn run_driver(&mut self, place: usize, now: Nanos, cx: &mut Context<Self>) {
-        let Some(mut program) = self.drivers[place].program.take() else { return };
+    pub(super) fn run_driver(&mut self, index: usize, now: Nanos, cx: &mut Context<Self>) {
+        let Some(mut program) = self.drivers[index].program.take() else { return };
         let (outputs, status) = program.run(now);
         let mut mistake = None;
         for output in outputs {
             match output {
-                Output::Called(call) => cx.log(|| format!("driver: {call}")),
-                Output::Written(Channel::Out, bytes) => {
-                    for line in program.lines(Channel::Out, &bytes) {
-                        mistake = mistake.or_else(|| self.take_answer(place, &line, cx).err());
-                    }
+                Event::Called(call) => cx.log(|| format!("driver: {call}")),
+                Event::Line(Channel::Out, line) => {
+                    mistake = mistake.or_else(|| self.take_answer(index, &plain(&line), cx).err());
                 }
-                Output::Written(channel, bytes) => {
-                    for line in program.lines(channel, &bytes) {
-                        cx.log(|| format!("logs: driver: {line}"));
-                        program.note(now, line);
-                    }
+                Event::Line(_, line) => {
+                    cx.log(|| format!("logs: driver: {}", plain(&line)));
+                    program.log.note(now, plain(&line));
                 }
-                Output::Changed(..) | Output::Syncs(..) => unreachable!("the files of a driver are not followed"),
+                Event::Disk(_) => unreachable!("the files of a driver are not followed"),
             }
         }
 
         let has_ended = !matches!(status, Status::Waits(_));
-        match mistake.or_else(|| has_ended.then(|| program.ending(status).unwrap_or_else(|why| why))) {
-            None => self.drivers[place].program = Some(program),
+        match mistake.or_else(|| has_ended.then(|| ending(status).unwrap_or_else(|why| why))) {
+            None => self.drivers[index].program = Some(program),
             // A broken driver says nothing about the server.
             Some(how) => {
-                let start = if self.last_answer.is_none() {
-                    format!("{} to serve: its driver", Harness::NO_START)
-                } else {
-                    "has a driver that".into()
+                let log = program.log.excerpt();
+                let rest = format!("{how}{log}{}", self.plan.hint(&log));
+                let why = match self.last_answer {
+                    None => no_start(cx.id(), &format!(" to serve: its driver {rest}")),
+                    Some(_) => format!("has a driver that {rest}"),
                 };
-                let log = program.excerpt();
-                cx.fact(Fact::Undecided { why: format!("{start} {how}{log}{}", self.plan.hint(&log)) });
+                cx.fact(Fact::Undecided { why });
             }
         }
     }
 
     /// The error completes a sentence about the driver.
-    fn take_answer(&mut self, place: usize, line: &str, cx: &mut Context<Self>) -> Result<(), String> {
+    fn take_answer(&mut self, index: usize, line: &str, cx: &mut Context<Self>) -> Result<(), String> {
         let unasked = || format!("prints `{}` without a request: write logs to standard error", short(line));
-        let (id, op) = self.drivers[place].request.take().ok_or_else(unasked)?;
+        let (id, op) = self.drivers[index].request.take().ok_or_else(unasked)?;
         match answer::outcome(&op, line, cx.nodes()) {
             Ok(outcome @ Outcome::Done(_)) => {
                 cx.reply(id, outcome);

@@ -1,14 +1,15 @@
 //! The start of a node, and the dispatch of its events.
 
 use super::clients::Driver;
-use super::disk::{self, Disk, Record};
 use super::service::Service;
 use crate::config::{Config, Plan, address};
 use crate::family::{Fact, Servers};
 use serde::Serialize;
 use serde_json::{Value, json};
-use splitbrain_core::node::{Context, Harness, Nanos, Node, NodeId, NotDurable, Purpose, RequestId, Requires, Stream};
+use splitbrain_core::node::external::{self, Event, Obstacle};
+use splitbrain_core::node::{Context, Nanos, Node, NodeId, NotDurable, Purpose, RequestId, Requires, Stream};
 use splitbrain_families::store::Op;
+use splitbrain_host::disk::{self, Disk, Record};
 use splitbrain_kernel::network::{Network, Packet};
 use splitbrain_supervisor::{Machine, SharedNetwork};
 use std::cell::RefCell;
@@ -18,8 +19,6 @@ use std::sync::Arc;
 
 /// The server starts in a step of its own, so that a crash can interrupt its very first writes.
 const START_DELAY: Nanos = Nanos(1_000);
-/// The length of the timers that only a fault fires.
-const NEVER: Nanos = Nanos::from_secs(365 * 24 * 3600);
 /// After this many syncs in one instant, the next one takes a moment. A server can sync in a loop.
 const SYNCS_MAX: u32 = 100;
 
@@ -29,9 +28,9 @@ pub enum Timer {
     Start,
     /// A program or a connection has waited long enough.
     Wake,
-    /// The fault `kill` begins. The engine knows this name.
+    /// The fault `kill` begins.
     Kill,
-    /// That fault ends. The engine knows this name too.
+    /// That fault ends.
     Restart,
 }
 
@@ -64,10 +63,17 @@ impl fmt::Display for View {
     }
 }
 
+/// Blames the scenario if this is its trial run. Returns the end of a sentence about the node.
+pub(super) fn no_start(node: NodeId, rest: &str) -> String {
+    let words = format!("does not start{rest}");
+    external::report(Obstacle::NoStart(format!("{node} {words}")));
+    words
+}
+
 impl Server {
     pub(super) fn new_stream(&mut self) -> Stream {
-        let place = self.random.next_word();
-        self.random.part(place)
+        let index = self.random.next_word();
+        self.random.part(index)
     }
 
     /// Lets all programs run until they wait, and passes on what they have done.
@@ -79,8 +85,8 @@ impl Server {
             let must_run = |driver: &Driver| driver.program.as_ref().is_some_and(|program| program.must_run(now));
             if self.service.as_ref().is_some_and(|service| service.program.must_run(now)) {
                 self.run_service(now, &mut later, cx);
-            } else if let Some(place) = self.drivers.iter().position(must_run) {
-                self.run_driver(place, now, cx);
+            } else if let Some(index) = self.drivers.iter().position(must_run) {
+                self.run_driver(index, now, cx);
             } else {
                 break;
             }
@@ -119,18 +125,16 @@ impl Node for Server {
     fn start(cx: &mut Context<Self>) -> Self {
         // One choice seeds everything, so that a schedule needs only one line for it.
         let mut random = Stream::new(cx.choose(1 << 48), Purpose::Choices, cx.id().index() as u64);
-        disk::recover(&mut random, cx);
+        disk::recover(cx.config().file_system, cx.config().sector as usize, &mut random, cx);
 
         // A file can have gone since the scenario was checked.
         let plan = Plan::of(cx.config(), cx.nodes(), cx.id()).unwrap_or_else(|(key, why)| {
-            cx.fact(Fact::Undecided { why: format!("{}: `{key}`: {why}", Harness::NO_START) });
+            cx.fact(Fact::Undecided { why: no_start(cx.id(), &format!(": `{key}`: {why}")) });
             Plan::default()
         });
         let network = Network::new(address(cx.id()), NodeId::all(cx.nodes()).map(address).collect(), random.part(0));
 
         cx.set_timer(Timer::Start, START_DELAY);
-        cx.set_timer(Timer::Kill, NEVER);
-        cx.set_timer(Timer::Restart, NEVER);
         Server {
             plan,
             random,
@@ -159,15 +163,21 @@ impl Node for Server {
             Timer::Kill => {
                 (self.service, self.is_killed) = (None, true);
                 cx.fact(Fact::Killed);
-                cx.set_timer(timer, NEVER);
             }
             Timer::Restart => {
                 self.is_killed = false;
                 self.launch(cx);
-                cx.set_timer(timer, NEVER);
             }
         }
         self.work(cx.now(), cx);
+    }
+
+    fn timer_for(event: Event) -> Option<Timer> {
+        match event {
+            Event::Kill => Some(Timer::Kill),
+            Event::Restart => Some(Timer::Restart),
+            Event::ClockStep => None,
+        }
     }
 
     fn on_request(&mut self, id: RequestId, op: Op, cx: &mut Context<Self>) {
@@ -206,14 +216,16 @@ impl Node for Server {
         View { role }
     }
 
-    fn waits_for(&self, _: NodeId, _: u32, _: &Disk) -> Option<String> {
+    fn waits_for(&self, id: NodeId, _: u32, _: &Disk) -> Option<String> {
         let service = self.service.as_ref()?;
         let state = match self.awaited().filter(|_| !service.is_ready) {
-            Some(awaited) if service.is_first => format!("{}: it {awaited}", Harness::NO_START),
+            Some(awaited) if service.is_first => {
+                return Some(no_start(id, &format!(": it {awaited}{}", service.program.log.excerpt())));
+            }
             Some(awaited) => format!("is not ready: it {awaited}"),
             None => format!("is ready{}", self.describe_drivers()),
         };
-        Some(state + &service.program.excerpt())
+        Some(state + &service.program.log.excerpt())
     }
 
     fn configuration(config: &Config) -> Option<Value> {

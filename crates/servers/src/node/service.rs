@@ -1,13 +1,14 @@
 //! The server of a node: its starts and its end, its log, and its files.
 
 use super::Server;
-use super::disk::Record;
-use super::host::Timer;
-use super::program::Program;
-use crate::config::FileSystem;
+use super::host::{Timer, no_start};
 use crate::family::Fact;
-use splitbrain_core::node::{Context, Harness, Nanos};
-use splitbrain_supervisor::{Machine, Output, StartError, Status, WORKING_DIRECTORY};
+use splitbrain_core::node::{Context, Nanos};
+use splitbrain_host::disk::{FileSystem, Record};
+use splitbrain_host::log::plain;
+use splitbrain_host::process::{Event, Process, ending};
+use splitbrain_kernel::files::Request;
+use splitbrain_supervisor::{Machine, StartError, Status, Supervisor, WORKING_DIRECTORY};
 use std::collections::VecDeque;
 use std::sync::Arc;
 
@@ -16,7 +17,7 @@ const START_UP: Nanos = Nanos::from_secs(1);
 
 /// A running server, and everything that ends with it.
 pub struct Service {
-    pub program: Program,
+    pub program: Process,
     started: Nanos,
     pub is_first: bool,
     pub is_ready: bool,
@@ -54,11 +55,11 @@ impl Server {
                     disk_has_failed: !cx.stable().damaged.is_empty(),
                 });
             }
-            Err(why) => cx.fact(Fact::Undecided { why: format!("{}: {why}", Harness::NO_START) }),
+            Err(why) => cx.fact(Fact::Undecided { why: no_start(cx.id(), &format!(": {why}")) }),
         }
     }
 
-    fn start_program(&mut self, is_first: bool, cx: &Context<Self>) -> Result<Program, StartError> {
+    fn start_program(&mut self, is_first: bool, cx: &Context<Self>) -> Result<Process, StartError> {
         let machine = match self.machine.clone() {
             Some(machine) => machine,
             None => {
@@ -68,22 +69,20 @@ impl Server {
             }
         };
         let random = self.new_stream();
-        Program::start((&machine, u8::from(!is_first)), &self.network, cx.config(), random, cx.now())
+        let supervisor = Supervisor::start(machine, u8::from(!is_first), self.network.clone(), random, cx.now())?;
+        Ok(Process::new(supervisor, cx.config().trace_calls))
     }
 
     /// Lets the server run until it waits. Its first sync, and the changes after it, go to `later`.
-    pub(super) fn run_service(&mut self, now: Nanos, later: &mut Vec<Output>, cx: &mut Context<Self>) {
+    pub(super) fn run_service(&mut self, now: Nanos, later: &mut Vec<Request>, cx: &mut Context<Self>) {
         let Some(service) = &mut self.service else { return };
         let (outputs, status) = service.program.run(now);
         for output in outputs {
             match output {
-                Output::Called(call) => cx.log(|| call),
-                Output::Written(channel, bytes) => {
-                    let lines = self.service.as_mut().map(|service| service.program.lines(channel, &bytes));
-                    lines.into_iter().flatten().for_each(|line| self.read_line(line, cx));
-                }
-                Output::Changed(..) if later.is_empty() => self.write(output, cx),
-                Output::Changed(..) | Output::Syncs(..) => later.push(output),
+                Event::Called(call) => cx.log(|| call),
+                Event::Line(_, line) => self.read_line(plain(&line), cx),
+                Event::Disk(change @ Request::Change { .. }) if later.is_empty() => self.write(change, cx),
+                Event::Disk(request) => later.push(request),
             }
         }
 
@@ -103,10 +102,10 @@ impl Server {
     }
 
     /// Turns a change or a sync into a record.
-    pub(super) fn write(&mut self, output: Output, cx: &mut Context<Self>) {
+    pub(super) fn write(&mut self, output: Request, cx: &mut Context<Self>) {
         match output {
-            Output::Changed(path, change) => cx.write_lazy(Record::Change { path, change, is_damaged: false }),
-            Output::Syncs(number, file) => {
+            Request::Change { path, change } => cx.write_lazy(Record::Change { path, change, is_damaged: false }),
+            Request::Sync { id: number, file } => {
                 let config = cx.config();
                 let succeeds = file.is_none() || !config.sync_failures.happens(self.random.next_word() as u32);
                 let with_names = match config.file_system {
@@ -120,7 +119,6 @@ impl Server {
                     service.disk_has_failed |= !succeeds;
                 }
             }
-            Output::Written(..) | Output::Called(_) => unreachable!("these do not concern the disk"),
         }
     }
 
@@ -148,7 +146,7 @@ impl Server {
                 _ => cx.fact(Fact::Logged { name: name.clone() }),
             }
         }
-        service.program.note(cx.now(), line);
+        service.program.log.note(cx.now(), line);
     }
 
     fn notice_readiness(&mut self, cx: &mut Context<Self>) {
@@ -176,20 +174,21 @@ impl Server {
         else {
             return;
         };
-        let (log, is_allowed) = (program.excerpt(), disk_has_failed && status != Status::Floods);
+        let (log, is_allowed) = (program.log.excerpt(), disk_has_failed && status != Status::Floods);
         let log = format!("{log}{}", self.plan.hint(&log));
         let is_starting = is_first && !has_been_asked && (!is_ready || cx.now() < started + START_UP);
-        let start = if is_starting { format!("{}: it ", Harness::NO_START) } else { String::new() };
+        let node = cx.id();
+        let told = |how: String| if is_starting { no_start(node, &format!(": it {how}")) } else { how };
 
-        cx.fact(match (program.ending(status), program.supervisor.read_only_path()) {
+        cx.fact(match (ending(status), program.supervisor.read_only_path()) {
             (Err(why), _) => Fact::Undecided { why: format!("{why}{log}") },
             // Many servers try such a file at their start, and do without it. Only then can it be the cause.
             (Ok(how), Some(path)) if is_starting => {
                 let cause =
                     format!("after it could not write to {path}, which is outside {WORKING_DIRECTORY} and /tmp");
-                Fact::Undecided { why: format!("{start}{how} {cause}{log}") }
+                Fact::Undecided { why: told(format!("{how} {cause}{log}")) }
             }
-            (Ok(how), _) => Fact::Ended { how: format!("{start}{how}{log}"), is_allowed },
+            (Ok(how), _) => Fact::Ended { how: told(format!("{how}{log}")), is_allowed },
         });
 
         // A service manager would start it again.

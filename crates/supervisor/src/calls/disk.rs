@@ -14,6 +14,7 @@ use nix::libc::{self, FALLOC_FL_KEEP_SIZE, FALLOC_FL_PUNCH_HOLE, FALLOC_FL_ZERO_
 use nix::sys::stat::{fstat, major, minor};
 use nix::sys::uio::pwrite;
 use nix::unistd::{Whence, ftruncate, lseek, write};
+use splitbrain_kernel::files::Request;
 use std::fs::File;
 use std::io;
 use std::os::fd::{AsRawFd, OwnedFd};
@@ -23,9 +24,9 @@ impl Supervisor {
     fn report(&mut self, find: impl FnOnce(&mut Journal) -> io::Result<Changes>) {
         match self.machine.journal().as_mut().map(find) {
             None => {}
-            Some(Ok(changes)) => {
-                self.outputs.extend(changes.into_iter().map(|(path, change)| Output::Changed(path, change)))
-            }
+            Some(Ok(changes)) => self
+                .outputs
+                .extend(changes.into_iter().map(|(path, change)| Output::Disk(Request::Change { path, change }))),
             Some(Err(error)) => {
                 self.end = Some(Status::Unsupported(format!("has files that cannot be followed: {error}")))
             }
@@ -129,7 +130,7 @@ impl Supervisor {
         self.report(|journal| journal.mapped_changes(real));
         let file = real.and_then(|real| self.machine.journal().as_ref()?.find(real));
         self.syncs += 1;
-        self.outputs.push(Output::Syncs(self.syncs, file));
+        self.outputs.push(Output::Disk(Request::Sync { id: self.syncs, file }));
         Ok(Action::Park(Blocker::Disk(self.syncs), None))
     }
 
@@ -148,7 +149,7 @@ impl Supervisor {
     }
 
     pub(super) fn sync_mapping(&mut self, call: &Call) -> Handled {
-        let own = self.machine.devices[0];
+        let own = self.machine.devices.private;
         let is_private = |device: &str| device == format!("{:02x}:{:02x}", major(own), minor(own));
         let mapping = origin(call.process, call.arguments[0]).filter(|(device, ..)| is_private(device));
         match mapping.and_then(|(_, inode, _)| inode.parse().ok()).filter(|real| self.followed_size(*real).is_some()) {

@@ -73,8 +73,8 @@ pub fn unsupported(what: &str) -> Handled {
 
 /// A call, as its handler sees it.
 pub struct Call {
-    /// The place of its thread.
-    pub place: usize,
+    /// The index of its thread.
+    pub index: usize,
     pub process: Pid,
     pub memory: Memory,
     pub number: i64,
@@ -105,10 +105,10 @@ pub fn name(call: &Pending) -> &'static str {
 }
 
 impl Supervisor {
-    fn call(&self, place: usize, registers: &user_regs_struct) -> Call {
-        let thread = &self.threads[place];
+    fn call(&self, index: usize, registers: &user_regs_struct) -> Call {
+        let thread = &self.threads[index];
         Call {
-            place,
+            index,
             process: thread.process,
             memory: Memory(thread.id),
             number: registers.orig_rax as i64,
@@ -119,10 +119,10 @@ impl Supervisor {
     }
 
     /// Handles the call before which a thread has stopped.
-    pub(crate) fn handle(&mut self, place: usize) -> Action {
-        let pending = self.threads[place].call.expect("the thread has stopped before a call");
-        let call = self.call(place, &pending.registers);
-        self.threads[place].call = Some(Pending { began: Some(call.began), woken_by: None, ..pending });
+    pub(crate) fn handle(&mut self, index: usize) -> Action {
+        let pending = self.threads[index].call.expect("the thread has stopped before a call");
+        let call = self.call(index, &pending.registers);
+        self.threads[index].call = Some(Pending { began: Some(call.began), woken_by: None, ..pending });
 
         let outputs = self.outputs.len();
         let action = self.dispatch(&call).unwrap_or_else(|error| Action::Return(-(error as i64)));
@@ -198,8 +198,8 @@ impl Supervisor {
     }
 
     /// Completes a call that the kernel has executed. `registers` are those before the call.
-    pub(crate) fn finish(&mut self, place: usize, registers: &user_regs_struct, after: After) -> nix::Result<()> {
-        let call = self.call(place, registers);
+    pub(crate) fn finish(&mut self, index: usize, registers: &user_regs_struct, after: After) -> nix::Result<()> {
+        let call = self.call(index, registers);
         let result = ptrace::getregs(call.memory.0)?.rax as i64;
         match after {
             After::Signal => self.has_signalled = true,
@@ -240,7 +240,7 @@ impl Supervisor {
 
     /// Counts a call that has achieved nothing.
     pub(super) fn in_vain(&mut self, call: &Call, result: Handled) -> Handled {
-        self.threads[call.place].vain_calls += 1;
+        self.threads[call.index].vain_calls += 1;
         result
     }
 
@@ -272,7 +272,7 @@ impl Supervisor {
             Some(Output::Written(_, bytes)) => format!(", with {:?}", String::from_utf8_lossy(bytes)),
             Some(_) | None => String::new(),
         };
-        let (thread, name) = (self.threads[call.place].number, table::find(call.number).0);
+        let (thread, name) = (self.threads[call.index].number, table::find(call.number).0);
         format!("thread {thread} calls {name}({arguments}): {outcome}{data}")
     }
 }

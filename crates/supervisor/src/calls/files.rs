@@ -70,8 +70,9 @@ impl Supervisor {
             Layout::Statx => makedev(words[device_at] & u64::from(u32::MAX), words[device_at] >> 32),
         };
 
-        let is_private = device == self.machine.devices[0];
-        let is_own = is_private || device == self.machine.devices[1] || matches!(mode & S_IFMT, S_IFIFO | S_IFSOCK | 0);
+        let is_private = device == self.machine.devices.private;
+        let is_own =
+            is_private || device == self.machine.devices.proc || matches!(mode & S_IFMT, S_IFIFO | S_IFSOCK | 0);
         if is_own {
             let file = (device, words[inode_at]);
             if !is_private {

@@ -2,7 +2,7 @@
 
 use super::dispatch::{Action, Call, DONE, Handled, unsupported};
 use crate::supervisor::Supervisor;
-use crate::thread::{Blocker, Futex, Reason};
+use crate::thread::{Blocker, Futex, Parked, Reason};
 use nix::errno::Errno;
 use nix::libc::{self, CLOCK_MONOTONIC, CLOCK_REALTIME, FUTEX_CLOCK_REALTIME, FUTEX_PRIVATE_FLAG};
 use nix::unistd::Pid;
@@ -15,7 +15,7 @@ impl Supervisor {
         let (flags, value, last) = (operation as i32, value as u32, last as u32);
         let futex = |bits| Futex { address, expected: value, bits, is_shared: flags & FUTEX_PRIVATE_FLAG == 0 };
 
-        self.threads[call.place].has_waited |= call.woken_by.is_some();
+        self.threads[call.index].has_waited |= call.woken_by.is_some();
         match flags & !(FUTEX_PRIVATE_FLAG | FUTEX_CLOCK_REALTIME) {
             libc::FUTEX_WAIT => {
                 let deadline = call.memory.time(fourth, 1)?.map(|time| call.began + time);
@@ -33,8 +33,8 @@ impl Supervisor {
             libc::FUTEX_CMP_REQUEUE if call.memory.half_word(address)? != last => Err(Errno::EAGAIN),
             libc::FUTEX_REQUEUE | libc::FUTEX_CMP_REQUEUE => {
                 let mut count = self.wake_futex(call, futex(ALL_BITS), value);
-                for place in self.waiters(call, futex(ALL_BITS)).into_iter().take(fourth as u32 as usize) {
-                    if let Some((Blocker::Futex(futex), _)) = &mut self.threads[place].parked {
+                for index in self.waiters(call, futex(ALL_BITS)).into_iter().take(fourth as u32 as usize) {
+                    if let Some(Parked { blocker: Blocker::Futex(futex), .. }) = &mut self.threads[index].parked {
                         futex.address = other;
                         count += 1;
                     }
@@ -68,11 +68,11 @@ impl Supervisor {
         count as i64
     }
 
-    /// Returns the places of the threads that wait for a futex.
+    /// Returns the indexes of the threads that wait for a futex.
     fn waiters(&self, call: &Call, futex: Futex) -> Vec<usize> {
         let mut found = Vec::new();
-        for (place, thread) in self.threads.iter().enumerate() {
-            let Some((Blocker::Futex(awaited), _)) = thread.parked else { continue };
+        for (index, thread) in self.threads.iter().enumerate() {
+            let Some(Parked { blocker: Blocker::Futex(awaited), .. }) = thread.parked else { continue };
             let is_same = if thread.process == call.process {
                 awaited.address == futex.address
             } else if futex.is_shared && awaited.is_shared {
@@ -81,7 +81,7 @@ impl Supervisor {
             } else {
                 false
             };
-            found.extend((is_same && awaited.bits & futex.bits != 0).then_some(place));
+            found.extend((is_same && awaited.bits & futex.bits != 0).then_some(index));
         }
         found
     }

@@ -42,7 +42,7 @@ impl Supervisor {
     }
 
     pub(super) fn has_worked(&mut self, call: &Call, result: Handled) -> Handled {
-        let thread = &mut self.threads[call.place];
+        let thread = &mut self.threads[call.index];
         (thread.vain_calls, thread.idle_sleeps) = (0, 0);
         result
     }
@@ -111,7 +111,7 @@ impl Supervisor {
     /// Writes to a pipe or a socket. The kernel would block in the middle of a long write, so the supervisor writes
     /// that one itself, piece by piece.
     fn write_blocking(&mut self, call: &Call, descriptor: Rc<Descriptor>) -> Handled {
-        let pending = self.threads[call.place].call.as_mut().expect("the thread is in this call");
+        let pending = self.threads[call.index].call.as_mut().expect("the thread is in this call");
         let length = call.length()?;
         if let Some(stream) = descriptor.stream().filter(|_| length > PIPE_BUF) {
             let bytes = call.gather(0, TRANSFER_MAX)?;

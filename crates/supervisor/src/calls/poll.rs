@@ -12,9 +12,13 @@ use std::rc::Rc;
 /// The limit of descriptors that a process starts with.
 const DESCRIPTORS_MAX: usize = 4096;
 
-/// How a call waits: its deadline, and its mask of signals.
+/// How a call waits.
 #[derive(Clone, Copy)]
-struct Patience(Option<u64>, Option<u64>);
+struct Wait {
+    deadline: Option<u64>,
+    /// The signals that are blocked meanwhile.
+    mask: Option<u64>,
+}
 
 impl Call {
     fn after_milliseconds(&self, timeout: u64) -> Option<u64> {
@@ -37,14 +41,14 @@ impl Supervisor {
         &mut self,
         call: &Call,
         watched: Vec<(Rc<Descriptor>, PollFlags)>,
-        Patience(deadline, mask): Patience,
+        Wait { deadline, mask }: Wait,
     ) -> Option<Handled> {
         if call.is_interrupted() {
             // Only the kernel can deliver a signal under another mask.
             return Some(if mask.is_some() { RUN } else { Err(Errno::EINTR) });
         }
         if deadline.is_some_and(|deadline| deadline <= self.clock.now()) {
-            self.threads[call.place].vain_calls += u64::from(call.woken_by.is_none());
+            self.threads[call.index].vain_calls += u64::from(call.woken_by.is_none());
             return None;
         }
         Some(Ok(Action::Park(Blocker::Events(watched, mask), deadline)))
@@ -56,19 +60,19 @@ impl Supervisor {
         if descriptor.is_ready(PollFlags::POLLIN) {
             return RUN;
         }
-        let patience = match call.number {
-            libc::SYS_epoll_wait => Patience(call.after_milliseconds(timeout), None),
-            libc::SYS_epoll_pwait => Patience(call.after_milliseconds(timeout), call.word(mask)?),
-            _ => Patience(call.after_time(timeout, 1)?, call.word(mask)?),
+        let wait = match call.number {
+            libc::SYS_epoll_wait => Wait { deadline: call.after_milliseconds(timeout), mask: None },
+            libc::SYS_epoll_pwait => Wait { deadline: call.after_milliseconds(timeout), mask: call.word(mask)? },
+            _ => Wait { deadline: call.after_time(timeout, 1)?, mask: call.word(mask)? },
         };
-        self.await_events(call, vec![(descriptor, PollFlags::POLLIN)], patience).unwrap_or(DONE)
+        self.await_events(call, vec![(descriptor, PollFlags::POLLIN)], wait).unwrap_or(DONE)
     }
 
     pub(super) fn poll(&mut self, call: &Call) -> Handled {
         let [address, count, timeout, mask, ..] = call.arguments;
-        let patience = match call.number {
-            libc::SYS_poll => Patience(call.after_milliseconds(timeout), None),
-            _ => Patience(call.after_time(timeout, 1)?, call.word(mask)?),
+        let wait = match call.number {
+            libc::SYS_poll => Wait { deadline: call.after_milliseconds(timeout), mask: None },
+            _ => Wait { deadline: call.after_time(timeout, 1)?, mask: call.word(mask)? },
         };
         if count as u32 as usize > DESCRIPTORS_MAX {
             return Err(Errno::EINVAL);
@@ -92,7 +96,7 @@ impl Supervisor {
         }
 
         if ready == 0
-            && let Some(waits) = self.await_events(call, watched, patience)
+            && let Some(waits) = self.await_events(call, watched, wait)
         {
             return waits;
         }
@@ -103,7 +107,7 @@ impl Supervisor {
     pub(super) fn select(&mut self, call: &Call) -> Handled {
         let [count, reads, writes, exceptions, timeout, mask] = call.arguments;
         let (unit, mask) = if call.number == libc::SYS_select { (1000, None) } else { (1, call.word(mask)?) };
-        let patience = Patience(call.after_time(timeout, unit)?, call.word(mask.unwrap_or(0))?);
+        let wait = Wait { deadline: call.after_time(timeout, unit)?, mask: call.word(mask.unwrap_or(0))? };
         let count = usize::try_from(count as i32).map_err(|_| Errno::EINVAL)?.min(DESCRIPTORS_MAX);
 
         // Each set has the event that it asks for, and those that also end its wait.
@@ -130,13 +134,13 @@ impl Supervisor {
         }
 
         if ready == 0
-            && let Some(waits) = self.await_events(call, watched, patience)
+            && let Some(waits) = self.await_events(call, watched, wait)
         {
             return waits;
         }
         results.iter().try_for_each(|(address, result)| call.memory.write(*address, result))?;
         // As in the kernel, it is no error if the remaining time cannot be written.
-        let _ = call.memory.put_time(timeout, patience.0.unwrap_or(0).saturating_sub(self.clock.now()), unit);
+        let _ = call.memory.put_time(timeout, wait.deadline.unwrap_or(0).saturating_sub(self.clock.now()), unit);
         Ok(Action::Return(ready))
     }
 }

@@ -46,8 +46,8 @@ impl Supervisor {
     }
 
     pub(super) fn await_child(&mut self, call: &Call) -> Handled {
-        if std::mem::take(&mut self.threads[call.place].lacks_child) && call.of_wait().0 {
-            self.threads[call.place].lacks_child = !call.is_interrupted();
+        if std::mem::take(&mut self.threads[call.index].lacks_child) && call.of_wait().0 {
+            self.threads[call.index].lacks_child = !call.is_interrupted();
             return call.wait(Blocker::Child);
         }
         self.rewrite(call, |registers| {
@@ -70,9 +70,9 @@ impl Supervisor {
         match found {
             0 if blocks => {
                 (registers.rax, registers.rip) = (registers.orig_rax, registers.rip - SYSCALL);
-                self.threads[call.place].lacks_child = true;
+                self.threads[call.index].lacks_child = true;
             }
-            0 => self.threads[call.place].vain_calls += 1,
+            0 => self.threads[call.index].vain_calls += 1,
             1.. => call.memory.put_words(usage, [0; 18])?,
             _ => {}
         }

@@ -165,7 +165,7 @@ impl Supervisor {
 
         let written = call.memory.put_socket_address(address, length_at, Some(peer));
         written.inspect_err(|_| self.network.borrow_mut().close(new))?;
-        self.threads[call.place].vain_calls = 0;
+        self.threads[call.index].vain_calls = 0;
         self.create_descriptor(call, new, if call.number == libc::SYS_accept4 { flags as i32 } else { 0 })
     }
 

@@ -52,7 +52,7 @@ impl Supervisor {
         }
 
         // A thread that polls a flag in memory must see it soon, so only one that has also waited for a futex naps.
-        let thread = &mut self.threads[call.place];
+        let thread = &mut self.threads[call.index];
         thread.idle_sleeps = thread.idle_sleeps.saturating_add(u32::from(std::mem::take(&mut thread.has_waited)));
         let naps = thread.idle_sleeps > NAPS_FROM && deadline <= call.began + NAP_MAX;
         Ok(Action::Park(if naps { Blocker::Nap } else { Blocker::Time }, Some(deadline)))

@@ -80,8 +80,8 @@ impl Supervisor {
     }
 
     /// Writes the setting of a timer to the address `old`, and reads a new one from `new`. Both may be null.
-    fn set_timer(&mut self, call: &Call, place: usize, (new, old): (u64, u64), flags: u64, unit: u64) -> Handled {
-        let (timer, memory) = (&mut self.timers[place], call.memory);
+    fn set_timer(&mut self, call: &Call, index: usize, (new, old): (u64, u64), flags: u64, unit: u64) -> Handled {
+        let (timer, memory) = (&mut self.timers[index], call.memory);
         let setting =
             memory.time(new, unit)?.map(|interval| Ok((interval, memory.time(new + 16, unit)?))).transpose()?;
         if old != 0 {
@@ -132,26 +132,26 @@ impl Supervisor {
         let descriptor = self.descriptor(call, number)?;
         let own = Rc::as_ptr(&descriptor);
         let is_own = |timer: &Timer| matches!(&timer.target, Target::Descriptor(weak) if weak.as_ptr() == own);
-        let place = self.timers.iter().position(is_own).ok_or(Errno::EINVAL)?;
+        let index = self.timers.iter().position(is_own).ok_or(Errno::EINVAL)?;
         if call.number == libc::SYS_timerfd_gettime {
-            return self.set_timer(call, place, (0, second), 0, 1);
+            return self.set_timer(call, index, (0, second), 0, 1);
         }
 
         // A new setting discards the expiries so far.
         if let Some(stream) = descriptor.stream().filter(|_| descriptor.is_ready(PollFlags::POLLIN)) {
             read(stream, &mut [0; 8])?;
         }
-        self.set_timer(call, place, (new, old), second, 1)
+        self.set_timer(call, index, (new, old), second, 1)
     }
 
     pub(super) fn alarm(&mut self, call: &Call) -> Handled {
         let [first, second, third, ..] = call.arguments;
         let is_own = |timer: &Timer| matches!(timer.target, Target::Alarm(process) if process == call.process);
-        let place = self.timers.iter().position(is_own);
-        let place = place.unwrap_or_else(|| self.add_timer(Target::Alarm(call.process), CLOCK_MONOTONIC));
+        let index = self.timers.iter().position(is_own);
+        let index = index.unwrap_or_else(|| self.add_timer(Target::Alarm(call.process), CLOCK_MONOTONIC));
 
         if call.number == libc::SYS_alarm {
-            let (timer, seconds) = (&mut self.timers[place], u64::from(first as u32));
+            let (timer, seconds) = (&mut self.timers[index], u64::from(first as u32));
             let left = timer.due.map_or(0, |due| due.saturating_sub(self.clock.now()).div_ceil(SECOND));
             (timer.due, timer.interval) = ((seconds > 0).then(|| self.clock.after(seconds * SECOND)), 0);
             return Ok(Action::Return(left as i64));
@@ -160,7 +160,7 @@ impl Supervisor {
         if first as i32 != ITIMER_REAL {
             return call.memory.put_words(old, [0; 4]).and(DONE);
         }
-        self.set_timer(call, place, (new, old), 0, 1000)
+        self.set_timer(call, index, (new, old), 0, 1000)
     }
 
     pub(super) fn create_posix_timer(&mut self, call: &Call) -> Handled {
@@ -185,12 +185,12 @@ impl Supervisor {
     pub(super) fn posix_timer(&mut self, call: &Call) -> Handled {
         let [id, second, new, old, ..] = call.arguments;
         let is_named = |timer: &Timer| timer.id_in(call.process) == Some(u64::from(id as u32));
-        let place = self.timers.iter().position(is_named).ok_or(Errno::EINVAL)?;
+        let index = self.timers.iter().position(is_named).ok_or(Errno::EINVAL)?;
         match call.number {
-            libc::SYS_timer_settime => self.set_timer(call, place, (new, old), second, 1),
-            libc::SYS_timer_gettime => self.set_timer(call, place, (0, second), 0, 1),
+            libc::SYS_timer_settime => self.set_timer(call, index, (new, old), second, 1),
+            libc::SYS_timer_gettime => self.set_timer(call, index, (0, second), 0, 1),
             libc::SYS_timer_delete => {
-                self.timers.remove(place);
+                self.timers.remove(index);
                 DONE
             }
             _ => DONE,

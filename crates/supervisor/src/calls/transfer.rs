@@ -23,7 +23,7 @@ const FLAGS: u64 = 48;
 impl Supervisor {
     /// Returns the number of bytes that earlier attempts of a call have moved.
     fn moved(&mut self, call: &Call) -> &mut usize {
-        &mut self.threads[call.place].call.as_mut().expect("the thread is in this call").moved
+        &mut self.threads[call.index].call.as_mut().expect("the thread is in this call").moved
     }
 
     pub(super) fn send(&mut self, call: &Call, descriptor: &Rc<Descriptor>, socket: &Socket) -> Handled {

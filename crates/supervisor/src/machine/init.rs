@@ -100,10 +100,10 @@ impl Plan {
 
     /// Becomes the program. The error is the exit code.
     fn execute(&self) -> nix::Result<()> {
-        let mut place = [0];
-        read(open(COMMAND_FILE, OFlag::O_RDONLY, Mode::empty())?, &mut place)?;
+        let mut index = [0];
+        read(open(COMMAND_FILE, OFlag::O_RDONLY, Mode::empty())?, &mut index)?;
         let Prepared { command, in_shell, environment } =
-            self.commands.get(usize::from(place[0])).ok_or(Errno::EINVAL)?;
+            self.commands.get(usize::from(index[0])).ok_or(Errno::EINVAL)?;
 
         setsid()?;
         sys::reset_signals(None);

@@ -3,12 +3,25 @@
 //! The engine makes every record durable soon, even without a sync. So the records describe the page cache too, and the
 //! next start draws what the power failure has left of it.
 
-use super::Server;
-use crate::config::{Config, FileSystem};
-use splitbrain_core::node::{Context, Stable, Stream};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use splitbrain_core::node::{Context, Node, Stable, Stream};
 use splitbrain_kernel::files::{Change, Fate, Files, Inode, ROOT, Tree};
 use std::collections::BTreeMap;
 use std::fmt;
+
+/// The guarantees of a file system.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum FileSystem {
+    /// Only what was synced is safe. An append can leave holes and zeros.
+    Posix,
+    /// Appends survive in their order, and the sync of any directory keeps all earlier changes of names.
+    #[default]
+    Journaled,
+    /// The same, and so does the sync of a file.
+    Ext4,
+}
 
 #[derive(Clone, Default)]
 pub struct Disk {
@@ -109,9 +122,12 @@ pub fn initial_tree(contents: &BTreeMap<String, Vec<u8>>) -> Tree {
 }
 
 /// Draws what a power failure has left of the pending changes.
-pub fn recover(draws: &mut Stream, cx: &mut Context<Server>) {
-    let Config { sector, file_system, .. } = *cx.config();
-    let sector = sector as usize;
+pub fn recover<N: Node<Stable = Disk>>(
+    file_system: FileSystem,
+    sector: usize,
+    draws: &mut Stream,
+    cx: &mut Context<N>,
+) {
     if let Some(mut fates) = cx.stable().files.draw_fates(draws, sector) {
         if file_system != FileSystem::Posix {
             cx.stable().files.order_sizes(&mut fates);

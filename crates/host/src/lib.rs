@@ -1,0 +1,16 @@
+//! What all nodes share that run an external program: Maelstrom programs, servers and their drivers.
+//!
+//! | module | content |
+//! |---|---|
+//! | `machine` | describes a machine to the supervisor |
+//! | `process` | a running program, and how it ends |
+//! | `disk` | the data folder with its page cache, as records of the engine |
+//! | `log` | the lines that a program prints |
+#![expect(missing_docs, reason = "only other parts of splitbrain use this crate")]
+
+pub mod disk;
+pub mod log;
+#[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+pub mod machine;
+#[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+pub mod process;

@@ -1,0 +1,86 @@
+//! Describes a machine to the supervisor.
+
+use splitbrain_core::node::{Nanos, NodeId};
+use splitbrain_supervisor::{Command, Options, WORKING_DIRECTORY};
+use std::collections::BTreeMap;
+use std::ffi::OsString;
+use std::net::Ipv4Addr;
+use std::os::unix::fs::PermissionsExt;
+use std::path::{Path, PathBuf};
+
+pub type Environment = BTreeMap<OsString, OsString>;
+
+/// The default. Programs rely on having several: with one, a task that sleeps with its thread stops all of tokio.
+const PROCESSORS: u32 = 4;
+/// The distance between the process IDs of two nodes. Programs use them to make values unique.
+pub const PROCESSES_PER_NODE: u32 = 128;
+
+/// The variables that differ between two terminals. The size of the environment decides the addresses on the stack.
+const VOLATILE: [&str; 12] =
+    ["_", "OLDPWD", "SHLVL", "DISPLAY", "WINDOWID", "COLUMNS", "LINES", "TMUX", "TMUX_PANE", "STY", "GPG_TTY", "TERM"];
+const VOLATILE_PREFIXES: [&str; 4] = ["SSH_", "XDG_SESSION", "DBUS_", "TERM_"];
+
+/// Returns the user's variables that `inherits` selects, and those that fit the machine.
+pub fn environment(inherits: impl Fn(&str) -> bool, processors: Option<u32>) -> Environment {
+    let is_kept = |name: &str| {
+        inherits(name) && !VOLATILE.contains(&name) && !VOLATILE_PREFIXES.iter().any(|start| name.starts_with(start))
+    };
+    let mut variables: Environment = std::env::vars_os().filter(|(name, _)| is_kept(&name.to_string_lossy())).collect();
+
+    variables.insert("PWD".into(), WORKING_DIRECTORY.into());
+    if processors.is_none() {
+        // No goroutine can starve the others, and each further processor makes Go's scheduler spin.
+        variables.entry("GOMAXPROCS".into()).or_insert("1".into());
+    }
+    variables
+}
+
+/// Returns the options of a machine that reaches only itself.
+pub fn options(commands: Vec<Command>, node: NodeId, name: &str, processors: Option<u32>, patience: Nanos) -> Options {
+    Options {
+        visible: visible(&commands),
+        commands,
+        host_name: name.to_owned(),
+        hosts: vec![(name.to_owned(), Ipv4Addr::LOCALHOST)],
+        first_process: 1000 + PROCESSES_PER_NODE * node.index() as u32,
+        processors: processors.unwrap_or(PROCESSORS),
+        avoids_root: true,
+        preempts: true,
+        patience: u32::try_from(patience.0.div_ceil(1_000_000_000)).unwrap_or(u32::MAX),
+        output_max: 16 << 20,
+    }
+}
+
+/// A program may need whatever the user has named, even if that is in a folder such as /tmp.
+fn visible(commands: &[Command]) -> Vec<PathBuf> {
+    let mut visible: Vec<PathBuf> = std::env::current_dir().into_iter().collect();
+    for Command { program, arguments, environment } in commands {
+        visible.push(program.clone());
+        for text in arguments.iter().chain(environment.values()).map(|text| text.to_string_lossy()) {
+            let paths = text.split([':', '=', ' ']).chain([&*text]).filter(|part| part.starts_with('/'));
+            visible.extend(paths.map(PathBuf::from));
+        }
+    }
+    visible
+}
+
+/// Returns the absolute path of a program on the host.
+pub fn find(program: &str, environment: &Environment) -> Result<PathBuf, String> {
+    let is_executable =
+        |path: &Path| path.metadata().is_ok_and(|file| file.is_file() && file.permissions().mode() & 0o111 != 0);
+    let found = match program {
+        "splitbrain" => std::env::current_exe().map_err(|error| format!("splitbrain cannot find itself: {error}"))?,
+        _ if !program.contains('/') => {
+            let folders = environment.get(&OsString::from("PATH")).into_iter().flat_map(std::env::split_paths);
+            let hint = if Path::new(program).is_file() { format!("write `./{program}`") } else { "install it".into() };
+            let found = folders.map(|folder| folder.join(program)).find(|path| is_executable(path));
+            found.ok_or_else(|| format!("`{program}` is not in `PATH`: {hint}, or give its path"))?
+        }
+        _ if is_executable(Path::new(program)) => program.into(),
+        _ if Path::new(program).exists() => {
+            return Err(format!("`{program}` is not an executable file: see `chmod +x`"));
+        }
+        _ => return Err(format!("`{program}` does not exist: a relative path starts at the current directory")),
+    };
+    std::path::absolute(found).map_err(|error| format!("`{program}` cannot be found: {error}"))
+}
