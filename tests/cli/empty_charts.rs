@@ -85,3 +85,11 @@ fn a_caption_describes_all_seeds_and_all_series() {
     }
     assert!(!text.contains("crash n") && !text.contains("runs raft"), "{text}");
 }
+
+#[test]
+fn a_commit_costs_the_messages_of_the_textbook() {
+    let here = folder("chart-commit-messages");
+    let line = format!("chart 2pc three-phase-commit --compare --vary nodes=3,9 --measure messages {QUICK}");
+    assert_eq!(in_folder(&here, &line).code, 0);
+    assert_eq!(values(&here, "it").iter().map(|row| row.3).collect::<Vec<_>>(), [8.0, 32.0, 12.0, 48.0]);
+}

@@ -102,6 +102,25 @@ fn of_file(catalog: &Catalog, path: &Path, args: &ChartArgs) -> Result<Input, Fa
     Ok(Input { stem: last_part(&experiment.id).to_owned(), command, text, experiment, sources })
 }
 
+/// Returns the workload for which textbooks count the messages of a commit: one transaction at a time, at all sites.
+/// It applies only if the user has given none.
+fn textbook_workload(
+    catalog: &Catalog,
+    paths: &[PathBuf],
+    args: &ChartArgs,
+    set: &[String],
+) -> &'static [&'static str] {
+    let commits = |path: &PathBuf| catalog.protocol(path).is_some_and(|entry| entry.family.name == "atomic-commit");
+    let mut changed = set.iter().chain(&args.vary).filter_map(|change| change.split('=').next()).map(full_path);
+    let is_open = !changed.any(|path| path.starts_with("workload") || path == "protocol");
+
+    if is_open && args.measure == ["messages"] && paths.iter().all(commits) {
+        &["workload.clients=1", "workload.mix.audit=1"]
+    } else {
+        &[]
+    }
+}
+
 fn of_scenarios(catalog: &Catalog, paths: &[PathBuf], args: &ChartArgs) -> Result<Input, Failure> {
     if let Some(path) = paths.iter().find(|path| is_experiment(catalog, path)) {
         let why =
@@ -110,7 +129,8 @@ fn of_scenarios(catalog: &Catalog, paths: &[PathBuf], args: &ChartArgs) -> Resul
     }
 
     let is_crash = |change: &String| change.split('=').next().is_some_and(|path| CRASHES.contains(&path));
-    let (crashes, set): (Vec<String>, Vec<String>) = args.settings.overrides().into_iter().partition(is_crash);
+    let (crashes, mut set): (Vec<String>, Vec<String>) = args.settings.overrides().into_iter().partition(is_crash);
+    set.extend(textbook_workload(catalog, paths, args, &set).iter().map(|change| (*change).to_owned()));
     let mut scenarios = named_scenarios(catalog, paths, &set)?;
     if paths.iter().all(|path| catalog.protocol(path).is_some()) && args.measure.iter().any(|name| is_cost(name)) {
         compare_like_with_like(catalog, &mut scenarios)?;
