@@ -55,7 +55,7 @@ pub(super) fn slurm(command: &ShardCommand, shards: u32, options: &Options) -> R
 #SBATCH --open-mode=append
 {further}#
 # Submit the shards, and then a job that merges their results:
-#   array=$(sbatch --parsable job.sh)
+#   array=$(sbatch --parsable job.sh | cut -d ';' -f 1)
 #   sbatch --array=1 --dependency="afterany:$array" job.sh merge
 
 {enter}

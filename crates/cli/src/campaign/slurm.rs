@@ -192,7 +192,12 @@ impl Jobs<'_> {
         words.extend(self.options.words.iter().cloned().chain(last));
         words.extend(["--parsable".to_owned(), self.file(&format!("{script}.sh")).display().to_string()]);
 
-        let answer = ask("sbatch", &words)?;
+        let answer = ask("sbatch", &words).map_err(|failure| match failure {
+            Failure::Bad(why) if why.contains("array specification") => Failure::Bad(format!(
+                "{why}; --shards must be below the cluster's `MaxArraySize`, which is usually 1001"
+            )),
+            other => other,
+        })?;
         let id = answer.lines().map(str::trim).rfind(|line| number_of(line).parse::<u64>().is_ok());
         ids.push(
             id.ok_or_else(|| Failure::Bad(format!("sbatch: found `{}`, expected the id of a job", answer.trim())))?
@@ -307,6 +312,9 @@ fn ask(tool: &str, words: &[String]) -> Result<String, Failure> {
     for (name, _) in std::env::vars_os().filter(|(name, _)| name.to_string_lossy().starts_with("SQUEUE_")) {
         command.env_remove(name);
     }
+
+    // These would bypass the checks of `--sbatch`.
+    command.env_remove("SBATCH_WAIT").env_remove("SBATCH_ARRAY_INX");
 
     let output = command.args(words).stdin(Stdio::null()).output().map_err(|error| {
         let hint = "run this on a login node of the cluster, or use `--emit slurm`";
