@@ -29,8 +29,8 @@ impl Client for Redis {
         self.0.get_mut().write_all((encoded(&["ROLE"]) + &command).as_bytes())?;
         let (role, result) = (reply(&mut self.0)?, reply(&mut self.0)?);
 
-        if role[0] == "slave" {
-            return Ok(json!({ "type": "fail", "error": "this is a replica", "redirect": role[1] }));
+        if role[0] != "master" {
+            return Ok(without_master(&role, &result, operation));
         }
         match (result["error"].as_str(), operation) {
             (Some(error), _) if REFUSALS.iter().any(|start| error.starts_with(start)) => Ok(fail(error)),
@@ -39,6 +39,18 @@ impl Client for Redis {
             (None, Operation::Cas { .. }) => Ok(ok(json!(result == "1"))),
             (None, _) => Ok(ok(Value::Null)),
         }
+    }
+}
+
+/// Returns the answer if the server is not known to be a master. A replica can be configured to take writes.
+fn without_master(role: &Value, result: &Value, operation: &Operation) -> Value {
+    let is_refused =
+        result["error"].as_str().is_some_and(|error| REFUSALS.iter().any(|start| error.starts_with(start)));
+    let kind = if is_refused || matches!(operation, Operation::Get { .. }) { "fail" } else { "unknown" };
+    if role[0] == "slave" {
+        json!({ "type": kind, "error": "this is a replica", "redirect": role[1] })
+    } else {
+        json!({ "type": kind, "error": format!("found {role} as the reply to ROLE, expected a master or a replica") })
     }
 }
 
@@ -64,5 +76,20 @@ fn reply(connection: &mut Connection) -> io::Result<Value> {
             Ok(json!(String::from_utf8_lossy(&bytes)))
         }
         _ => Err(io::Error::other(format!("found `{line}`, expected a reply of Redis"))),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_refusal_proves_that_a_replica_has_not_written() {
+        let (put, get) = (Operation::Put { key: "k".into(), value: 1 }, Operation::Get { key: "k".into() });
+        for role in [json!(["slave", "n1"]), json!({ "error": "NOPERM" })] {
+            assert_eq!(without_master(&role, &json!("OK"), &put)["type"], "unknown");
+            assert_eq!(without_master(&role, &json!({ "error": "READONLY" }), &put)["type"], "fail");
+            assert_eq!(without_master(&role, &json!("1"), &get)["type"], "fail");
+        }
     }
 }
