@@ -14,8 +14,8 @@ use std::time::Duration;
 
 /// Signals within this time after the first one are duplicates.
 const ONE_WISH: Duration = Duration::from_millis(250);
-/// The time after which the user learns that a second interrupt ends the program.
-const PATIENCE: Duration = Duration::from_secs(10);
+/// The time that a command has for its report. Every command ends within two seconds.
+const PATIENCE: Duration = Duration::from_millis(1800);
 /// How often to check for an interrupt during work that does not check for it itself.
 const LOOK_EVERY: Duration = Duration::from_millis(20);
 /// The stack size of a worker thread, in bytes: the same as for the main thread.
@@ -67,14 +67,17 @@ fn hear() {
             // A handler of a node may never return, and does not check the flag.
             let _ = std::thread::Builder::new().name("patience".to_owned()).spawn(|| {
                 std::thread::sleep(PATIENCE);
-                say("still busy: a step of a node takes long; interrupt again to end at once");
+                say("interrupted in the middle of a long step, so there is no report");
+                end();
             });
         }
-        Some(_) | None => {
-            remove_unfinished();
-            std::process::exit(i32::from(EXIT_CODE));
-        }
+        Some(_) | None => end(),
     }
+}
+
+fn end() -> ! {
+    remove_unfinished();
+    std::process::exit(i32::from(EXIT_CODE))
 }
 
 /// Runs `work`, which does not check for interrupts itself. Returns `None` after an interrupt. The work then continues
