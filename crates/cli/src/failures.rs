@@ -18,6 +18,9 @@ use splitbrain_scenario::{Problem, Runnable, Scenario, VerdictKind, json_of};
 use splitbrain_search::shrink::Reason;
 use std::path::{Path, PathBuf};
 
+/// The number of seeds in which `replay` looks for a failure of programs whose run has changed.
+const OTHER_SEEDS: u64 = 20;
+
 /// Repeats all failures in a folder, and prints the results: to standard error if standard output is for data.
 pub(crate) fn replay_all(entries: &[Entry], folder: &Path, is_data: bool) -> Result<(), Failure> {
     let mut lines = Vec::new();
@@ -55,15 +58,30 @@ pub(crate) fn replay(entries: &[Entry], path: &Path, text: &str, update: bool) -
     ready.try_start()?;
     ready.warnings().into_iter().for_each(warn_once);
     let finished = ready.run(file.seed.0, true);
-    let reason = Reason::of(&finished.summary, &ready.scenario().file.expect);
+    let mut reason = Reason::of(&finished.summary, &ready.scenario().file.expect);
     let recording = finished.recording.unwrap_or_default();
-    let place = match file.differs(&recording) {
+    let mut place = match file.differs(&recording) {
         // A later version can add facts for its checks to the trace. The digest leaves them out.
         Some(_) if finished.summary.digest == file.digest => "the run is the same, only its trace differs".to_owned(),
         Some((from, to)) if from >= to => format!("the run differs from step {} on", number(to)),
         Some((from, to)) => format!("the run first differs between steps {} and {}", number(from), number(to)),
         None => "the run is the same".to_owned(),
     };
+
+    // Any change of a program or of the machine model shifts all timing, so one seed that passes proves little.
+    if reason.is_none() && ready.is_external() && finished.summary.digest != file.digest {
+        let fails_alike = |seed| {
+            let found = Reason::of(&ready.run(seed, false).summary, &ready.scenario().file.expect);
+            Some((seed, found.filter(|(reason, _)| reason.check == file.check)?))
+        };
+        let found = (1..=OTHER_SEEDS).map(|step| file.seed.0.wrapping_add(step)).find_map(fails_alike);
+        place += ", because the programs or the machine model have changed; ";
+        place += &found.as_ref().map_or(format!("{OTHER_SEEDS} other seeds do not show it either"), |(seed, _)| {
+            format!("seed {seed} shows it now")
+        });
+        reason = found.map(|(_, reason)| reason);
+    }
+
     let fails = reason.as_ref().is_some_and(|(reason, _)| reason.check == file.check);
     let (state, detail) = match (&reason, fails) {
         (Some(_), true) if file.fixed.is_some() => ("fails again", place),
