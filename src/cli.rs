@@ -1,10 +1,12 @@
 //! The command line, with the built-in protocols, scenarios, experiments and claims.
 
 use crate::registry::{Entry, built_in};
-use splitbrain_base::cli::{Bundle, main_with_bundle};
+use splitbrain_base::cli::{Bundle, Extension, main_with_bundle};
 use splitbrain_base::report::scenario::text;
 use splitbrain_programs::native_entries;
-use splitbrain_programs_cli::{Translation, translate};
+#[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+use splitbrain_programs_cli::exec;
+use splitbrain_programs_cli::{Translation, driver, translate};
 use std::ffi::OsString;
 use std::process::ExitCode;
 
@@ -15,6 +17,11 @@ static BUNDLE: Bundle = Bundle {
     files: include!(concat!(env!("OUT_DIR"), "/scenarios.rs")),
     version: Some(concat!(env!("CARGO_PKG_VERSION"), " (", env!("SPLITBRAIN_BUILT_FROM"), ")")),
     maelstrom: Some(splitbrain_programs_cli::command),
+    extensions: &[
+        #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+        Extension { define: exec::define, run: exec::run },
+        Extension { define: driver::define, run: driver::run },
+    ],
 };
 
 /// Runs the command line for the built-in protocols, for Maelstrom programs, for real servers and for `own`.
@@ -26,9 +33,8 @@ pub fn main(own: &[Entry]) -> ExitCode {
 
 /// Runs the command line like [`main`], but with these arguments. The first one is the name of the program.
 pub fn main_with(own: &[Entry], args: Vec<OsString>) -> ExitCode {
-    // A driver starts hundreds of times in a search, so it comes before everything else.
-    if args.get(1).is_some_and(|command| command == "driver") {
-        return splitbrain_servers::drive(&args[2..]);
+    if let Some(code) = driver::run_early(&args) {
+        return ExitCode::from(code);
     }
 
     let mut entries = [built_in(), native_entries(), splitbrain_servers::entries()].concat();
@@ -36,7 +42,7 @@ pub fn main_with(own: &[Entry], args: Vec<OsString>) -> ExitCode {
     entries.extend(own.iter().cloned());
 
     let has_wasi = own.iter().any(|entry| entry.name == "maelstrom");
-    match translate(&entries, has_wasi, args) {
+    let code = match translate(&entries, has_wasi, args) {
         Translation::Run(args) => main_with_bundle(&entries, &BUNDLE, args),
         Translation::WriteAndRun(args, scenario, file) => {
             match splitbrain_base::cli::replace_file(&file, &text(&scenario)) {
@@ -45,5 +51,9 @@ pub fn main_with(own: &[Entry], args: Vec<OsString>) -> ExitCode {
             }
         }
         Translation::Write(scenario, out) => write_scenario(&entries, &text(&scenario), out.as_deref()),
-    }
+    };
+
+    #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+    exec::await_machines();
+    code
 }

@@ -4,7 +4,7 @@ pub(crate) use chart::{ChartArgs, ClaimsArgs, ProfileArgs};
 pub(crate) use check::{CheckArgs, Consistency, Converted, DataType, NamedField, Order};
 use clap::{Args, Parser, Subcommand, ValueEnum};
 pub(crate) use explore::ExploreArgs;
-pub(crate) use help::command;
+pub(crate) use help::{command, command_with};
 pub(crate) use scenario::{Changes, OneRun, Planted, ScenarioArgs, Settings};
 pub(crate) use search::{
     BugsArgs, CauseArgs, HuntArgs, LintArgs, PerSeed, ReplayArgs, ShrinkArgs, SweepArgs, ViewArgs, Which,

@@ -45,10 +45,15 @@ pub fn main_with_files(entries: &[Entry], built_in: &[(&str, &str)], args: Vec<O
 /// Runs the command line like [`main_with`], with all that a program has built in.
 #[doc(hidden)]
 pub fn main_with_bundle(entries: &[Entry], bundle: &Bundle, args: Vec<OsString>) -> ExitCode {
-    let cli = match parse(bundle, args.clone()) {
-        Ok(cli) => cli,
+    let matches = match parse(bundle, args.clone()) {
+        Ok(matches) => matches,
         Err(code) => return ExitCode::from(code),
     };
+    if let Some(code) = bundle.run_extension(&matches) {
+        return ExitCode::from(code);
+    }
+    let cli = Cli::from_arg_matches(&matches).expect("the parser has accepted the arguments");
+
     quiet_panics();
     if cfg!(panic = "abort") {
         say("error: this program cannot report a panic of a node: remove `panic = \"abort\"` from its Cargo.toml");
@@ -60,6 +65,9 @@ pub fn main_with_bundle(entries: &[Entry], bundle: &Bundle, args: Vec<OsString>)
         );
     }
     signals::install();
+    if !cli.quiet {
+        splitbrain_core::node::external::watch_trials(crate::progress::show_slow_start);
+    }
     bundle.version.into_iter().for_each(provenance::set_version);
     provenance::set_command(&args.iter().skip(1).map(|word| word.to_string_lossy().into_owned()).collect::<Vec<_>>());
     let catalog = Catalog { entries, built_in: bundle.files, stored: &[] };
@@ -103,10 +111,11 @@ fn failed(failure: &Failure) -> u8 {
 }
 
 /// Parses the arguments. Otherwise prints the requested help or an error, and returns the exit code.
-fn parse(bundle: &Bundle, args: Vec<OsString>) -> Result<Cli, u8> {
-    let parsed = |words: &[OsString]| Cli::from_arg_matches(&bundle.parser().try_get_matches_from(words)?);
+fn parse(bundle: &Bundle, args: Vec<OsString>) -> Result<clap::ArgMatches, u8> {
+    let parser = || if args.get(1).is_some_and(|word| word == "help") { bundle.described() } else { bundle.parser() };
+    let parsed = |words: &[OsString]| parser().try_get_matches_from(words);
     let error = match parsed(&args) {
-        Ok(cli) => return Ok(cli),
+        Ok(matches) => return Ok(matches),
         Err(error) => error,
     };
     // clap repeats arguments unchanged. If one contains control characters, parse an escaped copy to get a safe

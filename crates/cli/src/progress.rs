@@ -7,6 +7,19 @@ use std::time::Duration;
 /// The time between two updates of the elapsed time.
 const TICK: Duration = Duration::from_millis(200);
 
+/// Prints a line about the start of real servers now and then, once that has taken long. This is for log files too.
+#[expect(clippy::disallowed_types, clippy::disallowed_methods, reason = "a person waits, outside of every run")]
+pub(crate) fn show_slow_start(line: &str) {
+    use std::time::Instant;
+    static NEXT: std::sync::Mutex<Option<Instant>> = std::sync::Mutex::new(None);
+
+    let (now, Ok(mut next)) = (Instant::now(), NEXT.lock()) else { return };
+    if now >= *next.get_or_insert(now + Duration::from_secs(5)) {
+        *next = Some(now + Duration::from_secs(2));
+        crate::output::say(&format!("starting: {line}"));
+    }
+}
+
 /// One line that is redrawn. It disappears when it is cleared or dropped.
 pub(crate) struct Progress {
     is_enabled: bool,

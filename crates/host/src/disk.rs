@@ -5,13 +5,18 @@
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use splitbrain_core::node::{Context, Node, Stable, Stream};
-use splitbrain_kernel::files::{Change, Fate, Files, Inode, ROOT, Tree};
+use splitbrain_core::node::{Context, Nanos, Node, Stable, Stream};
+use splitbrain_kernel::files::{Change, Extent, Fate, Files, ROOT, Request, Synced, Tree};
 use std::collections::BTreeMap;
 use std::fmt;
+use std::hash::{Hash, Hasher};
+use std::sync::Arc;
+
+/// The age at which Linux writes data back by default.
+pub const WRITE_BACK: Nanos = Nanos::from_secs(30);
 
 /// The guarantees of a file system.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum FileSystem {
     /// Only what was synced is safe. An append can leave holes and zeros.
@@ -19,34 +24,72 @@ pub enum FileSystem {
     /// Appends survive in their order, and the sync of any directory keeps all earlier changes of names.
     #[default]
     Journaled,
-    /// The same, and so does the sync of a file.
+    /// The same, and so does the sync of a file, unless it only has to overwrite data. A file that replaces another
+    /// one is written first.
     Ext4,
+}
+
+/// The disk of a node that has a data folder, and perhaps more.
+pub trait HasFolder: Stable<Record: From<Record>> {
+    fn folder(&self) -> &Disk;
+}
+
+impl HasFolder for Disk {
+    fn folder(&self) -> &Disk {
+        self
+    }
 }
 
 #[derive(Clone, Default)]
 pub struct Disk {
     pub files: Files,
+    file_system: FileSystem,
     /// Whether the folder has received its initial files, so that the next start is a restart.
     pub is_installed: bool,
-    /// The number of syncs that servers have asked for.
+    /// The number of syncs that programs have asked for.
     pub syncs: u64,
     /// The writes in which a `disk-corrupt` fault has flipped a bit.
     pub damaged: Vec<String>,
 }
 
+/// The initial files of a folder. Many runs can share them.
+#[derive(Clone, Default)]
+pub struct Image(pub Arc<Tree>);
+
+/// It can be large, and the digest has all that programs do with it.
+impl Hash for Image {
+    fn hash<H: Hasher>(&self, _: &mut H) {}
+}
+
+impl Image {
+    pub fn of(contents: &BTreeMap<String, Vec<u8>>) -> Image {
+        let mut tree = Tree::default();
+        for (path, bytes) in contents {
+            let (mut inode, depth) = (ROOT, path.split('/').count());
+            for (name, level) in path.split('/').zip(1..) {
+                let name = (inode, name.to_owned());
+                inode = tree.find(&name).unwrap_or_else(|| tree.new_inode(level < depth));
+                tree.apply(&Change::Link { inode, from: None, to: Some(name) });
+            }
+            tree.apply(&Change::Write { file: inode, offset: 0, bytes: bytes.clone() });
+        }
+        Image(Arc::new(tree))
+    }
+}
+
 #[derive(Clone, Hash)]
 pub enum Record {
-    Install(BTreeMap<String, Vec<u8>>),
+    Install(Image, FileSystem),
     Change {
         path: String,
         change: Change,
+        time: i128,
         is_damaged: bool,
     },
     /// Without a file, it covers all of them.
     Sync {
-        file: Option<(Inode, String)>,
+        file: Option<Synced>,
         succeeds: bool,
-        with_names: bool,
     },
     /// Changes nothing. The engine counts the fault if it delays a record.
     Full,
@@ -54,19 +97,24 @@ pub enum Record {
         fates: Vec<Fate>,
         sector: usize,
     },
+    WriteBack,
 }
 
 /// Completes the sentence "n1 writes …".
 impl fmt::Debug for Record {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Record::Install(_) => f.write_str("its initial files"),
+            Record::Install(..) => f.write_str("its initial files"),
             Record::Change { path, change, .. } => write!(f, "{} to its cache", change.describe(path)),
             Record::Sync { file: None, .. } => f.write_str("all files to its disk (sync)"),
-            Record::Sync { file: Some((_, path)), succeeds: true, .. } => write!(f, "{path} to its disk (fsync)"),
-            Record::Sync { file: Some((_, path)), .. } => write!(f, "{path} in vain (fsync fails)"),
+            Record::Sync { file: Some(file), succeeds: false } => write!(f, "{} in vain (fsync fails)", file.path),
+            Record::Sync { file: Some(Synced { path, extent: Extent::Range(bytes), .. }), .. } => {
+                write!(f, "the bytes {bytes:?} of {path} to its disk")
+            }
+            Record::Sync { file: Some(file), .. } => write!(f, "{} to its disk (fsync)", file.path),
             Record::Full => f.write_str("nothing (the disk is full)"),
             Record::Crash { .. } => f.write_str("what the crash has left of its cache"),
+            Record::WriteBack => f.write_str("any old changes back to its disk"),
         }
     }
 }
@@ -76,21 +124,18 @@ impl Stable for Disk {
 
     fn apply(&mut self, record: Record) {
         match record {
-            Record::Install(files) => (self.files, self.is_installed) = (initial(&files), true),
-            Record::Change { path, change, is_damaged } => {
-                self.damaged.extend(is_damaged.then(|| change.describe(&path)));
-                self.files.change(path, change);
+            Record::Install(image, file_system) => {
+                (self.files, self.file_system, self.is_installed) =
+                    (Files::of(Tree::clone(&image.0)), file_system, true);
             }
-            Record::Sync { file, succeeds, with_names } => {
-                self.syncs += 1;
-                let Some((inode, _)) = file else { return self.files.sync_all() };
-                self.files.sync(inode, succeeds);
-                if succeeds && with_names {
-                    self.files.sync_names();
-                }
+            Record::Change { path, change, time, is_damaged } => {
+                self.files.stamp(&change, time);
+                self.change(path, change, is_damaged);
             }
+            Record::Sync { file, succeeds } => self.sync(file, succeeds),
             Record::Full => {}
             Record::Crash { fates, sector } => self.files.crash(&fates, sector),
+            Record::WriteBack => self.files.write_back(),
         }
     }
 
@@ -101,47 +146,77 @@ impl Stable for Disk {
     }
 }
 
-/// Returns a folder in which these files are durable.
-fn initial(contents: &BTreeMap<String, Vec<u8>>) -> Files {
-    let mut files = Files::default();
-    for (path, bytes) in contents {
-        let (mut inode, depth) = (ROOT, path.split('/').count());
-        for (name, level) in path.split('/').zip(1..) {
-            let name = (inode, name.to_owned());
-            inode = files.cached.find(&name).unwrap_or_else(|| files.cached.new_inode(level < depth));
-            files.change(String::new(), Change::Link { inode, from: None, to: Some(name) });
+impl Disk {
+    pub fn change(&mut self, path: String, change: Change, is_damaged: bool) {
+        // The option `auto_da_alloc` of ext4(5).
+        if let (Change::Link { inode, from: Some(_), to: Some(name) }, FileSystem::Ext4) = (&change, self.file_system)
+            && self.files.cached.find(name).is_some_and(|replaced| !replaced.is_directory)
+        {
+            self.files.sync(*inode, true);
         }
-        files.change(String::new(), Change::Write { file: inode, offset: 0, bytes: bytes.clone() });
+
+        self.damaged.extend(is_damaged.then(|| change.describe(&path)));
+        self.files.change(path, change);
     }
-    files.sync_all();
-    files
+
+    fn sync(&mut self, file: Option<Synced>, succeeds: bool) {
+        self.syncs += 1;
+        let Some(Synced { inode, extent, .. }) = file else { return self.files.sync_all() };
+
+        let commits_journal = match self.file_system {
+            FileSystem::Posix => false,
+            FileSystem::Journaled => inode.is_directory,
+            FileSystem::Ext4 => extent == Extent::Whole || !self.files.is_only_overwritten(inode),
+        };
+        match extent {
+            Extent::Range(bytes) if succeeds => self.files.sync_range(inode, bytes),
+            _ => self.files.sync(inode, succeeds),
+        }
+        if succeeds && commits_journal {
+            self.files.sync_names();
+        }
+    }
 }
 
-pub fn initial_tree(contents: &BTreeMap<String, Vec<u8>>) -> Tree {
-    initial(contents).cached
+/// Returns the time between two calls of [`write_back`] that make changes durable at this age.
+pub fn write_back_period(age: Nanos) -> Nanos {
+    Nanos(age.0 / Files::ROUNDS)
+}
+
+/// Makes one round of write-back. The pages that programs have changed through memory become pending first.
+pub fn write_back<N: Node<Stable: HasFolder>>(dirty_pages: Vec<Request>, cx: &mut Context<N>) {
+    for request in dirty_pages {
+        if let Request::Change { path, change, time } = request {
+            cx.write_lazy(Record::Change { path, change, time, is_damaged: false }.into());
+        }
+    }
+    if cx.stable().folder().files.is_dirty() {
+        cx.write_lazy(Record::WriteBack.into());
+    }
 }
 
 /// Draws what a power failure has left of the pending changes.
-pub fn recover<N: Node<Stable = Disk>>(
-    file_system: FileSystem,
-    sector: usize,
-    draws: &mut Stream,
-    cx: &mut Context<N>,
-) {
-    if let Some(mut fates) = cx.stable().files.draw_fates(draws, sector) {
-        if file_system != FileSystem::Posix {
-            cx.stable().files.order_sizes(&mut fates);
-        }
-
-        // A server that never syncs can lose thousands of writes.
-        const SHOWN: usize = 8;
-        let sentences = cx.stable().files.describe(&fates);
-        let more =
-            sentences.len().checked_sub(SHOWN + 1).map(|more| format!("the crash damaged {} more changes", more + 1));
-        sentences.into_iter().take(SHOWN).chain(more).for_each(|sentence| cx.log(|| sentence));
-        cx.write(Record::Crash { fates, sector });
+pub fn recover<N: Node<Stable: HasFolder>>(sector: usize, draws: &mut Stream, cx: &mut Context<N>) {
+    let Disk { files, file_system, .. } = cx.stable().folder();
+    let Some(mut fates) = files.draw_fates(draws, sector) else { return };
+    let orders_sizes = *file_system != FileSystem::Posix;
+    if orders_sizes {
+        files.order_sizes(&mut fates);
     }
-    for write in cx.stable().damaged.clone() {
+    files.scatter(&mut fates, draws, sector, orders_sizes);
+
+    // A program that never syncs can lose thousands of writes.
+    const SHOWN: usize = 8;
+    let sentences = files.describe(&fates);
+    let more =
+        sentences.len().checked_sub(SHOWN + 1).map(|more| format!("the crash damaged {} more changes", more + 1));
+    sentences.into_iter().take(SHOWN).chain(more).for_each(|sentence| cx.log(|| sentence));
+    cx.write(Record::Crash { fates, sector }.into());
+}
+
+/// Adds the flipped bits to the trace of a start.
+pub fn log_damage<N: Node<Stable: HasFolder>>(cx: &mut Context<N>) {
+    for write in cx.stable().folder().damaged.clone() {
         cx.log(|| format!("a bit has flipped in the {write}"));
     }
 }

@@ -5,12 +5,19 @@
 //! | `machine` | describes a machine to the supervisor |
 //! | `process` | a running program, and how it ends |
 //! | `disk` | the data folder with its page cache, as records of the engine |
+//! | `syncs` | turns the requests of a process into these records, and answers them |
+//! | `clock` | the monotonic clock of a machine |
+//! | `exec` | one program on one machine, without the engine |
 //! | `log` | the lines that a program prints |
 #![expect(missing_docs, reason = "only other parts of splitbrain use this crate")]
 
+pub mod clock;
 pub mod disk;
+#[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+pub mod exec;
 pub mod log;
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 pub mod machine;
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 pub mod process;
+pub mod syncs;

@@ -1,12 +1,19 @@
 //! The lines that a program prints, and the excerpt of its log in a report.
 
 use splitbrain_core::node::Nanos;
+use splitbrain_core::spec::escape::QUOTE;
 use std::collections::VecDeque;
 
 /// The number of lines that are kept for reports. The stack traces of a Go program can be this long.
 const KEPT: usize = 2000;
 /// The maximum number of characters of a line in a report.
 const WIDTH: usize = 300;
+/// The maximum number of lines in a report.
+const QUOTED: usize = 12;
+/// Lines with shorter pauses between them belong to one event.
+const BURST_GAP: Nanos = Nanos::from_millis(50);
+/// The words that mark a decisive line, with the strongest first.
+const CAUSES: [&[&str]; 2] = [&["panic", "fatal", "traceback", "assertion"], &["error", "exception"]];
 
 /// Splits the bytes of a stream into lines.
 #[derive(Default)]
@@ -36,24 +43,33 @@ impl Log {
         self.log.push_back((now, line));
     }
 
-    /// Quotes the end of the log. Go prints the cause of its end first and Python last, so both ends of a burst stay.
+    pub fn last(&self) -> Option<&str> {
+        self.log.back().map(|(_, line)| line.as_str())
+    }
+
+    /// Returns the end of a sentence about the program.
     pub fn excerpt(&self) -> String {
         if self.log.is_empty() {
-            return "; its log is empty".to_owned();
+            "; its log is empty".to_owned()
+        } else {
+            format!("; its log ends with:{}", self.quotation())
         }
-        let pairs = self.log.iter().rev().zip(self.log.iter().rev().skip(1));
-        let burst =
-            1 + pairs.take_while(|((later, _), (earlier, _))| *later <= *earlier + Nanos::from_millis(5)).count();
-        let mut lines: Vec<String> =
-            self.log.iter().skip(self.log.len().saturating_sub(burst.max(4))).map(|(_, line)| short(line)).collect();
+    }
 
-        let is_cause = |line: &String| ["panic", "fatal"].iter().any(|word| line.to_lowercase().contains(word));
-        if lines.len() > 8 {
-            let cause = lines.iter().position(is_cause).filter(|cause| cause + 8 < lines.len());
-            let start = cause.map_or(Vec::new(), |cause| [&lines[cause..cause + 3], &["…".to_owned()]].concat());
-            lines = [&start, &lines[lines.len() - 8 + start.len()..]].concat();
+    /// Quotes the likely cause of an end, and then the last lines. Go prints the cause first, and Python last.
+    pub fn quotation(&self) -> String {
+        let pairs = self.log.iter().rev().zip(self.log.iter().rev().skip(1));
+        let burst = 1 + pairs.take_while(|((later, _), (earlier, _))| *later <= *earlier + BURST_GAP).count();
+        let recent = self.log.iter().skip(self.log.len().saturating_sub(burst.max(QUOTED)));
+        let mut lines: Vec<&str> = recent.map(|(_, line)| line.as_str()).collect();
+
+        let first_with =
+            |words: &&[&str]| lines.iter().position(|line| words.iter().any(|word| line.to_lowercase().contains(word)));
+        lines.drain(..CAUSES.iter().find_map(first_with).unwrap_or(lines.len().saturating_sub(QUOTED)));
+        if lines.len() > QUOTED {
+            lines.splice(QUOTED - 4..lines.len() - 3, ["…"]);
         }
-        format!("; its log ends with: {}", lines.join(" | "))
+        lines.into_iter().flat_map(|line| [QUOTE.to_owned(), short(line)]).collect()
     }
 }
 
@@ -70,4 +86,21 @@ pub fn plain(line: &str) -> String {
         part.trim_start_matches(|c: char| c.is_ascii_digit() || c == ';').strip_prefix('m').unwrap_or(part)
     });
     first.chain(rest).collect::<String>().replace('\t', "  ")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_cause_comes_first_and_each_line_stands_alone() {
+        let mut log = Log::default();
+        log.note(Nanos::ZERO, "FATAL: an old login has failed".to_owned());
+        let lines = ["error: retrying", "PANIC: no checkpoint"].map(str::to_owned).into_iter();
+        lines.chain((0..50).map(|frame| format!("frame {frame}"))).for_each(|line| log.note(Nanos::from_secs(9), line));
+
+        let text = log.quotation();
+        let lines: Vec<&str> = text.split(QUOTE).skip(1).collect();
+        assert_eq!((lines[0], lines[11], lines.len()), ("PANIC: no checkpoint", "frame 49", 12));
+    }
 }

@@ -28,6 +28,8 @@ pub fn environment(inherits: impl Fn(&str) -> bool, processors: Option<u32>) -> 
     let mut variables: Environment = std::env::vars_os().filter(|(name, _)| is_kept(&name.to_string_lossy())).collect();
 
     variables.insert("PWD".into(), WORKING_DIRECTORY.into());
+    // Hides `rdrand` and `rdseed` from OpenSSL and its forks, also on a host without CPUID faulting.
+    variables.insert("OPENSSL_ia32cap".into(), "~0x4000000000000000:~0x40000".into());
     if processors.is_none() {
         // No goroutine can starve the others, and each further processor makes Go's scheduler spin.
         variables.entry("GOMAXPROCS".into()).or_insert("1".into());
@@ -47,7 +49,9 @@ pub fn options(commands: Vec<Command>, node: NodeId, name: &str, processors: Opt
         avoids_root: true,
         preempts: true,
         patience: u32::try_from(patience.0.div_ceil(1_000_000_000)).unwrap_or(u32::MAX),
-        output_max: 16 << 20,
+        output_max: Some(16 << 20),
+        start_in: None,
+        interrupt: splitbrain_engine::run::interrupt::flag(),
     }
 }
 

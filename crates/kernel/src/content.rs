@@ -1,9 +1,13 @@
 //! The bytes of a file. Holes take no memory, and copies share their pages: a log may be preallocated to many MiB.
 
 use std::collections::BTreeMap;
-use std::sync::Arc;
+use std::ops::Range;
+use std::sync::{Arc, LazyLock};
 
-const PAGE: usize = 4096;
+pub const PAGE: usize = 4096;
+
+/// All pages that a program has filled with zeros.
+static ZEROS: LazyLock<Arc<[u8; PAGE]>> = LazyLock::new(|| Arc::new([0; PAGE]));
 
 #[derive(Clone, Default)]
 pub struct Content {
@@ -32,17 +36,26 @@ impl Content {
         bytes
     }
 
-    /// Returns the offset and the bytes of each page that is not a hole.
+    /// Returns the offset and the bytes of each page that may have other bytes than zeros.
     pub fn pages(&self) -> impl Iterator<Item = (usize, &[u8])> {
-        self.pages.iter().map(|(number, page)| (number * PAGE, &page[..PAGE.min(self.size - number * PAGE)]))
+        let filled = self.pages.iter().filter(|(_, page)| !Arc::ptr_eq(page, &ZEROS));
+        filled.map(|(number, page)| (number * PAGE, &page[..PAGE.min(self.size - number * PAGE)]))
+    }
+
+    /// Returns whether these bytes are within the size, and none is in a hole.
+    pub fn is_allocated(&self, bytes: Range<usize>) -> bool {
+        bytes.end <= self.size
+            && (bytes.start / PAGE..bytes.end.div_ceil(PAGE)).all(|page| self.pages.contains_key(&page))
     }
 
     pub fn write(&mut self, mut offset: usize, mut bytes: &[u8]) {
         self.size = self.size.max(offset + bytes.len());
         while !bytes.is_empty() {
             let (part, rest) = bytes.split_at(bytes.len().min(PAGE - offset % PAGE));
-            let page = self.pages.entry(offset / PAGE).or_insert_with(|| Arc::new([0; PAGE]));
-            Arc::make_mut(page)[offset % PAGE..][..part.len()].copy_from_slice(part);
+            let page = self.pages.entry(offset / PAGE).or_insert_with(|| ZEROS.clone());
+            if !page[offset % PAGE..].starts_with(part) {
+                Arc::make_mut(page)[offset % PAGE..][..part.len()].copy_from_slice(part);
+            }
             (offset, bytes) = (offset + part.len(), rest);
         }
     }

@@ -3,6 +3,7 @@
 //! It loses, keeps or tears each pending write on its own. Changes of names reach the disk in their order, as in a
 //! journal, and a rename is atomic (Pillai et al. 2014, "All File Systems Are Not Created Equal").
 
+use crate::cache::Pending;
 use crate::files::{Change, Files, Inode};
 use splitbrain_core::node::Stream;
 use std::collections::{BTreeMap, BTreeSet};
@@ -17,6 +18,11 @@ pub enum Fate {
         kept: usize,
         grows: bool,
     },
+    /// Of the sectors after the first `skipped` ones, those reach the disk whose bit is set in the repeated mask.
+    Scattered {
+        skipped: usize,
+        mask: u64,
+    },
 }
 
 impl Files {
@@ -24,9 +30,9 @@ impl Files {
     pub fn draw_fates(&self, draws: &mut Stream, sector: usize) -> Option<Vec<Fate>> {
         let loses_all = draws.below(4) == 0;
         let mut journal_ended = false;
-        let fate = |(_, change): &(String, Change)| match (change, draws.below(4)) {
+        let fate = |Pending { change, .. }: &Pending| match (change, draws.below(4)) {
             _ if loses_all => Fate::Lost,
-            (Change::Link { .. }, draw) => {
+            (Change::Link { .. } | Change::Exchange(_), draw) => {
                 journal_ended |= draw == 0;
                 if journal_ended { Fate::Lost } else { Fate::Kept }
             }
@@ -45,7 +51,7 @@ impl Files {
     pub fn order_sizes(&self, fates: &mut [Fate]) {
         let mut sizes: BTreeMap<Inode, usize> = BTreeMap::new();
         let (mut cannot_grow, mut cannot_change) = (BTreeSet::new(), BTreeSet::new());
-        for ((_, change), fate) in self.pending.iter().zip(fates) {
+        for (Pending { change, .. }, fate) in self.pending.iter().zip(fates) {
             let (Change::Write { file, .. } | Change::Resize { file, .. }) = change else { continue };
             let size = sizes.entry(*file).or_insert_with(|| self.durable.content(*file).size());
             match change {
@@ -68,15 +74,40 @@ impl Files {
                     *fate = Fate::Lost;
                     cannot_change.insert(*file);
                 }
-                Change::Write { .. } | Change::Link { .. } | Change::Attributes { .. } => {}
+                _ => {}
             }
+        }
+    }
+
+    /// Lets most torn writes keep other sectors than their first ones, because a disk writes them in any order. If
+    /// sizes are ordered, this leaves out appends.
+    pub fn scatter(&self, fates: &mut [Fate], draws: &mut Stream, sector: usize, orders_sizes: bool) {
+        let mut resized = BTreeSet::new();
+        for (Pending { change, .. }, fate) in self.pending.iter().zip(fates) {
+            let Change::Write { file, offset, bytes } = change else {
+                resized.extend(change.file());
+                continue;
+            };
+            let end = offset + bytes.len();
+            let may_append = resized.contains(file) || end > self.durable.content(*file).size();
+            let sectors = (end.div_ceil(sector) - offset / sector) as u64;
+            if !matches!(fate, Fate::Torn { .. }) || sectors < 2 || (orders_sizes && may_append) {
+                continue;
+            }
+
+            *fate = match draws.below(3) {
+                0 => Fate::Scattered { skipped: 1 + draws.below(sectors - 1) as usize, mask: u64::MAX },
+                1 => Fate::Scattered { skipped: 0, mask: draws.next_word() & !(1 << draws.below(sectors.min(64))) },
+                _ => *fate,
+            };
         }
     }
 
     /// Returns one sentence for each change that does not survive.
     pub fn describe(&self, fates: &[Fate]) -> Vec<String> {
-        let sentence = |((path, change), fate): (&(String, Change), &Fate)| match fate {
+        let sentence = |(Pending { path, change, .. }, fate): (&Pending, &Fate)| match fate {
             Fate::Kept => None,
+            Fate::Scattered { .. } => Some(format!("the crash lost some sectors of the {}", change.describe(path))),
             Fate::Lost => Some(format!("the crash lost {}", change.describe(path))),
             Fate::Torn { kept, grows } => {
                 let rest = if *grows { ", but the file has its full length" } else { "" };
@@ -91,10 +122,20 @@ impl Files {
     /// the earlier ones in its sectors with it.
     pub fn crash(&mut self, fates: &[Fate], sector: usize) {
         let mut cache = self.durable.clone();
-        for ((_, change), fate) in self.pending.drain(..).zip(fates) {
+        for (Pending { change, .. }, fate) in self.pending.drain(..).zip(fates) {
             cache.apply(&change);
             match (&change, *fate) {
                 (_, Fate::Lost) => {}
+                (Change::Write { file, offset, bytes }, Fate::Scattered { skipped, mask }) => {
+                    self.durable.write(*file, offset + bytes.len(), &[]);
+                    let size = self.durable.content(*file).size();
+                    let starts = (offset / sector * sector..offset + bytes.len()).step_by(sector);
+                    for (_, start) in
+                        starts.enumerate().skip(skipped).filter(|(index, _)| mask >> (index % 64) & 1 == 1)
+                    {
+                        self.durable.write(*file, start, &cache.content(*file).read(start, sector.min(size - start)));
+                    }
+                }
                 (Change::Write { file, offset, bytes }, fate) => {
                     let (kept, grows) =
                         if let Fate::Torn { kept, grows } = fate { (kept, grows) } else { (bytes.len(), true) };
@@ -143,6 +184,7 @@ mod tests {
             if let Some(mut fates) = files.draw_fates(&mut Stream::new(seed, Purpose::Disk, 0), sector) {
                 if is_ordered {
                     files.order_sizes(&mut fates);
+                    files.scatter(&mut fates, &mut Stream::new(seed, Purpose::Disk, 1), sector, true);
                 }
                 files.crash(&fates, sector);
             }
@@ -160,6 +202,41 @@ mod tests {
         files.sync(ROOT, true);
         assert_eq!(after_crashes(&files, 1), ["", "\0\0", "x", "x\0", "xy"]);
         assert_eq!(after_crashes(&files, 512), ["", "\0\0", "xy"]);
+    }
+
+    #[test]
+    fn a_torn_overwrite_keeps_any_sectors() {
+        let mut files = written();
+        files.sync_all();
+        files.change("a".into(), Change::Write { file: FILE, offset: 0, bytes: b"XY".to_vec() });
+        assert_eq!(outcomes(&files, 1, true), ["XY", "Xy", "xY", "xy"]);
+        assert_eq!(outcomes(&files, 2, true), ["XY", "xy"]);
+    }
+
+    #[test]
+    fn only_old_changes_are_written_back() {
+        let mut files = written();
+        (0..Files::ROUNDS).for_each(|_| files.write_back());
+        assert!(outcomes(&files, 1, true).contains(&"missing".to_owned()));
+
+        files.change("a".into(), Change::Write { file: FILE, offset: 2, bytes: b"z".to_vec() });
+        files.write_back();
+        assert_eq!(outcomes(&files, 1, true), ["xy", "xyz"]);
+    }
+
+    #[test]
+    fn the_sync_of_a_range_leaves_the_other_pages_of_a_write_pending() {
+        let mut files = written();
+        files.change("a".into(), Change::Resize { file: FILE, size: 3 * 4096 });
+        files.sync_all();
+        files.change("a".into(), Change::Write { file: FILE, offset: 4095, bytes: vec![7; 4098] });
+        files.sync_range(FILE, 5000..5001);
+
+        let edges =
+            |files: &Files| [4095, 4096, 8191, 8192].map(|offset| files.durable.content(FILE).read(offset, 1)[0]);
+        assert_eq!(edges(&files), [0, 7, 7, 0]);
+        files.sync(FILE, true);
+        assert_eq!(edges(&files), [7; 4]);
     }
 
     #[test]

@@ -1,10 +1,11 @@
-//! A file system with a page cache. A change is *pending* until the program syncs its file or, for a name, its
-//! directory.
+//! Files, directories, and the changes that programs make to them.
 
 use splitbrain_core::node::Digest;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
+use std::ops::Range;
 
-pub use crate::content::Content;
+pub use crate::cache::Files;
+pub use crate::content::{Content, PAGE};
 pub use crate::crash::Fate;
 
 /// The identity of a file or a directory.
@@ -44,27 +45,46 @@ pub enum Change {
         inode: Inode,
         attributes: Attributes,
     },
+    /// Gives each of two names its inode in one step (`RENAME_EXCHANGE`).
+    Exchange([(Name, Inode); 2]),
+    /// Changes only the time of an inode. This is never pending either.
+    Touch(Inode),
 }
 
 /// What a program asks of its file system.
 #[derive(Clone, Debug)]
 pub enum Request {
-    Change {
-        path: String,
-        change: Change,
-    },
-    /// A thread waits until this file, or all files, are on the disk.
-    Sync {
-        id: u64,
-        file: Option<(Inode, String)>,
-    },
+    /// The time is that of the wall clock, in nanoseconds since 1970.
+    Change { path: String, change: Change, time: i128 },
+    /// A thread waits until a file, or else all files, are on the disk.
+    Sync { id: u64, file: Option<Synced> },
 }
 
-/// The permissions of a file, and its target if it is a symbolic link.
+/// The file of a sync.
+#[derive(Clone, Debug, Hash)]
+pub struct Synced {
+    pub inode: Inode,
+    pub path: String,
+    pub extent: Extent,
+}
+
+/// How much of a file a sync covers.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum Extent {
+    /// `fsync`.
+    Whole,
+    /// `fdatasync`.
+    Data,
+    /// `msync`, and a write with `O_DSYNC` or `O_SYNC`: the pages with these bytes.
+    Range(Range<usize>),
+}
+
+/// The type and the permissions of a file, its target if it is a symbolic link, and its extended attributes.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Attributes {
     pub mode: u32,
     pub target: Option<String>,
+    pub extended: BTreeMap<Vec<u8>, Vec<u8>>,
 }
 
 impl Change {
@@ -77,8 +97,28 @@ impl Change {
             Change::Link { from: None, .. } => format!("the creation of {path}"),
             Change::Link { to: None, .. } => format!("the removal of {path}"),
             Change::Link { from: Some((_, old)), .. } => format!("the renaming of {old} to {path}"),
-            Change::Attributes { attributes, .. } => format!("the mode {:o} of {path}", attributes.mode),
+            Change::Attributes { attributes, .. } => format!("the mode {:o} of {path}", attributes.mode & 0o7777),
+            Change::Exchange([((_, one), _), ((_, other), _)]) => format!("the exchange of {one} and {other}"),
+            Change::Touch(_) => format!("the time of {path}"),
         }
+    }
+
+    /// Returns the file whose bytes or size it changes.
+    pub fn file(&self) -> Option<Inode> {
+        match self {
+            Change::Write { file, .. } | Change::Resize { file, .. } => Some(*file),
+            Change::Link { .. } | Change::Exchange(_) | Change::Attributes { .. } | Change::Touch(_) => None,
+        }
+    }
+
+    /// Returns the directories whose names it changes.
+    pub fn directories(&self) -> impl Iterator<Item = Inode> {
+        let names = match self {
+            Change::Link { from, to, .. } => [from.as_ref(), to.as_ref()],
+            Change::Exchange([(one, _), (other, _)]) => [Some(one), Some(other)],
+            Change::Write { .. } | Change::Resize { .. } | Change::Attributes { .. } | Change::Touch(_) => [None; 2],
+        };
+        names.into_iter().flatten().map(|(directory, _)| *directory)
     }
 
     /// Flips a bit of a write. Returns false for other changes.
@@ -96,6 +136,7 @@ pub struct Tree {
     pub(crate) names: BTreeMap<Name, Inode>,
     pub(crate) contents: BTreeMap<Inode, Content>,
     attributes: BTreeMap<Inode, Attributes>,
+    pub(crate) modified: BTreeMap<Inode, i128>,
     /// The highest number of an inode so far.
     pub(crate) highest: u64,
 }
@@ -112,6 +153,11 @@ impl Tree {
 
     pub fn attributes(&self, inode: Inode) -> Option<&Attributes> {
         self.attributes.get(&inode)
+    }
+
+    /// Returns the time of the last change, if it is known.
+    pub fn modified(&self, inode: Inode) -> Option<i128> {
+        self.modified.get(&inode).copied()
     }
 
     pub fn entries(&self, directory: Inode) -> impl Iterator<Item = (&str, Inode)> {
@@ -137,68 +183,17 @@ impl Tree {
                 from.iter().for_each(|name| _ = self.names.remove(name));
                 self.names.extend(to.clone().map(|name| (name, *inode)));
             }
-            Change::Attributes { inode, attributes } => _ = self.attributes.insert(*inode, attributes.clone()),
+            Change::Attributes { inode, attributes } => {
+                // A file from `O_TMPFILE` may never get a name.
+                self.highest = self.highest.max(inode.number);
+                self.attributes.insert(*inode, attributes.clone());
+            }
+            Change::Exchange(names) => self.names.extend(names.clone()),
+            Change::Touch(_) => {}
         }
     }
 
     pub(crate) fn write(&mut self, file: Inode, offset: usize, bytes: &[u8]) {
         self.contents.entry(file).or_default().write(offset, bytes);
-    }
-}
-
-/// The files of a node.
-#[derive(Clone, Default)]
-pub struct Files {
-    /// What a program reads.
-    pub cached: Tree,
-    pub(crate) durable: Tree,
-    /// The pending changes, each with the path that the program used.
-    pub(crate) pending: Vec<(String, Change)>,
-    /// Whether a failed sync has dropped changes that are still in the cache.
-    pub(crate) has_dropped: bool,
-}
-
-impl Files {
-    pub fn change(&mut self, path: String, change: Change) {
-        self.cached.apply(&change);
-        match change {
-            Change::Attributes { .. } => self.durable.apply(&change),
-            _ => self.pending.push((path, change)),
-        }
-    }
-
-    /// Makes all pending changes durable.
-    pub fn sync_all(&mut self) {
-        self.pending.drain(..).for_each(|(_, change)| self.durable.apply(&change));
-    }
-
-    /// Makes all pending changes of names durable, as the commit of a journal does.
-    pub fn sync_names(&mut self) {
-        let names = self.pending.extract_if(.., |(_, change)| matches!(change, Change::Link { .. }));
-        names.for_each(|(_, change)| self.durable.apply(&change));
-    }
-
-    /// Makes the pending changes of a file or a directory durable. A failed sync drops those of a file instead, so that
-    /// a second sync succeeds without them (Rebello et al. 2020, "Can Applications Recover from fsync Failures?").
-    pub fn sync(&mut self, inode: Inode, succeeds: bool) {
-        // A rename from another directory takes the earlier changes of that directory with it.
-        let mut synced = BTreeSet::from([inode]);
-        let mut is_synced = |change: &Change| match change {
-            Change::Write { file, .. } | Change::Resize { file, .. } => *file == inode,
-            Change::Link { from, to, .. } => {
-                let directories = || from.iter().chain(to).map(|(directory, _)| *directory);
-                let is_synced = succeeds && directories().any(|directory| synced.contains(&directory));
-                synced.extend(directories().filter(|_| is_synced));
-                is_synced
-            }
-            Change::Attributes { .. } => false,
-        };
-        let mut marks: Vec<bool> = self.pending.iter().rev().map(|(_, change)| is_synced(change)).collect();
-        for (_, change) in self.pending.extract_if(.., |_| marks.pop() == Some(true)) {
-            if succeeds {
-                self.durable.apply(&change);
-            }
-            self.has_dropped |= !succeeds;
-        }
     }
 }

@@ -107,9 +107,9 @@ pub struct Config {
     pub cost: Nanos,
     /// WASI: the maximum size of the program's memory.
     pub memory: Size,
-    /// WASI: the share of syncs that fail. As on Linux, the data stays readable but never reaches the disk.
+    /// WASI and `page_cache`: the share of syncs that fail. The data stays readable but never reaches the disk.
     pub sync_failures: Chance,
-    /// WASI: a crash tears a write only at multiples of this number of bytes.
+    /// WASI and `page_cache`: a crash tears a write only at multiples of this number of bytes.
     pub sector: u32,
     /// Native: whether the process gets its own namespaces, without a network. The supervisor needs them.
     pub isolate: bool,
@@ -118,8 +118,10 @@ pub struct Config {
     /// Supervised: the number of processors that the program sees. Only one thread runs at a time anyway. By default
     /// there are four, of which Go uses one.
     pub processors: Option<u32>,
-    /// Supervised: the real time for which a thread may compute without a system call. The run is then undecided.
+    /// Supervised: the real time for which a thread may compute without a system call. It then counts as spinning.
     pub patience: Nanos,
+    /// Supervised: whether a crash loses what the program has not synced in its working directory, as for a server.
+    pub page_cache: bool,
     /// Supervised: whether traces show each system call that the supervisor handles.
     pub trace_calls: bool,
 }
@@ -155,6 +157,7 @@ impl Default for Config {
             supervise: true,
             processors: None,
             patience: Nanos::from_secs(10),
+            page_cache: false,
             trace_calls: false,
         }
     }

@@ -26,6 +26,16 @@ pub mod supervised {
 
     pub enum Machine {}
 
+    impl Machine {
+        pub fn restore(&self, _: &crate::files::Tree) -> Result<(), &'static str> {
+            match *self {}
+        }
+
+        pub fn dirty_pages(&self, _: Nanos) -> Vec<crate::files::Request> {
+            match *self {}
+        }
+    }
+
     pub fn check(_: &Path, _: &Config) -> Result<(), String> {
         Err(format!("{WHY}. {}", crate::program::WITHOUT_SUPERVISOR))
     }

@@ -1,6 +1,6 @@
 //! The interface between a node and its running program.
 
-use crate::files::{Change, Inode};
+use crate::files::{Change, Inode, Request};
 use splitbrain_core::node::Nanos;
 
 pub use splitbrain_host::log::Lines;
@@ -9,8 +9,12 @@ pub use splitbrain_host::log::Lines;
 pub trait Process {
     /// Adds a line to the standard input. The program reads it when it runs next.
     fn give(&mut self, line: &str);
-    /// Lets the program run until it waits again. `now` is the time on the node's clock.
+    /// Lets the program run until it waits again. `now` is the time on the node's monotonic clock.
     fn resume(&mut self, now: Nanos, wake: Wake) -> (Vec<Output>, Wait);
+    /// Sets how far its wall clock is ahead of the monotonic one.
+    fn set_clock_steps(&mut self, _: i64) {}
+    /// Answers a sync in [`Output::Disk`].
+    fn end_sync(&mut self, _id: u64, _succeeds: bool) {}
     /// Returns whether the program waits only because its work takes time, so that its last output may be incomplete.
     fn is_busy(&self) -> bool {
         false
@@ -32,14 +36,16 @@ pub enum Output {
     Called(String),
     /// It changed the file with this path.
     Changed(String, Change),
+    /// One of its threads used the page cache.
+    Disk(Request),
 }
 
 /// What a program waits for.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Wait {
-    /// Input, but at most until this time on the node's clock.
+    /// Input, but at most until this time on the node's monotonic clock.
     Input(Option<Nanos>),
-    /// This time on the node's clock.
+    /// This time on the node's monotonic clock.
     Time(Nanos),
     /// The sync of the file or directory with this path.
     Sync(String, Inode),

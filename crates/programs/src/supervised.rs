@@ -20,8 +20,6 @@ pub use splitbrain_supervisor::Machine;
 /// The field `e_machine` of an executable for this platform.
 const ELF_X86_64: [u8; 2] = [62, 0];
 
-const NO_JOURNAL: &str = "the files of a Maelstrom program are not followed";
-
 /// A wait up to this long is part of the program's work.
 const BUSY: Nanos = Nanos::from_millis(1);
 
@@ -35,7 +33,7 @@ pub fn machine(path: &Path, config: &Config, node: NodeId, name: &str) -> Result
     let command =
         Command { program: path.to_owned(), arguments: config.args.iter().map(Into::into).collect(), environment };
     let usual = machine::options(vec![command], node, name, config.processors, config.patience);
-    Machine::new(Options { avoids_root: false, output_max: config.output.0, ..usual }).map(Arc::new)
+    Machine::new(Options { avoids_root: false, output_max: Some(config.output.0), ..usual }).map(Arc::new)
 }
 
 /// Returns whether a file contains binary data that is no program for this platform. The shell would take it for a
@@ -96,6 +94,9 @@ impl Process for Supervised {
     fn resume(&mut self, now: Nanos, wake: Wake) -> (Vec<Output>, Wait) {
         // A schedule can fire a timer before it is due, and the program must still find it expired.
         let now = self.process.due.filter(|_| wake == Wake::Time).map_or(now, |due| due.max(now));
+        if let Wake::Disk(has_space) = wake {
+            self.process.supervisor.set_space(has_space);
+        }
         let (events, status) = self.process.run(now);
 
         self.has_spoken |= events.iter().any(|event| matches!(event, Event::Line(Channel::Out, _)));
@@ -104,12 +105,20 @@ impl Process for Supervised {
             Event::Line(Channel::Out, line) => Output::Line(line),
             Event::Line(Channel::Error, line) => Output::Log(line),
             Event::Line(Channel::Report, line) => Output::Assertion(line),
-            Event::Disk(_) => unreachable!("{NO_JOURNAL}"),
+            Event::Disk(request) => Output::Disk(request),
         };
         let outputs = events.into_iter().map(output).collect();
 
         self.is_busy = self.process.due.is_some_and(|due| due <= now + BUSY);
         (outputs, self.wait(status))
+    }
+
+    fn set_clock_steps(&mut self, steps: i64) {
+        self.process.supervisor.set_clock_steps(steps);
+    }
+
+    fn end_sync(&mut self, id: u64, succeeds: bool) {
+        self.process.supervisor.end_sync(id, succeeds);
     }
 
     fn is_busy(&self) -> bool {
@@ -121,7 +130,7 @@ impl Supervised {
     fn wait(&self, status: Status) -> Wait {
         let how = match status {
             Status::Waits(due) => return Wait::Input(due),
-            Status::NeedsSpace => unreachable!("{NO_JOURNAL}"),
+            Status::NeedsSpace => return Wait::Space,
             Status::Floods => return Wait::Killed(FLOOD.to_owned()),
             Status::Unsupported(why) => return Wait::Unsupported(why),
             Status::Ended(exit) => exit.to_string(),

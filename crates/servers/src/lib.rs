@@ -18,7 +18,7 @@ mod family;
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 mod node;
 
-pub use drivers::drive;
+pub use drivers::Driver;
 
 /// Returns the protocol `servers` on Linux on x86-64, and nothing elsewhere.
 pub fn entries() -> Vec<splitbrain_registry::Entry> {

@@ -25,30 +25,50 @@ const REAL_TIME_AHEAD: usize = 2;
 
 pub struct Clock {
     page: SharedWords,
-    /// The latest reading of the node's clock.
-    node: u64,
-    /// How far the monotonic clock is ahead of the node's. This grows when the node's clock is put back.
-    ahead: u64,
+    /// How far the wall clock has been set ahead.
+    steps: i64,
+}
+
+/// Returns whether the clock with this ID can be set.
+pub fn is_wall_clock(id: i32) -> bool {
+    matches!(id, CLOCK_REALTIME | CLOCK_REALTIME_COARSE | CLOCK_REALTIME_ALARM | CLOCK_TAI)
+}
+
+/// Returns whether it counts the processor time of a thread or a process. Those of others have negative IDs.
+pub fn is_processor_clock(id: i32) -> bool {
+    matches!(id, ..0 | nix::libc::CLOCK_PROCESS_CPUTIME_ID | nix::libc::CLOCK_THREAD_CPUTIME_ID)
 }
 
 impl Clock {
     pub fn new(page: SharedWords) -> Self {
         page.get()[MONOTONIC].store(0, Relaxed);
-        Clock { page, node: 0, ahead: UPTIME }
+        let mut clock = Clock { page, steps: 0 };
+        clock.set_steps(0);
+        clock
     }
 
-    /// Follows the clock of the node. Returns its time on the monotonic clock.
-    pub fn follow(&mut self, node: Nanos) -> u64 {
-        self.ahead += self.node.saturating_sub(node.0);
-        self.node = node.0;
-        self.page.get()[REAL_TIME_AHEAD].store(EPOCH.wrapping_sub(self.ahead), Relaxed);
-        self.advance_to(node.0 + self.ahead);
-        node.0 + self.ahead
+    /// Sets the wall clock, and returns by how much it moves.
+    pub fn set_steps(&mut self, steps: i64) -> i64 {
+        let former = std::mem::replace(&mut self.steps, steps);
+        self.page.get()[REAL_TIME_AHEAD].store(self.offset(CLOCK_REALTIME), Relaxed);
+        steps.saturating_sub(former)
+    }
+
+    /// Follows the monotonic clock of the node. Returns its time on ours.
+    pub fn follow(&self, node: Nanos) -> u64 {
+        let now = node.0.saturating_add(UPTIME);
+        self.advance_to(now);
+        now
+    }
+
+    /// Returns the time for a file that changes now.
+    pub fn stamp(&self) -> i128 {
+        self.now().wrapping_add(self.offset(CLOCK_REALTIME)).into()
     }
 
     /// Converts a time to the clock of the node.
     pub fn on_node(&self, time: u64) -> Nanos {
-        Nanos(time.saturating_sub(self.ahead))
+        Nanos(time.saturating_sub(UPTIME))
     }
 
     pub fn now(&self) -> u64 {
@@ -68,7 +88,7 @@ impl Clock {
         self.page.get()[READINGS_LEFT].store(READINGS_MAX, Relaxed);
     }
 
-    /// Reads the clock with this ID. The clocks of CPU time equal the monotonic one.
+    /// Reads the clock with this ID.
     pub fn read(&self, id: i32) -> u64 {
         self.advance_to(self.after(READING.into()));
         self.now().wrapping_add(self.offset(id))
@@ -80,7 +100,6 @@ impl Clock {
     }
 
     fn offset(&self, id: i32) -> u64 {
-        let is_real = matches!(id, CLOCK_REALTIME | CLOCK_REALTIME_COARSE | CLOCK_REALTIME_ALARM | CLOCK_TAI);
-        if is_real { EPOCH.wrapping_sub(self.ahead) } else { 0 }
+        if is_wall_clock(id) { (EPOCH - UPTIME).wrapping_add_signed(self.steps) } else { 0 }
     }
 }

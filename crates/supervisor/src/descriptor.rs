@@ -1,20 +1,21 @@
 //! The open files of a process. The supervisor has a duplicate of each one that can block, and polls that instead.
 
-use crate::machine::Machine;
+use crate::machine::{Identity, Machine};
 use crate::output::Channel;
+use crate::paths::path_of;
 use crate::socket::Socket;
 use crate::sys;
 use crate::volatile::Volatile;
 use nix::errno::Errno;
 use nix::fcntl::{FcntlArg, OFlag, fcntl};
-use nix::libc::{S_IFCHR, S_IFDIR, S_IFMT, S_IFREG};
+use nix::libc::{S_IFCHR, S_IFDIR, S_IFIFO, S_IFMT, S_IFREG};
 use nix::poll::{PollFd, PollFlags, PollTimeout, poll};
-use nix::sys::stat::{fstat, makedev};
+use nix::sys::stat::{fstat, major, makedev};
 use nix::unistd::Pid;
 use std::cell::Cell;
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
-use std::os::fd::{AsFd, AsRawFd, OwnedFd, RawFd};
+use std::os::fd::{AsFd, OwnedFd, RawFd};
 use std::rc::Rc;
 
 /// What a descriptor refers to.
@@ -25,8 +26,10 @@ pub enum Descriptor {
     Output(Channel),
     /// `/dev/random` or `/dev/urandom`.
     Entropy,
-    /// A file or a folder of the machine itself, and its inode.
-    Private(OwnedFd, u64),
+    /// A file or a folder of the machine itself.
+    Private(OpenFile),
+    /// The standard input of the first process.
+    Input(OwnedFd),
     /// A file of `/proc` whose content the supervisor replaces. The duplicate has the position.
     Volatile(OwnedFd, Volatile),
     Socket(Socket),
@@ -38,21 +41,34 @@ pub enum Descriptor {
     Signals(OwnedFd, Cell<u64>),
 }
 
+/// An open file description, which duplicates and children share.
+pub struct OpenFile {
+    pub file: OwnedFd,
+    pub identity: Identity,
+    /// Whether a write-back has failed that no sync through this description has reported.
+    pub has_error: Cell<bool>,
+}
+
+/// The major numbers of /dev/ptmx, and of the other ends of pseudo-terminals.
+const TERMINALS: [u64; 2] = [5, 136];
+
 impl Descriptor {
     fn of(duplicate: OwnedFd, machine: &Machine) -> nix::Result<Self> {
         let status = fstat(&duplicate)?;
-        if let Some((_, channel)) = machine.outputs.iter().find(|(file, _)| *file == (status.st_dev, status.st_ino)) {
+        if let Some((_, channel)) = machine.outputs.iter().find(|(file, _)| *file == status.into()) {
             return Ok(Descriptor::Output(*channel));
         }
-        let path = || std::fs::read_link(format!("/proc/self/fd/{}", duplicate.as_raw_fd())).unwrap_or_default();
+        let path = || std::fs::read_link(path_of(&duplicate)).unwrap_or_default();
         Ok(match status.st_mode & S_IFMT {
             S_IFCHR if [makedev(1, 8), makedev(1, 9)].contains(&status.st_rdev) => Descriptor::Entropy,
             S_IFREG if status.st_dev == machine.devices.proc => {
                 Volatile::of(&path()).map_or(Descriptor::File, |kind| Descriptor::Volatile(duplicate, kind))
             }
-            S_IFREG | S_IFDIR if status.st_dev == machine.devices.private => {
-                Descriptor::Private(duplicate, status.st_ino)
+            S_IFREG | S_IFDIR if machine.devices.own(status.into()) => {
+                Descriptor::Private(OpenFile { file: duplicate, identity: status.into(), has_error: Cell::new(false) })
             }
+            S_IFCHR if TERMINALS.contains(&major(status.st_rdev)) => Descriptor::Stream(duplicate),
+            S_IFIFO if Identity::from(fstat(&machine.input)?) == status.into() => Descriptor::Input(duplicate),
             // Some kernels report objects such as an eventfd as empty regular files. They have no path.
             S_IFREG if status.st_size == 0 && !path().is_absolute() => Descriptor::Stream(duplicate),
             S_IFREG | S_IFDIR | S_IFCHR => Descriptor::File,
@@ -63,9 +79,10 @@ impl Descriptor {
     /// Returns the duplicate, if the descriptor can block.
     pub fn stream(&self) -> Option<&OwnedFd> {
         match self {
-            Descriptor::Stream(duplicate) | Descriptor::Timer(duplicate) | Descriptor::Signals(duplicate, _) => {
-                Some(duplicate)
-            }
+            Descriptor::Stream(duplicate)
+            | Descriptor::Input(duplicate)
+            | Descriptor::Timer(duplicate)
+            | Descriptor::Signals(duplicate, _) => Some(duplicate),
             Descriptor::Socket(socket) => Some(&socket.near),
             Descriptor::File | Descriptor::Private(..) | Descriptor::Output(_) => None,
             Descriptor::Entropy | Descriptor::Volatile(..) => None,
@@ -74,6 +91,9 @@ impl Descriptor {
 
     /// Returns the events that `poll` would report.
     pub fn poll(&self, events: PollFlags) -> PollFlags {
+        if let Descriptor::Socket(socket) = self {
+            return socket.events() & (events | PollFlags::POLLERR | PollFlags::POLLHUP);
+        }
         let Some(stream) = self.stream() else {
             let reads = if matches!(self, Descriptor::Output(_)) { PollFlags::empty() } else { PollFlags::POLLIN };
             return events & (reads | PollFlags::POLLOUT);
@@ -95,6 +115,12 @@ impl Descriptor {
 
     pub fn is_ready(&self, events: PollFlags) -> bool {
         !self.poll(events).is_empty()
+    }
+
+    /// Returns whether it was opened only for this direction. A call in the other one fails at once.
+    pub fn is_only(&self, access: OFlag) -> bool {
+        let flags = self.stream().and_then(|stream| fcntl(stream, FcntlArg::F_GETFL).ok());
+        flags.is_some_and(|flags| flags & OFlag::O_ACCMODE.bits() == access.bits())
     }
 
     pub fn blocks(&self) -> bool {
@@ -129,12 +155,13 @@ impl Descriptors {
         sys::copy_descriptor(self.process.as_fd(), number)
     }
 
-    /// Returns the descriptor if it stands in for a timer, signals or a socket, which cannot be recognized later.
-    pub fn stand_in(&self, number: RawFd) -> Option<Rc<Descriptor>> {
-        self.known
-            .get(&number)
-            .filter(|known| matches!(***known, Descriptor::Timer(_) | Descriptor::Signals(..) | Descriptor::Socket(_)))
-            .cloned()
+    /// Returns the descriptor if it has been looked at. What a stand-in means cannot be recognized later.
+    pub fn known(&self, number: RawFd) -> Option<Rc<Descriptor>> {
+        self.known.get(&number).cloned()
+    }
+
+    pub fn all(&self) -> impl Iterator<Item = &Rc<Descriptor>> {
+        self.known.values()
     }
 
     pub fn for_signals(&self) -> impl Iterator<Item = &Rc<Descriptor>> {

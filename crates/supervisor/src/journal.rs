@@ -1,215 +1,252 @@
 //! Follows the working directory of a machine, so that a model can decide what a power failure leaves of it.
 //!
-//! The files are real, which keeps `mmap`, locks and all reads working. After a call that may have changed a name, the
-//! journal compares the folder with what it knew. It thus never has to resolve a path as the program would.
+//! The files are real, which keeps `mmap`, locks and all reads working. They have a file system of their own, which
+//! never uses the number of an inode again. After a call, the journal compares the names in it with what it knew.
 
-use nix::fcntl::{OFlag, open};
-use nix::sys::stat::Mode;
+mod restore;
+
+use crate::paths::{Entry, path_of};
+use nix::fcntl::readlinkat;
+use nix::libc::{S_IFDIR, S_IFLNK, S_IFMT, S_IFREG};
+use nix::sys::stat::fstat;
 use nix::unistd::{Whence, lseek};
 use splitbrain_core::node::Digest;
-use splitbrain_kernel::files::{Attributes, Change, Inode, Name, ROOT, Tree};
-use std::collections::{BTreeMap, BTreeSet};
-use std::fs::{self, File, Permissions};
+use splitbrain_kernel::files::{Attributes, Change, Inode, Name, PAGE};
+use std::collections::BTreeMap;
+use std::ffi::{OsStr, OsString};
+use std::fs::File;
 use std::io;
-use std::os::unix::fs::{FileExt, MetadataExt, PermissionsExt};
-use std::path::{Path, PathBuf};
+use std::ops::Range;
+use std::os::fd::OwnedFd;
+use std::os::unix::ffi::{OsStrExt, OsStringExt};
+use std::os::unix::fs::FileExt;
 
-const PAGE: usize = 4096;
+/// The limit of Linux for the value of an extended attribute, and for the list of their names.
+const ATTRIBUTE_MAX: usize = 1 << 16;
 
-/// Changes, each with the path of its file.
-pub type Changes = Vec<(String, Change)>;
-
+#[derive(Default)]
 pub struct Journal {
-    /// The path under which the host reaches the folder.
-    root: PathBuf,
     /// The files by their real inodes. A file stays here after it has lost its names, because it may still be open.
     files: BTreeMap<u64, Known>,
     names: BTreeMap<Name, u64>,
+    /// The files to which the program can write through memory.
+    mapped: BTreeMap<u64, Mapped>,
     highest: u64,
+    /// The changes that nobody has taken yet, each with the real inode of its file.
+    changes: Vec<(u64, Change)>,
 }
 
-struct Known {
-    inode: Inode,
-    path: String,
-    attributes: Option<Attributes>,
+pub struct Known {
+    pub inode: Inode,
     /// The size after the last change that has been reported.
-    size: u64,
-    /// If the program can write to the file through memory: the file, and the hash of each page by its offset.
-    mapped: Option<(File, BTreeMap<u64, u64>)>,
+    pub size: u64,
+    /// The offset up to which `fallocate` has reserved room.
+    pub reserved: u64,
+    /// The real inode of its directory and its name there, when it last had one.
+    link: Option<(u64, String)>,
+    attributes: Option<Attributes>,
+}
+
+struct Mapped {
+    file: File,
+    /// The hash of each page by its offset.
+    hashes: BTreeMap<u64, u64>,
+}
+
+/// A name with its real inodes before and after a call.
+struct Difference {
+    name: Name,
+    old: Option<u64>,
+    new: Option<u64>,
 }
 
 impl Journal {
-    /// Fills an empty folder with the files of a model.
-    pub fn restore(root: PathBuf, tree: &Tree) -> io::Result<Journal> {
-        let highest = tree.new_inode(false).number;
-        let mut journal = Journal { root, files: BTreeMap::new(), names: BTreeMap::new(), highest };
-        journal.add(fs::metadata(&journal.root)?.ino(), ROOT, ".".to_owned());
-
-        let (mut folders, mut created) = (vec![(ROOT, PathBuf::new())], BTreeMap::<Inode, PathBuf>::new());
-        while let Some((folder, inside)) = folders.pop() {
-            for (name, inode) in tree.entries(folder) {
-                let (relative, path) = (inside.join(name), journal.root.join(&inside).join(name));
-                match created.get(&inode) {
-                    Some(_) if inode.is_directory => continue,
-                    Some(first) => fs::hard_link(first, &path)?,
-                    None => create(&path, inode, tree)?,
-                }
-                folders.extend(inode.is_directory.then(|| (inode, relative.clone())));
-
-                let real = fs::symlink_metadata(&path)?.ino();
-                let known = journal.add(real, inode, relative.to_string_lossy().into_owned());
-                (known.attributes, known.size) = (tree.attributes(inode).cloned(), tree.content(inode).size() as u64);
-                journal.names.insert((folder, name.to_owned()), real);
-                created.insert(inode, path);
-            }
-        }
-        Ok(journal)
+    fn add(&mut self, real: u64, inode: Inode) -> &mut Known {
+        self.files.entry(real).or_insert(Known { inode, size: 0, reserved: 0, link: None, attributes: None })
     }
 
-    fn add(&mut self, real: u64, inode: Inode, path: String) -> &mut Known {
-        self.files.entry(real).or_insert(Known { inode, path, attributes: None, size: 0, mapped: None })
+    pub fn find(&mut self, real: u64) -> Option<&mut Known> {
+        self.files.get_mut(&real)
     }
 
-    /// Returns the inode and the path of a real file, if it belongs to the folder.
-    pub fn find(&self, real: u64) -> Option<(Inode, String)> {
-        self.files.get(&real).map(|known| (known.inode, known.path.clone()))
+    /// Returns the path of a file for a report.
+    pub fn path(&self, real: u64) -> String {
+        let links =
+            std::iter::successors(self.files[&real].link.as_ref(), |(parent, _)| self.files[parent].link.as_ref());
+        let path = links.map(|(_, name)| name.replace('\0', "\\x")).reduce(|inner, outer| format!("{outer}/{inner}"));
+        path.unwrap_or_else(|| {
+            if self.files[&real].inode.is_directory { "." } else { "a file without a name" }.to_owned()
+        })
     }
 
-    pub fn size(&self, real: u64) -> u64 {
-        self.files[&real].size
+    /// Returns the changes since the last call, each with the path of its file.
+    pub fn take_changes(&mut self) -> Vec<(String, Change)> {
+        std::mem::take(&mut self.changes).into_iter().map(|(real, change)| (self.path(real), change)).collect()
     }
 
-    /// Notes that the supervisor has written to a file of the folder.
-    pub fn written(&mut self, real: u64, offset: u64, bytes: Vec<u8>) -> (String, Change) {
-        let known = self.files.get_mut(&real).expect("the file has been found");
-        known.size = known.size.max(offset + bytes.len() as u64);
+    /// Notes that the supervisor has written to a file.
+    pub fn written(&mut self, real: u64, offset: u64, bytes: Vec<u8>) {
+        let Some(known) = self.files.get_mut(&real).filter(|_| !bytes.is_empty()) else { return };
+        let end = offset + bytes.len() as u64;
+        known.size = known.size.max(end);
+
         // The program may undo this write through its mapping.
-        if let Some((_, hashes)) = &mut known.mapped {
-            hashes.extend(
-                (offset / PAGE as u64..=(offset + bytes.len() as u64) / PAGE as u64)
-                    .map(|page| (page * PAGE as u64, 0)),
-            );
+        if let Some(mapped) = self.mapped.get_mut(&real) {
+            mapped.hashes.extend((page_of(offset)..end).step_by(PAGE).map(|page| (page, 0)));
         }
-        (known.path.clone(), Change::Write { file: known.inode, offset: offset as usize, bytes })
+        self.changes.push((real, Change::Write { file: known.inode, offset: offset as usize, bytes }));
     }
 
-    /// Notes the size of a file of the folder.
-    pub fn resized(&mut self, real: u64, size: u64) -> Option<(String, Change)> {
-        let known = self.files.get_mut(&real).filter(|known| known.size != size)?;
-        known.size = size;
-        known.mapped.iter_mut().for_each(|(_, hashes)| _ = hashes.split_off(&(size / PAGE as u64 * PAGE as u64)));
-        Some((known.path.clone(), Change::Resize { file: known.inode, size: size as usize }))
+    pub fn resized(&mut self, real: u64, size: u64) {
+        let Some(known) = self.files.get_mut(&real).filter(|known| known.size != size) else { return };
+        (known.reserved, known.size) = (if size < known.size { 0 } else { known.reserved }, size);
+        if let Some(mapped) = self.mapped.get_mut(&real) {
+            mapped.hashes.split_off(&page_of(size));
+        }
+        self.changes.push((real, Change::Resize { file: known.inode, size: size as usize }));
     }
 
-    /// Returns the changes of names, modes and sizes since the last call.
-    pub fn scan(&mut self) -> io::Result<Changes> {
-        let (mut changes, mut names, mut order) = (Vec::new(), BTreeMap::new(), Vec::new());
-        let mut folders = vec![(ROOT, PathBuf::new())];
-        while let Some((folder, inside)) = folders.pop() {
-            let mut entries = fs::read_dir(self.root.join(&inside))?.collect::<io::Result<Vec<_>>>()?;
-            entries.sort_by_key(fs::DirEntry::file_name);
-            for entry in entries {
-                let (status, relative) = (entry.metadata()?, inside.join(entry.file_name()));
-                // Sockets and pipes do not survive a power failure.
-                if !status.is_file() && !status.is_dir() && !status.is_symlink() {
-                    continue;
-                }
-                let name = entry.file_name().into_string().map_err(|_| io::Error::other("a name is not UTF-8"))?;
-                let inode = self.inspect(&relative, &status, &mut changes)?;
-                folders.extend(inode.is_directory.then_some((inode, relative)));
-                names.insert((folder, name.clone()), status.ino());
-                order.push((folder, name));
+    pub fn touched(&mut self, real: u64) {
+        self.changes.extend(self.files.get(&real).map(|known| (real, Change::Touch(known.inode))));
+    }
+
+    /// Notes what a call has done with one name, or with the old and the new name of a rename.
+    pub fn renamed(&mut self, entries: &[Entry]) -> io::Result<()> {
+        let mut differences = Vec::new();
+        for entry in entries {
+            differences.extend(self.compare(entry)?);
+        }
+
+        let inode = |real: &u64| self.files[real].inode;
+        self.changes.push(match &differences[..] {
+            [] => return Ok(()),
+            [Difference { name, new: Some(new), .. }] => {
+                (*new, Change::Link { inode: inode(new), from: None, to: Some(name.clone()) })
             }
-        }
-
-        // A name that has gone and a new one for the same file are a rename.
-        let old = std::mem::replace(&mut self.names, names);
-        let mut gone: BTreeSet<&Name> = old.keys().filter(|name| !self.names.contains_key(name)).collect();
-        for name in order.into_iter().filter(|name| old.get(name) != self.names.get(name)) {
-            let real = self.names[&name];
-            let from = gone.iter().find(|other| old[**other] == real).copied().inspect(|from| _ = gone.remove(from));
-            let Known { inode, path, .. } = &self.files[&real];
-            changes.push((path.clone(), Change::Link { inode: *inode, from: from.cloned(), to: Some(name) }));
-        }
-        for name in gone {
-            let Known { inode, path, .. } = &self.files[&old[name]];
-            changes.push((path.clone(), Change::Link { inode: *inode, from: Some(name.clone()), to: None }));
-        }
-        Ok(changes)
+            [Difference { name, old: Some(old), new: None }, target @ ..] => {
+                let to = target.first().map(|target| target.name.clone());
+                (*old, Change::Link { inode: inode(old), from: Some(name.clone()), to })
+            }
+            [Difference { name, new: Some(new), .. }, Difference { name: other, new: Some(old), .. }] => {
+                (*new, Change::Exchange([(name.clone(), inode(new)), (other.clone(), inode(old))]))
+            }
+            _ => return Err(io::Error::other("a name has changed without a call")),
+        });
+        Ok(())
     }
 
-    /// Adds the changes of one file, and returns its inode.
-    fn inspect(&mut self, relative: &Path, status: &fs::Metadata, changes: &mut Changes) -> io::Result<Inode> {
-        let (real, path, on_host) = (status.ino(), relative.to_string_lossy().into_owned(), self.root.join(relative));
-        let is_new = !self.files.contains_key(&real);
-        self.highest += u64::from(is_new);
-        let known = self.add(real, Inode { number: self.highest, is_directory: status.is_dir() }, String::new());
-        known.path.clone_from(&path);
+    fn compare(&mut self, entry: &Entry) -> io::Result<Option<Difference>> {
+        let directory = self.find(entry.directory.inode).ok_or_else(|| io::Error::other("a directory is unknown"))?;
+        let name = (directory.inode, encode(&entry.name));
 
-        let target = status.is_symlink().then(|| fs::read_link(&on_host)).transpose()?;
-        let target = target.map(|target| target.to_string_lossy().into_owned());
-        let (inode, attributes) = (known.inode, Attributes { mode: status.mode() & 0o7777, target });
+        let new = entry.open().map(|file| self.inspect(&file, false)).transpose()?;
+        let old = match new {
+            Some(real) => self.names.insert(name.clone(), real),
+            None => self.names.remove(&name),
+        };
+        if let Some(known) = new.and_then(|real| self.find(real)) {
+            known.link = Some((entry.directory.inode, name.1.clone()));
+        }
+        Ok((old != new).then_some(Difference { name, old, new }))
+    }
+
+    /// Notes the attributes and the size of a file, which may be new. Returns its real inode.
+    pub fn inspect(&mut self, file: &OwnedFd, with_extended: bool) -> io::Result<u64> {
+        let status = fstat(file)?;
+        let (real, kind) = (status.st_ino, status.st_mode & S_IFMT);
+        self.highest += u64::from(!self.files.contains_key(&real));
+        let known = self.add(real, Inode { number: self.highest, is_directory: kind == S_IFDIR });
+
+        let target = (kind == S_IFLNK).then(|| readlinkat(file, "")).transpose()?.map(|target| encode(&target));
+        let extended = match &known.attributes {
+            _ if with_extended => extended_attributes(file)?,
+            former => former.as_ref().map(|former| former.extended.clone()).unwrap_or_default(),
+        };
+        let (inode, attributes) = (known.inode, Attributes { mode: status.st_mode, target, extended });
         if known.attributes.replace(attributes.clone()).as_ref() != Some(&attributes) {
-            changes.push((path, Change::Attributes { inode, attributes }));
+            self.changes.push((real, Change::Attributes { inode, attributes }));
         }
 
-        if status.is_file() {
-            // A file from `O_TMPFILE` has its content before its name.
-            if is_new && status.len() > 0 {
-                changes.push(self.written(real, 0, fs::read(&on_host)?));
-            }
-            changes.extend(self.resized(real, status.len()));
+        if kind == S_IFREG {
+            self.resized(real, status.st_size as u64);
         }
-        Ok(inode)
+        Ok(real)
     }
 
-    /// Notes that the program can write to a file of the folder through memory.
-    pub fn map(&mut self, real: u64, file: File) -> io::Result<()> {
-        if let Some(known) = self.files.get_mut(&real).filter(|known| known.mapped.is_none()) {
-            known.mapped = Some((file, BTreeMap::new()));
-            self.mapped_changes(Some(real))?;
+    /// Notes that the program can write to a file through memory.
+    pub fn map(&mut self, real: u64, file: &OwnedFd) -> io::Result<()> {
+        if self.files.contains_key(&real) && !self.mapped.contains_key(&real) {
+            // A duplicate would share its position with the program, and keep its locks.
+            self.mapped.insert(real, Mapped { file: File::open(path_of(file))?, hashes: BTreeMap::new() });
+
+            // The model already has the current content.
+            let count = self.changes.len();
+            self.find_dirty_pages(Some(real))?;
+            self.changes.truncate(count);
         }
         Ok(())
     }
 
-    /// Returns the pages of one file, or of all, that the program has changed through memory since the last call.
-    pub fn mapped_changes(&mut self, only: Option<u64>) -> io::Result<Changes> {
-        let mut changes = Vec::new();
-        for (_, known) in self.files.iter_mut().filter(|(real, _)| only.is_none_or(|only| only == **real)) {
-            let Some((file, hashes)) = &mut known.mapped else { continue };
-            let mut next = 0;
-            while let Ok(offset) = lseek(&*file, next, Whence::SeekData) {
+    /// Notes the pages of one file, or of all, that the program has changed through memory since the last call.
+    pub fn find_dirty_pages(&mut self, only: Option<u64>) -> io::Result<()> {
+        for (real, Mapped { file, hashes }) in self.mapped.range_mut(only.map_or(0..=u64::MAX, |real| real..=real)) {
+            for offset in data_within(file, 0..u64::MAX).flat_map(|data| data.step_by(PAGE)) {
                 let mut bytes = vec![0; PAGE];
-                let count = file.read_at(&mut bytes, offset as u64)?;
+                let count = file.read_at(&mut bytes, offset)?;
                 bytes.truncate(count);
 
                 let hash = Digest::fingerprint(&bytes);
-                if hashes.insert(offset as u64, hash) != Some(hash) {
-                    changes.push((
-                        known.path.clone(),
-                        Change::Write { file: known.inode, offset: offset as usize, bytes },
-                    ));
+                if hashes.insert(offset, hash) != Some(hash) {
+                    let write = Change::Write { file: self.files[real].inode, offset: offset as usize, bytes };
+                    self.changes.push((*real, write));
                 }
-                next = offset + PAGE as i64;
             }
         }
-        Ok(changes)
+        Ok(())
     }
 }
 
-fn create(path: &Path, inode: Inode, tree: &Tree) -> io::Result<()> {
-    let attributes = tree.attributes(inode);
-    if let Some(target) = attributes.and_then(|attributes| attributes.target.as_ref()) {
-        return std::os::unix::fs::symlink(target, path);
-    }
+/// Returns the parts of a range that are no holes. This moves the position of the file.
+pub fn data_within(file: &File, mut range: Range<u64>) -> impl Iterator<Item = Range<u64>> {
+    std::iter::from_fn(move || {
+        let start = lseek(file, range.start as i64, Whence::SeekData).ok()?;
+        range.start = lseek(file, start, Whence::SeekHole).ok()? as u64;
+        Some(start as u64..range.start.min(range.end)).filter(|data| !data.is_empty())
+    })
+}
 
-    if inode.is_directory {
-        fs::create_dir(path)?;
-    } else {
-        let file =
-            File::from(open(path, OFlag::O_WRONLY | OFlag::O_CREAT | OFlag::O_EXCL | OFlag::O_CLOEXEC, Mode::S_IRWXU)?);
-        file.set_len(tree.content(inode).size() as u64)?;
-        tree.content(inode).pages().try_for_each(|(offset, bytes)| file.write_all_at(bytes, offset as u64))?;
+fn page_of(offset: u64) -> u64 {
+    offset - offset % PAGE as u64
+}
+
+fn extended_attributes(file: &OwnedFd) -> io::Result<BTreeMap<Vec<u8>, Vec<u8>>> {
+    let (mut names, mut value) = (vec![0_u8; ATTRIBUTE_MAX], vec![0; ATTRIBUTE_MAX]);
+    let length = rustix::fs::listxattr(path_of(file), &mut names[..])?;
+
+    // The others belong to the host's security modules.
+    let mut attributes = BTreeMap::new();
+    for name in names[..length].split(|byte| *byte == 0).filter(|name| name.starts_with(b"user.")) {
+        let length = rustix::fs::getxattr(path_of(file), name, &mut value[..])?;
+        attributes.insert(name.to_vec(), value[..length].to_vec());
     }
-    fs::set_permissions(path, Permissions::from_mode(attributes.map_or(0o755, |attributes| attributes.mode)))
+    Ok(attributes)
+}
+
+/// Turns a name into text. A byte that is not UTF-8 becomes a null character, which no name has, and two digits.
+fn encode(name: &OsStr) -> String {
+    let mut text = String::new();
+    for chunk in name.as_bytes().utf8_chunks() {
+        text += chunk.valid();
+        text.extend(chunk.invalid().iter().map(|byte| format!("\0{byte:02x}")));
+    }
+    text
+}
+
+fn decode(text: &str) -> OsString {
+    let mut parts = text.split('\0');
+    let mut bytes = Vec::from(parts.next().unwrap_or_default());
+    for (digits, rest) in parts.filter_map(|part| part.split_at_checked(2)) {
+        bytes.extend(u8::from_str_radix(digits, 16).into_iter().chain(rest.bytes()));
+    }
+    OsString::from_vec(bytes)
 }

@@ -12,6 +12,9 @@
 //! | `machine` | the namespaces, their mounts and their first process |
 //! | `supervisor`, `wake` | the scheduler |
 //! | `stops` | lets a thread run to its next call; follows `clone`, `exec` and `exit` |
+//! | `start` | executes a command |
+//! | `spin`, `instructions` | threads that make no call; instructions that would read the host |
+//! | `paths`, `times`, `mappings` | the files that a program names, their times, and those in its memory |
 //! | `calls` | the simulated calls |
 //! | `socket`, `journal` | connect real descriptors and files to the models of `splitbrain-kernel` |
 //! | `output`, `volatile` | what the caller learns; the files of `/proc` that would differ between runs |
@@ -28,23 +31,29 @@ mod calls;
 mod clock;
 mod copies;
 mod descriptor;
+mod instructions;
 mod journal;
 mod machine;
+mod mappings;
 mod memory;
 mod output;
+mod paths;
 mod pin;
 mod socket;
+mod spin;
+mod start;
 mod stops;
 mod supervisor;
 mod sys;
 mod table;
 mod thread;
+mod times;
 mod vdso;
 mod volatile;
 mod wake;
 mod watchdog;
 
-pub use machine::{Command, Machine, Options, REPORT_FILE, StartError, WORKING_DIRECTORY};
+pub use machine::{Command, Machine, Options, REPORT_FILE, StartError, WORKING_DIRECTORY, await_machines};
 pub use output::{Channel, Exit, Output, Status};
 pub use socket::SharedNetwork;
 pub use supervisor::Supervisor;

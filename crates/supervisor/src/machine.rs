@@ -6,11 +6,13 @@
 mod init;
 mod mounts;
 
+use crate::clock::EPOCH;
 use crate::journal::Journal;
 use crate::output::Channel;
+use crate::times::FileTimes;
 use crate::{copies, sys};
 use nix::errno::Errno;
-use nix::fcntl::{FcntlArg, OFlag, OpenHow, ResolveFlag, fcntl, open, openat2, readlink};
+use nix::fcntl::{FcntlArg, OFlag, fcntl, open};
 use nix::libc;
 use nix::sys::ptrace::{self, Options as Trace};
 use nix::sys::resource::{Resource, getrlimit, setrlimit};
@@ -19,17 +21,18 @@ use nix::sys::socket::{UnixAddr, connect};
 use nix::sys::stat::{Mode, fstat, stat};
 use nix::sys::wait::{WaitPidFlag, WaitStatus, waitpid};
 use nix::unistd::{Pid, write};
-use splitbrain_kernel::files::Tree;
+use splitbrain_core::node::Nanos;
+use splitbrain_kernel::files::{Request, Tree};
 use std::collections::BTreeMap;
-use std::ffi::{CStr, OsStr, OsString};
+use std::ffi::{CStr, OsString};
 use std::fmt;
 use std::io::{self, PipeReader, PipeWriter, Read};
 use std::net::Ipv4Addr;
 use std::os::fd::{AsFd, AsRawFd, OwnedFd};
-use std::os::unix::ffi::OsStrExt;
 use std::os::unix::net::UnixListener;
 use std::path::PathBuf;
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::atomic::AtomicBool;
+use std::sync::{Mutex, MutexGuard, OnceLock, PoisonError};
 
 /// A file whose bytes arrive as [`Channel::Report`].
 pub const REPORT_FILE: &str = "/run/report";
@@ -76,7 +79,11 @@ pub struct Options {
     /// The real seconds for which a thread may compute or block without a call that the supervisor sees.
     pub patience: u32,
     /// The number of bytes that the program may write before it waits again.
-    pub output_max: u64,
+    pub output_max: Option<u64>,
+    /// A folder of the host in which programs start. Its entries stay read-only, and new ones are private.
+    pub start_in: Option<PathBuf>,
+    /// Ends the programs as soon as it is set.
+    pub interrupt: &'static AtomicBool,
 }
 
 /// Why a program cannot start.
@@ -112,27 +119,50 @@ impl StartError {
     }
 }
 
-/// The device and the inode of a file.
-pub type Identity = (u64, u64);
+/// The real numbers of a file.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Identity {
+    pub device: u64,
+    pub inode: u64,
+}
+
+impl From<libc::stat> for Identity {
+    fn from(status: libc::stat) -> Self {
+        Identity { device: status.st_dev, inode: status.st_ino }
+    }
+}
 
 /// Namespaces with a first process, which starts the program on request. Use it only on the thread that has created it.
 pub struct Machine {
     pub(crate) options: Options,
     init: Init,
-    /// Both ends of the program's standard input.
-    pub(crate) input: (PipeReader, PipeWriter),
+    /// The program's standard input, and its other end until the input is over.
+    pub(crate) input: PipeReader,
+    feed: Mutex<Option<PipeWriter>>,
     /// The supervisor takes the output from the calls that write it, so these pipes stay empty.
     _unread: [PipeReader; 2],
     pub(crate) outputs: [(Identity, Channel); 3],
     pub(crate) devices: Devices,
     pairing: UnixListener,
     journal: Mutex<Option<Journal>>,
+    times: Mutex<FileTimes>,
+    /// The first program to read it draws it.
+    pub(crate) boot_id: OnceLock<String>,
 }
 
 /// The real numbers of a machine's file systems.
 pub struct Devices {
     pub private: u64,
     pub proc: u64,
+    /// That of the working directory.
+    pub data: u64,
+}
+
+impl Devices {
+    /// Returns whether a file is in a folder to which programs can write.
+    pub fn own(&self, file: Identity) -> bool {
+        file.device == self.private || file.device == self.data
+    }
 }
 
 /// The first process of a machine. Dropping it ends all others.
@@ -140,6 +170,11 @@ struct Init(Pid);
 
 /// The first processes that have been killed, and not collected yet.
 static DYING: Mutex<Vec<Pid>> = Mutex::new(Vec::new());
+
+/// Waits until all dropped machines have gone. Their processor time then counts as that of our children, as in `time`.
+pub fn await_machines() {
+    DYING.lock().unwrap_or_else(PoisonError::into_inner).drain(..).for_each(|init| _ = waitpid(init, None));
+}
 
 impl Drop for Init {
     fn drop(&mut self) {
@@ -189,19 +224,32 @@ impl Machine {
         let inspect = || -> nix::Result<_> {
             ptrace::setoptions(init.0, Trace::PTRACE_O_EXITKILL | Trace::PTRACE_O_TRACEFORK)?;
             fcntl(&input.1, FcntlArg::F_SETFL(OFlag::O_NONBLOCK))?;
-            let [report, proc] = [REPORT_FILE, "/proc"].map(|path| stat(&inside(init.0, path)));
+            let [report, proc, data] =
+                [REPORT_FILE, "/proc", WORKING_DIRECTORY].map(|path| stat(&inside(init.0, path)));
             let files =
                 [(fstat(&stdout.0)?, Channel::Out), (fstat(&stderr.0)?, Channel::Error), (report?, Channel::Report)];
             Ok((
-                files.map(|(file, channel)| ((file.st_dev, file.st_ino), channel)),
-                Devices { private: report?.st_dev, proc: proc?.st_dev },
+                files.map(|(file, channel)| (file.into(), channel)),
+                Devices { private: report?.st_dev, proc: proc?.st_dev, data: data?.st_dev },
             ))
         };
         let (outputs, devices) = inspect().map_err(StartError::of_tracing)?;
         let pairing = UnixListener::bind(inside(init.0, PAIRING_SOCKET));
         let pairing = pairing.map_err(|error| StartError::of_namespaces("create a socket", error))?;
         let _unread = [stdout.0, stderr.0];
-        Ok(Machine { options, init, input, _unread, outputs, devices, pairing, journal: Mutex::default() })
+        Ok(Machine {
+            options,
+            init,
+            input: input.0,
+            feed: Mutex::new(Some(input.1)),
+            _unread,
+            outputs,
+            devices,
+            pairing,
+            journal: Mutex::default(),
+            times: Mutex::default(),
+            boot_id: OnceLock::new(),
+        })
     }
 
     /// Fills the empty working directory with these files.
@@ -222,7 +270,7 @@ impl Machine {
     }
 
     fn write_files(&self, files: &Tree) -> Result<Journal, StartError> {
-        let journal = Journal::restore(self.path(WORKING_DIRECTORY), files);
+        let journal = Journal::restore(&self.path(WORKING_DIRECTORY), files, &mut self.times());
         journal.map_err(|error| StartError::System(format!("its files cannot be written: {error}")))
     }
 
@@ -236,23 +284,24 @@ impl Machine {
         self.pairing.accept().map(|(far, _)| far.into()).map_err(|_| Errno::last())
     }
 
-    /// Returns whether a path, as a thread resolves it, leads to a file of the machine itself.
-    pub(crate) fn is_private(&self, thread: Pid, path: &[u8]) -> bool {
-        let status = || {
-            let folder = readlink(format!("/proc/{thread}/cwd").as_str())?;
-            let root = open(&self.path("/"), OFlag::O_PATH | OFlag::O_CLOEXEC, Mode::empty())?;
-            let how = OpenHow::new().flags(OFlag::O_PATH | OFlag::O_CLOEXEC).resolve(ResolveFlag::RESOLVE_IN_ROOT);
-            let path = PathBuf::from(folder).join(OsStr::from_bytes(path));
+    pub(crate) fn times(&self) -> MutexGuard<'_, FileTimes> {
+        self.times.lock().unwrap_or_else(PoisonError::into_inner)
+    }
 
-            // A rename anywhere on the host can disturb the search.
-            loop {
-                match openat2(&root, &path, how) {
-                    Err(Errno::EAGAIN) => {}
-                    opened => return fstat(opened?),
-                }
-            }
-        };
-        status().is_ok_and(|status| status.st_dev == self.devices.private)
+    pub(crate) fn feed(&self) -> MutexGuard<'_, Option<PipeWriter>> {
+        self.feed.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Returns what programs have written through memory since it was last reported. The wall clock has advanced by
+    /// `elapsed` since the start of the run.
+    pub fn dirty_pages(&self, elapsed: Nanos) -> Vec<Request> {
+        let mut journal = self.journal();
+        let Some(journal) = journal.as_mut() else { return Vec::new() };
+
+        // These files are open and in memory. The next sync would report an error.
+        let _ = journal.find_dirty_pages(None);
+        let time = i128::from(EPOCH) + i128::from(elapsed.0);
+        journal.take_changes().into_iter().map(|(path, change)| Request::Change { path, change, time }).collect()
     }
 
     /// Returns the path under which the host reaches a file of the machine.
@@ -264,11 +313,25 @@ impl Machine {
     pub(crate) fn fork(&self, command: u8) -> nix::Result<Pid> {
         let flags = OFlag::O_WRONLY | OFlag::O_CREAT | OFlag::O_NOFOLLOW | OFlag::O_CLOEXEC;
         write(open(&self.path(&COMMAND_FILE.to_string_lossy()), flags, Mode::S_IRWXU)?, &[command])?;
+        self.run_init()?.ok_or(Errno::ECHILD)
+    }
+
+    /// Lets the first process collect those that have ended without another parent.
+    pub(crate) fn reap_orphans(&self) {
+        let _ = self.run_init();
+    }
+
+    /// Lets the first process run until it stops itself. Returns the child that it has created, if any.
+    fn run_init(&self) -> nix::Result<Option<Pid>> {
+        let (init, mut child) = (self.init.0, None);
         loop {
-            // The first process stays stopped within its `fork` until the next start. It needs no signal.
-            sys::resume(self.init.0, 0, false)?;
-            if sys::wait(Some(self.init.0))?.1 >> 16 == libc::PTRACE_EVENT_FORK {
-                return Ok(Pid::from_raw(ptrace::getevent(self.init.0)? as i32));
+            sys::resume(init, 0, false)?;
+            match sys::wait(Some(init))?.1 {
+                status if status >> 16 == libc::PTRACE_EVENT_FORK => {
+                    child = Some(Pid::from_raw(ptrace::getevent(init)? as i32))
+                }
+                status if libc::WSTOPSIG(status) == libc::SIGSTOP => return Ok(child),
+                _ => {}
             }
         }
     }

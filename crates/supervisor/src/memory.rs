@@ -3,7 +3,11 @@
 use nix::errno::Errno;
 use nix::sys::uio::{RemoteIoVec, process_vm_readv, process_vm_writev};
 use nix::unistd::Pid;
+use splitbrain_kernel::files::PAGE;
+use std::ffi::OsStr;
 use std::io::{IoSlice, IoSliceMut};
+use std::os::unix::ffi::OsStrExt;
+use std::path::PathBuf;
 
 pub const SECOND: u64 = 1_000_000_000;
 /// Longer times than these 100 years mean the same, and sums of them do not overflow.
@@ -59,11 +63,17 @@ impl Memory {
         (0..count).map(buffer).collect()
     }
 
-    /// Reads a path.
+    /// Reads a path. It has at most one page, but the page after its end may be missing.
+    pub fn path(self, address: u64) -> PathBuf {
+        let mut bytes = self.read((address, PAGE - address as usize % PAGE)).unwrap_or_default();
+        if !bytes.contains(&0) {
+            bytes.extend(self.read((address.wrapping_add(bytes.len() as u64), PAGE)).unwrap_or_default());
+        }
+        OsStr::from_bytes(bytes.split(|byte| *byte == 0).next().unwrap_or_default()).into()
+    }
+
     pub fn text(self, address: u64) -> String {
-        let byte = |index| self.read((address.wrapping_add(index), 1)).ok().map(|bytes| bytes[0]);
-        let bytes: Vec<u8> = (0..4096).map_while(byte).take_while(|byte| *byte != 0).collect();
-        String::from_utf8_lossy(&bytes).into_owned()
+        self.path(address).to_string_lossy().into_owned()
     }
 
     /// Reads a `timespec` (with `unit` 1) or a `timeval` (1000) as nanoseconds. Returns `None` for a null address.

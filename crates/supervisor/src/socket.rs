@@ -4,8 +4,9 @@
 //! as the simulated socket, so the kernel's `epoll`, its flags and its `dup` all work unchanged.
 
 use nix::errno::Errno;
+use nix::poll::PollFlags;
 use nix::sys::socket::{MsgFlags, Shutdown, recv, send, setsockopt, shutdown, sockopt};
-use splitbrain_kernel::network::{Error, Network, Readiness, SocketId};
+use splitbrain_kernel::network::{Error, Network, Readiness, SocketId, TcpState};
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
 use std::os::fd::{AsRawFd, OwnedFd};
@@ -24,9 +25,11 @@ pub struct Socket {
     pub near: OwnedFd,
     far: RefCell<Option<OwnedFd>>,
     shown: Cell<Readiness>,
-    /// The values that the program has set, by level and name.
-    pub options: RefCell<BTreeMap<(i32, i32), Vec<u8>>>,
+    pub options: RefCell<SetOptions>,
 }
+
+/// The values that the program has set, by level and name.
+pub type SetOptions = BTreeMap<(i32, i32), Vec<u8>>;
 
 fn put(end: &OwnedFd, count: usize) {
     let _ = send(end.as_raw_fd(), &[0; PLUG][..count], MsgFlags::MSG_DONTWAIT | MsgFlags::MSG_NOSIGNAL);
@@ -41,6 +44,33 @@ impl Socket {
         setsockopt(&near, sockopt::SndBuf, &0)?;
         let shown = Cell::new(Readiness { is_writable: true, ..Readiness::default() });
         Ok(Socket { id, network, near, far: RefCell::new(Some(far)), shown, options: RefCell::default() })
+    }
+
+    /// Returns whether its end has reported a hang-up, which cannot be undone.
+    pub fn is_spent(&self) -> bool {
+        self.far.borrow().is_none()
+    }
+
+    /// Continues with a new pair.
+    pub fn renew(&self, near: OwnedFd, far: OwnedFd) -> nix::Result<()> {
+        setsockopt(&near, sockopt::SndBuf, &0)?;
+        self.shown.set(Readiness { is_writable: true, ..Readiness::default() });
+        self.far.replace(Some(far));
+        crate::sys::replace(&self.near, near)
+    }
+
+    /// Returns all events that `poll` can report now.
+    pub fn events(&self) -> PollFlags {
+        let network = self.network.borrow();
+        let Readiness { is_readable, is_writable, is_at_end, is_over, has_error, .. } = network.readiness(self.id);
+        let events = [
+            (is_readable || is_at_end, PollFlags::POLLIN | PollFlags::POLLRDNORM),
+            (is_writable, PollFlags::POLLOUT | PollFlags::POLLWRNORM),
+            (is_at_end, PollFlags::from_bits_retain(nix::libc::POLLRDHUP)),
+            (is_over || network.tcp_state(self.id) == Some(TcpState::Closed), PollFlags::POLLHUP),
+            (has_error, PollFlags::POLLERR),
+        ];
+        events.into_iter().filter_map(|(holds, events)| holds.then_some(events)).collect()
     }
 
     /// Makes the program's end as ready as the simulated socket. Returns whether that may wake a thread.
@@ -100,6 +130,8 @@ pub fn errno(error: Error) -> Errno {
         Error::InUse => Errno::EADDRINUSE,
         Error::NotAvailable => Errno::EADDRNOTAVAIL,
         Error::Unreachable => Errno::ENETUNREACH,
+        Error::HostUnreachable => Errno::EHOSTUNREACH,
+        Error::Aborted => Errno::ECONNABORTED,
         Error::NotConnected => Errno::ENOTCONN,
         Error::IsConnected => Errno::EISCONN,
         Error::NoDestination => Errno::EDESTADDRREQ,

@@ -5,13 +5,15 @@
 
 use crate::calls::After;
 use crate::descriptor::Descriptors;
+use crate::instructions::{self, Emulated};
 use crate::memory::Memory;
 use crate::output::{Exit, Status};
+use crate::spin::{self, Looked};
 use crate::supervisor::Supervisor;
 use crate::thread::{Blocker, Parked, Pending, Process, Thread};
 use crate::{sys, vdso};
 use nix::errno::Errno;
-use nix::libc::{self, CLOCK_MONOTONIC, CLONE_THREAD, SIGSEGV, SIGSTOP, SIGTRAP, WIFSTOPPED, WSTOPSIG};
+use nix::libc::{self, CLONE_THREAD, SIGSEGV, SIGSTOP, SIGTRAP, WIFSTOPPED, WSTOPSIG};
 use nix::sys::ptrace;
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
@@ -31,21 +33,81 @@ fn reap(thread: Pid) -> Option<i32> {
     }
 }
 
+/// The length of the instruction `syscall`.
+const SYSCALL: u64 = 2;
+
+/// Returns the registers with which a thread skips or leaves its call, and then makes it again.
+pub fn rewound(call: libc::user_regs_struct) -> libc::user_regs_struct {
+    libc::user_regs_struct { rax: call.orig_rax, orig_rax: u64::MAX, rip: call.rip - SYSCALL, ..call }
+}
+
+fn maps_code(call: &libc::user_regs_struct) -> bool {
+    call.orig_rax == libc::SYS_mmap as u64 && call.r10 as i32 & libc::MAP_SHARED == 0
+}
+
+impl Thread {
+    fn begin_call(&mut self, registers: libc::user_regs_struct) -> nix::Result<()> {
+        self.call = Some(Pending::new(registers));
+        self.follows_wall_clock = false;
+        self.end_spin()
+    }
+
+    /// Takes the `SIGSTOP` of the watchdog from a thread that has stopped on its own first. It runs no instruction but
+    /// that of its call.
+    pub fn discard_stop(&self) -> nix::Result<()> {
+        let proceed = || sys::resume(self.id, 0, false).and_then(|()| sys::wait(Some(self.id))).map(drop);
+        if let Some(call) = self.call {
+            ptrace::setregs(self.id, rewound(call.registers))?;
+            proceed()?;
+        }
+        proceed()
+    }
+
+    /// Makes a thread that has stopped before a call make another one first, which must not block.
+    pub fn inject(&self, number: i64, [rdi, rsi, rdx]: [u64; 3]) -> nix::Result<u64> {
+        let own = self.call.expect("the thread has stopped before a call").registers;
+        let proceed = |registers, stops_after_call| {
+            ptrace::setregs(self.id, registers)?;
+            sys::resume(self.id, 0, stops_after_call)?;
+            sys::wait(Some(self.id))
+        };
+
+        // No handler of a signal may run in between.
+        crate::copies::await_closes();
+        let mask = sys::change_mask(self.id, |_| u64::MAX)?;
+        proceed(libc::user_regs_struct { orig_rax: number as u64, rdi, rsi, rdx, ..own }, true)?;
+        let result = ptrace::getregs(self.id)?.rax as i64;
+        proceed(rewound(own), false)?;
+        sys::change_mask(self.id, |_| mask)?;
+
+        u64::try_from(result).map_err(|_| Errno::from_raw(-result as i32))
+    }
+}
+
 impl Supervisor {
     /// Lets a thread continue until it is stopped before its next call, waits, or has ended.
     pub(crate) fn resume(&mut self, index: usize, mut after: After) -> nix::Result<()> {
         let Thread { id, process, .. } = self.threads[index];
-        let call = self.threads[index].call.take().map(|call| call.registers);
+        let mut call = self.threads[index].call.take().map(|call| call.registers);
         let number = call.map_or(-1, |registers| registers.orig_rax as i64);
-        let mut signal = 0;
+        let (mut signal, mut known_stop) = (0, None);
+        // A signal would make the kernel begin these calls again.
+        let mut is_forking = matches!(number, libc::SYS_clone | libc::SYS_fork | libc::SYS_vfork);
         loop {
-            crate::copies::await_closes();
-            sys::resume(id, std::mem::take(&mut signal), !matches!(after, After::Nothing))?;
-            let status =
-                if matches!(after, After::Execute) { self.await_exec(id, process)? } else { sys::wait(Some(id))?.1 };
+            let status = match known_stop.take() {
+                Some(status) => status,
+                None => self.next_stop(index, std::mem::take(&mut signal), &after, std::mem::take(&mut is_forking))?,
+            };
             match (status >> 16, WSTOPSIG(status)) {
                 _ if !WIFSTOPPED(status) => self.remove_process(process, Some(status)),
-                (libc::PTRACE_EVENT_SECCOMP, _) => self.threads[index].call = Some(Pending::new(ptrace::getregs(id)?)),
+                (libc::PTRACE_EVENT_SECCOMP, _) => match ptrace::getregs(id)? {
+                    // No other thread can notice this call, so it ends no turn.
+                    next if maps_code(&next) => {
+                        (call, after) = (Some(next), After::Code);
+                        continue;
+                    }
+                    next => self.threads[index].begin_call(next)?,
+                },
                 (libc::PTRACE_EVENT_EXEC, _) => self.executed(index)?,
                 (libc::PTRACE_EVENT_EXIT, _) if number == libc::SYS_exit && id != process => self.remove_thread(index),
                 (libc::PTRACE_EVENT_EXIT, _) => self.remove_process(process, None),
@@ -67,7 +129,22 @@ impl Supervisor {
                     }
                 }
 
-                (_, SIGSEGV) if self.emulate_rdtsc(id)? => self.threads[index].vain_calls += 1,
+                (_, SIGSEGV) if let Some(emulated) = self.emulate(id)? => match emulated {
+                    Emulated::TimeStamp => self.threads[index].vain_calls += 1,
+                    Emulated::Other => continue,
+                },
+                (_, SIGTRAP) if spin::is_at_breakpoint(id) => {
+                    if !self.pass_breakpoint(index)? {
+                        continue;
+                    }
+                }
+                (_, SIGSTOP) if let Some(look) = self.watch.take_look() => match self.look_at(index, look)? {
+                    Looked::EndsTurn => {}
+                    Looked::Continues(stop) => {
+                        known_stop = stop;
+                        continue;
+                    }
+                },
                 (_, SIGSTOP) => self.end = Some(Status::Unsupported("stops a process with `SIGSTOP`".to_owned())),
                 (_, delivered) => {
                     // Without a terminal, the kernel discards the other signals that would stop a process.
@@ -78,6 +155,20 @@ impl Supervisor {
             }
             return Ok(());
         }
+    }
+
+    fn next_stop(&mut self, index: usize, signal: i32, after: &After, is_forking: bool) -> nix::Result<i32> {
+        let Thread { id, process, .. } = self.threads[index];
+        let stops_after_call = !matches!(after, After::Nothing);
+        crate::copies::await_closes();
+
+        self.watch.turn().may_stop = !stops_after_call && !is_forking;
+        let status = sys::resume(id, signal, stops_after_call).and_then(|()| match after {
+            After::Execute => self.await_exec(id, process),
+            _ => sys::wait(Some(id)).map(|(_, status)| status),
+        });
+        self.watch.turn().may_stop = false;
+        status
     }
 
     /// Removes the processes that a call has killed. Returns whether there were any.
@@ -123,6 +214,11 @@ impl Supervisor {
             self.end = Some(Status::Unsupported("executes a program with 32 bits".to_owned()));
             return Ok(());
         }
+
+        // The program may have held locks through the descriptors that it has lost.
+        self.retry_locks();
+        spin::arm(process)?;
+        instructions::trap_in_program(process);
         vdso::install(process, [self.entropy.next_word(), self.entropy.next_word()])
     }
 
@@ -132,40 +228,30 @@ impl Supervisor {
         self.threads_created += 1;
         self.threads.push(Thread::new(child, if is_thread { process } else { child }, self.threads_created));
         sys::wait(Some(child))?;
+        spin::arm(child)?;
         if !is_thread {
             let descriptors = Descriptors::new(child, Some(self.descriptors(process)))?;
-            self.processes.push(Process { id: child, descriptors });
+            self.processes.push(Process { id: child, descriptors, processor_time: 0 });
         }
         Ok(child)
-    }
-
-    /// Answers `rdtsc` or `rdtscp` with the monotonic clock. Returns false if the thread is at another instruction.
-    fn emulate_rdtsc(&mut self, id: Pid) -> nix::Result<bool> {
-        let mut registers = ptrace::getregs(id)?;
-        let mut code = [0; 3];
-        let _ = Memory(id).read_into(registers.rip, &mut code);
-        match code {
-            [0x0f, 0x31, _] => registers.rip += 2,
-            [0x0f, 0x01, 0xf9] => (registers.rip, registers.rcx) = (registers.rip + 3, 0),
-            _ => return Ok(false),
-        }
-        let time = self.clock.read(CLOCK_MONOTONIC);
-        (registers.rax, registers.rdx) = (time & u64::from(u32::MAX), time >> 32);
-        ptrace::setregs(id, registers).map(|()| true)
     }
 
     fn remove_thread(&mut self, index: usize) {
         let Thread { id, process, .. } = self.threads.remove(index);
         reap(id);
 
-        // The kernel has cleared the word on which `pthread_join` waits, but its wake-up reaches no parked thread.
+        self.wake_for_dead_owners();
         let is_last = self.threads.iter().filter(|thread| thread.process == process).count() == 1;
+        self.wake_all(|thread, blocker| is_last && thread.process == process && matches!(blocker, Blocker::Siblings));
+    }
+
+    /// At the end of a thread, the kernel changes the word on which `pthread_join` waits, and those of its robust
+    /// mutexes. Its wake-ups reach no parked thread.
+    fn wake_for_dead_owners(&mut self) {
         self.wake_all(|thread, blocker| match blocker {
-            _ if thread.process != process => false,
             Blocker::Futex(futex) => {
                 futex.is_shared && Memory(thread.id).half_word(futex.address) != Ok(futex.expected)
             }
-            Blocker::Siblings => is_last,
             _ => false,
         });
     }
@@ -184,6 +270,7 @@ impl Supervisor {
             }
         }
         let status = reap(process).or(status).unwrap_or_default();
+        self.machine.reap_orphans();
         self.processes.retain(|other| other.id != process);
         self.timers.retain(|timer| !timer.belongs_to(process));
 
@@ -199,7 +286,8 @@ impl Supervisor {
         self.threads.iter_mut().for_each(|thread| thread.lacks_child = false);
         self.wake_all(|_, blocker| match blocker {
             Blocker::Vfork(child) => *child == process,
-            _ => matches!(blocker, Blocker::Child),
+            _ => matches!(blocker, Blocker::Child | Blocker::Lock),
         });
+        self.wake_for_dead_owners();
     }
 }

@@ -3,23 +3,20 @@
 use crate::calls::{self, Action, After, Timer};
 use crate::clock::Clock;
 use crate::descriptor::{Descriptor, Descriptors};
-use crate::machine::{CLOCK_FILE, Identity, Machine, StartError};
-use crate::output::{Exit, Output, Status};
+use crate::machine::{Identity, Machine};
+use crate::output::{Output, Status};
 use crate::pin::Pin;
 use crate::socket::SharedNetwork;
-use crate::sys::{self, SharedWords};
-use crate::thread::{Blocker, Parked, Process, Reason, Thread};
+use crate::thread::{Blocker, Parked, Process, Thread};
 use crate::watchdog::{Stuck, Watch};
-use nix::errno::Errno;
-use nix::fcntl::{FcntlArg, OFlag, fcntl, open};
-use nix::sys::ptrace::{self, Options as Trace};
-use nix::sys::stat::Mode;
-use nix::unistd::{Pid, read};
+use nix::sys::ptrace;
+use nix::sys::signal::{Signal, kill};
+use nix::unistd::Pid;
 use splitbrain_core::node::{Nanos, Stream};
 use std::collections::VecDeque;
-use std::os::fd::AsFd;
 use std::rc::{Rc, Weak};
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 
 /// How far the clock of a program may run ahead of its node. Go's runtime hands a message to its handler through
 /// several sleeps of 20 µs, and those belong to the step that delivers the message.
@@ -37,9 +34,7 @@ const TURN_LENGTH: u64 = 8;
 /// nearly always end before the next one arrives, and races between their threads would not show.
 const PREEMPTION_INTERVAL: u64 = 256;
 
-const NO_INTERPRETER: &str = "its interpreter does not exist: see `ldd`, or its `#!` line, which must not end in CRLF";
-
-/// A running program. Dropping it kills all its processes, and resets their connections.
+/// A running program. Dropping it kills all its processes, which closes their sockets.
 pub struct Supervisor {
     pub(crate) machine: Arc<Machine>,
     pub(crate) clock: Clock,
@@ -62,10 +57,12 @@ pub struct Supervisor {
     /// The program's sockets, and the version of the network that they show.
     pub(crate) sockets: Vec<Weak<Descriptor>>,
     pub(crate) shown_version: u64,
+    /// Those that are on their way to another process.
+    pub(crate) passed_sockets: Vec<Rc<Descriptor>>,
     /// The number of syncs so far, and whether the disk has room in this step.
     pub(crate) syncs: u64,
     pub(crate) has_space: Option<bool>,
-    needs_space: bool,
+    pub(crate) needs_space: bool,
 
     /// Whether a descriptor may have become ready, a signal may have been sent, and one may be pending.
     pub(crate) has_moved_data: bool,
@@ -73,119 +70,56 @@ pub struct Supervisor {
     pub(crate) has_pending_signals: bool,
 
     /// The numbers of calls, of written bytes and of writes since all threads have last waited.
-    calls: u64,
+    pub(crate) calls: u64,
     pub(crate) written: (u64, u64),
 
     /// The input that does not fit into the pipe yet.
     pub(crate) input: VecDeque<u8>,
+    pub(crate) wants_input: bool,
+    pub(crate) is_input_over: bool,
     pub(crate) outputs: Vec<Output>,
     pub(crate) describes_calls: bool,
     pub(crate) end: Option<Status>,
-    watch: Arc<Watch>,
-    _pin: Option<Rc<Pin>>,
+    pub(crate) watch: Arc<Watch>,
+    pub(crate) _pin: Option<Rc<Pin>>,
 }
 
 impl Supervisor {
-    /// Executes one of the commands of a machine, and stops it before its first instruction. The last program on this
-    /// machine must have been dropped.
-    ///
-    /// # Errors
-    /// Returns an error if the system does not allow tracing, or if the file cannot be executed.
-    pub fn start(
-        machine: Arc<Machine>,
-        command: u8,
-        network: SharedNetwork,
-        random: Stream,
-        now: Nanos,
-    ) -> Result<Supervisor, StartError> {
-        let mut supervisor = Supervisor::attach(machine, command, network, random).map_err(StartError::of_tracing)?;
-
-        // Real nodes never start in the same nanosecond, and programs seed generators with that time.
-        let now = supervisor.clock.follow(now);
-        supervisor.clock.advance_to(now + supervisor.choices.below(LEAD_MAX / 2));
-
-        supervisor.await_execution()?;
-        Ok(supervisor)
-    }
-
-    fn attach(machine: Arc<Machine>, command: u8, network: SharedNetwork, random: Stream) -> nix::Result<Supervisor> {
-        let page = open(&machine.path(CLOCK_FILE), OFlag::O_RDWR | OFlag::O_CLOEXEC, Mode::empty())?;
-        let clock = Clock::new(SharedWords::map(page.as_fd())?);
-
-        // The last program may have left input in the pipe, and changed its flags.
-        fcntl(&machine.input.0, FcntlArg::F_SETFL(OFlag::O_NONBLOCK))?;
-        while read(&machine.input.0, &mut [0; 4096]).is_ok() {}
-        fcntl(&machine.input.0, FcntlArg::F_SETFL(OFlag::empty()))?;
-
-        let process = machine.fork(command)?;
-        let mut supervisor = Supervisor {
-            clock,
-            entropy: random.part(0),
-            choices: random.part(1),
-            first_process: process,
-            processes: Vec::new(),
-            threads: vec![Thread::new(process, process, 1)],
-            threads_created: 1,
-            current: process,
-            timers: Vec::new(),
-            inodes: Vec::new(),
-            read_only_path: None,
-            network,
-            sockets: Vec::new(),
-            shown_version: 0,
-            syncs: 0,
-            has_space: None,
-            needs_space: false,
-            has_moved_data: false,
-            has_signalled: false,
-            has_pending_signals: false,
-            calls: 0,
-            written: (0, 0),
-            input: VecDeque::new(),
-            outputs: Vec::new(),
-            describes_calls: false,
-            end: None,
-            watch: Watch::new(machine.options.patience),
-            _pin: Pin::get().inspect(|pin| pin.add(process)),
-            machine,
-        };
-
-        sys::wait(Some(process))?;
-        let children = Trace::PTRACE_O_TRACECLONE | Trace::PTRACE_O_TRACEFORK | Trace::PTRACE_O_TRACEVFORK;
-        let life = Trace::PTRACE_O_TRACEEXEC | Trace::PTRACE_O_TRACEEXIT | Trace::PTRACE_O_EXITKILL;
-        ptrace::setoptions(process, children | life | Trace::PTRACE_O_TRACESECCOMP | Trace::PTRACE_O_TRACESYSGOOD)?;
-        let descriptors = Descriptors::new(process, None)?;
-        descriptors.duplicate(0)?;
-        supervisor.processes.push(Process { id: process, descriptors });
-        Ok(supervisor)
-    }
-
-    /// Lets the new process run until its `exec` has succeeded. If it exits before, its code is the error.
-    fn await_execution(&mut self) -> Result<(), StartError> {
-        let mut has_tried = false;
-        loop {
-            let is_trying = self.threads[0].call.is_some();
-            has_tried |= is_trying;
-            self.resume(0, After::Nothing).map_err(StartError::of_tracing)?;
-            return match self.end.take() {
-                None if is_trying && self.threads[0].call.is_none() => Ok(()),
-                None => continue,
-                Some(Status::Ended(Exit::Code(error))) if has_tried => {
-                    Err(StartError::Program(match Errno::from_raw(error) {
-                        Errno::ENOENT => NO_INTERPRETER.to_owned(),
-                        error => format!("it cannot be executed: {}", error.desc()),
-                    }))
-                }
-                Some(Status::Ended(Exit::Code(error))) => Err(StartError::of_tracing(Errno::from_raw(error))),
-                Some(Status::Unsupported(why)) => Err(StartError::Program(format!("it {why}"))),
-                Some(_) => Err(StartError::Program("it is killed before its first instruction".to_owned())),
-            };
-        }
-    }
-
     /// Adds bytes to the standard input.
     pub fn give(&mut self, bytes: &[u8]) {
         self.input.extend(bytes);
+    }
+
+    /// Closes the standard input after these bytes, also for later programs on this machine.
+    pub fn end_input(&mut self) {
+        self.is_input_over = true;
+    }
+
+    /// Returns whether the program has looked for input, and more can follow.
+    pub fn wants_input(&self) -> bool {
+        self.wants_input && !self.is_input_over
+    }
+
+    /// Asks the first process to end, with `SIGTERM`.
+    pub fn terminate(&mut self) {
+        self.has_signalled |= self.end.is_none() && kill(self.first_process, Signal::SIGTERM).is_ok();
+    }
+
+    /// Sets how far the wall clock has been set ahead in all. Only waits for a time on that clock move with it.
+    pub fn set_clock_steps(&mut self, steps: i64) {
+        let step = self.clock.set_steps(steps);
+        let waits = self.threads.iter_mut().filter(|thread| thread.follows_wall_clock && thread.call.is_some());
+        let timers =
+            self.timers.iter_mut().filter(|timer| timer.follows_wall_clock).filter_map(|timer| timer.due.as_mut());
+        for deadline in waits.filter_map(|thread| thread.parked.as_mut()?.deadline.as_mut()).chain(timers) {
+            *deadline = deadline.saturating_sub_signed(step);
+        }
+    }
+
+    /// Returns a line for each thread that waits, with its call.
+    pub fn describe_waits(&self) -> Vec<String> {
+        let line = |thread: &Thread| Some(format!("{} waits in `{}`", thread.describe(), calls::name(&thread.call?)));
+        self.threads.iter().filter(|thread| thread.parked.is_some()).filter_map(line).collect()
     }
 
     /// Sets whether the outputs contain a description of each call.
@@ -198,7 +132,7 @@ impl Supervisor {
         self.read_only_path.as_deref()
     }
 
-    /// Lets the program run until it needs input or a later time. `now` is the time on the node's clock.
+    /// Lets the program run until it needs input or a later time. `now` is the time on the node's monotonic clock.
     pub fn run(&mut self, now: Nanos) -> (Vec<Output>, Status) {
         let horizon = self.clock.follow(now) + LEAD_MAX;
         self.network.borrow_mut().advance(now);
@@ -212,14 +146,6 @@ impl Supervisor {
         self.network.borrow().version() != self.shown_version
     }
 
-    /// Lets the thread continue that waits for a sync.
-    pub fn end_sync(&mut self, number: u64, succeeds: bool) {
-        let waits = |thread: &&mut Thread| matches!(thread.parked, Some(Parked { blocker: Blocker::Disk(awaited), .. }) if awaited == number);
-        if let Some(thread) = self.threads.iter_mut().find(waits) {
-            thread.wake(if succeeds { Reason::Event } else { Reason::Failure });
-        }
-    }
-
     /// Sets whether files can grow during the next [`Supervisor::run`].
     pub fn set_space(&mut self, has_space: bool) {
         self.has_space = Some(has_space);
@@ -227,6 +153,9 @@ impl Supervisor {
 
     fn run_until(&mut self, horizon: u64) -> Status {
         loop {
+            if self.machine.options.interrupt.load(Ordering::Relaxed) {
+                return Status::Unsupported("is interrupted".to_owned());
+            }
             if let Some(end) = &self.end {
                 return end.clone();
             }
@@ -280,6 +209,7 @@ impl Supervisor {
     /// Handles the call of a thread, and lets the thread run to its next one unless it must wait.
     fn take_turn(&mut self, index: usize) {
         let Thread { id, vain_calls, call, .. } = self.threads[index];
+        let began = self.clock.now();
         self.current = id;
         self.calls += u64::from(call.is_some());
         self.clock.advance_to(self.clock.after(self.calls.min(CALL_MAX)));
@@ -288,12 +218,17 @@ impl Supervisor {
         self.watch.begin_turn(id);
         let action = if call.is_some() { self.handle(index) } else { Action::Run(After::Nothing) };
         let result = self.carry_out(index, action);
-        self.watch.end_turn();
+        let turn = self.watch.end_turn();
+        let stopped_late = turn.look.and_then(|_| self.threads.iter().find(|thread| thread.id == id));
+        let result = result.and_then(|()| stopped_late.map_or(Ok(()), Thread::discard_stop));
 
         let seconds = self.machine.options.patience;
         let name = || call.map_or("a call", |call| calls::name(&call));
-        let why = match (self.watch.alarm.get(), result) {
-            (None, Ok(())) => return self.hold_back(id, vain_calls),
+        let why = match (turn.alarm, result) {
+            (None, Ok(())) => {
+                self.hold_back(id, vain_calls);
+                return self.count_processor_time(id, began);
+            }
             (None, Err(error)) => format!("has slipped from the supervisor in `{}`: {error}", name()),
             (Some(Stuck::Computes), _) => {
                 format!(
@@ -309,6 +244,9 @@ impl Supervisor {
 
     fn carry_out(&mut self, index: usize, action: Action) -> nix::Result<()> {
         let thread = &mut self.threads[index];
+        if !matches!(action, Action::Park(..)) {
+            thread.held = None;
+        }
         match action {
             Action::Return(result) => {
                 let mut registers = thread.call.expect("only a call has a result").registers;
@@ -357,6 +295,18 @@ impl Supervisor {
         }
     }
 
+    /// Adds a turn to the processor time. A thread that spins would have used its pause too.
+    fn count_processor_time(&mut self, id: Pid, began: u64) {
+        let Some(thread) = self.threads.iter_mut().find(|thread| thread.id == id) else { return };
+        let pause = thread.parked.as_ref().filter(|parked| matches!(parked.blocker, Blocker::Throttle));
+        let time = pause.and_then(|pause| pause.deadline).unwrap_or(self.clock.now()).saturating_sub(began);
+
+        thread.processor_time += time;
+        if let Some(process) = self.processes.iter_mut().find(|process| process.id == thread.process) {
+            process.processor_time += time;
+        }
+    }
+
     pub(crate) fn descriptors(&mut self, process: Pid) -> &mut Descriptors {
         let process = self.processes.iter_mut().find(|other| other.id == process);
         &mut process.expect("each thread belongs to a process").descriptors
@@ -365,11 +315,6 @@ impl Supervisor {
 
 impl Drop for Supervisor {
     fn drop(&mut self) {
-        for descriptor in self.sockets.iter().filter_map(Weak::upgrade) {
-            if let Descriptor::Socket(socket) = &*descriptor {
-                self.network.borrow_mut().abort(socket.id);
-            }
-        }
         while let Some(thread) = self.threads.last() {
             self.kill_process(thread.process);
         }

@@ -51,11 +51,11 @@ pub fn keep_only(streams: [BorrowedFd; 3], fourth: BorrowedFd) -> nix::Result<Ow
     Ok(unsafe { OwnedFd::from_raw_fd(3) })
 }
 
-/// Gives all signals their default action, except that one may be ignored.
-pub fn reset_signals(ignored: Option<c_int>) {
+/// Gives all signals their default action.
+pub fn reset_signals() {
     for signal in 1..32 {
-        // SAFETY: neither action runs code of this program.
-        unsafe { libc::signal(signal, if Some(signal) == ignored { libc::SIG_IGN } else { libc::SIG_DFL }) };
+        // SAFETY: this action runs no code of this program.
+        unsafe { libc::signal(signal, libc::SIG_DFL) };
     }
 }
 
@@ -73,13 +73,14 @@ pub fn make_read_only(path: &CStr) -> nix::Result<()> {
     unsafe { call(libc::SYS_mount_setattr, arguments) }.map(drop)
 }
 
-/// Brings up the loopback interface of this network namespace, and gives it a second address.
+/// Brings up the loopback interface of this network namespace, and gives it a second address unless it has that.
 pub fn add_address(address: Ipv4Addr) -> nix::Result<()> {
     let socket = new_descriptor(libc::SYS_socket, [libc::AF_INET as usize, libc::SOCK_DGRAM as usize, 0])?;
     let [a, b, c, d] = address.octets();
     let up = [libc::IFF_UP as u8, 0, 0, 0, 0, 0, 0, 0];
     let alias = [libc::AF_INET as u8, 0, 0, 0, a, b, c, d];
-    for (request, name, value) in [(libc::SIOCSIFFLAGS, &b"lo"[..], up), (libc::SIOCSIFADDR, b"lo:0", alias)] {
+    let requests = [(libc::SIOCSIFFLAGS, &b"lo"[..], up), (libc::SIOCSIFADDR, b"lo:0", alias)];
+    for (request, name, value) in requests.into_iter().take(if address.is_loopback() { 1 } else { 2 }) {
         let mut interface = [0; size_of::<libc::ifreq>()];
         interface[..name.len()].copy_from_slice(name);
         interface[libc::IFNAMSIZ..][..value.len()].copy_from_slice(&value);
@@ -127,6 +128,27 @@ pub fn resume(thread: Pid, signal: c_int, stops_after_call: bool) -> nix::Result
     let request = if stops_after_call { libc::PTRACE_SYSCALL } else { libc::PTRACE_CONT };
     // SAFETY: these requests take no address.
     unsafe { call(libc::SYS_ptrace, [request as usize, thread.as_raw() as usize, 0, signal as usize, 0]) }.map(drop)
+}
+
+/// Sets the blocked signals of a stopped thread, and returns the former ones.
+pub fn change_mask(thread: Pid, change: impl FnOnce(u64) -> u64) -> nix::Result<u64> {
+    let request = |request: u32, mut mask: u64| {
+        // SAFETY: the kernel reads or writes one word.
+        unsafe { call(libc::SYS_ptrace, [request as usize, thread.as_raw() as usize, 8, &raw mut mask as usize, 0]) }?;
+        Ok(mask)
+    };
+    let former = request(libc::PTRACE_GETSIGMASK, 0)?;
+    request(libc::PTRACE_SETSIGMASK, change(former)).and(Ok(former))
+}
+
+/// Makes a running thread stop for its tracer.
+pub fn interrupt(thread: Pid) -> nix::Result<()> {
+    plain(libc::SYS_tkill, [thread.as_raw() as usize, libc::SIGSTOP as usize, 0]).map(drop)
+}
+
+/// Lets a descriptor refer to another file.
+pub fn replace(old: &OwnedFd, new: OwnedFd) -> nix::Result<()> {
+    plain(libc::SYS_dup3, [new.as_raw_fd() as usize, old.as_raw_fd() as usize, libc::O_CLOEXEC as usize]).map(drop)
 }
 
 /// Sends the signal of a timer to a process, or to one of its threads.

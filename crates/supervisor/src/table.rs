@@ -33,14 +33,16 @@ macro_rules! groups {
 
 /// The calls of Linux 6.17 in groups. Later calls fail with `ENOSYS`, as they do there.
 pub static SYSTEM_CALLS: &[Group] = groups! {
-    Simulated, "names, modes and sizes of files" {
+    Simulated, "names, attributes and sizes of files" {
         rename=82 renameat=264 renameat2=316 mkdir=83 mkdirat=258 rmdir=84 link=86 linkat=265 unlink=87 unlinkat=263
         symlink=88 symlinkat=266 mknod=133 mknodat=259 chmod=90 fchmod=91 fchmodat=268 fchmodat2=452 truncate=76
+        utime=132 utimes=235 futimesat=261 utimensat=280 setxattr=188 lsetxattr=189 fsetxattr=190 removexattr=197
+        lremovexattr=198 fremovexattr=199
     }
     Simulated, "the content of files, and syncs" {
         pwrite64=18 pwritev=296 ftruncate=77 fallocate=285 fsync=74 fdatasync=75 sync=162 syncfs=306 msync=26
     }
-    Simulated, "only a shared, writable mapping of a file, and `FIONREAD`" {
+    Simulated, "only a shared, writable mapping of a file, one of code, and `FIONREAD`" {
         mmap=9 ioctl=16
     }
     Simulated, "clocks and sleeps" {
@@ -48,8 +50,8 @@ pub static SYSTEM_CALLS: &[Group] = groups! {
         sched_yield=24
     }
     Simulated, "timers" {
-        timerfd_create=283 timerfd_settime=286 timerfd_gettime=287 alarm=37 getitimer=36 setitimer=38
-        timer_create=222 timer_settime=223 timer_gettime=224 timer_getoverrun=225 timer_delete=226
+        timerfd_create=283 timerfd_settime=286 timerfd_gettime=287 alarm=37 getitimer=36 setitimer=38 timer_create=222
+        timer_settime=223 timer_gettime=224 timer_getoverrun=225 timer_delete=226
     }
     Simulated, "futexes, without priority inheritance and `FUTEX_WAKE_OP`" {
         futex=202
@@ -59,15 +61,16 @@ pub static SYSTEM_CALLS: &[Group] = groups! {
     }
     Simulated, "input and output that may have to wait" {
         read=0 readv=19 write=1 writev=20 accept=43 accept4=288 recvfrom=45 recvmsg=47 sendto=44 sendmsg=46
+        preadv2=327 pwritev2=328 sendfile=40 splice=275 copy_file_range=326
     }
-    Simulated, "descriptors" {
-        open=2 openat=257 creat=85 close=3 close_range=436 dup=32 dup2=33 dup3=292 fcntl=72
+    Simulated, "descriptors and locks" {
+        open=2 openat=257 creat=85 close=3 close_range=436 dup=32 dup2=33 dup3=292 fcntl=72 flock=73
     }
-    Simulated, "sockets: TCP and UDP over IPv4, and Unix sockets within the machine" {
+    Simulated, "sockets: TCP and UDP over IPv4 and IPv6, and Unix sockets within the machine" {
         socket=41 bind=49 listen=50 connect=42 shutdown=48 getsockname=51 getpeername=52 setsockopt=54 getsockopt=55
     }
-    Simulated, "the status of files, without real times" {
-        stat=4 fstat=5 lstat=6 newfstatat=262 statx=332 access=21 faccessat=269 faccessat2=439
+    Simulated, "the status of files and file systems" {
+        stat=4 fstat=5 lstat=6 newfstatat=262 statx=332 access=21 faccessat=269 faccessat2=439 statfs=137 fstatfs=138
     }
     Simulated, "threads and processes" {
         clone=56 fork=57 vfork=58 execve=59 execveat=322 exit=60 exit_group=231 wait4=61 waitid=247
@@ -80,26 +83,28 @@ pub static SYSTEM_CALLS: &[Group] = groups! {
         getrandom=318 getcpu=309 sched_getaffinity=204 sched_setaffinity=203 getrusage=98 sysinfo=99
     }
     Refused(Errno::ENOSYS), "newer calls, for which programs fall back to older ones" {
-        clone3=435 rseq=334 openat2=437 io_uring_setup=425 io_setup=206 copy_file_range=326 preadv2=327 pwritev2=328
-        sendmmsg=307 recvmmsg=299 futex_waitv=449 futex_wake=454 futex_wait=455 futex_requeue=456 cachestat=451
-        map_shadow_stack=453 statmount=457 listmount=458 userfaultfd=323 perf_event_open=298 name_to_handle_at=303
+        clone3=435 rseq=334 openat2=437 io_uring_setup=425 io_setup=206 sendmmsg=307 recvmmsg=299 futex_waitv=449
+        futex_wake=454 futex_wait=455 futex_requeue=456 cachestat=451 map_shadow_stack=453 statmount=457 listmount=458
+        userfaultfd=323 perf_event_open=298 name_to_handle_at=303 setxattrat=463 removexattrat=466
     }
-    Refused(Errno::EINVAL), "copies within the kernel, for which programs fall back to `read` and `write`" {
-        sendfile=40 splice=275 tee=276 vmsplice=278
+    Refused(Errno::EINVAL), "copies within pipes, for which programs fall back to `read` and `write`" {
+        tee=276 vmsplice=278
+    }
+    Refused(Errno::EPERM), "calls that need the rights of an administrator" {
+        settimeofday=164 clock_settime=227 chroot=161 pivot_root=155 mount=165 umount2=166 sethostname=170
+        setdomainname=171 reboot=169 swapon=167 swapoff=168 acct=163 syslog=103
     }
     Passed, "memory" {
-        mprotect=10 munmap=11 brk=12 mremap=25 mincore=27 madvise=28 mlock=149 mlock2=325
-        munlock=150 mlockall=151 munlockall=152 mbind=237 set_mempolicy=238 get_mempolicy=239
-        set_mempolicy_home_node=450 membarrier=324 pkey_mprotect=329 pkey_alloc=330 pkey_free=331 mseal=462
-        memfd_create=319 shmget=29 shmat=30 shmctl=31 shmdt=67
+        mprotect=10 munmap=11 brk=12 mremap=25 mincore=27 madvise=28 mlock=149 mlock2=325 munlock=150 mlockall=151
+        munlockall=152 mbind=237 set_mempolicy=238 get_mempolicy=239 set_mempolicy_home_node=450 membarrier=324
+        pkey_mprotect=329 pkey_alloc=330 pkey_free=331 mseal=462 memfd_create=319 shmget=29 shmat=30 shmctl=31
+        shmdt=67
     }
     Passed, "files and folders" {
-        lseek=8 pread64=17 preadv=295 flock=73 sync_file_range=277 fadvise64=221 readahead=187 getdents=78
-        getdents64=217 getcwd=79 chdir=80 fchdir=81 readlink=89 readlinkat=267 chown=92 fchown=93 lchown=94
-        fchownat=260 umask=95 utime=132 utimes=235 futimesat=261 utimensat=280 statfs=137 fstatfs=138 setxattr=188
-        lsetxattr=189 fsetxattr=190 getxattr=191 lgetxattr=192 fgetxattr=193 listxattr=194 llistxattr=195
-        flistxattr=196 removexattr=197 lremovexattr=198 fremovexattr=199 setxattrat=463 getxattrat=464
-        listxattrat=465 removexattrat=466
+        lseek=8 pread64=17 preadv=295 sync_file_range=277 fadvise64=221 readahead=187 getdents=78 getdents64=217
+        getcwd=79 chdir=80 fchdir=81 readlink=89 readlinkat=267 chown=92 fchown=93 lchown=94 fchownat=260 umask=95
+        getxattr=191 lgetxattr=192 fgetxattr=193 listxattr=194 llistxattr=195 flistxattr=196 getxattrat=464
+        listxattrat=465
     }
     Passed, "new descriptors" {
         pipe=22 pipe2=293 socketpair=53 eventfd=284 eventfd2=290 epoll_create=213 epoll_create1=291 pidfd_open=434
@@ -115,34 +120,31 @@ pub static SYSTEM_CALLS: &[Group] = groups! {
         capset=126 uname=63 getrlimit=97 setrlimit=160 prlimit64=302 getpriority=140 setpriority=141 ioprio_get=252
         ioprio_set=251 sched_getparam=143 sched_setparam=142 sched_getscheduler=145 sched_setscheduler=144
         sched_getattr=315 sched_setattr=314 sched_get_priority_max=146 sched_get_priority_min=147
-        sched_rr_get_interval=148 prctl=157 arch_prctl=158 set_tid_address=218 set_robust_list=273
-        get_robust_list=274
+        sched_rr_get_interval=148 prctl=157 arch_prctl=158 set_tid_address=218 set_robust_list=273 get_robust_list=274
     }
     Unsupported, "waits that the supervisor cannot see" {
-        semget=64 semop=65 semtimedop=220 semctl=66 msgget=68 msgsnd=69 msgrcv=70
-        msgctl=71 mq_open=240 mq_unlink=241 mq_timedsend=242 mq_timedreceive=243 mq_notify=244 mq_getsetattr=245
-        io_uring_enter=426 io_uring_register=427 io_destroy=207 io_getevents=208 io_pgetevents=333 io_submit=209
-        io_cancel=210 fanotify_init=300 fanotify_mark=301
+        semget=64 semop=65 semtimedop=220 semctl=66 msgget=68 msgsnd=69 msgrcv=70 msgctl=71 mq_open=240 mq_unlink=241
+        mq_timedsend=242 mq_timedreceive=243 mq_notify=244 mq_getsetattr=245 io_uring_enter=426 io_uring_register=427
+        io_destroy=207 io_getevents=208 io_pgetevents=333 io_submit=209 io_cancel=210 fanotify_init=300
+        fanotify_mark=301
     }
     Unsupported, "the real clock" {
-        adjtimex=159 clock_adjtime=305 settimeofday=164 clock_settime=227
+        adjtimex=159 clock_adjtime=305
     }
     Unsupported, "tracing, sandboxes and mounts" {
-        ptrace=101 process_vm_readv=310 process_vm_writev=311 process_madvise=440 process_mrelease=448
-        pidfd_getfd=438 kcmp=312 seccomp=317 personality=135 unshare=272 setns=308 chroot=161 pivot_root=155
-        mount=165 umount2=166 open_tree=428 open_tree_attr=467 move_mount=429 fsopen=430 fsconfig=431 fsmount=432
-        fspick=433 mount_setattr=442 open_by_handle_at=304 landlock_create_ruleset=444 landlock_add_rule=445
-        landlock_restrict_self=446
+        ptrace=101 process_vm_readv=310 process_vm_writev=311 process_madvise=440 process_mrelease=448 pidfd_getfd=438
+        kcmp=312 seccomp=317 personality=135 unshare=272 setns=308 open_tree=428 open_tree_attr=467 move_mount=429
+        fsopen=430 fsconfig=431 fsmount=432 fspick=433 mount_setattr=442 open_by_handle_at=304
+        landlock_create_ruleset=444 landlock_add_rule=445 landlock_restrict_self=446
     }
     Unsupported, "administration, and rare or obsolete calls" {
-        syslog=103 uselib=134 ustat=136 sysfs=139 vhangup=153 modify_ldt=154 _sysctl=156 acct=163 swapon=167
-        swapoff=168 reboot=169 sethostname=170 setdomainname=171 iopl=172 ioperm=173 create_module=174
-        init_module=175 delete_module=176 get_kernel_syms=177 query_module=178 quotactl=179 nfsservctl=180
-        getpmsg=181 putpmsg=182 afs_syscall=183 tuxcall=184 security=185 set_thread_area=205 get_thread_area=211
+        uselib=134 ustat=136 sysfs=139 vhangup=153 modify_ldt=154 _sysctl=156 iopl=172 ioperm=173 create_module=174
+        init_module=175 delete_module=176 get_kernel_syms=177 query_module=178 quotactl=179 nfsservctl=180 getpmsg=181
+        putpmsg=182 afs_syscall=183 tuxcall=184 security=185 set_thread_area=205 get_thread_area=211
         lookup_dcookie=212 epoll_ctl_old=214 epoll_wait_old=215 remap_file_pages=216 vserver=236 kexec_load=246
         add_key=248 request_key=249 keyctl=250 migrate_pages=256 move_pages=279 finit_module=313 kexec_file_load=320
-        bpf=321 uretprobe=335 uprobe=336 quotactl_fd=443 memfd_secret=447 lsm_get_self_attr=459
-        lsm_set_self_attr=460 lsm_list_modules=461 file_getattr=468 file_setattr=469
+        bpf=321 uretprobe=335 uprobe=336 quotactl_fd=443 memfd_secret=447 lsm_get_self_attr=459 lsm_set_self_attr=460
+        lsm_list_modules=461 file_getattr=468 file_setattr=469
     }
 };
 
@@ -156,25 +158,24 @@ pub fn find(number: i64) -> (&'static str, Treatment) {
     ("unknown", Refused(Errno::ENOSYS))
 }
 
-/// Returns whether a call is in the first group.
-pub fn changes_folders(number: i64) -> bool {
-    SYSTEM_CALLS[0].2.iter().any(|(_, other)| *other == number)
-}
-
 /// Returns the seccomp filter that stops a thread at each call that does not pass.
 pub fn filter() -> BpfProgram {
     let passed = SYSTEM_CALLS.iter().filter(|(treatment, ..)| *treatment == Passed).flat_map(|(.., calls)| *calls);
     let mut rules: BTreeMap<_, _> = passed.map(|(_, number)| (*number, Vec::new())).collect();
 
     // These pass if one of their rules applies.
-    let rule = |argument, comparison, value| {
-        let condition = SeccompCondition::new(argument, SeccompCmpArgLen::Dword, comparison, value);
-        condition.and_then(|condition| SeccompRule::new(vec![condition])).expect("a call has six arguments")
+    let has = |argument, comparison, value| {
+        SeccompCondition::new(argument, SeccompCmpArgLen::Dword, comparison, value).expect("a call has six arguments")
     };
-    let [write, shared, anonymous] = [PROT_WRITE, MAP_SHARED, MAP_ANONYMOUS].map(|flag| flag as u64);
-    let harmless =
-        vec![rule(2, MaskedEq(write), 0), rule(3, MaskedEq(shared), 0), rule(3, MaskedEq(anonymous), anonymous)];
-    rules.extend([(libc::SYS_mmap, harmless), (libc::SYS_ioctl, vec![rule(1, Ne, FIONREAD)])]);
+    let rule = |conditions| SeccompRule::new(conditions).expect("a rule has a condition");
+    let [write, code, shared, anonymous] =
+        [PROT_WRITE, libc::PROT_EXEC, MAP_SHARED, MAP_ANONYMOUS].map(|flag| flag as u64);
+    let harmless = vec![
+        rule(vec![has(2, MaskedEq(write | code), 0)]),
+        rule(vec![has(2, MaskedEq(code), 0), has(3, MaskedEq(shared), 0)]),
+        rule(vec![has(3, MaskedEq(anonymous), anonymous)]),
+    ];
+    rules.extend([(libc::SYS_mmap, harmless), (libc::SYS_ioctl, vec![rule(vec![has(1, Ne, FIONREAD)])])]);
 
     let filter = SeccompFilter::new(rules, SeccompAction::Trace(0), SeccompAction::Allow, TargetArch::x86_64);
     filter.and_then(BpfProgram::try_from).expect("a list of numbers is a valid filter")

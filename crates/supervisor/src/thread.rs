@@ -3,6 +3,8 @@
 //! Their IDs here are those of the host, which differ between runs. They serve as names, and never decide an order.
 
 use crate::descriptor::{Descriptor, Descriptors};
+use crate::machine::Identity;
+use crate::spin::Spin;
 use nix::libc::user_regs_struct;
 use nix::poll::PollFlags;
 use nix::unistd::Pid;
@@ -11,6 +13,8 @@ use std::rc::Rc;
 pub struct Process {
     pub id: Pid,
     pub descriptors: Descriptors,
+    /// The simulated time for which its threads have run.
+    pub processor_time: u64,
 }
 
 /// A thread. Whenever the scheduler decides something, all threads are stopped.
@@ -30,6 +34,14 @@ pub struct Thread {
     /// How often it has waited for a futex and then slept since its last input or output, and whether it is in between.
     pub idle_sleeps: u32,
     pub has_waited: bool,
+    pub processor_time: u64,
+    pub spin: Spin,
+    /// The socket of its call, which stays open even if another thread closes the descriptor.
+    pub held: Option<Rc<Descriptor>>,
+    /// Whether its call waits for a time on the wall clock.
+    pub follows_wall_clock: bool,
+    /// The processors on which it may run, as a mask.
+    pub affinity: u64,
 }
 
 impl Thread {
@@ -44,6 +56,11 @@ impl Thread {
             lacks_child: false,
             idle_sleeps: 0,
             has_waited: false,
+            processor_time: 0,
+            spin: Spin::default(),
+            held: None,
+            follows_wall_clock: false,
+            affinity: u64::MAX,
         }
     }
 }
@@ -98,9 +115,16 @@ pub enum Blocker {
     /// One of this set of signals.
     Signals(u64),
     /// The end of the sync with this number.
-    Disk(u64),
+    Disk {
+        id: u64,
+        file: Option<Identity>,
+    },
     /// The end of a process.
     Child,
+    /// The release of any lock on a file.
+    Lock,
+    /// Any change in the network.
+    Network,
     /// The `exec` or the end of this child, which uses the thread's memory.
     Vfork(Pid),
     /// The end of the other threads of its process.

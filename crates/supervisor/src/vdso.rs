@@ -15,6 +15,9 @@ use nix::unistd::Pid;
 
 #[rustfmt::skip]
 const CLOCK_GETTIME: &[&[u8]] = &[
+    &[0x8d, 0x47, 0xfe],                            //        lea eax, [rdi-2]  ; processor time?
+    &[0x83, 0xf8, 0x01],                            //        cmp eax, 1
+    &[0x76, 0x3e],                                  //        jbe slow
     &[0x83, 0xff, 0x07],                            //        cmp edi, 7        ; not one of the usual clocks?
     &[0x77, 0x39],                                  //        ja slow
     &[0x49, 0xb8, 0, 0, 0, 0, 0x90, 0x7e, 0, 0],    //        mov r8, PAGE
@@ -42,6 +45,10 @@ const CLOCK_GETTIME: &[&[u8]] = &[
 /// Runs before the first instruction of a program, whose address is in r12. The path follows the code.
 #[rustfmt::skip]
 const MAP_PAGE: &[&[u8]] = &[
+    &[0xbf, 0x12, 0x10, 0, 0],                      // mov edi, ARCH_SET_CPUID  ; each `exec` resets it
+    &[0x31, 0xf6],                                  // xor esi, esi
+    &[0xb8, 0x9e, 0, 0, 0],                         // mov eax, SYS_arch_prctl  ; fails without CPUID faulting
+    &[0x0f, 0x05],                                  // syscall
     &[0x48, 0x8d, 0x3d, 0x3f, 0, 0, 0],             // lea rdi, [path]
     &[0xbe, 0x02, 0, 0, 0],                         // mov esi, O_RDWR
     &[0xb8, 0x02, 0, 0, 0],                         // mov eax, SYS_open

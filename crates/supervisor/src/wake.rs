@@ -41,7 +41,7 @@ impl Thread {
         let pending = own | shared;
         let effective = pending & !ignored & (caught | !IGNORED_BY_DEFAULT);
         let reason = match &self.parked {
-            None | Some(Parked { blocker: Blocker::Vfork(_) | Blocker::Siblings | Blocker::Disk(_), .. }) => None,
+            None | Some(Parked { blocker: Blocker::Vfork(_) | Blocker::Siblings | Blocker::Disk { .. }, .. }) => None,
             Some(Parked { blocker: Blocker::Throttle | Blocker::Preempted, .. }) => None,
             Some(Parked { blocker: Blocker::Signals(awaited), .. }) if pending & awaited != 0 => Some(Reason::Event),
             Some(Parked { blocker: Blocker::Descriptors(_, Some(mask)) | Blocker::Events(_, Some(mask)), .. }) => {
@@ -121,6 +121,7 @@ impl Supervisor {
             return;
         }
         self.shown_version = self.network.borrow().version();
+        self.wake_all(|_, blocker| matches!(blocker, Blocker::Network));
         self.sockets.retain(|descriptor| match descriptor.upgrade().as_deref() {
             Some(Descriptor::Socket(socket)) => {
                 self.has_moved_data |= socket.show();
@@ -132,10 +133,11 @@ impl Supervisor {
 
     fn fill_input(&mut self) {
         if self.input.is_empty() {
+            self.has_moved_data |= self.is_input_over && self.machine.feed().take().is_some();
             return;
         }
         // A full pipe gives an error.
-        if let Ok(count) = (&self.machine.input.1).write(self.input.make_contiguous()) {
+        if let Some(Ok(count)) = self.machine.feed().as_mut().map(|feed| feed.write(self.input.make_contiguous())) {
             self.input.drain(..count);
             self.has_moved_data = true;
         }
@@ -157,6 +159,8 @@ impl Supervisor {
     pub(crate) fn next_deadline(&self) -> Option<u64> {
         let slack = self.slack();
         let of_threads = self.threads.iter().filter_map(|thread| thread.deadline(slack));
-        of_threads.chain(self.timers.iter().filter_map(|timer| timer.due)).min()
+        of_threads
+            .chain(self.timers.iter().filter(|timer| !timer.counts_processor_time()).filter_map(|timer| timer.due))
+            .min()
     }
 }

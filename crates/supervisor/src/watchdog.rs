@@ -1,21 +1,22 @@
-//! Kills a thread that does not reach its next call. No other thread could run until it does.
+//! Interrupts a thread that does not reach its next call. No other thread can run until it does.
 //!
 //! It counts the time that the thread has computed or slept, and not the time that has passed. A busy host therefore
 //! causes no alarm.
-#![expect(clippy::disallowed_methods, reason = "the real time only decides when to give up")]
+#![expect(clippy::disallowed_methods, reason = "the real time only decides when to look, and when to give up")]
 
+use crate::sys;
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
-use std::sync::atomic::{AtomicI32, AtomicU64, Ordering::Relaxed};
-use std::sync::{Arc, Mutex, Once, OnceLock, PoisonError, Weak};
+use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
+use std::sync::{Arc, Mutex, MutexGuard, Once, PoisonError, Weak};
 use std::time::Duration;
 
-/// The time between two inspections, in hundredths of a second like the times in `/proc`.
-const PERIOD: u64 = 10;
+/// The time between two inspections, and the unit of the times in `/proc`.
+const TICK: Duration = Duration::from_millis(10);
 
-static WATCHED: Mutex<Vec<Inspection>> = Mutex::new(Vec::new());
+static WATCHED: Mutex<Vec<Weak<Watch>>> = Mutex::new(Vec::new());
 
-/// How a thread has failed to reach its next call.
+/// Why the watchdog has killed a thread.
 #[derive(Clone, Copy)]
 pub enum Stuck {
     Computes,
@@ -23,73 +24,103 @@ pub enum Stuck {
 }
 
 /// What one supervisor is waiting for.
-#[derive(Default)]
 pub struct Watch {
-    /// The thread that is running, or 0.
-    running: AtomicI32,
-    turns: AtomicU64,
-    pub alarm: OnceLock<Stuck>,
+    patience: u64,
+    interrupt: &'static AtomicBool,
+    turn: Mutex<Turn>,
+}
+
+/// The time from one call of a thread to its next.
+#[derive(Default)]
+pub struct Turn {
+    thread: Option<Pid>,
+    /// Whether a `SIGSTOP` would leave no trace now.
+    pub may_stop: bool,
+    /// Set while a `SIGSTOP` of the watchdog is on its way.
+    pub look: Option<Look>,
+    pub alarm: Option<Stuck>,
+
+    /// Most turns end before a second inspection, which is the first to read anything.
+    is_seen: bool,
+    computed_before: Option<u64>,
+    slept: u64,
+    looked_at: u64,
+}
+
+/// Why the supervisor should look at a thread.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Look {
+    First,
+    Again,
+    /// The patience is over.
+    Last,
 }
 
 impl Watch {
-    pub fn new(seconds: u32) -> Arc<Watch> {
+    pub fn new(seconds: u32, interrupt: &'static AtomicBool) -> Arc<Watch> {
         static STARTED: Once = Once::new();
         STARTED.call_once(|| _ = std::thread::spawn(patrol));
 
-        let watch = Arc::new(Watch::default());
-        let limit = u64::from(seconds) * 100;
-        let inspection = Inspection { watch: Arc::downgrade(&watch), limit, turn: 0, computed_before: None, slept: 0 };
-        WATCHED.lock().unwrap_or_else(PoisonError::into_inner).push(inspection);
+        let watch = Arc::new(Watch { patience: u64::from(seconds) * 100, interrupt, turn: Mutex::default() });
+        WATCHED.lock().unwrap_or_else(PoisonError::into_inner).push(Arc::downgrade(&watch));
         watch
     }
 
+    pub fn turn(&self) -> MutexGuard<'_, Turn> {
+        self.turn.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    pub fn take_look(&self) -> Option<Look> {
+        self.turn().look.take()
+    }
+
     pub fn begin_turn(&self, thread: Pid) {
-        self.turns.store(self.turns.load(Relaxed) + 1, Relaxed);
-        self.running.store(thread.as_raw(), Relaxed);
+        self.turn().thread = Some(thread);
     }
 
-    pub fn end_turn(&self) {
-        self.running.store(0, Relaxed);
+    pub fn end_turn(&self) -> Turn {
+        std::mem::take(&mut self.turn())
     }
-}
 
-struct Inspection {
-    watch: Weak<Watch>,
-    limit: u64,
-    /// The turn at the last inspection, the processor time of its thread when it was first seen, and its sleep since.
-    turn: u64,
-    computed_before: Option<u64>,
-    slept: u64,
+    fn inspect(&self) {
+        let mut turn = self.turn();
+        let Some(thread) = turn.thread else { return };
+        let Some((sleeps, total)) = std::mem::replace(&mut turn.is_seen, true).then(|| activity(thread)).flatten()
+        else {
+            return;
+        };
+        turn.slept += u64::from(sleeps);
+        let computed = total.saturating_sub(*turn.computed_before.get_or_insert(total));
+
+        // The last look ends a computation, unless that is inside the kernel.
+        if turn.slept >= self.patience || computed >= 2 * self.patience + 100 || self.interrupt.load(Relaxed) {
+            turn.alarm = Some(if computed >= turn.slept { Stuck::Computes } else { Stuck::Blocks });
+            let _ = kill(thread, Signal::SIGKILL);
+            return;
+        }
+
+        // Each look takes time, so they become rarer.
+        if turn.may_stop && turn.look.is_none() && !sleeps && computed > (4 * turn.looked_at).min(self.patience) {
+            let look = match std::mem::replace(&mut turn.looked_at, computed) {
+                _ if computed > self.patience => Look::Last,
+                0 => Look::First,
+                _ => Look::Again,
+            };
+            turn.look = sys::interrupt(thread).is_ok().then_some(look);
+        }
+    }
 }
 
 fn patrol() {
     loop {
-        std::thread::sleep(Duration::from_millis(PERIOD * 10));
+        std::thread::sleep(TICK);
         let mut watched = WATCHED.lock().unwrap_or_else(PoisonError::into_inner);
-        watched.retain_mut(|inspection| inspection.watch.upgrade().map(|watch| inspection.inspect(&watch)).is_some());
-    }
-}
-
-impl Inspection {
-    fn inspect(&mut self, watch: &Watch) {
-        let (turn, thread) = (watch.turns.load(Relaxed), watch.running.load(Relaxed));
-        if std::mem::replace(&mut self.turn, turn) != turn || thread == 0 {
-            (self.computed_before, self.slept) = (None, 0);
-            return;
-        }
-
-        let Some((sleeps, computed)) = activity(thread) else { return };
-        self.slept += PERIOD * u64::from(sleeps);
-        let computed = computed.saturating_sub(*self.computed_before.get_or_insert(computed));
-        if computed.max(self.slept) >= self.limit {
-            let _ = watch.alarm.set(if computed >= self.slept { Stuck::Computes } else { Stuck::Blocks });
-            let _ = kill(Pid::from_raw(thread), Signal::SIGKILL);
-        }
+        watched.retain(|watch| watch.upgrade().inspect(|watch| watch.inspect()).is_some());
     }
 }
 
 /// Returns whether a thread sleeps, and its processor time.
-fn activity(thread: i32) -> Option<(bool, u64)> {
+fn activity(thread: Pid) -> Option<(bool, u64)> {
     let text = std::fs::read(format!("/proc/{thread}/task/{thread}/stat")).ok()?;
     let text = String::from_utf8_lossy(&text);
     let fields: Vec<&str> = text.rsplit_once(") ")?.1.split(' ').collect();

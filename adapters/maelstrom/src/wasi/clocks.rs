@@ -20,6 +20,8 @@ const SPIN_PAUSE: Nanos = Nanos::from_millis(1);
 pub struct Clocks {
     /// The node's clock. Faults can put it back.
     real: Nanos,
+    /// How far the wall clock has been set ahead of that.
+    pub steps: i64,
     /// The highest reading of the node's clock so far.
     monotonic: Nanos,
     /// The time that a million units of fuel take.
@@ -62,7 +64,7 @@ impl Clocks {
     /// Reads a clock in nanoseconds. The two clocks of CPU time equal the monotonic one.
     pub fn read(&self, clock: u64) -> Call<u64> {
         match clock {
-            0 => Ok(EPOCH.saturating_add((self.real + self.busy()).0)),
+            0 => Ok(EPOCH.saturating_add_signed(self.steps).saturating_add((self.real + self.busy()).0)),
             1..=3 => Ok(UPTIME.saturating_add((self.monotonic + self.busy()).0)),
             _ => Err(INVAL),
         }

@@ -145,6 +145,10 @@ impl Process for Instance {
         self.system.get().input.extend(line.bytes().chain(*b"\n"));
     }
 
+    fn set_clock_steps(&mut self, steps: i64) {
+        self.system.get().clocks.steps = steps;
+    }
+
     fn resume(&mut self, now: Nanos, wake: Wake) -> (Vec<Output>, Wait) {
         self.system.get().wake(now, wake);
         let state = self.main.as_mut().poll(&mut Context::from_waker(Waker::noop()));

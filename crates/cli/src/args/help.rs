@@ -13,7 +13,7 @@ const TASKS: [(&str, &[&str]); 6] = [
     ("Find failures", &["run", "sweep", "hunt", "merge", "explore", "lint", "bugs"]),
     ("Understand a failure", &["shrink", "trace", "view", "cause", "replay"]),
     ("Measure", &["profile", "chart", "claims"]),
-    ("Test real systems", &["check", "maelstrom"]),
+    ("Test real systems", &["check", "maelstrom", "exec", "driver"]),
     ("Set up your tools", &["schema", "completions", "man"]),
 ];
 
@@ -77,6 +77,11 @@ const EXAMPLES: &[&str] = &[
 
 /// Returns the whole definition of the command line.
 pub(crate) fn command() -> clap::Command {
+    command_with(Vec::new())
+}
+
+/// Does the same with further commands, which bring their own examples.
+pub(crate) fn command_with(extensions: Vec<clap::Command>) -> clap::Command {
     let cli = Cli::command().after_help(EXIT_CODES).mut_subcommands(|command| {
         let mut text = "Examples:\n".to_owned();
         for example in EXAMPLES.iter().filter(|example| example.split(' ').next() == Some(command.get_name())) {
@@ -84,6 +89,7 @@ pub(crate) fn command() -> clap::Command {
         }
         command.after_help(format!("{text}\n{EXIT_CODES}"))
     });
+    let cli = cli.subcommands(extensions);
 
     // clap has only one list of commands.
     let (heading, name) = (*cli.get_styles().get_header(), *cli.get_styles().get_literal());

@@ -3,21 +3,24 @@
 //! It has flow control, but no congestion control, and no fast retransmission: a lost segment waits for the timeout.
 
 use super::packet::{Content, Data, Packet, Segment, Tokens};
-use super::socket::{Error, Settings};
+use super::socket::{Error, Settings, TcpState};
 use splitbrain_core::node::Nanos;
 use std::collections::{BTreeMap, VecDeque};
-use std::net::SocketAddrV4;
+use std::net::SocketAddr;
 
 /// The size of the buffer for each direction.
 pub const BUFFER: usize = 256 << 10;
-/// The maximum number of bytes in a segment, as with jumbo frames.
-const MSS: usize = 8960;
+/// The maximum number of bytes in a segment on Ethernet.
+const MSS: usize = 1448;
+/// The later segments of a burst travel together, as with generic receive offload.
+const OFFLOAD_MAX: usize = 6 * MSS;
 
 const ACK_DELAY: Nanos = Nanos::from_millis(40);
 const RTO_MIN: Nanos = Nanos::from_millis(200);
 const RTO_INITIAL: Nanos = Nanos::from_secs(1);
-/// Linux backs off to 120 s by default. A healed cluster would then seem stalled for minutes.
-const RTO_MAX: Nanos = Nanos::from_secs(8);
+const RTO_MAX: Nanos = Nanos::from_secs(120);
+/// `tcp_syn_linear_timeouts`.
+const SYN_LINEAR_TIMEOUTS: u32 = 4;
 
 /// The times after which Linux gives up a handshake, unacknowledged data, and the peer of a closed socket.
 const HANDSHAKE_TIMEOUT: Nanos = Nanos::from_secs(127);
@@ -35,13 +38,13 @@ pub enum Phase {
 }
 
 pub struct Connection {
-    pub local: SocketAddrV4,
-    pub remote: SocketAddrV4,
+    pub local: SocketAddr,
+    pub remote: SocketAddr,
     pub tokens: Tokens,
     pub phase: Phase,
 
     /// The bytes from the offset `snd_una` on. Those before `snd_nxt` are on their way.
-    send_buffer: VecDeque<u8>,
+    pub send_buffer: VecDeque<u8>,
     snd_una: u64,
     snd_nxt: u64,
     /// The offset up to which the peer has room.
@@ -49,6 +52,8 @@ pub struct Connection {
     /// Whether the program has ended its stream, and whether the peer knows that.
     pub is_fin_queued: bool,
     is_fin_acknowledged: bool,
+    /// Whether this end has closed first.
+    pub closes_actively: bool,
 
     /// The bytes before the offset `rcv_nxt` that the program has not read.
     pub receive_buffer: VecDeque<u8>,
@@ -78,7 +83,7 @@ pub struct Connection {
 }
 
 impl Connection {
-    pub fn new(local: SocketAddrV4, remote: SocketAddrV4, tokens: Tokens, phase: Phase, now: Nanos) -> Self {
+    pub fn new(local: SocketAddr, remote: SocketAddr, tokens: Tokens, phase: Phase, now: Nanos) -> Self {
         Connection {
             local,
             remote,
@@ -90,6 +95,7 @@ impl Connection {
             snd_window_end: BUFFER as u64,
             is_fin_queued: false,
             is_fin_acknowledged: false,
+            closes_actively: false,
             receive_buffer: VecDeque::new(),
             rcv_nxt: 0,
             out_of_order: BTreeMap::new(),
@@ -108,6 +114,32 @@ impl Connection {
             keepalives: 0,
             last_keepalive: now,
         }
+    }
+
+    pub fn state(&self) -> TcpState {
+        match (self.phase, self.is_fin_queued, self.has_whole_stream()) {
+            (Phase::SynSent, ..) => TcpState::SynSent,
+            (Phase::SynReceived, ..) => TcpState::SynReceived,
+            (Phase::Closed, ..) => TcpState::Closed,
+            (_, false, false) => TcpState::Established,
+            (_, false, true) => TcpState::CloseWait,
+            (_, true, false) if self.is_fin_acknowledged => TcpState::FinWait2,
+            (_, true, false) => TcpState::FinWait1,
+            (_, true, true) if self.is_fin_acknowledged => TcpState::Closed,
+            (_, true, true) if self.closes_actively => TcpState::Closing,
+            (_, true, true) => TcpState::LastAck,
+        }
+    }
+
+    /// Ends the stream after the bytes that the program has written.
+    pub fn queue_fin(&mut self) {
+        self.closes_actively |= !self.is_fin_queued && !self.has_whole_stream();
+        self.is_fin_queued = true;
+    }
+
+    /// Returns whether its SYN has had no answer for as long as ARP asks for a neighbour: three times in 3 s.
+    pub fn has_outlasted_arp(&self) -> bool {
+        self.phase == Phase::SynSent && self.timeouts >= 3
     }
 
     pub fn is_local(&self) -> bool {
@@ -198,11 +230,11 @@ impl Connection {
     }
 
     fn on_acknowledgement(&mut self, data: &Data, now: Nanos) {
-        self.snd_window_end = self.snd_window_end.max(data.limit);
-        // A peer that answers but has no room is not dead.
-        if self.snd_window_end == self.snd_una {
-            self.waiting_since = now;
+        // A window that opens ends the backoff of its probes.
+        if self.snd_window_end == self.snd_una && data.limit > self.snd_una {
+            self.note_progress(now);
         }
+        self.snd_window_end = self.snd_window_end.max(data.limit);
         if data.acknowledged <= self.snd_una || self.is_fin_acknowledged {
             return;
         }
@@ -264,7 +296,11 @@ impl Connection {
             return is_orphan.then(|| self.heard_at.max(self.waiting_since) + ORPHAN_TIMEOUT);
         }
         let usual = if self.phase == Phase::Established { DATA_TIMEOUT } else { HANDSHAKE_TIMEOUT };
-        Some(self.waiting_since + settings.user_timeout.unwrap_or(usual))
+
+        // A peer that answers but has no room is not dead. Only `TCP_USER_TIMEOUT` gives it up (tcp(7)).
+        let is_window_closed = self.snd_window_end == self.snd_una;
+        let since = if is_window_closed { self.heard_at.max(self.waiting_since) } else { self.waiting_since };
+        Some(settings.user_timeout.map_or(since + usual, |timeout| self.waiting_since + timeout))
     }
 
     pub fn deadline(&self, settings: &Settings, is_orphan: bool) -> Option<Nanos> {
@@ -306,9 +342,11 @@ impl Connection {
         if self.phase == Phase::Closed {
             return;
         }
+        let mut most = MSS;
         while self.phase == Phase::Established && self.can_send() {
             let start = (self.snd_nxt - self.snd_una) as usize;
-            let count = (self.end().min(self.snd_window_end) - self.snd_nxt).min(MSS as u64) as usize;
+            let count = (self.end().min(self.snd_window_end) - self.snd_nxt).min(most as u64) as usize;
+            most = OFFLOAD_MAX;
             let bytes = self.send_buffer.range(start..start + count).copied().collect();
             let is_fin = self.is_fin_queued && self.snd_nxt + count as u64 == self.end();
             packets.push(self.data(bytes, is_fin, now));
@@ -325,7 +363,9 @@ impl Connection {
 
         if self.retransmission_due.is_none() && self.awaits_answer() {
             let first = if self.phase == Phase::Established { RTO_MIN + self.srtt * 2 } else { RTO_INITIAL };
-            self.retransmission_due = Some(now + (first * (1 << self.timeouts.min(6))).min(RTO_MAX));
+            let doublings =
+                self.timeouts.saturating_sub(if self.phase == Phase::SynSent { SYN_LINEAR_TIMEOUTS } else { 0 });
+            self.retransmission_due = Some(now + (first * (1 << doublings.min(10))).min(RTO_MAX));
             self.waiting_since = if self.timeouts == 0 { now } else { self.waiting_since };
         }
     }

@@ -1,26 +1,27 @@
 //! The sockets of a host, and the calls that programs make on them. No call waits.
 
+use super::addresses::TimeWait;
 use super::connection::{Connection, Phase};
-use super::packet::{Content, Packet, Segment, Tokens};
-use super::socket::{Error, Owner, Readiness, Settings, Socket, SocketId, State, Transport};
+use super::packet::{Content, Header, Packet, Segment, Tokens};
+use super::socket::{Connect, Error, Owner, Readiness, Settings, Socket, SocketId, State, TcpState, Transport};
 use splitbrain_core::node::{Nanos, Stream};
 use std::collections::{BTreeMap, VecDeque};
-use std::net::{Ipv4Addr, SocketAddrV4};
-use std::ops::Range;
+use std::net::{Ipv4Addr, SocketAddr};
 
-const EPHEMERAL_PORTS: Range<u16> = 32768..61000;
 const BACKLOG_MAX: usize = 4096;
 const DATAGRAM_MAX: usize = 65_507;
-const ANYWHERE: SocketAddrV4 = SocketAddrV4::new(Ipv4Addr::UNSPECIFIED, 0);
 
 /// The network stack of one host.
 pub struct Network {
     pub(super) address: Ipv4Addr,
     /// The addresses of all hosts.
-    hosts: Vec<Ipv4Addr>,
-    /// A monotonic time, and how far it is ahead of the host's clock.
+    pub(super) hosts: Vec<Ipv4Addr>,
+    /// When each of them was last heard.
+    pub(super) neighbours: BTreeMap<Ipv4Addr, Nanos>,
+    /// With the oldest first.
+    pub(super) time_waits: VecDeque<TimeWait>,
+    /// The time on the monotonic clock.
     pub(super) now: Nanos,
-    pub(super) ahead: Nanos,
     pub(super) random: Stream,
     pub(super) sockets: BTreeMap<SocketId, Socket>,
     created: u64,
@@ -34,8 +35,8 @@ pub struct Network {
 pub struct Received {
     /// The bytes. At the end of a stream there are none.
     pub bytes: Vec<u8>,
-    /// The sender of a datagram.
-    pub from: Option<SocketAddrV4>,
+    /// Only a datagram has one.
+    pub header: Option<Header>,
     /// The length before a datagram was cut to fit.
     pub length: usize,
 }
@@ -43,8 +44,19 @@ pub struct Received {
 impl Network {
     /// Creates the stack of the host with this address. It can reach `hosts` and itself.
     pub fn new(address: Ipv4Addr, hosts: Vec<Ipv4Addr>, random: Stream) -> Self {
-        let (now, ahead, sockets) = (Nanos::ZERO, Nanos::ZERO, BTreeMap::new());
-        Network { address, hosts, now, ahead, random, sockets, created: 0, packets: Vec::new(), version: 0 }
+        let (now, sockets) = (Nanos::ZERO, BTreeMap::new());
+        Network {
+            address,
+            hosts,
+            neighbours: BTreeMap::new(),
+            time_waits: VecDeque::new(),
+            now,
+            random,
+            sockets,
+            created: 0,
+            packets: Vec::new(),
+            version: 0,
+        }
     }
 
     /// Returns a number that changes whenever the readiness of a socket may have changed.
@@ -62,10 +74,6 @@ impl Network {
         self.sockets.get_mut(&id).expect("a socket exists until its program closes it")
     }
 
-    pub(super) fn is_own(&self, address: Ipv4Addr) -> bool {
-        address.is_loopback() || address == self.address
-    }
-
     /// Creates a socket.
     pub fn open(&mut self, transport: Transport) -> SocketId {
         let state = match transport {
@@ -75,64 +83,16 @@ impl Network {
         self.add(Socket::new(state, Owner::Program, Settings::default()))
     }
 
-    /// Gives a socket its address. The port 0 stands for any free one.
-    pub fn bind(&mut self, id: SocketId, mut address: SocketAddrV4) -> Result<(), Error> {
-        let own = &self.sockets[&id];
-        if own.local.is_some() {
-            return Err(Error::Invalid);
-        }
-        if !address.ip().is_unspecified() && !self.is_own(*address.ip()) {
-            return Err(Error::NotAvailable);
-        }
-
-        // Connections never block a port, as if all sockets had `SO_REUSEADDR`.
-        let blocks = |other: &Socket| {
-            let overlaps = other.is_at(address)
-                || (address.ip().is_unspecified() && other.local.is_some_and(|local| local.port() == address.port()));
-            let is_shared = other.settings.shares_port && own.settings.shares_port;
-            overlaps && other.transport() == own.transport() && !is_shared && !matches!(other.state, State::Stream(_))
-        };
-        if address.port() == 0 {
-            address.set_port(self.free_port()?);
-        } else if self.sockets.values().any(blocks) {
-            return Err(Error::InUse);
-        }
-        self.socket(id).local = Some(address);
-        Ok(())
-    }
-
-    fn free_port(&mut self) -> Result<u16, Error> {
-        let first = self.random.below(EPHEMERAL_PORTS.len() as u64) as usize;
-        let is_free = |port: &u16| self.sockets.values().all(|other| other.local.is_none_or(|at| at.port() != *port));
-        EPHEMERAL_PORTS.skip(first).chain(EPHEMERAL_PORTS).find(is_free).ok_or(Error::NotAvailable)
-    }
-
-    fn bind_if_needed(&mut self, id: SocketId) -> Result<SocketAddrV4, Error> {
-        if self.sockets[&id].local.is_none() {
-            self.bind(id, ANYWHERE)?;
-        }
-        Ok(self.local_address(id))
-    }
-
-    /// Returns the sender and the receiver in the packets from a socket to an address.
-    fn route(&mut self, id: SocketId, mut to: SocketAddrV4) -> Result<(SocketAddrV4, SocketAddrV4), Error> {
-        if to.ip().is_unspecified() {
-            to.set_ip(Ipv4Addr::LOCALHOST);
-        }
-        let stays = self.is_own(*to.ip());
-        if !stays && (!self.hosts.contains(to.ip()) || self.local_address(id).ip().is_loopback()) {
-            return Err(Error::Unreachable);
-        }
-
-        let mut from = self.bind_if_needed(id)?;
-        if from.ip().is_unspecified() {
-            from.set_ip(if to.ip().is_loopback() { Ipv4Addr::LOCALHOST } else { self.address });
-        }
-        Ok((from, to))
-    }
-
     /// Lets a socket take connections.
     pub fn listen(&mut self, id: SocketId, backlog: usize) -> Result<(), Error> {
+        // With `SO_REUSEADDR`, two sockets can bind an address, but only one can listen there.
+        if let Socket { state: State::Fresh, local: Some(local), .. } = &self.sockets[&id]
+            && self.is_in_use(id, *local)
+        {
+            return Err(Error::InUse);
+        }
+
+        self.socket(id).is_shut_down = false;
         let queue = match &mut self.socket(id).state {
             State::Fresh => VecDeque::new(),
             State::Listening { queue, .. } => std::mem::take(queue),
@@ -153,7 +113,7 @@ impl Network {
     }
 
     /// Takes the oldest connection of a listener.
-    pub fn accept(&mut self, id: SocketId) -> Result<(SocketId, SocketAddrV4), Error> {
+    pub fn accept(&mut self, id: SocketId) -> Result<(SocketId, SocketAddr), Error> {
         let State::Listening { queue, .. } = &mut self.socket(id).state else { return Err(Error::Invalid) };
         let accepted = queue.pop_front().ok_or(Error::WouldBlock)?;
         self.version += 1;
@@ -165,15 +125,16 @@ impl Network {
     }
 
     /// Begins a connection, or sets the peer of a UDP socket. See [`Network::connected`] for the result.
-    pub fn connect(&mut self, id: SocketId, to: SocketAddrV4) -> Result<(), Error> {
+    pub fn connect(&mut self, id: SocketId, to: SocketAddr) -> Result<(), Error> {
         if matches!(self.sockets[&id].state, State::Listening { .. } | State::Stream(_)) {
             return Err(Error::IsConnected);
         }
+        let bound = self.sockets[&id].local;
         let (from, to) = self.route(id, to)?;
         let (tokens, now) = (Tokens { sender: self.random.next_word() | 1, receiver: 0 }, self.now);
 
         let socket = self.socket(id);
-        socket.local = Some(from);
+        (socket.local, socket.connects) = (Some(from), Some(Connect { bound }));
         match &mut socket.state {
             State::Datagrams { peer, .. } => *peer = Some(to),
             state => *state = State::Stream(Box::new(Connection::new(from, to, tokens, Phase::SynSent, now))),
@@ -189,19 +150,44 @@ impl Network {
         }
     }
 
-    /// Returns how the handshake of a socket has ended.
+    /// Reports the end of a handshake, once. After a failure, the socket can connect again.
     pub fn connected(&mut self, id: SocketId) -> Result<(), Error> {
+        let state = self.tcp_state(id);
+        if state == Some(TcpState::SynSent) {
+            return Err(Error::WouldBlock);
+        }
+
+        let socket = self.socket(id);
+        let Connect { bound } = socket.connects.take().ok_or(Error::IsConnected)?;
+        if state != Some(TcpState::Closed) {
+            return Ok(());
+        }
+
+        (socket.state, socket.local) = (State::Fresh, bound);
+        self.version += 1;
+        Err(self.take_error(id).unwrap_or(Error::Aborted))
+    }
+
+    /// Returns the state of a TCP socket.
+    pub fn tcp_state(&self, id: SocketId) -> Option<TcpState> {
         match &self.sockets[&id].state {
-            State::Stream(connection) if connection.phase == Phase::SynSent => Err(Error::WouldBlock),
-            State::Stream(connection) if connection.phase == Phase::Closed => {
-                Err(self.take_error(id).unwrap_or(Error::Refused))
-            }
-            _ => Ok(()),
+            State::Fresh => Some(TcpState::Closed),
+            State::Listening { .. } => Some(TcpState::Listen),
+            State::Stream(connection) => Some(connection.state()),
+            State::Datagrams { .. } => None,
+        }
+    }
+
+    /// Returns the number of bytes that a live peer has not acknowledged.
+    pub fn unacknowledged(&self, id: SocketId) -> usize {
+        match &self.sockets[&id].state {
+            State::Stream(connection) if connection.phase != Phase::Closed => connection.send_buffer.len(),
+            _ => 0,
         }
     }
 
     /// Sends a datagram, or as many bytes of a stream as fit. Returns their number.
-    pub fn send(&mut self, id: SocketId, bytes: &[u8], to: Option<SocketAddrV4>) -> Result<usize, Error> {
+    pub fn send(&mut self, id: SocketId, bytes: &[u8], to: Option<SocketAddr>) -> Result<usize, Error> {
         self.take_error(id).map_or(Ok(()), Err)?;
         let count = match &mut self.socket(id).state {
             State::Fresh | State::Listening { .. } => return Err(Error::BrokenPipe),
@@ -210,7 +196,11 @@ impl Network {
             State::Datagrams { peer, .. } => {
                 let to = to.or(*peer).ok_or(Error::NoDestination)?;
                 let (from, to) = self.route(id, to)?;
-                self.packets.push(Packet { from, to, content: Content::Datagram(bytes.to_vec()) });
+                self.packets.push(Packet {
+                    from,
+                    to,
+                    content: Content::Datagram(self.sockets[&id].settings.marks, bytes.to_vec()),
+                });
                 bytes.len()
             }
         };
@@ -220,28 +210,31 @@ impl Network {
 
     /// Takes a datagram, or up to `most` bytes of a stream. With `peeks`, they remain.
     pub fn receive(&mut self, id: SocketId, most: usize, peeks: bool) -> Result<Received, Error> {
-        let now = self.now;
+        let (now, is_shut_down) = (self.now, self.sockets[&id].is_shut_down);
         let received = match &mut self.socket(id).state {
             State::Fresh | State::Listening { .. } => return Err(Error::NotConnected),
             // As in Linux, what has arrived before a reset can still be read.
             State::Stream(connection) if !connection.receive_buffer.is_empty() || connection.has_whole_stream() => {
                 let bytes: Vec<u8> = connection.receive_buffer.iter().take(most).copied().collect();
                 connection.consume(if peeks { 0 } else { bytes.len() }, now);
-                Received { length: bytes.len(), bytes, from: None }
+                Received { length: bytes.len(), bytes, header: None }
             }
             State::Stream(connection) if connection.is_at_end() => {
                 self.take_error(id).map_or(Ok(()), Err)?;
-                Received { bytes: Vec::new(), from: None, length: 0 }
+                Received { bytes: Vec::new(), header: None, length: 0 }
             }
             State::Stream(_) => return Err(Error::WouldBlock),
+            State::Datagrams { queue, .. } if queue.is_empty() && is_shut_down => {
+                Received { bytes: Vec::new(), header: None, length: 0 }
+            }
             State::Datagrams { queue, .. } => {
                 let next = if peeks { queue.front().cloned() } else { queue.pop_front() };
-                let Some((from, mut bytes)) = next else {
+                let Some((header, mut bytes)) = next else {
                     return Err(self.take_error(id).unwrap_or(Error::WouldBlock));
                 };
                 let length = bytes.len();
                 bytes.truncate(most);
-                Received { bytes, from: Some(from), length }
+                Received { bytes, header: Some(header), length }
             }
         };
         self.settle();
@@ -259,19 +252,31 @@ impl Network {
 
     /// Ends one or both directions of a connection. A listener stops listening.
     pub fn shut_down(&mut self, id: SocketId, input: bool, output: bool) -> Result<(), Error> {
-        match &mut self.socket(id).state {
+        let (socket, mut result) = (self.socket(id), Ok(()));
+        match &mut socket.state {
             State::Stream(connection) if connection.phase == Phase::Established => {
                 connection.ignores_input |= input;
-                connection.is_fin_queued |= output;
+                if output {
+                    connection.queue_fin();
+                }
             }
-            state @ State::Listening { .. } => {
-                *state = State::Fresh;
+            State::Stream(connection) if connection.phase == Phase::SynSent => {
+                (connection.phase, socket.error) = (Phase::Closed, Some(Error::Reset));
+            }
+            State::Listening { .. } if input => {
+                (socket.state, socket.is_shut_down) = (State::Fresh, true);
                 self.abort_queue(id);
             }
-            _ => return Err(Error::NotConnected),
+            State::Listening { .. } => {}
+            // Linux wakes the readers even if it reports an error.
+            State::Datagrams { peer, .. } => {
+                socket.is_shut_down |= input;
+                result = peer.map(drop).ok_or(Error::NotConnected);
+            }
+            State::Fresh | State::Stream(_) => result = Err(Error::NotConnected),
         }
         self.settle();
-        Ok(())
+        result
     }
 
     /// Closes a socket. Its stream ends normally, unless the program has left bytes unread.
@@ -282,9 +287,9 @@ impl Network {
             State::Stream(connection)
                 if connection.phase == Phase::Established
                     && connection.receive_buffer.is_empty()
-                    && !socket.settings.resets_on_close =>
+                    && socket.settings.linger != Some(Nanos::ZERO) =>
             {
-                connection.is_fin_queued = true;
+                connection.queue_fin();
             }
             _ => {
                 self.abort(id);
@@ -326,13 +331,8 @@ impl Network {
         error
     }
 
-    /// Returns the address of a socket. Before it has one, both parts are 0.
-    pub fn local_address(&self, id: SocketId) -> SocketAddrV4 {
-        self.sockets[&id].local.unwrap_or(ANYWHERE)
-    }
-
     /// Returns the address of the peer of a connected socket.
-    pub fn peer_address(&self, id: SocketId) -> Result<SocketAddrV4, Error> {
+    pub fn peer_address(&self, id: SocketId) -> Result<SocketAddr, Error> {
         match &self.sockets[&id].state {
             State::Stream(connection) if connection.phase == Phase::Established => Ok(connection.remote),
             State::Datagrams { peer: Some(peer), .. } => Ok(*peer),

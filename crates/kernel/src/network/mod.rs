@@ -1,6 +1,7 @@
-//! TCP and UDP over IPv4 for one host. The caller carries the packets between hosts, and may lose, delay, reorder and
-//! repeat them.
+//! TCP and UDP over IPv4 and IPv6 for one host. The caller carries the packets between hosts, and may lose, delay,
+//! reorder and repeat them.
 
+mod addresses;
 mod connection;
 mod host;
 mod packet;
@@ -8,8 +9,8 @@ mod socket;
 mod traffic;
 
 pub use host::{Network, Received};
-pub use packet::Packet;
-pub use socket::{Error, Readiness, Settings, SocketId, Transport};
+pub use packet::{Header, Marks, Packet};
+pub use socket::{Error, Readiness, Settings, SocketId, TcpState, Transport};
 
 #[cfg(test)]
 mod tests;

@@ -2,24 +2,44 @@
 
 use splitbrain_core::node::Nanos;
 use std::fmt;
-use std::net::SocketAddrV4;
+use std::net::SocketAddr;
 
 /// A TCP segment, a UDP datagram, or the refusal of one.
 #[derive(Clone, Hash)]
 pub struct Packet {
     /// The sender.
-    pub from: SocketAddrV4,
+    pub from: SocketAddr,
     /// The receiver.
-    pub to: SocketAddrV4,
+    pub to: SocketAddr,
     pub(super) content: Content,
 }
 
 #[derive(Clone, Hash)]
 pub(super) enum Content {
     Segment(Tokens, Segment),
-    Datagram(Vec<u8>),
+    Datagram(Marks, Vec<u8>),
     /// No socket has taken a datagram (ICMP).
     Unreachable,
+}
+
+/// The fields of an IP header that a sender can choose.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub struct Marks {
+    /// In IPv4, the time to live.
+    pub hop_limit: u8,
+    /// In IPv4, the type of service.
+    pub traffic_class: u8,
+}
+
+/// What a receiver can learn about a datagram.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Header {
+    /// The sender.
+    pub from: SocketAddr,
+    /// The address at which it has arrived.
+    pub to: SocketAddr,
+    /// What the sender has chosen.
+    pub marks: Marks,
 }
 
 /// The random numbers that both ends of a connection have drawn. Like TCP's initial sequence numbers, they keep old
@@ -68,7 +88,7 @@ fn preview(bytes: &[u8]) -> String {
 impl fmt::Debug for Packet {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let (kind, rest) = match &self.content {
-            Content::Datagram(bytes) => ("Datagram", preview(bytes)),
+            Content::Datagram(_, bytes) => ("Datagram", preview(bytes)),
             Content::Unreachable => ("Unreachable", String::new()),
             Content::Segment(_, Segment::Syn) => ("Syn", String::new()),
             Content::Segment(_, Segment::SynAck) => ("SynAck", String::new()),

@@ -1,9 +1,11 @@
 //! The states of a socket, its settings, and what a program can learn about it.
 
+use super::addresses::covers;
 use super::connection::{Connection, Phase};
+use super::packet::{Header, Marks};
 use splitbrain_core::node::Nanos;
 use std::collections::VecDeque;
-use std::net::SocketAddrV4;
+use std::net::SocketAddr;
 
 /// The name of a socket within its host.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -37,6 +39,10 @@ pub enum Error {
     NotAvailable,
     /// `ENETUNREACH`.
     Unreachable,
+    /// `EHOSTUNREACH`.
+    HostUnreachable,
+    /// `ECONNABORTED`.
+    Aborted,
     /// `ENOTCONN`.
     NotConnected,
     /// `EISCONN`.
@@ -52,10 +58,18 @@ pub enum Error {
 /// The options of a socket that change its behaviour. An accepted socket has those of its listener.
 #[derive(Clone, Copy, Debug)]
 pub struct Settings {
-    /// `SO_REUSEPORT`. The first of the sockets gets all traffic.
+    /// `SO_REUSEPORT`.
     pub shares_port: bool,
-    /// `SO_LINGER` with a time of 0.
-    pub resets_on_close: bool,
+    /// `SO_REUSEADDR`.
+    pub reuses_address: bool,
+    /// Whether its family is `AF_INET6`.
+    pub is_ipv6: bool,
+    /// `IPV6_V6ONLY`.
+    pub is_ipv6_only: bool,
+    /// `SO_LINGER`. With a time of 0, a close resets the connection. Otherwise the caller does the waiting.
+    pub linger: Option<Nanos>,
+    /// Those of its datagrams.
+    pub marks: Marks,
     /// `SO_KEEPALIVE`.
     pub keeps_alive: bool,
     /// `TCP_KEEPIDLE`.
@@ -77,7 +91,11 @@ impl Default for Settings {
     fn default() -> Self {
         Settings {
             shares_port: false,
-            resets_on_close: false,
+            reuses_address: false,
+            is_ipv6: false,
+            is_ipv6_only: false,
+            linger: None,
+            marks: Marks { hop_limit: 64, traffic_class: 0 },
             keeps_alive: false,
             keep_idle: Nanos::from_secs(7200),
             keep_interval: Nanos::from_secs(75),
@@ -107,13 +125,38 @@ pub struct Readiness {
 }
 
 pub(super) struct Socket {
-    pub local: Option<SocketAddrV4>,
+    pub local: Option<SocketAddr>,
     pub state: State,
     pub owner: Owner,
     pub settings: Settings,
     /// The error that the next call reports.
     pub error: Option<Error>,
     pub arrivals: u64,
+    pub connects: Option<Connect>,
+    /// Whether `shutdown` has ended the input of a listener or of a UDP socket.
+    pub is_shut_down: bool,
+}
+
+/// A `connect` whose result the program has not learnt from that call.
+pub(super) struct Connect {
+    /// The address of the socket before it.
+    pub bound: Option<SocketAddr>,
+}
+
+/// The states of RFC 9293, section 3.3.2, with the numbers of Linux.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[expect(missing_docs, reason = "the RFC defines them")]
+pub enum TcpState {
+    Established = 1,
+    SynSent,
+    SynReceived,
+    FinWait1,
+    FinWait2,
+    Closed = 7,
+    CloseWait,
+    LastAck,
+    Listen,
+    Closing,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -134,14 +177,14 @@ pub(super) enum State {
     },
     Stream(Box<Connection>),
     Datagrams {
-        peer: Option<SocketAddrV4>,
-        queue: VecDeque<(SocketAddrV4, Vec<u8>)>,
+        peer: Option<SocketAddr>,
+        queue: VecDeque<(Header, Vec<u8>)>,
     },
 }
 
 impl Socket {
     pub fn new(state: State, owner: Owner, settings: Settings) -> Self {
-        Socket { local: None, state, owner, settings, error: None, arrivals: 0 }
+        Socket { local: None, state, owner, settings, error: None, arrivals: 0, connects: None, is_shut_down: false }
     }
 
     pub fn transport(&self) -> Transport {
@@ -149,19 +192,21 @@ impl Socket {
     }
 
     /// Returns whether the socket is bound to this address, or to all addresses with its port.
-    pub fn is_at(&self, address: SocketAddrV4) -> bool {
-        self.local
-            .is_some_and(|local| local == address || (local.ip().is_unspecified() && local.port() == address.port()))
+    pub fn is_at(&self, address: SocketAddr) -> bool {
+        self.local.is_some_and(|local| covers(local, &self.settings, address))
     }
 
     pub fn readiness(&self) -> Readiness {
         let quiet = Readiness { arrivals: self.arrivals, has_error: self.error.is_some(), ..Readiness::default() };
         match &self.state {
-            State::Fresh => Readiness { is_writable: true, ..quiet },
+            State::Fresh => Readiness { is_readable: self.is_shut_down, is_writable: true, ..quiet },
             State::Listening { queue, .. } => Readiness { is_readable: !queue.is_empty(), ..quiet },
-            State::Datagrams { queue, .. } => {
-                Readiness { is_readable: !queue.is_empty() || quiet.has_error, is_writable: true, ..quiet }
-            }
+            State::Datagrams { queue, .. } => Readiness {
+                is_readable: !queue.is_empty() || quiet.has_error,
+                is_writable: true,
+                is_at_end: self.is_shut_down,
+                ..quiet
+            },
             State::Stream(connection) => Readiness {
                 is_readable: !connection.receive_buffer.is_empty(),
                 is_writable: connection.is_writable(),

@@ -1,9 +1,9 @@
 use super::*;
 use splitbrain_core::node::{Nanos, Purpose, Stream};
-use std::net::{Ipv4Addr, SocketAddrV4};
+use std::net::{Ipv4Addr, SocketAddr};
 
 const HOSTS: [Ipv4Addr; 2] = [Ipv4Addr::new(10, 0, 0, 1), Ipv4Addr::new(10, 0, 0, 2)];
-const SERVER: SocketAddrV4 = SocketAddrV4::new(HOSTS[1], 80);
+const SERVER: SocketAddr = SocketAddr::new(std::net::IpAddr::V4(HOSTS[1]), 80);
 
 /// A client and a server, with a link that loses and repeats this many packets of a hundred.
 struct Pair {
@@ -30,7 +30,7 @@ impl Pair {
             self.now += Nanos::from_millis(5);
             for (place, host) in HOSTS.into_iter().enumerate() {
                 self.hosts[place].advance(self.now);
-                let has_arrived = |(at, packet): &mut (Nanos, Packet)| *at <= self.now && *packet.to.ip() == host;
+                let has_arrived = |(at, packet): &mut (Nanos, Packet)| *at <= self.now && packet.to.ip() == host;
                 self.flying.extract_if(.., has_arrived).for_each(|(_, packet)| self.hosts[place].deliver(packet));
                 for packet in self.hosts[place].take_packets() {
                     for (chance, longest) in [(100 - self.loss, 20), (self.copies, 5000)] {
@@ -76,6 +76,10 @@ fn a_stream_arrives_whole_and_once_over_a_bad_link() {
         loop {
             assert!(pair.now < Nanos::from_secs(600), "seed {seed}: {} bytes", read.len());
             pair.pass(20);
+            // Linux gives up a new neighbour after three attempts too.
+            if pair.hosts[0].connected(client) == Err(Error::HostUnreachable) {
+                pair.hosts[0].connect(client, SERVER).unwrap();
+            }
             if written < bytes.len() {
                 let end = bytes.len().min(written + 1 + pair.draws.below(50_000) as usize);
                 written += pair.hosts[0].send(client, &bytes[written..end], None).unwrap_or(0);
@@ -118,7 +122,8 @@ fn a_peer_that_does_not_read_stops_the_writer_but_not_the_connection() {
     // The news about the room is lost.
     while pair.read(1, server).is_ok() {}
     pair.hosts[1].take_packets();
-    pair.pass(10_000);
+    // The probes of the window have backed off to 120 s.
+    pair.pass(122_000);
     assert_eq!(pair.hosts[0].send(client, b"x", None), Ok(1));
 }
 
@@ -136,7 +141,7 @@ fn one_direction_can_end_before_the_other() {
 }
 
 #[test]
-fn a_closed_port_refuses_and_a_dead_host_times_out() {
+fn a_closed_port_refuses_and_a_dead_host_becomes_unreachable() {
     let mut pair = Pair::new(0);
     let refused = pair.dial();
     pair.pass(100);
@@ -144,10 +149,15 @@ fn a_closed_port_refuses_and_a_dead_host_times_out() {
 
     pair.loss = 100;
     let unheard = pair.dial();
-    pair.pass(126_000);
+    pair.pass(34_000);
     assert_eq!(pair.hosts[0].connected(unheard), Err(Error::WouldBlock));
     pair.pass(2000);
-    assert_eq!(pair.hosts[0].connected(unheard), Err(Error::TimedOut));
+    assert_eq!(pair.hosts[0].connected(unheard), Err(Error::HostUnreachable));
+
+    // Its entry of ARP has gone by now.
+    pair.hosts[0].connect(unheard, SERVER).unwrap();
+    pair.pass(3100);
+    assert_eq!(pair.hosts[0].connected(unheard), Err(Error::HostUnreachable));
 }
 
 #[test]
@@ -211,7 +221,8 @@ fn datagrams_keep_their_bounds_and_a_closed_port_refuses_them() {
     pair.hosts[1].bind(server, SERVER).unwrap();
     pair.hosts[0].send(client, b"hello", None).unwrap();
     pair.pass(100);
-    let from = Some(pair.hosts[0].local_address(client));
-    assert_eq!(pair.hosts[1].receive(server, 2, false), Ok(Received { bytes: b"he".into(), from, length: 5 }));
+    let header =
+        Some(Header { from: pair.hosts[0].local_address(client), to: SERVER, marks: Settings::default().marks });
+    assert_eq!(pair.hosts[1].receive(server, 2, false), Ok(Received { bytes: b"he".into(), header, length: 5 }));
     assert_eq!(pair.read(1, server), Err(Error::WouldBlock));
 }

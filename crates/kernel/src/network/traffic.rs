@@ -1,29 +1,41 @@
 //! The packets that arrive at a host and leave it, and its timers. Packets within the host arrive at once.
 
+use super::addresses::{TimeWait, has_address};
 use super::connection::{BUFFER, Connection, Phase};
 use super::host::Network;
-use super::packet::{Content, Packet, Segment, Tokens};
+use super::packet::{Content, Header, Packet, Segment, Tokens};
 use super::socket::{Error, Owner, Socket, SocketId, State};
-use splitbrain_core::node::Nanos;
-use std::net::SocketAddrV4;
+use splitbrain_core::node::{Digest, Nanos};
+use std::net::SocketAddr;
 
 /// What a queued datagram takes of the buffer in addition to its bytes, about as in Linux.
 const DATAGRAM_OVERHEAD: usize = 768;
+const TIME_WAIT: Nanos = Nanos::from_secs(60);
+/// How long Linux trusts an entry of ARP: `base_reachable_time` and `delay_first_probe_time` in arp(7).
+const REACHABLE: Nanos = Nanos::from_secs(35);
 
 impl Network {
-    /// Handles the timers that have expired. If the clock of the host is put back, they do not wait any longer.
-    pub fn advance(&mut self, clock: Nanos) {
-        self.ahead = self.ahead.max(self.now.saturating_sub(clock));
-        self.now = clock + self.ahead;
-        if self.deadline().is_none_or(|deadline| deadline > clock) {
+    /// Handles the timers that have expired.
+    pub fn advance(&mut self, now: Nanos) {
+        self.now = self.now.max(now);
+        while self.time_waits.pop_front_if(|oldest| oldest.until <= now).is_some() {}
+        if self.deadline().is_none_or(|deadline| deadline > self.now) {
             return;
         }
 
         for Socket { state, settings, owner, error, .. } in self.sockets.values_mut() {
-            if let State::Stream(connection) = state
-                && connection.phase != Phase::Closed
-                && let Err(failure) = connection.on_time(settings, *owner == Owner::Nobody, self.now)
-            {
+            let State::Stream(connection) = state else { continue };
+            if connection.phase == Phase::Closed {
+                continue;
+            }
+            let result = connection.on_time(settings, *owner == Owner::Nobody, self.now);
+
+            // All hosts share a subnet, so one that has long been silent fails already in ARP.
+            let mut heard = self.neighbours.iter().filter(|(_, heard)| now < **heard + REACHABLE);
+            let is_missing = connection.has_outlasted_arp()
+                && !connection.is_local()
+                && !heard.any(|(host, _)| has_address(*host, connection.remote.ip()));
+            if let Some(failure) = result.err().or(is_missing.then_some(Error::HostUnreachable)) {
                 (connection.phase, *error) = (Phase::Closed, Some(failure));
             }
         }
@@ -31,17 +43,20 @@ impl Network {
         self.settle();
     }
 
-    /// Returns the time on the host's clock at which the next timer expires.
+    /// Returns the time at which the next timer expires.
     pub fn deadline(&self) -> Option<Nanos> {
         let of_socket = |socket: &Socket| match &socket.state {
             State::Stream(connection) => connection.deadline(&socket.settings, socket.owner == Owner::Nobody),
             State::Fresh | State::Listening { .. } | State::Datagrams { .. } => None,
         };
-        self.sockets.values().filter_map(of_socket).min().map(|deadline| deadline.saturating_sub(self.ahead))
+        self.sockets.values().filter_map(of_socket).min()
     }
 
     /// Handles a packet from another host.
     pub fn deliver(&mut self, packet: Packet) {
+        let sender = self.hosts.iter().find(|host| has_address(**host, packet.from.ip()));
+        self.neighbours.extend(sender.map(|host| (*host, self.now)));
+
         self.arrive(packet);
         self.settle();
     }
@@ -66,7 +81,7 @@ impl Network {
         self.version += 1;
         loop {
             self.transmit(Connection::is_local);
-            let stays = |packet: &Packet| self.is_own(*packet.to.ip());
+            let stays = |packet: &Packet| self.is_own(packet.to.ip());
             let Some(index) = self.packets.iter().position(stays) else { break };
             let packet = self.packets.remove(index);
             self.arrive(packet);
@@ -74,7 +89,13 @@ impl Network {
 
         let queued: Vec<SocketId> = self.sockets.values().flat_map(Self::queue_of).collect();
         self.sockets.retain(|id, socket| match (&socket.state, socket.owner) {
-            (State::Stream(connection), Owner::Nobody) => !connection.is_done(),
+            (State::Stream(connection), Owner::Nobody) if connection.is_done() => {
+                if connection.closes_actively && connection.phase != Phase::Closed {
+                    let (local, settings) = (connection.local, socket.settings);
+                    self.time_waits.push_back(TimeWait { local, settings, until: self.now + TIME_WAIT });
+                }
+                false
+            }
             (State::Stream(connection), Owner::Listener(_)) => connection.phase != Phase::Closed || queued.contains(id),
             _ => true,
         });
@@ -88,7 +109,7 @@ impl Network {
     fn arrive(&mut self, Packet { from, to, content }: Packet) {
         let refusal = match content {
             Content::Segment(tokens, segment) => self.on_segment(from, to, tokens, segment),
-            Content::Datagram(bytes) => self.on_datagram(from, to, bytes),
+            Content::Datagram(marks, bytes) => self.on_datagram(Header { from, to, marks }, bytes),
             Content::Unreachable => {
                 // Only a connected socket learns of it.
                 let is_sender = |socket: &&mut Socket| {
@@ -104,27 +125,33 @@ impl Network {
     }
 
     /// Returns the refusal if no socket takes the datagram.
-    fn on_datagram(&mut self, from: SocketAddrV4, to: SocketAddrV4, bytes: Vec<u8>) -> Option<Content> {
-        for socket in self.sockets.values_mut().filter(|socket| socket.is_at(to)) {
-            let State::Datagrams { peer, queue } = &mut socket.state else { continue };
-            if peer.is_none_or(|peer| peer == from) {
-                let used: usize = queue.iter().map(|(_, bytes)| bytes.len() + DATAGRAM_OVERHEAD).sum();
-                queue.extend((used < BUFFER).then_some((from, bytes)));
-                socket.arrivals += 1;
-                return None;
-            }
-        }
-        Some(Content::Unreachable)
+    fn on_datagram(&mut self, header @ Header { from, to, .. }: Header, bytes: Vec<u8>) -> Option<Content> {
+        let has_peer = |wanted| move |state: &State| matches!(state, State::Datagrams { peer, .. } if *peer == wanted);
+        let found = self.receiver(from, to, has_peer(Some(from))).or_else(|| self.receiver(from, to, has_peer(None)));
+        let Some(Socket { state: State::Datagrams { queue, .. }, arrivals, .. }) = found.map(|id| self.socket(id))
+        else {
+            return Some(Content::Unreachable);
+        };
+
+        let used: usize = queue.iter().map(|(_, bytes)| bytes.len() + DATAGRAM_OVERHEAD).sum();
+        queue.extend((used < BUFFER).then_some((header, bytes)));
+        *arrivals += 1;
+        None
+    }
+
+    /// Chooses among the sockets at an address. An exact address comes first. `SO_REUSEPORT` then spreads the senders,
+    /// and without it the newest socket gets everything.
+    fn receiver(&self, from: SocketAddr, to: SocketAddr, fits: impl Fn(&State) -> bool) -> Option<SocketId> {
+        let rank = |(id, socket): &(&SocketId, &Socket)| {
+            let spread = socket.settings.shares_port.then(|| Digest::fingerprint(&(from.port(), id.0)));
+            (socket.local == Some(to), spread)
+        };
+        let candidates = self.sockets.iter().filter(|(_, socket)| socket.is_at(to) && fits(&socket.state));
+        candidates.max_by_key(rank).map(|(id, _)| *id)
     }
 
     /// Returns the reset if the segment belongs to no connection.
-    fn on_segment(
-        &mut self,
-        from: SocketAddrV4,
-        to: SocketAddrV4,
-        tokens: Tokens,
-        segment: Segment,
-    ) -> Option<Content> {
+    fn on_segment(&mut self, from: SocketAddr, to: SocketAddr, tokens: Tokens, segment: Segment) -> Option<Content> {
         let belongs = |connection: &Connection| {
             let is_for_it = tokens.receiver == connection.tokens.sender || matches!(segment, Segment::Syn);
             let is_from_peer = tokens.sender == connection.tokens.receiver
@@ -177,16 +204,15 @@ impl Network {
     }
 
     /// Returns whether a socket listens at this address.
-    fn on_new_syn(&mut self, from: SocketAddrV4, to: SocketAddrV4, tokens: Tokens) -> bool {
-        let listens =
-            |(_, socket): &(&SocketId, &Socket)| socket.is_at(to) && matches!(socket.state, State::Listening { .. });
-        let Some((id, listener)) = self.sockets.iter().find(listens) else { return false };
+    fn on_new_syn(&mut self, from: SocketAddr, to: SocketAddr, tokens: Tokens) -> bool {
+        let Some(id) = self.receiver(from, to, |state| matches!(state, State::Listening { .. })) else { return false };
+        let listener = &self.sockets[&id];
 
         // With a full queue, the peer hears nothing and tries again.
         if matches!(&listener.state, State::Listening { backlog, queue } if queue.len() <= *backlog) {
             let tokens = Tokens { sender: self.random.next_word() | 1, receiver: tokens.sender };
             let state = State::Stream(Box::new(Connection::new(to, from, tokens, Phase::SynReceived, self.now)));
-            self.add(Socket { local: Some(to), ..Socket::new(state, Owner::Listener(*id), listener.settings) });
+            self.add(Socket { local: Some(to), ..Socket::new(state, Owner::Listener(id), listener.settings) });
         }
         true
     }

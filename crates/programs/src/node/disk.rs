@@ -1,12 +1,10 @@
 //! What a node keeps across crashes.
-//!
-//! The engine makes every record durable soon, even without a sync. So the records describe the page cache too, and the
-//! next start draws what the crash has left of it.
 
 use super::services::{Call, Services};
-use crate::files::{Change, Fate, Files, Inode};
+use crate::files::{Change, Fate, Inode};
 use crate::supervised::Machine;
 use splitbrain_core::node::{NodeId, Stable};
+use splitbrain_host::disk::{self, HasFolder};
 use std::fmt;
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
@@ -14,11 +12,7 @@ use tempfile::TempDir;
 
 #[derive(Clone, Default)]
 pub struct Disk {
-    pub files: Files,
-    /// The number of syncs that the program has asked for.
-    pub syncs: u64,
-    /// The writes in which a `disk-corrupt` fault has flipped a bit.
-    pub damaged: Vec<String>,
+    pub folder: disk::Disk,
     pub directory: Option<Directory>,
     pub services: Services,
 }
@@ -55,6 +49,20 @@ pub enum Record {
     Call(NodeId, Call, u64),
     /// The same, but as in Maelstrom, `seq-kv` may execute any call that changes nothing on an old state.
     LaxCall(NodeId, Call, u64),
+    /// With `page_cache`. The first variants are those of a WASI module, whose file system promises less.
+    Folder(disk::Record),
+}
+
+impl From<disk::Record> for Record {
+    fn from(record: disk::Record) -> Self {
+        Record::Folder(record)
+    }
+}
+
+impl HasFolder for Disk {
+    fn folder(&self) -> &disk::Disk {
+        &self.folder
+    }
 }
 
 /// Completes the sentence "n1 writes …".
@@ -64,6 +72,7 @@ impl fmt::Debug for Record {
             Record::Change { path, change, .. } => write!(f, "{} to its cache", change.describe(path)),
             Record::Sync { path, succeeds: true, .. } => write!(f, "{path} to its disk (fsync)"),
             Record::Sync { path, succeeds: false, .. } => write!(f, "{path} in vain (fsync fails)"),
+            Record::Folder(record) => record.fmt(f),
             Record::Mark(why) => write!(f, "nothing ({why})"),
             Record::Crash(_) => f.write_str("what the crash has left of its cache"),
             Record::Directory(_) => f.write_str("an empty working directory"),
@@ -77,16 +86,14 @@ impl Stable for Disk {
 
     fn apply(&mut self, record: Record) {
         match record {
-            Record::Change { path, change, is_damaged } => {
-                self.damaged.extend(is_damaged.then(|| change.describe(&path)));
-                self.files.change(path, change);
-            }
+            Record::Change { path, change, is_damaged } => self.folder.change(path, change, is_damaged),
             Record::Sync { inode, succeeds, .. } => {
-                self.syncs += 1;
-                self.files.sync(inode, succeeds);
+                self.folder.syncs += 1;
+                self.folder.files.sync(inode, succeeds);
             }
+            Record::Folder(record) => self.folder.apply(record),
             Record::Mark(_) => {}
-            Record::Crash(fates) => self.files.crash(&fates, 1),
+            Record::Crash(fates) => self.folder.files.crash(&fates, 1),
             Record::Directory(directory) => self.directory = Some(directory),
             Record::Call(node, call, random) => self.services.execute(node, &call, random, false),
             Record::LaxCall(node, call, random) => self.services.execute(node, &call, random, true),
@@ -94,6 +101,9 @@ impl Stable for Disk {
     }
 
     fn damage(record: &mut Record) -> bool {
+        if let Record::Folder(record) = record {
+            return disk::Disk::damage(record);
+        }
         let Record::Change { change, is_damaged, .. } = record else { return false };
         *is_damaged = change.damage();
         *is_damaged

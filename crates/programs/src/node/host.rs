@@ -1,6 +1,7 @@
 //! The start of a node, and the dispatch of its events.
 
 use super::disk::{Directory, Disk, Record};
+use super::launch::Boot;
 use super::message::{Message, Timer};
 use super::running::Running;
 use super::services::Call;
@@ -10,9 +11,12 @@ use crate::process::{Wait, Wake};
 use crate::program::Runtime;
 use serde::Serialize;
 use serde_json::{Value, json};
+use splitbrain_core::node::external::Event;
 use splitbrain_core::node::{
     Context, Family, Nanos, Node, NodeId, NotDurable, Outcome, Purpose, RequestId, Requires, Stream,
 };
+use splitbrain_host::clock::Clock;
+use splitbrain_host::disk::{self, WRITE_BACK};
 use std::fmt;
 use std::marker::PhantomData;
 
@@ -33,6 +37,7 @@ const START_DELAY: Nanos = Nanos(1_000);
 /// A node that runs a Maelstrom program. With `LOG`, the program also reports the facts of a replicated log.
 pub struct Host<const LOG: bool, R> {
     state: State,
+    boot: Boot,
     random: Stream,
     runtime: PhantomData<R>,
 }
@@ -43,6 +48,8 @@ enum State {
     Running(Box<Running>),
     /// The process has ended. It starts again after a pause, as under a supervisor.
     Ended,
+    /// The fault `kill` has ended it.
+    Killed,
     Services,
 }
 
@@ -64,7 +71,7 @@ impl<const LOG: bool, R: Runtime> Host<LOG, R> {
         if matches!(self.state, State::New) {
             cx.cancel_timer(Timer::Start);
             let life = self.random.next_word();
-            self.state = State::Running(Box::new(Running::start(self.random.part(life), cx)));
+            self.state = State::Running(Box::new(Running::start(&mut self.boot, self.random.part(life), cx)));
         }
         let State::Running(running) = &mut self.state else { return };
         if !running.has_ended() {
@@ -75,6 +82,18 @@ impl<const LOG: bool, R: Runtime> Host<LOG, R> {
             [Timer::Wake, Timer::Sleep, Timer::Resend].into_iter().for_each(|timer| cx.cancel_timer(timer));
             cx.set_timer(Timer::Start, cx.config().timeout);
         }
+    }
+
+    /// The services are a part of the simulator, and have no process.
+    fn kill(&mut self, cx: &mut Context<Self>) {
+        if matches!(self.state, State::Services) {
+            return;
+        }
+        self.state = State::Killed;
+        [Timer::Start, Timer::Wake, Timer::Sleep, Timer::Resend, Timer::Init]
+            .into_iter()
+            .for_each(|timer| cx.cancel_timer(timer));
+        cx.fact(Fact::Ended { how: "is killed".to_owned(), is_allowed: true });
     }
 
     fn serve(&mut self, from: NodeId, call: Call, cx: &mut Context<Self>) {
@@ -100,18 +119,21 @@ impl<const LOG: bool, R: Runtime> Node for Host<LOG, R> {
     fn start(cx: &mut Context<Self>) -> Self {
         // One choice seeds everything, so that a schedule needs only one line for it.
         let mut random = Stream::new(cx.choose(1 << 48), Purpose::Choices, cx.id().index() as u64);
+        let boot = Boot { clock: Clock::of(cx), machine: None };
         if cx.id().index() as u32 >= cx.config().programs(cx.nodes()) {
-            return Host { state: State::Services, random, runtime: PhantomData };
+            return Host { state: State::Services, boot, random, runtime: PhantomData };
         }
-        if let Some(fates) = cx.stable().files.draw_fates(&mut random, cx.config().sector as usize) {
-            cx.stable().files.describe(&fates).into_iter().for_each(|sentence| cx.log(|| sentence));
+
+        if cx.config().page_cache {
+            disk::recover(cx.config().sector as usize, &mut random, cx);
+            cx.set_timer(Timer::WriteBack, disk::write_back_period(WRITE_BACK));
+        } else if let Some(fates) = cx.stable().folder.files.draw_fates(&mut random, cx.config().sector as usize) {
+            cx.stable().folder.files.describe(&fates).into_iter().for_each(|sentence| cx.log(|| sentence));
             cx.write(Record::Crash(fates));
         }
-        for write in cx.stable().damaged.clone() {
-            cx.log(|| format!("a bit has flipped in the {write}"));
-        }
+        disk::log_damage(cx);
         cx.set_timer(Timer::Start, START_DELAY);
-        Host { state: State::New, random, runtime: PhantomData }
+        Host { state: State::New, boot, random, runtime: PhantomData }
     }
 
     fn on_message(&mut self, from: NodeId, message: Message, cx: &mut Context<Self>) {
@@ -134,21 +156,47 @@ impl<const LOG: bool, R: Runtime> Node for Host<LOG, R> {
     }
 
     fn on_timer(&mut self, timer: Timer, cx: &mut Context<Self>) {
-        if timer == Timer::Start && matches!(self.state, State::Ended) {
+        if matches!((timer, &self.state), (Timer::Start, State::Ended) | (Timer::Restart, State::Killed)) {
             self.state = State::New;
         }
-        self.with_process(cx, |running, cx| match timer {
-            Timer::Start => {}
-            Timer::Wake => running.on_wake(cx),
-            Timer::Sleep => running.end_sleep(cx),
-            Timer::Resend => running.resend(cx),
-            Timer::Init => running.end_patience(cx),
-        });
+        match timer {
+            Timer::Start | Timer::Restart => self.with_process(cx, |_, _| {}),
+            Timer::Wake => self.with_process(cx, Running::on_wake),
+            Timer::Resume => self.with_process(cx, Running::resume),
+            Timer::Sleep => self.with_process(cx, Running::end_sleep),
+            Timer::Resend => self.with_process(cx, Running::resend),
+            Timer::Init => self.with_process(cx, |running, cx| running.end_patience(cx)),
+            Timer::Kill => self.kill(cx),
+            Timer::ClockStep => {
+                self.boot.clock = Clock::of(cx);
+                if let State::Running(running) = &mut self.state {
+                    running.follow_clock(self.boot.clock, cx);
+                }
+            }
+            Timer::WriteBack => {
+                disk::write_back(
+                    self.boot.machine.as_ref().map(|machine| machine.dirty_pages(cx.now())).unwrap_or_default(),
+                    cx,
+                );
+                cx.set_timer(timer, disk::write_back_period(WRITE_BACK));
+            }
+        }
+    }
+
+    fn timer_for(event: Event) -> Option<Timer> {
+        Some(match event {
+            Event::Kill => Timer::Kill,
+            Event::Restart => Timer::Restart,
+            Event::ClockStep => Timer::ClockStep,
+        })
     }
 
     fn on_request(&mut self, id: RequestId, request: Request, cx: &mut Context<Self>) {
         if matches!(self.state, State::Services) {
             return cx.reply(id, Outcome::Redirect(NodeId::new(id.sequence % cx.config().programs(cx.nodes()))));
+        }
+        if matches!(self.state, State::Killed) {
+            return cx.reply(id, Outcome::Refused("the program has been killed"));
         }
         let mut body = request.body.0;
         body["msg_id"] = json!(id.sequence);
@@ -157,7 +205,10 @@ impl<const LOG: bool, R: Runtime> Node for Host<LOG, R> {
 
     fn on_synced(&mut self, durable: &Disk, cx: &mut Context<Self>) {
         self.with_process(cx, |running, cx| {
-            if let Some(succeeded) = running.syncing.take_if(|_| durable.syncs == cx.stable().syncs) {
+            if cx.config().page_cache {
+                running.end_syncs(durable.folder.syncs, cx);
+            }
+            if let Some(succeeded) = running.syncing.take_if(|_| durable.folder.syncs == cx.stable().folder.syncs) {
                 running.run(Wake::Disk(succeeded), cx);
             }
         });
@@ -168,6 +219,7 @@ impl<const LOG: bool, R: Runtime> Node for Host<LOG, R> {
             State::Running(running) if running.leads => "leader",
             State::New | State::Running(_) => "running",
             State::Ended => "ended",
+            State::Killed => "killed",
             State::Services => "services",
         };
         View { role }

@@ -6,26 +6,40 @@ use crate::process::{Output, Process, Wait, Wake};
 use crate::program::Program;
 use crate::{native, supervised};
 use splitbrain_core::node::{Context, Nanos, Stream};
+use splitbrain_host::clock::Clock;
 use std::path::Path;
 use std::sync::Arc;
 
-pub fn launch<H: Hosting>(name: &str, random: Stream, cx: &mut Context<H>) -> Box<dyn Process> {
+/// What outlives a killed process, but not a power failure.
+pub struct Boot {
+    pub clock: Clock,
+    /// The machine with the page cache, if there is one.
+    pub machine: Option<Arc<supervised::Machine>>,
+}
+
+pub fn launch<H: Hosting>(boot: &mut Boot, name: &str, random: Stream, cx: &mut Context<H>) -> Box<dyn Process> {
     let started = match Program::of(cx.config()) {
-        Program::Wasi(module) => Ok(module.start(cx.config(), cx.stable().files.cached.clone(), random)),
-        Program::Supervised(path) | Program::Native(path) => launch_native(&path, name, random, cx),
+        Program::Wasi(module) => Ok(module.start(cx.config(), cx.stable().folder.files.cached.clone(), random)),
+        Program::Supervised(path) | Program::Native(path) => launch_native(boot, &path, name, random, cx),
     };
     started.unwrap_or_else(|why| Box::new(NotStarted(why)))
 }
 
 fn launch_native<H: Hosting>(
+    boot: &mut Boot,
     path: &Path,
     name: &str,
     random: Stream,
     cx: &mut Context<H>,
 ) -> Result<Box<dyn Process>, String> {
     let config = cx.config();
-    let directory = match cx.stable().directory.clone() {
+    let directory = match boot.machine.clone().map(Directory::Machine).or(cx.stable().directory.clone()) {
         Some(directory) => directory,
+        None if config.page_cache => {
+            let machine = supervised::machine(path, config, cx.id(), name).map_err(|why| why.to_string())?;
+            machine.restore(&cx.stable().folder.files.cached).map_err(|why| why.to_string())?;
+            Directory::Machine(boot.machine.insert(machine).clone())
+        }
         None => {
             let directory = if config.is_supervised() {
                 Directory::Machine(supervised::machine(path, config, cx.id(), name).map_err(|why| why.to_string())?)
@@ -38,7 +52,7 @@ fn launch_native<H: Hosting>(
     };
     match directory {
         Directory::Machine(machine) => {
-            supervised::start(machine, config, random, cx.now()).map_err(|why| why.to_string())
+            supervised::start(machine, config, random, boot.clock.monotonic(cx)).map_err(|why| why.to_string())
         }
         Directory::Temporary(folder) => native::spawn(path, config, folder.path()).map_err(|why| why.to_string()),
     }

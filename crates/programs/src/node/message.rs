@@ -39,4 +39,14 @@ pub enum Timer {
     Resend,
     /// Ends the time for the answer to `init` or `topology`.
     Init,
+    /// The fault `kill` begins.
+    Kill,
+    /// That fault ends.
+    Restart,
+    /// A fault has set the wall clock.
+    ClockStep,
+    /// Lets the process look again for what it can do.
+    Resume,
+    /// Old changes in the page cache reach the disk.
+    WriteBack,
 }

@@ -70,10 +70,14 @@ impl<const LOG: bool, R: Runtime> Protocol for Host<LOG, R> {
             config.args.iter().chain(config.env.keys()).chain(config.env.values()).any(|text| text.contains('\0'));
         require(!has_null, "args", "or `env` contains a null character, which no program can receive")?;
 
-        if let Program::Supervised(_) | Program::Native(_) = Program::load::<R>(config).map_err(|why| ("bin", why))? {
+        let program = Program::load::<R>(config).map_err(|why| ("bin", why))?;
+        let why = "needs a native program under the supervisor: remove it; a WASI module always has a page cache";
+        require(!config.page_cache || matches!(program, Program::Supervised(_)), "page_cache", why)?;
+        if let Program::Supervised(_) | Program::Native(_) = program {
             let why = "has no effect on a native program: remove it, or compile the program to WASI";
             require(config.cost == Nanos::ZERO, "cost", why)?;
-            require(config.sync_failures.is_never(), "sync_failures", why)?;
+            let why = "has no effect on a native program without `config.page_cache`: remove it, or set that";
+            require(config.page_cache || config.sync_failures.is_never(), "sync_failures", why)?;
         }
         Ok(())
     }
@@ -92,6 +96,7 @@ impl<const LOG: bool, R: Runtime> Protocol for Host<LOG, R> {
 
     fn harness(config: &Config, nodes: u32) -> Harness {
         let mut harness = Harness::default();
+        harness.has_processes = true;
         harness.helpers = u32::from(config.as_maelstrom && config.services);
         harness.has_local_clients = config.as_maelstrom;
         harness.allows_idle_faults = config.as_maelstrom;

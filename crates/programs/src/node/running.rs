@@ -2,7 +2,7 @@
 
 use super::disk::Record;
 use super::host::Hosting;
-use super::launch::launch;
+use super::launch::{Boot, launch};
 use super::message::Timer;
 use super::names::Names;
 use super::services::Call;
@@ -10,6 +10,9 @@ use crate::family::{Fact, short};
 use crate::process::{Output, Process, Wait, Wake};
 use serde_json::{Value, json};
 use splitbrain_core::node::{Context, Nanos, NodeId, Stream};
+use splitbrain_host::clock::Clock;
+use splitbrain_host::log::Log;
+use splitbrain_host::syncs::Syncs;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 /// The client that sends `init` and `topology`.
@@ -22,7 +25,7 @@ pub const INIT_TIMEOUT: Nanos = Nanos::from_secs(10);
 const SYNCS_MAX: u32 = 200;
 /// The maximum number of immediate answers of `sim-clock` in one step.
 const ROUNDS_MAX: u32 = 10_000;
-/// The maximum number of lines of standard error in the report of a program's end, and in the trace of a flood.
+/// The maximum number of lines of standard error in the trace of a flood.
 const LAST_LINES: usize = 12;
 
 /// A process, and everything that ends with it.
@@ -38,7 +41,10 @@ pub struct Running {
     /// The current second, and the number of messages in it.
     received: (u64, u32),
     /// The standard error since the program has last waited.
-    log: Vec<String>,
+    log: Log,
+    clock: Clock,
+    /// The syncs of threads that use the page cache.
+    thread_syncs: Syncs,
     /// The result of the sync that the process waits for.
     pub syncing: Option<bool>,
     /// The time of the last sync, and the number of syncs at that time.
@@ -58,10 +64,11 @@ pub struct Running {
 
 impl Running {
     /// Starts the program and sends it `init`.
-    pub fn start<H: Hosting>(random: Stream, cx: &mut Context<H>) -> Running {
+    pub fn start<H: Hosting>(boot: &mut Boot, random: Stream, cx: &mut Context<H>) -> Running {
         let (config, names) = (cx.config(), Names::of(cx.config(), cx.nodes()));
         let init = json!({ "type": "init", "msg_id": 1, "node_id": names.name(cx.id()), "node_ids": names.all() });
-        let process = launch(names.name(cx.id()), random.part(0), cx);
+        let mut process = launch(boot, names.name(cx.id()), random.part(0), cx);
+        process.set_clock_steps(boot.clock.steps);
         let mut running = Running {
             process,
             wait: Wait::Input(None),
@@ -70,12 +77,14 @@ impl Running {
             inbox: VecDeque::new(),
             names,
             received: (0, 0),
-            log: Vec::new(),
+            log: Log::default(),
+            clock: boot.clock,
+            thread_syncs: Syncs::default(),
             syncing: None,
             syncs: (Nanos::ZERO, 0),
             has_replied: false,
             has_printed: false,
-            disk_has_failed: !cx.stable().damaged.is_empty(),
+            disk_has_failed: !cx.stable().folder.damaged.is_empty(),
             calls: BTreeMap::new(),
             sleeps: BTreeMap::new(),
             asserted: BTreeSet::new(),
@@ -154,14 +163,40 @@ impl Running {
         if matches!(self.wait, Wait::Sync(..)) { self.sync(cx) } else { self.run(Wake::Time, cx) }
     }
 
+    /// Shows the process the new wall clock. It finds its new deadline when it runs next.
+    pub fn follow_clock<H: Hosting>(&mut self, clock: Clock, cx: &mut Context<H>) {
+        self.clock = clock;
+        self.process.set_clock_steps(clock.steps);
+        if let Wait::Input(Some(due)) | Wait::Time(due) = self.wait {
+            cx.set_timer(Timer::Wake, due.saturating_sub(clock.monotonic(cx)));
+            cx.set_timer(Timer::Resume, Nanos::ZERO);
+        }
+    }
+
+    pub fn resume<H: Hosting>(&mut self, cx: &mut Context<H>) {
+        if matches!(self.wait, Wait::Input(_)) {
+            self.run(Wake::Input, cx);
+        }
+    }
+
+    /// Lets the threads continue whose syncs are among the first `count`.
+    pub fn end_syncs<H: Hosting>(&mut self, count: u64, cx: &mut Context<H>) {
+        let now = self.clock.monotonic(cx);
+        match self.thread_syncs.complete(count, now, |id, succeeds| self.process.end_sync(id, succeeds)) {
+            Some(due) if due > now => cx.set_timer(Timer::Resume, due.saturating_sub(now)),
+            Some(_) => self.resume(cx),
+            None => {}
+        }
+    }
+
     /// Lets the process run until it needs another event.
     pub fn run<H: Hosting>(&mut self, mut wake: Wake, cx: &mut Context<H>) {
         let had_timer = matches!(self.wait, Wait::Input(Some(_)));
         if !self.process.is_busy() {
-            self.log.clear();
+            self.log = Log::default();
         }
         for round in 1.. {
-            let (mut outputs, wait) = self.process.resume(cx.now(), wake);
+            let (mut outputs, wait) = self.process.resume(self.clock.monotonic(cx), wake);
             let spins = || Wait::Killed("asks `sim-clock` again and again without waiting".to_owned());
             self.wait = if round < ROUNDS_MAX { wait } else { spins() };
             if matches!(self.wait, Wait::Killed(_)) {
@@ -179,7 +214,9 @@ impl Running {
             cx.cancel_timer(Timer::Wake);
         }
         match &self.wait {
-            Wait::Input(Some(due)) | Wait::Time(due) => cx.set_timer(Timer::Wake, due.saturating_sub(cx.now())),
+            Wait::Input(Some(due)) | Wait::Time(due) => {
+                cx.set_timer(Timer::Wake, due.saturating_sub(self.clock.monotonic(cx)))
+            }
             Wait::Input(None) if !self.has_printed => {
                 let how = "does not answer `init`: expected `init_ok` on standard output, with a newline and flushed";
                 cx.fact(Fact::Malformed { how: how.to_owned() });
@@ -205,11 +242,7 @@ impl Running {
             }
             Output::Log(line) => {
                 cx.log(|| format!("logs: {}", line.replace('\t', "  ")));
-                // Only both ends appear in a report.
-                if self.log.len() > 2 * LAST_LINES {
-                    self.log.remove(LAST_LINES);
-                }
-                self.log.push(line);
+                self.log.note(Nanos::ZERO, line);
             }
             Output::Assertion(line) => {
                 if let Err(why) = self.interpret_assertion(&line, cx) {
@@ -217,6 +250,16 @@ impl Running {
                 }
             }
             Output::Called(call) => cx.log(|| call),
+            Output::Disk(request) => {
+                // A crash must be possible between a reply and a sync.
+                if std::mem::take(&mut self.has_replied) {
+                    cx.write_lazy(Record::Mark("it has replied"));
+                }
+                if !self.thread_syncs.submit(request, cx.config().sync_failures, &mut self.random, cx) {
+                    self.disk_has_failed = true;
+                    self.assert(sync_fails(true), cx);
+                }
+            }
             Output::Changed(path, change) => {
                 self.has_replied = false;
                 cx.write_lazy(Record::Change { path, change, is_damaged: false });
@@ -255,11 +298,7 @@ fn sync_fails(is_true: bool) -> Fact {
     Fact::Asserted { name: "a sync fails".to_owned(), is_true, must_occur: true, details: None }
 }
 
-/// Quotes the standard error of a program's last step. Go prints the cause first and Python last, so both ends stay.
-fn excerpt(log: &[String]) -> String {
-    let mut lines: Vec<String> = log.iter().map(|line| short(line.trim())).collect();
-    if lines.len() > LAST_LINES {
-        lines.splice(LAST_LINES - 4..lines.len() - 3, ["…".to_owned()]);
-    }
-    if lines.is_empty() { String::new() } else { format!("; standard error: {}", lines.join(" | ")) }
+/// Quotes the standard error of a program's last step.
+fn excerpt(log: &Log) -> String {
+    log.last().map_or(String::new(), |_| format!("; standard error:{}", log.quotation()))
 }

@@ -25,6 +25,9 @@ macro_rules! with_server {
             /// The files that the data folder has at first, by their paths in it.
             #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
             pub files: BTreeMap<String, Content>,
+            /// A command that prepares the data folder, such as `initdb`. It runs once for all seeds, without faults.
+            #[serde(default, skip_serializing_if = "Option::is_none")]
+            pub setup: Option<Words>,
             /// When the server can take requests. Default: when it listens on any port.
             #[serde(default, skip_serializing_if = "Option::is_none")]
             pub ready: Option<Ready>,
@@ -49,6 +52,9 @@ with_server! {
         /// Groups of nodes that differ from the rest, by name.
         #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
         pub roles: BTreeMap<String, Role>,
+        /// A command that prepares the running cluster. It runs next to n1 when all servers are ready, without faults.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        pub cluster_setup: Option<Words>,
         /// The operations that the driver supports. Clients make another read or write instead of the rest.
         #[serde(default = "all_operations")]
         pub operations: Vec<String>,
@@ -74,13 +80,16 @@ with_server! {
         /// A power failure tears a write only at multiples of this number of bytes.
         #[serde(default = "number::<512>")]
         pub sector: u32,
+        /// The age at which changes reach the disk without a sync. It can take a sixth longer.
+        #[serde(default = "write_back")]
+        pub write_back: Nanos,
         /// The share of syncs that fail. As on Linux, the data stays readable but never reaches the disk.
         #[serde(default = "never")]
         pub sync_failures: Chance,
         /// The number of processors that a program sees. By default there are four, of which Go uses one.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub processors: Option<u32>,
-        /// The real time for which a thread may compute without a system call. The run is then undecided.
+        /// The real time for which a thread may compute without a system call. It then counts as spinning.
         #[serde(default = "seconds::<10>")]
         pub patience: Nanos,
         /// Whether traces show each system call that the supervisor handles.
@@ -133,6 +142,10 @@ fn number<const NUMBER: u32>() -> u32 {
     NUMBER
 }
 
+fn write_back() -> Nanos {
+    splitbrain_host::disk::WRITE_BACK
+}
+
 fn yes() -> bool {
     true
 }
@@ -147,6 +160,8 @@ impl Role {
         match key {
             "command" => self.command.is_some(),
             "driver" => self.driver.is_some(),
+            "setup" => self.setup.is_some(),
+            "cluster_setup" => false,
             "ready" => self.ready.is_some(),
             "restart" => self.restart.is_some(),
             "files" => !self.files.is_empty(),
@@ -166,6 +181,10 @@ impl Config {
     pub fn fact_names(&self) -> BTreeSet<&str> {
         let of_roles = self.roles.values().filter(|role| !role.nodes.is_empty()).flat_map(|role| role.facts.keys());
         self.facts.keys().chain(of_roles).map(String::as_str).collect()
+    }
+
+    pub fn has_setup(&self) -> bool {
+        self.setup.is_some() || self.cluster_setup.is_some() || self.roles.values().any(|role| role.setup.is_some())
     }
 
     pub fn has_driver(&self, node: NodeId) -> bool {

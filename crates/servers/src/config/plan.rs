@@ -4,8 +4,8 @@ use super::file::{Config, Ready, Restart, Role};
 use super::placeholders::{Placeholders, RESERVED, address};
 use super::text::{Content, Scalar, Words};
 use regex_lite::Regex;
-use splitbrain_core::node::NodeId;
 use splitbrain_core::node::dry_run;
+use splitbrain_core::node::{Nanos, NodeId};
 use splitbrain_core::spec::names::unknown;
 use splitbrain_families::store::OPERATIONS;
 use splitbrain_host::machine::{self, Environment, PROCESSES_PER_NODE, find};
@@ -30,6 +30,8 @@ pub struct Plan {
     /// The command of the first start, and that of later ones.
     pub server: [Command; 2],
     pub driver: Option<Command>,
+    pub setup: Option<Command>,
+    pub cluster_setup: Option<Command>,
     pub files: BTreeMap<String, Vec<u8>>,
     /// The files of the host of which `files` has copies.
     pub originals: Vec<PathBuf>,
@@ -88,7 +90,13 @@ impl Plan {
             command(names, restart.command.as_ref().unwrap_or(words), &later, &files).map_err(at("restart"))?,
         ];
         let driver = role.and_then(|role| role.driver.as_ref()).or(config.driver.as_ref());
-        let driver = driver.map(|words| command(names, words, &first, &files)).transpose().map_err(at("driver"))?;
+        let optional = |key, words: Option<&Words>| {
+            words.map(|words| command(names, words, &first, &files)).transpose().map_err(at(key))
+        };
+        let driver = optional("driver", driver)?;
+        let setup = optional("setup", role.and_then(|role| role.setup.as_ref()).or(config.setup.as_ref()))?;
+        let cluster_setup =
+            optional("cluster_setup", config.cluster_setup.as_ref().filter(|_| names.node.index() == 0))?;
 
         let Ready { port, log } = role.and_then(|role| role.ready.clone()).or(config.ready.clone()).unwrap_or_default();
         let ready_line = log.map(|text| pattern(names, &text)).transpose().map_err(at("ready"))?;
@@ -100,12 +108,16 @@ impl Plan {
             }
             facts.push((name.clone(), pattern));
         }
-        Ok(Plan { server, driver, files, originals, ready_port: port, ready_line, facts })
+        Ok(Plan { server, driver, setup, cluster_setup, files, originals, ready_port: port, ready_line, facts })
+    }
+
+    fn commands(&self) -> impl Iterator<Item = &Command> {
+        self.server.iter().chain(&self.driver).chain(&self.setup).chain(&self.cluster_setup)
     }
 
     /// Explains where files are looked for, if a log says that an argument does not exist.
     pub fn hint(&self, log: &str) -> String {
-        let arguments = self.server.iter().chain(&self.driver).flat_map(|command| &command.arguments);
+        let arguments = self.commands().flat_map(|command| &command.arguments);
         let words = arguments.filter_map(|word| word.to_str()).filter(|word| log.contains(word));
         for word in words.filter(|_| log.to_lowercase().contains("no such file")) {
             if word.starts_with("./") || word.starts_with("../") {
@@ -122,9 +134,7 @@ impl Plan {
     /// files that are copied.
     pub fn executables(&self) -> impl Iterator<Item = PathBuf> {
         let words = self
-            .server
-            .iter()
-            .chain(&self.driver)
+            .commands()
             .flat_map(|command| command.arguments.iter().map(PathBuf::from).chain([command.program.clone()]));
         let own = std::env::current_exe().unwrap_or_default();
         words.filter(move |path| path.is_absolute() && path.is_file() && *path != own).chain(self.originals.clone())
@@ -221,6 +231,11 @@ impl Config {
         amounts
             .into_iter()
             .try_for_each(|(key, amount)| require(amount > 0, key, "must be more than 0, found 0".into()))?;
+        require(
+            self.write_back >= Nanos::from_millis(10),
+            "write_back",
+            format!("must be at least 10ms, found {}", self.write_back),
+        )?;
         let processors = self.processors.unwrap_or(1);
         require((1..=64).contains(&processors), "processors", format!("must be between 1 and 64, found {processors}"))?;
 

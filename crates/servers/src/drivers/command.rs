@@ -5,17 +5,8 @@ use super::grpc::Channel;
 use super::redis::Redis;
 use serde::Deserialize;
 use serde_json::{Value, json};
-use std::ffi::OsString;
 use std::io::{self, BufReader, Write};
 use std::net::TcpStream;
-use std::process::ExitCode;
-
-const USAGE: &str = "Usage: splitbrain driver etcd [HOST:PORT] [--serializable]
-       splitbrain driver redis [HOST:PORT]
-
-Reads one operation per line, such as {\"f\":\"put\",\"key\":\"k1\",\"value\":5}, and prints the server's answer.
-A scenario of the protocol `servers` names this command in `config.driver`. The default is the usual port on 127.0.0.1.
-With --serializable, etcd may answer reads without its leader.";
 
 pub type Connection = BufReader<TcpStream>;
 
@@ -45,29 +36,34 @@ pub trait Client {
     fn call(&mut self, operation: &Operation) -> io::Result<Value>;
 }
 
-type Connect = fn(Connection) -> Box<dyn Client>;
+type Connect<'a> = &'a dyn Fn(Connection) -> Box<dyn Client>;
 
-/// Runs `splitbrain driver` with these arguments.
-pub fn drive(arguments: &[OsString]) -> ExitCode {
-    let mut words: Vec<&str> = arguments.iter().map(|word| word.to_str().unwrap_or("-")).collect();
-    let place = words.iter().skip(1).position(|word| word.contains(':'));
-    let address = place.map(|place| words.remove(place + 1));
-
-    let (connect, usual): (Connect, _) = match words[..] {
-        ["etcd"] => (|it| Box::new(Etcd { channel: Channel::new(it), is_serializable: false }), "127.0.0.1:2379"),
-        ["etcd", "--serializable"] => {
-            (|it| Box::new(Etcd { channel: Channel::new(it), is_serializable: true }), "127.0.0.1:2379")
-        }
-        ["redis"] => (|it| Box::new(Redis(it)), "127.0.0.1:6379"),
-        [.., "--help" | "-h"] => return ExitCode::from(writeln!(io::stdout(), "{USAGE}").map_or(2, |()| 0)),
-        _ => return error(&format!("found the arguments `{}`\n\n{USAGE}", words.join(" ").escape_debug())),
-    };
-    serve(connect, address.unwrap_or(usual)).map_or_else(|why| error(&why.to_string()), |()| ExitCode::SUCCESS)
+/// A built-in driver.
+#[derive(Clone, Copy, Debug)]
+pub enum Driver {
+    /// For etcd 3.
+    Etcd {
+        /// Whether etcd may answer reads without its leader.
+        is_serializable: bool,
+    },
+    /// For Redis.
+    Redis,
 }
 
-fn error(why: &str) -> ExitCode {
-    let _ = writeln!(io::stderr(), "error: {why}");
-    ExitCode::from(2)
+impl Driver {
+    /// Serves the standard input. The default address is the usual port on 127.0.0.1.
+    ///
+    /// # Errors
+    /// Returns an error if a line is no operation, or if a standard stream fails.
+    pub fn serve(self, address: Option<&str>) -> io::Result<()> {
+        match self {
+            Driver::Etcd { is_serializable } => serve(
+                &|it| Box::new(Etcd { channel: Channel::new(it), is_serializable }),
+                address.unwrap_or("127.0.0.1:2379"),
+            ),
+            Driver::Redis => serve(&|it| Box::new(Redis(it)), address.unwrap_or("127.0.0.1:6379")),
+        }
+    }
 }
 
 fn serve(connect: Connect, address: &str) -> io::Result<()> {

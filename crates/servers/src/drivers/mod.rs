@@ -5,4 +5,4 @@ mod etcd;
 mod grpc;
 mod redis;
 
-pub use command::drive;
+pub use command::Driver;

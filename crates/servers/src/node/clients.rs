@@ -6,10 +6,10 @@ use super::host::no_start;
 use crate::family::Fact;
 use splitbrain_core::node::{Context, Nanos, NodeId, Outcome, RequestId};
 use splitbrain_families::store::Op;
-use splitbrain_host::disk::initial_tree;
+use splitbrain_host::disk::Image;
 use splitbrain_host::log::{plain, short};
 use splitbrain_host::process::{Event, Process, ending};
-use splitbrain_supervisor::{Channel, Machine, StartError, Status, Supervisor};
+use splitbrain_supervisor::{Channel, Machine, StartError, Status};
 use std::sync::Arc;
 
 /// A machine for drivers. It shares the server's network, and has its own copy of the initial files.
@@ -57,14 +57,12 @@ impl Server {
                 (cx.id(), cx.nodes()),
                 index as u32 + 1,
             ))?;
-            machine.fill(&initial_tree(&self.plan.files))?;
+            machine.fill(&Image::of(&self.plan.files).0)?;
             self.drivers.push(Driver { machine: Arc::new(machine), program: None, request: None });
         }
 
         if self.drivers[index].program.is_none() {
-            let (random, machine) = (self.new_stream(), &self.drivers[index].machine);
-            let supervisor = Supervisor::start(machine.clone(), 0, self.network.clone(), random, cx.now())?;
-            self.drivers[index].program = Some(Process::new(supervisor, cx.config().trace_calls));
+            self.drivers[index].program = Some(self.spawn(self.drivers[index].machine.clone(), 0, cx)?);
         }
         Ok(&mut self.drivers[index])
     }
@@ -94,7 +92,7 @@ impl Server {
             // A broken driver says nothing about the server.
             Some(how) => {
                 let log = program.log.excerpt();
-                let rest = format!("{how}{log}{}", self.plan.hint(&log));
+                let rest = format!("{how}{}{log}", self.plan.hint(&log));
                 let why = match self.last_answer {
                     None => no_start(cx.id(), &format!(" to serve: its driver {rest}")),
                     Some(_) => format!("has a driver that {rest}"),

@@ -4,12 +4,11 @@ use super::Server;
 use super::host::{Timer, no_start};
 use crate::family::Fact;
 use splitbrain_core::node::{Context, Nanos};
-use splitbrain_host::disk::{FileSystem, Record};
+use splitbrain_host::disk::{Image, Record};
 use splitbrain_host::log::plain;
 use splitbrain_host::process::{Event, Process, ending};
 use splitbrain_kernel::files::Request;
-use splitbrain_supervisor::{Machine, StartError, Status, Supervisor, WORKING_DIRECTORY};
-use std::collections::VecDeque;
+use splitbrain_supervisor::{Machine, StartError, Status, WORKING_DIRECTORY};
 use std::sync::Arc;
 
 /// A server that ends this soon after its first start, and before any request, has not started properly.
@@ -25,8 +24,6 @@ pub struct Service {
     pub has_been_asked: bool,
     /// The term in which it leads, according to its log.
     pub leads: Option<u64>,
-    /// The syncs that threads wait for: the count on the disk, the supervisor's number, and the result.
-    pub syncs: VecDeque<(u64, u64, bool)>,
     /// Whether a call has failed because of the disk. Exiting is then a correct reaction.
     disk_has_failed: bool,
 }
@@ -36,26 +33,32 @@ impl Server {
         if self.service.is_some() || self.is_killed {
             return;
         }
-        let is_first = !cx.stable().is_installed;
-        if is_first {
-            cx.write(Record::Install(self.plan.files.clone()));
-        }
+        let is_first = !cx.stable().is_installed && !self.has_run_before;
+        self.install(cx);
+        self.syncs = Default::default();
 
         match self.start_program(is_first, cx) {
             Ok(program) => {
                 self.service = Some(Service {
                     program,
-                    started: cx.now(),
+                    started: self.now(cx),
                     is_first,
                     is_ready: false,
                     has_logged_ready: false,
                     has_been_asked: false,
                     leads: None,
-                    syncs: VecDeque::new(),
                     disk_has_failed: !cx.stable().damaged.is_empty(),
                 });
             }
             Err(why) => cx.fact(Fact::Undecided { why: no_start(cx.id(), &format!(": {why}")) }),
+        }
+    }
+
+    /// Gives an empty disk its initial files.
+    pub(super) fn install(&mut self, cx: &mut Context<Self>) {
+        if !cx.stable().is_installed {
+            let image = self.image.clone().unwrap_or_else(|| Image::of(&self.plan.files));
+            cx.write(Record::Install(image, cx.config().file_system));
         }
     }
 
@@ -68,9 +71,7 @@ impl Server {
                 self.machine.insert(Arc::new(machine)).clone()
             }
         };
-        let random = self.new_stream();
-        let supervisor = Supervisor::start(machine, u8::from(!is_first), self.network.clone(), random, cx.now())?;
-        Ok(Process::new(supervisor, cx.config().trace_calls))
+        self.spawn(machine, u8::from(!is_first), cx)
     }
 
     /// Lets the server run until it waits. Its first sync, and the changes after it, go to `later`.
@@ -102,27 +103,13 @@ impl Server {
     }
 
     /// Turns a change or a sync into a record.
-    pub(super) fn write(&mut self, output: Request, cx: &mut Context<Self>) {
-        match output {
-            Request::Change { path, change } => cx.write_lazy(Record::Change { path, change, is_damaged: false }),
-            Request::Sync { id: number, file } => {
-                let config = cx.config();
-                let succeeds = file.is_none() || !config.sync_failures.happens(self.random.next_word() as u32);
-                let with_names = match config.file_system {
-                    FileSystem::Posix => false,
-                    FileSystem::Journaled => file.as_ref().is_some_and(|(inode, _)| inode.is_directory),
-                    FileSystem::Ext4 => true,
-                };
-                cx.write_lazy(Record::Sync { file, succeeds, with_names });
-                if let Some(service) = &mut self.service {
-                    service.syncs.push_back((cx.stable().syncs, number, succeeds));
-                    service.disk_has_failed |= !succeeds;
-                }
-            }
-        }
+    pub(super) fn write(&mut self, request: Request, cx: &mut Context<Self>) {
+        let succeeds = self.syncs.submit(request, cx.config().sync_failures, &mut self.random, cx);
+        self.service.iter_mut().for_each(|service| service.disk_has_failed |= !succeeds);
     }
 
     fn read_line(&mut self, line: String, cx: &mut Context<Self>) {
+        let now = self.now(cx);
         let Some(service) = &mut self.service else { return };
         cx.log(|| format!("logs: {line}"));
         if !service.has_logged_ready {
@@ -146,7 +133,7 @@ impl Server {
                 _ => cx.fact(Fact::Logged { name: name.clone() }),
             }
         }
-        service.program.log.note(cx.now(), line);
+        service.program.log.note(now, line);
     }
 
     fn notice_readiness(&mut self, cx: &mut Context<Self>) {
@@ -164,7 +151,7 @@ impl Server {
             (Some(_), None) => None,
             (_, port) if self.network.borrow().listens(port) => None,
             (_, Some(port)) => Some(format!("does not listen on port {port}")),
-            (None, None) => Some("listens on no port".to_owned()),
+            (None, None) => Some("listens on no port; a program without one needs `config.ready.log`".to_owned()),
         }
     }
 
@@ -175,8 +162,9 @@ impl Server {
             return;
         };
         let (log, is_allowed) = (program.log.excerpt(), disk_has_failed && status != Status::Floods);
-        let log = format!("{log}{}", self.plan.hint(&log));
-        let is_starting = is_first && !has_been_asked && (!is_ready || cx.now() < started + START_UP);
+        let log = format!("{}{log}", self.plan.hint(&log));
+        let is_starting =
+            is_first && !self.has_run_before && !has_been_asked && (!is_ready || self.now(cx) < started + START_UP);
         let node = cx.id();
         let told = |how: String| if is_starting { no_start(node, &format!(": it {how}")) } else { how };
 

@@ -1,6 +1,6 @@
 //! The arguments that all calls for reading and writing have, in different places.
 
-use super::dispatch::Call;
+use super::call::Call;
 use crate::descriptor::Descriptor;
 use crate::memory::Buffer;
 use nix::libc::{self, MSG_DONTWAIT};
@@ -9,7 +9,9 @@ impl Call {
     pub(super) fn buffers(&self) -> nix::Result<Vec<Buffer>> {
         let [_, address, length, ..] = self.arguments;
         match self.number {
-            libc::SYS_readv | libc::SYS_writev | libc::SYS_pwritev => self.memory.buffers(address, length),
+            libc::SYS_readv | libc::SYS_writev | libc::SYS_pwritev | libc::SYS_preadv2 | libc::SYS_pwritev2 => {
+                self.memory.buffers(address, length)
+            }
             libc::SYS_sendmsg | libc::SYS_recvmsg => {
                 self.memory.words(address).and_then(|[_, _, list, count]| self.memory.buffers(list, count))
             }
@@ -63,7 +65,7 @@ impl Call {
     }
 
     pub(super) fn blocks_on(&self, descriptor: &Descriptor) -> bool {
-        self.flags() & MSG_DONTWAIT == 0 && descriptor.blocks()
+        self.flags() & MSG_DONTWAIT == 0 && !self.has_vector_flag(libc::RWF_NOWAIT) && descriptor.blocks()
     }
 
     /// Returns the place and the length of the socket address to which the call sends.
@@ -76,15 +78,17 @@ impl Call {
         Ok((address != 0 && length as u32 > 0).then_some((address, length)))
     }
 
-    /// Returns the descriptors that a `sendmsg` passes on in its first control message.
-    pub(super) fn passed_descriptors(&self) -> nix::Result<Vec<u32>> {
-        const HEADER: u64 = 16;
-        if self.number != libc::SYS_sendmsg {
-            return Ok(Vec::new());
+    /// Returns the offset in a file, unless the call uses the position of its descriptor.
+    pub(super) fn offset(&self) -> Option<u64> {
+        match self.number {
+            libc::SYS_pwrite64 | libc::SYS_pwritev => Some(self.arguments[3]),
+            libc::SYS_preadv2 | libc::SYS_pwritev2 => Some(self.arguments[3]).filter(|offset| *offset != u64::MAX),
+            _ => None,
         }
-        let [.., control, room] = self.memory.words::<6>(self.arguments[1])?;
-        let [length, kind] = if room < HEADER { [0, 0] } else { self.memory.words(control)? };
-        let end = if kind >> 32 == libc::SCM_RIGHTS as u64 { length.min(room).min(1024) } else { 0 };
-        (HEADER..end).step_by(4).map(|offset| self.memory.half_word(control + offset)).collect()
+    }
+
+    /// Returns whether it has one of these flags `RWF_…`.
+    pub(super) fn has_vector_flag(&self, flags: i32) -> bool {
+        matches!(self.number, libc::SYS_preadv2 | libc::SYS_pwritev2) && self.arguments[5] as i32 & flags != 0
     }
 }

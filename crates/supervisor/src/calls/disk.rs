@@ -1,174 +1,253 @@
-//! Changes of files, and syncs. On a machine with a journal, those in the working directory become outputs.
+//! The content of files, and syncs. On a machine with a journal, those in the working directory become outputs.
 
-use super::dispatch::{Action, After, Call, DONE, Handled, RUN, unsupported};
-use super::futex::origin;
+use super::call::{Action, Call, DONE, Handled, RUN};
 use super::io::TRANSFER_MAX;
-use crate::descriptor::Descriptor;
-use crate::journal::{Changes, Journal};
+use crate::descriptor::{Descriptor, OpenFile};
+use crate::instructions;
+use crate::journal::{Journal, Known, data_within};
+use crate::machine::Identity;
+use crate::mappings::Mapping;
 use crate::output::{Output, Status};
+use crate::paths::path_of;
 use crate::supervisor::Supervisor;
 use crate::thread::{Blocker, Reason};
 use nix::errno::Errno;
-use nix::fcntl::{FcntlArg, OFlag, fcntl};
+use nix::fcntl::{FallocateFlags, FcntlArg, fallocate, fcntl};
 use nix::libc::{self, FALLOC_FL_KEEP_SIZE, FALLOC_FL_PUNCH_HOLE, FALLOC_FL_ZERO_RANGE};
-use nix::sys::stat::{fstat, major, minor};
+use nix::sys::stat::fstat;
 use nix::sys::uio::pwrite;
 use nix::unistd::{Whence, ftruncate, lseek, write};
-use splitbrain_kernel::files::Request;
+use splitbrain_kernel::files::{Extent, PAGE, Request, Synced};
 use std::fs::File;
 use std::io;
-use std::os::fd::{AsRawFd, OwnedFd};
+use std::ops::Range;
+
+const PUNCH_HOLE: i32 = FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE;
 
 impl Supervisor {
-    /// Uses the journal, and passes on the changes that it reports.
-    fn report(&mut self, find: impl FnOnce(&mut Journal) -> io::Result<Changes>) {
-        match self.machine.journal().as_mut().map(find) {
-            None => {}
-            Some(Ok(changes)) => self
-                .outputs
-                .extend(changes.into_iter().map(|(path, change)| Output::Disk(Request::Change { path, change }))),
-            Some(Err(error)) => {
-                self.end = Some(Status::Unsupported(format!("has files that cannot be followed: {error}")))
-            }
+    /// Tells the journal about a file if it follows that one, and passes on the changes.
+    pub(super) fn report(&mut self, file: Identity, time: i128, tell: impl FnOnce(&mut Journal) -> io::Result<()>) {
+        let mut journal = self.machine.journal();
+        let Some(journal) = journal.as_mut().filter(|_| file.device == self.machine.devices.data) else { return };
+        if let Err(error) = tell(journal) {
+            self.end = Some(Status::Unsupported(format!("has files that cannot be followed: {error}")));
         }
+        let changes = journal.take_changes().into_iter();
+        self.outputs.extend(changes.map(|(path, change)| Output::Disk(Request::Change { path, change, time })));
     }
 
-    pub(super) fn scan_folder(&mut self) {
-        self.report(Journal::scan);
+    /// Does the same for a file whose content has changed now.
+    pub(super) fn modified(&mut self, open: &OpenFile, tell: impl FnOnce(&mut Journal) -> io::Result<()>) {
+        self.machine.times().modify(open.identity, self.clock.stamp());
+        self.report(open.identity, self.clock.stamp(), tell);
     }
 
-    /// Returns the size of a file if the journal follows it.
-    fn followed_size(&self, real: u64) -> Option<u64> {
-        self.machine.journal().as_ref().filter(|journal| journal.find(real).is_some()).map(|journal| journal.size(real))
+    /// Looks at a file if the journal follows it.
+    fn followed<T>(&self, file: Identity, look: impl FnOnce(&mut Known) -> T) -> Option<T> {
+        self.machine.journal().as_mut().filter(|_| file.device == self.machine.devices.data)?.find(file.inode).map(look)
     }
 
-    /// Handles a call that can change a name, a mode or a size through a path.
-    pub(super) fn change_folder(&self) -> Handled {
-        if self.machine.journal().is_some() { Ok(Action::Run(After::Folder)) } else { RUN }
-    }
-
-    /// Returns what must happen instead if a file cannot grow now.
-    fn without_space(&self) -> Option<Handled> {
+    /// Returns what must happen instead if a file cannot grow to this size now.
+    fn without_space(&self, file: Identity, size: u64) -> Option<Handled> {
         match self.has_space {
+            _ if self.followed(file, |known| size <= known.size.max(known.reserved))? => None,
             None => Some(Ok(Action::AskForSpace)),
             Some(false) => Some(Err(Errno::ENOSPC)),
             Some(true) => None,
         }
     }
 
-    /// Handles a call whose first argument may be a file of the working directory.
+    /// Handles a call whose first argument may be a file of the machine.
     pub(super) fn on_file(&mut self, call: &Call) -> Handled {
         let descriptor = self.descriptor(call, call.arguments[0])?;
-        let Descriptor::Private(file, real) = &*descriptor else { return RUN };
-        let Some(size) = self.followed_size(*real) else { return RUN };
+        let Descriptor::Private(open) = &*descriptor else { return RUN };
         match call.number {
-            libc::SYS_fsync | libc::SYS_fdatasync => self.sync(call, Some(*real), 0),
-            libc::SYS_fallocate => self.allocate(call, file, *real, size),
-            libc::SYS_ftruncate => self.resize(file, *real, call.arguments[1]),
-            _ => self.write_file(call, file, *real),
+            libc::SYS_fsync => self.sync_file(call, open, Extent::Whole, 0),
+            libc::SYS_fdatasync => self.sync_file(call, open, Extent::Data, 0),
+            libc::SYS_fallocate => self.allocate(call, open),
+            libc::SYS_ftruncate => self.resize(open, call.arguments[1]),
+            _ => self.write_file(call, open),
         }
     }
 
-    pub(super) fn write_file(&mut self, call: &Call, file: &OwnedFd, real: u64) -> Handled {
-        let Some(size) = self.followed_size(real) else { return self.has_worked(call, RUN) };
-        let bytes = call.gather(0, TRANSFER_MAX)?;
+    pub(super) fn write_file(&mut self, call: &Call, open: &OpenFile) -> Handled {
+        let Some(size) = self.followed(open.identity, |known| known.size) else {
+            self.modified(open, |_| Ok(()));
+            return self.has_worked(call, RUN);
+        };
         if call.woken_by.is_some() {
-            return self.sync(call, Some(real), bytes.len() as i64);
+            let count = *self.moved(call);
+            return self.sync_file(call, open, Extent::Data, count as i64);
         }
 
         // Linux appends even with `pwrite`.
-        let flags = OFlag::from_bits_retain(fcntl(file, FcntlArg::F_GETFL)?);
-        let has_offset = matches!(call.number, libc::SYS_pwrite64 | libc::SYS_pwritev);
-        let offset = match has_offset {
-            _ if flags.contains(OFlag::O_APPEND) => size,
-            true => call.arguments[3],
-            false => lseek(file, 0, Whence::SeekCur)? as u64,
-        };
-        if let Some(instead) = self.without_space().filter(|_| offset.saturating_add(bytes.len() as u64) > size) {
+        let flags = fcntl(&open.file, FcntlArg::F_GETFL)?;
+        let appends = flags & libc::O_APPEND != 0 || call.has_vector_flag(libc::RWF_APPEND);
+        let offset = call.offset().map(|offset| if appends { size } else { offset });
+        if appends && offset.is_none() {
+            lseek(&open.file, 0, Whence::SeekEnd)?;
+        }
+
+        let is_synchronous = flags & libc::O_DSYNC != 0 || call.has_vector_flag(libc::RWF_DSYNC | libc::RWF_SYNC);
+        match self.store(open, offset, call.gather(0, TRANSFER_MAX)?)? {
+            Action::Return(count @ 1..) if is_synchronous => {
+                let end =
+                    offset.map_or_else(|| lseek(&open.file, 0, Whence::SeekCur), |start| Ok(start as i64 + count))?;
+                *self.moved(call) = count as usize;
+                self.sync_file(call, open, Extent::Range((end - count) as usize..end as usize), count)
+            }
+            action => self.has_worked(call, Ok(action)),
+        }
+    }
+
+    /// Writes at an offset, or else at the position of the file.
+    pub(super) fn store(&mut self, open: &OpenFile, offset: Option<u64>, mut bytes: Vec<u8>) -> Handled {
+        let start = offset.map_or_else(|| lseek(&open.file, 0, Whence::SeekCur).map(|position| position as u64), Ok)?;
+        if let Some(instead) = self.without_space(open.identity, start.saturating_add(bytes.len() as u64)) {
             return instead;
         }
 
-        let count = if has_offset { pwrite(file, &bytes, offset as i64)? } else { write(file, &bytes)? };
-        if count > 0 {
-            self.report(|journal| Ok(vec![journal.written(real, offset, bytes[..count].to_vec())]));
-        }
-        if flags.contains(OFlag::O_DSYNC) && count == bytes.len() {
-            return self.sync(call, Some(real), 0);
-        }
-        self.has_worked(call, Ok(Action::Return(count as i64)))
+        let count =
+            if offset.is_some() { pwrite(&open.file, &bytes, start as i64) } else { write(&open.file, &bytes) }?;
+        bytes.truncate(count);
+        self.modified(open, |journal| {
+            journal.written(open.identity.inode, start, bytes);
+            Ok(())
+        });
+        Ok(Action::Return(count as i64))
     }
 
-    fn resize(&mut self, file: &OwnedFd, real: u64, size: u64) -> Handled {
-        ftruncate(file, size as i64)?;
-        self.report(|journal| Ok(journal.resized(real, size).into_iter().collect()));
+    fn resize(&mut self, open: &OpenFile, size: u64) -> Handled {
+        ftruncate(&open.file, size as i64)?;
+        self.modified(open, |journal| journal.inspect(&open.file, false).map(drop));
         DONE
     }
 
     /// Reserves no memory, because logs are often preallocated to much more than a run writes.
-    fn allocate(&mut self, call: &Call, file: &OwnedFd, real: u64, size: u64) -> Handled {
-        let [_, mode, offset, length, ..] = call.arguments;
-        let end = offset.checked_add(length).filter(|end| length > 0 && *end as i64 > 0).ok_or(Errno::EINVAL)?;
-        match mode as i32 {
-            0 | FALLOC_FL_KEEP_SIZE if end <= size => DONE,
-            0 => self.without_space().unwrap_or_else(|| self.resize(file, real, end)),
-            FALLOC_FL_KEEP_SIZE => self.without_space().unwrap_or(DONE),
-            // Programs must expect that a file system lacks these.
-            mode if mode & (FALLOC_FL_PUNCH_HOLE | FALLOC_FL_ZERO_RANGE) != 0 => Err(Errno::EOPNOTSUPP),
-            mode => unsupported(&format!("makes the system call `fallocate` with the mode {mode:#x}")),
+    fn allocate(&mut self, call: &Call, open: &OpenFile) -> Handled {
+        let [_, mode, offset, length, ..] = call.arguments.map(|argument| argument as i64);
+        let end = offset.checked_add(length).filter(|_| offset >= 0 && length > 0).ok_or(Errno::EINVAL)? as u64;
+        if fcntl(&open.file, FcntlArg::F_GETFL)? & libc::O_ACCMODE == libc::O_RDONLY {
+            return Err(Errno::EBADF);
+        }
+
+        let mode = mode as i32;
+        if mode == PUNCH_HOLE {
+            return self.punch_hole(open, offset as u64..end);
+        }
+        // Programs must expect that a file system lacks the modes that shift data.
+        if mode & !(FALLOC_FL_KEEP_SIZE | FALLOC_FL_ZERO_RANGE) != 0 {
+            return Err(Errno::EOPNOTSUPP);
+        }
+        if let Some(instead) = self.without_space(open.identity, end) {
+            return instead;
+        }
+
+        self.followed(open.identity, |known| known.reserved = known.reserved.max(end));
+        if mode & FALLOC_FL_ZERO_RANGE != 0 {
+            self.punch_hole(open, offset as u64..end)?;
+        }
+        if mode & FALLOC_FL_KEEP_SIZE == 0 && end > fstat(&open.file)?.st_size as u64 {
+            self.resize(open, end)
+        } else {
+            DONE
         }
     }
 
+    /// For the model, this overwrites the data with zeros.
+    fn punch_hole(&mut self, open: &OpenFile, range: Range<u64>) -> Handled {
+        self.modified(open, |journal| {
+            for data in data_within(&File::open(path_of(&open.file))?, range.clone()) {
+                journal.written(open.identity.inode, data.start, vec![0; (data.end - data.start) as usize]);
+            }
+            Ok(())
+        });
+        let (start, end) = (range.start as i64, range.end as i64);
+        fallocate(&open.file, FallocateFlags::from_bits_retain(PUNCH_HOLE), start, end - start).and(DONE)
+    }
+
+    /// Linux reports a failed write-back once to each open file description.
+    fn sync_file(&mut self, call: &Call, open: &OpenFile, extent: Extent, result: i64) -> Handled {
+        let synced = self.sync(call, Some((open.identity, extent)), result);
+        if call.woken_by.is_some() && open.has_error.take() { Err(Errno::EIO) } else { synced }
+    }
+
     /// Waits until one file, or all, are on the disk. The call then has this result.
-    pub(super) fn sync(&mut self, call: &Call, real: Option<u64>, result: i64) -> Handled {
+    pub(super) fn sync(&mut self, call: &Call, file: Option<(Identity, Extent)>, result: i64) -> Handled {
         match call.woken_by {
-            _ if self.machine.journal().is_none() => return DONE,
             Some(Reason::Failure) => return Err(Errno::EIO),
             Some(_) => return Ok(Action::Return(result)),
             None => {}
         }
 
-        self.report(|journal| journal.mapped_changes(real));
-        let file = real.and_then(|real| self.machine.journal().as_ref()?.find(real));
+        let (real, extent) = file.unzip();
+        let inode = real.and_then(|real| self.followed(real, |known| known.inode));
+        if self.machine.journal().is_none() || real.is_some() != inode.is_some() {
+            return Ok(Action::Return(result));
+        }
+
+        let (folder, mut path) = (Identity { device: self.machine.devices.data, inode: 0 }, String::new());
+        self.report(folder, self.clock.stamp(), |journal| {
+            path.extend(real.map(|real| journal.path(real.inode)));
+            journal.find_dirty_pages(real.map(|real| real.inode))
+        });
+
         self.syncs += 1;
+        let file = inode.zip(extent).map(|(inode, extent)| Synced { inode, path, extent });
         self.outputs.push(Output::Disk(Request::Sync { id: self.syncs, file }));
-        Ok(Action::Park(Blocker::Disk(self.syncs), None))
+        Ok(Action::Park(Blocker::Disk { id: self.syncs, file: real }, None))
+    }
+
+    /// Lets the thread continue that waits for a sync.
+    pub fn end_sync(&mut self, number: u64, succeeds: bool) {
+        let mut failed = None;
+        for thread in &mut self.threads {
+            if let Some(&Blocker::Disk { id, file }) = thread.parked.as_ref().map(|parked| &parked.blocker)
+                && id == number
+            {
+                failed = file.filter(|_| !succeeds);
+                thread.wake(if succeeds { Reason::Event } else { Reason::Failure });
+            }
+        }
+
+        let Some(failed) = failed else { return };
+        for descriptor in self.processes.iter().flat_map(|process| process.descriptors.all()) {
+            if let Descriptor::Private(open) = &**descriptor
+                && open.identity == failed
+            {
+                open.has_error.set(true);
+            }
+        }
     }
 
     /// Handles an `mmap` through which the program can write to a file.
     pub(super) fn map_file(&mut self, call: &Call) -> Handled {
-        let descriptor = self.descriptor(call, call.arguments[4])?;
-        if let Descriptor::Private(file, real) = &*descriptor
-            && self.followed_size(*real).is_some()
-        {
-            // A duplicate would share its position with the program, and keep its locks.
-            self.report(|journal| {
-                journal.map(*real, File::open(format!("/proc/self/fd/{}", file.as_raw_fd()))?).map(|()| Vec::new())
-            });
+        if let Descriptor::Private(open) = &*self.descriptor(call, call.arguments[4])? {
+            self.report(open.identity, self.clock.stamp(), |journal| journal.map(open.identity.inode, &open.file));
         }
         RUN
     }
 
-    pub(super) fn sync_mapping(&mut self, call: &Call) -> Handled {
-        let own = self.machine.devices.private;
-        let is_private = |device: &str| device == format!("{:02x}:{:02x}", major(own), minor(own));
-        let mapping = origin(call.process, call.arguments[0]).filter(|(device, ..)| is_private(device));
-        match mapping.and_then(|(_, inode, _)| inode.parse().ok()).filter(|real| self.followed_size(*real).is_some()) {
-            Some(real) if call.arguments[2] as i32 & libc::MS_SYNC != 0 => self.sync(call, Some(real), 0),
-            Some(_) | None => RUN,
-        }
+    pub(super) fn code_mapped(&mut self, call: &Call, start: u64) -> nix::Result<()> {
+        let [_, length, _, _, number, offset] = call.arguments;
+        let file = self.descriptors(call.process).duplicate(number as i32)?.into();
+        instructions::trap_in_mapping(call.memory.0, &file, offset, start..start + length).map_err(|_| Errno::EIO)
     }
 
-    /// Completes an `open` that may have created or truncated a file.
-    pub(super) fn opened(&mut self, call: &Call, number: u64) -> nix::Result<()> {
-        if self.machine.journal().is_none() {
-            return Ok(());
-        }
-        if let Descriptor::Private(file, real) = &*self.descriptor(call, number)? {
-            let size = fstat(file)?.st_size as u64;
-            if self.followed_size(*real) != Some(size) {
-                self.scan_folder();
-            }
-        }
-        Ok(())
+    pub(super) fn sync_mapping(&mut self, call: &Call) -> Handled {
+        let [address, length, flags, ..] = call.arguments;
+        let waits =
+            flags as i32 & (libc::MS_SYNC | libc::MS_ASYNC) == libc::MS_SYNC && address.is_multiple_of(PAGE as u64);
+        let Some(mapping) = Mapping::at(call.memory.0, address).filter(|mapping| waits && mapping.is_shared) else {
+            return RUN;
+        };
+
+        let start = mapping.offset_of(address) as usize;
+        let extent = if length <= mapping.addresses.end - address {
+            Extent::Range(start..start + length as usize)
+        } else {
+            Extent::Data
+        };
+        self.sync(call, Some((mapping.file, extent)), 0)
     }
 }

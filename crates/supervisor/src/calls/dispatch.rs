@@ -1,108 +1,16 @@
 //! Finds the handler of a call, and describes calls for logs.
 
-use super::files::Layout;
+use super::call::{Action, After, Call, DONE, ERESTARTSYS, Handled, RUN, arguments, unsupported};
 use crate::descriptor::Descriptor;
 use crate::memory::Memory;
-use crate::output::{Output, Status};
+use crate::output::Output;
 use crate::supervisor::Supervisor;
 use crate::table::{self, Treatment};
-use crate::thread::{Blocker, Pending, Reason};
+use crate::thread::Pending;
 use nix::errno::Errno;
 use nix::libc::{self, user_regs_struct};
 use nix::sys::ptrace;
-use nix::unistd::Pid;
-use splitbrain_kernel::network::SocketId;
 use std::rc::Rc;
-
-/// What a handler has decided.
-pub enum Action {
-    /// The call is not executed, and has this result.
-    Return(i64),
-    /// The kernel executes the call.
-    Run(After),
-    /// The thread waits, but at most until this time.
-    Park(Blocker, Option<u64>),
-    /// The call is handled again when the supervisor knows whether the disk is full.
-    AskForSpace,
-    /// The program cannot continue.
-    End(Status),
-}
-
-/// What remains to be done when the kernel has executed a call.
-pub enum After {
-    /// Nothing, so the thread need not stop again.
-    Nothing,
-    /// It may have sent a signal.
-    Signal,
-    /// `exec` may have ended other threads.
-    Execute,
-    /// It has written the status of a file to this address.
-    Status(u64, Layout),
-    /// It has tried to open the path at this address for writing.
-    Open(u64),
-    /// It has created the descriptor of a timer with this clock.
-    Timer(i32),
-    /// It has duplicated this descriptor.
-    Duplicate(Rc<Descriptor>),
-    /// It has looked for a child that has ended, without waiting.
-    Child,
-    /// It has created the descriptor of this socket.
-    Socket(SocketId),
-    /// It has created the descriptor for this set of signals.
-    Signals(u64),
-    /// It has written a signal to this address.
-    SignalRead(u64),
-    /// It stands in for a call that a signal interrupts.
-    Interruption,
-    /// It may have changed the working directory's names, modes or sizes.
-    Folder,
-}
-
-/// The result with which the kernel either repeats a call after a signal's handler, or returns `EINTR`.
-const ERESTARTSYS: i64 = 512;
-
-/// The result of a handler. An error is that of the call.
-pub type Handled = Result<Action, Errno>;
-
-pub const RUN: Handled = Ok(Action::Run(After::Nothing));
-pub const DONE: Handled = Ok(Action::Return(0));
-
-pub fn unsupported(what: &str) -> Handled {
-    Ok(Action::End(Status::Unsupported(format!("{what}, which the supervisor cannot simulate"))))
-}
-
-/// A call, as its handler sees it.
-pub struct Call {
-    /// The index of its thread.
-    pub index: usize,
-    pub process: Pid,
-    pub memory: Memory,
-    pub number: i64,
-    pub arguments: [u64; 6],
-    /// The time of its first attempt.
-    pub began: u64,
-    pub woken_by: Option<Reason>,
-}
-
-impl Call {
-    pub fn is_interrupted(&self) -> bool {
-        self.woken_by == Some(Reason::Signal)
-    }
-
-    /// Waits without a timeout. With a signal pending, the real call returns at once, and the kernel decides whether to
-    /// repeat it after the signal's handler.
-    pub fn wait(&self, blocker: Blocker) -> Handled {
-        if self.is_interrupted() { RUN } else { Ok(Action::Park(blocker, None)) }
-    }
-}
-
-fn arguments(registers: &user_regs_struct) -> [u64; 6] {
-    [registers.rdi, registers.rsi, registers.rdx, registers.r10, registers.r8, registers.r9]
-}
-
-pub fn name(call: &Pending) -> &'static str {
-    table::find(call.registers.orig_rax as i64).0
-}
 
 impl Supervisor {
     fn call(&self, index: usize, registers: &user_regs_struct) -> Call {
@@ -140,13 +48,17 @@ impl Supervisor {
             libc::SYS_recvfrom | libc::SYS_recvmsg | libc::SYS_accept | libc::SYS_accept4 => self.read(call),
             libc::SYS_write | libc::SYS_writev | libc::SYS_sendto | libc::SYS_sendmsg => self.write(call),
 
+            libc::SYS_preadv2 if call.offset().is_none() => self.read(call),
+            libc::SYS_pwritev2 if call.offset().is_none() => self.write(call),
+            libc::SYS_sendfile | libc::SYS_splice | libc::SYS_copy_file_range => self.splice(call),
+
             libc::SYS_socket => self.create_socket(call),
             libc::SYS_bind | libc::SYS_listen | libc::SYS_connect | libc::SYS_shutdown => self.on_socket(call),
             libc::SYS_getsockname | libc::SYS_getpeername | libc::SYS_ioctl => self.on_socket(call),
             libc::SYS_setsockopt | libc::SYS_getsockopt => self.on_socket(call),
 
             libc::SYS_pwrite64 | libc::SYS_pwritev | libc::SYS_ftruncate | libc::SYS_fallocate => self.on_file(call),
-            libc::SYS_fsync | libc::SYS_fdatasync => self.on_file(call),
+            libc::SYS_pwritev2 | libc::SYS_fsync | libc::SYS_fdatasync => self.on_file(call),
             libc::SYS_sync | libc::SYS_syncfs => self.sync(call, None, 0),
             libc::SYS_mmap => self.map_file(call),
             libc::SYS_msync => self.sync_mapping(call),
@@ -169,6 +81,9 @@ impl Supervisor {
 
             libc::SYS_open | libc::SYS_openat | libc::SYS_creat => Self::open(call),
             libc::SYS_close | libc::SYS_close_range => self.close(call),
+            libc::SYS_flock | libc::SYS_fcntl if call.is_lock() => self.lock(call),
+            libc::SYS_epoll_ctl => self.watch_descriptor(call),
+            libc::SYS_statfs | libc::SYS_fstatfs => self.file_system(call),
             libc::SYS_dup | libc::SYS_dup2 | libc::SYS_dup3 | libc::SYS_fcntl => self.duplicate(call),
             libc::SYS_stat | libc::SYS_fstat | libc::SYS_lstat | libc::SYS_newfstatat => Self::status(call),
             libc::SYS_statx => Self::status(call),
@@ -187,7 +102,10 @@ impl Supervisor {
             libc::SYS_getcpu | libc::SYS_sched_getaffinity | libc::SYS_sched_setaffinity => self.processors(call),
             libc::SYS_getrusage | libc::SYS_sysinfo => self.resources(call),
 
-            number if table::changes_folders(number) => self.change_folder(),
+            _ if let Some(names) = call.changed_names() => self.change_names(&names),
+            _ if let Some(file) = call.changed_file() => {
+                Ok(Action::Run(file.map_or(After::Nothing, After::Attributes)))
+            }
             number => match table::find(number) {
                 // It is enough that these stop: they can make a descriptor ready, begin or end a process, or be polled.
                 (_, Treatment::Simulated | Treatment::Passed) => RUN,
@@ -204,13 +122,17 @@ impl Supervisor {
         match after {
             After::Signal => self.has_signalled = true,
             After::Status(address, layout) if result == 0 => self.disguise(call.memory, address, &layout)?,
-            After::Open(path) if result == -(Errno::EROFS as i64) => {
+            After::Open { path, .. } if result == -(Errno::EROFS as i64) => {
                 let path = Some(call.memory.text(path)).filter(|path| !path.starts_with("/proc/"));
                 self.read_only_path = path.or(self.read_only_path.take());
             }
-            After::Open(_) if result >= 0 => self.opened(&call, result as u64)?,
-            After::Folder if result >= 0 => self.scan_folder(),
-            After::Socket(id) => self.add_socket(&call, registers, id, result)?,
+            After::Open { flags, .. } if result >= 0 => self.opened(&call, result as u64, flags)?,
+            After::Names(entries) if result == 0 => self.names_changed(&entries),
+            After::Attributes(file) if result == 0 => self.attributes_changed(&call, &file)?,
+            After::FileSystem { is_data } if result == 0 => self.disguise_file_system(&call, is_data)?,
+            After::Code if result >= 0 => self.code_mapped(&call, result as u64)?,
+            After::Received if result >= 0 => self.adopt_sockets(&call)?,
+            After::Socket(id, options) => self.add_socket(&call, registers, id, options, result)?,
             After::Signals(mask) => self.add_signal_descriptor(&call, registers, mask, result)?,
             After::SignalRead(address) => self.signal_was_read(&call, registers, address)?,
             After::Interruption => {
@@ -221,12 +143,8 @@ impl Supervisor {
             }
             After::Timer(clock) => self.add_timer_descriptor(&call, registers, clock, result)?,
             After::Child => self.looked_for_child(&call, registers, result)?,
-            After::Nothing
-            | After::Execute
-            | After::Status(..)
-            | After::Open(_)
-            | After::Duplicate(_)
-            | After::Folder => {}
+            // The call has failed, or needs nothing.
+            _ => {}
         }
         Ok(())
     }
@@ -247,6 +165,14 @@ impl Supervisor {
     pub(super) fn descriptor(&mut self, call: &Call, number: u64) -> nix::Result<Rc<Descriptor>> {
         let machine = self.machine.clone();
         self.descriptors(call.process).get(number as i32, &machine)
+    }
+
+    /// Returns the descriptor through which a call reads or writes. A socket stays the same while the call waits.
+    pub(super) fn hold(&mut self, call: &Call) -> nix::Result<Rc<Descriptor>> {
+        let descriptor =
+            self.threads[call.index].held.take().map_or_else(|| self.descriptor(call, call.arguments[0]), Ok)?;
+        self.threads[call.index].held = matches!(*descriptor, Descriptor::Socket(_)).then(|| descriptor.clone());
+        Ok(descriptor)
     }
 
     /// Describes a call, as in `thread 2 calls write(0x1, 0x4c5000, 0x3): returns 3, with "ok\n"`.

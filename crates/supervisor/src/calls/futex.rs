@@ -1,6 +1,8 @@
 //! Futexes, on which all locks and condition variables wait. The kernel never sees a waiter.
 
-use super::dispatch::{Action, Call, DONE, Handled, unsupported};
+use super::call::{Action, Call, DONE, Handled, unsupported};
+use crate::machine::Identity;
+use crate::mappings::Mapping;
 use crate::supervisor::Supervisor;
 use crate::thread::{Blocker, Futex, Parked, Reason};
 use nix::errno::Errno;
@@ -23,6 +25,7 @@ impl Supervisor {
             }
             libc::FUTEX_WAIT_BITSET => {
                 let clock = if flags & FUTEX_CLOCK_REALTIME == 0 { CLOCK_MONOTONIC } else { CLOCK_REALTIME };
+                self.threads[call.index].follows_wall_clock = clock == CLOCK_REALTIME;
                 let deadline = call.memory.time(fourth, 1)?.map(|time| self.clock.when(clock, time));
                 Self::await_futex(call, futex(last), deadline)
             }
@@ -87,16 +90,9 @@ impl Supervisor {
     }
 }
 
-/// Returns the device, the inode and the offset of an address, if processes can share it.
-pub(super) fn origin(process: Pid, address: u64) -> Option<(String, String, u64)> {
-    let maps = std::fs::read(format!("/proc/{process}/maps")).ok()?;
-    let number = |text| u64::from_str_radix(text, 16).ok();
-    let maps = String::from_utf8_lossy(&maps);
-    maps.lines().find_map(|line| {
-        let [range, access, offset, device, inode, ..] = line.split(' ').collect::<Vec<_>>()[..] else { return None };
-        let (start, end) = range.split_once('-')?;
-        let (start, end, offset) = (number(start)?, number(end)?, number(offset)?);
-        let is_shared = (start..end).contains(&address) && access.ends_with('s');
-        is_shared.then(|| (device.to_owned(), inode.to_owned(), offset + address - start))
-    })
+/// Returns the file and the offset of an address, if processes can share it.
+fn origin(process: Pid, address: u64) -> Option<(Identity, u64)> {
+    Mapping::at(process, address)
+        .filter(|mapping| mapping.is_shared)
+        .map(|mapping| (mapping.file, mapping.offset_of(address)))
 }

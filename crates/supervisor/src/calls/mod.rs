@@ -3,21 +3,29 @@
 //! A handler answers the call itself, or lets the kernel execute it once it is certain not to block. If the call must
 //! wait, the handler parks the thread, and runs again when the thread wakes.
 
+mod addresses;
 mod buffers;
+mod call;
+mod control;
 mod disk;
 mod dispatch;
 mod files;
 mod futex;
 mod io;
+mod locks;
+mod names;
 mod poll;
 mod processes;
 mod signalfd;
 mod socket_options;
 mod sockets;
+mod splice;
+mod status;
+mod streams;
 mod system;
 mod time;
 mod timers;
 mod transfer;
 
-pub use dispatch::{Action, After, name};
+pub use call::{Action, After, name};
 pub use timers::Timer;

@@ -1,6 +1,6 @@
 //! The poll family. The kernel knows which descriptors are ready, and the supervisor does the waiting.
 
-use super::dispatch::{Action, Call, DONE, Handled, RUN};
+use super::call::{Action, Call, DONE, Handled, RUN};
 use crate::descriptor::Descriptor;
 use crate::supervisor::Supervisor;
 use crate::thread::Blocker;
@@ -30,7 +30,7 @@ impl Call {
     }
 
     /// Reads a word, unless the address is null.
-    fn word(&self, address: u64) -> nix::Result<Option<u64>> {
+    pub(super) fn word(&self, address: u64) -> nix::Result<Option<u64>> {
         (address != 0).then(|| self.memory.words(address).map(|[word]| word)).transpose()
     }
 }
@@ -43,6 +43,9 @@ impl Supervisor {
         watched: Vec<(Rc<Descriptor>, PollFlags)>,
         Wait { deadline, mask }: Wait,
     ) -> Option<Handled> {
+        self.wants_input |= watched.iter().any(|(descriptor, events)| {
+            matches!(**descriptor, Descriptor::Input(_)) && events.contains(PollFlags::POLLIN)
+        });
         if call.is_interrupted() {
             // Only the kernel can deliver a signal under another mask.
             return Some(if mask.is_some() { RUN } else { Err(Errno::EINTR) });
@@ -52,6 +55,11 @@ impl Supervisor {
             return None;
         }
         Some(Ok(Action::Park(Blocker::Events(watched, mask), deadline)))
+    }
+
+    pub(super) fn watch_descriptor(&mut self, call: &Call) -> Handled {
+        self.wants_input |= matches!(*self.descriptor(call, call.arguments[2])?, Descriptor::Input(_));
+        RUN
     }
 
     pub(super) fn epoll(&mut self, call: &Call) -> Handled {

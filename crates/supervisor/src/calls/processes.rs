@@ -1,14 +1,12 @@
 //! Creating threads and processes, and waiting for children and signals.
 
-use super::dispatch::{Action, After, Call, Handled, RUN, unsupported};
+use super::call::{Action, After, Call, Handled, RUN, unsupported};
+use crate::stops::rewound;
 use crate::supervisor::Supervisor;
 use crate::thread::{self, Blocker, Reason};
 use nix::errno::Errno;
 use nix::libc::{self, WNOHANG, user_regs_struct};
 use nix::sys::ptrace;
-
-/// The length of the instruction `syscall`.
-const SYSCALL: u64 = 2;
 
 impl Call {
     /// Returns whether a `wait4` or `waitid` blocks, and the address for the use of resources.
@@ -69,7 +67,7 @@ impl Supervisor {
         let mut registers = user_regs_struct { rax: result as u64, ..*before };
         match found {
             0 if blocks => {
-                (registers.rax, registers.rip) = (registers.orig_rax, registers.rip - SYSCALL);
+                registers = rewound(*before);
                 self.threads[call.index].lacks_child = true;
             }
             0 => self.threads[call.index].vain_calls += 1,

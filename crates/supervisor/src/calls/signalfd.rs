@@ -3,7 +3,7 @@
 //! The kernel's would report the signals of whoever polls them, which is the supervisor. So an eventfd stands in, and
 //! is ready while a signal is pending. A read takes that signal with `rt_sigtimedwait`.
 
-use super::dispatch::{Action, After, Call, Handled};
+use super::call::{Action, After, Call, Handled};
 use crate::descriptor::Descriptor;
 use crate::supervisor::Supervisor;
 use crate::thread::{self, Blocker};

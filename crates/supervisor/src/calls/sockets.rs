@@ -1,53 +1,20 @@
 //! Creating sockets, giving them addresses, and connecting them. TCP and UDP are simulated, and Unix sockets are real.
 
-use super::dispatch::{Action, After, Call, DONE, Handled, RUN};
+use super::call::{Action, After, Call, DONE, Handled, RUN};
 use crate::descriptor::Descriptor;
-use crate::memory::Memory;
-use crate::socket::{Socket, errno};
+use crate::socket::{SetOptions, Socket, errno};
 use crate::supervisor::Supervisor;
 use crate::thread::Blocker;
 use nix::errno::Errno;
 use nix::libc::{
-    self, AF_INET, AF_NETLINK, AF_UNIX, SOCK_CLOEXEC, SOCK_DGRAM, SOCK_NONBLOCK, SOCK_STREAM, user_regs_struct,
+    self, AF_INET, AF_INET6, AF_NETLINK, AF_UNIX, SOCK_CLOEXEC, SOCK_DGRAM, SOCK_NONBLOCK, SOCK_STREAM,
+    user_regs_struct,
 };
 use nix::poll::PollFlags;
 use nix::sys::ptrace;
 use splitbrain_core::node::Nanos;
 use splitbrain_kernel::network::{Error, SocketId, Transport};
-use std::net::SocketAddrV4;
 use std::rc::Rc;
-
-impl Memory {
-    pub(super) fn family(self, address: u64) -> nix::Result<i32> {
-        self.read((address, 2)).map(|start| i32::from(u16::from_le_bytes([start[0], start[1]])))
-    }
-
-    /// Reads a `sockaddr_in`.
-    pub(super) fn socket_address(self, address: u64) -> nix::Result<SocketAddrV4> {
-        let [family, 0, high, low, a, b, c, d] = self.words::<1>(address)?[0].to_le_bytes() else {
-            return Err(Errno::EAFNOSUPPORT);
-        };
-        let read = SocketAddrV4::new([a, b, c, d].into(), u16::from_be_bytes([high, low]));
-        if i32::from(family) == AF_INET { Ok(read) } else { Err(Errno::EAFNOSUPPORT) }
-    }
-
-    /// Writes a `sockaddr_in` and its length, unless the address is null. Without a value, the length is 0.
-    pub(super) fn put_socket_address(
-        self,
-        address: u64,
-        length_at: u64,
-        value: Option<SocketAddrV4>,
-    ) -> nix::Result<()> {
-        if address == 0 {
-            return Ok(());
-        }
-        let bytes = value.map_or(Vec::new(), |value| {
-            [&[AF_INET as u8, 0][..], &value.port().to_be_bytes(), &value.ip().octets(), &[0; 8]].concat()
-        });
-        self.write(address, &bytes[..bytes.len().min(self.half_word(length_at)? as usize)])?;
-        self.write(length_at, &(bytes.len() as u32).to_le_bytes())
-    }
-}
 
 impl Supervisor {
     pub(super) fn create_socket(&mut self, call: &Call) -> Handled {
@@ -55,23 +22,24 @@ impl Supervisor {
         let flags = kind & (SOCK_NONBLOCK | SOCK_CLOEXEC);
         let transport = match (family, kind & !flags, protocol) {
             (AF_UNIX | AF_NETLINK, ..) => return RUN,
-            (AF_INET, SOCK_STREAM, 0 | libc::IPPROTO_TCP) => Transport::Tcp,
-            (AF_INET, SOCK_DGRAM, 0 | libc::IPPROTO_UDP) => Transport::Udp,
-            (AF_INET, ..) => return Err(Errno::EPROTONOSUPPORT),
-            // As on a host without IPv6. Other families, such as vsock, can lead out of a network namespace.
+            (AF_INET | AF_INET6, SOCK_STREAM, 0 | libc::IPPROTO_TCP) => Transport::Tcp,
+            (AF_INET | AF_INET6, SOCK_DGRAM, 0 | libc::IPPROTO_UDP) => Transport::Udp,
+            (AF_INET | AF_INET6, ..) => return Err(Errno::EPROTONOSUPPORT),
+            // Other families, such as vsock, can lead out of a network namespace.
             _ => return Err(Errno::EAFNOSUPPORT),
         };
         let id = self.network.borrow_mut().open(transport);
-        self.create_descriptor(call, id, flags)
+        self.network.borrow_mut().settings(id).is_ipv6 = family == AF_INET6;
+        self.create_descriptor(call, id, SetOptions::new(), flags)
     }
 
     /// Turns the call into one that creates a Unix socket.
-    fn create_descriptor(&mut self, call: &Call, id: SocketId, flags: i32) -> Handled {
+    fn create_descriptor(&mut self, call: &Call, id: SocketId, options: SetOptions, flags: i32) -> Handled {
         self.rewrite(call, |registers| {
             (registers.orig_rax, registers.rdi) = (libc::SYS_socket as u64, AF_UNIX as u64);
             (registers.rsi, registers.rdx) = ((SOCK_STREAM | flags) as u64, 0);
         })?;
-        Ok(Action::Run(After::Socket(id)))
+        Ok(Action::Run(After::Socket(id, options)))
     }
 
     pub(super) fn add_socket(
@@ -79,6 +47,7 @@ impl Supervisor {
         call: &Call,
         before: &user_regs_struct,
         id: SocketId,
+        options: SetOptions,
         result: i64,
     ) -> nix::Result<()> {
         if result < 0 {
@@ -87,6 +56,7 @@ impl Supervisor {
             let near = self.descriptors(call.process).duplicate(result as i32)?;
             let far = self.machine.connect(&near)?;
             let socket = Socket::new(id, self.network.clone(), near, far)?;
+            socket.options.replace(options);
             socket.show();
 
             let descriptor = Rc::new(Descriptor::Socket(socket));
@@ -101,25 +71,36 @@ impl Supervisor {
         let [number, second, third, ..] = call.arguments;
         let (descriptor, memory) = (self.descriptor(call, number)?, call.memory);
         let Descriptor::Socket(socket) = &*descriptor else {
-            return if call.number == libc::SYS_connect { self.reach(call, second, third) } else { RUN };
+            return match call.number {
+                libc::SYS_connect => self.reach(call, second, third),
+                libc::SYS_bind => self.bind_to_path(call),
+                _ => RUN,
+            };
         };
 
         let (network, id) = (self.network.clone(), socket.id);
+        let is_ipv6 = self.is_ipv6(id);
         match call.number {
-            libc::SYS_connect => return self.connect(call, &descriptor, id),
+            libc::SYS_connect => return self.connect(call, &descriptor, socket),
             libc::SYS_setsockopt => return self.set_option(call, socket),
             libc::SYS_getsockopt => return self.get_option(call, socket),
-            libc::SYS_bind => network.borrow_mut().bind(id, memory.socket_address(second)?).map_err(errno)?,
+            libc::SYS_bind => network.borrow_mut().bind(id, memory.socket_address(second, is_ipv6)?).map_err(errno)?,
             libc::SYS_listen => network.borrow_mut().listen(id, second as u32 as usize).map_err(errno)?,
+            libc::SYS_shutdown if second as u32 > libc::SHUT_RDWR as u32 => return Err(Errno::EINVAL),
             libc::SYS_shutdown => {
                 let (input, output) = (second as i32 != libc::SHUT_WR, second as i32 != libc::SHUT_RD);
                 network.borrow_mut().shut_down(id, input, output).map_err(errno)?;
             }
             libc::SYS_getsockname => {
-                memory.put_socket_address(second, third, Some(network.borrow().local_address(id)))?
+                memory.put_socket_address(second, third, Some(network.borrow().local_address(id)), is_ipv6)?
             }
             libc::SYS_getpeername => {
-                memory.put_socket_address(second, third, Some(network.borrow().peer_address(id).map_err(errno)?))?;
+                memory.put_socket_address(
+                    second,
+                    third,
+                    Some(network.borrow().peer_address(id).map_err(errno)?),
+                    is_ipv6,
+                )?;
             }
             // Only `FIONREAD` stops a thread.
             _ => memory.write(third, &(network.borrow().available(id) as u32).to_le_bytes())?,
@@ -127,33 +108,73 @@ impl Supervisor {
         DONE
     }
 
-    fn connect(&mut self, call: &Call, descriptor: &Rc<Descriptor>, id: SocketId) -> Handled {
-        let mut network = self.network.borrow_mut();
+    pub(super) fn is_ipv6(&self, id: SocketId) -> bool {
+        self.network.borrow_mut().settings(id).is_ipv6
+    }
+
+    fn connect(&mut self, call: &Call, descriptor: &Rc<Descriptor>, socket: &Socket) -> Handled {
+        let (network, id) = (self.network.clone(), socket.id);
         if call.memory.family(call.arguments[1])? == libc::AF_UNSPEC {
-            network.disconnect(id);
+            network.borrow_mut().disconnect(id);
             return DONE;
         }
-        let is_new = match network.connect(id, call.memory.socket_address(call.arguments[1])?) {
+
+        let peer = call.memory.socket_address(call.arguments[1], self.is_ipv6(id))?;
+        let is_new = match network.borrow_mut().connect(id, peer) {
             Err(Error::IsConnected) => false,
             begun => begun.map(|()| true).map_err(errno)?,
         };
+        if is_new && socket.is_spent() {
+            self.renew_descriptor(call, socket, descriptor.blocks())?;
+        }
 
-        let (connected, timeout) = (network.connected(id), network.settings(id).send_timeout);
-        drop(network);
+        // Linux does not look for the result yet, even within one host.
+        if is_new && !descriptor.blocks() && network.borrow().tcp_state(id).is_some() {
+            return Err(Errno::EINPROGRESS);
+        }
+
+        let timeout = network.borrow_mut().settings(id).send_timeout;
+        let connected = network.borrow_mut().connected(id);
         match connected {
-            Ok(()) if is_new || call.woken_by.is_some() => DONE,
-            Ok(()) => Err(Errno::EISCONN),
             Err(Error::WouldBlock) => match self.await_socket(call, descriptor, PollFlags::POLLOUT, timeout) {
-                Err(Errno::EAGAIN) if is_new || call.woken_by.is_some() => Err(Errno::EINPROGRESS),
+                Err(Errno::EAGAIN) if call.woken_by.is_some() => Err(Errno::EINPROGRESS),
                 Err(Errno::EAGAIN) => Err(Errno::EALREADY),
                 waits => waits,
             },
-            Err(error) => Err(errno(error)),
+            ended => ended.map_err(errno).and(DONE),
         }
     }
 
-    pub(super) fn accept(&mut self, call: &Call, descriptor: &Rc<Descriptor>, id: SocketId) -> Handled {
-        let [_, address, length_at, flags, ..] = call.arguments;
+    /// Gives a socket that connects again a new stand-in, under the same number and with the same flags.
+    fn renew_descriptor(&mut self, call: &Call, socket: &Socket, blocks: bool) -> nix::Result<()> {
+        let (thread, number) = (&self.threads[call.index], call.arguments[0]);
+        let kind = if blocks { SOCK_STREAM } else { SOCK_STREAM | SOCK_NONBLOCK };
+        let closes_on_exec = thread.inject(libc::SYS_fcntl, [number, libc::F_GETFD as u64, 0])? != 0;
+
+        let new = thread.inject(libc::SYS_socket, [AF_UNIX as u64, kind as u64, 0])?;
+        thread.inject(libc::SYS_dup3, [new, number, if closes_on_exec { SOCK_CLOEXEC as u64 } else { 0 }])?;
+        thread.inject(libc::SYS_close, [new, 0, 0])?;
+
+        let near = self.descriptors(call.process).duplicate(number as i32)?;
+        let far = self.machine.connect(&near)?;
+        socket.renew(near, far)
+    }
+
+    /// Returns until when a `close` waits for the peer of a socket with `SO_LINGER`, if it does.
+    pub(super) fn lingers_until(&mut self, call: &Call) -> Option<u64> {
+        // The table has one reference and we another, so this is the last descriptor.
+        let descriptor = self.descriptors(call.process).known(call.arguments[0] as i32)?;
+        let (Descriptor::Socket(socket), 2) = (&*descriptor, Rc::strong_count(&descriptor)) else { return None };
+
+        // Unread input ends the connection with a reset.
+        let mut network = self.network.borrow_mut();
+        let deadline = call.began + network.settings(socket.id).linger?.0;
+        let is_sending = network.unacknowledged(socket.id) > 0 && network.available(socket.id) == 0;
+        (is_sending && deadline > self.clock.now() && !call.is_interrupted()).then_some(deadline)
+    }
+
+    pub(super) fn accept(&mut self, call: &Call, descriptor: &Rc<Descriptor>, listener: &Socket) -> Handled {
+        let ([_, address, length_at, flags, ..], id) = (call.arguments, listener.id);
         let accepted = self.network.borrow_mut().accept(id);
         let (new, peer) = match accepted {
             Err(Error::WouldBlock) => {
@@ -163,13 +184,18 @@ impl Supervisor {
             accepted => accepted.map_err(errno)?,
         };
 
-        let written = call.memory.put_socket_address(address, length_at, Some(peer));
+        let written = call.memory.put_socket_address(address, length_at, Some(peer), self.is_ipv6(id));
         written.inspect_err(|_| self.network.borrow_mut().close(new))?;
         self.threads[call.index].vain_calls = 0;
-        self.create_descriptor(call, new, if call.number == libc::SYS_accept4 { flags as i32 } else { 0 })
+        self.create_descriptor(
+            call,
+            new,
+            listener.options.borrow().clone(),
+            if call.number == libc::SYS_accept4 { flags as i32 } else { 0 },
+        )
     }
 
-    /// Decides about a call on a simulated socket that cannot continue now.
+    /// Decides about a call on a socket that cannot continue now.
     pub(super) fn await_socket(
         &mut self,
         call: &Call,
@@ -191,17 +217,5 @@ impl Supervisor {
         // Only the kernel knows whether the handler of the signal lets the call restart.
         self.rewrite(call, |registers| registers.orig_rax = libc::SYS_getpid as u64)?;
         Ok(Action::Run(After::Interruption))
-    }
-
-    /// Answers a call that names the address of a real socket. Those of the host in the file system are out of reach.
-    pub(super) fn reach(&mut self, call: &Call, address: u64, length: u64) -> Handled {
-        if call.memory.family(address)? != AF_UNIX {
-            return RUN;
-        }
-        let name = call.memory.read((address + 2, (length as u32 as usize).clamp(2, 110) - 2))?;
-        let path = name.split(|byte| *byte == 0).next().unwrap_or_default();
-
-        // An abstract name belongs to the machine's network namespace.
-        if path.is_empty() || self.machine.is_private(call.memory.0, path) { RUN } else { Err(Errno::ENOENT) }
     }
 }

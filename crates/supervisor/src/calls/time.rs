@@ -1,21 +1,40 @@
 //! Reading clocks, and sleeping.
 
-use super::dispatch::{Action, Call, DONE, Handled};
+use super::call::{Action, Call, DONE, Handled};
+use crate::clock::{is_processor_clock, is_wall_clock};
 use crate::memory::SECOND;
 use crate::supervisor::Supervisor;
-use crate::thread::{Blocker, Reason};
+use crate::thread::{Blocker, Process, Reason};
 use nix::errno::Errno;
 use nix::libc::{self, CLOCK_MONOTONIC, CLOCK_REALTIME, TIMER_ABSTIME};
+use nix::unistd::Pid;
 
 /// The longest sleep that can be a nap, and the number of idle sleeps before the first.
 const NAP_MAX: u64 = 20_000;
 const NAPS_FROM: u32 = 8;
+
+pub fn processor_time(processes: &[Process], id: Pid) -> u64 {
+    processes.iter().find(|process| process.id == id).map_or(0, |process| process.processor_time)
+}
 
 impl Supervisor {
     pub(super) fn read_clock(&mut self, call: &Call) -> Handled {
         let ([first, second, ..], memory) = (call.arguments, call.memory);
         let mut result = 0;
         match call.number {
+            libc::SYS_clock_gettime | libc::SYS_clock_getres if first as i32 > libc::CLOCK_TAI => {
+                return Err(Errno::EINVAL);
+            }
+            libc::SYS_clock_gettime if is_processor_clock(first as i32) => {
+                // In a negative ID, this bit marks the clock of a thread.
+                let is_of_thread = first as i32 == libc::CLOCK_THREAD_CPUTIME_ID || first & 4 != 0;
+                let own = self.threads[call.index].processor_time;
+                memory.put_time(
+                    second,
+                    if is_of_thread { own } else { processor_time(&self.processes, call.process) },
+                    1,
+                )?;
+            }
             libc::SYS_clock_gettime => memory.put_time(second, self.clock.read(first as i32), 1)?,
             libc::SYS_clock_getres => memory.put_time(second, 1, 1)?,
             libc::SYS_gettimeofday => {
@@ -29,7 +48,7 @@ impl Supervisor {
             // `times` counts hundredths of a second.
             _ => {
                 result = self.clock.read(CLOCK_MONOTONIC) / (SECOND / 100);
-                memory.put_words(first, [0; 4])?;
+                memory.put_words(first, [processor_time(&self.processes, call.process) / (SECOND / 100), 0, 0, 0])?;
             }
         }
         self.in_vain(call, Ok(Action::Return(result as i64)))
@@ -53,6 +72,7 @@ impl Supervisor {
 
         // A thread that polls a flag in memory must see it soon, so only one that has also waited for a futex naps.
         let thread = &mut self.threads[call.index];
+        thread.follows_wall_clock = is_absolute && is_wall_clock(clock);
         thread.idle_sleeps = thread.idle_sleeps.saturating_add(u32::from(std::mem::take(&mut thread.has_waited)));
         let naps = thread.idle_sleeps > NAPS_FROM && deadline <= call.began + NAP_MAX;
         Ok(Action::Park(if naps { Blocker::Nap } else { Blocker::Time }, Some(deadline)))

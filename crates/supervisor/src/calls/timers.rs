@@ -1,6 +1,8 @@
-//! Timers that make a descriptor ready or send a signal. Those that count processor time never expire.
+//! Timers that make a descriptor ready or send a signal.
 
-use super::dispatch::{Action, After, Call, DONE, Handled};
+use super::call::{Action, After, Call, DONE, Handled};
+use super::time::processor_time;
+use crate::clock::{Clock, is_processor_clock, is_wall_clock};
 use crate::descriptor::Descriptor;
 use crate::memory::SECOND;
 use crate::supervisor::Supervisor;
@@ -17,7 +19,10 @@ use std::rc::{Rc, Weak};
 pub struct Timer {
     target: Target,
     clock: i32,
+    /// A time on the monotonic clock, or else a processor time.
     pub due: Option<u64>,
+    /// Whether it was set for a time on the wall clock.
+    pub follows_wall_clock: bool,
     /// The time between two expiries, or 0 if there is only one.
     interval: u64,
 }
@@ -25,19 +30,33 @@ pub struct Timer {
 enum Target {
     /// The timer ends with the last descriptor.
     Descriptor(Weak<Descriptor>),
-    /// The one timer of `alarm` and `setitimer` in this process.
-    Alarm(Pid),
+    /// A timer of `alarm` and `setitimer`. A process has one for each of three signals.
+    Alarm { process: Pid, signal: i32 },
     /// A timer from `timer_create`. The signal 0 is none.
     Posix { process: Pid, id: u64, thread: Option<Pid>, signal: i32, value: u64 },
 }
 
 impl Timer {
     pub fn belongs_to(&self, owner: Pid) -> bool {
-        matches!(self.target, Target::Alarm(process) | Target::Posix { process, .. } if process == owner)
+        matches!(self.target, Target::Alarm { process, .. } | Target::Posix { process, .. } if process == owner)
     }
 
     pub fn survives_exec(&self, process: Pid) -> bool {
-        !self.belongs_to(process) || matches!(self.target, Target::Alarm(_))
+        !self.belongs_to(process) || matches!(self.target, Target::Alarm { .. })
+    }
+
+    pub fn counts_processor_time(&self) -> bool {
+        is_processor_clock(self.clock)
+    }
+
+    /// Returns the time with which `due` compares.
+    fn now(&self, clock: &Clock, processes: &[thread::Process]) -> u64 {
+        match self.target {
+            Target::Alarm { process, .. } | Target::Posix { process, .. } if self.counts_processor_time() => {
+                processor_time(processes, process)
+            }
+            _ => clock.now(),
+        }
     }
 
     fn id_in(&self, owner: Pid) -> Option<u64> {
@@ -50,14 +69,14 @@ impl Timer {
 
 impl Supervisor {
     fn add_timer(&mut self, target: Target, clock: i32) -> usize {
-        self.timers.push(Timer { target, clock, due: None, interval: 0 });
+        self.timers.push(Timer { target, clock, due: None, follows_wall_clock: false, interval: 0 });
         self.timers.len() - 1
     }
 
     pub(crate) fn fire_timers(&mut self) {
-        let now = self.clock.now();
         self.timers.retain(|timer| !matches!(&timer.target, Target::Descriptor(weak) if weak.strong_count() == 0));
         for timer in &mut self.timers {
+            let now = timer.now(&self.clock, &self.processes);
             let Some(due) = timer.due.filter(|due| *due <= now) else { continue };
             let count = 1 + (now - due).checked_div(timer.interval).unwrap_or(0);
             timer.due = (timer.interval > 0).then(|| due + count * timer.interval);
@@ -70,7 +89,7 @@ impl Supervisor {
                         descriptor.upgrade().and_then(|open| Some(write(open.stream()?, &count.to_le_bytes())));
                     written.transpose().map(drop)
                 }
-                Target::Alarm(process) => sys::send_timer_signal(*process, None, SIGALRM, (0, 0)),
+                Target::Alarm { process, signal } => sys::send_timer_signal(*process, None, *signal, (0, 0)),
                 Target::Posix { process, id, thread, signal, value } => {
                     sys::send_timer_signal(*process, *thread, *signal, (*id, *value))
                 }
@@ -82,24 +101,22 @@ impl Supervisor {
     /// Writes the setting of a timer to the address `old`, and reads a new one from `new`. Both may be null.
     fn set_timer(&mut self, call: &Call, index: usize, (new, old): (u64, u64), flags: u64, unit: u64) -> Handled {
         let (timer, memory) = (&mut self.timers[index], call.memory);
+        let now = timer.now(&self.clock, &self.processes);
         let setting =
             memory.time(new, unit)?.map(|interval| Ok((interval, memory.time(new + 16, unit)?))).transpose()?;
         if old != 0 {
             memory.put_time(old, timer.interval, unit)?;
-            memory.put_time(
-                old + 16,
-                timer.due.map_or(0, |due| due.saturating_sub(self.clock.now()).max(unit)),
-                unit,
-            )?;
+            memory.put_time(old + 16, timer.due.map_or(0, |due| due.saturating_sub(now).max(unit)), unit)?;
         }
 
         if let Some((interval, time)) = setting {
             let is_absolute = flags as i32 & TIMER_ABSTIME != 0;
-            let counts_processor_time =
-                matches!(timer.clock, ..0 | libc::CLOCK_PROCESS_CPUTIME_ID | libc::CLOCK_THREAD_CPUTIME_ID);
-            let time = time.filter(|time| *time > 0 && !counts_processor_time);
-            timer.due =
-                time.map(|time| if is_absolute { self.clock.when(timer.clock, time) } else { self.clock.after(time) });
+            timer.follows_wall_clock = is_absolute && is_wall_clock(timer.clock);
+            timer.due = time.filter(|time| *time > 0).map(|time| match is_absolute {
+                true if timer.counts_processor_time() => time,
+                true => self.clock.when(timer.clock, time),
+                false => now + time,
+            });
             timer.interval = interval;
         }
         DONE
@@ -146,9 +163,18 @@ impl Supervisor {
 
     pub(super) fn alarm(&mut self, call: &Call) -> Handled {
         let [first, second, third, ..] = call.arguments;
-        let is_own = |timer: &Timer| matches!(timer.target, Target::Alarm(process) if process == call.process);
+        let (clock, wanted) = match if call.number == libc::SYS_alarm { ITIMER_REAL } else { first as i32 } {
+            ITIMER_REAL => (CLOCK_MONOTONIC, SIGALRM),
+            libc::ITIMER_VIRTUAL => (libc::CLOCK_PROCESS_CPUTIME_ID, libc::SIGVTALRM),
+            libc::ITIMER_PROF => (libc::CLOCK_PROCESS_CPUTIME_ID, libc::SIGPROF),
+            _ => return Err(Errno::EINVAL),
+        };
+        let is_own = |timer: &Timer| {
+            timer.belongs_to(call.process) && matches!(timer.target, Target::Alarm { signal, .. } if signal == wanted)
+        };
         let index = self.timers.iter().position(is_own);
-        let index = index.unwrap_or_else(|| self.add_timer(Target::Alarm(call.process), CLOCK_MONOTONIC));
+        let index =
+            index.unwrap_or_else(|| self.add_timer(Target::Alarm { process: call.process, signal: wanted }, clock));
 
         if call.number == libc::SYS_alarm {
             let (timer, seconds) = (&mut self.timers[index], u64::from(first as u32));
@@ -157,9 +183,6 @@ impl Supervisor {
             return Ok(Action::Return(left as i64));
         }
         let (new, old) = if call.number == libc::SYS_setitimer { (second, third) } else { (0, second) };
-        if first as i32 != ITIMER_REAL {
-            return call.memory.put_words(old, [0; 4]).and(DONE);
-        }
         self.set_timer(call, index, (new, old), 0, 1000)
     }
 

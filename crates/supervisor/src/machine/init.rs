@@ -8,14 +8,14 @@ use crate::sys::{self, Strings};
 use crate::table;
 use nix::errno::Errno;
 use nix::fcntl::{OFlag, open};
-use nix::libc::SIGCHLD;
 use nix::poll::{PollFd, PollFlags, PollTimeout, poll};
 use nix::sys::personality::{self, Persona};
 use nix::sys::resource::{Resource, getrlimit, setrlimit};
 use nix::sys::signal::{SigSet, Signal, kill};
 use nix::sys::stat::{Mode, umask};
+use nix::sys::wait::{WaitPidFlag, WaitStatus, waitpid};
 use nix::sys::{prctl, ptrace};
-use nix::unistd::{getpid, read, setsid, write};
+use nix::unistd::{getpid, read, setsid, unlink, write};
 use seccompiler::BpfProgram;
 use std::ffi::{CString, OsStr};
 use std::os::fd::{AsFd, BorrowedFd};
@@ -80,10 +80,10 @@ impl Plan {
             return 1;
         }
 
-        // Signals from the terminal are for splitbrain, and the kernel collects the children.
+        // Signals from the terminal are for splitbrain. `SIGCHLD` would only stop this process.
         let _ = setsid();
-        let _ = SigSet::empty().thread_set_mask();
-        sys::reset_signals(Some(SIGCHLD));
+        let _ = SigSet::from(Signal::SIGCHLD).thread_set_mask();
+        sys::reset_signals();
         umask(Mode::from_bits_truncate(0o022));
 
         let results = self.steps.iter().map(Step::take).chain(std::iter::once_with(ptrace::traceme));
@@ -93,20 +93,30 @@ impl Plan {
         }
         drop(report);
 
-        let _ = kill(getpid(), Signal::SIGSTOP);
-        while sys::fork(0, &mut || self.execute().err().map_or(0, |error| error as u8)).is_ok() {}
-        1
+        loop {
+            let _ = kill(getpid(), Signal::SIGSTOP);
+
+            // Only a wait adds the processor time of a process to that of its parent, and in the end to ours.
+            while !matches!(waitpid(None, Some(WaitPidFlag::WNOHANG)), Ok(WaitStatus::StillAlive) | Err(Errno::ECHILD))
+            {
+            }
+
+            let mut index = [0];
+            if open(COMMAND_FILE, OFlag::O_RDONLY, Mode::empty()).and_then(|file| read(file, &mut index)).is_ok() {
+                let mut program = || self.execute(index[0]).err().map_or(0, |error| error as u8);
+                if unlink(COMMAND_FILE).and_then(|()| sys::fork(0, &mut program)).is_err() {
+                    return 1;
+                }
+            }
+        }
     }
 
     /// Becomes the program. The error is the exit code.
-    fn execute(&self) -> nix::Result<()> {
-        let mut index = [0];
-        read(open(COMMAND_FILE, OFlag::O_RDONLY, Mode::empty())?, &mut index)?;
-        let Prepared { command, in_shell, environment } =
-            self.commands.get(usize::from(index[0])).ok_or(Errno::EINVAL)?;
+    fn execute(&self, index: u8) -> nix::Result<()> {
+        let Prepared { command, in_shell, environment } = self.commands.get(usize::from(index)).ok_or(Errno::EINVAL)?;
 
         setsid()?;
-        sys::reset_signals(None);
+        SigSet::empty().thread_set_mask()?;
 
         // The limit of the stack decides where libraries lie. A core limit of 1 also keeps crash reporters away.
         for (resource, limit) in

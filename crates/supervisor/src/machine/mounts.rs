@@ -49,8 +49,12 @@ impl Step {
             Step::Folder(path) => mkdir(&**path, Mode::from_bits_truncate(0o755)),
             Step::Link(path, target) => symlinkat(&**target, AT_FDCWD, &**path),
             Step::Mount(path, kind, options) => {
-                let flags = MsFlags::MS_NOSUID | MsFlags::MS_NODEV;
-                let flags = if *kind == "proc" { flags | MsFlags::MS_NOEXEC } else { flags };
+                let flags = MsFlags::MS_NOSUID
+                    | match *kind {
+                        "proc" => MsFlags::MS_NODEV | MsFlags::MS_NOEXEC,
+                        "devpts" => MsFlags::MS_NOEXEC,
+                        _ => MsFlags::MS_NODEV,
+                    };
                 mount(Some(*kind), &**path, Some(*kind), flags, Some(*options))
             }
             Step::Bind(path, source) => mount(Some(&**source), &**path, NONE, MsFlags::MS_BIND | MsFlags::MS_REC, NONE),
@@ -100,15 +104,18 @@ pub fn steps(options: &Options) -> Vec<Step> {
         Step::ReadOnly(text("/")),
         Step::Mount(text("/sys"), "tmpfs", "size=1g"),
     ];
-    let folders = ["", "dev", "etc", "proc", "var"].into_iter().chain(PRIVATE).chain([WORKING_DIRECTORY]);
+    let folders = ["", "dev", "dev/pts", "etc", "proc", "var"].into_iter().chain(PRIVATE).chain([WORKING_DIRECTORY]);
     steps.extend(folders.map(|folder| Step::Folder(staged(folder))));
+    steps.push(Step::Mount(staged(WORKING_DIRECTORY), "tmpfs", "size=4g,mode=755"));
+    steps.push(Step::Mount(staged("dev/pts"), "devpts", "ptmxmode=666"));
+    steps.push(Step::Link(staged("dev/ptmx"), text("pts/ptmx")));
+    steps.extend(options.start_in.iter().flat_map(|folder| mirror(folder)));
     steps.push(Step::Write(staged(CLOCK_FILE), vec![0; 4096]));
     steps.push(Step::Write(staged(REPORT_FILE), Vec::new()));
 
     let devices = ["null", "zero", "full", "random", "urandom"].map(|name| Path::new("/dev").join(name));
     for path in devices.into_iter().filter(|path| path.exists()).chain(kept(&options.visible)) {
-        steps.push(if path.is_dir() { Step::Folder(staged(&path)) } else { Step::Write(staged(&path), Vec::new()) });
-        steps.push(Step::Bind(staged(&path), text(&path)));
+        steps.extend(show(&path, staged(&path)));
     }
     for (name, target) in [("fd", ""), ("stdin", "/0"), ("stdout", "/1"), ("stderr", "/2")] {
         steps.push(Step::Link(staged(format!("dev/{name}")), text(format!("/proc/self/fd{target}"))));
@@ -118,7 +125,42 @@ pub fn steps(options: &Options) -> Vec<Step> {
     steps.extend(replaced.map(|folder| Step::Bind(text(folder), staged(folder))));
 
     steps.extend(description(options));
-    steps.push(Step::Enter(text(WORKING_DIRECTORY)));
+
+    // The folder keeps its path, unless that would hide a part of the machine.
+    let is_ordinary = |folder: &&Path| {
+        !PRIVATE.iter().any(|own| Path::new(own).starts_with(folder))
+            && !["/dev", "/etc", "/proc", "/run", "/sys"].iter().any(|own| folder.starts_with(own))
+    };
+    let start = options.start_in.as_deref().filter(is_ordinary);
+    steps.extend(start.map(|folder| Step::Bind(text(folder), text(WORKING_DIRECTORY))));
+    steps.push(Step::Enter(text(start.unwrap_or(Path::new(WORKING_DIRECTORY)))));
+    steps
+}
+
+/// Returns the steps that make a file or a folder of the host appear at a new place.
+fn show(path: &Path, place: CString) -> [Step; 2] {
+    let empty = if path.is_dir() { Step::Folder(place.clone()) } else { Step::Write(place.clone(), Vec::new()) };
+    [empty, Step::Bind(place, text(path))]
+}
+
+/// Returns the steps that put the entries of a folder of the host into the working directory.
+fn mirror(folder: &Path) -> Vec<Step> {
+    let names: BTreeSet<_> = folder.read_dir().into_iter().flatten().flatten().map(|entry| entry.file_name()).collect();
+    let mut steps = Vec::new();
+    for name in names {
+        let (path, place) = (folder.join(&name), staged(Path::new(WORKING_DIRECTORY).join(&name)));
+        match path.read_link() {
+            Ok(target) => steps.push(Step::Link(place, text(target))),
+            // The machine has its own devices and processes.
+            _ if ["/dev", "/proc", "/run", "/sys"].iter().any(|own| path.starts_with(own))
+                && !path.starts_with("/run/media") =>
+            {
+                steps.push(Step::Link(place, text(path)));
+            }
+            _ if path.is_dir() || path.is_file() => steps.extend(show(&path, place)),
+            _ => {}
+        }
+    }
     steps
 }
 
@@ -140,17 +182,17 @@ fn kept(visible: &[PathBuf]) -> BTreeSet<PathBuf> {
 fn names(options: &Options) -> Vec<Step> {
     let hosts: String = options.hosts.iter().map(|(name, address)| format!("{address} {name}\n")).collect();
     let files = [
-        ("/etc/hosts", format!("127.0.0.1 localhost\n{hosts}")),
+        ("/etc/hosts", format!("127.0.0.1 localhost\n::1 ip6-localhost\n{hosts}")),
         ("/etc/hostname", format!("{}\n", options.host_name)),
         ("/etc/resolv.conf", "nameserver 127.0.0.1\n".to_owned()),
-        ("/etc/nsswitch.conf", "passwd: files\ngroup: files\nhosts: files\n".to_owned()),
+        ("/etc/nsswitch.conf", "passwd: files\ngroup: files\nhosts: files dns\n".to_owned()),
     ];
     let mut steps = Vec::new();
     for (path, content) in files.into_iter().filter(|(path, _)| Path::new(path).is_file()) {
         steps.extend([Step::Write(staged(path), content.into()), Step::Bind(text(path), staged(path))]);
     }
 
-    let own = options.hosts.iter().filter(|(name, address)| *name == options.host_name && !address.is_loopback());
+    let own = options.hosts.iter().filter(|(name, _)| *name == options.host_name);
     steps.extend(own.map(|(_, address)| Step::Address(*address)));
     steps
 }

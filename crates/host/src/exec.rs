@@ -1,0 +1,95 @@
+//! Runs one program on one machine, without faults and without the engine.
+
+use crate::machine;
+use splitbrain_core::node::{Nanos, NodeId, Purpose, Stream};
+use splitbrain_kernel::network::Network;
+use splitbrain_supervisor::{Command, Machine, Options, Output, Status, Supervisor};
+use std::cell::RefCell;
+use std::ffi::OsString;
+use std::net::Ipv4Addr;
+use std::rc::Rc;
+use std::sync::Arc;
+
+pub use splitbrain_supervisor::{Channel, Exit, await_machines};
+
+const NAME: &str = "n1";
+const ADDRESS: Ipv4Addr = Ipv4Addr::new(10, 0, 0, 1);
+
+pub struct Exec {
+    options: Options,
+    /// The simulated time after which the program counts as stalled.
+    pub timeout: Option<Nanos>,
+    pub traces_calls: bool,
+}
+
+/// The other side of the program's standard streams.
+pub trait Terminal {
+    /// Returns the whole input. A program that never looks for any does not wait for it.
+    fn input(&mut self) -> &[u8];
+    /// Returns whether anybody still reads the output.
+    fn output(&mut self, channel: Channel, bytes: &[u8]) -> bool;
+}
+
+/// The texts complete a sentence about the program.
+pub enum Ending {
+    Exited(Exit),
+    Stalled { why: String, threads: Vec<String> },
+    Unsupported(String),
+}
+
+impl Exec {
+    /// Finds the program. It starts in the current directory, with the user's variables.
+    pub fn new(
+        program: &str,
+        arguments: &[OsString],
+        processors: Option<u32>,
+        patience: Nanos,
+    ) -> Result<Exec, String> {
+        let here = std::env::current_dir().map_err(|error| format!("the current directory cannot be used: {error}"))?;
+        let mut environment = machine::environment(|name| name != "TMPDIR", processors);
+        environment.insert("PWD".into(), here.clone().into());
+
+        let command =
+            Command { program: machine::find(program, &environment)?, arguments: arguments.to_vec(), environment };
+        let usual = machine::options(vec![command], NodeId::new(0), NAME, processors, patience);
+        let options =
+            Options { hosts: vec![(NAME.to_owned(), ADDRESS)], start_in: Some(here), output_max: None, ..usual };
+        Ok(Exec { options, timeout: None, traces_calls: false })
+    }
+
+    /// The error says why the program cannot start.
+    pub fn run(&self, seed: u64, terminal: &mut dyn Terminal) -> Result<Ending, String> {
+        const SIGPIPE: i32 = 13;
+        let (random, mut now) = (Stream::new(seed, Purpose::Choices, 0), Nanos::ZERO);
+        let network = Rc::new(RefCell::new(Network::new(ADDRESS, Vec::new(), random.part(2))));
+        let start = |machine| Supervisor::start(Arc::new(machine), 0, network, random, now);
+        let mut supervisor = Machine::new(self.options.clone()).and_then(start).map_err(|why| why.to_string())?;
+        supervisor.describe_calls(self.traces_calls);
+
+        let why = loop {
+            let (outputs, status) = supervisor.run(now);
+            let is_read = outputs.into_iter().all(|output| match output {
+                Output::Written(channel, bytes) => terminal.output(channel, &bytes),
+                Output::Called(call) => terminal.output(Channel::Error, format!("{call}\n").as_bytes()),
+                Output::Disk(_) => unreachable!("no journal follows the files"),
+            });
+
+            match status {
+                _ if !is_read => return Ok(Ending::Exited(Exit::Signal(SIGPIPE))),
+                Status::Waits(_) if supervisor.wants_input() => {
+                    supervisor.give(terminal.input());
+                    supervisor.end_input();
+                }
+                Status::Waits(Some(due)) => match self.timeout.filter(|timeout| due > *timeout) {
+                    Some(timeout) => break format!("has not ended after {timeout}"),
+                    None => now = due,
+                },
+                Status::Waits(None) => break "waits forever".to_owned(),
+                Status::Ended(exit) => return Ok(Ending::Exited(exit)),
+                Status::Unsupported(why) => return Ok(Ending::Unsupported(why)),
+                Status::NeedsSpace | Status::Floods => unreachable!("neither the disk nor the output has a limit"),
+            }
+        };
+        Ok(Ending::Stalled { why, threads: supervisor.describe_waits() })
+    }
+}

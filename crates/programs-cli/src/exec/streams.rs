@@ -1,0 +1,85 @@
+//! Connects a program to our standard streams. A run can start again, but its output must appear only once.
+
+use crate::say;
+use splitbrain_core::node::Digest;
+use splitbrain_host::exec::{Channel, Terminal};
+use std::io::{self, ErrorKind, IsTerminal, Read, Write};
+
+#[derive(Default)]
+pub struct Streams {
+    /// Whether output appears at once. Otherwise it waits for [`Streams::finish`].
+    is_live: bool,
+    input: Option<Vec<u8>>,
+    held: Vec<(Channel, Vec<u8>)>,
+    /// The output of the current run, and what has appeared.
+    written: Position,
+    shown: Position,
+    error: Option<io::Error>,
+}
+
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+struct Position {
+    writes: u64,
+    hash: u64,
+}
+
+impl Streams {
+    pub fn new(is_live: bool) -> Self {
+        Streams { is_live, ..Streams::default() }
+    }
+
+    /// Prepares for a run from the beginning.
+    pub fn rewind(&mut self) -> &mut Self {
+        (self.held, self.written) = Default::default();
+        self
+    }
+
+    /// Shows the rest of the current run.
+    pub fn finish(&mut self) -> Result<(), String> {
+        self.catch_up();
+        let error = self.error.take().filter(|error| error.kind() != ErrorKind::BrokenPipe);
+        error.map_or(Ok(()), |error| Err(format!("a standard stream has failed: {error}")))
+    }
+
+    fn catch_up(&mut self) {
+        if self.written == self.shown {
+            return self.held.clear();
+        }
+        if self.written.writes <= self.shown.writes {
+            say("note: the program has started again because a thread spins, and its output differs; here it is whole");
+        }
+
+        self.shown = self.written;
+        let print = |(channel, bytes): (Channel, Vec<u8>)| match channel {
+            Channel::Out => io::stdout().write_all(&bytes).and_then(|()| io::stdout().flush()),
+            Channel::Error | Channel::Report => io::stderr().write_all(&bytes),
+        };
+        if let Err(error) = self.held.drain(..).try_for_each(print) {
+            self.error = Some(error);
+        }
+    }
+}
+
+impl Terminal for Streams {
+    fn input(&mut self) -> &[u8] {
+        self.input.get_or_insert_with(|| {
+            if io::stdin().is_terminal() {
+                say("note: the program wants input; type all of it, and end with Ctrl-D");
+            }
+            let mut bytes = Vec::new();
+            self.error = io::stdin().read_to_end(&mut bytes).err();
+            bytes
+        })
+    }
+
+    fn output(&mut self, channel: Channel, bytes: &[u8]) -> bool {
+        let Position { writes, hash } = self.written;
+        self.written = Position { writes: writes + 1, hash: Digest::fingerprint(&(hash, channel as u8, bytes)) };
+        self.held.push((channel, bytes.to_vec()));
+
+        if self.is_live && self.written.writes >= self.shown.writes {
+            self.catch_up();
+        }
+        self.error.is_none()
+    }
+}

@@ -1,0 +1,175 @@
+//! Runs machines without the engine: no packet is lost, and a sync takes no time.
+//!
+//! Each error is a sentence for the user.
+
+use super::Snapshot;
+use crate::config::Config;
+use crate::family::Fact;
+use crate::node::host::{Server, Timer};
+use splitbrain_core::node::{Choices, Context, Effect, Nanos, Node, NodeId, StepEnv, Stream};
+use splitbrain_host::disk::{Disk, Image};
+use splitbrain_kernel::network::Packet;
+use std::cell::Cell;
+use std::collections::VecDeque;
+use std::sync::Arc;
+
+const LATENCY: Nanos = Nanos(100_000);
+/// A command may take this many times `config.recovery`.
+const JOB_FACTOR: u64 = 10;
+
+pub struct Bench<'a> {
+    configs: &'a [Config],
+    pub seats: Vec<Seat>,
+    now: Nanos,
+}
+
+/// A machine, and what it has done on the bench.
+#[derive(Default)]
+pub struct Seat {
+    pub server: Option<Server>,
+    pub disk: Disk,
+    pub log: Vec<String>,
+    pub facts: Vec<Fact>,
+    /// Those that it has sent and that have not arrived.
+    pub packets: VecDeque<Sent>,
+    /// Whether its server has been asked to end.
+    pub may_end: bool,
+    wakes: Option<Nanos>,
+}
+
+pub struct Sent {
+    pub to: NodeId,
+    pub packet: Packet,
+    arrives: Nanos,
+}
+
+impl<'a> Bench<'a> {
+    pub fn new(configs: &'a [Config], streams: &[Stream], from: &Snapshot) -> Result<Self, String> {
+        let mut bench = Bench { configs, seats: configs.iter().map(|_| Seat::default()).collect(), now: from.time };
+        for (node, random) in bench.nodes().into_iter().zip(streams) {
+            bench.boot(node, *random, from.images.get(node.index()).cloned())?;
+        }
+        Ok(bench)
+    }
+
+    pub fn nodes(&self) -> Vec<NodeId> {
+        NodeId::all(self.seats.len() as u32).collect()
+    }
+
+    pub fn server(&self, node: NodeId) -> &Server {
+        self.seats[node.index()].server.as_ref().expect("it has booted")
+    }
+
+    /// Replaces a machine with a new one.
+    pub fn boot(&mut self, node: NodeId, random: Stream, image: Option<Image>) -> Result<(), String> {
+        self.seats[node.index()] = Seat::default();
+        self.with_context(node, |server, cx| server.insert(Server::boot(random, cx)).image = image)
+    }
+
+    /// Calls a handler, and lets the programs run until they wait for something other than the disk.
+    pub fn step(&mut self, node: NodeId, handle: impl FnOnce(&mut Server, &mut Context<Server>)) -> Result<(), String> {
+        self.with_context(node, |server, cx| {
+            let server = server.as_mut().expect("it has booted");
+            handle(server, cx);
+            server.work(server.now(cx), cx);
+            while server.end_syncs(u64::MAX, cx) {}
+        })
+    }
+
+    fn with_context(
+        &mut self,
+        node: NodeId,
+        handle: impl FnOnce(&mut Option<Server>, &mut Context<Server>),
+    ) -> Result<(), String> {
+        let (seat, mut effects) = (&mut self.seats[node.index()], Vec::new());
+        let env = StepEnv {
+            id: node,
+            nodes: self.configs.len() as u32,
+            now: self.now,
+            now_read: &Cell::new(false),
+            config: &self.configs[node.index()],
+            stable: &mut seat.disk,
+            choices: &mut Choices::scripted([]),
+            effects: &mut effects,
+            note_choices: true,
+            disk_is_full: false,
+            shadow: None,
+        };
+        handle(&mut seat.server, &mut Context::new(env));
+        seat.disk.files.sync_all();
+
+        for effect in effects {
+            match effect {
+                Effect::Send { to, message: packet } => {
+                    seat.packets.push_back(Sent { to, packet, arrives: self.now + LATENCY })
+                }
+                Effect::SetTimer { timer: Timer::Wake, after } => seat.wakes = Some(self.now + after.min),
+                Effect::CancelTimer { timer: Timer::Wake } => seat.wakes = None,
+                Effect::Fact(Fact::Ended { .. }) if seat.may_end => {}
+                Effect::Fact(Fact::Ended { how, .. } | Fact::Undecided { why: how }) => {
+                    return Err(format!("{node} {how}"));
+                }
+                Effect::Fact(fact) => seat.facts.push(fact),
+                Effect::Log(line) => seat.log.push(line.into()),
+                _ => {}
+            }
+        }
+        Ok(())
+    }
+
+    /// Handles events for at most `limit`. Returns whether the condition holds by then.
+    pub fn run_until(&mut self, limit: Nanos, holds: impl Fn(&Self) -> bool) -> Result<bool, String> {
+        let (end, nodes) = (self.now + limit, self.nodes());
+        while !holds(self) {
+            let next_of =
+                |seat: &Seat| seat.packets.front().map(|sent| sent.arrives).into_iter().chain(seat.wakes).min();
+            let next = nodes.iter().filter_map(|node| Some((next_of(&self.seats[node.index()])?, *node))).min();
+            let Some((time, node)) = next.filter(|(time, _)| *time <= end) else { return Ok(false) };
+
+            self.now = time;
+            match self.seats[node.index()].packets.pop_front_if(|sent| sent.arrives == time) {
+                Some(Sent { to, packet, .. }) => self.step(to, |server, cx| server.on_message(node, packet, cx))?,
+                None => self.step(node, |_, _| {})?,
+            }
+        }
+        Ok(true)
+    }
+
+    /// Starts these servers, and waits until they are ready.
+    pub fn start_servers(&mut self, nodes: &[NodeId]) -> Result<(), String> {
+        nodes.iter().try_for_each(|node| self.step(*node, Server::launch))?;
+
+        let is_ready = |server: &Server| server.service.as_ref().is_some_and(|service| service.is_ready);
+        let late = |bench: &Self| nodes.iter().copied().find(|node| !is_ready(bench.server(*node)));
+        self.run_until(self.configs[0].recovery, |bench| late(bench).is_none())?;
+
+        let Some(node) = late(self) else { return Ok(()) };
+        let why = self.server(node).waits_for(node, self.seats.len() as u32, &self.seats[node.index()].disk);
+        Err(format!("{node} {}", why.unwrap_or_default()))
+    }
+
+    /// Waits until the command of a node has succeeded, unless a condition holds before.
+    pub fn await_job(&mut self, node: NodeId, holds: impl Fn(&Self) -> bool) -> Result<(), String> {
+        let limit = self.configs[0].recovery * JOB_FACTOR;
+        let is_over = self.run_until(limit, |bench| bench.server(node).job.is_none() || holds(bench))?;
+        match self.server(node).job.as_ref().filter(|_| !is_over) {
+            Some(job) => Err(format!("{node} {}", job.failure(&format!("does not end within {limit}")))),
+            None => Ok(()),
+        }
+    }
+
+    pub fn image(&self, node: NodeId) -> Image {
+        Image(Arc::new(self.seats[node.index()].disk.files.cached.clone()))
+    }
+
+    pub fn snapshot(&mut self) -> Result<Snapshot, String> {
+        for node in self.nodes() {
+            self.step(node, |server, cx| {
+                server.install(cx);
+                server.write_back(cx);
+            })?;
+        }
+        let images = self.nodes().into_iter().map(|node| self.image(node));
+        Ok(Snapshot { images: images.collect(), time: self.now })
+    }
+}

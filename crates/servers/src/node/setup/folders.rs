@@ -1,0 +1,83 @@
+//! Runs `config.setup` on each node. The result depends on no seed, so all runs of this process share it.
+
+use super::Snapshot;
+use super::bench::Bench;
+use crate::config::Config;
+use crate::node::Server;
+use splitbrain_core::node::{Nanos, NodeId, Purpose, Stream, yield_points};
+use std::collections::VecDeque;
+use std::sync::{Mutex, PoisonError};
+
+/// The latest results, by the settings of all nodes. A chart can have hundreds of settings.
+static PREPARED: Mutex<VecDeque<(String, Snapshot)>> = Mutex::new(VecDeque::new());
+const KEPT: usize = 8;
+
+pub fn prepared(configs: &[Config]) -> Result<Snapshot, String> {
+    // The other threads of a search wait here, and do not repeat the work.
+    let (key, mut all) = (format!("{configs:?}"), PREPARED.lock().unwrap_or_else(PoisonError::into_inner));
+    if let Some((_, snapshot)) = all.iter().find(|(other, _)| *other == key) {
+        return Ok(snapshot.clone());
+    }
+
+    let snapshot = yield_points::settle(|| prepare(configs))?;
+    all.push_front((key, snapshot.clone()));
+    all.truncate(KEPT);
+    Ok(snapshot)
+}
+
+fn stream(node: NodeId) -> Stream {
+    Stream::new(0, Purpose::Choices, node.index() as u64)
+}
+
+fn prepare(configs: &[Config]) -> Result<Snapshot, String> {
+    let streams: Vec<Stream> = NodeId::all(configs.len() as u32).map(stream).collect();
+    let mut bench = Bench::new(configs, &streams, &Snapshot::default())?;
+    for node in bench.nodes() {
+        set_up(&mut bench, node, &[])?;
+    }
+
+    // After a clean shutdown, no seed pays for a recovery. A server that ignores the signal is killed.
+    for node in bench.nodes() {
+        bench.seats[node.index()].may_end = true;
+        bench.step(node, |server, _| {
+            server.has_run_before = true;
+            if let Some(service) = &mut server.service {
+                service.program.supervisor.terminate();
+                service.program.due = Some(Nanos::ZERO);
+            }
+        })?;
+    }
+    let nodes = bench.nodes();
+    bench.run_until(configs[0].recovery, |bench| nodes.iter().all(|node| bench.server(*node).service.is_none()))?;
+    bench.snapshot()
+}
+
+/// Prepares a folder once. If the command calls another node, as a standby does for its first copy, that node is set up
+/// and started, and the command begins again.
+fn set_up(bench: &mut Bench, node: NodeId, waiting: &[NodeId]) -> Result<(), String> {
+    let called = |bench: &Bench| {
+        bench.seats[node.index()]
+            .packets
+            .iter()
+            .map(|sent| sent.to)
+            .find(|other| bench.server(*other).service.is_none())
+    };
+
+    while !bench.seats[node.index()].disk.is_installed {
+        bench.step(node, Server::start_setup)?;
+        bench.await_job(node, |bench| called(bench).is_some())?;
+        let Some(other) = called(bench) else { break };
+        if waiting.contains(&other) {
+            return Err(format!("`setup` of {node} and of {other} need each other's server: use `cluster_setup`"));
+        }
+
+        bench.boot(node, stream(node), None)?;
+        set_up(bench, other, &[waiting, &[node]].concat())?;
+
+        // This is the first start of its server.
+        let image = bench.image(other);
+        bench.boot(other, stream(other).part(1), Some(image))?;
+        bench.start_servers(&[other])?;
+    }
+    Ok(())
+}

@@ -1,0 +1,98 @@
+//! A command of the set-up, which must end with the code 0.
+
+use crate::family::Fact;
+use crate::node::Server;
+use splitbrain_core::node::{Context, Nanos};
+use splitbrain_host::disk::{self, Image, Record};
+use splitbrain_host::log::plain;
+use splitbrain_host::process::{Event, Process, ending};
+use splitbrain_kernel::files::Request;
+use splitbrain_supervisor::{Command, Exit, Machine, StartError, Status};
+use std::sync::Arc;
+
+/// Its process IDs differ from those of the server, which may find them in a file.
+const MACHINE_NUMBER: u32 = 64;
+
+pub struct Job {
+    pub process: Process,
+    machine: Arc<Machine>,
+    /// The key of `config` with the command.
+    key: &'static str,
+}
+
+impl Job {
+    /// Returns the end of a sentence about the node.
+    pub fn failure(&self, how: &str) -> String {
+        format!("cannot be set up: `{}` {how}{}", self.key, self.process.log.excerpt())
+    }
+}
+
+impl Server {
+    pub(super) fn start_setup(&mut self, cx: &mut Context<Self>) {
+        self.install(cx);
+        let files = cx.stable().files.cached.clone();
+        self.start_job("setup", self.plan.setup.clone(), |machine| machine.restore(&files), cx);
+    }
+
+    /// Like a driver, this command has its own copy of the initial files.
+    pub(super) fn start_cluster_setup(&mut self, cx: &mut Context<Self>) {
+        let image = Image::of(&self.plan.files);
+        self.start_job("cluster_setup", self.plan.cluster_setup.clone(), |machine| machine.fill(&image.0), cx);
+    }
+
+    fn start_job(
+        &mut self,
+        key: &'static str,
+        command: Option<Command>,
+        fill: impl FnOnce(&Machine) -> Result<(), StartError>,
+        cx: &mut Context<Self>,
+    ) {
+        let Some(command) = command else { return };
+        let machine =
+            Machine::new(cx.config().machine(&[command], (cx.id(), cx.nodes()), MACHINE_NUMBER)).map(Arc::new);
+        let job = machine.and_then(|machine| {
+            fill(&machine)?;
+            let mut process = self.spawn(machine.clone(), 0, cx)?;
+            process.supervisor.end_input();
+            Ok(Job { process, machine, key })
+        });
+
+        match job {
+            Ok(job) => self.job = Some(job),
+            Err(why) => cx.fact(Fact::Undecided { why: format!("cannot be set up: `{key}`: {why}") }),
+        }
+    }
+
+    /// Lets the command run until it waits.
+    pub(in crate::node) fn run_job(&mut self, now: Nanos, cx: &mut Context<Self>) {
+        let Some(mut job) = self.job.take() else { return };
+        job.process.supervisor.set_space(true);
+        let (events, status) = job.process.run(now);
+
+        for event in events {
+            match event {
+                Event::Called(call) => cx.log(|| format!("{}: {call}", job.key)),
+                Event::Line(_, line) => {
+                    cx.log(|| format!("logs: {}: {}", job.key, plain(&line)));
+                    job.process.log.note(now, plain(&line));
+                }
+                Event::Disk(Request::Change { path, change, time }) => {
+                    cx.write_lazy(Record::Change { path, change, time, is_damaged: false })
+                }
+                Event::Disk(Request::Sync { id, .. }) => {
+                    job.process.supervisor.end_sync(id, true);
+                    job.process.due = Some(now);
+                }
+            }
+        }
+
+        match status {
+            Status::Waits(_) | Status::NeedsSpace => self.job = Some(job),
+            Status::Ended(Exit::Code(0)) => disk::write_back(job.machine.dirty_pages(now), cx),
+            status => {
+                let how = ending(status).unwrap_or_else(|why| why) + &self.plan.hint(&job.process.log.excerpt());
+                cx.fact(Fact::Undecided { why: job.failure(&how) });
+            }
+        }
+    }
+}

@@ -1,0 +1,96 @@
+//! Prepares the cluster before the time of a run begins.
+//!
+//! The machines work on a `bench`, which has no faults. `folders` runs `config.setup` there, once for all seeds. Each
+//! run then boots its servers from these folders, waits until all are ready, and runs `config.cluster_setup`. Only then
+//! do the engine's nodes take over the running machines, so nothing in the engine knows of a set-up.
+
+mod bench;
+mod folders;
+mod job;
+
+use super::Server;
+use crate::config::Config;
+use crate::family::Fact;
+use bench::{Bench, Seat};
+use splitbrain_core::node::external::{self, Obstacle};
+use splitbrain_core::node::{Context, Nanos, NodeId, Stream};
+use splitbrain_host::disk::Image;
+use std::cell::RefCell;
+
+pub use job::Job;
+
+/// What the nodes of one run share.
+#[derive(Default)]
+struct Rack {
+    configs: Vec<Config>,
+    streams: Vec<Stream>,
+    /// The machines that no node has taken over yet.
+    seats: Vec<Option<Seat>>,
+    snapshot: Snapshot,
+}
+
+/// The data folders of all nodes at some time.
+#[derive(Clone, Default)]
+struct Snapshot {
+    images: Vec<Image>,
+    time: Nanos,
+}
+
+fn rack<'a>(cx: &Context<'a, Server>) -> &'a RefCell<Rack> {
+    let shared = &cx.surroundings().expect("the engine runs the node").shared;
+    shared.get_or_init(|| std::rc::Rc::new(RefCell::<Rack>::default())).downcast_ref().expect("all nodes are servers")
+}
+
+/// Registers a boot. The set-up runs when all nodes have brought their settings.
+pub fn enrol(random: Stream, cx: &mut Context<Server>) {
+    let rack = &mut *rack(cx).borrow_mut();
+    if rack.configs.len() > cx.id().index() {
+        // The power may have failed before the node's first event.
+        rack.seats.get_mut(cx.id().index()).map(Option::take);
+        return;
+    }
+
+    rack.configs.push(cx.config().clone());
+    rack.streams.push(random);
+    if rack.configs.len() == cx.nodes() as usize
+        && let Err(why) = rack.set_up()
+    {
+        external::report(Obstacle::NoStart(why.clone()));
+        cx.fact(Fact::Undecided { why: format!("cannot begin the run: {why}") });
+    }
+}
+
+impl Rack {
+    fn set_up(&mut self) -> Result<(), String> {
+        let prepared = folders::prepared(&self.configs)?;
+        let mut bench = Bench::new(&self.configs, &self.streams, &prepared)?;
+        bench.start_servers(&bench.nodes())?;
+
+        let first = NodeId::new(0);
+        bench.step(first, Server::start_cluster_setup)?;
+        bench.await_job(first, |_| false)?;
+
+        self.snapshot = bench.snapshot()?;
+        self.seats = bench.seats.into_iter().map(Some).collect();
+        Ok(())
+    }
+}
+
+/// Gives a node the result of the set-up: at its first boot the running machine, and always the folder for an empty
+/// disk.
+pub fn hand_over(server: &mut Server, cx: &mut Context<Server>) {
+    let (rack, index) = (&mut *rack(cx).borrow_mut(), cx.id().index());
+    if let Some(seat) = rack.seats.get_mut(index).and_then(Option::take) {
+        *server = seat.server.expect("it has booted");
+        seat.log.into_iter().for_each(|line| cx.log(|| line));
+        // The order of facts across nodes is lost, so a commit could not be judged.
+        seat.facts.into_iter().filter(|fact| !matches!(fact, Fact::Committed { .. })).for_each(|fact| cx.fact(fact));
+        seat.packets.into_iter().for_each(|sent| cx.send(sent.to, sent.packet));
+    } else if !cx.stable().is_installed {
+        cx.log(|| "gets its folder as it was at the end of the set-up".to_owned());
+    }
+
+    (server.image, server.origin) = (rack.snapshot.images.get(index).cloned(), rack.snapshot.time);
+    server.has_run_before = true;
+    server.install(cx);
+}

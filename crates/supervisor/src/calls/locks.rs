@@ -1,0 +1,46 @@
+//! Locks on files. The kernel keeps them, and the supervisor does the waiting.
+
+use super::call::{Call, DONE, Handled, RUN};
+use crate::supervisor::Supervisor;
+use crate::thread::Blocker;
+use nix::errno::Errno;
+use nix::libc::{self, F_OFD_SETLK, F_OFD_SETLKW, F_SETLK, F_SETLKW, LOCK_NB};
+
+impl Call {
+    pub(super) fn is_lock(&self) -> bool {
+        self.number == libc::SYS_flock
+            || matches!(self.arguments[1] as i32, F_SETLK | F_SETLKW | F_OFD_SETLK | F_OFD_SETLKW)
+    }
+}
+
+impl Supervisor {
+    pub(super) fn lock(&mut self, call: &Call) -> Handled {
+        let [descriptor, command, range, ..] = call.arguments;
+        let without_wait = match command as i32 {
+            operation if call.number == libc::SYS_flock => operation | LOCK_NB,
+            F_SETLKW => F_SETLK,
+            F_OFD_SETLKW => F_OFD_SETLK,
+            command => command,
+        };
+
+        // Any of these calls can release a lock or make it weaker. A repeated failure cannot.
+        if call.woken_by.is_none() {
+            self.retry_locks();
+        }
+        if without_wait == command as i32 {
+            return RUN;
+        }
+        match self.threads[call.index].inject(call.number, [descriptor, without_wait as u64, range]) {
+            Err(Errno::EAGAIN) => call.wait(Blocker::Lock),
+            result => {
+                self.retry_locks();
+                result.and(DONE)
+            }
+        }
+    }
+
+    /// Lets all threads that wait for a lock try again after this turn.
+    pub(crate) fn retry_locks(&mut self) {
+        self.wake_all(|_, blocker| matches!(blocker, Blocker::Lock));
+    }
+}

@@ -1,0 +1,126 @@
+//! Executes a command of a machine.
+
+use crate::calls::After;
+use crate::clock::Clock;
+use crate::descriptor::Descriptors;
+use crate::machine::{CLOCK_FILE, Machine, StartError};
+use crate::output::{Exit, Status};
+use crate::pin::Pin;
+use crate::socket::SharedNetwork;
+use crate::supervisor::{LEAD_MAX, Supervisor};
+use crate::sys::{self, SharedWords};
+use crate::thread::{Process, Thread};
+use crate::watchdog::Watch;
+use nix::errno::Errno;
+use nix::fcntl::{FcntlArg, OFlag, fcntl, open};
+use nix::sys::ptrace::{self, Options as Trace};
+use nix::sys::stat::Mode;
+use nix::unistd::read;
+use splitbrain_core::node::{Nanos, Stream};
+use std::collections::VecDeque;
+use std::os::fd::AsFd;
+use std::sync::Arc;
+
+const NO_INTERPRETER: &str = "its interpreter does not exist: see `ldd`, or its `#!` line, which must not end in CRLF";
+
+impl Supervisor {
+    /// Executes one of the commands of a machine, and stops it before its first instruction. The last program on this
+    /// machine must have been dropped.
+    ///
+    /// # Errors
+    /// Returns an error if the system does not allow tracing, or if the file cannot be executed.
+    pub fn start(
+        machine: Arc<Machine>,
+        command: u8,
+        network: SharedNetwork,
+        random: Stream,
+        now: Nanos,
+    ) -> Result<Supervisor, StartError> {
+        let mut supervisor = Supervisor::attach(machine, command, network, random).map_err(StartError::of_tracing)?;
+
+        // Real nodes never start in the same nanosecond, and programs seed generators with that time.
+        let now = supervisor.clock.follow(now);
+        supervisor.clock.advance_to(now + supervisor.choices.below(LEAD_MAX / 2));
+
+        supervisor.await_execution()?;
+        Ok(supervisor)
+    }
+
+    fn attach(machine: Arc<Machine>, command: u8, network: SharedNetwork, random: Stream) -> nix::Result<Supervisor> {
+        let page = open(&machine.path(CLOCK_FILE), OFlag::O_RDWR | OFlag::O_CLOEXEC, Mode::empty())?;
+        let clock = Clock::new(SharedWords::map(page.as_fd())?);
+
+        // The last program may have left input in the pipe, and changed its flags.
+        fcntl(&machine.input, FcntlArg::F_SETFL(OFlag::O_NONBLOCK))?;
+        while read(&machine.input, &mut [0; 4096]).is_ok() {}
+        fcntl(&machine.input, FcntlArg::F_SETFL(OFlag::empty()))?;
+
+        let process = machine.fork(command)?;
+        let mut supervisor = Supervisor {
+            clock,
+            entropy: random.part(0),
+            choices: random.part(1),
+            first_process: process,
+            processes: Vec::new(),
+            threads: vec![Thread::new(process, process, 1)],
+            threads_created: 1,
+            current: process,
+            timers: Vec::new(),
+            inodes: Vec::new(),
+            read_only_path: None,
+            network,
+            sockets: Vec::new(),
+            shown_version: 0,
+            syncs: 0,
+            has_space: None,
+            needs_space: false,
+            has_moved_data: false,
+            has_signalled: false,
+            has_pending_signals: false,
+            calls: 0,
+            written: (0, 0),
+            input: VecDeque::new(),
+            wants_input: false,
+            is_input_over: false,
+            passed_sockets: Vec::new(),
+            outputs: Vec::new(),
+            describes_calls: false,
+            end: None,
+            watch: Watch::new(machine.options.patience, machine.options.interrupt),
+            _pin: Pin::get().inspect(|pin| pin.add(process)),
+            machine,
+        };
+
+        sys::wait(Some(process))?;
+        let children = Trace::PTRACE_O_TRACECLONE | Trace::PTRACE_O_TRACEFORK | Trace::PTRACE_O_TRACEVFORK;
+        let life = Trace::PTRACE_O_TRACEEXEC | Trace::PTRACE_O_TRACEEXIT | Trace::PTRACE_O_EXITKILL;
+        ptrace::setoptions(process, children | life | Trace::PTRACE_O_TRACESECCOMP | Trace::PTRACE_O_TRACESYSGOOD)?;
+        let descriptors = Descriptors::new(process, None)?;
+        descriptors.duplicate(0)?;
+        supervisor.processes.push(Process { id: process, descriptors, processor_time: 0 });
+        Ok(supervisor)
+    }
+
+    /// Lets the new process run until its `exec` has succeeded. If it exits before, its code is the error.
+    fn await_execution(&mut self) -> Result<(), StartError> {
+        let mut has_tried = false;
+        loop {
+            let is_trying = self.threads[0].call.is_some();
+            has_tried |= is_trying;
+            self.resume(0, After::Nothing).map_err(StartError::of_tracing)?;
+            return match self.end.take() {
+                None if is_trying && self.threads[0].call.is_none() => Ok(()),
+                None => continue,
+                Some(Status::Ended(Exit::Code(error))) if has_tried => {
+                    Err(StartError::Program(match Errno::from_raw(error) {
+                        Errno::ENOENT => NO_INTERPRETER.to_owned(),
+                        error => format!("it cannot be executed: {}", error.desc()),
+                    }))
+                }
+                Some(Status::Ended(Exit::Code(error))) => Err(StartError::of_tracing(Errno::from_raw(error))),
+                Some(Status::Unsupported(why)) => Err(StartError::Program(format!("it {why}"))),
+                Some(_) => Err(StartError::Program("it is killed before its first instruction".to_owned())),
+            };
+        }
+    }
+}

@@ -1,0 +1,46 @@
+//! The times of a machine's own files, as in inode(7). The kernel's are real times, so no program sees them.
+//!
+//! Reads change none, as with the mount option `noatime`.
+
+use crate::clock::EPOCH;
+use crate::machine::Identity;
+use std::collections::BTreeMap;
+
+/// Nanoseconds since 1970. A program can set earlier times.
+#[derive(Clone, Copy)]
+pub struct Times {
+    pub accessed: i128,
+    pub born: i128,
+    pub changed: i128,
+    pub modified: i128,
+}
+
+impl Times {
+    /// Those of the files that a machine has from its start.
+    pub const INITIAL: Times = Times::all(EPOCH as i128);
+
+    const fn all(time: i128) -> Times {
+        Times { accessed: time, born: time, changed: time, modified: time }
+    }
+}
+
+#[derive(Default)]
+pub struct FileTimes(BTreeMap<Identity, Times>);
+
+impl FileTimes {
+    pub fn get(&self, file: Identity) -> Option<Times> {
+        self.0.get(&file).copied()
+    }
+
+    /// Notes that a file is new, or that its status has changed.
+    pub fn change(&mut self, file: Identity, now: i128) -> &mut Times {
+        let times = self.0.entry(file).or_insert(Times::all(now));
+        times.changed = now;
+        times
+    }
+
+    /// Notes that its content has changed.
+    pub fn modify(&mut self, file: Identity, now: i128) {
+        self.change(file, now).modified = now;
+    }
+}
