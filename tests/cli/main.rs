@@ -23,6 +23,7 @@ mod histories;
 mod hunting;
 mod incidents;
 mod job_files;
+mod machine_of_servers;
 mod many;
 mod measuring;
 mod misbehaving;

@@ -106,7 +106,7 @@ fn what_does_not_start_is_bad_input_in_every_command() {
         project.expect(
             &format!("{command} s.json"),
             2,
-            "n1 does not start: it exits with code 3; its log ends with: no such flag",
+            "n1 does not start: it exits with code 3; its log ends with:\n             | no such flag",
         );
     }
 
@@ -196,7 +196,7 @@ fn each_check_can_fail() {
     Project::new("checks", "dies", json!({})).expect(
         "run s.json",
         1,
-        "keeps-running: n1 exits with code 1; its log ends with: ",
+        "keeps-running: n1 exits with code 1; its log ends with:\n             | ",
     );
     Project::new("checks", "garbles", json!({})).expect(
         "run s.json",

@@ -7,7 +7,7 @@ use std::io::Write;
 use std::os::unix::fs::PermissionsExt;
 
 /// A node for Maelstrom's workload `echo`. It logs the time and a random number, which the supervisor decides.
-const NODE: &str = r#"#!/bin/sh
+pub const NODE: &str = r#"#!/bin/sh
 echo "simulated: $(date +%s%N) $(od -An -N8 -tx8 /dev/urandom)" >&2
 while read -r line; do
     printf '%s\n' "$line" | sed -e 's/"src"/"DEST"/; s/"dest"/"src"/; s/"DEST"/"dest"/; s/"msg_id"/"in_reply_to"/' \

@@ -171,11 +171,22 @@ fn output_has_one_way_out() {
     const WAYS: &[(&str, &[&str])] = &[
         ("println!(", &[]),
         (" print!(", &[]),
-        ("io::stdout()", &["crates/cli/src/output.rs", "crates/cli/src/dispatch.rs", DRIVER]),
+        // `exec` passes on the bytes of its program unchanged.
+        (
+            "io::stdout()",
+            &[
+                "crates/programs-cli/src/exec/streams.rs",
+                "crates/cli/src/output.rs",
+                "crates/cli/src/dispatch.rs",
+                DRIVER,
+            ],
+        ),
         // These files report panics, the seeds that cause them, and the numbers of a test that passes.
         (
             "io::stderr()",
             &[
+                "crates/programs-cli/src/lib.rs",
+                "crates/programs-cli/src/exec/streams.rs",
                 "crates/cli/src/output.rs",
                 "crates/engine/src/cluster/panics.rs",
                 "crates/search/src/sweep/seed.rs",
@@ -185,7 +196,8 @@ fn output_has_one_way_out() {
         ),
         // The name of a test's page depends on its content, so it replaces nothing else.
         ("fs::write", &["crates/simple/src/page.rs"]),
-        ("File::create", &[]),
+        // These files belong to a simulated machine.
+        ("File::create", &["crates/supervisor/src/journal/restore.rs"]),
         // Results that resume are appended to their files.
         (
             "OpenOptions",

@@ -22,7 +22,7 @@ fn both_kinds_of_process_behave_alike() {
     for folder in [Folder::with("probe.c"), native_probe()] {
         for (arguments, code, part) in [
             ("files", 0, "pass"),
-            ("exit", 1, "standard error: giving up"),
+            ("exit", 1, "standard error:\n             | giving up"),
             ("flood", 1, "floods its output"),
             ("silent", 1, "does not answer `init`"),
             ("print hello", 1, "not a JSON object"),

@@ -8,7 +8,7 @@ use std::time::Duration;
 const TICK: Duration = Duration::from_millis(200);
 
 /// Prints a line about the start of real servers now and then, once that has taken long. This is for log files too.
-#[expect(clippy::disallowed_types, clippy::disallowed_methods, reason = "a person waits, outside of every run")]
+#[expect(clippy::disallowed_types, reason = "a person waits, outside of every run")]
 pub(crate) fn show_slow_start(line: &str) {
     use std::time::Instant;
     static NEXT: std::sync::Mutex<Option<Instant>> = std::sync::Mutex::new(None);

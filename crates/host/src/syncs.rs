@@ -47,6 +47,10 @@ impl Syncs {
         }
     }
 
+    pub fn is_empty(&self) -> bool {
+        self.waiting.is_empty()
+    }
+
     /// Ends the syncs up to a count. Returns when the process runs again, if there were any.
     pub fn complete(&mut self, count: u64, now: Nanos, mut end: impl FnMut(u64, bool)) -> Option<Nanos> {
         self.waiting.front().filter(|oldest| oldest.count <= count)?;

@@ -16,6 +16,8 @@ use std::sync::{Arc, LazyLock};
 
 static PROBE: LazyLock<PathBuf> = LazyLock::new(|| compiled("probe"));
 
+static NO_INTERRUPT: AtomicBool = AtomicBool::new(false);
+
 fn compiled(name: &str) -> PathBuf {
     let probe = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("supervisor-{name}"));
     let source = &format!("{}/tests/{name}.c", env!("CARGO_MANIFEST_DIR"));
@@ -46,7 +48,9 @@ fn options(program: &Path, arguments: &[&str]) -> Options {
         avoids_root: true,
         preempts: false,
         patience: 1,
-        output_max: 1 << 20,
+        output_max: Some(1 << 20),
+        start_in: None,
+        interrupt: &NO_INTERRUPT,
     }
 }
 
@@ -104,11 +108,12 @@ fn clocks_show_the_simulated_time() {
 
 #[test]
 fn a_clock_that_is_put_back_does_not_move_the_monotonic_one() {
-    let (before, after) = (Nanos::from_secs(9), Nanos::from_secs(5));
+    let before = Nanos::from_secs(9);
     let mut probe = start(&machine(&PROBE, &["jumps"]), 0, before);
     assert_eq!(run(&mut probe, before, NEVER).1, Status::Waits(None));
     probe.give(b"x");
-    assert_eq!(run(&mut probe, after, NEVER), ("real=0@0".to_owned(), SUCCESS));
+    probe.set_clock_steps(-4_000_000_000);
+    assert_eq!(run(&mut probe, before, NEVER), ("real=0@0".to_owned(), SUCCESS));
 }
 
 #[test]
@@ -247,9 +252,9 @@ fn on_files(files: &mut Files, script: &str, has_space: bool) -> String {
         for output in outputs {
             match output {
                 Output::Written(_, bytes) => text += &String::from_utf8_lossy(&bytes),
-                Output::Disk(Request::Change { path, change }) => files.change(path, change),
+                Output::Disk(Request::Change { path, change, .. }) => files.change(path, change),
                 Output::Disk(Request::Sync { id: number, file }) => {
-                    text += &format!("[sync {}]", file.map_or("all".to_owned(), |(_, path)| path));
+                    text += &format!("[sync {}]", file.map_or("all".to_owned(), |file| file.path));
                     shell.end_sync(number, true);
                 }
                 Output::Called(_) => {}

@@ -217,7 +217,7 @@ impl Running {
             Wait::Input(Some(due)) | Wait::Time(due) => {
                 cx.set_timer(Timer::Wake, due.saturating_sub(self.clock.monotonic(cx)))
             }
-            Wait::Input(None) if !self.has_printed => {
+            Wait::Input(None) if !self.has_printed && self.thread_syncs.is_empty() => {
                 let how = "does not answer `init`: expected `init_ok` on standard output, with a newline and flushed";
                 cx.fact(Fact::Malformed { how: how.to_owned() });
             }

@@ -106,12 +106,7 @@ impl Supervisor {
             _ if let Some(file) = call.changed_file() => {
                 Ok(Action::Run(file.map_or(After::Nothing, After::Attributes)))
             }
-            number => match table::find(number) {
-                // It is enough that these stop: they can make a descriptor ready, begin or end a process, or be polled.
-                (_, Treatment::Simulated | Treatment::Passed) => RUN,
-                (_, Treatment::Refused(error)) => Err(error),
-                (name, Treatment::Unsupported) => unsupported(&format!("makes the system call `{name}`")),
-            },
+            number => by_table(number),
         }
     }
 
@@ -200,5 +195,15 @@ impl Supervisor {
         };
         let (thread, name) = (self.threads[call.index].number, table::find(call.number).0);
         format!("thread {thread} calls {name}({arguments}): {outcome}{data}")
+    }
+}
+
+/// Answers a call that has no handler.
+fn by_table(number: i64) -> Handled {
+    match table::find(number) {
+        // It is enough that these stop: they can make a descriptor ready, begin or end a process, or be polled.
+        (_, Treatment::Simulated | Treatment::Passed) => RUN,
+        (_, Treatment::Refused(error)) => Err(error),
+        (name, Treatment::Unsupported) => unsupported(&format!("makes the system call `{name}`")),
     }
 }

@@ -64,6 +64,14 @@ fn every_wrong_value_gives_the_error_of_the_library() {
 
             let ours = read::<Sample>(&changed).map_err(|error| error.to_string());
             let theirs = serde_path_to_error::deserialize(&changed).map_err(|error| error.to_string());
+
+            // Only the words for a name that lacks its value are our own.
+            let theirs = theirs.map_err(|error| match error.split_once("unit variant, expected") {
+                Some((start, _)) => {
+                    format!("{start}string {replacement}, expected this name with a value: {{{replacement}: …}}")
+                }
+                None => error,
+            });
             assert_eq!(ours, theirs, "{pointer} = {replacement}");
         }
     }
