@@ -106,7 +106,7 @@ fn what_does_not_start_is_bad_input_in_every_command() {
         project.expect(
             &format!("{command} s.json"),
             2,
-            "n1 does not start: it exits with code 3; its log ends with:\n             | no such flag",
+            "n1 does not start: it exits with code 3; its log ends with:\n                    | no such flag",
         );
     }
 
@@ -142,7 +142,7 @@ fn only_a_power_failure_reveals_a_missing_sync() {
 
 #[test]
 #[ignore = "needs Python and namespaces"]
-fn peers_get_a_reset_after_a_kill_and_nothing_after_a_power_failure() {
+fn peers_get_the_end_of_the_stream_after_a_kill_and_nothing_after_a_power_failure() {
     let log = |kind| {
         let changes = json!({ "nodes": 2, "faults": fault(kind, "n2") });
         Project::new("peers", "safe", changes).expect("run s.json --show logs", 0, "n1 logs: datagram from n2 10.0.0.2")
@@ -151,7 +151,7 @@ fn peers_get_a_reset_after_a_kill_and_nothing_after_a_power_failure() {
         let lines = log.lines().filter(|line| !line.starts_with("0."));
         lines.filter_map(|line| Some(line.split_once("n1 logs: peer: ")?.1.to_owned())).collect()
     };
-    assert_eq!(later(&log("kill"))[..2], ["ConnectionResetError", "ConnectionRefusedError"]);
+    assert_eq!(later(&log("kill"))[..2], ["end", "ConnectionRefusedError"]);
     assert!(later(&log("crash")).is_empty());
 }
 

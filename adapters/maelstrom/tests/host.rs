@@ -69,7 +69,7 @@ fn modules_read_the_clock_of_their_node() {
     folder.expect(&format!("new --{PROBE} --set config.env.NAME=it --out s.json -- clocks"), 0, "written");
     folder.expect("trace s.json", 0, "it took 260 ms");
     let jump = r#"faults+={"clock":{"at":"100ms","target":"n1","change":{"jump":"5s"}}}"#;
-    folder.expect(&format!("trace s.json --set {jump}"), 0, "it took 5100 ms");
+    folder.expect(&format!("trace s.json --set {jump}"), 0, "it took 5260 ms");
     assert!(!folder.expect("trace s.json --set config.cost=1ms", 0, "it took").contains("it took 260 ms"));
 }
 
