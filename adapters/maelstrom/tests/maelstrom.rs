@@ -156,7 +156,7 @@ fn what_escapes_the_supervisor_is_never_a_violation() {
     for search in ["", "--seeds 0..1", "--hunt"] {
         let output = case(&format!("{options} {search}"), "escapes", 6, "differ");
         assert!(search == "--hunt" || output.contains("first run   n1 thread 1 calls "), "{output}");
-        assert!(!search.is_empty() || output.contains("`rdrand`") && !output.contains("ended as"), "{output}");
+        assert!(!search.is_empty() || output.contains("/sched,") && !output.contains("ended as"), "{output}");
     }
 }
 

@@ -176,10 +176,12 @@ fn random_bytes_come_from_the_seed() {
 #[test]
 fn nothing_identifies_the_host_or_the_run() {
     // While this machine exists, the kernel gives the next one other numbers.
-    let kept = machine(&PROBE, &["identity"]);
-    let first = run(&mut start(&kept, 0, Nanos::ZERO), Nanos::ZERO, NEVER).0;
-    assert!(first.starts_with("n7 700 3 3 0; "), "{first}");
-    prints("identity", &first);
+    for seed in 0..10 {
+        let kept = machine(&PROBE, &["identity"]);
+        let first = run(&mut start(&kept, seed, Nanos::ZERO), Nanos::ZERO, NEVER).0;
+        assert!(first.starts_with("n7 700 3 3 0; "), "{first}");
+        assert_eq!(outcome(&["identity"], seed), (first, SUCCESS));
+    }
 }
 
 #[test]

@@ -89,7 +89,7 @@ def echo(body, reply):
     elif CASE == "traces":
         __import__("ctypes").CDLL(None).ptrace(0, 0, 0, 0)
     elif CASE == "escapes":
-        with open("/proc/vmstat") as file:
+        with open("/proc/self/sched") as file:
             return reply(echo=file.read())
     while CASE == "loops":
         pass
