@@ -227,7 +227,8 @@ impl Hunt {
         let last = recorded.iter().position(|record| record.as_ref().is_some_and(ends));
         let last = AtomicUsize::new(last.unwrap_or(usize::MAX));
         let run = |(place, job): (usize, &Job)| {
-            if place > last.load(Ordering::Relaxed) || recorded[place].is_some() {
+            if place > last.load(Ordering::Relaxed) || recorded[place].is_some() || interrupted.load(Ordering::Relaxed)
+            {
                 return None;
             }
             let record = job.run(candidates);
