@@ -46,7 +46,8 @@ pub fn branch(
     let mut attempt = |place: usize, tried: &mut Vec<(usize, Branching)>| {
         let (step, time) = steps[place];
         let fails = |seed: &u64| still_fails(load, failure, Redraw { from: time + Nanos(1), seed: *seed });
-        let failing = (0..futures).into_par_iter().filter(fails).count() as u64;
+        let wanted = (0..futures).into_par_iter().take_any_while(|_| !interrupted.load(Ordering::Relaxed));
+        let failing = wanted.filter(fails).count() as u64;
         if interrupted.load(Ordering::Relaxed) {
             return false;
         }
