@@ -30,6 +30,8 @@ pub(super) fn by_path(path: &[&str]) -> Option<&'static str> {
         [.., "args"] => r#"["--verbose"]"#,
         [.., "names"] => r#"["n0", "n1", "n2"]"#,
         [.., "env" | "environment"] => r#"{ "LOG_LEVEL": "debug" }"#,
+        [.., "setup"] => r#""initdb -D pg""#,
+        [.., "cluster_setup"] => r#""psql -h n1 -f ./tables.sql""#,
         [.., "restart"] => r#"{ "command": "./server --rejoin" }"#,
         [.., "restart", "command"] => r#""./server --rejoin""#,
         [.., "files", "from"] => r#""server.conf""#,
