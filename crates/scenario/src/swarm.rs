@@ -4,9 +4,12 @@
 //! random set of them (Groce et al. 2012, "Swarm testing"). Each property has its own random stream. It depends only on
 //! the seed and the name of the property, so a new feature changes no other draw.
 
+mod scale;
+
 use crate::{
     Finished, Parting, Problem, Runnable, Scenario, ScenarioError, ScenarioFile, Seeded, apply_override, apply_value,
 };
+use scale::Scale;
 use serde_json::{Map, Value, json};
 use splitbrain_core::node::{Chance, Digest, Feature, Nanos, Purpose, Span, Stream};
 use splitbrain_engine::overrides::Redraw;
@@ -145,15 +148,15 @@ impl Swarm {
         }
         let mut scenario = self.scenario.file.to_json().ok()?;
         let mut set = |path: &str, value: Value| apply_value(&mut scenario, path, value).ok();
-        if !self.plain.is_external() {
+        let scale = Scale::of(&*self.plain);
+        if scale.varies_cluster {
             set("nodes", json!(draws.pick("nodes", self.choices.sizes)))?;
         }
         let pace = self.plain.base_timeout();
-        let runs_servers = self.plain.harness().runs_servers;
-        set("run.for", json!(pace * draws.pick("length", if runs_servers { &[15, 25] } else { &[70, 100] })))?;
+        set("run.for", json!(pace * draws.pick("length", scale.lengths)))?;
         if draws.are_ordinary() {
             // A node that misses messages stays up to date only while the clients are idle.
-            if draws.of("idle").below(2) == 0 && !runs_servers {
+            if draws.of("idle").below(2) == 0 && scale.has_idle_clients {
                 set("workload.think", json!(Span::new(pace * 10, pace * 30)))?;
             }
         } else {
@@ -165,7 +168,7 @@ impl Swarm {
         let more_faults = changes.remove("faults");
         self.keep_checks(&mut changes);
         merge(scenario.as_object_mut()?, &changes, true);
-        if !draws.are_ordinary() && !self.plain.is_external() {
+        if !draws.are_ordinary() && scale.strains_clients {
             self.strain_clients(pace, draws, changes.contains_key("workload"), &mut scenario)?;
         }
         for (path, values) in &self.scenario.file.swarm {
@@ -247,8 +250,8 @@ impl Swarm {
     }
 
     fn workload(&self, pace: Nanos, draws: &Draws, set: &mut impl FnMut(&str, Value) -> Option<()>) -> Option<()> {
-        let is_external = self.plain.is_external();
-        let clients = draws.pick("clients", if is_external { &[3, 5, 1, 2] } else { &[4, 8, 1, 2, 12] });
+        let scale = Scale::of(&*self.plain);
+        let clients = draws.pick("clients", scale.clients);
         // A program may rely on the number of clients next to each node.
         let clients =
             if self.plain.harness().has_local_clients { self.scenario.file.workload.clients } else { clients };
@@ -256,18 +259,12 @@ impl Swarm {
         set("workload.keys", json!(draws.pick("keys", &[2, 1, 4, 16])))?;
         // The clients must not run out of operations, or most faults would come too late. They can be slow, though.
         set("workload.operations", json!(1_000_000))?;
-        if !is_external {
+        if scale.strains_clients {
             set("workload.timeout", json!(part(pace, 2) * draws.pick("timeout", &[1, 4])))?;
         }
         set("workload.deadline", json!((pace * 100).max(Nanos::from_secs(5))))?;
         let think = draws.pick("think", &[part(pace, 3), pace, Nanos::ZERO, pace * 3, pace * 30]);
-        let think = match is_external {
-            // The timeouts of real servers are long, and their runs short.
-            true if self.plain.harness().runs_servers => part(think.max(part(pace, 3)), 3).min(pace * 2),
-            true => think.max(pace),
-            false => think,
-        };
-        set("workload.think", json!(Span::new(Nanos::ZERO, think)))?;
+        set("workload.think", json!(Span::new(Nanos::ZERO, (scale.think)(think, pace))))?;
         set("workload.roam", json!(draws.pick("roam", &[Chance::NEVER, Chance::ALWAYS])))?;
         set("workload.bound", json!(draws.pick("bound", &[0, 0, 0, clients])))?;
         // The first operation of a family reads. It is the favourite more often, because stale reads need many reads.

@@ -1,0 +1,51 @@
+//! How large and how harsh the variants of a swarm are, by what the nodes run.
+
+use super::part;
+use crate::Runnable;
+use splitbrain_core::node::Nanos;
+
+pub struct Scale {
+    /// The lengths of a run, in base timeouts.
+    pub lengths: &'static [u64],
+    /// The numbers of clients.
+    pub clients: &'static [u32],
+    /// Adapts a drawn pause of the clients, given the base timeout.
+    pub think: fn(Nanos, Nanos) -> Nanos,
+    /// Whether the number of nodes may change.
+    pub varies_cluster: bool,
+    /// Whether clients may get short timeouts and bad links.
+    pub strains_clients: bool,
+    /// Whether a run is long enough for clients that pause for many timeouts.
+    pub has_idle_clients: bool,
+}
+
+const MODELS: Scale = Scale {
+    lengths: &[70, 100],
+    clients: &[4, 8, 1, 2, 12],
+    think: |drawn, _| drawn,
+    varies_cluster: true,
+    strains_clients: true,
+    has_idle_clients: true,
+};
+
+/// A program was written for one cluster and one kind of client, and each of its steps is slow.
+const PROGRAMS: Scale =
+    Scale { clients: &[3, 5, 1, 2], think: Nanos::max, varies_cluster: false, strains_clients: false, ..MODELS };
+
+/// The timeouts of real servers are long, so their runs last only a few of them.
+const SERVERS: Scale = Scale {
+    lengths: &[15, 25],
+    think: |drawn, timeout| part(drawn.max(part(timeout, 3)), 3).min(timeout * 2),
+    has_idle_clients: false,
+    ..PROGRAMS
+};
+
+impl Scale {
+    pub fn of(scenario: &dyn Runnable) -> &'static Scale {
+        match (scenario.is_external(), scenario.harness().runs_servers) {
+            (false, _) => &MODELS,
+            (true, false) => &PROGRAMS,
+            (true, true) => &SERVERS,
+        }
+    }
+}
