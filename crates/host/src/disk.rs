@@ -5,6 +5,7 @@
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use splitbrain_core::node::external::LogKind;
 use splitbrain_core::node::{Context, Nanos, Node, Stable, Stream};
 use splitbrain_kernel::files::{Change, Extent, Fate, Files, ROOT, Request, Synced, Tree};
 use std::collections::BTreeMap;
@@ -210,7 +211,7 @@ pub fn recover<N: Node<Stable: HasFolder>>(sector: usize, draws: &mut Stream, cx
     let sentences = files.describe(&fates);
     let more =
         sentences.len().checked_sub(SHOWN + 1).map(|more| format!("the crash damaged {} more changes", more + 1));
-    sentences.into_iter().take(SHOWN).chain(more).for_each(|sentence| cx.log(|| sentence));
+    sentences.into_iter().take(SHOWN).chain(more).for_each(|sentence| cx.log_as(LogKind::Damage, || sentence));
     cx.write(Record::Crash { fates, sector }.into());
 }
 

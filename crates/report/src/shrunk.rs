@@ -2,8 +2,9 @@
 
 use crate::table::{count, number};
 use crate::trace;
+use splitbrain_core::node::external::LogKind;
 use splitbrain_core::node::{Harness, Nanos};
-use splitbrain_engine::observe::trace::{Line, Recording, TraceEvent};
+use splitbrain_engine::observe::trace::{Line, Mark, Recording, TraceEvent};
 use splitbrain_scenario::ScenarioFile;
 use splitbrain_search::shrink::Part;
 
@@ -40,16 +41,15 @@ pub fn parts(parts: &[Part]) -> Vec<String> {
 /// Formats a run of real servers as a story: its faults, its leaders and its operations, each with its time.
 pub fn timeline(recording: &Recording) -> Vec<String> {
     let is_shown = |what: &TraceEvent| match what {
-        TraceEvent::Fact { fact } => ["Elected", "Ended"].iter().any(|name| fact.starts_with(name)),
         TraceEvent::Requested { .. } | TraceEvent::Answered { .. } => true,
         TraceEvent::Refused { .. } | TraceEvent::GaveUp { .. } => true,
         TraceEvent::Started | TraceEvent::Crashed { .. } | TraceEvent::Links { .. } => true,
         TraceEvent::Fault { .. } | TraceEvent::ClockPut { .. } | TraceEvent::RecordCorrupted { .. } => true,
         TraceEvent::DiskEmptied | TraceEvent::Configured { .. } => true,
-        TraceEvent::Logged { text } => text.starts_with("the crash "),
         _ => false,
     };
-    let shown = recording.lines.iter().filter(|line| is_shown(&line.what));
+    let matters = |mark: Option<&Mark>| matches!(mark, Some(Mark::Leads(_) | Mark::Logged(LogKind::Damage)));
+    let shown = recording.marked().filter(|(line, mark)| is_shown(&line.what) || matters(*mark)).map(|(line, _)| line);
     let shown = shown.filter(|line| line.time.0 > 0 || line.what != TraceEvent::Started);
     shown.map(|line| format!("{:>10}  {}", line.time.rounded(), trace::entry(line))).collect()
 }

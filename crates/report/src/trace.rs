@@ -10,10 +10,11 @@
 //! ```
 
 use crate::table::count;
+use splitbrain_core::node::external::LogKind;
 use splitbrain_core::node::{Nanos, NodeId};
 use splitbrain_core::spec::escape;
 use splitbrain_engine::cluster::disk::Loss;
-use splitbrain_engine::observe::trace::{Line, MessageName, Recording, Sent, TraceEvent};
+use splitbrain_engine::observe::trace::{Line, Mark, MessageName, Recording, Sent, TraceEvent};
 use splitbrain_engine::run::schedule::timer_name;
 
 /// Formats the trace of a recorded run.
@@ -33,11 +34,13 @@ pub fn selected(lines: &[&Line]) -> String {
 
 /// Returns what the program of a node has written to its log, each line with its time.
 pub fn standard_error(recording: &Recording, node: NodeId) -> String {
-    let written = |line: &Line| match &line.what {
-        TraceEvent::Logged { text } => text.strip_prefix("logs: ").map(|text| format!("{} {text}", seconds(line.time))),
+    let written = |(line, mark): (&Line, Option<&Mark>)| match (&line.what, mark) {
+        (TraceEvent::Logged { text }, Some(Mark::Logged(kind @ LogKind::Output))) => {
+            Some(format!("{} {}", seconds(line.time), &text[kind.label().len()..]))
+        }
         _ => None,
     };
-    escape::joined(recording.lines.iter().filter(|line| line.node == Some(node)).filter_map(written))
+    escape::joined(recording.marked().filter(|(line, _)| line.node == Some(node)).filter_map(written))
 }
 
 /// Returns all random draws of a run, one per line: the time, and the draw as an element of `run.draws`.

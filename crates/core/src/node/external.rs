@@ -1,10 +1,11 @@
 //! All that the simulator knows about nodes that run external programs.
 //!
 //! The engine tells such a node about the [`Event`]s of its machine, and shows it its [`Surroundings`]. The node tells
-//! a [`trial`] about an [`Obstacle`].
+//! a [`trial`] about an [`Obstacle`], and the trace about the [`LogKind`] of each line.
 
 use std::any::Any;
 use std::cell::{OnceCell, RefCell};
+use std::collections::VecDeque;
 use std::rc::Rc;
 use std::sync::OnceLock;
 
@@ -30,6 +31,29 @@ pub struct Surroundings {
     pub clock_steps: i64,
     /// A value that all machines of a run share, so that they can be set up together.
     pub shared: Rc<OnceCell<Rc<dyn Any>>>,
+    /// The kind of each `Effect::Log` that has not been carried out. That released type has room only for the text.
+    pub log_kinds: RefCell<VecDeque<LogKind>>,
+}
+
+/// What a line is that a node adds to the trace.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum LogKind {
+    #[default]
+    Remark,
+    /// A program has printed it.
+    Output,
+    /// It says what a power failure has done to a file.
+    Damage,
+}
+
+impl LogKind {
+    /// Returns what precedes the text in a trace.
+    pub fn label(self) -> &'static str {
+        match self {
+            LogKind::Output => "logs: ",
+            LogKind::Remark | LogKind::Damage => "",
+        }
+    }
 }
 
 /// Why a scenario cannot test its programs as it is written.

@@ -4,8 +4,9 @@ use crate::cluster::nodes::{Envelope, Nodes};
 use crate::cluster::panics::Running;
 use crate::cluster::state::Cluster;
 use crate::cluster::transport::Sending;
-use crate::observe::trace::{Recording, TraceEvent};
+use crate::observe::trace::{Mark, Recording, TraceEvent};
 use splitbrain_core::node::{NodeId, Outcome, RequestId};
+use splitbrain_core::spec::family::Leadership;
 use std::fmt::{Debug, Display};
 
 impl Cluster {
@@ -22,6 +23,12 @@ impl Cluster {
             let what = what(recording);
             self.running = before;
             recording.add(self.now, self.steps, node, what);
+        }
+    }
+
+    fn mark(&mut self, mark: Mark) {
+        if let Some(recording) = &mut self.recording {
+            recording.mark(mark);
         }
     }
 
@@ -50,13 +57,17 @@ impl Cluster {
     }
 
     #[cold]
-    pub fn record_fact(&mut self, id: NodeId, fact: &dyn Debug) {
+    pub fn record_fact(&mut self, id: NodeId, fact: &dyn Debug, leads: Option<Leadership>) {
         self.record(id, |_| TraceEvent::Fact { fact: format!("{fact:?}") });
+        leads.into_iter().for_each(|change| self.mark(Mark::Leads(change)));
     }
 
     #[cold]
     pub fn record_log(&mut self, id: NodeId, text: Box<str>) {
-        self.record(id, |_| TraceEvent::Logged { text: text.into() });
+        // A part of a node has no surroundings, so its lines have no kind.
+        let kind = self.slots[id.index()].surroundings.log_kinds.get_mut().pop_front().unwrap_or_default();
+        self.record(id, |_| TraceEvent::Logged { text: format!("{}{text}", kind.label()) });
+        self.mark(Mark::Logged(kind));
     }
 
     #[cold]
@@ -106,8 +117,16 @@ impl Cluster {
         }
     }
 
-    /// Adds the start or the end of a fault to the trace. This is not a step, because the fault shows only in later
-    /// steps.
+    /// Adds the start or the end of a fault to the trace.
+    pub fn note_period(&mut self, node: Option<NodeId>, begins: bool, fault: impl FnOnce() -> String) {
+        if self.is_recording() {
+            let fault = fault();
+            self.note_fault(node, || format!("{fault} {}", if begins { "begins" } else { "ends" }));
+            self.mark(if begins { Mark::FaultBegins(fault) } else { Mark::FaultEnds(fault) });
+        }
+    }
+
+    /// Adds a line about a fault to the trace. This is not a step, because the fault shows only in later steps.
     pub fn note_fault(&mut self, node: Option<NodeId>, text: impl FnOnce() -> String) {
         if let Some(recording) = &mut self.recording {
             recording.add(self.now, self.steps, node, TraceEvent::Fault { text: text() });

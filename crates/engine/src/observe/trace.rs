@@ -7,7 +7,9 @@ use crate::observe::story::Story;
 use crate::overrides::Draw;
 use serde::{Deserialize, Serialize, Serializer};
 use splitbrain_core::compact::Lookup;
+use splitbrain_core::node::external::LogKind;
 use splitbrain_core::node::{Nanos, NodeId, RequestId, SortedMap, serialised_as_text};
+use splitbrain_core::spec::family::Leadership;
 use std::fmt;
 
 /// The name of a message: its kind, and its number among the messages of this kind on its directed link.
@@ -292,6 +294,18 @@ impl Viewed {
     }
 }
 
+/// What an event means whose released type has only text.
+#[doc(hidden)]
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Mark {
+    /// The fault with this description begins.
+    FaultBegins(String),
+    FaultEnds(String),
+    /// A fact changes the leadership of the cluster.
+    Leads(Leadership),
+    Logged(LogKind),
+}
+
 /// The trace of a run so far.
 #[derive(Clone, Debug, Default)]
 pub struct Recording {
@@ -309,6 +323,8 @@ pub struct Recording {
     /// Tests compare explanations with it, so no explanation may use it.
     #[doc(hidden)]
     pub bugs_acted: Vec<(usize, u64)>,
+    /// The marks of some events, by their index.
+    marks: SortedMap<usize, Mark>,
     /// For each node, the place of its latest state in `views`.
     latest: SortedMap<NodeId, usize>,
     /// The number of messages of each kind on each link.
@@ -350,6 +366,18 @@ impl Recording {
             self.latest.remove(&node);
         }
         self.lines.push(Line { time, step, node, what });
+    }
+
+    /// Adds a mark to the latest event.
+    pub(crate) fn mark(&mut self, mark: Mark) {
+        let index = self.lines.len().checked_sub(1).expect("a mark follows its event");
+        self.marks.insert(index, mark);
+    }
+
+    /// Returns all events with their marks.
+    #[doc(hidden)]
+    pub fn marked(&self) -> impl Iterator<Item = (&Line, Option<&Mark>)> {
+        self.lines.iter().enumerate().map(|(index, line)| (line, self.marks.get(&index)))
     }
 
     /// Adds the state of a node after a step, if it has changed.

@@ -304,12 +304,8 @@ impl TimedRun<'_> {
         if self.cluster.recording.is_none() || silent {
             return;
         }
-        let kind = self.setup.faults[fault].headline();
-        let what = if begins { "begins" } else { "ends" };
-        match nodes {
-            [node] => self.cluster.note_fault(Some(*node), || format!("{kind} {what}")),
-            _ => self.cluster.note_fault(None, || format!("{kind} {what}")),
-        }
+        let node = if let [node] = nodes { Some(*node) } else { None };
+        self.cluster.note_period(node, begins, || self.setup.faults[fault].headline());
     }
 
     /// Adds a fault to the story if it delays or changes links.

@@ -54,7 +54,7 @@ impl TimedRun<'_> {
     pub fn cut_clients(&mut self, by: usize, links: &mut Links) {
         let Links::Named(shape, _) = links else { return };
         if shape.parties().iter().any(|(party, _)| party.is_of_clients()) {
-            self.cluster.note_fault(None, || format!("partition {shape} begins"));
+            self.cluster.note_period(None, true, || format!("partition {shape}"));
             self.cluster
                 .narrate(|chronicle, now| chronicle.fault_begins(now, by, format!("the partition {shape} holds")));
         }
@@ -74,7 +74,7 @@ impl TimedRun<'_> {
         if let Action::Cut(Links::Named(shape, _)) = &self.plan[by].action
             && self.transport.client_cuts.heal(by)
         {
-            self.cluster.note_fault(None, || format!("partition {shape} ends"));
+            self.cluster.note_period(None, false, || format!("partition {shape}"));
         }
     }
 }

@@ -63,7 +63,7 @@ impl<F: FamilySpec> Checks<F> {
     #[inline(never)]
     pub fn fact(&mut self, id: NodeId, fact: &F::Fact, cluster: &mut Cluster, transport: &mut dyn Transport) {
         if cluster.is_recording() && !F::is_snapshot(fact) {
-            cluster.record_fact(id, fact);
+            cluster.record_fact(id, fact, F::leads(fact));
         }
         cluster.judge.count_fact(id, kind::<F>(fact), fact);
         if F::can_be_required(fact) {

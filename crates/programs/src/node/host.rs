@@ -11,7 +11,7 @@ use crate::process::{Wait, Wake};
 use crate::program::Runtime;
 use serde::Serialize;
 use serde_json::{Value, json};
-use splitbrain_core::node::external::Event;
+use splitbrain_core::node::external::{Event, LogKind};
 use splitbrain_core::node::{
     Context, Family, Nanos, Node, NodeId, NotDurable, Outcome, Purpose, RequestId, Requires, Stream,
 };
@@ -128,7 +128,8 @@ impl<const LOG: bool, R: Runtime> Node for Host<LOG, R> {
             disk::recover(cx.config().sector as usize, &mut random, cx);
             cx.set_timer(Timer::WriteBack, disk::write_back_period(WRITE_BACK));
         } else if let Some(fates) = cx.stable().folder.files.draw_fates(&mut random, cx.config().sector as usize) {
-            cx.stable().folder.files.describe(&fates).into_iter().for_each(|sentence| cx.log(|| sentence));
+            let sentences = cx.stable().folder.files.describe(&fates);
+            sentences.into_iter().for_each(|sentence| cx.log_as(LogKind::Damage, || sentence));
             cx.write(Record::Crash(fates));
         }
         disk::log_damage(cx);

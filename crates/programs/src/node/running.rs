@@ -9,6 +9,7 @@ use super::services::Call;
 use crate::family::{Fact, short};
 use crate::process::{Output, Process, Wait, Wake};
 use serde_json::{Value, json};
+use splitbrain_core::node::external::LogKind;
 use splitbrain_core::node::{Context, Nanos, NodeId, Stream};
 use splitbrain_host::clock::Clock;
 use splitbrain_host::log::Log;
@@ -241,7 +242,7 @@ impl Running {
                 }
             }
             Output::Log(line) => {
-                cx.log(|| format!("logs: {}", line.replace('\t', "  ")));
+                cx.log_as(LogKind::Output, || line.replace('\t', "  "));
                 self.log.note(Nanos::ZERO, line);
             }
             Output::Assertion(line) => {

@@ -4,7 +4,8 @@ use crate::chart::picture::{Colour, Entry, LAW, Layer, Look, Mark, PALETTE, Pane
 use crate::chart::scale::{linear, short};
 use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::{Nanos, NodeId, SortedMap};
-use splitbrain_engine::observe::trace::{Recording, TraceEvent};
+use splitbrain_core::spec::family::Leadership;
+use splitbrain_engine::observe::trace::{self, Recording, TraceEvent};
 use splitbrain_experiment::Experiment;
 use splitbrain_scenario::Finished;
 
@@ -71,38 +72,39 @@ pub fn intervals(run: &Finished, workload: u64, length: Nanos) -> Vec<Interval> 
     took.into_iter().enumerate().map(interval).take_while(|interval| interval.end.0 - width <= last.0).collect()
 }
 
+/// A fault that has begun.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+enum Open<'a> {
+    Down(NodeId),
+    Cut { from: &'a [NodeId], to: &'a [NodeId] },
+    Other { fault: &'a str, node: Option<NodeId> },
+}
+
 /// Extracts faults and elections from a trace, up to `length`.
 pub fn events(recording: &Recording, length: Nanos) -> Events {
     let mut events = Events::default();
-    let mut open: SortedMap<String, Nanos> = SortedMap::new();
-    for line in recording.lines.iter().take_while(|line| line.time < length) {
-        let mut ends = |key: String, events: &mut Events| {
-            if let Some(begun) = open.remove(&key) {
-                events.faults.push((begun, line.time));
-            }
-        };
-        match (&line.what, line.node) {
-            (TraceEvent::Started, Some(node)) => ends(node.to_string(), &mut events),
-            (TraceEvent::Crashed { .. }, Some(node)) => {
+    let mut open: SortedMap<Open, Nanos> = SortedMap::new();
+    for (line, mark) in recording.marked().take_while(|(line, _)| line.time < length) {
+        let (fault, begins) = match (&line.what, mark, line.node) {
+            (TraceEvent::Started, _, Some(node)) => (Open::Down(node), false),
+            (TraceEvent::Crashed { .. }, _, Some(node)) => {
                 events.crashed.push((line.time, node));
-                open.entry(node.to_string()).or_insert(line.time);
+                (Open::Down(node), true)
             }
-            (TraceEvent::Links { healed: true, from, to }, _) => ends(format!("{from:?} {to:?}"), &mut events),
-            (TraceEvent::Links { healed: false, from, to }, _) => {
-                open.entry(format!("{from:?} {to:?}")).or_insert(line.time);
-            }
-            (TraceEvent::Fault { text }, node) => {
-                let who = node.map_or_else(String::new, |node| node.to_string());
-                if let Some(kind) = text.strip_suffix(" begins") {
-                    open.entry(format!("{kind} {who}")).or_insert(line.time);
-                } else if let Some(kind) = text.strip_suffix(" ends") {
-                    ends(format!("{kind} {who}"), &mut events);
-                }
-            }
-            (TraceEvent::Fact { fact }, Some(node)) if fact.starts_with("Elected") => {
+            (TraceEvent::Links { healed, from, to }, ..) => (Open::Cut { from, to }, !healed),
+            (_, Some(trace::Mark::FaultBegins(fault)), node) => (Open::Other { fault, node }, true),
+            (_, Some(trace::Mark::FaultEnds(fault)), node) => (Open::Other { fault, node }, false),
+            (_, Some(trace::Mark::Leads(Leadership::Begins(_))), Some(node)) => {
                 events.elected.push((line.time, node));
+                continue;
             }
-            _ => {}
+            _ => continue,
+        };
+
+        if begins {
+            open.entry(fault).or_insert(line.time);
+        } else if let Some(begun) = open.remove(&fault) {
+            events.faults.push((begun, line.time));
         }
     }
     events.faults.extend(open.into_values().map(|begun| (begun, length)));

@@ -4,6 +4,7 @@ use super::Server;
 use super::answer::{self, Wrong};
 use super::host::no_start;
 use crate::family::Fact;
+use splitbrain_core::node::external::LogKind;
 use splitbrain_core::node::{Context, Nanos, NodeId, Outcome, RequestId};
 use splitbrain_families::store::Op;
 use splitbrain_host::disk::Image;
@@ -79,7 +80,7 @@ impl Server {
                     mistake = mistake.or_else(|| self.take_answer(index, &plain(&line), cx).err());
                 }
                 Event::Line(_, line) => {
-                    cx.log(|| format!("logs: driver: {}", plain(&line)));
+                    cx.log_as(LogKind::Output, || format!("driver: {}", plain(&line)));
                     program.log.note(now, plain(&line));
                 }
                 Event::Disk(_) => unreachable!("the files of a driver are not followed"),
@@ -112,7 +113,7 @@ impl Server {
                 cx.fact(Fact::Acknowledged { request: id });
             }
             Ok(outcome) => {
-                cx.log(|| format!("logs: driver: {id} {op}: {line}"));
+                cx.log_as(LogKind::Output, || format!("driver: {id} {op}: {line}"));
                 cx.reply(id, outcome);
             }
             Err(Wrong::Garbled(value)) => {

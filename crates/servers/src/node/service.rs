@@ -3,6 +3,7 @@
 use super::Server;
 use super::host::{Timer, no_start};
 use crate::family::Fact;
+use splitbrain_core::node::external::LogKind;
 use splitbrain_core::node::{Context, Nanos};
 use splitbrain_host::disk::{Image, Record};
 use splitbrain_host::log::plain;
@@ -111,7 +112,7 @@ impl Server {
     fn read_line(&mut self, line: String, cx: &mut Context<Self>) {
         let now = self.now(cx);
         let Some(service) = &mut self.service else { return };
-        cx.log(|| format!("logs: {line}"));
+        cx.log_as(LogKind::Output, || line.clone());
         if !service.has_logged_ready {
             service.has_logged_ready = self.plan.ready_line.as_ref().is_some_and(|pattern| pattern.is_match(&line));
         }

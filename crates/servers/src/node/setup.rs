@@ -82,7 +82,7 @@ pub fn hand_over(server: &mut Server, cx: &mut Context<Server>) {
     let (rack, index) = (&mut *rack(cx).borrow_mut(), cx.id().index());
     if let Some(seat) = rack.seats.get_mut(index).and_then(Option::take) {
         *server = seat.server.expect("it has booted");
-        seat.log.into_iter().for_each(|line| cx.log(|| line));
+        seat.log.into_iter().for_each(|line| cx.log_as(line.kind, || line.text));
         // The order of facts across nodes is lost, so a commit could not be judged.
         seat.facts.into_iter().filter(|fact| !matches!(fact, Fact::Committed { .. })).for_each(|fact| cx.fact(fact));
         seat.packets.into_iter().for_each(|sent| cx.send(sent.to, sent.packet));

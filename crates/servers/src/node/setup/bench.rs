@@ -6,6 +6,7 @@ use super::Snapshot;
 use crate::config::Config;
 use crate::family::Fact;
 use crate::node::host::{Server, Timer};
+use splitbrain_core::node::external::{LogKind, Surroundings};
 use splitbrain_core::node::{Choices, Context, Effect, Nanos, Node, NodeId, StepEnv, Stream};
 use splitbrain_host::disk::{Disk, Image};
 use splitbrain_kernel::network::Packet;
@@ -28,13 +29,18 @@ pub struct Bench<'a> {
 pub struct Seat {
     pub server: Option<Server>,
     pub disk: Disk,
-    pub log: Vec<String>,
+    pub log: Vec<Logged>,
     pub facts: Vec<Fact>,
     /// Those that it has sent and that have not arrived.
     pub packets: VecDeque<Sent>,
     /// Whether its server has been asked to end.
     pub may_end: bool,
     wakes: Option<Nanos>,
+}
+
+pub struct Logged {
+    pub kind: LogKind,
+    pub text: String,
 }
 
 pub struct Sent {
@@ -95,7 +101,8 @@ impl<'a> Bench<'a> {
             disk_is_full: false,
             shadow: None,
         };
-        handle(&mut seat.server, &mut Context::new(env));
+        let surroundings = Surroundings::default();
+        handle(&mut seat.server, &mut Context::new(env).within(&surroundings));
         seat.disk.files.sync_all();
 
         for effect in effects {
@@ -110,7 +117,10 @@ impl<'a> Bench<'a> {
                     return Err(format!("{node} {how}"));
                 }
                 Effect::Fact(fact) => seat.facts.push(fact),
-                Effect::Log(line) => seat.log.push(line.into()),
+                Effect::Log(text) => {
+                    let kind = surroundings.log_kinds.borrow_mut().pop_front().expect("each line has a kind");
+                    seat.log.push(Logged { kind, text: text.into() });
+                }
                 _ => {}
             }
         }

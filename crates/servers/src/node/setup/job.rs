@@ -2,6 +2,7 @@
 
 use crate::family::Fact;
 use crate::node::Server;
+use splitbrain_core::node::external::LogKind;
 use splitbrain_core::node::{Context, Nanos};
 use splitbrain_host::disk::{self, Image, Record};
 use splitbrain_host::log::plain;
@@ -73,7 +74,7 @@ impl Server {
             match event {
                 Event::Called(call) => cx.log(|| format!("{}: {call}", job.key)),
                 Event::Line(_, line) => {
-                    cx.log(|| format!("logs: {}: {}", job.key, plain(&line)));
+                    cx.log_as(LogKind::Output, || format!("{}: {}", job.key, plain(&line)));
                     job.process.log.note(now, plain(&line));
                 }
                 Event::Disk(Request::Change { path, change, time }) => {
