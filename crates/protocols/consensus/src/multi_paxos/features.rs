@@ -21,6 +21,7 @@ pub(super) fn features() -> Vec<Feature> {
         uneven_snapshots(),
         steady("persistent-leader", json!({})).reserved_for(&["deaf-predecessor"]),
         swift_moves(),
+        late_proposals(),
         strained_lease(json!({})),
         // A new leader repeats old proposals one by one, which takes long if it has missed many.
         Feature::config("one-by-one", json!({ "batch": 1 })).not_under(&[
@@ -60,6 +61,19 @@ fn hasty_changes() -> Feature {
     });
     let feature = Feature::of("hasty-changes", json!({ "nodes": 5, "config": config })).one_of("members");
     feature.tested_by(&["duplicate-everything", "old-copies"])
+}
+
+/// A node learns a chosen slot before it joins, and then gets the proposal of a deposed leader for that slot.
+fn late_proposals() -> Feature {
+    let mut scenario = hasty_changes().scenario;
+    scenario["config"]["alpha"] = json!(8);
+    scenario["network"] = json!({
+        "latency": { "uniform": ["1ms", "20ms"] },
+        "loss": 0.2,
+        "replay": { "chance": 0.9, "after": ["10ms", "400ms"] },
+    });
+    scenario["workload"] = json!({ "clients": 20, "think": "0s", "timeout": "60ms" });
+    Feature::of("late-proposals", scenario).reserved_for(&["cut-off-leaders"])
 }
 
 /// Leaders change hundreds of times while many slots are open.
