@@ -1,28 +1,21 @@
 //! The command line, with the built-in protocols, scenarios, experiments and claims.
 
 use crate::registry::{Entry, built_in};
-use splitbrain_base::cli::{Bundle, Extension, main_with_bundle};
+use splitbrain_base::cli::{Bundle, Extension, Next, main_with_bundle};
 use splitbrain_base::report::scenario::text;
 use splitbrain_programs::native_entries;
+use splitbrain_programs_cli::driver;
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 use splitbrain_programs_cli::exec;
-use splitbrain_programs_cli::{Translation, driver, translate};
+use splitbrain_programs_cli::maelstrom::{self, Translation};
 use std::ffi::OsString;
 use std::process::ExitCode;
 
 pub use splitbrain_base::cli::write_scenario;
 
 /// `build.rs` lists the files of `scenarios/` and `examples/servers/`, and finds the commit.
-static BUNDLE: Bundle = Bundle {
-    files: include!(concat!(env!("OUT_DIR"), "/scenarios.rs")),
-    version: Some(concat!(env!("CARGO_PKG_VERSION"), " (", env!("SPLITBRAIN_BUILT_FROM"), ")")),
-    maelstrom: Some(splitbrain_programs_cli::command),
-    extensions: &[
-        #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
-        Extension { define: exec::define, run: exec::run },
-        Extension { define: driver::define, run: driver::run },
-    ],
-};
+static FILES: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/scenarios.rs"));
+const VERSION: &str = concat!(env!("CARGO_PKG_VERSION"), " (", env!("SPLITBRAIN_BUILT_FROM"), ")");
 
 /// Runs the command line for the built-in protocols, for Maelstrom programs, for real servers and for `own`.
 ///
@@ -42,15 +35,23 @@ pub fn main_with(own: &[Entry], args: Vec<OsString>) -> ExitCode {
     entries.extend(own.iter().cloned());
 
     let has_wasi = own.iter().any(|entry| entry.name == "maelstrom");
-    let code = match translate(&entries, has_wasi, args) {
-        Translation::Run(args) => main_with_bundle(&entries, &BUNDLE, args),
-        Translation::WriteAndRun(args, scenario, file) => {
-            match splitbrain_base::cli::replace_file(&file, &text(&scenario)) {
-                Ok(()) => main_with_bundle(&entries, &BUNDLE, args),
-                Err(code) => code,
-            }
-        }
-        Translation::Write(scenario, out) => write_scenario(&entries, &text(&scenario), out.as_deref()),
+    let run_maelstrom = |matches: &_| match maelstrom::translate(matches, &entries, has_wasi) {
+        Some(Translation { args, scenario, file }) => Next::Run { args, file: file.zip(scenario.as_ref().map(text)) },
+        None => Next::Forward,
+    };
+    let extensions = [
+        Extension { define: maelstrom::define, run: &run_maelstrom },
+        #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+        Extension { define: exec::define, run: &|matches| Next::Exit(exec::run(matches)) },
+        Extension { define: driver::define, run: &|matches| Next::Exit(driver::run(matches)) },
+    ];
+    let bundle = Bundle { files: FILES, version: Some(VERSION), extensions: &extensions };
+
+    let new = maelstrom::options_of_new(&args);
+    let code = match new.and_then(|matches| maelstrom::translate_new(&matches, &entries, has_wasi)) {
+        Some(Translation { scenario: Some(new), file, .. }) => write_scenario(&entries, &text(&new), file.as_deref()),
+        Some(invalid) => main_with_bundle(&entries, &bundle, invalid.args),
+        None => main_with_bundle(&entries, &bundle, args),
     };
 
     #[cfg(all(target_os = "linux", target_arch = "x86_64"))]

@@ -1,5 +1,8 @@
 //! What a program adds to the command line, besides its protocols.
 
+use std::ffi::OsString;
+use std::path::PathBuf;
+
 /// The files and descriptions that are built into a program.
 #[derive(Default)]
 pub struct Bundle<'a> {
@@ -7,45 +10,46 @@ pub struct Bundle<'a> {
     pub files: &'a [(&'a str, &'a str)],
     /// The text of `--version`, if it says more than the number of the release.
     pub version: Option<&'static str>,
-    /// Returns the options of `maelstrom`, which has its own parser.
-    pub maelstrom: Option<fn() -> clap::Command>,
     /// Further commands.
-    pub extensions: &'a [Extension],
+    pub extensions: &'a [Extension<'a>],
 }
 
-/// A command that another crate implements.
-pub struct Extension {
+/// A command that another crate implements. It replaces one with the same name.
+pub struct Extension<'a> {
     /// Returns its name and its options.
     pub define: fn() -> clap::Command,
-    /// Runs it, and returns the exit code. Signals end it at once.
-    pub run: fn(&clap::ArgMatches) -> u8,
+    /// Runs it. Signals end it at once.
+    pub run: &'a dyn Fn(&clap::ArgMatches) -> Next,
+}
+
+/// What remains to be done after an extension.
+pub enum Next {
+    /// Nothing. This is the exit code.
+    Exit(u8),
+    /// Another command does the work. Its report must show it to the user, so it is a command line.
+    Run {
+        /// The first one is the name of the program.
+        args: Vec<OsString>,
+        /// A scenario that the command expects: its path and its text.
+        file: Option<(PathBuf, String)>,
+    },
+    /// Only `splitbrain-maelstrom` can do the work.
+    Forward,
 }
 
 impl Bundle<'_> {
-    /// Returns the definition that parses the arguments.
+    /// Returns the definition of all commands.
     pub(crate) fn parser(&self) -> clap::Command {
         crate::args::command_with(self.extensions.iter().map(|extension| (extension.define)()).collect())
             .version(self.version.unwrap_or(env!("CARGO_PKG_VERSION")))
     }
 
     /// Runs the command in these arguments if it is an extension.
-    pub(crate) fn run_extension(&self, matches: &clap::ArgMatches) -> Option<u8> {
+    pub(crate) fn run_extension(&self, matches: &clap::ArgMatches) -> Option<Next> {
         let (name, options) = matches.subcommand()?;
         self.extensions
             .iter()
             .find(|extension| (extension.define)().get_name() == name)
             .map(|extension| (extension.run)(options))
-    }
-
-    /// Returns the definition with the options of all commands, for completions and man pages.
-    pub(crate) fn described(&self) -> clap::Command {
-        let Some(maelstrom) = self.maelstrom else { return self.parser() };
-
-        self.parser().mut_subcommand("maelstrom", |outline| {
-            let examples = outline.get_after_help().cloned().unwrap_or_default();
-            let about = outline.get_about().cloned().unwrap_or_default();
-            let whole = maelstrom().name("maelstrom").bin_name("splitbrain maelstrom");
-            whole.no_binary_name(false).disable_version_flag(true).about(about).after_help(examples)
-        })
     }
 }

@@ -1,7 +1,7 @@
 //! Parses the arguments, runs the command, and returns its exit code.
 
 use crate::args::{Cli, Command, Described};
-use crate::bundle::Bundle;
+use crate::bundle::{Bundle, Next};
 use crate::campaign::Invocation;
 use crate::catalog::Catalog;
 use crate::doing::take_command;
@@ -49,8 +49,8 @@ pub fn main_with_bundle(entries: &[Entry], bundle: &Bundle, args: Vec<OsString>)
         Ok(matches) => matches,
         Err(code) => return ExitCode::from(code),
     };
-    if let Some(code) = bundle.run_extension(&matches) {
-        return ExitCode::from(code);
+    if let Some(next) = bundle.run_extension(&matches) {
+        return continue_with(entries, bundle, next).unwrap_or_else(|failure| ExitCode::from(failed(&failure)));
     }
     let cli = Cli::from_arg_matches(&matches).expect("the parser has accepted the arguments");
 
@@ -84,15 +84,22 @@ pub fn main_with_bundle(entries: &[Entry], bundle: &Bundle, args: Vec<OsString>)
     }
 }
 
+fn continue_with(entries: &[Entry], bundle: &Bundle, next: Next) -> Result<ExitCode, Failure> {
+    match next {
+        Next::Exit(code) => Ok(code.into()),
+        Next::Forward => maelstrom::forward().map(ExitCode::from),
+        Next::Run { args, file } => {
+            if let Some((path, text)) = file {
+                write_files(&[NewFile::data(path, &text)])?;
+            }
+            Ok(main_with_bundle(entries, bundle, args))
+        }
+    }
+}
+
 /// Does what `new` does with a scenario: prints it, or writes it to a file that does not exist yet.
 pub fn write_scenario(entries: &[Entry], text: &str, out: Option<&Path>) -> ExitCode {
     ExitCode::from(new::write(entries, text, out).unwrap_or_else(|failure| failed(&failure)))
-}
-
-/// Writes a JSON file. If that fails, prints why and returns the exit code.
-#[doc(hidden)]
-pub fn replace_file(path: &Path, text: &str) -> Result<(), ExitCode> {
-    write_files(&[NewFile::data(path.to_owned(), text)]).map_err(|failure| ExitCode::from(failed(&failure)))
 }
 
 /// Returns whether an arithmetic overflow panics in this build. A user's crate has its own release profile, which may
@@ -112,8 +119,7 @@ fn failed(failure: &Failure) -> u8 {
 
 /// Parses the arguments. Otherwise prints the requested help or an error, and returns the exit code.
 fn parse(bundle: &Bundle, args: Vec<OsString>) -> Result<clap::ArgMatches, u8> {
-    let parser = || if args.get(1).is_some_and(|word| word == "help") { bundle.described() } else { bundle.parser() };
-    let parsed = |words: &[OsString]| parser().try_get_matches_from(words);
+    let parsed = |words: &[OsString]| bundle.parser().try_get_matches_from(words);
     let error = match parsed(&args) {
         Ok(matches) => return Ok(matches),
         Err(error) => error,
@@ -174,10 +180,10 @@ fn dispatch(catalog: &Catalog, bundle: &Bundle, cli: &Cli, words: &[OsString]) -
             print_data(&format!("{schema:#}\n"))?;
             Ok(0)
         }
-        Command::Man(args) => man::run(bundle.described(), &args.folder),
+        Command::Man(args) => man::run(bundle.parser(), &args.folder),
         Command::Completions(args) => {
             let mut script = Vec::new();
-            clap_complete::generate(args.shell, &mut bundle.described(), "splitbrain", &mut script);
+            clap_complete::generate(args.shell, &mut bundle.parser(), "splitbrain", &mut script);
             print_bytes(&script)?;
             Ok(0)
         }

@@ -66,7 +66,7 @@ mod workers;
 mod write;
 
 #[doc(hidden)]
-pub use bundle::{Bundle, Extension};
+pub use bundle::{Bundle, Extension, Next};
 pub use dispatch::{main, main_with, write_scenario};
 #[doc(hidden)]
-pub use dispatch::{main_with_bundle, main_with_files, replace_file};
+pub use dispatch::{main_with_bundle, main_with_files};

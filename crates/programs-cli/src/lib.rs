@@ -5,16 +5,9 @@
 pub mod driver;
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 pub mod exec;
+pub mod maelstrom;
 mod options;
 mod translate;
-
-pub use translate::{Translation, translate};
-
-/// Returns the definition of the options, for completions and man pages.
-#[doc(hidden)]
-pub fn command() -> clap::Command {
-    <options::Options as clap::CommandFactory>::command()
-}
 
 /// Writes a line to standard error. If that fails, there is no way to report it.
 fn say(line: &str) {

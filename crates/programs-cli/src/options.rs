@@ -14,8 +14,8 @@ use std::path::PathBuf;
 /// `maelstrom test` behaves like Maelstrom. Without `test`, clients roam among the nodes, and the second of two
 /// defaults applies.
 #[derive(Parser)]
-#[command(name = "splitbrain maelstrom", bin_name = "splitbrain maelstrom [test]", no_binary_name = true)]
-#[command(args_override_self = true)]
+#[command(name = "maelstrom", args_override_self = true, disable_version_flag = true)]
+#[command(override_usage = "splitbrain maelstrom [test] [OPTIONS] --bin <FILE> [ARGS]...")]
 pub struct Options {
     /// Executable file or WASI module
     #[arg(long, value_name = "FILE")]
@@ -115,7 +115,7 @@ pub struct Options {
     #[arg(long, conflicts_with = "hunt")]
     pub json: bool,
     /// Hide progress messages
-    #[arg(long, short)]
+    #[arg(long, short, global = true)]
     pub quiet: bool,
     #[command(flatten)]
     _ignored: Ignored,

@@ -1,20 +1,17 @@
 //! Translates Maelstrom's options into a scenario, and into the command that runs it.
 
 use crate::options::{Distribution, Nemesis, Options};
-use clap::error::ErrorKind;
-use clap::{CommandFactory, Parser};
 use serde_json::{Value, json};
 use splitbrain_core::node::external::{self, Obstacle};
 use splitbrain_core::node::{Digest, Nanos};
 use splitbrain_programs::config::Workload;
-use splitbrain_programs::is_module;
 use splitbrain_registry::{Entry, find};
 use splitbrain_scenario::{Runnable, Scenario, apply_override};
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 
 /// The values of the options that are not given.
-struct Defaults {
+pub struct Defaults {
     nodes: u32,
     time_limit: u32,
     rate: f64,
@@ -27,7 +24,7 @@ struct Defaults {
 }
 
 /// Those of `maelstrom test`.
-const OF_MAELSTROM: Defaults = Defaults {
+pub const OF_MAELSTROM: Defaults = Defaults {
     nodes: 5,
     time_limit: 60,
     rate: 5.0,
@@ -39,7 +36,7 @@ const OF_MAELSTROM: Defaults = Defaults {
 };
 
 /// Those without `test`: a short run with roaming clients and frequent faults, which also hit the services.
-const SHORT: Defaults = Defaults {
+pub const SHORT: Defaults = Defaults {
     nodes: 3,
     time_limit: 10,
     rate: 30.0,
@@ -54,13 +51,13 @@ const SHORT: Defaults = Defaults {
 const NO_LATENCY: [Nanos; 2] = [Nanos(100_000), Nanos(500_000)];
 
 /// A protocol, and the overrides that turn its default scenario into the requested one.
-struct Settings {
+pub struct Settings {
     protocol: &'static str,
     overrides: Vec<String>,
 }
 
 /// The options, with their defaults.
-struct Test(Options, &'static Defaults);
+pub struct Test(pub Options, pub &'static Defaults);
 
 impl Test {
     fn names(&self) -> Vec<&str> {
@@ -209,15 +206,16 @@ impl Test {
     }
 
     /// Runs the program briefly to see whether it reports facts or uses services.
-    fn detected(&self, entries: &[Entry]) -> Settings {
+    pub fn detected(&self, entries: &[Entry]) -> Settings {
         let (mut has_log, mut has_services) = (false, self.1.as_maelstrom);
         if has_services && self.0.workload != Workload::LinKv {
             return self.settings(has_log, has_services);
         }
         loop {
             let mut trial = self.settings(has_log, has_services);
-            trial.overrides.retain(|change| !change.starts_with("faults") && !change.starts_with("plan="));
-            trial.overrides.extend(["run.for=1s", "workload.operations=20"].map(str::to_owned));
+            trial
+                .overrides
+                .extend(["faults=[]", "plan=null", "run.for=1s", "workload.operations=20"].map(str::to_owned));
             match trial.ready(entries).and_then(|ready| external::trial(|| ready.run(0, false)).1) {
                 Some(Obstacle::NeedsLog) if !has_log => has_log = true,
                 Some(Obstacle::NeedsServices) if !has_services => has_services = true,
@@ -228,14 +226,14 @@ impl Test {
 
     /// Returns the file in which the scenario is kept, so that the commands in the report are short. Its name depends
     /// on its content, and other tests therefore do not replace it or its results.
-    fn file(&self, scenario: &Value) -> Option<PathBuf> {
+    pub fn file(&self, scenario: &Value) -> Option<PathBuf> {
         let folder = self.1.out.filter(|_| self.0.out.is_none())?;
         let (workload, hash) = (json!(self.0.workload), Digest::fingerprint(&scenario.to_string()) as u32);
         Some(Path::new(folder).join(format!("{}-{hash:08x}.json", workload.as_str()?)))
     }
 
     /// Returns the arguments of the command that runs the scenario.
-    fn arguments(&self, settings: &Settings, file: Option<&Path>) -> Vec<OsString> {
+    pub fn arguments(&self, settings: &Settings, file: Option<&Path>) -> Vec<OsString> {
         let Test(options, defaults) = self;
         let verb = match (options.hunt, &options.seeds) {
             (true, _) => "hunt",
@@ -275,60 +273,13 @@ impl Settings {
         Some(scenario)
     }
 
+    /// Returns `None` if the scenario is invalid. `run` then explains why.
+    pub fn valid_scenario(&self, entries: &[Entry]) -> Option<Value> {
+        self.scenario().filter(|_| self.ready(entries).is_some())
+    }
+
     fn ready(&self, entries: &[Entry]) -> Option<Box<dyn Runnable>> {
         let scenario = Scenario::parse(&self.scenario()?.to_string(), self.protocol, &[]).ok()?;
         find(entries, &scenario).ok()?.load(scenario).ok()
-    }
-}
-
-/// What a command line with Maelstrom's options comes to.
-pub enum Translation {
-    /// This other command line.
-    Run(Vec<OsString>),
-    /// A scenario to write to this file, or else to print.
-    Write(Value, Option<PathBuf>),
-    /// A command line, and the scenario that it expects in this file.
-    WriteAndRun(Vec<OsString>, Value, PathBuf),
-}
-
-/// Translates the commands `maelstrom` and `new --maelstrom`. Other command lines stay as they are, and so does one
-/// that names a WASI module although `entries` cannot run it. Exits if the options are invalid.
-pub fn translate(entries: &[Entry], has_wasi: bool, all: Vec<OsString>) -> Translation {
-    let mut args: Vec<&OsString> = all.iter().skip(1).collect();
-    let first_word = |args: &[&OsString]| args.iter().position(|arg| *arg != "--quiet" && *arg != "-q");
-    let verb = first_word(&args).map(|place| args.remove(place));
-    let flag = args.iter().position(|arg| ["--maelstrom", "maelstrom", "maelstrom-log"].iter().any(|name| arg == name));
-    let is_new = match (verb.and_then(|verb| verb.to_str()), flag) {
-        (Some("maelstrom"), _) => false,
-        (Some("new"), Some(flag)) => {
-            args.remove(flag);
-            true
-        }
-        _ => return Translation::Run(all),
-    };
-    let is_test = first_word(&args).filter(|place| args[*place] == "test").map(|place| args.remove(place)).is_some();
-    let options = Options::parse_from(args);
-    if is_new && (options.hunt || options.seed.is_some() || options.seeds.is_some() || options.test_count.is_some()) {
-        Options::command()
-            .error(ErrorKind::ArgumentConflict, "`new` runs nothing: omit --seed, --seeds, --test-count and --hunt")
-            .exit();
-    }
-    if !has_wasi && is_module(&options.bin) {
-        return Translation::Run(all);
-    }
-
-    let test = Test(options, if is_test { &OF_MAELSTROM } else { &SHORT });
-    let settings = test.detected(entries);
-    // If the scenario is invalid, `run` explains why.
-    let scenario = settings.scenario().filter(|_| settings.ready(entries).is_some());
-    match (scenario.as_ref().and_then(|scenario| test.file(scenario)), scenario) {
-        (_, Some(mut scenario)) if is_new => {
-            scenario["$schema"] = json!("./scenario.schema.json");
-            Translation::Write(scenario, test.0.out)
-        }
-        (Some(file), Some(scenario)) => {
-            Translation::WriteAndRun(test.arguments(&settings, Some(&file)), scenario, file)
-        }
-        _ => Translation::Run(test.arguments(&settings, None)),
     }
 }

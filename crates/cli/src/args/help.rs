@@ -89,7 +89,7 @@ pub(crate) fn command_with(extensions: Vec<clap::Command>) -> clap::Command {
         }
         command.after_help(format!("{text}\n{EXIT_CODES}"))
     });
-    let cli = cli.subcommands(extensions);
+    let cli = extensions.into_iter().fold(cli, with_extension);
 
     // clap has only one list of commands.
     let (heading, name) = (*cli.get_styles().get_header(), *cli.get_styles().get_literal());
@@ -106,6 +106,18 @@ pub(crate) fn command_with(extensions: Vec<clap::Command>) -> clap::Command {
     }
     let _ = write!(layout, "\n{heading}Options:{heading:#}\n{{options}}\n\n");
     cli.help_template(layout + "`splitbrain help COMMAND` shows the options of a command, with examples.{after-help}")
+}
+
+/// Adds a command. One that replaces an outline keeps its summary and its examples.
+fn with_extension(cli: clap::Command, extension: clap::Command) -> clap::Command {
+    let name = extension.get_name().to_owned();
+    if cli.find_subcommand(&name).is_none() {
+        return cli.subcommand(extension);
+    }
+    cli.mut_subcommand(name, |outline| {
+        let about = outline.get_about().cloned().unwrap_or_default();
+        extension.about(about).after_help(outline.get_after_help().cloned().unwrap_or_default())
+    })
 }
 
 #[cfg(test)]
