@@ -4,6 +4,8 @@ use splitbrain_core::node::{Nanos, NodeId};
 use splitbrain_supervisor::{Command, Options, WORKING_DIRECTORY};
 use std::collections::BTreeMap;
 use std::ffi::OsString;
+use std::fs::File;
+use std::io::Read;
 use std::net::Ipv4Addr;
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
@@ -86,5 +88,25 @@ pub fn find(program: &str, environment: &Environment) -> Result<PathBuf, String>
         }
         _ => return Err(format!("`{program}` does not exist: a relative path starts at the current directory")),
     };
+    check_format(&found).map_err(|why| format!("`{program}` cannot be executed: {why}"))?;
     std::path::absolute(found).map_err(|error| format!("`{program}` cannot be found: {error}"))
+}
+
+/// Rejects binary data that is no program for this platform. The shell would take it for a script without a `#!` line,
+/// and its syntax error would be reported as a violation.
+pub fn check_format(path: &Path) -> Result<(), String> {
+    /// The field `e_machine` of an ELF header.
+    const X86_64: [u8; 2] = [62, 0];
+
+    let mut start = Vec::new();
+    let _ = File::open(path).and_then(|file| file.take(256).read_to_end(&mut start));
+    let is_foreign = match start.as_slice() {
+        [b'#', b'!', ..] => false,
+        [0x7f, b'E', b'L', b'F', ..] => start.get(18..20) != Some(&X86_64),
+        _ => start.contains(&0) || str::from_utf8(&start).is_err_and(|error| error.error_len().is_some()),
+    };
+    if is_foreign {
+        return Err("found other binary data, expected a script or an executable for Linux on x86-64".to_owned());
+    }
+    Ok(())
 }

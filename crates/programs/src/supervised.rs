@@ -8,17 +8,12 @@ use splitbrain_host::process::{self, Event};
 use splitbrain_kernel::network::Network;
 use splitbrain_supervisor::{Channel, Command, Options, REPORT_FILE, StartError, Status, Supervisor};
 use std::cell::RefCell;
-use std::fs::File;
-use std::io::Read;
 use std::net::Ipv4Addr;
 use std::path::Path;
 use std::rc::Rc;
 use std::sync::Arc;
 
 pub use splitbrain_supervisor::Machine;
-
-/// The field `e_machine` of an executable for this platform.
-const ELF_X86_64: [u8; 2] = [62, 0];
 
 /// A wait up to this long is part of the program's work.
 const BUSY: Nanos = Nanos::from_millis(1);
@@ -36,23 +31,9 @@ pub fn machine(path: &Path, config: &Config, node: NodeId, name: &str) -> Result
     Machine::new(Options { avoids_root: false, output_max: Some(config.output.0), ..usual }).map(Arc::new)
 }
 
-/// Returns whether a file contains binary data that is no program for this platform. The shell would take it for a
-/// script without a `#!` line, and its syntax error would be reported as a violation.
-fn is_foreign(path: &Path) -> bool {
-    let mut start = Vec::new();
-    let _ = File::open(path).and_then(|file| file.take(256).read_to_end(&mut start));
-    match start.as_slice() {
-        [b'#', b'!', ..] => false,
-        [0x7f, b'E', b'L', b'F', ..] => start.get(18..20) != Some(&ELF_X86_64),
-        _ => start.contains(&0) || str::from_utf8(&start).is_err_and(|error| error.error_len().is_some()),
-    }
-}
-
 /// Checks that the program can start. None of its instructions runs.
 pub fn check(path: &Path, config: &Config) -> Result<(), String> {
-    if is_foreign(path) {
-        return Err("found other binary data, expected a script or an executable for Linux on x86-64".to_owned());
-    }
+    machine::check_format(path)?;
 
     let machine = machine(path, config, NodeId::new(0), "n1");
     match machine.and_then(|machine| supervise(machine, Stream::new(0, Purpose::Choices, 0), Nanos::ZERO)) {
