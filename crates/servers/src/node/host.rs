@@ -209,11 +209,10 @@ impl Server {
         later.into_iter().for_each(|output| self.write(output, cx));
         self.set_timer(cx);
 
-        if let Some(process) = self.processes().next() {
-            external::progress(|| {
-                format!("{} at {}: {}", cx.id(), now.rounded(), short(process.log.last().unwrap_or("no log yet")))
-            });
-        }
+        external::progress(|| {
+            let line = self.processes().find_map(|process| process.log.last()).unwrap_or("no log yet");
+            format!("{} at {}: {}", cx.id(), now.rounded(), short(line))
+        });
     }
 
     fn set_timer(&mut self, cx: &mut Context<Self>) {
