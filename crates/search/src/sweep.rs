@@ -162,7 +162,7 @@ pub struct Work<'w> {
     pub seeds: SeedRange,
     pub repeat: Repeat,
     pub jobs: usize,
-    /// Whether runs take so long that the sweep asks after each round of its threads whether it goes on.
+    /// Whether runs take so long that the sweep asks after each seed whether it goes on.
     pub is_slow: bool,
 }
 
@@ -182,18 +182,26 @@ pub fn sweep_with(
     // A chunk of a shard ends where a chunk of the whole sweep does, so a shard never stops before the whole sweep
     // would.
     let mut own = journal.own(seeds).peekable();
-    while own.peek().is_some() && !total.stopped && !interrupted.load(Ordering::Relaxed) {
+    'chunks: while own.peek().is_some() && !interrupted.load(Ordering::Relaxed) {
         let chunk: Vec<u64> = own.by_ref().take(if is_slow { pool.current_num_threads() } else { CHUNK }).collect();
         let run = |seed| seed::run(ready, seed, repeat.has(seed), interrupted);
         let results = pool.install(|| journal.results(&chunk, &run));
 
-        let latest: Vec<Measured> =
-            chunk.iter().zip(results).map(|(seed, record)| total.add(*seed, record, expect)).collect();
-        if latest.len() < chunk.len() || journal.trouble().is_some() {
-            break;
+        // The size of a slow chunk depends on the number of threads, and the end of the sweep must not.
+        let mut results = results.into_iter();
+        for part in chunk.chunks(if is_slow { 1 } else { CHUNK }) {
+            let latest: Vec<Measured> =
+                part.iter().zip(&mut results).map(|(seed, record)| total.add(*seed, record, expect)).collect();
+            if latest.len() < part.len() || journal.trouble().is_some() {
+                break 'chunks;
+            }
+
+            let failed = total.groups.values().map(|group| group.count).sum();
+            if !goes_on(Progress { latest, count: total.count, failed }, journal) {
+                total.stopped = part.last() != chunk.last() || own.peek().is_some();
+                break 'chunks;
+            }
         }
-        let failed = total.groups.values().map(|group| group.count).sum();
-        total.stopped = !goes_on(Progress { latest, count: total.count, failed }, journal) && own.peek().is_some();
     }
 
     let is_whole = journal.shard() == Shard::WHOLE && journal.trouble().is_none();
