@@ -230,6 +230,31 @@ fn a_failure_is_found_shrunk_recorded_and_shown() {
     project.expect("replay found", 1, "`store.py` differs from the recorded file");
 }
 
+/// A crash loses an unsynced write only in some seeds.
+#[test]
+#[ignore = "needs Python and user namespaces"]
+fn a_search_stops_at_the_first_seed_that_fails_and_a_replay_finds_it() {
+    let script = json!(["1s c1 n1 put k1 5", "3900ms c1 n1 get k1"]);
+    let changes = json!({ "faults": fault("crash", "n1"), "workload": { "script": script } });
+    let project = Project::new("other seeds", "no-sync", changes);
+    let code = |seed: u64| {
+        let output = program().current_dir(&project.0).args(["run", "s.json", "--seed", &seed.to_string()]).output();
+        output.unwrap().status.code()
+    };
+    let passing = (0..40).find(|seed| code(*seed) == Some(0) && code(seed + 1) == Some(1)).unwrap();
+
+    let sweep = |jobs| {
+        let command = format!("sweep s.json --seeds {passing}..100 --until-failure --jobs {jobs}");
+        project.expect(&command, 1, "1 as expected")
+    };
+    assert_eq!(sweep(1), sweep(3));
+
+    let mut stored: Value = serde_json::from_slice(&std::fs::read(project.0.join("s.json")).unwrap()).unwrap();
+    (stored["seed"], stored["expect"]) = (json!(passing), json!({ "violates": "linearizable" }));
+    std::fs::write(project.0.join("stored.json"), stored.to_string()).unwrap();
+    project.expect("replay stored.json", 1, &format!("seed {} shows it now", passing + 1));
+}
+
 #[test]
 #[ignore = "needs Python and namespaces"]
 fn recorded_results_are_not_used_for_a_changed_server() {

@@ -68,18 +68,11 @@ pub(crate) fn replay(entries: &[Entry], path: &Path, text: &str, update: bool) -
         None => "the run is the same".to_owned(),
     };
 
-    // Any change of a program or of the machine model shifts all timing, so one seed that passes proves little.
-    if reason.is_none() && ready.is_external() && finished.summary.digest != file.digest {
-        let fails_alike = |seed| {
-            let found = Reason::of(&ready.run(seed, false).summary, &ready.scenario().file.expect);
-            Some((seed, found.filter(|(reason, _)| reason.check == file.check)?))
-        };
-        let found = (1..=OTHER_SEEDS).map(|step| file.seed.0.wrapping_add(step)).find_map(fails_alike);
-        place += ", because the programs or the machine model have changed; ";
-        place += &found.as_ref().map_or(format!("{OTHER_SEEDS} other seeds do not show it either"), |(seed, _)| {
-            format!("seed {seed} shows it now")
-        });
-        reason = found.map(|(_, reason)| reason);
+    let is_alike = reason.as_ref().is_some_and(|(reason, _)| reason.check == file.check);
+    if !is_alike && ready.is_external() && finished.summary.digest != file.digest {
+        let (found, words) = in_other_seeds(ready.as_ref(), file.seed.0, &file.check);
+        place += &format!(", because the programs or the machine model have changed; {words}");
+        reason = found.or(reason);
     }
 
     let fails = reason.as_ref().is_some_and(|(reason, _)| reason.check == file.check);
@@ -107,6 +100,19 @@ pub(crate) fn replay(entries: &[Entry], path: &Path, text: &str, update: bool) -
     Ok(Replayed { fails: reason.is_some(), line, json })
 }
 
+/// Looks for the failure of a check in the seeds after this one. Returns it with its evidence, and words for the result.
+///
+/// Any change of a program or of the machine model shifts all timing, so one seed that passes proves little.
+fn in_other_seeds(ready: &dyn Runnable, seed: u64, check: &str) -> (Option<(Reason, String)>, String) {
+    for other in (1..=OTHER_SEEDS).map(|step| seed.wrapping_add(step)) {
+        let found = Reason::of(&ready.run(other, false).summary, &ready.scenario().file.expect);
+        if found.as_ref().is_some_and(|(reason, _)| reason.check == check) {
+            return (found, format!("seed {other} shows it now"));
+        }
+    }
+    (None, format!("{OTHER_SEEDS} other seeds do not show it either"))
+}
+
 pub(crate) fn text_of(path: &Path) -> Result<String, Failure> {
     read::text(path).map_err(|why| Failure::Bad(format!("{}: {why}", path.display())))
 }
@@ -124,14 +130,24 @@ fn replay_scenario(entries: &[Entry], path: &Path, text: &str, update: bool) -> 
     }
 
     let opened = Opened { entry, scenario: ready.scenario().clone(), ready, swarm: None };
-    let finished = opened.ready.run(failing_seed(&opened, None).unwrap_or_default(), false);
+    let seed = failing_seed(&opened, None).unwrap_or_default();
+    let finished = opened.ready.run(seed, false);
     playable(&opened.scenario, &finished)?;
 
     let expect = &opened.scenario.file.expect;
     let expected = expect.violates.as_deref().or(expect.stalls.as_ref().map(|_| "stalled"));
     let is_fixed = matches!(finished.verdict.unmet, Some("violates" | "stalls"));
-    let (check, evidence) =
-        Reason::of(&finished.summary, expect).map(|(reason, evidence)| (reason.check, evidence)).unzip();
+    let (mut reason, mut search) = (Reason::of(&finished.summary, expect), String::new());
+
+    let has_seeds = opened.ready.is_external() && opened.scenario.file.schedule.is_none();
+    let missing = expected.filter(|check| reason.as_ref().is_none_or(|(reason, _)| reason.check != *check));
+    if let Some(check) = missing.filter(|_| has_seeds) {
+        let (found, words) = in_other_seeds(opened.ready.as_ref(), seed, check);
+        search = format!("; the programs or the machine model have changed the run of seed {seed}; {words}");
+        reason = found.or(reason);
+    }
+
+    let (check, evidence) = reason.map(|(reason, evidence)| (reason.check, evidence)).unzip();
     let (state, fails) = match (check.as_deref(), expected, finished.verdict.kind) {
         (Some(found), Some(expected), _) if found == expected => ("still fails", true),
         (Some(_), Some(_), _) => ("fails differently", true),
@@ -143,7 +159,8 @@ fn replay_scenario(entries: &[Entry], path: &Path, text: &str, update: bool) -> 
     };
 
     let details =
-        evidence.or(finished.verdict.reasons.first().cloned()).unwrap_or_else(|| "all checks hold".to_owned());
+        evidence.or(finished.verdict.reasons.first().cloned()).unwrap_or_else(|| "all checks hold".to_owned())
+            + &search;
     let check = check.as_deref().or(expected);
     let line = format!("{name}: {state}{} ({details})", check.map_or(String::new(), |check| format!(": {check}")));
     let json = serde_json::json!({ "file": name, "check": check, "fails": fails, "state": state, "details": details });
