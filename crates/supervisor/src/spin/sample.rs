@@ -26,9 +26,12 @@ struct State {
 
 pub struct Sample {
     thread: Pid,
+    /// Whether it continues through the calls that the supervisor does not see. A loop with those spins too.
+    follows_calls: bool,
     states: Vec<State>,
     /// Whether it has all the instructions that were wanted.
     is_whole: bool,
+    has_called: bool,
     /// The status of a stop that was no step.
     pub other_stop: Option<i32>,
 }
@@ -40,7 +43,10 @@ impl Sample {
             Look::Again => 2000,
             Look::Last => 40_000,
         };
-        let mut sample = Sample { thread, states: Vec::new(), is_whole: true, other_stop: None };
+        // After the last look, such a loop ends the run, so nothing that the program notices matters.
+        let follows_calls = look == Look::Last;
+        let mut sample =
+            Sample { thread, follows_calls, states: Vec::new(), is_whole: true, has_called: false, other_stop: None };
         while sample.is_whole && sample.states.len() < length {
             sample.is_whole = sample.step()?;
         }
@@ -53,10 +59,11 @@ impl Sample {
         let _ = Memory(self.thread).read_into(cpu.rip, &mut code);
 
         // `syscall`, `pushf` and `popf` would show the trap flag to the program.
-        let is_in_call = cpu.orig_rax as i64 >= 0;
-        if is_in_call || matches!(code, [0x0f, 0x05] | [0x9c | 0x9d, _]) {
+        let is_at_call = cpu.orig_rax as i64 >= 0 || code == [0x0f, 0x05];
+        if (is_at_call && !self.follows_calls) || matches!(code, [0x9c | 0x9d, _]) {
             return Ok(false);
         }
+        self.has_called |= is_at_call;
 
         let user_regs_struct { rax, rbx, rcx, rdx, rsi, rdi, rbp, r8, r9, r10, r11, r12, r13, r14, r15, .. } = cpu;
         let general = [rax, rbx, rcx, rdx, rsi, rdi, rbp, r8, r9, r10, r11, r12, r13, r14, r15];
@@ -66,13 +73,24 @@ impl Sample {
 
         ptrace::step(self.thread, None)?;
         let (_, status) = sys::wait(Some(self.thread))?;
-        let is_step = WSTOPSIG(status) == SIGTRAP && ptrace::getsiginfo(self.thread)?.si_code == libc::TRAP_TRACE;
+        let is_step = WSTOPSIG(status) == SIGTRAP
+            && match ptrace::getsiginfo(self.thread)?.si_code {
+                libc::TRAP_TRACE => true,
+                // The kernel reports the step over a call in this way.
+                libc::TRAP_BRKPT => is_at_call,
+                _ => false,
+            };
         self.other_stop = (!is_step).then_some(status);
         Ok(is_step)
     }
 
     /// If the loop changes nothing, continues to its lowest state and returns that address.
     pub fn finish_idle_loop(&mut self) -> nix::Result<Option<u64>> {
+        // A call can change what no register shows, such as the position in a file.
+        if self.has_called {
+            return Ok(None);
+        }
+
         let states = &self.states;
         let pairs = |period: usize| states.iter().zip(&states[period..]);
         let period =
