@@ -31,7 +31,7 @@ use std::net::Ipv4Addr;
 use std::os::fd::{AsFd, AsRawFd, OwnedFd};
 use std::os::unix::net::UnixListener;
 use std::path::PathBuf;
-use std::sync::atomic::AtomicBool;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Mutex, MutexGuard, OnceLock, PoisonError};
 
 /// A file whose bytes arrive as [`Channel::Report`].
@@ -148,6 +148,8 @@ pub struct Machine {
     times: Mutex<FileTimes>,
     /// The first program to read it draws it.
     pub(crate) boot_id: OnceLock<String>,
+    /// Whether a named pipe has ever been among its own files.
+    pub(crate) has_fifos: AtomicBool,
 }
 
 /// The real numbers of a machine's file systems.
@@ -249,6 +251,7 @@ impl Machine {
             journal: Mutex::default(),
             times: Mutex::default(),
             boot_id: OnceLock::new(),
+            has_fifos: AtomicBool::new(false),
         })
     }
 
@@ -271,7 +274,9 @@ impl Machine {
 
     fn write_files(&self, files: &Tree) -> Result<Journal, StartError> {
         let journal = Journal::restore(&self.path(WORKING_DIRECTORY), files, &mut self.times());
-        journal.map_err(|error| StartError::System(format!("its files cannot be written: {error}")))
+        let journal = journal.map_err(|error| StartError::System(format!("its files cannot be written: {error}")))?;
+        self.has_fifos.fetch_or(journal.has_fifo(), Ordering::Relaxed);
+        Ok(journal)
     }
 
     pub(crate) fn journal(&self) -> MutexGuard<'_, Option<Journal>> {

@@ -47,7 +47,7 @@ pub static SYSTEM_CALLS: &[Group] = groups! {
     }
     Simulated, "clocks and sleeps" {
         clock_gettime=228 clock_getres=229 gettimeofday=96 time=201 times=100 nanosleep=35 clock_nanosleep=230
-        sched_yield=24
+        sched_yield=24 adjtimex=159 clock_adjtime=305
     }
     Simulated, "timers" {
         timerfd_create=283 timerfd_settime=286 timerfd_gettime=287 alarm=37 getitimer=36 setitimer=38 timer_create=222
@@ -55,6 +55,9 @@ pub static SYSTEM_CALLS: &[Group] = groups! {
     }
     Simulated, "futexes, without priority inheritance and `FUTEX_WAKE_OP`" {
         futex=202
+    }
+    Simulated, "the semaphores of System V" {
+        semget=64 semop=65 semtimedop=220 semctl=66
     }
     Simulated, "the poll family" {
         poll=7 ppoll=271 select=23 pselect6=270 epoll_wait=232 epoll_pwait=281 epoll_pwait2=441 epoll_ctl=233
@@ -92,7 +95,15 @@ pub static SYSTEM_CALLS: &[Group] = groups! {
     }
     Refused(Errno::EPERM), "calls that need the rights of an administrator" {
         settimeofday=164 clock_settime=227 chroot=161 pivot_root=155 mount=165 umount2=166 sethostname=170
-        setdomainname=171 reboot=169 swapon=167 swapoff=168 acct=163 syslog=103
+        setdomainname=171 reboot=169 swapon=167 swapoff=168 acct=163 syslog=103 vhangup=153 iopl=172 ioperm=173
+        init_module=175 delete_module=176 finit_module=313 kexec_load=246 kexec_file_load=320 bpf=321 quotactl=179
+        quotactl_fd=443 open_by_handle_at=304 fanotify_init=300
+    }
+    Refused(Errno::ENOSYS), "parts that a kernel can lack, and calls that Linux has removed" {
+        add_key=248 request_key=249 keyctl=250 migrate_pages=256 move_pages=279 kcmp=312 memfd_secret=447
+        landlock_create_ruleset=444 landlock_add_rule=445 landlock_restrict_self=446 uselib=134 sysfs=139 _sysctl=156
+        create_module=174 get_kernel_syms=177 query_module=178 nfsservctl=180 getpmsg=181 putpmsg=182 afs_syscall=183
+        tuxcall=184 security=185 lookup_dcookie=212 epoll_ctl_old=214 epoll_wait_old=215 vserver=236
     }
     Passed, "memory" {
         mprotect=10 munmap=11 brk=12 mremap=25 mincore=27 madvise=28 mlock=149 mlock2=325 munlock=150 mlockall=151
@@ -123,28 +134,18 @@ pub static SYSTEM_CALLS: &[Group] = groups! {
         sched_rr_get_interval=148 prctl=157 arch_prctl=158 set_tid_address=218 set_robust_list=273 get_robust_list=274
     }
     Unsupported, "waits that the supervisor cannot see" {
-        semget=64 semop=65 semtimedop=220 semctl=66 msgget=68 msgsnd=69 msgrcv=70 msgctl=71 mq_open=240 mq_unlink=241
-        mq_timedsend=242 mq_timedreceive=243 mq_notify=244 mq_getsetattr=245 io_uring_enter=426 io_uring_register=427
-        io_destroy=207 io_getevents=208 io_pgetevents=333 io_submit=209 io_cancel=210 fanotify_init=300
-        fanotify_mark=301
-    }
-    Unsupported, "the real clock" {
-        adjtimex=159 clock_adjtime=305
+        msgget=68 msgsnd=69 msgrcv=70 msgctl=71 mq_open=240 mq_unlink=241 mq_timedsend=242 mq_timedreceive=243
+        mq_notify=244 mq_getsetattr=245 io_uring_enter=426 io_uring_register=427 io_destroy=207 io_getevents=208
+        io_pgetevents=333 io_submit=209 io_cancel=210 fanotify_mark=301
     }
     Unsupported, "tracing, sandboxes and mounts" {
         ptrace=101 process_vm_readv=310 process_vm_writev=311 process_madvise=440 process_mrelease=448 pidfd_getfd=438
-        kcmp=312 seccomp=317 personality=135 unshare=272 setns=308 open_tree=428 open_tree_attr=467 move_mount=429
-        fsopen=430 fsconfig=431 fsmount=432 fspick=433 mount_setattr=442 open_by_handle_at=304
-        landlock_create_ruleset=444 landlock_add_rule=445 landlock_restrict_self=446
+        seccomp=317 personality=135 unshare=272 setns=308 open_tree=428 open_tree_attr=467 move_mount=429 fsopen=430
+        fsconfig=431 fsmount=432 fspick=433 mount_setattr=442
     }
-    Unsupported, "administration, and rare or obsolete calls" {
-        uselib=134 ustat=136 sysfs=139 vhangup=153 modify_ldt=154 _sysctl=156 iopl=172 ioperm=173 create_module=174
-        init_module=175 delete_module=176 get_kernel_syms=177 query_module=178 quotactl=179 nfsservctl=180 getpmsg=181
-        putpmsg=182 afs_syscall=183 tuxcall=184 security=185 set_thread_area=205 get_thread_area=211
-        lookup_dcookie=212 epoll_ctl_old=214 epoll_wait_old=215 remap_file_pages=216 vserver=236 kexec_load=246
-        add_key=248 request_key=249 keyctl=250 migrate_pages=256 move_pages=279 finit_module=313 kexec_file_load=320
-        bpf=321 uretprobe=335 uprobe=336 quotactl_fd=443 memfd_secret=447 lsm_get_self_attr=459 lsm_set_self_attr=460
-        lsm_list_modules=461 file_getattr=468 file_setattr=469
+    Unsupported, "rare calls" {
+        ustat=136 modify_ldt=154 set_thread_area=205 get_thread_area=211 remap_file_pages=216 uretprobe=335 uprobe=336
+        lsm_get_self_attr=459 lsm_set_self_attr=460 lsm_list_modules=461 file_getattr=468 file_setattr=469
     }
 };
 

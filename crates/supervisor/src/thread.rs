@@ -5,6 +5,7 @@
 use crate::descriptor::{Descriptor, Descriptors};
 use crate::machine::Identity;
 use crate::spin::Spin;
+use nix::fcntl::OFlag;
 use nix::libc::user_regs_struct;
 use nix::poll::PollFlags;
 use nix::unistd::Pid;
@@ -36,7 +37,7 @@ pub struct Thread {
     pub has_waited: bool,
     pub processor_time: u64,
     pub spin: Spin,
-    /// The socket of its call, which stays open even if another thread closes the descriptor.
+    /// The socket or the named pipe of its call, which stays open even if another thread closes its descriptor.
     pub held: Option<Rc<Descriptor>>,
     /// Whether its call waits for a time on the wall clock.
     pub follows_wall_clock: bool,
@@ -121,7 +122,12 @@ pub enum Blocker {
     },
     /// The end of a process.
     Child,
-    /// The release of any lock on a file.
+    /// An open of this named pipe with another mode of access.
+    Fifo {
+        fifo: Identity,
+        access: OFlag,
+    },
+    /// The release of any lock on a file, or any change of a semaphore.
     Lock,
     /// Any change in the network.
     Network,

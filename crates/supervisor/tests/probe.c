@@ -298,8 +298,10 @@ static void *loop(void *unused) {
 static void loops(void) { pthread_join(start(loop, 0), 0); }
 
 static void blocks(void) {
-    mkfifo("fifo", 0600);
-    open("fifo", O_RDONLY);
+    // The second open waits for the holder of the lease.
+    signal(SIGIO, SIG_IGN);
+    fcntl(open("leased", O_RDONLY | O_CREAT, 0600), F_SETLEASE, F_RDLCK);
+    open("leased", O_WRONLY);
 }
 
 static void crashes(void) {

@@ -41,6 +41,8 @@ pub enum After {
     Status(u64, Layout),
     /// It has tried to open the path at this address for writing.
     Open { path: u64, flags: i32 },
+    /// It has opened a named pipe, and no longer needs this bridge.
+    Fifo(Rc<Descriptor>),
     /// It has created the descriptor of a timer with this clock.
     Timer(i32),
     /// It has duplicated this descriptor.

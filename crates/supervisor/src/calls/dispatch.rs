@@ -69,6 +69,8 @@ impl Supervisor {
 
             libc::SYS_clock_gettime | libc::SYS_clock_getres | libc::SYS_gettimeofday => self.read_clock(call),
             libc::SYS_time | libc::SYS_times => self.read_clock(call),
+            libc::SYS_adjtimex => self.clock_status(call, call.arguments[0]),
+            libc::SYS_clock_adjtime => self.clock_status(call, call.arguments[1]),
             libc::SYS_nanosleep | libc::SYS_clock_nanosleep => self.sleep(call),
             libc::SYS_sched_yield => self.in_vain(call, DONE),
 
@@ -79,9 +81,14 @@ impl Supervisor {
             libc::SYS_timer_settime | libc::SYS_timer_gettime => self.posix_timer(call),
             libc::SYS_timer_getoverrun | libc::SYS_timer_delete => self.posix_timer(call),
 
-            libc::SYS_open | libc::SYS_openat | libc::SYS_creat => Self::open(call),
+            libc::SYS_open | libc::SYS_openat | libc::SYS_creat => self.open(call),
             libc::SYS_close | libc::SYS_close_range => self.close(call),
             libc::SYS_flock | libc::SYS_fcntl if call.is_lock() => self.lock(call),
+            libc::SYS_semop | libc::SYS_semtimedop => self.change_semaphores(call),
+            libc::SYS_semctl => {
+                self.retry_locks();
+                RUN
+            }
             libc::SYS_epoll_ctl => self.watch_descriptor(call),
             libc::SYS_statfs | libc::SYS_fstatfs => self.file_system(call),
             libc::SYS_dup | libc::SYS_dup2 | libc::SYS_dup3 | libc::SYS_fcntl => self.duplicate(call),
@@ -122,6 +129,7 @@ impl Supervisor {
                 self.read_only_path = path.or(self.read_only_path.take());
             }
             After::Open { flags, .. } if result >= 0 => self.opened(&call, result as u64, flags)?,
+            After::Fifo(bridge) => drop(bridge),
             After::Names(entries) if result == 0 => self.names_changed(&entries),
             After::Attributes(file) if result == 0 => self.attributes_changed(&call, &file)?,
             After::FileSystem { is_data } if result == 0 => self.disguise_file_system(&call, is_data)?,

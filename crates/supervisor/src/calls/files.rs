@@ -3,19 +3,24 @@
 use super::call::{Action, After, Call, Handled, RUN};
 use crate::supervisor::Supervisor;
 use crate::thread::Blocker;
-use nix::libc::{self, CLOSE_RANGE_CLOEXEC, F_DUPFD, F_DUPFD_CLOEXEC, O_ACCMODE, O_CREAT, O_TRUNC};
+use nix::libc::{self, CLOSE_RANGE_CLOEXEC, F_DUPFD, F_DUPFD_CLOEXEC, O_ACCMODE, O_CREAT, O_TRUNC, O_WRONLY};
+use std::sync::atomic::Ordering::Relaxed;
 
 impl Supervisor {
-    pub(super) fn open(call: &Call) -> Handled {
-        if call.number == libc::SYS_creat {
-            return Ok(Action::Run(After::Open { path: call.arguments[0], flags: O_CREAT | O_TRUNC }));
+    pub(super) fn open(&mut self, call: &Call) -> Handled {
+        let (path, flags) = match (call.number, call.arguments) {
+            (libc::SYS_creat, [path, ..]) => (path, O_WRONLY | O_CREAT | O_TRUNC),
+            (libc::SYS_open, [path, flags, ..]) | (_, [_, path, flags, ..]) => (path, flags as i32),
+        };
+
+        // Finding the file costs as much as opening it, and most machines never have a named pipe.
+        if self.machine.has_fifos.load(Relaxed) {
+            let named = if call.number == libc::SYS_openat { call.path_at(0) } else { call.path(0) };
+            if let Some(handled) = self.open_fifo(call, &named, flags) {
+                return handled;
+            }
         }
-        let [path, flags, ..] = call.arguments[usize::from(call.number == libc::SYS_openat)..] else { return RUN };
-        if flags as i32 & (O_ACCMODE | O_CREAT | O_TRUNC) == 0 {
-            RUN
-        } else {
-            Ok(Action::Run(After::Open { path, flags: flags as i32 }))
-        }
+        if flags & (O_ACCMODE | O_CREAT | O_TRUNC) == 0 { RUN } else { Ok(Action::Run(After::Open { path, flags })) }
     }
 
     pub(super) fn close(&mut self, call: &Call) -> Handled {

@@ -30,7 +30,7 @@ impl Supervisor {
         if without_wait == command as i32 {
             return RUN;
         }
-        match self.threads[call.index].inject(call.number, [descriptor, without_wait as u64, range]) {
+        match self.threads[call.index].inject(call.number, [descriptor, without_wait as u64, range, 0]) {
             Err(Errno::EAGAIN) => call.wait(Blocker::Lock),
             result => {
                 self.retry_locks();

@@ -11,6 +11,7 @@ use nix::libc::{self, AT_FDCWD, AT_SYMLINK_NOFOLLOW};
 use nix::sys::stat::fstat;
 use std::os::fd::OwnedFd;
 use std::path::PathBuf;
+use std::sync::atomic::Ordering::Relaxed;
 
 impl Call {
     /// Returns the path in the argument with this index.
@@ -19,7 +20,7 @@ impl Call {
     }
 
     /// Returns the path that follows the descriptor of its directory.
-    fn path_at(&self, index: usize) -> Named {
+    pub(super) fn path_at(&self, index: usize) -> Named {
         Named::new(self.memory.0, self.arguments[index] as i32, self.memory.path(self.arguments[index + 1]))
     }
 
@@ -91,6 +92,7 @@ impl Supervisor {
             self.machine.times().modify(entry.directory, now);
             if let Some(Ok(status)) = entry.open().map(fstat) {
                 self.machine.times().change(status.into(), now);
+                self.machine.has_fifos.fetch_or(status.st_mode & libc::S_IFMT == libc::S_IFIFO, Relaxed);
             }
         }
         self.report(entries[0].directory, now, |journal| journal.renamed(entries));

@@ -145,21 +145,6 @@ impl Supervisor {
         }
     }
 
-    /// Gives a socket that connects again a new stand-in, under the same number and with the same flags.
-    fn renew_descriptor(&mut self, call: &Call, socket: &Socket, blocks: bool) -> nix::Result<()> {
-        let (thread, number) = (&self.threads[call.index], call.arguments[0]);
-        let kind = if blocks { SOCK_STREAM } else { SOCK_STREAM | SOCK_NONBLOCK };
-        let closes_on_exec = thread.inject(libc::SYS_fcntl, [number, libc::F_GETFD as u64, 0])? != 0;
-
-        let new = thread.inject(libc::SYS_socket, [AF_UNIX as u64, kind as u64, 0])?;
-        thread.inject(libc::SYS_dup3, [new, number, if closes_on_exec { SOCK_CLOEXEC as u64 } else { 0 }])?;
-        thread.inject(libc::SYS_close, [new, 0, 0])?;
-
-        let near = self.descriptors(call.process).duplicate(number as i32)?;
-        let far = self.machine.connect(&near)?;
-        socket.renew(near, far)
-    }
-
     /// Returns until when a `close` waits for the peer of a socket with `SO_LINGER`, if it does.
     pub(super) fn lingers_until(&mut self, call: &Call) -> Option<u64> {
         // The table has one reference and we another, so this is the last descriptor.

@@ -6,8 +6,9 @@ use crate::memory::SECOND;
 use crate::supervisor::Supervisor;
 use crate::thread::{Blocker, Process, Reason};
 use nix::errno::Errno;
-use nix::libc::{self, CLOCK_MONOTONIC, CLOCK_REALTIME, TIMER_ABSTIME};
+use nix::libc::{self, CLOCK_MONOTONIC, CLOCK_REALTIME, TIMER_ABSTIME, timex};
 use nix::unistd::Pid;
+use std::mem::offset_of;
 
 /// The longest sleep that can be a nap, and the number of idle sleeps before the first.
 const NAP_MAX: u64 = 20_000;
@@ -52,6 +53,21 @@ impl Supervisor {
             }
         }
         self.in_vain(call, Ok(Action::Return(result as i64)))
+    }
+
+    /// Describes a clock that a daemon keeps exact. See adjtimex(2).
+    pub(super) fn clock_status(&mut self, call: &Call, address: u64) -> Handled {
+        const TICK_MICROSECONDS: u64 = 10_000;
+        if !matches!(call.memory.half_word(address)?, 0 | libc::ADJ_OFFSET_SS_READ) {
+            return Err(Errno::EPERM);
+        }
+
+        let field = |offset: usize| address + offset as u64;
+        call.memory.write(address, &[0; size_of::<timex>()])?;
+        call.memory.put_words(field(offset_of!(timex, precision)), [1])?;
+        call.memory.put_words(field(offset_of!(timex, tick)), [TICK_MICROSECONDS])?;
+        call.memory.put_time(field(offset_of!(timex, time)), self.clock.read(CLOCK_REALTIME), 1000)?;
+        self.in_vain(call, Ok(Action::Return(libc::TIME_OK.into())))
     }
 
     pub(super) fn sleep(&mut self, call: &Call) -> Handled {
