@@ -89,6 +89,20 @@ fn a_line_can_be_a_whole_operation() {
         check(&unknown, &[], 2, "--field start=NAME,end=NAME");
         check(&unknown, &["--field", "start=t0,end=t1"], code, "t0 as start");
 
+        let nest = |times: fn(Value, Value) -> Value| {
+            changed(&history, |mut line| {
+                let fields = line.as_object_mut().unwrap();
+                line["when"] = times(fields.remove("start").unwrap(), fields.remove("end").unwrap());
+                line
+            })
+        };
+        let (map, pair) =
+            (nest(|from, to| json!({ "t": { "from": from, "to": to } })), nest(|from, to| json!([from, to])));
+        for (nested, paths) in [(map, "start=when.t.from,end=when.t.to"), (pair, "start=when.0,end=when.1")] {
+            check(&nested, &[], 2, "--field start=when.PART,end=when.PART");
+            assert!(!check(&nested, &["--field", paths], code, "as start").out.contains("ignored"));
+        }
+
         let porcupine = changed(&history, |line| {
             let text = |f: &str| if line["f"] == f { line["value"].to_string() } else { String::new() };
             json!({
@@ -105,7 +119,9 @@ fn a_line_can_be_a_whole_operation() {
     check(&untyped, &[], 1, "violated");
     check(untyped.replace("\"end\":15", "\"end\":null"), &[], 0, "holds");
     check(untyped.replace("\"end\":15", "\"end\":15,\"error\":\"timeout\""), &[], 0, "holds");
+    check(untyped.replace("\"end\":15", "\"end\":15,\"error\":\"<nil>\""), &[], 1, "violated");
     check(untyped.replace("\"end\":15", "\"end\":15,\"acked\":false"), &[], 2, "whether `acked`");
+    check(untyped.replace("\"end\":15", "\"end\":15,\"tenant\":1"), &[], 2, "--field key=tenant");
     check(untyped.replace("\"end\":15", "\"end\":9"), &[], 2, ":3: `end` is `9`");
 }
 

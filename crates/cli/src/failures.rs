@@ -100,7 +100,7 @@ pub(crate) fn replay(entries: &[Entry], path: &Path, text: &str, update: bool) -
     Ok(Replayed { fails: reason.is_some(), line, json })
 }
 
-/// Looks for the failure of a check in the seeds after this one. Returns it with its evidence, and words for the result.
+/// Looks for the failure of a check in the seeds after this one. Returns it with its evidence, and a remark.
 ///
 /// Any change of a program or of the machine model shifts all timing, so one seed that passes proves little.
 fn in_other_seeds(ready: &dyn Runnable, seed: u64, check: &str) -> (Option<(Reason, String)>, String) {

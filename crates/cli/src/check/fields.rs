@@ -101,7 +101,8 @@ impl Judged<'_> {
             };
 
             if self.may_show_stale_read(field) {
-                return refusal("says when an operation began or ended", "--field start=NAME,end=NAME");
+                let place = if field.may_hold_times { format!("{name}.PART") } else { "NAME".to_owned() };
+                return refusal("says when an operation began or ended", &format!("--field start={place},end={place}"));
             }
 
             for meaning in [Meaning::Process, Meaning::Key, Meaning::Time].into_iter().filter(|m| self.fits(field, *m))
@@ -116,7 +117,11 @@ impl Judged<'_> {
 
             if self.may_show_failure(field) {
                 let options = format!("--field type={name}`, `--field error={name}` or `--field result={name}");
-                return refusal("says how an operation ended", &options);
+                // The other answer, `--ignore-field`, would be wrong for a client or a key.
+                let others = [Meaning::Process, Meaning::Key].into_iter().filter(|meaning| self.lacks(*meaning));
+                let others =
+                    others.map(Meaning::word).map(|word| format!("`. If it is the {word}, use `--field {word}={name}"));
+                return refusal("says how an operation ended", &others.fold(options, |all, other| all + &other));
             }
         }
         Ok(())
@@ -129,7 +134,7 @@ impl Judged<'_> {
     /// Without calls, real time is not checked.
     fn may_show_stale_read(&self, field: &UnknownField) -> bool {
         let lacks_calls = matches!(&self.loaded.content, Content::Operations(history) if history.lacks_calls);
-        let is_time = field.may_be_time && (field.varies || !self.lacks(Meaning::Time));
+        let is_time = (field.may_be_time || field.may_hold_times) && (field.varies || !self.lacks(Meaning::Time));
         self.verdict == VerdictKind::Pass && lacks_calls && is_time && self.args.order != Some(Order::Lines)
     }
 

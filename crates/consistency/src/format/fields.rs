@@ -214,7 +214,10 @@ impl Fields {
             return written.word().and_then(kind).or_else(|| foreign_kind(written));
         }
 
-        let is_error = |error: &Value| !matches!(error, Value::Nil | Value::Bool(false)) && error.word() != Some("");
+        // Go prints a missing error as `<nil>`, and Python as `None`.
+        let says_none = |word: &str| word.is_empty() || ["nil", "none", "null", "ok"].contains(&letters(word).as_str());
+        let is_error =
+            |error: &Value| !matches!(error, Value::Nil | Value::Bool(false)) && !error.word().is_some_and(says_none);
         let is_open = matches!(self.end, None | Some(Value::Nil | Value::Int(-1)));
         self.start.as_ref().map(|_| if is_open || self.error.iter().any(is_error) { Kind::Info } else { Kind::Ok })
     }

@@ -38,7 +38,9 @@ pub struct UnknownField {
     pub repeats: bool,
     /// Whether all values are numbers or dates.
     pub may_be_time: bool,
-    /// Whether one of those is smaller than the one before it.
+    /// Whether it has been a list or a map with a number or a date in it.
+    pub may_hold_times: bool,
+    /// Whether a number or a date is smaller than the one before it.
     pub falls: bool,
     /// Whether keys often have its name.
     pub has_name_of_key: bool,
@@ -58,6 +60,7 @@ impl UnknownField {
             varies: false,
             repeats: false,
             may_be_time: true,
+            may_hold_times: false,
             falls: false,
             has_name_of_key,
             is_label: true,
@@ -78,6 +81,7 @@ impl UnknownField {
         let time = stamp(value);
         self.repeats |= self.operations > 0 && (*value == self.first || time == self.previous);
         self.may_be_time &= time.is_some();
+        self.may_hold_times |= holds_time(value);
         self.falls |= time < self.previous;
         self.previous = time;
     }
@@ -183,7 +187,8 @@ impl Fields {
         for OtherField { name, value } in std::mem::take(&mut self.others) {
             let is_unneeded = UNNEEDED.contains(&name.as_str()) && self.process.is_some();
             let has_room = ignored.len() < IGNORED_MAX || ignored.contains(&name);
-            if is_unneeded || !has_room || layout.given.contains_key(&name) {
+            let is_used_up = layout.explains(&name) && value.as_ref().is_some_and(is_emptied);
+            if is_unneeded || !has_room || is_used_up || layout.given.contains_key(&name) {
                 continue;
             }
 
@@ -201,14 +206,40 @@ impl Fields {
     }
 }
 
-/// Removes the entry at a path of nested maps.
-fn take_entry(map: &mut Value, path: &str) -> Option<Value> {
-    let Value::Map(entries) = map else { return None };
-    let place = entries.iter().position(|(key, _)| key.word() == path.split('.').next())?;
-    match path.split_once('.') {
-        Some((_, rest)) => take_entry(&mut entries[place].1, rest),
-        None => Some(entries.remove(place).1),
+/// Removes the entry at a path of nested maps and lists. In a list, nil keeps the other indexes as they are.
+fn take_entry(whole: &mut Value, path: &str) -> Option<Value> {
+    let (first, rest) = path.split_once('.').map_or((path, None), |(first, rest)| (first, Some(rest)));
+    match whole {
+        Value::Map(entries) => {
+            let place = entries.iter().position(|(key, _)| key.word() == Some(first))?;
+            let Some(rest) = rest else { return Some(entries.remove(place).1) };
+            take_entry(&mut entries[place].1, rest)
+        }
+        Value::List(items) => {
+            let item = items.get_mut(first.parse::<usize>().ok()?)?;
+            let Some(rest) = rest else { return Some(std::mem::replace(item, Value::Nil)) };
+            take_entry(item, rest)
+        }
+        _ => None,
     }
+}
+
+/// Returns the values in a list or a map.
+fn parts(whole: &Value) -> Vec<&Value> {
+    match whole {
+        Value::Map(entries) => entries.iter().map(|(_, value)| value).collect(),
+        Value::List(items) => items.iter().collect(),
+        _ => Vec::new(),
+    }
+}
+
+fn holds_time(whole: &Value) -> bool {
+    parts(whole).into_iter().any(|part| stamp(part).is_some() || holds_time(part))
+}
+
+/// Returns whether [`take_entry`] has left nothing of a value.
+fn is_emptied(value: &Value) -> bool {
+    matches!(value, Value::Nil | Value::Map(_) | Value::List(_)) && parts(value).into_iter().all(is_emptied)
 }
 
 /// Returns the value in a map whose key was removed.
