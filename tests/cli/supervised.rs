@@ -36,6 +36,10 @@ fn the_clock_and_the_random_numbers_of_a_process_follow_the_seed() {
         assert!(ran.out.contains(" successful answers: "), "{}", ran.out);
         ran.err.lines().find_map(|line| line.split("simulated: ").nth(1)).expect("the node logs a line")
     });
+    let ignored = run(&place, &format!("{command} --nemesis partition --topology line")).err;
+    assert!(ignored.contains("warning: --nemesis partition has no") && ignored.contains("--topology"), "{ignored}");
+    assert!(!runs[0].err.contains("warning"), "{}", runs[0].err);
+
     assert_eq!(first, again);
     assert_ne!(first, other);
 }

@@ -1,11 +1,13 @@
 //! The commands `maelstrom` and `new --maelstrom`.
 
-use crate::options::Options;
+use crate::options::{Nemesis, Options};
+use crate::say;
 use crate::translate::{OF_MAELSTROM, SHORT, Test};
 use clap::error::ErrorKind;
 use clap::parser::ValueSource;
 use clap::{ArgMatches, CommandFactory, FromArgMatches};
 use serde_json::{Value, json};
+use splitbrain_programs::config::Workload;
 use splitbrain_programs::is_module;
 use splitbrain_registry::Entry;
 use std::ffi::OsString;
@@ -29,10 +31,38 @@ pub fn define() -> clap::Command {
 /// Returns `None` if the options name a WASI module that `entries` cannot run.
 pub fn translate(matches: &ArgMatches, entries: &[Entry], has_wasi: bool) -> Option<Translation> {
     let test = Some(test_of(matches)).filter(|test| has_wasi || !is_module(&test.0.bin))?;
+    without_effect(&test).for_each(|warning| say(&format!("warning: {warning}")));
+
     let settings = test.detected(entries);
     let scenario = settings.valid_scenario(entries);
     let file = scenario.as_ref().and_then(|scenario| test.file(scenario));
     Some(Translation { args: test.arguments(&settings, file.as_deref()), scenario, file })
+}
+
+/// Returns a sentence for each option that Maelstrom accepts and then ignores.
+fn without_effect(test: &Test) -> impl Iterator<Item = &'static str> {
+    let options = &test.0;
+    let has_names = !options.nodes.is_empty() || options.nodes_file.is_some();
+    let has_transactions = matches!(options.workload, Workload::TxnListAppend | Workload::TxnRwRegister);
+    let has_partitions = options.nemesis.iter().any(|nemesis| matches!(nemesis, Nemesis::Partition));
+    [
+        (has_names && options.node_count.is_some(), "the names of the nodes have no effect with --node-count"),
+        (has_partitions && test.nodes() == 1, "--nemesis partition has no effect on one node"),
+        (
+            options.nemesis_interval.is_some() && options.nemesis.is_empty(),
+            "--nemesis-interval has no effect without --nemesis",
+        ),
+        (
+            options.topology.is_some() && options.workload != Workload::Broadcast,
+            "--topology has an effect only on `broadcast`",
+        ),
+        (
+            options.consistency_models.is_some() && !has_transactions,
+            "--consistency-models has an effect only on transactions",
+        ),
+    ]
+    .into_iter()
+    .filter_map(|(applies, sentence)| applies.then_some(sentence))
 }
 
 /// The word `test` is Maelstrom's command if it precedes all options. Otherwise it is an argument of the program.

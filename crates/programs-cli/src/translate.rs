@@ -65,7 +65,7 @@ impl Test {
         given.filter(|_| self.0.node_count.is_none()).collect()
     }
 
-    fn nodes(&self) -> u32 {
+    pub fn nodes(&self) -> u32 {
         self.0.node_count.or(Some(self.names().len() as u32).filter(|count| *count > 0)).unwrap_or(self.1.nodes)
     }
 
