@@ -24,7 +24,7 @@ pub struct Exec {
 
 /// The other side of the program's standard streams.
 pub trait Terminal {
-    /// Returns the whole input. A program that never looks for any does not wait for it.
+    /// Waits for the next piece of the input, which is empty at the end. No simulated time passes meanwhile.
     fn input(&mut self) -> &[u8];
     /// Returns whether anybody still reads the output.
     fn output(&mut self, channel: Channel, bytes: &[u8]) -> bool;
@@ -76,10 +76,10 @@ impl Exec {
 
             match status {
                 _ if !is_read => return Ok(Ending::Exited(Exit::Signal(SIGPIPE))),
-                Status::Waits(_) if supervisor.wants_input() => {
-                    supervisor.give(terminal.input());
-                    supervisor.end_input();
-                }
+                Status::Waits(_) if supervisor.wants_input() => match terminal.input() {
+                    [] => supervisor.end_input(),
+                    piece => supervisor.give(piece),
+                },
                 Status::Waits(Some(due)) => match self.timeout.filter(|timeout| due > *timeout) {
                     Some(timeout) => break format!("has not ended after {timeout}"),
                     None => now = due,

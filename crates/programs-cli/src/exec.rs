@@ -1,5 +1,6 @@
 //! The command `exec`.
 
+mod input;
 mod streams;
 
 use crate::say;

@@ -81,6 +81,7 @@ impl Supervisor {
             written: (0, 0),
             input: VecDeque::new(),
             wants_input: false,
+            watches_input: false,
             is_input_over: false,
             passed_sockets: Vec::new(),
             outputs: Vec::new(),

@@ -20,6 +20,7 @@ use nix::unistd::Pid;
 
 /// The code segment of programs with 64 bits.
 const LONG_MODE: u64 = 0x33;
+const STOPS_A_PROCESS: &str = "stops a process with `SIGSTOP`, which the supervisor cannot simulate";
 
 /// Waits until a thread that is dying has gone, and returns its last status.
 fn reap(thread: Pid) -> Option<i32> {
@@ -158,7 +159,7 @@ impl Supervisor {
                         continue;
                     }
                 },
-                (_, SIGSTOP) => self.end = Some(Status::Unsupported("stops a process with `SIGSTOP`".to_owned())),
+                (_, SIGSTOP) => self.end = Some(Status::Unsupported(STOPS_A_PROCESS.to_owned())),
                 (_, delivered) => {
                     // Without a terminal, the kernel discards the other signals that would stop a process.
                     signal = delivered;

@@ -75,7 +75,9 @@ pub struct Supervisor {
 
     /// The input that does not fit into the pipe yet.
     pub(crate) input: VecDeque<u8>,
+    /// Whether the program has found no input since it last got some, and whether an epoll instance waits for it.
     pub(crate) wants_input: bool,
+    pub(crate) watches_input: bool,
     pub(crate) is_input_over: bool,
     pub(crate) outputs: Vec<Output>,
     pub(crate) describes_calls: bool,
@@ -88,6 +90,7 @@ impl Supervisor {
     /// Adds bytes to the standard input.
     pub fn give(&mut self, bytes: &[u8]) {
         self.input.extend(bytes);
+        self.wants_input = false;
     }
 
     /// Closes the standard input after these bytes, also for later programs on this machine.
@@ -95,9 +98,10 @@ impl Supervisor {
         self.is_input_over = true;
     }
 
-    /// Returns whether the program has looked for input, and more can follow.
+    /// Returns whether the program has taken all its input and looks for more, which can still follow.
     pub fn wants_input(&self) -> bool {
-        self.wants_input && !self.is_input_over
+        let is_drained = || self.input.is_empty() && rustix::io::ioctl_fionread(&self.machine.input) == Ok(0);
+        (self.wants_input || self.watches_input) && !self.is_input_over && is_drained()
     }
 
     /// Asks the first process to end, with `SIGTERM`.

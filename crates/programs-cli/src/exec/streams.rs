@@ -1,15 +1,16 @@
 //! Connects a program to our standard streams. A run can start again, but its output must appear only once.
 
+use super::input::Input;
 use crate::say;
 use splitbrain_core::node::Digest;
 use splitbrain_host::exec::{Channel, Terminal};
-use std::io::{self, ErrorKind, IsTerminal, Read, Write};
+use std::io::{self, ErrorKind, Write};
 
 #[derive(Default)]
 pub struct Streams {
     /// Whether output appears at once. Otherwise it waits for [`Streams::finish`].
     is_live: bool,
-    input: Option<Vec<u8>>,
+    input: Input,
     held: Vec<(Channel, Vec<u8>)>,
     /// The output of the current run, and what has appeared.
     written: Position,
@@ -31,6 +32,7 @@ impl Streams {
     /// Prepares for a run from the beginning.
     pub fn rewind(&mut self) -> &mut Self {
         (self.held, self.written) = Default::default();
+        self.input.rewind();
         self
     }
 
@@ -62,13 +64,9 @@ impl Streams {
 
 impl Terminal for Streams {
     fn input(&mut self) -> &[u8] {
-        self.input.get_or_insert_with(|| {
-            if io::stdin().is_terminal() {
-                say("note: the program wants input; type all of it, and end with Ctrl-D");
-            }
-            let mut bytes = Vec::new();
-            self.error = io::stdin().read_to_end(&mut bytes).err();
-            bytes
+        self.input.next().unwrap_or_else(|error| {
+            self.error = Some(error);
+            &[]
         })
     }
 

@@ -69,8 +69,7 @@ impl Supervisor {
 
             libc::SYS_clock_gettime | libc::SYS_clock_getres | libc::SYS_gettimeofday => self.read_clock(call),
             libc::SYS_time | libc::SYS_times => self.read_clock(call),
-            libc::SYS_adjtimex => self.clock_status(call, call.arguments[0]),
-            libc::SYS_clock_adjtime => self.clock_status(call, call.arguments[1]),
+            libc::SYS_adjtimex | libc::SYS_clock_adjtime => self.clock_status(call),
             libc::SYS_nanosleep | libc::SYS_clock_nanosleep => self.sleep(call),
             libc::SYS_sched_yield => self.in_vain(call, DONE),
 
@@ -84,11 +83,7 @@ impl Supervisor {
             libc::SYS_open | libc::SYS_openat | libc::SYS_creat => self.open(call),
             libc::SYS_close | libc::SYS_close_range => self.close(call),
             libc::SYS_flock | libc::SYS_fcntl if call.is_lock() => self.lock(call),
-            libc::SYS_semop | libc::SYS_semtimedop => self.change_semaphores(call),
-            libc::SYS_semctl => {
-                self.retry_locks();
-                RUN
-            }
+            libc::SYS_semop | libc::SYS_semtimedop | libc::SYS_semctl => self.semaphores(call),
             libc::SYS_epoll_ctl => self.watch_descriptor(call),
             libc::SYS_statfs | libc::SYS_fstatfs => self.file_system(call),
             libc::SYS_dup | libc::SYS_dup2 | libc::SYS_dup3 | libc::SYS_fcntl => self.duplicate(call),

@@ -45,6 +45,9 @@ impl Supervisor {
                 Ok(Action::Return(count))
             }
 
+            libc::FUTEX_LOCK_PI | libc::FUTEX_UNLOCK_PI | libc::FUTEX_TRYLOCK_PI => {
+                unsupported("uses a mutex with priority inheritance")
+            }
             operation => unsupported(&format!("makes the system call `futex` with the operation {operation}")),
         }
     }

@@ -58,7 +58,9 @@ impl Supervisor {
     }
 
     pub(super) fn watch_descriptor(&mut self, call: &Call) -> Handled {
-        self.wants_input |= matches!(*self.descriptor(call, call.arguments[2])?, Descriptor::Input(_));
+        if matches!(*self.descriptor(call, call.arguments[2])?, Descriptor::Input(_)) {
+            self.watches_input = call.arguments[1] as i32 != libc::EPOLL_CTL_DEL;
+        }
         RUN
     }
 

@@ -1,6 +1,6 @@
 //! The semaphores of System V. The kernel keeps them, and the supervisor does the waiting. See semop(2).
 
-use super::call::{Action, Call, DONE, Handled};
+use super::call::{Action, Call, DONE, Handled, RUN};
 use crate::supervisor::Supervisor;
 use crate::thread::{Blocker, Reason};
 use nix::errno::Errno;
@@ -10,7 +10,13 @@ use nix::libc::{self, IPC_NOWAIT};
 const NO_TIME: [u8; 16] = [0; 16];
 
 impl Supervisor {
-    pub(super) fn change_semaphores(&mut self, call: &Call) -> Handled {
+    pub(super) fn semaphores(&mut self, call: &Call) -> Handled {
+        // It can set a value or remove the set.
+        if call.number == libc::SYS_semctl {
+            self.retry_locks();
+            return RUN;
+        }
+
         let [set, operations, count, timeout, ..] = call.arguments;
         let timeout = if call.number == libc::SYS_semtimedop { call.memory.time(timeout, 1)? } else { None };
 

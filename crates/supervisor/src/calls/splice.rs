@@ -60,7 +60,10 @@ impl Supervisor {
         while let missing @ 1.. = count.min(COUNT_MAX) as usize - *self.moved(call) {
             let bytes = match self.peek(call, &input, missing.min(PIECE)) {
                 Ok(bytes) if bytes.is_empty() => break,
-                Err(Errno::EAGAIN) => return wait(self, &input, PollFlags::POLLIN),
+                Err(Errno::EAGAIN) => {
+                    self.wants_input |= matches!(*input.descriptor, Descriptor::Input(_));
+                    return wait(self, &input, PollFlags::POLLIN);
+                }
                 bytes => bytes?,
             };
             match self.put(call, &output, bytes) {
@@ -93,7 +96,6 @@ impl Supervisor {
         }
 
         crate::copies::await_closes();
-        self.wants_input |= matches!(*input.descriptor, Descriptor::Input(_));
         let mut bytes = vec![0; most];
         let count = match input.kind {
             S_IFSOCK => recv(input.file.as_raw_fd(), &mut bytes, MsgFlags::MSG_PEEK | MsgFlags::MSG_DONTWAIT)?,

@@ -39,7 +39,6 @@ fn timeout(option: nix::Result<TimeVal>) -> Option<Nanos> {
 
 impl Supervisor {
     pub(super) fn read_stream(&mut self, call: &Call, descriptor: &Rc<Descriptor>, stream: &OwnedFd) -> Handled {
-        self.wants_input |= matches!(**descriptor, Descriptor::Input(_));
         let wants_all = call.flags() & (MSG_WAITALL | MSG_PEEK) == MSG_WAITALL
             && getsockopt(stream, sockopt::SockType) == Ok(SockType::Stream);
         let is_empty = call.number == libc::SYS_read && call.arguments[2] == 0;
@@ -60,6 +59,7 @@ impl Supervisor {
             return self.has_worked(call, if may_get_socket { Ok(Action::Run(After::Received)) } else { RUN });
         }
 
+        self.wants_input |= matches!(**descriptor, Descriptor::Input(_));
         let timeout = timeout(getsockopt(stream, sockopt::ReceiveTimeout));
         self.await_rest(call, |this| this.await_socket(call, descriptor, PollFlags::POLLIN, timeout))
     }

@@ -56,8 +56,9 @@ impl Supervisor {
     }
 
     /// Describes a clock that a daemon keeps exact. See adjtimex(2).
-    pub(super) fn clock_status(&mut self, call: &Call, address: u64) -> Handled {
+    pub(super) fn clock_status(&mut self, call: &Call) -> Handled {
         const TICK_MICROSECONDS: u64 = 10_000;
+        let address = call.arguments[usize::from(call.number == libc::SYS_clock_adjtime)];
         if !matches!(call.memory.half_word(address)?, 0 | libc::ADJ_OFFSET_SS_READ) {
             return Err(Errno::EPERM);
         }
