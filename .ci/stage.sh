@@ -33,6 +33,9 @@ needs_python() {
     PATH="$(python3 -c 'import os, sys; print(os.path.dirname(sys.executable))'):$PATH"
 }
 
+has_python_tests() { python3 -c 'import test.test_poll'; }
+needs_python_tests() { from_debian has_python_tests libpython3-testsuite; }
+
 has_wasi() { echo 'int main(void) {}' | clang --target=wasm32-wasi -x c -o "$work/empty.wasm" -; }
 has_runtimes() { node --version && javac -version && unshare --version; }
 

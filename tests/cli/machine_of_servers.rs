@@ -4,52 +4,11 @@
 use crate::folder;
 use crate::shards::run;
 use serde_json::{Value, json};
+use std::collections::BTreeSet;
 use std::os::unix::fs::PermissionsExt;
 use std::process::Command;
 
-/// Prints one line for each question to the kernel.
-const QUESTIONS: &str = r#"
-import fcntl, os, struct, threading, time
-from socket import *
-def ask(call, *arguments):
-    try: print(call.__name__, call(*arguments))
-    except OSError as error: print(call.__name__, error.strerror)
-def soon(call, *arguments):
-    threading.Timer(0.05, call, arguments).start()
-
-door, guest = socket(), socket()
-door.bind(("127.0.0.1", 0))
-address = door.getsockname()
-ask(guest.connect, address)
-door.listen()
-ask(guest.connect, address)
-host = door.accept()[0]
-ask(guest.getsockopt, IPPROTO_TCP, TCP_INFO, 1)
-soon(door.shutdown, SHUT_RD)
-ask(door.accept)
-
-file = os.open("file", os.O_RDWR | os.O_CREAT)
-ask(os.pwritev, file, [b"01234", b"56789"], 0, os.RWF_DSYNC)
-ask(os.sendfile, host.fileno(), file, 2, 3)
-soon(host.send, b"late")
-ask(guest.recv, 7, MSG_PEEK | MSG_WAITALL)
-ask(guest.recv, 7)
-[end.close() for end in (host, guest, door)]
-ask(socket().bind, address)
-
-os.utime(file, (5, 7))
-ask(os.path.getmtime, "file")
-fcntl.flock(file, fcntl.LOCK_SH)
-soon(os.close, file)
-ask(fcntl.flock, open("file"), fcntl.LOCK_EX)
-
-left, right = socketpair()
-left.setsockopt(SOL_SOCKET, SO_RCVTIMEO, struct.pack("ll", 0, 50000))
-right.send(b"part")
-ask(left.recv, 9, MSG_WAITALL)
-ask(left.recv, 9)
-ask(os.read, os.pipe()[1], 1)
-"#;
+const PROBES: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/linux");
 
 const SPINNER: &str = r#"
 #include <pthread.h>
@@ -72,12 +31,14 @@ int main(int count, char **words) {
 #[ignore = "needs Python and user namespaces"]
 fn calls_have_the_results_of_linux() {
     let here = folder("machine-questions");
-    std::fs::write(here.join("questions.py"), QUESTIONS).unwrap();
-    let ours = run(&here, "exec python3 questions.py");
-    assert!(ours.code == 0 && !here.join("file").exists(), "{}", ours.err);
+    std::fs::copy(format!("{PROBES}/calls.py"), here.join("calls.py")).unwrap();
+    let ours = [0, 1, 2].map(|seed| run(&here, &format!("exec --seed {seed} python3 calls.py")));
+    assert!(!here.join("locked").exists());
 
-    let linux = Command::new("python3").arg("questions.py").current_dir(&here).output().unwrap();
-    assert_eq!(ours.out, String::from_utf8(linux.stdout).unwrap());
+    let linux = Command::new("python3").arg("calls.py").current_dir(&here).output().unwrap();
+    for ours in ours {
+        assert_eq!((ours.code, &*ours.out), (0, &*String::from_utf8_lossy(&linux.stdout)), "{}", ours.err);
+    }
 }
 
 #[test]
@@ -85,7 +46,7 @@ fn calls_have_the_results_of_linux() {
 fn a_thread_that_spins_lets_the_others_run_and_the_run_repeats() {
     let here = folder("machine-spin");
     std::fs::write(here.join("spin.c"), SPINNER).unwrap();
-    for step in ["-DSTEP=0", "-DSTEP=1"] {
+    for step in ["-DSTEP=0", "-DSTEP=1", "-DSTEP=getppid()"] {
         assert!(Command::new("cc").args(["-pthread", step, "spin.c"]).current_dir(&here).status().unwrap().success());
         let [first, second] = [(); 2].map(|()| run(&here, "exec --patience 1s ./a.out"));
         assert_eq!((first.code, first.out.lines().count(), &first.out), (0, 2, &second.out), "{}", first.err);
@@ -109,9 +70,24 @@ fn exec_finds_a_failing_order_and_repeats_it() {
     assert_eq!((found.code, run(&here, repeat.trim()).code), (9, 9));
 }
 
+#[test]
+#[ignore = "needs user namespaces"]
+fn exec_takes_only_the_input_that_its_program_wants() {
+    let pipeline = |text: &str| {
+        let output = Command::new("sh").args(["-c", text, env!("CARGO_BIN_EXE_splitbrain")]).output().unwrap();
+        String::from_utf8(output.stdout).unwrap()
+    };
+    assert_eq!(pipeline(r#"yes | "$0" exec -- sh -c 'read word; sleep 5; echo $word'"#), "y\n");
+    assert_eq!(pipeline(r#"seq 100000 | "$0" exec -- cksum"#), pipeline("seq 100000 | cksum"));
+}
+
 /// Runs a shell script as a server, and returns the exit code and the logs.
 fn logs(name: &str, script: &str, mut config: Value, faults: Value) -> (i32, String) {
     config["command"] = json!(["sh", "-c", format!("echo up; {script}; sleep 999")]);
+    logs_of_seed(name, config, &faults, 0)
+}
+
+fn logs_of_seed(name: &str, mut config: Value, faults: &Value, seed: u64) -> (i32, String) {
     config["ready"] = json!({ "log": "^up" });
     config["driver"] = json!(["sh", "-c", r#"while read line; do echo '{"type":"ok","value":null}'; done"#]);
     let scenario = json!({
@@ -121,8 +97,44 @@ fn logs(name: &str, script: &str, mut config: Value, faults: Value) -> (i32, Str
 
     let here = folder(name);
     std::fs::write(here.join("it.json"), scenario.to_string()).unwrap();
-    let ran = run(&here, "run it.json --show logs");
+    let ran = run(&here, &format!("run it.json --show logs --seed {seed}"));
     (ran.code, ran.err)
+}
+
+/// Runs two functions of `disks.py`, at the first start and at the second. Returns what any of the seeds has found.
+fn findings(functions: [&str; 2], mut config: Value, faults: Value, seeds: u64) -> String {
+    let [first, second] = functions.map(|function| json!(["python3", "-S", format!("{PROBES}/disks.py"), function]));
+    (config["command"], config["restart"]) = (first, json!({ "command": second }));
+
+    let mut all = BTreeSet::new();
+    for seed in 0..seeds {
+        let (_, log) = logs_of_seed(&format!("machine-{}", functions[0]), config.clone(), &faults, seed);
+        all.extend(log.lines().filter_map(|line| Some(line.split_once("found ")?.1.to_owned())));
+    }
+    Vec::from_iter(all).join(" ")
+}
+
+/// The letters are the old and the new content of each page.
+#[test]
+#[ignore = "needs Python and user namespaces"]
+fn a_power_failure_can_leave_all_that_linux_can_and_nothing_else() {
+    let crash = json!([{ "crash": { "at": "12s", "target": "n1", "for": "1s" } }]);
+    assert_eq!(
+        findings(["change", "inspect"], json!({}), crash.clone(), 24),
+        "attribute=set dsync=nn dsync=on exchange=lr exchange=rl fifo=f msync=nn msync=on same-boot=False \
+         socket=EADDRINUSE tmpfile=t torn=nn torn=no torn=on torn=oo"
+    );
+    assert_eq!(
+        findings(["change_on_ext4", "inspect_on_ext4"], json!({ "file_system": "ext4" }), crash, 12),
+        "moved=ENOENT moved=m replaced=n replaced=o"
+    );
+}
+
+#[test]
+#[ignore = "needs Python and user namespaces"]
+fn a_full_disk_has_only_the_reserved_room() {
+    let full = json!([{ "disk-full": { "at": "2s", "target": "n1", "for": "10s" } }]);
+    assert_eq!(findings(["fill_the_disk"; 2], json!({}), full, 1), "free=0 other=ENOSPC reserved=1");
 }
 
 #[test]
