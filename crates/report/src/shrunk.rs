@@ -40,7 +40,9 @@ pub fn parts(parts: &[Part]) -> Vec<String> {
 
 /// Formats a run of real servers as a story: its faults, its leaders and its operations, each with its time.
 pub fn timeline(recording: &Recording) -> Vec<String> {
-    let is_shown = |what: &TraceEvent| match what {
+    let is_shown = |(line, mark): &(&Line, Option<&Mark>)| match line.what {
+        TraceEvent::Fact { .. } => matches!(mark, Some(Mark::Leads(_))),
+        TraceEvent::Logged { .. } => matches!(mark, Some(Mark::Logged(LogKind::Damage))),
         TraceEvent::Requested { .. } | TraceEvent::Answered { .. } => true,
         TraceEvent::Refused { .. } | TraceEvent::GaveUp { .. } => true,
         TraceEvent::Started | TraceEvent::Crashed { .. } | TraceEvent::Links { .. } => true,
@@ -48,8 +50,7 @@ pub fn timeline(recording: &Recording) -> Vec<String> {
         TraceEvent::DiskEmptied | TraceEvent::Configured { .. } => true,
         _ => false,
     };
-    let matters = |mark: Option<&Mark>| matches!(mark, Some(Mark::Leads(_) | Mark::Logged(LogKind::Damage)));
-    let shown = recording.marked().filter(|(line, mark)| is_shown(&line.what) || matters(*mark)).map(|(line, _)| line);
+    let shown = recording.marked().filter(is_shown).map(|(line, _)| line);
     let shown = shown.filter(|line| line.time.0 > 0 || line.what != TraceEvent::Started);
     shown.map(|line| format!("{:>10}  {}", line.time.rounded(), trace::entry(line))).collect()
 }
