@@ -62,6 +62,7 @@ pub fn shrink_timed(
         }
     }
     while shrinker.remove_lucky_fault() {}
+    shrinker.prolong_one_fault();
     shrinker.tidy();
     shrinker.best
 }
@@ -172,6 +173,16 @@ impl Shrinker<'_> {
         let without = |place: usize| self.changed(|file| _ = file.faults.remove(place));
         let files: Vec<ScenarioFile> = (0..count).map(without).collect();
         (2..=FEW_FAULTS).contains(&count) && self.attempt(self.with_other_seeds(&files, OTHER_SEEDS / 2)).is_some()
+    }
+
+    /// Replaces a few faults with one of them that lasts. The others may only have delayed the recovery from it.
+    fn prolong_one_fault(&mut self) {
+        let faults = &self.best.file.faults;
+        if (2..=FEW_FAULTS).contains(&faults.len()) {
+            let without_end = |fault: &Fault| Some(fault.clone().once(fault.timing().at?.min, None));
+            let alone = |fault| self.changed(|file| file.faults = vec![fault]);
+            self.attempt(faults.iter().filter_map(without_end).map(alone).collect());
+        }
     }
 
     fn with_other_seeds(&self, files: &[ScenarioFile], count: u64) -> Vec<ScenarioFile> {
