@@ -63,17 +63,22 @@ fn hasty_changes() -> Feature {
     feature.tested_by(&["duplicate-everything", "old-copies"])
 }
 
-/// A node learns a chosen slot before it joins, and then gets the proposal of a deposed leader for that slot.
+/// n5 hears only n1, and rarely campaigns. It learns from n1 what a later leader has chosen, without having promised
+/// that term, and then gets an old proposal of n1 for the same slot. Other plans would scale to the long timeout of n5.
 fn late_proposals() -> Feature {
-    let mut scenario = hasty_changes().scenario;
-    scenario["config"]["alpha"] = json!(8);
-    scenario["network"] = json!({
-        "latency": { "uniform": ["1ms", "20ms"] },
-        "loss": 0.2,
-        "replay": { "chance": 0.9, "after": ["10ms", "400ms"] },
+    let others = ["n2", "n3", "n4"];
+    let scenario = json!({
+        "nodes": 5,
+        "config": { "reads": "log", "voters": null, "election_timeout": ["150ms", "300ms"] },
+        "node_config": { "n1": { "election_timeout": ["100ms", "120ms"] }, "n5": { "election_timeout": ["5s", "6s"] } },
+        "network": { "loss": 0.1, "replay": { "chance": 0.9, "after": ["100ms", "2s"] } },
+        "faults": [
+            { "partition": { "at": "0s", "shape": { "groups": [["n5"], others] } } },
+            { "partition": { "every": ["1s", "2s"], "shape": { "groups": [["n1"], others] }, "for": "500ms" } },
+        ],
+        "workload": { "clients": 6, "operations": 100_000, "think": ["0s", "50ms"], "timeout": "60ms" },
     });
-    scenario["workload"] = json!({ "clients": 20, "think": "0s", "timeout": "60ms" });
-    Feature::of("late-proposals", scenario).reserved_for(&["cut-off-leaders"])
+    Feature::of("late-proposals", scenario).reserved_for(&["calm"])
 }
 
 /// Leaders change hundreds of times while many slots are open.
