@@ -143,7 +143,7 @@ fn replay_scenario(entries: &[Entry], path: &Path, text: &str, update: bool) -> 
     let missing = expected.filter(|check| reason.as_ref().is_none_or(|(reason, _)| reason.check != *check));
     if let Some(check) = missing.filter(|_| has_seeds) {
         let (found, words) = in_other_seeds(opened.ready.as_ref(), seed, check);
-        search = format!("; the programs or the machine model have changed the run of seed {seed}; {words}");
+        search = format!("; seed {seed} does not show it, perhaps because the programs have changed; {words}");
         reason = found.or(reason);
     }
 
