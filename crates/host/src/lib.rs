@@ -9,12 +9,16 @@
 //! | `clock` | the monotonic clock of a machine |
 //! | `exec` | one program on one machine, without the engine |
 //! | `log` | the lines that a program prints |
+//! | `assertions` | the lines that the SDKs of Antithesis write |
+//! | `history` | passes what clients saw to the checkers of `splitbrain check` |
 #![expect(missing_docs, reason = "only other parts of splitbrain use this crate")]
 
+pub mod assertions;
 pub mod clock;
 pub mod disk;
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 pub mod exec;
+pub mod history;
 pub mod log;
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 pub mod machine;

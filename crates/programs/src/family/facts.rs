@@ -5,6 +5,7 @@ use serde_json::Value;
 use splitbrain_core::node::{Digest, NodeId, RequestId};
 use splitbrain_core::spec::family::{FactShape, fact};
 use splitbrain_families::replicated_log::{Command, Entry, Index, LogFact, Term};
+use splitbrain_host::assertions::Assertion;
 use std::fmt;
 
 #[derive(Clone, PartialEq, Eq, Hash, Serialize)]
@@ -101,28 +102,6 @@ impl From<PrintedEntry> for Entry {
     }
 }
 
-/// An assertion in the format of Antithesis' SDKs. One that is not `hit` only declares that it exists.
-#[derive(Deserialize)]
-struct Assertion {
-    assert_type: AssertType,
-    message: String,
-    hit: bool,
-    must_hit: bool,
-    condition: bool,
-    #[serde(default)]
-    details: Value,
-    #[serde(default)]
-    location: Value,
-}
-
-#[derive(Deserialize)]
-#[serde(rename_all = "lowercase")]
-enum AssertType {
-    Always,
-    Sometimes,
-    Reachability,
-}
-
 impl Fact {
     /// Reads the body of a message to `checker`.
     pub fn of_log(body: &Value) -> Result<Fact, String> {
@@ -159,16 +138,7 @@ impl Fact {
     /// Reads the value of `antithesis_assert`.
     pub fn of_assertion(assertion: &Value) -> Result<Fact, String> {
         let one = Assertion::deserialize(assertion).map_err(|error| error.to_string())?;
-        let (is_true, may_be_false) = match one.assert_type {
-            AssertType::Always => (one.condition, false),
-            AssertType::Sometimes => (one.condition, true),
-            AssertType::Reachability => (one.must_hit, false),
-        };
-        let details = (one.hit && !is_true && !may_be_false).then(|| {
-            let place = one.location["file"].as_str().map(|file| format!(" at {file}:{}", one.location["begin_line"]));
-            let values = (!one.details.is_null()).then(|| format!(", with {}", one.details));
-            place.into_iter().chain(values).collect()
-        });
-        Ok(Fact::Asserted { name: one.message, is_true: one.hit && is_true, must_occur: one.must_hit, details })
+        let (is_true, details) = (one.is_true(), one.failure());
+        Ok(Fact::Asserted { name: one.message, is_true, must_occur: one.must_hit, details })
     }
 }

@@ -3,15 +3,15 @@
 use super::{Body, Maelstrom, Request};
 use crate::config::{Config, Workload};
 use serde::Deserialize;
-use splitbrain_consistency::history::{self, BadLine, History, Kind};
+use splitbrain_consistency::history::{BadLine, History};
 use splitbrain_consistency::linearizable::translate::{self, translate};
 use splitbrain_consistency::linearizable::turns::{Limits, Verdict, judge};
-use splitbrain_consistency::order::Budget;
-use splitbrain_consistency::transactions::{Assume, Builder, Model, Standing, judge_models};
+use splitbrain_consistency::transactions::Model;
 use splitbrain_consistency::workloads::{Options, Workload as Checker};
 use splitbrain_core::spec::family::invariant;
-use splitbrain_core::spec::history::{Event, Stage};
-use splitbrain_core::spec::history_check::{Checked, Failure, HistoryCheck};
+use splitbrain_core::spec::history::Event;
+use splitbrain_core::spec::history_check::HistoryCheck;
+use splitbrain_host::history::{self, Found};
 
 type Events = [Event<Request, Body>];
 
@@ -24,7 +24,7 @@ pub const fn checks<const LOG: bool>() -> [HistoryCheck<Maelstrom<LOG>>; WORKLOA
             HistoryCheck {
                 invariant: invariant($name, $meaning, "Maelstrom, doc/workloads.md"),
                 guaranteed: true,
-                check: |events| run(events, $check),
+                check: |events| history::check::<Maelstrom<false>>(events, $check),
             }
         };
         ($model:ident) => {
@@ -81,7 +81,7 @@ pub fn counted(events: &Events, config: &serde_json::Value) -> Vec<(&'static str
         Workload::Kafka => Checker::Kafka,
         _ => return Vec::new(),
     };
-    let history = History::of_events(events.iter().zip(1..).map(converted).collect());
+    let history = history::converted::<Maelstrom<false>>(events);
     let Ok(report) = history.and_then(|history| checker.check(&history, Options::default())) else { return Vec::new() };
 
     let mut counted = Vec::new();
@@ -101,81 +101,13 @@ pub fn counted(events: &Events, config: &serde_json::Value) -> Vec<(&'static str
     counted
 }
 
-/// What a checker has found.
-enum Found {
-    Nothing,
-    /// A sentence, and the indexes of the operations that show the anomaly.
-    Anomaly(String, Vec<usize>),
-    Undecided(String),
-}
-
-fn run(events: &Events, check: fn(&History) -> Result<Found, BadLine>) -> Checked {
-    let checked = History::of_events(events.iter().zip(1..).map(converted).collect());
-    let verdict = match checked.and_then(|history| Ok((check(&history)?, history))) {
-        Ok((Found::Nothing, _)) => Ok(()),
-        Ok((Found::Undecided(why), _)) => Err(Failure::Undecided(why)),
-        Ok((Found::Anomaly(sentence, operations), history)) => {
-            let operations = operations.iter().map(|operation| &history.operations[*operation]);
-            let ends: Vec<usize> = operations.map(|one| one.ret.unwrap_or(one.call) as usize).collect();
-            let shown: Vec<String> = ends.iter().map(|end| describe(events, *end)).collect();
-            Err(Failure::Violated(format!("{sentence}: {}", shown.join("; ")), ends.into_iter().max().unwrap_or(0)))
-        }
-        Err(BadLine { line, message }) => {
-            let event = line as usize - 1;
-            Err(Failure::Violated(format!("a reply has the wrong form: {}: {message}", describe(events, event)), event))
-        }
-    };
-    Checked { count: events.iter().filter(|event| matches!(event.stage, Stage::Ok(_))).count() as u64, verdict }
-}
-
-fn converted((event, line): (&Event<Request, Body>, u32)) -> history::Event {
-    let (kind, reply) = match &event.stage {
-        Stage::Invoke => (Kind::Invoke, None),
-        Stage::Ok(reply) => (Kind::Ok, Some(reply)),
-        Stage::Fail => (Kind::Fail, None),
-        Stage::Info => (Kind::Info, None),
-    };
-    let (f, key, value) = event.op.event(reply);
-    let (process, time) = (event.process.into(), Some(event.time.0 as i64));
-    history::Event {
-        line,
-        process,
-        kind,
-        f: f.into(),
-        key: key.map(Into::into),
-        value: (&value).into(),
-        error: None,
-        time,
-    }
-}
-
-/// Describes the operation of an event, as in `c1#4 read {"key":2} -> read_ok {"value":5} (1.25s to 1.26s)`.
-fn describe(events: &Events, last: usize) -> String {
-    let Event { request, op, time, stage, .. } = &events[last];
-    let begun = events.iter().find(|event| event.request == *request).map_or(*time, |event| event.time).rounded();
-    match stage {
-        Stage::Ok(reply) => format!("{request} {op} -> {} ({begun} to {})", short(&reply.to_string()), time.rounded()),
-        Stage::Fail => format!("{request} {op}, refused ({begun} to {})", time.rounded()),
-        Stage::Invoke | Stage::Info => format!("{request} {op}, outcome unknown (from {begun})"),
-    }
-}
-
-/// Cuts a text that is too long for a report.
-pub fn short(text: &str) -> String {
-    text.char_indices().nth(120).map_or(text.to_owned(), |(end, _)| format!("{}…", &text[..end]))
-}
-
 fn echo(history: &History) -> Result<Found, BadLine> {
     let wrong = history.operations.iter().position(|one| one.result().is_some_and(|heard| *heard != one.asked));
     Ok(wrong.map_or(Found::Nothing, |wrong| Found::Anomaly("an echo differs from its request".to_owned(), vec![wrong])))
 }
 
 fn workload(history: &History, checker: Checker) -> Result<Found, BadLine> {
-    let report = checker.check(history, Options::default())?;
-    Ok(match report.findings.into_iter().next() {
-        Some(finding) => Found::Anomaly(finding.sentence, finding.operations),
-        None => report.undecided.map_or(Found::Nothing, Found::Undecided),
-    })
+    checker.check(history, Options::default()).map(Found::first_of)
 }
 
 fn linearizable(history: &History) -> Result<Found, BadLine> {
@@ -190,23 +122,9 @@ fn linearizable(history: &History) -> Result<Found, BadLine> {
 }
 
 fn isolation(history: &History, model: Model) -> Result<Found, BadLine> {
-    let mut builder = Builder::default();
-    builder.initial = Some("nil".to_owned());
     // Maelstrom assumes this. Stronger models find the same cycles through their reads.
-    builder.writes_follow_reads = model == Model::ReadUncommitted;
-    history.operations.iter().try_for_each(|operation| builder.add_operation(operation))?;
-
-    let history = builder.finish();
-    let reads_zero = history.unwritten_value() == Some("0");
+    let transactions = history::transactions(history, model == Model::ReadUncommitted)?;
+    let reads_zero = transactions.unwritten_value() == Some("0");
     let advice = if reads_zero { "; answer `null` for a new key, although Maelstrom does not check this" } else { "" };
-
-    let report = judge_models(&history, Assume::default(), &[model], Budget::default());
-    Ok(match report.against(model).next() {
-        Some(finding) => Found::Anomaly(
-            format!("{} ({}{advice})", finding.anomaly.kind.meaning(), finding.anomaly),
-            finding.transactions.iter().map(|transaction| *transaction as usize).collect(),
-        ),
-        None if report.standing(model) == Standing::Holds => Found::Nothing,
-        None => Found::Undecided(format!("{model} is undecided: {}", report.doubts.join("; "))),
-    })
+    Ok(history::isolation(&transactions, model, advice))
 }

@@ -1,0 +1,43 @@
+//! Assertions in the format of the SDKs of Antithesis.
+
+use serde::Deserialize;
+use serde_json::Value;
+
+/// The value of `antithesis_assert`. One that is not `hit` only declares that the assertion exists.
+#[derive(Deserialize)]
+pub struct Assertion {
+    assert_type: AssertType,
+    pub message: String,
+    hit: bool,
+    pub must_hit: bool,
+    condition: bool,
+    #[serde(default)]
+    details: Value,
+    #[serde(default)]
+    location: Value,
+}
+
+#[derive(PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "lowercase")]
+enum AssertType {
+    Always,
+    Sometimes,
+    Reachability,
+}
+
+impl Assertion {
+    /// Returns whether the program has evaluated it, with the result that it wants.
+    pub fn is_true(&self) -> bool {
+        self.hit && if self.assert_type == AssertType::Reachability { self.must_hit } else { self.condition }
+    }
+
+    /// If it is violated, returns its place and its values as the end of a sentence.
+    pub fn failure(&self) -> Option<String> {
+        (self.hit && !self.is_true() && self.assert_type != AssertType::Sometimes).then(|| {
+            let place =
+                self.location["file"].as_str().map(|file| format!(" at {file}:{}", self.location["begin_line"]));
+            let values = (!self.details.is_null()).then(|| format!(", with {}", self.details));
+            place.into_iter().chain(values).collect()
+        })
+    }
+}
