@@ -2,6 +2,8 @@
 
 #[doc(hidden)]
 pub mod compact;
+#[doc(hidden)]
+pub mod interned;
 pub mod node;
 pub mod spec;
 #[doc(hidden)]

@@ -2,6 +2,7 @@
 
 use serde::Deserialize;
 use serde_json::Value;
+use splitbrain_core::spec::sometimes::PropertyKind;
 
 /// The value of `antithesis_assert`. One that is not `hit` only declares that the assertion exists.
 #[derive(Deserialize)]
@@ -26,6 +27,16 @@ enum AssertType {
 }
 
 impl Assertion {
+    pub fn kind(&self) -> PropertyKind {
+        match (&self.assert_type, self.must_hit) {
+            (AssertType::Always, true) => PropertyKind::Always,
+            (AssertType::Always, false) => PropertyKind::AlwaysOrUnreachable,
+            (AssertType::Sometimes, _) => PropertyKind::Sometimes,
+            (AssertType::Reachability, true) => PropertyKind::Reachable,
+            (AssertType::Reachability, false) => PropertyKind::Unreachable,
+        }
+    }
+
     /// Returns whether the program has evaluated it, with the result that it wants.
     pub fn is_true(&self) -> bool {
         self.hit && if self.assert_type == AssertType::Reachability { self.must_hit } else { self.condition }

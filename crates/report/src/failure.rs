@@ -70,7 +70,10 @@ impl FailureFile {
 
     /// Returns the name of the file: the scenario, the check and the seed.
     pub fn name(&self) -> String {
-        format!("{}-{}-{}.json", self.id.replace('/', "-"), self.check, self.seed.0)
+        // A program can give its check any name.
+        let safe = |letter: char| if letter.is_ascii_alphanumeric() { letter } else { '-' };
+        let check: String = self.check.chars().take(80).map(safe).collect();
+        format!("{}-{check}-{}.json", self.id.replace('/', "-"), self.seed.0)
     }
 
     /// Returns the steps between which another run of the same scenario differs for the first time. Returns `None` if

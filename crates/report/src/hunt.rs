@@ -1,5 +1,6 @@
 //! Reports a hunt as text and JSON.
 
+use crate::properties;
 use crate::run::{command as run_command, command_on, drawn};
 use crate::table::{columns, count, number};
 use serde_json::{Value, json};
@@ -60,6 +61,7 @@ pub fn text(entry: &Entry, scenario: &Scenario, candidates: &[Candidate], hunt: 
         lines.extend(hunt.sometimes.missed().map(|reason| format!("missing    {reason}")));
         lines.extend(untested(entry, scenario, hunt).iter().map(|what| format!("untested   {what}")));
     }
+    lines.extend(properties::table(&hunt.sometimes, true));
     for found in &hunt.found {
         lines.push(String::new());
         lines.extend(failure(candidates, found));
@@ -100,7 +102,7 @@ pub fn json(entry: &Entry, scenario: &Scenario, candidates: &[Candidate], hunt: 
         json!({ "why": undecided.why, "repeat": run_command("run", undecided.drawn.scenario(), undecided.seed) })
     });
     let is_complete = hunt.found.is_empty() && !hunt.is_interrupted;
-    json!({
+    let report = json!({
         "scenario": scenario.id,
         "protocol": entry.name,
         "verdict": verdict(scenario, hunt),
@@ -112,7 +114,8 @@ pub fn json(entry: &Entry, scenario: &Scenario, candidates: &[Candidate], hunt: 
         "missing": hunt.sometimes.missed().filter(|_| is_complete).map(|reason| reason.to_string()).collect::<Value>(),
         "untested": if is_complete { untested(entry, scenario, hunt) } else { Vec::new() },
         "plans": plans.collect::<Value>(),
-    })
+    });
+    properties::added_to(report, &hunt.sometimes)
 }
 
 /// Lists the plans that never ran, the checks that had nothing to check, and the features that never acted.

@@ -40,7 +40,7 @@ pub fn run(scenario: &Scenario, seed: u64, finished: &Finished) -> Value {
         longest_wait_when_stable,
         ..
     } = &finished.summary;
-    json!({
+    let report = json!({
         "engine": ENGINE,
         "scenario": scenario.id,
         "overrides": scenario.overrides,
@@ -76,7 +76,8 @@ pub fn run(scenario: &Scenario, seed: u64, finished: &Finished) -> Value {
         "read_back": finished.summary.read_back,
         "twice": twice::json(finished.twice.as_ref()),
         "repeat": repeat(scenario, seed, finished),
-    })
+    });
+    crate::properties::added_to(report, &finished.summary.sometimes)
 }
 
 /// Returns counts as an object with their names as keys.

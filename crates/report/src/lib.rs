@@ -24,6 +24,8 @@ pub mod measured;
 pub mod page;
 pub mod problems;
 pub mod profiled;
+#[doc(hidden)]
+pub mod properties;
 mod repeats;
 pub mod run;
 pub mod scenario;

@@ -85,6 +85,7 @@ pub fn text_with(
     section(&mut lines, "in doubt", doubts(summary));
     section(&mut lines, "reached", reached(scenario, summary, verbose));
     section(&mut lines, "checked", checked(summary, verbose));
+    lines.extend(crate::properties::table(&summary.sometimes, false));
     let counted = summary.counted.iter().map(|(name, count)| format!("{name}: {}", number(*count)));
     section(&mut lines, "counted", counted.collect());
     if let Some((model, Some(evidence))) = &summary.stronger {

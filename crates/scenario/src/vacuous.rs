@@ -19,7 +19,7 @@ pub(crate) fn reasons(summary: &Summary, expect: &Expect) -> Vec<String> {
         return reasons;
     }
     reasons.extend(idle_bugs(summary));
-    reasons.extend(summary.sometimes.missed());
+    reasons.extend(summary.sometimes.missed_in_run());
     reasons.extend(idle_faults(summary));
     reasons.extend(summary.idle_changes.iter().map(|draw| {
         format!("an element of `run.draws` had no effect: the run does not make this draw: {}", json!(draw))

@@ -5,6 +5,7 @@ use crate::outcomes::Outcome;
 pub use crate::repeat::{REPEAT_EVERY, Repeat, Repeated};
 use serde::Serialize;
 use splitbrain_core::node::Nanos;
+use splitbrain_core::spec::sometimes::Sometimes;
 use splitbrain_engine::observe::summary::FaultCount;
 use splitbrain_results::{Journal, Shard};
 use splitbrain_scenario::{Expect, SeedRange, Seeded, VerdictKind};
@@ -152,6 +153,7 @@ pub fn sweep(
 ) -> Result<SweepReport, String> {
     let work = Work { ready, expect, seeds, repeat, jobs, is_slow: false };
     sweep_with(&work, &mut Journal::none(), interrupted, &mut |progress, _| goes_on(progress))
+        .map(|totals| totals.report)
 }
 
 /// The parameters of [`sweep`].
@@ -166,6 +168,13 @@ pub struct Work<'w> {
     pub is_slow: bool,
 }
 
+/// The result of [`sweep_with`].
+#[doc(hidden)]
+pub struct Totals {
+    pub report: SweepReport,
+    pub properties: Sometimes,
+}
+
 /// Does the same as [`sweep`] for the seeds of a journal. For one of several shards, only the counts and the failures
 /// of the report have a meaning.
 #[doc(hidden)]
@@ -174,7 +183,7 @@ pub fn sweep_with(
     journal: &mut Journal,
     interrupted: &AtomicBool,
     goes_on: &mut dyn FnMut(Progress, &Journal) -> bool,
-) -> Result<SweepReport, String> {
+) -> Result<Totals, String> {
     let pool = rayon::ThreadPoolBuilder::new().num_threads(jobs).build().map_err(|error| error.to_string())?;
     let mut total = Total::new(expect, ready.allows_idle_faults());
     total.twice.all = repeat == Repeat::All;
@@ -209,5 +218,5 @@ pub fn sweep_with(
         let seed = seed.parse().map_err(|_| format!("{seed} is not a seed"))?;
         difference.parting = pool.install(|| ready.find_parting(seed));
     }
-    Ok(total.report(seeds, expect))
+    Ok(Totals { properties: total.sometimes.clone(), report: total.report(seeds, expect) })
 }

@@ -196,6 +196,8 @@ pub struct CheckResults {
     counters: Vec<Counter>,
     /// The first violation: the index of the invariant, and a sentence of evidence.
     pub violated: Option<(usize, String)>,
+    /// The name that the user has given to that violation.
+    own_name: Option<&'static str>,
     time: Option<Time>,
     /// The results for [`CheckResults::nested`], which are too expensive to create for each event.
     nested: Option<Box<CheckResults>>,
@@ -209,7 +211,13 @@ impl CheckResults {
             enabled: !except.iter().any(|left_out| left_out == name),
             checked: 0,
         };
-        CheckResults { counters: table.iter().map(counter).collect(), violated: None, time: None, nested: None }
+        CheckResults {
+            counters: table.iter().map(counter).collect(),
+            violated: None,
+            own_name: None,
+            time: None,
+            nested: None,
+        }
     }
 
     /// Runs the checks of another family inside an oracle, without counting them. Returns the first violation: the
@@ -257,6 +265,20 @@ impl CheckResults {
         if self.counters[place].enabled && self.violated.is_none() {
             self.violated = Some((place, evidence));
         }
+    }
+
+    /// Reports the failure of a check that the user has named. The invariant at index `place` stands for all of those.
+    #[doc(hidden)]
+    pub fn fail_as(&mut self, place: usize, name: &str, evidence: String) {
+        if self.violated.is_none() {
+            self.check(place, Err(evidence));
+            self.own_name = self.violated.is_some().then(|| crate::interned::intern(name));
+        }
+    }
+
+    #[doc(hidden)]
+    pub fn take_own_name(&mut self) -> Option<&'static str> {
+        self.own_name.take()
     }
 
     /// Reports a check that consists of one condition. Calls `evidence` only if it is false.

@@ -5,12 +5,78 @@ use std::collections::BTreeMap;
 
 /// The declared assertions by name, each with whether it has been true.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub struct Sometimes(BTreeMap<String, bool>);
+pub struct Sometimes(BTreeMap<String, Entry>);
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[serde(untagged)]
+enum Entry {
+    /// A run proves nothing unless this has been true.
+    Needed(bool),
+    /// Only the runs of a search together must satisfy it.
+    Property(Property),
+}
+
+/// An assertion of a program, with the numbers of runs in which it has held and failed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[doc(hidden)]
+pub struct Property {
+    pub kind: PropertyKind,
+    pub held: u64,
+    pub failed: u64,
+}
+
+/// The kinds of assertions, under the names of Antithesis.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+#[doc(hidden)]
+pub enum PropertyKind {
+    Always,
+    AlwaysOrUnreachable,
+    Sometimes,
+    Reachable,
+    Unreachable,
+}
+
+impl Property {
+    /// Returns whether it must be true in some run, and no run has said anything about it.
+    pub fn is_missed(&self) -> bool {
+        let must_occur = !matches!(self.kind, PropertyKind::AlwaysOrUnreachable | PropertyKind::Unreachable);
+        must_occur && self.held + self.failed == 0
+    }
+}
 
 impl Sometimes {
     /// Declares an assertion, and notes whether it is true now.
     pub fn note(&mut self, name: &str, is_true: bool) {
-        *self.0.entry(name.to_owned()).or_default() |= is_true;
+        if let Entry::Needed(was_true) = self.0.entry(name.to_owned()).or_insert(Entry::Needed(false)) {
+            *was_true |= is_true;
+        }
+    }
+
+    /// Declares a property in a run, with its result if it has one.
+    #[doc(hidden)]
+    pub fn note_property(&mut self, name: &str, kind: PropertyKind, holds: Option<bool>) {
+        let Some(property) = self.property(name, kind) else { return };
+        match holds {
+            Some(true) if property.failed == 0 => property.held = 1,
+            Some(false) => (property.held, property.failed) = (0, 1),
+            Some(true) | None => {}
+        }
+    }
+
+    fn property(&mut self, name: &str, kind: PropertyKind) -> Option<&mut Property> {
+        match self.0.entry(name.to_owned()).or_insert(Entry::Property(Property { kind, held: 0, failed: 0 })) {
+            Entry::Property(property) => Some(property),
+            Entry::Needed(_) => None,
+        }
+    }
+
+    #[doc(hidden)]
+    pub fn properties(&self) -> impl Iterator<Item = (&str, Property)> {
+        self.0.iter().filter_map(|(name, entry)| match entry {
+            Entry::Property(property) => Some((name.as_str(), *property)),
+            Entry::Needed(_) => None,
+        })
     }
 
     /// Returns whether no assertion is declared.
@@ -20,12 +86,31 @@ impl Sometimes {
 
     /// Adds the assertions of another run.
     pub fn merge(&mut self, other: &Sometimes) {
-        other.0.iter().for_each(|(name, is_true)| self.note(name, *is_true));
+        for (name, entry) in &other.0 {
+            match *entry {
+                Entry::Needed(is_true) => self.note(name, is_true),
+                Entry::Property(Property { kind, held, failed }) => {
+                    if let Some(sum) = self.property(name, kind) {
+                        (sum.held, sum.failed) = (sum.held + held, sum.failed + failed);
+                    }
+                }
+            }
+        }
     }
 
     /// Returns one sentence for each assertion that has never been true.
     pub fn missed(&self) -> impl Iterator<Item = String> {
-        let missed = self.0.iter().filter(|(_, is_true)| !**is_true);
-        missed.map(|(name, _)| format!("the assertion `{name}` must be true at least once, but it never was"))
+        let properties = self.properties().filter(|(_, property)| property.is_missed());
+        self.missed_in_run().chain(properties.map(|(name, _)| never_true(name)))
     }
+
+    /// Does the same without the properties, which another run may satisfy.
+    #[doc(hidden)]
+    pub fn missed_in_run(&self) -> impl Iterator<Item = String> {
+        self.0.iter().filter(|(_, entry)| **entry == Entry::Needed(false)).map(|(name, _)| never_true(name))
+    }
+}
+
+fn never_true(name: &str) -> String {
+    format!("the assertion `{name}` must be true at least once, but it never was")
 }

@@ -110,6 +110,8 @@ pub(crate) struct Judge {
     pub family: &'static Outline,
     pub results: CheckResults,
     generic: CheckResults,
+    /// The checks that do not count. Those that programs name during the run are in no table.
+    except: Vec<String>,
     /// The number of handlers that ended, and of messages supported by the sender's disk. These passed checks have
     /// their own counters, because they occur in every step.
     ended: u64,
@@ -141,6 +143,7 @@ impl Judge {
             family,
             results: CheckResults::new(family.invariants, except),
             generic: CheckResults::new(GENERIC, except),
+            except: except.to_vec(),
             ended: 0,
             durable_sends: 0,
             answered: 0,
@@ -222,7 +225,12 @@ impl Judge {
     pub fn note_findings(&mut self, context: CheckContext) {
         if let Some((place, evidence)) = self.results.violated.take() {
             let invariant = if place == CheckResults::GIVEN_UP { &GIVEN_UP } else { &self.family.invariants[place] };
-            self.violate(context, invariant, evidence);
+            match self.results.take_own_name() {
+                Some(name) if self.except.iter().any(|excepted| excepted == name) => {}
+                name => {
+                    self.violate(context, &Invariant { name: name.unwrap_or(invariant.name), ..*invariant }, evidence)
+                }
+            }
         }
         if let Some((place, evidence)) = self.generic.violated.take() {
             self.violate(context, &GENERIC[place], evidence);
