@@ -53,6 +53,12 @@ pub fn linearizable(history: &History, model: &str, objects: usize, judged: &Che
 
 /// Reports the check of a workload.
 pub fn workload(history: &History, workload: Workload, report: &Report) -> Checked {
+    findings(history, workload.word(), report)
+}
+
+/// Does the same for the checker with this name.
+#[doc(hidden)]
+pub fn findings(history: &History, name: &str, report: &Report) -> Checked {
     let (kind, verdict) = match &report.undecided {
         _ if !report.findings.is_empty() => (VerdictKind::Violated, "violated".to_owned()),
         Some(why) => (VerdictKind::Undecided, format!("undecided: {why}")),
@@ -61,7 +67,7 @@ pub fn workload(history: &History, workload: Workload, report: &Report) -> Check
         }
         None => (VerdictKind::Pass, "holds".to_owned()),
     };
-    let mut lines = vec![format!("{} ({}): {verdict}", workload.word(), count(report.checked, "result"))];
+    let mut lines = vec![format!("{name} ({}): {verdict}", count(report.checked, "result"))];
     let counts: Vec<String> = report.counts.iter().map(|(name, count)| format!("{name}: {}", number(*count))).collect();
     lines.extend((!counts.is_empty()).then(|| format!("  {}", counts.join(", "))));
     let times = &report.visible_after;
@@ -83,7 +89,7 @@ pub fn workload(history: &History, workload: Workload, report: &Report) -> Check
         }));
     }
     let json = json!({
-        "consistency": workload.word(),
+        "consistency": name,
         "verdict": kind,
         "counts": report.counts.iter().copied().collect::<SortedMap<_, _>>(),
         "visible_after_ns": visible.map(|[median, longest]| json!({ "median": median, "longest": longest })),

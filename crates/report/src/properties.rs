@@ -1,6 +1,6 @@
 //! The table of the properties that programs assert.
 
-use crate::table::{columns, count};
+use crate::table::count;
 use serde_json::{Value, json};
 use splitbrain_core::spec::sometimes::{Property, PropertyKind, Sometimes};
 
@@ -26,11 +26,15 @@ pub fn table(all: &Sometimes, is_search: bool) -> Vec<String> {
             _ => String::new(),
         };
         let kind = json!(property.kind).as_str().unwrap_or_default().to_owned();
-        vec![format!("{}{extent}", result(property)), kind, name.to_owned()]
+        [format!("{}{extent}", result(property)), kind, name.to_owned()]
     };
-    let rows = columns(&properties.into_iter().map(row).collect::<Vec<_>>());
+    let rows: Vec<[String; 3]> = properties.into_iter().map(row).collect();
+    let [results, kinds] = [0, 1].map(|column| rows.iter().map(|row| row[column].len()).max().unwrap_or(0));
     let labels = std::iter::once("properties").chain(std::iter::repeat(""));
-    labels.zip(rows).map(|(label, row)| format!("{label:<10} {row}")).collect()
+    labels
+        .zip(rows)
+        .map(|(label, [result, kind, name])| format!("{label:<10} {result:<results$}  {kind:<kinds$}  {name}"))
+        .collect()
 }
 
 /// Adds the key `properties` to a report, if there are any.

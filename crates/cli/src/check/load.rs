@@ -155,7 +155,9 @@ fn read(
     let fits = |bytes| args.memory.is_none_or(|limit| bytes <= limit.0);
     while let Some(mut batch) = reader.batch()?.filter(|_| fits(bytes)) {
         if !events.is_empty() && target.is_none() {
-            target = Some(Target::after(&events, args, may_give_up));
+            // The transactions of servers declare their level, and end with final reads that need all operations.
+            let has_final_reads = reader.notes.promised.is_some() && Transactions::after(&events).is_some();
+            target = Some(if has_final_reads { Target::Events } else { Target::after(&events, args, may_give_up) });
         }
         let (calls, values) = calls_and_bytes(&batch);
         let values = if let Some(Target::Transactions(_)) = target { values / 8 } else { values * 2 };

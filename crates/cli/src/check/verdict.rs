@@ -13,7 +13,7 @@ use splitbrain_consistency::linearizable::translate::Model;
 use splitbrain_consistency::linearizable::turns::{Limits, Verdict, judge_history};
 use splitbrain_consistency::order::Budget;
 use splitbrain_consistency::transactions::{self, Assume, Builder, is_transactional, judge_models};
-use splitbrain_consistency::workloads::{Options, Workload};
+use splitbrain_consistency::workloads::{Options, Service, Workload, finals};
 use splitbrain_consistency::{answers, weak};
 use splitbrain_families::atomic_commit::recorded::RecordedTransactions;
 use splitbrain_families::store::recorded::regular_history;
@@ -38,13 +38,18 @@ struct Check<'c> {
     consistency: Option<Consistency>,
     /// The memory that is left for a search.
     bytes: Option<u64>,
+    /// The total that the history of a bank declares, as in `bank=800`.
+    total: Option<i64>,
 }
 
 pub(super) fn check(loaded: &mut Loaded, args: &CheckArgs) -> Result<Checked, Failure> {
     // If the user chose no model, use the one that the history names.
     let promised = loaded.notes.promised.as_deref().filter(|_| args.model.is_none()).unwrap_or_default();
+    let total = loaded.notes.promised.as_deref().and_then(|promised| promised.strip_prefix("bank=")?.parse().ok());
+    let promised = if total.is_some() { "bank" } else { promised };
     let check = Check {
         args,
+        total,
         name: &loaded.name,
         format: loaded.format,
         model: args.model.or(promised.parse().ok().filter(|_| args.consistency.is_none() || promised != "convergent")),
@@ -52,7 +57,7 @@ pub(super) fn check(loaded: &mut Loaded, args: &CheckArgs) -> Result<Checked, Fa
         bytes: args.memory.map(|limit| limit.0.saturating_sub(loaded.bytes)),
     };
     match &mut loaded.content {
-        Content::Operations(history) => check.operations(history),
+        Content::Operations(history) => check.with_final_reads(history),
         Content::Transactions(builder) => check.transactions(std::mem::take(builder)),
         Content::TooLarge => {
             let (kind, why) = (VerdictKind::Undecided, "the history does not fit into --memory");
@@ -89,6 +94,20 @@ impl Check<'_> {
         if holds { Ok(()) } else { Err(Failure::Bad(format!("{}: {why}", self.name))) }
     }
 
+    /// Checks the operations, and then whether the final reads of the nodes agree.
+    fn with_final_reads(&self, history: &mut History) -> Result<Checked, Failure> {
+        let is_service =
+            || self.model.map_or(Service::of(history).is_some(), |model| matches!(model, DataType::Service(_)));
+        if !finals::are_in(history) || is_service() {
+            return self.operations(history);
+        }
+        let (checked, compared) = (self.operations(&mut finals::resolved(history))?, finals::check(history));
+        if checked.kind == VerdictKind::Violated || compared.findings.is_empty() {
+            return Ok(checked);
+        }
+        Ok(report::check::findings(history, "final reads", &compared))
+    }
+
     fn operations(&self, history: &mut History) -> Result<Checked, Failure> {
         let args = self.args;
         if self.consistency.is_some() && self.model.is_none() && Workload::of(history) == Some(Workload::Convergent) {
@@ -100,7 +119,9 @@ impl Check<'_> {
             (Some(workload), _) => Some(DataType::Workload(workload)),
             (None, Some(Consistency::Transactions(_))) => Some(DataType::Transactions(None)),
             (None, _) if is_transactional(history) => Some(DataType::Transactions(None)),
-            (None, _) => Model::of(history).map(DataType::Object),
+            (None, _) => {
+                Model::of(history).map(DataType::Object).or_else(|| Service::of(history).map(DataType::Service))
+            }
         };
         let model = self.model.or_else(detected);
         let is_bank = model == Some(DataType::Workload(Workload::Bank));
@@ -112,6 +133,12 @@ impl Check<'_> {
         let why = "--wfr-keys needs a history of transactions";
         self.require(!args.wfr_keys || matches!(model, Some(DataType::Transactions(_))), why)?;
         let checked = match model {
+            Some(DataType::Service(service)) => {
+                let why =
+                    format!("the {} workload has only its own check: omit --consistency and --initial", service.word());
+                self.require(args.consistency.is_none() && args.initial.is_none(), &why)?;
+                report::check::findings(history, service.word(), &self.at(service.check(history))?)
+            }
             Some(DataType::Workload(workload)) => self.workload(history, workload)?,
             Some(DataType::Transactions(_)) => match RecordedTransactions::of(history) {
                 Some(recorded) => self.accounts(history, &recorded)?,
@@ -136,7 +163,7 @@ impl Check<'_> {
         if history.lacks_calls {
             guesses::of_calls(&mut checked);
         }
-        if is_bank && args.initial.is_none() {
+        if is_bank && args.initial.is_none() && self.total.is_none() {
             guesses::of_total(&mut checked);
         }
         if checked.kind == VerdictKind::Violated && matches!(model, Some(DataType::Object(_))) && are_registers(history)
@@ -155,7 +182,8 @@ impl Check<'_> {
         let initial = self.args.initial.as_ref().and_then(Value::int).filter(|_| has_total);
         let why = "--initial needs registers, or an integer for a bank or a counter";
         self.require(initial.is_some() == self.args.initial.is_some(), why)?;
-        let options = Options { initial, negative_balances: self.args.negative_balances, linearizable };
+        let options =
+            Options { initial: initial.or(self.total), negative_balances: self.args.negative_balances, linearizable };
         Ok(report::check::workload(history, workload, &self.at(workload.check(history, options))?))
     }
 

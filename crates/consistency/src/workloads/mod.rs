@@ -6,13 +6,20 @@
 mod bank;
 mod convergent;
 mod counter;
+#[doc(hidden)]
+pub mod finals;
 mod kafka;
+mod lease;
 mod monotonic;
 mod queue;
 mod report;
+mod service;
 mod set;
 mod unique_ids;
+mod watch;
 mod workload;
 
 pub use report::{Finding, Report};
+#[doc(hidden)]
+pub use service::Service;
 pub use workload::{FINAL_READ, Options, Workload};

@@ -1,7 +1,7 @@
 //! The result of checking a workload.
 
-use crate::history::{BadLine, Operation, Value};
-use splitbrain_core::compact::CompactSort;
+use crate::history::{BadLine, History, Operation, Value};
+use splitbrain_core::compact::{CompactSort, Lookup};
 
 /// The first anomaly of a kind.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -55,6 +55,37 @@ impl Report {
 
 /// The operations on one object in the order of their calls, each with its index in the history.
 pub(super) type Operations<'h> = [(usize, &'h Operation)];
+
+/// Rejects the first operation that a workload does not have.
+pub(super) fn require_operations(history: &History, workload: &str, allowed: &[&str]) -> Result<(), BadLine> {
+    let Some(other) = history.operations.iter().find(|one| !allowed.contains(&one.f.as_str())) else { return Ok(()) };
+    let message = format!("{workload} has no operation `{}`: expected one of {}", other.f, allowed.join(", "));
+    Err(BadLine { line: other.line, message })
+}
+
+/// Returns the operations on each object.
+pub(super) fn by_key(history: &History) -> Lookup<Option<&Value>, Vec<(usize, &Operation)>> {
+    let mut objects: Lookup<_, Vec<_>> = Lookup::new();
+    for (index, operation) in history.operations.iter().enumerate() {
+        objects.entry(operation.key.as_ref()).or_default().push((index, operation));
+    }
+    objects
+}
+
+/// Reports each operation whose number is not above those of all operations that ended before its call.
+pub(super) fn require_rising(all: &Operations, anomaly: &'static str, noun: &str, report: &mut Report) {
+    let number = |place: usize| all[place].1.result().and_then(Value::int);
+    let mut highest: Option<(i64, usize)> = None;
+    for (place, is_return) in moments(all) {
+        let (Some(own), (index, _)) = (number(place), all[place]) else { continue };
+        if is_return {
+            report.checked += 1;
+            highest = highest.max(Some((own, index)));
+        } else if let Some((earlier, by)) = highest.filter(|(earlier, _)| *earlier >= own) {
+            report.note(anomaly, &[by, index], || format!("the {noun} does not rise: {own} follows {earlier}"));
+        }
+    }
+}
 
 /// Reports a value of the wrong form.
 pub(super) fn expected(operation: &Operation, found: &Value, form: &str) -> BadLine {

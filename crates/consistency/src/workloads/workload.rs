@@ -1,9 +1,9 @@
 //! The list of workloads, and the detection of a history's workload.
 
-use super::report::Report;
+use super::report::{Report, by_key, require_operations};
 use super::{bank, convergent, counter, kafka, monotonic, queue, set, unique_ids};
 use crate::history::{BadLine, History, Operation, Value};
-use splitbrain_core::compact::{CompactSort, Lookup};
+use splitbrain_core::compact::CompactSort;
 
 /// The name of a read after the system has had time to converge.
 pub const FINAL_READ: &str = "final-read";
@@ -111,17 +111,9 @@ impl Workload {
     /// # Errors
     /// Returns the first operation that the workload does not have, or whose value has the wrong form.
     pub fn check(self, history: &History, options: Options) -> Result<Report, BadLine> {
-        let mut objects: Lookup<Option<&Value>, Vec<(usize, &Operation)>> = Lookup::new();
-        for (index, operation) in history.operations.iter().enumerate() {
-            if !self.operations().contains(&operation.f.as_str()) {
-                let (name, allowed) = (self.word(), self.operations().join(", "));
-                let message = format!("{name} has no operation `{}`: expected one of {allowed}", operation.f);
-                return Err(BadLine { line: operation.line, message });
-            }
-            objects.entry(operation.key.as_ref()).or_default().push((index, operation));
-        }
+        require_operations(history, self.word(), self.operations())?;
         let mut report = Report::default();
-        for (_, operations) in objects.sorted() {
+        for (_, operations) in by_key(history).sorted() {
             match self {
                 Workload::Bank => bank::check(operations, options, &mut report)?,
                 Workload::Set | Workload::SetFull => {
