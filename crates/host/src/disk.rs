@@ -99,6 +99,11 @@ pub enum Record {
         sector: usize,
     },
     WriteBack,
+    /// A change by the fault `damage`. It is on the disk at once.
+    Damage {
+        path: String,
+        change: Change,
+    },
 }
 
 /// Completes the sentence "n1 writes …".
@@ -113,6 +118,7 @@ impl fmt::Debug for Record {
                 write!(f, "the bytes {bytes:?} of {path} to its disk")
             }
             Record::Sync { file: Some(file), .. } => write!(f, "{} to its disk (fsync)", file.path),
+            Record::Damage { path, change } => write!(f, "{} to its disk, as damage", change.describe(path)),
             Record::Full => f.write_str("nothing (the disk is full)"),
             Record::Crash { .. } => f.write_str("what the crash has left of its cache"),
             Record::WriteBack => f.write_str("any old changes back to its disk"),
@@ -135,6 +141,11 @@ impl Stable for Disk {
             }
             Record::Sync { file, succeeds } => self.sync(file, succeeds),
             Record::Full => {}
+            Record::Damage { path, change } => {
+                let changed = change.file().or(change.directories().next()).expect("it changes bytes or a name");
+                self.files.change(path, change);
+                self.files.sync(changed, true);
+            }
             Record::Crash { fates, sector } => self.files.crash(&fates, sector),
             Record::WriteBack => self.files.write_back(),
         }
@@ -186,13 +197,17 @@ pub fn write_back_period(age: Nanos) -> Nanos {
 
 /// Makes one round of write-back. The pages that programs have changed through memory become pending first.
 pub fn write_back<N: Node<Stable: HasFolder>>(dirty_pages: Vec<Request>, cx: &mut Context<N>) {
+    note_dirty_pages(dirty_pages, cx);
+    if cx.stable().folder().files.is_dirty() {
+        cx.write_lazy(Record::WriteBack.into());
+    }
+}
+
+pub fn note_dirty_pages<N: Node<Stable: HasFolder>>(dirty_pages: Vec<Request>, cx: &mut Context<N>) {
     for request in dirty_pages {
         if let Request::Change { path, change, time } = request {
             cx.write_lazy(Record::Change { path, change, time, is_damaged: false }.into());
         }
-    }
-    if cx.stable().folder().files.is_dirty() {
-        cx.write_lazy(Record::WriteBack.into());
     }
 }
 

@@ -71,6 +71,7 @@ impl Exec {
             let is_read = outputs.into_iter().all(|output| match output {
                 Output::Written(channel, bytes) => terminal.output(channel, &bytes),
                 Output::Called(call) => terminal.output(Channel::Error, format!("{call}\n").as_bytes()),
+                Output::GuestWrote(..) | Output::GuestEnded(..) => unreachable!("the program is alone"),
                 Output::Disk(_) => unreachable!("no journal follows the files"),
             });
 

@@ -61,7 +61,8 @@ pub fn converted<F: FamilySpec>(events: &Events<F>) -> Result<History, BadLine> 
         history::Event {
             line,
             process: event.process.into(),
-            kind,
+            // A family can export a result as a failure.
+            kind: if fields.get("type").is_some_and(|kind| kind == Kind::Fail.word()) { Kind::Fail } else { kind },
             f: fields["f"].as_str().expect("it is a name").into(),
             key: fields.get("key").map(Into::into),
             value: fields.get("value").map_or(Value::Nil, Into::into),

@@ -44,6 +44,7 @@ pub fn options(commands: Vec<Command>, node: NodeId, name: &str, processors: Opt
     Options {
         visible: visible(&commands),
         commands,
+        mounts: Vec::new(),
         host_name: name.to_owned(),
         hosts: vec![(name.to_owned(), Ipv4Addr::LOCALHOST)],
         first_process: 1000 + PROCESSES_PER_NODE * node.index() as u32,

@@ -3,7 +3,8 @@
 use crate::log::{Lines, Log};
 use splitbrain_core::node::{Nanos, details};
 use splitbrain_kernel::files::Request;
-use splitbrain_supervisor::{Channel, Exit, Output, Status, Supervisor};
+use splitbrain_supervisor::{Channel, Exit, GuestId, Output, Status, Supervisor};
+use std::collections::BTreeMap;
 
 /// Dropping it kills the program.
 pub struct Process {
@@ -14,6 +15,7 @@ pub struct Process {
     pub log: Log,
     /// The unfinished line of each channel.
     lines: [Lines; 3],
+    lines_of_guests: BTreeMap<GuestId, [Lines; 2]>,
 }
 
 /// Something that a program has done.
@@ -22,12 +24,20 @@ pub enum Event {
     /// It made the system call with this description.
     Called(String),
     Disk(Request),
+    GuestLine(GuestId, String),
+    GuestEnded(GuestId, Exit),
 }
 
 impl Process {
     pub fn new(mut supervisor: Supervisor, traces_calls: bool) -> Process {
         supervisor.describe_calls(traces_calls || details::are_wanted());
-        Process { supervisor, due: Some(Nanos::ZERO), log: Log::default(), lines: Default::default() }
+        Process {
+            supervisor,
+            due: Some(Nanos::ZERO),
+            log: Log::default(),
+            lines: Default::default(),
+            lines_of_guests: BTreeMap::new(),
+        }
     }
 
     pub fn must_run(&self, now: Nanos) -> bool {
@@ -52,6 +62,15 @@ impl Process {
             match output {
                 Output::Called(call) => events.push(Event::Called(call)),
                 Output::Disk(request) => events.push(Event::Disk(request)),
+                Output::GuestWrote(guest, channel, bytes) => {
+                    let lines = self.lines_of_guests.entry(guest).or_default()[channel as usize].add(&bytes);
+                    events.extend(lines.into_iter().map(|line| Event::GuestLine(guest, line)));
+                }
+                Output::GuestEnded(guest, exit) => {
+                    let rest = self.lines_of_guests.remove(&guest).into_iter().flatten();
+                    events.extend(rest.flat_map(|mut rest| rest.add(b"\n")).map(|line| Event::GuestLine(guest, line)));
+                    events.push(Event::GuestEnded(guest, exit));
+                }
                 Output::Written(channel, bytes) => {
                     let lines = self.lines[channel as usize].add(&bytes);
                     events.extend(lines.into_iter().map(|line| Event::Line(channel, line)));

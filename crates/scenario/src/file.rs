@@ -333,7 +333,7 @@ impl ScenarioFile {
         let mut changes: Vec<_> =
             self.node_config.iter().map(|(node, keys)| (format!("node_config.{node}"), keys)).collect();
         for (place, fault) in self.faults.iter().enumerate() {
-            if let Fault::Crash(crash) = fault {
+            if let Some(crash) = fault.as_crash() {
                 changes.push((format!("faults[{place}].crash.config"), &crash.config));
             }
         }

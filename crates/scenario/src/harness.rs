@@ -3,12 +3,15 @@
 use crate::{Problem, ScenarioFile};
 use splitbrain_core::node::Harness;
 use splitbrain_core::spec::names::unknown;
-use splitbrain_engine::faults::declared::{Fault, Target};
+use splitbrain_engine::faults::declared::{Fault, MachineFault, Target};
 
 pub(crate) fn problems(file: &ScenarioFile, harness: &Harness) -> Vec<Problem> {
     let unseen = harness.hides_leaders.filter(|_| file.expect.leader_within.is_some());
     let unseen = unseen.map(|why| Problem::at("expect.leader-within", why));
-    [impossible_fault(file, harness), unseen, unknown_log_line(file, harness)].into_iter().flatten().collect()
+    [impossible_fault(file, harness), unseen, unknown_log_line(file, harness), foreign_operation(file, harness)]
+        .into_iter()
+        .flatten()
+        .collect()
 }
 
 /// Reports the first fault that can never occur in these surroundings.
@@ -22,8 +25,40 @@ fn impossible_fault(file: &ScenarioFile, harness: &Harness) -> Option<Problem> {
             );
             return Some(Problem::at(key, why));
         }
+        if let Some(problem) = fault.on_machine().and_then(|own| impossible_on_machine(&own, fault, harness, &key)) {
+            return Some(problem);
+        }
         let problem = |(target, inner)| Some(Problem::at(format!("{key}.{inner}"), why_missing(target, harness)?));
         fault.targets().into_iter().find_map(problem)
+    })
+}
+
+fn impossible_on_machine(own: &MachineFault, fault: &Fault, harness: &Harness, key: &str) -> Option<Problem> {
+    if !harness.runs_servers {
+        return Some(Problem::at(key, "only the protocol `servers` has this fault"));
+    }
+    let MachineFault::Action(wanted) = own else { return None };
+    let (name, actions) = (&wanted.run, &harness.abilities.actions);
+    let names: Vec<&str> = actions.iter().map(|action| action.name.as_str()).collect();
+
+    let lasts = actions.iter().find(|action| action.name == *name).map(|action| action.lasts);
+    let (inner, why) = match (lasts, fault.timing().length) {
+        (None, _) if names.is_empty() => ("run", format!("found `{name}`, but `config.actions` is empty")),
+        (None, _) => ("run", unknown("action", name, &names)),
+        (Some(true), None) => ("run", format!("`{name}` has `rejoin`: expected a time or `forever` in `for`")),
+        (Some(false), Some(_)) => ("for", format!("`{name}` has no `rejoin`, so it ends by itself: leave `for` out")),
+        (Some(_), _) => return None,
+    };
+    Some(Problem::at(format!("{key}.{inner}"), why))
+}
+
+/// Finds a line of the script whose operation belongs to another workload.
+fn foreign_operation(file: &ScenarioFile, harness: &Harness) -> Option<Problem> {
+    let allowed = harness.abilities.operations?.scripted;
+    file.workload.script.iter().flatten().enumerate().find_map(|(place, line)| {
+        let name = line.split_whitespace().nth(3).filter(|name| !allowed.contains(name))?;
+        let why = format!("`{line}` does not fit the workload: {}", unknown("operation", name, allowed));
+        Some(Problem::at(format!("workload.script[{place}]"), why))
     })
 }
 
@@ -41,7 +76,7 @@ fn why_missing(target: Target, harness: &Harness) -> Option<String> {
     }
 }
 
-/// Finds a `Logged` fact whose name no pattern has. A limit on it would always hold.
+/// Finds a fact that names an unknown pattern of the log, or an unknown action. A limit on it would always hold.
 fn unknown_log_line(file: &ScenarioFile, harness: &Harness) -> Option<Problem> {
     let mut patterns = Vec::new();
     for (key, list) in [("reaches", &file.expect.reaches), ("at-most", &file.expect.at_most)] {
@@ -51,6 +86,14 @@ fn unknown_log_line(file: &ScenarioFile, harness: &Harness) -> Option<Problem> {
         let timing = fault.timing();
         for (key, pattern) in [("when", timing.when), ("whenever", timing.whenever)] {
             patterns.extend(pattern.map(|pattern| (format!("faults[{place}].{}.{key}", fault.kind()), pattern)));
+        }
+    }
+
+    let actions: Vec<&str> = harness.abilities.actions.iter().map(|action| action.name.as_str()).collect();
+    for (key, pattern) in patterns.iter().filter(|_| harness.runs_servers) {
+        let mut named = pattern.fields.iter().filter(|(field, _)| field == "action");
+        if let Some((_, name)) = named.find(|(_, name)| !actions.contains(&name.trim_matches('"'))) {
+            return Some(Problem::at(key, unknown("action", name, &actions)));
         }
     }
 

@@ -1,6 +1,7 @@
 //! Loads scenarios: parses the text, applies overrides, and makes the checks that need no protocol.
 
 mod check;
+mod compose;
 mod hints;
 mod overrides;
 mod place;

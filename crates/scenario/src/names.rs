@@ -6,9 +6,9 @@ use crate::protocol::{Configured, ProtocolType};
 use crate::{Expect, Problem, Scenario, ScenarioFile};
 use serde_json::{Map, Value};
 use splitbrain_core::compact::CompactSort;
-use splitbrain_core::node::{Nanos, PlantedBug, predates_bug_counts};
+use splitbrain_core::node::{Harness, Nanos, PlantedBug, predates_bug_counts};
 use splitbrain_core::spec::family::{FactShape, Invariant};
-use splitbrain_core::spec::names::unknown;
+use splitbrain_core::spec::names::{nearest, unknown};
 use splitbrain_core::spec::pattern::Pattern;
 use splitbrain_engine::observe::checks::GENERIC;
 use splitbrain_engine::observe::liveness::LIVENESS;
@@ -23,6 +23,8 @@ pub(crate) struct Vocabulary {
     has_leaders: bool,
     has_doubts: bool,
     facts: &'static [FactShape],
+    /// Whether programs can name further checks during a run.
+    has_own_checks: bool,
 }
 
 impl Vocabulary {
@@ -43,7 +45,14 @@ impl Vocabulary {
             has_leaders: protocol.family.has_leaders,
             has_doubts: protocol.family.has_doubts,
             facts: protocol.family.facts,
+            has_own_checks: false,
         }
+    }
+
+    /// Adds what the configuration has chosen.
+    pub fn within(self, harness: &Harness) -> Self {
+        let operations = harness.abilities.operations.map_or(self.operations, |chosen| chosen.mixed);
+        Vocabulary { operations, has_own_checks: harness.runs_servers, ..self }
     }
 }
 
@@ -53,6 +62,7 @@ pub(crate) fn left_out(expect: &Expect, known: &Vocabulary) -> Vec<String> {
     let mut left_out = expect.left_out(&known.invariants);
     let only_if_named = known.not_guaranteed.iter().chain(&ONLY_IF_NAMED);
     left_out.extend(only_if_named.filter(|name| !expect.names(name)).map(|name| (*name).to_owned()));
+    left_out.extend(expect.except.iter().filter(|_| known.has_own_checks).cloned());
     left_out.compact_sort();
     left_out.dedup();
     left_out
@@ -107,7 +117,12 @@ pub(crate) fn check_names(scenario: &Scenario, vocabulary: &Vocabulary, found: &
     }
     for (place, name) in expect.except.iter().enumerate() {
         let key = format!("expect.except[{place}]");
-        known(&key, "invariant", name, invariants, found);
+        // A name that is nearly one of ours is more likely a typo than the check of a program.
+        if !vocabulary.has_own_checks
+            || nearest(name, invariants).is_some_and(|ours| ours.len().abs_diff(name.len()) < 2)
+        {
+            known(&key, "invariant", name, invariants, found);
+        }
         if name == "no-panic" {
             found.push(Problem::at(key, "`no-panic` cannot be left out, because the run could not continue"));
         } else if name == "time-advances" {
@@ -123,7 +138,9 @@ pub(crate) fn check_names(scenario: &Scenario, vocabulary: &Vocabulary, found: &
     }
     if let Some(name) = &expect.violates {
         let allowed: Vec<&str> = invariants.iter().copied().chain(expect.bounds()).collect();
-        known("expect.violates", "invariant", name, &allowed, found);
+        if !vocabulary.has_own_checks {
+            known("expect.violates", "invariant", name, &allowed, found);
+        }
         if left_out.contains(name) {
             let why = format!("{name} is excluded by `holds` or `except`, so no run can violate it");
             found.push(Problem::at("expect.violates", why));

@@ -131,13 +131,20 @@ pub(crate) fn faults_of(name: &str, config: &dyn Configured, nodes: u32, run_for
         fault.check_in(&family, nodes, run_for).map_err(|(key, why)| unfit(format!("{key}: {why}")))?;
         Ok(fault)
     };
-    let wanted = |written: &&Value| config.survives_crashes() || written.get("crash").is_none();
+    let wanted = |written: &&Value| {
+        (config.survives_crashes() || written.get("crash").is_none())
+            && (!harness.abilities.trusts_clocks || written.get("clock").is_none())
+    };
     let faults: Vec<Result<Fault, String>> = plan.faults.iter().filter(wanted).map(fault).collect();
     if faults.is_empty() && !plan.faults.is_empty() {
-        return Err(unfit("it has only crashes, and the configuration rules them out".to_owned()));
+        let only = if config.survives_crashes() { "faults of clocks" } else { "crashes" };
+        return Err(unfit(format!("it has only {only}, and the configuration rules them out")));
     }
     let skips = protocol.is_external && faults.iter().any(Result::is_ok);
-    faults.into_iter().filter(|fault| fault.is_ok() || !skips).collect()
+    // Even without failures, an administrator goes on working.
+    let fits = |written: &&Value| !plan.faults.is_empty() || written.get("action").is_some();
+    let of_scenario = harness.abilities.planned_faults.iter().filter(fits).map(fault).filter(Result::is_ok);
+    faults.into_iter().filter(|fault| fault.is_ok() || !skips).chain(of_scenario).collect()
 }
 
 /// The values that replace the placeholders of a plan.

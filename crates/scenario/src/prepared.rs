@@ -71,8 +71,11 @@ impl Prepared {
             }
         }
         let file = &scenario.file;
-        let vocabulary = Vocabulary::of(protocol);
-        check_names(&scenario, &vocabulary, &mut found);
+        let vocabulary = Vocabulary::of(protocol).within(&harness);
+        // The configuration of servers decides which names exist.
+        if config.is_some() || !protocol.is_external {
+            check_names(&scenario, &vocabulary, &mut found);
+        }
         let needs = config.as_ref().map(|config| catch_panic(|| config.needs(file.nodes))).transpose();
         let needs = needs.unwrap_or_else(|panic| {
             found.push(panicked(file, "config", "says what it needs", panic));
@@ -113,7 +116,7 @@ impl Prepared {
             return Err(scenario.error(found));
         };
         let mut except = left_out(&file.expect, &vocabulary);
-        except.extend(not_promised(&*config, &file.expect).map(str::to_owned));
+        except.extend(not_promised(&*config, &file.expect).chain(harness.abilities.unused_checks).map(str::to_owned));
         scenario.file.run.after_faults = after_faults;
         Ok(Prepared { config, network, schedule, script, except, scenario, declared, former: None }.migrated())
     }

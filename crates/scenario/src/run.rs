@@ -190,8 +190,12 @@ impl Prepared {
     }
 
     fn workload(&self) -> WorkloadConfig {
-        let declared = self.scenario.file.workload.clone();
-        if !self.harness().has_no_clients {
+        let (mut declared, harness) = (self.scenario.file.workload.clone(), self.harness());
+        // Without pauses, a simulated second would start hundreds of processes.
+        if harness.abilities.runs_commands && declared.think.max == Nanos::ZERO {
+            declared.think.max = self.config.base_timeout() * 2;
+        }
+        if !harness.has_no_clients {
             return declared;
         }
         WorkloadConfig { clients: 0, bound: 0, arrivals: None, ..declared }

@@ -275,7 +275,7 @@ impl Prepared {
 
     /// Writes the consistency model of a history into its first line, if the model is weaker than `check` assumes.
     fn named_by_promise(&self, mut lines: Vec<String>) -> Vec<String> {
-        const ASSUMED: [&str; 3] = ["linearizable", "strict-serializable", "counts-rise"];
+        const ASSUMED: [&str; 4] = ["linearizable", "strict-serializable", "counts-rise", "replicas-agree"];
         let names = self.protocol().history_checks().map(|(check, _)| check.name);
         let config = self.config.configuration();
         let names = names.filter(|name| (self.protocol().applies)(name, config.as_ref(), true));

@@ -251,10 +251,10 @@ impl Swarm {
 
     fn workload(&self, pace: Nanos, draws: &Draws, set: &mut impl FnMut(&str, Value) -> Option<()>) -> Option<()> {
         let scale = Scale::of(&*self.plain);
+        let harness = self.plain.harness();
         let clients = draws.pick("clients", scale.clients);
         // A program may rely on the number of clients next to each node.
-        let clients =
-            if self.plain.harness().has_local_clients { self.scenario.file.workload.clients } else { clients };
+        let clients = if harness.has_local_clients { self.scenario.file.workload.clients } else { clients };
         set("workload.clients", json!(clients))?;
         set("workload.keys", json!(draws.pick("keys", &[2, 1, 4, 16])))?;
         // The clients must not run out of operations, or most faults would come too late. They can be slow, though.
@@ -268,7 +268,7 @@ impl Swarm {
         set("workload.roam", json!(draws.pick("roam", &[Chance::NEVER, Chance::ALWAYS])))?;
         set("workload.bound", json!(draws.pick("bound", &[0, 0, 0, clients])))?;
         // The first operation of a family reads. It is the favourite more often, because stale reads need many reads.
-        let operations = self.choices.operations;
+        let operations = harness.abilities.operations.map_or(self.choices.operations, |chosen| chosen.mixed);
         let favourite = draws.of("favourite").below(operations.len() as u64 + 2) as usize % operations.len().max(1);
         let times = draws.pick("mix", &[20, 3, 1]);
         let weight = |(place, name): (usize, &&'static str)| {

@@ -2,6 +2,7 @@
 
 use crate::Prepared;
 use serde_json::Value;
+use splitbrain_core::node::Harness;
 
 impl Prepared {
     /// Returns a warning for each unused option with a value other than its default. A resolved scenario contains all
@@ -26,7 +27,8 @@ impl Prepared {
         }
 
         let (file, end) = (&self.scenario.file, self.scenario.file.run.length);
-        let planned = self.config.harness(file.nodes).planned;
+        let Harness { planned, abilities, .. } = self.config.harness(file.nodes);
+        warnings.extend(abilities.warnings);
         if let Some((key, _)) = planned.filter(|(_, time)| *time >= end && file.schedule.is_none()) {
             warnings.push(self.without_effect(&format!("config.{key}"), &format!("`run.for` is only {end}")));
         }

@@ -6,7 +6,6 @@ use crate::protocol::Configured;
 use crate::{Problem, ScenarioFile};
 use serde_json::{Map, Value};
 use splitbrain_engine::erased::Variants;
-use splitbrain_engine::faults::declared::Fault;
 use splitbrain_engine::run::schedule::{self, Line, ScheduleStep};
 
 type Keys = Map<String, Value>;
@@ -61,7 +60,7 @@ pub(crate) fn with_variants(
 fn changes(file: &ScenarioFile) -> Vec<(String, Keys)> {
     let mut changes = Vec::new();
     for (place, fault) in file.faults.iter().enumerate() {
-        if let Fault::Crash(crash) = fault
+        if let Some(crash) = fault.as_crash()
             && !crash.config.is_empty()
         {
             changes.push((format!("faults[{place}].crash.config"), crash.config.clone()));

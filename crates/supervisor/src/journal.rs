@@ -14,12 +14,13 @@ use splitbrain_core::node::Digest;
 use splitbrain_kernel::files::{Attributes, Change, Inode, Name, PAGE};
 use std::collections::BTreeMap;
 use std::ffi::{OsStr, OsString};
-use std::fs::File;
+use std::fs::{self, File, Permissions};
 use std::io;
 use std::ops::Range;
 use std::os::fd::OwnedFd;
 use std::os::unix::ffi::{OsStrExt, OsStringExt};
-use std::os::unix::fs::FileExt;
+use std::os::unix::fs::{FileExt, MetadataExt, PermissionsExt};
+use std::path::Path;
 
 /// The limit of Linux for the value of an extended attribute, and for the list of their names.
 const ATTRIBUTE_MAX: usize = 1 << 16;
@@ -108,6 +109,32 @@ impl Journal {
             mapped.hashes.split_off(&page_of(size));
         }
         self.changes.push((real, Change::Resize { file: known.inode, size: size as usize }));
+    }
+
+    /// Makes a change of the model in the real folder too.
+    pub fn damage(&mut self, folder: &Path, path: &str, change: &Change) -> io::Result<()> {
+        let path = folder.join(decode(path));
+        if let Change::Link { from: Some(name), .. } = change {
+            self.names.remove(name);
+            return fs::remove_file(path);
+        }
+
+        // A disk does not ask for permission.
+        let status = fs::symlink_metadata(&path)?;
+        fs::set_permissions(&path, Permissions::from_mode(0o600))?;
+        let file = File::options().write(true).open(&path)?;
+        file.set_permissions(status.permissions())?;
+
+        match change {
+            Change::Write { offset, bytes, .. } => file.write_all_at(bytes, *offset as u64),
+            Change::Resize { size, .. } => {
+                let count = self.changes.len();
+                self.resized(status.ino(), *size as u64);
+                self.changes.truncate(count);
+                file.set_len(*size as u64)
+            }
+            _ => unreachable!("{change:?} is no damage"),
+        }
     }
 
     pub fn touched(&mut self, real: u64) {

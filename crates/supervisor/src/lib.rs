@@ -12,7 +12,7 @@
 //! | `machine` | the namespaces, their mounts and their first process |
 //! | `supervisor`, `wake` | the scheduler |
 //! | `stops` | lets a thread run to its next call; follows `clone`, `exec` and `exit` |
-//! | `start` | executes a command |
+//! | `start`, `guests` | execute a command, and further ones next to it |
 //! | `spin`, `instructions` | threads that make no call; instructions that would read the host |
 //! | `paths`, `times`, `mappings` | the files that a program names, their times, and those in its memory |
 //! | `calls` | the simulated calls |
@@ -31,6 +31,7 @@ mod calls;
 mod clock;
 mod copies;
 mod descriptor;
+mod guests;
 mod instructions;
 mod journal;
 mod machine;
@@ -53,7 +54,11 @@ mod volatile;
 mod wake;
 mod watchdog;
 
-pub use machine::{Command, Machine, Options, REPORT_FILE, StartError, WORKING_DIRECTORY, await_machines};
+pub use guests::GuestId;
+pub use machine::{
+    Command, Machine, Mount, Options, REPORT_FILE, SDK_FOLDER, STOP_FAULTS_FILE, StartError, WORKING_DIRECTORY,
+    await_machines,
+};
 pub use output::{Channel, Exit, Output, Status};
 pub use socket::SharedNetwork;
 pub use supervisor::Supervisor;

@@ -5,6 +5,9 @@
 
 mod init;
 mod mounts;
+mod options;
+
+pub use options::{Command, Mount, Options};
 
 use crate::clock::EPOCH;
 use crate::journal::Journal;
@@ -22,12 +25,10 @@ use nix::sys::stat::{Mode, fstat, stat};
 use nix::sys::wait::{WaitPidFlag, WaitStatus, waitpid};
 use nix::unistd::{Pid, write};
 use splitbrain_core::node::Nanos;
-use splitbrain_kernel::files::{Request, Tree};
-use std::collections::BTreeMap;
-use std::ffi::{CStr, OsString};
+use splitbrain_kernel::files::{Change, Request, Tree};
+use std::ffi::CStr;
 use std::fmt;
 use std::io::{self, PipeReader, PipeWriter, Read};
-use std::net::Ipv4Addr;
 use std::os::fd::{AsFd, AsRawFd, OwnedFd};
 use std::os::unix::net::UnixListener;
 use std::path::PathBuf;
@@ -36,54 +37,25 @@ use std::sync::{Mutex, MutexGuard, OnceLock, PoisonError};
 
 /// A file whose bytes arrive as [`Channel::Report`].
 pub const REPORT_FILE: &str = "/run/report";
+/// A folder in which that file has the name `sdk.jsonl`, as in Antithesis.
+pub const SDK_FOLDER: &str = "/run/antithesis";
+/// A script that reports `{"stop_faults":"ITS ARGUMENTS"}`.
+pub const STOP_FAULTS_FILE: &str = "/run/antithesis/stop-faults";
 /// The folder in which a program starts. It is empty at first.
 pub const WORKING_DIRECTORY: &str = "/run/node";
 /// The file with the page of the clocks.
 pub const CLOCK_FILE: &str = "/run/clock";
 
-/// The file whose first byte is the index of the command that the next process executes.
+/// The file with two bytes for the next process: the index of its command, and its [`Input`].
 const COMMAND_FILE: &CStr = c"/run/command";
 /// The socket from which the stand-ins for TCP and UDP sockets get their other ends.
 const PAIRING_SOCKET: &str = "/run/pairing";
 
-/// A program with its arguments.
-#[derive(Clone, Debug, Default)]
-pub struct Command {
-    /// The absolute path of the executable file.
-    pub program: PathBuf,
-    /// Its arguments.
-    pub arguments: Vec<OsString>,
-    /// Its whole environment.
-    pub environment: BTreeMap<OsString, OsString>,
-}
-
-/// The programs of a machine and their surroundings.
-#[derive(Clone, Debug)]
-pub struct Options {
-    /// What the machine can start.
-    pub commands: Vec<Command>,
-    /// Paths of the host that stay visible although they are in a private folder, such as `/tmp`.
-    pub visible: Vec<PathBuf>,
-    /// The name of the machine.
-    pub host_name: String,
-    /// The names and addresses for `/etc/hosts`, including those of this machine.
-    pub hosts: Vec<(String, Ipv4Addr)>,
-    /// Whether programs run as `nobody` if splitbrain runs as root, which some servers refuse.
-    pub avoids_root: bool,
-    /// The ID of the program's first process.
-    pub first_process: u32,
-    /// The number of processors that the program sees, from 1 to 64.
-    pub processors: u32,
-    /// Whether threads now and then lose their processor for up to a millisecond.
-    pub preempts: bool,
-    /// The real seconds for which a thread may compute or block without a call that the supervisor sees.
-    pub patience: u32,
-    /// The number of bytes that the program may write before it waits again.
-    pub output_max: Option<u64>,
-    /// A folder of the host in which programs start. Its entries stay read-only, and new ones are private.
-    pub start_in: Option<PathBuf>,
-    /// Ends the programs as soon as it is set.
-    pub interrupt: &'static AtomicBool,
+/// The standard input of a new process.
+#[derive(Clone, Copy)]
+pub(crate) enum Input {
+    Pipe,
+    Nothing,
 }
 
 /// Why a program cannot start.
@@ -309,15 +281,23 @@ impl Machine {
         journal.take_changes().into_iter().map(|(path, change)| Request::Change { path, change, time }).collect()
     }
 
+    /// Writes to, shortens or removes a regular file of the working directory. No supervisor reports this change.
+    ///
+    /// # Errors
+    /// Returns an error if the file does not exist.
+    pub fn damage(&self, path: &str, change: &Change) -> io::Result<()> {
+        self.journal().as_mut().map_or(Ok(()), |journal| journal.damage(&self.path(WORKING_DIRECTORY), path, change))
+    }
+
     /// Returns the path under which the host reaches a file of the machine.
     pub(crate) fn path(&self, path: &str) -> PathBuf {
         inside(self.init.0, path)
     }
 
     /// Creates the process that will execute the program. It has not run yet, and its first stop is pending.
-    pub(crate) fn fork(&self, command: u8) -> nix::Result<Pid> {
+    pub(crate) fn fork(&self, command: u8, input: Input) -> nix::Result<Pid> {
         let flags = OFlag::O_WRONLY | OFlag::O_CREAT | OFlag::O_NOFOLLOW | OFlag::O_CLOEXEC;
-        write(open(&self.path(&COMMAND_FILE.to_string_lossy()), flags, Mode::S_IRWXU)?, &[command])?;
+        write(open(&self.path(&COMMAND_FILE.to_string_lossy()), flags, Mode::S_IRWXU)?, &[command, input as u8])?;
         self.run_init()?.ok_or(Errno::ECHILD)
     }
 

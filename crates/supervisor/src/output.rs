@@ -1,5 +1,6 @@
 //! What a supervisor reports about its program.
 
+use crate::guests::GuestId;
 use splitbrain_core::node::Nanos;
 use splitbrain_kernel::files::Request;
 use std::fmt;
@@ -24,6 +25,10 @@ pub enum Output {
     Called(String),
     /// It changed or synced its working directory. See [`restore`](crate::Machine::restore).
     Disk(Request),
+    /// A guest wrote these bytes to its standard output or its standard error.
+    GuestWrote(GuestId, Channel, Vec<u8>),
+    /// The first process of a guest has ended.
+    GuestEnded(GuestId, Exit),
 }
 
 /// How a process has ended.

@@ -3,8 +3,9 @@
 use crate::calls::After;
 use crate::clock::Clock;
 use crate::descriptor::Descriptors;
-use crate::machine::{CLOCK_FILE, Machine, StartError};
-use crate::output::{Exit, Status};
+use crate::guests::GuestId;
+use crate::machine::{CLOCK_FILE, Input, Machine, StartError};
+use crate::output::{Exit, Output, Status};
 use crate::pin::Pin;
 use crate::socket::SharedNetwork;
 use crate::supervisor::{LEAD_MAX, Supervisor};
@@ -15,7 +16,7 @@ use nix::errno::Errno;
 use nix::fcntl::{FcntlArg, OFlag, fcntl, open};
 use nix::sys::ptrace::{self, Options as Trace};
 use nix::sys::stat::Mode;
-use nix::unistd::read;
+use nix::unistd::{Pid, read};
 use splitbrain_core::node::{Nanos, Stream};
 use std::collections::VecDeque;
 use std::os::fd::AsFd;
@@ -42,7 +43,7 @@ impl Supervisor {
         let now = supervisor.clock.follow(now);
         supervisor.clock.advance_to(now + supervisor.choices.below(LEAD_MAX / 2));
 
-        supervisor.await_execution()?;
+        supervisor.await_execution(None)?;
         Ok(supervisor)
     }
 
@@ -55,15 +56,16 @@ impl Supervisor {
         while read(&machine.input, &mut [0; 4096]).is_ok() {}
         fcntl(&machine.input, FcntlArg::F_SETFL(OFlag::empty()))?;
 
-        let process = machine.fork(command)?;
+        let process = machine.fork(command, Input::Pipe)?;
         let mut supervisor = Supervisor {
             clock,
             entropy: random.part(0),
             choices: random.part(1),
             first_process: process,
             processes: Vec::new(),
-            threads: vec![Thread::new(process, process, 1)],
-            threads_created: 1,
+            guests: Vec::new(),
+            threads: Vec::new(),
+            threads_created: 0,
             current: process,
             timers: Vec::new(),
             inodes: Vec::new(),
@@ -88,9 +90,19 @@ impl Supervisor {
             describes_calls: false,
             end: None,
             watch: Watch::new(machine.options.patience, machine.options.interrupt),
-            _pin: Pin::get().inspect(|pin| pin.add(process)),
+            pin: Pin::get(),
             machine,
         };
+
+        supervisor.trace(process, None)?;
+        Ok(supervisor)
+    }
+
+    /// Takes over a process that the machine has just created.
+    pub(crate) fn trace(&mut self, process: Pid, guest: Option<GuestId>) -> nix::Result<()> {
+        self.pin.iter().for_each(|pin| pin.add(process));
+        self.threads_created += 1;
+        self.threads.push(Thread::new(process, process, self.threads_created));
 
         sys::wait(Some(process))?;
         let children = Trace::PTRACE_O_TRACECLONE | Trace::PTRACE_O_TRACEFORK | Trace::PTRACE_O_TRACEVFORK;
@@ -98,19 +110,26 @@ impl Supervisor {
         ptrace::setoptions(process, children | life | Trace::PTRACE_O_TRACESECCOMP | Trace::PTRACE_O_TRACESYSGOOD)?;
         let descriptors = Descriptors::new(process, None)?;
         descriptors.duplicate(0)?;
-        supervisor.processes.push(Process { id: process, descriptors, processor_time: 0 });
-        Ok(supervisor)
+        self.processes.push(Process::new(process, descriptors, guest));
+        Ok(())
     }
 
     /// Lets the new process run until its `exec` has succeeded. If it exits before, its code is the error.
-    fn await_execution(&mut self) -> Result<(), StartError> {
-        let mut has_tried = false;
+    pub(crate) fn await_execution(&mut self, guest: Option<GuestId>) -> Result<(), StartError> {
+        let (index, mut has_tried) = (self.threads.len() - 1, false);
         loop {
-            let is_trying = self.threads[0].call.is_some();
+            let is_trying = self.threads[index].call.is_some();
             has_tried |= is_trying;
-            self.resume(0, After::Nothing).map_err(StartError::of_tracing)?;
-            return match self.end.take() {
-                None if is_trying && self.threads[0].call.is_none() => Ok(()),
+            self.on_behalf_of(guest, |supervisor| supervisor.resume(index, After::Nothing))
+                .map_err(StartError::of_tracing)?;
+
+            let end = match self.outputs.pop_if(|last| matches!(last, Output::GuestEnded(id, _) if Some(*id) == guest))
+            {
+                Some(Output::GuestEnded(_, exit)) => Some(Status::Ended(exit)),
+                _ => self.end.take(),
+            };
+            return match end {
+                None if is_trying && self.threads[index].call.is_none() => Ok(()),
                 None => continue,
                 Some(Status::Ended(Exit::Code(error))) if has_tried => {
                     Err(StartError::Program(match Errno::from_raw(error) {

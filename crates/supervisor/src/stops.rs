@@ -7,7 +7,7 @@ use crate::calls::After;
 use crate::descriptor::Descriptors;
 use crate::instructions::{self, Emulated};
 use crate::memory::Memory;
-use crate::output::{Exit, Status};
+use crate::output::{Channel, Exit, Output, Status};
 use crate::spin::{self, Looked};
 use crate::supervisor::Supervisor;
 use crate::thread::{Blocker, Parked, Pending, Process, Thread};
@@ -245,7 +245,7 @@ impl Supervisor {
         spin::arm(child)?;
         if !is_thread {
             let descriptors = Descriptors::new(child, Some(self.descriptors(process)))?;
-            self.processes.push(Process { id: child, descriptors, processor_time: 0 });
+            self.processes.push(Process::new(child, descriptors, self.guest_of(process)));
         }
         Ok(child)
     }
@@ -285,13 +285,20 @@ impl Supervisor {
         }
         let status = reap(process).or(status).unwrap_or_default();
         self.machine.reap_orphans();
-        self.processes.retain(|other| other.id != process);
+        let removed = self.processes.extract_if(.., |other| other.id == process).next();
         self.timers.retain(|timer| !timer.belongs_to(process));
 
+        let has_exited = libc::WIFEXITED(status);
+        let exit =
+            if has_exited { Exit::Code(libc::WEXITSTATUS(status)) } else { Exit::Signal(libc::WTERMSIG(status)) };
+        if let Some(Process { guest, report, .. }) = removed {
+            // A signal can cut a line short, but an exit completes it.
+            if has_exited && !report.is_empty() {
+                self.outputs.push(Output::Written(Channel::Report, [&report[..], b"\n"].concat()));
+            }
+            guest.into_iter().for_each(|guest| self.note_exit_in(guest, process, exit));
+        }
         if process == self.first_process {
-            let has_exited = libc::WIFEXITED(status);
-            let exit =
-                if has_exited { Exit::Code(libc::WEXITSTATUS(status)) } else { Exit::Signal(libc::WTERMSIG(status)) };
             self.end = Some(Status::Ended(exit));
         }
 

@@ -3,6 +3,7 @@
 use crate::calls::{self, Action, After, Timer};
 use crate::clock::Clock;
 use crate::descriptor::{Descriptor, Descriptors};
+use crate::guests::Guest;
 use crate::machine::{Identity, Machine};
 use crate::output::{Output, Status};
 use crate::pin::Pin;
@@ -43,6 +44,7 @@ pub struct Supervisor {
     pub(crate) choices: Stream,
 
     pub(crate) first_process: Pid,
+    pub(crate) guests: Vec<Guest>,
     pub(crate) processes: Vec<Process>,
     pub(crate) threads: Vec<Thread>,
     pub(crate) threads_created: u32,
@@ -83,7 +85,7 @@ pub struct Supervisor {
     pub(crate) describes_calls: bool,
     pub(crate) end: Option<Status>,
     pub(crate) watch: Arc<Watch>,
-    pub(crate) _pin: Option<Rc<Pin>>,
+    pub(crate) pin: Option<Rc<Pin>>,
 }
 
 impl Supervisor {
@@ -172,7 +174,8 @@ impl Supervisor {
             }
 
             if let Some(thread) = self.wake().or_else(|| self.pick()) {
-                self.take_turn(thread);
+                let guest = self.guest_of(self.threads[thread].process);
+                self.on_behalf_of(guest, |supervisor| supervisor.take_turn(thread));
                 continue;
             }
 

@@ -3,6 +3,7 @@
 //! Their IDs here are those of the host, which differ between runs. They serve as names, and never decide an order.
 
 use crate::descriptor::{Descriptor, Descriptors};
+use crate::guests::GuestId;
 use crate::machine::Identity;
 use crate::spin::Spin;
 use nix::fcntl::OFlag;
@@ -16,6 +17,15 @@ pub struct Process {
     pub descriptors: Descriptors,
     /// The simulated time for which its threads have run.
     pub processor_time: u64,
+    pub guest: Option<GuestId>,
+    /// Its unfinished line in the report. The lines of several processes must not mix.
+    pub report: Vec<u8>,
+}
+
+impl Process {
+    pub fn new(id: Pid, descriptors: Descriptors, guest: Option<GuestId>) -> Process {
+        Process { id, descriptors, processor_time: 0, guest, report: Vec::new() }
+    }
 }
 
 /// A thread. Whenever the scheduler decides something, all threads are stopped.

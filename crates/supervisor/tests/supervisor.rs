@@ -44,6 +44,7 @@ fn options(program: &Path, arguments: &[&str]) -> Options {
         visible: arguments.iter().map(PathBuf::from).chain([program.to_owned()]).collect(),
         host_name: "n7".to_owned(),
         first_process: 700,
+        mounts: Vec::new(),
         processors: 3,
         avoids_root: true,
         preempts: false,
@@ -259,7 +260,7 @@ fn on_files(files: &mut Files, script: &str, has_space: bool) -> String {
                     text += &format!("[sync {}]", file.map_or("all".to_owned(), |file| file.path));
                     shell.end_sync(number, true);
                 }
-                Output::Called(_) => {}
+                Output::Called(_) | Output::GuestWrote(..) | Output::GuestEnded(..) => {}
             }
         }
         match status {

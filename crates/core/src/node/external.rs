@@ -3,9 +3,11 @@
 //! The engine tells such a node about the [`Event`]s of its machine, and shows it its [`Surroundings`]. The node tells
 //! a [`trial`] about an [`Obstacle`], and the trace about the [`LogKind`] of each line.
 
+use super::order::Order;
+use super::{NodeId, RequestId};
 use std::any::Any;
-use std::cell::{OnceCell, RefCell};
-use std::collections::VecDeque;
+use std::cell::{Cell, OnceCell, RefCell};
+use std::collections::{BTreeMap, VecDeque};
 use std::rc::Rc;
 use std::sync::OnceLock;
 
@@ -18,10 +20,15 @@ pub enum Event {
     Restart,
     /// Its wall clock has been set. The machine may be paused, so no program may run.
     ClockStep,
+    /// A fault asks something of it. No program may run either.
+    Order(Order),
+    /// The faults and the workload are over, and clients begin their last operations.
+    WindDown,
 }
 
 impl Event {
-    pub const ALL: [Event; 3] = [Event::Kill, Event::Restart, Event::ClockStep];
+    /// The events without data.
+    pub const PLAIN: [Event; 4] = [Event::Kill, Event::Restart, Event::ClockStep, Event::WindDown];
 }
 
 /// What a machine knows besides its disk, even after a power failure.
@@ -33,6 +40,57 @@ pub struct Surroundings {
     pub shared: Rc<OnceCell<Rc<dyn Any>>>,
     /// The kind of each `Effect::Log` that has not been carried out. That released type has room only for the text.
     pub log_kinds: RefCell<VecDeque<LogKind>>,
+    /// Whether the node has declined the latest [`Order`].
+    pub has_declined: Cell<bool>,
+    /// The requests that may take any time. Their clients wait beyond their timeout, unless the node crashes.
+    pub long_requests: RefCell<BTreeMap<RequestId, LongRequest>>,
+}
+
+/// The state of a request that may take any time.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum LongRequest {
+    Open,
+    /// The reply may still be on its way.
+    Answered,
+}
+
+/// What a scenario of servers lets its clients and its faults do.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Abilities {
+    /// The operations of the chosen workload. They replace those of the family.
+    pub operations: Option<Operations>,
+    /// The only nodes that clients ask. Empty if they ask all.
+    pub entry_nodes: Vec<NodeId>,
+    /// Whether operations are whole programs, which need long pauses between them.
+    pub runs_commands: bool,
+    /// The checks of the family that mean nothing for this workload.
+    pub unused_checks: Vec<&'static str>,
+    pub actions: Vec<NamedAction>,
+    /// The faults that every plan gets, in the notation of plans.
+    pub planned_faults: Vec<serde_json::Value>,
+    /// Whether the checks assume right clocks, so that plans leave them alone.
+    pub trusts_clocks: bool,
+    /// Sentences about files of the user that nothing uses.
+    pub warnings: Vec<String>,
+}
+
+/// The names of the operations of a workload.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Operations {
+    /// Those that `workload.mix` can have. The first one reads.
+    pub mixed: &'static [&'static str],
+    /// Those among them that show that the cluster works.
+    pub proving: &'static [&'static str],
+    /// The first words of operations in a script.
+    pub scripted: &'static [&'static str],
+}
+
+/// A command that the fault `action` can run.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct NamedAction {
+    pub name: String,
+    /// Whether it takes its node out of the cluster until the fault ends.
+    pub lasts: bool,
 }
 
 /// What a line is that a node adds to the trace.

@@ -30,6 +30,8 @@ pub struct Harness {
     /// Whether the nodes have processes that the fault `kill` can end.
     #[doc(hidden)]
     pub has_processes: bool,
+    #[doc(hidden)]
+    pub abilities: super::external::Abilities,
     /// Why no leader is ever known although the family has leaders. Plans then hit random nodes instead, and a scenario
     /// must not target one.
     pub hides_leaders: Option<&'static str>,

@@ -33,6 +33,8 @@ mod id;
 #[doc(hidden)]
 pub mod input;
 mod leaders;
+#[doc(hidden)]
+pub mod order;
 mod part;
 mod planted;
 mod protocol;

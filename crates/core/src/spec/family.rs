@@ -200,6 +200,9 @@ pub trait FamilySpec: Family<Fact: Serialize, Op: Display, Reply: Serialize + Di
     /// The names of the measures that also see the read-back, because they ask what is left at the end.
     const MEASURED_WITH_READ_BACK: &'static [&'static str] = &[];
 
+    #[doc(hidden)]
+    const MACHINES: Option<super::machines::Machines<Self>> = None;
+
     /// The memory of the checks.
     type Oracle: Oracle<Self>;
     /// The source of the clients' operations.

@@ -12,6 +12,8 @@ pub mod history;
 pub mod history_check;
 #[doc(hidden)]
 pub mod judged;
+#[doc(hidden)]
+pub mod machines;
 pub mod measure;
 pub mod names;
 pub mod oracle;

@@ -1,6 +1,7 @@
 //! The constants of a family as a value, for code that is compiled once for all families.
 
-use crate::node::Leaders;
+use crate::node::external::Operations;
+use crate::node::{Harness, Leaders};
 use crate::spec::family::{FactRoles, FactShape, FamilySpec, Invariant};
 
 /// The constants of [`FamilySpec`], under the same names.
@@ -26,6 +27,13 @@ impl Outline {
     pub fn with_leaders(self, leaders: Option<&Leaders>) -> Outline {
         let has_groups = self.has_groups || leaders.is_some_and(|leaders| leaders.other_groups > 0);
         Outline { has_leaders: self.has_leaders || leaders.is_some(), has_groups, ..self }
+    }
+
+    /// Replaces the operations with those that the configuration has chosen, if it can.
+    #[must_use]
+    pub fn with_workload(self, harness: &Harness) -> Outline {
+        let Some(Operations { mixed, proving, .. }) = harness.abilities.operations else { return self };
+        Outline { operations: mixed, proving, probing: proving, ..self }
     }
 
     pub const fn of<F: FamilySpec>() -> &'static Outline {

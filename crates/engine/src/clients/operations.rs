@@ -4,6 +4,7 @@ use crate::erased::{AnyOp, FamilyHistory};
 use splitbrain_core::node::{ClientId, NodeId, Stream};
 use splitbrain_core::spec::family::ReadBack;
 use splitbrain_core::spec::history::Event;
+use splitbrain_core::spec::machines::{Round, Rounds};
 
 /// The number of an operation in a run.
 #[derive(Clone, Copy, Debug)]
@@ -25,6 +26,9 @@ pub(crate) trait Operations {
     fn draw_fresh(&self, kind: usize, client: ClientId, draws: &mut Stream) -> OpId;
     fn final_read(&self, node: NodeId) -> Option<OpId>;
     fn read_back(&self, survivors: &[bool]) -> Vec<ReadBack<OpId>>;
+    /// Only a family of real servers has these rounds.
+    fn next_round(&self, events: &[NumberedEvent], rounds: &Rounds) -> Round<OpId>;
+    fn reads_in_rounds(&self) -> bool;
     fn learn_for(&self, client: ClientId, op: OpId, reply: Option<ReplyId>);
     fn depends_on_others(&self, op: OpId) -> bool;
     fn is_progress(&self, op: OpId) -> bool;

@@ -29,7 +29,7 @@ mod read_back;
 mod script;
 mod settling;
 
-use client::{Client, Open};
+use client::{Client, Open, Rotation};
 
 /// What the engine must do next for a client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -47,7 +47,7 @@ pub(crate) enum ClientAction {
 /// All clients of a run.
 pub(crate) struct Clients {
     config: WorkloadConfig,
-    nodes: u32,
+    rotation: Rotation,
     /// The weight of each operation, in the order of the family's table.
     weights: Vec<u64>,
     /// The weights for the fresh operations that must complete after the faults.
@@ -74,6 +74,8 @@ pub(crate) struct Clients {
     final_read: Option<OpId>,
     /// The reads that no client has begun. `None` before the read-back.
     unread: Option<VecDeque<ReadBack<OpId>>>,
+    /// Whether a read that fails returns to that list.
+    pub repeats_reads: bool,
     /// The operations of a script that no client has begun.
     script: Option<Vec<TimedOp>>,
     /// The operations that have ended.
@@ -136,7 +138,7 @@ impl Clients {
             fresh_weights = family.operations.iter().map(|name| u64::from(proves(name))).collect();
         }
         Clients {
-            nodes,
+            rotation: Rotation { count: nodes, only: Vec::new() },
             weights,
             fresh_weights,
             proving: family.operations.iter().map(proves).collect(),
@@ -151,6 +153,7 @@ impl Clients {
             settled_from: None,
             final_read: None,
             unread: None,
+            repeats_reads: true,
             script: None,
             calls: Vec::new(),
             dead_end: None,
@@ -190,7 +193,7 @@ impl Clients {
         }
         client.sequence += 1;
         if self.config.roam > Chance::NEVER && !client.bound {
-            client.roam(self.config.roam, self.nodes);
+            client.roam(self.config.roam, &self.rotation);
         }
         // Each operation has its own part of the stream, so draws for earlier operations do not affect it.
         let like = self.draws.operation(now, RequestId { client: id, sequence: client.sequence });

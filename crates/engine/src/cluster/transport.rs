@@ -28,6 +28,9 @@ pub(crate) trait Transport {
     fn crashed(&mut self, now: Nanos, node: NodeId, boot: u32, loss: Loss);
     /// Starts a sync that covers all records up to `upto`.
     fn start_sync(&mut self, now: Nanos, node: NodeId, upto: u64, boot: u32);
+    /// Asks for a time without faults. A schedule has its result in its lines.
+    fn stop_faults(&mut self, _now: Nanos, _length: Nanos) {}
+
     /// Registers that the node has read its clock.
     fn on_clock_read(&mut self, node: NodeId);
 }

@@ -6,7 +6,7 @@
 
 use crate::faults::declared::{
     BitRot, Clock, ClockChange, Crash, Degrade, DiskCorrupt, DiskFull, DiskLie, DiskSlow, DiskStall, Fault, Hold, Kill,
-    Length, OneWay, Partition, Pause, Ppm, Shape, Shift, Slow, Strobe, Target, Unsynced,
+    Length, MachineFault, OneWay, Partition, Pause, Ppm, Shape, Shift, Slow, Strobe, Target, Unsynced,
 };
 use crate::faults::plan::{Action, Links, NodeFault, Planned, Remains, Window};
 use splitbrain_core::node::{Nanos, NodeId};
@@ -73,6 +73,12 @@ fn with_shape(fault: &Fault, shape: Shape) -> Fault {
 /// Returns the fault on a single node, with what was drawn for it.
 fn on_node(fault: &Fault, action: &Action, target: Target) -> Fault {
     match fault.clone() {
+        Fault::Crash(carrier)
+            if let (Some(MachineFault::Damage(mut damage)), Action::Rot(_, draw)) = (fault.on_machine(), action) =>
+        {
+            damage.choice.get_or_insert(*draw as u32);
+            MachineFault::Damage(damage).stored_in(Crash { target, ..carrier })
+        }
         Fault::Crash(crash) => Fault::Crash(exact_crash(Crash { target, ..crash }, action)),
         Fault::Clock(clock) => Fault::Clock(Clock { target, change: exact_change(&clock.change, action), ..clock }),
         Fault::Pause(fault) => Fault::Pause(Pause { target, ..fault }),

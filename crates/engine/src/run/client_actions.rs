@@ -98,11 +98,16 @@ impl TimedRun<'_> {
                 if !self.transport.ask(now, node, request, op) {
                     self.note(|| format!("attempt {attempt} of {request} is lost on its way to {node}"));
                 }
-                let (at, sequence) = (now + self.clients.timeout(), self.transport.queue.next_sequence());
-                if self.clients.timeouts[id.index()].set(request, attempt, at, sequence) {
-                    self.transport.queue.push_as(at, sequence, Event::RequestTimeout { client: id });
-                }
+                self.start_timeout(request, attempt);
             }
+        }
+    }
+
+    #[inline(always)]
+    fn start_timeout(&mut self, request: RequestId, attempt: u32) {
+        let (at, sequence) = (self.cluster.now + self.clients.timeout(), self.transport.queue.next_sequence());
+        if self.clients.timeouts[request.client.index()].set(request, attempt, at, sequence) {
+            self.transport.queue.push_as(at, sequence, Event::RequestTimeout { client: request.client });
         }
     }
 
@@ -112,6 +117,7 @@ impl TimedRun<'_> {
             Expiry::Later(at, sequence) => {
                 self.transport.queue.push_as(at, sequence, Event::RequestTimeout { client });
             }
+            Expiry::For(request, attempt) if self.is_still_served(request) => self.start_timeout(request, attempt),
             Expiry::For(request, attempt) => {
                 let action = self.of_clients(|clients| clients.timed_out(request, attempt, key.time()));
                 self.note_ended();

@@ -27,12 +27,13 @@ impl TimedRun<'_> {
             Event::Fault { planned } => self.inject(planned),
             Event::Strobe { planned } => self.strobe(planned),
             Event::Swizzle { planned, node, gone } if !self.is_settling() => self.swizzled(planned, node, gone),
+            Event::Quiet { until } if !self.is_settling() => self.begin_quiet_period(until),
             Event::End { planned } if !self.is_settling() => self.end(planned),
             Event::Restart { node, boot, crash } if !self.is_settling() && boot == self.cluster.boot(node) => {
                 self.restart(node, crash.map(|place| self.transport.repeated_crashes[place]));
             }
             // After the end of the faults, the remaining faults belong to nodes that do not heal.
-            Event::Swizzle { .. } | Event::End { .. } | Event::Restart { .. } => {}
+            Event::Swizzle { .. } | Event::End { .. } | Event::Quiet { .. } | Event::Restart { .. } => {}
             // Not a fault.
             Event::Deliver(_)
             | Event::Timer { .. }

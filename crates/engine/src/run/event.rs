@@ -4,7 +4,7 @@ use crate::clients::operations::{OpId, ReplyId};
 use crate::cluster::nodes::{Envelope, TimerId};
 use crate::faults::crash_point::CrashPoint;
 use crate::faults::plan::{Remains, Window};
-use splitbrain_core::node::{ClientId, NodeId, Outcome, RequestId};
+use splitbrain_core::node::{ClientId, Nanos, NodeId, Outcome, RequestId};
 
 /// An event in the queue.
 #[derive(Clone, Copy, Default)]
@@ -67,6 +67,10 @@ pub(crate) enum Event {
     /// A clock that jumps back and forth makes its next jump.
     Strobe {
         planned: usize,
+    },
+    /// A program has asked for a time without faults.
+    Quiet {
+        until: Nanos,
     },
     /// A fault ends.
     End {

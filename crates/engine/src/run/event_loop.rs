@@ -157,6 +157,7 @@ impl TimedRun<'_> {
             | Event::Swizzle { .. }
             | Event::Strobe { .. }
             | Event::End { .. }
+            | Event::Quiet { .. }
             | Event::Restart { .. } => self.disturb(event),
         }
     }

@@ -123,6 +123,7 @@ impl TimedRun<'_> {
             | Event::Swizzle { .. }
             | Event::Strobe { .. }
             | Event::End { .. }
+            | Event::Quiet { .. }
             | Event::PollInbox { .. }
             | Event::Restart { .. } => return None,
         };

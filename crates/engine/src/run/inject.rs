@@ -17,6 +17,9 @@ impl TimedRun<'_> {
     /// Injects a planned fault, or defers it until there is a leader.
     #[cold]
     pub fn inject(&mut self, planned: usize) {
+        if self.cluster.now < self.machines.quiet_until {
+            return self.postpone(planned);
+        }
         let Some(nodes) = self.resolve(planned) else {
             self.faults[self.plan[planned].fault].deferred += 1;
             return self.transport.awaiting_leader.push(planned);
@@ -34,10 +37,12 @@ impl TimedRun<'_> {
         if length == Window::Forever {
             self.make_lasting(planned, action.clone(), &nodes);
         }
+        self.machines.begin(planned, length);
         self.note_injection(fault, &action, &nodes, true);
         self.narrate_injection(planned, &action, &nodes);
         self.blocks_from_now(planned, &nodes);
         match action {
+            _ if let Some(own) = self.setup.faults[fault].on_machine() => self.order_all(planned, &nodes, &own),
             Action::Crash { inside, again, remains, .. } => {
                 for node in nodes {
                     self.crash_target(node, PendingCrash { by: planned, length, inside, again, remains });
@@ -90,6 +95,7 @@ impl TimedRun<'_> {
         let corrupted = self.nodes.disk(node).is_corrupted();
         self.nodes.start(node, &mut self.cluster, &mut self.transport);
         self.blocks_until_started(node);
+        self.deliver_damage(node);
         if corrupted {
             self.transport.effective.append(&mut self.corrupted[node.index()]);
         }
@@ -136,14 +142,6 @@ impl TimedRun<'_> {
         if let Some(period) = self.strobe_period(by) {
             self.transport.queue.push(self.cluster.now + period, Event::Strobe { planned: by });
         }
-    }
-
-    /// Tells a node about an event of its machine. Returns whether it has one that is up.
-    fn notify(&mut self, node: NodeId, event: external::Event) -> bool {
-        let timer = self.nodes.timer_for(node, event, &mut self.transport);
-        let Some(timer) = timer.filter(|_| self.cluster.is_up(node)) else { return false };
-        self.nodes.fire(node, timer, &mut self.cluster, &mut self.transport);
-        true
     }
 
     /// Returns the time between two jumps of a clock that jumps back and forth. Returns `None` for other faults.
@@ -221,6 +219,9 @@ impl TimedRun<'_> {
 
     /// Isolates or reconnects one node of a swizzle.
     pub fn swizzled(&mut self, by: usize, node: NodeId, gone: bool) {
+        if self.machines.was_cut_short(by) {
+            return;
+        }
         let cuts = matches!(self.plan[by].action, Action::Cut(_));
         for (from, to) in links_around(self.members, &[node], true, true) {
             match (cuts, gone) {
@@ -243,6 +244,9 @@ impl TimedRun<'_> {
 
     /// Ends an occurrence.
     pub fn end(&mut self, planned: usize) {
+        if !self.machines.end(planned) {
+            return;
+        }
         let Planned { fault, action, .. } = self.plan[planned].clone();
         self.blocks_no_more(planned);
         self.cluster.narrate(|chronicle, now| chronicle.fault_ends(now, planned));

@@ -107,6 +107,7 @@ fn kind_of(event: &Event, run: &TimedRun) -> Option<(Busy, String)> {
         | Event::Swizzle { .. }
         | Event::Strobe { .. }
         | Event::End { .. }
+        | Event::Quiet { .. }
         | Event::Restart { .. } => return None,
     })
 }

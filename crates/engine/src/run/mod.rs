@@ -12,6 +12,7 @@ pub(crate) mod inject;
 pub mod interrupt;
 pub(crate) mod lasting;
 pub(crate) mod livelock;
+mod machines;
 #[doc(hidden)]
 pub mod probes;
 pub(crate) mod queue;

@@ -3,9 +3,13 @@
 //! The read-back is not part of the workload. The digest and the measurements of a run end before it, and the checks go
 //! on.
 
+use crate::clients::operations::OpId;
 use crate::clients::workload::ClientAction;
 use crate::observe::summary::Ending;
 use crate::run::timed::TimedRun;
+use splitbrain_core::node::Nanos;
+use splitbrain_core::spec::family::ReadBack;
+use splitbrain_core::spec::machines::{Round, RoundStart, Rounds};
 
 impl TimedRun<'_> {
     /// Waits until the nodes should have converged, and then reads from each survivor. Returns `None` if all of them
@@ -37,23 +41,58 @@ impl TimedRun<'_> {
     pub fn read_back(&mut self) -> Option<Ending> {
         let survivors = self.survivors.clone().filter(|_| self.reads_back)?;
         self.clients.ids().next()?;
+        if self.clients.operations.reads_in_rounds() {
+            return self.read_in_rounds(&survivors);
+        }
+
         loop {
             let reads = self.of_clients(|clients| clients.operations.read_back(&survivors));
             if reads.is_empty() {
                 return None;
             }
 
-            if self.before_read_back.is_none() {
-                self.before_read_back = Some((self.summary(Ending::Completed), self.clients.history.len()));
-                self.cluster.begin_read_back();
-            }
-            for id in self.clients.read_back(reads) {
-                self.perform(id, ClientAction::BeginAt(self.cluster.now));
-            }
-
+            self.begin_reads(reads);
             if let Some(ending) = self.await_reads() {
                 return Some(ending);
             }
+        }
+    }
+
+    /// Repeats the final reads until the family is content with their results, or gives up.
+    fn read_in_rounds(&mut self, survivors: &[bool]) -> Option<Ending> {
+        let (config, mut starts) = (self.nodes.configuration().unwrap_or_default(), Vec::new());
+        self.clients.repeats_reads = false;
+        loop {
+            let (now, except) = (self.cluster.now, &self.setup.except);
+            let rounds = Rounds { starts: &starts, now, survivors, except, config: &config };
+            let (pause, reads) =
+                match self.of_clients(|clients| clients.operations.next_round(&clients.history, &rounds)) {
+                    Round::Read { pause, reads } => (pause, reads),
+                    Round::Done => return None,
+                    Round::Stalled(why) => return Some(Ending::Stalled([vec![why], self.reasons()].concat())),
+                };
+
+            if let Some(ending) = self.run_until(now + pause) {
+                return Some(ending);
+            }
+            self.cluster.now = now + pause;
+            starts.push(RoundStart { time: now + pause, event: self.clients.history.len() });
+
+            // Each read ends, at the latest with its timeout.
+            self.begin_reads(reads);
+            if let Some(ending) = self.run_until_enough(Nanos(u64::MAX), |run| run.clients.settled()) {
+                return Some(ending);
+            }
+        }
+    }
+
+    fn begin_reads(&mut self, reads: Vec<ReadBack<OpId>>) {
+        if self.before_read_back.is_none() {
+            self.before_read_back = Some((self.summary(Ending::Completed), self.clients.history.len()));
+            self.cluster.begin_read_back();
+        }
+        for id in self.clients.read_back(reads) {
+            self.perform(id, ClientAction::BeginAt(self.cluster.now));
         }
     }
 

@@ -15,6 +15,7 @@ use crate::run::schedule::{Line, ScheduleStep};
 use crate::run::scripted_transport::ScriptedTransport;
 use crate::run::timed::Outcome as RunOutcome;
 use splitbrain_core::node::external;
+use splitbrain_core::node::order::Order;
 use splitbrain_core::node::{Choices, Node, NodeId, Op};
 use splitbrain_core::spec::family::FamilySpec;
 use splitbrain_core::spec::pattern::Pattern;
@@ -334,7 +335,7 @@ impl ScriptedRun {
 
     fn fire(&mut self, node: NodeId, timer: &str) -> Result<(), String> {
         self.up(node)?;
-        for event in external::Event::ALL {
+        for event in external::Event::PLAIN.into_iter().chain(Order::in_timer(timer).map(external::Event::Order)) {
             if let Some(id) = self.nodes.timer_for(node, event, &mut self.transport)
                 && self.transport.timer_names[node.index()][id.0 as usize] == timer
             {

@@ -45,6 +45,7 @@ impl TimedRun<'_> {
             return ending;
         }
         self.clients.settle(began);
+        self.wind_down();
         for id in self.clients.ids() {
             self.perform(id, ClientAction::BeginAt(began));
         }

@@ -20,6 +20,7 @@ use crate::run::event_loop::PENDING_CHECKED_EVERY;
 use crate::run::inbox::Inboxes;
 use crate::run::lasting::Lasting;
 use crate::run::livelock::LivelockWatch;
+use crate::run::machines::Machines;
 use crate::run::probes::LastResult;
 use crate::run::setup::Setup;
 use crate::run::transport::TimedTransport;
@@ -92,6 +93,7 @@ pub(crate) struct TimedRun<'s> {
     /// For each node, whether a fault that lasts forever has affected it.
     pub gone: Vec<bool>,
     pub lasting: Lasting,
+    pub machines: Machines,
     /// Whether the nodes that do not heal are disconnected when the faults end.
     pub cuts_off: bool,
     /// The nodes that `leader` and `follower` mean, unless the family has a leader of the whole cluster.
@@ -136,7 +138,9 @@ impl<'s> TimedRun<'s> {
 
         let judge = Judge::new(family, &setup.except, &setup.watched, &setup.faults);
         let client_draws = setup.draws(Draw::is_of_clients);
-        let mut clients = Clients::new(family, operations, workload.clone(), members, setup.seed, client_draws);
+        let chosen = family.with_workload(&harness);
+        let mut clients = Clients::new(&chosen, operations, workload.clone(), members, setup.seed, client_draws);
+        clients.enter_at(&harness.abilities.entry_nodes);
         if harness.has_local_clients {
             clients.make_local();
         }
@@ -165,6 +169,7 @@ impl<'s> TimedRun<'s> {
             blocking: Vec::new(),
             gone: vec![false; count_of_nodes],
             lasting: Lasting::default(),
+            machines: Machines::new(harness.runs_servers),
             cuts_off: cut_off,
             leaders: harness.leaders,
             survivors: None,

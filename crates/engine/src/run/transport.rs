@@ -397,6 +397,10 @@ impl Transport for TimedTransport {
         }
     }
 
+    fn stop_faults(&mut self, now: Nanos, length: Nanos) {
+        self.queue.push(now, Event::Quiet { until: now + length });
+    }
+
     fn start_sync(&mut self, now: Nanos, node: NodeId, upto: u64, boot: u32) {
         self.begin_sync(now, node, upto, boot);
     }

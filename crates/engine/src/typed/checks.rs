@@ -71,6 +71,9 @@ impl<F: FamilySpec> Checks<F> {
         }
         self.observe(id, &Observed::Fact(id, fact), cluster);
 
+        if let Some(length) = F::MACHINES.and_then(|machines| (machines.quiet_period)(fact)) {
+            transport.stop_faults(cluster.now, length);
+        }
         if !meaning::<F>(fact).is_empty() {
             pass_on::<F>(id, fact, cluster, transport);
         }

@@ -5,7 +5,8 @@ use crate::erased::{AnyOp, FamilyHistory};
 use crate::typed::history::TypedHistory;
 use splitbrain_core::node::{ClientId, NodeId, Outcome, Stream};
 use splitbrain_core::spec::family::{FamilySpec, Generator, ReadBack};
-use splitbrain_core::spec::history::{Event, Stage};
+use splitbrain_core::spec::history::{Event, History, Stage};
+use splitbrain_core::spec::machines::{Round, Rounds};
 use std::cell::{Ref, RefCell, RefMut};
 
 /// Keeps every operation and every result until the end of the run, when they become its history.
@@ -81,6 +82,25 @@ impl<F: FamilySpec> Operations for Ledger<F> {
         numbered
     }
 
+    fn next_round(&self, events: &[NumberedEvent], rounds: &Rounds) -> Round<OpId> {
+        // The constant keeps the rest out of the build of every other family.
+        if const { F::MACHINES.is_none() } {
+            return Round::Done;
+        }
+        let history = typed::<F>(events, &self.ops.borrow(), |reply| self.reply(reply).clone());
+        match F::MACHINES.map_or(Round::Done, |machines| (machines.next_round)(&history, rounds)) {
+            Round::Read { pause, reads } => {
+                Round::Read { pause, reads: reads.into_iter().map(|read| read.map(|op| self.keep_op(op))).collect() }
+            }
+            Round::Done => Round::Done,
+            Round::Stalled(why) => Round::Stalled(why),
+        }
+    }
+
+    fn reads_in_rounds(&self) -> bool {
+        F::MACHINES.is_some()
+    }
+
     fn learn_for(&self, client: ClientId, op: OpId, reply: Option<ReplyId>) {
         let reply = reply.map(|reply| self.reply(reply));
         self.generator().learn_for(client, &self.ops.borrow()[op.0], reply.as_deref());
@@ -128,16 +148,26 @@ impl<F: FamilySpec> Operations for Ledger<F> {
     fn take_history(&self, events: &[NumberedEvent]) -> Box<dyn FamilyHistory> {
         self.generator.take();
         let (ops, mut replies) = (self.ops.take(), self.replies.take());
-        let mut history = Vec::with_capacity(events.len());
-        for &Event { time, process, request, op, ref stage, rank } in events {
-            let stage = match stage {
-                Stage::Invoke => Stage::Invoke,
-                Stage::Ok(reply) => Stage::Ok(replies[reply.0].take().expect("a reply ends one operation")),
-                Stage::Fail => Stage::Fail,
-                Stage::Info => Stage::Info,
-            };
-            history.push(Event { time, process, request, op: ops[op.0].clone(), stage, rank });
-        }
+        let history = typed::<F>(events, &ops, |reply| replies[reply.0].take().expect("a reply ends one operation"));
         Box::new(TypedHistory::<F>(history))
     }
+}
+
+/// Replaces the numbers in a history with their operations and results.
+fn typed<F: FamilySpec>(
+    events: &[NumberedEvent],
+    ops: &[F::Op],
+    mut result: impl FnMut(ReplyId) -> F::Reply,
+) -> History<F> {
+    let mut history = Vec::with_capacity(events.len());
+    for &Event { time, process, request, op, ref stage, rank } in events {
+        let stage = match stage {
+            Stage::Invoke => Stage::Invoke,
+            Stage::Ok(reply) => Stage::Ok(result(*reply)),
+            Stage::Fail => Stage::Fail,
+            Stage::Info => Stage::Info,
+        };
+        history.push(Event { time, process, request, op: ops[op.0].clone(), stage, rank });
+    }
+    history
 }

@@ -57,6 +57,9 @@ pub(super) fn plain_json(text: &str) -> Cow<'_, str> {
 
 /// Parses JSON with comments and trailing commas. The problem has the position at which the parser stopped.
 pub(super) fn parse_json(text: &str) -> Result<Value, Problem> {
+    if let Some(advice) = super::compose::advice(text) {
+        return Err(Problem::at("", advice));
+    }
     let text = &*plain_json(text);
     let at = |at: usize, message: &str| Err(Problem { at: Some(at..at + 1), ..Problem::at("", message) });
     if text.trim().is_empty() {

@@ -40,11 +40,15 @@ const SERVERS: Scale = Scale {
     ..PROGRAMS
 };
 
+/// Each operation starts a process.
+const COMMANDS: Scale = Scale { think: |drawn, timeout| drawn.clamp(timeout, timeout * 4), ..SERVERS };
+
 impl Scale {
     pub fn of(scenario: &dyn Runnable) -> &'static Scale {
         match (scenario.is_external(), scenario.harness().runs_servers) {
             (false, _) => &MODELS,
             (true, false) => &PROGRAMS,
+            (true, true) if scenario.harness().abilities.runs_commands => &COMMANDS,
             (true, true) => &SERVERS,
         }
     }

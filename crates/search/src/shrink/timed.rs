@@ -234,11 +234,18 @@ fn operations(recording: &Recording) -> Vec<Asked> {
         }
     }
 
-    let mut all = Vec::new();
+    let (mut all, mut read_back) = (Vec::<Asked>::new(), None);
     for line in &recording.lines {
+        if line.what == TraceEvent::ReadBack {
+            read_back = Some(all.len());
+        }
         if let TraceEvent::Begun { request, op } = &line.what
             && let Some(node) = nodes.get(request)
         {
+            // Only the last round of final reads counts. Alone, an earlier one would fail in a correct system too.
+            if let Some(start) = read_back {
+                all.extract_if(start.., |earlier| earlier.op == *op).for_each(drop);
+            }
             all.push(Asked { at: line.time, request: *request, node: *node, op: op.clone() });
         }
     }

@@ -1,12 +1,13 @@
 //! The types of `config`.
 
-use super::text::{Content, Scalar, Words};
+use super::Workload;
+use super::text::{Action, Content, Scalar, Words};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use splitbrain_core::node::{Chance, Nanos, NodeId};
 use splitbrain_families::store::OPERATIONS;
 use splitbrain_host::disk::FileSystem;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 /// Declares a type with the keys that describe a server. Serde cannot reject unknown keys of a flattened struct.
 macro_rules! with_server {
@@ -37,6 +38,15 @@ macro_rules! with_server {
             /// The program that passes the operations of clients to the server.
             #[serde(default, skip_serializing_if = "Option::is_none")]
             pub driver: Option<Words>,
+            /// A folder of test commands in the form of an Antithesis test template, or a folder of such templates.
+            #[serde(default, skip_serializing_if = "Option::is_none")]
+            pub tests: Option<String>,
+            /// The commands of an administrator, by name. Plans and the fault `action` run them next to the server.
+            #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+            pub actions: BTreeMap<String, Action>,
+            /// Files and folders of the host, by the absolute path under which programs see them. They are read-only.
+            #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+            pub mounts: BTreeMap<String, String>,
             /// Regular expressions that turn log lines into facts, by name. `leader`, `follower`, `stored` and
             /// `committed` have a meaning. Any other name gives the fact `Logged`.
             #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
@@ -49,19 +59,36 @@ macro_rules! with_server {
 with_server! {
     /// The servers, their drivers and their machines.
     Config {
-        /// Groups of nodes that differ from the rest, by name.
+        /// Groups of nodes that differ from the rest, by name. The name is also a host name, and a target of faults.
         #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
         pub roles: BTreeMap<String, Role>,
         /// A command that prepares the running cluster. It runs next to n1 when all servers are ready, without faults.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub cluster_setup: Option<Words>,
-        /// The operations that the driver supports. Clients make another read or write instead of the rest.
+        /// Whether a run begins only after a program has called `setup_complete` of an Antithesis SDK. Default: true
+        /// if there are `tests`, and a program does so within `recovery`.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        pub setup_complete: Option<bool>,
+        /// What clients do. Default: `tests` if there are any, or else `key-value`.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        pub workload: Option<Workload>,
+        /// The isolation level that transactions must have, such as `serializable` or `snapshot-isolation`.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        pub isolation: Option<String>,
+        /// The length of a lease in the workload `lock`.
+        #[serde(default = "seconds::<5>")]
+        pub ttl: Nanos,
+        /// The time that a server has after SIGTERM, before it is killed.
+        #[serde(default = "seconds::<10>")]
+        pub grace: Nanos,
+        /// The operations of `key-value` that the driver supports. Clients make another write instead of the rest.
         #[serde(default = "all_operations")]
         pub operations: Vec<String>,
         /// The server's main timeout, such as its election timeout. Plans and hunts scale to it.
         #[serde(default = "seconds::<1>")]
         pub timeout: Nanos,
-        /// The time after the faults within which all servers must be ready and serve every client.
+        /// The time after the faults within which all servers must be ready and serve every client. Final reads are
+        /// repeated until their results are right, or have not changed for this long.
         #[serde(default = "seconds::<60>")]
         pub recovery: Nanos,
         /// The time without requests before the final reads.
@@ -99,10 +126,14 @@ with_server! {
 }
 
 with_server! {
-    /// The settings of some nodes. They replace those of `config`, or add to its variables, files and facts.
+    /// The settings of some nodes. They replace those of `config`, or add to its maps.
     Role {
         /// The nodes that have this role.
         pub nodes: Vec<NodeId>,
+        /// Whether they are machines of clients. Those run no server of `config`, and only they get its `driver` and
+        /// its `tests`. A role with one of these and without any `command` is one too.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        pub client: bool,
     }
 }
 
@@ -152,42 +183,4 @@ fn yes() -> bool {
 
 fn never() -> Chance {
     Chance::NEVER
-}
-
-impl Role {
-    /// Returns whether it has a value of its own for this key.
-    pub fn sets(&self, key: &str) -> bool {
-        match key {
-            "command" => self.command.is_some(),
-            "driver" => self.driver.is_some(),
-            "setup" => self.setup.is_some(),
-            "cluster_setup" => false,
-            "ready" => self.ready.is_some(),
-            "restart" => self.restart.is_some(),
-            "files" => !self.files.is_empty(),
-            "facts" => !self.facts.is_empty(),
-            _ => !self.environment.is_empty(),
-        }
-    }
-}
-
-impl Config {
-    /// Returns the role of a node, with its name.
-    pub fn role(&self, node: NodeId) -> Option<(&String, &Role)> {
-        self.roles.iter().find(|(_, role)| role.nodes.contains(&node))
-    }
-
-    /// Returns the names of the patterns in `facts`, including those of roles.
-    pub fn fact_names(&self) -> BTreeSet<&str> {
-        let of_roles = self.roles.values().filter(|role| !role.nodes.is_empty()).flat_map(|role| role.facts.keys());
-        self.facts.keys().chain(of_roles).map(String::as_str).collect()
-    }
-
-    pub fn has_setup(&self) -> bool {
-        self.setup.is_some() || self.cluster_setup.is_some() || self.roles.values().any(|role| role.setup.is_some())
-    }
-
-    pub fn has_driver(&self, node: NodeId) -> bool {
-        self.driver.is_some() || self.role(node).is_some_and(|(_, role)| role.driver.is_some())
-    }
 }

@@ -1,10 +1,17 @@
-//! The `config` of a scenario. `file` has its types, and `plan` turns them into what one node runs.
+//! The `config` of a scenario. `file` has its types, `check` rejects mistakes, and `plan` turns it into what one node
+//! runs.
 
+mod check;
 mod file;
 mod placeholders;
 mod plan;
+mod roles;
+mod templates;
 mod text;
+mod workload;
 
 pub use file::Config;
 pub use placeholders::address;
 pub use plan::{Invalid, Plan};
+pub use templates::{Prefix, TestCommand};
+pub use workload::Workload;

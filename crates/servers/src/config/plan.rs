@@ -1,23 +1,20 @@
 //! What one node runs: the configuration with its role applied, its placeholders filled and its programs found.
 
-use super::file::{Config, Ready, Restart, Role};
-use super::placeholders::{Placeholders, RESERVED, address};
-use super::text::{Content, Scalar, Words};
+use super::file::{Config, Ready, Role};
+use super::placeholders::{Placeholders, address};
+use super::templates::{self, TestCommand};
+use super::text::{Content, Details, Scalar, Words};
 use regex_lite::Regex;
+use splitbrain_core::node::NodeId;
 use splitbrain_core::node::dry_run;
-use splitbrain_core::node::{Nanos, NodeId};
-use splitbrain_core::spec::names::unknown;
-use splitbrain_families::store::OPERATIONS;
 use splitbrain_host::machine::{self, Environment, PROCESSES_PER_NODE, find};
-use splitbrain_supervisor::{Command, Options, WORKING_DIRECTORY};
+use splitbrain_supervisor::{Command, Mount, Options, REPORT_FILE, SDK_FOLDER, STOP_FAULTS_FILE, WORKING_DIRECTORY};
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 /// The key of `config` that is wrong, and why.
 pub type Invalid = (&'static str, String);
 
-/// Each node has several processes and namespaces.
-const NODES_MAX: u32 = 200;
 /// The variables that programs inherit, because they say where software is. All others would make a run depend on the
 /// terminal.
 const INHERITED: [&str; 9] =
@@ -25,10 +22,41 @@ const INHERITED: [&str; 9] =
 
 const SHELL_OPERATORS: [&str; 10] = [">", ">>", "2>", "2>&1", "<", "|", "||", "&", "&&", ";"];
 
+/// The variables with which the SDKs of Antithesis reach splitbrain.
+const OF_SDK: [[&str; 2]; 3] = [
+    ["ANTITHESIS_SDK_LOCAL_OUTPUT", REPORT_FILE],
+    ["ANTITHESIS_OUTPUT_DIR", SDK_FOLDER],
+    ["ANTITHESIS_STOP_FAULTS", STOP_FAULTS_FILE],
+];
+/// What runs instead of a server, so that other commands can run next to it. Its input never ends.
+const IDLE: &str = "/bin/sh -c 'read line'";
+/// The folders that each machine has on its own.
+const PRIVATE: [&str; 6] = ["/dev", "/proc", "/run", "/sys", "/tmp", "/var/tmp"];
+
+/// An action, as indexes into [`Plan::programs`].
+#[derive(Clone, Copy)]
+pub struct Action {
+    pub command: u8,
+    pub rejoin: Option<u8>,
+}
+
+pub struct Test {
+    pub command: TestCommand,
+    pub program: u8,
+}
+
 #[derive(Default)]
 pub struct Plan {
-    /// The command of the first start, and that of later ones.
-    pub server: [Command; 2],
+    /// What runs on the server's machine: its first start, its later ones, and then the actions and the tests.
+    pub programs: Vec<Command>,
+    pub has_server: bool,
+    /// Whether it is ready only when it listens, unless `ready` says otherwise.
+    pub needs_port: bool,
+    pub actions: BTreeMap<String, Action>,
+    pub tests: Vec<Test>,
+    /// The executables among the tests that never run.
+    pub strays: Vec<PathBuf>,
+    pub mounts: Vec<Mount>,
     pub driver: Option<Command>,
     pub setup: Option<Command>,
     pub cluster_setup: Option<Command>,
@@ -60,59 +88,99 @@ impl Plan {
     }
 
     fn with(names: Placeholders, role: Option<&Role>) -> Result<Plan, Invalid> {
-        let config = names.config;
-        let at = |key: &'static str| move |why: String| (key, why);
-
-        let (mut files, mut originals) = (BTreeMap::new(), Vec::new());
-        for (path, content) in merged(&config.files, role.map(|role| &role.files)) {
-            let (path, bytes) = file(names, path, content).map_err(|why| ("files", format!("`{path}`: {why}")))?;
-            files.insert(path, bytes);
-            if let Content::Copy { from } = content {
-                originals.extend(names.fill(from).map(PathBuf::from));
-            }
-        }
-        if let Some(path) = files.keys().find(|path| files.keys().any(|other| other.starts_with(&format!("{path}/")))) {
-            return Err(("files", format!("`{path}` is both a file and a folder")));
-        }
+        let (config, common) = (names.config, names.config.for_server(names.node));
+        let mut plan = Plan::default();
+        plan.add_files(names, role).map_err(at("files"))?;
+        plan.mounts = mounts(names, &merged(&config.mounts, role.map(|role| &role.mounts))).map_err(at("mounts"))?;
 
         let mut variables = merged(&config.environment, role.map(|role| &role.environment));
         let first = environment(names, &variables).map_err(at("environment"))?;
-        let no_restart = Restart::default();
-        let restart = role.and_then(|role| role.restart.as_ref()).or(config.restart.as_ref()).unwrap_or(&no_restart);
+        let restart =
+            role.and_then(|role| role.restart.clone()).or_else(|| common?.restart.clone()).unwrap_or_default();
         variables.extend(&restart.environment);
         let later = environment(names, &variables).map_err(at("restart"))?;
 
-        let words = role.and_then(|role| role.command.as_ref()).or(config.command.as_ref());
-        let words =
-            words.ok_or_else(|| ("command", format!("is missing for {}: see `splitbrain new servers`", names.node)))?;
-        let server = [
-            command(names, words, &first, &files).map_err(at("command"))?,
-            command(names, restart.command.as_ref().unwrap_or(words), &later, &files).map_err(at("restart"))?,
-        ];
-        let driver = role.and_then(|role| role.driver.as_ref()).or(config.driver.as_ref());
+        let server = role.and_then(|role| role.command.clone()).or_else(|| common?.command.clone());
+        plan.has_server = server.is_some();
+        plan.needs_port = plan.has_server && common.is_some();
+        if !plan.has_server && common.is_some() && config.tests_of(names.node).is_none() {
+            return Err(("command", format!("is missing for {}: see `splitbrain new servers`", names.node)));
+        }
+        let words = server.unwrap_or(Words::Line(IDLE.to_owned()));
+        plan.add_program(names, &words, &first).map_err(at("command"))?;
+        plan.add_program(names, restart.command.as_ref().unwrap_or(&words), &later).map_err(at("restart"))?;
+        plan.add_actions(names, &first).map_err(at("actions"))?;
+        plan.add_tests(names, &first).map_err(at("tests"))?;
+
         let optional = |key, words: Option<&Words>| {
-            words.map(|words| command(names, words, &first, &files)).transpose().map_err(at(key))
+            words.map(|words| command(names, words, &first, &plan.files)).transpose().map_err(at(key))
         };
-        let driver = optional("driver", driver)?;
-        let setup = optional("setup", role.and_then(|role| role.setup.as_ref()).or(config.setup.as_ref()))?;
-        let cluster_setup =
+        plan.driver = optional("driver", config.driver_of(names.node))?;
+        plan.setup = optional("setup", role.and_then(|role| role.setup.as_ref()).or_else(|| common?.setup.as_ref()))?;
+        plan.cluster_setup =
             optional("cluster_setup", config.cluster_setup.as_ref().filter(|_| names.node.index() == 0))?;
 
-        let Ready { port, log } = role.and_then(|role| role.ready.clone()).or(config.ready.clone()).unwrap_or_default();
-        let ready_line = log.map(|text| pattern(names, &text)).transpose().map_err(at("ready"))?;
-        let mut facts = Vec::new();
+        let Ready { port, log } =
+            role.and_then(|role| role.ready.clone()).or_else(|| common?.ready.clone()).unwrap_or_default();
+        plan.ready_port = port;
+        plan.ready_line = log.map(|text| pattern(names, &text)).transpose().map_err(at("ready"))?;
         for (name, text) in merged(&config.facts, role.map(|role| &role.facts)) {
             let pattern = pattern(names, text).map_err(at("facts"))?;
             if matches!(name.as_str(), "stored" | "committed") && pattern.captures_len() < 2 {
                 return Err(("facts", format!("`{name}` has no group: expected parentheses around the entry's ID")));
             }
-            facts.push((name.clone(), pattern));
+            plan.facts.push((name.clone(), pattern));
         }
-        Ok(Plan { server, driver, setup, cluster_setup, files, originals, ready_port: port, ready_line, facts })
+        Ok(plan)
+    }
+
+    fn add_files(&mut self, names: Placeholders, role: Option<&Role>) -> Result<(), String> {
+        for (path, content) in merged(&names.config.files, role.map(|role| &role.files)) {
+            let (path, bytes) = file(names, path, content).map_err(|why| format!("`{path}`: {why}"))?;
+            self.files.insert(path, bytes);
+            if let Content::Copy { from } = content {
+                self.originals.extend(names.fill(from).map(PathBuf::from));
+            }
+        }
+        let is_folder = |path: &&String| self.files.keys().any(|other| other.starts_with(&format!("{path}/")));
+        self.files.keys().find(is_folder).map_or(Ok(()), |path| Err(format!("`{path}` is both a file and a folder")))
+    }
+
+    fn add_program(&mut self, names: Placeholders, words: &Words, environment: &Environment) -> Result<u8, String> {
+        let index = u8::try_from(self.programs.len()).map_err(|_| "a node can have at most 254 actions and tests")?;
+        self.programs.push(command(names, words, environment, &self.files)?);
+        Ok(index)
+    }
+
+    fn add_actions(&mut self, names: Placeholders, environment: &Environment) -> Result<(), String> {
+        for (name, action) in names.config.actions_of(names.node) {
+            if name.is_empty() || !name.bytes().all(|byte| matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'-' | b'_')) {
+                return Err(format!("found `{name}`, expected a name of small letters, digits, `-` and `_`"));
+            }
+            let mut add =
+                |words| self.add_program(names, &words, environment).map_err(|why| format!("`{name}`: {why}"));
+            let Details { command, rejoin, .. } = action.details();
+            let action = Action { command: add(command)?, rejoin: rejoin.map(add).transpose()? };
+            self.actions.insert(name.clone(), action);
+        }
+        Ok(())
+    }
+
+    fn add_tests(&mut self, names: Placeholders, environment: &Environment) -> Result<(), String> {
+        let Some(folder) = names.config.tests_of(names.node) else { return Ok(()) };
+        let folder = PathBuf::from(names.fill(folder)?);
+        let found = templates::read(&folder, names.node)?;
+        for command in found.commands {
+            let path = folder.join(&command.name).to_string_lossy().replace("${", "$${");
+            let program = self.add_program(names, &Words::List(vec![path]), environment)?;
+            self.tests.push(Test { command, program });
+        }
+        self.strays = found.strays;
+        Ok(())
     }
 
     fn commands(&self) -> impl Iterator<Item = &Command> {
-        self.server.iter().chain(&self.driver).chain(&self.setup).chain(&self.cluster_setup)
+        self.programs.iter().chain(&self.driver).chain(&self.setup).chain(&self.cluster_setup)
     }
 
     /// Explains where files are looked for, if a log says that an argument does not exist.
@@ -139,6 +207,32 @@ impl Plan {
         let own = std::env::current_exe().unwrap_or_default();
         words.filter(move |path| path.is_absolute() && path.is_file() && *path != own).chain(self.originals.clone())
     }
+}
+
+fn at(key: &'static str) -> impl Fn(String) -> Invalid {
+    move |why| (key, why)
+}
+
+fn mounts(names: Placeholders, given: &BTreeMap<&String, &String>) -> Result<Vec<Mount>, String> {
+    let mut mounts: Vec<Mount> = Vec::new();
+    for (text, source) in given {
+        let place: PathBuf = Path::new(text).components().collect();
+        let top: PathBuf = place.components().take(2).collect();
+        let is_plain = place.is_absolute() && !text.contains('\0') && !place.iter().any(|name| name == "..");
+        let overlaps = |other: &Path| place.starts_with(other) || other.starts_with(&place);
+        if !is_plain || !top.is_dir() || PRIVATE.iter().any(|own| overlaps(Path::new(own))) {
+            let own = PRIVATE.join(", ");
+            return Err(format!(
+                "found `{text}`, expected a path within a folder of the host, such as /opt, but not {own}"
+            ));
+        }
+        if mounts.iter().any(|mount| overlaps(&mount.place)) {
+            return Err(format!("`{text}` overlaps with another mount"));
+        }
+        let source = std::fs::canonicalize(names.fill(source)?).map_err(|error| format!("`{source}`: {error}"))?;
+        mounts.push(Mount { place, source });
+    }
+    Ok(mounts)
 }
 
 fn pattern(names: Placeholders, text: &str) -> Result<Regex, String> {
@@ -169,10 +263,15 @@ fn file(names: Placeholders, path: &str, content: &Content) -> Result<(String, V
 fn environment(names: Placeholders, given: &BTreeMap<&String, &Scalar>) -> Result<Environment, String> {
     let mut variables = machine::environment(|name| INHERITED.contains(&name), names.config.processors);
     variables.insert("PYTHONUNBUFFERED".into(), "1".into());
+    variables.extend(OF_SDK.map(|[name, path]| (name.into(), path.into())));
 
     for (name, Scalar(value)) in given {
         if name.is_empty() || name.contains(['=', '\0']) || value.contains('\0') {
             return Err(format!("{name:?}: expected a name without `=`, and no null character"));
+        }
+        // Assertions that went to another file would pass without a word.
+        if OF_SDK.iter().any(|[own, _]| own == name) {
+            continue;
         }
         variables.insert(name.into(), names.fill(value)?.into());
     }
@@ -218,64 +317,18 @@ fn command(
 }
 
 impl Config {
-    /// Checks the configuration. This reads files, and starts nothing.
-    pub fn check(&self, nodes: u32) -> Result<(), Invalid> {
-        let require = |holds: bool, key, why: String| if holds { Ok(()) } else { Err((key, why)) };
-        require(nodes <= NODES_MAX, "command", format!("can run on at most {NODES_MAX} nodes, found {nodes}"))?;
-        let amounts = [
-            ("timeout", self.timeout.0),
-            ("recovery", self.recovery.0),
-            ("patience", self.patience.0),
-            ("sector", self.sector.into()),
-        ];
-        amounts
-            .into_iter()
-            .try_for_each(|(key, amount)| require(amount > 0, key, "must be more than 0, found 0".into()))?;
-        require(
-            self.write_back >= Nanos::from_millis(10),
-            "write_back",
-            format!("must be at least 10ms, found {}", self.write_back),
-        )?;
-        let processors = self.processors.unwrap_or(1);
-        require((1..=64).contains(&processors), "processors", format!("must be between 1 and 64, found {processors}"))?;
-
-        for name in &self.operations {
-            require(OPERATIONS.contains(&name.as_str()), "operations", unknown("operation", name, OPERATIONS))?;
-        }
-        let has = |name: &str| self.operations.iter().any(|other| other == name);
-        let is_enough = has("get") && (has("put") || has("append"));
-        require(is_enough, "operations", "expected at least `get`, and `put` or `append`".into())?;
-
-        for (name, role) in &self.roles {
-            let is_free = !RESERVED.contains(&name.as_str()) && name.parse::<NodeId>().is_err();
-            require(is_free, "roles", format!("`{name}` is the name of a placeholder: expected another one"))?;
-            for node in &role.nodes {
-                require(
-                    node.index() < nodes as usize,
-                    "roles",
-                    format!("`{name}` has {node}, expected n1 to n{nodes}"),
-                )?;
-                let first = self.role(*node).map_or(name, |(first, _)| first);
-                require(first == name, "roles", format!("{node} is in `{first}` and `{name}`: expected one role"))?;
-            }
-        }
-
-        let plans = NodeId::all(nodes).map(|node| Plan::of(self, nodes, node)).collect::<Result<Vec<_>, _>>()?;
-        let facts = self.fact_names();
-        require(
-            facts.contains("stored") || !facts.contains("committed"),
-            "facts",
-            "`committed` needs `stored` too".into(),
-        )?;
-        let why = "is missing: expected a program that calls the server, such as `splitbrain driver etcd`";
-        require(plans.iter().any(|plan| plan.driver.is_some()), "driver", why.into())
-    }
-
     /// Describes a machine of a node for the supervisor. The server has the number 0, and drivers the following ones.
-    pub fn machine(&self, commands: &[Command], (node, nodes): (NodeId, u32), number: u32) -> Options {
+    pub fn machine(&self, commands: &[Command], plan: &Plan, (node, nodes): (NodeId, u32), number: u32) -> Options {
         let alone = machine::options(commands.to_vec(), node, &node.to_string(), self.processors, self.patience);
+        let mut hosts: Vec<_> = NodeId::all(nodes).map(|node| (node.to_string(), address(node))).collect();
+        let is_host_name =
+            |name: &str| name.chars().all(|letter| letter.is_ascii_alphanumeric() || "-_.".contains(letter));
+        for (name, role) in self.roles.iter().filter(|(name, _)| is_host_name(name) && *name != "localhost") {
+            hosts.extend(role.nodes.iter().map(|node| (name.clone(), address(*node))));
+        }
         Options {
-            hosts: NodeId::all(nodes).map(|node| (node.to_string(), address(node))).collect(),
+            hosts,
+            mounts: plan.mounts.clone(),
             first_process: alone.first_process + number % PROCESSES_PER_NODE,
             ..alone
         }

@@ -48,6 +48,49 @@ impl TryFrom<Value> for Words {
     }
 }
 
+/// A command of an administrator.
+#[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(untagged, try_from = "Value")]
+#[schemars(!try_from)]
+pub enum Action {
+    Plain(Words),
+    Detailed(Details),
+}
+
+/// An action with options.
+#[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct Details {
+    /// The command, which runs in the data folder.
+    pub command: Words,
+    /// Makes the action take its node out of the cluster: the server may end, and is stopped after `command`. When the
+    /// fault is over, this command runs until it succeeds, and then the server starts.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub rejoin: Option<Words>,
+    /// Whether plans schedule it. Default: true.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub planned: Option<bool>,
+}
+
+impl TryFrom<Value> for Action {
+    type Error = String;
+    fn try_from(value: Value) -> Result<Self, String> {
+        match value {
+            Value::Object(_) => Details::deserialize(value).map(Action::Detailed).map_err(|error| error.to_string()),
+            _ => Words::try_from(value).map(Action::Plain),
+        }
+    }
+}
+
+impl Action {
+    pub fn details(&self) -> Details {
+        match self {
+            Action::Plain(command) => Details { command: command.clone(), rejoin: None, planned: None },
+            Action::Detailed(details) => details.clone(),
+        }
+    }
+}
+
 /// The content of an initial file.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(untagged, try_from = "Value")]

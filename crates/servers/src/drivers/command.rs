@@ -5,12 +5,21 @@ use super::grpc::Channel;
 use super::redis::Redis;
 use serde::Deserialize;
 use serde_json::{Value, json};
+use std::collections::BTreeMap;
 use std::io::{self, BufReader, Write};
 use std::net::TcpStream;
 
 pub type Connection = BufReader<TcpStream>;
 
-/// A line of the input. The server stores a list as its numbers with spaces between them.
+/// A line of the input.
+#[derive(Deserialize)]
+struct Request {
+    #[serde(flatten)]
+    operation: Operation,
+    node: Option<String>,
+}
+
+/// The server stores a list as its numbers with spaces between them.
 #[derive(Deserialize)]
 #[serde(tag = "f", rename_all = "lowercase")]
 pub enum Operation {
@@ -51,31 +60,39 @@ pub enum Driver {
 }
 
 impl Driver {
-    /// Serves the standard input. The default address is the usual port on 127.0.0.1.
+    /// Serves the standard input. The default address is the usual port on the operation's `node`, or on 127.0.0.1.
     ///
     /// # Errors
     /// Returns an error if a line is no operation, or if a standard stream fails.
     pub fn serve(self, address: Option<&str>) -> io::Result<()> {
+        let place = |port| {
+            move |node: Option<&str>| address.map_or(format!("{}:{port}", node.unwrap_or("127.0.0.1")), str::to_owned)
+        };
         match self {
-            Driver::Etcd { is_serializable } => serve(
-                &|it| Box::new(Etcd { channel: Channel::new(it), is_serializable }),
-                address.unwrap_or("127.0.0.1:2379"),
-            ),
-            Driver::Redis => serve(&|it| Box::new(Redis(it)), address.unwrap_or("127.0.0.1:6379")),
+            Driver::Etcd { is_serializable } => {
+                serve(&|it| Box::new(Etcd { channel: Channel::new(it), is_serializable }), &place(2379))
+            }
+            Driver::Redis => serve(&|it| Box::new(Redis(it)), &place(6379)),
         }
     }
 }
 
-fn serve(connect: Connect, address: &str) -> io::Result<()> {
-    let mut open: Option<Box<dyn Client>> = None;
+fn serve(connect: Connect, address_of: &dyn Fn(Option<&str>) -> String) -> io::Result<()> {
+    let mut open: BTreeMap<String, Box<dyn Client>> = BTreeMap::new();
     for line in io::stdin().lines() {
-        let operation: Operation = serde_json::from_str(&line?)?;
-        let answer = match open.take().map_or_else(|| TcpStream::connect(address).map(BufReader::new).map(connect), Ok)
+        let line = line?;
+        let wrong = |why| io::Error::other(format!("found `{line}`, expected an operation of `key-value`: {why}"));
+        let Request { operation, node } = serde_json::from_str(&line).map_err(wrong)?;
+        let address = address_of(node.as_deref());
+
+        let answer = match open
+            .remove(&address)
+            .map_or_else(|| TcpStream::connect(&address).map(BufReader::new).map(connect), Ok)
         {
             Err(error) => fail(format!("{address}: {error}")),
             Ok(mut client) => match client.call(&operation) {
                 Ok(answer) => {
-                    open = Some(client);
+                    open.insert(address, client);
                     answer
                 }
                 Err(error) if matches!(operation, Operation::Get { .. }) => fail(error),

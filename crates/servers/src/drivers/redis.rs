@@ -1,14 +1,17 @@
-//! Redis and Valkey, through RESP. Only a master answers, and a replica names its master.
+//! Redis and Valkey, through RESP. Only a master answers, a replica names its master, and a node of a cluster
+//! the owner of the key.
 
 use super::command::{Client, Connection, Operation, fail, ok};
 use serde_json::{Value, json};
 use std::io::{self, BufRead, Read, Write};
+use std::net::TcpStream;
 
 const COMPARE_AND_SET: &str =
     "if redis.call('GET', KEYS[1]) == ARGV[1] then redis.call('SET', KEYS[1], ARGV[2]) return 1 end return 0";
 
 /// The errors with which Redis refuses a command before it executes it.
-const REFUSALS: [&str; 7] = ["READONLY", "LOADING", "NOREPLICAS", "MASTERDOWN", "MISCONF", "OOM", "NOAUTH"];
+const REFUSALS: [&str; 10] =
+    ["READONLY", "LOADING", "NOREPLICAS", "MASTERDOWN", "MISCONF", "OOM", "NOAUTH", "CLUSTERDOWN", "TRYAGAIN", "MOVED"];
 
 pub struct Redis(pub Connection);
 
@@ -27,8 +30,16 @@ impl Client for Redis {
 
         // Redis handles the commands of one packet without a break, so the role is that during the command.
         self.0.get_mut().write_all((encoded(&["ROLE"]) + &command).as_bytes())?;
-        let (role, result) = (reply(&mut self.0)?, reply(&mut self.0)?);
+        let (role, mut result) = (reply(&mut self.0)?, reply(&mut self.0)?);
 
+        match result["error"].as_str().unwrap_or_default().split(' ').collect::<Vec<_>>()[..] {
+            // A node that has just started may not know the address of the owner.
+            ["MOVED", _, owner] if !owner.starts_with([':', '?']) => {
+                return Ok(json!({ "type": "fail", "error": result["error"], "redirect": owner }));
+            }
+            ["ASK", _, importer] => result = ask(importer, &command)?,
+            _ => {}
+        }
         if role[0] != "master" {
             return Ok(without_master(&role, &result, operation));
         }
@@ -40,6 +51,14 @@ impl Client for Redis {
             (None, _) => Ok(ok(Value::Null)),
         }
     }
+}
+
+/// Sends one command to the node that imports the slot of its key.
+fn ask(importer: &str, command: &str) -> io::Result<Value> {
+    let mut connection = Connection::new(TcpStream::connect(importer)?);
+    connection.get_mut().write_all((encoded(&["ASKING"]) + command).as_bytes())?;
+    reply(&mut connection)?;
+    reply(&mut connection)
 }
 
 /// Returns the answer if the server is not known to be a master. A replica can be configured to take writes.

@@ -1,16 +1,20 @@
 //! The facts of the family, and its description.
 
-use super::load::SupportedLoad;
+use super::load::Load;
 use super::oracle::{Checks, INVARIANTS};
+use super::{Op, Reply, Settings, export, history, rounds, store};
 use serde::Serialize;
-use splitbrain_core::node::{Family, RequestId};
+use serde_json::{Map, Value};
+use splitbrain_core::node::{Family, Nanos, RequestId};
 use splitbrain_core::spec::family::{FactRoles, FactShape, FamilySpec, Invariant, Leadership, fact};
+use splitbrain_core::spec::history::{History, Stage};
 use splitbrain_core::spec::history_check::HistoryCheck;
+use splitbrain_core::spec::machines::Machines;
 use splitbrain_core::spec::measure::Measure;
+use splitbrain_core::spec::sometimes::PropertyKind;
 use splitbrain_core::spec::story::{Narrator, Remarks, Setting};
-use splitbrain_families::store::linearizable::linearizable_check;
-use splitbrain_families::store::measures::{lost_appends_measure, lost_writes_measure, stale_reads_measure};
-use splitbrain_families::store::{OPERATIONS, Op, Reply, parse_op};
+use splitbrain_families::store::OPERATIONS;
+use std::collections::BTreeSet;
 
 /// The problem: real servers act as one store.
 #[derive(Clone, Copy, Debug)]
@@ -54,6 +58,33 @@ pub enum Fact {
     Undecided {
         why: String,
     },
+    /// `failure` completes a sentence about the node.
+    Asserted {
+        name: String,
+        kind: PropertyKind,
+        is_true: bool,
+        failure: Option<String>,
+    },
+    Stopping,
+    Stopped,
+    Acting {
+        action: &'static str,
+    },
+    /// `failure` says how the command has ended.
+    Acted {
+        action: &'static str,
+        succeeds: bool,
+        failure: Option<String>,
+    },
+    Damaged {
+        how: String,
+    },
+    Quiet {
+        length: Nanos,
+    },
+    Started {
+        command: String,
+    },
 }
 
 const fn shape(name: &'static str, fields: &'static [&'static str], about: &'static str) -> FactShape {
@@ -72,6 +103,14 @@ const SHAPES: &[FactShape] = &[
     shape("Ended", &[], "The server has ended by itself."),
     shape("Garbled", &[], "A read has returned something that is not a list of numbers."),
     shape("Undecided", &[], "A program cannot be simulated, or a driver has failed."),
+    shape("Asserted", &["name", "is_true"], "A program has declared an assertion, or has got a new result for it."),
+    shape("Stopping", &[], "The server has got SIGTERM."),
+    shape("Stopped", &[], "The server has ended after that, or after an action has removed it."),
+    shape("Acting", &["action"], "An action has begun."),
+    shape("Acted", &["action", "succeeds"], "An action has ended."),
+    shape("Damaged", &[], "The fault `damage` has changed a file."),
+    shape("Quiet", &[], "A program has asked for a time without faults."),
+    shape("Started", &["command"], "A test command has begun."),
 ];
 
 impl FamilySpec for Servers {
@@ -86,12 +125,16 @@ impl FamilySpec for Servers {
     const READS_TIME: bool = true;
     const FACT_ROLES: FactRoles =
         FactRoles { append: Some("Acknowledged"), promise: Some("Acknowledged"), lead: Some("Elected"), suspect: None };
-    const HISTORY_CHECKS: &'static [HistoryCheck<Self>] = &[linearizable_check(true)];
-    const MEASURES: &'static [Measure<Self>] = &[stale_reads_measure(), lost_writes_measure(), lost_appends_measure()];
+    const HISTORY_CHECKS: &'static [HistoryCheck<Self>] = history::CHECKS;
+    const MEASURES: &'static [Measure<Self>] = store::MEASURES;
     const MEASURED_WITH_READ_BACK: &'static [&'static str] = &["lost-writes", "lost-appends"];
+    const MACHINES: Option<Machines<Self>> = Some(Machines {
+        quiet_period: |fact| if let Fact::Quiet { length } = fact { Some(*length) } else { None },
+        next_round: rounds::next_round,
+    });
 
     type Oracle = Checks;
-    type Generator = SupportedLoad;
+    type Generator = Load;
 
     fn fact_kind(fact: &Fact) -> usize {
         match fact {
@@ -106,6 +149,14 @@ impl FamilySpec for Servers {
             Fact::Ended { .. } => 8,
             Fact::Garbled { .. } => 9,
             Fact::Undecided { .. } => 10,
+            Fact::Asserted { .. } => 11,
+            Fact::Stopping => 12,
+            Fact::Stopped => 13,
+            Fact::Acting { .. } => 14,
+            Fact::Acted { .. } => 15,
+            Fact::Damaged { .. } => 16,
+            Fact::Quiet { .. } => 17,
+            Fact::Started { .. } => 18,
         }
     }
 
@@ -116,7 +167,7 @@ impl FamilySpec for Servers {
     fn leads(fact: &Fact) -> Option<Leadership> {
         match fact {
             Fact::Elected { term } => Some(Leadership::Begins(*term)),
-            Fact::Deposed | Fact::Killed | Fact::Ended { .. } => Some(Leadership::Ends(0)),
+            Fact::Deposed | Fact::Killed | Fact::Stopped | Fact::Ended { .. } => Some(Leadership::Ends(0)),
             _ => None,
         }
     }
@@ -126,7 +177,25 @@ impl FamilySpec for Servers {
     }
 
     fn reads_only(op: &Op) -> bool {
-        matches!(op, Op::Get(_))
+        op.call.reads_only()
+    }
+
+    fn applies(check: &str, config: Option<&Value>, _: bool) -> bool {
+        config.is_some_and(|config| Settings::read(config).applies(check))
+    }
+
+    fn counted(history: &History<Self>, _: Option<&Value>) -> Vec<(&'static str, u64)> {
+        let answered = history.iter().filter(|event| matches!(&event.stage, Stage::Ok(own) if *own != Reply::Excused));
+        let servers: BTreeSet<_> = answered.filter_map(|event| event.op.finally_at).collect();
+        Vec::from_iter((!servers.is_empty()).then_some(("servers that answered final reads", servers.len() as u64)))
+    }
+
+    fn exported(op: &Op, reply: Option<&Reply>) -> Option<Map<String, Value>> {
+        Some(export::exported(op, reply))
+    }
+
+    fn exported_model(config: Option<&Value>) -> Option<&'static str> {
+        Settings::read(config?).exported_model()
     }
 
     fn narrator(_: &Setting) -> Box<dyn Narrator<Self>> {
@@ -134,6 +203,6 @@ impl FamilySpec for Servers {
     }
 
     fn parse_op(text: &str) -> Result<Op, String> {
-        parse_op(text)
+        Op::parse(text)
     }
 }

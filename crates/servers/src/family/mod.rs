@@ -1,10 +1,19 @@
-//! Real servers as a family. Clients use the operations of a store, and never repeat a request. All nodes heal after
-//! the faults.
+//! Real servers as a family. Clients use the operations of one workload, and never repeat a request. All nodes heal
+//! after the faults.
 
+mod export;
 mod facts;
+mod history;
 mod load;
+mod operations;
 mod oracle;
+mod rounds;
+mod settings;
+mod store;
 mod story;
 mod writes;
 
 pub use facts::{Fact, Servers};
+pub use history::isolation_level;
+pub use operations::{ACCOUNTS, Batch, Call, Change, Lease, Op, Reply, Step};
+pub use settings::Settings;

@@ -1,10 +1,10 @@
 //! The checks after every step, and the search for lost writes at the end.
 
 use super::writes::{Call, Loss, Writes};
-use super::{Fact, Servers};
-use splitbrain_core::node::{Nanos, NodeId};
+use super::{Fact, Reply, Servers, Settings, operations};
+use splitbrain_core::node::{Nanos, NodeId, Outcome, RequestId};
 use splitbrain_core::spec::family::{Invariant, invariant};
-use splitbrain_core::spec::oracle::{CheckResults, Observed, Oracle, read_setting};
+use splitbrain_core::spec::oracle::{CheckResults, Observed, Oracle};
 use splitbrain_core::spec::sometimes::Sometimes;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -29,11 +29,20 @@ pub const INVARIANTS: &[Invariant] = &[
         "a majority of all nodes has logged an entry as `stored` before any node logs it as `committed`",
         "Ongaro & Ousterhout 2014, section 5.3",
     ),
+    invariant(
+        "assertions",
+        "no assertion of a program fails, and no driver reports a violation; each has its own name",
+        "the SDKs of Antithesis",
+    ),
 ];
 const KEEPS_RUNNING: usize = 0;
 const VALUES_INTACT: usize = 1;
 const WRITES_SURVIVE: usize = 2;
 const COMMIT_ON_MAJORITY: usize = 3;
+const ASSERTIONS: usize = 4;
+
+/// Searches give these names to other results than violations.
+const RESERVED: [&str; 2] = ["stalled", "determinism"];
 
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
 pub struct Checks {
@@ -48,8 +57,12 @@ pub struct Checks {
     /// The number of lost writes, once the final reads have been judged.
     lost: Option<u64>,
     stored: BTreeMap<String, BTreeSet<NodeId>>,
-    /// The patterns on which faults and checks rely, and whether a log line has matched them.
-    matched: BTreeMap<String, bool>,
+    /// The number of machines of clients.
+    clients: usize,
+    damaged: BTreeSet<NodeId>,
+    /// The open requests for a lock.
+    acquiring: BTreeSet<RequestId>,
+    sometimes: Sometimes,
 }
 
 impl Oracle<Servers> for Checks {
@@ -58,18 +71,23 @@ impl Oracle<Servers> for Checks {
     }
 
     fn configured(&mut self, config: &serde_json::Value) {
-        (self.may_lose, self.convergence) = (read_setting(config, "may_lose"), read_setting(config, "convergence"));
-        let facts: Vec<String> = read_setting(config, "facts");
-        let needed = facts.into_iter().filter(|name| ["leader", "committed"].contains(&name.as_str()));
-        self.matched = needed.map(|name| (name, false)).collect();
+        let Settings { may_lose, convergence, facts, clients, .. } = Settings::read(config);
+        (self.may_lose, self.convergence, self.clients) = (may_lose, convergence, clients.len());
+        for name in facts.iter().filter(|name| ["leader", "committed"].contains(&name.as_str())) {
+            self.note_pattern(name, false);
+        }
     }
 
     fn observe(&mut self, seen: &Observed<Servers>, results: &mut CheckResults) {
         self.now = results.time().map_or(self.now, |time| time.now);
         match *seen {
             Observed::Fact(node, fact) => self.fact(node, fact, results),
-            Observed::Asked(id, op) => self.writes.asked(id, *op, self.now),
-            Observed::Answered(node, id, outcome) => self.writes.answered(id, node, outcome, self.now),
+            Observed::Asked(id, op) => match op.call {
+                operations::Call::Store(op) => self.writes.asked(id, op, self.now),
+                operations::Call::Acquire(_) => _ = self.acquiring.insert(id),
+                _ => {}
+            },
+            Observed::Answered(node, id, outcome) => self.answered(node, id, outcome),
             Observed::Crashed(node) => {
                 self.is_ready[node.index()] = false;
                 self.power_failures.push(self.now);
@@ -79,9 +97,10 @@ impl Oracle<Servers> for Checks {
     }
 
     fn is_quiescent(&self, survivors: &[bool]) -> Result<(), String> {
-        let late =
-            (0..).zip(survivors.iter().zip(&self.is_ready)).find(|(_, (survives, is_ready))| **survives && !**is_ready);
-        late.map_or(Ok(()), |(node, _)| Err(format!("{} is not ready", NodeId::new(node))))
+        // A server may refuse to start with a damaged file.
+        let is_late =
+            |node: &NodeId| survivors[node.index()] && !self.is_ready[node.index()] && !self.damaged.contains(node);
+        NodeId::all(survivors.len() as u32).find(is_late).map_or(Ok(()), |node| Err(format!("{node} is not ready")))
     }
 
     fn begin_bound(&mut self) {
@@ -103,11 +122,7 @@ impl Oracle<Servers> for Checks {
     }
 
     fn sometimes(&self) -> Sometimes {
-        let mut sometimes = Sometimes::default();
-        for (name, has_matched) in &self.matched {
-            sometimes.note(&format!("a log line matches facts.{name}"), *has_matched);
-        }
-        sometimes
+        self.sometimes.clone()
     }
 
     fn counted(&self) -> Vec<(&'static str, u64)> {
@@ -116,10 +131,28 @@ impl Oracle<Servers> for Checks {
 }
 
 impl Checks {
+    /// Faults and checks rely on these patterns, so a typo must not switch them off.
+    fn note_pattern(&mut self, name: &str, has_matched: bool) {
+        self.sometimes.note(&format!("a log line matches facts.{name}"), has_matched);
+    }
+
+    fn answered(&mut self, node: NodeId, id: RequestId, outcome: &Outcome<Reply>) {
+        if self.acquiring.remove(&id) {
+            let is_granted = matches!(outcome, Outcome::Done(Reply::Value(token)) if token.is_number());
+            self.sometimes.note("a client gets a lock", is_granted);
+        }
+        let on_store = match outcome {
+            Outcome::Done(Reply::Store(reply)) => Outcome::Done(reply.clone()),
+            Outcome::Done(_) | Outcome::Refused(_) | Outcome::Redirect(_) => Outcome::Refused(""),
+            Outcome::Unknown => Outcome::Unknown,
+        };
+        self.writes.answered(id, node, &on_store, self.now);
+    }
+
     fn fact(&mut self, node: NodeId, fact: &Fact, results: &mut CheckResults) {
         match fact {
             Fact::Ready => self.is_ready[node.index()] = true,
-            Fact::Killed => self.is_ready[node.index()] = false,
+            Fact::Killed | Fact::Stopping | Fact::Stopped => self.is_ready[node.index()] = false,
             Fact::Ended { how, is_allowed } => {
                 self.is_ready[node.index()] = false;
                 results.require(KEEPS_RUNNING, *is_allowed, || format!("{node} {how}"));
@@ -132,10 +165,10 @@ impl Checks {
 
             Fact::Stored { entry } => _ = self.stored.entry(entry.clone()).or_default().insert(node),
             Fact::Committed { entry } => {
-                self.matched.insert("committed".to_owned(), true);
+                self.note_pattern("committed", true);
                 let holders: Vec<String> =
                     self.stored.get(entry).into_iter().flatten().map(NodeId::to_string).collect();
-                let (count, nodes) = (holders.len(), self.is_ready.len());
+                let (count, nodes) = (holders.len(), self.is_ready.len() - self.clients);
                 results.require(COMMIT_ON_MAJORITY, count * 2 > nodes, || {
                     format!(
                         "{node} commits without a majority: {count} of {nodes} nodes have {entry} ({})",
@@ -143,8 +176,25 @@ impl Checks {
                     )
                 });
             }
-            Fact::Elected { .. } => _ = self.matched.insert("leader".to_owned(), true),
-            Fact::Deposed | Fact::Logged { .. } => {}
+            Fact::Elected { .. } => self.note_pattern("leader", true),
+
+            Fact::Asserted { name, kind, is_true, failure: None } => {
+                self.sometimes.note_property(name, *kind, is_true.then_some(true));
+                results.met(ASSERTIONS, u64::from(*is_true));
+            }
+            Fact::Asserted { name, kind, failure: Some(failure), .. } => {
+                self.sometimes.note_property(name, *kind, Some(false));
+                let name = if RESERVED.contains(&name.as_str()) { &format!("{name} (own check)") } else { name };
+                results.fail_as(ASSERTIONS, name, format!("{node} {failure}"));
+            }
+
+            // Faults can make an action fail, but one that never succeeds has a mistake.
+            Fact::Acting { action } | Fact::Acted { action, .. } => {
+                let succeeds = matches!(fact, Fact::Acted { succeeds: true, .. });
+                self.sometimes.note(&format!("the action {action} succeeds"), succeeds);
+            }
+            Fact::Damaged { .. } => _ = self.damaged.insert(node),
+            Fact::Deposed | Fact::Logged { .. } | Fact::Quiet { .. } | Fact::Started { .. } => {}
         }
     }
 

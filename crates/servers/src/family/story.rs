@@ -10,6 +10,14 @@ pub(super) fn remark_on(node: NodeId, fact: &Fact) -> Option<Remark> {
             Remark::once(format!("the server on {node} ends by itself: {}", how.lines().next().unwrap_or_default()))
         }
         Fact::Logged { name } => Remark::once(format!("{node} logs `{name}` for the first time")),
+        Fact::Stopping => Remark::once(format!("the server on {node} gets SIGTERM")),
+        Fact::Acted { action, failure: None, .. } => {
+            Remark::once(format!("the action `{action}` succeeds for the first time"))
+        }
+        Fact::Acted { action, failure: Some(how), .. } => Remark::once(format!("the action `{action}` {how}")),
+        Fact::Damaged { how } => Remark::once(format!("on {node}, {how}")),
+        Fact::Quiet { length } => Remark::once(format!("a program stops all faults for {length}")),
+        Fact::Started { .. } => Remark::Count("test commands"),
         Fact::Acknowledged { .. } => Remark::Count("acknowledged operations"),
         _ => return None,
     })

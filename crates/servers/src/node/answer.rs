@@ -1,9 +1,10 @@
 //! The lines that a node and its drivers exchange.
 
-use crate::config::address;
+use crate::config::{Config, Workload, address};
+use crate::family::{ACCOUNTS, Batch, Call, Change, Op, Reply, Step};
 use serde_json::{Value, json};
-use splitbrain_core::node::{NodeId, Outcome};
-use splitbrain_families::store::{Element, Op, Reply};
+use splitbrain_core::node::{NodeId, Outcome, RequestId};
+use splitbrain_families::store::{self, Element};
 use splitbrain_host::log::short;
 
 /// Why a line of a driver is no outcome.
@@ -15,56 +16,201 @@ pub enum Wrong {
     Expected(&'static str),
 }
 
-pub fn question(op: &Op) -> String {
-    let mut line = match op {
-        Op::Get(_) => json!({ "f": "get" }),
-        Op::Put(_, value) => json!({ "f": "put", "value": value }),
-        Op::Delete(_) => json!({ "f": "delete" }),
-        Op::Append(_, value) => json!({ "f": "append", "value": value }),
-        Op::Cas(_, expected, value) => json!({ "f": "cas", "expected": expected, "value": value }),
+/// A request, as a driver gets it.
+#[derive(Clone)]
+pub struct Question {
+    pub id: RequestId,
+    pub op: Op,
+    /// The server to ask.
+    pub server: NodeId,
+    /// For a watch, its stream.
+    pub stream: Option<Stream>,
+}
+
+/// The watch that a driver has open.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub struct Stream {
+    pub server: NodeId,
+    /// The revision that is due next.
+    pub from: u64,
+    pub age: Age,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Age {
+    Unopened,
+    Silent,
+    HasDelivered,
+}
+
+/// The failure of a check that a driver makes itself.
+pub struct Violation {
+    pub check: String,
+    pub text: String,
+}
+
+impl Violation {
+    /// Returns `None` for any other line. The error says what this one lacks.
+    pub fn in_line(line: &str) -> Option<Result<Violation, &'static str>> {
+        let answer = serde_json::from_str::<Value>(line).ok().filter(|answer| answer["type"] == "violation")?;
+        let check = answer["check"].as_str().filter(|check| !check.trim().is_empty());
+        let violation = check
+            .zip(answer["text"].as_str())
+            .map(|(check, text)| Violation { check: check.into(), text: text.into() });
+        Some(violation.ok_or("a name in `check` and a sentence in `text`"))
+    }
+}
+
+impl Question {
+    /// Returns the line for a driver. That of a store next to its server has only the released fields.
+    pub fn line(&self, is_remote: bool) -> String {
+        let mut line = self.op.call.to_json();
+        if let Some(Stream { from, age: Age::Unopened, .. }) = self.stream {
+            line = json!({ "f": "resume", "from": from });
+        }
+        if is_remote || !matches!(self.op.call, Call::Store(_)) {
+            line["node"] = json!(self.server);
+        }
+        format!("{line}\n")
+    }
+
+    pub fn outcome(&self, line: &str, config: &Config, nodes: u32) -> Result<Outcome<Reply>, Wrong> {
+        let answer: Value =
+            serde_json::from_str(line).map_err(|_| Wrong::Expected("JSON; write logs to standard error"))?;
+        match answer["type"].as_str() {
+            Some("ok") => self.reply(&answer, config.workload()).map(Outcome::Done),
+            Some("unknown" | "info") => Ok(Outcome::Unknown),
+            Some("fail") if answer["redirect"].is_null() => Ok(Outcome::Refused("the driver fails")),
+            Some("fail") => {
+                let host = answer["redirect"].as_str().and_then(|place| place.split(':').next()).unwrap_or_default();
+                let is_named = |node: &NodeId| {
+                    let has_role = config.role(*node).is_some_and(|(name, _)| name == host);
+                    has_role || node.to_string() == host || address(*node).to_string() == host
+                };
+                NodeId::all(nodes)
+                    .find(is_named)
+                    .map(Outcome::Redirect)
+                    .ok_or(Wrong::Expected("the name or the address of a node in `redirect`"))
+            }
+            _ => Err(Wrong::Expected("an object whose `type` is `ok`, `fail`, `unknown` or `violation`")),
+        }
+    }
+
+    fn reply(&self, answer: &Value, workload: Workload) -> Result<Reply, Wrong> {
+        let value = || answer.get("value").ok_or(Wrong::Expected("a `value`, which is null for a missing key"));
+        let truth = || answer["value"].as_bool().ok_or(Wrong::Expected("true or false in `value`"));
+        let positive = |what| positive(&answer["value"]).ok_or(Wrong::Expected(what));
+
+        Ok(Reply::Value(match &self.op.call {
+            Call::Store(store::Op::Get(_)) => {
+                return Ok(Reply::Store(store::Reply::Value(list(value()?)?.into_iter().map(Element).collect())));
+            }
+            Call::Store(store::Op::Cas(..)) => return Ok(Reply::Store(store::Reply::Swapped(truth()?))),
+            Call::Store(_) => return Ok(Reply::Store(store::Reply::Written)),
+            Call::Txn(steps) => transaction(steps, &answer["value"], workload)?,
+
+            Call::Read(_) if workload == Workload::Bank => balances(value()?)?,
+            Call::Read(_) if workload != Workload::Set => json!(single(value()?)?.unwrap_or(0)),
+            Call::Read(_) | Call::Drain(_) => {
+                // The order means nothing, and another one is no sign of progress.
+                let mut elements = list(value()?)?;
+                elements.sort_unstable();
+                json!(elements)
+            }
+            Call::Dequeue(_) => json!(single(value()?)?),
+
+            Call::Acquire(_) if answer["value"] == false => json!(false),
+            Call::Acquire(_) => json!(integer(&answer["value"]).ok_or(Wrong::Expected("a token or false in `value`"))?),
+            Call::Renew(_) => json!(truth()?),
+
+            Call::Remove(_) if value()?.is_null() => Value::Null,
+            Call::Write(..) | Call::Remove(_) => json!(positive("the new revision in `value`, from 1")?),
+            Call::Watch(_) | Call::Resume { .. } => return self.batch(answer).map(Reply::Events),
+
+            Call::Add(..) | Call::Enqueue(..) | Call::Transfer { .. } | Call::Release(_) => return Ok(Reply::Done),
+            Call::List | Call::Run { .. } | Call::Wait | Call::Finish => return Ok(Reply::Done),
+        }))
+    }
+
+    fn batch(&self, answer: &Value) -> Result<Batch, Wrong> {
+        const WRONG: Wrong =
+            Wrong::Expected("events with `revision`, `key` and `value` in `value`, or a revision in `compacted`");
+        let event = |event: &Value| {
+            Ok(Change {
+                revision: positive(&event["revision"]).ok_or(WRONG)?,
+                key: event["key"].as_str().ok_or(WRONG)?.to_owned(),
+                value: single(event.get("value").ok_or(WRONG)?)?,
+            })
+        };
+
+        let compacted = positive(&answer["compacted"]);
+        let events = match &answer["value"] {
+            Value::Null if compacted.is_some() => Vec::new(),
+            events => events.as_array().ok_or(WRONG)?.iter().map(event).collect::<Result<_, _>>()?,
+        };
+        let Stream { server, from, age } = self.stream.expect("a watch has a stream");
+        Ok(Batch { server, from, is_resumed: age != Age::HasDelivered, compacted, events })
+    }
+}
+
+fn transaction(steps: &[Step], value: &Value, workload: Workload) -> Result<Value, Wrong> {
+    const WRONG: Wrong = Wrong::Expected("the same steps in `value`, with the result as the third item of each read");
+    let completed = |(step, given): (&Step, &Value)| {
+        let mut asked = step.to_json();
+        let result = given.get(2).filter(|_| given[0] == asked[0] && given[1] == asked[1]).ok_or(WRONG)?;
+        match step {
+            Step::Read(_) if workload == Workload::ListAppend => asked[2] = json!(list(result)?),
+            Step::Read(_) => asked[2] = json!(single(result)?),
+            Step::Append(..) | Step::Write(..) if single(result) == Ok(step.written()) => {}
+            Step::Append(..) | Step::Write(..) => return Err(WRONG),
+        }
+        Ok(asked)
     };
-    line["key"] = json!(op.key());
-    format!("{line}\n")
+    let given = value.as_array().filter(|given| given.len() == steps.len()).ok_or(WRONG)?;
+    steps.iter().zip(given).map(completed).collect()
 }
 
-pub fn outcome(op: &Op, line: &str, nodes: u32) -> Result<Outcome<Reply>, Wrong> {
-    let answer: Value =
-        serde_json::from_str(line).map_err(|_| Wrong::Expected("JSON; write logs to standard error"))?;
-    match answer["type"].as_str() {
-        Some("ok") => reply(op, &answer).map(Outcome::Done),
-        Some("unknown" | "info") => Ok(Outcome::Unknown),
-        Some("fail") if answer["redirect"].is_null() => Ok(Outcome::Refused("the driver fails")),
-        Some("fail") => {
-            let host = answer["redirect"].as_str().and_then(|place| place.split(':').next());
-            let is_named =
-                |node: &NodeId| [node.to_string(), address(*node).to_string()].iter().any(|name| Some(&**name) == host);
-            NodeId::all(nodes)
-                .find(is_named)
-                .map(Outcome::Redirect)
-                .ok_or(Wrong::Expected("the name or the address of a node in `redirect`"))
+/// Reads a list, or an object by account. The checker reports a missing account.
+fn balances(value: &Value) -> Result<Value, Wrong> {
+    let given: Vec<&Value> = match value {
+        Value::Array(all) => all.iter().collect(),
+        Value::Object(all) if all.keys().all(|key| key.parse().is_ok_and(|account: u32| account < ACCOUNTS)) => {
+            (0..ACCOUNTS).map(|account| &value[account.to_string()]).collect()
         }
-        _ => Err(Wrong::Expected("an object whose `type` is `ok`, `fail` or `unknown`")),
-    }
+        _ => return Err(Wrong::Expected("the balances of the accounts 0 to 7 in `value`")),
+    };
+    let balance = |one: &Value| if one.is_null() { Some(None) } else { integer(one).map(Some) };
+    given.into_iter().map(balance).collect::<Option<_>>().ok_or_else(|| garbled(value))
 }
 
-fn reply(op: &Op, answer: &Value) -> Result<Reply, Wrong> {
-    match op {
-        Op::Get(_) => {
-            let value = answer.get("value").ok_or(Wrong::Expected("a `value`, which is null for a missing key"))?;
-            elements(value).map(Reply::Value).ok_or_else(|| Wrong::Garbled(short(&value.to_string())))
-        }
-        Op::Cas(..) => answer["value"].as_bool().map(Reply::Swapped).ok_or(Wrong::Expected("true or false in `value`")),
-        Op::Put(..) | Op::Delete(_) | Op::Append(..) => Ok(Reply::Written),
-    }
+fn garbled(value: &Value) -> Wrong {
+    Wrong::Garbled(short(&value.to_string()))
+}
+
+/// Many APIs give large numbers as text.
+fn integer(value: &Value) -> Option<i64> {
+    value.as_i64().or_else(|| value.as_str()?.parse().ok())
+}
+
+fn positive(value: &Value) -> Option<u64> {
+    u64::try_from(integer(value)?).ok().filter(|number| *number > 0)
+}
+
+fn list(value: &Value) -> Result<Vec<u64>, Wrong> {
+    elements(value).ok_or_else(|| garbled(value))
+}
+
+fn single(value: &Value) -> Result<Option<u64>, Wrong> {
+    elements(value).filter(|all| all.len() < 2).map(|all| all.first().copied()).ok_or_else(|| garbled(value))
 }
 
 /// Reads a number, a list, or a text with numbers between spaces or commas.
-fn elements(value: &Value) -> Option<Vec<Element>> {
+fn elements(value: &Value) -> Option<Vec<u64>> {
     match value {
         Value::Null => Some(Vec::new()),
-        Value::Number(number) => Some(vec![Element(number.as_u64()?)]),
+        Value::Number(number) => Some(vec![number.as_u64()?]),
         Value::String(text) => {
-            text.split([' ', ',']).filter(|word| !word.is_empty()).map(|word| word.parse().ok().map(Element)).collect()
+            text.split([' ', ',']).filter(|word| !word.is_empty()).map(|word| word.parse().ok()).collect()
         }
         Value::Array(values) => Some(values.iter().map(elements).collect::<Option<Vec<_>>>()?.concat()),
         Value::Bool(_) | Value::Object(_) => None,
@@ -75,30 +221,42 @@ fn elements(value: &Value) -> Option<Vec<Element>> {
 mod tests {
     use super::*;
 
-    fn of(op: &str, line: &str) -> Result<Outcome<Reply>, Wrong> {
-        outcome(&op.parse().unwrap(), line, 3)
+    fn of(workload: &str, op: &str, line: &str) -> Result<Outcome<Reply>, Wrong> {
+        let (server, config) = (NodeId::new(0), serde_json::from_value(json!({ "workload": workload })).unwrap());
+        let stream = Some(Stream { server, from: 1, age: Age::Silent });
+        Question { id: "c1#1".parse().unwrap(), op: Op::parse(op).unwrap(), server, stream }.outcome(line, &config, 3)
     }
 
     #[test]
     fn a_value_has_several_forms() {
+        let get = |value| of("key-value", "get k1", &format!(r#"{{"type":"ok","value":{value}}}"#));
         for (value, numbers) in [("null", &[][..]), ("5", &[5]), (r#"" 5 6""#, &[5, 6]), (r#"[5, "6"]"#, &[5, 6])] {
-            let reply = Reply::Value(numbers.iter().copied().map(Element).collect());
-            assert_eq!(of("get k1", &format!(r#"{{"type":"ok","value":{value}}}"#)), Ok(Outcome::Done(reply)));
+            let reply = store::Reply::Value(numbers.iter().copied().map(Element).collect());
+            assert_eq!(get(value), Ok(Outcome::Done(Reply::Store(reply))));
         }
-        assert!(matches!(of("get k1", r#"{"type":"ok","value":"5\u0000"}"#), Err(Wrong::Garbled(_))));
+        assert!(matches!(get(r#""5\u0000""#), Err(Wrong::Garbled(_))));
     }
 
     #[test]
     fn nothing_is_guessed() {
-        for (op, line) in [
-            ("get k1", r#"{"type":"ok"}"#),
-            ("cas k1 1 2", r#"{"type":"ok","value":2}"#),
-            ("put k1 1", r#"{"type":"done"}"#),
-            ("put k1 1", r#"{"type":"fail","redirect":"n4"}"#),
-            ("put k1 1", "ok"),
+        for (workload, op, line) in [
+            ("key-value", "get k1", r#"{"type":"ok"}"#),
+            ("key-value", "cas k1 1 2", r#"{"type":"ok","value":2}"#),
+            ("key-value", "put k1 1", r#"{"type":"done"}"#),
+            ("key-value", "put k1 1", r#"{"type":"fail","redirect":"n4"}"#),
+            ("key-value", "put k1 1", "ok"),
+            ("list-append", "txn r k1", r#"{"type":"ok","value":[]}"#),
+            ("list-append", "txn r k1", r#"{"type":"ok","value":[["scan","k1",[]]]}"#),
+            ("rw-register", "txn w k1 1", r#"{"type":"ok","value":[["w","k1",2]]}"#),
+            ("queue", "dequeue k1", r#"{"type":"ok"}"#),
+            ("bank", "read", r#"{"type":"ok","value":800}"#),
+            ("lock", "acquire k1 as 1 for 1s", r#"{"type":"ok","value":true}"#),
+            ("watch", "write k1 1", r#"{"type":"ok"}"#),
+            ("watch", "watch c1", r#"{"type":"ok","value":[{"revision":2,"key":"k1"}]}"#),
         ] {
-            assert!(matches!(of(op, line), Err(Wrong::Expected(_))), "{line}");
+            assert!(matches!(of(workload, op, line), Err(Wrong::Expected(_))), "{line}");
         }
-        assert_eq!(of("put k1 1", r#"{"type":"fail","redirect":"10.0.0.2:1"}"#), Ok(Outcome::Redirect(NodeId::new(1))));
+        let redirect = of("key-value", "put k1 1", r#"{"type":"fail","redirect":"10.0.0.2:1"}"#);
+        assert_eq!(redirect, Ok(Outcome::Redirect(NodeId::new(1))));
     }
 }

@@ -1,29 +1,30 @@
-//! The start of a node, and the dispatch of its events.
+//! The machine of a node, and the loop that lets its programs run.
 
 use super::clients::Driver;
+use super::commands::Backlog;
 use super::service::Service;
 use super::setup::{self, Job};
-use crate::config::{Config, Plan, address};
-use crate::family::{Fact, Servers};
-use serde::Serialize;
-use serde_json::{Value, json};
-use splitbrain_core::node::external::{self, Event, Obstacle};
-use splitbrain_core::node::{Context, Nanos, Node, NodeId, NotDurable, Purpose, RequestId, Requires, Stream};
-use splitbrain_families::store::Op;
+use super::shared::Shared;
+use crate::config::{Plan, address};
+use crate::family::Fact;
+use splitbrain_core::node::external::{self, Obstacle};
+use splitbrain_core::node::order::Order;
+use splitbrain_core::node::{Context, Nanos, NodeId, Stream};
 use splitbrain_host::clock::Clock;
-use splitbrain_host::disk::{self, Disk, Image, Record};
+use splitbrain_host::disk::{self, Image};
 use splitbrain_host::log::short;
 use splitbrain_host::process::Process;
 use splitbrain_host::syncs::Syncs;
-use splitbrain_kernel::network::{Network, Packet};
-use splitbrain_supervisor::{Machine, SharedNetwork, StartError, Supervisor};
+use splitbrain_kernel::files::Request;
+use splitbrain_kernel::network::Network;
+use splitbrain_supervisor::{Command, Machine, SharedNetwork, StartError, Supervisor};
 use std::cell::RefCell;
-use std::fmt;
+use std::collections::BTreeSet;
 use std::rc::Rc;
 use std::sync::Arc;
 
 /// The server starts in a step of its own, so that a crash can interrupt its very first writes.
-const START_DELAY: Nanos = Nanos(1_000);
+pub(super) const START_DELAY: Nanos = Nanos(1_000);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Timer {
@@ -33,12 +34,20 @@ pub enum Timer {
     Wake,
     /// The fault `kill` begins.
     Kill,
-    /// That fault ends.
+    /// That fault ends, or another one that keeps the server down.
     Restart,
     /// A fault has set the wall clock.
     ClockStep,
     /// Old changes of files reach the disk.
     WriteBack,
+    /// The fault `stop`, `action` or `damage` begins.
+    Order(Order),
+    /// A server that has got SIGTERM has had its time.
+    Grace,
+    /// A test command may be able to start.
+    Compose,
+    /// The workload is over.
+    WindDown,
 }
 
 /// A machine with a server. A crash is a power failure, and ends all of it.
@@ -49,11 +58,16 @@ pub struct Server {
     pub(super) service: Option<Service>,
     /// It outlives a killed server, and with it the page cache and `/tmp`.
     pub(super) machine: Option<Arc<Machine>>,
+    /// Whether a fault keeps the server from starting.
     pub(super) is_killed: bool,
+    pub(super) shared: Shared,
+    /// The fingerprints of the assertions that have become facts.
+    pub(super) asserted: BTreeSet<u64>,
+    pub(super) backlog: Backlog,
     pub(super) drivers: Vec<Driver>,
     pub(super) last_answer: Option<String>,
     /// The time for which the timer `Wake` is set.
-    due: Option<Nanos>,
+    pub(super) due: Option<Nanos>,
     pub(super) syncs: Syncs,
     pub(super) clock: Clock,
 
@@ -65,19 +79,7 @@ pub struct Server {
     /// Whether the server has already run in that folder.
     pub(super) has_run_before: bool,
     /// Whether the first event must fetch the result of the set-up.
-    awaits_setup: bool,
-}
-
-/// The state of a node in traces.
-#[derive(Serialize)]
-pub struct View {
-    role: &'static str,
-}
-
-impl fmt::Display for View {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(self.role)
-    }
+    pub(super) awaits_setup: bool,
 }
 
 /// Blames the scenario if this is its trial run. Returns the end of a sentence about the node.
@@ -89,7 +91,7 @@ pub(super) fn no_start(node: NodeId, rest: &str) -> String {
 
 impl Server {
     /// Returns a machine on which nothing runs yet.
-    pub(super) fn boot(random: Stream, cx: &mut Context<Self>) -> Server {
+    pub(super) fn boot(random: Stream, shared: Shared, cx: &mut Context<Self>) -> Server {
         // A file can have gone since the scenario was checked.
         let plan = Plan::of(cx.config(), cx.nodes(), cx.id()).unwrap_or_else(|(key, why)| {
             cx.fact(Fact::Undecided { why: no_start(cx.id(), &format!(": `{key}`: {why}")) });
@@ -104,6 +106,9 @@ impl Server {
             service: None,
             machine: None,
             is_killed: false,
+            shared,
+            asserted: BTreeSet::new(),
+            backlog: Backlog::default(),
             drivers: Vec::new(),
             last_answer: None,
             due: None,
@@ -117,7 +122,7 @@ impl Server {
         }
     }
 
-    fn fetch_setup(&mut self, cx: &mut Context<Self>) {
+    pub(super) fn fetch_setup(&mut self, cx: &mut Context<Self>) {
         if std::mem::take(&mut self.awaits_setup) {
             setup::hand_over(self, cx);
         }
@@ -126,6 +131,15 @@ impl Server {
     /// Returns the time on the machine's monotonic clock.
     pub(super) fn now(&self, cx: &Context<Self>) -> Nanos {
         self.origin + self.clock.monotonic(cx)
+    }
+
+    pub(super) fn new_machine(
+        &self,
+        commands: &[Command],
+        number: u32,
+        cx: &Context<Self>,
+    ) -> Result<Machine, StartError> {
+        Machine::new(cx.config().machine(commands, &self.plan, (cx.id(), cx.nodes()), number))
     }
 
     /// Starts a command of a machine in this node's network.
@@ -149,19 +163,21 @@ impl Server {
     }
 
     /// Shows the programs the new wall clock. They find their new deadlines when they run next.
-    fn follow_clock(&mut self, cx: &mut Context<Self>) {
+    pub(super) fn follow_clock(&mut self, cx: &mut Context<Self>) {
         self.clock = Clock::of(cx);
         let (steps, now) = (self.clock.steps, self.now(cx));
         for process in self.processes() {
             process.supervisor.set_clock_steps(steps);
             process.due = Some(now);
         }
-        self.set_timer(cx);
+    }
+
+    pub(super) fn dirty_pages(&self, cx: &Context<Self>) -> Vec<Request> {
+        self.machine.as_ref().map(|machine| machine.dirty_pages(self.origin + cx.now())).unwrap_or_default()
     }
 
     pub(super) fn write_back(&mut self, cx: &mut Context<Self>) {
-        let dirty_pages = self.machine.as_ref().map(|machine| machine.dirty_pages(self.origin + cx.now()));
-        disk::write_back(dirty_pages.unwrap_or_default(), cx);
+        disk::write_back(self.dirty_pages(cx), cx);
         cx.set_timer(Timer::WriteBack, disk::write_back_period(cx.config().write_back));
     }
 
@@ -215,120 +231,12 @@ impl Server {
         });
     }
 
-    fn set_timer(&mut self, cx: &mut Context<Self>) {
+    pub(super) fn set_timer(&mut self, cx: &mut Context<Self>) {
         let of_network = self.network.borrow().deadline();
         self.due = self.processes().filter_map(|process| process.due).chain(of_network).min();
         match self.due {
             Some(due) => cx.set_timer(Timer::Wake, due.saturating_sub(self.now(cx))),
             None => cx.cancel_timer(Timer::Wake),
         }
-    }
-}
-
-impl Node for Server {
-    type Family = Servers;
-    type Config = Config;
-    type Stable = Disk;
-    type Message = Packet;
-    type Timer = Timer;
-    type View = View;
-
-    const NOTIFY_ON_SYNC: bool = true;
-
-    fn start(cx: &mut Context<Self>) -> Self {
-        // One choice seeds everything, so that a schedule needs only one line for it.
-        let mut random = Stream::new(cx.choose(1 << 48), Purpose::Choices, cx.id().index() as u64);
-        disk::recover(cx.config().sector as usize, &mut random, cx);
-        disk::log_damage(cx);
-
-        cx.set_timer(Timer::Start, START_DELAY);
-        cx.set_timer(Timer::WriteBack, disk::write_back_period(cx.config().write_back));
-        let awaits_setup = cx.config().has_setup();
-        if awaits_setup {
-            setup::enrol(random.part(1), cx);
-        }
-        Server { awaits_setup, ..Server::boot(random, cx) }
-    }
-
-    fn on_message(&mut self, _: NodeId, packet: Packet, cx: &mut Context<Self>) {
-        self.fetch_setup(cx);
-        self.network.borrow_mut().advance(self.now(cx));
-        self.network.borrow_mut().deliver(packet);
-        self.work(self.now(cx), cx);
-    }
-
-    fn on_timer(&mut self, timer: Timer, cx: &mut Context<Self>) {
-        self.fetch_setup(cx);
-        match timer {
-            Timer::Start => self.launch(cx),
-            // A schedule can fire a timer before it is due, and the programs must still find it expired.
-            Timer::Wake => return self.work(self.due.unwrap_or_default().max(self.now(cx)), cx),
-            Timer::Kill => {
-                (self.service, self.is_killed) = (None, true);
-                cx.fact(Fact::Killed);
-            }
-            Timer::Restart => {
-                self.is_killed = false;
-                self.launch(cx);
-            }
-            Timer::ClockStep => return self.follow_clock(cx),
-            Timer::WriteBack => return self.write_back(cx),
-        }
-        self.work(self.now(cx), cx);
-    }
-
-    fn timer_for(event: Event) -> Option<Timer> {
-        match event {
-            Event::Kill => Some(Timer::Kill),
-            Event::Restart => Some(Timer::Restart),
-            Event::ClockStep => Some(Timer::ClockStep),
-        }
-    }
-
-    fn on_request(&mut self, id: RequestId, op: Op, cx: &mut Context<Self>) {
-        self.fetch_setup(cx);
-        self.take_request(id, op, cx);
-        self.work(self.now(cx), cx);
-    }
-
-    fn on_synced(&mut self, durable: &Disk, cx: &mut Context<Self>) {
-        self.end_syncs(durable.syncs, cx);
-    }
-
-    fn view(&self, _: &Disk) -> View {
-        let role = match &self.service {
-            Some(Service { leads: Some(_), .. }) => "leader",
-            Some(Service { is_ready: true, .. }) => "ready",
-            None if self.is_killed => "killed",
-            None if self.machine.is_some() => "ended",
-            Some(_) | None => "starting",
-        };
-        View { role }
-    }
-
-    fn waits_for(&self, id: NodeId, _: u32, _: &Disk) -> Option<String> {
-        let service = self.service.as_ref()?;
-        let state = match self.awaited().filter(|_| !service.is_ready) {
-            Some(awaited) if service.is_first => {
-                return Some(no_start(id, &format!(": it {awaited}{}", service.program.log.excerpt())));
-            }
-            Some(awaited) => format!("is not ready: it {awaited}"),
-            None => format!("is ready{}", self.describe_drivers()),
-        };
-        Some(state + &service.program.log.excerpt())
-    }
-
-    fn configuration(config: &Config) -> Option<Value> {
-        let Config { operations, may_lose, convergence, .. } = config;
-        let facts = config.fact_names();
-        Some(json!({ "operations": operations, "may_lose": may_lose, "convergence": convergence, "facts": facts }))
-    }
-
-    /// The bytes of a server mean nothing to the node.
-    fn facts_of(_: &Record, _: &mut impl FnMut(Fact)) {}
-
-    /// For the same reason, a missing sync shows only after a crash. `not_guaranteed` switches this check off.
-    fn check_durable(_: &Packet, _: NodeId, _: NodeId, _: &Disk) -> Result<Requires<Fact>, NotDurable> {
-        Ok(Requires::Nothing)
     }
 }

@@ -1,15 +1,31 @@
-//! The node that hosts a server and its drivers.
+//! The node that hosts a server, its drivers and the commands next to it.
 //!
 //! A step passes a packet, a request or the time to the machine, and lets all its programs run until they wait again.
 //!
-//! `host` dispatches events. `service` handles the server and its log, and `clients` the drivers.
-//! `setup` prepares the cluster before a run, and `protocol` describes the node to splitbrain.
+//! | module | content |
+//! |---|---|
+//! | `host`, `events` | the machine, and the handlers of the node |
+//! | `service`, `reports` | the server with its log; what programs say through an SDK |
+//! | `clients`, `answer` | the drivers, and their lines |
+//! | `orders`, `damage` | the faults `stop`, `action` and `damage` |
+//! | `guests` | the commands that run next to a server |
+//! | `composer`, `commands` | the rules for test commands, and the requests that run them |
+//! | `setup`, `shared` | prepares the cluster before a run; what all its nodes know |
+//! | `protocol` | describes the node to splitbrain |
 
 mod answer;
 mod clients;
+mod commands;
+mod composer;
+mod damage;
+mod events;
+mod guests;
 mod host;
+mod orders;
 mod protocol;
+mod reports;
 mod service;
 mod setup;
+mod shared;
 
 pub use host::Server;

@@ -1,9 +1,14 @@
 //! What splitbrain needs to know to run servers from a scenario.
 
 use super::Server;
-use crate::config::{Config, Invalid, Plan};
-use serde_json::json;
-use splitbrain_core::node::{Delays, Feature, FinalReads, Harness, Nanos, NodeId, PlantedBug, Protocol, schema_of};
+use crate::config::{Config, Invalid, Plan, Workload};
+use serde_json::{Value, json};
+use splitbrain_core::node::external::{Abilities, NamedAction};
+use splitbrain_core::node::{
+    Delays, Feature, FinalReads, Harness, Nanos, Need, NodeId, NodeRole, PlantedBug, Protocol, schema_of,
+};
+use std::collections::BTreeMap;
+use std::path::PathBuf;
 
 impl Protocol for Server {
     const ABOUT: &'static str = "unmodified Linux servers, such as etcd and Redis, on simulated TCP, UDP and disks";
@@ -15,16 +20,35 @@ impl Protocol for Server {
     const NOT_EXPLORED: Option<&'static str> = Some("the state of a real process cannot be copied");
     /// This plan starts hundreds of processes in each run, which takes too long for a hunt.
     const NOT_UNDER: &'static [&'static str] = &["restart-storm"];
-    /// The first needs patterns for the log, and the others need time limits that no scenario states.
-    const INAPPLICABLE_CHECKS: &'static [&'static str] = &["commit-on-majority", "progress", "leader-elected"];
+    /// The first two need patterns for the log or an SDK, and the others time limits that no scenario states.
+    const INAPPLICABLE_CHECKS: &'static [&'static str] =
+        &["commit-on-majority", "assertions", "progress", "leader-elected"];
 
     fn features() -> Vec<Feature> {
         let kill = json!({ "kill": { "every": ["1s", "8s"], "target": "random", "for": ["0s", "3s"] } });
-        vec![Feature::of("kill", json!({ "faults": [kill] })).not_under(&["calm"])]
+        let stop = json!({ "stop": kill["kill"] });
+        [("kill", kill), ("stop", stop)]
+            .map(|(name, fault)| Feature::of(name, json!({ "faults": [fault] })).not_under(&["calm"]))
+            .into()
     }
 
     fn check_config(config: &Config, nodes: u32) -> Result<(), Invalid> {
         config.check(nodes)
+    }
+
+    fn unused_options(config: &Config) -> Vec<(&'static str, &'static str)> {
+        config.unused_options()
+    }
+
+    fn named_nodes(config: &Config, _: u32) -> Vec<NodeRole> {
+        config.roles.iter().map(|(name, role)| NodeRole::of(name, role.nodes.clone())).collect()
+    }
+
+    /// The machines of clients have no copy of the data.
+    fn disk_groups(config: &Config, nodes: u32) -> Vec<Need> {
+        let servers = config.servers(nodes);
+        let majority = servers.len() as u32 / 2 + 1;
+        Vec::from_iter(config.has_clients().then(|| Need::of("servers", servers, majority)))
     }
 
     fn not_guaranteed(config: &Config) -> Vec<&'static str> {
@@ -44,6 +68,8 @@ impl Protocol for Server {
         (harness.runs_servers, harness.seldom_differs) = (true, true);
         harness.names = NodeId::all(nodes).map(|node| node.to_string()).collect();
 
+        harness.abilities = abilities(config, nodes);
+
         let facts = config.fact_names();
         let why = "no leader is known: set `config.facts.leader` to a pattern of the log";
         harness.hides_leaders = (!facts.contains("leader")).then_some(why);
@@ -51,6 +77,9 @@ impl Protocol for Server {
         harness.logged = own.map(str::to_owned).collect();
 
         for plan in NodeId::all(nodes).filter_map(|node| Plan::of(config, nodes, node).ok()) {
+            let stray =
+                |path: &PathBuf| format!("`{}` never runs, because it has no prefix of a test command", path.display());
+            harness.abilities.warnings.extend(plan.strays.iter().map(stray));
             for path in plan.executables() {
                 harness.executables.extend((!harness.executables.contains(&path)).then_some(path));
             }
@@ -63,7 +92,7 @@ impl Protocol for Server {
         Some(FinalReads { after: config.convergence, nodes: Vec::new() })
     }
 
-    fn config_schema() -> Option<serde_json::Value> {
+    fn config_schema() -> Option<Value> {
         Some(schema_of::<Config>())
     }
 
@@ -79,4 +108,51 @@ impl Protocol for Server {
     fn steady_bound(_: &Config, _: u32, _: &Delays) -> Option<Nanos> {
         None
     }
+}
+
+fn abilities(config: &Config, nodes: u32) -> Abilities {
+    let workload = config.workload();
+    let mut abilities = Abilities {
+        operations: Some(workload.operations()),
+        runs_commands: workload == Workload::Tests,
+        trusts_clocks: workload == Workload::Lock,
+        ..Abilities::default()
+    };
+    if workload != Workload::KeyValue || config.has_clients() {
+        abilities.entry_nodes = config.entry_nodes(nodes);
+    }
+    if workload != Workload::KeyValue {
+        abilities.unused_checks.push("writes-survive");
+    }
+
+    let mut owners: BTreeMap<&String, Vec<NodeId>> = BTreeMap::new();
+    for node in NodeId::all(nodes) {
+        config.actions_of(node).into_keys().for_each(|name| owners.entry(name).or_default().push(node));
+    }
+    for (name, owners) in owners {
+        let details = config.actions_of(owners[0])[name].details();
+        let action = NamedAction { name: name.clone(), lasts: details.rejoin.is_some() };
+        if details.planned != Some(false) {
+            abilities.planned_faults.extend(planned(&action, &owners));
+        }
+        abilities.actions.push(action);
+    }
+    abilities
+}
+
+/// Returns the faults with which plans test an action. A node that does not have it skips its turn.
+fn planned(NamedAction { name, lasts }: &NamedAction, owners: &[NodeId]) -> Vec<Value> {
+    let target = if let [only] = owners { json!(only) } else { json!("random") };
+    if *lasts {
+        let once = json!({ "run": name, "target": target, "seeds": 0.3, "at": ["1T", "9T"], "for": ["1T", "5T"] });
+        return vec![json!({ "action": once })];
+    }
+
+    // Much of the work of such a command follows its answer.
+    let kill = json!({
+        "whenever": format!("Acted{{action: {name}}}"), "after": ["0T", "0.1T"], "seeds": 0.3, "chance": 0.5,
+        "target": "emitter", "for": ["0T", "1T"],
+    });
+    let repeated = json!({ "run": name, "target": target, "seeds": 0.7, "every": ["0.5T", "4T"] });
+    vec![json!({ "action": repeated }), json!({ "kill": kill })]
 }

@@ -1,23 +1,40 @@
 //! The server of a node: its starts and its end, its log, and its files.
 
 use super::Server;
-use super::host::{Timer, no_start};
+use super::guests::Guest;
+use super::host::{START_DELAY, Timer, no_start};
+use super::orders::acted;
 use crate::family::Fact;
 use splitbrain_core::node::external::LogKind;
-use splitbrain_core::node::{Context, Nanos};
+use splitbrain_core::node::{Context, Nanos, Outcome};
 use splitbrain_host::disk::{Image, Record};
 use splitbrain_host::log::plain;
 use splitbrain_host::process::{Event, Process, ending};
 use splitbrain_kernel::files::Request;
-use splitbrain_supervisor::{Machine, StartError, Status, WORKING_DIRECTORY};
+use splitbrain_supervisor::{Channel, Exit, StartError, Status, WORKING_DIRECTORY};
 use std::sync::Arc;
 
 /// A server that ends this soon after its first start, and before any request, has not started properly.
 const START_UP: Nanos = Nanos::from_secs(1);
 
+const SIGTERM: i32 = 15;
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Phase {
+    Serving,
+    /// This action takes the server out of the cluster, so it may end.
+    Leaving(&'static str),
+    /// It has got SIGTERM.
+    Stopping,
+    /// The `rejoin` of this action runs instead of the server.
+    Rejoining(&'static str),
+}
+
 /// A running server, and everything that ends with it.
 pub struct Service {
     pub program: Process,
+    pub phase: Phase,
+    pub guests: Vec<Guest>,
     started: Nanos,
     pub is_first: bool,
     pub is_ready: bool,
@@ -38,10 +55,14 @@ impl Server {
         self.install(cx);
         self.syncs = Default::default();
 
-        match self.start_program(is_first, cx) {
+        let removed_by = self.shared.borrow().removed.get(&cx.id()).copied();
+        let rejoin = removed_by.and_then(|name| self.plan.actions.get(name)?.rejoin);
+        match self.start_program(rejoin.unwrap_or(u8::from(!is_first)), cx) {
             Ok(program) => {
                 self.service = Some(Service {
                     program,
+                    phase: removed_by.map_or(Phase::Serving, Phase::Rejoining),
+                    guests: Vec::new(),
                     started: self.now(cx),
                     is_first,
                     is_ready: false,
@@ -63,16 +84,16 @@ impl Server {
         }
     }
 
-    fn start_program(&mut self, is_first: bool, cx: &Context<Self>) -> Result<Process, StartError> {
+    fn start_program(&mut self, program: u8, cx: &Context<Self>) -> Result<Process, StartError> {
         let machine = match self.machine.clone() {
             Some(machine) => machine,
             None => {
-                let machine = Machine::new(cx.config().machine(&self.plan.server, (cx.id(), cx.nodes()), 0))?;
+                let machine = self.new_machine(&self.plan.programs, 0, cx)?;
                 machine.restore(&cx.stable().files.cached)?;
                 self.machine.insert(Arc::new(machine)).clone()
             }
         };
-        self.spawn(machine, u8::from(!is_first), cx)
+        self.spawn(machine, program, cx)
     }
 
     /// Lets the server run until it waits. Its first sync, and the changes after it, go to `later`.
@@ -82,6 +103,9 @@ impl Server {
         for output in outputs {
             match output {
                 Event::Called(call) => cx.log(|| call),
+                Event::Line(Channel::Report, line) => self.read_report(&line, cx),
+                Event::GuestLine(guest, line) => self.read_guest_line(guest, plain(&line), now, cx),
+                Event::GuestEnded(guest, exit) => self.on_guest_ended(guest, exit, cx),
                 Event::Line(_, line) => self.read_line(plain(&line), cx),
                 Event::Disk(change @ Request::Change { .. }) if later.is_empty() => self.write(change, cx),
                 Event::Disk(request) => later.push(request),
@@ -137,8 +161,10 @@ impl Server {
         service.program.log.note(now, line);
     }
 
-    fn notice_readiness(&mut self, cx: &mut Context<Self>) {
-        if self.service.as_ref().is_some_and(|service| !service.is_ready) && self.awaited().is_none() {
+    pub(super) fn notice_readiness(&mut self, cx: &mut Context<Self>) {
+        if self.service.as_ref().is_some_and(|service| !service.is_ready && service.phase == Phase::Serving)
+            && self.awaited().is_none()
+        {
             self.service.iter_mut().for_each(|service| service.is_ready = true);
             cx.fact(Fact::Ready);
         }
@@ -150,18 +176,61 @@ impl Server {
         match (&self.plan.ready_line, self.plan.ready_port) {
             (Some(pattern), _) if !has_logged => Some(format!("has logged no line that matches `{pattern}`")),
             (Some(_), None) => None,
+            (None, None) if !self.plan.needs_port || self.shared.borrow().has_begun_on_signal => None,
             (_, port) if self.network.borrow().listens(port) => None,
             (_, Some(port)) => Some(format!("does not listen on port {port}")),
             (None, None) => Some("listens on no port; a program without one needs `config.ready.log`".to_owned()),
         }
     }
 
+    pub(super) fn phase(&self) -> Option<Phase> {
+        self.service.as_ref().map(|service| service.phase)
+    }
+
+    /// Kills the server and the commands next to it. On a machine of clients, the drivers die too.
+    pub(super) fn end_service(&mut self, cx: &mut Context<Self>) -> Option<Service> {
+        let mut service = self.service.take()?;
+        service.guests.drain(..).for_each(|guest| guest.abandon(cx));
+        self.clear_backlog(cx);
+        if cx.config().is_client(cx.id()) {
+            self.drivers.iter_mut().filter_map(|driver| driver.end()).for_each(|id| cx.reply(id, Outcome::Unknown));
+        }
+        if service.phase == Phase::Stopping {
+            cx.cancel_timer(Timer::Grace);
+        }
+        Some(service)
+    }
+
     fn on_end(&mut self, status: Status, cx: &mut Context<Self>) {
-        let Some(Service { program, started, is_first, is_ready, has_been_asked, disk_has_failed, .. }) =
-            self.service.take()
-        else {
-            return;
-        };
+        let Some(service) = self.end_service(cx) else { return };
+        let mut pause = START_DELAY;
+        match (service.phase, status) {
+            // Runtimes differ in their exit codes, but a segmentation fault is no way to stop.
+            (Phase::Stopping, Status::Ended(Exit::Code(_) | Exit::Signal(SIGTERM))) => cx.fact(Fact::Stopped),
+            (Phase::Leaving(action), Status::Ended(Exit::Code(_) | Exit::Signal(SIGTERM))) => {
+                cx.fact(Fact::Acted { action, succeeds: true, failure: None });
+                cx.fact(Fact::Stopped);
+            }
+            (Phase::Rejoining(_), Status::Ended(Exit::Code(0))) => {
+                _ = self.shared.borrow_mut().removed.remove(&cx.id())
+            }
+            (Phase::Rejoining(action), Status::Ended(exit)) => {
+                cx.fact(acted(action, exit, &service.program.log));
+                pause = cx.config().timeout;
+            }
+            (_, status) => {
+                self.report_end(service, status, cx);
+                pause = cx.config().timeout;
+            }
+        }
+
+        // A service manager would start it again.
+        cx.set_timer(Timer::Start, pause);
+    }
+
+    fn report_end(&self, service: Service, status: Status, cx: &mut Context<Self>) {
+        let Service { program, started, is_first, is_ready, has_been_asked, disk_has_failed, .. } = service;
+        let disk_has_failed = disk_has_failed || self.shared.borrow().damaged.contains(&cx.id());
         let (log, is_allowed) = (program.log.excerpt(), disk_has_failed && status != Status::Floods);
         let log = format!("{}{log}", self.plan.hint(&log));
         let is_starting =
@@ -179,8 +248,5 @@ impl Server {
             }
             (Ok(how), _) => Fact::Ended { how: told(format!("{how}{log}")), is_allowed },
         });
-
-        // A service manager would start it again.
-        cx.set_timer(Timer::Start, cx.config().timeout);
     }
 }

@@ -9,6 +9,8 @@ mod folders;
 mod job;
 
 use super::Server;
+use super::composer::Composer;
+use super::shared::Shared;
 use crate::config::Config;
 use crate::family::Fact;
 use bench::{Bench, Seat};
@@ -27,18 +29,27 @@ struct Rack {
     /// The machines that no node has taken over yet.
     seats: Vec<Option<Seat>>,
     snapshot: Snapshot,
+    shared: Shared,
 }
 
 /// The data folders of all nodes at some time.
 #[derive(Clone, Default)]
 struct Snapshot {
     images: Vec<Image>,
+    /// What the programs of each node have asserted until then.
+    assertions: Vec<Vec<Fact>>,
     time: Nanos,
+    /// Whether servers that start from it are set up only when a program says so.
+    awaits_signal: bool,
 }
 
 fn rack<'a>(cx: &Context<'a, Server>) -> &'a RefCell<Rack> {
     let shared = &cx.surroundings().expect("the engine runs the node").shared;
     shared.get_or_init(|| std::rc::Rc::new(RefCell::<Rack>::default())).downcast_ref().expect("all nodes are servers")
+}
+
+pub fn shared(cx: &Context<Server>) -> Shared {
+    rack(cx).borrow().shared.clone()
 }
 
 /// Registers a boot. The set-up runs when all nodes have brought their settings.
@@ -63,12 +74,27 @@ pub fn enrol(random: Stream, cx: &mut Context<Server>) {
 impl Rack {
     fn set_up(&mut self) -> Result<(), String> {
         let prepared = folders::prepared(&self.configs)?;
-        let mut bench = Bench::new(&self.configs, &self.streams, &prepared)?;
+        let mut bench = Bench::new(&self.configs, &self.streams, &prepared, self.shared.clone())?;
+        if prepared.awaits_signal {
+            if !bench.await_signal()? {
+                return Err(format!(
+                    "no program calls `setup_complete` within `recovery`, {}",
+                    self.configs[0].recovery
+                ));
+            }
+            self.shared.borrow_mut().has_begun_on_signal = true;
+            bench.nodes().into_iter().try_for_each(|node| bench.step(node, Server::notice_readiness))?;
+        }
         bench.start_servers(&bench.nodes())?;
 
         let first = NodeId::new(0);
         bench.step(first, Server::start_cluster_setup)?;
         bench.await_job(first, |_| false)?;
+
+        let tests = bench.nodes().into_iter().flat_map(|node| &bench.server(node).plan.tests);
+        let commands = tests.map(|test| test.command.clone()).collect();
+        self.shared.borrow_mut().composer = Composer::new(commands, self.streams[0].part(2));
+        bench.begin_tests()?;
 
         self.snapshot = bench.snapshot()?;
         self.seats = bench.seats.into_iter().map(Some).collect();
@@ -87,6 +113,7 @@ pub fn hand_over(server: &mut Server, cx: &mut Context<Server>) {
         seat.facts.into_iter().filter(|fact| !matches!(fact, Fact::Committed { .. })).for_each(|fact| cx.fact(fact));
         seat.packets.into_iter().for_each(|sent| cx.send(sent.to, sent.packet));
     } else if !cx.stable().is_installed {
+        rack.snapshot.assertions.get(index).into_iter().flatten().for_each(|fact| cx.fact(fact.clone()));
         cx.log(|| "gets its folder as it was at the end of the set-up".to_owned());
     }
 

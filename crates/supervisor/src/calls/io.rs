@@ -79,7 +79,18 @@ impl Supervisor {
         if self.machine.options.output_max.is_some_and(|most| self.written.0 > most || self.written.1 > WRITES_MAX) {
             return Ok(Action::End(Status::Floods));
         }
-        self.outputs.push(Output::Written(channel, bytes));
+
+        let id = self.threads[call.index].process;
+        let process = self.processes.iter_mut().find(|process| process.id == id).expect("it makes a call");
+        self.outputs.push(match (channel, process.guest) {
+            (Channel::Report, _) => {
+                let end = bytes.iter().rposition(|byte| *byte == b'\n').map_or(0, |end| process.report.len() + end + 1);
+                process.report.extend(bytes);
+                Output::Written(channel, process.report.drain(..end).collect())
+            }
+            (_, Some(guest)) => Output::GuestWrote(guest, channel, bytes),
+            (_, None) => Output::Written(channel, bytes),
+        });
         self.has_worked(call, Ok(Action::Return(count as i64)))
     }
 }

@@ -3,7 +3,7 @@
 //! Both run in a copy of the supervisor's process and must not allocate, so [`Plan::new`] prepares everything.
 
 use super::mounts::{self, Step};
-use super::{COMMAND_FILE, Command, Options, StartError};
+use super::{COMMAND_FILE, Command, Input, Options, StartError};
 use crate::sys::{self, Strings};
 use crate::table;
 use nix::errno::Errno;
@@ -15,7 +15,7 @@ use nix::sys::signal::{SigSet, Signal, kill};
 use nix::sys::stat::{Mode, umask};
 use nix::sys::wait::{WaitPidFlag, WaitStatus, waitpid};
 use nix::sys::{prctl, ptrace};
-use nix::unistd::{getpid, read, setsid, unlink, write};
+use nix::unistd::{dup2_stdin, getpid, read, setsid, unlink, write};
 use seccompiler::BpfProgram;
 use std::ffi::{CString, OsStr};
 use std::os::fd::{AsFd, BorrowedFd};
@@ -101,9 +101,9 @@ impl Plan {
             {
             }
 
-            let mut index = [0];
-            if open(COMMAND_FILE, OFlag::O_RDONLY, Mode::empty()).and_then(|file| read(file, &mut index)).is_ok() {
-                let mut program = || self.execute(index[0]).err().map_or(0, |error| error as u8);
+            let mut request = [0; 2];
+            if open(COMMAND_FILE, OFlag::O_RDONLY, Mode::empty()).and_then(|file| read(file, &mut request)).is_ok() {
+                let mut program = || self.execute(request).err().map_or(0, |error| error as u8);
                 if unlink(COMMAND_FILE).and_then(|()| sys::fork(0, &mut program)).is_err() {
                     return 1;
                 }
@@ -112,9 +112,12 @@ impl Plan {
     }
 
     /// Becomes the program. The error is the exit code.
-    fn execute(&self, index: u8) -> nix::Result<()> {
+    fn execute(&self, [index, input]: [u8; 2]) -> nix::Result<()> {
         let Prepared { command, in_shell, environment } = self.commands.get(usize::from(index)).ok_or(Errno::EINVAL)?;
 
+        if input == Input::Nothing as u8 {
+            dup2_stdin(open(c"/dev/null", OFlag::O_RDONLY, Mode::empty())?)?;
+        }
         setsid()?;
         SigSet::empty().thread_set_mask()?;
 

@@ -1,6 +1,6 @@
 //! What a program sees of the file system: the host's files, read-only, and private folders in memory.
 
-use super::{CLOCK_FILE, Options, REPORT_FILE, WORKING_DIRECTORY};
+use super::{CLOCK_FILE, Mount, Options, REPORT_FILE, SDK_FOLDER, STOP_FAULTS_FILE, WORKING_DIRECTORY};
 use crate::sys;
 use nix::fcntl::{AT_FDCWD, OFlag, open};
 use nix::mount::{MsFlags, mount};
@@ -22,6 +22,8 @@ const NOBODY: u32 = 65534;
 /// One step of the set-up of a machine.
 pub enum Step {
     Write(CString, Vec<u8>),
+    /// An executable file.
+    Script(CString, Vec<u8>),
     Folder(CString),
     /// A symbolic link, and its target.
     Link(CString, CString),
@@ -42,8 +44,9 @@ impl Step {
     pub fn take(&self) -> nix::Result<()> {
         const NONE: Option<&str> = None;
         match self {
-            Step::Write(path, bytes) => {
-                let file = open(&**path, OFlag::O_WRONLY | OFlag::O_CREAT, Mode::from_bits_truncate(0o644))?;
+            Step::Write(path, bytes) | Step::Script(path, bytes) => {
+                let mode = if matches!(self, Step::Script(..)) { 0o755 } else { 0o644 };
+                let file = open(&**path, OFlag::O_WRONLY | OFlag::O_CREAT, Mode::from_bits_truncate(mode))?;
                 write(file, bytes).map(drop)
             }
             Step::Folder(path) => mkdir(&**path, Mode::from_bits_truncate(0o755)),
@@ -71,7 +74,7 @@ impl Step {
 impl fmt::Display for Step {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Step::Write(path, _) => write!(f, "write {path:?}"),
+            Step::Write(path, _) | Step::Script(path, _) => write!(f, "write {path:?}"),
             Step::Folder(path) | Step::Link(path, _) => write!(f, "create {path:?}"),
             Step::Mount(path, ..) | Step::Bind(_, path) => write!(f, "mount {path:?}"),
             Step::ReadOnly(path) => write!(f, "make {path:?} read-only"),
@@ -109,9 +112,9 @@ pub fn steps(options: &Options) -> Vec<Step> {
     steps.push(Step::Mount(staged(WORKING_DIRECTORY), "tmpfs", "size=4g,mode=755"));
     steps.push(Step::Mount(staged("dev/pts"), "devpts", "ptmxmode=666"));
     steps.push(Step::Link(staged("dev/ptmx"), text("pts/ptmx")));
-    steps.extend(options.start_in.iter().flat_map(|folder| mirror(folder)));
+    steps.extend(options.start_in.iter().flat_map(|folder| mirror(folder, Path::new(WORKING_DIRECTORY), |_| true)));
     steps.push(Step::Write(staged(CLOCK_FILE), vec![0; 4096]));
-    steps.push(Step::Write(staged(REPORT_FILE), Vec::new()));
+    steps.extend(report());
 
     let devices = ["null", "zero", "full", "random", "urandom"].map(|name| Path::new("/dev").join(name));
     for path in devices.into_iter().filter(|path| path.exists()).chain(kept(&options.visible)) {
@@ -120,6 +123,7 @@ pub fn steps(options: &Options) -> Vec<Step> {
     for (name, target) in [("fd", ""), ("stdin", "/0"), ("stdout", "/1"), ("stderr", "/2")] {
         steps.push(Step::Link(staged(format!("dev/{name}")), text(format!("/proc/self/fd{target}"))));
     }
+    steps.extend(mounted(&options.mounts));
     steps.extend(names(options));
     let replaced = ["/dev"].iter().chain(&PRIVATE[1..]).filter(|folder| Path::new(folder).is_dir());
     steps.extend(replaced.map(|folder| Step::Bind(text(folder), staged(folder))));
@@ -137,18 +141,52 @@ pub fn steps(options: &Options) -> Vec<Step> {
     steps
 }
 
+/// Returns the steps that create the report, and the other ways to it.
+fn report() -> [Step; 4] {
+    let script = format!("#!/bin/sh\nprintf '{{\"stop_faults\":\"%s\"}}\\n' \"$*\" >>{REPORT_FILE}\n");
+    [
+        Step::Write(staged(REPORT_FILE), Vec::new()),
+        Step::Folder(staged(SDK_FOLDER)),
+        Step::Link(staged(format!("{SDK_FOLDER}/sdk.jsonl")), text(REPORT_FILE)),
+        Step::Script(staged(STOP_FAULTS_FILE), script.into()),
+    ]
+}
+
+/// Returns the steps for the user's mounts. Nothing can be created in a folder of the host, so a copy of its entries
+/// replaces each folder on the way.
+fn mounted(mounts: &[Mount]) -> Vec<Step> {
+    let copy = |path: &Path| Path::new("mounts").join(path.strip_prefix("/").unwrap_or(path));
+    let folders: BTreeSet<&Path> = mounts.iter().flat_map(|mount| mount.place.ancestors().skip(1)).collect();
+    let is_untouched = |entry: &Path| !mounts.iter().any(|mount| mount.place.starts_with(entry));
+
+    let mut steps = Vec::new();
+    for folder in &folders {
+        steps.push(Step::Folder(staged(copy(folder))));
+        if folder.parent().is_some() {
+            steps.extend(mirror(folder, &copy(folder), is_untouched));
+        }
+    }
+    steps.extend(mounts.iter().flat_map(|mount| show(&mount.source, staged(copy(&mount.place)))));
+
+    let places = mounts.iter().map(|mount| mount.place.as_path());
+    for top in folders.into_iter().chain(places).filter(|path| path.parent() == Some(Path::new("/"))) {
+        steps.extend([Step::Bind(text(top), staged(copy(top))), Step::ReadOnly(text(top))]);
+    }
+    steps
+}
+
 /// Returns the steps that make a file or a folder of the host appear at a new place.
 fn show(path: &Path, place: CString) -> [Step; 2] {
     let empty = if path.is_dir() { Step::Folder(place.clone()) } else { Step::Write(place.clone(), Vec::new()) };
     [empty, Step::Bind(place, text(path))]
 }
 
-/// Returns the steps that put the entries of a folder of the host into the working directory.
-fn mirror(folder: &Path) -> Vec<Step> {
+/// Returns the steps that put the entries of a folder of the host into a staged one.
+fn mirror(folder: &Path, copy: &Path, is_kept: impl Fn(&Path) -> bool) -> Vec<Step> {
     let names: BTreeSet<_> = folder.read_dir().into_iter().flatten().flatten().map(|entry| entry.file_name()).collect();
     let mut steps = Vec::new();
-    for name in names {
-        let (path, place) = (folder.join(&name), staged(Path::new(WORKING_DIRECTORY).join(&name)));
+    for name in names.into_iter().filter(|name| is_kept(&folder.join(name))) {
+        let (path, place) = (folder.join(&name), staged(copy.join(&name)));
         match path.read_link() {
             Ok(target) => steps.push(Step::Link(place, text(target))),
             // The machine has its own devices and processes.

@@ -18,7 +18,7 @@ impl Clients {
 
     /// Handles the timeout of an attempt by asking the next node.
     pub fn timed_out(&mut self, request: RequestId, attempt: u32, now: Nanos) -> ClientAction {
-        let nodes = self.nodes;
+        let nodes = &self.rotation;
         let client = &mut self.clients[request.client.index()];
         let current = client.open.as_ref().is_some_and(|open| open.request == request && open.attempts == attempt);
         if !current {
@@ -71,7 +71,7 @@ impl Clients {
         outcome: Outcome<ReplyId>,
         now: Nanos,
     ) -> ClientAction {
-        let (nodes, backoff) = (self.nodes, self.config.backoff);
+        let (nodes, backoff) = (&self.rotation, self.config.backoff);
         let client = &mut self.clients[request.client.index()];
         let Some(open) = client.open.as_mut().filter(|open| open.request == request) else { return ClientAction::Rest };
         let open_attempts = open.attempts;

@@ -48,23 +48,36 @@ pub(super) struct Client {
     pub(super) rests: bool,
 }
 
+/// The nodes that clients ask in turn.
+pub(super) struct Rotation {
+    pub(super) count: u32,
+    /// The nodes, unless these are all.
+    pub(super) only: Vec<NodeId>,
+}
+
+impl Rotation {
+    fn node(&self, turn: NodeId) -> NodeId {
+        self.only.get(turn.index()).copied().unwrap_or(turn)
+    }
+}
+
 impl Client {
     /// Moves on to the next node in the rotation. Redirects do not change the rotation, so two unresponsive nodes
     /// cannot trap a client between them.
-    pub(super) fn take_turn(&mut self, nodes: u32) {
+    pub(super) fn take_turn(&mut self, nodes: &Rotation) {
         if self.bound {
             return;
         }
-        self.turn = NodeId::new((self.turn.index() as u32 + 1) % nodes);
-        self.asks = self.turn;
+        self.turn = NodeId::new((self.turn.index() as u32 + 1) % nodes.count);
+        self.asks = nodes.node(self.turn);
     }
 
     /// With probability `chance`, draws a new node for the latest operation.
-    pub(super) fn roam(&mut self, chance: Chance, nodes: u32) {
+    pub(super) fn roam(&mut self, chance: Chance, nodes: &Rotation) {
         let mut draws = self.waits.part(u64::from(self.sequence)).part(0);
         if chance.happens(draws.next_word() as u32) {
-            self.turn = NodeId::new(draws.below(u64::from(nodes)) as u32);
-            self.asks = self.turn;
+            self.turn = NodeId::new(draws.below(u64::from(nodes.count)) as u32);
+            self.asks = nodes.node(self.turn);
         }
     }
 
@@ -80,11 +93,23 @@ impl Client {
 }
 
 impl Clients {
+    /// Spreads the clients over these nodes, if there are any, and lets them ask no others.
+    pub fn enter_at(&mut self, nodes: &[NodeId]) {
+        if nodes.is_empty() {
+            return;
+        }
+        self.rotation = Rotation { count: nodes.len() as u32, only: nodes.to_vec() };
+        for (client, place) in self.clients.iter_mut().zip(0..) {
+            client.turn = NodeId::new(place % self.rotation.count);
+            client.asks = self.rotation.node(client.turn);
+        }
+    }
+
     /// Binds every client to a node for the whole run.
     pub fn make_local(&mut self) {
         self.are_local = true;
         for (client, place) in self.clients.iter_mut().zip(0..) {
-            client.asks = NodeId::new(place % self.nodes);
+            client.asks = NodeId::new(place % self.rotation.count);
             (client.turn, client.bound) = (client.asks, true);
         }
     }

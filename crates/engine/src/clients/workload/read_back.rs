@@ -41,7 +41,7 @@ impl Clients {
     pub(super) fn end_read(&mut self, id: ClientId, op: OpId, is_done: bool, now: Nanos) -> ClientAction {
         let client = &mut self.clients[id.index()];
         client.fresh_done = false;
-        if is_done {
+        if is_done || !self.repeats_reads {
             return ClientAction::BeginAt(now);
         }
 

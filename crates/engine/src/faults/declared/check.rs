@@ -1,6 +1,6 @@
 //! Validation of declared faults.
 
-use crate::faults::declared::{ClockChange, Fault, Length, Shape, Target};
+use crate::faults::declared::{ClockChange, Fault, Length, MachineFault, Shape, Target};
 use splitbrain_core::node::{Chance, Nanos};
 use splitbrain_core::spec::family::FamilySpec;
 use splitbrain_core::spec::outline::Outline;
@@ -136,6 +136,14 @@ impl Fault {
         let length = self.timing().length;
         let no_length = |why: &str| if length.is_some() { Err(("for", why.to_owned())) } else { Ok(()) };
         match self {
+            Fault::Crash(_) if let Some(own) = self.on_machine() => match own {
+                MachineFault::Damage(damage) if damage.files.split('/').any(|part| ["", ".."].contains(&part)) => {
+                    let why = "expected a pattern for paths within the data folder, such as `wal/*.log`";
+                    Err(("files", format!("found `{}`, {why}", damage.files)))
+                }
+                MachineFault::Damage(_) => no_length("a damaged file stays damaged: leave `for` out"),
+                MachineFault::Stop(_) | MachineFault::Action(_) => Ok(()),
+            },
             Fault::Slow(slow) if slow.takes.max == Nanos::ZERO => {
                 Err(("takes", "0s is not allowed: expected more than 0s".to_owned()))
             }

@@ -1,107 +1,14 @@
 //! The kinds of faults that a scenario can declare under `faults`.
 
+use super::macros::{fault_kinds, fault_structs, swap_common_fields};
 use crate::config::LinkChange;
 use crate::faults::declared::{ClockChange, Inside, Length, Party, Shape, Target, Timing};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
+use splitbrain_core::node::order::Harm;
 use splitbrain_core::node::{Chance, Nanos, Span};
 use splitbrain_core::spec::pattern::Pattern;
-
-/// Declares the kinds of faults. The macro adds the common fields to every struct, because `serde` can reject unknown
-/// keys only if every key is a field of the struct itself.
-///
-/// The comment of each kind also appears in `splitbrain list` and `splitbrain explain`. `list` prints its first
-/// sentence.
-macro_rules! fault_kinds {
-    ($( $(#[doc = $about:literal])* $kind:ident $word:literal {
-        $( $(#[doc = $doc:literal])* $(#[serde($($serde:tt)*)])* $field:ident: $type:ty, )*
-    } )*) => {
-        $(
-            $(#[doc = $about])*
-            #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-            #[serde(deny_unknown_fields)]
-            pub struct $kind {
-                /// The name by which expectations refer to the fault.
-                #[serde(default, skip_serializing_if = "Option::is_none")]
-                pub name: Option<String>,
-                /// Occurs once, at this time. With `every`, this is the time of the first occurrence.
-                #[serde(default, skip_serializing_if = "Option::is_none")]
-                pub at: Option<Span>,
-                /// Occurs repeatedly. The time until the next occurrence is drawn from this interval.
-                #[serde(default, skip_serializing_if = "Option::is_none")]
-                pub every: Option<Span>,
-                /// Occurs once, when this fact is emitted for the k-th time: `Elected x2`.
-                #[serde(default, skip_serializing_if = "Option::is_none")]
-                pub when: Option<Pattern>,
-                /// Occurs each time this fact is emitted. With `x3`, it occurs every third time.
-                #[serde(default, skip_serializing_if = "Option::is_none")]
-                pub whenever: Option<Pattern>,
-                /// The delay after the fact of `when` or `whenever`.
-                #[serde(default, skip_serializing_if = "Option::is_none")]
-                pub after: Option<Span>,
-                /// The share of seeds in which the fault exists, from 0 to 1. Default: all seeds.
-                #[serde(default, skip_serializing_if = "Option::is_none")]
-                pub seeds: Option<Chance>,
-                /// The probability of each occurrence. Default: 1.
-                #[serde(default, skip_serializing_if = "Option::is_none")]
-                pub chance: Option<Chance>,
-                $( $(#[doc = $doc])* $(#[serde($($serde)*)])* pub $field: $type, )*
-                /// The duration. Default: until the faults end.
-                #[serde(default, rename = "for", skip_serializing_if = "Option::is_none")]
-                pub length: Option<Length>,
-            }
-        )*
-
-        /// A fault declared in a scenario.
-        #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-        #[serde(rename_all = "kebab-case")]
-        pub enum Fault {
-            $( $(#[doc = $about])* $kind($kind), )*
-        }
-
-        impl Fault {
-            /// All kinds of faults: the keyword, the description and the keys that only this kind has.
-            pub const KINDS: &'static [(&'static str, &'static str, &'static [&'static str])] =
-                &[$( ($word, concat!($($about),*), &[$(stringify!($field)),*]), )*];
-
-            /// Returns the keyword of the kind in a scenario, such as `disk-stall`.
-            pub fn kind(&self) -> &'static str {
-                match self { $( Fault::$kind(_) => $word, )* }
-            }
-
-            /// Returns the same fault without a name, so that it occurs exactly once, at this time.
-            #[must_use]
-            pub fn once(self, at: Nanos, length: Option<Length>) -> Fault {
-                let at = Some(Span::from(at));
-                match self { $( Fault::$kind(fault) => Fault::$kind($kind {
-                    name: None, at, every: None, when: None, whenever: None, after: None, seeds: None, chance: None,
-                    length, ..fault
-                }), )* }
-            }
-
-            #[doc(hidden)]
-            pub fn patterns_mut(&mut self) -> impl Iterator<Item = &mut Pattern> {
-                match self { $( Fault::$kind(fault) => fault.when.iter_mut().chain(&mut fault.whenever), )* }
-            }
-
-            /// Returns when the fault occurs and how long it lasts.
-            pub fn timing(&self) -> Timing<'_> {
-                match self { $( Fault::$kind(fault) => Timing {
-                    name: fault.name.as_deref(),
-                    at: fault.at,
-                    every: fault.every,
-                    when: fault.when.as_ref(),
-                    whenever: fault.whenever.as_ref(),
-                    after: fault.after,
-                    seeds: fault.seeds,
-                    chance: fault.chance,
-                    length: fault.length,
-                }, )* }
-            }
-        }
-    };
-}
 
 fault_kinds! {
     /// A node crashes and restarts with nothing but the data on its disk.
@@ -206,6 +113,36 @@ fault_kinds! {
     Kill "kill" {
         /// The affected node or nodes.
         target: Target,
+    };
+
+    /// A server gets SIGTERM, and SIGKILL after `config.grace`. It starts again when it has ended and the fault is
+    /// over. Only the protocol `servers` supports this fault.
+    Stop "stop" {
+        /// The affected node or nodes.
+        target: Target,
+    }
+
+    /// A command of an administrator runs next to a server. Only the protocol `servers` supports this fault.
+    Action "action" {
+        /// The affected node or nodes.
+        target: Target,
+        /// The name of the command in `config.actions`.
+        run: String,
+    }
+
+    /// A file in the data folder of a server is damaged. It counts against `disk.budget`. Only the protocol `servers`
+    /// supports this fault.
+    Damage "damage" {
+        /// The affected node or nodes.
+        target: Target,
+        /// A pattern such as `wal/*.log`, of whose files one is drawn. Without a `/`, it matches in every folder.
+        files: String,
+        /// What happens to the file.
+        #[serde(default)]
+        how: Harm,
+        /// A number that selects the file and the place in it. Default: a random one.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        choice: Option<u32>,
     }
 }
 
@@ -264,7 +201,7 @@ impl Fault {
     pub fn headline(&self) -> String {
         let kind = self.kind();
         let what = match self {
-            Fault::Crash(crash) => crash.headline(),
+            Fault::Crash(crash) => self.on_machine().map_or_else(|| crash.headline(), |own| own.headline(crash.target)),
             Fault::Pause(pause) => format!("{kind} {}", pause.target),
             Fault::Kill(kill) => format!("{kind} {}", kill.target),
             Fault::Slow(slow) => format!("{kind} {}", slow.target),

@@ -5,6 +5,8 @@ mod check;
 mod clock;
 mod inside;
 mod kinds;
+mod machine;
+mod macros;
 mod party;
 mod shape;
 mod target;
@@ -12,6 +14,8 @@ mod timing;
 
 pub use clock::{ClockChange, Ppm, Shift, Strobe};
 pub use inside::{Count, Inside};
+#[doc(hidden)]
+pub use kinds::MachineFault;
 pub use kinds::{
     BitRot, Clock, Crash, Degrade, DiskCorrupt, DiskFull, DiskLie, DiskSlow, DiskStall, Fault, Hold, Kill, Partition,
     Pause, RestartDisk, Slow, Unsynced,

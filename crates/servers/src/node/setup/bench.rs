@@ -6,6 +6,7 @@ use super::Snapshot;
 use crate::config::Config;
 use crate::family::Fact;
 use crate::node::host::{Server, Timer};
+use crate::node::shared::Shared;
 use splitbrain_core::node::external::{LogKind, Surroundings};
 use splitbrain_core::node::{Choices, Context, Effect, Nanos, Node, NodeId, StepEnv, Stream};
 use splitbrain_host::disk::{Disk, Image};
@@ -21,6 +22,7 @@ const JOB_FACTOR: u64 = 10;
 pub struct Bench<'a> {
     configs: &'a [Config],
     pub seats: Vec<Seat>,
+    pub shared: Shared,
     now: Nanos,
 }
 
@@ -50,9 +52,11 @@ pub struct Sent {
 }
 
 impl<'a> Bench<'a> {
-    pub fn new(configs: &'a [Config], streams: &[Stream], from: &Snapshot) -> Result<Self, String> {
-        let mut bench = Bench { configs, seats: configs.iter().map(|_| Seat::default()).collect(), now: from.time };
+    pub fn new(configs: &'a [Config], streams: &[Stream], from: &Snapshot, shared: Shared) -> Result<Self, String> {
+        let mut bench =
+            Bench { configs, seats: configs.iter().map(|_| Seat::default()).collect(), shared, now: from.time };
         for (node, random) in bench.nodes().into_iter().zip(streams) {
+            bench.seats[node.index()].facts = from.assertions.get(node.index()).cloned().unwrap_or_default();
             bench.boot(node, *random, from.images.get(node.index()).cloned())?;
         }
         Ok(bench)
@@ -66,10 +70,15 @@ impl<'a> Bench<'a> {
         self.seats[node.index()].server.as_ref().expect("it has booted")
     }
 
+    fn assertions(&self, node: NodeId) -> Vec<Fact> {
+        self.seats[node.index()].facts.iter().filter(|fact| matches!(fact, Fact::Asserted { .. })).cloned().collect()
+    }
+
     /// Replaces a machine with a new one.
     pub fn boot(&mut self, node: NodeId, random: Stream, image: Option<Image>) -> Result<(), String> {
-        self.seats[node.index()] = Seat::default();
-        self.with_context(node, |server, cx| server.insert(Server::boot(random, cx)).image = image)
+        let (facts, shared) = (self.assertions(node), self.shared.clone());
+        self.seats[node.index()] = Seat { facts, ..Seat::default() };
+        self.with_context(node, |server, cx| server.insert(Server::boot(random, shared, cx)).image = image)
     }
 
     /// Calls a handler, and lets the programs run until they wait for something other than the disk.
@@ -145,6 +154,25 @@ impl<'a> Bench<'a> {
         Ok(true)
     }
 
+    /// Starts all servers. Returns whether a program calls `setup_complete` within `recovery`.
+    pub fn await_signal(&mut self) -> Result<bool, String> {
+        self.nodes().into_iter().try_for_each(|node| self.step(node, Server::launch))?;
+        self.run_until(self.configs[0].recovery, |bench| bench.shared.borrow().is_setup_complete)
+    }
+
+    /// Runs the first test command, if there is one.
+    pub fn begin_tests(&mut self) -> Result<(), String> {
+        let limit = self.configs[0].recovery * JOB_FACTOR;
+        for node in self.nodes() {
+            self.step(node, Server::begin_tests)?;
+            self.run_until(limit, |bench| bench.server(node).guests().next().is_none())?;
+            if let Some(first) = self.server(node).guests().next() {
+                return Err(format!("`{}` does not end within {limit}{}", first.task.name(), first.log.excerpt()));
+            }
+        }
+        Ok(())
+    }
+
     /// Starts these servers, and waits until they are ready.
     pub fn start_servers(&mut self, nodes: &[NodeId]) -> Result<(), String> {
         nodes.iter().try_for_each(|node| self.step(*node, Server::launch))?;
@@ -180,6 +208,7 @@ impl<'a> Bench<'a> {
             })?;
         }
         let images = self.nodes().into_iter().map(|node| self.image(node));
-        Ok(Snapshot { images: images.collect(), time: self.now })
+        let assertions = self.nodes().into_iter().map(|node| self.assertions(node)).collect();
+        Ok(Snapshot { images: images.collect(), assertions, time: self.now, awaits_signal: false })
     }
 }

@@ -4,6 +4,7 @@ use super::Snapshot;
 use super::bench::Bench;
 use crate::config::Config;
 use crate::node::Server;
+use crate::node::shared::Shared;
 use splitbrain_core::node::{Nanos, NodeId, Purpose, Stream, yield_points};
 use std::collections::VecDeque;
 use std::sync::{Mutex, PoisonError};
@@ -31,7 +32,7 @@ fn stream(node: NodeId) -> Stream {
 
 fn prepare(configs: &[Config]) -> Result<Snapshot, String> {
     let streams: Vec<Stream> = NodeId::all(configs.len() as u32).map(stream).collect();
-    let mut bench = Bench::new(configs, &streams, &Snapshot::default())?;
+    let mut bench = Bench::new(configs, &streams, &Snapshot::default(), Shared::default())?;
     for node in bench.nodes() {
         set_up(&mut bench, node, &[])?;
     }
@@ -49,7 +50,16 @@ fn prepare(configs: &[Config]) -> Result<Snapshot, String> {
     }
     let nodes = bench.nodes();
     bench.run_until(configs[0].recovery, |bench| nodes.iter().all(|node| bench.server(*node).service.is_none()))?;
-    bench.snapshot()
+    let snapshot = bench.snapshot()?;
+
+    // Nothing but a trial can tell whether an unchanged program will call `setup_complete`.
+    let awaits_signal = match configs[0].setup_complete {
+        Some(given) => given,
+        None => {
+            configs[0].has_tests() && Bench::new(configs, &streams, &snapshot, Shared::default())?.await_signal()?
+        }
+    };
+    Ok(Snapshot { awaits_signal, ..snapshot })
 }
 
 /// Prepares a folder once. If the command calls another node, as a standby does for its first copy, that node is set up

@@ -8,7 +8,7 @@ use splitbrain_host::disk::{self, Image, Record};
 use splitbrain_host::log::plain;
 use splitbrain_host::process::{Event, Process, ending};
 use splitbrain_kernel::files::Request;
-use splitbrain_supervisor::{Command, Exit, Machine, StartError, Status};
+use splitbrain_supervisor::{Channel, Command, Exit, Machine, StartError, Status};
 use std::sync::Arc;
 
 /// Its process IDs differ from those of the server, which may find them in a file.
@@ -49,8 +49,7 @@ impl Server {
         cx: &mut Context<Self>,
     ) {
         let Some(command) = command else { return };
-        let machine =
-            Machine::new(cx.config().machine(&[command], (cx.id(), cx.nodes()), MACHINE_NUMBER)).map(Arc::new);
+        let machine = self.new_machine(&[command], MACHINE_NUMBER, cx).map(Arc::new);
         let job = machine.and_then(|machine| {
             fill(&machine)?;
             let mut process = self.spawn(machine.clone(), 0, cx)?;
@@ -73,6 +72,8 @@ impl Server {
         for event in events {
             match event {
                 Event::Called(call) => cx.log(|| format!("{}: {call}", job.key)),
+                Event::Line(Channel::Report, line) => self.read_report(&line, cx),
+                Event::GuestLine(..) | Event::GuestEnded(..) => unreachable!("the command is alone"),
                 Event::Line(_, line) => {
                     cx.log_as(LogKind::Output, || format!("{}: {}", job.key, plain(&line)));
                     job.process.log.note(now, plain(&line));

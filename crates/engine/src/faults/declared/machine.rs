@@ -1,0 +1,81 @@
+//! The faults of machines with servers.
+//!
+//! [`Fault`] is released and cannot get new variants. A [`Crash`] therefore carries each of these faults in its
+//! `config`, so that timing, targets and shrinking work as for all others. Only this file knows how.
+
+use super::kinds::{Action, Damage, Written};
+use super::{Crash, Fault, MachineFault, Target};
+use schemars::{JsonSchema, Schema, SchemaGenerator};
+use serde::Deserialize;
+use splitbrain_core::interned::intern;
+use splitbrain_core::node::order::Order;
+use std::borrow::Cow;
+
+/// No setting of a protocol has this name.
+const KEY: &str = "\0machine";
+
+#[doc(hidden)]
+impl Fault {
+    pub fn on_machine(&self) -> Option<MachineFault> {
+        let Fault::Crash(carrier) = self else { return None };
+        MachineFault::deserialize(carrier.config.get(KEY)?).ok()
+    }
+
+    /// Returns the fault if it is a true crash.
+    pub fn as_crash(&self) -> Option<&Crash> {
+        if let (None, Fault::Crash(crash)) = (self.on_machine(), self) { Some(crash) } else { None }
+    }
+}
+
+impl MachineFault {
+    pub(crate) fn stored_in(&self, mut carrier: Crash) -> Fault {
+        carrier.config.insert(KEY.to_owned(), serde_json::json!(self));
+        Fault::Crash(carrier)
+    }
+
+    pub(super) fn headline(&self, target: Target) -> String {
+        match self {
+            MachineFault::Stop(_) => format!("stop {target}"),
+            MachineFault::Action(Action { run, .. }) => format!("action {run} on {target}"),
+            MachineFault::Damage(Damage { files, how, .. }) => format!("damage {target}: {} {files}", how.word()),
+        }
+    }
+
+    /// Returns what an occurrence with this random number asks of a machine.
+    pub(crate) fn order(&self, draw: u64) -> Order {
+        match self {
+            MachineFault::Stop(_) => Order::Stop,
+            MachineFault::Action(Action { run, .. }) => Order::Act(intern(run)),
+            MachineFault::Damage(Damage { files, how, choice, .. }) => {
+                Order::Damage { files: intern(files), how: *how, draw: choice.unwrap_or(draw as u32) }
+            }
+        }
+    }
+}
+
+impl JsonSchema for Fault {
+    fn schema_name() -> Cow<'static, str> {
+        Written::schema_name()
+    }
+
+    fn json_schema(generator: &mut SchemaGenerator) -> Schema {
+        Written::json_schema(generator)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use serde_json::json;
+    use splitbrain_core::node::Nanos;
+
+    #[test]
+    fn a_fault_of_a_machine_is_written_as_it_was_read() {
+        let written = json!({ "action": { "name": "tidy", "every": "1s", "target": "leader", "run": "compact" } });
+        let fault = Fault::deserialize(&written).unwrap();
+        assert_eq!((json!(fault), fault.kind(), fault.as_crash()), (written, "action", None));
+
+        let once = json!({ "action": { "at": "2s", "target": "leader", "run": "compact" } });
+        assert_eq!(json!(fault.once(Nanos::from_secs(2), None)), once);
+    }
+}

@@ -1,0 +1,144 @@
+//! What the engine does only for machines with programs: it passes on faults as orders, grants quiet periods, and lets
+//! clients wait for long requests.
+
+use crate::faults::declared::MachineFault;
+use crate::faults::plan::{Action, NodeFault, Window};
+use crate::run::event::Event;
+use crate::run::timed::TimedRun;
+use splitbrain_core::node::external::{self, LongRequest};
+use splitbrain_core::node::order::Order;
+use splitbrain_core::node::{Nanos, NodeId, RequestId};
+
+#[derive(Default)]
+pub(crate) struct Machines {
+    /// Whether the nodes are servers, which can ask for a quiet period.
+    run_servers: bool,
+    /// No fault begins before this time.
+    pub quiet_until: Nanos,
+    /// The occurrences that a quiet period would end, and those that one has ended.
+    active: Vec<usize>,
+    cut_short: Vec<usize>,
+    /// The damage to machines that are down. They find it when they start.
+    undelivered: Vec<Ordered>,
+}
+
+#[derive(Clone, Copy)]
+struct Ordered {
+    by: usize,
+    node: NodeId,
+    order: Order,
+}
+
+impl Machines {
+    pub fn new(run_servers: bool) -> Self {
+        Machines { run_servers, ..Machines::default() }
+    }
+
+    pub fn begin(&mut self, planned: usize, length: Window) {
+        if self.run_servers && length != Window::Forever {
+            self.active.push(planned);
+        }
+    }
+
+    /// Returns false if the occurrence has already ended.
+    pub fn end(&mut self, planned: usize) -> bool {
+        self.active.retain(|other| *other != planned);
+        !self.was_cut_short(planned)
+    }
+
+    pub fn was_cut_short(&self, planned: usize) -> bool {
+        self.cut_short.contains(&planned)
+    }
+}
+
+impl TimedRun<'_> {
+    /// Tells a node about an event of its machine. Returns whether it has one that is up.
+    pub fn notify(&mut self, node: NodeId, event: external::Event) -> bool {
+        let timer = self.nodes.timer_for(node, event, &mut self.transport);
+        let Some(timer) = timer.filter(|_| self.cluster.is_up(node)) else { return false };
+        self.nodes.fire(node, timer, &mut self.cluster, &mut self.transport);
+        true
+    }
+
+    /// Begins an occurrence of a fault of machines.
+    pub fn order_all(&mut self, by: usize, nodes: &[NodeId], fault: &MachineFault) {
+        let instant = if let Action::Rot(_, draw) = self.plan[by].action { Some(draw) } else { None };
+        let order = fault.order(instant.unwrap_or(0));
+
+        for &node in nodes {
+            if instant.is_none() {
+                self.transport.active_faults.add(by, node, NodeFault::Killed);
+            }
+            if self.cluster.is_up(node) {
+                self.order(Ordered { by, node, order });
+            } else if matches!(order, Order::Damage { .. }) {
+                self.machines.undelivered.push(Ordered { by, node, order });
+            }
+        }
+    }
+
+    /// Damages the files of a machine that has just started, before its server does.
+    pub fn deliver_damage(&mut self, node: NodeId) {
+        while let Some(place) = self.machines.undelivered.iter().position(|ordered| ordered.node == node) {
+            let ordered = self.machines.undelivered.remove(place);
+            self.order(ordered);
+        }
+    }
+
+    fn order(&mut self, Ordered { by, node, order }: Ordered) {
+        let was_lossy = self.lossy_disks[node.index()];
+        if matches!(order, Order::Damage { .. }) && !self.may_lose(self.plan[by].fault, node) {
+            return;
+        }
+
+        let is_delivered = self.notify(node, external::Event::Order(order));
+        if is_delivered && !self.cluster.slots[node.index()].surroundings.has_declined.take() {
+            self.transport.effective.push(by);
+        } else {
+            // A pattern without a file must not use up the budget.
+            self.lossy_disks[node.index()] = was_lossy;
+        }
+    }
+
+    /// Ends all faults that do not last forever, and begins no new one before a time. Overlapping periods merge.
+    pub fn begin_quiet_period(&mut self, until: Nanos) {
+        self.machines.quiet_until = self.machines.quiet_until.max(until);
+        self.cluster.note_fault(None, || format!("a program stops all faults until {}", until.rounded()));
+
+        for planned in self.machines.active.clone() {
+            self.end(planned);
+            self.machines.cut_short.push(planned);
+        }
+        for node in NodeId::all(self.setup.nodes) {
+            if !self.gone[node.index()] {
+                self.cluster.disarm_crash(node);
+                self.transport.pending_crashes[node.index()] = None;
+                self.restart(node, None);
+            }
+        }
+    }
+
+    /// Moves an occurrence to the end of the quiet period, unless its fault repeats anyway.
+    pub fn postpone(&mut self, planned: usize) {
+        let (timing, until) = (self.setup.faults[self.plan[planned].fault].timing(), self.machines.quiet_until);
+        if timing.every.is_none() && timing.whenever.is_none() && until < self.setup.run_for {
+            self.transport.queue.push(until, Event::Fault { planned });
+        }
+    }
+
+    /// Tells the machines that clients begin their last operations.
+    pub fn wind_down(&mut self) {
+        if self.machines.run_servers {
+            NodeId::all(self.setup.nodes).for_each(|node| _ = self.notify(node, external::Event::WindDown));
+        }
+    }
+
+    /// Returns whether the client of a request must wait for another timeout.
+    pub fn is_still_served(&mut self, request: RequestId) -> bool {
+        self.machines.run_servers
+            && self.cluster.slots.iter_mut().filter(|slot| slot.is_up).any(|slot| {
+                let requests = slot.surroundings.long_requests.get_mut();
+                requests.get(&request) == Some(&LongRequest::Open) || requests.remove(&request).is_some()
+            })
+    }
+}

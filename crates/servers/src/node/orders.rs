@@ -1,0 +1,75 @@
+//! The faults `stop` and `action`.
+
+use super::Server;
+use super::guests::Task;
+use super::host::Timer;
+use super::service::Phase;
+use crate::family::Fact;
+use splitbrain_core::node::order::Order;
+use splitbrain_core::node::{Context, Nanos};
+use splitbrain_host::log::{Log, short};
+use splitbrain_supervisor::Exit;
+
+/// Returns the fact about the end of an action.
+pub(super) fn acted(action: &'static str, exit: Exit, log: &Log) -> Fact {
+    let succeeds = exit == Exit::Code(0);
+    let last_words = log.last().map(|line| format!(": {}", short(line))).unwrap_or_default();
+    Fact::Acted { action, succeeds, failure: (!succeeds).then(|| format!("{exit}{last_words}")) }
+}
+
+impl Server {
+    /// Lets no program run, because the machine may be paused.
+    pub(super) fn on_order(&mut self, order: Order, cx: &mut Context<Self>) {
+        let result = match order {
+            Order::Stop => {
+                self.is_killed = true;
+                self.terminate(cx)
+            }
+            Order::Act(name) => self.act(name, cx),
+            Order::Damage { files, how, draw } => self.damage(files, how, draw, cx),
+        };
+        cx.surroundings().inspect(|surroundings| surroundings.has_declined.set(result.is_err()));
+        if let Err(why) = result {
+            cx.log(|| format!("skips the fault: {why}"));
+        }
+    }
+
+    /// Sends SIGTERM. The server still gets requests, which it must finish or refuse.
+    pub(super) fn terminate(&mut self, cx: &mut Context<Self>) -> Result<(), String> {
+        let service =
+            self.service.as_mut().filter(|service| matches!(service.phase, Phase::Serving | Phase::Leaving(_)));
+        let service = service.ok_or("the server is not running")?;
+        service.program.supervisor.terminate();
+        (service.phase, service.program.due) = (Phase::Stopping, Some(Nanos::ZERO));
+
+        cx.fact(Fact::Stopping);
+        cx.set_timer(Timer::Grace, cx.config().grace);
+        Ok(())
+    }
+
+    fn act(&mut self, name: &'static str, cx: &mut Context<Self>) -> Result<(), String> {
+        let action = *self.plan.actions.get(name).ok_or("this node does not have the action")?;
+        if self.guests().any(|guest| matches!(guest.task, Task::Action(running) if running == name)) {
+            return Err("the action is still running".to_owned());
+        }
+        let service = self.service.as_mut().filter(|service| service.is_ready && service.phase == Phase::Serving);
+        let service = service.ok_or("the server is not ready")?;
+
+        if action.rejoin.is_some() {
+            (service.phase, self.is_killed) = (Phase::Leaving(name), true);
+            self.shared.borrow_mut().removed.insert(cx.id(), name);
+        }
+        cx.fact(Fact::Acting { action: name });
+        let life = self.random.next_word();
+        self.start_guest(action.command, self.random.part(life), Task::Action(name), cx);
+        Ok(())
+    }
+
+    pub(super) fn on_action_ended(&mut self, name: &'static str, exit: Exit, log: &Log, cx: &mut Context<Self>) {
+        cx.fact(acted(name, exit, log));
+        // Even a command that fails may have removed the member.
+        if self.phase() == Some(Phase::Leaving(name)) {
+            let _ = self.terminate(cx);
+        }
+    }
+}

@@ -1,0 +1,23 @@
+//! What the tester knows about a run. No fault touches it, and no program sees it.
+
+use super::composer::Composer;
+use splitbrain_core::node::{ClientId, NodeId};
+use std::cell::RefCell;
+use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
+
+pub type Shared = Rc<RefCell<Knowledge>>;
+
+#[derive(Default)]
+pub struct Knowledge {
+    /// Whether a program has called `setup_complete`.
+    pub is_setup_complete: bool,
+    /// Whether the set-up has waited for that. It then stands for all servers that have no condition `ready`.
+    pub has_begun_on_signal: bool,
+    pub composer: Composer,
+    /// The revision that each watcher needs next.
+    pub positions: BTreeMap<ClientId, u64>,
+    /// The nodes that an action has taken out of the cluster, with its name.
+    pub removed: BTreeMap<NodeId, &'static str>,
+    pub damaged: BTreeSet<NodeId>,
+}
