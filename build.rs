@@ -1,5 +1,5 @@
 //! Prepares what `src/cli.rs` builds into the program: the commit, and the files in `scenarios/` and
-//! `examples/servers/`.
+//! `examples/servers/`, and the projects in `examples/projects/`.
 
 use std::path::Path;
 use std::process::Command;
@@ -47,10 +47,12 @@ fn list_scenarios() -> io::Result<()> {
     // Cargo watches the whole tree, so it also notices added and removed files.
     println!("cargo::rerun-if-changed=scenarios");
     println!("cargo::rerun-if-changed=examples/servers");
+    println!("cargo::rerun-if-changed=examples/projects");
 
     let mut paths = Vec::new();
     collect("scenarios", &mut paths)?;
     collect("examples/servers", &mut paths)?;
+    collect("examples/projects", &mut paths)?;
     paths.sort();
 
     let mut table = String::from("&[\n");
@@ -64,7 +66,7 @@ fn list_scenarios() -> io::Result<()> {
     fs::write(Path::new(&out).join("scenarios.rs"), table)
 }
 
-/// Adds the JSON files below a folder. Skips hidden names, such as the lock files of editors.
+/// Adds the JSON files and the scripts below a folder. Skips hidden names, such as the lock files of editors.
 fn collect(folder: &str, paths: &mut Vec<String>) -> io::Result<()> {
     for entry in fs::read_dir(folder)? {
         let name = entry?.file_name();
@@ -73,7 +75,7 @@ fn collect(folder: &str, paths: &mut Vec<String>) -> io::Result<()> {
         let path = format!("{folder}/{name}");
         if Path::new(&path).is_dir() {
             collect(&path, paths)?;
-        } else if name.ends_with(".json") {
+        } else if [".json", ".py", ".sh"].iter().any(|extension| name.ends_with(extension)) {
             paths.push(path);
         }
     }

@@ -18,6 +18,9 @@ pub(crate) fn advice(catalog: &Catalog, name: &Path) -> String {
     }
 
     let given = name.to_string_lossy();
+    if let Some(project) = nearest(&given, &catalog.projects()).filter(|near| near.len().abs_diff(given.len()) < 3) {
+        return format!("; the example `{project}` has several files: `splitbrain new {project}` writes them");
+    }
     let protocols: Vec<&str> = catalog.entries.iter().map(|entry| entry.name).collect();
     let files = catalog.known_in(SCENARIOS).unwrap_or_default();
     let ids: Vec<String> = files.iter().map(|file| id_of(file)).collect();

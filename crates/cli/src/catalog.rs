@@ -18,6 +18,9 @@ pub(crate) const CLAIMS: &str = "scenarios/claims";
 /// The folder of scenarios with real servers. They need other programs, so `sweep scenarios` must not include them.
 pub(crate) const SERVERS: &str = "examples/servers";
 
+/// The folder of examples with several files, each in a folder of its own.
+const PROJECTS: &str = "examples/projects/";
+
 /// The protocols and files of the program.
 pub(crate) struct Catalog<'e> {
     pub entries: &'e [Entry],
@@ -90,6 +93,20 @@ impl<'e> Catalog<'e> {
     pub fn text(&self, path: &Path) -> Option<&'e str> {
         let (_, text) = self.built_in.iter().find(|(file, _)| Path::new(file) == path)?;
         (!on_disk(path)).then_some(*text)
+    }
+
+    /// Returns the names of the examples with several files.
+    pub fn projects(&self) -> Vec<&'e str> {
+        self.built_in
+            .iter()
+            .filter_map(|(path, _)| path.strip_prefix(PROJECTS)?.strip_suffix("/scenario.json"))
+            .collect()
+    }
+
+    /// Returns the path within such an example, and the text, of each of its files.
+    pub fn project(&self, name: &str) -> impl Iterator<Item = (&'e str, &'e str)> {
+        let folder = format!("{PROJECTS}{name}/");
+        self.built_in.iter().filter_map(move |(path, text)| Some((path.strip_prefix(&folder)?, *text)))
     }
 
     /// Returns the built-in files below a folder, sorted by name.

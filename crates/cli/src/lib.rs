@@ -44,6 +44,7 @@ mod man;
 mod merge;
 mod new;
 mod new_crate;
+mod new_project;
 mod open;
 mod output;
 #[cfg(feature = "charts")]

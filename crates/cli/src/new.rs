@@ -51,6 +51,11 @@ pub(crate) fn run(catalog: &Catalog, args: &NewArgs) -> Result<u8, Failure> {
 
 /// Copies a scenario, an experiment or a claim.
 fn copy(catalog: &Catalog, name: &str, args: &NewArgs) -> Result<u8, Failure> {
+    if catalog.projects().contains(&name) && !args.experiment && catalog.file(Path::new(name)).is_none() {
+        return crate::new_project::write(catalog, name, args.out.as_deref(), &|text| {
+            changed(catalog, text.into(), args)
+        });
+    }
     let path = catalog.file(Path::new(name)).ok_or_else(|| unknown_name(catalog, name))?;
     let wrong = |why: &str| Failure::Bad(format!("{}: {why}", path.display()));
 

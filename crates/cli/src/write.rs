@@ -211,3 +211,18 @@ fn streams(kind: FileType) -> bool {
 fn streams(_: FileType) -> bool {
     false
 }
+
+/// Lets everybody who can read a script execute it.
+pub(crate) fn make_executable(path: &Path) -> Result<(), Failure> {
+    #[cfg(unix)]
+    {
+        use std::os::unix::fs::PermissionsExt;
+        let mode = path.metadata().map(|file| file.permissions().mode());
+        let set =
+            mode.and_then(|mode| std::fs::set_permissions(path, PermissionsExt::from_mode(mode | (mode & 0o444) >> 2)));
+        set.map_err(|error| Failure::Bad(format!("{} cannot be made executable: {error}", path.display())))?;
+    }
+    #[cfg(not(unix))]
+    let _ = path;
+    Ok(())
+}
