@@ -6,7 +6,7 @@
 use super::order::Order;
 use super::{NodeId, RequestId};
 use std::any::Any;
-use std::cell::{Cell, OnceCell, RefCell};
+use std::cell::{OnceCell, RefCell};
 use std::collections::{BTreeMap, VecDeque};
 use std::rc::Rc;
 use std::sync::OnceLock;
@@ -40,8 +40,8 @@ pub struct Surroundings {
     pub shared: Rc<OnceCell<Rc<dyn Any>>>,
     /// The kind of each `Effect::Log` that has not been carried out. That released type has room only for the text.
     pub log_kinds: RefCell<VecDeque<LogKind>>,
-    /// Whether the node has declined the latest [`Order`].
-    pub has_declined: Cell<bool>,
+    /// Why the node has declined the latest [`Order`], if it has.
+    pub refusal: RefCell<Option<String>>,
     /// The requests that may take any time. Their clients wait beyond their timeout, unless the node crashes.
     pub long_requests: RefCell<BTreeMap<RequestId, LongRequest>>,
 }

@@ -52,7 +52,9 @@ impl Cluster {
 
         let mut story = Story { ends_in_violation: true, ..self.story_so_far(nodes)? };
         let place = violation.node.map_or(String::new(), |node| format!(" at {node}"));
-        let text = format!("{} is violated{place}, which ends the run", violation.invariant);
+        // The name of a program's assertion can be a whole sentence.
+        let quote = if violation.invariant.contains(' ') { "`" } else { "" };
+        let text = format!("{quote}{}{quote} is violated{place}, which ends the run", violation.invariant);
         story.of_family.push(Sentence::event(self.moment(), text));
         Some(story)
     }

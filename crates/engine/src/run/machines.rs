@@ -92,11 +92,21 @@ impl TimedRun<'_> {
         }
 
         let is_delivered = self.notify(node, external::Event::Order(order));
-        if is_delivered && !self.cluster.slots[node.index()].surroundings.has_declined.take() {
-            self.transport.effective.push(by);
-        } else {
+        let refusal = self.cluster.slots[node.index()].surroundings.refusal.take();
+        let refusal = refusal.or((!is_delivered).then(|| "the node is down".to_owned()));
+        let text = match (&refusal, order) {
+            (Some(why), _) => format!("skips `{}`: {why}", self.faults[self.plan[by].fault].fault),
+            (None, Order::Stop) => "stops its server with SIGTERM".to_owned(),
+            (None, Order::Act(name)) => format!("runs the action `{name}`"),
+            (None, Order::Damage { files, .. }) => format!("gets damage to `{files}`"),
+        };
+        self.cluster.narrate(|chronicle, now| chronicle.strikes(now, format!("{node} {text}")));
+        self.cluster.note_fault(Some(node), || text);
+
+        match refusal {
+            None => self.transport.effective.push(by),
             // A pattern without a file must not use up the budget.
-            self.lossy_disks[node.index()] = was_lossy;
+            Some(_) => self.lossy_disks[node.index()] = was_lossy,
         }
     }
 

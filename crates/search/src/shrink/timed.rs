@@ -23,6 +23,9 @@ const FEW_FAULTS: usize = 4;
 /// The number of further seeds for a fixed run. Its delays, and what survives its crashes, are drawn again.
 const OTHER_SEEDS: u64 = 8;
 
+/// The milliseconds after the last operation at which a single fault is tried. `None` leaves it where it was.
+const RACE_DELAYS: [Option<u64>; 8] = [None, Some(70), Some(100), Some(140), Some(200), Some(50), Some(25), Some(10)];
+
 /// An operation of a run.
 #[derive(Clone)]
 struct Asked {
@@ -49,6 +52,8 @@ pub fn shrink_timed(
 ) -> Failure {
     let mut shrinker = Shrinker { load, best: failure, runs: 0, interrupted, progress };
     shrinker.freeze();
+    shrinker.end_early();
+    shrinker.keep_one_late_fault();
     for _ in 0..ROUNDS {
         let before = shrinker.best.file.clone();
         shrinker.end_early();
@@ -165,6 +170,26 @@ impl Shrinker<'_> {
             }
             size = if size == 1 { 0 } else { size.min(length(&self.best.file)).div_ceil(2) };
         }
+    }
+
+    /// Tries each of the last faults alone, with the operations just before it. If the failure is a race between these,
+    /// all that came earlier has only set their timing, which a small shift can restore.
+    fn keep_one_late_fault(&mut self) {
+        let (file, mut files) = (&self.best.file, Vec::new());
+        let Some(script) = file.workload.script.as_ref().filter(|_| file.faults.len() > 1) else { return };
+
+        for delay in RACE_DELAYS.map(|delay| delay.map(Nanos::from_millis)) {
+            for fault in file.faults.iter().rev().take(FEW_FAULTS - 1) {
+                let Some(at) = fault.timing().at.map(|at| at.min) else { continue };
+                let Some(last) = script.iter().rposition(|line| time_of(line) < at) else { continue };
+                let at = delay.map_or(at, |delay| time_of(&script[last]) + delay);
+                files.push(self.changed(|file| {
+                    file.faults = vec![fault.clone().once(at, fault.timing().length)];
+                    file.workload.script = Some(script[last.saturating_sub(2)..].to_vec());
+                }));
+            }
+        }
+        self.attempt(files);
     }
 
     /// Removes one of a few faults that only shifts the random draws, so that another seed does without it.

@@ -10,7 +10,6 @@ pub(super) fn remark_on(node: NodeId, fact: &Fact) -> Option<Remark> {
             Remark::once(format!("the server on {node} ends by itself: {}", how.lines().next().unwrap_or_default()))
         }
         Fact::Logged { name } => Remark::once(format!("{node} logs `{name}` for the first time")),
-        Fact::Stopping => Remark::once(format!("the server on {node} gets SIGTERM")),
         Fact::Acted { action, failure: None, .. } => {
             Remark::once(format!("the action `{action}` succeeds for the first time"))
         }

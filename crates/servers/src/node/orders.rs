@@ -28,9 +28,8 @@ impl Server {
             Order::Act(name) => self.act(name, cx),
             Order::Damage { files, how, draw } => self.damage(files, how, draw, cx),
         };
-        cx.surroundings().inspect(|surroundings| surroundings.has_declined.set(result.is_err()));
-        if let Err(why) = result {
-            cx.log(|| format!("skips the fault: {why}"));
+        if let Some(surroundings) = cx.surroundings() {
+            surroundings.refusal.replace(result.err());
         }
     }
 
