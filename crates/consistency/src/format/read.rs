@@ -271,10 +271,14 @@ fn history_of(mut events: Vec<Event>, format: Format) -> Result<History, BadLine
     if format == Format::Edn {
         events = own_transactions::uncut(&events)?.unwrap_or(events);
     }
-    // Only sets, counters and reads of a whole store treat final reads differently.
+    // Only sets, counters, reads of a whole store and reads that name their node treat final reads differently.
     let reads_all = |event: &Event| event.f == FINAL_READ && event.value.pairs().is_some();
     let is_store = events.iter().any(reads_all) && events.iter().any(|event| matches!(event.f.as_str(), "put" | "get"));
-    if !is_store && !events.iter().any(|event| matches!(event.f.as_str(), "add" | "broadcast")) {
+    let names_node =
+        |event: &Event| event.f == FINAL_READ && event.kind == Kind::Invoke && event.value.word().is_some();
+    let is_of_register = |event: &Event| matches!(event.f.as_str(), "write" | "put" | "cas" | "append");
+    let names_nodes = events.iter().any(names_node) && !events.iter().any(is_of_register);
+    if !is_store && !names_nodes && !events.iter().any(|event| matches!(event.f.as_str(), "add" | "broadcast")) {
         events.iter_mut().filter(|event| event.f == FINAL_READ).for_each(|event| event.f = "read".to_owned());
     }
     let lacks_calls = events.iter().all(|event| event.kind != Kind::Invoke);
