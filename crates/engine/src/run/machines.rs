@@ -87,8 +87,12 @@ impl TimedRun<'_> {
 
     fn order(&mut self, Ordered { by, node, order }: Ordered) {
         let was_lossy = self.lossy_disks[node.index()];
-        if matches!(order, Order::Damage { .. }) && !self.may_lose(self.plan[by].fault, node) {
-            return;
+        if matches!(order, Order::Damage { .. }) {
+            // A minority of one server is nobody, but the scenario asks for this fault by name.
+            self.lossy_disks[node.index()] |= self.setup.disk.budget.is_none() && !self.lossy_disks.contains(&true);
+            if !self.may_lose(self.plan[by].fault, node) {
+                return;
+            }
         }
 
         let is_delivered = self.notify(node, external::Event::Order(order));
