@@ -229,10 +229,15 @@ impl Shrinker<'_> {
             let at = Nanos(time_of(line).0.next_multiple_of(1_000_000));
             lines.push(format!("{at} {} {rest}", ClientId::new(known as u32)));
         }
-        self.change(|file| {
+        let tidy = self.changed(|file| {
             (file.workload.clients, file.workload.bound) = (clients.len().max(1) as u32, 0);
             file.workload.script = Some(lines);
         });
+
+        // Another client has other delays, and a test command that arrives after the end does not start.
+        let mut longer = tidy.clone();
+        longer.run.length += Nanos::from_millis(100);
+        self.attempt(vec![tidy, longer]);
     }
 }
 
