@@ -286,7 +286,8 @@ pub(crate) struct ValidateArgs {
 #[derive(Debug, Args)]
 pub(crate) struct NewArgs {
     /// Protocol of the scenario, or the name of a file to copy, such as `raft/leader-crash`, `charts/cap` or
-    /// `claims/58`. The default is `raft`, or else the first protocol of the program
+    /// `claims/58`. The projects `shop`, `postgres`, `etcd-watch`, `nats`, `zookeeper` and `valkey-cluster` get a
+    /// folder. The default is `raft`, or else the first protocol of the program
     pub protocol: Option<String>,
     /// Write an experiment for `chart` instead of a scenario
     #[arg(long, conflicts_with = "maelstrom")]

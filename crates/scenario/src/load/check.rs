@@ -181,7 +181,8 @@ fn check_workload(workload: &WorkloadConfig, found: &mut Vec<Problem>) {
     }
     if workload.timeout == Nanos::ZERO || workload.deadline < workload.timeout {
         let (timeout, deadline) = (workload.timeout, workload.deadline);
-        bad("timeout", format!("found {timeout}, expected more than 0s and at most the deadline, {deadline}"));
+        let allowed = format!("more than 0s and at most the deadline, {deadline} (`workload.deadline`)");
+        bad("timeout", format!("found {timeout}, expected {allowed}"));
     }
     if workload.bound > workload.clients {
         let (bound, clients) = (workload.bound, workload.clients);
