@@ -39,7 +39,10 @@ pub fn table(all: &Sometimes, is_search: bool) -> Vec<String> {
 
 /// Adds the key `properties` to a report, if there are any.
 pub fn added_to(mut report: Value, all: &Sometimes) -> Value {
-    let one = |(name, property @ Property { kind, held, failed })| json!({ "name": name, "kind": kind, "result": result(property), "held": held, "failed": failed });
+    let one = |(name, property)| {
+        let Property { kind, held, failed } = property;
+        json!({ "name": name, "kind": kind, "result": result(property), "held": held, "failed": failed })
+    };
     if all.properties().next().is_some() {
         report["properties"] = all.properties().map(one).collect();
     }

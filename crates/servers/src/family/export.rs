@@ -14,7 +14,10 @@ impl Step {
 impl Call {
     /// Returns the name in `f`, and the arguments.
     pub fn to_json(&self) -> Value {
-        let lease = |f, Lease { key, holder, ttl }: &Lease| json!({ "f": f, "key": key, "holder": holder, "ttl_ms": ttl.0 / 1_000_000 });
+        let lease = |f, Lease { key, holder, ttl }: &Lease| {
+            let ttl_ms = ttl.0 / 1_000_000;
+            json!({ "f": f, "key": key, "holder": holder, "ttl_ms": ttl_ms })
+        };
         match self {
             Call::Store(store::Op::Get(key)) => json!({ "f": "get", "key": key }),
             Call::Store(store::Op::Put(key, value)) => json!({ "f": "put", "key": key, "value": value }),
