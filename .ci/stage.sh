@@ -75,6 +75,23 @@ needs_servers() {
     cp "$folder"/usr/bin/{redis-check-rdb,redis-server}
 }
 
+# Makes packages of PyPI importable.
+needs_modules() {
+    local package
+    for package; do
+        from_pypi "$package"
+        export PYTHONPATH="$tools/${package%%=*}${PYTHONPATH:+:$PYTHONPATH}"
+    done
+}
+
+# Provides PostgreSQL, and the libraries of the example `shop`.
+needs_shop() {
+    local folder
+    for folder in /usr/lib/postgresql/*/bin; do PATH="$PATH:$folder"; done
+    program_from_conda initdb 'postgresql=17.*'
+    needs_modules 'psycopg==3.*' 'psycopg-binary==3.*' 'redis==8.*' 'antithesis==0.*'
+}
+
 # Requires a program to give the pinned digests of the scenarios whose line in tests/digests.txt matches a pattern.
 has_pinned_digests() {
     local id seed digest count=0

@@ -6,12 +6,12 @@ use serde_json::{Value, json};
 use splitbrain::search::swarm::merge;
 use std::path::{Path, PathBuf};
 
-/// A folder with `store.py` and the scenario `s.json`.
-struct Project(PathBuf);
+/// A folder with the programs of `servers/` and the scenario `s.json`.
+pub struct Project(pub PathBuf);
 
 impl Project {
-    fn new(name: &str, mode: &str, changes: Value) -> Project {
-        let mut scenario = json!({
+    pub fn new(name: &str, mode: &str, changes: Value) -> Project {
+        let scenario = json!({
             "about": "x", "protocol": "servers", "nodes": 1,
             "config": {
                 "command": format!("python3 -S ./store.py {mode} ${{peers( )}}"),
@@ -23,16 +23,30 @@ impl Project {
             "workload": { "clients": 1, "keys": 2, "think": "200ms" },
             "run": { "for": "4s" },
         });
+        Project::of(name, scenario, changes)
+    }
+
+    pub fn of(name: &str, mut scenario: Value, changes: Value) -> Project {
         merge(scenario.as_object_mut().unwrap(), changes.as_object().unwrap(), true);
 
         let folder = folder(&format!("servers {name}"));
         std::fs::write(folder.join("store.py"), include_str!("servers/store.py")).unwrap();
+        std::fs::write(folder.join("service.py"), include_str!("servers/service.py")).unwrap();
         std::fs::write(folder.join("s.json"), scenario.to_string()).unwrap();
         Project(folder)
     }
 
+    /// Adds an executable shell script.
+    pub fn with(self, path: &str, script: &str) -> Project {
+        let path = self.0.join(path);
+        std::fs::create_dir_all(path.parent().unwrap()).unwrap();
+        std::fs::write(&path, format!("#!/bin/sh\n{script}\n")).unwrap();
+        std::fs::set_permissions(path, std::os::unix::fs::PermissionsExt::from_mode(0o755)).unwrap();
+        self
+    }
+
     #[track_caller]
-    fn expect(&self, command: &str, code: i32, part: &str) -> String {
+    pub fn expect(&self, command: &str, code: i32, part: &str) -> String {
         expect_in(&self.0, command, code, part)
     }
 }
@@ -46,7 +60,7 @@ pub fn expect_in(folder: &Path, command: &str, code: i32, part: &str) -> String 
     text
 }
 
-fn fault(kind: &str, target: &str) -> Value {
+pub fn fault(kind: &str, target: &str) -> Value {
     json!([{ kind: { "at": "2s", "target": target, "for": "1s" } }])
 }
 

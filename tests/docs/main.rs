@@ -15,6 +15,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
 
 const SERVER_GUIDE: &str = "docs/servers.md";
+const APPLICATION_GUIDE: &str = "docs/application.md";
 const PROGRAM_GUIDE: &str = "docs/programs.md";
 
 fn root() -> &'static Path {
@@ -91,7 +92,7 @@ fn the_documentation_shows_what_splitbrain_prints() {
     let files: Vec<String> = entries.map(|entry| format!("docs/{}", entry.unwrap().file_name().display())).collect();
 
     let mut pages: Vec<&str> = files.iter().map(String::as_str).chain(["README.md"]).collect();
-    pages.retain(|page| page.ends_with(".md") && ![SERVER_GUIDE, PROGRAM_GUIDE].contains(page));
+    pages.retain(|page| page.ends_with(".md") && ![SERVER_GUIDE, APPLICATION_GUIDE, PROGRAM_GUIDE].contains(page));
     pages.sort_unstable();
 
     follow(&pages);
@@ -101,6 +102,12 @@ fn the_documentation_shows_what_splitbrain_prints() {
 #[ignore = "needs redis-server, etcd, python3, namespaces and ptrace"]
 fn the_tutorial_for_a_server_works() {
     follow(&[SERVER_GUIDE]);
+}
+
+#[test]
+#[ignore = "needs what the guide lists"]
+fn the_guide_for_an_application_works() {
+    follow(&[APPLICATION_GUIDE]);
 }
 
 #[test]

@@ -5,7 +5,7 @@ import time
 import uuid
 
 import psycopg
-from antithesis.assertions import always, sometimes
+from antithesis.assertions import always, sometimes  # type: ignore[import-untyped]
 from services import ERRORS, connect, queue
 
 

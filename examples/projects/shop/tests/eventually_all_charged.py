@@ -7,7 +7,7 @@ import json
 import time
 import urllib.request
 
-from antithesis.assertions import always
+from antithesis.assertions import always  # type: ignore[import-untyped]
 
 unpaid, deadline = set(glob.glob("order-*")), time.monotonic() + 45
 while unpaid and time.monotonic() < deadline:
