@@ -62,6 +62,8 @@ fn note(checked: Checked, invariant: &'static str, summary: &mut Summary, histor
         }
         // An unexpected stall is the more serious result.
         Err(Failure::Undecided(_)) if matches!(summary.ending, Ending::Stalled(_)) && !may_stall => {}
+        // What has cut the run short is also why its history proves nothing.
+        Err(Failure::Undecided(_)) if matches!(summary.ending, Ending::Undecided(_)) => {}
         Err(Failure::Undecided(why)) => summary.ending = Ending::Undecided(why),
     }
 }
