@@ -26,7 +26,8 @@ pub fn table(all: &Sometimes, is_search: bool) -> Vec<String> {
             _ => String::new(),
         };
         let kind = json!(property.kind).as_str().unwrap_or_default().to_owned();
-        [format!("{}{extent}", result(property)), kind, name.to_owned()]
+        let excepted = if property.is_excepted { ", excepted" } else { "" };
+        [format!("{}{extent}{excepted}", result(property)), kind, name.to_owned()]
     };
     let rows: Vec<[String; 3]> = properties.into_iter().map(row).collect();
     let [results, kinds] = [0, 1].map(|column| rows.iter().map(|row| row[column].len()).max().unwrap_or(0));
@@ -40,8 +41,8 @@ pub fn table(all: &Sometimes, is_search: bool) -> Vec<String> {
 /// Adds the key `properties` to a report, if there are any.
 pub fn added_to(mut report: Value, all: &Sometimes) -> Value {
     let one = |(name, property)| {
-        let Property { kind, held, failed } = property;
-        json!({ "name": name, "kind": kind, "result": result(property), "held": held, "failed": failed })
+        let (Property { kind, held, failed, is_excepted }, result) = (property, result(property));
+        json!({ "name": name, "kind": kind, "result": result, "held": held, "failed": failed, "excepted": is_excepted })
     };
     if all.properties().next().is_some() {
         report["properties"] = all.properties().map(one).collect();

@@ -76,6 +76,7 @@ impl Prepared {
         }
         let of_plan = summary.faults.iter_mut().skip(self.declared.file.faults.len());
         of_plan.for_each(|fault| fault.may_be_missing = true);
+        summary.sometimes.except(&self.except);
         let may_stall = self.scenario.file.expect.stalls.is_some();
         let described = self.config.configuration();
         let selection = (described.as_ref(), &self.except[..]);

@@ -23,6 +23,9 @@ pub struct Property {
     pub kind: PropertyKind,
     pub held: u64,
     pub failed: u64,
+    /// Whether the scenario leaves it out of the verdict.
+    #[serde(default)]
+    pub is_excepted: bool,
 }
 
 /// The kinds of assertions, under the names of Antithesis.
@@ -65,7 +68,8 @@ impl Sometimes {
     }
 
     fn property(&mut self, name: &str, kind: PropertyKind) -> Option<&mut Property> {
-        match self.0.entry(name.to_owned()).or_insert(Entry::Property(Property { kind, held: 0, failed: 0 })) {
+        let new = Property { kind, held: 0, failed: 0, is_excepted: false };
+        match self.0.entry(name.to_owned()).or_insert(Entry::Property(new)) {
             Entry::Property(property) => Some(property),
             Entry::Needed(_) => None,
         }
@@ -79,6 +83,16 @@ impl Sometimes {
         })
     }
 
+    /// Marks the properties that `expect.except` names. `assertions` stands for all of them.
+    #[doc(hidden)]
+    pub fn except(&mut self, names: &[String]) {
+        for (name, entry) in &mut self.0 {
+            if let Entry::Property(property) = entry {
+                property.is_excepted = names.iter().any(|other| other == name || other == "assertions");
+            }
+        }
+    }
+
     /// Returns whether no assertion is declared.
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
@@ -89,9 +103,10 @@ impl Sometimes {
         for (name, entry) in &other.0 {
             match *entry {
                 Entry::Needed(is_true) => self.note(name, is_true),
-                Entry::Property(Property { kind, held, failed }) => {
+                Entry::Property(Property { kind, held, failed, is_excepted }) => {
                     if let Some(sum) = self.property(name, kind) {
                         (sum.held, sum.failed) = (sum.held + held, sum.failed + failed);
+                        sum.is_excepted |= is_excepted;
                     }
                 }
             }
@@ -100,8 +115,9 @@ impl Sometimes {
 
     /// Returns one sentence for each assertion that has never been true.
     pub fn missed(&self) -> impl Iterator<Item = String> {
-        let properties = self.properties().filter(|(_, property)| property.is_missed());
-        self.missed_in_run().chain(properties.map(|(name, _)| never_true(name)))
+        let properties = self.properties().filter(|(_, property)| property.is_missed() && !property.is_excepted);
+        let advice = "; run more seeds, or put its name into `expect.except`";
+        self.missed_in_run().chain(properties.map(move |(name, _)| never_true(name) + advice))
     }
 
     /// Does the same without the properties, which another run may satisfy.
