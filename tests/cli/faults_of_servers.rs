@@ -51,6 +51,7 @@ fn damage_changes_only_a_matching_file_and_is_durable() {
     }
 
     project("*.lgo", "flip", "1s", "kill").expect("run s.json", 5, "found keep, wal/a.log");
+    project("*.lgo", "flip", "1s", "kill").expect("hunt s.json --seeds 0..4", 5, "matches *.lgo");
     project("*.log", "flip", "1s", "kill").expect("run s.json --set disk.budget=0", 5, "limit of damaged disks");
 }
 

@@ -80,6 +80,7 @@ impl TimedRun<'_> {
             ..self.cluster.summary(ending, self.nodes.oracle())
         };
         summary.checked.extend(self.transport.liveness.counts());
+        self.machines.add_requirements(&mut summary.sometimes, self.setup.run_for);
         summary
     }
 

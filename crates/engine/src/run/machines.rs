@@ -3,11 +3,13 @@
 
 use crate::faults::declared::MachineFault;
 use crate::faults::plan::{Action, NodeFault, Window};
+
 use crate::run::event::Event;
 use crate::run::timed::TimedRun;
 use splitbrain_core::node::external::{self, LongRequest};
 use splitbrain_core::node::order::Order;
 use splitbrain_core::node::{Nanos, NodeId, RequestId};
+use splitbrain_core::spec::sometimes::Sometimes;
 
 #[derive(Default)]
 pub(crate) struct Machines {
@@ -20,6 +22,12 @@ pub(crate) struct Machines {
     cut_short: Vec<usize>,
     /// The damage to machines that are down. They find it when they start.
     undelivered: Vec<Ordered>,
+    /// The part of the fault phase that quiet periods cover.
+    quiet_time: Nanos,
+    /// Whether a quiet period has held a fault back.
+    has_postponed: bool,
+    /// Whether each pattern of `damage` has found a file.
+    patterns: Sometimes,
 }
 
 #[derive(Clone, Copy)]
@@ -44,6 +52,14 @@ impl Machines {
     pub fn end(&mut self, planned: usize) -> bool {
         self.active.retain(|other| *other != planned);
         !self.was_cut_short(planned)
+    }
+
+    /// Adds what a search must see at least once, or else its faults have tested nothing.
+    pub fn add_requirements(&self, all: &mut Sometimes, run_for: Nanos) {
+        all.merge(&self.patterns);
+        if self.has_postponed {
+            all.note("quiet periods leave a tenth of the time to faults", self.quiet_time.0 <= run_for.0 / 10 * 9);
+        }
     }
 
     pub fn was_cut_short(&self, planned: usize) -> bool {
@@ -107,6 +123,9 @@ impl TimedRun<'_> {
         self.cluster.narrate(|chronicle, now| chronicle.strikes(now, format!("{node} {text}")));
         self.cluster.note_fault(Some(node), || text);
 
+        if let Order::Damage { files, .. } = order {
+            self.machines.patterns.note(&format!("damage finds a file that matches {files}"), refusal.is_none());
+        }
         match refusal {
             None => self.transport.effective.push(by),
             // A pattern without a file must not use up the budget.
@@ -116,6 +135,8 @@ impl TimedRun<'_> {
 
     /// Ends all faults that do not last forever, and begins no new one before a time. Overlapping periods merge.
     pub fn begin_quiet_period(&mut self, until: Nanos) {
+        let from = self.machines.quiet_until.max(self.cluster.now);
+        self.machines.quiet_time += until.min(self.setup.run_for).saturating_sub(from);
         self.machines.quiet_until = self.machines.quiet_until.max(until);
         self.cluster.note_fault(None, || format!("a program stops all faults until {}", until.rounded()));
 
@@ -134,6 +155,7 @@ impl TimedRun<'_> {
 
     /// Moves an occurrence to the end of the quiet period, unless its fault repeats anyway.
     pub fn postpone(&mut self, planned: usize) {
+        self.machines.has_postponed = true;
         let (timing, until) = (self.setup.faults[self.plan[planned].fault].timing(), self.machines.quiet_until);
         if timing.every.is_none() && timing.whenever.is_none() && until < self.setup.run_for {
             self.transport.queue.push(until, Event::Fault { planned });
