@@ -63,6 +63,7 @@ fn properties_are_judged_over_all_seeds() {
         let project = template("properties", json!({})).with("t/singleton_driver_a", &script);
         project.expect("run s.json", of_run, "all is well");
         project.expect("sweep s.json --seeds 0..2", of_sweep, "all is well");
+        project.expect(r#"sweep s.json --seeds 0..2 --set expect.except=["all\u0020is\u0020well"]"#, 0, ", excepted");
     }
 
     // Each seed draws one template.
@@ -95,6 +96,26 @@ fn a_command_must_end_with_zero() {
 
     let project = template("exit", json!({ "faults": fault("kill", "n1") })).with("t/serial_driver_a", "sleep 3");
     project.expect("run s.json", 0, "verdict    pass");
+}
+
+#[test]
+#[ignore = "needs namespaces"]
+fn a_command_may_fail_on_its_own_full_disk() {
+    let project = template("full", json!({ "faults": fault("disk-full", "n1"), "workload": { "think": "100ms" } }));
+    project.with("t/serial_driver_a", "seq 9999 >>file").expect("run s.json", 0, "with an unknown result");
+}
+
+#[test]
+#[ignore = "needs namespaces"]
+fn eventually_ends_commands_that_never_do() {
+    let changes = json!({ "workload": { "clients": 2, "mix": { "anytime": 9, "parallel": 1 } }, "expect": { "except": ["anytime_a exits with 0", "finally_a exits with 0"] } });
+    let project = template("endless", changes)
+        .with("t/anytime_a", "sleep 9999")
+        .with("t/parallel_driver_a", "true")
+        .with("t/eventually_a", "true")
+        .with("t/finally_a", "true");
+    let report = project.expect("sweep s.json --seeds 0..8", 0, "verdict    pass");
+    assert_eq!(report.matches("passed in 8 seeds").count(), 2, "{report}");
 }
 
 /// Checks the order of the commands in a log. Returns those that have begun, and the most that have run at once.
@@ -178,6 +199,10 @@ fn a_quiet_period_ends_faults_and_delays_new_ones() {
     let log = project.expect("run s.json --show logs", 0, "a program stops all faults for 4s");
     let seconds: Vec<_> = log.lines().filter(|line| line.ends_with("n1 logs: up")).map(|line| &line[..2]).collect();
     assert_eq!(seconds, ["0.", "2.", "7."], "{log}");
+
+    let project =
+        template("quiet", json!({})).with("t/first_a", "$ANTITHESIS_STOP_FAULTS 999").with("t/serial_driver_a", "true");
+    project.expect("hunt s.json --seeds 0..3", 5, "quiet periods leave a tenth of the time to faults");
 }
 
 #[test]

@@ -79,7 +79,7 @@ fn printing(name: &str, line: &str) -> Project {
         format!(r#"while read op; do [ $((n+=1)) = 9 ] && echo '{line}'; echo '{{"type":"ok","value":0}}'; done"#);
     let changes = json!({
         "config": { "driver": "./driver" },
-        "workload": { "mix": { "read": 1 } },
+
         "expect": { "except": ["counter"] },
     });
     service(name, "counter", "none", changes).with("driver", &script)
@@ -101,10 +101,21 @@ fn a_driver_reports_a_violation_under_its_own_name() {
 #[test]
 #[ignore = "needs Python and namespaces"]
 fn nonsense_of_a_driver_is_quoted_and_never_passes() {
-    for line in ["hello", "[]", r#"{"type":"okay"}"#, r#"{"type":"violation"}"#, r#"{"type":"ok"}"#] {
+    for line in ["hello", "[]", r#"{"type":"okay"}"#, r#"{"type":"violation"}"#] {
         let report = printing("nonsense", line).expect("run s.json", 4, "verdict    undecided");
         assert!(report.contains(&format!("`{line}`")), "{report}");
     }
+
+    // The checker of a queue that was never drained is undecided too.
+    let script = r#"while read op; do case $op in *drain*) exit 7;; esac; echo '{"type":"ok","value":null}'; done"#;
+    let project = service("nonsense", "queue", "none", json!({ "config": { "driver": "./driver" } }));
+    project.with("driver", script).expect("run s.json", 4, "exits with code 7");
+}
+
+#[test]
+#[ignore = "needs Python and namespaces"]
+fn a_bank_that_ignores_transfers_proves_nothing() {
+    service("idle bank", "bank", "ignore", json!({})).expect("run s.json", 5, "a read shows a transfer");
 }
 
 #[test]

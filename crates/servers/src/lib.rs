@@ -2,6 +2,7 @@
 //!
 //! Each node is a machine under the supervisor. Its packets are the engine's messages, and the changes of its data
 //! folder are the engine's records. A *driver* next to the server turns the operations of clients into real calls.
+//! Test commands in the form of Antithesis can take its place.
 //!
 //! | module | content |
 //! |---|---|

@@ -69,6 +69,8 @@ class Session(socketserver.StreamRequestHandler):
         return [value for value, _ in lists.pop(op["key"], [])]
 
     def transfer(self, op):
+        if FLAW == "ignore":
+            return None
         if balances[op["from"]] < op["amount"]:
             return "fail"
         balances[op["from"]] -= op["amount"]

@@ -22,7 +22,8 @@ pub(super) fn advice(text: &str) -> Option<String> {
 
     let mut lines = vec![format!(r#"{{ "protocol": "servers", "nodes": {}, "config": {{ "roles": {{"#, services.len())];
     for (name, number) in services.iter().zip(1..) {
-        lines.push(format!(r#"  {name:?}: {{ "nodes": ["n{number}"], "command": "…" }},"#));
+        let comma = if number < services.len() { "," } else { "" };
+        lines.push(format!(r#"  {name:?}: {{ "nodes": ["n{number}"], "command": "…" }}{comma}"#));
     }
     lines.push("} } }".to_owned());
     lines.extend(KEYS.map(|[theirs, ours]| format!("{theirs:<20} -> {ours}")));

@@ -29,6 +29,8 @@ pub struct Load {
 
     /// The test commands that are left to run, once a node has listed them.
     commands: Option<Vec<TestCommand>>,
+    /// The latest command of each client.
+    running: BTreeMap<ClientId, String>,
 }
 
 struct Slot {
@@ -47,6 +49,7 @@ impl Generator<Servers> for Load {
             ttl: Nanos::ZERO,
             held: BTreeMap::new(),
             commands: None,
+            running: BTreeMap::new(),
         }
     }
 
@@ -158,17 +161,24 @@ impl Load {
     }
 
     /// Draws a command with the wanted prefix, or else any that can be repeated. The first client runs a singleton.
-    fn command(&self, wanted: Prefix, client: ClientId, draws: &mut Stream) -> Call {
+    ///
+    /// An `anytime_` command may never end, and must not take all clients. So it has one copy, and a driver comes first.
+    fn command(&mut self, wanted: Prefix, client: ClientId, draws: &mut Stream) -> Call {
         let Some(commands) = &self.commands else { return Call::List };
+        let is_first = self.running.remove(&client).is_none();
+        let is_free =
+            |one: &&TestCommand| one.prefix != Prefix::Anytime || self.running.values().all(|name| *name != one.name);
+
+        let is_due =
+            |prefix: Prefix| client.index() == 0 && (prefix == Prefix::Singleton || is_first && prefix.is_driver());
         let preferences: [&dyn Fn(Prefix) -> bool; 3] =
-            [&|prefix| prefix == Prefix::Singleton && client.index() == 0, &|prefix| prefix == wanted, &|prefix| {
-                prefix != Prefix::Singleton
-            }];
+            [&is_due, &|prefix| prefix == wanted, &|prefix| prefix != Prefix::Singleton];
         let fitting =
-            preferences.map(|fits| commands.iter().filter(|command| fits(command.prefix)).collect::<Vec<_>>());
-        fitting.iter().find(|commands| !commands.is_empty()).map_or(Call::Wait, |commands| Call::Run {
-            name: commands[draws.below(commands.len() as u64) as usize].name.clone(),
-            number: draws.below(1_000_000_000),
-        })
+            preferences.map(|fits| Vec::from_iter(commands.iter().filter(is_free).filter(|one| fits(one.prefix))));
+        let Some(fitting) = fitting.iter().find(|commands| !commands.is_empty()) else { return Call::Wait };
+
+        let name = fitting[draws.below(fitting.len() as u64) as usize].name.clone();
+        self.running.insert(client, name.clone());
+        Call::Run { name, number: draws.below(1_000_000_000) }
     }
 }

@@ -2,6 +2,7 @@
 
 use super::writes::{Call, Loss, Writes};
 use super::{Fact, Reply, Servers, Settings, operations};
+use serde_json::Value;
 use splitbrain_core::node::{Nanos, NodeId, Outcome, RequestId};
 use splitbrain_core::spec::family::{Invariant, invariant};
 use splitbrain_core::spec::oracle::{CheckResults, Observed, Oracle};
@@ -62,6 +63,8 @@ pub struct Checks {
     damaged: BTreeSet<NodeId>,
     /// The open requests for a lock.
     acquiring: BTreeSet<RequestId>,
+    /// The open reads of a bank.
+    auditing: BTreeSet<RequestId>,
     sometimes: Sometimes,
 }
 
@@ -70,7 +73,7 @@ impl Oracle<Servers> for Checks {
         Checks { is_ready: vec![false; nodes as usize], ..Checks::default() }
     }
 
-    fn configured(&mut self, config: &serde_json::Value) {
+    fn configured(&mut self, config: &Value) {
         let Settings { may_lose, convergence, facts, clients, .. } = Settings::read(config);
         (self.may_lose, self.convergence, self.clients) = (may_lose, convergence, clients.len());
         for name in facts.iter().filter(|name| ["leader", "committed"].contains(&name.as_str())) {
@@ -85,6 +88,7 @@ impl Oracle<Servers> for Checks {
             Observed::Asked(id, op) => match op.call {
                 operations::Call::Store(op) => self.writes.asked(id, op, self.now),
                 operations::Call::Acquire(_) => _ = self.acquiring.insert(id),
+                operations::Call::Read(None) => _ = self.auditing.insert(id),
                 _ => {}
             },
             Observed::Answered(node, id, outcome) => self.answered(node, id, outcome),
@@ -141,6 +145,11 @@ impl Checks {
             let is_granted = matches!(outcome, Outcome::Done(Reply::Value(token)) if token.is_number());
             self.sometimes.note("a client gets a lock", is_granted);
         }
+        // A bank that ignores all transfers keeps its total too.
+        if let (true, Outcome::Done(Reply::Value(Value::Array(balances)))) = (self.auditing.remove(&id), outcome) {
+            self.sometimes.note("a read shows a transfer", balances.iter().any(|balance| *balance != balances[0]));
+        }
+
         let on_store = match outcome {
             Outcome::Done(Reply::Store(reply)) => Outcome::Done(reply.clone()),
             Outcome::Done(_) | Outcome::Refused(_) | Outcome::Redirect(_) => Outcome::Refused(""),

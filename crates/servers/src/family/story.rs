@@ -7,7 +7,8 @@ use splitbrain_core::spec::story::Remark;
 pub(super) fn remark_on(node: NodeId, fact: &Fact) -> Option<Remark> {
     Some(match fact {
         Fact::Ended { how, .. } => {
-            Remark::once(format!("the server on {node} ends by itself: {}", how.lines().next().unwrap_or_default()))
+            let without_log = how.split([';', '\n']).next().unwrap_or_default();
+            Remark::once(format!("the server on {node} ends by itself: {without_log}"))
         }
         Fact::Logged { name } => Remark::once(format!("{node} logs `{name}` for the first time")),
         Fact::Acted { action, failure: None, .. } => {

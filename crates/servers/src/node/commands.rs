@@ -127,6 +127,14 @@ impl Server {
     }
 
     pub(super) fn on_test_ended(&mut self, test: Test, exit: Exit, log: &Log, cx: &mut Context<Self>) {
+        // Like a server, a command may give up after an error of its own disk.
+        let disk_has_failed = self.service.as_ref().is_some_and(|service| service.disk_has_failed)
+            || self.shared.borrow().damaged.contains(&cx.id());
+        if exit != Exit::Code(0) && disk_has_failed {
+            cx.log(|| format!("{} {exit} after an error of the disk", test.name));
+            return test.abandon(Outcome::Unknown, cx);
+        }
+
         let failure = (exit != Exit::Code(0)).then(|| format!("runs the command, which {exit}{}", log.excerpt()));
         self.assert(&property_of(&test.name), PropertyKind::Always, failure.is_none(), failure, cx);
 
@@ -144,13 +152,22 @@ impl Server {
         self.backlog.idle.drain(..).for_each(|(id, _)| reply(id, REFUSAL, cx));
     }
 
+    pub(super) fn stop_waiting(&mut self, cx: &mut Context<Self>) {
+        if self.shared.borrow_mut().composer.stop_waiting() {
+            self.wind_down(cx);
+        }
+    }
+
     /// Ends the workload. The running commands die only for an `eventually_`.
     pub(super) fn wind_down(&mut self, cx: &mut Context<Self>) {
         self.shared.borrow_mut().composer.wind_down();
         let idle = std::mem::take(&mut self.backlog.idle);
         self.clear_backlog(cx);
 
-        let kills = self.shared.borrow().composer.last.as_ref().is_some_and(|last| last.prefix == Prefix::Eventually);
+        if self.shared.borrow().composer.ends_with(Prefix::Finally) {
+            cx.set_timer(Timer::Overdue, Nanos(cx.config().recovery.0 / 2));
+        }
+        let kills = self.shared.borrow().composer.ends_with(Prefix::Eventually);
         if let Some(service) = self.service.as_mut().filter(|_| kills) {
             service.program.due = Some(Nanos::ZERO);
             for guest in service.guests.extract_if(.., |guest| matches!(guest.task, Task::Test(_))) {

@@ -71,6 +71,18 @@ impl Composer {
         !repeats && self.started.iter().chain(self.queue.values()).any(|other| *other == prefix)
     }
 
+    pub fn ends_with(&self, prefix: Prefix) -> bool {
+        self.last.as_ref().is_some_and(|last| last.prefix == prefix)
+    }
+
+    /// Replaces a `finally_` that has not started with an `eventually_`. Returns whether that now ends the run.
+    pub fn stop_waiting(&mut self) -> bool {
+        if let Some(eventually) = self.with(Prefix::Eventually).filter(|_| !self.started.contains(&Prefix::Finally)) {
+            self.last = Some(eventually);
+        }
+        self.ends_with(Prefix::Eventually)
+    }
+
     /// Ends the workload, and chooses the last command.
     pub fn wind_down(&mut self) {
         let has_drivers = self.drawn.iter().any(|command| command.prefix.is_driver());

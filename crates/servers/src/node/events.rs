@@ -83,6 +83,7 @@ impl Node for Server {
             Timer::Compose => self.start_tests(cx),
             Timer::Order(order) => self.on_order(order, cx),
             Timer::WindDown => self.wind_down(cx),
+            Timer::Overdue => self.stop_waiting(cx),
             Timer::ClockStep => self.follow_clock(cx),
             Timer::WriteBack => return self.write_back(cx),
         }
@@ -131,6 +132,11 @@ impl Node for Server {
         }
         if let Some(command) = self.describe_guests() {
             return Some(command);
+        }
+        if self.service.is_none() && self.shared.borrow().damaged.contains(&id) {
+            return Some(
+                "does not start with its damaged file, which is allowed if others can serve the clients".to_owned(),
+            );
         }
         let service = self.service.as_ref()?;
         let state = match self.awaited().filter(|_| !service.is_ready) {

@@ -48,6 +48,8 @@ pub enum Timer {
     Compose,
     /// The workload is over.
     WindDown,
+    /// A `finally_` command has waited long enough for the others.
+    Overdue,
 }
 
 /// A machine with a server. A crash is a power failure, and ends all of it.

@@ -43,7 +43,7 @@ pub struct Service {
     /// The term in which it leads, according to its log.
     pub leads: Option<u64>,
     /// Whether a call has failed because of the disk. Exiting is then a correct reaction.
-    disk_has_failed: bool,
+    pub disk_has_failed: bool,
 }
 
 impl Server {
