@@ -108,7 +108,10 @@ fn a_command_may_fail_on_its_own_full_disk() {
 #[test]
 #[ignore = "needs namespaces"]
 fn eventually_ends_commands_that_never_do() {
-    let changes = json!({ "workload": { "clients": 2, "mix": { "anytime": 9, "parallel": 1 } }, "expect": { "except": ["anytime_a exits with 0", "finally_a exits with 0"] } });
+    let changes = json!({
+        "workload": { "clients": 2, "mix": { "anytime": 9, "parallel": 1 } },
+        "expect": { "except": ["anytime_a exits with 0", "finally_a exits with 0"] },
+    });
     let project = template("endless", changes)
         .with("t/anytime_a", "sleep 9999")
         .with("t/parallel_driver_a", "true")

@@ -162,7 +162,8 @@ impl Load {
 
     /// Draws a command with the wanted prefix, or else any that can be repeated. The first client runs a singleton.
     ///
-    /// An `anytime_` command may never end, and must not take all clients. So it has one copy, and a driver comes first.
+    /// An `anytime_` command may never end, and must not take all clients. So it has one copy, and a driver comes
+    /// first.
     fn command(&mut self, wanted: Prefix, client: ClientId, draws: &mut Stream) -> Call {
         let Some(commands) = &self.commands else { return Call::List };
         let is_first = self.running.remove(&client).is_none();
