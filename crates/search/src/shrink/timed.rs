@@ -10,6 +10,7 @@ use splitbrain_engine::config::{DiskConfig, NetworkConfig};
 use splitbrain_engine::faults::declared::{Fault, Unsynced};
 use splitbrain_engine::observe::trace::{Recording, TraceEvent};
 use splitbrain_scenario::{ScenarioFile, Seed};
+use std::collections::BTreeSet;
 use std::ops::Range;
 use std::sync::atomic::{AtomicBool, Ordering};
 
@@ -20,6 +21,8 @@ const PARTS_MAX: usize = 16;
 const ROUNDS: usize = 3;
 /// With at most this many faults, their removal is tried with other seeds too.
 const FEW_FAULTS: usize = 4;
+/// The same for operations. Most failures need two.
+const FEW_OPERATIONS: Range<usize> = 3..5;
 /// The number of further seeds for a fixed run. Its delays, and what survives its crashes, are drawn again.
 const OTHER_SEEDS: u64 = 8;
 
@@ -58,6 +61,7 @@ pub fn shrink_timed(
         let before = shrinker.best.file.clone();
         shrinker.end_early();
         shrinker.remove(|file| file.workload.script.as_mut());
+        shrinker.remove_clients();
         shrinker.remove(|file| Some(&mut file.faults));
         shrinker.change(|file| *file = losing_all(file.clone()));
         shrinker.change(|file| file.network = NetworkConfig::default());
@@ -67,6 +71,7 @@ pub fn shrink_timed(
         }
     }
     while shrinker.remove_lucky_fault() {}
+    while shrinker.remove_lucky_operation() {}
     shrinker.prolong_one_fault();
     shrinker.tidy();
     shrinker.best
@@ -172,6 +177,18 @@ impl Shrinker<'_> {
         }
     }
 
+    /// Removes whole clients from a script that is too long to try each line. A failure can need all of one session.
+    fn remove_clients(&mut self) {
+        let Some(script) = self.best.file.workload.script.clone().filter(|script| script.len() > PARTS_MAX) else {
+            return;
+        };
+        for client in BTreeSet::from_iter(script.iter().map(|line| client_of(line))).into_iter().take(PARTS_MAX) {
+            self.change(|file| {
+                file.workload.script.iter_mut().for_each(|own| own.retain(|line| client_of(line) != client))
+            });
+        }
+    }
+
     /// Tries each of the last faults alone, with the operations just before it. If the failure is a race between these,
     /// all that came earlier has only set their timing, which a small shift can restore.
     fn keep_one_late_fault(&mut self) {
@@ -198,6 +215,19 @@ impl Shrinker<'_> {
         let without = |place: usize| self.changed(|file| _ = file.faults.remove(place));
         let files: Vec<ScenarioFile> = (0..count).map(without).collect();
         (2..=FEW_FAULTS).contains(&count) && self.attempt(self.with_other_seeds(&files, OTHER_SEEDS / 2)).is_some()
+    }
+
+    /// Does the same for an operation, which can shift the draws that decide what survives a crash.
+    fn remove_lucky_operation(&mut self) -> bool {
+        let count = self.best.file.workload.script.as_ref().map_or(0, Vec::len);
+        if !FEW_OPERATIONS.contains(&count) {
+            return false;
+        }
+
+        let without =
+            |place: usize| self.changed(|file| _ = file.workload.script.as_mut().map(|own| own.remove(place)));
+        let files: Vec<ScenarioFile> = (0..count).map(without).collect();
+        self.attempt(self.with_other_seeds(&files, OTHER_SEEDS / 2)).is_some()
     }
 
     /// Replaces a few faults with one of them that lasts. The others may only have delayed the recovery from it.
@@ -249,6 +279,10 @@ fn losing_all(mut file: ScenarioFile) -> ScenarioFile {
         }
     }
     file
+}
+
+fn client_of(line: &str) -> Option<&str> {
+    line.split(' ').nth(1)
 }
 
 fn time_of(line: &str) -> Nanos {
