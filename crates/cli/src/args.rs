@@ -144,6 +144,8 @@ pub(crate) enum Shown {
     Sent,
     /// Messages and requests when they are received
     Received,
+    /// The places of servers at which a failpoint can strike, each once
+    Places,
 }
 
 /// The kind of file that a schema describes.

@@ -1,13 +1,23 @@
 //! Creates scenario files that repeat a run with the same digest.
 
+use crate::output::warn_once;
 use crate::provenance::stamped;
 use serde_json::json;
 use splitbrain_engine::run::schedule;
 use splitbrain_report::scenario;
-use splitbrain_scenario::{Finished, Runnable, Scenario};
+use splitbrain_scenario::{Finished, Runnable, Scenario, ScenarioFile, Seed};
 
 /// Returns a scenario whose schedule replays this run. The replay has the same digest.
 pub(crate) fn as_schedule(scenario: &Scenario, seed: u64, finished: &Finished) -> String {
+    if scenario.file.faults.iter().any(|fault| fault.as_failpoint().is_some()) {
+        warn_once("a schedule cannot contain a failpoint, so the file has the faults and the seed instead".to_owned());
+        return scenario::text(&stamped(json!(ScenarioFile {
+            seed: Some(Seed(seed)),
+            seeds: None,
+            ..scenario.file.clone()
+        })));
+    }
+
     let recording = finished.recording.as_ref().expect("the run was recorded");
     let file = scenario.file.clone().played(schedule::of_recording(recording, scenario.file.nodes));
     let mut played = json!({

@@ -11,6 +11,7 @@ use crate::output::{Failure, print, print_data, print_report, say};
 use crate::progress::Progress;
 use crate::signals::{EXIT_CODE, listen};
 use crate::write::{NewFile, write_files};
+use splitbrain_core::node::failpoints;
 use splitbrain_core::node::{Harness, NodeId};
 use splitbrain_core::spec::escape::joined;
 use splitbrain_engine::observe::story::Story;
@@ -19,7 +20,7 @@ use splitbrain_engine::observe::trace::{Line, TraceEvent};
 use splitbrain_engine::run::interrupt;
 use splitbrain_registry::Entry;
 use splitbrain_report::account::Account;
-use splitbrain_report::{compare, json, run as text, trace};
+use splitbrain_report::{compare, json, places, run as text, trace};
 use splitbrain_scenario::{Finished, Runnable, Scenario, ScenarioFile, Seed, SeedRange};
 use splitbrain_search::first::first;
 use std::cell::Cell;
@@ -70,6 +71,9 @@ pub(crate) fn run(catalog: &Catalog, args: &RunArgs, quiet: bool) -> Result<u8, 
     // An interrupted run cannot be compared.
     let compared = baseline.filter(|_| is_whole).map(|ready| ready.run(seed, false));
     let compared = compared.filter(|_| !interrupt::is_set());
+    if args.show.contains(&Shown::Places) {
+        show_places(&*ready, seed);
+    }
     // The rest takes little time. But writing a file may block, so from here on an interrupt ends the program.
     drop(listening);
     if several && !args.json {
@@ -114,6 +118,11 @@ fn prepare(opened: &Opened, args: &RunArgs, quiet: bool) -> Result<SeedRange, Fa
         note_names(&opened.ready.harness());
     }
     no_seed_for_a_schedule(&opened.scenario, args.seed.is_some() || args.seeds.is_some())?;
+    if args.show.contains(&Shown::Places)
+        && (!opened.ready.harness().runs_servers || opened.scenario.file.schedule.is_some())
+    {
+        return Err(Failure::Bad("--show places needs the protocol `servers`, and no schedule".to_owned()));
+    }
     if let Some(folder) = &args.out {
         check_id(&opened.scenario, folder)?;
     }
@@ -199,6 +208,11 @@ fn as_json(scenario: &Scenario, seed: u64, finished: &Finished, account: &Accoun
     let mut report = json::run(scenario, seed, finished);
     account.add_to(&mut report);
     report
+}
+
+fn show_places(ready: &dyn Runnable, seed: u64) {
+    let (_, observed) = failpoints::observe(|| ready.run(seed, false));
+    places::table(&observed.visits).iter().for_each(|line| say(line));
 }
 
 fn show_lines(finished: &Finished, shown: &[Shown]) {

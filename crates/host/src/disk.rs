@@ -6,7 +6,7 @@
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use splitbrain_core::node::external::LogKind;
-use splitbrain_core::node::{Context, Nanos, Node, Stable, Stream};
+use splitbrain_core::node::{Context, Nanos, Node, Purpose, Stable, Stream};
 use splitbrain_kernel::files::{Change, Extent, Fate, Files, ROOT, Request, Synced, Tree};
 use std::collections::BTreeMap;
 use std::fmt;
@@ -214,7 +214,21 @@ pub fn note_dirty_pages<N: Node<Stable: HasFolder>>(dirty_pages: Vec<Request>, c
 /// Draws what a power failure has left of the pending changes.
 pub fn recover<N: Node<Stable: HasFolder>>(sector: usize, draws: &mut Stream, cx: &mut Context<N>) {
     let Disk { files, file_system, .. } = cx.stable().folder();
-    let Some(mut fates) = files.draw_fates(draws, sector) else { return };
+    let failpoints = cx.surroundings().map(|surroundings| surroundings.failpoints.clone()).unwrap_or_default();
+    let choice = failpoints.borrow_mut().disk_states.remove(&cx.id());
+
+    // The state that a failpoint selects stays the same when other faults go.
+    let mut own = choice.map(|choice| Stream::new(choice.into(), Purpose::Disk, cx.id().index() as u64));
+    let draws = own.as_mut().unwrap_or(draws);
+    let fates = match choice {
+        Some(choice) => files.choose_fates(choice, draws, sector),
+        None => files.draw_fates(draws, sector),
+    };
+    if let Some(observed) = failpoints.borrow_mut().observed.as_mut().filter(|_| choice.is_some()) {
+        observed.unsynced = fates.as_ref().map_or(0, Vec::len);
+    }
+    let Some(mut fates) = fates else { return };
+
     let orders_sizes = *file_system != FileSystem::Posix;
     if orders_sizes {
         files.order_sizes(&mut fates);

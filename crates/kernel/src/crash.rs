@@ -46,6 +46,31 @@ impl Files {
         (self.has_dropped || !self.pending.is_empty()).then(|| self.pending.iter().map(fate).collect())
     }
 
+    /// Returns the fates with this number. Among many changes, independent draws would hardly ever give the states that
+    /// show a missing barrier: all changes but one, one alone, only the names, or only the data.
+    pub fn choose_fates(&self, choice: u32, draws: &mut Stream, sector: usize) -> Option<Vec<Fate>> {
+        let independent = self.draw_fates(draws, sector)?;
+        let one = draws.below(self.pending.len().max(1) as u64) as usize;
+
+        let mut journal_ended = false;
+        let fate = |(place, Pending { change, .. }): (usize, &Pending)| {
+            let is_name = matches!(change, Change::Link { .. } | Change::Exchange(_));
+            let is_data = matches!(change, Change::Write { .. });
+            let is_kept = match choice % 8 {
+                0 => false,
+                1 => is_data,
+                2 => !is_data,
+                3 => place != one,
+                4 => place == one,
+                5 => place + 1 == self.pending.len(),
+                _ => return independent[place],
+            };
+            journal_ended |= is_name && !is_kept;
+            if is_kept && !(is_name && journal_ended) { Fate::Kept } else { Fate::Lost }
+        };
+        Some(self.pending.iter().enumerate().map(fate).collect())
+    }
+
     /// Restricts fates to those of ext4 in its default mode: the size of a file changes in the order of the calls, and
     /// only after the data has reached the disk. An append thus leaves neither a hole nor zeros.
     pub fn order_sizes(&self, fates: &mut [Fate]) {

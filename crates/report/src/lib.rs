@@ -22,6 +22,8 @@ pub mod json;
 pub mod junit;
 pub mod measured;
 pub mod page;
+#[doc(hidden)]
+pub mod places;
 pub mod problems;
 pub mod profiled;
 #[doc(hidden)]

@@ -15,6 +15,8 @@
 //! | `start`, `guests` | execute a command, and further ones next to it |
 //! | `spin`, `instructions` | threads that make no call; instructions that would read the host |
 //! | `paths`, `times`, `mappings` | the files that a program names, their times, and those in its memory |
+//! | `failpoints`, `places` | stop a program at a call; name that call |
+//! | `stack`, `binary` | the callers of a call, and the functions in their files |
 //! | `calls` | the simulated calls |
 //! | `socket`, `journal` | connect real descriptors and files to the models of `splitbrain-kernel` |
 //! | `output`, `volatile` | what the caller learns; the files of `/proc` that would differ between runs |
@@ -27,10 +29,12 @@
 
 #![cfg(all(target_os = "linux", target_arch = "x86_64"))]
 
+mod binary;
 mod calls;
 mod clock;
 mod copies;
 mod descriptor;
+mod failpoints;
 mod guests;
 mod instructions;
 mod journal;
@@ -40,8 +44,10 @@ mod memory;
 mod output;
 mod paths;
 mod pin;
+mod places;
 mod socket;
 mod spin;
+mod stack;
 mod start;
 mod stops;
 mod supervisor;
@@ -60,6 +66,7 @@ pub use machine::{
     await_machines,
 };
 pub use output::{Channel, Exit, Output, Status};
+pub use paths::matches_pattern;
 pub use socket::SharedNetwork;
 pub use supervisor::Supervisor;
 pub use table::{SYSTEM_CALLS, Treatment};

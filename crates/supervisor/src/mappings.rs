@@ -1,8 +1,7 @@
-//! The files in the memory of a process, and the names of their functions.
+//! The files in the memory of a process.
 
+use crate::binary::Binary;
 use crate::machine::Identity;
-use elf::abi::{PT_LOAD, STT_FUNC};
-use elf::{ElfBytes, endian::LittleEndian};
 use nix::sys::stat::makedev;
 use nix::unistd::Pid;
 use std::ops::Range;
@@ -55,24 +54,12 @@ impl Mapping {
 
 /// Names an instruction, as in "`work` (server+0x1a2b)".
 pub fn describe(thread: Pid, address: u64) -> String {
-    let Some((path, mapping)) = Mapping::at(thread, address).and_then(|it| Some((it.on_host(thread)?, it))) else {
+    let Some((binary, mapping)) = Mapping::at(thread, address).and_then(|it| Some((Binary::of(&it, thread)?, it)))
+    else {
         return format!("generated code at {address:#x}");
     };
     let offset = mapping.offset_of(address);
-    let place = format!("{}+{offset:#x}", path.rsplit('/').next().unwrap_or_default());
-    function(&path, offset).map_or_else(|| place.clone(), |name| format!("`{name}` ({place})"))
-}
-
-fn function(path: &str, offset: u64) -> Option<String> {
-    let bytes = std::fs::read(path).ok()?;
-    let file = ElfBytes::<LittleEndian>::minimal_parse(&bytes).ok()?;
-
-    let mut loaded = file.segments()?.iter().filter(|segment| segment.p_type == PT_LOAD);
-    let segment = loaded.find(|segment| offset.wrapping_sub(segment.p_offset) < segment.p_filesz)?;
-    let address = offset.wrapping_sub(segment.p_offset).wrapping_add(segment.p_vaddr);
-
-    let (symbols, names) = file.symbol_table().ok()?.or(file.dynamic_symbol_table().ok()?)?;
-    let mut functions = symbols.iter().filter(|symbol| symbol.st_symtype() == STT_FUNC);
-    let symbol = functions.find(|symbol| address.wrapping_sub(symbol.st_value) < symbol.st_size)?;
-    Some(format!("{:#}", rustc_demangle::demangle(names.get(symbol.st_name as usize).ok()?)))
+    let place = format!("{}+{offset:#x}", binary.name);
+    let function = binary.address_of(offset).and_then(|address| binary.function_at(address));
+    function.map_or_else(|| place.clone(), |function| format!("`{}` ({place})", function.readable_name()))
 }

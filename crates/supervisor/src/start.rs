@@ -3,6 +3,7 @@
 use crate::calls::After;
 use crate::clock::Clock;
 use crate::descriptor::Descriptors;
+use crate::failpoints::Exposure;
 use crate::guests::GuestId;
 use crate::machine::{CLOCK_FILE, Input, Machine, StartError};
 use crate::output::{Exit, Output, Status};
@@ -88,6 +89,7 @@ impl Supervisor {
             passed_sockets: Vec::new(),
             outputs: Vec::new(),
             describes_calls: false,
+            exposure: Exposure::default(),
             end: None,
             watch: Watch::new(machine.options.patience, machine.options.interrupt),
             pin: Pin::get(),

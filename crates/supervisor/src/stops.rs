@@ -138,7 +138,10 @@ impl Supervisor {
                 (_, stop) if stop == SIGTRAP | 0x80 => {
                     let call = call.expect("only a call has an end");
                     self.finish(index, &call, std::mem::replace(&mut after, After::Nothing))?;
-                    if self.threads.get(index).is_some_and(|thread| thread.id == id) && !self.has_killed(number) {
+                    if self.threads.get(index).is_some_and(|thread| thread.id == id)
+                        && !self.has_killed(number)
+                        && !self.after_call(index)
+                    {
                         continue;
                     }
                 }
@@ -222,6 +225,7 @@ impl Supervisor {
         self.threads.retain(|thread| thread.process != process || thread.number == number);
         self.timers.retain(|timer| timer.survives_exec(process));
         self.descriptors(process).forget_closed();
+        self.process(process).places = None;
         self.wake_all(|_, blocker| matches!(blocker, Blocker::Vfork(child) if *child == process));
 
         if ptrace::getregs(process)?.cs != LONG_MODE {

@@ -3,6 +3,7 @@
 use crate::calls::{self, Action, After, Timer};
 use crate::clock::Clock;
 use crate::descriptor::{Descriptor, Descriptors};
+use crate::failpoints::Exposure;
 use crate::guests::Guest;
 use crate::machine::{Identity, Machine};
 use crate::output::{Output, Status};
@@ -83,6 +84,7 @@ pub struct Supervisor {
     pub(crate) is_input_over: bool,
     pub(crate) outputs: Vec<Output>,
     pub(crate) describes_calls: bool,
+    pub(crate) exposure: Exposure,
     pub(crate) end: Option<Status>,
     pub(crate) watch: Arc<Watch>,
     pub(crate) pin: Option<Rc<Pin>>,
@@ -142,6 +144,7 @@ impl Supervisor {
     pub fn run(&mut self, now: Nanos) -> (Vec<Output>, Status) {
         let horizon = self.clock.follow(now) + LEAD_MAX;
         self.network.borrow_mut().advance(now);
+        self.thaw();
         let status = self.run_until(horizon);
         self.has_space = self.has_space.filter(|_| status == Status::NeedsSpace);
         (std::mem::take(&mut self.outputs), status)
@@ -167,6 +170,10 @@ impl Supervisor {
             }
             if std::mem::take(&mut self.needs_space) {
                 return Status::NeedsSpace;
+            }
+            if self.is_frozen() {
+                self.show_sockets();
+                return Status::Waits(self.network.borrow().deadline());
             }
             if self.clock.now() > horizon {
                 self.show_sockets();
@@ -263,7 +270,10 @@ impl Supervisor {
 
                 // Another thread may run before this one returns, unless this one has been chosen for a signal.
                 thread.call = None;
-                if self.has_signalled { self.resume(index, After::Nothing) } else { Ok(()) }
+                if !self.after_call(index) && self.has_signalled { self.resume(index, After::Nothing) } else { Ok(()) }
+            }
+            Action::Run(After::Nothing) if thread.strike.is_some() => {
+                self.carry_out(index, Action::Run(After::Failpoint))
             }
             Action::Run(after) => {
                 self.has_moved_data = true;
@@ -315,8 +325,11 @@ impl Supervisor {
     }
 
     pub(crate) fn descriptors(&mut self, process: Pid) -> &mut Descriptors {
-        let process = self.processes.iter_mut().find(|other| other.id == process);
-        &mut process.expect("each thread belongs to a process").descriptors
+        &mut self.process(process).descriptors
+    }
+
+    pub(crate) fn process(&mut self, id: Pid) -> &mut Process {
+        self.processes.iter_mut().find(|process| process.id == id).expect("each thread belongs to a process")
     }
 }
 

@@ -5,11 +5,14 @@
 use crate::descriptor::{Descriptor, Descriptors};
 use crate::guests::GuestId;
 use crate::machine::Identity;
+use crate::places::Places;
 use crate::spin::Spin;
 use nix::fcntl::OFlag;
 use nix::libc::user_regs_struct;
 use nix::poll::PollFlags;
 use nix::unistd::Pid;
+use splitbrain_core::node::failpoints::Strike;
+use splitbrain_core::node::places::CallKind;
 use std::rc::Rc;
 
 pub struct Process {
@@ -20,11 +23,13 @@ pub struct Process {
     pub guest: Option<GuestId>,
     /// Its unfinished line in the report. The lines of several processes must not mix.
     pub report: Vec<u8>,
+    /// `None` until a failpoint needs them.
+    pub places: Option<Places>,
 }
 
 impl Process {
     pub fn new(id: Pid, descriptors: Descriptors, guest: Option<GuestId>) -> Process {
-        Process { id, descriptors, processor_time: 0, guest, report: Vec::new() }
+        Process { id, descriptors, processor_time: 0, guest, report: Vec::new(), places: None }
     }
 }
 
@@ -53,6 +58,10 @@ pub struct Thread {
     pub follows_wall_clock: bool,
     /// The processors on which it may run, as a mask.
     pub affinity: u64,
+    /// Its latest call at which a failpoint could have struck.
+    pub last_act: Option<CallKind>,
+    /// The strike that is due at the end of its call.
+    pub strike: Option<Strike>,
 }
 
 impl Thread {
@@ -72,6 +81,8 @@ impl Thread {
             held: None,
             follows_wall_clock: false,
             affinity: u64::MAX,
+            last_act: None,
+            strike: None,
         }
     }
 }
@@ -149,6 +160,8 @@ pub enum Blocker {
     Throttle,
     /// The end of a pause in which, on a real machine, something else would have the processor.
     Preempted,
+    /// The end of this occurrence of a failpoint.
+    Failpoint(usize),
 }
 
 #[derive(Clone, Copy)]

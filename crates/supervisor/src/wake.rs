@@ -25,8 +25,10 @@ impl Thread {
     }
 
     pub fn wake(&mut self, reason: Reason) {
-        let was_in_call =
-            !matches!(self.parked.take(), Some(Parked { blocker: Blocker::Throttle | Blocker::Preempted, .. }));
+        let was_in_call = !matches!(
+            self.parked.take(),
+            Some(Parked { blocker: Blocker::Throttle | Blocker::Preempted | Blocker::Failpoint(_), .. })
+        );
         if let Some(call) = self.call.as_mut().filter(|_| was_in_call) {
             call.woken_by = Some(reason);
         }
@@ -42,7 +44,7 @@ impl Thread {
         let effective = pending & !ignored & (caught | !IGNORED_BY_DEFAULT);
         let reason = match &self.parked {
             None | Some(Parked { blocker: Blocker::Vfork(_) | Blocker::Siblings | Blocker::Disk { .. }, .. }) => None,
-            Some(Parked { blocker: Blocker::Throttle | Blocker::Preempted, .. }) => None,
+            Some(Parked { blocker: Blocker::Throttle | Blocker::Preempted | Blocker::Failpoint(_), .. }) => None,
             Some(Parked { blocker: Blocker::Signals(awaited), .. }) if pending & awaited != 0 => Some(Reason::Event),
             Some(Parked { blocker: Blocker::Descriptors(_, Some(mask)) | Blocker::Events(_, Some(mask)), .. }) => {
                 (effective & !mask != 0).then_some(Reason::Signal)

@@ -3,6 +3,7 @@
 //! The engine tells such a node about the [`Event`]s of its machine, and shows it its [`Surroundings`]. The node tells
 //! a [`trial`] about an [`Obstacle`], and the trace about the [`LogKind`] of each line.
 
+use super::failpoints::SharedFailpoints;
 use super::order::Order;
 use super::{NodeId, RequestId};
 use std::any::Any;
@@ -24,6 +25,8 @@ pub enum Event {
     Order(Order),
     /// The faults and the workload are over, and clients begin their last operations.
     WindDown,
+    /// A failpoint no longer holds its threads. No program may run yet.
+    Release,
 }
 
 impl Event {
@@ -38,6 +41,8 @@ pub struct Surroundings {
     pub clock_steps: i64,
     /// A value that all machines of a run share, so that they can be set up together.
     pub shared: Rc<OnceCell<Rc<dyn Any>>>,
+    /// Those of all machines.
+    pub failpoints: SharedFailpoints,
     /// The kind of each `Effect::Log` that has not been carried out. That released type has room only for the text.
     pub log_kinds: RefCell<VecDeque<LogKind>>,
     /// Why the node has declined the latest [`Order`], if it has.
@@ -70,6 +75,8 @@ pub struct Abilities {
     pub planned_faults: Vec<serde_json::Value>,
     /// Whether the checks assume right clocks, so that plans leave them alone.
     pub trusts_clocks: bool,
+    /// Whether the servers must survive a power failure.
+    pub is_durable: bool,
     /// Sentences about files of the user that nothing uses.
     pub warnings: Vec<String>,
 }

@@ -25,6 +25,8 @@ mod digest;
 pub mod dry_run;
 #[doc(hidden)]
 pub mod external;
+#[doc(hidden)]
+pub mod failpoints;
 mod feature;
 mod foreign;
 mod harness;
@@ -36,6 +38,8 @@ mod leaders;
 #[doc(hidden)]
 pub mod order;
 mod part;
+#[doc(hidden)]
+pub mod places;
 mod planted;
 mod protocol;
 mod random;

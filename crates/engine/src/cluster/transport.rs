@@ -30,6 +30,8 @@ pub(crate) trait Transport {
     fn start_sync(&mut self, now: Nanos, node: NodeId, upto: u64, boot: u32);
     /// Asks for a time without faults. A schedule has its result in its lines.
     fn stop_faults(&mut self, _now: Nanos, _length: Nanos) {}
+    /// Registers that a program has reached a failpoint. A schedule has none.
+    fn on_failpoint(&mut self, _now: Nanos) {}
 
     /// Registers that the node has read its clock.
     fn on_clock_read(&mut self, node: NodeId);

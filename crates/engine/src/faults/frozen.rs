@@ -21,6 +21,12 @@ pub(crate) fn frozen(fault: &Fault, planned: &Planned, nodes: &[NodeId], now: Na
         Window::Forever => Some(Length::Forever),
     };
     match &planned.action {
+        // It strikes only one of its nodes, so it stays one fault.
+        Action::Rot(_, draw) if let (Some(mut failpoint), Fault::Crash(carrier)) = (fault.as_failpoint(), fault) => {
+            failpoint.choice = failpoint.choice.or(failpoint.does.is_power_failure().then_some(*draw as u32));
+            let target = if let [node] = nodes { Target::Node(*node) } else { carrier.target };
+            vec![MachineFault::Failpoint(failpoint).stored_in(Crash { target, ..carrier.clone() }).once(at, length)]
+        }
         Action::Cut(links) | Action::Hold(links) | Action::Degrade(Some(links)) => {
             let windows = match links {
                 Links::Swizzled(windows) => windows.as_slice(),

@@ -25,6 +25,7 @@ impl TimedRun<'_> {
                 self.inject(planned);
             }
             Event::Fault { planned } => self.inject(planned),
+            Event::Struck => self.carry_out_strikes(),
             Event::Strobe { planned } => self.strobe(planned),
             Event::Swizzle { planned, node, gone } if !self.is_settling() => self.swizzled(planned, node, gone),
             Event::Quiet { until } if !self.is_settling() => self.begin_quiet_period(until),

@@ -72,6 +72,8 @@ pub(crate) enum Event {
     Quiet {
         until: Nanos,
     },
+    /// A program has reached a failpoint.
+    Struck,
     /// A fault ends.
     End {
         planned: usize,

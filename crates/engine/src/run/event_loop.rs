@@ -158,6 +158,7 @@ impl TimedRun<'_> {
             | Event::Strobe { .. }
             | Event::End { .. }
             | Event::Quiet { .. }
+            | Event::Struck
             | Event::Restart { .. } => self.disturb(event),
         }
     }

@@ -124,6 +124,7 @@ impl TimedRun<'_> {
             | Event::Strobe { .. }
             | Event::End { .. }
             | Event::Quiet { .. }
+            | Event::Struck
             | Event::PollInbox { .. }
             | Event::Restart { .. } => return None,
         };

@@ -31,6 +31,9 @@ impl TimedRun<'_> {
             let (planned, count) = (&self.plan[planned], self.setup.nodes);
             recording.faults.extend(frozen(&self.setup.faults[fault], planned, &nodes, self.cluster.now, count));
         }
+        if let Some(failpoint) = self.setup.faults[fault].as_failpoint() {
+            return self.arm(planned, nodes, &failpoint);
+        }
         if let Some(links) = action.links_mut() {
             self.cut_clients(planned, links);
         }
@@ -61,7 +64,7 @@ impl TimedRun<'_> {
         }
     }
 
-    fn crash_target(&mut self, node: NodeId, crash: PendingCrash) {
+    pub fn crash_target(&mut self, node: NodeId, crash: PendingCrash) {
         if !self.cluster.is_up(node) {
             return self.refit_while_down(node, crash);
         }
@@ -112,7 +115,7 @@ impl TimedRun<'_> {
     }
 
     /// Begins a fault at each of the nodes.
-    fn begin_node_faults(&mut self, by: usize, nodes: &[NodeId], node_fault: NodeFault) {
+    pub fn begin_node_faults(&mut self, by: usize, nodes: &[NodeId], node_fault: NodeFault) {
         let mut affected = Vec::new();
         for node in nodes {
             if node_fault == NodeFault::Lies && !self.may_lose(self.plan[by].fault, *node) {
@@ -249,6 +252,7 @@ impl TimedRun<'_> {
         }
         let Planned { fault, action, .. } = self.plan[planned].clone();
         self.blocks_no_more(planned);
+        self.release(planned);
         self.cluster.narrate(|chronicle, now| chronicle.fault_ends(now, planned));
         let healed = self.transport.network.heal(planned);
         self.on_healed_links(healed);

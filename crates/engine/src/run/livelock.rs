@@ -108,6 +108,7 @@ fn kind_of(event: &Event, run: &TimedRun) -> Option<(Busy, String)> {
         | Event::Strobe { .. }
         | Event::End { .. }
         | Event::Quiet { .. }
+        | Event::Struck
         | Event::Restart { .. } => return None,
     })
 }

@@ -26,8 +26,8 @@ pub(crate) struct Machines {
     quiet_time: Nanos,
     /// Whether a quiet period has held a fault back.
     has_postponed: bool,
-    /// Whether each pattern of `damage` has found a file.
-    patterns: Sometimes,
+    /// Whether each pattern of `damage` has found a file, and each failpoint a call.
+    pub patterns: Sometimes,
 }
 
 #[derive(Clone, Copy)]
@@ -140,6 +140,7 @@ impl TimedRun<'_> {
         self.machines.quiet_until = self.machines.quiet_until.max(until);
         self.cluster.note_fault(None, || format!("a program stops all faults until {}", until.rounded()));
 
+        self.end_failpoints().into_iter().for_each(|planned| self.postpone(planned));
         for planned in self.machines.active.clone() {
             self.end(planned);
             self.machines.cut_short.push(planned);

@@ -11,7 +11,7 @@ impl TimedRun<'_> {
     /// Makes the changes that the occurrence of a crash declares. Returns whether there were any.
     pub fn refit(&mut self, node: NodeId, by: usize) -> bool {
         let fault = self.plan[by].fault;
-        let Fault::Crash(crash) = &self.setup.faults[fault] else { return false };
+        let Some(crash) = self.setup.faults[fault].as_crash() else { return false };
 
         let is_emptied = crash.disk == RestartDisk::Empty && self.may_lose(fault, node);
         if is_emptied {

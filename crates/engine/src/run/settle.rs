@@ -65,6 +65,7 @@ impl TimedRun<'_> {
     fn end_faults(&mut self) -> Vec<ClientId> {
         let began = self.setup.run_for;
         self.cluster.now = began;
+        self.end_failpoints();
         self.cluster.keep_story(&mut *self.nodes);
         self.cluster.narrate(|chronicle, now| chronicle.settles(now));
         self.close_stable_period();

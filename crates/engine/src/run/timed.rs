@@ -25,7 +25,7 @@ use crate::run::probes::LastResult;
 use crate::run::setup::Setup;
 use crate::run::transport::TimedTransport;
 use splitbrain_core::compact::CompactSort;
-use splitbrain_core::node::{Leaders, Nanos, Need, Node, NodeId};
+use splitbrain_core::node::{Leaders, Nanos, Need, Node, NodeId, failpoints};
 use splitbrain_core::spec::family::FamilySpec;
 use splitbrain_core::spec::history::History;
 use std::rc::Rc;
@@ -151,6 +151,7 @@ impl<'s> TimedRun<'s> {
         transport.group_leaders = GroupLeaders::new(harness.leaders.as_ref().and_then(|leaders| leaders.first));
         let mut cluster = Cluster::new(judge, choices, immediate, setup.record);
         cluster.revision = blueprint.revision;
+        failpoints::begin_run(&cluster.slots[0].surroundings.failpoints);
         TimedRun {
             setup,
             cluster,

@@ -397,6 +397,10 @@ impl Transport for TimedTransport {
         }
     }
 
+    fn on_failpoint(&mut self, now: Nanos) {
+        self.queue.push(now, Event::Struck);
+    }
+
     fn stop_faults(&mut self, now: Nanos, length: Nanos) {
         self.queue.push(now, Event::Quiet { until: now + length });
     }

@@ -102,6 +102,9 @@ impl<N: Node<Family: FamilySpec>> Typed<N> {
         cluster.running = Running::Node;
         let (nodes, now, note_choices) = (cluster.nodes(), cluster.reads(id), cluster.is_recording());
         let slot = &mut cluster.slots[id.index()];
+        if N::Family::MACHINES.is_some() {
+            slot.surroundings.failpoints.borrow_mut().now = cluster.now;
+        }
         let env = StepEnv {
             id,
             nodes,
@@ -145,6 +148,11 @@ impl<N: Node<Family: FamilySpec>> Typed<N> {
         cluster.running = Running::Engine;
         if cluster.clock_read.take() {
             transport.on_clock_read(id);
+        }
+        if N::Family::MACHINES.is_some()
+            && !cluster.slots[id.index()].surroundings.failpoints.borrow().struck.is_empty()
+        {
+            transport.on_failpoint(cluster.now);
         }
         cluster.judge.handler_ended();
         if cluster.is_recording() {

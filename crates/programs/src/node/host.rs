@@ -189,7 +189,7 @@ impl<const LOG: bool, R: Runtime> Node for Host<LOG, R> {
             Event::Kill => Timer::Kill,
             Event::Restart => Timer::Restart,
             Event::ClockStep => Timer::ClockStep,
-            Event::Order(_) | Event::WindDown => return None,
+            Event::Order(_) | Event::WindDown | Event::Release => return None,
         })
     }
 

@@ -31,7 +31,10 @@ pub(super) fn complete(key: &str, fault: &Value, problems: &mut Vec<Problem>) {
 
     // Triggers are checked only in a fault that can be read, which would take the user another attempt.
     let lacks_key = problems.iter().any(|problem| matches!(problem.kind, ProblemKind::MissingKey(_)));
-    if lacks_key && ["at", "every", "when", "whenever"].iter().all(|trigger| keys.get(trigger).is_none()) {
+    if lacks_key
+        && kind != "failpoint"
+        && ["at", "every", "when", "whenever"].iter().all(|trigger| keys.get(trigger).is_none())
+    {
         problems.push(Problem::at(format!("{key}.{kind}"), Fault::NO_TRIGGER));
     }
 }

@@ -8,6 +8,7 @@ use splitbrain_core::node::{Context, Purpose, Stream};
 use splitbrain_core::spec::story::some_of;
 use splitbrain_host::disk::{self, Record};
 use splitbrain_kernel::files::{Change, Content, Inode, Name, ROOT, Tree};
+use splitbrain_supervisor::matches_pattern;
 
 const S_IFMT: u32 = 0o170_000;
 const S_IFREG: u32 = 0o100_000;
@@ -24,10 +25,9 @@ impl Server {
 
         let (tree, mut draws) = (&cx.stable().files.cached, Stream::new(draw.into(), Purpose::Fault, 0));
         let all = regular_files(tree, ROOT, "");
-        let pattern = if pattern.contains('/') { pattern.trim_start_matches("./") } else { &format!("**/{pattern}") };
         let has_room = |file: &&File| how == Harm::Delete || tree.content(file.inode).size() > 0;
         let matching: Vec<&File> =
-            all.iter().filter(|file| fast_glob::glob_match(pattern, &file.path)).filter(has_room).collect();
+            all.iter().filter(|file| matches_pattern(pattern, &file.path)).filter(has_room).collect();
         if matching.is_empty() {
             return Err(format!("no file with data matches; found {}", some_of(all.iter().map(|file| &file.path))));
         }

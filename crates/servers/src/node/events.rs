@@ -8,7 +8,7 @@ use crate::family::{Fact, Op, Servers, Settings};
 use serde::Serialize;
 use serde_json::{Value, json};
 use splitbrain_core::node::external::Event;
-use splitbrain_core::node::{Context, Node, NodeId, NotDurable, Purpose, RequestId, Requires, Stream};
+use splitbrain_core::node::{Context, Nanos, Node, NodeId, NotDurable, Purpose, RequestId, Requires, Stream};
 use splitbrain_host::disk::{self, Disk, Record};
 use splitbrain_kernel::network::Packet;
 use std::fmt;
@@ -85,12 +85,13 @@ impl Node for Server {
             Timer::WindDown => self.wind_down(cx),
             Timer::Overdue => self.stop_waiting(cx),
             Timer::ClockStep => self.follow_clock(cx),
+            Timer::Release => self.service.iter_mut().for_each(|service| service.program.due = Some(Nanos::ZERO)),
             Timer::WriteBack => return self.write_back(cx),
         }
 
         // These also reach a machine that is paused.
         match timer {
-            Timer::Order(_) | Timer::WindDown | Timer::ClockStep => self.set_timer(cx),
+            Timer::Order(_) | Timer::WindDown | Timer::ClockStep | Timer::Release => self.set_timer(cx),
             _ => self.work(self.now(cx), cx),
         }
     }
@@ -101,6 +102,7 @@ impl Node for Server {
             Event::Restart => Some(Timer::Restart),
             Event::ClockStep => Some(Timer::ClockStep),
             Event::Order(order) => Some(Timer::Order(order)),
+            Event::Release => Some(Timer::Release),
             Event::WindDown => Some(Timer::WindDown),
         }
     }

@@ -50,6 +50,8 @@ pub enum Timer {
     WindDown,
     /// A `finally_` command has waited long enough for the others.
     Overdue,
+    /// A failpoint has ended.
+    Release,
 }
 
 /// A machine with a server. A crash is a power failure, and ends all of it.

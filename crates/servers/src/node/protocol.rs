@@ -116,6 +116,7 @@ fn abilities(config: &Config, nodes: u32) -> Abilities {
         operations: Some(workload.operations()),
         runs_commands: workload == Workload::Tests,
         trusts_clocks: workload == Workload::Lock,
+        is_durable: config.durable,
         ..Abilities::default()
     };
     if workload != Workload::KeyValue || config.has_clients() {

@@ -6,7 +6,9 @@ use super::host::{START_DELAY, Timer, no_start};
 use super::orders::acted;
 use crate::family::Fact;
 use splitbrain_core::node::external::LogKind;
-use splitbrain_core::node::{Context, Nanos, Outcome};
+use splitbrain_core::node::failpoints::{Blow, Strike};
+use splitbrain_core::node::places::CallKind;
+use splitbrain_core::node::{Chance, Context, Nanos, Outcome};
 use splitbrain_host::disk::{Image, Record};
 use splitbrain_host::log::plain;
 use splitbrain_host::process::{Event, Process, ending};
@@ -99,7 +101,16 @@ impl Server {
     /// Lets the server run until it waits. Its first sync, and the changes after it, go to `later`.
     pub(super) fn run_service(&mut self, now: Nanos, later: &mut Vec<Request>, cx: &mut Context<Self>) {
         let Some(service) = &mut self.service else { return };
+        let failpoints = &cx.surroundings().expect("the engine or the set-up runs the node").failpoints;
+        service.program.supervisor.expose(cx.id(), failpoints);
         let (outputs, status) = service.program.run(now);
+
+        let mut loses_power = false;
+        for Strike { blow, visit, .. } in failpoints.borrow().struck.iter().filter(|own| own.visit.node == cx.id()) {
+            service.disk_has_failed |= *blow == Blow::Error && visit.place.call != CallKind::Send;
+            loses_power |= blow.is_power_failure();
+        }
+
         for output in outputs {
             match output {
                 Event::Called(call) => cx.log(|| call),
@@ -110,6 +121,10 @@ impl Server {
                 Event::Disk(change @ Request::Change { .. }) if later.is_empty() => self.write(change, cx),
                 Event::Disk(request) => later.push(request),
             }
+        }
+        // The pages of a mapped file can reach the disk too.
+        if loses_power {
+            later.extend(self.dirty_pages(cx));
         }
 
         let Some(service) = &mut self.service else { return };
@@ -129,7 +144,11 @@ impl Server {
 
     /// Turns a change or a sync into a record.
     pub(super) fn write(&mut self, request: Request, cx: &mut Context<Self>) {
-        let succeeds = self.syncs.submit(request, cx.config().sync_failures, &mut self.random, cx);
+        let failures = match (&request, &self.service) {
+            (Request::Sync { id, .. }, Some(service)) if service.program.supervisor.must_fail(*id) => Chance::ALWAYS,
+            _ => cx.config().sync_failures,
+        };
+        let succeeds = self.syncs.submit(request, failures, &mut self.random, cx);
         self.service.iter_mut().for_each(|service| service.disk_has_failed |= !succeeds);
     }
 

@@ -33,6 +33,8 @@ pub enum Action {
 pub enum After {
     /// Nothing, so the thread need not stop again.
     Nothing,
+    /// Only a failpoint waits for its end.
+    Failpoint,
     /// It may have sent a signal.
     Signal,
     /// `exec` may have ended other threads.

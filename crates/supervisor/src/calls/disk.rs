@@ -43,7 +43,7 @@ impl Supervisor {
     }
 
     /// Looks at a file if the journal follows it.
-    fn followed<T>(&self, file: Identity, look: impl FnOnce(&mut Known) -> T) -> Option<T> {
+    pub(super) fn followed<T>(&self, file: Identity, look: impl FnOnce(&mut Known) -> T) -> Option<T> {
         self.machine.journal().as_mut().filter(|_| file.device == self.machine.devices.data)?.find(file.inode).map(look)
     }
 
@@ -229,6 +229,8 @@ impl Supervisor {
     }
 
     pub(super) fn code_mapped(&mut self, call: &Call, start: u64) -> nix::Result<()> {
+        self.process(call.process).places = None;
+
         let [_, length, _, _, number, offset] = call.arguments;
         let file = self.descriptors(call.process).duplicate(number as i32)?.into();
         instructions::trap_in_mapping(call.memory.0, &file, offset, start..start + length).map_err(|_| Errno::EIO)

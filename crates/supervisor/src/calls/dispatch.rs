@@ -33,7 +33,9 @@ impl Supervisor {
         self.threads[index].call = Some(Pending { began: Some(call.began), woken_by: None, ..pending });
 
         let outputs = self.outputs.len();
-        let action = self.dispatch(&call).unwrap_or_else(|error| Action::Return(-(error as i64)));
+        let instead = if pending.began.is_none() { self.before_call(&call) } else { None };
+        let action =
+            instead.map_or_else(|| self.dispatch(&call), Ok).unwrap_or_else(|error| Action::Return(-(error as i64)));
         if self.describes_calls {
             let description = self.describe(&call, &action, self.outputs.get(outputs));
             self.outputs.insert(outputs, Output::Called(description));

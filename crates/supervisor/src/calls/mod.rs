@@ -3,6 +3,7 @@
 //! A handler answers the call itself, or lets the kernel execute it once it is certain not to block. If the call must
 //! wait, the handler parks the thread, and runs again when the thread wakes.
 
+mod acts;
 mod addresses;
 mod buffers;
 mod call;
@@ -30,5 +31,5 @@ mod time;
 mod timers;
 mod transfer;
 
-pub use call::{Action, After, name};
+pub use call::{Action, After, Call, name};
 pub use timers::Timer;

@@ -1,5 +1,6 @@
 //! Validation of declared faults.
 
+use super::failpoint::check_pattern;
 use crate::faults::declared::{ClockChange, Fault, Length, MachineFault, Shape, Target};
 use splitbrain_core::node::{Chance, Nanos};
 use splitbrain_core::spec::family::FamilySpec;
@@ -137,10 +138,8 @@ impl Fault {
         let no_length = |why: &str| if length.is_some() { Err(("for", why.to_owned())) } else { Ok(()) };
         match self {
             Fault::Crash(_) if let Some(own) = self.on_machine() => match own {
-                MachineFault::Damage(damage) if damage.files.split('/').any(|part| ["", ".."].contains(&part)) => {
-                    let why = "expected a pattern for paths within the data folder, such as `wal/*.log`";
-                    Err(("files", format!("found `{}`, {why}", damage.files)))
-                }
+                MachineFault::Failpoint(failpoint) => failpoint.check(length),
+                MachineFault::Damage(damage) if let Err(why) = check_pattern(&damage.files) => Err(("files", why)),
                 MachineFault::Damage(_) => no_length("a damaged file stays damaged: leave `for` out"),
                 MachineFault::Stop(_) | MachineFault::Action(_) => Ok(()),
             },

@@ -6,7 +6,9 @@ use crate::faults::declared::{ClockChange, Inside, Length, Party, Shape, Target,
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
+use splitbrain_core::node::failpoints::{Blow, Side};
 use splitbrain_core::node::order::Harm;
+use splitbrain_core::node::places::{CallKind, PlaceId};
 use splitbrain_core::node::{Chance, Nanos, Span};
 use splitbrain_core::spec::pattern::Pattern;
 
@@ -144,6 +146,45 @@ fault_kinds! {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         choice: Option<u32>,
     }
+
+    /// A fault strikes at a system call of a server. The trigger arms the failpoint, by default at the start, and it
+    /// strikes once. `for` counts from then. Only the protocol `servers` supports this fault.
+    Failpoint "failpoint" {
+        /// The nodes whose calls count. The fault strikes the one that makes the call. Default: all.
+        #[serde(default = "all_nodes")]
+        target: Target,
+        /// What happens.
+        #[serde(alias = "do", alias = "effect", alias = "action")]
+        does: Blow,
+        /// Whether it happens before or after the call.
+        #[serde(default)]
+        side: Side,
+        /// The kind of the call.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        call: Option<CallKind>,
+        /// A pattern for its file in the data folder, such as `wal/*.log`. Without a `/`, it matches in every folder.
+        #[serde(default, alias = "files", skip_serializing_if = "Option::is_none")]
+        file: Option<String>,
+        /// A part of the name of one of its callers.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        function: Option<String>,
+        /// A part of the text that it logs.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        line: Option<String>,
+        /// The ID of its place, from `run --show places`.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        place: Option<PlaceId>,
+        /// The number of matching calls that pass first. Default: 0.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        skip: Option<u32>,
+        /// A number that selects what a power failure leaves of unsynced changes. 0 leaves none. Default: a random one.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        choice: Option<u32>,
+    }
+}
+
+fn all_nodes() -> Target {
+    Target::All
 }
 
 /// The fate of records that were not synced before a crash.

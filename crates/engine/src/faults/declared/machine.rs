@@ -3,11 +3,12 @@
 //! [`Fault`] is released and cannot get new variants. A [`Crash`] therefore carries each of these faults in its
 //! `config`, so that timing, targets and shrinking work as for all others. Only this file knows how.
 
-use super::kinds::{Action, Damage, Written};
+use super::kinds::{Action, Damage, Failpoint, Written};
 use super::{Crash, Fault, MachineFault, Target};
 use schemars::{JsonSchema, Schema, SchemaGenerator};
 use serde::Deserialize;
 use splitbrain_core::interned::intern;
+use splitbrain_core::node::Nanos;
 use splitbrain_core::node::order::Order;
 use std::borrow::Cow;
 
@@ -21,6 +22,10 @@ impl Fault {
         MachineFault::deserialize(carrier.config.get(KEY)?).ok()
     }
 
+    pub fn as_failpoint(&self) -> Option<Failpoint> {
+        if let MachineFault::Failpoint(failpoint) = self.on_machine()? { Some(failpoint) } else { None }
+    }
+
     /// Returns the fault if it is a true crash.
     pub fn as_crash(&self) -> Option<&Crash> {
         if let (None, Fault::Crash(crash)) = (self.on_machine(), self) { Some(crash) } else { None }
@@ -29,12 +34,18 @@ impl Fault {
 
 impl MachineFault {
     pub(crate) fn stored_in(&self, mut carrier: Crash) -> Fault {
+        if let (MachineFault::Failpoint(_), Crash { at: None, every: None, when: None, whenever: None, .. }) =
+            (self, &carrier)
+        {
+            carrier.at = Some(Nanos::ZERO.into());
+        }
         carrier.config.insert(KEY.to_owned(), serde_json::json!(self));
         Fault::Crash(carrier)
     }
 
     pub(super) fn headline(&self, target: Target) -> String {
         match self {
+            MachineFault::Failpoint(failpoint) => failpoint.headline(target),
             MachineFault::Stop(_) => format!("stop {target}"),
             MachineFault::Action(Action { run, .. }) => format!("action {run} on {target}"),
             MachineFault::Damage(Damage { files, how, .. }) => format!("damage {target}: {} {files}", how.word()),
@@ -44,6 +55,7 @@ impl MachineFault {
     /// Returns what an occurrence with this random number asks of a machine.
     pub(crate) fn order(&self, draw: u64) -> Order {
         match self {
+            MachineFault::Failpoint(_) => unreachable!("the engine arms it without the node"),
             MachineFault::Stop(_) => Order::Stop,
             MachineFault::Action(Action { run, .. }) => Order::Act(intern(run)),
             MachineFault::Damage(Damage { files, how, choice, .. }) => {
@@ -67,7 +79,6 @@ impl JsonSchema for Fault {
 mod tests {
     use super::*;
     use serde_json::json;
-    use splitbrain_core::node::Nanos;
 
     #[test]
     fn a_fault_of_a_machine_is_written_as_it_was_read() {

@@ -59,7 +59,7 @@ macro_rules! fault_kinds {
             $( $(#[doc = $later_about])* $later { $( $(#[$($later_attribute)*])* $later_field: $later_type, )* } )*
         }
 
-        /// A fault declared in a scenario. A `stop`, an `action` and a `damage` are stored in a [`Crash`], so use
+        /// A fault declared in a scenario. Those that only servers have are stored in a [`Crash`], so use
         /// [`Fault::kind`] to tell them apart.
         #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
         #[serde(from = "Written", into = "Written")]

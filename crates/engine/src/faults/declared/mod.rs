@@ -3,6 +3,7 @@
 
 mod check;
 mod clock;
+mod failpoint;
 mod inside;
 mod kinds;
 mod machine;
@@ -14,12 +15,12 @@ mod timing;
 
 pub use clock::{ClockChange, Ppm, Shift, Strobe};
 pub use inside::{Count, Inside};
-#[doc(hidden)]
-pub use kinds::MachineFault;
 pub use kinds::{
     BitRot, Clock, Crash, Degrade, DiskCorrupt, DiskFull, DiskLie, DiskSlow, DiskStall, Fault, Hold, Kill, Partition,
     Pause, RestartDisk, Slow, Unsynced,
 };
+#[doc(hidden)]
+pub use kinds::{Failpoint, MachineFault};
 pub(crate) use party::Parties;
 pub use party::{Party, Route};
 pub use shape::{OneWay, Shape};

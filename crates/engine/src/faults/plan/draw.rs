@@ -186,11 +186,13 @@ impl Cluster {
         let mut amount = stream.part(part::AMOUNT);
         let node = |whom, node_fault| Action::Node(self.whom(whom, &mut stream.part(part::TARGET)), node_fault);
         match fault {
-            // To the engine, a fault of a machine is like a kill if it lasts, and else like rot.
+            // To the engine, a fault of a machine is like a kill if it ends the server, and else like rot.
             Fault::Crash(crash) => match (fault.on_machine(), crash.length) {
                 (None, _) => self.crash(crash, stream),
-                (Some(MachineFault::Stop(_)), _) | (Some(_), Some(_)) => node(crash.target, NodeFault::Killed),
-                (Some(_), None) => Action::Rot(self.whom(crash.target, &mut target), amount.next_word() >> 32),
+                (Some(MachineFault::Stop(_)), _) | (Some(MachineFault::Action(_)), Some(_)) => {
+                    node(crash.target, NodeFault::Killed)
+                }
+                (Some(_), _) => Action::Rot(self.whom(crash.target, &mut target), amount.next_word() >> 32),
             },
             Fault::Pause(pause) => node(pause.target, NodeFault::Paused),
             Fault::Kill(kill) => node(kill.target, NodeFault::Killed),

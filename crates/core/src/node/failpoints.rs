@@ -1,0 +1,197 @@
+//! The failpoints of a run. The engine arms them, a supervisor stops its program at one, and the engine then carries
+//! out the fault.
+//!
+//! Arming is no step of a node, so a run stays exactly the same until a failpoint strikes.
+
+use super::places::{CallKind, Place, PlaceId};
+use super::{Nanos, NodeId};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use std::cell::RefCell;
+use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
+
+/// When a failpoint strikes.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum Side {
+    /// The call has not begun.
+    #[default]
+    Before,
+    /// The call is complete, but has not returned.
+    After,
+}
+
+impl Side {
+    pub fn word(self) -> &'static str {
+        match self {
+            Side::Before => "before",
+            Side::After => "after",
+        }
+    }
+}
+
+/// What happens at a failpoint.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum Blow {
+    /// The processes of the server die.
+    #[default]
+    Kill,
+    /// The node loses power.
+    Crash,
+    /// All nodes lose power.
+    CrashAll,
+    /// The call fails with `EIO`, or a send with `ENOBUFS`.
+    Error,
+    /// The thread stops, and all others continue.
+    Stall,
+    /// All threads of the server stop. Its machine still receives packets.
+    Pause,
+}
+
+impl Blow {
+    pub fn word(self) -> &'static str {
+        match self {
+            Blow::Kill => "kill",
+            Blow::Crash => "crash",
+            Blow::CrashAll => "crash-all",
+            Blow::Error => "error",
+            Blow::Stall => "stall",
+            Blow::Pause => "pause",
+        }
+    }
+
+    pub fn is_power_failure(self) -> bool {
+        matches!(self, Blow::Crash | Blow::CrashAll)
+    }
+}
+
+/// The conditions that a call must meet.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Selector {
+    pub place: Option<PlaceId>,
+    pub call: Option<CallKind>,
+    pub file: Option<String>,
+    pub function: Option<String>,
+    pub line: Option<String>,
+}
+
+/// A failpoint that waits for its call.
+#[derive(Debug)]
+pub struct Armed {
+    /// The number of its occurrence among all faults of the run.
+    pub by: usize,
+    pub nodes: Vec<NodeId>,
+    pub selector: Selector,
+    /// The number of matching calls that may still pass.
+    pub spared: u32,
+    pub side: Side,
+    pub blow: Blow,
+}
+
+/// A call at a place.
+#[derive(Clone, Debug)]
+pub struct Visit {
+    pub time: Nanos,
+    pub node: NodeId,
+    pub place: Rc<Place>,
+}
+
+/// A call at which a failpoint strikes.
+#[derive(Clone, Debug)]
+pub struct Strike {
+    pub by: usize,
+    pub side: Side,
+    pub blow: Blow,
+    pub visit: Visit,
+}
+
+impl Strike {
+    pub fn describe(&self) -> String {
+        format!("{} {} {}", self.blow.word(), self.side.word(), self.visit.place)
+    }
+}
+
+/// What has happened at the places of a run.
+#[derive(Debug, Default)]
+pub struct Observed {
+    pub visits: Vec<Visit>,
+    pub strikes: Vec<Strike>,
+    /// The number of unsynced changes at the latest power failure that a failpoint has caused.
+    pub unsynced: usize,
+}
+
+pub type SharedFailpoints = Rc<RefCell<Failpoints>>;
+
+#[derive(Debug, Default)]
+pub struct Failpoints {
+    /// The true time of the current step.
+    pub now: Nanos,
+    pub armed: Vec<Armed>,
+    /// The strikes that the engine has not carried out yet.
+    pub struck: Vec<Strike>,
+    /// The occurrences that keep threads from running.
+    pub holding: BTreeSet<usize>,
+    /// For each node that has lost power at a failpoint, the number that selects what its disk has kept.
+    pub disk_states: BTreeMap<NodeId, u32>,
+    pub observed: Option<Observed>,
+}
+
+impl Failpoints {
+    /// Returns whether the calls of a node need their places, which take time to find.
+    pub fn needs_places(&self, node: NodeId) -> bool {
+        self.observed.is_some() || self.armed.iter().any(|armed| armed.nodes.contains(&node))
+    }
+
+    /// Counts a call, and returns the strike that is due at it.
+    pub fn visit(&mut self, node: NodeId, place: Rc<Place>, matches: &dyn Fn(&Selector) -> bool) -> Option<Strike> {
+        let (visit, mut due) = (Visit { time: self.now, node, place }, None);
+        for armed in self.armed.iter_mut().filter(|armed| armed.nodes.contains(&node) && matches(&armed.selector)) {
+            if armed.spared > 0 {
+                armed.spared -= 1;
+            } else if due.is_none() {
+                due = Some(Strike { by: armed.by, side: armed.side, blow: armed.blow, visit: visit.clone() });
+            }
+        }
+
+        if let Some(observed) = &mut self.observed {
+            observed.visits.push(visit);
+        }
+        due
+    }
+
+    /// Returns false if the failpoint is no longer armed. A call can outlast the faults, or another one can end first.
+    pub fn strike(&mut self, strike: &Strike) -> bool {
+        if self.armed.extract_if(.., |armed| armed.by == strike.by).count() == 0 {
+            return false;
+        }
+
+        self.holding.extend((strike.blow != Blow::Error).then_some(strike.by));
+        self.struck.push(strike.clone());
+        self.observed.iter_mut().for_each(|observed| observed.strikes.push(strike.clone()));
+        true
+    }
+}
+
+thread_local! {
+    /// During [`observe`], the failpoints of the latest run. The released results of a run have no room for them.
+    static LATEST: RefCell<Option<SharedFailpoints>> = const { RefCell::new(None) };
+}
+
+/// Does some work, and also returns the places of its last run.
+pub fn observe<T>(work: impl FnOnce() -> T) -> (T, Observed) {
+    let outer = LATEST.replace(Some(SharedFailpoints::default()));
+    let result = work();
+    (result, LATEST.replace(outer).and_then(|latest| latest.take().observed).unwrap_or_default())
+}
+
+/// Registers a run that begins.
+pub fn begin_run(failpoints: &SharedFailpoints) {
+    LATEST.with_borrow_mut(|latest| {
+        if let Some(latest) = latest {
+            failpoints.borrow_mut().observed = Some(Observed::default());
+            *latest = failpoints.clone();
+        }
+    });
+}

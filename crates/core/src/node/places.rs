@@ -1,0 +1,146 @@
+//! The places in a program at which a fault can strike: its calls that write, sync, rename, send or log.
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use std::fmt;
+
+/// What a system call does.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum CallKind {
+    /// Writes to a file in the data folder.
+    #[serde(alias = "pwrite", alias = "pwrite64", alias = "writev")]
+    Write,
+    /// Syncs a file or a directory.
+    #[serde(alias = "fsync", alias = "fdatasync", alias = "msync")]
+    Sync,
+    /// Makes a directory or a link, or opens a file with `O_CREAT` or `O_TRUNC`.
+    #[serde(alias = "mkdir")]
+    Create,
+    /// Renames a file. Its new name counts.
+    Rename,
+    /// Removes a file or a directory.
+    #[serde(alias = "unlink", alias = "delete")]
+    Remove,
+    /// Truncates a file, or allocates room for it.
+    #[serde(alias = "truncate", alias = "ftruncate", alias = "fallocate")]
+    Resize,
+    /// Sends over TCP or UDP.
+    Send,
+    /// Writes to standard output or standard error.
+    Log,
+}
+
+impl CallKind {
+    pub fn is_on_disk(self) -> bool {
+        !matches!(self, CallKind::Send | CallKind::Log)
+    }
+
+    pub fn word(self) -> &'static str {
+        match self {
+            CallKind::Write => "write",
+            CallKind::Sync => "sync",
+            CallKind::Create => "create",
+            CallKind::Rename => "rename",
+            CallKind::Remove => "remove",
+            CallKind::Resize => "resize",
+            CallKind::Send => "send",
+            CallKind::Log => "log",
+        }
+    }
+}
+
+/// The ID of a place: `p` and eight hexadecimal digits.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema)]
+#[serde(try_from = "String", into = "String")]
+pub struct PlaceId(pub u32);
+
+impl fmt::Display for PlaceId {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "p{:08x}", self.0)
+    }
+}
+
+impl From<PlaceId> for String {
+    fn from(id: PlaceId) -> String {
+        id.to_string()
+    }
+}
+
+impl TryFrom<String> for PlaceId {
+    type Error = String;
+
+    fn try_from(text: String) -> Result<PlaceId, String> {
+        let digits = text.strip_prefix('p').filter(|digits| digits.len() == 8);
+        digits.and_then(|digits| u32::from_str_radix(digits, 16).ok()).map(PlaceId).ok_or_else(|| {
+            format!(
+                "found `{text}`, expected an ID from `run --show places`; or use `call`, `file`, `function` or `line`"
+            )
+        })
+    }
+}
+
+#[derive(Debug)]
+pub struct Place {
+    pub id: PlaceId,
+    pub call: CallKind,
+    /// The file, the receiver or the log line, without the parts that vary.
+    pub subject: String,
+    /// The callers, with the innermost first. An interpreted program has none.
+    pub functions: Vec<String>,
+    /// The most telling callers and their executable, or else the preceding call: `in save < main (server)`.
+    pub context: String,
+}
+
+impl fmt::Display for Place {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{} {} {}", self.call.word(), self.subject, self.context)
+    }
+}
+
+/// Returns whether a text looks like a word, and not like a number or a generated name.
+fn is_word(text: &str) -> bool {
+    let capitals = text.chars().skip(1).filter(|letter| letter.is_uppercase()).count();
+    let is_regular = capitals == 0 || capitals + 1 == text.chars().count();
+    !text.is_empty() && text.chars().all(char::is_alphabetic) && is_regular
+}
+
+/// Replaces the parts of a path that vary with `*`.
+pub fn form_of_path(path: &str) -> String {
+    let mut form = String::new();
+    for piece in path.split_inclusive(|letter: char| !letter.is_alphanumeric()) {
+        let name = piece.trim_end_matches(|letter: char| !letter.is_alphanumeric());
+        form += if name.is_empty() || is_word(name) { name } else { "*" };
+        form += &piece[name.len()..];
+    }
+    form
+}
+
+/// Returns the first plain words of a log line, or of its message if it has fields.
+pub fn form_of_line(line: &str) -> String {
+    const WORDS_MAX: usize = 8;
+
+    let line = line.trim_start().lines().next().unwrap_or_default();
+    let field = |key| line.split_once(key)?.1.trim_start().strip_prefix('"')?.split('"').next();
+    let message = ["\"msg\":", "\"message\":", "msg="].into_iter().find_map(field).unwrap_or(line);
+
+    let words = message.split_whitespace().map(|word| word.trim_matches(|letter: char| letter.is_ascii_punctuation()));
+    words.filter(|word| word.len() > 1 && is_word(word)).take(WORDS_MAX).collect::<Vec<_>>().join(" ")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn numbers_and_generated_names_make_no_new_place() {
+        assert_eq!(form_of_path("wal/000a-01ff.wal"), "wal/*-*.wal");
+        assert_eq!(form_of_path("$SYS/S-yrzKKRBu/MANIFEST-7/été"), "$SYS/S-*/MANIFEST-*/été");
+
+        assert_eq!(
+            form_of_line("2025-01-01 I | raft: 8e9e became leader at term 2\nnext"),
+            "raft became leader at term"
+        );
+        assert_eq!(form_of_line(r#"{"level":"info","msg": "saved snapshot","by":"a peer"}"#), "saved snapshot");
+    }
+}

@@ -1,0 +1,117 @@
+//! Names the place of a call: by its callers, or by the preceding call if the program has no useful stack.
+
+use crate::memory::Memory;
+use crate::paths::matches_pattern;
+use crate::stack::{Code, Frame};
+use crate::thread::Thread;
+use splitbrain_core::node::Digest;
+use splitbrain_core::node::failpoints::Selector;
+use splitbrain_core::node::places::{CallKind, Place, PlaceId, form_of_line, form_of_path};
+use std::collections::BTreeMap;
+use std::rc::Rc;
+
+/// The number of callers in the description of a place.
+const CALLERS_SHOWN: usize = 4;
+
+/// A call at which a failpoint can strike.
+pub struct Act {
+    pub call: CallKind,
+    /// Its path in the data folder, its text, or a phrase for its receiver.
+    pub object: String,
+}
+
+impl Act {
+    /// Returns the object without the parts that vary.
+    fn subject(&self) -> String {
+        match self.call {
+            CallKind::Send => self.object.clone(),
+            CallKind::Log => format!("\"{}\"", form_of_line(&self.object)),
+            _ => form_of_path(&self.object),
+        }
+    }
+
+    pub fn matches(&self, at: &Place, Selector { place, call, file, function, line }: &Selector) -> bool {
+        place.is_none_or(|id| id == at.id)
+            && call.is_none_or(|call| call == self.call)
+            && file.as_ref().is_none_or(|file| self.call.is_on_disk() && matches_pattern(file, &self.object))
+            && function.as_ref().is_none_or(|part| at.functions.iter().any(|name| name.contains(part)))
+            && line.as_ref().is_none_or(|part| self.call == CallKind::Log && self.object.contains(part))
+    }
+}
+
+/// The places of a process, until its code changes.
+pub struct Places {
+    code: Code,
+    known: BTreeMap<u64, Rc<Place>>,
+}
+
+impl Places {
+    pub fn of(thread: &Thread) -> Places {
+        Places { code: Code::of(thread.id), known: BTreeMap::new() }
+    }
+
+    pub fn find(&mut self, act: &Act, thread: &Thread) -> Rc<Place> {
+        let registers = &thread.call.as_ref().expect("the thread has stopped before a call").registers;
+        let stack = self.code.unwind(Memory(thread.id), registers);
+
+        // A log line tells its place by itself.
+        let previous = thread.last_act.filter(|_| stack.is_empty() && act.call != CallKind::Log);
+        let (call, subject) = (act.call, act.subject());
+
+        let key = Digest::fingerprint(&(call, &subject, &stack, previous));
+        let describe = || {
+            let callers: Vec<Caller> =
+                stack.iter().filter_map(|address| self.code.frame(*address)).map(Caller::of).collect();
+            let id = PlaceId(Digest::fingerprint(&(call, &subject, &callers, previous)) as u32);
+            let context = context(&callers, previous, &self.code.program);
+            Rc::new(Place {
+                id,
+                call,
+                subject,
+                functions: callers.into_iter().map(|caller| caller.name).collect(),
+                context,
+            })
+        };
+        self.known.entry(key).or_insert_with(describe).clone()
+    }
+}
+
+/// With symbols, it stays the same when other functions of the program change.
+#[derive(Hash)]
+struct Caller {
+    name: String,
+    offset: u64,
+    is_of_library: bool,
+}
+
+impl Caller {
+    fn of(Frame { binary, address }: Frame) -> Caller {
+        // An update of the host must not change the IDs.
+        if ["libc.", "libc-", "libpthread", "libstdc++"].iter().any(|name| binary.name.starts_with(name)) {
+            return Caller { name: String::new(), offset: 0, is_of_library: true };
+        }
+        let Some(function) = binary.function_at(address) else {
+            return Caller { name: format!("{}+{address:#x}", binary.name), offset: 0, is_of_library: false };
+        };
+
+        let (name, offset) = (function.readable_name(), address - function.addresses.start);
+        if !binary.go_code.contains(&address) {
+            let root = name.trim_start_matches(['<', '&']).split("::").next().unwrap_or_default();
+            return Caller { is_of_library: ["std", "core", "alloc", "tokio", "mio"].contains(&root), name, offset };
+        }
+
+        // The path of a package outside Go's own library begins with a domain.
+        let is_own = name.starts_with("main.") || name.split_once('/').is_some_and(|(root, _)| root.contains('.'));
+        Caller { name: name.rsplit('/').next().unwrap_or_default().to_owned(), offset, is_of_library: !is_own }
+    }
+}
+
+fn context(callers: &[Caller], previous: Option<CallKind>, program: &str) -> String {
+    let own = callers.iter().filter(|caller| !caller.is_of_library).take(CALLERS_SHOWN);
+    let names: Vec<&str> = own.map(|caller| caller.name.as_str()).collect();
+    match previous {
+        Some(call) => format!("following a {} ({program})", call.word()),
+        None if names.is_empty() => format!("({program})"),
+        None => format!("in {} ({program})", names.join(" < ")),
+    }
+}
