@@ -95,6 +95,11 @@ impl Files {
                     }
                 }
                 Change::Resize { size: new, .. } if *fate == Fate::Kept && !cannot_grow.contains(file) => *size = *new,
+                // Pages below the old size do not wait for the journal.
+                Change::Resize { size: new, .. } if *new >= *size => {
+                    *fate = Fate::Lost;
+                    cannot_grow.insert(*file);
+                }
                 Change::Resize { .. } => {
                     *fate = Fate::Lost;
                     cannot_change.insert(*file);
@@ -284,6 +289,15 @@ mod tests {
         files.change("a".into(), Change::Resize { file: FILE, size: 0 });
         files.change("a".into(), Change::Write { file: FILE, offset: 0, bytes: b"n".to_vec() });
         assert_eq!(outcomes(&files, 1, true), ["", "n", "xyz"]);
+    }
+
+    #[test]
+    fn an_overwrite_can_overtake_the_growth_of_its_file() {
+        let mut files = written();
+        files.sync_all();
+        files.change("a".into(), Change::Resize { file: FILE, size: 3 });
+        files.change("a".into(), Change::Write { file: FILE, offset: 0, bytes: b"X".to_vec() });
+        assert_eq!(outcomes(&files, 1, true), ["Xy", "Xy\0", "xy", "xy\0"]);
     }
 
     #[test]
