@@ -17,6 +17,7 @@ use nix::libc::{self, CLONE_THREAD, SIGSEGV, SIGSTOP, SIGTRAP, WIFSTOPPED, WSTOP
 use nix::sys::ptrace;
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
+use std::mem::offset_of;
 
 /// The code segment of programs with 64 bits.
 const LONG_MODE: u64 = 0x33;
@@ -53,6 +54,13 @@ impl Thread {
         self.call = Some(Pending::new(registers));
         self.follows_wall_clock = false;
         self.end_spin()
+    }
+
+    /// Gives its call a result without executing it. Setting two registers is quicker than setting all.
+    pub fn skip_call(&self, result: i64) -> nix::Result<()> {
+        let set = |offset: usize, value| ptrace::write_user(self.id, offset as ptrace::AddressType, value);
+        set(offset_of!(libc::user_regs_struct, orig_rax), -1)?;
+        set(offset_of!(libc::user_regs_struct, rax), result)
     }
 
     /// Takes the `SIGSTOP` of the watchdog from a thread that has stopped on its own first. It runs no instruction but

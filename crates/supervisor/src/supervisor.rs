@@ -11,7 +11,7 @@ use crate::pin::Pin;
 use crate::socket::SharedNetwork;
 use crate::thread::{Blocker, Parked, Process, Thread};
 use crate::watchdog::{Stuck, Watch};
-use nix::sys::ptrace;
+
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 use splitbrain_core::node::{Nanos, Stream};
@@ -263,10 +263,7 @@ impl Supervisor {
         }
         match action {
             Action::Return(result) => {
-                let mut registers = thread.call.expect("only a call has a result").registers;
-                // The kernel skips a call with this number.
-                (registers.orig_rax, registers.rax) = (u64::MAX, result as u64);
-                ptrace::setregs(thread.id, registers)?;
+                thread.skip_call(result)?;
 
                 // Another thread may run before this one returns, unless this one has been chosen for a signal.
                 thread.call = None;

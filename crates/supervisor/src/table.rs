@@ -3,7 +3,7 @@
 use Treatment::{Passed, Refused, Simulated, Unsupported};
 use nix::errno::Errno;
 use nix::libc::{self, FIONREAD, MAP_ANONYMOUS, MAP_SHARED, PROT_WRITE};
-use seccompiler::SeccompCmpOp::{MaskedEq, Ne};
+use seccompiler::SeccompCmpOp::{Eq, MaskedEq, Ne};
 use seccompiler::{
     BpfProgram, SeccompAction, SeccompCmpArgLen, SeccompCondition, SeccompFilter, SeccompRule, TargetArch,
 };
@@ -177,6 +177,12 @@ pub fn filter() -> BpfProgram {
         rule(vec![has(3, MaskedEq(anonymous), anonymous)]),
     ];
     rules.extend([(libc::SYS_mmap, harmless), (libc::SYS_ioctl, vec![rule(vec![has(1, Ne, FIONREAD)])])]);
+
+    // Go's scheduler polls like this before each wait, which is a fifth of all calls of a server. The kernel knows the
+    // answer. Other programs must stop, because they may poll in a loop that has no other call. They pass the
+    // size of a set of signals, which Go leaves out.
+    let poll_of_go = rule(vec![has(2, Eq, 128), has(3, Eq, 0), has(4, Eq, 0), has(5, Ne, 8)]);
+    rules.insert(libc::SYS_epoll_pwait, vec![poll_of_go]);
 
     let filter = SeccompFilter::new(rules, SeccompAction::Trace(0), SeccompAction::Allow, TargetArch::x86_64);
     filter.and_then(BpfProgram::try_from).expect("a list of numbers is a valid filter")

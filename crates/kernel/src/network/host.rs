@@ -204,7 +204,7 @@ impl Network {
                 bytes.len()
             }
         };
-        self.settle();
+        self.settle_after_transfer(id);
         Ok(count)
     }
 
@@ -237,7 +237,7 @@ impl Network {
                 Received { bytes, header: Some(header), length }
             }
         };
-        self.settle();
+        self.settle_after_transfer(id);
         Ok(received)
     }
 

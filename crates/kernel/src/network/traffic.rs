@@ -101,6 +101,14 @@ impl Network {
         });
     }
 
+    /// A read or a write on a connection to another host changes no other socket.
+    pub(super) fn settle_after_transfer(&mut self, id: SocketId) {
+        match &self.sockets[&id].state {
+            State::Stream(connection) if !connection.is_local() => self.version += 1,
+            _ => self.settle(),
+        }
+    }
+
     fn queue_of(socket: &Socket) -> impl Iterator<Item = SocketId> {
         let queue = if let State::Listening { queue, .. } = &socket.state { Some(queue) } else { None };
         queue.into_iter().flatten().copied()
