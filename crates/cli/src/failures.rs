@@ -172,6 +172,16 @@ fn write(path: PathBuf, file: &FailureFile) -> Result<(), Failure> {
     write_files(&[NewFile::data(path, &format!("{text}\n"))])
 }
 
+/// Returns the failures of a scenario that a folder has, and that are not marked as fixed.
+pub(crate) fn known(folder: &Path, scenario: &Scenario) -> Vec<Reason> {
+    let files = in_folder(folder)
+        .unwrap_or_default()
+        .into_iter()
+        .filter_map(|path| json_of::<FailureFile>(&read::text(&path).ok()?).ok());
+    let open = files.filter(|file| file.id == scenario.id && file.fixed.is_none());
+    open.map(|file| Reason::new(&file.check, &file.evidence)).collect()
+}
+
 /// Notes the failure of a seed in a folder. Returns a line about it, or `None` if the seed does not fail.
 pub(crate) fn record(folder: &Path, opened: &Opened, seed: u64) -> Result<Option<String>, Failure> {
     let drawn = opened.swarm.as_ref().map(|swarm| swarm.draw(seed));

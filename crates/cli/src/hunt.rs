@@ -1,57 +1,63 @@
 //! `hunt`: searches for a failure with many plans of faults, and shrinks it.
 
+mod budget;
+
 use crate::args::HuntArgs;
 use crate::campaign::{self, Invocation, Part, Seen, Stops, Work, input};
 use crate::catalog::Catalog;
 use crate::doing::doing;
-use crate::failures::record_run;
-use crate::open::{Opened, candidates};
-use crate::output::{Failure, print, print_json, print_report, say};
-use crate::progress::Progress;
+use crate::failures::{known, record_run};
+use crate::open::{Opened, candidates, for_servers};
+use crate::output::{Failure, print, print_json, print_report, say, warn_once};
+use crate::progress::deadline;
 use crate::signals::{EXIT_CODE, listen};
 use crate::smallest::{as_json, show, shrink_seed, write};
 use crate::workers::{Workers, workers};
+use budget::{Budget, watch};
 use serde_json::json;
 use splitbrain_core::spec::escape::joined;
 use splitbrain_engine::run::interrupt;
 use splitbrain_report::hunt as text;
 use splitbrain_report::run::command;
 use splitbrain_scenario::{Scenario, SeedRange, VerdictKind};
-use splitbrain_search::hunt::{Candidate, Found, Hunt, Method, hunt_with, merged};
+use splitbrain_search::hunt::{Found, Hunt, Method, Search};
 use splitbrain_search::shrink::Reason;
 use std::ops::ControlFlow;
 
 pub(crate) fn run(catalog: &Catalog, args: &HuntArgs, invocation: Invocation, quiet: bool) -> Result<u8, Failure> {
-    let (opened, candidates) = candidates(catalog, &args.scenario)?;
-    let scenario = &opened.scenario;
-    let last = if opened.ready.harness().runs_servers { 299 } else { 999 };
-    let seeds = args.seeds.unwrap_or(SeedRange { first: 0, last });
+    let (opened, mut candidates) = candidates(catalog, &args.scenario)?;
+    let (scenario, servers) = (&opened.scenario, for_servers(&opened, &mut candidates, !args.no_failpoints));
+    warn_of_idle_options(args, servers.is_some());
+    let budget @ Budget { seeds, time } = Budget::of(args, &opened);
     let mut session = match campaign::start(&args.spread, invocation, quiet, || work(&opened, seeds, args))? {
         ControlFlow::Continue(session) => session,
         ControlFlow::Break(code) => return Ok(code),
     };
 
     let pool = workers(args.jobs)?;
-    let command = text::command(scenario, seeds, args.all, args.guide);
+    let mut command = text::command(scenario, seeds, args.all, args.guide);
+    command.extend(time.map(|time| format!(" --time {time}")));
+    command.extend(args.no_failpoints.then_some(" --no-failpoints"));
     doing(command.clone());
     if !args.json && !session.is_shard() && !session.lacks_seeds() {
         let shards = session.merges().filter(|shards| *shards > 1).map(|shards| format!("  # in {shards} shards"));
         print(&joined([&(command + &shards.unwrap_or_default()), ""]))?;
     }
 
-    let (_listening, mut progress) = (listen(), Progress::new(quiet));
-    let (is_merge, journal) = (session.merges().is_some(), &mut session.journal);
-    let total = journal.count(seeds);
-    progress.count(&scenario.id, 0, total, "seeds");
+    let known = args.failures.as_ref().map(|folder| known(folder, scenario)).unwrap_or_default();
+    let (method, interrupted) = (Method { first: !args.all, guided: args.guide }, interrupt::flag());
+    let search =
+        Search { candidates: &candidates, method, servers, known: &known, is_late: &deadline(time), interrupted };
+
+    let (_listening, is_merge, journal) = (listen(), session.merges().is_some(), &mut session.journal);
     let hunted = pool.install(|| match is_merge {
-        true => merged(&candidates, journal, interrupt::flag()),
+        true => search.merge(journal),
         false => {
-            let method = Method { first: !args.all, guided: args.guide };
-            let show = &mut |hunt: &Hunt| progress.count(&scenario.id, hunt.count, total, "seeds");
-            hunt_with(&candidates, seeds, method, (journal, interrupt::flag()), show)
+            let mut show = watch(&opened, journal.count(seeds), budget, quiet);
+            search.run(seeds, journal, &mut show)
         }
     });
-    progress.clear();
+
     session.sync()?;
 
     if session.is_shard() {
@@ -63,7 +69,7 @@ pub(crate) fn run(catalog: &Catalog, args: &HuntArgs, invocation: Invocation, qu
     if session.lacks_seeds() {
         return session.report_missing(Some(seen(scenario, &hunted)));
     }
-    report((&opened, &candidates), &hunted, args, &pool, quiet)?;
+    report((&opened, &search), &hunted, args, &pool, quiet)?;
 
     if interrupt::is_set() {
         say("interrupted: the hunt is not complete");
@@ -73,11 +79,22 @@ pub(crate) fn run(catalog: &Catalog, args: &HuntArgs, invocation: Invocation, qu
     Ok(text::verdict(scenario, &hunted).exit_code())
 }
 
+fn warn_of_idle_options(args: &HuntArgs, is_of_servers: bool) {
+    if args.no_failpoints && !is_of_servers {
+        warn_once(
+            "--no-failpoints has no effect: only a hunt for `servers` without a chosen plan has failpoints".to_owned(),
+        );
+    }
+    if args.guide && is_of_servers {
+        warn_once("--guide has no effect: a hunt for `servers` returns to rare places by itself".to_owned());
+    }
+}
+
 fn work<'w>(opened: &'w Opened, seeds: SeedRange, args: &HuntArgs) -> Work<'w> {
     let scenario = &opened.scenario;
     let mut options: Vec<String> = scenario.overrides.iter().map(|change| format!("--set {change}")).collect();
     options.extend(
-        [("--all", args.all), ("--guide", args.guide)]
+        [("--all", args.all), ("--guide", args.guide), ("--no-failpoints", args.no_failpoints)]
             .iter()
             .filter(|(_, is_given)| *is_given)
             .map(|(option, _)| (*option).to_owned()),
@@ -102,15 +119,15 @@ fn seen(scenario: &Scenario, hunted: &Hunt) -> Vec<Seen> {
     hunted.found.iter().map(seen).collect()
 }
 
-/// Prints the report, records the failures, and shrinks the first one.
+/// Prints the report, records the failures, and shrinks the first new one.
 fn report(
-    (opened, candidates): (&Opened, &[Candidate]),
+    (opened, search): (&Opened, &Search),
     hunted: &Hunt,
     args: &HuntArgs,
     pool: &Workers,
     quiet: bool,
 ) -> Result<(), Failure> {
-    let (entry, scenario) = (opened.entry, &opened.scenario);
+    let (entry, scenario, candidates) = (opened.entry, &opened.scenario, search.candidates);
     let mut json = args.json.then(|| text::json(entry, scenario, candidates, hunted));
     if !args.json {
         print_report(&text::text(entry, scenario, candidates, hunted, args.all))?;
@@ -122,7 +139,8 @@ fn report(
         }
     }
 
-    let found = hunted.found.first().filter(|_| !args.all && !args.no_shrink && !interrupt::is_set());
+    let new = hunted.found.iter().find(|found| !search.known.contains(&found.reason));
+    let found = new.or(hunted.found.first()).filter(|_| !args.all && !args.no_shrink && !interrupt::is_set());
     let mut written = Ok(());
     if let Some(found) = found.filter(|found| found.reason != Reason::nondeterminism()) {
         if !args.json {

@@ -11,7 +11,7 @@ use splitbrain_registry::{Entry, find};
 use splitbrain_report::run::command;
 use splitbrain_scenario::{Finished, Problem, Runnable, Scenario, ScenarioFile, Seed, Seeded};
 use splitbrain_search::first::first;
-use splitbrain_search::hunt::Candidate;
+use splitbrain_search::hunt::{Candidate, ForServers};
 use splitbrain_search::swarm::Swarm;
 
 /// A scenario that is ready to run.
@@ -123,6 +123,23 @@ pub(crate) fn candidates<'e>(
         candidates.extend(fitting.next().map(|swarm| Candidate { plan: plan.name.to_owned(), swarm }));
     }
     Ok((opened, candidates))
+}
+
+/// Adds the short runs to the candidates of real servers, unless the user has chosen a plan.
+pub(crate) fn for_servers(
+    opened: &Opened,
+    candidates: &mut Vec<Candidate>,
+    has_failpoints: bool,
+) -> Option<ForServers> {
+    if !opened.ready.harness().runs_servers || candidates.len() == 1 {
+        return None;
+    }
+    let place_of = |name| candidates.iter().position(|candidate| candidate.plan == name);
+    let roles = ForServers { short: candidates.len(), own: place_of(OWN), has_failpoints };
+
+    let swarm = opened.entry.swarm(candidates[place_of("calm")?].swarm.declared().clone()).ok()?;
+    candidates.push(Candidate { plan: "short runs".to_owned(), swarm });
+    Some(roles)
 }
 
 /// Returns the seed that `run` would choose. Returns `None` after an interrupt.

@@ -1,6 +1,7 @@
 //! Shows the progress of long work on standard error, if that is a terminal.
 
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressFinish, ProgressStyle};
+use splitbrain_core::node::Nanos;
 use splitbrain_core::spec::escape;
 use std::time::Duration;
 
@@ -18,6 +19,13 @@ pub(crate) fn show_slow_start(line: &str) {
         *next = Some(now + Duration::from_secs(2));
         crate::output::say(&format!("starting: {line}"));
     }
+}
+
+/// Returns a function that tells whether this time is over.
+#[expect(clippy::disallowed_types, reason = "a person waits, outside of every run")]
+pub(crate) fn deadline(time: Option<Nanos>) -> impl Fn() -> bool {
+    let end = time.map(|time| std::time::Instant::now() + Duration::from_nanos(time.0));
+    move || end.is_some_and(|end| std::time::Instant::now() >= end)
 }
 
 /// One line that is redrawn. It disappears when it is cleared or dropped.

@@ -8,7 +8,7 @@ use crate::crash_points::crash_everywhere;
 use crate::failures::{record, replay_all};
 use crate::open::{Opened, open};
 use crate::output::{Failure, print, print_data, print_report, reader_has_gone};
-use crate::progress::Progress;
+use crate::progress::{Progress, deadline};
 use crate::signals::{EXIT_CODE, listen};
 use crate::smallest::{show, shrink_seed};
 use crate::vary::combinations;
@@ -66,7 +66,7 @@ fn report_all(
         print_data(&measured::csv_head(all.first().map_or(&[], |first| first.set)))?;
     }
 
-    let is_over = deadline(args);
+    let is_over = deadline(args.time);
     let (mut worst, mut reports) = (VerdictKind::Pass, Vec::new());
     for swept in all {
         let (totals, compared) = one(swept, args, session, quiet, &is_over)?;
@@ -99,7 +99,7 @@ fn report_all(
 
 /// Runs the seeds of one shard. Only `merge` can judge what some seed must show, so this looks only for failures.
 fn shard(all: &[Swept], args: &SweepArgs, session: &mut Session, quiet: bool) -> Result<u8, Failure> {
-    let (is_over, mut worst, mut seen) = (deadline(args), VerdictKind::Pass, Vec::new());
+    let (is_over, mut worst, mut seen) = (deadline(args.time), VerdictKind::Pass, Vec::new());
     for swept in all.iter().take_while(|_| !interrupt::is_set()) {
         session.journal.begin(swept.part());
         let own = session.journal.count(swept.seeds(args));
@@ -162,13 +162,6 @@ fn print_each(args: &SweepArgs, scenario: &str, set: &[String], runs: &[Measured
         None => String::new(),
     };
     print_data(&runs.iter().map(line).collect::<String>())
-}
-
-/// Returns a function that tells whether the time of the user is over.
-#[expect(clippy::disallowed_types, reason = "a person waits, outside of every run")]
-fn deadline(args: &SweepArgs) -> impl Fn() -> bool + use<> {
-    let end = args.time.map(|time| std::time::Instant::now() + std::time::Duration::from_nanos(time.0));
-    move || end.is_some_and(|end| std::time::Instant::now() >= end)
 }
 
 /// Sweeps one scenario. Returns its report, and that on the runs without faults.

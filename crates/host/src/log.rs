@@ -1,6 +1,7 @@
 //! The lines that a program prints, and the excerpt of its log in a report.
 
 use splitbrain_core::node::Nanos;
+use splitbrain_core::node::places::CAUSES;
 use splitbrain_core::spec::escape::QUOTE;
 use std::collections::VecDeque;
 
@@ -12,9 +13,6 @@ const WIDTH: usize = 300;
 const QUOTED: usize = 12;
 /// Lines with shorter pauses between them belong to one event.
 const BURST_GAP: Nanos = Nanos::from_millis(50);
-/// The words that mark a decisive line, with the strongest first.
-const CAUSES: [&[&str]; 2] = [&["panic", "fatal", "traceback", "assertion"], &["error", "exception"]];
-
 /// Splits the bytes of a stream into lines.
 #[derive(Default)]
 pub struct Lines(Vec<u8>);

@@ -9,7 +9,7 @@ use splitbrain_core::spec::escape::joined;
 use splitbrain_registry::Entry;
 use splitbrain_scenario::{Scenario, SeedRange, VerdictKind};
 use splitbrain_search::exercised::IdleFeature;
-use splitbrain_search::hunt::{Candidate, Found, Hunt};
+use splitbrain_search::hunt::{Candidate, Found, Hunt, PlaceCount};
 use splitbrain_search::shrink::Reason;
 
 /// Returns the command that repeats a hunt.
@@ -44,13 +44,20 @@ pub fn verdict(scenario: &Scenario, hunt: &Hunt) -> VerdictKind {
 
 /// Formats the report: what was found and how, and what each plan has shown.
 pub fn text(entry: &Entry, scenario: &Scenario, candidates: &[Candidate], hunt: &Hunt, all: bool) -> String {
+    let used = (0..candidates.len()).filter(|plan| is_listed(candidates, hunt, *plan)).count();
     let mut lines = vec![
         format!("{}: {}", scenario.id, scenario.file.about),
         String::new(),
         format!("verdict    {}", verdict(scenario, hunt)),
         format!("protocol   {} ({}), a different variant for each seed", entry.name, entry.family.name),
-        format!("seeds      {} ran, with {}", number(hunt.count), count(candidates.len() as u64, "plan")),
+        format!("seeds      {} ran, with {}", number(hunt.count), count(used as u64, "plan")),
     ];
+    if hunt.is_out_of_time {
+        lines.push("           then the time was over: --time gives it more".to_owned());
+    }
+    lines.extend(
+        hunt.places().map(|PlaceCount { seen, hit }| format!("places     {seen} seen, {hit} hit by a failpoint")),
+    );
     for (place, (bug, seeds)) in hunt.bugs.iter().enumerate() {
         let name = if place == 0 { "bugs" } else { "" };
         lines.push(format!("{name:<10} {bug} took effect in {}", count(*seeds, "seed")));
@@ -62,9 +69,9 @@ pub fn text(entry: &Entry, scenario: &Scenario, candidates: &[Candidate], hunt: 
         lines.extend(untested(entry, scenario, hunt).iter().map(|what| format!("untested   {what}")));
     }
     lines.extend(properties::table(&hunt.sometimes, true));
-    for found in &hunt.found {
+    for (found, strikes) in hunt.found.iter().zip(&hunt.strikes) {
         lines.push(String::new());
-        lines.extend(failure(candidates, found));
+        lines.extend(failure(candidates, found, strikes));
     }
     // An interrupt also ends runs without a result.
     if let Some(undecided) = hunt.undecided.as_ref().filter(|_| !hunt.is_interrupted) {
@@ -83,13 +90,14 @@ pub fn text(entry: &Entry, scenario: &Scenario, candidates: &[Candidate], hunt: 
 
 /// Returns the content of [`text`] as JSON.
 pub fn json(entry: &Entry, scenario: &Scenario, candidates: &[Candidate], hunt: &Hunt) -> Value {
-    let failure = |found: &Found| {
+    let failure = |(found, strikes): (&Found, &Vec<String>)| {
         let plans = found.by_plan.iter().zip(candidates).filter(|(seeds, _)| **seeds > 0);
         json!({
             "check": found.reason.check,
             "evidence": found.evidence,
             "seed": found.seed,
             "after": found.after,
+            "failpoints": strikes,
             "plans": plans.map(|(seeds, candidate)| (candidate.plan.clone(), *seeds)).collect::<Value>(),
             "repeat": run_command("run", found.drawn.scenario(), found.seed),
         })
@@ -108,8 +116,10 @@ pub fn json(entry: &Entry, scenario: &Scenario, candidates: &[Candidate], hunt: 
         "verdict": verdict(scenario, hunt),
         "seeds": hunt.count,
         "interrupted": hunt.is_interrupted,
+        "out_of_time": hunt.is_out_of_time,
+        "places": hunt.places(),
         "bugs": hunt.bugs.iter().map(|(bug, seeds)| (bug.to_string(), *seeds)).collect::<Value>(),
-        "failures": hunt.found.iter().map(failure).collect::<Value>(),
+        "failures": hunt.found.iter().zip(&hunt.strikes).map(failure).collect::<Value>(),
         "undecided": undecided,
         "missing": hunt.sometimes.missed().filter(|_| is_complete).map(|reason| reason.to_string()).collect::<Value>(),
         "untested": if is_complete { untested(entry, scenario, hunt) } else { Vec::new() },
@@ -121,7 +131,7 @@ pub fn json(entry: &Entry, scenario: &Scenario, candidates: &[Candidate], hunt: 
 /// Lists the plans that never ran, the checks that had nothing to check, and the features that never acted.
 fn untested(entry: &Entry, scenario: &Scenario, hunt: &Hunt) -> Vec<String> {
     let mut lines = Vec::new();
-    let unused = hunt.tallies.iter().filter(|tally| tally.seeds == 0).count();
+    let unused = hunt.tallies.iter().enumerate().filter(|(plan, tally)| tally.seeds == 0 && !hunt.skips(*plan)).count();
     if unused > 0 {
         lines.push(format!("{} got no seed", count(unused as u64, "plan")));
     }
@@ -141,7 +151,7 @@ fn untested(entry: &Entry, scenario: &Scenario, hunt: &Hunt) -> Vec<String> {
     lines
 }
 
-fn failure(candidates: &[Candidate], found: &Found) -> Vec<String> {
+fn failure(candidates: &[Candidate], found: &Found, strikes: &[String]) -> Vec<String> {
     let check = &found.reason.check;
     let what = if found.reason.is_stall() { check.clone() } else { format!("violated {check}") };
     let seeds: u64 = found.by_plan.iter().sum();
@@ -151,19 +161,25 @@ fn failure(candidates: &[Candidate], found: &Found) -> Vec<String> {
         _ => by_plan.map(|(seeds, candidate)| format!("{} ({seeds})", candidate.plan)).collect(),
     };
     let scenario = found.drawn.scenario();
-    vec![
-        format!("{what}: {}", count(seeds, "seed")),
-        format!("  seen     {}", found.evidence),
+    let mut lines = vec![format!("{what}: {}", count(seeds, "seed")), format!("  seen     {}", found.evidence)];
+    lines.extend(strikes.iter().map(|strike| format!("  strike   {strike}")));
+    lines.extend([
         format!("  after    {}, with the plan {}", count(found.after, "seed"), plans.join(", ")),
         format!("  drawn    {}", drawn(scenario).unwrap_or_default()),
         format!("  repeat   {}", run_command("run", scenario, found.seed)),
         format!("  trace    {} --why", run_command("trace", scenario, found.seed)),
-    ]
+    ]);
+    lines
+}
+
+/// Servers get to few of their plans in a short hunt.
+fn is_listed(candidates: &[Candidate], hunt: &Hunt, plan: usize) -> bool {
+    hunt.tallies[plan].seeds > 0 || !candidates[plan].swarm.plain().harness().runs_servers
 }
 
 /// Lists the plans, with the one that reached the most new situations first.
 fn plans(candidates: &[Candidate], hunt: &Hunt) -> Vec<String> {
-    let mut order: Vec<usize> = (0..candidates.len()).collect();
+    let mut order: Vec<usize> = (0..candidates.len()).filter(|plan| is_listed(candidates, hunt, *plan)).collect();
     order.compact_sort_by_key(|place| std::cmp::Reverse((hunt.tallies[*place].failed, hunt.tallies[*place].new)));
     let head = ["plan", "seeds", "new situations", "failed", "undecided"].map(str::to_owned).to_vec();
     let row = |place: usize| {

@@ -4,14 +4,16 @@
 //! random set of them (Groce et al. 2012, "Swarm testing"). Each property has its own random stream. It depends only on
 //! the seed and the name of the property, so a new feature changes no other draw.
 
+mod conditions;
 mod scale;
 
 use crate::{
     Finished, Parting, Problem, Runnable, Scenario, ScenarioError, ScenarioFile, Seeded, apply_override, apply_value,
 };
+use conditions::network;
 use scale::Scale;
 use serde_json::{Map, Value, json};
-use splitbrain_core::node::{Chance, Digest, Feature, Nanos, Purpose, Span, Stream};
+use splitbrain_core::node::{Digest, Feature, Nanos, Purpose, Span, Stream};
 use splitbrain_engine::overrides::Redraw;
 use std::hash::Hasher;
 
@@ -37,6 +39,7 @@ pub struct Swarm {
     scenario: Scenario,
     /// The scenario without changes, ready to run. It runs if no variant is valid.
     plain: Box<dyn Runnable>,
+    scale: &'static Scale,
     choices: Choices,
     prepare: Box<Prepare>,
     signs: &'static [(&'static str, &'static [&'static str])],
@@ -62,7 +65,7 @@ impl Swarm {
                 return Err(scenario.error(vec![Problem::at(format!("swarm.{path}"), format!("no value fits: {why}"))]));
             }
         }
-        Ok(Swarm { plain, scenario, choices, prepare, signs: &[] })
+        Ok(Swarm { scale: Scale::of(&*plain), plain, scenario, choices, prepare, signs: &[] })
     }
 
     /// Adds [`Protocol::FEATURE_SIGNS`](splitbrain_core::node::Protocol::FEATURE_SIGNS).
@@ -92,8 +95,32 @@ impl Swarm {
 
     /// Draws the scenario for a seed. Its runs draw everything anew from the given times on.
     pub fn draw_again(&self, seed: u64, redraw: &[Redraw]) -> Box<dyn Runnable> {
-        let drawn = (0..ATTEMPTS).find_map(|attempt| self.attempt(&Draws { seed, attempt }, redraw, None));
+        let drawn =
+            self.draw_with(seed, (!redraw.is_empty()).then(|| format!("run.redraw={}", json!(redraw))).as_slice());
         drawn.unwrap_or_else(|| (self.prepare)(self.scenario.clone()).expect("it was valid before"))
+    }
+
+    /// Draws the scenario for a seed with further overrides, unless they make it invalid.
+    #[doc(hidden)]
+    pub fn draw_with(&self, seed: u64, overrides: &[String]) -> Option<Box<dyn Runnable>> {
+        self.attempts(seed).find_map(|draws| self.attempt(&draws, overrides, None))
+    }
+
+    /// Returns the scenario without changes, and with the faults of its plan.
+    #[doc(hidden)]
+    pub fn plain(&self) -> &dyn Runnable {
+        &*self.plain
+    }
+
+    /// Returns the scenario without those faults.
+    #[doc(hidden)]
+    pub fn declared(&self) -> &Scenario {
+        &self.scenario
+    }
+
+    fn attempts(&self, seed: u64) -> impl Iterator<Item = Draws> {
+        let ordinary = self.scale.ordinary;
+        (0..ATTEMPTS).map(move |attempt| Draws { seed, attempt, ordinary })
     }
 
     /// Returns the features that the plan of the scenario permits.
@@ -129,12 +156,11 @@ impl Swarm {
 
     /// Draws the scenario for a seed with one of its features left out. Returns `None` if the rest is invalid.
     pub(crate) fn draw_without(&self, seed: u64, feature: &str) -> Option<Box<dyn Runnable>> {
-        let mut attempts = (0..ATTEMPTS).map(|attempt| Draws { seed, attempt });
-        let valid = attempts.find(|draws| self.attempt(draws, &[], None).is_some())?;
+        let valid = self.attempts(seed).find(|draws| self.attempt(draws, &[], None).is_some())?;
         self.attempt(&valid, &[], Some(feature))
     }
 
-    fn attempt(&self, draws: &Draws, redraw: &[Redraw], left_out: Option<&str>) -> Option<Box<dyn Runnable>> {
+    fn attempt(&self, draws: &Draws, further: &[String], left_out: Option<&str>) -> Option<Box<dyn Runnable>> {
         let (mut changes, mut features) = (Map::new(), Vec::new());
         for feature in self.features() {
             let mut with = changes.clone();
@@ -148,7 +174,7 @@ impl Swarm {
         }
         let mut scenario = self.scenario.file.to_json().ok()?;
         let mut set = |path: &str, value: Value| apply_value(&mut scenario, path, value).ok();
-        let scale = Scale::of(&*self.plain);
+        let scale = self.scale;
         if scale.varies_cluster {
             set("nodes", json!(draws.pick("nodes", self.choices.sizes)))?;
         }
@@ -177,12 +203,10 @@ impl Swarm {
             self.scenario.spell_out(&mut scenario);
         }
         let mut overrides = self.scenario.overrides.clone();
-        if !redraw.is_empty() {
-            overrides.push(format!("run.redraw={}", json!(redraw)));
-        }
+
         // The faults already contain their overrides, and `faults+=…` must not add one twice.
         let draws_faults = self.scenario.file.swarm.keys().any(|path| path.starts_with("faults"));
-        for change in overrides.iter().filter(|change| draws_faults || !change.starts_with("faults")) {
+        for change in overrides.iter().filter(|change| draws_faults || !change.starts_with("faults")).chain(further) {
             apply_override(&mut scenario, change).ok()?;
             self.scenario.spell_out(&mut scenario);
         }
@@ -191,6 +215,7 @@ impl Swarm {
             scenario.as_object_mut()?.entry("faults").or_insert(json!([])).as_array_mut()?.extend(more);
         }
         let mut file = ScenarioFile::from_json(&scenario).ok()?;
+        overrides.extend_from_slice(further);
         file.expect = file.expect.of_swarm(&overrides);
         (file.seed, file.seeds) = (None, None);
         file.swarm.clear();
@@ -227,66 +252,6 @@ impl Swarm {
         let selected = (draws.of(group).below(count * variants) / 2) as usize;
         members.nth(selected).is_some_and(|selected| selected == feature)
     }
-
-    /// Gives some variants clients that trust the first refusal, or whose requests arrive late or twice. The
-    /// clients stay as they are if a feature `has_workload`.
-    fn strain_clients(&self, pace: Nanos, draws: &Draws, has_workload: bool, scenario: &mut Value) -> Option<()> {
-        let delay = Span::new(pace, pace * 6);
-        let links = match draws.of("strain").below(12) {
-            // A retry would hide a refused operation that has taken effect.
-            0 if self.plain.repeats_requests() && !has_workload => {
-                let workload = json!({ "clients": 3, "keys": 16, "deadline": pace * 20, "backoff": pace * 20 });
-                merge(scenario["workload"].as_object_mut()?, workload.as_object()?, true);
-                return Some(());
-            }
-            1 if self.choices.any_network => json!({ "straggle": { "chance": percent(10), "for": delay } }),
-            2 if self.choices.any_network && self.plain.repeats_requests() => {
-                json!({ "replay": { "chance": percent(30), "after": delay } })
-            }
-            _ => return Some(()),
-        };
-        let change = json!({ "between": ["clients", "all"], "network": links });
-        apply_override(scenario, &format!("network.overrides+={change}")).ok()
-    }
-
-    fn workload(&self, pace: Nanos, draws: &Draws, set: &mut impl FnMut(&str, Value) -> Option<()>) -> Option<()> {
-        let scale = Scale::of(&*self.plain);
-        let harness = self.plain.harness();
-        let clients = draws.pick("clients", scale.clients);
-        // A program may rely on the number of clients next to each node.
-        let clients = if harness.has_local_clients { self.scenario.file.workload.clients } else { clients };
-        set("workload.clients", json!(clients))?;
-        set("workload.keys", json!(draws.pick("keys", &[2, 1, 4, 16])))?;
-        // The clients must not run out of operations, or most faults would come too late. They can be slow, though.
-        set("workload.operations", json!(1_000_000))?;
-        if scale.strains_clients {
-            set("workload.timeout", json!(part(pace, 2) * draws.pick("timeout", &[1, 4])))?;
-        }
-        set("workload.deadline", json!((pace * 100).max(Nanos::from_secs(5))))?;
-        let think = draws.pick("think", &[part(pace, 3), pace, Nanos::ZERO, pace * 3, pace * 30]);
-        set("workload.think", json!(Span::new(Nanos::ZERO, (scale.think)(think, pace))))?;
-        set("workload.roam", json!(draws.pick("roam", &[Chance::NEVER, Chance::ALWAYS])))?;
-        set("workload.bound", json!(draws.pick("bound", &[0, 0, 0, clients])))?;
-        // The first operation of a family reads. It is the favourite more often, because stale reads need many reads.
-        let operations = harness.abilities.operations.map_or(self.choices.operations, |chosen| chosen.mixed);
-        let favourite = draws.of("favourite").below(operations.len() as u64 + 2) as usize % operations.len().max(1);
-        let times = draws.pick("mix", &[20, 3, 1]);
-        let weight = |(place, name): (usize, &&'static str)| {
-            ((*name).to_owned(), json!(if place == favourite { times } else { 1 }))
-        };
-        set("workload.mix", Value::Object(operations.iter().enumerate().map(weight).collect()))
-    }
-}
-
-fn network(pace: Nanos, draws: &Draws, set: &mut impl FnMut(&str, Value) -> Option<()>) -> Option<()> {
-    // A protocol that is slow to suspect a crash can still have short timeouts for single messages.
-    let pace = pace.min(Nanos::from_millis(150));
-    let longest = draws.pick("latency", &[part(pace, 15), part(pace, 8), part(pace, 40)]);
-    set("network.latency", json!({ "uniform": [part(pace, 150), longest] }))?;
-    set("network.loss", json!(draws.pick("loss", &[0, 0, 2, 10].map(percent))))?;
-    set("network.duplication", json!(draws.pick("duplication", &[0, 0, 10].map(percent))))?;
-    let sync = draws.pick("sync", &[Nanos::ZERO, part(pace, 150), part(pace, 30)]);
-    set("disk.sync", json!(Span::new(Nanos::ZERO, sync)))
 }
 
 impl Seeded for Swarm {
@@ -348,14 +313,12 @@ fn part(time: Nanos, divisor: u64) -> Nanos {
     Nanos(time.0 / divisor)
 }
 
-fn percent(number: u64) -> Chance {
-    Chance::from_parts((number << 32) / 100)
-}
-
 /// The random numbers of one attempt.
 struct Draws {
     seed: u64,
     attempt: u64,
+    /// See [`Scale::ordinary`].
+    ordinary: u64,
 }
 
 impl Draws {
@@ -366,9 +329,9 @@ impl Draws {
         Stream::new(self.seed, Purpose::Swarm, entity.finish() >> 2).part(self.attempt)
     }
 
-    /// Returns whether the network and the clients stay as they are. The limits in time are strictest then.
+    /// Returns whether the network and the clients stay as they are.
     fn are_ordinary(&self) -> bool {
-        self.of("ordinary").below(3) == 0
+        self.of("ordinary").below(self.ordinary) == 0
     }
 
     fn pick<T: Copy>(&self, name: &str, values: &[T]) -> T {

@@ -12,16 +12,21 @@ use crate::exercised::Exercised;
 use crate::shrink::Reason;
 use crate::swarm::Swarm;
 use job::{Job, Ran};
-use rayon::prelude::*;
-use splitbrain_core::node::{Nanos, Purpose, Stream};
+use servers::Guide;
+use splitbrain_core::node::{Nanos, Stream};
 use splitbrain_core::spec::sometimes::Sometimes;
 use splitbrain_engine::observe::coverage::SITUATIONS;
-use splitbrain_engine::overrides::Redraw;
-use splitbrain_results::{Journal, Record, Shard};
+use splitbrain_results::{Journal, Record};
 use splitbrain_scenario::{Runnable, SeedRange};
-use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
+use std::sync::atomic::{AtomicBool, Ordering};
 
 mod job;
+mod plans;
+mod search;
+mod servers;
+
+#[doc(hidden)]
+pub use {search::Search, servers::ForServers};
 
 /// A swarm with the name of its plan.
 pub struct Candidate {
@@ -105,6 +110,20 @@ pub struct Hunt {
     pub is_interrupted: bool,
     /// For each situation, the number of runs that have reached it, and the latest of these runs.
     reached: Vec<(u64, Option<Origin>)>,
+    guide: Option<Guide>,
+    /// For each failure, a sentence about each failpoint that has struck in its first run.
+    #[doc(hidden)]
+    pub strikes: Vec<Vec<String>>,
+    #[doc(hidden)]
+    pub is_out_of_time: bool,
+}
+
+/// The number of places that servers have reached, and of those at which a failpoint has struck.
+#[derive(Clone, Copy, serde::Serialize)]
+#[doc(hidden)]
+pub struct PlaceCount {
+    pub seen: usize,
+    pub hit: usize,
 }
 
 /// A run to return to.
@@ -115,13 +134,6 @@ struct Origin {
     length: Nanos,
 }
 
-/// The plans that find the most planted bugs on their own: see docs/find-failures.md.
-const BROAD: [&str; 2] = ["default", "priorities"];
-
-/// The number of rounds in which these plans get more seeds, in turn with plans that test a feature of the protocol.
-/// Afterwards, only those do.
-const BROAD_ROUNDS: u64 = 10;
-
 /// Runs `seeds`. Calls `progress` after each round. An interrupt ends the hunt early.
 pub fn hunt(
     candidates: &[Candidate],
@@ -130,62 +142,8 @@ pub fn hunt(
     interrupted: &AtomicBool,
     mut progress: impl FnMut(&Hunt),
 ) -> Hunt {
-    hunt_with(candidates, seeds, method, (&mut Journal::none(), interrupted), &mut progress)
-}
-
-/// Does the same for the seeds of a journal. Each of several shards is a hunt of its own, which adapts only to its own
-/// runs.
-#[doc(hidden)]
-pub fn hunt_with(
-    candidates: &[Candidate],
-    seeds: SeedRange,
-    method: Method,
-    (journal, interrupted): (&mut Journal, &AtomicBool),
-    progress: &mut dyn FnMut(&Hunt),
-) -> Hunt {
-    let mut hunt = Hunt::new(candidates);
-    let is_broad = |place: &usize| BROAD.contains(&candidates[*place].plan.as_str());
-    let broad: Vec<usize> = (0..candidates.len()).filter(is_broad).collect();
-    let aimed: Vec<usize> = (0..candidates.len()).filter(|place| candidates[*place].swarm.tests_a_feature()).collect();
-
-    // Shards with fewer seeds than plans must not all begin with the same plans.
-    let shard = u64::from(journal.shard().number - 1);
-    let plans = candidates.len().max(1) as u64;
-    let first_plan = (shard * (journal.count(seeds) % plans) % plans) as usize;
-
-    let mut own = journal.own(seeds);
-    for round in 0.. {
-        let is_turn_of_broad = round < BROAD_ROUNDS && (round % 4 == 1 || aimed.is_empty());
-        let favourites = if is_turn_of_broad { &broad } else { &aimed };
-        let draws = Stream::new(seeds.first, Purpose::Swarm, shard).part(round);
-        let seeds: Vec<u64> = own.by_ref().take(candidates.len()).collect();
-        let jobs = hunt.jobs((&seeds, favourites, first_plan), method, draws, round);
-
-        let is_over = method.first && !hunt.found.is_empty();
-        if jobs.is_empty() || is_over || interrupted.load(Ordering::Relaxed) || journal.trouble().is_some() {
-            break;
-        }
-        hunt.play_round(candidates, (&seeds, &jobs), method, (journal, interrupted));
-        progress(&hunt);
-    }
-
-    if journal.shard() == Shard::WHOLE && journal.trouble().is_none() {
-        hunt.conclude(candidates, interrupted);
-    }
-    hunt.is_interrupted = interrupted.load(Ordering::Relaxed);
-    hunt
-}
-
-/// Combines the recorded runs of all shards into one hunt, in the order of their seeds.
-#[doc(hidden)]
-pub fn merged(candidates: &[Candidate], journal: &mut Journal, interrupted: &AtomicBool) -> Hunt {
-    let mut hunt = Hunt::new(candidates);
-    while let Some(seed) = journal.next_recorded().filter(|_| !interrupted.load(Ordering::Relaxed)) {
-        Ran::recorded(journal, seed, candidates).into_iter().for_each(|record| hunt.add(candidates, record));
-    }
-    hunt.conclude(candidates, interrupted);
-    hunt.is_interrupted = interrupted.load(Ordering::Relaxed);
-    hunt
+    let search = Search { candidates, method, servers: None, known: &[], is_late: &|| false, interrupted };
+    search.run(seeds, &mut Journal::none(), &mut progress)
 }
 
 /// Returns how rare a situation is that `count` runs have reached, in parts of [`RAREST`].
@@ -197,8 +155,24 @@ fn rarity(count: u64) -> u64 {
 const RAREST: u64 = 1 << 20;
 
 impl Hunt {
-    fn new(candidates: &[Candidate]) -> Self {
+    /// Returns `None` if the hunt has no failpoints.
+    #[doc(hidden)]
+    pub fn places(&self) -> Option<PlaceCount> {
+        let atlas = &self.guide.as_ref().filter(|guide| guide.has_failpoints())?.atlas;
+        Some(PlaceCount { seen: atlas.seen(), hit: atlas.hit() })
+    }
+
+    /// Returns whether a plan means nothing for the cluster.
+    #[doc(hidden)]
+    pub fn skips(&self, plan: usize) -> bool {
+        self.guide.as_ref().is_some_and(|guide| guide.skips(plan)) && self.tallies[plan].seeds == 0
+    }
+
+    fn new(candidates: &[Candidate], guide: Option<Guide>) -> Self {
         Hunt {
+            guide,
+            strikes: Vec::new(),
+            is_out_of_time: false,
             tallies: vec![Tally::default(); candidates.len()],
             count: 0,
             undecided: None,
@@ -211,53 +185,15 @@ impl Hunt {
         }
     }
 
-    /// Runs the jobs that are not recorded yet, and adds all results in order. Each job has used up one of the `seeds`.
-    fn play_round(
-        &mut self,
-        candidates: &[Candidate],
-        (seeds, jobs): (&[u64], &[Job]),
-        Method { first, .. }: Method,
-        (journal, interrupted): (&mut Journal, &AtomicBool),
-    ) {
-        let recorded: Vec<Option<Record<Ran>>> =
-            seeds.iter().map(|seed| Ran::recorded(journal, *seed, candidates)).collect();
-
-        // Seeds after the first failure need not run. They do not count, so the result is always the same.
-        let ends = |record: &Record<Ran>| first && record.failure.is_some();
-        let last = recorded.iter().position(|record| record.as_ref().is_some_and(ends));
-        let last = AtomicUsize::new(last.unwrap_or(usize::MAX));
-        let run = |(place, job): (usize, &Job)| {
-            if place > last.load(Ordering::Relaxed) || recorded[place].is_some() || interrupted.load(Ordering::Relaxed)
-            {
-                return None;
-            }
-            let record = job.run(candidates);
-            if ends(&record) {
-                last.fetch_min(place, Ordering::Relaxed);
-            }
-            (!interrupted.load(Ordering::Relaxed)).then_some(record)
-        };
-        let fresh: Vec<Option<Record<Ran>>> = jobs.par_iter().enumerate().map(run).collect();
-
-        for ((seed, recorded), mut fresh) in seeds.iter().zip(recorded).zip(fresh) {
-            if let Some(record) = &mut fresh {
-                self.exercised.keep_news(&mut record.result.signs);
-                journal.record(*seed, record);
-            }
-            let Some(record) = recorded.or(fresh) else { break };
-            self.add(candidates, record);
-            if first && !self.found.is_empty() {
-                break;
-            }
-        }
-        journal.flush();
-    }
-
     fn add(&mut self, candidates: &[Candidate], Record { digest, failure, result: ran }: Record<Ran>) {
         self.count += 1;
         self.sometimes.merge(&ran.sometimes);
         let Job { plan, seed, .. } = ran.job;
         self.exercised.add((plan, seed, &digest), &ran.signs);
+
+        if let Some((guide, sighting)) = self.guide.as_mut().zip(ran.sighting.as_ref()) {
+            guide.learn(&ran.job, sighting, failure.is_none() && ran.undecided.is_none());
+        }
 
         let tally = &mut self.tallies[plan];
         tally.seeds += 1;
@@ -285,6 +221,7 @@ impl Hunt {
         let known = self.found.iter().position(|found| found.reason == reason).unwrap_or_else(|| {
             let (drawn, by_plan) = (ran.job.draw(candidates), vec![0; self.tallies.len()]);
             self.found.push(Found { seed, after: self.count, drawn, reason, evidence, by_plan });
+            self.strikes.push(ran.sighting.into_iter().flat_map(|own| own.hits).map(|hit| hit.text).collect());
             self.found.len() - 1
         });
         self.found[known].by_plan[plan] += 1;
@@ -295,43 +232,6 @@ impl Hunt {
         if self.found.is_empty() && !interrupted.load(Ordering::Relaxed) {
             self.exercised.compare(&swarms(candidates));
         }
-    }
-
-    /// Returns the runs of a round. In even rounds, each plan gets one run. Odd rounds have the same number of runs,
-    /// and half of them go to the `favourites`, if there are any. The others are chosen at random, more often if the
-    /// runs of a plan reach rarer situations. In odd rounds, a guided hunt returns to rare situations.
-    fn jobs(
-        &self,
-        (seeds, favourites, first_plan): (&[u64], &[usize], usize),
-        method: Method,
-        mut draws: Stream,
-        round: u64,
-    ) -> Vec<Job> {
-        let (count, seeds) = (self.tallies.len(), seeds.iter().copied().enumerate());
-        if round.is_multiple_of(2) {
-            return seeds
-                .map(|(place, seed)| Job { plan: (first_plan + place) % count, seed, redraw: Vec::new() })
-                .collect();
-        }
-        let of_plan = |tally: &Tally| 1 + tally.rare / tally.seeds.max(1);
-        let weights: Vec<u64> = self.tallies.iter().map(of_plan).collect();
-        let situations: Vec<u64> =
-            self.reached.iter().map(|(count, _)| if *count == 0 { 0 } else { rarity(*count) }).collect();
-        let job = |(place, seed): (usize, u64)| {
-            if let (true, Some(origin)) = (method.guided, &self.reached[choose(&situations, &mut draws)].1) {
-                let from = Nanos(draws.below(origin.length.0.max(1)));
-                let mut job = origin.job.clone();
-                job.redraw.retain(|redraw| redraw.from < from);
-                job.redraw.push(Redraw { from, seed });
-                return job;
-            }
-            let plan = match favourites.get(place / 2 % favourites.len().max(1)) {
-                Some(plan) if place.is_multiple_of(2) || round > 2 * BROAD_ROUNDS => *plan,
-                _ => choose(&weights, &mut draws),
-            };
-            Job { plan, seed, redraw: Vec::new() }
-        };
-        seeds.map(job).collect()
     }
 }
 

@@ -84,9 +84,15 @@ pub(crate) struct SweepArgs {
 pub(crate) struct HuntArgs {
     #[command(flatten)]
     pub scenario: ScenarioArgs,
-    /// Run seeds A to B-1; A..=B includes B [default: 0..1000, and 0..300 for real servers]
+    /// Run seeds A to B-1; A..=B includes B [default: 0..1000; with --time, as many as fit]
     #[arg(long, value_name = "A..B")]
     pub seeds: Option<SeedRange>,
+    /// Begin no run after this time, such as 90s [default: 10m for real servers, unless --seeds is given]
+    #[arg(long, value_name = "TIME", conflicts_with_all = ["results", "on", "emit"])]
+    pub time: Option<splitbrain_core::node::Nanos>,
+    /// For real servers: use only faults at random times, and none at their system calls
+    #[arg(long)]
+    pub no_failpoints: bool,
     /// Run all seeds and list the different failures. By default, the hunt ends at the first one and shrinks it
     #[arg(long)]
     pub all: bool,
@@ -99,7 +105,7 @@ pub(crate) struct HuntArgs {
     /// Do not shrink the failure
     #[arg(long, conflicts_with = "out")]
     pub no_shrink: bool,
-    /// Write a file about each failure to this folder, for `replay`
+    /// Write a file about each failure to this folder, for `replay`. Those that are already there do not end the hunt
     #[arg(long, value_name = "DIR")]
     pub failures: Option<PathBuf>,
     /// Number of worker threads [default: one per core]

@@ -98,6 +98,9 @@ impl fmt::Display for Place {
     }
 }
 
+/// The words that mark a decisive line of a log, with the strongest first.
+pub const CAUSES: [&[&str]; 2] = [&["panic", "fatal", "traceback", "assertion"], &["error", "exception"]];
+
 /// Returns whether a text looks like a word, and not like a number or a generated name.
 fn is_word(text: &str) -> bool {
     let capitals = text.chars().skip(1).filter(|letter| letter.is_uppercase()).count();

@@ -17,6 +17,10 @@ pub struct Scale {
     pub strains_clients: bool,
     /// Whether a run is long enough for clients that pause for many timeouts.
     pub has_idle_clients: bool,
+    /// One in this many variants keeps the network and the clients as they are. The limits in time are strictest then.
+    pub ordinary: u64,
+    /// Whether some variants have bursts of operations, with quiet times in between.
+    pub has_bursts: bool,
 }
 
 const MODELS: Scale = Scale {
@@ -26,6 +30,8 @@ const MODELS: Scale = Scale {
     varies_cluster: true,
     strains_clients: true,
     has_idle_clients: true,
+    ordinary: 3,
+    has_bursts: false,
 };
 
 /// A program was written for one cluster and one kind of client, and each of its steps is slow.
@@ -37,11 +43,14 @@ const SERVERS: Scale = Scale {
     lengths: &[15, 25],
     think: |drawn, timeout| part(drawn.max(part(timeout, 3)), 3).min(timeout * 2),
     has_idle_clients: false,
+    ordinary: 2,
+    has_bursts: true,
     ..PROGRAMS
 };
 
 /// Each operation starts a process.
-const COMMANDS: Scale = Scale { think: |drawn, timeout| drawn.clamp(timeout, timeout * 4), ..SERVERS };
+const COMMANDS: Scale =
+    Scale { think: |drawn, timeout| drawn.clamp(timeout, timeout * 4), has_bursts: false, ..SERVERS };
 
 impl Scale {
     pub fn of(scenario: &dyn Runnable) -> &'static Scale {

@@ -1,5 +1,7 @@
 //! Decides whether two runs fail for the same reason.
 
+use splitbrain_core::node::places::{CAUSES, form_of_line};
+use splitbrain_core::spec::escape::QUOTE;
 use splitbrain_engine::observe::summary::{Ending, Summary, TOO_FEW};
 use splitbrain_scenario::{Expect, broken_bounds};
 
@@ -16,7 +18,14 @@ pub struct Reason {
 impl Reason {
     /// Returns the reason that a check and its evidence show.
     pub fn new(check: &str, evidence: &str) -> Self {
-        let form = if check == STALLED { form_of_stall(evidence) } else { form(evidence) };
+        let form = match (check, evidence.split(QUOTE).nth(1)) {
+            (STALLED, _) => form_of_stall(evidence),
+            // All panics of a server have the same exit code. The first quoted line of its log is the likely cause.
+            (KEEPS_RUNNING, Some(cause)) if names_a_cause(cause) => {
+                format!("{}: {}", form(evidence), form_of_line(cause))
+            }
+            _ => form(evidence),
+        };
         Reason { check: check.to_owned(), form }
     }
 
@@ -28,7 +37,7 @@ impl Reason {
         }
         match &summary.ending {
             Ending::Violated(found) => {
-                let reason = Reason { check: found.invariant.to_owned(), form: form(&found.evidence) };
+                let reason = Reason::new(found.invariant, &found.evidence);
                 Some((reason, found.evidence.clone()))
             }
             Ending::Stalled(why) => {
@@ -51,6 +60,11 @@ impl Reason {
         Reason::new("determinism", "")
     }
 
+    /// Returns whether a run without this check could show something else. A server that cannot start would only stall.
+    pub(crate) fn lets_run_go_on(&self) -> bool {
+        ![STALLED, KEEPS_RUNNING].contains(&self.check.as_str()) && *self != Reason::nondeterminism()
+    }
+
     /// Returns whether the cluster stalled.
     pub fn is_stall(&self) -> bool {
         self.check == STALLED
@@ -58,6 +72,11 @@ impl Reason {
 }
 
 const STALLED: &str = "stalled";
+const KEEPS_RUNNING: &str = "keeps-running";
+
+fn names_a_cause(line: &str) -> bool {
+    CAUSES.concat().iter().any(|word| line.to_lowercase().contains(word))
+}
 
 /// What each node waits for differs from run to run, so only one thing matters: whether any protocol would stall.
 fn form_of_stall(evidence: &str) -> String {

@@ -1,0 +1,41 @@
+//! What a hunt adds to the variant of a seed. It becomes overrides, so one command repeats the run without the hunt.
+
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+use splitbrain_core::node::Nanos;
+use splitbrain_engine::faults::declared::Fault;
+use splitbrain_engine::faults::survivors::Survivors;
+use splitbrain_scenario::{Scenario, full_path};
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Edit {
+    /// Each occurs once, at a fixed time.
+    pub faults: Vec<Fault>,
+    /// The time at which the faults end.
+    pub length: Nanos,
+    /// For a branch, the time up to which it repeats an earlier run.
+    pub prefix: Option<Nanos>,
+}
+
+pub fn start_of(fault: &Fault) -> Nanos {
+    fault.timing().at.map_or(Nanos::ZERO, |at| at.max)
+}
+
+impl Edit {
+    /// Whatever the user has set stays.
+    pub fn overrides(&self, Scenario { file, overrides: given, .. }: &Scenario) -> Vec<String> {
+        let mut paths = given.iter().filter_map(|change| Some(change.split_once('=')?.0.trim()));
+        let keeps_length = paths.any(|path| ["run", "run.for"].contains(&full_path(path).as_str()));
+        let of_user = file.faults.iter().map(|fault| start_of(fault) + Nanos::from_millis(1));
+        let length = if keeps_length { file.run.length } else { of_user.fold(self.length, Nanos::max) };
+
+        let mut overrides = vec![format!("run.for={length}")];
+        overrides.extend(file.run.after_faults.is_none().then(|| "run.after_faults=0s".to_owned()));
+        // A node that stays down could not show that it fails to recover.
+        overrides.extend((file.run.survivors == Survivors::Drawn).then(|| "run.survivors=all".to_owned()));
+
+        let in_time = self.faults.iter().filter(|fault| start_of(fault) < length);
+        overrides.extend(in_time.map(|fault| format!("faults+={}", json!(fault))));
+        overrides
+    }
+}

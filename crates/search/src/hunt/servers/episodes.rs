@@ -1,0 +1,151 @@
+//! The faults of short runs. Nearly all failures in the field need at most three events (Yuan et al. 2014, "Simple
+//! Testing Can Prevent Most Critical Failures").
+
+use super::edit::{Edit, start_of};
+use super::{in_millis, pick};
+use serde::Deserialize;
+use serde_json::{Value, json};
+use splitbrain_core::node::{Nanos, NodeId, Span, Stream};
+use splitbrain_engine::faults::declared::{Fault, Length};
+use splitbrain_scenario::Runnable;
+
+/// A fault, or two that belong together.
+#[derive(Clone, Copy)]
+enum Episode {
+    AllLosePower,
+    Restart,
+    Isolation,
+    /// A node misses writes, and the others forget what they had in memory for it.
+    LagWhileOthersRestart,
+    DiskStall,
+    Pause,
+    AllRestart,
+    /// A node fails while it catches up.
+    LagAndRestart,
+    Partition,
+    SlowLinks,
+}
+
+/// A hunt takes them in turn, and so begins with the most likely ones.
+const EPISODES: [Episode; 10] = [
+    Episode::AllLosePower,
+    Episode::Restart,
+    Episode::Isolation,
+    Episode::LagWhileOthersRestart,
+    Episode::DiskStall,
+    Episode::Pause,
+    Episode::SlowLinks,
+    Episode::AllRestart,
+    Episode::LagAndRestart,
+    Episode::Partition,
+];
+
+/// What faults must fit.
+pub struct Cluster {
+    pub nodes: u32,
+    timeout: Nanos,
+    has_leaders: bool,
+    pub is_durable: bool,
+    /// The earliest time at which a client has got an answer in any run.
+    pub start_up: Option<Nanos>,
+}
+
+impl Cluster {
+    pub fn of(scenario: &dyn Runnable) -> Cluster {
+        let (harness, nodes) = (scenario.harness(), scenario.scenario().file.nodes);
+        let (has_leaders, is_durable) = (harness.hides_leaders.is_none(), harness.abilities.is_durable);
+        Cluster { nodes, timeout: scenario.base_timeout(), has_leaders, is_durable, start_up: None }
+    }
+
+    /// Draws a time between two numbers of tenths of the timeout.
+    pub fn tenths(&self, least: u64, most: u64, draws: &mut Stream) -> Nanos {
+        let tenth = Nanos(self.timeout.0 / 10);
+        in_millis(draws.within(Span::new(tenth * least, tenth * most)))
+    }
+
+    /// Returns how long a run goes on after its last fault. Later branches can strike the recovery only in this time.
+    pub fn aftermath(&self) -> Nanos {
+        in_millis(self.start_up.unwrap_or_default() + self.timeout * 2)
+    }
+
+    /// Returns the short run with this number. The first has no faults, and the next ones have one episode each.
+    pub fn short_run(&self, number: usize, draws: &mut Stream) -> Edit {
+        let fitting: Vec<Episode> = EPISODES.into_iter().filter(|episode| self.fits(*episode)).collect();
+        let mut at = in_millis(self.start_up.unwrap_or(self.timeout)) + self.tenths(10, 30, draws);
+
+        let mut faults = Vec::new();
+        if let Some(turn) = number.checked_sub(1) {
+            faults = self.faults(fitting[turn % fitting.len()], at, draws);
+        }
+        for _ in 0..if number > fitting.len() { pick(&[0, 0, 1, 2], draws) } else { 0 } {
+            at += self.tenths(0, 30, draws);
+            faults.extend(self.faults(pick(&fitting, draws), at, draws));
+        }
+
+        let end_of = |fault: &Fault| match fault.timing().length {
+            Some(Length::For(length)) => start_of(fault) + length.max,
+            _ => start_of(fault),
+        };
+        Edit { length: faults.iter().map(end_of).fold(at, Nanos::max) + self.aftermath(), faults, prefix: None }
+    }
+
+    fn fits(&self, episode: Episode) -> bool {
+        match episode {
+            Episode::AllLosePower => self.is_durable,
+            Episode::Restart | Episode::DiskStall | Episode::Pause => true,
+            Episode::Isolation | Episode::AllRestart | Episode::Partition | Episode::SlowLinks => self.nodes > 1,
+            Episode::LagWhileOthersRestart | Episode::LagAndRestart => self.nodes > 1,
+        }
+    }
+
+    fn faults(&self, episode: Episode, at: Nanos, draws: &mut Stream) -> Vec<Fault> {
+        let node = NodeId::new(draws.below(self.nodes.into()) as u32);
+        let target = if self.has_leaders && draws.below(3) > 0 { json!("leader") } else { json!(node) };
+
+        // Nobody notices the first, the second causes a failover, and the third outlasts sessions and leases.
+        let (brief, medium, long) = (self.tenths(0, 5, draws), self.tenths(15, 40, draws), self.tenths(60, 100, draws));
+        let any = pick(&[medium, long], draws);
+        let lag = |length: Nanos| fault("partition", at, length, json!({ "shape": { "isolate": node } }));
+
+        match episode {
+            Episode::AllLosePower => vec![power_failure(json!("all"), at, brief)],
+            Episode::AllRestart => vec![self.restart(json!("all"), at, brief, draws)],
+            Episode::Restart => vec![self.restart(target, at, pick(&[brief, medium], draws), draws)],
+            Episode::Isolation => vec![fault("partition", at, any, json!({ "shape": { "isolate": target } }))],
+            Episode::DiskStall => vec![fault("disk-stall", at, any, json!({ "target": target }))],
+            Episode::Pause => vec![fault("pause", at, any, json!({ "target": target }))],
+            Episode::Partition => {
+                vec![fault(pick(&["partition", "hold"], draws), at, medium, json!({ "shape": "any" }))]
+            }
+            Episode::SlowLinks => {
+                let latency = json!({ "uniform": [Nanos::ZERO, brief] });
+                vec![fault("degrade", at, any, json!({ "network": { "latency": latency } }))]
+            }
+            Episode::LagWhileOthersRestart => {
+                let others = json!(Vec::from_iter(NodeId::all(self.nodes).filter(|other| *other != node)));
+                let behind = medium + self.timeout;
+                vec![lag(behind + brief + self.timeout), self.restart(others, at + behind, brief, draws)]
+            }
+            Episode::LagAndRestart => {
+                vec![lag(medium), self.restart(json!(node), at + medium + self.tenths(0, 10, draws), brief, draws)]
+            }
+        }
+    }
+
+    fn restart(&self, target: Value, at: Nanos, length: Nanos, draws: &mut Stream) -> Fault {
+        match draws.below(5) {
+            0 | 1 if self.is_durable => power_failure(target, at, length),
+            2 => fault("stop", at, length, json!({ "target": target })),
+            _ => fault("kill", at, length, json!({ "target": target })),
+        }
+    }
+}
+
+pub fn power_failure(target: Value, at: Nanos, length: Nanos) -> Fault {
+    fault("crash", at, length, json!({ "target": target, "unsynced": "any" }))
+}
+
+pub fn fault(kind: &str, at: Nanos, length: impl Into<Option<Nanos>>, keys: Value) -> Fault {
+    let fault = Fault::deserialize(json!({ kind: keys })).expect("the hunt writes valid faults");
+    fault.once(at, length.into().map(|length| Length::For(length.into())))
+}
