@@ -1,13 +1,10 @@
 """Passes the workloads `watch` and `lock` to etcd. It checks nothing itself."""
 
-import functools
 import json
 import math
 import sys
 
 from gateway import Json, Member, Watch, decode, encode
-
-member = functools.cache(Member)
 
 
 def events(watch: Watch) -> Json:
@@ -60,7 +57,7 @@ def main() -> None:
             if operation["f"] in ("resume", "watch"):
                 answer = events(watch)
             else:
-                answer = {"type": "ok", "value": call(member(operation["node"]), operation)}
+                answer = {"type": "ok", "value": call(Member(operation["node"]), operation)}
         except OSError as error:
             answer = {"type": "unknown", "error": str(error)}
         print(json.dumps(answer), flush=True)

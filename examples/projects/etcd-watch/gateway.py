@@ -1,7 +1,6 @@
 """Calls etcd through its JSON gateway, which needs no client library."""
 
 import base64
-import http.client
 import json
 import select
 import socket
@@ -27,19 +26,25 @@ def result(line: bytes) -> Json:
     return reply
 
 
-class Member:
-    """A connection to one member, which opens again after an error."""
+def post(host: str, path: str, request: Json, timeout: float) -> socket.socket:
+    """Importing `http.client` would take longer than all the work of a driver, which starts again after each fault."""
+    body = json.dumps(request)
+    connection = socket.create_connection((host, PORT), timeout)
+    connection.sendall(f"POST /v3/{path} HTTP/1.0\r\nContent-Length: {len(body)}\r\n\r\n{body}".encode())
+    return connection
 
+
+class Member:
     def __init__(self, host: str, timeout: float = 0.8) -> None:
-        self.connection = http.client.HTTPConnection(host, PORT, timeout=timeout)
+        self.host, self.timeout = host, timeout
 
     def call(self, path: str, **request: object) -> Json:
+        with post(self.host, path, request, self.timeout) as connection:
+            response = connection.makefile("rb").read()
         try:
-            self.connection.request("POST", f"/v3/{path}", json.dumps(request))
-            return result(self.connection.getresponse().read())
-        except (OSError, http.client.HTTPException, ValueError) as error:
-            self.connection.close()
-            raise error if isinstance(error, OSError) else OSError(repr(error))
+            return result(response.partition(b"\r\n\r\n")[2])
+        except ValueError as error:
+            raise OSError(f"an incomplete response: {error}") from error
 
 
 class Watch:
@@ -47,9 +52,8 @@ class Watch:
 
     def __init__(self, host: str, start: int) -> None:
         everything = encode("\0")
-        body = json.dumps({"create_request": {"key": everything, "range_end": everything, "start_revision": start}})
-        self.socket = socket.create_connection((host, PORT), 0.5)
-        self.socket.sendall(f"POST /v3/watch HTTP/1.0\r\nContent-Length: {len(body)}\r\n\r\n{body}".encode())
+        request = {"key": everything, "range_end": everything, "start_revision": start}
+        self.socket = post(host, "watch", {"create_request": request}, 0.5)
         self.unread = b""
 
     def poll(self, seconds: float) -> list[Json]:
