@@ -11,7 +11,7 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 
 /// The number of callers in the description of a place.
-const CALLERS_SHOWN: usize = 4;
+const CALLERS_SHOWN: usize = 5;
 
 /// A call at which a failpoint can strike.
 pub struct Act {
@@ -85,6 +85,16 @@ struct Caller {
 }
 
 impl Caller {
+    /// Returns its package in Go, its type or module in Rust, and else its name.
+    fn module(&self) -> &str {
+        self.name.rsplit_once("::").or(self.name.split_once('.')).map_or(&self.name, |(module, _)| module)
+    }
+
+    fn short_name(&self) -> &str {
+        let start = self.name.rmatch_indices("::").nth(1).filter(|_| !self.name.starts_with('<'));
+        &self.name[start.map_or(0, |(start, _)| start + 2)..]
+    }
+
     fn of(Frame { binary, address }: Frame) -> Caller {
         // An update of the host must not change the IDs.
         if ["libc.", "libc-", "libpthread", "libstdc++"].iter().any(|name| binary.name.starts_with(name)) {
@@ -97,7 +107,11 @@ impl Caller {
         let (name, offset) = (function.readable_name(), address - function.addresses.start);
         if !binary.go_code.contains(&address) {
             let root = name.trim_start_matches(['<', '&']).split("::").next().unwrap_or_default();
-            return Caller { is_of_library: ["std", "core", "alloc", "tokio", "mio"].contains(&root), name, offset };
+            return Caller {
+                is_of_library: ["_start", "std", "core", "alloc", "tokio", "mio"].contains(&root),
+                name,
+                offset,
+            };
         }
 
         // The path of a package outside Go's own library begins with a domain.
@@ -107,8 +121,13 @@ impl Caller {
 }
 
 fn context(callers: &[Caller], previous: Option<CallKind>, program: &str) -> String {
-    let own = callers.iter().filter(|caller| !caller.is_of_library).take(CALLERS_SHOWN);
-    let names: Vec<&str> = own.map(|caller| caller.name.as_str()).collect();
+    // The outermost function of each module says why the call is made.
+    let own: Vec<&Caller> = callers.iter().filter(|caller| !caller.is_of_library).collect();
+    let outermost = own.chunk_by(|one, other| one.module() == other.module()).filter_map(|group| group.last());
+    let mut names: Vec<&str> = own.first().into_iter().chain(outermost).map(|caller| caller.short_name()).collect();
+    names.dedup();
+    names.truncate(CALLERS_SHOWN);
+
     match previous {
         Some(call) => format!("following a {} ({program})", call.word()),
         None if names.is_empty() => format!("({program})"),

@@ -55,7 +55,7 @@ impl Swarm {
         let think = draws.pick("think", &[part(pace, 3), pace, Nanos::ZERO, pace * 3, pace * 30]);
         set("workload.think", json!(Span::new(Nanos::ZERO, (scale.think)(think, pace))))?;
         set("workload.roam", json!(draws.pick("roam", &[Chance::NEVER, Chance::ALWAYS])))?;
-        set("workload.bound", json!(draws.pick("bound", &[0, 0, 0, clients])))?;
+        set("workload.bound", json!(if draws.pick("bound", scale.binds) { clients } else { 0 }))?;
         if scale.has_bursts && draws.of("bursts").below(4) == 0 {
             set("workload.clients", json!(clients * 2))?;
             set("workload.arrivals", json!({ "every": part(pace, 2), "burst": clients * 2 }))?;

@@ -21,6 +21,8 @@ pub struct Scale {
     pub ordinary: u64,
     /// Whether some variants have bursts of operations, with quiet times in between.
     pub has_bursts: bool,
+    /// The choices for whether each client stays with one node, as a session would.
+    pub binds: &'static [bool],
 }
 
 const MODELS: Scale = Scale {
@@ -32,6 +34,7 @@ const MODELS: Scale = Scale {
     has_idle_clients: true,
     ordinary: 3,
     has_bursts: false,
+    binds: &[false, false, false, true],
 };
 
 /// A program was written for one cluster and one kind of client, and each of its steps is slow.
@@ -45,6 +48,7 @@ const SERVERS: Scale = Scale {
     has_idle_clients: false,
     ordinary: 2,
     has_bursts: true,
+    binds: &[false, true, true],
     ..PROGRAMS
 };
 

@@ -75,7 +75,7 @@ pub(super) struct Guide {
 
 impl Guide {
     pub fn new(candidates: &[Candidate], roles: ForServers, shard: usize) -> Guide {
-        let cluster = Cluster::of(candidates[roles.short].swarm.plain());
+        let cluster = Cluster::of(candidates[roles.short].swarm.plain(), roles.short);
         let mut plans = useful_plans(candidates, roles);
         plans.rotate_left(shard % plans.len().max(1));
         Guide { roles, cluster, plans, atlas: Atlas::default(), other_disks: VecDeque::new(), runs: 0, short_runs: 0 }
@@ -105,11 +105,10 @@ impl Guide {
             Turn::Plan => {
                 self.plans.pop_front().inspect(|plan| self.plans.push_back(*plan)).map(|plan| Job::new(plan, seed))
             }
-            Turn::Branch => self
-                .other_disks
-                .pop_front()
-                .or_else(|| Some(branch::at(self.atlas.choose(draws)?, &self.cluster, draws))),
-            Turn::Again => self.atlas.rare_run(draws).map(|run| branch::again(run, seed)),
+            Turn::Branch => self.other_disks.pop_front().or_else(|| {
+                self.atlas.next_try(draws).map(|(lead, tries)| branch::at(lead, tries, &self.cluster, draws))
+            }),
+            Turn::Again => self.atlas.rare_run(draws).map(|run| Job { seed, ..run.clone() }),
         };
         job.unwrap_or_else(|| {
             self.short_runs += 1;
@@ -120,7 +119,8 @@ impl Guide {
     pub fn learn(&mut self, job: &Job, sighting: &Sighting, has_passed: bool) {
         self.cluster.start_up = self.cluster.start_up.into_iter().chain(sighting.first_answer).min();
 
-        if self.atlas.add(job, sighting, has_passed) && has_passed {
+        self.atlas.add(job, sighting, has_passed);
+        if has_passed {
             self.other_disks.extend(branch::with_other_disks(job, sighting.unsynced));
         }
     }

@@ -18,12 +18,10 @@ pub struct Reason {
 impl Reason {
     /// Returns the reason that a check and its evidence show.
     pub fn new(check: &str, evidence: &str) -> Self {
-        let form = match (check, evidence.split(QUOTE).nth(1)) {
-            (STALLED, _) => form_of_stall(evidence),
-            // All panics of a server have the same exit code. The first quoted line of its log is the likely cause.
-            (KEEPS_RUNNING, Some(cause)) if names_a_cause(cause) => {
-                format!("{}: {}", form(evidence), form_of_line(cause))
-            }
+        let form = match check {
+            STALLED => form_of_stall(evidence),
+            // All panics of a server have the same exit code.
+            KEEPS_RUNNING => form(evidence) + &form_of_cause(evidence),
             _ => form(evidence),
         };
         Reason { check: check.to_owned(), form }
@@ -74,8 +72,18 @@ impl Reason {
 const STALLED: &str = "stalled";
 const KEEPS_RUNNING: &str = "keeps-running";
 
-fn names_a_cause(line: &str) -> bool {
-    CAUSES.concat().iter().any(|word| line.to_lowercase().contains(word))
+/// Returns the words of the quoted lines that say why a program has ended.
+fn form_of_cause(evidence: &str) -> String {
+    let quoted: Vec<&str> = evidence.split(QUOTE).skip(1).collect();
+    let names_a_cause = |line: &str| CAUSES.concat().iter().any(|word| line.to_lowercase().contains(word));
+    match quoted[..] {
+        // After such a heading, Rust has its message in the next line, and Python in the last.
+        [first, second, .., last] if names_a_cause(first) && first.ends_with(':') => {
+            format!(": {}: {}", form_of_line(second), form_of_line(last))
+        }
+        [first, ..] if names_a_cause(first) => format!(": {}", form_of_line(first)),
+        _ => String::new(),
+    }
 }
 
 /// What each node waits for differs from run to run, so only one thing matters: whether any protocol would stall.

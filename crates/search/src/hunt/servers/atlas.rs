@@ -1,7 +1,7 @@
 //! All places that a hunt has seen, with ways to reach them again. Rare places that have had few tries come first.
 
 use super::pick;
-use super::sighting::{Moment, Seen, Sighting};
+use super::sighting::{Moments, Seen, Sighting};
 use crate::hunt::job::Job;
 use crate::hunt::{choose, rarity};
 use splitbrain_core::node::Stream;
@@ -19,8 +19,6 @@ const DEPTH_MAX: usize = 3;
 pub struct Atlas {
     places: BTreeMap<PlaceId, Entry>,
     hit: BTreeSet<PlaceId>,
-    /// The places at which a power failure has met unsynced changes.
-    crashed: BTreeSet<PlaceId>,
 }
 
 #[derive(Default)]
@@ -31,36 +29,61 @@ struct Entry {
     leads: VecDeque<Lead>,
     /// Whether any run has reached it after the start-up.
     is_in_service: bool,
+    /// The latest short run that has done so without a failpoint, and the number of such runs.
+    short_run: Option<Arc<Job>>,
+    short_runs: u64,
 }
 
 /// A run that passes a place.
+#[derive(Clone)]
 pub struct Lead {
     pub run: Arc<Job>,
-    pub moments: Vec<Moment>,
+    pub moments: Moments,
 }
 
-/// Servers have far more places that log than others, so each class gets a fixed share of the tries.
+/// Servers have hundreds of places that log and few that rename, so each class gets a fixed share of the tries.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Class {
-    Disk,
+pub enum Class {
+    /// Changes a name or a size.
+    Metadata,
+    Sync,
+    Write,
     Log,
     Send,
 }
 
-const SHARES: [Class; 6] = [Class::Disk, Class::Disk, Class::Disk, Class::Disk, Class::Log, Class::Send];
+const SHARES: [Class; 8] = {
+    use Class::{Log, Metadata, Send, Sync, Write};
+    [Metadata, Metadata, Sync, Sync, Sync, Write, Log, Send]
+};
+
+impl Class {
+    pub fn of(call: CallKind) -> Class {
+        match call {
+            CallKind::Create | CallKind::Rename | CallKind::Remove | CallKind::Resize => Class::Metadata,
+            CallKind::Sync => Class::Sync,
+            CallKind::Write => Class::Write,
+            CallKind::Log => Class::Log,
+            CallKind::Send => Class::Send,
+        }
+    }
+}
 
 impl Entry {
     fn class(&self) -> Option<Class> {
-        Some(match self.leads.front()?.moments[0].call {
-            CallKind::Log => Class::Log,
-            CallKind::Send => Class::Send,
-            _ => Class::Disk,
-        })
+        Some(Class::of(self.leads.front()?.moments.own.call))
     }
 
+    /// Rarity counts only with its root, because the places of every request have bugs too.
     fn weight(&self) -> u64 {
-        let worth = if self.is_in_service { 1 << 16 } else { 1 << 13 };
-        1 + worth * rarity(self.runs) / (1 + self.tries).pow(2)
+        let worth = if self.is_in_service { 1 << 20 } else { 1 << 16 };
+        1 + worth * rarity(self.runs).isqrt() / (1 + self.tries).pow(2)
+    }
+
+    /// The prefix is most of the cost, so the shorter of two wins.
+    fn lead(&self, draws: &mut Stream) -> &Lead {
+        let [one, other] = [(); 2].map(|()| &self.leads[draws.below(self.leads.len() as u64) as usize]);
+        std::cmp::min_by_key(one, other, |lead| lead.moments.own.time)
     }
 }
 
@@ -73,8 +96,7 @@ impl Atlas {
         self.hit.len()
     }
 
-    /// Returns whether the run has had the first power failure at its place that could lose something.
-    pub fn add(&mut self, job: &Job, sighting: &Sighting, has_passed: bool) -> bool {
+    pub fn add(&mut self, job: &Job, sighting: &Sighting, has_passed: bool) {
         self.hit.extend(sighting.hits.iter().map(|hit| hit.place));
 
         // Linux forgets a failed sync, and hardly any server promises to survive a later power failure.
@@ -84,39 +106,44 @@ impl Atlas {
         let run = Arc::new(job.clone());
         for Seen { place, moments } in &sighting.places {
             let entry = self.places.entry(*place).or_default();
-            let Some(first) = moments.first() else { continue };
+            let Some(moments) = *moments else { continue };
             entry.runs += 1;
 
-            let is_in_service = sighting.first_answer.is_some_and(|answer| answer <= first.time);
+            let is_in_service = sighting.first_answer.is_some_and(|answer| answer <= moments.own.time);
             if can_branch && (is_in_service || !entry.is_in_service) {
                 entry.leads.truncate(if is_in_service == entry.is_in_service { LEADS_MAX - 1 } else { 0 });
-                entry.leads.push_front(Lead { run: run.clone(), moments: moments.clone() });
+                entry.leads.push_front(Lead { run: run.clone(), moments });
                 entry.is_in_service = is_in_service;
             }
+            if is_in_service && job.edit.as_ref().is_some_and(|edit| edit.prefix.is_none()) {
+                entry.short_run = Some(run.clone());
+                entry.short_runs += 1;
+            }
         }
-
-        let last = sighting.hits.last().filter(|hit| hit.blow.is_power_failure() && sighting.unsynced > 0);
-        last.is_some_and(|hit| self.crashed.insert(hit.place))
     }
 
-    /// Chooses a place and a run that passes it, and counts the try.
-    pub fn choose(&mut self, draws: &mut Stream) -> Option<&Lead> {
+    /// Chooses a place for a branch. Returns a run that passes it, and the number of its earlier tries.
+    pub fn next_try(&mut self, draws: &mut Stream) -> Option<(&Lead, u64)> {
         let exists = |class: &Class| self.places.values().any(|entry| entry.class() == Some(*class));
         let classes: Vec<Class> = SHARES.into_iter().filter(exists).collect();
         let class = (!classes.is_empty()).then(|| pick(&classes, draws))?;
 
-        let weight = |entry: &Entry| if entry.class() == Some(class) { entry.weight() } else { 0 };
-        let chosen = choose(&self.places.values().map(weight).collect::<Vec<_>>(), draws);
-        let entry = self.places.values_mut().nth(chosen)?;
+        let entry = self.choose(|entry| if entry.class() == Some(class) { entry.weight() } else { 0 }, draws)?;
         entry.tries += 1;
-
-        // The prefix is most of the cost, so the shorter of two wins.
-        let leads = [(); 2].map(|()| &entry.leads[draws.below(entry.leads.len() as u64) as usize]);
-        leads.into_iter().min_by_key(|lead| lead.moments[0].time)
+        Some((entry.lead(draws), entry.tries - 1))
     }
 
-    /// Chooses a run that has reached a rare place.
+    /// Chooses a short run that has done something rare to its files, such as installing a snapshot.
     pub fn rare_run(&mut self, draws: &mut Stream) -> Option<&Job> {
-        self.choose(draws).map(|lead| &*lead.run)
+        let counts =
+            |entry: &Entry| entry.short_runs > 0 && matches!(entry.class(), Some(Class::Metadata | Class::Sync));
+        let entry = self.choose(|entry| if counts(entry) { rarity(entry.short_runs) } else { 0 }, draws)?;
+        entry.short_run.as_deref()
+    }
+
+    fn choose(&mut self, weight: impl Fn(&Entry) -> u64, draws: &mut Stream) -> Option<&mut Entry> {
+        let weights: Vec<u64> = self.places.values().map(weight).collect();
+        let chosen = weights.iter().any(|weight| *weight > 0).then(|| choose(&weights, draws))?;
+        self.places.values_mut().nth(chosen)
     }
 }

@@ -1,9 +1,9 @@
 //! Derives a run from an earlier one.
 
-use super::atlas::Lead;
+use super::atlas::{Class, Lead};
 use super::edit::{Edit, start_of};
 use super::episodes::{Cluster, fault, power_failure};
-use super::sighting::Moment;
+use super::sighting::{Moment, Moments};
 use super::{in_millis, pick};
 use crate::hunt::job::Job;
 use serde::Deserialize;
@@ -13,74 +13,94 @@ use splitbrain_core::node::places::CallKind;
 use splitbrain_core::node::{Nanos, Stream};
 use splitbrain_engine::faults::declared::Fault;
 
-/// The number of further states of the disk that the first power failure at a place gets.
+/// The `choice` that keeps only data. The next ones keep only names and sizes, and all changes but one.
+const FIRST_DISK: u32 = 1;
 const OTHER_DISKS: usize = 2;
 
-/// Returns a run that equals the lead up to one of its moments, and has a failpoint there.
-pub fn at(Lead { run, moments }: &Lead, cluster: &Cluster, draws: &mut Stream) -> Job {
-    let Moment { place, call, node, time, armed_at, skip } = pick(moments, draws);
-    let blow = blow(call, cluster, draws);
+struct Aim {
+    moment: Moment,
+    side: Side,
+    blow: Blow,
+    disk: u32,
+}
 
-    // Just before a sync, a power failure has the most to lose.
-    let is_before = blow == Blow::Error || draws.below(4) < if call == CallKind::Sync { 3 } else { 1 };
-    let keys = json!({
-        "target": node,
-        "does": blow,
-        "side": if is_before { Side::Before } else { Side::After },
-        "call": call,
-        "place": place,
-        "skip": (skip > 0).then_some(skip),
-        "choice": blow.is_power_failure().then(|| draws.below(1000)),
-    });
+impl Aim {
+    /// The first try at a place is the most promising one for its class.
+    fn at(Moments { own, sync, later }: Moments, tries: u64, draws: &mut Stream) -> Aim {
+        use Blow::{Crash, CrashAll, Error, Kill, Pause, Stall};
+
+        let (moment, side, blow) = match (Class::of(own.call), tries) {
+            // Until the next sync, the change and the data that relies on it can reach the disk in any order.
+            (Class::Metadata, 0) => {
+                let side = if sync.is_some() { Side::Before } else { Side::After };
+                return Aim { moment: sync.unwrap_or(own), side, blow: Crash, disk: FIRST_DISK };
+            }
+            // One step of a longer change is durable, and the next has not begun.
+            (Class::Sync, 0) | (Class::Metadata, 1) => (own, Side::After, Kill),
+            (Class::Log | Class::Send, _) => (
+                pick(&[own, own, later.unwrap_or(own)], draws),
+                Side::After,
+                pick(&[Kill, Crash, CrashAll, Stall, Pause, Pause], draws),
+            ),
+            _ => match pick(&[Kill, Kill, Crash, Crash, CrashAll, Stall, Stall, Error], draws) {
+                blow @ (Crash | CrashAll) => (pick(&[sync, sync, later], draws).unwrap_or(own), Side::Before, blow),
+                Error => (own, Side::Before, Error),
+                blow => (own, pick(&[Side::Before, Side::After], draws), blow),
+            },
+        };
+        Aim { moment, side, blow, disk: 8 + draws.below(992) as u32 }
+    }
+}
+
+/// Returns a run that equals the lead up to one of its moments, and has a failpoint there.
+pub fn at(Lead { run, moments }: &Lead, tries: u64, cluster: &Cluster, draws: &mut Stream) -> Job {
+    let Aim { moment: Moment { place, call, node, time, armed_at, skip }, side, blow, disk } =
+        Aim::at(*moments, tries, draws);
+    let blow = match blow {
+        Blow::Crash | Blow::CrashAll if !cluster.is_durable => Blow::Kill,
+        Blow::CrashAll if cluster.nodes == 1 => Blow::Crash,
+        // A later power failure of a plan would meet the data that the sync has dropped.
+        Blow::Error if call == CallKind::Sync && run.plan != cluster.short => Blow::Kill,
+        blow => blow,
+    };
+    let failpoint = |at: Nanos, skip: u32, length: Option<Nanos>| {
+        let mut keys = json!({ "target": node, "does": blow, "side": side, "call": call, "place": place });
+        keys["skip"] = json!((skip > 0).then_some(skip));
+        keys["choice"] = json!(blow.is_power_failure().then_some(disk));
+        fault("failpoint", at, length, keys)
+    };
 
     let (brief, medium, long) =
         (cluster.tenths(1, 5, draws), cluster.tenths(15, 40, draws), cluster.tenths(60, 100, draws));
     let soon = in_millis(time) + brief;
     let (length, sequel) = match blow {
-        Blow::Kill | Blow::Crash | Blow::CrashAll => (pick(&[brief, brief, brief, medium], draws), None),
+        Blow::Kill | Blow::Crash | Blow::CrashAll => (pick(&[brief, brief, brief, medium], draws), Vec::new()),
         // A server may refuse all work after an error, until its administrator restarts it.
-        Blow::Error => (medium, Some(fault("kill", soon + brief, Nanos::ZERO, json!({ "target": node })))),
+        Blow::Error => (brief, vec![fault("kill", soon + brief, Nanos::ZERO, json!({ "target": node }))]),
         // The other threads may have acknowledged what this one has not done.
         Blow::Stall if cluster.is_durable && draws.below(2) == 0 => {
-            (brief * 2, Some(power_failure(json!("all"), soon, brief)))
+            (brief * 2, vec![power_failure(json!("all"), soon, brief)])
         }
-        Blow::Stall => (pick(&[brief, medium, long], draws), None),
-        Blow::Pause => (medium, None),
+        Blow::Stall => (pick(&[brief, medium, long], draws), Vec::new()),
+        Blow::Pause => (medium, Vec::new()),
     };
 
+    let end = sequel.iter().map(start_of).fold(in_millis(time) + length, Nanos::max);
     let earlier = run.edit.iter().flat_map(|edit| &edit.faults).filter(|fault| start_of(fault) <= time).cloned();
-    let failpoint = fault("failpoint", armed_at, (blow != Blow::Error).then_some(length), keys);
-    let faults = earlier.chain([failpoint]).chain(sequel).collect();
-    let edit = Edit { faults, length: in_millis(time) + length + cluster.aftermath(), prefix: Some(time) };
-    Job { edit: Some(edit), ..Job::clone(run) }
+    let faults =
+        earlier.chain([failpoint(armed_at, skip, (blow != Blow::Error).then_some(length))]).chain(sequel).collect();
+    Job { edit: Some(Edit { faults, length: end + cluster.aftermath(), prefix: Some(time) }), ..Job::clone(run) }
 }
 
-fn blow(call: CallKind, cluster: &Cluster, draws: &mut Stream) -> Blow {
-    use Blow::{Crash, CrashAll, Error, Kill, Pause, Stall};
-
-    let drawn = match call {
-        CallKind::Send | CallKind::Log => pick(&[Kill, Crash, CrashAll, Stall, Pause, Pause], draws),
-        _ => pick(&[Kill, Kill, Crash, Crash, Crash, CrashAll, CrashAll, Stall, Stall, Error], draws),
-    };
-    match drawn {
-        Crash | CrashAll if !cluster.is_durable => Kill,
-        CrashAll if cluster.nodes == 1 => Crash,
-        blow => blow,
-    }
-}
-
-/// Returns the same faults with another seed.
-pub fn again(run: &Job, seed: u64) -> Job {
-    Job { seed, edit: run.edit.clone().map(|edit| Edit { prefix: None, ..edit }), ..run.clone() }
-}
-
-/// Returns runs in which the power failure at the end of a branch leaves something else.
+/// If a branch ends with the first power failure for its place, returns runs in which that leaves something else.
 pub fn with_other_disks(branch: &Job, unsynced: usize) -> impl Iterator<Item = Job> {
-    (1..=unsynced.min(OTHER_DISKS) as u32).filter_map(|step| {
+    (1..=unsynced.saturating_sub(1).min(OTHER_DISKS) as u32).filter_map(|step| {
         let mut other = branch.clone();
-        let last = other.edit.as_mut()?.faults.last_mut()?;
+        let last = other.edit.as_mut().filter(|edit| edit.prefix.is_some())?.faults.last_mut()?;
+        last.as_failpoint().filter(|failpoint| failpoint.choice == Some(FIRST_DISK))?;
+
         let mut written = json!(last);
-        written["failpoint"]["choice"] = json!(last.as_failpoint()?.choice? + step);
+        written["failpoint"]["choice"] = json!(FIRST_DISK + step);
         *last = Fault::deserialize(written).ok()?;
         Some(other)
     })

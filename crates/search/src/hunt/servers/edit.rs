@@ -9,7 +9,6 @@ use splitbrain_scenario::{Scenario, full_path};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Edit {
-    /// Each occurs once, at a fixed time.
     pub faults: Vec<Fault>,
     /// The time at which the faults end.
     pub length: Nanos,

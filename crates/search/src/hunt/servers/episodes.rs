@@ -18,21 +18,27 @@ enum Episode {
     /// A node misses writes, and the others forget what they had in memory for it.
     LagWhileOthersRestart,
     DiskStall,
+    /// Whatever a node has acknowledged without its disk is lost.
+    DiskStallAndPowerFailure,
     Pause,
     AllRestart,
     /// A node fails while it catches up.
     LagAndRestart,
     Partition,
     SlowLinks,
+    /// Much of the work of an action follows its answer.
+    KillsAfterActions,
 }
 
 /// A hunt takes them in turn, and so begins with the most likely ones.
-const EPISODES: [Episode; 10] = [
+const EPISODES: [Episode; 12] = [
     Episode::AllLosePower,
     Episode::Restart,
+    Episode::KillsAfterActions,
     Episode::Isolation,
     Episode::LagWhileOthersRestart,
     Episode::DiskStall,
+    Episode::DiskStallAndPowerFailure,
     Episode::Pause,
     Episode::SlowLinks,
     Episode::AllRestart,
@@ -42,19 +48,23 @@ const EPISODES: [Episode; 10] = [
 
 /// What faults must fit.
 pub struct Cluster {
+    /// The candidate of the short runs.
+    pub short: usize,
     pub nodes: u32,
     timeout: Nanos,
     has_leaders: bool,
+    has_actions: bool,
     pub is_durable: bool,
     /// The earliest time at which a client has got an answer in any run.
     pub start_up: Option<Nanos>,
 }
 
 impl Cluster {
-    pub fn of(scenario: &dyn Runnable) -> Cluster {
+    pub fn of(scenario: &dyn Runnable, short: usize) -> Cluster {
         let (harness, nodes) = (scenario.harness(), scenario.scenario().file.nodes);
         let (has_leaders, is_durable) = (harness.hides_leaders.is_none(), harness.abilities.is_durable);
-        Cluster { nodes, timeout: scenario.base_timeout(), has_leaders, is_durable, start_up: None }
+        let has_actions = !harness.abilities.planned_faults.is_empty();
+        Cluster { short, nodes, has_actions, timeout: scenario.base_timeout(), has_leaders, is_durable, start_up: None }
     }
 
     /// Draws a time between two numbers of tenths of the timeout.
@@ -83,6 +93,7 @@ impl Cluster {
         }
 
         let end_of = |fault: &Fault| match fault.timing().length {
+            _ if fault.timing().at.is_none() => at + self.timeout * 6,
             Some(Length::For(length)) => start_of(fault) + length.max,
             _ => start_of(fault),
         };
@@ -91,8 +102,9 @@ impl Cluster {
 
     fn fits(&self, episode: Episode) -> bool {
         match episode {
-            Episode::AllLosePower => self.is_durable,
+            Episode::AllLosePower | Episode::DiskStallAndPowerFailure => self.is_durable,
             Episode::Restart | Episode::DiskStall | Episode::Pause => true,
+            Episode::KillsAfterActions => self.has_actions,
             Episode::Isolation | Episode::AllRestart | Episode::Partition | Episode::SlowLinks => self.nodes > 1,
             Episode::LagWhileOthersRestart | Episode::LagAndRestart => self.nodes > 1,
         }
@@ -113,6 +125,16 @@ impl Cluster {
             Episode::Restart => vec![self.restart(target, at, pick(&[brief, medium], draws), draws)],
             Episode::Isolation => vec![fault("partition", at, any, json!({ "shape": { "isolate": target } }))],
             Episode::DiskStall => vec![fault("disk-stall", at, any, json!({ "target": target }))],
+            Episode::DiskStallAndPowerFailure => {
+                let stall = self.tenths(2, 10, draws);
+                let keys = json!({ "target": "all" });
+                vec![fault("disk-stall", at, stall + brief, keys.clone()), fault("crash", at + stall, brief, keys)]
+            }
+            Episode::KillsAfterActions => {
+                let after = Span::new(Nanos::ZERO, self.tenths(1, 1, draws));
+                let keys = json!({ "whenever": "Acted", "after": after, "target": "emitter", "for": brief });
+                vec![Fault::deserialize(json!({ "kill": keys })).expect("the hunt writes valid faults")]
+            }
             Episode::Pause => vec![fault("pause", at, any, json!({ "target": target }))],
             Episode::Partition => {
                 vec![fault(pick(&["partition", "hold"], draws), at, medium, json!({ "shape": "any" }))]

@@ -23,8 +23,18 @@ pub struct Sighting {
 #[derive(Serialize, Deserialize)]
 pub struct Seen {
     pub place: PlaceId,
-    /// One of its calls, and some that follow. The damage that a rare call prepares often happens at a common one.
-    pub moments: Vec<Moment>,
+    /// `None` if all its calls were in the prefix of a branch, or after the faults.
+    pub moments: Option<Moments>,
+}
+
+/// One call at a place, and two that follow on its node. The damage that a rare call prepares often happens at a common
+/// one.
+#[derive(Clone, Copy, Serialize, Deserialize)]
+pub struct Moments {
+    pub own: Moment,
+    /// The first sync from then on.
+    pub sync: Option<Moment>,
+    pub later: Option<Moment>,
 }
 
 /// A call, as a failpoint finds it again.
@@ -59,8 +69,7 @@ impl Sighting {
             let early = indexes.partition_point(|index| Some(visits[*index].time) < first_answer);
             let indexes = if early < indexes.len() { &indexes[early..] } else { &indexes };
             let first = (!indexes.is_empty()).then(|| pick(indexes, &mut draws));
-            let all = first.map(|first| with_followers(visits, first, window.end, &mut draws)).unwrap_or_default();
-            Seen { place, moments: all.into_iter().map(|index| moment(visits, index)).collect() }
+            Seen { place, moments: first.map(|first| moments(visits, first, window.end, &mut draws)) }
         };
         let hit = |strike @ Strike { visit, blow, .. }: &Strike| {
             let text = format!("{} at {}: {}", visit.node, visit.time.rounded(), strike.describe());
@@ -72,13 +81,17 @@ impl Sighting {
     }
 }
 
-/// Returns a call, the next sync of its node, and a later call.
-fn with_followers(visits: &[Visit], first: usize, end: Nanos, draws: &mut Stream) -> Vec<usize> {
-    let in_time = (first + 1..visits.len()).take_while(|index| visits[*index].time < end);
-    let later: Vec<usize> = in_time.filter(|index| visits[*index].node == visits[first].node).take(REACH).collect();
+fn moments(visits: &[Visit], first: usize, end: Nanos, draws: &mut Stream) -> Moments {
+    let in_time = (first..visits.len()).take_while(|index| visits[*index].time < end);
+    let near: Vec<usize> = in_time.filter(|index| visits[*index].node == visits[first].node).take(REACH).collect();
 
-    let sync = later.iter().copied().find(|index| visits[*index].place.call == CallKind::Sync);
-    [Some(first), sync, (!later.is_empty()).then(|| pick(&later, draws))].into_iter().flatten().collect()
+    let sync =
+        near.iter().find(|index| visits[**index].place.call == CallKind::Sync).map(|index| moment(visits, *index));
+    Moments {
+        own: moment(visits, first),
+        sync,
+        later: (near.len() > 1).then(|| moment(visits, pick(&near[1..], draws))),
+    }
 }
 
 fn moment(visits: &[Visit], index: usize) -> Moment {
