@@ -17,6 +17,7 @@ mod examples;
 mod expectations;
 mod exploring;
 mod exports;
+mod failpoints_of_servers;
 mod faults_of_servers;
 mod files;
 mod foreign_fields;
