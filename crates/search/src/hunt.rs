@@ -169,6 +169,8 @@ impl Hunt {
     }
 
     fn new(candidates: &[Candidate], guide: Option<Guide>) -> Self {
+        // The features of servers are faults, which the short runs have anyway.
+        let exercised = Exercised::new(&if guide.is_some() { Vec::new() } else { swarms(candidates) });
         Hunt {
             guide,
             strikes: Vec::new(),
@@ -179,7 +181,7 @@ impl Hunt {
             found: Vec::new(),
             bugs: Vec::new(),
             sometimes: Sometimes::default(),
-            exercised: Exercised::new(&swarms(candidates)),
+            exercised,
             is_interrupted: false,
             reached: vec![(0, None); SITUATIONS],
         }

@@ -19,7 +19,7 @@ mod sighting;
 use super::Candidate;
 use super::job::Job;
 use atlas::Atlas;
-use episodes::Cluster;
+use episodes::{Cluster, Episode};
 use splitbrain_core::node::{Nanos, Stream};
 use splitbrain_engine::faults::declared::Fault;
 use std::collections::VecDeque;
@@ -44,7 +44,7 @@ enum Turn {
     Own,
     Plan,
     Branch,
-    /// The faults that have led to a rare place, with another seed and thus other clients.
+    /// The episodes that have led to a rare place, with other times, targets and clients.
     Again,
 }
 
@@ -108,12 +108,16 @@ impl Guide {
             Turn::Branch => self.other_disks.pop_front().or_else(|| {
                 self.atlas.next_try(draws).map(|(lead, tries)| branch::at(lead, tries, &self.cluster, draws))
             }),
-            Turn::Again => self.atlas.rare_run(draws).map(|run| Job { seed, ..run.clone() }),
+            Turn::Again => self.atlas.rare_episodes(draws).map(|episodes| self.short_run(seed, episodes, draws)),
         };
         job.unwrap_or_else(|| {
             self.short_runs += 1;
-            Job { edit: Some(self.cluster.short_run(self.short_runs - 1, draws)), ..Job::new(self.roles.short, seed) }
+            self.short_run(seed, self.cluster.episodes(self.short_runs - 1, draws), draws)
         })
+    }
+
+    fn short_run(&self, seed: u64, episodes: Vec<Episode>, draws: &mut Stream) -> Job {
+        Job { edit: Some(self.cluster.short_run(episodes, draws)), ..Job::new(self.roles.short, seed) }
     }
 
     pub fn learn(&mut self, job: &Job, sighting: &Sighting, has_passed: bool) {

@@ -1,5 +1,6 @@
 //! All places that a hunt has seen, with ways to reach them again. Rare places that have had few tries come first.
 
+use super::episodes::Episode;
 use super::pick;
 use super::sighting::{Moments, Seen, Sighting};
 use crate::hunt::job::Job;
@@ -29,8 +30,8 @@ struct Entry {
     leads: VecDeque<Lead>,
     /// Whether any run has reached it after the start-up.
     is_in_service: bool,
-    /// The latest short run that has done so without a failpoint, and the number of such runs.
-    short_run: Option<Arc<Job>>,
+    /// The fewest episodes with which a short run has done so, and the number of such runs.
+    episodes: Vec<Episode>,
     short_runs: u64,
 }
 
@@ -115,8 +116,10 @@ impl Atlas {
                 entry.leads.push_front(Lead { run: run.clone(), moments });
                 entry.is_in_service = is_in_service;
             }
-            if is_in_service && job.edit.as_ref().is_some_and(|edit| edit.prefix.is_none()) {
-                entry.short_run = Some(run.clone());
+            if let Some(edit) = job.edit.as_ref().filter(|edit| is_in_service && edit.prefix.is_none()) {
+                if entry.short_runs == 0 || edit.episodes.len() <= entry.episodes.len() {
+                    entry.episodes.clone_from(&edit.episodes);
+                }
                 entry.short_runs += 1;
             }
         }
@@ -133,12 +136,12 @@ impl Atlas {
         Some((entry.lead(draws), entry.tries - 1))
     }
 
-    /// Chooses a short run that has done something rare to its files, such as installing a snapshot.
-    pub fn rare_run(&mut self, draws: &mut Stream) -> Option<&Job> {
+    /// Chooses episodes that have made a server do something rare to its files, such as installing a snapshot.
+    pub fn rare_episodes(&mut self, draws: &mut Stream) -> Option<Vec<Episode>> {
         let counts =
-            |entry: &Entry| entry.short_runs > 0 && matches!(entry.class(), Some(Class::Metadata | Class::Sync));
+            |entry: &Entry| !entry.episodes.is_empty() && matches!(entry.class(), Some(Class::Metadata | Class::Sync));
         let entry = self.choose(|entry| if counts(entry) { rarity(entry.short_runs) } else { 0 }, draws)?;
-        entry.short_run.as_deref()
+        Some(entry.episodes.clone())
     }
 
     fn choose(&mut self, weight: impl Fn(&Entry) -> u64, draws: &mut Stream) -> Option<&mut Entry> {

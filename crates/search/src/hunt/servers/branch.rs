@@ -89,7 +89,10 @@ pub fn at(Lead { run, moments }: &Lead, tries: u64, cluster: &Cluster, draws: &m
     let earlier = run.edit.iter().flat_map(|edit| &edit.faults).filter(|fault| start_of(fault) <= time).cloned();
     let faults =
         earlier.chain([failpoint(armed_at, skip, (blow != Blow::Error).then_some(length))]).chain(sequel).collect();
-    Job { edit: Some(Edit { faults, length: end + cluster.aftermath(), prefix: Some(time) }), ..Job::clone(run) }
+    Job {
+        edit: Some(Edit { faults, length: end + cluster.aftermath(), episodes: Vec::new(), prefix: Some(time) }),
+        ..Job::clone(run)
+    }
 }
 
 /// If a branch ends with the first power failure for its place, returns runs in which that leaves something else.

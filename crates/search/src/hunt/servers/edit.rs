@@ -1,5 +1,6 @@
 //! What a hunt adds to the variant of a seed. It becomes overrides, so one command repeats the run without the hunt.
 
+use super::episodes::Episode;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use splitbrain_core::node::Nanos;
@@ -12,6 +13,8 @@ pub struct Edit {
     pub faults: Vec<Fault>,
     /// The time at which the faults end.
     pub length: Nanos,
+    /// For a short run, what its faults were drawn from.
+    pub episodes: Vec<Episode>,
     /// For a branch, the time up to which it repeats an earlier run.
     pub prefix: Option<Nanos>,
 }

@@ -3,15 +3,16 @@
 
 use super::edit::{Edit, start_of};
 use super::{in_millis, pick};
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use splitbrain_core::node::{Nanos, NodeId, Span, Stream};
 use splitbrain_engine::faults::declared::{Fault, Length};
 use splitbrain_scenario::Runnable;
 
 /// A fault, or two that belong together.
-#[derive(Clone, Copy)]
-enum Episode {
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Episode {
     AllLosePower,
     Restart,
     Isolation,
@@ -78,18 +79,21 @@ impl Cluster {
         in_millis(self.start_up.unwrap_or_default() + self.timeout * 2)
     }
 
-    /// Returns the short run with this number. The first has no faults, and the next ones have one episode each.
-    pub fn short_run(&self, number: usize, draws: &mut Stream) -> Edit {
+    /// Returns those of the short run with this number. The first has none, and the next ones have one each.
+    pub fn episodes(&self, number: usize, draws: &mut Stream) -> Vec<Episode> {
         let fitting: Vec<Episode> = EPISODES.into_iter().filter(|episode| self.fits(*episode)).collect();
-        let mut at = in_millis(self.start_up.unwrap_or(self.timeout)) + self.tenths(10, 30, draws);
+        let first = number.checked_sub(1).map(|turn| fitting[turn % fitting.len()]);
+        let more = if number > fitting.len() { pick(&[0, 0, 1, 2], draws) } else { 0 };
+        first.into_iter().chain((0..more).map(|_| pick(&fitting, draws))).collect()
+    }
 
+    /// Draws the times and the targets. The episodes can overlap.
+    pub fn short_run(&self, episodes: Vec<Episode>, draws: &mut Stream) -> Edit {
+        let mut at = in_millis(self.start_up.unwrap_or(self.timeout) + self.timeout);
         let mut faults = Vec::new();
-        if let Some(turn) = number.checked_sub(1) {
-            faults = self.faults(fitting[turn % fitting.len()], at, draws);
-        }
-        for _ in 0..if number > fitting.len() { pick(&[0, 0, 1, 2], draws) } else { 0 } {
-            at += self.tenths(0, 30, draws);
-            faults.extend(self.faults(pick(&fitting, draws), at, draws));
+        for episode in &episodes {
+            at += self.tenths(0, 20, draws);
+            faults.extend(self.faults(*episode, at, draws));
         }
 
         let end_of = |fault: &Fault| match fault.timing().length {
@@ -97,7 +101,12 @@ impl Cluster {
             Some(Length::For(length)) => start_of(fault) + length.max,
             _ => start_of(fault),
         };
-        Edit { length: faults.iter().map(end_of).fold(at, Nanos::max) + self.aftermath(), faults, prefix: None }
+        Edit {
+            length: faults.iter().map(end_of).fold(at, Nanos::max) + self.aftermath(),
+            faults,
+            episodes,
+            prefix: None,
+        }
     }
 
     fn fits(&self, episode: Episode) -> bool {
@@ -124,7 +133,7 @@ impl Cluster {
             Episode::AllRestart => vec![self.restart(json!("all"), at, brief, draws)],
             Episode::Restart => vec![self.restart(target, at, pick(&[brief, medium], draws), draws)],
             Episode::Isolation => vec![fault("partition", at, any, json!({ "shape": { "isolate": target } }))],
-            Episode::DiskStall => vec![fault("disk-stall", at, any, json!({ "target": target }))],
+            Episode::DiskStall => vec![fault("disk-stall", at, long, json!({ "target": target }))],
             Episode::DiskStallAndPowerFailure => {
                 let stall = self.tenths(2, 10, draws);
                 let keys = json!({ "target": "all" });
