@@ -53,7 +53,7 @@ pub(crate) fn run(catalog: &Catalog, args: &HuntArgs, invocation: Invocation, qu
     let hunted = pool.install(|| match is_merge {
         true => search.merge(journal),
         false => {
-            let mut show = watch(&opened, journal.count(seeds), budget, quiet);
+            let mut show = watch(&opened, &known, journal.count(seeds), budget, quiet);
             search.run(seeds, journal, &mut show)
         }
     });

@@ -55,9 +55,9 @@ pub fn text(entry: &Entry, scenario: &Scenario, candidates: &[Candidate], hunt: 
     if hunt.is_out_of_time {
         lines.push("           then the time was over: --time gives it more".to_owned());
     }
-    lines.extend(
-        hunt.places().map(|PlaceCount { seen, hit }| format!("places     {seen} seen, {hit} hit by a failpoint")),
-    );
+    lines.extend(hunt.places().map(|PlaceCount { seen, hit, branches }| {
+        format!("places     {seen} seen, {hit} hit by a failpoint in {}", count(branches, "run"))
+    }));
     for (place, (bug, seeds)) in hunt.bugs.iter().enumerate() {
         let name = if place == 0 { "bugs" } else { "" };
         lines.push(format!("{name:<10} {bug} took effect in {}", count(*seeds, "seed")));

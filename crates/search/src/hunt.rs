@@ -124,6 +124,8 @@ pub struct Hunt {
 pub struct PlaceCount {
     pub seen: usize,
     pub hit: usize,
+    /// The number of runs to which the hunt has added a failpoint.
+    pub branches: u64,
 }
 
 /// A run to return to.
@@ -158,8 +160,7 @@ impl Hunt {
     /// Returns `None` if the hunt has no failpoints.
     #[doc(hidden)]
     pub fn places(&self) -> Option<PlaceCount> {
-        let atlas = &self.guide.as_ref().filter(|guide| guide.has_failpoints())?.atlas;
-        Some(PlaceCount { seen: atlas.seen(), hit: atlas.hit() })
+        self.guide.as_ref().filter(|guide| guide.has_failpoints()).map(|guide| guide.atlas.count())
     }
 
     /// Returns whether a plan means nothing for the cluster.

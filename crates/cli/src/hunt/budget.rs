@@ -9,6 +9,7 @@ use splitbrain_core::spec::escape::QUOTE;
 use splitbrain_report::table::count;
 use splitbrain_scenario::SeedRange;
 use splitbrain_search::hunt::{Hunt, PlaceCount};
+use splitbrain_search::shrink::Reason;
 
 const TIME_OF_SERVERS: Nanos = Nanos::from_secs(600);
 /// The time between two lines of progress in a log file.
@@ -36,7 +37,13 @@ impl Budget {
 
 /// Returns a function that shows the progress. A hunt that takes minutes also prints lines without a terminal, and
 /// names each failure as soon as it has it.
-pub fn watch<'a>(opened: &'a Opened, total: u64, Budget { time, .. }: Budget, quiet: bool) -> impl FnMut(&Hunt) + 'a {
+pub fn watch<'a>(
+    opened: &'a Opened,
+    known: &'a [Reason],
+    total: u64,
+    Budget { time, .. }: Budget,
+    quiet: bool,
+) -> impl FnMut(&Hunt) + 'a {
     let (id, is_long) = (&opened.scenario.id, time.is_some() || opened.ready.harness().runs_servers);
     let show = move |progress: &mut Progress, done: u64, details: &str| match time {
         Some(time) => progress.say(&format!("of {time}  {id}: {}{details}", count(done, "seed"))),
@@ -46,17 +53,20 @@ pub fn watch<'a>(opened: &'a Opened, total: u64, Budget { time, .. }: Budget, qu
     let (mut progress, mut named, mut is_line_due) = (Progress::new(quiet), 0, deadline(Some(LOG_INTERVAL)));
     show(&mut progress, 0, "");
     move |hunt| {
-        let places =
-            hunt.places().map(|PlaceCount { seen, hit }| format!(", {hit} of {seen} places hit")).unwrap_or_default();
+        let places = hunt
+            .places()
+            .map(|PlaceCount { seen, hit, .. }| format!(", {hit} of {seen} places hit"))
+            .unwrap_or_default();
         show(&mut progress, hunt.count, &places);
         if quiet || !is_long {
             return;
         }
 
         for found in &hunt.found[std::mem::replace(&mut named, hunt.found.len())..] {
+            let verb = if known.contains(&found.reason) { "found again" } else { "found" };
             let evidence = found.evidence.split(QUOTE).take(3).collect::<Vec<_>>().join(" | ");
             progress.hidden(|| {
-                say(&format!("found after {}: {}: {evidence}", count(found.after, "seed"), found.reason.check))
+                say(&format!("{verb} after {}: {}: {evidence}", count(found.after, "seed"), found.reason.check))
             });
         }
         if !progress.is_enabled() && is_line_due() {

@@ -4,7 +4,7 @@ use super::episodes::Episode;
 use super::pick;
 use super::sighting::{Moments, Seen, Sighting};
 use crate::hunt::job::Job;
-use crate::hunt::{choose, rarity};
+use crate::hunt::{PlaceCount, choose, rarity};
 use splitbrain_core::node::Stream;
 use splitbrain_core::node::failpoints::Blow;
 use splitbrain_core::node::places::{CallKind, PlaceId};
@@ -20,6 +20,7 @@ const DEPTH_MAX: usize = 3;
 pub struct Atlas {
     places: BTreeMap<PlaceId, Entry>,
     hit: BTreeSet<PlaceId>,
+    branches: u64,
 }
 
 #[derive(Default)]
@@ -89,16 +90,13 @@ impl Entry {
 }
 
 impl Atlas {
-    pub fn seen(&self) -> usize {
-        self.places.len()
-    }
-
-    pub fn hit(&self) -> usize {
-        self.hit.len()
+    pub fn count(&self) -> PlaceCount {
+        PlaceCount { seen: self.places.len(), hit: self.hit.len(), branches: self.branches }
     }
 
     pub fn add(&mut self, job: &Job, sighting: &Sighting, has_passed: bool) {
         self.hit.extend(sighting.hits.iter().map(|hit| hit.place));
+        self.branches += u64::from(job.edit.as_ref().is_some_and(|edit| edit.prefix.is_some()));
 
         // Linux forgets a failed sync, and hardly any server promises to survive a later power failure.
         let has_error = sighting.hits.iter().any(|hit| hit.blow == Blow::Error);

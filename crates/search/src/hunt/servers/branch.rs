@@ -30,6 +30,8 @@ impl Aim {
         use Blow::{Crash, CrashAll, Error, Kill, Pause, Stall};
 
         let (moment, side, blow) = match (Class::of(own.call), tries) {
+            // Whatever replaces the file does not exist yet.
+            (Class::Metadata, 0) if own.call == CallKind::Remove => (own, Side::After, Kill),
             // Until the next sync, the change and the data that relies on it can reach the disk in any order.
             (Class::Metadata, 0) => {
                 let side = if sync.is_some() { Side::Before } else { Side::After };
@@ -37,6 +39,7 @@ impl Aim {
             }
             // One step of a longer change is durable, and the next has not begun.
             (Class::Sync, 0) | (Class::Metadata, 1) => (own, Side::After, Kill),
+            (Class::Write, 0) | (Class::Metadata, 2) => (own, Side::Before, Error),
             (Class::Log | Class::Send, _) => (
                 pick(&[own, own, later.unwrap_or(own)], draws),
                 Side::After,
@@ -76,7 +79,15 @@ pub fn at(Lead { run, moments }: &Lead, tries: u64, cluster: &Cluster, draws: &m
     let (length, sequel) = match blow {
         Blow::Kill | Blow::Crash | Blow::CrashAll => (pick(&[brief, brief, brief, medium], draws), Vec::new()),
         // A server may refuse all work after an error, until its administrator restarts it.
-        Blow::Error => (brief, vec![fault("kill", soon + brief, Nanos::ZERO, json!({ "target": node }))]),
+        Blow::Error => (
+            Nanos::ZERO,
+            vec![fault(
+                "kill",
+                pick(&[in_millis(time) + cluster.tenths(1, 1, draws), soon], draws),
+                Nanos::ZERO,
+                json!({ "target": node }),
+            )],
+        ),
         // The other threads may have acknowledged what this one has not done.
         Blow::Stall if cluster.is_durable && draws.below(2) == 0 => {
             (brief * 2, vec![power_failure(json!("all"), soon, brief)])
@@ -86,13 +97,14 @@ pub fn at(Lead { run, moments }: &Lead, tries: u64, cluster: &Cluster, draws: &m
     };
 
     let end = sequel.iter().map(start_of).fold(in_millis(time) + length, Nanos::max);
+    // Clients would soon overwrite what a restart has lost, so half of the runs go straight to their final reads.
+    let ends_early = (!matches!(blow, Blow::Stall | Blow::Pause) || !sequel.is_empty()) && draws.below(2) == 0;
+    let end = end + if ends_early { Nanos::from_millis(1) } else { cluster.aftermath() };
+
     let earlier = run.edit.iter().flat_map(|edit| &edit.faults).filter(|fault| start_of(fault) <= time).cloned();
     let faults =
         earlier.chain([failpoint(armed_at, skip, (blow != Blow::Error).then_some(length))]).chain(sequel).collect();
-    Job {
-        edit: Some(Edit { faults, length: end + cluster.aftermath(), episodes: Vec::new(), prefix: Some(time) }),
-        ..Job::clone(run)
-    }
+    Job { edit: Some(Edit { faults, length: end, episodes: Vec::new(), prefix: Some(time) }), ..Job::clone(run) }
 }
 
 /// If a branch ends with the first power failure for its place, returns runs in which that leaves something else.
