@@ -73,6 +73,7 @@ pub fn shrink_timed(
     while shrinker.remove_lucky_fault() {}
     while shrinker.remove_lucky_operation() {}
     shrinker.prolong_one_fault();
+    shrinker.join_clients();
     shrinker.tidy();
     shrinker.best
 }
@@ -246,6 +247,17 @@ impl Shrinker<'_> {
             all.extend(files.iter().map(|file| ScenarioFile { seed: Some(Seed(seed)), ..file.clone() }));
         }
         all
+    }
+
+    /// Gives a few operations to one client. They need several only if they overlap, or if sessions matter.
+    fn join_clients(&mut self) {
+        let Some(script) = self.best.file.workload.script.as_ref().filter(|script| script.len() < FEW_OPERATIONS.end)
+        else {
+            return;
+        };
+        let join = |line: &String| Some(line.replacen(client_of(line)?, client_of(&script[0])?, 1));
+        let joined = script.iter().filter_map(join).collect();
+        self.change(|file| file.workload.script = Some(joined));
     }
 
     /// Numbers the remaining clients from 1, and rounds the times of their operations to milliseconds.
