@@ -4,6 +4,7 @@ use crate::table::{count, number};
 use crate::trace;
 use splitbrain_core::node::external::LogKind;
 use splitbrain_core::node::{Harness, Nanos};
+use splitbrain_core::spec::family::Leadership;
 use splitbrain_engine::observe::trace::{Line, Mark, Recording, TraceEvent};
 use splitbrain_scenario::ScenarioFile;
 use splitbrain_search::shrink::Part;
@@ -41,7 +42,7 @@ pub fn parts(parts: &[Part]) -> Vec<String> {
 /// Formats a run of real servers as a story: its faults, its leaders and its operations, each with its time.
 pub fn timeline(recording: &Recording) -> Vec<String> {
     let is_shown = |(line, mark): &(&Line, Option<&Mark>)| match line.what {
-        TraceEvent::Fact { .. } => matches!(mark, Some(Mark::Leads(_))),
+        TraceEvent::Fact { .. } => matches!(mark, Some(Mark::Leads(Leadership::Begins(_)))),
         TraceEvent::Logged { .. } => matches!(mark, Some(Mark::Logged(LogKind::Damage))),
         TraceEvent::Requested { .. } | TraceEvent::Answered { .. } => true,
         TraceEvent::Refused { .. } | TraceEvent::GaveUp { .. } => true,

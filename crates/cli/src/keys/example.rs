@@ -25,6 +25,8 @@ pub(super) fn by_path(path: &[&str]) -> Option<&'static str> {
         ["scenario"] => r#"{ "protocol": "raft", "nodes": 3 }"#,
         [.., "script"] => r#"["1500ms c1 n2 put k1 5"]"#,
         [.., "draws", "timer"] => r#"{ "node": "n1", "timer": "Election", "number": 2, "lasts": "150ms" }"#,
+        [.., "failpoint"] => r#"{ "call": "rename", "side": "after", "does": "crash", "for": "1s" }"#,
+        [.., "failpoint", "place"] => r#""p242f4df9""#,
         [.., "timer"] => r#""Election""#,
         [.., "bin"] => r#""./node.py""#,
         [.., "args"] => r#"["--verbose"]"#,

@@ -41,7 +41,9 @@ impl TimedRun<'_> {
 
     fn carry_out(&mut self, strike: Strike) {
         let (by, node, length) = (strike.by, strike.visit.node, self.plan[strike.by].length);
-        let text = format!("reaches a failpoint: {}", strike.describe());
+        let lasts =
+            if let Window::For(length) = length { format!(", for {}", length.rounded()) } else { String::new() };
+        let text = format!("reaches a failpoint: {}{lasts}", strike.describe());
         self.cluster.narrate(|chronicle, now| chronicle.strikes(now, format!("{node} {text}")));
         self.cluster.note_fault(Some(node), || text);
         self.note_strike(by, true);
@@ -84,8 +86,7 @@ impl TimedRun<'_> {
         if !self.failpoints().holding.remove(&by) {
             return;
         }
-        let fault = &self.setup.faults[self.plan[by].fault];
-        self.cluster.note_fault(None, || format!("{} ends", fault.headline()));
+
         NodeId::all(self.setup.nodes).for_each(|node| _ = self.notify(node, external::Event::Release));
     }
 

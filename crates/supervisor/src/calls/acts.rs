@@ -75,7 +75,8 @@ impl Supervisor {
                 _ => return None,
             },
         };
-        Some(Act { call: kind, object })
+        // Some programs write the end of a line on its own.
+        (!object.trim().is_empty()).then_some(Act { call: kind, object })
     }
 
     fn destination(&mut self, call: &Call) -> Option<Rc<Descriptor>> {

@@ -1,6 +1,7 @@
 //! The validation and the description of a failpoint.
 
 use super::{Failpoint, Length, Target};
+use splitbrain_core::node::Nanos;
 use splitbrain_core::node::failpoints::{Blow, Selector, Side};
 use splitbrain_core::node::places::CallKind;
 
@@ -12,7 +13,7 @@ impl Failpoint {
 
     pub(super) fn headline(&self, target: Target) -> String {
         let parts = [
-            self.call.map(|call| call.word().to_owned()),
+            Some(self.call.map_or("a call", CallKind::word).to_owned()),
             self.file.clone(),
             self.line.as_ref().map(|line| format!("\"{line}\"")),
             self.function.as_ref().map(|function| format!("in {function}")),
@@ -41,6 +42,8 @@ impl Failpoint {
             ("side", "found `after`, expected `before`: an error replaces the call")
         } else if self.does == Blow::Error && length.is_some() {
             ("for", "an error hits one call: leave `for` out, and use `every` for more")
+        } else if matches!(self.does, Blow::Stall | Blow::Pause) && length == Some(Length::For(Nanos::ZERO.into())) {
+            ("for", "0s is not allowed: expected more than 0s")
         } else if length == Some(Length::Forever) {
             ("for", "found `forever`, expected a time; without `for`, it lasts until the faults end")
         } else if self.choice.is_some() && !self.does.is_power_failure() {

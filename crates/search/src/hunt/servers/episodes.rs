@@ -71,7 +71,7 @@ impl Cluster {
     /// Draws a time between two numbers of tenths of the timeout.
     pub fn tenths(&self, least: u64, most: u64, draws: &mut Stream) -> Nanos {
         let tenth = Nanos(self.timeout.0 / 10);
-        in_millis(draws.within(Span::new(tenth * least, tenth * most)))
+        in_millis(draws.within(Span::new(tenth * least, tenth * most))).max(Nanos::from_millis(least.min(1)))
     }
 
     /// Returns how long a run goes on after its last fault. Later branches can strike the recovery only in this time.
