@@ -44,16 +44,29 @@ pub fn timeline(recording: &Recording) -> Vec<String> {
     let is_shown = |(line, mark): &(&Line, Option<&Mark>)| match line.what {
         TraceEvent::Fact { .. } => matches!(mark, Some(Mark::Leads(Leadership::Begins(_)))),
         TraceEvent::Logged { .. } => matches!(mark, Some(Mark::Logged(LogKind::Damage))),
-        TraceEvent::Requested { .. } | TraceEvent::Answered { .. } => true,
-        TraceEvent::Refused { .. } | TraceEvent::GaveUp { .. } => true,
+
         TraceEvent::Started | TraceEvent::Crashed { .. } | TraceEvent::Links { .. } => true,
         TraceEvent::Fault { .. } | TraceEvent::ClockPut { .. } | TraceEvent::RecordCorrupted { .. } => true,
         TraceEvent::DiskEmptied | TraceEvent::Configured { .. } => true,
-        _ => false,
+        _ => is_of_client(line),
     };
     let shown = recording.marked().filter(is_shown).map(|(line, _)| line);
     let shown = shown.filter(|line| line.time.0 > 0 || line.what != TraceEvent::Started);
-    shown.map(|line| format!("{:>10}  {}", line.time.rounded(), trace::entry(line))).collect()
+
+    // Many operations must not push the faults out of the report.
+    let hidden = recording.lines.iter().filter(|line| is_of_client(line)).count().saturating_sub(CLIENT_LINES_MAX);
+    let mut to_hide = 0..hidden;
+    let shown = shown.filter(|line| !is_of_client(line) || to_hide.next().is_none());
+
+    let note = (hidden > 0).then(|| format!("{:12}without the first {} of clients", "", count(hidden as u64, "line")));
+    note.into_iter().chain(shown.map(|line| format!("{:>10}  {}", line.time.rounded(), trace::entry(line)))).collect()
+}
+
+const CLIENT_LINES_MAX: usize = 24;
+
+fn is_of_client(line: &Line) -> bool {
+    use TraceEvent::{Answered, GaveUp, Refused, Requested};
+    matches!(line.what, Requested { .. } | Answered { .. } | Refused { .. } | GaveUp { .. })
 }
 
 /// Formats a short run as a story: each step, and below it the new state of the node and the facts that it reports.
