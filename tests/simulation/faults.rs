@@ -114,7 +114,9 @@ fn no_kind_of_fault_is_without_its_trace() {
     let names: BTreeSet<String> = files.map(|path| path.file_stem().unwrap().to_str().unwrap().to_owned()).collect();
     assert_eq!(shown, names.iter().map(String::as_str).collect(), "every trace has its effect tested");
     // Only real servers have processes and files. `tests/cli` tests the effects.
-    for (kind, ..) in Fault::KINDS.iter().filter(|(kind, ..)| !["kill", "stop", "action", "damage"].contains(kind)) {
+    for (kind, ..) in
+        Fault::KINDS.iter().filter(|(kind, ..)| !["kill", "stop", "action", "damage", "failpoint"].contains(kind))
+    {
         assert!(names.iter().any(|name| name.starts_with(kind)), "no golden/faults/{kind}*.txt shows {kind}");
     }
     for change in ["jump", "offset", "drift", "strobe", "freeze"] {

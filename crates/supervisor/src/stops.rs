@@ -146,10 +146,8 @@ impl Supervisor {
                 (_, stop) if stop == SIGTRAP | 0x80 => {
                     let call = call.expect("only a call has an end");
                     self.finish(index, &call, std::mem::replace(&mut after, After::Nothing))?;
-                    if self.threads.get(index).is_some_and(|thread| thread.id == id)
-                        && !self.has_killed(number)
-                        && !self.after_call(index)
-                    {
+                    let lives = self.threads.get(index).is_some_and(|thread| thread.id == id);
+                    if lives && !self.has_killed(number) && !self.after_call(index) {
                         continue;
                     }
                 }
@@ -158,11 +156,10 @@ impl Supervisor {
                     Emulated::TimeStamp => self.threads[index].vain_calls += 1,
                     Emulated::Other => continue,
                 },
-                (_, SIGTRAP) if spin::is_at_breakpoint(id) => {
-                    if !self.pass_breakpoint(index)? {
-                        continue;
-                    }
-                }
+                (_, SIGTRAP) if spin::is_at_breakpoint(id) => match self.pass_breakpoint(index)? {
+                    true => {}
+                    false => continue,
+                },
                 (_, SIGSTOP) if let Some(look) = self.watch.take_look() => match self.look_at(index, look)? {
                     Looked::EndsTurn => {}
                     Looked::Continues(stop) => {

@@ -87,7 +87,7 @@ pub(crate) struct HuntArgs {
     /// Run seeds A to B-1; A..=B includes B [default: 0..1000; with --time, as many as fit]
     #[arg(long, value_name = "A..B")]
     pub seeds: Option<SeedRange>,
-    /// Begin no run after this time, such as 90s; not for shards [default: 10m for real servers, unless --seeds is given]
+    /// Begin no run after this time, such as 90s; not for shards [default: 10m for real servers without --seeds]
     #[arg(long, value_name = "TIME", conflicts_with_all = ["results", "on", "emit"])]
     pub time: Option<splitbrain_core::node::Nanos>,
     /// For real servers: add no failpoints, but only faults at random times
