@@ -65,6 +65,8 @@ pub struct Checks {
     acquiring: BTreeSet<RequestId>,
     /// The open reads of a bank.
     auditing: BTreeSet<RequestId>,
+    /// They must match as soon as any server has been ready. One that never starts says nothing about them.
+    needed_patterns: Vec<String>,
     sometimes: Sometimes,
 }
 
@@ -76,9 +78,8 @@ impl Oracle<Servers> for Checks {
     fn configured(&mut self, config: &Value) {
         let Settings { may_lose, convergence, facts, clients, .. } = Settings::read(config);
         (self.may_lose, self.convergence, self.clients) = (may_lose, convergence, clients.len());
-        for name in facts.iter().filter(|name| ["leader", "committed"].contains(&name.as_str())) {
-            self.note_pattern(name, false);
-        }
+        self.needed_patterns =
+            facts.into_iter().filter(|name| ["leader", "committed"].contains(&name.as_str())).collect();
     }
 
     fn observe(&mut self, seen: &Observed<Servers>, results: &mut CheckResults) {
@@ -160,7 +161,10 @@ impl Checks {
 
     fn fact(&mut self, node: NodeId, fact: &Fact, results: &mut CheckResults) {
         match fact {
-            Fact::Ready => self.is_ready[node.index()] = true,
+            Fact::Ready => {
+                self.is_ready[node.index()] = true;
+                std::mem::take(&mut self.needed_patterns).iter().for_each(|name| self.note_pattern(name, false));
+            }
             Fact::Killed | Fact::Stopping | Fact::Stopped => self.is_ready[node.index()] = false,
             Fact::Ended { how, is_allowed } => {
                 self.is_ready[node.index()] = false;
