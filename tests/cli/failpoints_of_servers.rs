@@ -174,3 +174,14 @@ fn a_correct_server_passes_alike_with_any_threads_and_from_stored_results() {
     }
     project.expect("hunt s.json --time 1ms", 0, "then the time was over");
 }
+
+#[test]
+#[ignore = "needs a C compiler and namespaces"]
+fn a_check_that_always_fails_hides_no_other() {
+    let report = |check| format!("echo '{}'", json!({ "type": "violation", "check": check, "text": "x" }));
+    let driver = format!("while read line; do {}; {}; done", report("first"), report("second"));
+    let project = register("hidden", "", json!({ "config": { "driver": "./driver" } })).with("driver", &driver);
+
+    assert!(!project.expect("hunt s.json --all --seeds 0..2", 1, "violated first").contains("violated second"));
+    project.expect("hunt s.json --all --seeds 0..8", 1, "violated second");
+}

@@ -57,3 +57,10 @@ fn redis_loses_as_much_as_its_syncs_allow() {
     expect("redis-syncs", "sweep redis-everysec --seeds 0..5", 0, "run twice: the same each time");
     expect("redis-syncs", "run redis-everysec --seeds 0..5 --set config.may_lose=100ms", 1, "writes-survive");
 }
+
+#[test]
+#[ignore = "needs etcd and namespaces"]
+fn a_finding_in_etcd_repeats_and_names_the_functions_of_go() {
+    let folder = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("benches/known-bugs/found");
+    expect_in(&folder, "run etcd-first-start.json", 0, "kill after rename etcd/member/wal in wal.(*WAL).renameWAL");
+}
