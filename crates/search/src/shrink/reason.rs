@@ -71,6 +71,7 @@ impl Reason {
 
 const STALLED: &str = "stalled";
 const KEEPS_RUNNING: &str = "keeps-running";
+const NOT_READY: &str = "is not ready: it";
 
 /// Returns the words of the quoted lines that say why a program has ended.
 fn form_of_cause(evidence: &str) -> String {
@@ -86,9 +87,10 @@ fn form_of_cause(evidence: &str) -> String {
     }
 }
 
-/// What each node waits for differs from run to run, so only one thing matters: whether any protocol would stall.
+/// What each node waits for differs from run to run, so only two things matter: whether any protocol would stall, and
+/// whether a server has failed to come up.
 fn form_of_stall(evidence: &str) -> String {
-    if evidence.contains(TOO_FEW) { TOO_FEW.to_owned() } else { String::new() }
+    [TOO_FEW, NOT_READY].into_iter().find(|sign| evidence.contains(sign)).unwrap_or_default().to_owned()
 }
 
 /// Returns the first clause of a sentence. Words with digits and everything in brackets become `_`.
