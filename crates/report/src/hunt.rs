@@ -135,6 +135,9 @@ fn untested(entry: &Entry, scenario: &Scenario, hunt: &Hunt) -> Vec<String> {
     if unused > 0 {
         lines.push(format!("{} got no seed", count(unused as u64, "plan")));
     }
+    if let untried @ 1.. = hunt.untried_episodes() {
+        lines.push(format!("{} of faults got no short run", count(untried as u64, "kind")));
+    }
 
     for check in entry.untested_checks(scenario, &hunt.exercised) {
         lines.push(format!("the check {check} had nothing to check"));

@@ -169,6 +169,12 @@ impl Hunt {
         self.guide.as_ref().is_some_and(|guide| guide.skips(plan)) && self.tallies[plan].seeds == 0
     }
 
+    /// Returns the number of kinds of faults that a hunt for servers has not got to in its short runs.
+    #[doc(hidden)]
+    pub fn untried_episodes(&self) -> usize {
+        self.guide.as_ref().map_or(0, Guide::untried_episodes)
+    }
+
     fn new(candidates: &[Candidate], guide: Option<Guide>) -> Self {
         // The features of servers are faults, which the short runs have anyway.
         let exercised = Exercised::new(&if guide.is_some() { Vec::new() } else { swarms(candidates) });

@@ -22,7 +22,7 @@ use atlas::Atlas;
 use episodes::{Cluster, Episode};
 use splitbrain_core::node::{Nanos, Stream};
 use splitbrain_engine::faults::declared::Fault;
-use std::collections::VecDeque;
+use std::collections::{BTreeSet, VecDeque};
 
 pub(super) use edit::Edit;
 pub(super) use sighting::Sighting;
@@ -67,22 +67,36 @@ pub(super) struct Guide {
     /// The plans that mean something for this cluster, with the next one first.
     plans: VecDeque<usize>,
     pub atlas: Atlas,
-    /// Branches that differ from an earlier one only in what its power failure leaves.
-    other_disks: VecDeque<Job>,
+    /// Branches that differ from an earlier one only in their length, or in what their power failure leaves.
+    variants: VecDeque<Job>,
+    tried: BTreeSet<Episode>,
     runs: usize,
     short_runs: usize,
 }
 
 impl Guide {
     pub fn new(candidates: &[Candidate], roles: ForServers, shard: usize) -> Guide {
-        let cluster = Cluster::of(candidates[roles.short].swarm.plain(), roles.short);
+        let cluster = Cluster::of(candidates, roles.short);
         let mut plans = useful_plans(candidates, roles);
         plans.rotate_left(shard % plans.len().max(1));
-        Guide { roles, cluster, plans, atlas: Atlas::default(), other_disks: VecDeque::new(), runs: 0, short_runs: 0 }
+        Guide {
+            roles,
+            cluster,
+            plans,
+            atlas: Atlas::default(),
+            variants: VecDeque::new(),
+            tried: BTreeSet::new(),
+            runs: 0,
+            short_runs: 0,
+        }
     }
 
     pub fn skips(&self, plan: usize) -> bool {
         plan != self.roles.short && Some(plan) != self.roles.own && !self.plans.contains(&plan)
+    }
+
+    pub fn untried_episodes(&self) -> usize {
+        self.cluster.untried(&self.tried)
     }
 
     pub fn has_failpoints(&self) -> bool {
@@ -105,7 +119,7 @@ impl Guide {
             Turn::Plan => {
                 self.plans.pop_front().inspect(|plan| self.plans.push_back(*plan)).map(|plan| Job::new(plan, seed))
             }
-            Turn::Branch => self.other_disks.pop_front().or_else(|| {
+            Turn::Branch => self.variants.pop_front().or_else(|| {
                 self.atlas.next_try(draws).map(|(lead, tries)| branch::at(lead, tries, &self.cluster, draws))
             }),
             Turn::Again => self.atlas.rare_episodes(draws).map(|episodes| self.short_run(seed, episodes, draws)),
@@ -122,10 +136,15 @@ impl Guide {
 
     pub fn learn(&mut self, job: &Job, sighting: &Sighting, has_passed: bool) {
         self.cluster.start_up = self.cluster.start_up.into_iter().chain(sighting.first_answer).min();
+        self.tried.extend(job.edit.iter().flat_map(|edit| &edit.episodes));
 
         self.atlas.add(job, sighting, has_passed);
-        if has_passed {
-            self.other_disks.extend(branch::with_other_disks(job, sighting.unsynced));
+        if !has_passed {
+            return;
+        }
+        match branch::extended(job, &self.cluster).filter(|_| self.atlas.pursue(sighting)) {
+            Some(longer) => self.variants.push_back(longer),
+            None => self.variants.extend(branch::with_other_disks(job, sighting.unsynced)),
         }
     }
 }

@@ -31,6 +31,8 @@ struct Entry {
     leads: VecDeque<Lead>,
     /// Whether any run has reached it after the start-up.
     is_in_service: bool,
+    /// Whether a branch has been extended for it.
+    is_pursued: bool,
     /// The fewest episodes with which a short run has done so, and the number of such runs.
     episodes: Vec<Episode>,
     short_runs: u64,
@@ -89,6 +91,11 @@ impl Entry {
     }
 }
 
+fn allows_strike(sighting: &Sighting) -> bool {
+    // Linux forgets a failed sync, and hardly any server promises to survive a later power failure.
+    sighting.hits.len() < DEPTH_MAX && sighting.hits.iter().all(|hit| hit.blow != Blow::Error)
+}
+
 impl Atlas {
     pub fn count(&self) -> PlaceCount {
         PlaceCount { seen: self.places.len(), hit: self.hit.len(), branches: self.branches }
@@ -98,10 +105,7 @@ impl Atlas {
         self.hit.extend(sighting.hits.iter().map(|hit| hit.place));
         self.branches += u64::from(job.edit.as_ref().is_some_and(|edit| edit.prefix.is_some()));
 
-        // Linux forgets a failed sync, and hardly any server promises to survive a later power failure.
-        let has_error = sighting.hits.iter().any(|hit| hit.blow == Blow::Error);
-        let can_branch = has_passed && !has_error && sighting.hits.len() < DEPTH_MAX;
-
+        let can_branch = has_passed && allows_strike(sighting);
         let run = Arc::new(job.clone());
         for Seen { place, moments } in &sighting.places {
             let entry = self.places.entry(*place).or_default();
@@ -121,6 +125,18 @@ impl Atlas {
                 entry.short_runs += 1;
             }
         }
+    }
+
+    /// Returns whether a run should be longer, because it has places that all runs have reached only after their
+    /// faults. Each place counts once.
+    pub fn pursue(&mut self, sighting: &Sighting) -> bool {
+        let mut is_worthwhile = false;
+        for Seen { place, .. } in sighting.places.iter().filter(|_| allows_strike(sighting)) {
+            if let Some(entry) = self.places.get_mut(place).filter(|entry| entry.leads.is_empty()) {
+                is_worthwhile |= !std::mem::replace(&mut entry.is_pursued, true);
+            }
+        }
+        is_worthwhile
     }
 
     /// Chooses a place for a branch. Returns a run that passes it, and the number of its earlier tries.

@@ -107,6 +107,13 @@ pub fn at(Lead { run, moments }: &Lead, tries: u64, cluster: &Cluster, draws: &m
     Job { edit: Some(Edit { faults, length: end, episodes: Vec::new(), prefix: Some(time) }), ..Job::clone(run) }
 }
 
+/// If a run is a branch, returns it with more time for a recovery.
+pub fn extended(run: &Job, cluster: &Cluster) -> Option<Job> {
+    let mut longer = run.clone();
+    longer.edit.as_mut().filter(|edit| edit.prefix.is_some())?.length += cluster.aftermath();
+    Some(longer)
+}
+
 /// If a branch ends with the first power failure for its place, returns runs in which that leaves something else.
 pub fn with_other_disks(branch: &Job, unsynced: usize) -> impl Iterator<Item = Job> {
     (1..=unsynced.saturating_sub(1).min(OTHER_DISKS) as u32).filter_map(|step| {

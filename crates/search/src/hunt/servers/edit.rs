@@ -23,13 +23,17 @@ pub fn start_of(fault: &Fault) -> Nanos {
     fault.timing().at.map_or(Nanos::ZERO, |at| at.max)
 }
 
+/// Returns the length of all runs, if the command line sets it.
+pub fn fixed_length(Scenario { file, overrides, .. }: &Scenario) -> Option<Nanos> {
+    let mut paths = overrides.iter().filter_map(|change| Some(change.split_once('=')?.0.trim()));
+    paths.any(|path| ["run", "run.for"].contains(&full_path(path).as_str())).then_some(file.run.length)
+}
+
 impl Edit {
     /// Whatever the user has set stays.
-    pub fn overrides(&self, Scenario { file, overrides: given, .. }: &Scenario) -> Vec<String> {
-        let mut paths = given.iter().filter_map(|change| Some(change.split_once('=')?.0.trim()));
-        let keeps_length = paths.any(|path| ["run", "run.for"].contains(&full_path(path).as_str()));
+    pub fn overrides(&self, scenario @ Scenario { file, .. }: &Scenario) -> Vec<String> {
         let of_user = file.faults.iter().map(|fault| start_of(fault) + Nanos::from_millis(1));
-        let length = if keeps_length { file.run.length } else { of_user.fold(self.length, Nanos::max) };
+        let length = fixed_length(scenario).unwrap_or_else(|| of_user.fold(self.length, Nanos::max));
 
         let mut overrides = vec![format!("run.for={length}")];
         overrides.extend(file.run.after_faults.is_none().then(|| "run.after_faults=0s".to_owned()));

@@ -1,16 +1,17 @@
 //! The faults of short runs. Nearly all failures in the field need at most three events (Yuan et al. 2014, "Simple
 //! Testing Can Prevent Most Critical Failures").
 
-use super::edit::{Edit, start_of};
+use super::edit::{Edit, fixed_length, start_of};
 use super::{in_millis, pick};
+use crate::hunt::Candidate;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use splitbrain_core::node::{Nanos, NodeId, Span, Stream};
 use splitbrain_engine::faults::declared::{Fault, Length};
-use splitbrain_scenario::Runnable;
+use std::collections::BTreeSet;
 
 /// A fault, or two that belong together.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Episode {
     AllLosePower,
@@ -53,6 +54,7 @@ pub struct Cluster {
     pub short: usize,
     pub nodes: u32,
     timeout: Nanos,
+    fixed_length: Option<Nanos>,
     has_leaders: bool,
     has_actions: bool,
     pub is_durable: bool,
@@ -61,11 +63,14 @@ pub struct Cluster {
 }
 
 impl Cluster {
-    pub fn of(scenario: &dyn Runnable, short: usize) -> Cluster {
+    pub fn of(candidates: &[Candidate], short: usize) -> Cluster {
+        let swarm = &candidates[short].swarm;
+        let (scenario, fixed_length) = (swarm.plain(), fixed_length(swarm.declared()));
         let (harness, nodes) = (scenario.harness(), scenario.scenario().file.nodes);
         let (has_leaders, is_durable) = (harness.hides_leaders.is_none(), harness.abilities.is_durable);
         let has_actions = !harness.abilities.planned_faults.is_empty();
-        Cluster { short, nodes, has_actions, timeout: scenario.base_timeout(), has_leaders, is_durable, start_up: None }
+        let timeout = scenario.base_timeout();
+        Cluster { short, nodes, has_actions, timeout, fixed_length, has_leaders, is_durable, start_up: None }
     }
 
     /// Draws a time between two numbers of tenths of the timeout.
@@ -87,6 +92,11 @@ impl Cluster {
         first.into_iter().chain((0..more).map(|_| pick(&fitting, draws))).collect()
     }
 
+    /// Returns the number of episodes that fit, but are not among these.
+    pub fn untried(&self, tried: &BTreeSet<Episode>) -> usize {
+        EPISODES.into_iter().filter(|episode| self.fits(*episode) && !tried.contains(episode)).count()
+    }
+
     /// Draws the times and the targets. The episodes can overlap.
     pub fn short_run(&self, episodes: Vec<Episode>, draws: &mut Stream) -> Edit {
         let mut at = in_millis(self.start_up.unwrap_or(self.timeout) + self.timeout);
@@ -101,12 +111,12 @@ impl Cluster {
             Some(Length::For(length)) => start_of(fault) + length.max,
             _ => start_of(fault),
         };
-        Edit {
-            length: faults.iter().map(end_of).fold(at, Nanos::max) + self.aftermath(),
-            faults,
-            episodes,
-            prefix: None,
+        let length = faults.iter().map(end_of).fold(at, Nanos::max) + self.aftermath();
+
+        if let Some(fixed) = self.fixed_length.filter(|fixed| faults.iter().any(|fault| start_of(fault) >= *fixed)) {
+            faults = faults.into_iter().map(|fault| compressed(fault, length, fixed)).collect();
         }
+        Edit { length, faults, episodes, prefix: None }
     }
 
     fn fits(&self, episode: Episode) -> bool {
@@ -169,6 +179,17 @@ impl Cluster {
             2 => fault("stop", at, length, json!({ "target": target })),
             _ => fault("kill", at, length, json!({ "target": target })),
         }
+    }
+}
+
+/// Moves a fault from a run of one length to the same part of a shorter run.
+fn compressed(fault: Fault, from: Nanos, to: Nanos) -> Fault {
+    let scale = |time: Span| in_millis(Nanos((u128::from(time.max.0) * u128::from(to.0) / u128::from(from.0)) as u64));
+    match (fault.timing().at, fault.timing().length) {
+        (Some(at), Some(Length::For(length))) => {
+            fault.once(scale(at), Some(Length::For(scale(length).max(Nanos::from_millis(1)).into())))
+        }
+        _ => fault,
     }
 }
 
