@@ -2,6 +2,7 @@
 #![cfg(all(target_os = "linux", target_arch = "x86_64"))]
 
 use super::servers::Project;
+use super::{Ran, program};
 use serde_json::{Value, json};
 use std::process::Command;
 
@@ -173,6 +174,48 @@ fn a_correct_server_passes_alike_with_any_threads_and_from_stored_results() {
         assert_eq!(hunt(options), report);
     }
     project.expect("hunt s.json --time 1ms", 0, "then the time was over");
+
+    project.expect("hunt s.json --seeds 0..1", 0, "5 kinds of faults got no short run");
+    assert!(!report.contains("no short run"), "{report}");
+}
+
+#[test]
+#[ignore = "needs a C compiler and namespaces"]
+fn the_hunt_says_at_once_that_a_run_is_undecided() {
+    let config = json!({ "restart": { "command": "./again" } });
+    let project = register("undecided", "", json!({ "config": config })).with("again", "kill -STOP $$");
+
+    let hunt = program().current_dir(&project.0).args(["hunt", "s.json", "--seeds", "0..4"]).output();
+    let Ran { code, err, .. } = hunt.unwrap().into();
+    assert!(code == 4 && err.matches("a run is undecided").count() == 1 && err.contains("SIGSTOP"), "{err}");
+}
+
+#[test]
+#[ignore = "needs a C compiler and namespaces"]
+fn shards_without_given_seeds_can_be_merged() {
+    let project = register("shards", "gap", json!({}));
+    for shard in ["1/2", "2/2"] {
+        project.expect(&format!("hunt s.json --no-shrink --results stored --shard {shard}"), 1, "keeps-running");
+    }
+    project.expect("merge stored", 1, "--seeds 0..300");
+}
+
+#[test]
+#[ignore = "needs a C compiler and namespaces"]
+fn faults_fit_into_a_given_length() {
+    let project = register("length", "", json!({ "config": { "restart": { "command": "false" } } }));
+    project.expect("hunt s.json --no-shrink --seeds 0..4 --set run.for=500ms", 1, "violated keeps-running");
+}
+
+#[test]
+#[ignore = "needs a C compiler and namespaces"]
+fn a_server_that_does_not_come_up_hides_no_other_stall() {
+    let config = json!({ "ready": { "log": "recovered" }, "restart": { "command": "./again" } });
+    let again = "[ $(($(od -An -N1 -tu1 /dev/urandom) % 2)) = 0 ] && echo recovered; exec sleep 1000";
+    let project = register("stalls", "", json!({ "config": config })).with("again", again);
+
+    let report = project.expect("hunt s.json --all --no-failpoints --seeds 0..24", 3, "n1: is not ready");
+    assert!(report.contains("n1: is ready"), "{report}");
 }
 
 #[test]

@@ -28,7 +28,7 @@ pub(crate) fn run(catalog: &Catalog, args: &HuntArgs, invocation: Invocation, qu
     let (opened, mut candidates) = candidates(catalog, &args.scenario)?;
     let (scenario, servers) = (&opened.scenario, for_servers(&opened, &mut candidates, !args.no_failpoints));
     warn_of_idle_options(args, servers.is_some());
-    let budget @ Budget { seeds, time } = Budget::of(args, &opened);
+    let budget @ Budget { seeds, time } = Budget::of(args, &opened, invocation);
     let mut session = match campaign::start(&args.spread, invocation, quiet, || work(&opened, seeds, args))? {
         ControlFlow::Continue(session) => session,
         ControlFlow::Break(code) => return Ok(code),

@@ -1,6 +1,7 @@
 //! How long a hunt goes on, and how far it has come.
 
 use crate::args::HuntArgs;
+use crate::campaign::Invocation;
 use crate::open::Opened;
 use crate::output::say;
 use crate::progress::{Progress, deadline};
@@ -22,9 +23,10 @@ pub struct Budget {
 }
 
 impl Budget {
-    pub fn of(HuntArgs { seeds, time, spread, .. }: &HuntArgs, opened: &Opened) -> Budget {
+    pub fn of(HuntArgs { seeds, time, spread, .. }: &HuntArgs, opened: &Opened, invocation: Invocation) -> Budget {
         // Shards must agree on their seeds, so they have no limit in time.
-        let is_spread = spread.results.is_some() || spread.on.is_some() || spread.emit.is_some();
+        let is_merge = matches!(invocation, Invocation::Merge(..));
+        let is_spread = is_merge || spread.results.is_some() || spread.on.is_some() || spread.emit.is_some();
         let (count, time) = match time {
             Some(_) => (1_000_000_000, *time),
             None if seeds.is_some() || !opened.ready.harness().runs_servers => (1000, None),
@@ -51,27 +53,39 @@ pub fn watch<'a>(
     };
 
     let (mut progress, mut named, mut is_line_due) = (Progress::new(quiet), 0, deadline(Some(LOG_INTERVAL)));
+    let mut has_named_undecided = false;
     show(&mut progress, 0, "");
     move |hunt| {
-        let places = hunt
-            .places()
-            .map(|PlaceCount { seen, hit, .. }| format!(", {hit} of {seen} places hit"))
-            .unwrap_or_default();
-        show(&mut progress, hunt.count, &places);
+        let details = details(hunt);
+        show(&mut progress, hunt.count, &details);
         if quiet || !is_long {
             return;
         }
 
         for found in &hunt.found[std::mem::replace(&mut named, hunt.found.len())..] {
             let verb = if known.contains(&found.reason) { "found again" } else { "found" };
-            let evidence = found.evidence.split(QUOTE).take(3).collect::<Vec<_>>().join(" | ");
+            let evidence = in_one_line(&found.evidence);
             progress.hidden(|| {
                 say(&format!("{verb} after {}: {}: {evidence}", count(found.after, "seed"), found.reason.check))
             });
         }
+        if let Some(undecided) = hunt.undecided.as_ref().filter(|_| !has_named_undecided) {
+            progress.hidden(|| say(&format!("a run is undecided: {}", in_one_line(&undecided.why))));
+            has_named_undecided = true;
+        }
         if !progress.is_enabled() && is_line_due() {
-            say(&format!("hunting: {}{places}, {}", count(hunt.count, "seed"), count(named as u64, "failure")));
+            say(&format!("hunting: {}{details}, {}", count(hunt.count, "seed"), count(named as u64, "failure")));
             is_line_due = deadline(Some(LOG_INTERVAL));
         }
     }
+}
+
+fn details(hunt: &Hunt) -> String {
+    let places = hunt.places().map(|PlaceCount { seen, hit, .. }| format!(", {hit} of {seen} places hit"));
+    let undecided: u64 = hunt.tallies.iter().map(|tally| tally.undecided).sum();
+    places.into_iter().chain((undecided > 0).then(|| format!(", {undecided} undecided"))).collect()
+}
+
+fn in_one_line(evidence: &str) -> String {
+    evidence.split(QUOTE).take(3).collect::<Vec<_>>().join(" | ")
 }
