@@ -3,7 +3,7 @@
 use crate::{Problem, ScenarioFile};
 use splitbrain_core::node::Harness;
 use splitbrain_core::spec::names::unknown;
-use splitbrain_engine::faults::declared::{Fault, MachineFault, Target};
+use splitbrain_engine::faults::declared::{CarriedFault, Fault, Target};
 
 pub(crate) fn problems(file: &ScenarioFile, harness: &Harness) -> Vec<Problem> {
     let unseen = harness.hides_leaders.filter(|_| file.expect.leader_within.is_some());
@@ -25,7 +25,7 @@ fn impossible_fault(file: &ScenarioFile, harness: &Harness) -> Option<Problem> {
             );
             return Some(Problem::at(key, why));
         }
-        if let Some(problem) = fault.on_machine().and_then(|own| impossible_on_machine(&own, fault, harness, &key)) {
+        if let Some(problem) = fault.carried().and_then(|own| impossible_on_machine(&own, fault, harness, &key)) {
             return Some(problem);
         }
         let problem = |(target, inner)| Some(Problem::at(format!("{key}.{inner}"), why_missing(target, harness)?));
@@ -33,11 +33,11 @@ fn impossible_fault(file: &ScenarioFile, harness: &Harness) -> Option<Problem> {
     })
 }
 
-fn impossible_on_machine(own: &MachineFault, fault: &Fault, harness: &Harness, key: &str) -> Option<Problem> {
+fn impossible_on_machine(own: &CarriedFault, fault: &Fault, harness: &Harness, key: &str) -> Option<Problem> {
     if !harness.runs_servers {
         return Some(Problem::at(key, "only the protocol `servers` has this fault"));
     }
-    let MachineFault::Action(wanted) = own else { return None };
+    let CarriedFault::Action(wanted) = own else { return None };
     let (name, actions) = (&wanted.run, &harness.abilities.actions);
     let names: Vec<&str> = actions.iter().map(|action| action.name.as_str()).collect();
 

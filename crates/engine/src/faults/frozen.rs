@@ -5,8 +5,8 @@
 //! drawn again.
 
 use crate::faults::declared::{
-    BitRot, Clock, ClockChange, Crash, Degrade, DiskCorrupt, DiskFull, DiskLie, DiskSlow, DiskStall, Fault, Hold, Kill,
-    Length, MachineFault, OneWay, Partition, Pause, Ppm, Shape, Shift, Slow, Strobe, Target, Unsynced,
+    BitRot, CarriedFault, Clock, ClockChange, Crash, Degrade, DiskCorrupt, DiskFull, DiskLie, DiskSlow, DiskStall,
+    Fault, Hold, Kill, Length, OneWay, Partition, Pause, Ppm, Shape, Shift, Slow, Strobe, Target, Unsynced,
 };
 use crate::faults::plan::{Action, Links, NodeFault, Planned, Remains, Window};
 use splitbrain_core::node::{Nanos, NodeId};
@@ -25,7 +25,7 @@ pub(crate) fn frozen(fault: &Fault, planned: &Planned, nodes: &[NodeId], now: Na
         Action::Rot(_, draw) if let (Some(mut failpoint), Fault::Crash(carrier)) = (fault.as_failpoint(), fault) => {
             failpoint.choice = failpoint.choice.or(failpoint.does.is_power_failure().then_some(*draw as u32));
             let target = if let [node] = nodes { Target::Node(*node) } else { carrier.target };
-            vec![MachineFault::Failpoint(failpoint).stored_in(Crash { target, ..carrier.clone() }).once(at, length)]
+            vec![CarriedFault::Failpoint(failpoint).stored_in(Crash { target, ..carrier.clone() }).once(at, length)]
         }
         Action::Cut(links) | Action::Hold(links) | Action::Degrade(Some(links)) => {
             let windows = match links {
@@ -80,10 +80,10 @@ fn with_shape(fault: &Fault, shape: Shape) -> Fault {
 fn on_node(fault: &Fault, action: &Action, target: Target) -> Fault {
     match fault.clone() {
         Fault::Crash(carrier)
-            if let (Some(MachineFault::Damage(mut damage)), Action::Rot(_, draw)) = (fault.on_machine(), action) =>
+            if let (Some(CarriedFault::Damage(mut damage)), Action::Rot(_, draw)) = (fault.carried(), action) =>
         {
             damage.choice.get_or_insert(*draw as u32);
-            MachineFault::Damage(damage).stored_in(Crash { target, ..carrier })
+            CarriedFault::Damage(damage).stored_in(Crash { target, ..carrier })
         }
         Fault::Crash(crash) => Fault::Crash(exact_crash(Crash { target, ..crash }, action)),
         Fault::Clock(clock) => Fault::Clock(Clock { target, change: exact_change(&clock.change, action), ..clock }),

@@ -1,7 +1,7 @@
 //! What the engine does only for machines with programs: it passes on faults as orders, grants quiet periods, and lets
 //! clients wait for long requests.
 
-use crate::faults::declared::MachineFault;
+use crate::faults::declared::CarriedFault;
 use crate::faults::plan::{Action, NodeFault, Window};
 
 use crate::run::event::Event;
@@ -77,7 +77,7 @@ impl TimedRun<'_> {
     }
 
     /// Begins an occurrence of a fault of machines.
-    pub fn order_all(&mut self, by: usize, nodes: &[NodeId], fault: &MachineFault) {
+    pub fn order_all(&mut self, by: usize, nodes: &[NodeId], fault: &CarriedFault) {
         let instant = if let Action::Rot(_, draw) = self.plan[by].action { Some(draw) } else { None };
         let order = fault.order(instant.unwrap_or(0));
 

@@ -1,7 +1,7 @@
 //! Validation of declared faults.
 
 use super::failpoint::check_pattern;
-use crate::faults::declared::{ClockChange, Fault, Length, MachineFault, Shape, Target};
+use crate::faults::declared::{CarriedFault, ClockChange, Fault, Length, Shape, Target};
 use splitbrain_core::node::{Chance, Nanos};
 use splitbrain_core::spec::family::FamilySpec;
 use splitbrain_core::spec::outline::Outline;
@@ -137,11 +137,11 @@ impl Fault {
         let length = self.timing().length;
         let no_length = |why: &str| if length.is_some() { Err(("for", why.to_owned())) } else { Ok(()) };
         match self {
-            Fault::Crash(_) if let Some(own) = self.on_machine() => match own {
-                MachineFault::Failpoint(failpoint) => failpoint.check(length),
-                MachineFault::Damage(damage) if let Err(why) = check_pattern(&damage.files) => Err(("files", why)),
-                MachineFault::Damage(_) => no_length("a damaged file stays damaged: leave `for` out"),
-                MachineFault::Stop(_) | MachineFault::Action(_) => Ok(()),
+            Fault::Crash(_) if let Some(own) = self.carried() => match own {
+                CarriedFault::Failpoint(failpoint) => failpoint.check(length),
+                CarriedFault::Damage(damage) if let Err(why) = check_pattern(&damage.files) => Err(("files", why)),
+                CarriedFault::Damage(_) => no_length("a damaged file stays damaged: leave `for` out"),
+                CarriedFault::Stop(_) | CarriedFault::Action(_) => Ok(()),
             },
             Fault::Slow(slow) if slow.takes.max == Nanos::ZERO => {
                 Err(("takes", "0s is not allowed: expected more than 0s".to_owned()))

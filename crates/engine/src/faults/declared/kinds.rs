@@ -242,7 +242,7 @@ impl Fault {
     pub fn headline(&self) -> String {
         let kind = self.kind();
         let what = match self {
-            Fault::Crash(crash) => self.on_machine().map_or_else(|| crash.headline(), |own| own.headline(crash.target)),
+            Fault::Crash(crash) => self.carried().map_or_else(|| crash.headline(), |own| own.headline(crash.target)),
             Fault::Pause(pause) => format!("{kind} {}", pause.target),
             Fault::Kill(kill) => format!("{kind} {}", kill.target),
             Fault::Slow(slow) => format!("{kind} {}", slow.target),

@@ -44,7 +44,7 @@ macro_rules! fault_structs {
     };
 }
 
-/// Declares the variants of `Fault`, and then those of `MachineFault`. The latter have a `target`.
+/// Declares the variants of `Fault`, and then those of `CarriedFault`. The latter have a `target`.
 ///
 /// The comment of each kind also appears in `splitbrain list` and `splitbrain explain`. `list` prints its first
 /// sentence.
@@ -59,7 +59,7 @@ macro_rules! fault_kinds {
             $( $(#[doc = $later_about])* $later { $( $(#[$($later_attribute)*])* $later_field: $later_type, )* } )*
         }
 
-        /// A fault declared in a scenario. Those that only servers have are stored in a [`Crash`], so use
+        /// A fault declared in a scenario. Some kinds are stored in a [`Crash`], so use
         /// [`Fault::kind`] to tell them apart.
         #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
         #[serde(from = "Written", into = "Written")]
@@ -67,10 +67,10 @@ macro_rules! fault_kinds {
             $( $(#[doc = $about])* $kind($kind), )*
         }
 
-        /// A fault that only a machine with a server can have. Its timing and its target are those of its `Fault`.
+        /// A fault that is stored in a [`Crash`]. Its timing and its target are those of its `Fault`.
         #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
         #[doc(hidden)]
-        pub enum MachineFault {
+        pub enum CarriedFault {
             $( $later($later), )*
         }
 
@@ -89,7 +89,7 @@ macro_rules! fault_kinds {
                     $( Written::$later(mut fault) => {
                         let mut carrier = Crash::default();
                         swap_common_fields!(carrier, fault);
-                        MachineFault::$later(fault).stored_in(carrier)
+                        CarriedFault::$later(fault).stored_in(carrier)
                     } )*
                 }
             }
@@ -97,8 +97,8 @@ macro_rules! fault_kinds {
 
         impl From<Fault> for Written {
             fn from(fault: Fault) -> Written {
-                match (fault.on_machine(), fault) {
-                    $( (Some(MachineFault::$later(mut fault)), Fault::Crash(mut carrier)) => {
+                match (fault.carried(), fault) {
+                    $( (Some(CarriedFault::$later(mut fault)), Fault::Crash(mut carrier)) => {
                         swap_common_fields!(carrier, fault);
                         Written::$later(fault)
                     } )*
@@ -116,8 +116,8 @@ macro_rules! fault_kinds {
 
             /// Returns the keyword of the kind in a scenario, such as `disk-stall`.
             pub fn kind(&self) -> &'static str {
-                match (self.on_machine(), self) {
-                    $( (Some(MachineFault::$later(_)), _) => $later_word, )*
+                match (self.carried(), self) {
+                    $( (Some(CarriedFault::$later(_)), _) => $later_word, )*
                     $( (None, Fault::$kind(_)) => $word, )*
                 }
             }

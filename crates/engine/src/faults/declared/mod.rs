@@ -1,12 +1,12 @@
 //! Faults as declared in a scenario, with a trigger, a target and a duration. They are plain data.
 //! [`plan`](crate::faults::plan) draws their times and targets, before the run if possible.
 
+mod carried;
 mod check;
 mod clock;
 mod failpoint;
 mod inside;
 mod kinds;
-mod machine;
 mod macros;
 mod party;
 mod shape;
@@ -20,7 +20,7 @@ pub use kinds::{
     Pause, RestartDisk, Slow, Unsynced,
 };
 #[doc(hidden)]
-pub use kinds::{Failpoint, MachineFault};
+pub use kinds::{CarriedFault, Failpoint};
 pub(crate) use party::Parties;
 pub use party::{Party, Route};
 pub use shape::{OneWay, Shape};

@@ -1,6 +1,6 @@
 //! Draws the occurrences of faults: time, target, links and duration.
 
-use crate::faults::declared::{ClockChange, Crash, Fault, Length, MachineFault, Party, Shape, Target, Unsynced};
+use crate::faults::declared::{CarriedFault, ClockChange, Crash, Fault, Length, Party, Shape, Target, Unsynced};
 use crate::faults::plan::{Action, Links, NodeFault, Planned, Remains, Whom, Window, shapes};
 use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::{Chance, Digest, Nanos, NodeId, Purpose, SortedMap, Stream};
@@ -187,9 +187,9 @@ impl Cluster {
         let node = |whom, node_fault| Action::Node(self.whom(whom, &mut stream.part(part::TARGET)), node_fault);
         match fault {
             // To the engine, a fault of a machine is like a kill if it ends the server, and else like rot.
-            Fault::Crash(crash) => match (fault.on_machine(), crash.length) {
+            Fault::Crash(crash) => match (fault.carried(), crash.length) {
                 (None, _) => self.crash(crash, stream),
-                (Some(MachineFault::Stop(_)), _) | (Some(MachineFault::Action(_)), Some(_)) => {
+                (Some(CarriedFault::Stop(_)), _) | (Some(CarriedFault::Action(_)), Some(_)) => {
                     node(crash.target, NodeFault::Killed)
                 }
                 (Some(_), _) => Action::Rot(self.whom(crash.target, &mut target), amount.next_word() >> 32),

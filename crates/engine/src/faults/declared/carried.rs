@@ -1,10 +1,10 @@
-//! The faults of machines with servers.
+//! The kinds of faults that have no variant in [`Fault`].
 //!
 //! [`Fault`] is released and cannot get new variants. A [`Crash`] therefore carries each of these faults in its
 //! `config`, so that timing, targets and shrinking work as for all others. Only this file knows how.
 
 use super::kinds::{Action, Damage, Failpoint, Written};
-use super::{Crash, Fault, MachineFault, Target};
+use super::{CarriedFault, Crash, Fault, Target};
 use schemars::{JsonSchema, Schema, SchemaGenerator};
 use serde::Deserialize;
 use splitbrain_core::interned::intern;
@@ -17,24 +17,24 @@ const KEY: &str = "\0machine";
 
 #[doc(hidden)]
 impl Fault {
-    pub fn on_machine(&self) -> Option<MachineFault> {
+    pub fn carried(&self) -> Option<CarriedFault> {
         let Fault::Crash(carrier) = self else { return None };
-        MachineFault::deserialize(carrier.config.get(KEY)?).ok()
+        CarriedFault::deserialize(carrier.config.get(KEY)?).ok()
     }
 
     pub fn as_failpoint(&self) -> Option<Failpoint> {
-        if let MachineFault::Failpoint(failpoint) = self.on_machine()? { Some(failpoint) } else { None }
+        if let CarriedFault::Failpoint(failpoint) = self.carried()? { Some(failpoint) } else { None }
     }
 
     /// Returns the fault if it is a true crash.
     pub fn as_crash(&self) -> Option<&Crash> {
-        if let (None, Fault::Crash(crash)) = (self.on_machine(), self) { Some(crash) } else { None }
+        if let (None, Fault::Crash(crash)) = (self.carried(), self) { Some(crash) } else { None }
     }
 }
 
-impl MachineFault {
+impl CarriedFault {
     pub(crate) fn stored_in(&self, mut carrier: Crash) -> Fault {
-        if let (MachineFault::Failpoint(_), Crash { at: None, every: None, when: None, whenever: None, .. }) =
+        if let (CarriedFault::Failpoint(_), Crash { at: None, every: None, when: None, whenever: None, .. }) =
             (self, &carrier)
         {
             carrier.at = Some(Nanos::ZERO.into());
@@ -45,20 +45,20 @@ impl MachineFault {
 
     pub(super) fn headline(&self, target: Target) -> String {
         match self {
-            MachineFault::Failpoint(failpoint) => failpoint.headline(target),
-            MachineFault::Stop(_) => format!("stop {target}"),
-            MachineFault::Action(Action { run, .. }) => format!("action {run} on {target}"),
-            MachineFault::Damage(Damage { files, how, .. }) => format!("damage {target}: {} {files}", how.word()),
+            CarriedFault::Failpoint(failpoint) => failpoint.headline(target),
+            CarriedFault::Stop(_) => format!("stop {target}"),
+            CarriedFault::Action(Action { run, .. }) => format!("action {run} on {target}"),
+            CarriedFault::Damage(Damage { files, how, .. }) => format!("damage {target}: {} {files}", how.word()),
         }
     }
 
     /// Returns what an occurrence with this random number asks of a machine.
     pub(crate) fn order(&self, draw: u64) -> Order {
         match self {
-            MachineFault::Failpoint(_) => unreachable!("the engine arms it without the node"),
-            MachineFault::Stop(_) => Order::Stop,
-            MachineFault::Action(Action { run, .. }) => Order::Act(intern(run)),
-            MachineFault::Damage(Damage { files, how, choice, .. }) => {
+            CarriedFault::Failpoint(_) => unreachable!("the engine arms it without the node"),
+            CarriedFault::Stop(_) => Order::Stop,
+            CarriedFault::Action(Action { run, .. }) => Order::Act(intern(run)),
+            CarriedFault::Damage(Damage { files, how, choice, .. }) => {
                 Order::Damage { files: intern(files), how: *how, draw: choice.unwrap_or(draw as u32) }
             }
         }
