@@ -37,13 +37,13 @@ impl Cluster {
         self.record(to, |recording| TraceEvent::Delivered {
             from,
             name: recording.named(from, to, number),
-            text: format!("{message:?}"),
+            text: recording.text_of(message),
         });
     }
 
     #[cold]
     pub fn record_timer(&mut self, id: NodeId, timer: &dyn Debug) {
-        self.record(id, |_| TraceEvent::Fired { timer: format!("{timer:?}") });
+        self.record(id, |recording| TraceEvent::Fired { timer: recording.text_of(timer) });
     }
 
     #[cold]
@@ -53,12 +53,12 @@ impl Cluster {
 
     #[cold]
     pub fn record_write(&mut self, id: NodeId, record: &dyn Debug, barrier: bool) {
-        self.record(id, |_| TraceEvent::Wrote { record: format!("{record:?}"), barrier });
+        self.record(id, |recording| TraceEvent::Wrote { record: recording.text_of(record), barrier });
     }
 
     #[cold]
     pub fn record_fact(&mut self, id: NodeId, fact: &dyn Debug, leads: Option<Leadership>) {
-        self.record(id, |_| TraceEvent::Fact { fact: format!("{fact:?}") });
+        self.record(id, |recording| TraceEvent::Fact { fact: recording.text_of(fact) });
         leads.into_iter().for_each(|change| self.mark(Mark::Leads(change)));
     }
 
@@ -87,7 +87,7 @@ impl Cluster {
     #[cold]
     pub fn record_send(&mut self, id: NodeId, to: NodeId, message: &dyn Debug, sending: Sending) {
         self.record(id, |recording| {
-            let text = format!("{message:?}");
+            let text = recording.text_of(message);
             TraceEvent::Sent { to, name: recording.name(id, to, sending.number, &text), text, fate: sending.fate }
         });
     }
@@ -111,8 +111,11 @@ impl Cluster {
         if let (Some(recording), Some(view)) = (&mut self.recording, view) {
             recording.add_view(id, view);
         }
+        if self.slots[id.index()].headline == after {
+            return;
+        }
         let before = std::mem::replace(&mut self.slots[id.index()].headline, after.clone());
-        if before != after && !before.is_empty() {
+        if !before.is_empty() {
             self.record(id, |_| TraceEvent::Changed { before, after });
         }
     }

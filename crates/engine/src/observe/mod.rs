@@ -6,6 +6,7 @@ pub(crate) mod chronicle;
 pub mod coverage;
 pub mod liveness;
 pub(crate) mod measures;
+mod message_names;
 pub(crate) mod refusals;
 pub mod service;
 pub mod story;

@@ -3,10 +3,10 @@
 use crate::cluster::disk::Loss;
 use crate::faults::crash_point::CrashPoint;
 use crate::faults::declared::Fault;
+use crate::observe::message_names::{Link, MessageNames};
 use crate::observe::story::Story;
 use crate::overrides::Draw;
 use serde::{Deserialize, Serialize, Serializer};
-use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::external::LogKind;
 use splitbrain_core::node::{Nanos, NodeId, RequestId, SortedMap, serialised_as_text};
 use splitbrain_core::spec::family::Leadership;
@@ -327,10 +327,8 @@ pub struct Recording {
     marks: SortedMap<usize, Mark>,
     /// For each node, the place of its latest state in `views`.
     latest: SortedMap<NodeId, usize>,
-    /// The number of messages of each kind on each link.
-    counts: Lookup<(NodeId, NodeId, String), u64>,
-    /// The names of all messages, by link and number on the link.
-    names: Lookup<(NodeId, NodeId, u64), MessageName>,
+    names: MessageNames,
+    buffer: String,
 }
 
 /// Returns the variant name at the start of a message's debug text, including the scope that an enclosing protocol has
@@ -368,6 +366,13 @@ impl Recording {
         self.lines.push(Line { time, step, node, what });
     }
 
+    /// Formats a value. Unlike `format!`, this allocates only once, and no more than the text needs.
+    pub(crate) fn text_of(&mut self, value: &dyn fmt::Debug) -> String {
+        self.buffer.clear();
+        fmt::write(&mut self.buffer, format_args!("{value:?}")).expect("formatting does not fail");
+        self.buffer.clone()
+    }
+
     /// Adds a mark to the latest event.
     pub(crate) fn mark(&mut self, mark: Mark) {
         let index = self.lines.len().checked_sub(1).expect("a mark follows its event");
@@ -390,17 +395,12 @@ impl Recording {
 
     /// Assigns a name to message number `number` on a link. `text` is its debug text.
     pub fn name(&mut self, from: NodeId, to: NodeId, number: u64, text: &str) -> MessageName {
-        let kind = kind_of(text).to_owned();
-        let count = self.counts.entry((from, to, kind.clone())).or_default();
-        *count += 1;
-        let name = MessageName { kind, number: *count };
-        self.names.insert((from, to, number), name.clone());
-        name
+        self.names.assign(Link { from, to }, number, kind_of(text))
     }
 
     /// Returns the name of a message that was sent earlier.
     pub fn named(&self, from: NodeId, to: NodeId, number: u64) -> MessageName {
         let unknown = || MessageName { kind: "?".to_owned(), number };
-        self.names.get(&(from, to, number)).cloned().unwrap_or_else(unknown)
+        self.names.get(Link { from, to }, number).unwrap_or_else(unknown)
     }
 }

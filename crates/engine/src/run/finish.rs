@@ -123,7 +123,10 @@ impl TimedRun<'_> {
                 }
                 _ => None,
             };
-            recording.draws = made.into_iter().flatten().chain(recording.lines.iter().filter_map(choice)).collect();
+            // The first list is the longest, so it is not copied.
+            let mut made = made.into_iter();
+            recording.draws = made.next().unwrap_or_default();
+            recording.draws.extend(made.flatten().chain(recording.lines.iter().filter_map(choice)));
             recording.draws.compact_sort_by_key(|(time, _)| *time);
         }
         idle
