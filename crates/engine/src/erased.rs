@@ -41,6 +41,8 @@ pub struct Blueprint {
     pub harness: Harness,
     /// The operations that replace the workload.
     pub script: Option<Vec<TimedOp>>,
+    /// The operations of the faults `request`, by their index.
+    pub guest_ops: SortedMap<usize, GuestOp>,
     /// Whether a timed run tells its story even if it is not recorded.
     pub tells_story: bool,
 }
@@ -65,6 +67,13 @@ pub struct TimedOp {
     pub client: ClientId,
     pub node: NodeId,
     pub op: AnyOp,
+}
+
+/// The operation of a fault `request`.
+#[derive(Clone, Debug)]
+pub enum GuestOp {
+    Drawn { kind: usize },
+    Written(AnyOp),
 }
 
 /// The settings of a run that determine how its nodes are created.
@@ -103,6 +112,7 @@ impl Blueprint {
             disk_groups: Vec::new(),
             harness: Harness::default(),
             script: None,
+            guest_ops: SortedMap::new(),
             tells_story: false,
         }
     }

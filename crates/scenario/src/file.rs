@@ -7,7 +7,7 @@ use serde::de::{self, Deserialize, Deserializer, Visitor};
 use serde::{Serialize, Serializer};
 use splitbrain_core::node::{Nanos, NodeId};
 use splitbrain_engine::config::{DiskConfig, NetworkConfig, WorkloadConfig};
-use splitbrain_engine::faults::declared::Fault;
+use splitbrain_engine::faults::declared::{CarriedFault, Fault};
 use splitbrain_engine::faults::survivors::Survivors;
 use splitbrain_engine::overrides::{Draw, Redraw};
 use std::collections::BTreeMap;
@@ -320,6 +320,7 @@ impl ScenarioFile {
         let mut file = self.clone();
         remove_bugs(&mut file.config);
         file.node_config.values_mut().for_each(remove_bugs);
+        file.faults.retain(|fault| !matches!(fault.carried(), Some(CarriedFault::Plant(_))));
         for fault in &mut file.faults {
             if let Fault::Crash(crash) = fault {
                 remove_bugs(&mut crash.config);

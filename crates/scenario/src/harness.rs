@@ -34,7 +34,7 @@ fn impossible_fault(file: &ScenarioFile, harness: &Harness) -> Option<Problem> {
 }
 
 fn impossible_on_machine(own: &CarriedFault, fault: &Fault, harness: &Harness, key: &str) -> Option<Problem> {
-    if !harness.runs_servers {
+    if own.needs_servers() && !harness.runs_servers {
         return Some(Problem::at(key, "only the protocol `servers` has this fault"));
     }
     let CarriedFault::Action(wanted) = own else { return None };

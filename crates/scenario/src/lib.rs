@@ -22,6 +22,7 @@ mod prepared;
 mod protocol;
 mod quantiles;
 mod replay;
+mod requests;
 mod run;
 mod runnable;
 pub mod schema;

@@ -16,9 +16,9 @@ pub(crate) struct Mixed {
 
 impl Mixed {
     pub fn new(configs: Vec<Box<dyn Configured>>, variants: Variants) -> Self {
-        let common = configs[0].configuration();
-        let agree = configs.iter().all(|config| config.configuration() == common);
-        let described = if agree { common } else { configs[0].mixed_configuration() };
+        let common = rules_of(&*configs[0]);
+        let agree = configs.iter().all(|config| rules_of(&**config) == common);
+        let described = if agree { configs[0].configuration() } else { configs[0].mixed_configuration() };
         Mixed { configs, variants: Arc::new(Variants { described, ..variants }) }
     }
 
@@ -40,6 +40,13 @@ impl Mixed {
         }
         all
     }
+}
+
+/// Returns what the checks learn about a configuration, without planted bugs. A bug must not switch a check off.
+pub(crate) fn rules_of(config: &dyn Configured) -> Option<Value> {
+    let mut described = config.configuration()?;
+    described.as_object_mut().and_then(|keys| keys.remove("bugs"));
+    Some(described)
 }
 
 /// Adds up the counts of each planted bug.

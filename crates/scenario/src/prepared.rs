@@ -10,9 +10,10 @@ use crate::plan::faults_of;
 use crate::protocol::{Configured, ProtocolType};
 use crate::variants::with_variants;
 use crate::{Problem, Scenario, ScenarioError, ScenarioFile};
-use splitbrain_core::node::{Delays, FormerBehaviour, Leaders, NodeRole};
+use splitbrain_core::node::{Delays, FormerBehaviour, Leaders, NodeRole, SortedMap};
+use splitbrain_core::spec::outline::Outline;
 use splitbrain_engine::cluster::panics::{Panic, catch_panic};
-use splitbrain_engine::erased::{AnyOp, TimedOp};
+use splitbrain_engine::erased::{AnyOp, GuestOp, TimedOp};
 use splitbrain_engine::network::model::NetworkModel;
 use splitbrain_engine::run::schedule::{self, Line};
 
@@ -26,6 +27,7 @@ pub struct Prepared {
     pub(crate) network: NetworkModel,
     pub(crate) schedule: Option<Vec<Line<AnyOp>>>,
     pub(crate) script: Option<Vec<TimedOp>>,
+    pub(crate) guest_ops: SortedMap<usize, GuestOp>,
     pub(crate) except: Vec<String>,
     /// The behaviour that the schedule was written for, if it is not the current one.
     pub(crate) former: Option<FormerBehaviour>,
@@ -89,15 +91,12 @@ impl Prepared {
         // Without a valid configuration, it is unknown whether there are leaders.
         let assumed = config.is_none().then(|| Leaders::elected(members));
         let family = protocol.family.with_leaders(harness.leaders.as_ref().or(assumed.as_ref()));
-        for (place, fault) in file.faults.iter().enumerate() {
-            if let Err((key, why)) = fault.check_in(&family, members, file.run.length) {
-                found.push(Problem::at(format!("faults[{place}].{key}"), why));
-            }
-        }
+        check_faults(file, &family, members, &mut found);
         if config.is_some() {
             found.extend(crate::harness::problems(file, &harness));
         }
         let script = crate::script::parse(protocol, file, &mut found);
+        let guest_ops = crate::requests::parse(protocol, file, &harness, &mut found);
         let schedule = file.schedule.as_ref().map(|lines| parse_lines(protocol, file, lines, &mut found));
         let mut after_faults = file.run.after_faults;
         if let (Some(config), Ok(network)) = (config.as_deref(), &network) {
@@ -118,7 +117,8 @@ impl Prepared {
         let mut except = left_out(&file.expect, &vocabulary);
         except.extend(not_promised(&*config, &file.expect).chain(harness.abilities.unused_checks).map(str::to_owned));
         scenario.file.run.after_faults = after_faults;
-        Ok(Prepared { config, network, schedule, script, except, scenario, declared, former: None }.migrated())
+        let former = None;
+        Ok(Prepared { config, network, schedule, script, guest_ops, except, scenario, declared, former }.migrated())
     }
 
     /// Replaces the configuration, and checks the scenario again.
@@ -137,6 +137,14 @@ impl Prepared {
 
     pub(crate) fn protocol(&self) -> &'static ProtocolType {
         self.config.protocol()
+    }
+}
+
+fn check_faults(file: &ScenarioFile, family: &Outline, members: u32, found: &mut Vec<Problem>) {
+    for (place, fault) in file.faults.iter().enumerate() {
+        if let Err((key, why)) = fault.check_in(family, members, file.run.length) {
+            found.push(Problem::at(format!("faults[{place}].{key}"), why));
+        }
     }
 }
 

@@ -216,6 +216,7 @@ impl Prepared {
         blueprint.cut_off = self.scenario.file.run.cut_off;
         blueprint.harness = self.harness();
         blueprint.script = self.script.clone();
+        blueprint.guest_ops = self.guest_ops.clone();
         blueprint.disk_groups = self.disk_groups();
         blueprint
     }

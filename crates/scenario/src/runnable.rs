@@ -73,6 +73,11 @@ pub trait Runnable: Seeded {
     fn measures(&self) -> Vec<MeasureInfo>;
     /// Returns the scenario, including the faults of its plan.
     fn scenario(&self) -> &Scenario;
+    /// Returns the scenario with the name of its plan instead of the plan's faults.
+    #[doc(hidden)]
+    fn declared(&self) -> &Scenario {
+        self.scenario()
+    }
     /// Returns the configuration of the protocol as JSON, including all defaults.
     fn config(&self) -> serde_json::Value;
     /// Returns the time after which a node considers a silent node dead.
@@ -191,6 +196,10 @@ impl Runnable for Prepared {
 
     fn scenario(&self) -> &Scenario {
         &self.scenario
+    }
+
+    fn declared(&self) -> &Scenario {
+        &self.declared
     }
 
     fn config(&self) -> serde_json::Value {

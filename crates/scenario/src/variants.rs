@@ -1,7 +1,7 @@
 //! Finds and checks all configurations that nodes can have: from `node_config`, and after restarts.
 
 use crate::load::section_with;
-use crate::mixed::Mixed;
+use crate::mixed::{Mixed, rules_of};
 use crate::protocol::Configured;
 use crate::{Problem, ScenarioFile};
 use serde_json::{Map, Value};
@@ -56,14 +56,13 @@ pub(crate) fn with_variants(
     Some(Box::new(Mixed::new(found.configs, variants)))
 }
 
-/// Returns the changes that restarts make, each with its key in the scenario.
+/// Returns the changes that faults make, each with its key in the scenario.
 fn changes(file: &ScenarioFile) -> Vec<(String, Keys)> {
     let mut changes = Vec::new();
     for (place, fault) in file.faults.iter().enumerate() {
-        if let Some(crash) = fault.as_crash()
-            && !crash.config.is_empty()
-        {
-            changes.push((format!("faults[{place}].crash.config"), crash.config.clone()));
+        let (change, key) = (fault.change_of_config(), fault.as_crash().map_or(fault.kind(), |_| "crash.config"));
+        if !change.is_empty() {
+            changes.push((format!("faults[{place}].{key}"), change));
         }
     }
     for (place, line) in file.schedule.iter().flatten().enumerate().filter(|(_, line)| line.contains("configure")) {
@@ -121,7 +120,7 @@ impl Found<'_> {
                 }
             }
             None if config.check_config(nodes).is_err() => {}
-            None if config.configuration() != common.configuration() || config.needs(nodes) != common.needs(nodes) => {
+            None if rules_of(config) != rules_of(common) || config.needs(nodes) != common.needs(nodes) => {
                 let key = if let [only] = &differing[..] { only.clone() } else { String::new() };
                 return Err((
                     key,

@@ -7,13 +7,13 @@
 use crate::clients::operations::{NumberedEvent, OpId, Operations, ReplyId};
 use crate::clients::timeouts::RequestTimeout;
 use crate::config::WorkloadConfig;
-use crate::erased::TimedOp;
+use crate::erased::{GuestOp, TimedOp};
 use crate::observe::liveness::Ended;
 use crate::observe::service::Call;
 use crate::observe::summary::{Blocked, ClientCount};
 use crate::observe::trace::TraceEvent;
 use crate::overrides::Draws;
-use splitbrain_core::node::{Chance, ClientId, Nanos, NodeId, Purpose, RequestId, Stream, below};
+use splitbrain_core::node::{Chance, ClientId, Nanos, NodeId, Purpose, RequestId, SortedMap, Stream, below};
 use splitbrain_core::spec::family::ReadBack;
 use splitbrain_core::spec::history::{Event, Stage};
 use splitbrain_core::spec::outline::Outline;
@@ -24,6 +24,7 @@ mod arrivals;
 mod attempts;
 mod calls;
 mod client;
+mod guests;
 mod probes;
 mod read_back;
 mod script;
@@ -78,6 +79,8 @@ pub(crate) struct Clients {
     pub repeats_reads: bool,
     /// The operations of a script that no client has begun.
     script: Option<Vec<TimedOp>>,
+    /// The operations of the guests that have not come, by the index of their fault.
+    pub guest_ops: SortedMap<usize, GuestOp>,
     /// The operations that have ended.
     calls: Vec<Call>,
     /// The latest result that referred only to nodes that were down.
@@ -115,16 +118,7 @@ impl Clients {
         seed: u64,
         draws: Draws,
     ) -> Self {
-        let client = |c: u32| {
-            let operations = Stream::new(seed, Purpose::Operation, u64::from(c));
-            let waits = Stream::new(seed, Purpose::Client, u64::from(c));
-            let bound = c < config.bound;
-            let drawn = below(waits.at(0), u64::from(nodes)) as u32;
-            let asks = NodeId::new(if bound { c % nodes } else { drawn });
-            let (sequence, process, turn) = (0, c, asks);
-            let (open, waiting, fresh_done, rests) = (None, None, false, false);
-            Client { operations, waits, sequence, process, asks, turn, open, waiting, fresh_done, bound, rests }
-        };
+        let client = |number| Client::new(number, seed, nodes, number < config.bound);
         let weight = |name: &&str| match config.mix.get(*name) {
             Some(weight) => u64::from(*weight),
             None => u64::from(config.mix.is_empty()),
@@ -155,6 +149,7 @@ impl Clients {
             unread: None,
             repeats_reads: true,
             script: None,
+            guest_ops: SortedMap::new(),
             calls: Vec::new(),
             dead_end: None,
             used_up: None,
@@ -174,8 +169,9 @@ impl Clients {
         }
     }
 
+    /// Returns the clients of the workload, without guests.
     pub fn ids(&self) -> impl Iterator<Item = ClientId> + use<> {
-        (0..self.clients.len() as u32).map(ClientId::new)
+        (0..self.config.clients).map(ClientId::new)
     }
 
     /// Begins the client's next operation, if the workload has one left.
@@ -243,7 +239,7 @@ impl Clients {
     }
 
     fn end(&mut self, id: ClientId, stage: Stage<ReplyId>, now: Nanos) -> ClientAction {
-        let clients = self.clients.len() as u32;
+        let clients = self.config.clients;
         let client = &mut self.clients[id.index()];
         let open = client.open.take().expect("only an open operation ends");
         let process = client.process;
@@ -300,6 +296,9 @@ impl Clients {
         }
         if self.unread.is_some() {
             return self.end_read(id, open.op, is_done, now);
+        }
+        if self.is_guest(id) {
+            return self.dismiss(id);
         }
         if self.put_back(id) {
             return ClientAction::Rest;

@@ -283,9 +283,8 @@ impl Cluster {
         self.narrate(|chronicle, now| chronicle.strikes(now, format!("{id} gets an empty disk")));
     }
 
-    /// Takes the step in which a node that is down gets other settings.
+    /// Takes the step in which a node gets other settings.
     pub fn configured(&mut self, id: NodeId, change: &str) {
-        assert!(!self.is_up(id));
         self.begin(Step::Configure, id);
         self.judge.digest.write(change.as_bytes());
         self.record(id, |_| TraceEvent::Configured { change: change.to_owned() });

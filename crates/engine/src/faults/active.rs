@@ -62,6 +62,11 @@ impl ActiveFaults {
         self.active.iter().filter(move |active| active.node == node)
     }
 
+    /// Returns the nodes that an occurrence still affects.
+    pub fn nodes_of(&self, by: usize) -> impl Iterator<Item = NodeId> {
+        self.active.iter().filter(move |active| active.by == by).map(|active| active.node)
+    }
+
     /// Returns the latest fault of a node that `kind` accepts, with the occurrence that caused it.
     pub fn find<T>(&self, node: NodeId, kind: impl Fn(NodeFault) -> Option<T>) -> Option<(usize, T)> {
         if self.active.is_empty() {

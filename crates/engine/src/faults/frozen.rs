@@ -27,6 +27,10 @@ pub(crate) fn frozen(fault: &Fault, planned: &Planned, nodes: &[NodeId], now: Na
             let target = if let [node] = nodes { Target::Node(*node) } else { carrier.target };
             vec![CarriedFault::Failpoint(failpoint).stored_in(Crash { target, ..carrier.clone() }).once(at, length)]
         }
+        // For all nodes, `heal` also means the links of clients.
+        Action::Rot(..) if nodes.len() > 1 && fault.carried().is_some_and(|own| !own.needs_servers()) => {
+            vec![fault.clone().once(at, length)]
+        }
         Action::Cut(links) | Action::Hold(links) | Action::Degrade(Some(links)) => {
             let windows = match links {
                 Links::Swizzled(windows) => windows.as_slice(),

@@ -38,6 +38,10 @@ impl ClientCuts {
         }
     }
 
+    pub fn has(&self, by: usize) -> bool {
+        self.0.iter().any(|cut| cut.by == by)
+    }
+
     /// Heals the links that an occurrence has cut. Returns whether there were any.
     pub fn heal(&mut self, by: usize) -> bool {
         self.0.extract_if(.., |cut| cut.by == by).count() > 0

@@ -269,6 +269,10 @@ impl Network {
         self.cuts.iter_mut().filter(|cut| cut.by == by).for_each(|cut| cut.effective = true);
     }
 
+    pub fn cuts(&self) -> &[Cut] {
+        &self.cuts
+    }
+
     pub fn cut(&mut self, cut: Cut) {
         self.cuts.push(cut);
         self.look_whether_quiet();

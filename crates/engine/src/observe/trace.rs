@@ -246,7 +246,7 @@ pub enum TraceEvent {
     },
     /// Complete step: the disk of a node that is down was replaced by an empty one.
     DiskEmptied,
-    /// Complete step: a node that is down got other settings.
+    /// Complete step: a node got other settings. Unless these are planted bugs, it is down.
     Configured {
         /// The changed keys, as JSON.
         change: String,

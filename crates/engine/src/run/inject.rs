@@ -45,7 +45,7 @@ impl TimedRun<'_> {
         self.narrate_injection(planned, &action, &nodes);
         self.blocks_from_now(planned, &nodes);
         match action {
-            _ if let Some(own) = self.setup.faults[fault].carried() => self.order_all(planned, &nodes, &own),
+            _ if let Some(own) = self.setup.faults[fault].carried() => self.inject_carried(planned, &nodes, &own),
             Action::Crash { inside, again, remains, .. } => {
                 for node in nodes {
                     self.crash_target(node, PendingCrash { by: planned, length, inside, again, remains });

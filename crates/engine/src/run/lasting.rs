@@ -12,8 +12,9 @@ use splitbrain_core::node::NodeId;
 pub(crate) struct Lasting {
     /// The occurrences that affect links.
     pub occurrences: Vec<usize>,
-    /// Their links.
+    /// Their links, and those among them that are not cut.
     links: Vec<Ends>,
+    degraded: Vec<Ends>,
     /// The nodes around which they affect the links.
     targets: Vec<NodeId>,
     /// The nodes that have crashed for good.
@@ -51,6 +52,9 @@ impl Lasting {
 impl TimedRun<'_> {
     /// Registers an occurrence that never ends.
     pub fn make_lasting(&mut self, by: usize, mut action: Action, targets: &[NodeId]) {
+        if let Action::Degrade(Some(links)) = &action {
+            self.lasting.degraded.extend(links.clone().ends(self.members, targets));
+        }
         if let Some(links) = action.links_mut() {
             self.lasting.occurrences.push(by);
             self.lasting.links.extend(links.clone().ends(self.members, targets));
@@ -60,6 +64,25 @@ impl TimedRun<'_> {
             self.lasting.crashed.extend(targets);
         }
         targets.iter().for_each(|node| self.gone[node.index()] = true);
+    }
+
+    /// Lets a node survive if repairs have ended all its faults that would have lasted forever.
+    pub fn review_lasting_node(&mut self, node: NodeId) {
+        if self.cluster.is_up(node) {
+            self.lasting.crashed.retain(|crashed| *crashed != node);
+        }
+        let lasts = self.transport.active_faults.of(node).any(|active| self.plan[active.by].length == Window::Forever);
+        self.gone[node.index()] &= lasts || self.lasting.crashed.contains(&node);
+    }
+
+    /// Forgets the cuts that would have lasted forever, but have been healed.
+    pub fn review_lasting_links(&mut self) {
+        let (cuts, lasting) = (self.transport.network.cuts(), &mut self.lasting);
+        let is_cut = |by: &usize| matches!(self.plan[*by].action, Action::Cut(_));
+        lasting.occurrences.retain(|by| !is_cut(by) || cuts.iter().any(|cut| cut.by == *by));
+
+        let left = cuts.iter().filter(|cut| lasting.occurrences.contains(&cut.by));
+        lasting.links = left.map(|cut| (cut.from.clone(), cut.to.clone())).chain(lasting.degraded.clone()).collect();
     }
 
     /// Returns whether some nodes may be half working after the faults.

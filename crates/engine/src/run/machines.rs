@@ -17,7 +17,7 @@ pub(crate) struct Machines {
     run_servers: bool,
     /// No fault begins before this time.
     pub quiet_until: Nanos,
-    /// The occurrences that a quiet period would end, and those that one has ended.
+    /// The occurrences that a quiet period would end, and those that have ended early.
     active: Vec<usize>,
     cut_short: Vec<usize>,
     /// The damage to machines that are down. They find it when they start.
@@ -142,8 +142,7 @@ impl TimedRun<'_> {
 
         self.end_failpoints().into_iter().for_each(|planned| self.postpone(planned));
         for planned in self.machines.active.clone() {
-            self.end(planned);
-            self.machines.cut_short.push(planned);
+            self.end_early(planned);
         }
         for node in NodeId::all(self.setup.nodes) {
             if !self.gone[node.index()] {
@@ -152,6 +151,12 @@ impl TimedRun<'_> {
                 self.restart(node, None);
             }
         }
+    }
+
+    /// Ends an occurrence now. The event of its planned end then does nothing.
+    pub fn end_early(&mut self, planned: usize) {
+        self.end(planned);
+        self.machines.cut_short.push(planned);
     }
 
     /// Moves an occurrence to the end of the quiet period, unless its fault repeats anyway.

@@ -1,6 +1,7 @@
 //! The execution of a run from its first event to its result, on simulated time or by a schedule.
 
 pub(crate) mod blockade;
+mod carried;
 pub(crate) mod client_actions;
 pub(crate) mod damage;
 pub(crate) mod disturbance;
@@ -20,6 +21,7 @@ pub(crate) mod queue;
 pub(crate) mod read_back;
 pub(crate) mod recorded;
 pub(crate) mod refit;
+mod repairs;
 pub mod schedule;
 pub mod scripted;
 pub(crate) mod scripted_transport;

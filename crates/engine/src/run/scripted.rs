@@ -283,7 +283,11 @@ impl ScriptedRun {
     }
 
     fn configure(&mut self, node: NodeId, change: &str) -> Result<(), String> {
-        self.down(node)?;
+        // A running node asks for its planted bugs in each step, but may have used other settings at its start.
+        let keys: serde_json::Map<_, _> = serde_json::from_str(change).unwrap_or_default();
+        if keys.keys().any(|key| key != "bugs") {
+            self.down(node)?;
+        }
         if !self.nodes.configure(node, change, &mut self.cluster) {
             return Err("only the schedule of a scenario can change settings".to_owned());
         }

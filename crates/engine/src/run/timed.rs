@@ -146,7 +146,8 @@ impl<'s> TimedRun<'s> {
         }
         let reads_back = read_back && script.is_none();
         script.into_iter().for_each(|script| clients.follow(script));
-        let mut transport = TimedTransport::new(setup, family);
+        clients.guest_ops = blueprint.guest_ops;
+        let mut transport = TimedTransport::new(setup, family, clients.guest_ops.len());
         transport.ignores_deposed_leaders = harness.ignores_deposed_leaders;
         transport.group_leaders = GroupLeaders::new(harness.leaders.as_ref().and_then(|leaders| leaders.first));
         let mut cluster = Cluster::new(judge, choices, immediate, setup.record);
@@ -181,7 +182,6 @@ impl<'s> TimedRun<'s> {
             events: 0,
             next_limit_check: setup.events_max.min(PENDING_CHECKED_EVERY),
             livelock: LivelockWatch::default(),
-
             last_result: None,
         }
     }

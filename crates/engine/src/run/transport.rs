@@ -78,10 +78,10 @@ pub(crate) struct TimedTransport {
 }
 
 impl TimedTransport {
-    pub fn new(setup: &Setup, family: &Outline) -> Self {
+    pub fn new(setup: &Setup, family: &Outline, guests: usize) -> Self {
         let Setup { network, nodes, seed, .. } = setup;
         let (nodes, seed, sync) = (*nodes, *seed, setup.disk.sync);
-        let (count, clients) = (nodes as usize, setup.workload.clients as usize);
+        let (count, clients) = (nodes as usize, setup.workload.clients as usize + guests);
         TimedTransport {
             queue: Queue::default(),
             network: Network::new(network.clone(), nodes, seed, setup.draws(Draw::is_of_network)),

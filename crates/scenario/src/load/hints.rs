@@ -42,7 +42,7 @@ pub(super) fn complete(key: &str, fault: &Value, problems: &mut Vec<Problem>) {
 fn instead_of_fault(name: &str) -> Option<String> {
     let name = name.replace('_', "-");
     let hint = match name.as_str() {
-        "restart" | "recover" | "heal" | "resume" => "a fault ends by itself after the time in its key `for`",
+        "recover" => "a fault ends after the time in its key `for`, or at a `restart`, `resume` or `heal`",
         "join" | "leave" | "add-node" | "remove-node" => {
             r#"members change through `config`, or through clients: "workload": { "script": ["2s c1 n1 leave n3"] }"#
         }

@@ -155,7 +155,8 @@ fn useful_plans(candidates: &[Candidate], roles: ForServers) -> VecDeque<usize> 
         let file = &candidates[plan].swarm.plain().scenario().file;
         let needs_peers = |fault: &Fault| matches!(fault, Fault::Partition(_) | Fault::Hold(_) | Fault::Degrade(_));
         // Every plan has the actions, and a kill after them.
-        let is_common = |fault: &Fault| fault.carried().is_some() || matches!(fault, Fault::Kill(_));
+        let is_common =
+            |fault: &Fault| fault.carried().is_some_and(|own| own.needs_servers()) || matches!(fault, Fault::Kill(_));
         Vec::from_iter(file.faults.iter().filter(|fault| !is_common(fault) && (file.nodes > 1 || !needs_peers(fault))))
     };
 

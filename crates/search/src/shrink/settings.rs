@@ -307,7 +307,7 @@ fn fewer_differences(failure: &Failure) -> Vec<ScenarioFile> {
     let simplifications: [fn(&mut Crash); 2] = [|crash| crash.disk = RestartDisk::Same, |crash| crash.config.clear()];
     for simplify in simplifications {
         all.extend(variants(failure, 0..failure.file.faults.len(), |file, place| {
-            if let Fault::Crash(crash) = &mut file.faults[place] {
+            if let (None, Fault::Crash(crash)) = (file.faults[place].carried(), &mut file.faults[place]) {
                 simplify(crash);
             }
         }));

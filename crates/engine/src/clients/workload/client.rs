@@ -3,7 +3,7 @@
 use crate::clients::operations::OpId;
 use crate::clients::workload::Clients;
 use crate::overrides::Draws;
-use splitbrain_core::node::{Chance, ClientId, Nanos, NodeId, RequestId, Span, Stream, within};
+use splitbrain_core::node::{Chance, ClientId, Nanos, NodeId, Purpose, RequestId, Span, Stream, below, within};
 
 /// An operation that has not ended.
 pub(super) struct Open {
@@ -62,6 +62,17 @@ impl Rotation {
 }
 
 impl Client {
+    pub(super) fn new(number: u32, seed: u64, nodes: u32, bound: bool) -> Self {
+        let operations = Stream::new(seed, Purpose::Operation, u64::from(number));
+        let waits = Stream::new(seed, Purpose::Client, u64::from(number));
+        let drawn = below(waits.at(0), u64::from(nodes)) as u32;
+        let asks = NodeId::new(if bound { number % nodes } else { drawn });
+
+        let (sequence, process, turn) = (0, number, asks);
+        let (open, waiting, fresh_done, rests) = (None, None, false, false);
+        Client { operations, waits, sequence, process, asks, turn, open, waiting, fresh_done, bound, rests }
+    }
+
     /// Moves on to the next node in the rotation. Redirects do not change the rotation, so two unresponsive nodes
     /// cannot trap a client between them.
     pub(super) fn take_turn(&mut self, nodes: &Rotation) {

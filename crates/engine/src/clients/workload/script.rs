@@ -1,7 +1,8 @@
 //! Workloads with a script: each operation is given, with its time, its client and its node.
 
+use crate::clients::operations::OpId;
 use crate::clients::workload::{ClientAction, Clients};
-use crate::erased::TimedOp;
+use crate::erased::{AnyOp, TimedOp};
 use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::{ClientId, Nanos};
 
@@ -37,10 +38,14 @@ impl Clients {
         client.sequence += 1;
         (client.asks, client.turn) = (line.node, line.node);
 
-        // The kind decides whether the operation shows that the cluster works.
-        let op = self.operations.adopt(&line.op);
-        let changes = !self.operations.reads_only(op);
-        let kind = self.proving.iter().position(|proves| *proves == changes).unwrap_or(0);
+        let (op, kind) = self.adopt(&line.op);
         self.open(id, op, kind, now)
+    }
+
+    /// Also returns a kind, which decides whether the operation shows that the cluster works.
+    pub(super) fn adopt(&self, op: &AnyOp) -> (OpId, usize) {
+        let op = self.operations.adopt(op);
+        let changes = !self.operations.reads_only(op);
+        (op, self.proving.iter().position(|proves| *proves == changes).unwrap_or(0))
     }
 }

@@ -51,7 +51,7 @@ impl Clients {
 
     /// Describes each client that has not completed its fresh operation.
     pub fn unsettled(&self) -> Vec<String> {
-        let waiting = self.ids().zip(&self.clients).filter(|(_, client)| !client.fresh_done);
+        let waiting = (0..).map(ClientId::new).zip(&self.clients).filter(|(_, client)| !client.fresh_done);
         let words = |(id, client): (ClientId, &Client)| match &client.open {
             Some(open) => {
                 format!(

@@ -46,8 +46,8 @@ impl Fault {
     fn check_trigger(&self, run_for: Nanos) -> Result<(), (&'static str, String)> {
         let timing = self.timing();
         let given = [
-            // With `every`, it is only the time of the first occurrence.
-            ("at", timing.at.is_some() && timing.every.is_none()),
+            // With `every` or `whenever`, it is only the time from which the fault repeats.
+            ("at", timing.at.is_some() && timing.every.is_none() && timing.whenever.is_none()),
             ("every", timing.every.is_some()),
             ("when", timing.when.is_some()),
             ("whenever", timing.whenever.is_some()),
@@ -132,6 +132,19 @@ impl Fault {
         }
     }
 
+    /// A request has one client, which is used once.
+    fn check_request(&self) -> Result<(), (&'static str, String)> {
+        let once = || "a request occurs once: expected `at` or `when`, or more clients in `workload`".to_owned();
+        match self.target() {
+            _ if self.timing().every.is_some() => Err(("every", once())),
+            _ if self.timing().whenever.is_some() => Err(("whenever", once())),
+            Some((several @ (Target::All | Target::Minority | Target::Nodes(&[_, _, ..])), key)) => {
+                Err((key, format!("found `{several}`, expected a single node")))
+            }
+            _ => Ok(()),
+        }
+    }
+
     /// Checks the keys that only this kind of fault has.
     fn check_own(&self, run_for: Nanos) -> Result<(), (&'static str, String)> {
         let length = self.timing().length;
@@ -142,6 +155,12 @@ impl Fault {
                 CarriedFault::Damage(damage) if let Err(why) = check_pattern(&damage.files) => Err(("files", why)),
                 CarriedFault::Damage(_) => no_length("a damaged file stays damaged: leave `for` out"),
                 CarriedFault::Stop(_) | CarriedFault::Action(_) => Ok(()),
+                CarriedFault::Request(_) if let Err(wrong) = self.check_request() => Err(wrong),
+                CarriedFault::Restart(_)
+                | CarriedFault::Resume(_)
+                | CarriedFault::Heal(_)
+                | CarriedFault::Request(_)
+                | CarriedFault::Plant(_) => no_length("this takes no time: leave `for` out"),
             },
             Fault::Slow(slow) if slow.takes.max == Nanos::ZERO => {
                 Err(("takes", "0s is not allowed: expected more than 0s".to_owned()))

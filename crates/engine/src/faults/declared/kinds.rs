@@ -9,7 +9,7 @@ use serde_json::{Map, Value};
 use splitbrain_core::node::failpoints::{Blow, Side};
 use splitbrain_core::node::order::Harm;
 use splitbrain_core::node::places::{CallKind, PlaceId};
-use splitbrain_core::node::{Chance, Nanos, Span};
+use splitbrain_core::node::{Chance, Nanos, NodeId, Span};
 use splitbrain_core::spec::pattern::Pattern;
 
 fault_kinds! {
@@ -181,6 +181,45 @@ fault_kinds! {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         choice: Option<u32>,
     }
+
+    /// A node that has crashed or was killed starts now, whatever the length of that fault.
+    Restart "restart" {
+        /// The affected node or nodes.
+        target: Target,
+    }
+
+    /// A paused node runs again, whatever the length of the pause.
+    Resume "resume" {
+        /// The affected node or nodes.
+        target: Target,
+    }
+
+    /// Links that are cut work again, in both directions. Without `target` and `peer`, every partition ends.
+    Heal "heal" {
+        /// The nodes at one end of the links. Default: all.
+        #[serde(default = "all_nodes")]
+        target: Target,
+        /// The node at the other end. Default: all.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        peer: Option<NodeId>,
+    }
+
+    /// An additional client performs one operation. It follows redirects and retries like the others.
+    Request "request" {
+        /// The node that it asks first.
+        target: Target,
+        /// The operation as in a trace, such as `get k1`. For a name of `workload.mix`, the rest is drawn.
+        op: String,
+    }
+
+    /// Nodes get other planted bugs, without a restart.
+    Plant "plant" {
+        /// The affected node or nodes. Default: all.
+        #[serde(default = "all_nodes")]
+        target: Target,
+        /// The list that replaces `config.bugs` from now on.
+        bugs: Vec<String>,
+    }
 }
 
 fn all_nodes() -> Target {
@@ -297,6 +336,9 @@ impl Fault {
             if let Party::Nodes(target) = party {
                 targets.push((target, key));
             }
+        }
+        if let Some(CarriedFault::Heal(Heal { peer: Some(peer), .. })) = self.carried() {
+            targets.push((Target::Node(peer), "peer"));
         }
         targets
     }

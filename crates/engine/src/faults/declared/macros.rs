@@ -14,7 +14,8 @@ macro_rules! fault_structs {
                 /// The name by which expectations refer to the fault.
                 #[serde(default, skip_serializing_if = "Option::is_none")]
                 pub name: Option<String>,
-                /// Occurs once, at this time. With `every`, this is the time of the first occurrence.
+                /// Occurs once, at this time. With `every`, this is the time of the first occurrence. With
+                /// `whenever`, earlier facts cause nothing.
                 #[serde(default, skip_serializing_if = "Option::is_none")]
                 pub at: Option<Span>,
                 /// Occurs repeatedly. The time until the next occurrence is drawn from this interval.

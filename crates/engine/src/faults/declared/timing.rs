@@ -5,7 +5,8 @@ use serde::{Serialize, Serializer};
 use splitbrain_core::node::{Chance, Nanos, Span};
 use splitbrain_core::spec::pattern::Pattern;
 
-/// The timing that every fault has. It has one of `at`, `every`, `when` and `whenever`, or the first two.
+/// The timing that every fault has. It has one of `at`, `every`, `when` and `whenever`, or `at` with one
+/// of the two that repeat.
 #[derive(Clone, Copy, Debug)]
 pub struct Timing<'a> {
     /// The name by which expectations refer to the fault.

@@ -42,6 +42,8 @@ mod part {
     pub const AMOUNT: u64 = 7;
     /// Belongs to the fault as a whole: whether it is left out for this seed.
     pub const ABSENT: u64 = u64::MAX;
+    /// Belongs to the fault as a whole: the time from which it reacts to facts.
+    pub const FROM: u64 = u64::MAX - 1;
 }
 
 /// Returns the key of each fault's stream.
@@ -88,7 +90,7 @@ impl Draws {
             }
             let timing = fault.timing();
             let mut at = Nanos::ZERO;
-            if let Some(once) = timing.at {
+            if let (Some(once), None) = (timing.at, timing.whenever) {
                 at = self.next(place).part(part::TIME).within(once);
                 planned.extend(self.occurrence(place, fault, |time| time.within(once)));
             }
@@ -101,7 +103,9 @@ impl Draws {
             }
         }
         planned.retain(|planned| planned.at < self.run_for);
-        planned.compact_sort_by_key(|planned| (planned.at, self.key(planned.fault)));
+        // A repair also ends what begins at the same time.
+        let repairs: Vec<bool> = faults.iter().map(|fault| fault.carried().is_some_and(|own| own.repairs())).collect();
+        planned.compact_sort_by_key(|planned| (planned.at, repairs[planned.fault], self.key(planned.fault)));
         planned
     }
 
@@ -134,7 +138,8 @@ impl Draws {
     /// Draws an occurrence that reacts to a fact emitted now. Returns `None` if chance or the end of the faults
     /// prevents it.
     pub fn reacting(&mut self, place: usize, fault: &Fault, now: Nanos, emitter: NodeId) -> Option<Planned> {
-        if self.absent[place] {
+        let is_early = |from| now < self.streams[place].1.part(part::FROM).within(from);
+        if self.absent[place] || fault.timing().at.is_some_and(is_early) {
             return None;
         }
         let after = fault.timing().after;
@@ -186,7 +191,7 @@ impl Cluster {
         let mut amount = stream.part(part::AMOUNT);
         let node = |whom, node_fault| Action::Node(self.whom(whom, &mut stream.part(part::TARGET)), node_fault);
         match fault {
-            // To the engine, a fault of a machine is like a kill if it ends the server, and else like rot.
+            // To the engine, a carried fault is like a kill if it ends a server, and else like rot.
             Fault::Crash(crash) => match (fault.carried(), crash.length) {
                 (None, _) => self.crash(crash, stream),
                 (Some(CarriedFault::Stop(_)), _) | (Some(CarriedFault::Action(_)), Some(_)) => {
