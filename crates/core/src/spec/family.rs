@@ -5,6 +5,7 @@ use crate::spec::history::History;
 use crate::spec::history_check::{Checked, HistoryCheck};
 use crate::spec::measure::Measure;
 use crate::spec::oracle::Oracle;
+use crate::spec::picture::Illustrator;
 use crate::spec::story::{Narrator, Remarks, Setting};
 use serde::Serialize;
 use serde_json::{Map, Value};
@@ -304,6 +305,11 @@ pub trait FamilySpec: Family<Fact: Serialize, Op: Display, Reply: Serialize + Di
     fn narrator(setting: &Setting) -> Box<dyn Narrator<Self>> {
         let _ = setting;
         Remarks::narrator(|_, _| None)
+    }
+    /// Returns what draws the family's picture on the page of a run. By default, it has only roles and states.
+    fn illustrator(setting: &Setting) -> Option<Box<dyn Illustrator<Self>>> {
+        let _ = setting;
+        None
     }
     /// Returns the fields `f`, `value` and perhaps `key` of an event in Jepsen's notation. With `None`, the default,
     /// exported histories contain the text of the operation.

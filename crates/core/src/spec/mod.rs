@@ -20,6 +20,7 @@ pub mod oracle;
 #[doc(hidden)]
 pub mod outline;
 pub mod pattern;
+pub mod picture;
 pub mod scoped;
 pub mod sometimes;
 pub mod story;

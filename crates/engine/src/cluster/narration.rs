@@ -18,6 +18,13 @@ impl Cluster {
             (self.nodes(), nodes.configuration(), has_default_mix);
         nodes.oracle().begin_story(&setting);
         self.chronicle = Some(Box::default());
+
+        if let Some(recording) = &mut self.recording {
+            // A panic here is the family's.
+            self.judge.checking = true;
+            nodes.oracle().begin_picture(&setting, recording.picture_now());
+            self.judge.checking = false;
+        }
     }
 
     pub fn moment(&self) -> Moment {

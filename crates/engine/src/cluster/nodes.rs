@@ -9,6 +9,7 @@ use crate::observe::story::Story;
 use splitbrain_core::node::external;
 use splitbrain_core::node::{NodeId, RequestId, Stream};
 use splitbrain_core::spec::oracle::{Backlog, CheckResults};
+use splitbrain_core::spec::picture::Picture;
 use splitbrain_core::spec::sometimes::Sometimes;
 use splitbrain_core::spec::story::Setting;
 use std::any::Any;
@@ -125,6 +126,7 @@ pub(crate) trait AnyOracle {
     fn known(&self, survivors: &[bool]) -> u64;
     fn backlog(&self, survivors: &[bool]) -> Backlog;
     fn begin_story(&mut self, setting: &Setting);
+    fn begin_picture(&mut self, setting: &Setting, picture: &mut Picture);
     fn add_to_story(&mut self, story: &mut Story);
     fn sometimes(&self) -> Sometimes;
     fn counted(&self) -> Vec<(&'static str, u64)>;

@@ -2,6 +2,7 @@
 
 use crate::faults::plan::NodeFault;
 use splitbrain_core::node::{NodeId, Span};
+use splitbrain_core::spec::picture::Health;
 
 /// One active fault of one node.
 #[derive(Clone, Copy, Debug)]
@@ -116,6 +117,11 @@ impl ActiveFaults {
             }
         }
         None
+    }
+
+    pub fn health(&self, node: NodeId) -> Health {
+        let has = |kind| self.of(node).any(|active| active.node_fault == kind);
+        Health { is_paused: has(NodeFault::Paused), is_killed: has(NodeFault::Killed), words: self.describe(node) }
     }
 
     /// Describes the faults of a node for the report of a stalled run.

@@ -36,6 +36,12 @@ impl Story {
     /// Returns at most a dozen lines: events in their order, and then summaries. If there are too many events, it keeps
     /// the first ones of each kind, or the last ones before a violation.
     pub fn lines(&self) -> Vec<Sentence> {
+        self.lines_within(LINES_MAX)
+    }
+
+    /// Does the same for a place with room for more lines.
+    #[doc(hidden)]
+    pub fn lines_within(&self, lines_max: usize) -> Vec<Sentence> {
         let summaries = self.of_family.iter().filter(|sentence| sentence.at.is_none()).take(SUMMARIES_MAX);
         let calm = self.faults.is_empty().then(|| Sentence::summary("no fault is injected"));
         let summaries: Vec<Sentence> = calm.into_iter().chain(summaries.cloned()).collect();
@@ -46,7 +52,7 @@ impl Story {
             self.topic(&self.of_family, "other event", "other events"),
         ];
         let events: usize = topics.iter().map(|topic| topic.untold.len()).sum();
-        let room = LINES_MAX - summaries.len();
+        let room = lines_max.max(LINES_MAX) - summaries.len();
         let shown = if events > room { room - 1 } else { events };
 
         let mut lines = Vec::new();

@@ -10,6 +10,7 @@ use serde::{Deserialize, Serialize, Serializer};
 use splitbrain_core::node::external::LogKind;
 use splitbrain_core::node::{Nanos, NodeId, RequestId, SortedMap, serialised_as_text};
 use splitbrain_core::spec::family::Leadership;
+use splitbrain_core::spec::picture::{Health, Picture};
 use std::fmt;
 
 /// The name of a message: its kind, and its number among the messages of this kind on its directed link.
@@ -323,6 +324,10 @@ pub struct Recording {
     /// Tests compare explanations with it, so no explanation may use it.
     #[doc(hidden)]
     pub bugs_acted: Vec<(usize, u64)>,
+    #[doc(hidden)]
+    pub picture: Picture,
+    /// The health of the nodes as in the picture.
+    pub(crate) health: SortedMap<NodeId, Health>,
     /// The marks of some events, by their index.
     marks: SortedMap<usize, Mark>,
     /// For each node, the place of its latest state in `views`.
@@ -371,6 +376,10 @@ impl Recording {
         self.buffer.clear();
         fmt::write(&mut self.buffer, format_args!("{value:?}")).expect("formatting does not fail");
         self.buffer.clone()
+    }
+
+    pub(crate) fn picture_now(&mut self) -> &mut Picture {
+        self.picture.after_lines(self.lines.len())
     }
 
     /// Adds a mark to the latest event.

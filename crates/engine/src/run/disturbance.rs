@@ -5,6 +5,7 @@ use crate::observe::liveness::{Moment, StablePeriod};
 use crate::run::event::Event;
 use crate::run::timed::TimedRun;
 use splitbrain_core::node::NodeId;
+use splitbrain_core::spec::picture::Health;
 
 /// The maximum number of nodes for which stable periods are detected while links are cut. The search would take too
 /// long in larger clusters.
@@ -53,6 +54,7 @@ impl TimedRun<'_> {
     #[cold]
     pub fn review_stability(&mut self) {
         self.transport.disturbed = false;
+        self.draw_health();
         if !self.is_held_to_bounds() {
             return;
         }
@@ -76,6 +78,18 @@ impl TimedRun<'_> {
             StablePeriod { since: now, calm, ready, nodes, only_leader }
         });
         self.transport.liveness.begin(period, self.moment());
+    }
+
+    /// Adds the faults of each node to the picture of a recorded run, if they have changed.
+    pub fn draw_health(&mut self) {
+        let Some(recording) = &mut self.cluster.recording else { return };
+        for node in NodeId::all(self.setup.nodes) {
+            let health = self.transport.active_faults.health(node);
+            if recording.health.get(&node).unwrap_or(&Health::default()) != &health {
+                recording.picture_now().health(node, &health);
+                recording.health.insert(node, health);
+            }
+        }
     }
 
     /// Returns whether the liveness limits apply. They do until the clients receive their last operation.

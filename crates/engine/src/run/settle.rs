@@ -92,6 +92,7 @@ impl TimedRun<'_> {
                 self.heal_partly(id);
             }
         }
+        self.draw_health();
         resting
     }
 

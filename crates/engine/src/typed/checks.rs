@@ -9,6 +9,7 @@ use crate::observe::story::Story;
 use splitbrain_core::node::{Digest, NodeId, NotDurable, Outcome, RequestId, Requires, Stream};
 use splitbrain_core::spec::family::{FamilySpec, kind};
 use splitbrain_core::spec::oracle::{Backlog, CheckResults, Observed, Oracle};
+use splitbrain_core::spec::picture::{Illustrator, Picture};
 use splitbrain_core::spec::sometimes::Sometimes;
 use splitbrain_core::spec::story::{Narrator, Setting};
 use std::fmt::Display;
@@ -18,6 +19,8 @@ pub(super) struct Checks<F: FamilySpec> {
     oracle: F::Oracle,
     /// `None` unless the run tells its story.
     narrator: Option<Box<dyn Narrator<F>>>,
+    /// `None` unless the run is also recorded.
+    illustrator: Option<Box<dyn Illustrator<F>>>,
     /// The last fact that a message required, with its emitter. The next message usually requires the same one.
     last_required: Option<(F::Fact, Option<NodeId>)>,
     refusals: Refusals,
@@ -29,7 +32,7 @@ impl<F: FamilySpec> Checks<F> {
         if let Some(config) = &config {
             oracle.configured(config);
         }
-        Checks { oracle, narrator: None, last_required: None, refusals: Refusals::default() }
+        Checks { oracle, narrator: None, illustrator: None, last_required: None, refusals: Refusals::default() }
     }
 
     #[inline(always)]
@@ -40,12 +43,22 @@ impl<F: FamilySpec> Checks<F> {
         }
         cluster.judge.checking = true;
         self.oracle.observe(seen, &mut cluster.judge.results);
-        if let Some(narrator) = &mut self.narrator {
-            narrator.observe(cluster.moment(), seen);
+        if self.narrator.is_some() {
+            self.describe(seen, cluster);
         }
         cluster.judge.checking = false;
         if cluster.judge.results.violated.is_some() {
             cluster.judge.note_findings(cluster.context(id));
+        }
+    }
+
+    #[cold]
+    fn describe(&mut self, seen: &Observed<F>, cluster: &mut Cluster) {
+        if let Some(narrator) = &mut self.narrator {
+            narrator.observe(cluster.moment(), seen);
+        }
+        if let (Some(illustrator), Some(recording)) = (&mut self.illustrator, &mut cluster.recording) {
+            illustrator.observe(seen, recording.picture_now());
         }
     }
 
@@ -223,6 +236,13 @@ impl<F: FamilySpec> AnyOracle for Checks<F> {
 
     fn begin_story(&mut self, setting: &Setting) {
         self.narrator = Some(F::narrator(setting));
+    }
+
+    fn begin_picture(&mut self, setting: &Setting, picture: &mut Picture) {
+        self.illustrator = F::illustrator(setting);
+        if let Some(illustrator) = &mut self.illustrator {
+            illustrator.begin(picture);
+        }
     }
 
     fn add_to_story(&mut self, story: &mut Story) {

@@ -12,6 +12,7 @@ use splitbrain_core::node::{Family, NodeId, RequestId, Stream, debug_is_display,
 use splitbrain_core::spec::family::{Doubt, FactRoles, FactShape, FamilySpec, Invariant, Leadership, facts};
 use splitbrain_core::spec::field::field_values;
 use splitbrain_core::spec::history_check::HistoryCheck;
+use splitbrain_core::spec::picture::Illustrator;
 use splitbrain_core::spec::story::{Narrator, Setting};
 use std::fmt;
 
@@ -246,6 +247,10 @@ impl FamilySpec for AtomicCommit {
 
     fn reads_only(op: &Op) -> bool {
         op.steps.iter().all(|step| step.only_reads())
+    }
+
+    fn illustrator(_: &Setting) -> Option<Box<dyn Illustrator<Self>>> {
+        Some(Box::<super::picture::Sites>::default())
     }
 
     fn narrator(_: &Setting) -> Box<dyn Narrator<Self>> {

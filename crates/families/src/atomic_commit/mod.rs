@@ -32,6 +32,7 @@ mod invariants;
 mod load;
 mod model;
 mod oracle;
+mod picture;
 mod progress;
 pub mod recorded;
 mod requests;

@@ -8,6 +8,7 @@ use serde::Serialize;
 use splitbrain_core::node::{Family, NodeId, RequestId, Stream};
 use splitbrain_core::spec::family::{FactRoles, FactShape, FamilySpec, Invariant, Leadership, facts, invariant};
 use splitbrain_core::spec::measure::Measure;
+use splitbrain_core::spec::picture::Illustrator;
 use splitbrain_core::spec::story::{Narrator, Setting};
 
 facts! {
@@ -188,6 +189,10 @@ impl FamilySpec for Consensus {
             Op::Learn(_) => true,
             Op::Propose(..) => false,
         }
+    }
+
+    fn illustrator(_: &Setting) -> Option<Box<dyn Illustrator<Self>>> {
+        Some(Box::<super::picture::Ballots>::default())
     }
 
     fn narrator(_: &Setting) -> Box<dyn Narrator<Self>> {

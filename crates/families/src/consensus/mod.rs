@@ -19,6 +19,7 @@ mod deprecated;
 mod facts;
 mod load;
 mod oracle;
+mod picture;
 mod story;
 mod words;
 

@@ -12,6 +12,7 @@ use splitbrain_core::spec::family::{FactRoles, FactShape, FamilySpec, Invariant,
 use splitbrain_core::spec::field::field_values;
 use splitbrain_core::spec::history_check::HistoryCheck;
 use splitbrain_core::spec::measure::Measure;
+use splitbrain_core::spec::picture::Illustrator;
 use splitbrain_core::spec::story::{Narrator, Setting};
 use std::fmt;
 
@@ -397,6 +398,10 @@ impl FamilySpec for ReplicatedLog {
 
     fn reads_only(op: &Op) -> bool {
         matches!(op, Op::Get(_))
+    }
+
+    fn illustrator(setting: &Setting) -> Option<Box<dyn Illustrator<Self>>> {
+        Some(Box::new(super::picture::Logs { nodes: setting.nodes }))
     }
 
     fn narrator(_: &Setting) -> Box<dyn Narrator<Self>> {

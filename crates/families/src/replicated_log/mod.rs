@@ -30,6 +30,7 @@ mod invariants;
 mod logs;
 mod members;
 mod oracle;
+mod picture;
 mod reads;
 mod slots;
 mod story;

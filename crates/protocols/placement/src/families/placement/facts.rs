@@ -8,6 +8,7 @@ use serde::Serialize;
 use splitbrain_core::node::{Family, NodeId, Stream};
 use splitbrain_core::spec::family::{FactRoles, FactShape, FamilySpec, Invariant, Leadership, facts, invariant};
 use splitbrain_core::spec::measure::Measure;
+use splitbrain_core::spec::picture::Illustrator;
 use splitbrain_core::spec::story::{Narrator, Setting};
 
 facts! {
@@ -221,6 +222,10 @@ impl FamilySpec for Placement {
             Op::Lookup(_) | Op::Survey => true,
             Op::Join(_) | Op::Leave(_) => false,
         }
+    }
+
+    fn illustrator(setting: &Setting) -> Option<Box<dyn Illustrator<Self>>> {
+        super::picture::illustrator(setting)
     }
 
     fn narrator(setting: &Setting) -> Box<dyn Narrator<Self>> {

@@ -27,6 +27,7 @@ mod load;
 mod measures;
 mod oracle;
 mod ownership_snapshot;
+mod picture;
 mod silence;
 mod story;
 mod views;

@@ -13,7 +13,7 @@ use splitbrain_core::spec::story::{Moment, Narrator, Remarks, Sentence, Setting,
 /// The number of first and of last changes whose keys are counted. A story has no room for more.
 const COUNTED_CHANGES: usize = 12;
 /// The reference compares every key with every point. In a large ring, only as many keys count as this allows.
-const COMPARISONS_MAX: u64 = 50_000_000;
+pub(super) const COMPARISONS_MAX: u64 = 50_000_000;
 /// With fewer keys for each member, such a part would say nothing.
 const KEYS_PER_MEMBER_MIN: u64 = 20;
 
