@@ -4,15 +4,12 @@
 //! These tests need Chromium: `cargo test --release --test cli -- --ignored browser`. With `UPDATE_SCREENSHOT=1`
 //! they also renew the picture in the README.
 
+use crate::chromium;
 use serde_json::Value;
-use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
 const TWO_LEADERS: &str = "scenarios/raft/bugs/vote-not-persisted-two-leaders.json";
-
-/// The names under which distributions install the browser.
-const BROWSERS: [&str; 4] = ["chromium-headless-shell", "chromium", "chromium-browser", "google-chrome"];
 
 fn root() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR"))
@@ -37,28 +34,11 @@ fn page_with(arguments: &[&str], name: &str) -> PathBuf {
 
 /// Opens a page and returns what the browser prints. Fails if the page reports an error.
 fn browse(page: &Path, options: &[&str]) -> String {
-    let folders = std::env::var_os("PATH").unwrap_or_default();
-    let installed =
-        |name: &&str| std::env::split_paths(&folders).map(|folder| folder.join(name)).find(|path| path.exists());
-    let browser = BROWSERS.iter().find_map(installed).expect("these tests need Chromium, which is not in PATH");
-    let profile = page.with_extension("profile");
-    let usual = [
-        "--headless",
-        "--disable-gpu",
-        "--disable-quic",
-        "--no-first-run",
-        "--disable-background-networking",
-        "--disable-component-update",
-        "--disable-sync",
-        "--enable-logging=stderr",
-        "--virtual-time-budget=10000",
-    ];
-    // The sandbox of the browser does not work for root.
-    let is_root = std::fs::metadata("/proc/self").is_ok_and(|process| process.uid() == 0);
-    let options: Vec<&str> = options.iter().copied().chain(is_root.then_some("--no-sandbox")).collect();
-    let profile_option = format!("--user-data-dir={}", profile.display());
-    let address = format!("file://{}", page.display());
-    let ran = Command::new(browser).args(usual).args(options).args([&profile_option, &address]).output().unwrap();
+    let (profile, address) = (page.with_extension("profile"), format!("file://{}", page.display()));
+    let mut browser = Command::new(chromium::program());
+    browser.args(chromium::options(&profile)).args(["--enable-logging=stderr", "--virtual-time-budget=10000"]);
+    // A page that plays would use up that time frame by frame.
+    let ran = browser.arg("--force-prefers-reduced-motion").args(options).arg(address).output().unwrap();
     let _ = std::fs::remove_dir_all(&profile);
     let errors = String::from_utf8_lossy(&ran.stderr).into_owned();
     let said: Vec<&str> = errors.lines().filter(|line| line.contains("CONSOLE")).collect();
@@ -160,6 +140,7 @@ fn keys_clicks_and_searches_lead_to_steps() {
         result.crash = texts("#step li")[0];
         document.querySelector("#story a").click();
         result.first = step();
+        press("g");
         const canvas = document.getElementById("diagram");
         app.select(app.run.violation.at);
         draw(app.diagram);

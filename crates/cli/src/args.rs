@@ -34,6 +34,8 @@ pub(crate) struct Cli {
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum Command {
+    /// Watch a cluster in the browser, break it by hand, and save the result
+    Play(PlayArgs),
     /// Run a scenario once, or from several seeds until the first failure
     Run(RunArgs),
     /// Run many seeds in parallel and group the failures
@@ -93,6 +95,15 @@ pub(crate) enum Command {
 }
 
 #[derive(Debug, Args)]
+pub(crate) struct PlayArgs {
+    #[command(flatten)]
+    pub run: OneRun,
+    /// Port on 127.0.0.1 [default: a free one]
+    #[arg(long)]
+    pub port: Option<u16>,
+}
+
+#[derive(Debug, Args)]
 pub(crate) struct RunArgs {
     #[command(flatten)]
     pub scenario: ScenarioArgs,
@@ -118,8 +129,8 @@ pub(crate) struct RunArgs {
     /// Skip the lines of a schedule that are impossible, for example after a change of the protocol
     #[arg(long, conflicts_with_all = ["seed", "seeds"])]
     pub lenient: bool,
-    /// Change a random draw and show the first effect: `drop n1->n2 Vote#17`, `delay` or `repeat` with a time at the
-    /// end, or a changed line of `trace --format draws`
+    /// Intervene as in `play` and show the first effect: `crash n1 at 3s`, `cut n1 n2 at 1s for 2s`,
+    /// `drop n1->n2 Vote#17`, or a changed line of `trace --format draws`. May be repeated
     #[arg(long, value_name = "CHANGE")]
     #[arg(conflicts_with_all = ["seeds", "twice", "json", "compare_without_faults", "out"])]
     pub what_if: Vec<String>,

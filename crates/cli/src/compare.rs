@@ -2,12 +2,12 @@
 
 use crate::args::ScenarioArgs;
 use crate::catalog::Catalog;
-use crate::open::{Opened, open};
+use crate::intervention::{Intervention, reason};
+use crate::open::{Opened, open, open_without_start};
 use crate::output::{Failure, print};
 use serde_json::{Value, json};
-use splitbrain_core::node::{Nanos, NodeId};
+use splitbrain_core::node::Nanos;
 use splitbrain_core::spec::escape::joined;
-use splitbrain_engine::observe::trace::{Recording, TraceEvent};
 use splitbrain_report::compare::difference;
 use splitbrain_report::run::command;
 use splitbrain_scenario::{Finished, Seed};
@@ -63,7 +63,7 @@ fn show(first: &Opened, seed: u64, finished: &Finished, second: &Opened, other_s
     Ok(u8::from(finished.summary.digest != other.summary.digest))
 }
 
-/// Changes single draws of a run as the user wishes, and shows the first difference.
+/// Changes a run as the user wishes, and shows the first difference.
 pub(crate) fn what_if(
     catalog: &Catalog,
     args: &ScenarioArgs,
@@ -72,57 +72,42 @@ pub(crate) fn what_if(
     redraw: Option<Nanos>,
 ) -> Result<u8, Failure> {
     let finished = opened.ready.run(seed, true);
-    let recording = finished.recording.clone().unwrap_or_default();
-    let mut draws: Vec<Value> = opened.scenario.file.run.draws.iter().map(|draw| json!(draw)).collect();
-    for change in changes {
-        draws.push(draw(change, &recording).map_err(Failure::Bad)?);
-    }
     let mut other = args.clone();
-    if !changes.is_empty() {
-        other.changes.settings.set.push(format!("run.draws={}", Value::Array(draws)));
+    let mut draws: Vec<Value> = opened.scenario.file.run.draws.iter().map(|draw| json!(draw)).collect();
+    let with_draws = |other: &ScenarioArgs, draws: &[Value]| {
+        let mut other = other.clone();
+        let is_changed = draws.len() > opened.scenario.file.run.draws.len();
+        other.changes.settings.set.extend(is_changed.then(|| format!("run.draws={}", json!(draws))));
+        other
+    };
+
+    let mut with_faults: Option<Opened> = None;
+    for words in changes {
+        let wrong = |why: String| Failure::Bad(format!("--what-if: `{words}`: {why}"));
+        if words.trim_start().starts_with('{') {
+            draws.push(serde_json::from_str(words).map_err(|why| wrong(why.to_string()))?);
+            continue;
+        }
+
+        match Intervention::parse(words, None, &with_faults.as_ref().unwrap_or(opened).scenario.file).map_err(wrong)? {
+            Intervention::Fault { fault, .. } => {
+                other.changes.settings.set.push(format!("faults+={fault}"));
+                with_faults = Some(open_without_start(catalog, &other).map_err(|failure| wrong(reason(failure)))?);
+            }
+            // After a fault, the nodes send other messages.
+            Intervention::Message(change) if with_faults.is_some() => {
+                let so_far = open_without_start(catalog, &with_draws(&other, &draws))?.seeded().run(seed, true);
+                draws.push(change.find_in(&so_far).map_err(wrong)?.draw);
+            }
+            Intervention::Message(change) => draws.push(change.find_in(&finished).map_err(wrong)?.draw),
+        }
     }
+
+    let mut other = with_draws(&other, &draws);
     if let Some(from) = redraw {
         other.changes.settings.set.push(format!("run.redraw={}", json!([{ "from": from, "seed": 1 }])));
     }
     let second = open(catalog, &other)?.drawn(seed);
     show(opened, seed, &finished, &second, seed)?;
     Ok(0)
-}
-
-/// Converts a change such as `drop n1->n2 AppendEntries#17` to an element of `run.draws`. A change can also be such an
-/// element.
-fn draw(change: &str, recording: &Recording) -> Result<Value, String> {
-    if change.trim_start().starts_with('{') {
-        return serde_json::from_str(change).map_err(|why| format!("--what-if: `{change}`: {why}"));
-    }
-    let wrong = |why: &str| {
-        format!(
-            "--what-if: `{change}`: {why}: expected `drop n1->n2 Vote#17`, `delay n1->n2 Vote#17 50ms` or \
-             `repeat n1->n2 Vote#17 50ms`, with a message as in the trace, or a line of `trace --format draws`"
-        )
-    };
-    let words: Vec<&str> = change.split_whitespace().collect();
-    let (verb, link, name, time) = match words[..] {
-        [verb, link, name] => (verb, link, name, None),
-        [verb, link, name, time] => (verb, link, name, Some(time.parse::<Nanos>().map_err(|why| wrong(&why))?)),
-        _ => return Err(wrong("these are not three or four words")),
-    };
-    let fate = match (verb, time) {
-        ("drop", None) => json!("lost"),
-        ("delay", Some(time)) => json!({ "arrives": time }),
-        ("repeat", Some(time)) => json!({ "repeated": time }),
-        _ => return Err(wrong("this change does not exist")),
-    };
-    let ends = link.split_once("->").and_then(|(from, to)| Some((from.parse().ok()?, to.parse().ok()?)));
-    let Some((from, to)): Option<(NodeId, NodeId)> = ends else { return Err(wrong("the link is not known")) };
-    let sent = recording.lines.iter().filter(|line| line.node == Some(from)).filter_map(|line| match &line.what {
-        TraceEvent::Sent { to: receiver, name, .. } if *receiver == to => {
-            Some(format!("{}#{}", name.kind, name.number))
-        }
-        _ => None,
-    });
-    match sent.zip(1_u64..).find(|(sent, _)| sent == name) {
-        Some((_, number)) => Ok(json!({ "message": { "from": from, "to": to, "number": number, "fate": fate } })),
-        None => Err(format!("--what-if: {from} never sends {name} to {to} in this run")),
-    }
 }

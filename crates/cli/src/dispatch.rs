@@ -8,7 +8,7 @@ use crate::doing::take_command;
 use crate::output::{Failure, output_failed, print_bytes, print_data, print_error, say};
 use crate::write::{NewFile, write_files};
 use crate::{
-    bugs, cause, check, explain, explore, hunt, lint, list, maelstrom, man, merge, new, provenance, replay, run,
+    bugs, cause, check, explain, explore, hunt, lint, list, maelstrom, man, merge, new, play, provenance, replay, run,
     shrink, signals, sweep, trace, validate, view,
 };
 #[cfg(feature = "charts")]
@@ -142,6 +142,7 @@ fn dispatch(catalog: &Catalog, bundle: &Bundle, cli: &Cli, words: &[OsString]) -
     let typed = Invocation::Typed(words);
     match &cli.command {
         Command::Run(args) => run::run(catalog, args, cli.quiet),
+        Command::Play(args) => play::run(catalog, args),
         Command::Sweep(args) => sweep::run(catalog, args, typed, cli.quiet),
         Command::Cause(args) => cause::run(catalog, args, cli.quiet),
         Command::Replay(args) => replay::run(catalog, args),

@@ -35,6 +35,7 @@ mod failures;
 mod files;
 mod glossary;
 mod hunt;
+mod intervention;
 mod keys;
 mod lint;
 mod list;
@@ -47,6 +48,7 @@ mod new_crate;
 mod new_project;
 mod open;
 mod output;
+mod play;
 #[cfg(feature = "charts")]
 mod profile;
 mod progress;

@@ -16,7 +16,7 @@ use splitbrain_engine::run::interrupt;
 use splitbrain_report::run::{command, quoted_path};
 use splitbrain_report::table::number;
 use splitbrain_report::why::{BUDGET, Explanation};
-use splitbrain_report::{page, shrunk};
+use splitbrain_report::{causes, page, shrunk};
 use splitbrain_scenario::{Finished, Parting, Runnable};
 use std::path::{Path, PathBuf};
 
@@ -31,7 +31,7 @@ pub(crate) fn run(catalog: &Catalog, args: &ViewArgs) -> Result<u8, Failure> {
     doing(command.clone());
     let finished = first.ready.run(seed, true);
     let recording = finished.recording.as_ref().expect("the run was recorded");
-    let mut shown = vec![for_page(&*first.ready, seed, &finished)];
+    let mut shown = vec![for_page(&*first.ready, seed, &finished)?];
     let mut parting = None;
     if let Some(with) = &args.diff {
         let (second, seed) = other_run(catalog, &args.run.scenario, seed, with)?;
@@ -41,11 +41,16 @@ pub(crate) fn run(catalog: &Catalog, args: &ViewArgs) -> Result<u8, Failure> {
             return Err(Failure::Bad(format!("--diff: `{with}` changes nothing: the two runs are the same")));
         };
         parting = Some(found);
-        shown.push(for_page(&*second.ready, seed, &other));
+        shown.push(for_page(&*second.ready, seed, &other)?);
     }
     drop(listening);
-    let page = page::html(&shown, parting.as_ref().map(|parting| parting.entry - 1));
-    let page = page.map_err(|error| Failure::Internal(error.to_string()))?;
+
+    // The recording is much larger than the page, so only one of them is in memory at a time.
+    let violation = recording.lines.iter().rfind(|line| matches!(line.what, TraceEvent::Violated { .. }));
+    let violated_in = violation.map(|line| line.step);
+    drop(finished.recording);
+    let page = page::with_runs(&shown, parting.as_ref().map(|parting| parting.entry - 1));
+
     let name = scenario.id.rsplit('/').next().unwrap_or(&scenario.id);
     let seeded = if scenario.file.schedule.is_some() { String::new() } else { format!("-{seed}") };
     let path = args.out.clone().unwrap_or_else(|| PathBuf::from(format!("{name}{seeded}.html")));
@@ -55,8 +60,8 @@ pub(crate) fn run(catalog: &Catalog, args: &ViewArgs) -> Result<u8, Failure> {
     let mut lines = vec![command, String::new(), format!("written    {}: {steps} steps", quoted_path(&path))];
     if let Some(parting) = &parting {
         lines.push(format!("difference from step {} on, where the page opens", number(parting.step())));
-    } else if let Some(line) = recording.lines.iter().rfind(|line| matches!(line.what, TraceEvent::Violated { .. })) {
-        lines.push(format!("violation  in step {}, where the page opens", line.step));
+    } else if let Some(step) = violated_in {
+        lines.push(format!("violation  in step {step}, where the page opens"));
     }
     if let Ending::Unplayable(line) = &finished.summary.ending {
         lines.push(format!("unplayable the page ends before {line}"));
@@ -72,18 +77,24 @@ pub(crate) fn draw(catalog: &Catalog, scenario: &Path, page: &Path) -> Result<()
     run(catalog, &ViewArgs { run: chosen, diff: None, out: Some(page.to_owned()) }).map(drop)
 }
 
-/// Returns a recorded run for the page. The same steps explain its failure as in `trace --why`.
-fn for_page(ready: &dyn Runnable, seed: u64, finished: &Finished) -> Value {
+fn for_page(ready: &dyn Runnable, seed: u64, finished: &Finished) -> Result<String, Failure> {
+    let mut header = explained(ready, seed, finished);
+    header["run"] = about(ready, seed, finished);
     let recording = finished.recording.as_ref().expect("the run was recorded");
-    let mut shown = page::of_run(&about(ready, seed, finished), recording, &finished.history);
-    if let Some(explanation) = Explanation::of(ready, (seed, finished), BUDGET, interrupt::flag(), &mut |_| {}) {
-        shown["why"] = json!([explanation.steps, explanation.cycle.unwrap_or_default()].concat());
-    }
-    shown
+    page::compressed_run(&header, recording).map_err(|error| Failure::Internal(error.to_string()))
+}
+
+/// Explains a recorded run for the page. The same steps explain its failure as in `trace --why`.
+pub(crate) fn explained(ready: &dyn Runnable, seed: u64, finished: &Finished) -> Value {
+    let why = match Explanation::of(ready, (seed, finished), BUDGET, interrupt::flag(), &mut |_| {}) {
+        Some(explanation) => [explanation.steps, explanation.cycle.unwrap_or_default()].concat(),
+        None => finished.recording.as_ref().map(causes::story).unwrap_or_default(),
+    };
+    page::explained(&why, &finished.history)
 }
 
 /// Describes a run for the heading of the page.
-fn about(ready: &dyn Runnable, seed: u64, finished: &Finished) -> Value {
+pub(crate) fn about(ready: &dyn Runnable, seed: u64, finished: &Finished) -> Value {
     let scenario = ready.scenario();
     let aliases: Map<String, Value> =
         ready.harness().aliases.iter().map(|(node, name)| (node.to_string(), json!(name))).collect();

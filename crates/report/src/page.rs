@@ -1,35 +1,51 @@
 //! Writes a recorded run, two runs side by side, or a history as a web page, which needs no server and no network.
 //!
-//! The page contains the runs as compressed JSON, and draws everything itself: see the files in `page/`.
+//! The page contains the runs packed and compressed, and draws everything itself: see the files in `page/`.
 //! It inserts all names and texts of a run as text, never as HTML.
 //!
 //! A row describes one event: its kind, time, step, node and text, and then the values that the diagram needs, such
 //! as the receiver of a message. The texts are those of `splitbrain trace`.
 
-use crate::trace;
-use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
+use base64::write::EncoderStringWriter;
 use flate2::Compression;
 use flate2::write::GzEncoder;
 use serde_json::{Value, json};
-use splitbrain_core::node::NodeId;
-use splitbrain_engine::observe::trace::{Line, TraceEvent};
+use splitbrain_engine::observe::trace::Recording;
+use splitbrain_transcript::packed;
 use std::io::{self, Write};
 
 mod shown;
 
+#[doc(hidden)]
+pub use shown::explained;
 pub use shown::{of_history, of_run};
+#[doc(hidden)]
+pub use splitbrain_transcript::packed::write_run;
 
 const PAGE: &str = include_str!("page/page.html");
-const STYLE: &str = include_str!("page/style.css");
-const SCRIPTS: [&str; 6] = [
+const STYLES: [&str; 2] = [include_str!("page/style.css"), include_str!("page/stage.css")];
+const SCRIPTS: [&str; 14] = [
     include_str!("page/run.js"),
+    include_str!("page/typed/packed.js"),
     include_str!("page/diagram.js"),
     include_str!("page/draw.js"),
     include_str!("page/panels.js"),
     include_str!("page/latency.js"),
+    include_str!("page/typed/shapes.js"),
+    include_str!("page/typed/scene.js"),
+    include_str!("page/typed/flights.js"),
+    include_str!("page/typed/cluster.js"),
+    include_str!("page/typed/table.js"),
+    include_str!("page/typed/ring.js"),
+    include_str!("page/typed/player.js"),
     include_str!("page/main.js"),
 ];
+const SCRIPT_OF_FILE: &str = include_str!("page/typed/file.js");
+const SCRIPTS_OF_PLAY: [&str; 2] = [include_str!("page/typed/menu.js"), include_str!("page/typed/play.js")];
+
+/// Higher levels take much longer, and save little.
+const LEVEL: u32 = 3;
 
 /// Returns a page with what [`of_run`] or [`of_history`] describes. The page can compare two runs. `parting` is the
 /// number of the first line at which they differ, from 0.
@@ -37,64 +53,45 @@ const SCRIPTS: [&str; 6] = [
 /// # Errors
 /// If the runs cannot be compressed, which does not happen in memory.
 pub fn html(shown: &[Value], parting: Option<usize>) -> io::Result<String> {
-    let data = json!({ "runs": shown, "parting": parting });
-    let mut gzip = GzEncoder::new(Vec::new(), Compression::default());
-    // Many small writes would take much longer.
-    gzip.write_all(&serde_json::to_vec(&data)?)?;
-    let data = BASE64_STANDARD.encode(gzip.finish()?);
+    let runs = shown.iter().map(|run| compressed(&|out| packed::write_json(run, out)));
+    Ok(with_runs(&runs.collect::<io::Result<Vec<_>>>()?, parting))
+}
+
+/// Prepares a run for [`with_runs`]. Unlike [`of_run`], this includes its picture, and needs little memory.
+/// `header` is the result of [`explained`], with the description of the run under `run`.
+#[doc(hidden)]
+pub fn compressed_run(header: &Value, recording: &Recording) -> io::Result<String> {
+    compressed(&|out| write_run(header, recording, out))
+}
+
+fn compressed(write: &dyn Fn(&mut dyn Write) -> io::Result<()>) -> io::Result<String> {
+    let mut gzip = GzEncoder::new(EncoderStringWriter::new(&BASE64_STANDARD), Compression::new(LEVEL));
+    write(&mut gzip)?;
+    Ok(gzip.finish()?.into_inner())
+}
+
+#[doc(hidden)]
+pub fn with_runs(runs: &[String], parting: Option<usize>) -> String {
     // Base64 cannot contain a placeholder, so the data comes last.
-    let page = PAGE.replacen("/* style */", STYLE, 1).replacen("/* script */", &SCRIPTS.concat(), 1);
-    Ok(page.replacen("<!-- run -->", &data, 1))
+    with_script(SCRIPT_OF_FILE).replacen("<!-- run -->", &format!("{} {}", json!(parting), runs.join(" ")), 1)
 }
 
-/// Returns the number of a node as in its name.
-fn number(node: NodeId) -> usize {
-    node.index() + 1
+/// Returns the page of `play`, which asks its server for runs. The browser runs only scripts with this `nonce`.
+#[doc(hidden)]
+pub fn for_play(nonce: &str) -> String {
+    let page = with_script(&SCRIPTS_OF_PLAY.concat()).replacen("<!-- play -->", include_str!("page/play.html"), 1);
+    page.replacen("<script>", &format!("<script nonce=\"{nonce}\">"), 1)
 }
 
-fn row(line: &Line) -> Value {
-    let numbers = |nodes: &[NodeId]| nodes.iter().copied().map(number).collect::<Vec<_>>();
-    let (kind, more) = match &line.what {
-        TraceEvent::Started => ("start", vec![]),
-        TraceEvent::Delivered { from, name, .. } => ("deliver", vec![json!(number(*from)), json!(name)]),
-        TraceEvent::Fired { .. } => ("fire", vec![]),
-        TraceEvent::Requested { request, .. } => ("request", vec![json!(request)]),
-        TraceEvent::Synced { .. } => ("sync", vec![]),
-        TraceEvent::Crashed { .. } => ("crash", vec![]),
-        TraceEvent::RecordCorrupted { .. } | TraceEvent::BitRot { .. } | TraceEvent::DiskEmptied => ("disk", vec![]),
-        TraceEvent::Configured { .. } => ("settings", vec![]),
-        TraceEvent::CorruptionFound { .. } => ("found", vec![]),
-        TraceEvent::ClockPut { .. } => ("clock", vec![]),
-        TraceEvent::Fault { .. } | TraceEvent::CrashArmed { .. } | TraceEvent::CrashDisarmed => ("fault", vec![]),
-        TraceEvent::Links { healed, from, to } => {
-            ("links", vec![json!(healed), json!(numbers(from)), json!(numbers(to))])
-        }
-        TraceEvent::Wrote { .. } => ("write", vec![]),
-        TraceEvent::Sent { to, name, fate, .. } => ("send", vec![json!(number(*to)), json!(name), json!(fate)]),
-        TraceEvent::Replied { request, done, .. } => ("reply", vec![json!(request), json!(done)]),
-        TraceEvent::Fact { .. } => ("fact", vec![]),
-        TraceEvent::Chose { .. } => ("choose", vec![]),
-        TraceEvent::Logged { .. } => ("log", vec![]),
-        TraceEvent::Changed { .. } => ("change", vec![]),
-        TraceEvent::Undelivered { from, name, .. } => ("undelivered", vec![json!(number(*from)), json!(name)]),
-        TraceEvent::Begun { request, .. } => ("begin", vec![json!(request)]),
-        TraceEvent::Answered { request, from, .. } => ("answer", vec![json!(request), json!(number(*from))]),
-        TraceEvent::Refused { request } => ("refuse", vec![json!(request)]),
-        TraceEvent::GaveUp { request, .. } => ("give-up", vec![json!(request)]),
-        TraceEvent::Client { .. } | TraceEvent::ReadBack => ("client", vec![]),
-        TraceEvent::Violated { .. } => ("violation", vec![]),
-    };
-    let node = line.node.map_or(0, number);
-    let mut row = vec![json!(kind), json!(line.time.0), json!(line.step), json!(node), json!(trace::words(&line.what))];
-    row.extend(more);
-    Value::Array(row)
+fn with_script(last: &str) -> String {
+    PAGE.replacen("/* style */", &STYLES.concat(), 1).replacen("/* script */", &(SCRIPTS.concat() + last), 1)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use splitbrain_core::node::Nanos;
-    use splitbrain_engine::observe::trace::Recording;
+    use splitbrain_core::node::{Nanos, NodeId};
+    use splitbrain_engine::observe::trace::TraceEvent;
 
     #[test]
     fn nothing_in_a_run_can_leave_its_place_in_the_page() {

@@ -5,7 +5,7 @@ use crate::show::Shown;
 use serde_json::json;
 use splitbrain_core::node::Digest;
 use splitbrain_engine::observe::trace::Recording;
-use splitbrain_report::page;
+use splitbrain_report::{causes, page};
 use std::path::{Path, PathBuf};
 
 /// Writes the page and returns its path.
@@ -22,8 +22,10 @@ pub(crate) fn write(shown: &Shown, recording: &Recording, failure: &Failure) -> 
         "verdict": failure.kind.to_string(),
         "reasons": failure.evidence,
     });
-    let html = page::html(&[page::of_run(&about, recording, &shown.finished.history)], None);
-    let html = html.map_err(|error| format!("the page cannot be drawn: {error}"))?;
+    let mut header = page::explained(&causes::story(recording), &shown.finished.history);
+    header["run"] = about;
+    let run = page::compressed_run(&header, recording).map_err(|error| format!("the page cannot be drawn: {error}"))?;
+    let html = page::with_runs(&[run], None);
 
     // Tests run in parallel and may share an actor and a seed, so the name depends on the content.
     let folder = target_folder().join("splitbrain");

@@ -10,7 +10,7 @@ const EXIT_CODES: &str = "Exit codes: 0 as expected, 1 violation or expectation 
 
 const TASKS: [(&str, &[&str]); 6] = [
     ("Write a scenario", &["new", "validate", "list", "explain"]),
-    ("Find failures", &["run", "sweep", "hunt", "merge", "explore", "lint", "bugs"]),
+    ("Find failures", &["play", "run", "sweep", "hunt", "merge", "explore", "lint", "bugs"]),
     ("Understand a failure", &["shrink", "trace", "view", "cause", "replay"]),
     ("Measure", &["profile", "chart", "claims"]),
     ("Test real systems", &["check", "maelstrom", "exec", "driver"]),
@@ -28,6 +28,8 @@ const EXAMPLES: &[&str] = &[
     "list bugs raft --json",
     "explain crash",
     "explain election-safety",
+    "play raft --set nodes=5",
+    "play two-phase-commit --port 8080",
     "run raft/leader-crash --seed 42",
     "run raft --plan leader-assassin --set loss=5%",
     "sweep raft/leader-crash --seeds 0..100",

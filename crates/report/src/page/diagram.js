@@ -33,10 +33,10 @@ class Diagram {
   }
 
   /** Shows a number of steps around the selected one. */
-  showAround(count) {
+  showAround(count, before = 0.8) {
     const { places, selected } = this;
-    const from = places[Math.max(0, selected - Math.ceil(count * 0.8))];
-    const to = places[Math.min(places.length - 1, selected + Math.ceil(count * 0.2))];
+    const from = places[Math.max(0, selected - Math.ceil(count * before))];
+    const to = places[Math.min(places.length - 1, selected + Math.ceil(count * (1 - before)))];
     const margin = Math.max((to - from) * 0.03, 1e-9);
     [this.left, this.right] = [from - margin, to + margin];
   }

@@ -79,6 +79,8 @@ function drawLanes(pen) {
       const part = extent(pen, place === 0 ? 0 : start, roles[place + 1]?.start ?? -1);
       context.strokeStyle = colour(role ? diagram.colourOf(role) : "follower");
       if (part) line(...part);
+      context.fillStyle = colour("soft");
+      if (part && part[1] - part[0] > role.length * 7) context.fillText(role, part[0] + 6, y - 9);
     });
     for (const span of run.spans.filter((each) => each.node === node)) {
       const part = extent(pen, span.start, span.end);
@@ -127,6 +129,8 @@ function drawOperations(pen) {
       context.strokeRect(part[0], y - height / 2, length, height);
     }
     context.fillStyle = colour("text");
+    const sign = { refuse: "×", "give-up": "?" }[operation.outcome];
+    if (sign) context.fillText(sign, part[1] - 7, y);
     const { moment, text } = operation;
     if (height > 9 && length > text.length * 6.2) context.fillText(text, part[0] + 5, y);
     if (moment && length > 8) {

@@ -35,7 +35,9 @@ function drawLatency({ run }) {
   const counts = new Uint32Array(columns + 1);
   operations.forEach((each, place) => {
     context.fillStyle = colour(each.isConflicting ? "bad" : colours[each.outcome]);
-    context.fillRect(x(each.ended) - 1, y(times[place]) - 1, 3, 3);
+    const sign = each.isConflicting ? "!" : { refuse: "×", "give-up": "?" }[each.outcome];
+    if (sign) context.fillText(sign, x(each.ended) - 3, y(times[place]) + 3);
+    else context.fillRect(x(each.ended) - 1, y(times[place]) - 1, 3, 3);
     if (each.outcome === "answer") counts[Math.floor((run.steps[each.ended].time / last) * columns)]++;
   });
   const peak = counts.reduce((one, other) => Math.max(one, other), 1);

@@ -4,27 +4,35 @@ class App {
   /** Shows one run, or two that differ from step `parting` on. */
   constructor(runs, parting) {
     this.base = 0;
-    this.parting = parting;
-    this.diagrams = runs.map((run, place) => {
-      const canvas = byId(place === 0 ? "diagram" : "diagram-2");
-      canvas.hidden = false;
-      return Object.assign(new Diagram(run, canvas, byId("overview")), { parting });
-    });
     this.select = this.select.bind(this);
-    for (const id of ["to-difference", "to-other"]) byId(id).hidden = runs.length === 1;
-    if (runs.length > 1) byId("differs-note").textContent = "Underlined: different in the other run.";
-    this.activate(0);
+    this.show(runs, parting);
+    this.player = new Player(this);
     const { run, diagram } = this;
-    byId("by-step").checked = diagram.byStep;
     const asked = /step=(\d+)/.exec(location.hash);
     const start = asked ? run.stepNumbered(Number(asked[1])) : this.firstStep();
     diagram.selected = start;
-    // Equal distances show the order best, and a time axis shows what a whole run was like.
-    if (run.violation || runs.length > 1) this.setAxis(true);
     byId("latency-section").open = !run.violation;
     if (run.steps.length > 100 && (asked || start > 0)) diagram.showAround(60);
     this.listen();
     this.select(start);
+  }
+
+  /** Replaces the runs. The caller then selects a step. */
+  show(runs, parting) {
+    this.parting = parting;
+    this.diagrams = runs.map((run, place) => {
+      const canvas = byId(place === 0 ? "diagram" : "diagram-2");
+      return Object.assign(new Diagram(run, canvas, byId("overview")), { parting });
+    });
+    for (const id of ["to-difference", "to-other", "diagram-2", "name-2"]) byId(id).hidden = runs.length === 1;
+    byId("differs-note").textContent =
+      runs.length > 1 ? "Underlined: different in the other run." : "Click on a heading to mark what differs from it.";
+    byId("found").textContent = "";
+    this.diagram = undefined;
+    this.activate(0);
+    byId("by-step").checked = this.diagram.byStep;
+    // Equal distances show the order best, and a time axis shows what a whole run was like.
+    if (this.run.violation || runs.length > 1) this.setAxis(true);
   }
 
   /** Returns the step at which the page opens. */
@@ -64,6 +72,7 @@ class App {
     showLogs(run, at, this.select);
     showMail(run, at, this.select);
     showOperations(run, at, this.select);
+    this.player.follow();
     if (byId("related").checked) diagram.marks = run.relatedTo(at);
     // Browsers refuse to change the address many times in a row.
     clearTimeout(this.noting);
@@ -77,9 +86,10 @@ class App {
       this.waiting = undefined;
       for (const diagram of this.diagrams) {
         if (!diagram.isActive) diagram.follow(this.diagram, this.parting);
-        draw(diagram);
+        if (!byId("picture").hidden) draw(diagram);
       }
-      drawLatency(this.diagram);
+      if (!this.player.isPlaying || this.plotted !== this.run) drawLatency(this.diagram);
+      this.plotted = this.run;
     });
   }
 
@@ -131,6 +141,10 @@ class App {
     const selected = () => this.diagram.selected;
     const faults = ["crash", "fault", "links", "clock", "disk", "settings"];
     return {
+      " ": () => this.player.toggle(),
+      g: () => this.player.switchView(),
+      e: () => this.player.jump(1),
+      E: () => this.player.jump(-1),
       ArrowLeft: () => this.select(selected() - 1),
       ArrowRight: () => this.select(selected() + 1),
       ArrowUp: () => this.select(this.run.before[selected()]),
@@ -158,20 +172,25 @@ class App {
       this.redraw();
     };
     document.addEventListener("keydown", (event) => {
-      const isTyping = event.target.matches("input[type=search]");
+      // These elements need the key themselves.
+      const takers = ["input[type=search], input[type=text], select, dialog *"];
+      if (event.key === " ") takers.push("button, summary, [role=button], input[type=checkbox]");
+      if (event.key.startsWith("Arrow")) takers.push("input[type=range]");
+      const isTyping = event.target.matches(takers.join());
       if (isTyping || event.ctrlKey || event.metaKey || event.altKey || !Object.hasOwn(keys, event.key)) return;
       event.preventDefault();
       press(event.key);
     });
     const buttons = { "to-violation": "v", "to-previous": "ArrowLeft", "to-next": "ArrowRight", "zoom-in": "+",
-      "zoom-out": "-", "zoom-all": "0", "to-difference": "d", "to-other": "b" };
+      "zoom-out": "-", "zoom-all": "0", "to-difference": "d", "to-other": "b", play: " ", "to-view": "g",
+      "to-event": "e", "to-last-event": "E" };
     Object.entries(buttons).forEach(([id, key]) => byId(id).addEventListener("click", () => press(key)));
     byId("by-step").addEventListener("change", (event) => this.setAxis(event.target.checked));
     byId("related").addEventListener("change", (event) => this.setRelated(event.target.checked));
     byId("search").addEventListener("input", () => this.search(0));
     byId("search").addEventListener("keydown", (event) => {
       if (event.key === "Enter") this.search(event.shiftKey ? -1 : 1);
-      if (event.key === "Escape") byId("diagram").focus();
+      if (event.key === "Escape") byId(byId("picture").hidden ? "play" : "diagram").focus();
     });
     window.addEventListener("resize", () => this.redraw());
     matchMedia("(prefers-color-scheme: dark)").addEventListener("change", () => this.redraw());
@@ -180,8 +199,8 @@ class App {
       const at = asked ? this.run.stepNumbered(Number(asked[1])) : -1;
       if (at >= 0 && this.run.steps[at].number !== this.run.steps[this.diagram.selected].number) this.select(at);
     });
-    byId("latency-section").addEventListener("toggle", () => this.redraw());
-    this.diagrams.forEach((diagram) => this.listenToPointer(diagram));
+    byId("latency-section").addEventListener("toggle", () => drawLatency(this.diagram));
+    ["diagram", "diagram-2"].forEach((id, place) => this.listenToPointer(byId(id), () => this.diagrams[place]));
     const jump = (event) => {
       if (event.buttons !== 1) return;
       const { diagram } = this;
@@ -194,16 +213,15 @@ class App {
     byId("overview").addEventListener("pointermove", jump);
   }
 
-  listenToPointer(diagram) {
-    const { canvas } = diagram;
+  listenToPointer(canvas, shown) {
     let from = null;
-    const moveBy = (pixels) => diagram.move((pixels / diagram.lane.width) * (diagram.right - diagram.left));
-    const activate = () => diagram.isActive || this.activate(this.diagrams.indexOf(diagram));
+    const moveBy = (pixels) => shown().move((pixels / shown().lane.width) * (shown().right - shown().left));
+    const activate = () => shown().isActive || this.activate(this.diagrams.indexOf(shown()));
     canvas.addEventListener("wheel", (event) => {
       event.preventDefault();
       activate();
       if (event.shiftKey || Math.abs(event.deltaX) > Math.abs(event.deltaY)) moveBy(event.deltaX || event.deltaY);
-      else diagram.zoom(1.0015 ** event.deltaY, diagram.placeAt(event.offsetX));
+      else shown().zoom(1.0015 ** event.deltaY, shown().placeAt(event.offsetX));
       this.redraw();
     }, { passive: false });
     canvas.addEventListener("pointerdown", (event) => {
@@ -212,7 +230,7 @@ class App {
       if (event.isTrusted) canvas.setPointerCapture(event.pointerId);
     });
     canvas.addEventListener("pointermove", (event) => {
-      if (!from) return this.hint(diagram.run, diagram.nearest(event.offsetX, event.offsetY));
+      if (!from) return this.hint(shown().run, shown().nearest(event.offsetX, event.offsetY));
       const distance = from.x - event.offsetX;
       if (!from.moved && Math.abs(distance) < 4) return;
       moveBy(distance);
@@ -220,7 +238,7 @@ class App {
       this.redraw();
     });
     canvas.addEventListener("pointerup", (event) => {
-      if (from && !from.moved) this.select(diagram.nearest(event.offsetX, event.offsetY));
+      if (from && !from.moved) this.select(shown().nearest(event.offsetX, event.offsetY));
       from = null;
     });
   }
@@ -236,14 +254,3 @@ class App {
 function partingOf(runs, row) {
   return Math.min(...runs.map((run) => run.rows[row]?.at ?? run.steps.length));
 }
-
-// Reading a large run blocks the page, so the browser first gets time to draw the notice.
-new Promise((resolve) => setTimeout(resolve, 30)).then(() => unpack(byId("run").textContent)).then((data) => {
-  byId("run").remove();
-  const runs = data.runs.map((run) => new Run(run));
-  window.app = new App(runs, data.parting === null ? 0 : partingOf(runs, data.parting));
-  document.body.dataset.ready = "true";
-}).catch((error) => {
-  byId("verdict").textContent = `This page cannot be shown: ${error.message}`;
-  throw error;
-});

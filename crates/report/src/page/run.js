@@ -3,15 +3,6 @@
 /** Events within a step. Every other event begins a new one. */
 const WITHIN = new Set(["write", "send", "reply", "fact", "choose", "log", "change", "found", "violation"]);
 
-/** Unpacks the compressed JSON inside the page. */
-async function unpack(base64) {
-  const text = atob(base64);
-  const bytes = new Uint8Array(text.length);
-  for (let place = 0; place < text.length; place++) bytes[place] = text.charCodeAt(place);
-  const stream = new Blob([bytes]).stream().pipeThrough(new DecompressionStream("gzip"));
-  return JSON.parse(await new Response(stream).text());
-}
-
 /** Returns the number of the client in a request such as `c2#17`, or of the process in `p2#17`. */
 function clientOf(request) {
   return Number(request.slice(1).split("#")[0]);
@@ -25,7 +16,9 @@ class Run {
     /** The scenario, seed and verdict. Histories call their clients and steps `p` and `line`. */
     this.about = { client: "c", step: "step", ...data.run };
     this.nodes = data.run.nodes;
-    this.rows = data.rows.map(([kind, time, step, node, text, ...more]) => ({ kind, time, step, node, text, more }));
+    this.rows = data.rows;
+    this.edits = data.edits;
+    this.story = data.story;
     /** Each step: its first row, the row after its last one, its time, number and node. */
     this.steps = [];
     /** Messages with sender, receiver, name, fate, the step that sent them, and the steps in which they arrived. */
@@ -41,18 +34,39 @@ class Run {
     /** Links that were cut. */
     this.cuts = [];
     this.rows.forEach((row, place) => this.addRow(row, place));
+    const stepBefore = (line) => this.rows[Math.max(line, 1) - 1].at;
+    const drawn = data.edits.filter((each) => each[1].edit === "role");
     data.views.forEach(([line, node, view]) => {
-      const step = this.rows[Math.max(line, 1) - 1].at;
+      const step = stepBefore(line);
       this.states[node].push({ step, view });
-      const role = /"role":"([^"]*)"/.exec(view)?.[1] ?? "";
-      const roles = this.roles[node];
-      if (roles[roles.length - 1]?.role !== role) roles.push({ role, start: step });
+      if (drawn.length === 0) this.addRole(node, /"role":"([^"]*)"/.exec(view)?.[1] ?? "", step);
     });
-    this.why = [...new Set(data.why.map((line) => this.rows[line].at))];
+    drawn.forEach(([line, { node, text }]) => this.addRole(Number(node.slice(1)), text, stepBefore(line)));
+    this.why = [];
     this.violation = this.rows.findLast((row) => row.kind === "violation");
     this.linkSteps();
+    if (data.why) this.explain(data);
+  }
+
+  addRole(node, role, start) {
+    const roles = this.roles[node] ?? [];
+    if (roles[roles.length - 1]?.role !== role) roles.push({ role, start });
+  }
+
+  /** Adds what takes long to compute. In `play`, it comes after the run. */
+  explain(data) {
+    this.isExplained = true;
+    this.why = [...new Set(data.why.map((line) => this.rows[line].at))];
     data.moments.forEach(([request, after]) => this.addMoment(request, after));
     data.conflicting.forEach((request) => { this.operations.get(request).isConflicting = true; });
+  }
+
+  /** Returns the messages of one kind on a link, by their numbers. */
+  sentOn(from, to, label) {
+    const key = (label * (this.nodes + 1) + from) * (this.nodes + 1) + to;
+    this.sent ??= new Map();
+    if (!this.sent.has(key)) this.sent.set(key, [undefined]);
+    return this.sent.get(key);
   }
 
   /** Notes that an operation may have taken effect just after another one began. */
@@ -71,19 +85,18 @@ class Run {
     row.at = this.steps.length - 1;
     const step = this.steps[row.at];
     step.end = place + 1;
-    const [one, two, three] = row.more;
     switch (row.kind) {
       case "send": {
-        const message = { from: row.node, to: one, name: two, fate: three, sent: row.at, arrived: [], failed: -1 };
+        const message = { from: row.node, to: row.peer, name: row.name, fate: row.detail[0], sent: row.at, arrived: [],
+          failed: -1 };
         this.messages.push(message);
-        this.sent ??= new Map();
-        this.sent.set(`${row.node}>${one} ${two}`, message);
+        this.sentOn(row.node, row.peer, row.label)[row.number] = message;
         row.message = message;
         break;
       }
       case "deliver":
       case "undelivered": {
-        const message = this.sent?.get(`${one}>${row.node} ${two}`);
+        const message = this.sentOn(row.peer, row.node, row.label)[row.number];
         if (!message) break;
         row.message = message;
         if (row.kind === "deliver") message.arrived.push(row.at);
@@ -92,22 +105,22 @@ class Run {
         break;
       }
       case "begin":
-        this.operations.set(one, { request: one, client: clientOf(one), text: row.text.replace(/^c\d+ begins /, ""),
-          begun: row.at, ended: -1, attempts: [] });
+        this.operations.set(row.name, { request: row.name, client: clientOf(row.name),
+          text: row.text.replace(/^c\d+ begins /, ""), begun: row.at, ended: -1, attempts: [] });
         break;
       case "request":
-        step.cause = this.operations.get(one)?.begun ?? -1;
-        this.operations.get(one)?.attempts.push(row.at);
+        step.cause = this.operations.get(row.name)?.begun ?? -1;
+        this.operations.get(row.name)?.attempts.push(row.at);
         break;
       case "reply": {
-        const operation = this.operations.get(one);
-        if (operation && (two || operation.replied === undefined)) operation.replied = row.at;
+        const operation = this.operations.get(row.name);
+        if (operation && (row.detail[0] || operation.replied === undefined)) operation.replied = row.at;
         break;
       }
       case "answer":
       case "refuse":
       case "give-up": {
-        const operation = this.operations.get(one);
+        const operation = this.operations.get(row.name);
         if (operation) Object.assign(operation, { ended: row.at, outcome: row.kind, result: row.text });
         step.cause = operation?.replied ?? operation?.begun ?? -1;
         break;
@@ -129,9 +142,9 @@ class Run {
     if (row.kind === "crash") this.spans.push({ node: row.node, text: "down", start: row.at, end: -1 });
     else if (row.kind === "start") close("down");
     else if (row.kind === "links") {
-      const [healed, from, to] = row.more;
+      const [healed, from, to] = row.detail;
       const same = (cut) => cut.end < 0 && `${cut.from}>${cut.to}` === `${from}>${to}`;
-      if (healed) this.cuts.filter(same).forEach((cut) => { cut.end = row.at; });
+      if (healed) this.cuts.filter(same).slice(0, 1).forEach((cut) => { cut.end = row.at; });
       else this.cuts.push({ from, to, start: row.at, end: -1 });
     } else if (change?.[2] === "begins") {
       const clients = row.text.startsWith("partition") ? row.text.match(/(?<=\bc)\d+/g)?.map(Number) : undefined;
@@ -146,7 +159,7 @@ class Run {
     this.after = new Int32Array(this.steps.length).fill(-1);
     this.steps.forEach((step, at) => {
       const row = this.rows[step.first];
-      const who = step.node || (/^(begin|answer|refuse|give-up)$/.test(row.kind) ? `c${clientOf(row.more[0])}` : "");
+      const who = step.node || (/^(begin|answer|refuse|give-up)$/.test(row.kind) ? `c${clientOf(row.name)}` : "");
       if (who && last.has(who)) {
         this.before[at] = last.get(who);
         this.after[last.get(who)] = at;

@@ -2,7 +2,6 @@
 
 use crate::causes::story;
 use crate::check::words;
-use crate::page::{number, row};
 use serde_json::{Value, json};
 use splitbrain_consistency::format::{Format, promised, read};
 use splitbrain_consistency::history::{End, History, Kind, Operation};
@@ -12,6 +11,7 @@ use splitbrain_consistency::linearizable::turns::{Limits, Verdict};
 use splitbrain_consistency::transactions::is_transactional;
 use splitbrain_core::node::SortedMap;
 use splitbrain_engine::observe::trace::Recording;
+use splitbrain_transcript::row::{self, number};
 use std::collections::BTreeSet;
 
 /// When operations may have taken effect, as pairs of requests: the second one was called just before that moment.
@@ -25,17 +25,17 @@ struct Order {
 /// Returns a run for the page. `about` describes it: the scenario, the seed, the number of nodes and the verdict.
 /// `history` contains the lines of its history.
 pub fn of_run(about: &Value, recording: &Recording, history: &[String]) -> Value {
-    let rows: Vec<Value> = recording.lines.iter().map(row).collect();
-    let views = recording.views.iter().map(|view| json!([view.line, number(view.node), view.view]));
+    let mut shown = explained(&story(recording), history);
+    shown["run"] = about.clone();
+    shown["rows"] = recording.lines.iter().map(row::to_json).collect();
+    shown["views"] = recording.views.iter().map(|view| json!([view.line, number(view.node), view.view])).collect();
+    shown
+}
+
+/// Returns the lines that explain a failure, together with the order of the operations.
+pub fn explained(why: &[usize], history: &[String]) -> Value {
     let order = order_of_run(history).unwrap_or_default();
-    json!({
-        "run": about,
-        "rows": rows,
-        "views": views.collect::<Vec<_>>(),
-        "why": story(recording),
-        "moments": order.moments,
-        "conflicting": order.conflicting,
-    })
+    json!({ "why": why, "moments": order.moments, "conflicting": order.conflicting })
 }
 
 /// Orders the operations of a run. Returns `None` if it consists of transactions or of objects that the check for

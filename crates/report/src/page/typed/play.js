@@ -1,0 +1,261 @@
+
+// The page of `play`: it sends interventions to its server, and shows the branches that come back.
+
+const FUTURES_MAX = 2000;
+/** The explanation of a run keeps the server busy, so it waits for so many milliseconds without an intervention. */
+const EXPLAIN_AFTER = 700;
+
+/** @param {object} request A `PageRequest` of `cli/src/play/session.rs`. */
+async function ask(request) {
+  const response = await fetch(`/${location.search}`, { method: "POST", body: JSON.stringify(request) }).catch(() => {
+    throw new Error("splitbrain does not answer: it may have been ended");
+  });
+  if (!response.ok) throw new Error(await response.text());
+  return response;
+}
+
+/** @param {number} branch */
+async function fetchBranch(branch) {
+  const shown = /** @type {Shown} */ (unpack(await (await ask({ show: { branch } })).arrayBuffer()));
+  return { id: branch, run: new Run(shown), branches: shown.branches, offer: shown.offer };
+}
+
+class Playground {
+  isHunting = false;
+  explaining = 0;
+
+  /**
+   * @param {App} app
+   * @param {Awaited<ReturnType<typeof fetchBranch>>} shown
+   */
+  constructor(app, shown) {
+    this.app = app;
+    /** The branch that interventions change. */
+    this.shown = shown;
+    /** @type {typeof shown | undefined} */
+    this.compared = undefined;
+
+    app.player.onPick = (picked, source) =>
+      openMenu(menuOf(picked, app.player.film, shown.offer), source, (words) => this.intervene(words));
+    this.listen();
+    this.offerBugs();
+    this.listBranches();
+    this.explainSoon();
+  }
+
+  /** Returns the branch in the picture. In a comparison, that can be either. */
+  get current() {
+    return this.compared?.run === this.app.run ? this.compared : this.shown;
+  }
+
+  listen() {
+    byId("heal").addEventListener("click", () => this.intervene("heal"));
+    byId("undo").addEventListener("click", () => this.work(() => this.undo()));
+    byId("save").addEventListener("click", () => this.work(() => this.save()));
+    byId("hunt").addEventListener("click", () => {
+      if (this.isHunting) this.isHunting = false;
+      else this.work(() => this.hunt());
+    });
+    byId("words").addEventListener("keydown", ({ key }) => {
+      if (key === "Enter") this.intervene(control("words", HTMLInputElement).value);
+    });
+  }
+
+  offerBugs() {
+    const [list, { bugs }] = [control("bugs", HTMLSelectElement), this.shown.offer];
+    byId("planting").hidden = bugs.length === 0;
+    list.append(...bugs.map(({ name }) => new Option(name)));
+    list.addEventListener("change", () => this.say(bugs[list.selectedIndex].about));
+    byId("plant").addEventListener("click", () => this.intervene(`plant ${list.value}`));
+  }
+
+  /** @param {string} text */
+  say(text, isError = false) {
+    byId("status").textContent = isError ? `Error: ${text}` : text;
+    byId("status").className = isError ? "bad" : "";
+  }
+
+  /**
+   * Does one thing at a time, and shows its result or its error.
+   * @param {() => Promise<string>} task
+   */
+  async work(task) {
+    if (document.body.dataset.busy) return this.say("wait until the last request is done", true);
+    document.body.dataset.busy = "true";
+    clearTimeout(this.explaining);
+    this.app.player.pause();
+    this.say("Computing…");
+
+    try {
+      this.say(await task());
+    } catch (error) {
+      this.say(error instanceof Error ? error.message : String(error), true);
+    }
+    delete document.body.dataset.busy;
+    this.explainSoon();
+  }
+
+  /** Returns a time after the steps in the picture and not after the next one, with as few digits as possible. */
+  moment() {
+    const { now, film } = this.app.player;
+    const at = film.stepAt(now);
+    const [earliest, next] = [Math.max(now, film.placeOf(at) + 1), film.run.steps[at + 1]?.time ?? Infinity];
+    return [1e6, 1e3].map((unit) => Math.ceil(earliest / unit) * unit).find((time) => time <= next) ?? earliest;
+  }
+
+  /** @param {string} words */
+  intervene(words) {
+    return this.work(async () => {
+      const answer = await ask({ intervene: { branch: this.current.id, now: this.moment(), words } });
+      return this.enter(await answer.json());
+    });
+  }
+
+  /**
+   * Shows a new branch at the moment at which it leaves the current one.
+   * @param {Grown} grown
+   */
+  async enter({ branch, now, same_until, left_out }) {
+    const parent = this.current.run;
+    await this.open(branch, now);
+
+    const { run, branches } = this.shown;
+    const changed = run.rows[commonRows(run, parent)];
+    if (changed && changed.time < same_until && changed !== run.violation) {
+      throw new Error(`the past differs from step ${changed.step} on, so the nodes are not deterministic`);
+    }
+
+    const notes = [`Branch ${branch}: ${branches.at(-1)?.words.at(-1)}.`];
+    if (!changed) notes.push("It changes nothing.");
+    if (left_out > 0) notes.push("Later interventions stay only in the former branch.");
+    return notes.join(" ");
+  }
+
+  /**
+   * @param {number} branch
+   * @param {number} now
+   */
+  async open(branch, now) {
+    [this.shown, this.compared] = [await fetchBranch(branch), undefined];
+    const focused = document.activeElement?.getAttribute("data-node");
+
+    this.app.show([this.shown.run], 0);
+    this.app.player.film = this.app.player.load();
+    this.app.player.stopAt(now);
+    if (this.shown.run.steps.length > 100) this.app.diagram.showAround(60);
+    this.listBranches();
+
+    const again = document.querySelector(`[data-node="${focused}"]`);
+    if (again instanceof SVGElement) again.focus();
+    return branch === 0 ? "The scenario itself." : `Branch ${branch}.`;
+  }
+
+  /** @param {number} branch */
+  async compare(branch) {
+    const other = await fetchBranch(branch);
+    const runs = [this.shown.run, other.run];
+    const common = commonRows(this.shown.run, other.run);
+    if (runs.every((run) => run.rows.length === common)) return "The two runs are the same.";
+
+    this.compared = other;
+    this.app.show(runs, partingOf(runs, common));
+    this.app.select(this.app.firstStep());
+    this.app.diagram.showAround(60, 0.2);
+    this.app.player.showDiagram(true);
+    return "Both runs, at their first difference. Choose a branch to end the comparison.";
+  }
+
+  async undo() {
+    /** @type {{ branch: number }} */
+    const { branch } = await (await ask({ undo: { branch: this.current.id } })).json();
+    return this.open(branch, this.app.player.now);
+  }
+
+  async save() {
+    const { id, run, branches } = this.current;
+    const link = element("a");
+    link.href = URL.createObjectURL(await (await ask({ save: { branch: id } })).blob());
+    link.download = `${run.about.scenario.split("/").at(-1)?.replaceAll(/[^\w.-]/g, "-")}-branch-${id}.json`;
+    link.click();
+
+    const digest = branches.find((branch) => branch.id === id)?.outcome?.digest;
+    return `Downloaded. "splitbrain run ${link.download}" repeats it with the digest ${digest}`;
+  }
+
+  async hunt() {
+    const label = byId("hunt").textContent;
+    [this.isHunting, byId("hunt").textContent] = [true, "Stop the hunt"];
+    try {
+      return await this.tryFutures(this.current.id, this.moment());
+    } finally {
+      [this.isHunting, byId("hunt").textContent] = [false, label];
+    }
+  }
+
+  /**
+   * @param {number} branch
+   * @param {number} now
+   */
+  async tryFutures(branch, now) {
+    let [first, passed, undecided] = [0, 0, 0];
+    const soFar = () => `No failure in ${passed} futures${undecided > 0 ? `; ${undecided} more are undecided` : ""}`;
+
+    while (this.isHunting && first < FUTURES_MAX) {
+      /** @type {Hunted} */
+      const hunted = await (await ask({ hunt: { branch, now, first } })).json();
+      [first, passed, undecided] = [hunted.next, passed + hunted.passed, undecided + hunted.undecided];
+      this.say(`${soFar()}…`);
+      if (!hunted.found) continue;
+
+      const entered = await this.enter(hunted.found);
+      this.app.select(this.app.run.violation?.at ?? -1);
+      return `Future ${passed + undecided + 1} fails. ${entered}`;
+    }
+    return `${soFar()}.`;
+  }
+
+  explainSoon() {
+    const { id, run } = this.shown;
+    if (run.isExplained) return;
+
+    this.explaining = setTimeout(async () => {
+      try {
+        run.explain(await (await ask({ explain: { branch: id } })).json());
+      } catch (error) {
+        return this.say(`the run has no explanation: ${error}`, true);
+      }
+      showStory(this.app.run, this.app.select);
+      this.app.redraw();
+    }, EXPLAIN_AFTER);
+  }
+
+  listBranches() {
+    const { id: shown, branches } = this.shown;
+    const hadFocus = byId("branches").contains(document.activeElement);
+    control("undo", HTMLButtonElement).disabled = shown === 0;
+
+    byId("branches").replaceChildren(...branches.map(({ id, parent, words, outcome }) => {
+      const name = id === 0 ? "the scenario" : `${parent} + ${words.at(-1)}`;
+      const choose = button(name, () => this.work(() => this.open(id, this.app.player.now)), "link");
+      Object.assign(choose, { title: words.join("\n"), ariaCurrent: String(id === shown) });
+
+      const item = element("li", "", id === shown ? "here" : "");
+      item.append(element("span", `${id} =`, "when"), choose);
+      if (id !== shown) item.append(button("Compare", () => this.work(() => this.compare(id)), "link compare"));
+      if (outcome) {
+        item.append(element("small", `${outcome.verdict}; ${outcome.done} done; longest gap ${outcome.longest_gap}`));
+      }
+      return item;
+    }));
+
+    const here = byId("branches").querySelector(".here");
+    here?.scrollIntoView({ block: "nearest" });
+    if (hadFocus) here?.querySelector("button")?.focus();
+  }
+}
+
+startPage(async () => {
+  const trunk = await fetchBranch(0);
+  window.app = new App([trunk.run], 0);
+  new Playground(window.app, trunk).say("Click a node, a link or a message.");
+});

@@ -1,0 +1,267 @@
+
+/** In milliseconds of real time: how often the panels follow a run that plays, and how long a quiet time lasts. */
+const PACE = { panels: 100, quiet: 300, frameMax: 100 };
+/** A quiet time passes at least so many times faster. */
+const HURRY = 6;
+/** Many steps of a schedule have the same time, so each counts as this many nanoseconds. */
+const STEP_LENGTH = 4e6;
+
+/** What the player shows of one run. */
+class Film {
+  scene = new Scene();
+  /** The number of edits in the picture on the screen. */
+  drawn = -1;
+
+  /**
+   * @param {Run} run
+   * @param {ClusterView} cluster
+   */
+  constructor(run, cluster) {
+    this.run = run;
+    this.cluster = cluster;
+    this.isTimed = run.about.seed !== null;
+    this.end = this.placeOf(run.steps.length - 1);
+    this.flights = new Flights(run, (at) => this.placeOf(at));
+    this.hasPicture = run.edits.some(([, { edit }]) => edit !== "health" && edit !== "role");
+    /** The step of each line of the story, or -1 for a summary. */
+    this.events = run.story.map(({ line }) => (line === null ? -1 : (run.rows[line]?.at ?? run.steps.length - 1)));
+  }
+
+  /** @param {number} at */
+  placeOf(at) {
+    return this.isTimed ? this.run.steps[at].time : at * STEP_LENGTH;
+  }
+
+  /**
+   * Returns the last step that has happened by then.
+   * @param {number} now
+   */
+  stepAt(now) {
+    return Math.max(0, countWhile(this.run.steps.length, (at) => this.placeOf(at) <= now) - 1);
+  }
+
+  /** @param {number} at */
+  draw(at) {
+    this.scene = this.scene.after(this.run, at);
+    this.cluster.update(at, this.scene);
+    if (!this.hasPicture || this.drawn === this.scene.applied || byId("stage").hidden) return;
+
+    this.drawn = this.scene.applied;
+    byId("caption").textContent = this.scene.caption;
+    byId("ring").toggleAttribute("hidden", this.scene.tracks.size === 0);
+    drawRing(this.scene);
+    drawTable(this.scene, byId("caption").clientWidth / (this.scene.tracks.size > 0 ? 2 : 1));
+  }
+}
+
+/** Moves the time of the page. It can stand between two steps, while messages are on their way. */
+class Player {
+  now = 0;
+  isPlaying = false;
+  /** Whether the player itself is selecting a step. Anyone else who does so stops it. */
+  isSelecting = false;
+  frame = 0;
+  slider = control("slider", HTMLInputElement);
+  /** @type {(picked: Picked, source: Element) => void} */
+  onPick = (picked) => this.inspect(picked);
+
+  /** @param {App} app */
+  constructor(app) {
+    this.app = app;
+    this.film = this.load();
+
+    this.slider.addEventListener("input", () => this.stopAt(this.slider.valueAsNumber));
+    // What moves is hard to hit.
+    for (const type of ["pointerdown", "keyup"]) byId("cluster").addEventListener(type, () => this.pause());
+    window.addEventListener("resize", () => this.refresh());
+  }
+
+  /** Prepares the run that the page shows. */
+  load() {
+    const { run, diagram } = this.app;
+    const film = new Film(run, new ClusterView(run, diagram, (picked, source) => this.onPick(picked, source)));
+    const step = film.isTimed ? 1e6 : STEP_LENGTH;
+    setAll(this.slider, { step, max: Math.ceil(film.end / step) * step });
+
+    // Without a picture, the logs of programs get its place.
+    byId("family").hidden = !film.hasPicture;
+    if (!film.hasPicture) byId("views").append(byId("logs-section"));
+
+    byId("events-section").hidden = run.story.length === 0;
+    byId("events").replaceChildren(...run.story.map(({ when, text }, place) => {
+      const item = element("li", when === null ? text : "", when === null ? "note" : "");
+      if (when === null) return item;
+      item.append(element("span", when, "when"), button(text, () => this.goToEvent(film.events[place]), "link"));
+      return item;
+    }));
+    return film;
+  }
+
+  /** Shows the step that the page has selected. */
+  follow() {
+    if (this.film.run !== this.app.run) this.film = this.load();
+    const at = this.app.diagram.selected;
+    if (!this.isSelecting) {
+      this.setPlaying(false);
+      this.now = this.film.placeOf(at);
+    }
+
+    const told = this.film.events.findLastIndex((step) => step >= 0 && step <= at);
+    [...byId("events").children].forEach((item, place) => item.classList.toggle("here", place === told));
+
+    // The pictures would jump if the states could shrink while the run plays.
+    const states = byId("state-section");
+    states.style.minHeight = this.isPlaying ? `${states.offsetHeight}px` : states.style.minHeight;
+
+    this.film.draw(at);
+    this.drawMoment(at);
+  }
+
+  refresh() {
+    byId("state-section").style.minHeight = "";
+    this.film.drawn = -1;
+    this.film.draw(this.app.diagram.selected);
+  }
+
+  /** @param {number} at */
+  drawMoment(at) {
+    const { film, now } = this;
+    film.cluster.move(film.flights.underWay(at, now));
+    byId("clock").textContent = film.isTimed ? seconds(now) : `step ${film.run.steps[at].number}`;
+    this.slider.valueAsNumber = now;
+    this.slider.ariaValueText = byId("clock").textContent;
+  }
+
+  /** @param {number} now */
+  seek(now) {
+    this.now = Math.max(0, Math.min(now, this.film.end));
+    this.isSelecting = true;
+    this.app.select(this.film.stepAt(this.now));
+    this.isSelecting = false;
+  }
+
+  /** @param {number} now */
+  stopAt(now) {
+    this.setPlaying(false);
+    this.seek(now);
+  }
+
+  /** Lets the panels catch up, which lag while the run plays. */
+  pause() {
+    if (this.isPlaying) this.stopAt(this.now);
+  }
+
+  toggle() {
+    if (this.isPlaying) return this.pause();
+    if (this.now >= this.film.end) this.seek(0);
+    this.setPlaying(true);
+  }
+
+  /** @param {boolean} isPlaying */
+  setPlaying(isPlaying) {
+    this.isPlaying = isPlaying;
+    byId("play").textContent = isPlaying ? "Pause" : "Play";
+    byId("step").ariaLive = isPlaying ? "off" : "polite";
+    cancelAnimationFrame(this.frame);
+    if (!isPlaying) return;
+
+    let [last, followed] = [performance.now(), 0];
+    /** @param {number} time */
+    const tick = (time) => {
+      this.advance(Math.max(0, Math.min(time - last, PACE.frameMax)));
+      last = time;
+      if (this.now >= this.film.end) return this.stopAt(this.now);
+
+      this.frame = requestAnimationFrame(tick);
+      if (time - followed < PACE.panels) return this.drawMoment(this.film.stepAt(this.now));
+      followed = time;
+      this.seek(this.now);
+    };
+    this.frame = requestAnimationFrame(tick);
+  }
+
+  /** @param {number} elapsed Milliseconds of real time. */
+  advance(elapsed) {
+    const { film } = this;
+    const usual = elapsed * 1e6 * Number(control("speed", HTMLSelectElement).value);
+
+    // A timeout takes a hundred times as long as a message, so the time hurries while the nodes send nothing.
+    const at = film.stepAt(this.now);
+    const next = film.placeOf(Math.min(at + 1, film.run.steps.length - 1));
+    const hurried = Math.max(usual * HURRY, ((next - film.placeOf(at)) * elapsed) / PACE.quiet);
+    const isQuiet = film.flights.messages(at, this.now).next().done;
+    this.now += Math.round(isQuiet ? Math.max(usual, Math.min(hurried, next - this.now)) : usual);
+  }
+
+  /**
+   * Goes to the next or the previous event of the story.
+   * @param {1 | -1} direction
+   */
+  jump(direction) {
+    const { selected } = this.app.diagram;
+    const others = this.film.events.filter((at) => at >= 0 && (this.endOfEvent(at) - selected) * direction > 0);
+    const at = others.at(direction > 0 ? 0 : -1);
+    if (at !== undefined) this.goToEvent(at);
+  }
+
+  /** @param {number} at */
+  goToEvent(at) {
+    this.app.select(this.endOfEvent(at));
+  }
+
+  /**
+   * A partition takes several steps at the same time.
+   * @param {number} at
+   */
+  endOfEvent(at) {
+    return this.film.stepAt(this.film.placeOf(at));
+  }
+
+  /** @param {boolean} isOn */
+  showDiagram(isOn) {
+    document.body.dataset.view = isOn ? "diagram" : "cluster";
+    [byId("stage").hidden, byId("picture").hidden] = [isOn, !isOn];
+    byId("to-view").textContent = isOn ? "Cluster" : "Diagram";
+    this.refresh();
+    this.app.redraw();
+  }
+
+  switchView() {
+    const { run, diagram } = this.app;
+    // A recorded history has no cluster.
+    if (run.nodes === 0) return;
+    if (run.steps.length > 100) diagram.showAround(60);
+    this.showDiagram(!byId("stage").hidden);
+  }
+
+  /**
+   * Goes to the step that sent a message, or to the last step of a node.
+   * @param {Picked} picked
+   */
+  inspect(picked) {
+    const { run, diagram } = this.app;
+    if (picked.kind === "message") this.app.select(picked.message.sent);
+    if (picked.kind !== "node") return;
+    this.app.select(run.steps.findLastIndex(({ node }, at) => node === picked.node && at <= diagram.selected));
+  }
+}
+
+/** @param {() => Promise<void>} open Creates `window.app`. */
+async function startPage(open) {
+  try {
+    await open();
+  } catch (error) {
+    byId("verdict").textContent = `This page cannot be shown: ${error}`;
+    throw error;
+  }
+
+  const { player, run, diagram, diagrams } = window.app;
+  const hasCluster = run.nodes > 0;
+  byId("player").hidden = !hasCluster;
+  player.showDiagram(!hasCluster || diagrams.length > 1);
+  if (!byId("stage").hidden && diagram.selected === 0) {
+    player.seek(0);
+    player.setPlaying(!matchMedia("(prefers-reduced-motion)").matches);
+  }
+  document.body.dataset.ready = "true";
+}

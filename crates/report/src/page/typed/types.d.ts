@@ -1,0 +1,101 @@
+// The data of the page, and what the scripts in this folder use of those in the folder above.
+// All scripts are joined into one, so they share their names. Nodes count from 1, and times are nanoseconds.
+
+type Look = "plain" | "tentative" | "settled" | "waiting" | "cancelled";
+interface Cell { text: string; look: Look; shade?: number; detail?: string }
+interface Health { is_paused: boolean; is_killed: boolean; words: string[] }
+
+/** `Edit` in `core/src/spec/picture.rs`. Here a node is its name. */
+type Edit =
+  | { edit: "caption"; text: string }
+  | { edit: "role"; node: string; text: string }
+  | { edit: "row"; row: number; text: string }
+  | { edit: "column"; column: number; text: string }
+  | { edit: "cell"; row: number; column: number; cell: Cell }
+  | { edit: "erase"; row: number; start: number; end: number }
+  | { edit: "mark"; row: number; column: number }
+  | { edit: "tokens"; node: string; positions: number[] }
+  | { edit: "member"; node: string; is_in: boolean }
+  | { edit: "key"; name: string; position: number; holders: string[] }
+  | { edit: "health"; node: string; health: Health };
+
+interface About { scenario: string; seed: string | null; verdict: string; aliases?: Record<string, string> }
+interface Sentence { line: number | null; when: string | null; text: string }
+interface Explained { why: number[]; moments: string[][]; conflicting: string[] }
+interface Header extends Partial<Explained> { run: About; story: Sentence[]; labels: string[]; details: unknown[][] }
+interface Unpacked extends Header {
+  rows: Row[];
+  views: [line: number, node: number, json: string][];
+  edits: [line: number, edit: Edit][];
+}
+
+/** The answers of `cli/src/play/session.rs`. */
+interface Outcome { verdict: string; done: number; longest_gap: string; digest: string }
+interface Branch { id: number; parent: number; words: string[]; outcome: Outcome | null }
+interface Offer { operations: string[]; bugs: { name: string; about: string }[]; has_processes: boolean }
+interface Shown extends Unpacked { branches: Branch[]; offer: Offer }
+interface Grown { branch: number; now: number; same_until: number; left_out: number }
+interface Hunted { next: number; passed: number; undecided: number; found: Grown | null }
+
+interface Point { x: number; y: number }
+/** A thing in the picture of the cluster that the user has clicked. */
+type Picked = { kind: "node"; node: number } | { kind: "link"; one: number; other: number } |
+  { kind: "message"; message: Message };
+
+// From here on, a step is its index in `Run.steps`, and -1 is none.
+interface Step { first: number; end: number; time: number; number: number; node: number }
+interface Message {
+  from: number; to: number; name: string; fate: string; sent: number; arrived: number[]; failed: number;
+}
+interface Operation {
+  client: number; text: string; begun: number; ended: number; attempts: number[];
+  replied?: number; outcome?: string; result?: string;
+}
+
+declare class Run {
+  constructor(data: Unpacked);
+  about: About;
+  nodes: number;
+  rows: Row[];
+  steps: Step[];
+  messages: Message[];
+  operations: Map<string, Operation>;
+  roles: { role: string; start: number }[][];
+  spans: { node: number; text: string; start: number; end: number }[];
+  cuts: { from: number[]; to: number[]; start: number; end: number }[];
+  edits: Unpacked["edits"];
+  story: Sentence[];
+  violation?: Row;
+  isExplained?: boolean;
+  explain(explained: Explained): void;
+}
+
+declare class Diagram {
+  selected: number;
+  clients: number[];
+  colourOf(role: string): string;
+  showAround(count: number, before?: number): void;
+}
+
+declare class App {
+  constructor(runs: Run[], parting: number);
+  run: Run;
+  diagram: Diagram;
+  diagrams: Diagram[];
+  player: Player;
+  show(runs: Run[], parting: number): void;
+  firstStep(): number;
+  select(at: number): void;
+  redraw(): void;
+}
+
+interface Window { app: App }
+
+declare const ON_THEIR_WAY: Set<string>;
+declare function byId(id: string): HTMLElement;
+declare function element<K extends keyof HTMLElementTagNameMap>(tag: K, text?: string, name?: string):
+  HTMLElementTagNameMap[K];
+declare function nameOf(node: number): string;
+declare function seconds(time: number): string;
+declare function partingOf(runs: Run[], row: number): number;
+declare function showStory(run: Run, select: (at: number) => void): void;

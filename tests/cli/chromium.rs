@@ -1,0 +1,163 @@
+//! Drives Chromium through a pipe, with real clicks and keys (the Chrome DevTools Protocol).
+
+use base64::prelude::{BASE64_STANDARD, Engine};
+use serde_json::{Value, json};
+use std::io::{BufRead, BufReader, Write};
+use std::os::unix::fs::MetadataExt;
+use std::path::{Path, PathBuf};
+use std::process::{Child, ChildStdout, Command, Stdio};
+use tempfile::TempDir;
+
+/// The names under which distributions install the browser.
+const BROWSERS: [&str; 4] = ["chromium-headless-shell", "chromium", "chromium-browser", "google-chrome"];
+
+pub fn program() -> PathBuf {
+    let folders = std::env::var_os("PATH").unwrap_or_default();
+    let installed =
+        |name: &&str| std::env::split_paths(&folders).map(|folder| folder.join(name)).find(|path| path.exists());
+    BROWSERS.iter().find_map(installed).expect("this needs Chromium, which is not in PATH")
+}
+
+pub fn options(profile: &Path) -> Vec<String> {
+    let usual = "--headless --disable-gpu --disable-quic --no-first-run --disable-background-networking \
+                 --disable-component-update --disable-sync --no-proxy-server";
+    // The sandbox of the browser does not work for root.
+    let is_root = std::fs::metadata("/proc/self").is_ok_and(|process| process.uid() == 0);
+    let all = usual.split(' ').chain(is_root.then_some("--no-sandbox")).map(str::to_owned);
+    all.chain([format!("--user-data-dir={}", profile.display())]).collect()
+}
+
+/// A page of 1366 by 768 pixels. An exception in its scripts fails the test.
+pub struct Tab {
+    browser: Child,
+    answers: BufReader<ChildStdout>,
+    session: Option<Value>,
+    events: Vec<Value>,
+    folder: TempDir,
+}
+
+impl Tab {
+    pub fn open(url: &str) -> Tab {
+        let folder = tempfile::tempdir().unwrap();
+        let mut shell = Command::new("sh");
+        shell.args(["-c", r#"exec "$@" --remote-debugging-pipe 3<&0 4>&1 >/dev/null 2>&1"#, "sh"]).arg(program());
+        let mut browser =
+            shell.args(options(folder.path())).stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().unwrap();
+        let answers = BufReader::new(browser.stdout.take().unwrap());
+        let mut tab = Tab { browser, answers, session: None, events: Vec::new(), folder };
+
+        let downloads = json!({ "behavior": "allowAndName", "downloadPath": tab.folder.path(), "eventsEnabled": true });
+        tab.call("Browser.setDownloadBehavior", downloads);
+        let target = tab.call("Target.createTarget", json!({ "url": "about:blank" }))["targetId"].take();
+        tab.session =
+            Some(tab.call("Target.attachToTarget", json!({ "targetId": target, "flatten": true }))["sessionId"].take());
+
+        let size = json!({ "width": 1366, "height": 768, "deviceScaleFactor": 1, "mobile": false });
+        tab.call("Emulation.setDeviceMetricsOverride", size);
+        tab.call("Runtime.enable", json!({}));
+        tab.call("Page.navigate", json!({ "url": url }));
+        tab.wait_for("document.body?.dataset.ready");
+        tab
+    }
+
+    fn receive(&mut self) -> Value {
+        let mut bytes = Vec::new();
+        self.answers.read_until(0, &mut bytes).unwrap();
+        assert_eq!(bytes.pop(), Some(0), "the browser has ended");
+        let message: Value = serde_json::from_slice(&bytes).unwrap();
+        assert!(message["method"] != "Runtime.exceptionThrown" && message["error"].is_null(), "{message:#}");
+        message
+    }
+
+    fn call(&mut self, method: &str, params: Value) -> Value {
+        let mut request = json!({ "id": 1, "method": method, "params": params });
+        self.session.iter().for_each(|session| request["sessionId"] = session.clone());
+        self.browser.stdin.as_ref().unwrap().write_all(format!("{request}\0").as_bytes()).unwrap();
+        loop {
+            match self.receive() {
+                mut answer if answer["id"] == 1 => return answer["result"].take(),
+                event => self.events.push(event),
+            }
+        }
+    }
+
+    pub fn evaluate(&mut self, expression: &str) -> Value {
+        let params = json!({ "expression": expression, "awaitPromise": true, "returnByValue": true });
+        let mut result = self.call("Runtime.evaluate", params);
+        assert!(result["exceptionDetails"].is_null(), "{expression}: {result:#}");
+        result["result"]["value"].take()
+    }
+
+    /// The limit only keeps a broken test from hanging.
+    pub fn wait_for(&mut self, condition: &str) {
+        self.evaluate(&format!(
+            "new Promise((resolve, reject) => {{
+                const look = () => ({condition}) ? resolve() : setTimeout(look, 5);
+                setTimeout(reject, 300000);
+                look();
+            }})"
+        ));
+    }
+
+    pub fn texts(&mut self, selector: &str) -> Vec<String> {
+        let all = format!("[...document.querySelectorAll({})].map((each) => each.textContent)", json!(selector));
+        serde_json::from_value(self.evaluate(&all)).unwrap()
+    }
+
+    /// Clicks the middle of an element, and waits for the result.
+    pub fn click(&mut self, selector: &str) {
+        let mut event = self.evaluate(&format!(
+            "{{ const found = document.querySelector({}); found.scrollIntoView({{ block: 'nearest' }});
+                const box = found.getBoundingClientRect();
+                ({{ x: box.x + box.width / 2, y: box.y + box.height / 2, button: 'left', clickCount: 1 }}) }}",
+            json!(selector)
+        ));
+        for kind in ["mousePressed", "mouseReleased"] {
+            event["type"] = json!(kind);
+            self.call("Input.dispatchMouseEvent", event.clone());
+        }
+        self.wait_for("!document.body.dataset.busy");
+    }
+
+    pub fn press(&mut self, key: &str) {
+        let (code, text) = match key {
+            "Enter" => (13, "\r"),
+            "Tab" => (9, ""),
+            _ => (0, key),
+        };
+        for kind in ["keyDown", "keyUp"] {
+            self.call(
+                "Input.dispatchKeyEvent",
+                json!({ "type": kind, "key": key, "text": text, "windowsVirtualKeyCode": code }),
+            );
+        }
+        self.wait_for("!document.body.dataset.busy");
+    }
+
+    /// Drags the slider.
+    pub fn go_to(&mut self, milliseconds: u64) {
+        self.evaluate(&format!("slider.value = {milliseconds}e6; slider.dispatchEvent(new Event('input'))"));
+    }
+
+    /// Waits for the next download, and returns its file.
+    pub fn downloaded(&mut self) -> PathBuf {
+        loop {
+            let event = self.events.pop().unwrap_or_else(|| self.receive());
+            if event["method"] == "Browser.downloadProgress" && event["params"]["state"] == "completed" {
+                return self.folder.path().join(event["params"]["guid"].as_str().unwrap());
+            }
+        }
+    }
+
+    pub fn screenshot(&mut self) -> Vec<u8> {
+        BASE64_STANDARD.decode(self.call("Page.captureScreenshot", json!({}))["data"].as_str().unwrap()).unwrap()
+    }
+}
+
+impl Drop for Tab {
+    /// The browser ends when its pipe is closed.
+    fn drop(&mut self) {
+        drop(self.browser.stdin.take());
+        let _ = self.browser.wait();
+    }
+}
