@@ -24,8 +24,8 @@ pub(super) struct Versions {
     pub issued: BTreeMap<Dot, Version>,
     /// For each write, the contexts of it and of all earlier writes of its coordinator.
     pub contexts: BTreeMap<Dot, VersionVector>,
-    /// The version of each written value.
-    pub by_value: Lookup<Element, Version>,
+    /// The versions of each written value. Only a script or a `request` can write one twice.
+    pub by_value: Lookup<Element, Vec<Version>>,
     /// The versions that no write has replaced, with the nodes that have ever stored them.
     pub live: SortedMap<Version, SortedSet<NodeId>>,
     pub acknowledged: Acknowledged,
@@ -63,7 +63,9 @@ impl Versions {
 
         self.contexts.insert(version.dot, replaced);
         self.issued.insert(version.dot, version);
-        self.by_value.extend(version.value.map(|value| (value, version)));
+        if let Some(value) = version.value {
+            self.by_value.entry(value).or_default().push(version);
+        }
     }
 
     /// Returns the versions that these writes, or earlier ones of their coordinators, have replaced.
@@ -85,8 +87,9 @@ impl Versions {
 
     /// Checks that a context and the values of the same reply fit together.
     pub fn check_context(&self, values: &[Element], context: &VersionVector, has_siblings: bool) -> Result<(), String> {
-        let is_covered =
-            |value: &&Element| self.by_value.get(value).is_some_and(|version| context.contains(version.dot));
+        let is_covered = |value: &&Element| {
+            self.by_value.get(value).into_iter().flatten().any(|version| context.contains(version.dot))
+        };
         if let Some(value) = values.iter().find(|value| !is_covered(value)) {
             return Err(format!("its context {context} contains no write of {value}"));
         }
@@ -108,8 +111,9 @@ impl Versions {
         has_siblings: bool,
     ) -> Result<(), String> {
         let missed = if has_siblings {
+            let is_replaced = |version: &Version| due.replaced.contains(version.dot);
             let mut returned = values.iter().filter_map(|value| self.by_value.get(value));
-            if let Some(old) = returned.find(|version| due.replaced.contains(version.dot)) {
+            if let Some([old, ..]) = returned.find(|versions| versions.iter().all(is_replaced)).map(Vec::as_slice) {
                 return Err(format!("an acknowledged write had replaced {old}"));
             }
             due.writes.dots().find(|dot| !context.contains(*dot)).and_then(|dot| self.issued.get(&dot))
