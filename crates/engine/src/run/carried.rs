@@ -1,9 +1,11 @@
 //! Injects the faults that a [`CarriedFault`] declares.
 
+use crate::clients::operations::ReplyId;
 use crate::faults::declared::CarriedFault;
 use crate::run::timed::TimedRun;
 use serde_json::Value;
-use splitbrain_core::node::NodeId;
+use splitbrain_core::node::{ClientId, NodeId};
+use splitbrain_core::spec::story::some_of;
 
 impl TimedRun<'_> {
     pub fn inject_carried(&mut self, by: usize, nodes: &[NodeId], fault: &CarriedFault) {
@@ -18,7 +20,11 @@ impl TimedRun<'_> {
             }
             CarriedFault::Heal(heal) => self.heal_between(nodes, heal.peer),
             CarriedFault::Request(_) => at_each(&mut |node| self.send_request(declared, node)),
-            CarriedFault::Plant(_) => {
+            CarriedFault::Plant(plant) => {
+                let bugs = if plant.bugs.is_empty() { "none".to_owned() } else { plant.bugs.join(", ") };
+                let text = format!("the planted bugs of {} are now: {bugs}", some_of(nodes));
+                self.cluster.narrate(|chronicle, now| chronicle.strikes(now, text));
+
                 let change = Value::Object(self.setup.faults[declared].change_of_config()).to_string();
                 at_each(&mut |node| self.nodes.configure(node, &change, &mut self.cluster))
             }
@@ -40,5 +46,14 @@ impl TimedRun<'_> {
         self.cluster.narrate(|chronicle, now| chronicle.strikes(now, text));
         self.perform(guest, action);
         true
+    }
+
+    /// Adds the result of a guest to the story, because it may come from another node than the one that was asked.
+    #[cold]
+    pub fn narrate_result(&mut self, guest: ClientId, from: NodeId, reply: ReplyId) {
+        if self.clients.attempt(guest).is_some() {
+            let result = self.of_clients(|clients| clients.operations.reply_text(reply));
+            self.cluster.narrate(|chronicle, now| chronicle.strikes(now, format!("{from} answers {guest}: {result}")));
+        }
     }
 }

@@ -56,6 +56,9 @@ impl TimedRun<'_> {
         let now = self.cluster.now;
         if let Outcome::Done(reply) = outcome {
             self.last_result = Some(LastResult { node: from, at: now });
+            if self.clients.is_guest(request.client) {
+                self.narrate_result(request.client, from, reply);
+            }
 
             self.cluster.running = Running::Family;
             let is_up = |node: NodeId| self.cluster.slots.get(node.index()).is_some_and(|slot| slot.is_up);

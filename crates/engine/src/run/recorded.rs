@@ -13,11 +13,14 @@ pub fn of_recording(recording: &Recording, nodes: u32) -> Vec<String> {
     let mut lines: Vec<String> = Vec::new();
     let mut started = 0;
     let mut clock = Nanos::ZERO;
-    let answers = Answers::of(recording);
+    let (answers, shift) = (Answers::of(recording), shift_of_processes(recording));
     for (place, line) in recording.lines.iter().enumerate() {
         let Some(mut what) = happening(line.node, &line.what, &answers) else { continue };
         if let ScheduleStep::CrashPoint(node, _, kept) = &mut what {
             *kept = kept_by_the_next_crash(*node, &recording.lines[place + 1..]);
+        }
+        if let ScheduleStep::GiveUp(_, Some(process)) = &mut what {
+            *process += shift;
         }
         // A schedule lists the node's choices before the step that makes them.
         let mut later =
@@ -37,6 +40,20 @@ pub fn of_recording(recording: &Recording, nodes: u32) -> Vec<String> {
         lines.push(schedule::Line { at, what }.to_string());
     }
     lines
+}
+
+/// In a schedule, each client begins as the process with its own number. In a run, another client may have taken the
+/// number of a guest. Returns how far later processes must then move.
+fn shift_of_processes(recording: &Recording) -> u32 {
+    let (mut clients, mut first_later) = (0, u32::MAX);
+    for line in &recording.lines {
+        match line.what {
+            TraceEvent::Begun { request, .. } => clients = clients.max(request.client.index() as u32 + 1),
+            TraceEvent::GaveUp { process, .. } => first_later = first_later.min(process),
+            _ => {}
+        }
+    }
+    clients.saturating_sub(first_later)
 }
 
 /// Returns, for each line of the schedule of a recorded run that is not a choice, the index of its event.

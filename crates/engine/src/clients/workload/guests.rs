@@ -34,7 +34,7 @@ impl Clients {
     }
 
     #[inline]
-    pub(super) fn is_guest(&self, id: ClientId) -> bool {
+    pub fn is_guest(&self, id: ClientId) -> bool {
         id.index() >= self.config.clients as usize
     }
 
