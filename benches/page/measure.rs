@@ -5,24 +5,27 @@ use std::process::Command;
 /// The clients never run out of operations.
 const BUSY: &str = "--set=workload.operations=1000000";
 
-/// Returns the milliseconds from the click until the browser has drawn the new branch.
-const CLICK: &str = "new Promise((resolve) => {
+/// Returns the milliseconds from the click until the browser has drawn the moment, and until it has the whole branch.
+const CLICK: &str = "{
     const start = performance.now();
-    const drawn = () => requestAnimationFrame(() => setTimeout(() => resolve(performance.now() - start)));
+    const drawn = (element, change) => new Promise((resolve) => {
+        const stop = () => requestAnimationFrame(() => setTimeout(() => resolve(performance.now() - start)));
+        new MutationObserver(stop).observe(element, change);
+    });
     document.querySelector('#menu button').click();
-    new MutationObserver(drawn).observe(document.body, { attributeFilter: ['data-busy'] });
-})";
+    Promise.all([drawn(cluster, { childList: true }), drawn(document.body, { attributeFilter: ['data-busy'] })])
+}";
 const DRAWN: &str = "new Promise((resolve) => requestAnimationFrame(() => resolve(performance.now())))";
 
 pub fn all() {
-    report("a crash in 10 s of 5 nodes, 1,000 operations", interventions(&[]));
-    report("a crash in 10 s of 5 nodes, busy", interventions(&[BUSY]));
+    interventions("1,000 operations", &[]);
+    interventions("busy", &[BUSY]);
     long_run(3);
     long_run(5);
 }
 
 /// Crashes a node at each second of the run.
-fn interventions(options: &[&str]) -> Vec<f64> {
+fn interventions(load: &str, options: &[&str]) {
     let served = Served::start(&[&["raft", "--set=nodes=5"], options].concat());
     let mut tab = Tab::open(&served.url);
     let crash_at = |second: u64| {
@@ -30,12 +33,15 @@ fn interventions(options: &[&str]) -> Vec<f64> {
         tab.wait_for("app.run.isExplained");
         tab.click("[data-node=n1] circle");
 
-        let time = tab.evaluate(CLICK).as_f64().unwrap();
+        let times: (f64, f64) = serde_json::from_value(tab.evaluate(CLICK)).unwrap();
         assert_eq!(tab.texts(".halted .large"), ["n1"]);
         tab.click("#undo");
-        time
+        times
     };
-    (1..10).map(crash_at).collect()
+
+    let (visible, whole) = (1..10).map(crash_at).unzip();
+    report(&format!("a crash in 10 s of 5 nodes, {load}, is visible"), visible);
+    report("the whole branch is loaded", whole);
 }
 
 fn long_run(nodes: u32) {

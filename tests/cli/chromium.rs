@@ -55,9 +55,24 @@ impl Tab {
         let size = json!({ "width": 1366, "height": 768, "deviceScaleFactor": 1, "mobile": false });
         tab.call("Emulation.setDeviceMetricsOverride", size);
         tab.call("Runtime.enable", json!({}));
-        tab.call("Page.navigate", json!({ "url": url }));
-        tab.wait_for("document.body?.dataset.ready");
+        tab.call("Page.enable", json!({}));
+        tab.visit(url);
         tab
+    }
+
+    pub fn visit(&mut self, url: &str) {
+        let loader = self.call("Page.navigate", json!({ "url": url }))["loaderId"].take();
+        self.next_event("Page.frameNavigated", |params| params["frame"]["loaderId"] == loader);
+        self.wait_for("document.body?.dataset.ready");
+    }
+
+    fn next_event(&mut self, method: &str, is_wanted: impl Fn(&Value) -> bool) -> Value {
+        loop {
+            let mut event = self.events.pop().unwrap_or_else(|| self.receive());
+            if event["method"] == method && is_wanted(&event["params"]) {
+                return event["params"].take();
+            }
+        }
     }
 
     fn receive(&mut self) -> Value {
@@ -141,12 +156,8 @@ impl Tab {
 
     /// Waits for the next download, and returns its file.
     pub fn downloaded(&mut self) -> PathBuf {
-        loop {
-            let event = self.events.pop().unwrap_or_else(|| self.receive());
-            if event["method"] == "Browser.downloadProgress" && event["params"]["state"] == "completed" {
-                return self.folder.path().join(event["params"]["guid"].as_str().unwrap());
-            }
-        }
+        let done = self.next_event("Browser.downloadProgress", |params| params["state"] == "completed");
+        self.folder.path().join(done["guid"].as_str().unwrap())
     }
 
     pub fn screenshot(&mut self) -> Vec<u8> {

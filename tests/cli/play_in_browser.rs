@@ -108,6 +108,30 @@ fn a_planted_bug_shows_after_a_crash_or_in_a_hunt() {
     tab.wait_for("document.querySelector('#story li')");
     tab.photograph("bug");
     tab.save_and_repeat("violated");
+
+    tab.click("#hunt");
+    assert!(tab.text("#status.bad").contains("choose an earlier moment"));
+}
+
+#[test]
+#[ignore = "needs Chromium"]
+fn the_list_says_what_each_branch_contains() {
+    let (served, mut tab) = play(&["raft", "--set", "run.for=3s"]);
+    for (time, node) in [(1000, "n1"), (2000, "n2"), (1500, "n3")] {
+        tab.go_to(time);
+        tab.tell("crash", node);
+    }
+    tab.click("#heal");
+    assert!(tab.text("#status").contains("changes nothing"));
+
+    tab.visit(&served.url);
+    let name = tab.text("#branches .here button");
+    assert!(name.starts_with("2 − crash n2 at 2") && name.contains("+ crash n3 at 15"), "{name}");
+
+    tab.click("#branches li:nth-child(2) button");
+    tab.click("#undo");
+    let names = tab.texts("#branches [aria-current]");
+    assert!(names.len() == 3 && names[1].starts_with("0 + crash n1 at 1") && names[1].contains("n2"), "{names:?}");
 }
 
 #[test]

@@ -103,6 +103,25 @@ fn a_fault_can_react_to_facts_from_some_time_on() {
 }
 
 #[test]
+fn a_value_that_is_written_twice_is_no_violation() {
+    let served = Served::start(&["dynamo/strict-quorums"]);
+    let branch = grow(&served, &["request n1 put k1 5 at 500ms", "request n2 put k1 5 at 600ms"]);
+    let ran = splitbrain(&["run", &saved(&served, branch)]);
+    assert!(ran.code == 0 && ran.out.contains("n2 answers c"), "{}", ran.out);
+}
+
+#[test]
+fn the_number_of_a_guest_does_not_disturb_a_schedule() {
+    let served = Served::start(&["raft", "--set", "workload.deadline=500ms", "--set", "run.for=3s"]);
+    let path = saved(&served, grow(&served, &["request n1 put at 500ms", "crash all at 1s"]));
+    let schedule = splitbrain(&["trace", &path, "--format", "schedule"]).out;
+
+    assert!(schedule.contains("give-up c1#"));
+    let [one, other] = [path, file("guest-schedule", schedule)].map(|path| splitbrain(&["run", &path]));
+    assert_eq!(one.value("digest"), other.value("digest"));
+}
+
+#[test]
 fn what_if_takes_the_same_words() {
     for (scenario, words, shows) in [
         ("raft", "crash n1 at 3s", "n1    crashes"),

@@ -163,7 +163,12 @@ impl MessageChange {
 /// Says why a scenario rejects an intervention. Its keys would mean nothing to someone who has not written them.
 pub(crate) fn reason(failure: Failure) -> String {
     match failure {
-        Failure::Scenario(error) => error.problems.into_iter().map(|each| each.message).collect::<Vec<_>>().join("; "),
+        Failure::Scenario(error) => error
+            .problems
+            .into_iter()
+            .map(|each| each.message.replace(" (after --set)", ""))
+            .collect::<Vec<_>>()
+            .join("; "),
         Failure::Bad(why) | Failure::Internal(why) => why,
     }
 }

@@ -20,8 +20,6 @@ mod shown;
 #[doc(hidden)]
 pub use shown::explained;
 pub use shown::{of_history, of_run};
-#[doc(hidden)]
-pub use splitbrain_transcript::packed::write_run;
 
 const PAGE: &str = include_str!("page/page.html");
 const STYLES: [&str; 2] = [include_str!("page/style.css"), include_str!("page/stage.css")];
@@ -61,7 +59,7 @@ pub fn html(shown: &[Value], parting: Option<usize>) -> io::Result<String> {
 /// `header` is the result of [`explained`], with the description of the run under `run`.
 #[doc(hidden)]
 pub fn compressed_run(header: &Value, recording: &Recording) -> io::Result<String> {
-    compressed(&|out| write_run(header, recording, out))
+    compressed(&|out| packed::write_run(header, recording, out))
 }
 
 fn compressed(write: &dyn Fn(&mut dyn Write) -> io::Result<()>) -> io::Result<String> {

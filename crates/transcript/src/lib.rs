@@ -3,4 +3,5 @@
 
 pub mod packed;
 pub mod row;
+pub mod still;
 pub mod words;

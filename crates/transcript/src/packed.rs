@@ -5,7 +5,7 @@
 //!
 //! 1. Each event: its time as a float of 64 bits, the other fields of `Record`, and its text after the text's length.
 //! 2. Each state of a node as a line: the number of earlier events, the node, and its JSON.
-//! 3. The edits of the picture, as the elements of a JSON array.
+//! 3. The edits of the picture, as the elements of a JSON array, one on each line.
 //! 4. A JSON object with the caller's header, the story, and the tables `labels` and `details`.
 
 use crate::row::{Detail, Name, Row, number};

@@ -10,7 +10,7 @@ const EXIT_CODES: &str = "Exit codes: 0 as expected, 1 violation or expectation 
 
 const TASKS: [(&str, &[&str]); 6] = [
     ("Write a scenario", &["new", "validate", "list", "explain"]),
-    ("Find failures", &["play", "run", "sweep", "hunt", "merge", "explore", "lint", "bugs"]),
+    ("Find failures", &["run", "play", "sweep", "hunt", "merge", "explore", "lint", "bugs"]),
     ("Understand a failure", &["shrink", "trace", "view", "cause", "replay"]),
     ("Measure", &["profile", "chart", "claims"]),
     ("Test real systems", &["check", "maelstrom", "exec", "driver"]),

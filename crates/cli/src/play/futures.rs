@@ -4,6 +4,7 @@ use super::branches::{Change, Trunk};
 use serde_json::{Value, json};
 use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::{Feature, Nanos, Span};
+use splitbrain_core::spec::story::some_of;
 use splitbrain_engine::faults::declared::Fault;
 use splitbrain_engine::observe::summary::Ending;
 use splitbrain_engine::overrides::Redraw;
@@ -134,9 +135,19 @@ impl<'t> Futures<'t> {
 
         let added = faults.iter().map(|fault| format!("faults+={fault}"));
         let overrides = added.chain([format!("run.redraw={}", json!(redraws))]).collect();
-        let faults = splitbrain_report::table::count(faults.len() as u64, "more fault");
-        Change { at: self.now, words: format!("other luck and {faults} from {}", self.now), overrides }
+
+        let luck = format!("new random numbers from {}", self.now.rounded());
+        let words = some_of([luck].into_iter().chain(faults.iter().filter_map(in_words)));
+        Change { at: self.now, words, overrides }
     }
+}
+
+fn in_words(fault: &Value) -> Option<String> {
+    let fault: Fault = serde_json::from_value(fault.clone()).ok()?;
+    let at = fault.timing().at?.min;
+    // Only a fault that still repeats or reacts has kept its name.
+    let when = if fault.timing().name.is_some() { "from" } else { "at" };
+    Some(format!("{} {when} {}", fault.once(at, None).headline(), at.rounded()))
 }
 
 fn failure_of(finished: &Finished) -> Option<&'static str> {

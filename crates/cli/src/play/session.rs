@@ -8,8 +8,10 @@ use crate::view;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use splitbrain_core::node::{Nanos, SortedMap};
-use splitbrain_report::page;
+use splitbrain_engine::observe::summary::Ending;
 use splitbrain_scenario::{Finished, Runnable};
+use splitbrain_transcript::packed::write_run;
+use splitbrain_transcript::still::still;
 
 /// The number of futures of a model in one request. The page asks again unless its user stops the hunt.
 const FUTURES_AT_ONCE: u64 = 10;
@@ -18,7 +20,7 @@ const FUTURES_AT_ONCE: u64 = 10;
 #[derive(Deserialize)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub(super) enum PageRequest {
-    Show { branch: u32 },
+    Show { branch: u32, only_at: Option<u64> },
     Explain { branch: u32 },
     Intervene { branch: u32, now: u64, words: String },
     Hunt { branch: u32, now: u64, first: u32 },
@@ -39,6 +41,8 @@ struct Outcome {
     done: u64,
     longest_gap: String,
     digest: String,
+    #[serde(skip)]
+    violated_at: Option<Nanos>,
 }
 
 struct Recorded {
@@ -65,7 +69,7 @@ impl<'e> Session<'e> {
     pub fn handle(&mut self, request: PageRequest) -> Result<Vec<u8>, String> {
         let seed = self.trunk.seed;
         let answer = match request {
-            PageRequest::Show { branch } => return self.show(branch),
+            PageRequest::Show { branch, only_at } => return self.show(branch, only_at.map(Nanos)),
             PageRequest::Save { branch } => return Ok(self.trunk.saved(&self.branch(branch)?.changes)?.into_bytes()),
             PageRequest::Explain { branch } => {
                 let Recorded { ready, finished, .. } = self.record(branch)?;
@@ -99,17 +103,22 @@ impl<'e> Session<'e> {
         Ok(self.recorded.last().expect("it was just recorded"))
     }
 
-    fn show(&mut self, id: u32) -> Result<Vec<u8>, String> {
+    fn show(&mut self, id: u32, only_at: Option<Nanos>) -> Result<Vec<u8>, String> {
         self.record(id)?;
         let Recorded { ready, finished, .. } = self.recorded.last().expect("it was just recorded");
 
         let mut about = view::about(&**ready, self.trunk.seed, finished);
         let name = (id > 0).then(|| format!("branch {id}"));
-        about["changes"] = self.trunk.scenario.overrides.iter().cloned().chain(name).collect();
-        let header = json!({ "run": about, "branches": self.list(), "offer": self.offer(&**ready) });
+        let swarm = self.trunk.scenario.drawn.is_some().then(|| "--swarm".to_owned());
+        about["changes"] = self.trunk.scenario.overrides.iter().cloned().chain(swarm).chain(name).collect();
+        let mut header = json!({ "run": about, "branches": self.list(), "offer": self.offer(&**ready) });
 
-        let (mut packed, recording) = (Vec::new(), finished.recording.as_ref().expect("the run was recorded"));
-        page::write_run(&header, recording, &mut packed).map_err(|error| error.to_string())?;
+        let whole = finished.recording.as_ref().expect("the run was recorded");
+        let still = only_at.map(|now| still(whole, now));
+        header["lines_before"] = json!(still.as_ref().map(|still| still.lines_before));
+
+        let (mut packed, recording) = (Vec::new(), still.as_ref().map_or(whole, |still| &still.recording));
+        write_run(&header, recording, &mut packed).map_err(|error| error.to_string())?;
         Ok(packed)
     }
 
@@ -168,7 +177,11 @@ impl<'e> Session<'e> {
 
     /// Returns the interventions of a branch up to a time. Later ones were meant for a future that will not come.
     fn past_of(&self, id: u32, now: Nanos) -> Result<Vec<Change>, String> {
-        Ok(self.branch(id)?.changes.iter().filter(|change| change.at <= now).cloned().collect())
+        let Branch { changes, outcome, .. } = self.branch(id)?;
+        if let Some(time) = outcome.as_ref().and_then(|outcome| outcome.violated_at).filter(|time| *time < now) {
+            return Err(format!("this run has already failed at {}: choose an earlier moment", time.rounded()));
+        }
+        Ok(changes.iter().filter(|change| change.at <= now).cloned().collect())
     }
 
     /// Adds a branch that leaves its parent now.
@@ -205,6 +218,7 @@ impl Outcome {
             },
             done: summary.clients.done,
             longest_gap: summary.clients.longest_gap.0.rounded(),
+            violated_at: if let Ending::Violated(violation) = &summary.ending { Some(violation.time) } else { None },
             digest: summary.digest.clone(),
         }
     }

@@ -114,7 +114,7 @@ pub struct Health {
 /// Rows and columns appear in the order of their numbers. If not all columns fit, the page prefers the last ones.
 #[derive(Clone, Debug, Default)]
 pub struct Picture {
-    /// The elements of a JSON array, because a long run has very many.
+    /// The elements of a JSON array, one on each line, because a long run has very many.
     edits: Vec<u8>,
     line: usize,
 }
@@ -172,7 +172,7 @@ impl Picture {
 
     fn add(&mut self, edit: &Edit) {
         if !self.edits.is_empty() {
-            self.edits.push(b',');
+            self.edits.extend(b",\n");
         }
         serde_json::to_writer(&mut self.edits, &(self.line, edit)).expect("an edit is plain data");
     }

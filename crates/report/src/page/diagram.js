@@ -19,10 +19,10 @@ class Diagram {
   measure(byStep) {
     const { steps, messages } = this.run;
     this.byStep = byStep;
-    this.places = Float64Array.from(steps, (step, at) => (byStep ? at : step.time / 1e9));
-    const end = (message) => Math.max(message.sent, message.failed, ...message.arrived);
-    this.starts = Float64Array.from(messages, (message) => this.places[message.sent]);
-    this.ends = Float64Array.from(messages, (message) => this.places[end(message)]);
+    this.places = new Float64Array(steps.map((step, at) => (byStep ? at : step.time / 1e9)));
+    const end = (message) => Math.max(message.sent, message.failed, message.arrived.at(-1) ?? 0);
+    this.starts = new Float64Array(messages.map((message) => this.places[message.sent]));
+    this.ends = new Float64Array(messages.map((message) => this.places[end(message)]));
     const length = this.places[this.places.length - 1] || 1;
     this.whole = [-0.01 * length, 1.02 * length];
     [this.left, this.right] = this.whole;

@@ -5,7 +5,7 @@ const WITHIN = new Set(["write", "send", "reply", "fact", "choose", "log", "chan
 
 /** Returns the number of the client in a request such as `c2#17`, or of the process in `p2#17`. */
 function clientOf(request) {
-  return Number(request.slice(1).split("#")[0]);
+  return parseInt(request.slice(1), 10);
 }
 
 /**
@@ -35,12 +35,12 @@ class Run {
     this.cuts = [];
     this.rows.forEach((row, place) => this.addRow(row, place));
     const stepBefore = (line) => this.rows[Math.max(line, 1) - 1].at;
-    const drawn = data.edits.filter((each) => each[1].edit === "role");
-    data.views.forEach(([line, node, view]) => {
+    const drawn = data.edits.roles;
+    for (const { line, node, view } of data.views) {
       const step = stepBefore(line);
       this.states[node].push({ step, view });
       if (drawn.length === 0) this.addRole(node, /"role":"([^"]*)"/.exec(view)?.[1] ?? "", step);
-    });
+    }
     drawn.forEach(([line, { node, text }]) => this.addRole(Number(node.slice(1)), text, stepBefore(line)));
     this.why = [];
     this.violation = this.rows.findLast((row) => row.kind === "violation");
@@ -65,8 +65,7 @@ class Run {
   sentOn(from, to, label) {
     const key = (label * (this.nodes + 1) + from) * (this.nodes + 1) + to;
     this.sent ??= new Map();
-    if (!this.sent.has(key)) this.sent.set(key, [undefined]);
-    return this.sent.get(key);
+    return this.sent.get(key) ?? this.sent.set(key, [undefined]).get(key);
   }
 
   /** Notes that an operation may have taken effect just after another one began. */
@@ -87,8 +86,7 @@ class Run {
     step.end = place + 1;
     switch (row.kind) {
       case "send": {
-        const message = { from: row.node, to: row.peer, name: row.name, fate: row.detail[0], sent: row.at, arrived: [],
-          failed: -1 };
+        const message = new Message(row);
         this.messages.push(message);
         this.sentOn(row.node, row.peer, row.label)[row.number] = message;
         row.message = message;
@@ -99,8 +97,8 @@ class Run {
         const message = this.sentOn(row.peer, row.node, row.label)[row.number];
         if (!message) break;
         row.message = message;
-        if (row.kind === "deliver") message.arrived.push(row.at);
-        else message.failed = row.at;
+        if (row.kind === "undelivered") message.failed = row.at;
+        else message.arrived = message.arrived === NEVER ? [row.at] : [...message.arrived, row.at];
         step.cause = message.sent;
         break;
       }

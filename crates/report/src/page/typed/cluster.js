@@ -132,7 +132,7 @@ class ClusterView {
       role.textContent = halt || own;
       note.textContent = (halt ? "" : health?.words[0]) || (alias === role.textContent ? "" : alias);
       setAll(group, {
-        class: halt ? "node halted" : "node",
+        class: halt ? `node halted ${halt}` : "node",
         style: `--shade: var(--${own ? this.diagram.colourOf(own) : "follower"})`,
         "aria-label": `${name} ${role.textContent} ${note.textContent}`.trim(),
       });
@@ -148,10 +148,12 @@ class ClusterView {
 
     /** @type {Point[]} */
     const labelled = [];
+    const names = [...this.points.values()];
     for (const flight of flights.toReversed()) {
       const [group, { x, y }] = [this.moving.get(flight.id), this.positionOf(flight)];
       const isFree = labelled.every((other) => Math.abs(other.y - y) > 13 || Math.abs(other.x - x) > 95);
-      const isLabelled = flight.label !== "" && isFree && labelled.length < ROOM.labels;
+      const coversName = names.some((name) => Math.abs(name.y - (y - 13)) < 24 && Math.abs(name.x - x) < 75);
+      const isLabelled = flight.label !== "" && isFree && !coversName && labelled.length < ROOM.labels;
       if (isLabelled) labelled.push({ x, y });
 
       group?.setAttribute("transform", `translate(${x} ${y})`);

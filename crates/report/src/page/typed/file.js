@@ -1,12 +1,27 @@
 
 // Starts a page that contains its runs.
 
+const PIECE = 1 << 16;
+
 /** @param {string} base64 */
 async function decompress(base64) {
   const text = atob(base64);
   const bytes = new Uint8Array(text.length);
   for (let place = 0; place < text.length; place++) bytes[place] = text.charCodeAt(place);
-  return new Response(new Blob([bytes]).stream().pipeThrough(new DecompressionStream("gzip"))).arrayBuffer();
+
+  // Gzip ends with the length of its content. Small pieces keep the browser from holding a second copy of it.
+  const packed = new Uint8Array(new DataView(bytes.buffer).getUint32(bytes.length - 4, true));
+  let [read, written] = [0, 0];
+  const pieces = new ReadableStream({
+    pull: (source) => (read < bytes.length ? source.enqueue(bytes.subarray(read, (read += PIECE))) : source.close()),
+  });
+  await pieces.pipeThrough(new DecompressionStream("gzip")).pipeTo(new WritableStream({
+    write(piece) {
+      packed.set(piece, written);
+      written += piece.length;
+    },
+  }));
+  return packed.buffer;
 }
 
 startPage(async () => {

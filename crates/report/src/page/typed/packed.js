@@ -8,6 +8,8 @@ const FIELD = {
   time: 0, step: 8, node: 12, kind: 16, peer: 20, label: 24, number: 28, detail: 32, length: 36, text: 40,
 };
 const SECTIONS = 4;
+/** In characters. */
+const EDITS_AT_ONCE = 1 << 16;
 
 /** An event. A long run has a million of them, so most fields stay in the packed bytes until someone asks. */
 class Row {
@@ -45,6 +47,57 @@ class Row {
   }
 }
 
+/** @type {readonly number[]} */
+const NEVER = [];
+
+/** A message, with the steps in which it was sent, has arrived, or could not be delivered. */
+class Message {
+  /** @param {Row} row */
+  constructor(row) {
+    this.row = row;
+    this.sent = row.at;
+    this.arrived = NEVER;
+    this.failed = -1;
+  }
+
+  get from() { return this.row.node; }
+  get to() { return this.row.peer; }
+  get name() { return this.row.name; }
+  get fate() { return String(this.row.detail[0]); }
+}
+
+/** The edits of a picture, each after the number of earlier events. They are parsed as the run reaches them. */
+class Edits {
+  /** @type {[line: number, edit: Edit][]} */
+  parsed = [];
+
+  /**
+   * @param {string} text
+   * @param {number} [stillAt] In a still, every step has the picture after so many events of the whole run.
+   */
+  constructor(text, stillAt) {
+    this.unparsed = text;
+    this.stillAt = stillAt;
+
+    // Within a string of JSON, these quotes would be escaped.
+    this.hasPicture = /"edit":"(?!role|health)/.test(text);
+    /** @type {[line: number, edit: Edit][]} */
+    const roles = JSON.parse(`[${text.match(/\[\d+,\{"edit":"role"[^\n]*\]/g) ?? ""}]`);
+    this.roles = stillAt === undefined ? roles : roles.filter(([line]) => line <= stillAt).map(([, edit]) => [0, edit]);
+  }
+
+  /** @param {number} events */
+  countAfter(events) {
+    const { parsed, stillAt: limit = events } = this;
+    while (this.unparsed !== "" && (parsed.at(-1)?.[0] ?? 0) <= limit) {
+      const end = this.unparsed.indexOf(",\n", EDITS_AT_ONCE);
+      parsed.push(...JSON.parse(`[${end < 0 ? this.unparsed : this.unparsed.slice(0, end)}]`));
+      this.unparsed = end < 0 ? "" : this.unparsed.slice(end + 2);
+    }
+    return countWhile(parsed.length, (place) => parsed[place][0] <= limit);
+  }
+}
+
 /**
  * @param {ArrayBuffer} packed
  * @returns {Unpacked}
@@ -65,18 +118,21 @@ function unpack(packed) {
   const rows = [];
   for (let offset = 0; offset < events.length; offset = rows[rows.length - 1].end) rows.push(new Row(source, offset));
 
-  const views = UTF8.decode(states).split("\n").slice(0, -1).map(readView);
-  return { ...header, rows, views, edits: JSON.parse(`[${UTF8.decode(edits)}]`) };
+  const views = readViews(UTF8.decode(states));
+  return { ...header, rows, views, edits: new Edits(UTF8.decode(edits), header.lines_before ?? undefined) };
 }
 
 /**
- * @param {string} line
- * @returns {Unpacked["views"][number]}
+ * @param {string} text
+ * @returns {Unpacked["views"]}
  */
-function readView(line) {
-  const first = line.indexOf(" ");
-  const second = line.indexOf(" ", first + 1);
-  return [Number(line.slice(0, first)), Number(line.slice(first + 1, second)), line.slice(second + 1)];
+function* readViews(text) {
+  for (let start = 0, end; (end = text.indexOf("\n", start)) >= 0; start = end + 1) {
+    const first = text.indexOf(" ", start);
+    const second = text.indexOf(" ", first + 1);
+    const [line, node] = [Number(text.slice(start, first)), Number(text.slice(first + 1, second))];
+    yield { line, node, view: text.slice(second + 1, end) };
+  }
 }
 
 /**

@@ -14,10 +14,24 @@ async function ask(request) {
   return response;
 }
 
-/** @param {number} branch */
-async function fetchBranch(branch) {
-  const shown = /** @type {Shown} */ (unpack(await (await ask({ show: { branch } })).arrayBuffer()));
+/**
+ * @param {number} branch
+ * @param {number} [only_at] Asks for a still of this moment.
+ */
+async function fetchBranch(branch, only_at) {
+  const shown = /** @type {Shown} */ (unpack(await (await ask({ show: { branch, only_at } })).arrayBuffer()));
   return { id: branch, run: new Run(shown), branches: shown.branches, offer: shown.offer };
+}
+
+/**
+ * Names the interventions of a branch by how they differ from those of its parent.
+ * @param {string[]} own
+ * @param {Branch | undefined} parent
+ */
+function differenceOf(own, { id, words } = { id: 0, parent: 0, words: [], outcome: null }) {
+  const removed = words.filter((each) => !own.includes(each)).map((each) => `− ${each}`);
+  const added = own.filter((each) => !words.includes(each)).map((each) => `+ ${each}`);
+  return [id, ...removed, ...added].join(" ");
 }
 
 class Playground {
@@ -91,6 +105,8 @@ class Playground {
     } catch (error) {
       this.say(error instanceof Error ? error.message : String(error), true);
     }
+    // The message or the button that had the focus may be gone.
+    if (document.activeElement?.matches("body, :disabled")) byId("play").focus();
     delete document.body.dataset.busy;
     this.explainSoon();
   }
@@ -121,12 +137,16 @@ class Playground {
 
     const { run, branches } = this.shown;
     const changed = run.rows[commonRows(run, parent)];
+    // Such a branch and all its children would be vacuous.
+    if (!changed && run.rows.length === parent.rows.length) {
+      await this.undo();
+      return `"${branches.at(-1)?.words.at(-1)}" changes nothing, so it gets no branch.`;
+    }
     if (changed && changed.time < same_until && changed !== run.violation) {
       throw new Error(`the past differs from step ${changed.step} on, so the nodes are not deterministic`);
     }
 
     const notes = [`Branch ${branch}: ${branches.at(-1)?.words.at(-1)}.`];
-    if (!changed) notes.push("It changes nothing.");
     if (left_out > 0) notes.push("Later interventions stay only in the former branch.");
     return notes.join(" ");
   }
@@ -136,7 +156,23 @@ class Playground {
    * @param {number} now
    */
   async open(branch, now) {
-    [this.shown, this.compared] = [await fetchBranch(branch), undefined];
+    this.present(await fetchBranch(branch, now), now);
+
+    // The user may have moved on meanwhile.
+    const whole = await fetchBranch(branch);
+    const { isPlaying } = this.app.player;
+    this.present(whole, this.app.player.now);
+    this.app.player.setPlaying(isPlaying);
+    return branch === 0 ? "The scenario itself." : `Branch ${branch}.`;
+  }
+
+  /**
+   * @param {Playground["shown"]} shown
+   * @param {number} now
+   */
+  present(shown, now) {
+    [this.shown, this.compared] = [shown, undefined];
+    sessionStorage.setItem(location.search, String(shown.id));
     const focused = document.activeElement?.getAttribute("data-node");
 
     this.app.show([this.shown.run], 0);
@@ -147,7 +183,6 @@ class Playground {
 
     const again = document.querySelector(`[data-node="${focused}"]`);
     if (again instanceof SVGElement) again.focus();
-    return branch === 0 ? "The scenario itself." : `Branch ${branch}.`;
   }
 
   /** @param {number} branch */
@@ -235,7 +270,7 @@ class Playground {
     control("undo", HTMLButtonElement).disabled = shown === 0;
 
     byId("branches").replaceChildren(...branches.map(({ id, parent, words, outcome }) => {
-      const name = id === 0 ? "the scenario" : `${parent} + ${words.at(-1)}`;
+      const name = id === 0 ? "the scenario" : differenceOf(words, branches.find((other) => other.id === parent));
       const choose = button(name, () => this.work(() => this.open(id, this.app.player.now)), "link");
       Object.assign(choose, { title: words.join("\n"), ariaCurrent: String(id === shown) });
 
@@ -255,7 +290,8 @@ class Playground {
 }
 
 startPage(async () => {
-  const trunk = await fetchBranch(0);
-  window.app = new App([trunk.run], 0);
-  new Playground(window.app, trunk).say("Click a node, a link or a message.");
+  // A page that is loaded again returns to its branch, unless another tab has undone it.
+  const first = await fetchBranch(Number(sessionStorage.getItem(location.search))).catch(() => fetchBranch(0));
+  window.app = new App([first.run], 0);
+  new Playground(window.app, first).say("Click a node, a link or a message.");
 });

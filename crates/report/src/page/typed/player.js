@@ -22,7 +22,7 @@ class Film {
     this.isTimed = run.about.seed !== null;
     this.end = this.placeOf(run.steps.length - 1);
     this.flights = new Flights(run, (at) => this.placeOf(at));
-    this.hasPicture = run.edits.some(([, { edit }]) => edit !== "health" && edit !== "role");
+    this.hasPicture = run.edits.hasPicture;
     /** The step of each line of the story, or -1 for a summary. */
     this.events = run.story.map(({ line }) => (line === null ? -1 : (run.rows[line]?.at ?? run.steps.length - 1)));
   }
@@ -73,6 +73,10 @@ class Player {
     this.slider.addEventListener("input", () => this.stopAt(this.slider.valueAsNumber));
     // What moves is hard to hit.
     for (const type of ["pointerdown", "keyup"]) byId("cluster").addEventListener(type, () => this.pause());
+    // After a click with the mouse, the space bar must play, and not press the same button again.
+    document.addEventListener("click", ({ detail, target }) => {
+      if (detail > 0 && target instanceof HTMLButtonElement) byId("play").focus();
+    });
     window.addEventListener("resize", () => this.refresh());
   }
 
@@ -82,6 +86,8 @@ class Player {
     const film = new Film(run, new ClusterView(run, diagram, (picked, source) => this.onPick(picked, source)));
     const step = film.isTimed ? 1e6 : STEP_LENGTH;
     setAll(this.slider, { step, max: Math.ceil(film.end / step) * step });
+
+    byId("state").style.minWidth = `${130 + 75 * Math.min(run.nodes, 15)}px`;
 
     // Without a picture, the logs of programs get its place.
     byId("family").hidden = !film.hasPicture;
@@ -258,6 +264,8 @@ async function startPage(open) {
   const { player, run, diagram, diagrams } = window.app;
   const hasCluster = run.nodes > 0;
   byId("player").hidden = !hasCluster;
+  // Programs with logs have timeouts of seconds.
+  if (!byId("logs-section").hidden) control("speed", HTMLSelectElement).value = "0.1";
   player.showDiagram(!hasCluster || diagrams.length > 1);
   if (!byId("stage").hidden && diagram.selected === 0) {
     player.seek(0);

@@ -30,9 +30,9 @@ class Scene {
    * @param {number} at
    */
   after({ edits, steps }, at) {
-    const wanted = countWhile(edits.length, (place) => edits[place][0] <= steps[at].end);
+    const wanted = edits.countAfter(steps[at].end);
     const scene = wanted < this.applied ? new Scene() : this;
-    while (scene.applied < wanted) scene.apply(edits[scene.applied++][1]);
+    while (scene.applied < wanted) scene.apply(edits.parsed[scene.applied++][1]);
     return scene;
   }
 

@@ -22,11 +22,13 @@ type Edit =
 interface About { scenario: string; seed: string | null; verdict: string; aliases?: Record<string, string> }
 interface Sentence { line: number | null; when: string | null; text: string }
 interface Explained { why: number[]; moments: string[][]; conflicting: string[] }
-interface Header extends Partial<Explained> { run: About; story: Sentence[]; labels: string[]; details: unknown[][] }
+interface Header extends Partial<Explained> {
+  run: About; story: Sentence[]; labels: string[]; details: unknown[][]; lines_before?: number | null;
+}
 interface Unpacked extends Header {
   rows: Row[];
-  views: [line: number, node: number, json: string][];
-  edits: [line: number, edit: Edit][];
+  views: Iterable<{ line: number; node: number; view: string }>;
+  edits: Edits;
 }
 
 /** The answers of `cli/src/play/session.rs`. */
@@ -44,9 +46,6 @@ type Picked = { kind: "node"; node: number } | { kind: "link"; one: number; othe
 
 // From here on, a step is its index in `Run.steps`, and -1 is none.
 interface Step { first: number; end: number; time: number; number: number; node: number }
-interface Message {
-  from: number; to: number; name: string; fate: string; sent: number; arrived: number[]; failed: number;
-}
 interface Operation {
   client: number; text: string; begun: number; ended: number; attempts: number[];
   replied?: number; outcome?: string; result?: string;
@@ -63,7 +62,7 @@ declare class Run {
   roles: { role: string; start: number }[][];
   spans: { node: number; text: string; start: number; end: number }[];
   cuts: { from: number[]; to: number[]; start: number; end: number }[];
-  edits: Unpacked["edits"];
+  edits: Edits;
   story: Sentence[];
   violation?: Row;
   isExplained?: boolean;
