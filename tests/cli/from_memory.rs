@@ -95,6 +95,16 @@ fn assert_explained(key: &str) {
 }
 
 #[test]
+fn the_example_of_an_intervention_is_a_valid_fault() {
+    for kind in ["restart", "resume", "heal", "request", "plant"] {
+        let explained = splitbrain(&["explain", kind]).out;
+        let example = explained.lines().find_map(|line| line.strip_prefix("  example: ")).unwrap();
+        let ran = splitbrain(&["validate", "raft", "--set", &format!("faults+={{{example}}}")]);
+        assert_eq!(ran.code, 0, "{example}: {}", ran.err);
+    }
+}
+
+#[test]
 fn a_key_is_explained_by_its_name_or_its_path() {
     ["shape", "when", "partition", "roles.apart", "faults[0].crash.at", "Pre-Vote"]
         .into_iter()

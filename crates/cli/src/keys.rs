@@ -140,6 +140,8 @@ impl<'v> Keys<'v> {
                 true => other.path[..other.path.len() - 1].join("."),
                 false => other.owner.trim_start_matches("a scenario of ").to_owned(),
             });
+        let mut others: Vec<String> = others.collect();
+        others.dedup();
         lines.extend((group.len() > 1).then(|| format!("also in: {}", some_of(others))));
         Article { name, what, lines }
     }
