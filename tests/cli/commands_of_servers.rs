@@ -260,3 +260,12 @@ fn a_compose_file_gets_the_matching_keys() {
         assert!(error.contains(r#""db": { "nodes": ["n1"]"#) && error.contains("-> ready"), "{error}");
     }
 }
+
+#[test]
+fn a_request_cannot_name_a_command() {
+    let requesting = |op: &str| {
+        let faults = json!([{ "request": { "at": "1s", "target": "n1", "op": op } }]);
+        template("requested", json!({ "faults": faults })).with("t/parallel_driver_a", "sleep 1")
+    };
+    requesting("run parallel_driver_a").expect("validate s.json", 2, "unknown operation `run parallel_driver_a`");
+}
