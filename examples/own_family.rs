@@ -1,4 +1,4 @@
-//! A family of your own: operations, facts, checks and a measure, with a protocol for it and a planted bug.
+//! A family of your own: operations, facts, checks, a measure and a picture, with a protocol for it and a planted bug.
 //! `docs/rust-protocol.md` explains it.
 //!
 //! ```console
@@ -18,6 +18,8 @@ use serde::{Deserialize, Serialize};
 use splitbrain::prelude::*;
 use splitbrain::spec::history_check::Failure;
 use splitbrain::spec::measure::{Measure, MeasureInfo, Sample, Unit};
+use splitbrain::spec::picture::{Cell, Illustrator, Look, Picture};
+use splitbrain::spec::story::Setting;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::process::ExitCode;
@@ -99,6 +101,9 @@ impl FamilySpec for Tickets {
     fn parse_op(text: &str) -> Result<Take, String> {
         if text == "take" { Ok(Take) } else { Err(format!("unknown operation `{text}`, expected `take`")) }
     }
+    fn illustrator(_: &Setting) -> Option<Box<dyn Illustrator<Self>>> {
+        Some(Box::new(Holders))
+    }
 }
 
 /// The memory of the invariant: which request got which ticket.
@@ -152,6 +157,22 @@ fn skipped(history: &History<Tickets>) -> Sample {
     });
     let received: BTreeSet<u64> = received.collect();
     received.last().map_or(Sample::Nothing, |highest| Sample::Amount(highest - received.len() as u64))
+}
+
+/// The picture in `view` and `play`: a row for each client, and a column for each ticket.
+struct Holders;
+
+impl Illustrator<Tickets> for Holders {
+    fn begin(&mut self, picture: &mut Picture) {
+        picture.caption("Who has got which ticket. No column may have two requests.");
+    }
+
+    fn observe(&mut self, seen: &Observed<Tickets>, picture: &mut Picture) {
+        if let Observed::Answered(_, request, Outcome::Done(ticket)) = seen {
+            picture.row(request.client.index(), request.client);
+            picture.cell(request.client.index(), *ticket, Cell::new(request, Look::Settled));
+        }
+    }
 }
 
 /// Draws the operations of clients. Here there is only one.

@@ -14,7 +14,7 @@ mod own_family;
 use std::path::Path;
 use std::process::{Command, Output};
 
-fn example(name: &str, args: &[&str]) -> (i32, String, String) {
+pub fn example(name: &str, args: &[&str]) -> (i32, String, String) {
     example_with_seed(name, args, "")
 }
 
