@@ -2,6 +2,7 @@
 //! Raft also goes to the README.
 
 use crate::chromium::Tab;
+use crate::examples::example;
 use crate::served::Served;
 use crate::{TWO_LEADERS, file, folder, splitbrain};
 use serde_json::json;
@@ -271,5 +272,61 @@ fn a_failure_opens_with_its_states_in_sight() {
         let mut tab = view(scenario, "view-failure");
         assert!(tab.text("#step").contains("VIOLATED") && tab.text("#play") == "Play");
         assert_eq!(tab.evaluate("state.getBoundingClientRect().bottom <= 768 && cluster.clientHeight > 300"), true);
+    }
+}
+
+#[test]
+#[ignore = "needs Chromium"]
+fn a_long_run_has_the_events_of_its_trace_and_its_picture_keeps_up() {
+    let rest = r#""workload": { "operations": 100000 }, "run": { "for": "30s" }, "network": { "loss": "1%" },
+        "faults": [{ "crash": { "every": "4s", "target": "leader", "for": "1s" } }]"#;
+    let scenario = file("long-page", crate::raft(rest));
+    let mut tab = view(&scenario, "view-long");
+
+    let texts = tab.evaluate("Array.from(app.run.rows, (_, index) => app.run.rows.get(index).text)");
+    let trace = splitbrain(&["trace", &scenario]).out;
+    let lines: Vec<&str> = trace.lines().skip(1).collect();
+    assert!(lines.len() > 100_000 && texts.as_array().unwrap().len() == lines.len(), "{}", lines.len());
+    for (line, text) in lines.iter().zip(texts.as_array().unwrap()) {
+        assert!(line.ends_with(&format!(" {}", text.as_str().unwrap())), "{line}: {text}");
+    }
+
+    // `play` keeps all events in memory, and `view` does not.
+    let (_served, mut whole) = play(&[&scenario]);
+    for time in [3000, 15_000, 27_900] {
+        let [one, other] = [&mut tab, &mut whole].map(|tab| {
+            tab.go_to(time);
+            tab.text("#table .marked, #state td, #step")
+        });
+        assert_eq!(one, other);
+    }
+
+    tab.click("#to-event");
+    assert!(tab.text("#clock") == "28.000000 s" && tab.nodes("down").len() == 1);
+    let below = "events.querySelector('.here').getBoundingClientRect().bottom - events.getBoundingClientRect().bottom";
+    assert_eq!(tab.evaluate(&format!("events.scrollTop > 0 && {below} < 1")), true);
+}
+
+#[test]
+#[ignore = "needs Chromium"]
+fn a_late_failure_is_explained_by_its_own_steps() {
+    let rest = r#""workload": { "operations": 100000 }, "run": { "for": "15s" }, "faults": [
+        { "plant": { "at": "12s", "bugs": ["vote-not-persisted"] } }, { "crash": { "at": "13s", "target": "leader" } }]"#;
+    let mut tab = view(&file("late-failure", crate::raft(rest)), "view-late");
+    assert_eq!(tab.evaluate("app.run.steps.length > 20000 && app.run.why.includes(app.run.violation.at)"), true);
+}
+
+#[test]
+#[ignore = "needs Chromium"]
+fn a_family_of_ones_own_has_its_picture() {
+    let scenario =
+        json!({ "protocol": "tickets", "nodes": 1, "workload": { "script": ["1s c1 n1 take", "2s c2 n1 take"] } });
+    let (path, page) = (file("tickets-page", scenario.to_string()), folder("view-tickets").join("page.html"));
+    assert_eq!(example("own_family", &["view", &path, "--out", page.to_str().unwrap()]).0, 0);
+
+    let mut tab = Tab::open(&format!("file://{}", page.display()));
+    for (time, cells) in [(2500, "c1#1|c2#1"), (1500, "c1#1")] {
+        tab.go_to(time);
+        assert_eq!(tab.text("#table .settled"), cells);
     }
 }

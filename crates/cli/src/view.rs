@@ -11,14 +11,17 @@ use crate::write::{NewFile, write_files};
 use serde_json::{Map, Value, json};
 use splitbrain_core::spec::escape::joined;
 use splitbrain_engine::observe::summary::Ending;
-use splitbrain_engine::observe::trace::TraceEvent;
+use splitbrain_engine::observe::trace::{Recording, TraceEvent};
 use splitbrain_engine::run::interrupt;
+use splitbrain_report::page::RunWriter;
 use splitbrain_report::run::{command, quoted_path};
 use splitbrain_report::table::number;
-use splitbrain_report::why::{BUDGET, Explanation};
+use splitbrain_report::why::{BUDGET, Explanation, failed_check};
 use splitbrain_report::{causes, page, shrunk};
 use splitbrain_scenario::{Finished, Parting, Runnable};
+use std::cell::RefCell;
 use std::path::{Path, PathBuf};
+use std::rc::Rc;
 
 pub(crate) fn run(catalog: &Catalog, args: &ViewArgs) -> Result<u8, Failure> {
     let opened = open(catalog, &args.run.scenario)?;
@@ -29,9 +32,12 @@ pub(crate) fn run(catalog: &Catalog, args: &ViewArgs) -> Result<u8, Failure> {
     let scenario = &first.scenario;
     let command = command("view", scenario, seed);
     doing(command.clone());
-    let finished = first.ready.run(seed, true);
+    let (finished, writer) = match args.diff {
+        Some(_) => (first.ready.run(seed, true), RunWriter::default()),
+        None => run_and_pack(&*first.ready, seed),
+    };
     let recording = finished.recording.as_ref().expect("the run was recorded");
-    let mut shown = vec![for_page(&*first.ready, seed, &finished)?];
+    let mut shown = vec![for_page(&*first.ready, seed, &finished, writer)?];
     let mut parting = None;
     if let Some(with) = &args.diff {
         let (second, seed) = other_run(catalog, &args.run.scenario, seed, with)?;
@@ -41,7 +47,7 @@ pub(crate) fn run(catalog: &Catalog, args: &ViewArgs) -> Result<u8, Failure> {
             return Err(Failure::Bad(format!("--diff: `{with}` changes nothing: the two runs are the same")));
         };
         parting = Some(found);
-        shown.push(for_page(&*second.ready, seed, &other)?);
+        shown.push(for_page(&*second.ready, seed, &other, RunWriter::default())?);
     }
     drop(listening);
 
@@ -77,11 +83,27 @@ pub(crate) fn draw(catalog: &Catalog, scenario: &Path, page: &Path) -> Result<()
     run(catalog, &ViewArgs { run: chosen, diff: None, out: Some(page.to_owned()) }).map(drop)
 }
 
-fn for_page(ready: &dyn Runnable, seed: u64, finished: &Finished) -> Result<String, Failure> {
+/// Packs the events of a long run while it runs, which saves most of the memory.
+fn run_and_pack(ready: &dyn Runnable, seed: u64) -> (Finished, RunWriter) {
+    let writer = Rc::new(RefCell::new(RunWriter::default()));
+    let shared = Rc::clone(&writer);
+    let finished = ready.run_into(seed, Box::new(move |lines| shared.borrow_mut().add_lines(lines)));
+
+    let has_failed = failed_check(&finished.summary, &ready.scenario().file.expect).is_some();
+    if !has_failed || finished.recording.as_ref().is_some_and(Recording::is_whole) {
+        return (finished, writer.take());
+    }
+
+    // The explanation of a failure needs all events at once.
+    drop((finished, writer));
+    (ready.run(seed, true), RunWriter::default())
+}
+
+fn for_page(ready: &dyn Runnable, seed: u64, finished: &Finished, writer: RunWriter) -> Result<String, Failure> {
     let mut header = explained(ready, seed, finished);
     header["run"] = about(ready, seed, finished);
     let recording = finished.recording.as_ref().expect("the run was recorded");
-    page::compressed_run(&header, recording).map_err(|error| Failure::Internal(error.to_string()))
+    writer.finish(&header, recording).map_err(|error| Failure::Internal(error.to_string()))
 }
 
 /// Explains a recorded run for the page. The same steps explain its failure as in `trace --why`.

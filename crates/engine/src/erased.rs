@@ -4,7 +4,7 @@ use crate::clients::operations::{NumberedEvent, Operations};
 use crate::cluster::nodes::Nodes;
 use crate::observe::story::Story;
 use crate::observe::summary::Summary;
-use crate::observe::trace::Recording;
+use crate::observe::trace::{LineSink, Recording};
 use crate::run::timed::Outcome;
 use crate::typed::history::TypedHistory;
 use crate::typed::nodes::Typed;
@@ -45,6 +45,8 @@ pub struct Blueprint {
     pub guest_ops: SortedMap<usize, GuestOp>,
     /// Whether a timed run tells its story even if it is not recorded.
     pub tells_story: bool,
+    /// Where a timed run hands over its recorded events.
+    pub line_sink: Option<LineSink>,
 }
 
 /// Says which node has which configuration. Configurations are numbered from 0.
@@ -114,6 +116,7 @@ impl Blueprint {
             script: None,
             guest_ops: SortedMap::new(),
             tells_story: false,
+            line_sink: None,
         }
     }
 }

@@ -6,14 +6,15 @@
 //! A row describes one event: its kind, time, step, node and text, and then the values that the diagram needs, such
 //! as the receiver of a message. The texts are those of `splitbrain trace`.
 
+use base64::engine::GeneralPurpose;
 use base64::prelude::BASE64_STANDARD;
 use base64::write::EncoderStringWriter;
 use flate2::Compression;
 use flate2::write::GzEncoder;
 use serde_json::{Value, json};
-use splitbrain_engine::observe::trace::Recording;
-use splitbrain_transcript::packed;
-use std::io::{self, Write};
+use splitbrain_engine::observe::trace::{Line, Recording};
+use splitbrain_transcript::packed::{self, Packer};
+use std::io;
 
 mod shown;
 
@@ -23,8 +24,9 @@ pub use shown::{of_history, of_run};
 
 const PAGE: &str = include_str!("page/page.html");
 const STYLES: [&str; 2] = [include_str!("page/style.css"), include_str!("page/stage.css")];
-const SCRIPTS: [&str; 14] = [
+const SCRIPTS: [&str; 15] = [
     include_str!("page/run.js"),
+    include_str!("page/typed/rows.js"),
     include_str!("page/typed/packed.js"),
     include_str!("page/diagram.js"),
     include_str!("page/draw.js"),
@@ -51,21 +53,44 @@ const LEVEL: u32 = 3;
 /// # Errors
 /// If the runs cannot be compressed, which does not happen in memory.
 pub fn html(shown: &[Value], parting: Option<usize>) -> io::Result<String> {
-    let runs = shown.iter().map(|run| compressed(&|out| packed::write_json(run, out)));
+    let runs = shown.iter().map(|run| {
+        let mut gzip = compressor();
+        packed::write_json(run, &mut gzip)?;
+        Ok(gzip.finish()?.into_inner())
+    });
     Ok(with_runs(&runs.collect::<io::Result<Vec<_>>>()?, parting))
 }
 
 /// Prepares a run for [`with_runs`]. Unlike [`of_run`], this includes its picture, and needs little memory.
-/// `header` is the result of [`explained`], with the description of the run under `run`.
 #[doc(hidden)]
-pub fn compressed_run(header: &Value, recording: &Recording) -> io::Result<String> {
-    compressed(&|out| packed::write_run(header, recording, out))
+pub struct RunWriter {
+    packer: Packer,
+    gzip: Compressor,
 }
 
-fn compressed(write: &dyn Fn(&mut dyn Write) -> io::Result<()>) -> io::Result<String> {
-    let mut gzip = GzEncoder::new(EncoderStringWriter::new(&BASE64_STANDARD), Compression::new(LEVEL));
-    write(&mut gzip)?;
-    Ok(gzip.finish()?.into_inner())
+impl Default for RunWriter {
+    fn default() -> Self {
+        RunWriter { packer: Packer::default(), gzip: compressor() }
+    }
+}
+
+impl RunWriter {
+    /// Adds lines that the recording does not keep.
+    pub fn add_lines(&mut self, lines: &[Line]) {
+        self.packer.add_lines(lines, &mut self.gzip).expect("writing to memory does not fail");
+    }
+
+    /// `header` is the result of [`explained`], with the description of the run under `run`.
+    pub fn finish(mut self, header: &Value, recording: &Recording) -> io::Result<String> {
+        self.packer.finish(header, recording, &mut self.gzip)?;
+        Ok(self.gzip.finish()?.into_inner())
+    }
+}
+
+type Compressor = GzEncoder<EncoderStringWriter<'static, GeneralPurpose, String>>;
+
+fn compressor() -> Compressor {
+    GzEncoder::new(EncoderStringWriter::new(&BASE64_STANDARD), Compression::new(LEVEL))
 }
 
 #[doc(hidden)]

@@ -195,7 +195,8 @@ fn earlier_duplicates(lines: &[Line], needed: &Needed) -> Vec<usize> {
 }
 
 /// Returns the name of the check or limit that a run has failed, or `stalled`.
-fn failed_check(summary: &Summary, expect: &Expect) -> Option<&'static str> {
+#[doc(hidden)]
+pub fn failed_check(summary: &Summary, expect: &Expect) -> Option<&'static str> {
     match &summary.ending {
         Ending::Violated(violation) => Some(violation.invariant),
         Ending::Stalled(_) => Some("stalled"),

@@ -17,7 +17,7 @@ use splitbrain_engine::observe::checks::outside_of_steps;
 use splitbrain_engine::observe::liveness::LivenessBounds;
 use splitbrain_engine::observe::story::Story;
 use splitbrain_engine::observe::summary::{Ending, Summary};
-use splitbrain_engine::observe::trace::Recording;
+use splitbrain_engine::observe::trace::{LineSink, Recording};
 use splitbrain_engine::run::schedule::{Line, ScheduleStep};
 use splitbrain_engine::run::scripted::{Script, play_any, play_to_stall};
 use splitbrain_engine::run::{setup::Setup, timed::run_any};
@@ -57,6 +57,18 @@ impl Prepared {
         });
         let story = outcome.story.take().unwrap_or_default();
         (self.judged(outcome), story)
+    }
+
+    /// See [`Runnable::run_into`].
+    pub(crate) fn run_with_sink(&self, seed: u64, sink: LineSink) -> AnyRun {
+        // A run of programs begins again when it finds a yield point, and a sink cannot take anything back.
+        if self.schedule.is_some() || self.is_external() {
+            return self.run_from(seed, true);
+        }
+
+        let mut blueprint = self.timed_blueprint();
+        blueprint.line_sink = Some(sink);
+        self.judged(run_any(&self.setup(seed, true), blueprint))
     }
 
     /// Plays a schedule up to its first impossible line.

@@ -10,7 +10,7 @@ use splitbrain_engine::observe::availability::Availability;
 use splitbrain_engine::observe::checks::outside_of_steps;
 use splitbrain_engine::observe::story::Story;
 use splitbrain_engine::observe::summary::{Ending, Summary};
-use splitbrain_engine::observe::trace::Recording;
+use splitbrain_engine::observe::trace::{LineSink, Recording};
 
 /// A completed run, without a type parameter for the protocol.
 #[derive(Debug)]
@@ -97,6 +97,12 @@ pub trait Runnable: Seeded {
     /// Runs from `seed` like [`Seeded::run`], and also returns the story of the run. This is cheaper than a recording.
     fn run_with_story(&self, seed: u64, record: bool) -> (Finished, Story) {
         (self.run(seed, record), Story::default())
+    }
+    /// Records a run from `seed`. Its first events may go to `sink` instead of the recording.
+    #[doc(hidden)]
+    fn run_into(&self, seed: u64, sink: LineSink) -> Finished {
+        drop(sink);
+        self.run(seed, true)
     }
     /// Returns [`FamilySpec::PROBING`](splitbrain_core::spec::family::FamilySpec::PROBING).
     #[doc(hidden)]
@@ -239,6 +245,10 @@ impl Runnable for Prepared {
     fn run_with_story(&self, seed: u64, record: bool) -> (Finished, Story) {
         let (run, story) = self.run_narrated(seed, record);
         (self.finished(run), story)
+    }
+
+    fn run_into(&self, seed: u64, sink: LineSink) -> Finished {
+        self.finished(self.run_with_sink(seed, sink))
     }
 
     fn probing_operations(&self) -> &'static [&'static str] {

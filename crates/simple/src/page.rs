@@ -24,7 +24,9 @@ pub(crate) fn write(shown: &Shown, recording: &Recording, failure: &Failure) -> 
     });
     let mut header = page::explained(&causes::story(recording), &shown.finished.history);
     header["run"] = about;
-    let run = page::compressed_run(&header, recording).map_err(|error| format!("the page cannot be drawn: {error}"))?;
+    let run = page::RunWriter::default()
+        .finish(&header, recording)
+        .map_err(|error| format!("the page cannot be drawn: {error}"))?;
     let html = page::with_runs(&[run], None);
 
     // Tests run in parallel and may share an actor and a seed, so the name depends on the content.

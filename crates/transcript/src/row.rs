@@ -11,7 +11,7 @@ pub(crate) enum Name<'e> {
     Request(RequestId),
 }
 
-#[derive(Clone, Copy, PartialEq)]
+#[derive(Clone, Copy)]
 pub(crate) enum Detail<'e> {
     Nothing,
     Fate(Sent),

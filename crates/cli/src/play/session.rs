@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 use splitbrain_core::node::{Nanos, SortedMap};
 use splitbrain_engine::observe::summary::Ending;
 use splitbrain_scenario::{Finished, Runnable};
-use splitbrain_transcript::packed::write_run;
+use splitbrain_transcript::packed::Packer;
 use splitbrain_transcript::still::still;
 
 /// The number of futures of a model in one request. The page asks again unless its user stops the hunt.
@@ -118,7 +118,7 @@ impl<'e> Session<'e> {
         header["lines_before"] = json!(still.as_ref().map(|still| still.lines_before));
 
         let (mut packed, recording) = (Vec::new(), still.as_ref().map_or(whole, |still| &still.recording));
-        write_run(&header, recording, &mut packed).map_err(|error| error.to_string())?;
+        Packer::default().finish(&header, recording, &mut packed).map_err(|error| error.to_string())?;
         Ok(packed)
     }
 

@@ -106,7 +106,7 @@ impl Cluster {
         if let Some(recording) = &mut self.recording
             && acted > recording.bugs_acted.last().map_or(0, |(_, before)| *before)
         {
-            recording.bugs_acted.push((recording.lines.len(), acted));
+            recording.bugs_acted.push((recording.line_count(), acted));
         }
         if let (Some(recording), Some(view)) = (&mut self.recording, view) {
             recording.add_view(id, view);

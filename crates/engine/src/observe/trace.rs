@@ -307,6 +307,10 @@ pub enum Mark {
     Logged(LogKind),
 }
 
+/// Takes the events of a long run from time to time, so that its recording need not keep them.
+#[doc(hidden)]
+pub type LineSink = Box<dyn FnMut(&[Line])>;
+
 /// The trace of a run so far.
 #[derive(Clone, Debug, Default)]
 pub struct Recording {
@@ -332,6 +336,8 @@ pub struct Recording {
     marks: SortedMap<usize, Mark>,
     /// For each node, the place of its latest state in `views`.
     latest: SortedMap<NodeId, usize>,
+    /// The number of events that have gone to a [`LineSink`]. They precede `lines`.
+    handed_over: usize,
     names: MessageNames,
     buffer: String,
 }
@@ -371,6 +377,23 @@ impl Recording {
         self.lines.push(Line { time, step, node, what });
     }
 
+    /// Returns the number of all events so far.
+    pub(crate) fn line_count(&self) -> usize {
+        self.handed_over + self.lines.len()
+    }
+
+    pub(crate) fn hand_over(&mut self, sink: &mut LineSink) {
+        sink(&self.lines);
+        self.handed_over += self.lines.len();
+        self.lines.clear();
+    }
+
+    /// Returns whether `lines` has all events.
+    #[doc(hidden)]
+    pub fn is_whole(&self) -> bool {
+        self.handed_over == 0
+    }
+
     /// Formats a value. Unlike `format!`, this allocates only once, and no more than the text needs.
     pub(crate) fn text_of(&mut self, value: &dyn fmt::Debug) -> String {
         self.buffer.clear();
@@ -379,26 +402,26 @@ impl Recording {
     }
 
     pub(crate) fn picture_now(&mut self) -> &mut Picture {
-        self.picture.after_lines(self.lines.len())
+        self.picture.after_lines(self.line_count())
     }
 
     /// Adds a mark to the latest event.
     pub(crate) fn mark(&mut self, mark: Mark) {
-        let index = self.lines.len().checked_sub(1).expect("a mark follows its event");
+        let index = self.line_count().checked_sub(1).expect("a mark follows its event");
         self.marks.insert(index, mark);
     }
 
     /// Returns all events with their marks.
     #[doc(hidden)]
     pub fn marked(&self) -> impl Iterator<Item = (&Line, Option<&Mark>)> {
-        self.lines.iter().enumerate().map(|(index, line)| (line, self.marks.get(&index)))
+        (self.handed_over..).zip(&self.lines).map(|(index, line)| (line, self.marks.get(&index)))
     }
 
     /// Adds the state of a node after a step, if it has changed.
     pub fn add_view(&mut self, node: NodeId, view: String) {
         if self.latest.get(&node).is_none_or(|latest| self.views[*latest].view != view) {
             self.latest.insert(node, self.views.len());
-            self.views.push(Viewed { line: self.lines.len(), node, view });
+            self.views.push(Viewed { line: self.line_count(), node, view });
         }
     }
 

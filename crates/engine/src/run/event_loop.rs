@@ -3,7 +3,7 @@
 use crate::cluster::nodes::Envelope;
 use crate::network::client_cuts::Direction;
 use crate::observe::summary::Ending;
-use crate::observe::trace::TraceEvent;
+use crate::observe::trace::{Recording, TraceEvent};
 use crate::run::event::Event;
 use crate::run::interrupt;
 use crate::run::queue::Key;
@@ -32,7 +32,7 @@ impl TimedRun<'_> {
                 return self.ending_so_far();
             }
             if self.events >= self.next_limit_check
-                && let Some(ending) = self.given_up(end)
+                && let Some(ending) = self.housekeeping(end)
             {
                 return Some(ending);
             }
@@ -58,6 +58,15 @@ impl TimedRun<'_> {
         self.cluster.judge.violation.as_ref().map(|violation| violation.ending())
     }
 
+    /// Does what is too slow for every event.
+    #[cold]
+    fn housekeeping(&mut self, end: Nanos) -> Option<Ending> {
+        if let (Some(recording), Some(sink)) = (&mut self.cluster.recording, &mut self.line_sink) {
+            recording.hand_over(sink);
+        }
+        self.given_up(end)
+    }
+
     /// Ends a run that takes too much time or memory. Returns `None` if the run can continue.
     #[cold]
     fn given_up(&mut self, end: Nanos) -> Option<Ending> {
@@ -78,7 +87,7 @@ impl TimedRun<'_> {
             let what = "events and unsynced records are pending";
             return Some(Ending::Undecided(format!("given up at {now}: {pending} {what}")));
         }
-        let recorded = self.cluster.recording.as_ref().map_or(0, |recording| recording.lines.len());
+        let recorded = self.cluster.recording.as_ref().map_or(0, Recording::line_count);
         if recorded > PENDING_MAX {
             return Some(Ending::Undecided(format!("given up at {now}: too much to record, {recorded} lines")));
         }

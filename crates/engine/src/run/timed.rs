@@ -12,7 +12,7 @@ use crate::faults::group_leaders::GroupLeaders;
 use crate::faults::plan::{Draws, Planned};
 use crate::observe::checks::Judge;
 use crate::observe::summary::{Ending, FaultCount, Summary};
-use crate::observe::trace::{Recording, TraceEvent};
+use crate::observe::trace::{LineSink, Recording, TraceEvent};
 use crate::overrides::Draw;
 use crate::run::blockade::Blocking;
 use crate::run::event::Event;
@@ -107,6 +107,7 @@ pub(crate) struct TimedRun<'s> {
     pub reads_back: bool,
     /// The summary and the length of the history when the read-back began.
     pub before_read_back: Option<(Summary, usize)>,
+    pub line_sink: Option<LineSink>,
     /// The number of events so far.
     pub events: u64,
     /// The number of events after which the limits of the run are checked next.
@@ -179,6 +180,7 @@ impl<'s> TimedRun<'s> {
             disk_groups,
             reads_back,
             before_read_back: None,
+            line_sink: blueprint.line_sink,
             events: 0,
             next_limit_check: setup.events_max.min(PENDING_CHECKED_EVERY),
             livelock: LivelockWatch::default(),

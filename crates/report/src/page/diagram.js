@@ -18,11 +18,16 @@ class Diagram {
   /** Places the steps at equal distances, or at their times in seconds. */
   measure(byStep) {
     const { steps, messages } = this.run;
+    const filled = (items, valueOf) => {
+      const values = new Float64Array(items.length);
+      for (let place = 0; place < items.length; place++) values[place] = valueOf(items[place], place);
+      return values;
+    };
     this.byStep = byStep;
-    this.places = new Float64Array(steps.map((step, at) => (byStep ? at : step.time / 1e9)));
+    this.places = filled(steps, (step, at) => (byStep ? at : step.time / 1e9));
     const end = (message) => Math.max(message.sent, message.failed, message.arrived.at(-1) ?? 0);
-    this.starts = new Float64Array(messages.map((message) => this.places[message.sent]));
-    this.ends = new Float64Array(messages.map((message) => this.places[end(message)]));
+    this.starts = filled(messages, (message) => this.places[message.sent]);
+    this.ends = filled(messages, (message) => this.places[end(message)]);
     const length = this.places[this.places.length - 1] || 1;
     this.whole = [-0.01 * length, 1.02 * length];
     [this.left, this.right] = this.whole;

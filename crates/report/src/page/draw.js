@@ -171,7 +171,7 @@ function messagesInSight({ run, starts, ends, left, right, selected }) {
   let count = 0;
   for (let place = 0; place < starts.length; place++) count += starts[place] <= right && ends[place] >= left;
   const every = Math.max(1, Math.ceil(count / MOST.messages));
-  const own = new Set(run.rowsOf(selected).map((row) => row.message).filter((message) => message));
+  const own = new Set(run.rowsOf(selected).map((row) => run.messageOf(row)).filter((message) => message));
   const others = [];
   for (let place = 0, seen = 0; place < starts.length; place++) {
     if (starts[place] > right || ends[place] < left || seen++ % every !== 0) continue;
@@ -276,7 +276,7 @@ function drawSteps(pen) {
     const step = run.steps[at];
     if (!step.node) continue;
     const [x, y] = [diagram.x(diagram.places[at]), lane.node(step.node)];
-    const { kind, text } = run.rows[step.first];
+    const { kind, text } = run.rows.get(step.first);
     context.fillStyle = colour(kind === "sync" ? "soft" : "lost");
     if (kind === "sync") context.fillRect(x - 2, y + 6, 4, 4);
     if (kind === "clock") context.fillText("clock", x + 3, y - 12);

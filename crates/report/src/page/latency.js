@@ -8,7 +8,8 @@ function drawLatency({ run }) {
   byId("latency-section").hidden = isHidden;
   if (!byId("latency-section").open || isHidden) return;
   const style = getComputedStyle(document.documentElement);
-  const colour = (name) => style.getPropertyValue(`--${name}`).trim();
+  const palette = {};
+  const colour = (name) => (palette[name] ??= style.getPropertyValue(`--${name}`).trim());
   const { context, width, height } = Diagram.prepare(canvas);
   context.font = "11px system-ui, sans-serif";
   const last = run.steps[run.steps.length - 1].time || 1;
@@ -21,7 +22,7 @@ function drawLatency({ run }) {
   run.spans.forEach((span) => band(span.start, span.end, "cut"));
   const latency = (each) => Math.max(run.steps[each.ended].time - run.steps[each.begun].time, 1);
   const times = operations.map(latency);
-  const [least, most] = [Math.min(...times), Math.max(...times)].map(Math.log10);
+  const [least, most] = [Math.min, Math.max].map((pick) => Math.log10(times.reduce((one, other) => pick(one, other))));
   const [low, high] = [Math.floor(least), Math.max(Math.ceil(most), Math.floor(least) + 1)];
   const bottom = height * 0.68;
   const y = (time) => bottom - ((Math.log10(time) - low) / (high - low)) * (bottom - 10);

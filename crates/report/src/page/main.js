@@ -245,12 +245,12 @@ class App {
 
   /** Describes the step under the pointer. */
   hint(run, at) {
-    const row = at < 0 ? null : run.rows[run.steps[at].first];
+    const row = at < 0 ? null : run.rows.get(run.steps[at].first);
     byId("hint").textContent = row ? `${row.step}  ${nameOf(row.node)} ${row.text}` : "";
   }
 }
 
 /** Returns the first step that differs, given the first row that does. */
 function partingOf(runs, row) {
-  return Math.min(...runs.map((run) => run.rows[row]?.at ?? run.steps.length));
+  return Math.min(...runs.map((run) => run.rows.get(row)?.at ?? run.steps.length));
 }

@@ -95,9 +95,9 @@ function showStep(run, at, select) {
   const name = run.about.step === "line" ? `Line ${step.number}` : `Step ${step.number}, ${seconds(step.time)}`;
   byId("step-title").textContent = name;
   const line = (row) => {
-    const isFirst = row === run.rows[step.first];
+    const isFirst = row.index === step.first;
     const item = element("li", "", [isFirst ? "" : "within", row.kind].join(" ").trim());
-    const message = row.message;
+    const message = run.messageOf(row);
     const other = row.kind === "send" ? message?.arrived[0] : message?.sent;
     const text = `${isFirst ? nameOf(row.node) : ""} ${row.text}`.trim();
     if (other === undefined) item.textContent = text;
@@ -162,7 +162,6 @@ function showStates(run, at, [base, setBase], others) {
 
 /** Lists the lines that programs have logged before and after the selected step, in the simulated time. */
 function showLogs(run, at, select) {
-  run.logs ??= run.rows.filter((row) => row.kind === "log" && row.text.startsWith("logs: "));
   byId("logs-section").hidden = run.logs.length === 0;
   const next = run.logs.findLastIndex((row) => row.at <= at) + 1;
   const first = Math.max(0, next - 100);
@@ -180,8 +179,8 @@ function showLogs(run, at, select) {
 
 /** Lists the messages that have been sent but have not arrived yet. */
 function showMail(run, at, select) {
-  const isUnderWay = ({ sent, arrived, failed, fate }) => sent <= at && failed < 0 && ON_THEIR_WAY.has(fate) &&
-    (arrived.length === 0 || arrived[arrived.length - 1] > at);
+  const isUnderWay = (message) => message.sent <= at && message.failed < 0 &&
+    (message.arrived.at(-1) ?? Infinity) > at && ON_THEIR_WAY.has(message.fate);
   const mail = run.messages.filter(isUnderWay);
   byId("mail-section").hidden = run.nodes === 0;
   const line = (message) => {

@@ -1,13 +1,5 @@
 "use strict";
 
-/** Events within a step. Every other event begins a new one. */
-const WITHIN = new Set(["write", "send", "reply", "fact", "choose", "log", "change", "found", "violation"]);
-
-/** Returns the number of the client in a request such as `c2#17`, or of the process in `p2#17`. */
-function clientOf(request) {
-  return parseInt(request.slice(1), 10);
-}
-
 /**
  * A recorded run. A step is known by its place in `steps`, because clients also act between the numbered steps.
  */
@@ -33,8 +25,12 @@ class Run {
     this.spans = [];
     /** Links that were cut. */
     this.cuts = [];
-    this.rows.forEach((row, place) => this.addRow(row, place));
-    const stepBefore = (line) => this.rows[Math.max(line, 1) - 1].at;
+    /** The lines that programs have logged. */
+    this.logs = [];
+    /** The messages of each kind on each link. */
+    this.sent = new Map();
+    this.rows.forEach((row) => this.addRow(row));
+    const stepBefore = (line) => this.rows.stepOf[Math.max(line, 1) - 1];
     const drawn = data.edits.roles;
     for (const { line, node, view } of data.views) {
       const step = stepBefore(line);
@@ -43,7 +39,6 @@ class Run {
     }
     drawn.forEach(([line, { node, text }]) => this.addRole(Number(node.slice(1)), text, stepBefore(line)));
     this.why = [];
-    this.violation = this.rows.findLast((row) => row.kind === "violation");
     this.linkSteps();
     if (data.why) this.explain(data);
   }
@@ -56,16 +51,23 @@ class Run {
   /** Adds what takes long to compute. In `play`, it comes after the run. */
   explain(data) {
     this.isExplained = true;
-    this.why = [...new Set(data.why.map((line) => this.rows[line].at))];
+    this.why = [...new Set(data.why.map((line) => this.rows.stepOf[line]))];
     data.moments.forEach(([request, after]) => this.addMoment(request, after));
     data.conflicting.forEach((request) => { this.operations.get(request).isConflicting = true; });
   }
 
-  /** Returns the messages of one kind on a link, by their numbers. */
-  sentOn(from, to, label) {
-    const key = (label * (this.nodes + 1) + from) * (this.nodes + 1) + to;
-    this.sent ??= new Map();
-    return this.sent.get(key) ?? this.sent.set(key, [undefined]).get(key);
+  /** Returns the messages with the same kind and link as that of an event, by their numbers. */
+  messagesLike({ form }) {
+    if (!form.messages) {
+      const key = [form.label, ...(form.kind === "send" ? [form.node, form.peer] : [form.peer, form.node])].join();
+      form.messages = this.sent.get(key) ?? this.sent.set(key, [undefined]).get(key);
+    }
+    return form.messages;
+  }
+
+  /** Returns the message that an event sends or receives, if any. */
+  messageOf(row) {
+    return row.form.messages?.[row.number];
   }
 
   /** Notes that an operation may have taken effect just after another one began. */
@@ -77,39 +79,38 @@ class Run {
     this.operations.get(request).moment = { at: begun, place };
   }
 
-  addRow(row, place) {
-    if (!WITHIN.has(row.kind) || this.steps.length === 0) {
+  addRow(row) {
+    const place = row.index;
+    if (row.at === this.steps.length) {
       this.steps.push({ first: place, end: place, time: row.time, number: row.step, node: row.node, cause: -1 });
     }
-    row.at = this.steps.length - 1;
     const step = this.steps[row.at];
     step.end = place + 1;
     switch (row.kind) {
       case "send": {
         const message = new Message(row);
         this.messages.push(message);
-        this.sentOn(row.node, row.peer, row.label)[row.number] = message;
-        row.message = message;
+        this.messagesLike(row)[row.number] = message;
         break;
       }
       case "deliver":
       case "undelivered": {
-        const message = this.sentOn(row.peer, row.node, row.label)[row.number];
+        const message = this.messagesLike(row)[row.number];
         if (!message) break;
-        row.message = message;
         if (row.kind === "undelivered") message.failed = row.at;
         else message.arrived = message.arrived === NEVER ? [row.at] : [...message.arrived, row.at];
         step.cause = message.sent;
         break;
       }
       case "begin":
-        this.operations.set(row.name, { request: row.name, client: clientOf(row.name),
-          text: row.text.replace(/^c\d+ begins /, ""), begun: row.at, ended: -1, attempts: [] });
+        this.operations.set(row.name, new Operation(row));
         break;
-      case "request":
-        step.cause = this.operations.get(row.name)?.begun ?? -1;
-        this.operations.get(row.name)?.attempts.push(row.at);
+      case "request": {
+        const operation = this.operations.get(row.name);
+        step.cause = operation?.begun ?? -1;
+        operation?.attempts.push(row.at);
         break;
+      }
       case "reply": {
         const operation = this.operations.get(row.name);
         if (operation && (row.detail[0] || operation.replied === undefined)) operation.replied = row.at;
@@ -119,10 +120,16 @@ class Run {
       case "refuse":
       case "give-up": {
         const operation = this.operations.get(row.name);
-        if (operation) Object.assign(operation, { ended: row.at, outcome: row.kind, result: row.text });
+        if (operation) Object.assign(operation, { ended: row.at, last: row });
         step.cause = operation?.replied ?? operation?.begun ?? -1;
         break;
       }
+      case "log":
+        if (row.text.startsWith("logs: ")) this.logs.push(row);
+        break;
+      case "violation":
+        this.violation = row;
+        break;
       case "crash":
       case "start":
       case "fault":
@@ -153,11 +160,11 @@ class Run {
   /** Links each step to the previous and the next one of the same node or client. */
   linkSteps() {
     const last = new Map();
+    const clientOf = ({ form }) => (/^(begin|answer|refuse|give-up)$/.test(form.kind) ? form.label : "");
     this.before = new Int32Array(this.steps.length).fill(-1);
     this.after = new Int32Array(this.steps.length).fill(-1);
     this.steps.forEach((step, at) => {
-      const row = this.rows[step.first];
-      const who = step.node || (/^(begin|answer|refuse|give-up)$/.test(row.kind) ? `c${clientOf(row.name)}` : "");
+      const who = step.node || clientOf(this.rows.get(step.first));
       if (who && last.has(who)) {
         this.before[at] = last.get(who);
         this.after[last.get(who)] = at;
@@ -167,7 +174,8 @@ class Run {
   }
 
   rowsOf(at) {
-    return this.rows.slice(this.steps[at].first, this.steps[at].end);
+    const { first, end } = this.steps[at];
+    return Array.from({ length: end - first }, (_, place) => this.rows.get(first + place));
   }
 
   /** Returns the first step with this number. */

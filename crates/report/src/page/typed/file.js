@@ -4,11 +4,19 @@
 const PIECE = 1 << 16;
 
 /** @param {string} base64 */
-async function decompress(base64) {
+function decode(base64) {
+  // Only newer browsers have the fast way.
+  const { fromBase64 } = /** @type {{ fromBase64?: (text: string) => Uint8Array }} */ (Uint8Array);
+  if (fromBase64) return fromBase64(base64);
+
   const text = atob(base64);
   const bytes = new Uint8Array(text.length);
   for (let place = 0; place < text.length; place++) bytes[place] = text.charCodeAt(place);
+  return bytes;
+}
 
+/** @param {Uint8Array} bytes */
+async function decompress(bytes) {
   // Gzip ends with the length of its content. Small pieces keep the browser from holding a second copy of it.
   const packed = new Uint8Array(new DataView(bytes.buffer).getUint32(bytes.length - 4, true));
   let [read, written] = [0, 0];
@@ -30,6 +38,6 @@ startPage(async () => {
   const [parting, ...compressed] = byId("run").textContent.split(" ");
   byId("run").remove();
 
-  const runs = (await Promise.all(compressed.map(decompress))).map((packed) => new Run(unpack(packed)));
+  const runs = (await Promise.all(compressed.map(decode).map(decompress))).map((packed) => new Run(unpack(packed)));
   window.app = new App(runs, parting === "null" ? 0 : partingOf(runs, Number(parting)));
 });

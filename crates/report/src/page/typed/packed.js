@@ -1,51 +1,9 @@
 
 // Reads what `transcript/src/packed.rs` writes.
 
-const UTF8 = new TextDecoder();
-
-/** The offsets within an event. */
-const FIELD = {
-  time: 0, step: 8, node: 12, kind: 16, peer: 20, label: 24, number: 28, detail: 32, length: 36, text: 40,
-};
 const SECTIONS = 4;
 /** In characters. */
 const EDITS_AT_ONCE = 1 << 16;
-
-/** An event. A long run has a million of them, so most fields stay in the packed bytes until someone asks. */
-class Row {
-  /**
-   * @param {{ data: DataView, header: Header }} source
-   * @param {number} offset
-   */
-  constructor(source, offset) {
-    this.source = source;
-    this.offset = offset;
-    this.kind = source.header.labels[this.field(FIELD.kind)];
-    /** Its step and its message, which `Run` fills in. */
-    this.at = 0;
-    /** @type {Message | undefined} */
-    this.message = undefined;
-  }
-
-  /** @param {number} field */
-  field(field) {
-    return this.source.data.getUint32(this.offset + field, true);
-  }
-
-  get time() { return this.source.data.getFloat64(this.offset + FIELD.time, true); }
-  get step() { return this.field(FIELD.step); }
-  get node() { return this.field(FIELD.node); }
-  get peer() { return this.field(FIELD.peer); }
-  get label() { return this.field(FIELD.label); }
-  get number() { return this.field(FIELD.number); }
-  get name() { return `${this.source.header.labels[this.label]}#${this.number}`; }
-  get detail() { return this.source.header.details[this.field(FIELD.detail)]; }
-  get end() { return this.offset + FIELD.text + this.field(FIELD.length); }
-
-  get text() {
-    return UTF8.decode(new Uint8Array(this.source.data.buffer, this.offset + FIELD.text, this.field(FIELD.length)));
-  }
-}
 
 /** @type {readonly number[]} */
 const NEVER = [];
@@ -54,16 +12,41 @@ const NEVER = [];
 class Message {
   /** @param {Row} row */
   constructor(row) {
-    this.row = row;
+    this.form = row.form;
+    this.number = row.number;
     this.sent = row.at;
     this.arrived = NEVER;
     this.failed = -1;
   }
 
-  get from() { return this.row.node; }
-  get to() { return this.row.peer; }
-  get name() { return this.row.name; }
-  get fate() { return String(this.row.detail[0]); }
+  get from() { return this.form.node; }
+  get to() { return this.form.peer; }
+  get name() { return `${this.form.label}#${this.number}`; }
+  get fate() { return String(this.form.detail[0]); }
+}
+
+/** An operation of a client, with the steps of its start, its attempts and its end. */
+class Operation {
+  ended = -1;
+  /** @type {number[]} */
+  attempts = [];
+  /** @type {number | undefined} */
+  replied;
+  /** @type {Row | undefined} */
+  last;
+
+  /** @param {Row} first */
+  constructor(first) {
+    this.first = first;
+    this.begun = first.at;
+    this.request = first.name;
+    /** The number of the client in `c2#17`, or of the process in `p2#17`. */
+    this.client = Number(first.form.label.slice(1));
+  }
+
+  get text() { return this.first.text.replace(/^c\d+ begins /, ""); }
+  get outcome() { return this.last?.kind; }
+  get result() { return this.last?.text; }
 }
 
 /** The edits of a picture, each after the number of earlier events. They are parsed as the run reaches them. */
@@ -113,11 +96,7 @@ function unpack(packed) {
 
   /** @type {Header} */
   const header = JSON.parse(UTF8.decode(json));
-  const source = { data, header };
-  /** @type {Row[]} */
-  const rows = [];
-  for (let offset = 0; offset < events.length; offset = rows[rows.length - 1].end) rows.push(new Row(source, offset));
-
+  const rows = new Rows(new DataView(packed, 0, events.length));
   const views = readViews(UTF8.decode(states));
   return { ...header, rows, views, edits: new Edits(UTF8.decode(edits), header.lines_before ?? undefined) };
 }
@@ -133,21 +112,6 @@ function* readViews(text) {
     const [line, node] = [Number(text.slice(start, first)), Number(text.slice(first + 1, second))];
     yield { line, node, view: text.slice(second + 1, end) };
   }
-}
-
-/**
- * Returns the number of events with which two runs begin alike. Such events have the same bytes.
- * @param {Run} one
- * @param {Run} other
- */
-function commonRows(one, other) {
-  const [ours, theirs] = [one, other].map(({ rows }) => rows[0].source.data);
-  const end = Math.min(...[one, other].map(({ rows }) => rows[rows.length - 1].end));
-
-  let same = 0;
-  while (same + 4 <= end && ours.getInt32(same) === theirs.getInt32(same)) same += 4;
-  while (same < end && ours.getUint8(same) === theirs.getUint8(same)) same++;
-  return countWhile(one.rows.length, (row) => one.rows[row].end <= same);
 }
 
 /**

@@ -136,13 +136,13 @@ class Playground {
     await this.open(branch, now);
 
     const { run, branches } = this.shown;
-    const changed = run.rows[commonRows(run, parent)];
+    const changed = run.rows.get(run.rows.countCommon(parent.rows));
     // Such a branch and all its children would be vacuous.
     if (!changed && run.rows.length === parent.rows.length) {
       await this.undo();
       return `"${branches.at(-1)?.words.at(-1)}" changes nothing, so it gets no branch.`;
     }
-    if (changed && changed.time < same_until && changed !== run.violation) {
+    if (changed && changed.time < same_until && changed.kind !== "violation") {
       throw new Error(`the past differs from step ${changed.step} on, so the nodes are not deterministic`);
     }
 
@@ -189,7 +189,7 @@ class Playground {
   async compare(branch) {
     const other = await fetchBranch(branch);
     const runs = [this.shown.run, other.run];
-    const common = commonRows(this.shown.run, other.run);
+    const common = this.shown.run.rows.countCommon(other.run.rows);
     if (runs.every((run) => run.rows.length === common)) return "The two runs are the same.";
 
     this.compared = other;

@@ -24,7 +24,13 @@ class Film {
     this.flights = new Flights(run, (at) => this.placeOf(at));
     this.hasPicture = run.edits.hasPicture;
     /** The step of each line of the story, or -1 for a summary. */
-    this.events = run.story.map(({ line }) => (line === null ? -1 : (run.rows[line]?.at ?? run.steps.length - 1)));
+    this.events = run.story.map(({ at }) => (at === null ? -1 : this.firstStepFrom(at)));
+  }
+
+  /** @param {{ time: number, step: number }} moment */
+  firstStepFrom({ time, step }) {
+    const { steps } = this.run;
+    return countWhile(steps.length - 1, (at) => (steps[at].time - time || steps[at].number - step) < 0);
   }
 
   /** @param {number} at */
@@ -94,10 +100,10 @@ class Player {
     if (!film.hasPicture) byId("views").append(byId("logs-section"));
 
     byId("events-section").hidden = run.story.length === 0;
-    byId("events").replaceChildren(...run.story.map(({ when, text }, place) => {
-      const item = element("li", when === null ? text : "", when === null ? "note" : "");
-      if (when === null) return item;
-      item.append(element("span", when, "when"), button(text, () => this.goToEvent(film.events[place]), "link"));
+    byId("events").replaceChildren(...run.story.map(({ at, text }, place) => {
+      const item = element("li", at === null ? text : "", at === null ? "note" : "");
+      if (at === null) return item;
+      item.append(element("span", at.words, "when"), button(text, () => this.goToEvent(film.events[place]), "link"));
       return item;
     }));
     return film;
@@ -112,8 +118,7 @@ class Player {
       this.now = this.film.placeOf(at);
     }
 
-    const told = this.film.events.findLastIndex((step) => step >= 0 && step <= at);
-    [...byId("events").children].forEach((item, place) => item.classList.toggle("here", place === told));
+    this.markEvent(this.film.events.findLastIndex((step) => step >= 0 && step <= at));
 
     // The pictures would jump if the states could shrink while the run plays.
     const states = byId("state-section");
@@ -121,6 +126,20 @@ class Player {
 
     this.film.draw(at);
     this.drawMoment(at);
+  }
+
+  /** @param {number} place A line of the story, or -1. */
+  markEvent(place) {
+    const list = byId("events");
+    const [former, item] = [list.querySelector(".here"), list.children.item(place)];
+    if (item === former) return;
+    former?.classList.remove("here");
+    if (!item) return list.scrollTo(0, 0);
+    item.classList.add("here");
+
+    // `scrollIntoView` would also move the panels around the list.
+    const [outer, inner] = [list, item].map((each) => each.getBoundingClientRect());
+    list.scrollTop += Math.min(inner.top - outer.top, Math.max(0, inner.bottom - outer.bottom));
   }
 
   refresh() {

@@ -20,13 +20,18 @@ type Edit =
   | { edit: "health"; node: string; health: Health };
 
 interface About { scenario: string; seed: string | null; verdict: string; aliases?: Record<string, string> }
-interface Sentence { line: number | null; when: string | null; text: string }
+interface Sentence { at: { time: number; step: number; words: string } | null; text: string }
 interface Explained { why: number[]; moments: string[][]; conflicting: string[] }
 interface Header extends Partial<Explained> {
-  run: About; story: Sentence[]; labels: string[]; details: unknown[][]; lines_before?: number | null;
+  run: About; story: Sentence[]; lines_before?: number | null;
+}
+/** What many events have in common. `first` is the index of the first of them, and `Run` fills in `messages`. */
+interface Form {
+  kind: string; node: number; peer: number; label: string; detail: unknown[]; head: string | null;
+  beginsStep: boolean; first: number; messages: Message[] | undefined;
 }
 interface Unpacked extends Header {
-  rows: Row[];
+  rows: Rows;
   views: Iterable<{ line: number; node: number; view: string }>;
   edits: Edits;
 }
@@ -46,16 +51,12 @@ type Picked = { kind: "node"; node: number } | { kind: "link"; one: number; othe
 
 // From here on, a step is its index in `Run.steps`, and -1 is none.
 interface Step { first: number; end: number; time: number; number: number; node: number }
-interface Operation {
-  client: number; text: string; begun: number; ended: number; attempts: number[];
-  replied?: number; outcome?: string; result?: string;
-}
 
 declare class Run {
   constructor(data: Unpacked);
   about: About;
   nodes: number;
-  rows: Row[];
+  rows: Rows;
   steps: Step[];
   messages: Message[];
   operations: Map<string, Operation>;
