@@ -4,7 +4,8 @@
 //! then their lengths. All numbers are little-endian, with 32 bits unless noted. A string follows its length.
 //!
 //! 1. Each event: its time as a float of 64 bits, its step, the number in its name, the index of its `Form`, and the
-//!    distance back to its text. Then come the form as a string of JSON if it is new, and the text if the distance is 0.
+//!    distance back to its text. Then come two strings: the form as JSON if it is new, and the text if the distance
+//!    is 0.
 //! 2. Each state of a node as a line: the number of earlier events, the node, and its JSON.
 //! 3. The edits of the picture, as the elements of a JSON array, one on each line.
 //! 4. A JSON object with the caller's header and the story.
@@ -167,7 +168,7 @@ impl Packer {
 }
 
 impl Event<'_> {
-    /// Keeps only what follows the name in the text. That part of a message is the same for its sender and all receivers.
+    /// Keeps only what follows the name in the text. That part of a message is the same at all its nodes.
     fn split_at_name(&mut self) {
         let Some((before, after)) = self.text.split_once('#') else { return };
         let (digits, rest) = after.split_at(after.bytes().take_while(u8::is_ascii_digit).count());

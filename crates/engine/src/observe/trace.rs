@@ -8,27 +8,12 @@ use crate::observe::story::Story;
 use crate::overrides::Draw;
 use serde::{Deserialize, Serialize, Serializer};
 use splitbrain_core::node::external::LogKind;
-use splitbrain_core::node::{Nanos, NodeId, RequestId, SortedMap, serialised_as_text};
+use splitbrain_core::node::{Nanos, NodeId, RequestId, SortedMap};
 use splitbrain_core::spec::family::Leadership;
 use splitbrain_core::spec::picture::{Health, Picture};
 use std::fmt;
 
-/// The name of a message: its kind, and its number among the messages of this kind on its directed link.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct MessageName {
-    /// The variant of the message enum.
-    pub kind: String,
-    /// The number, counted from 1 in the order of sending.
-    pub number: u64,
-}
-
-impl fmt::Display for MessageName {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}#{}", self.kind, self.number)
-    }
-}
-
-serialised_as_text!(MessageName);
+pub use crate::observe::message_names::{MessageName, kind_of, kind_of_value};
 
 /// The fate of a message at the time of sending.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -340,30 +325,6 @@ pub struct Recording {
     handed_over: usize,
     names: MessageNames,
     buffer: String,
-}
-
-/// Returns the variant name at the start of a message's debug text, including the scope that an enclosing protocol has
-/// added: `Vote`, `g1:Vote`.
-pub fn kind_of(text: &str) -> &str {
-    let end = text.find(|c: char| !c.is_alphanumeric() && c != '_' && c != ':').unwrap_or(text.len());
-    &text[..end]
-}
-
-/// Returns the kind of a value without formatting all of it.
-pub fn kind_of_value(value: &impl fmt::Debug) -> String {
-    /// Stops the formatting at the first character that cannot belong to the kind.
-    struct Head(String);
-    impl fmt::Write for Head {
-        fn write_str(&mut self, text: &str) -> fmt::Result {
-            let kind = kind_of(text);
-            self.0.push_str(kind);
-            if kind.len() < text.len() { Err(fmt::Error) } else { Ok(()) }
-        }
-    }
-    let mut head = Head(String::new());
-    // The error only says that the rest was not needed.
-    let _ = fmt::write(&mut head, format_args!("{value:?}"));
-    head.0
 }
 
 impl Recording {
