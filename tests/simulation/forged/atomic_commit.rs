@@ -295,32 +295,28 @@ fn clients() -> Vec<Case<AtomicCommit>> {
 
 fn workloads() -> Vec<Case<AtomicCommit>> {
     let numbers = |numbers: &[i64]| numbers.iter().copied().map(Value::Number).collect::<Vec<_>>();
-    vec![
-        // The client takes 5 from an account and transfers it to no other.
-        Case::new(
-            "bank-total",
-            &["the balances of all 1 accounts add up to 95 instead of 100"],
-            story([
-                alone(1, request(1, 1), 1, "add a1 -5", &[]),
-                alone(2, request(2, 1), 1, "read a1", &numbers(&[95])),
-                vec![told(request(2, 1), committed(&numbers(&[95])))],
-            ]),
-        ),
-        Case::new(
-            "one-cycle",
-            &["do not form a single circle", "[1, 1]"],
-            story([vec![
-                begins(1, request(1, 1), "relink r1/2 2 1"),
-                prepares(1, 1, "relink r1/2 2 1", &[]),
-                finishes(1, 1, Decision::Commit),
-                begins(2, request(2, 1), "read r1/2; read r2/2"),
-                prepares(1, 2, "read r1/2", &numbers(&[1])),
-                prepares(2, 2, "read r2/2", &numbers(&[1])),
-                decides(2, Decision::Commit),
-                told(request(2, 1), committed(&numbers(&[1, 1]))),
-            ]]),
-        ),
-    ]
+    let half_a_transfer = story([vec![
+        begins(1, request(1, 1), "add a1 -5; add a2 5"),
+        begins(2, request(2, 1), "read a1; read a2"),
+        prepares(1, 2, "read a1", &numbers(&[95])),
+        prepares(2, 2, "read a2", &numbers(&[100])),
+        decides(2, Decision::Commit),
+        told(request(2, 1), committed(&numbers(&[95, 100]))),
+    ]]);
+    let half_a_swap = story([vec![
+        begins(1, request(1, 1), "relink r1/3 2 3; relink r2/3 3 1; relink r3/3 1 2"),
+        begins(2, request(2, 1), "read r1/3; read r2/3; read r3/3"),
+        prepares(1, 2, "read r1/3; read r3/3", &numbers(&[3, 2])),
+        prepares(2, 2, "read r2/3", &numbers(&[3])),
+        decides(2, Decision::Commit),
+        told(request(2, 1), committed(&numbers(&[3, 3, 2]))),
+    ]]);
+
+    let cases = [
+        Case::new("bank-total", &["the balances of all 2 accounts add up to 195 instead of 200"], half_a_transfer),
+        Case::new("one-cycle", &["do not form a single circle", "[3, 3, 2]"], half_a_swap),
+    ];
+    cases.map(|case| Case { except: &["reads-current"], ..case }).into()
 }
 
 /// Facts may be repeated, late, or come from another node of the same site. None of that is a violation.

@@ -13,11 +13,13 @@ pub struct Case<F: Family> {
     /// Words that the evidence must contain.
     pub says: &'static [&'static str],
     pub moves: Vec<Move<F>>,
+    /// The checks that would notice the same mistake earlier.
+    pub except: &'static [&'static str],
 }
 
 impl<F: Family> Case<F> {
     pub fn new(invariant: &'static str, says: &'static [&'static str], moves: Vec<Move<F>>) -> Self {
-        Case { invariant, says, moves }
+        Case { invariant, says, moves, except: &[] }
     }
 }
 
@@ -25,7 +27,11 @@ impl<F: Family> Case<F> {
 pub fn judged<F: FamilySpec>(cases: fn() -> Vec<Case<F>>) -> BTreeSet<&'static str> {
     for (number, case) in cases().into_iter().enumerate() {
         let unmade = case.invariant == "unrequested";
-        let summary = if unmade { strict_stage(3, true, case.moves, &[]) } else { stage(3, true, case.moves, &[]) };
+        let summary = if unmade {
+            strict_stage(3, true, case.moves, case.except)
+        } else {
+            stage(3, true, case.moves, case.except)
+        };
         let Some((invariant, evidence)) = violated(&summary) else { panic!("{} was not violated", case.invariant) };
         assert_eq!(invariant, case.invariant, "{evidence}");
         for word in case.says {
@@ -35,8 +41,9 @@ pub fn judged<F: FamilySpec>(cases: fn() -> Vec<Case<F>>) -> BTreeSet<&'static s
             // These checks are always on, because the run cannot continue after such a violation.
             continue;
         }
+        let except = [case.except, &[invariant]].concat();
         let again = cases().into_iter().nth(number).expect("the same case").moves;
-        assert_eq!(violated(&stage(3, true, again, &[invariant])), None, "more than {invariant} is wrong");
+        assert_eq!(violated(&stage(3, true, again, &except)), None, "more than {invariant} is wrong");
     }
     cases().iter().map(|case| case.invariant).collect()
 }

@@ -3,6 +3,43 @@
 use crate::atomic_commit::{Key, OPENING_BALANCE, Op, Step, Value};
 use splitbrain_core::node::SortedSet;
 
+/// What every transaction so far has preserved. Drawn ones preserve everything, but a user can write others.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub(super) struct Preserved {
+    pub total: bool,
+    pub circle: bool,
+}
+
+impl Preserved {
+    pub const ALL: Self = Preserved { total: true, circle: true };
+
+    pub fn after(self, op: &Op) -> Self {
+        let amount = |step: &Step| if let Step::Add(_, amount) = step { i128::from(*amount) } else { 0 };
+        let is_balanced = op.steps.iter().map(amount).sum::<i128>() == 0;
+        Preserved { total: self.total && is_balanced, circle: self.circle && keeps_circle(op) }
+    }
+}
+
+/// Returns whether a transaction changes no link, or only turns a, b, c, d into a, c, b, d.
+fn keeps_circle(op: &Op) -> bool {
+    let links = || op.steps.iter().filter(|step| matches!(step, Step::Relink(..)));
+    let begins_swap = |step: &Step| {
+        let Step::Relink(Key::Ring { place, length }, b, c) = *step else { return false };
+        let at = |number: u32| Key::Ring { place: number.wrapping_sub(1), length };
+        let completes = |second: &Step| {
+            let Step::Relink(_, _, d) = *second else { return false };
+            *second == Step::Relink(at(b), c, d) && op.steps.contains(&Step::Relink(at(c), d, b))
+        };
+        place + 1 != b && place + 1 != c && b != c && links().any(completes)
+    };
+
+    match links().count() {
+        0 => true,
+        3 => links().any(begins_swap),
+        _ => false,
+    }
+}
+
 /// Returns the number of an account, or `None` for other keys.
 pub(super) fn account(key: Key) -> Option<u32> {
     match key {

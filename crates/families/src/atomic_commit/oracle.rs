@@ -1,6 +1,6 @@
 //! The oracle of the family: it passes each fact to the checks that need it.
 
-use crate::atomic_commit::audits::{account, bank_total, one_cycle};
+use crate::atomic_commit::audits::{Preserved, account, bank_total, one_cycle};
 use crate::atomic_commit::group_logs::GroupLogs;
 use crate::atomic_commit::invariants::{Findings, INVARIANTS, OF_TRANSACTIONS, place};
 use crate::atomic_commit::model::Model;
@@ -31,6 +31,7 @@ pub struct CommitOracle {
     crashes: u64,
     /// The number of accounts, as far as transactions have used them.
     accounts: u32,
+    preserved: Preserved,
     /// The votes that acceptors store.
     votes: Votes,
     requests: Requests,
@@ -49,6 +50,7 @@ impl Oracle<AtomicCommit> for CommitOracle {
             told_aborted: LookupSet::new(),
             crashes: 0,
             accounts: 0,
+            preserved: Preserved::ALL,
             votes: Votes::new(nodes),
             requests: Requests::default(),
             logs: GroupLogs::new(nodes),
@@ -111,7 +113,10 @@ impl CommitOracle {
     fn event(&mut self, seen: &Observed<AtomicCommit>, results: &mut Findings) {
         match *seen {
             Observed::Fact(node, fact) => self.fact(node, fact, results),
-            Observed::Asked(request, op) => self.requests.arrived(request, op, self.crashes),
+            Observed::Asked(request, op) => {
+                self.preserved = self.preserved.after(op);
+                self.requests.arrived(request, op, self.crashes);
+            }
             Observed::Answered(node, request, Outcome::Done(reply)) => self.answered(node, request, reply, results),
             // A refused attempt says nothing about the other attempts.
             Observed::Answered(_, _, Outcome::Refused(_) | Outcome::Unknown | Outcome::Redirect(_))
@@ -381,10 +386,10 @@ impl CommitOracle {
         let begun = committed.and_then(|txn| self.transactions[&txn].begun.as_ref());
         if let (Reply::Committed(returned), Some((_, op))) = (reply, begun) {
             let to_client = |why: String| format!("{node} answered {request}, but {why}");
-            if let Some(total) = bank_total(self.accounts, op, returned) {
+            if let Some(total) = bank_total(self.accounts, op, returned).filter(|_| self.preserved.total) {
                 results.check(place::BANK_TOTAL, total.map_err(to_client));
             }
-            if let Some(cycle) = one_cycle(op, returned) {
+            if let Some(cycle) = one_cycle(op, returned).filter(|_| self.preserved.circle) {
                 results.check(place::ONE_CYCLE, cycle.map_err(to_client));
             }
         }

@@ -5,7 +5,7 @@
 //! history is strictly serializable if it is linearizable as a history of one object that holds all keys (Herlihy &
 //! Wing 1990, section 3.3).
 
-use crate::atomic_commit::audits::{account, bank_total, one_cycle};
+use crate::atomic_commit::audits::{Preserved, account, bank_total, one_cycle};
 use crate::atomic_commit::model::execute;
 use crate::atomic_commit::words::parse_op;
 use crate::atomic_commit::{Element, Key, Op, Step, Value};
@@ -81,15 +81,12 @@ impl RecordedTransactions {
     fn check_audits(&self) -> Result<(), Failure> {
         let steps = || self.all.iter().flat_map(|transaction| &transaction.op.steps);
         let accounts = steps().filter_map(|step| account(step.key())).max().map_or(0, |last| last + 1);
-        let moves = |transaction: &Transaction| {
-            let amount = |step: &Step| if let Step::Add(_, amount) = step { *amount } else { 0 };
-            transaction.op.steps.iter().map(amount).sum::<i64>() == 0
-        };
-        let total_is_fixed = self.all.iter().all(moves);
+        let preserved = self.all.iter().map(|transaction| &transaction.op).fold(Preserved::ALL, Preserved::after);
         for Transaction { op, returned, lines, .. } in &self.all {
             let Some(returned) = returned else { continue };
-            let total = bank_total(accounts, op, returned).filter(|_| total_is_fixed);
-            for result in [total, one_cycle(op, returned)].into_iter().flatten() {
+            let total = bank_total(accounts, op, returned).filter(|_| preserved.total);
+            let cycle = one_cycle(op, returned).filter(|_| preserved.circle);
+            for result in [total, cycle].into_iter().flatten() {
                 let (from, to) = *lines;
                 let returned = |why: String| format!("in the transaction on lines {from} and {to}, {why}");
                 result.map_err(|why| Failure::Violated(returned(why), to as usize))?;
