@@ -11,6 +11,7 @@ use serde::{Deserialize, Serialize};
 use splitbrain_core::node::{
     ClientId, Nanos, NodeId, RequestId, Span, deserialised_from_text, mix, serialised_as_text,
 };
+use splitbrain_core::spec::story::{Moment, Sentence};
 use std::fmt;
 
 /// Draws everything anew from some time on: delays, losses, timers, choices and operations. Planned faults stay.
@@ -176,6 +177,14 @@ impl NewFate {
         }
     }
 
+    fn in_words(self) -> String {
+        match self {
+            NewFate::Lost => "is dropped".to_owned(),
+            NewFate::Arrives(after) => format!("takes {}", after.rounded()),
+            NewFate::Repeated(after) => format!("is repeated after {}", after.rounded()),
+        }
+    }
+
     /// Describes the fate of a message that was sent at `now`. There is one element for each arrival.
     fn of(fate: &Fate, now: Nanos) -> Vec<NewFate> {
         let Ok(arrives) = fate.arrives else { return vec![NewFate::Lost] };
@@ -189,13 +198,15 @@ impl NewFate {
 pub(crate) struct Draws {
     changes: Vec<Draw>,
     made: Option<Vec<(Nanos, Draw)>>,
+    /// The changes of messages that the story does not have yet.
+    pub untold: Vec<Sentence>,
 }
 
 impl Draws {
     /// Creates the list for the draws that `are_own` selects.
     pub fn new(changes: &[Draw], record: bool, are_own: impl Fn(&Draw) -> bool) -> Self {
         let changes = changes.iter().filter(|draw| are_own(draw)).cloned().collect();
-        Draws { changes, made: record.then(Vec::new) }
+        Draws { changes, made: record.then(Vec::new), untold: Vec::new() }
     }
 
     /// Returns whether no draw has to be changed or recorded. This is the usual case.
@@ -237,6 +248,8 @@ impl Draws {
         };
         while let Some(new) = self.change(of_this) {
             new.apply(fate, now);
+            let text = format!("a message from {from} to {to} {}", new.in_words());
+            self.untold.push(Sentence::event(Moment::new(now, 0), text));
         }
         for fate in NewFate::of(fate, now) {
             self.note(now, || Draw::Message { from, to, number, fate });
@@ -297,7 +310,7 @@ impl Draws {
 
     /// Returns the changes that were not made, and the recorded draws.
     pub fn take(&mut self) -> (Vec<Draw>, Vec<(Nanos, Draw)>) {
-        let Draws { changes, made } = std::mem::take(self);
+        let Draws { changes, made, .. } = std::mem::take(self);
         (changes, made.unwrap_or_default())
     }
 }

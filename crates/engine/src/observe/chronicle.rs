@@ -9,6 +9,8 @@ use std::ops::Range;
 
 #[derive(Default)]
 pub(crate) struct Chronicle {
+    /// What `run.draws` has done to messages.
+    pub changed_messages: Vec<Sentence>,
     crashes: Periods<Crash>,
     cuts: Periods<Cut>,
     others: Periods<Injected>,
@@ -179,6 +181,7 @@ impl Chronicle {
         let mut faults: Vec<Sentence> = self.crashes.simultaneous().map(tell_crashes).collect();
         faults.extend(self.cuts.simultaneous().map(tell_cuts));
         faults.extend(self.others.all.iter().map(|period| period.lasting(&period.what.text)));
+        faults.extend_from_slice(&self.changed_messages);
 
         let has_groups = self.terms.all.iter().any(|term| term.what.group > Some(0));
         let leaders = self.terms.all.iter().map(|term| tell_term(term, has_groups)).collect();

@@ -62,7 +62,9 @@ impl Story {
             }
             lines.extend(topics[turn].untold.pop().cloned());
         }
-        lines.compact_sort_by_key(|line| line.at);
+        // The violation is the family's last sentence. Other events of its step precede it.
+        let violation = self.of_family.last().filter(|_| self.ends_in_violation);
+        lines.compact_sort_by_key(|line| (line.at, Some(line) == violation));
 
         lines.extend(Self::left_out(&topics));
         lines.extend(summaries);

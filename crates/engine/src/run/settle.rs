@@ -66,6 +66,7 @@ impl TimedRun<'_> {
         let began = self.setup.run_for;
         self.cluster.now = began;
         self.end_failpoints();
+        self.tell_changed_messages();
         self.cluster.keep_story(&mut *self.nodes);
         self.cluster.narrate(|chronicle, now| chronicle.settles(now));
         self.close_stable_period();

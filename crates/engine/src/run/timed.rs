@@ -63,6 +63,7 @@ pub fn run_any(setup: &Setup, blueprint: Blueprint) -> AnyOutcome {
         run.cluster.panicked(panic);
         run.ending_so_far().unwrap_or(Ending::Completed)
     });
+    run.tell_changed_messages();
     run.finish(ending)
 }
 
@@ -185,6 +186,12 @@ impl<'s> TimedRun<'s> {
             next_limit_check: setup.events_max.min(PENDING_CHECKED_EVERY),
             livelock: LivelockWatch::default(),
             last_result: None,
+        }
+    }
+
+    pub fn tell_changed_messages(&mut self) {
+        for draws in [&mut self.transport.network.draws, &mut self.transport.draws] {
+            self.cluster.narrate(|chronicle, _| chronicle.changed_messages.append(&mut draws.untold));
         }
     }
 
