@@ -311,7 +311,8 @@ fn a_long_run_has_the_events_of_its_trace_and_its_picture_keeps_up() {
 #[ignore = "needs Chromium"]
 fn a_late_failure_is_explained_by_its_own_steps() {
     let rest = r#""workload": { "operations": 100000 }, "run": { "for": "15s" }, "faults": [
-        { "plant": { "at": "12s", "bugs": ["vote-not-persisted"] } }, { "crash": { "at": "13s", "target": "leader" } }]"#;
+        { "plant": { "at": "12s", "bugs": ["vote-not-persisted"] } },
+        { "crash": { "at": "13s", "target": "leader" } }]"#;
     let mut tab = view(&file("late-failure", crate::raft(rest)), "view-late");
     assert_eq!(tab.evaluate("app.run.steps.length > 20000 && app.run.why.includes(app.run.violation.at)"), true);
 }
@@ -328,5 +329,43 @@ fn a_family_of_ones_own_has_its_picture() {
     for (time, cells) in [(2500, "c1#1|c2#1"), (1500, "c1#1")] {
         tab.go_to(time);
         assert_eq!(tab.text("#table .settled"), cells);
+    }
+}
+
+#[test]
+#[ignore = "needs Chromium"]
+fn runs_with_different_numbers_of_nodes_can_be_compared() {
+    let page = folder("view-sizes").join("page.html");
+    splitbrain(&["view", "raft", "--set=nodes=5", "--diff=nodes=3", "--out", page.to_str().unwrap()]);
+
+    let mut tab = Tab::open(&format!("file://{}", page.display()));
+    for nodes in [5, 3, 5] {
+        assert_eq!(tab.texts("#state thead th + th").len(), nodes);
+        tab.click("#to-other");
+    }
+}
+
+#[test]
+#[ignore = "needs Chromium"]
+fn a_search_wraps_and_takes_a_link_in_both_spellings() {
+    let mut tab = view(TWO_LEADERS, "view-search");
+    let [one, other] = ["n1->n2", "n1 -> n2"].map(|link| {
+        tab.click("#to-violation");
+        tab.evaluate(&format!("search.value = '{link}'; search.focus()"));
+        tab.press("Enter");
+        assert!(tab.text("#step").starts_with("n1") && tab.text("#step").contains("-> n2"));
+        tab.text("#found")
+    });
+    assert!(one.starts_with("1 of ") && one == other, "{one}, {other}");
+}
+
+#[test]
+#[ignore = "needs Chromium"]
+fn a_message_is_on_its_way_until_it_is_lost() {
+    let mut tab = view("raft/leader-crash", "view-mail");
+    let name = tab.evaluate("lost = app.run.messages.find(({ failed }) => failed > 0); `n${lost.to} ${lost.name}`");
+    for (step, is_listed) in [("lost.sent", true), ("lost.failed", false)] {
+        tab.evaluate(&format!("app.select({step})"));
+        assert_eq!(tab.text("#mail").contains(name.as_str().unwrap()), is_listed);
     }
 }

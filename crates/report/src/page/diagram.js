@@ -68,7 +68,8 @@ class Diagram {
     const { steps } = this.run;
     const { time } = other.run.steps[other.selected];
     const isBefore = (step) => step.time <= time;
-    this.selected = other.selected <= parting ? other.selected : Math.max(0, steps.findLastIndex(isBefore));
+    const isShared = other.selected <= Math.min(parting, steps.length - 1);
+    this.selected = isShared ? other.selected : Math.max(0, steps.findLastIndex(isBefore));
   }
 
   /** Selects a step and moves it into sight. */

@@ -106,18 +106,23 @@ class App {
 
   /** Finds the steps with a line that contains all words, and selects the next one. */
   search(direction) {
-    const words = byId("search").value.toLowerCase().split(/\s+/).filter((word) => word);
+    // A link is one word, with or without spaces around its arrow.
+    const words = byId("search").value.toLowerCase().match(/(n\d+\s*)?(->|<-)\s*n\d+|\S+/g)
+      ?.map((word) => word.replace(/^(n\d+)?\s*(->|<-)\s*(?=n\d)/, "$1 $2 ")) ?? [];
     const hits = new Set();
     // `t7` must not find `t70`.
     const isIn = (text) => (word) =>
-      text.includes(word) && (!/^[a-z]\d+$/.test(word) || new RegExp(`\\b${word}\\b`).test(text));
+      text.includes(word) && (!/^(\w* (->|<-) )?[a-z]\d+$/.test(word) || new RegExp(`\\b${word}\\b`).test(text));
     const fits = (row) => words.every(isIn(`${nameOf(row.node)} ${row.text}`.toLowerCase()));
     if (words.length > 0) this.run.rows.forEach((row) => !hits.has(row.at) && fits(row) && hits.add(row.at));
     this.diagram.hits = [...hits];
-    if (direction !== 0) this.go(direction, (at) => hits.has(at));
+    if (direction !== 0 && hits.size > 0) {
+      const ordered = direction > 0 ? this.diagram.hits : this.diagram.hits.toReversed();
+      this.select(ordered.find((at) => (at - this.diagram.selected) * direction > 0) ?? ordered[0]);
+    }
     const place = this.diagram.hits.indexOf(this.diagram.selected);
     const where = place < 0 ? "" : `${place + 1} of `;
-    byId("found").textContent = words.length > 0 ? `${where}${hits.size} steps` : "";
+    byId("found").textContent = words.length > 0 ? `${where}${hits.size} step${hits.size === 1 ? "" : "s"}` : "";
     this.redraw();
   }
 

@@ -63,7 +63,7 @@ function showLegend(diagram) {
   };
   const rest = diagram.run.nodes > 0 ? [["lost message", "lost"], ["cut off", "cut"], ["fact ◆", "leader"]] : [];
   if (diagram.run.why.length > 0) rest.push(["explains the failure ○", "bad"]);
-  if (diagram.run.moments) rest.push(["operation takes effect ❘", "text"]);
+  if (diagram.run.moments) rest.push(["operation may take effect ❘", "text"]);
   byId("legend").replaceChildren(...colours.concat(rest).map(entry));
 }
 
@@ -86,7 +86,8 @@ function showStory(run, select) {
     item.dataset.at = at;
     return item;
   };
-  byId("story").replaceChildren(...run.why.map(line));
+  const pending = element("li", "Finding the steps…", "note");
+  byId("story").replaceChildren(...(run.isExplained ? run.why.map(line) : [pending]));
 }
 
 /** Shows the events of the selected step, with links to the other end of each message. */
@@ -179,8 +180,10 @@ function showLogs(run, at, select) {
 
 /** Lists the messages that have been sent but have not arrived yet. */
 function showMail(run, at, select) {
-  const isUnderWay = (message) => message.sent <= at && message.failed < 0 &&
-    (message.arrived.at(-1) ?? Infinity) > at && ON_THEIR_WAY.has(message.fate);
+  const isUnderWay = (message) => {
+    const end = Math.max(message.failed, message.arrived.at(-1) ?? -1);
+    return message.sent <= at && (end < 0 || end > at) && ON_THEIR_WAY.has(message.fate);
+  };
   const mail = run.messages.filter(isUnderWay);
   byId("mail-section").hidden = run.nodes === 0;
   const line = (message) => {

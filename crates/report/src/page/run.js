@@ -188,7 +188,8 @@ class Run {
   stateAfter(node, at) {
     const isDown = (span) => span.node === node && span.text === "down" && span.start <= at;
     if (this.spans.some((span) => isDown(span) && (span.end < 0 || span.end > at))) return null;
-    const states = this.states[node];
+    // The other run of a comparison can have more nodes.
+    const states = this.states[node] ?? [];
     let [low, high] = [0, states.length];
     while (low < high) {
       const middle = (low + high) >> 1;
