@@ -62,6 +62,12 @@ impl Intervention {
         };
         let malformed = || format!("expected words like `{}`", EXAMPLES[place]);
 
+        // A trace has spaces around the arrow of a link.
+        let joined = words.join(" ").replace(" ->", "->").replace("-> ", "->");
+        if verb != "request" {
+            words = joined.split_whitespace().collect();
+        }
+
         if let "drop" | "delay" | "repeat" = &*verb {
             return MessageChange::parse(&verb, &words)?.map(Intervention::Message).ok_or_else(malformed);
         }
