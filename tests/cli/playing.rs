@@ -111,6 +111,37 @@ fn a_value_that_is_written_twice_is_no_violation() {
 }
 
 #[test]
+fn a_request_that_no_workload_draws_raises_no_false_alarm() {
+    let run = |protocol: &str, op: &str| {
+        let fault = format!("faults+={}", json!({ "request": { "at": "50ms", "target": "n1", "op": op } }));
+        let mix = (protocol == "2pc").then_some(r#"--set=workload.mix={"audit":1,"walk":1}"#);
+        let more = ["--set=workload.think=300ms", "--set=run.for=3s"];
+        splitbrain(&[&["run", protocol, "--set", &fault], mix.as_slice(), &more].concat())
+    };
+
+    for op in ["add a1 -5", "relink r1/8 2 5", "relink r1/8 2 4; relink r2/8 3 2; relink r3/8 4 3"] {
+        let ran = run("2pc", op);
+        assert!(ran.code == 0 && ran.out.contains("committed"), "{op}: {}{}", ran.out, ran.err);
+    }
+    for (protocol, op, says) in
+        [("dynamo", "put k1 5 read=n3:90", "expected `put k1 5`"), ("ap-store", "final-read", "end of a run")]
+    {
+        let ran = run(protocol, op);
+        assert!(ran.code == 2 && ran.err.contains(says), "{op}: {}", ran.err);
+    }
+}
+
+#[test]
+fn the_story_tells_of_a_dropped_message_and_ends_with_the_violation() {
+    let served = Served::start(&["raft"]);
+    let ran = splitbrain(&["run", &saved(&served, grow(&served, &["drop n1 -> n2 AppendEntries#9"]))]);
+    assert!(ran.out.contains("a message from n1 to n2 is dropped") && !ran.out.contains("no fault"), "{}", ran.out);
+
+    let ran = splitbrain(&["run", "sharded-log/bugs/deleted-when-sent"]);
+    assert!(ran.out.rfind("stops serving").unwrap() < ran.out.find("which ends the run").unwrap(), "{}", ran.out);
+}
+
+#[test]
 fn the_number_of_a_guest_does_not_disturb_a_schedule() {
     let served = Served::start(&["raft", "--set", "workload.deadline=500ms", "--set", "run.for=3s"]);
     let path = saved(&served, grow(&served, &["request n1 put at 500ms", "crash all at 1s"]));

@@ -25,6 +25,8 @@ pub struct ProtocolType {
     pub(crate) applies: fn(&str, Option<&Value>, bool) -> bool,
     pub(crate) exported_model: fn(Option<&Value>) -> Option<&'static str>,
     pub(crate) parse_op: fn(&str) -> Result<AnyOp, String>,
+    /// Does the same for the fault `request`.
+    pub(crate) parse_request: fn(&str) -> Result<AnyOp, String>,
     pub(crate) read_config: fn(&Value) -> Result<Box<dyn Configured>, ReadError>,
     /// Returns the counts of the planted bugs in the configuration that a run has used.
     pub(crate) bugs_after_run: fn(&dyn Any) -> Vec<BugCount>,
@@ -46,6 +48,10 @@ impl ProtocolType {
                 applies: N::Family::applies,
                 exported_model: N::Family::exported_model,
                 parse_op: |text| N::Family::parse_op(text).map(AnyOp::of::<N::Family>),
+                parse_request: |text| {
+                    let op = N::Family::parse_op(text)?;
+                    N::Family::check_request(&op).map(|()| AnyOp::of::<N::Family>(op))
+                },
                 read_config: |value| Ok(Box::new(ConfigOf::<N>(read(value)?))),
                 bugs_after_run: |config| N::bugs(config.downcast_ref().expect("the configuration of this protocol")),
                 history_check: |place| {

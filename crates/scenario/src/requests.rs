@@ -43,6 +43,6 @@ fn parse_op(protocol: &ProtocolType, harness: &Harness, text: &str) -> Result<Gu
     let name = text.split_whitespace().next().unwrap_or_default();
     match harness.abilities.operations {
         Some(allowed) if !allowed.scripted.contains(&name) => Err(unknown("operation", name, allowed.scripted)),
-        _ => (protocol.parse_op)(text).map(GuestOp::Written),
+        _ => (protocol.parse_request)(text).map(GuestOp::Written),
     }
 }

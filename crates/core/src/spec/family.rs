@@ -329,6 +329,14 @@ pub trait FamilySpec: Family<Fact: Serialize, Op: Display, Reply: Serialize + Di
     /// # Errors
     /// Returns a sentence that names the text found and the values allowed.
     fn parse_op(text: &str) -> Result<Self::Op, String>;
+    /// Says whether a new client may begin this operation at any time, as with the fault `request`. By default it may.
+    ///
+    /// # Errors
+    /// Returns a sentence if the checks assume that no such client does, so that they would blame the protocol.
+    fn check_request(op: &Self::Op) -> Result<(), String> {
+        let _ = op;
+        Ok(())
+    }
 }
 
 /// Returns the index of a fact's kind in [`FamilySpec::FACTS`].

@@ -152,6 +152,9 @@ impl<F: FamilySpec> FamilySpec for Scoped<F> {
     fn reads_only(op: &Self::Op) -> bool {
         F::reads_only(&op.inner)
     }
+    fn check_request(op: &Self::Op) -> Result<(), String> {
+        F::check_request(&op.inner)
+    }
     fn parse_op(text: &str) -> Result<Self::Op, String> {
         let wrong = || format!("`{text}` names no scope: expected `g1 ` and an operation");
         let (scope, op) = text.split_once(' ').ok_or_else(wrong)?;

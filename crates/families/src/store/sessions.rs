@@ -180,6 +180,19 @@ pub fn parse_op(text: &str) -> Result<Op, String> {
     parse(text).ok_or_else(|| format!("`{text}` is not an operation: expected one such as {EXPECTED}"))
 }
 
+/// See [`FamilySpec::check_request`](splitbrain_core::spec::family::FamilySpec::check_request).
+#[doc(hidden)]
+pub fn check_request(op: &Op) -> Result<(), String> {
+    if op.action == Action::FinalRead {
+        return Err("`final-read` is only for the end of a run: expected a read such as `get k1`".to_owned());
+    }
+    // An invented token can cover writes that are still to come, and so delete them.
+    if op.token != Token::default() {
+        return Err(format!("`{op}` has a token, but a new client has not received one: expected `{}`", op.action));
+    }
+    Ok(())
+}
+
 fn parse(text: &str) -> Option<Op> {
     let (mut words, mut token) = (Vec::new(), Token::default());
     for word in text.split_whitespace() {

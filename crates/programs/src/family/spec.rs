@@ -103,4 +103,10 @@ impl<const LOG: bool> FamilySpec for Maelstrom<LOG> {
     fn parse_op(text: &str) -> Result<Request, String> {
         Request::parse(text)
     }
+    fn check_request(op: &Request) -> Result<(), String> {
+        match op.final_at {
+            Some(_) => Err(format!("`{op}` is only for the end of a run: expected `read`")),
+            None => Ok(()),
+        }
+    }
 }

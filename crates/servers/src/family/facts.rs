@@ -205,4 +205,10 @@ impl FamilySpec for Servers {
     fn parse_op(text: &str) -> Result<Op, String> {
         Op::parse(text)
     }
+    fn check_request(op: &Op) -> Result<(), String> {
+        match op.finally_at {
+            Some(_) => Err(format!("`{op}` is only for the end of a run: expected it without `finally at`")),
+            None => Ok(()),
+        }
+    }
 }

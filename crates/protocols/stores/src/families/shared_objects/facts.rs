@@ -221,4 +221,7 @@ impl FamilySpec for SharedObjects {
     fn parse_op(text: &str) -> Result<Op, String> {
         parse_op(text)
     }
+    fn check_request(op: &Op) -> Result<(), String> {
+        splitbrain_families::store::sessions::check_request(op)
+    }
 }

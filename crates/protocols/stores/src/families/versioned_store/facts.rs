@@ -349,4 +349,7 @@ impl FamilySpec for VersionedStore {
     fn parse_op(text: &str) -> Result<Op, String> {
         parse_op(text)
     }
+    fn check_request(op: &Op) -> Result<(), String> {
+        splitbrain_families::store::sessions::check_request(op)
+    }
 }
