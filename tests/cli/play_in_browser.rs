@@ -369,3 +369,11 @@ fn a_message_is_on_its_way_until_it_is_lost() {
         assert_eq!(tab.text("#mail").contains(name.as_str().unwrap()), is_listed);
     }
 }
+
+#[test]
+#[ignore = "needs Chromium"]
+fn a_search_for_a_transaction_finds_no_longer_name() {
+    let mut tab = view("two-phase-commit", "view-transaction");
+    tab.evaluate("search.value = 'Began t1.5'; app.search(1)");
+    assert_eq!(tab.text("#found"), "1 of 1 step");
+}

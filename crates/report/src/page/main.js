@@ -110,9 +110,9 @@ class App {
     const words = byId("search").value.toLowerCase().match(/(n\d+\s*)?(->|<-)\s*n\d+|\S+/g)
       ?.map((word) => word.replace(/^(n\d+)?\s*(->|<-)\s*(?=n\d)/, "$1 $2 ")) ?? [];
     const hits = new Set();
-    // `t7` must not find `t70`.
-    const isIn = (text) => (word) =>
-      text.includes(word) && (!/^(\w* (->|<-) )?[a-z]\d+$/.test(word) || new RegExp(`\\b${word}\\b`).test(text));
+    // `t7` must not find `t70`, nor `t1.5` find `t1.50`.
+    const isIn = (text) => (word) => text.includes(word) &&
+      (!/^(\w* (->|<-) )?[a-z]\d+(\.\d+)?$/.test(word) || new RegExp(`\\b${word}\\b`).test(text));
     const fits = (row) => words.every(isIn(`${nameOf(row.node)} ${row.text}`.toLowerCase()));
     if (words.length > 0) this.run.rows.forEach((row) => !hits.has(row.at) && fits(row) && hits.add(row.at));
     this.diagram.hits = [...hits];
