@@ -25,7 +25,7 @@ class Diagram {
     };
     this.byStep = byStep;
     this.places = filled(steps, (step, at) => (byStep ? at : step.time / 1e9));
-    const end = (message) => Math.max(message.sent, message.failed, message.arrived.at(-1) ?? 0);
+    const end = (message) => Math.max(message.sent, message.end);
     this.starts = filled(messages, (message) => this.places[message.sent]);
     this.ends = filled(messages, (message) => this.places[end(message)]);
     const length = this.places[this.places.length - 1] || 1;

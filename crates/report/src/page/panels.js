@@ -180,10 +180,8 @@ function showLogs(run, at, select) {
 
 /** Lists the messages that have been sent but have not arrived yet. */
 function showMail(run, at, select) {
-  const isUnderWay = (message) => {
-    const end = Math.max(message.failed, message.arrived.at(-1) ?? -1);
-    return message.sent <= at && (end < 0 || end > at) && ON_THEIR_WAY.has(message.fate);
-  };
+  const isUnderWay = (message) =>
+    message.sent <= at && (message.end < 0 || message.end > at) && ON_THEIR_WAY.has(message.fate);
   const mail = run.messages.filter(isUnderWay);
   byId("mail-section").hidden = run.nodes === 0;
   const line = (message) => {

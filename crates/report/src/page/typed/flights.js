@@ -28,7 +28,7 @@ class Flights {
     this.horizon = new Int32Array(run.messages.length);
     let latest = 0;
     run.messages.forEach((message, place) => {
-      this.horizon[place] = latest = Math.max(latest, message.failed, message.arrived.at(-1) ?? 0);
+      this.horizon[place] = latest = Math.max(latest, message.end);
     });
   }
 

@@ -23,6 +23,8 @@ class Message {
   get to() { return this.form.peer; }
   get name() { return `${this.form.label}#${this.number}`; }
   get fate() { return String(this.form.detail[0]); }
+  /** The last step in which it arrives or cannot be delivered, or -1. */
+  get end() { return Math.max(this.failed, this.arrived.at(-1) ?? -1); }
 }
 
 /** An operation of a client, with the steps of its start, its attempts and its end. */
