@@ -10,6 +10,70 @@ mod options;
 mod release;
 mod transcript;
 
+mod release_cb24a9e2 {
+    use crate::release::Release;
+    use crate::{drivers, options, transcript};
+
+    const RELEASE: Release = Release {
+        name: "cb24a9e2",
+        programs: &[
+            // This file has not changed since 1638fea.
+            ("splitbrain", env!("CARGO_BIN_EXE_main-1638fea")),
+            ("mirror", env!("CARGO_BIN_EXE_mirror-cb24a9e2")),
+            ("own_family", env!("CARGO_BIN_EXE_own-family-cb24a9e2")),
+        ],
+    };
+
+    #[test]
+    fn every_option_is_accepted() {
+        options::check(&RELEASE, "options.txt");
+    }
+
+    #[test]
+    fn examples_give_the_same_results() {
+        transcript::check(&RELEASE, "examples");
+    }
+
+    #[test]
+    fn json_output_keeps_its_keys() {
+        transcript::check(&RELEASE, "json");
+    }
+
+    #[test]
+    fn scenarios_give_the_same_runs() {
+        transcript::check(&RELEASE, "scenarios");
+    }
+
+    #[test]
+    fn saved_branches_give_the_same_runs() {
+        transcript::check(&RELEASE, "branches");
+    }
+
+    #[test]
+    fn histories_get_the_same_verdicts() {
+        transcript::check(&RELEASE, "histories");
+    }
+
+    #[test]
+    #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+    #[ignore = "needs Python and namespaces"]
+    fn faults_failures_and_shards_of_servers_repeat() {
+        transcript::check(&RELEASE, "faults-of-servers");
+    }
+
+    #[test]
+    #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+    #[ignore = "needs Python and namespaces"]
+    fn drivers_and_test_commands_run() {
+        transcript::check(&RELEASE, "workloads");
+    }
+
+    #[test]
+    fn built_in_drivers_read_every_operation() {
+        drivers::check(&RELEASE);
+    }
+}
+
 mod release_47a0bbad {
     use crate::release::Release;
     use crate::{drivers, options, transcript};
