@@ -4,7 +4,7 @@ use clap::{Args, ValueEnum};
 use splitbrain_consistency::format::{Format, Meaning, edn};
 use splitbrain_consistency::history::Value;
 use splitbrain_consistency::linearizable::translate::Model;
-use splitbrain_consistency::workloads::{Service, Workload};
+use splitbrain_consistency::workloads::Workload;
 use splitbrain_consistency::{transactions, weak};
 use splitbrain_core::spec::names::unknown;
 use splitbrain_engine::units::Size;
@@ -114,7 +114,6 @@ impl std::str::FromStr for NamedField {
 pub(crate) enum DataType {
     Object(Model),
     Workload(Workload),
-    Service(Service),
     /// Transactions, with the default model if it is not the strongest one.
     Transactions(Option<transactions::Model>),
 }
@@ -125,7 +124,6 @@ impl std::str::FromStr for DataType {
         let objects = Model::ALL.iter().chain(&[("cas-register", Model::Register)]);
         let mut all: Vec<_> = objects.map(|(name, model)| (*name, DataType::Object(*model))).collect();
         all.extend(Workload::ALL.iter().map(|(name, workload)| (*name, DataType::Workload(*workload))));
-        all.extend(Service::ALL.map(|service| (service.word(), DataType::Service(service))));
         let names = ["list-append", "append", "rw-register", "multi-register"];
         all.extend(names.map(|name| (name, DataType::Transactions(None))));
         all.push(("long-fork", DataType::Transactions(Some(transactions::Model::Prefix))));

@@ -27,7 +27,7 @@ pub(super) fn of_model(checked: &mut Checked, model: DataType) {
         DataType::Workload(Workload::Monotonic) => ("monotonic", "counter", "if increments return no value"),
         DataType::Object(Model::Queue) => ("queue", "total-queue", "if elements may come out in any order"),
         DataType::Object(Model::Mutex) => ("mutex", "lock", "if only the holder may release it"),
-        DataType::Workload(_) | DataType::Service(_) | DataType::Object(_) | DataType::Transactions(_) => return,
+        DataType::Workload(_) | DataType::Object(_) | DataType::Transactions(_) => return,
     };
     add(checked, "guess", format!("the model `{guess}` is a guess: use `--model {other}` {condition}"));
 }

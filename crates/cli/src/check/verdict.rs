@@ -13,7 +13,7 @@ use splitbrain_consistency::linearizable::translate::Model;
 use splitbrain_consistency::linearizable::turns::{Limits, Verdict, judge_history};
 use splitbrain_consistency::order::Budget;
 use splitbrain_consistency::transactions::{self, Assume, Builder, is_transactional, judge_models};
-use splitbrain_consistency::workloads::{Options, Service, Workload, finals};
+use splitbrain_consistency::workloads::{Options, Workload, finals};
 use splitbrain_consistency::{answers, weak};
 use splitbrain_families::atomic_commit::recorded::RecordedTransactions;
 use splitbrain_families::store::recorded::regular_history;
@@ -96,9 +96,9 @@ impl Check<'_> {
 
     /// Checks the operations, and then whether the final reads of the nodes agree.
     fn with_final_reads(&self, history: &mut History) -> Result<Checked, Failure> {
-        let is_service =
-            || self.model.map_or(Service::of(history).is_some(), |model| matches!(model, DataType::Service(_)));
-        if !finals::are_in(history) || is_service() {
+        // The final read of a watch is the rest of its stream, so those of two nodes need not agree.
+        let model = || self.model.or_else(|| Workload::of(history).map(DataType::Workload));
+        if !finals::are_in(history) || model() == Some(DataType::Workload(Workload::Watch)) {
             return self.operations(history);
         }
         let (checked, compared) = (self.operations(&mut finals::resolved(history))?, finals::check(history));
@@ -119,9 +119,7 @@ impl Check<'_> {
             (Some(workload), _) => Some(DataType::Workload(workload)),
             (None, Some(Consistency::Transactions(_))) => Some(DataType::Transactions(None)),
             (None, _) if is_transactional(history) => Some(DataType::Transactions(None)),
-            (None, _) => {
-                Model::of(history).map(DataType::Object).or_else(|| Service::of(history).map(DataType::Service))
-            }
+            (None, _) => Model::of(history).map(DataType::Object),
         };
         let model = self.model.or_else(detected);
         let is_bank = model == Some(DataType::Workload(Workload::Bank));
@@ -133,12 +131,6 @@ impl Check<'_> {
         let why = "--wfr-keys needs a history of transactions";
         self.require(!args.wfr_keys || matches!(model, Some(DataType::Transactions(_))), why)?;
         let checked = match model {
-            Some(DataType::Service(service)) => {
-                let why =
-                    format!("the {} workload has only its own check: omit --consistency and --initial", service.word());
-                self.require(args.consistency.is_none() && args.initial.is_none(), &why)?;
-                report::check::findings(history, service.word(), &self.at(service.check(history))?)
-            }
             Some(DataType::Workload(workload)) => self.workload(history, workload)?,
             Some(DataType::Transactions(_)) => match RecordedTransactions::of(history) {
                 Some(recorded) => self.accounts(history, &recorded)?,

@@ -13,13 +13,10 @@ mod lease;
 mod monotonic;
 mod queue;
 mod report;
-mod service;
 mod set;
 mod unique_ids;
 mod watch;
 mod workload;
 
 pub use report::{Finding, Report};
-#[doc(hidden)]
-pub use service::Service;
 pub use workload::{FINAL_READ, Options, Workload};

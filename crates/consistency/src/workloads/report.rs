@@ -1,7 +1,7 @@
 //! The result of checking a workload.
 
-use crate::history::{BadLine, History, Operation, Value};
-use splitbrain_core::compact::{CompactSort, Lookup};
+use crate::history::{BadLine, Operation, Value};
+use splitbrain_core::compact::CompactSort;
 
 /// The first anomaly of a kind.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -55,22 +55,6 @@ impl Report {
 
 /// The operations on one object in the order of their calls, each with its index in the history.
 pub(super) type Operations<'h> = [(usize, &'h Operation)];
-
-/// Rejects the first operation that a workload does not have.
-pub(super) fn require_operations(history: &History, workload: &str, allowed: &[&str]) -> Result<(), BadLine> {
-    let Some(other) = history.operations.iter().find(|one| !allowed.contains(&one.f.as_str())) else { return Ok(()) };
-    let message = format!("{workload} has no operation `{}`: expected one of {}", other.f, allowed.join(", "));
-    Err(BadLine { line: other.line, message })
-}
-
-/// Returns the operations on each object.
-pub(super) fn by_key(history: &History) -> Lookup<Option<&Value>, Vec<(usize, &Operation)>> {
-    let mut objects: Lookup<_, Vec<_>> = Lookup::new();
-    for (index, operation) in history.operations.iter().enumerate() {
-        objects.entry(operation.key.as_ref()).or_default().push((index, operation));
-    }
-    objects
-}
 
 /// Reports each operation whose number is not above those of all operations that ended before its call.
 pub(super) fn require_rising(all: &Operations, anomaly: &'static str, noun: &str, report: &mut Report) {

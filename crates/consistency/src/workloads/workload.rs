@@ -1,9 +1,9 @@
 //! The list of workloads, and the detection of a history's workload.
 
-use super::report::{Report, by_key, require_operations};
-use super::{bank, convergent, counter, kafka, monotonic, queue, set, unique_ids};
+use super::report::Report;
+use super::{bank, convergent, counter, kafka, lease, monotonic, queue, set, unique_ids, watch};
 use crate::history::{BadLine, History, Operation, Value};
-use splitbrain_core::compact::CompactSort;
+use splitbrain_core::compact::{CompactSort, Lookup};
 
 /// The name of a read after the system has had time to converge.
 pub const FINAL_READ: &str = "final-read";
@@ -31,6 +31,10 @@ pub enum Workload {
     Monotonic,
     /// Replicas that return only written values, and agree in the end.
     Convergent,
+    /// Locks that expire, with fencing tokens.
+    Lease,
+    /// Streams of the changes of keys.
+    Watch,
 }
 
 /// Settings of the checkers.
@@ -57,6 +61,8 @@ impl Workload {
         ("kafka", Workload::Kafka),
         ("monotonic", Workload::Monotonic),
         ("convergent", Workload::Convergent),
+        ("lease", Workload::Lease),
+        ("watch", Workload::Watch),
     ];
 
     /// Returns the name on the command line.
@@ -75,6 +81,8 @@ impl Workload {
             Workload::Kafka => kafka::OPERATIONS,
             Workload::Convergent => convergent::OPERATIONS,
             Workload::Monotonic => &["inc", "read", FINAL_READ],
+            Workload::Lease => &["renew", "acquire", "release"],
+            Workload::Watch => &["watch", "change", FINAL_READ],
         }
     }
 
@@ -100,20 +108,29 @@ impl Workload {
             Workload::Kafka => all().any(kafka::sends_or_polls),
             Workload::Monotonic => has("inc"),
             Workload::Convergent => has(FINAL_READ) && has("put"),
+            // Without a renewal, the operations are those of a plain lock.
+            Workload::Lease => has("renew"),
+            Workload::Watch => has("watch"),
         };
         let mut workloads = Workload::ALL.iter().map(|(_, workload)| *workload);
         workloads
             .find(|workload| all().all(|one| workload.operations().contains(&one.f.as_str())) && is_typical(*workload))
     }
 
-    /// Checks a history. Operations with different keys belong to independent objects.
+    /// Checks a history.
     ///
     /// # Errors
     /// Returns the first operation that the workload does not have, or whose value has the wrong form.
     pub fn check(self, history: &History, options: Options) -> Result<Report, BadLine> {
-        require_operations(history, self.word(), self.operations())?;
+        let allowed = self.operations();
+        if let Some(other) = history.operations.iter().find(|one| !allowed.contains(&one.f.as_str())) {
+            let message =
+                format!("{} has no operation `{}`: expected one of {}", self.word(), other.f, allowed.join(", "));
+            return Err(BadLine { line: other.line, message });
+        }
+
         let mut report = Report::default();
-        for (_, operations) in by_key(history).sorted() {
+        for (_, operations) in self.by_object(history).sorted() {
             match self {
                 Workload::Bank => bank::check(operations, options, &mut report)?,
                 Workload::Set | Workload::SetFull => {
@@ -127,10 +144,23 @@ impl Workload {
                 Workload::Kafka => kafka::check(operations, &mut report)?,
                 Workload::Convergent => convergent::check(operations, history, &mut report)?,
                 Workload::Monotonic => monotonic::check(operations, &mut report)?,
+                Workload::Lease => lease::check(operations, &mut report)?,
+                Workload::Watch => watch::check(operations, &mut report)?,
             }
         }
         report.visible_after.compact_sort();
         Ok(report)
+    }
+
+    /// Groups the operations, with their indexes, by the independent objects that they use.
+    fn by_object(self, history: &History) -> Lookup<Option<&Value>, Vec<(usize, &Operation)>> {
+        let mut objects: Lookup<_, Vec<_>> = Lookup::new();
+        for (index, operation) in history.operations.iter().enumerate() {
+            // All keys of a watched store share one sequence of revisions.
+            let object = if self == Workload::Watch { None } else { operation.key.as_ref() };
+            objects.entry(object).or_default().push((index, operation));
+        }
+        objects
     }
 }
 

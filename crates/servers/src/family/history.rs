@@ -4,7 +4,7 @@ use super::{ACCOUNTS, Servers, Settings, store};
 use crate::config::Workload;
 use splitbrain_consistency::history::{BadLine, History};
 use splitbrain_consistency::transactions::{MODELS, Model};
-use splitbrain_consistency::workloads::{FINAL_READ, Options, Report, Service, Workload as Checker, finals};
+use splitbrain_consistency::workloads::{FINAL_READ, Options, Report, Workload as Checker, finals};
 use splitbrain_core::spec::family::invariant;
 use splitbrain_core::spec::history_check::HistoryCheck;
 use splitbrain_core::spec::names::unknown;
@@ -20,8 +20,8 @@ macro_rules! check {
     ($model:ident) => {
         check!(Model::$model.name(), Model::$model.meaning(), "Adya 1999", |all| isolation(all, Model::$model))
     };
-    (Service::$service:ident, $name:literal, $meaning:literal, $source:expr) => {
-        check!($name, $meaning, $source, |all| Ok(only($name, Service::$service.check(all)?)))
+    (Checker::$checker:ident, $name:literal, $meaning:literal, $source:expr) => {
+        check!($name, $meaning, $source, |all| Ok(only($name, Checker::$checker.check(all, Options::default())?)))
     };
     (Checker::$checker:ident, $name:literal, $meaning:literal) => {
         check!($name, $meaning, JEPSEN, |all| workload(all, Checker::$checker))
@@ -58,15 +58,15 @@ pub const CHECKS: &[HistoryCheck<Servers>] = &[
     check!(Checker::Counter, "counter", "a read includes all earlier additions, and none twice"),
     check!(Checker::EventualCounter, "eventual-counter", "in the end, each node has the sum"),
     check!(Checker::Bank, "bank", "every read shows the same total, and no negative balance"),
-    check!(Service::Lease, "fencing", "each holder of a lock gets a greater token than all before it", CHUBBY),
-    check!(Service::Lease, "lease-kept", "a lease lasts for its time from its latest renewal", CHUBBY),
-    check!(Service::Lease, "mutual-exclusion", "nobody gets a lock while another holder's lease lasts", CHUBBY),
-    check!(Service::Watch, "revision-rises", "each change gets a greater revision than all before it", ETCD),
-    check!(Service::Watch, "watch-ordered", "a watch delivers its events in the order of their revisions", ETCD),
-    check!(Service::Watch, "watch-unique", "a watch delivers no event twice", ETCD),
-    check!(Service::Watch, "watch-genuine", "a watch delivers only changes that clients have made", ETCD),
-    check!(Service::Watch, "watch-complete", "a watch skips no change, and delivers the last one in the end", ETCD),
-    check!(Service::Watch, "watch-resumable", "a watch begins at its revision, unless that is compacted", ETCD),
+    check!(Checker::Lease, "fencing", "each holder of a lock gets a greater token than all before it", CHUBBY),
+    check!(Checker::Lease, "lease-kept", "a lease lasts for its time from its latest renewal", CHUBBY),
+    check!(Checker::Lease, "mutual-exclusion", "nobody gets a lock while another holder's lease lasts", CHUBBY),
+    check!(Checker::Watch, "revision-rises", "each change gets a greater revision than all before it", ETCD),
+    check!(Checker::Watch, "watch-ordered", "a watch delivers its events in the order of their revisions", ETCD),
+    check!(Checker::Watch, "watch-unique", "a watch delivers no event twice", ETCD),
+    check!(Checker::Watch, "watch-genuine", "a watch delivers only changes that clients have made", ETCD),
+    check!(Checker::Watch, "watch-complete", "a watch skips no change, and delivers the last one in the end", ETCD),
+    check!(Checker::Watch, "watch-resumable", "a watch begins at its revision, unless that is compacted", ETCD),
     check!("replicas-agree", "the final reads of all nodes return the same", JEPSEN, |all| {
         Ok(only("replicas-agree", finals::check(all)))
     }),
@@ -114,8 +114,8 @@ impl Settings {
         const _: () = assert!(TOTAL == 800);
         match self.workload {
             Workload::Bank => Some("bank=800"),
-            Workload::Lock => Some(Service::Lease.word()),
-            Workload::Watch => Some(Service::Watch.word()),
+            Workload::Lock => Some(Checker::Lease.word()),
+            Workload::Watch => Some(Checker::Watch.word()),
             other => checker_of(other).map(Checker::word).or(self.level()),
         }
     }
