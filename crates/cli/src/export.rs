@@ -3,13 +3,14 @@
 use crate::output::warn_once;
 use crate::provenance::stamped;
 use serde_json::json;
+use splitbrain_engine::faults::declared::Kind;
 use splitbrain_engine::run::schedule;
 use splitbrain_report::scenario;
 use splitbrain_scenario::{Finished, Runnable, Scenario, ScenarioFile, Seed};
 
 /// Returns a scenario whose schedule replays this run. The replay has the same digest.
 pub(crate) fn as_schedule(scenario: &Scenario, seed: u64, finished: &Finished) -> String {
-    if scenario.file.faults.iter().any(|fault| fault.as_failpoint().is_some()) {
+    if scenario.file.faults.iter().any(|fault| matches!(fault.kind, Kind::Failpoint(_))) {
         warn_once("a schedule cannot contain a failpoint, so the file has the faults and the seed instead".to_owned());
         return scenario::text(&stamped(json!(ScenarioFile {
             seed: Some(Seed(seed)),

@@ -6,7 +6,7 @@ use crate::output::Failure;
 use serde_json::{Value, json};
 use splitbrain_core::node::{Nanos, NodeId};
 use splitbrain_core::spec::names::unknown;
-use splitbrain_engine::faults::declared::CarriedFault;
+use splitbrain_engine::faults::declared::Kind;
 use splitbrain_engine::observe::trace::{Line, TraceEvent};
 use splitbrain_engine::overrides::{Draw, End, NewFate};
 use splitbrain_scenario::{Finished, ScenarioFile};
@@ -127,8 +127,8 @@ fn fault_of<'v>(verb: &'v str, words: &[&str], planted: &[String]) -> Option<(&'
 
 /// Returns the bugs that are planted at a time.
 fn bugs_at(file: &ScenarioFile, now: Nanos) -> Vec<String> {
-    let changes = file.faults.iter().filter_map(|fault| match (fault.carried()?, fault.timing().at?) {
-        (CarriedFault::Plant(plant), at) if at.max <= now => Some((at.max, plant.bugs)),
+    let changes = file.faults.iter().filter_map(|fault| match (&fault.kind, fault.timing.at?) {
+        (Kind::Plant(plant), at) if at.max <= now => Some((at.max, plant.bugs.clone())),
         _ => None,
     });
     let at_start = || serde_json::from_value(file.config.get("bugs")?.clone()).ok();

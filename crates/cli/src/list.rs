@@ -8,7 +8,7 @@ use crate::output::{Failure, print, print_data};
 use splitbrain_core::node::PlantedBug;
 use splitbrain_core::spec::escape::joined;
 use splitbrain_core::spec::names::unknown;
-use splitbrain_engine::faults::declared::{Fault, Shape, Target};
+use splitbrain_engine::faults::declared::{KINDS, KindInfo, Shape, Target};
 use splitbrain_engine::observe::checks::GENERIC;
 use splitbrain_engine::observe::liveness::LIVENESS;
 use splitbrain_experiment::general_metrics;
@@ -107,7 +107,7 @@ fn protocols(entries: &[Entry]) -> Vec<String> {
 
 fn faults() -> Vec<String> {
     let mut lines = vec!["FAULTS that a scenario can declare, each with its specific keys".to_owned()];
-    for (word, about, keys) in Fault::KINDS {
+    for KindInfo { word, about, keys } in KINDS {
         let first = about.trim().split_inclusive(". ").next().unwrap_or_default().trim();
         lines.push(format!("  {word:<17} {first}"));
         lines.push(format!("  {:<17} {}", "", keys.join(", ")));

@@ -6,7 +6,7 @@ use crate::described::{claims, described};
 use crate::output::Failure;
 use serde_json::{Value, json};
 use splitbrain_core::spec::family::{FactShape, Invariant};
-use splitbrain_engine::faults::declared::Fault;
+use splitbrain_engine::faults::declared::KINDS;
 use splitbrain_engine::observe::checks::GENERIC;
 use splitbrain_engine::observe::liveness::LIVENESS;
 use splitbrain_experiment::{MetricInfo, general_metrics};
@@ -18,12 +18,10 @@ use std::path::PathBuf;
 pub(crate) fn of(catalog: &Catalog, entries: &[Entry], what: Listed, names: Option<&[&str]>) -> Result<Value, Failure> {
     Ok(match what {
         Listed::Protocols => entries.iter().map(protocol).collect(),
-        Listed::Faults => {
-            let fault = |(name, about, keys): &(&str, &str, &[&str])| -> Value {
-                json!({ "name": name, "about": about.trim(), "keys": keys })
-            };
-            Fault::KINDS.iter().map(fault).collect()
-        }
+        Listed::Faults => KINDS
+            .iter()
+            .map(|kind| json!({ "name": kind.word, "about": kind.about.trim(), "keys": kind.keys }))
+            .collect(),
         Listed::Plans => {
             let plans = plans();
             plans.iter().map(|plan| json!({ "name": plan.name, "about": plan.about, "source": plan.source })).collect()

@@ -7,7 +7,7 @@ use serde::de::{self, Deserialize, Deserializer, Visitor};
 use serde::{Serialize, Serializer};
 use splitbrain_core::node::{Nanos, NodeId};
 use splitbrain_engine::config::{DiskConfig, NetworkConfig, WorkloadConfig};
-use splitbrain_engine::faults::declared::{CarriedFault, Fault};
+use splitbrain_engine::faults::declared::{Fault, Kind};
 use splitbrain_engine::faults::survivors::Survivors;
 use splitbrain_engine::overrides::{Draw, Redraw};
 use std::collections::BTreeMap;
@@ -131,7 +131,7 @@ impl ScenarioFile {
     /// Replaces time and chance with exactly these steps.
     #[must_use]
     pub fn played(mut self, schedule: Vec<String>) -> Self {
-        if self.faults.iter().any(Fault::is_on_disks) {
+        if self.faults.iter().any(|fault| fault.kind.is_on_disks()) {
             // On a disk with faults, every sync completes in a step of its own, even if it takes no time. A schedule
             // has a line for each of these steps.
             self.disk.sync.min = self.disk.sync.min.max(Nanos(1));
@@ -320,9 +320,9 @@ impl ScenarioFile {
         let mut file = self.clone();
         remove_bugs(&mut file.config);
         file.node_config.values_mut().for_each(remove_bugs);
-        file.faults.retain(|fault| !matches!(fault.carried(), Some(CarriedFault::Plant(_))));
+        file.faults.retain(|fault| !matches!(fault.kind, Kind::Plant(_)));
         for fault in &mut file.faults {
-            if let Fault::Crash(crash) = fault {
+            if let Kind::Crash(crash) = &mut fault.kind {
                 remove_bugs(&mut crash.config);
             }
         }
@@ -334,7 +334,7 @@ impl ScenarioFile {
         let mut changes: Vec<_> =
             self.node_config.iter().map(|(node, keys)| (format!("node_config.{node}"), keys)).collect();
         for (place, fault) in self.faults.iter().enumerate() {
-            if let Some(crash) = fault.as_crash() {
+            if let Kind::Crash(crash) = &fault.kind {
                 changes.push((format!("faults[{place}].crash.config"), &crash.config));
             }
         }

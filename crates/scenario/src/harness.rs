@@ -3,7 +3,7 @@
 use crate::{Problem, ScenarioFile};
 use splitbrain_core::node::Harness;
 use splitbrain_core::spec::names::unknown;
-use splitbrain_engine::faults::declared::{CarriedFault, Fault, Target};
+use splitbrain_engine::faults::declared::{Fault, Kind, Target};
 
 pub(crate) fn problems(file: &ScenarioFile, harness: &Harness) -> Vec<Problem> {
     let unseen = harness.hides_leaders.filter(|_| file.expect.leader_within.is_some());
@@ -17,15 +17,15 @@ pub(crate) fn problems(file: &ScenarioFile, harness: &Harness) -> Vec<Problem> {
 /// Reports the first fault that can never occur in these surroundings.
 fn impossible_fault(file: &ScenarioFile, harness: &Harness) -> Option<Problem> {
     file.faults.iter().enumerate().find_map(|(place, fault)| {
-        let key = format!("faults[{place}].{}", fault.kind());
-        if matches!(fault, Fault::Kill(_)) && !harness.runs_servers && !harness.has_processes {
+        let key = format!("faults[{place}].{}", fault.kind.word());
+        if matches!(fault.kind, Kind::Kill(_)) && !harness.runs_servers && !harness.has_processes {
             let why = format!(
                 "only `servers` and `maelstrom` have processes to kill: expected `crash` for `{}`",
                 file.protocol
             );
             return Some(Problem::at(key, why));
         }
-        if let Some(problem) = fault.carried().and_then(|own| impossible_on_machine(&own, fault, harness, &key)) {
+        if let Some(problem) = impossible_on_machine(fault, harness, &key) {
             return Some(problem);
         }
         let problem = |(target, inner)| Some(Problem::at(format!("{key}.{inner}"), why_missing(target, harness)?));
@@ -33,16 +33,16 @@ fn impossible_fault(file: &ScenarioFile, harness: &Harness) -> Option<Problem> {
     })
 }
 
-fn impossible_on_machine(own: &CarriedFault, fault: &Fault, harness: &Harness, key: &str) -> Option<Problem> {
-    if own.needs_servers() && !harness.runs_servers {
+fn impossible_on_machine(fault: &Fault, harness: &Harness, key: &str) -> Option<Problem> {
+    if fault.kind.needs_servers() && !harness.runs_servers {
         return Some(Problem::at(key, "only the protocol `servers` has this fault"));
     }
-    let CarriedFault::Action(wanted) = own else { return None };
+    let Kind::Action(wanted) = &fault.kind else { return None };
     let (name, actions) = (&wanted.run, &harness.abilities.actions);
     let names: Vec<&str> = actions.iter().map(|action| action.name.as_str()).collect();
 
     let lasts = actions.iter().find(|action| action.name == *name).map(|action| action.lasts);
-    let (inner, why) = match (lasts, fault.timing().length) {
+    let (inner, why) = match (lasts, fault.timing.length) {
         (None, _) if names.is_empty() => ("run", format!("found `{name}`, but `config.actions` is empty")),
         (None, _) => ("run", unknown("action", name, &names)),
         (Some(true), None) => ("run", format!("`{name}` has `rejoin`: expected a time or `forever` in `for`")),
@@ -83,9 +83,9 @@ fn unknown_log_line(file: &ScenarioFile, harness: &Harness) -> Option<Problem> {
         patterns.extend(list.iter().enumerate().map(|(place, pattern)| (format!("expect.{key}[{place}]"), pattern)));
     }
     for (place, fault) in file.faults.iter().enumerate() {
-        let timing = fault.timing();
-        for (key, pattern) in [("when", timing.when), ("whenever", timing.whenever)] {
-            patterns.extend(pattern.map(|pattern| (format!("faults[{place}].{}.{key}", fault.kind()), pattern)));
+        let timing = &fault.timing;
+        for (key, pattern) in [("when", timing.when.as_ref()), ("whenever", timing.whenever.as_ref())] {
+            patterns.extend(pattern.map(|pattern| (format!("faults[{place}].{}.{key}", fault.kind.word()), pattern)));
         }
     }
 

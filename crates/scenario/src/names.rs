@@ -200,7 +200,7 @@ fn check_expectations(scenario: &Scenario, vocabulary: &Vocabulary, found: &mut 
         );
     }
     if let Some(blocks) = &expect.blocks {
-        let names: Vec<&str> = file.faults.iter().filter_map(|fault| fault.timing().name).collect();
+        let names: Vec<&str> = file.faults.iter().filter_map(|fault| fault.name.as_deref()).collect();
         known("expect.blocks.while", "fault named", &blocks.fault, &names, found);
     }
 }

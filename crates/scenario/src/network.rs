@@ -7,7 +7,7 @@ use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{Harness, Nanos, NodeId};
 use splitbrain_core::spec::names::unknown;
 use splitbrain_engine::config::{LinkChange, NetworkConfig, Override};
-use splitbrain_engine::faults::declared::Fault;
+use splitbrain_engine::faults::declared::{Fault, Kind};
 use splitbrain_engine::network::latency::{Draw, Latency};
 use splitbrain_engine::network::model::{LinkModel, ModelChange, NetworkModel, client_model};
 
@@ -49,7 +49,7 @@ pub(super) fn resolve_network(
     classify(&mut network, &sides)?;
     let no_change = LinkChange::default();
     for (place, fault) in faults.iter().enumerate() {
-        let change = if let Fault::Degrade(degrade) = fault { &degrade.network } else { &no_change };
+        let change = if let Kind::Degrade(degrade) = &fault.kind { &degrade.network } else { &no_change };
         network.changes.push(resolve_change(change, &format!("faults[{place}].degrade.network"))?);
     }
     Ok(network)

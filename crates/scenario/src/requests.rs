@@ -6,7 +6,7 @@ use splitbrain_core::node::{Harness, SortedMap};
 use splitbrain_core::spec::names::unknown;
 use splitbrain_engine::cluster::panics::catch_panic;
 use splitbrain_engine::erased::GuestOp;
-use splitbrain_engine::faults::declared::CarriedFault;
+use splitbrain_engine::faults::declared::Kind;
 
 /// Returns the valid operations by the index of their fault.
 pub(crate) fn parse(
@@ -17,7 +17,7 @@ pub(crate) fn parse(
 ) -> SortedMap<usize, GuestOp> {
     let mut ops = SortedMap::new();
     for (place, fault) in file.faults.iter().enumerate() {
-        let Some(CarriedFault::Request(request)) = fault.carried() else { continue };
+        let Kind::Request(request) = &fault.kind else { continue };
         let parsed = catch_panic(|| parse_op(protocol, harness, request.op.trim()));
         match parsed.unwrap_or_else(|panic| Err(panic.of_others().to_string())) {
             Ok(op) => _ = ops.insert(place, op),

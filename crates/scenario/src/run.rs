@@ -191,7 +191,7 @@ impl Prepared {
             final_reads: self.config.final_reads(file.nodes),
             watched: file.expect.watched(),
             blocks: file.expect.blocks.as_ref().and_then(|blocks| {
-                file.faults.iter().position(|fault| fault.timing().name == Some(blocks.fault.as_str()))
+                file.faults.iter().position(|fault| fault.name.as_deref() == Some(blocks.fault.as_str()))
             }),
             except: self.except.clone(),
             redraw: file.run.redraw.clone(),

@@ -43,7 +43,8 @@ pub(crate) fn respell_names(file: &mut ScenarioFile, protocol: &ProtocolType) {
     }
 
     let facts: Vec<&str> = protocol.family.facts.iter().map(|fact| fact.name).collect();
-    let triggers = file.faults.iter_mut().flat_map(|fault| fault.patterns_mut());
+    let triggers =
+        file.faults.iter_mut().flat_map(|fault| fault.timing.when.iter_mut().chain(&mut fault.timing.whenever));
     for pattern in reaches.iter_mut().chain(at_most).chain(triggers) {
         respell(&mut pattern.fact, &facts);
     }

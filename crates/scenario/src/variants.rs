@@ -6,6 +6,7 @@ use crate::protocol::Configured;
 use crate::{Problem, ScenarioFile};
 use serde_json::{Map, Value};
 use splitbrain_engine::erased::Variants;
+use splitbrain_engine::faults::declared::Kind;
 use splitbrain_engine::run::schedule::{self, Line, ScheduleStep};
 
 type Keys = Map<String, Value>;
@@ -60,7 +61,8 @@ pub(crate) fn with_variants(
 fn changes(file: &ScenarioFile) -> Vec<(String, Keys)> {
     let mut changes = Vec::new();
     for (place, fault) in file.faults.iter().enumerate() {
-        let (change, key) = (fault.change_of_config(), fault.as_crash().map_or(fault.kind(), |_| "crash.config"));
+        let change = fault.change_of_config();
+        let key = if matches!(fault.kind, Kind::Crash(_)) { "crash.config" } else { fault.kind.word() };
         if !change.is_empty() {
             changes.push((format!("faults[{place}].{key}"), change));
         }

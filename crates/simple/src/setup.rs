@@ -7,7 +7,7 @@ use serde_json::json;
 use splitbrain_core::node::{Nanos, Span};
 use splitbrain_core::spec::names::unknown;
 use splitbrain_engine::config::LinkChange;
-use splitbrain_engine::faults::declared::Fault;
+use splitbrain_engine::faults::declared::Kind::Degrade;
 use splitbrain_scenario::{Runnable, Scenario, ScenarioError};
 use std::ops::Range;
 use std::sync::Arc;
@@ -160,14 +160,14 @@ impl Subject {
 
         let mut file = ready.scenario().file.clone();
         for fault in &mut file.faults[own_faults..] {
-            if let Fault::Degrade(degrade) = fault {
+            if let Degrade(degrade) = &mut fault.kind {
                 self.setup.keep_own_network(&mut degrade.network);
             }
         }
         if file == ready.scenario().file {
             return Ok(ready);
         }
-        file.faults.retain(|fault| !matches!(fault, Fault::Degrade(degrade) if degrade.network.is_empty()));
+        file.faults.retain(|fault| !matches!(&fault.kind, Degrade(degrade) if degrade.network.is_empty()));
         (self.prepare)(ready.scenario().with_file(file)?, &|_| true)
     }
 

@@ -6,7 +6,7 @@ use crate::supervisor::Supervisor;
 use crate::thread::{Blocker, Parked};
 use nix::errno::Errno;
 use splitbrain_core::node::NodeId;
-use splitbrain_core::node::failpoints::{Blow, SharedFailpoints, Side, Strike};
+use splitbrain_core::node::failpoints::{FailpointAction, SharedFailpoints, Side, Strike};
 use splitbrain_core::node::places::CallKind;
 
 /// What a program has to do with the failpoints of its run.
@@ -56,14 +56,14 @@ impl Supervisor {
         }
 
         let blocker = self.strike(&strike)?;
-        match (strike.blow, kind) {
+        match (strike.action, kind) {
             // A failed sync takes its time, and drops its data.
-            (Blow::Error, CallKind::Sync) => {
+            (FailpointAction::Error, CallKind::Sync) => {
                 self.exposure.failing_syncs.push(self.syncs + 1);
                 None
             }
-            (Blow::Error, CallKind::Send) => Some(Action::Return(-(Errno::ENOBUFS as i64))),
-            (Blow::Error, _) => Some(Action::Return(-(Errno::EIO as i64))),
+            (FailpointAction::Error, CallKind::Send) => Some(Action::Return(-(Errno::ENOBUFS as i64))),
+            (FailpointAction::Error, _) => Some(Action::Return(-(Errno::EIO as i64))),
             _ => Some(Action::Park(blocker, None)),
         }
     }
@@ -91,7 +91,7 @@ impl Supervisor {
         if !self.exposure.failpoints.borrow_mut().strike(strike) {
             return None;
         }
-        if !matches!(strike.blow, Blow::Error | Blow::Stall) {
+        if !matches!(strike.action, FailpointAction::Error | FailpointAction::Stall) {
             self.exposure.frozen_by = Some(strike.by);
         }
         Some(Blocker::Failpoint(strike.by))

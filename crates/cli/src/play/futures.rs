@@ -71,9 +71,9 @@ impl<'t> Futures<'t> {
         for (fault, place) in planned.scenario().file.faults.iter().zip(self.file.faults.len()..) {
             let Some(at) = self.first_time_of(fault) else { continue };
             let mut written = json!(fault);
-            written[fault.kind()]["at"] = json!(at);
+            written[fault.kind.word()]["at"] = json!(at);
             // The name selects the fault's random numbers.
-            written[fault.kind()]["name"] = json!(format!("future-{seed}-{place}"));
+            written[fault.kind.word()]["name"] = json!(format!("future-{seed}-{place}"));
             faults.push(written);
         }
         Some(Future { seed, faults })
@@ -82,9 +82,10 @@ impl<'t> Futures<'t> {
     /// Moves the start of a plan's fault from 0 to now. Returns `None` if it could change the past, or comes too late.
     fn first_time_of(&self, fault: &Fault) -> Option<Span> {
         // A fault of disks turns every sync of the run into a step, and `when` counts facts from the start.
-        let syncs_are_steps = self.file.disk.sync.max > Nanos::ZERO || self.file.faults.iter().any(Fault::is_on_disks);
-        let timing = fault.timing();
-        if fault.is_on_disks() && !syncs_are_steps || timing.when.is_some() {
+        let syncs_are_steps =
+            self.file.disk.sync.max > Nanos::ZERO || self.file.faults.iter().any(|fault| fault.kind.is_on_disks());
+        let timing = &fault.timing;
+        if fault.kind.is_on_disks() && !syncs_are_steps || timing.when.is_some() {
             return None;
         }
 
@@ -117,7 +118,7 @@ impl<'t> Futures<'t> {
 
     /// Replaces the faults that repeat or react by their single occurrences.
     fn as_it_happened(&self, future: &Future) -> Option<Future> {
-        let is_new = |fault: &&Fault| fault.timing().at.is_some_and(|at| at.min >= self.now);
+        let is_new = |fault: &&Fault| fault.timing.at.is_some_and(|at| at.min >= self.now);
         let occurred = self.run(future, true)?.recording?.faults;
         Some(Future { seed: future.seed, faults: occurred.iter().filter(is_new).map(|fault| json!(fault)).collect() })
     }
@@ -144,9 +145,9 @@ impl<'t> Futures<'t> {
 
 fn in_words(fault: &Value) -> Option<String> {
     let fault: Fault = serde_json::from_value(fault.clone()).ok()?;
-    let at = fault.timing().at?.min;
+    let at = fault.timing.at?.min;
     // Only a fault that still repeats or reacts has kept its name.
-    let when = if fault.timing().name.is_some() { "from" } else { "at" };
+    let when = if fault.name.is_some() { "from" } else { "at" };
     Some(format!("{} {when} {}", fault.once(at, None).headline(), at.rounded()))
 }
 

@@ -34,7 +34,7 @@ impl Side {
 /// What happens at a failpoint.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
-pub enum Blow {
+pub enum FailpointAction {
     /// The processes of the server die.
     #[default]
     Kill,
@@ -50,20 +50,20 @@ pub enum Blow {
     Pause,
 }
 
-impl Blow {
+impl FailpointAction {
     pub fn word(self) -> &'static str {
         match self {
-            Blow::Kill => "kill",
-            Blow::Crash => "crash",
-            Blow::CrashAll => "crash-all",
-            Blow::Error => "error",
-            Blow::Stall => "stall",
-            Blow::Pause => "pause",
+            FailpointAction::Kill => "kill",
+            FailpointAction::Crash => "crash",
+            FailpointAction::CrashAll => "crash-all",
+            FailpointAction::Error => "error",
+            FailpointAction::Stall => "stall",
+            FailpointAction::Pause => "pause",
         }
     }
 
     pub fn is_power_failure(self) -> bool {
-        matches!(self, Blow::Crash | Blow::CrashAll)
+        matches!(self, FailpointAction::Crash | FailpointAction::CrashAll)
     }
 }
 
@@ -87,7 +87,7 @@ pub struct Armed {
     /// The number of matching calls that may still pass.
     pub spared: u32,
     pub side: Side,
-    pub blow: Blow,
+    pub action: FailpointAction,
 }
 
 /// A call at a place.
@@ -103,13 +103,13 @@ pub struct Visit {
 pub struct Strike {
     pub by: usize,
     pub side: Side,
-    pub blow: Blow,
+    pub action: FailpointAction,
     pub visit: Visit,
 }
 
 impl Strike {
     pub fn describe(&self) -> String {
-        format!("{} {} {}", self.blow.word(), self.side.word(), self.visit.place)
+        format!("{} {} {}", self.action.word(), self.side.word(), self.visit.place)
     }
 }
 
@@ -151,7 +151,7 @@ impl Failpoints {
             if armed.spared > 0 {
                 armed.spared -= 1;
             } else if due.is_none() {
-                due = Some(Strike { by: armed.by, side: armed.side, blow: armed.blow, visit: visit.clone() });
+                due = Some(Strike { by: armed.by, side: armed.side, action: armed.action, visit: visit.clone() });
             }
         }
 
@@ -167,7 +167,7 @@ impl Failpoints {
             return false;
         }
 
-        self.holding.extend((strike.blow != Blow::Error).then_some(strike.by));
+        self.holding.extend((strike.action != FailpointAction::Error).then_some(strike.by));
         self.struck.push(strike.clone());
         self.observed.iter_mut().for_each(|observed| observed.strikes.push(strike.clone()));
         true

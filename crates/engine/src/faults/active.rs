@@ -126,23 +126,7 @@ impl ActiveFaults {
 
     /// Describes the faults of a node for the report of a stalled run.
     pub fn describe(&self, node: NodeId) -> Vec<&'static str> {
-        let mut words: Vec<&'static str> = self
-            .of(node)
-            .map(|active| match active.node_fault {
-                NodeFault::Paused => "it is paused",
-                NodeFault::Killed => "its processes are killed",
-                NodeFault::Slow(_) => "its steps are slow",
-                NodeFault::Stalled => "its disk stalls",
-                NodeFault::Full => "its disk is full",
-                NodeFault::SlowSync(_) => "its disk is slow",
-                NodeFault::Lies => "its disk lies",
-                NodeFault::Offset(_)
-                | NodeFault::Jumped(_)
-                | NodeFault::Strobes { .. }
-                | NodeFault::Drifts(_)
-                | NodeFault::Frozen => "its clock is wrong",
-            })
-            .collect();
+        let mut words: Vec<&'static str> = self.of(node).map(|active| active.node_fault.symptom()).collect();
         words.dedup();
         words
     }

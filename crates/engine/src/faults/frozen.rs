@@ -4,11 +4,9 @@
 //! results of some draws cannot be declared, such as the number of unsynced records that survive a crash. They are
 //! drawn again.
 
-use crate::faults::declared::{
-    BitRot, CarriedFault, Clock, ClockChange, Crash, Degrade, DiskCorrupt, DiskFull, DiskLie, DiskSlow, DiskStall,
-    Fault, Hold, Kill, Length, OneWay, Partition, Pause, Ppm, Shape, Shift, Slow, Strobe, Target, Unsynced,
-};
+use crate::faults::declared::{ClockChange, Fault, Kind, Length, OneWay, Ppm, Shape, Shift, Target, Unsynced};
 use crate::faults::plan::{Action, Links, NodeFault, Planned, Remains, Window};
+use splitbrain_core::node::order::Order;
 use splitbrain_core::node::{Nanos, NodeId};
 
 /// Declares an occurrence of `fault` that began at `now` and affected `nodes`, in a cluster of `count` nodes.
@@ -20,39 +18,24 @@ pub(crate) fn frozen(fault: &Fault, planned: &Planned, nodes: &[NodeId], now: Na
         Window::UntilSettling => None,
         Window::Forever => Some(Length::Forever),
     };
+
+    let mut fault = fault.clone().once(at, length);
+    write_draws(&mut fault.kind, &planned.action);
+
     match &planned.action {
-        // It strikes only one of its nodes, so it stays one fault.
-        Action::Rot(_, draw) if let (Some(mut failpoint), Fault::Crash(carrier)) = (fault.as_failpoint(), fault) => {
-            failpoint.choice = failpoint.choice.or(failpoint.does.is_power_failure().then_some(*draw as u32));
-            let target = if let [node] = nodes { Target::Node(*node) } else { carrier.target };
-            vec![CarriedFault::Failpoint(failpoint).stored_in(Crash { target, ..carrier.clone() }).once(at, length)]
-        }
-        // For all nodes, `heal` also means the links of clients.
-        Action::Rot(..) if nodes.len() > 1 && fault.carried().is_some_and(|own| !own.needs_servers()) => {
-            vec![fault.clone().once(at, length)]
-        }
         Action::Cut(links) | Action::Hold(links) | Action::Degrade(Some(links)) => {
-            let windows = match links {
-                Links::Swizzled(windows) => windows.as_slice(),
-                Links::Between(_) | Links::OneWay(_) | Links::Of { .. } | Links::Named(..) => {
-                    return vec![with_shape(fault, shape(links, nodes, count)).once(at, length)];
-                }
+            let Links::Swizzled(windows) = links else { return vec![with_shape(fault, shape(links, nodes, count))] };
+            let isolation = |&(node, gone, back): &(NodeId, Nanos, Nanos)| {
+                with_shape(fault.clone(), Shape::Isolate(Target::Node(node))).at(at + gone).lasting(back - gone)
             };
-            let alone = |(node, gone, back): &(NodeId, Nanos, Nanos)| {
-                let length = Some(Length::For((*back - *gone).into()));
-                with_shape(fault, Shape::Isolate(Target::Node(*node))).once(at + *gone, length)
-            };
-            windows.iter().map(alone).collect()
+            windows.iter().map(isolation).collect()
         }
-        Action::Crash { .. } | Action::Node(..) | Action::Corrupt(..) | Action::Rot(..) | Action::Degrade(None)
-            if nodes.is_empty() =>
-        {
-            vec![fault.clone().once(at, length)]
+        // These stay one fault. A failpoint strikes only one of its nodes, and `heal` of all nodes includes clients.
+        Action::Arm(_) | Action::Restart | Action::Resume | Action::Heal(_) | Action::Plant(_) if nodes.len() > 1 => {
+            vec![fault]
         }
-        Action::Crash { .. } | Action::Node(..) | Action::Corrupt(..) | Action::Rot(..) | Action::Degrade(None) => {
-            let on = |node: &NodeId| on_node(fault, &planned.action, Target::Node(*node)).once(at, length);
-            nodes.iter().map(on).collect()
-        }
+        _ if nodes.is_empty() => vec![fault],
+        _ => nodes.iter().map(|node| Fault { target: Some(Target::Node(*node)), ..fault.clone() }).collect(),
     }
 }
 
@@ -71,58 +54,37 @@ fn shape(links: &Links, nodes: &[NodeId], count: u32) -> Shape {
     }
 }
 
-fn with_shape(fault: &Fault, shape: Shape) -> Fault {
-    match fault.clone() {
-        Fault::Partition(fault) => Fault::Partition(Partition { shape, ..fault }),
-        Fault::Hold(fault) => Fault::Hold(Hold { shape, ..fault }),
-        Fault::Degrade(fault) => Fault::Degrade(Degrade { shape: Some(shape), ..fault }),
-        other => other,
+fn with_shape(mut fault: Fault, shape: Shape) -> Fault {
+    match &mut fault.kind {
+        Kind::Partition(partition) => partition.shape = shape,
+        Kind::Hold(hold) => hold.shape = shape,
+        Kind::Degrade(degrade) => degrade.shape = Some(shape),
+        other => unreachable!("`{}` affects no links", other.word()),
     }
+    fault
 }
 
-/// Returns the fault on a single node, with what was drawn for it.
-fn on_node(fault: &Fault, action: &Action, target: Target) -> Fault {
-    match fault.clone() {
-        Fault::Crash(carrier)
-            if let (Some(CarriedFault::Damage(mut damage)), Action::Rot(_, draw)) = (fault.carried(), action) =>
-        {
-            damage.choice.get_or_insert(*draw as u32);
-            CarriedFault::Damage(damage).stored_in(Crash { target, ..carrier })
+/// Replaces the intervals and the random choices in the keys of a fault by what was drawn.
+fn write_draws(kind: &mut Kind, action: &Action) {
+    match (kind, action) {
+        (Kind::Crash(crash), Action::Crash { inside, again, remains }) => {
+            crash.inside = inside.map(Into::into);
+            crash.again = again.map(Into::into);
+            crash.unsynced = match remains {
+                Remains::Nothing => Unsynced::Lost,
+                Remains::Exactly(_) | Remains::First(_) => Unsynced::Partly,
+                Remains::Torn(_) => Unsynced::Torn,
+            };
         }
-        Fault::Crash(crash) => Fault::Crash(exact_crash(Crash { target, ..crash }, action)),
-        Fault::Clock(clock) => Fault::Clock(Clock { target, change: exact_change(&clock.change, action), ..clock }),
-        Fault::Pause(fault) => Fault::Pause(Pause { target, ..fault }),
-        Fault::Kill(fault) => Fault::Kill(Kill { target, ..fault }),
-        Fault::Slow(fault) => Fault::Slow(Slow { target, ..fault }),
-        Fault::DiskStall(fault) => Fault::DiskStall(DiskStall { target, ..fault }),
-        Fault::DiskSlow(fault) => Fault::DiskSlow(DiskSlow { target, ..fault }),
-        Fault::DiskFull(fault) => Fault::DiskFull(DiskFull { target, ..fault }),
-        Fault::DiskLie(fault) => Fault::DiskLie(DiskLie { target, ..fault }),
-        Fault::DiskCorrupt(fault) => Fault::DiskCorrupt(DiskCorrupt { target, ..fault }),
-        Fault::BitRot(fault) => Fault::BitRot(BitRot { target, ..fault }),
-        links @ (Fault::Partition(_) | Fault::Hold(_) | Fault::Degrade(_)) => links,
-    }
-}
-
-fn exact_crash(crash: Crash, action: &Action) -> Crash {
-    let Action::Crash { inside, again, remains, .. } = action else { return crash };
-    let unsynced = match remains {
-        Remains::Nothing => Unsynced::Lost,
-        Remains::Exactly(_) | Remains::First(_) => Unsynced::Partly,
-        Remains::Torn(_) => Unsynced::Torn,
-    };
-    Crash { inside: inside.map(Into::into), again: again.map(Into::into), unsynced, ..crash }
-}
-
-fn exact_change(change: &ClockChange, action: &Action) -> ClockChange {
-    let Action::Node(_, drawn) = action else { return change.clone() };
-    match (change, drawn) {
-        (_, NodeFault::Offset(by)) => ClockChange::Offset(Shift::new(*by, *by)),
-        (_, NodeFault::Jumped(by)) => ClockChange::Jump(Shift::new(*by, *by)),
-        (_, NodeFault::Drifts(ppm)) => ClockChange::Drift(Ppm::new(*ppm, *ppm)),
-        (ClockChange::Strobe(strobe), NodeFault::Strobes { by, .. }) => {
-            ClockChange::Strobe(Strobe { by: Shift::new(*by, *by), ..strobe.clone() })
-        }
-        _ => change.clone(),
+        (Kind::Clock(clock), Action::Node(drawn)) => match (&mut clock.change, *drawn) {
+            (ClockChange::Offset(shift), NodeFault::Offset(by)) => *shift = Shift::new(by, by),
+            (ClockChange::Jump(shift), NodeFault::Jumped(by)) => *shift = Shift::new(by, by),
+            (ClockChange::Strobe(strobe), NodeFault::Strobes { by, .. }) => strobe.by = Shift::new(by, by),
+            (ClockChange::Drift(drift), NodeFault::Drifts(ppm)) => *drift = Ppm::new(ppm, ppm),
+            _ => {}
+        },
+        (Kind::Damage(damage), Action::Order { order: Order::Damage { draw, .. }, .. }) => damage.choice = Some(*draw),
+        (Kind::Failpoint(failpoint), Action::Arm(armed)) => failpoint.choice = armed.choice,
+        _ => {}
     }
 }

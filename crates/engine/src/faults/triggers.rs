@@ -92,7 +92,7 @@ impl Triggers {
     /// Creates the triggers for all faults that react to facts.
     pub fn new(facts: &[FactShape], faults: &[Fault]) -> Self {
         let reacting = faults.iter().enumerate().filter_map(|(fault, declared)| {
-            let (pattern, again) = declared.timing().reacts_to()?;
+            let (pattern, again) = declared.timing.reacts_to()?;
             Some((pattern.clone(), Due { fault, times: pattern.times, again }))
         });
         let (patterns, due) = reacting.unzip();

@@ -134,7 +134,7 @@ impl Chronicle {
     pub fn node_fault_begins(&mut self, now: Moment, occurrence: usize, fault: NodeFault, nodes: &[NodeId]) {
         let is_silent = matches!(fault, NodeFault::Paused | NodeFault::Stalled | NodeFault::Full);
         let silent = if is_silent { nodes.to_vec() } else { Vec::new() };
-        self.others.begin(now, Injected { occurrence, text: describe(fault, nodes), silent });
+        self.others.begin(now, Injected { occurrence, text: fault.describe(nodes), silent });
     }
 
     pub fn fault_ends(&mut self, now: Moment, occurrence: usize) {
@@ -231,24 +231,4 @@ fn tell_term(period: &Period<Term>, has_groups: bool) -> Sentence {
         sentence.text += &format!(", unaware that it is replaced at {replaced}");
     }
     sentence
-}
-
-/// Describes a fault of some nodes.
-fn describe(fault: NodeFault, nodes: &[NodeId]) -> String {
-    let (names, is) = (some_of(nodes), by_number(nodes.len(), "is", "are"));
-    let each = by_number(nodes.len(), "", "each of ");
-    let shift = |by: i64| format!("{} {}", Nanos(by.unsigned_abs()).rounded(), if by < 0 { "back" } else { "ahead" });
-    match fault {
-        NodeFault::Paused => format!("{names} {is} paused"),
-        NodeFault::Killed => format!("the server on {each}{names} is killed, and is down"),
-        NodeFault::Slow(takes) => format!("a step of {names} takes up to {}", takes.max.rounded()),
-        NodeFault::SlowSync(takes) => format!("a sync of {names} takes up to {}", takes.max.rounded()),
-        NodeFault::Stalled => format!("the disk of {each}{names} stalls"),
-        NodeFault::Full => format!("the disk of {each}{names} is full"),
-        NodeFault::Lies => format!("the disk of {each}{names} only pretends to sync"),
-        NodeFault::Offset(by) | NodeFault::Jumped(by) => format!("the clock of {each}{names} is set {}", shift(by)),
-        NodeFault::Strobes { .. } => format!("the clock of {each}{names} jumps back and forth"),
-        NodeFault::Drifts(ppm) => format!("the clock of {each}{names} drifts by {ppm}ppm"),
-        NodeFault::Frozen => format!("the clock of {each}{names} stands still"),
-    }
 }

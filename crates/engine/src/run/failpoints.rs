@@ -1,10 +1,10 @@
 //! Arms failpoints, and carries out their faults when programs have reached them.
 
-use crate::faults::declared::Failpoint;
+use crate::faults::declared::{Failpoint, Kind};
 use crate::faults::plan::{Action, NodeFault, Remains, Window};
 use crate::run::event::{Event, PendingCrash};
 use crate::run::timed::TimedRun;
-use splitbrain_core::node::failpoints::{Armed, Blow, Failpoints, Strike};
+use splitbrain_core::node::failpoints::{Armed, FailpointAction, Failpoints, Strike};
 use splitbrain_core::node::{NodeId, external};
 use std::cell::RefMut;
 
@@ -23,13 +23,20 @@ impl TimedRun<'_> {
         }
 
         let (selector, spared) = (failpoint.selector(), failpoint.skip.unwrap_or(0));
-        self.failpoints().armed.push(Armed { by, nodes, selector, spared, side: failpoint.side, blow: failpoint.does });
+        self.failpoints().armed.push(Armed {
+            by,
+            nodes,
+            selector,
+            spared,
+            side: failpoint.side,
+            action: failpoint.does,
+        });
     }
 
     /// A mistake in a name must not let a search pass. The failpoints of a hunt have IDs, and may miss.
     fn note_strike(&mut self, by: usize, has_struck: bool) {
         let fault = &self.setup.faults[self.plan[by].fault];
-        if fault.as_failpoint().is_some_and(|failpoint| failpoint.place.is_none()) {
+        if let Kind::Failpoint(Failpoint { place: None, .. }) = fault.kind {
             self.machines.patterns.note(&format!("a call reaches the {}", fault.headline()), has_struck);
         }
     }
@@ -50,13 +57,16 @@ impl TimedRun<'_> {
         self.transport.effective.push(by);
         self.machines.begin(by, length);
 
-        let nodes = if strike.blow == Blow::CrashAll { NodeId::all(self.members).collect() } else { vec![node] };
+        let nodes =
+            if strike.action == FailpointAction::CrashAll { NodeId::all(self.members).collect() } else { vec![node] };
         self.blocks_from_now(by, &nodes);
-        match strike.blow {
-            Blow::Kill => self.begin_node_faults(by, &nodes, NodeFault::Killed),
-            Blow::Crash | Blow::CrashAll => nodes.into_iter().for_each(|node| self.cut_power(by, node)),
+        match strike.action {
+            FailpointAction::Kill => self.begin_node_faults(by, &nodes, NodeFault::Killed),
+            FailpointAction::Crash | FailpointAction::CrashAll => {
+                nodes.into_iter().for_each(|node| self.cut_power(by, node))
+            }
             // The supervisor has done these.
-            Blow::Error | Blow::Stall | Blow::Pause => {}
+            FailpointAction::Error | FailpointAction::Stall | FailpointAction::Pause => {}
         }
 
         if let Window::For(length) = length {
@@ -68,9 +78,8 @@ impl TimedRun<'_> {
         if !self.cluster.is_up(node) {
             return;
         }
-        let Action::Rot(_, draw) = self.plan[by].action else { unreachable!("a failpoint has a random number") };
-        let choice = self.setup.faults[self.plan[by].fault].as_failpoint().and_then(|failpoint| failpoint.choice);
-        self.failpoints().disk_states.insert(node, choice.unwrap_or(draw as u32));
+        let Action::Arm(failpoint) = &self.plan[by].action else { unreachable!("only a failpoint strikes") };
+        self.failpoints().disk_states.insert(node, failpoint.choice.expect("the plan has drawn it"));
 
         // This overtakes a crash that waits for a later effect.
         self.cluster.disarm_crash(node);

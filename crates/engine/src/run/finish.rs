@@ -6,7 +6,7 @@ use crate::cluster::panic_origin::record_ending;
 use crate::cluster::panics::{Panic, catch_panic};
 use crate::cluster::state::Cluster;
 use crate::erased::{AnyHistory, AnyOutcome};
-use crate::faults::declared::Fault;
+use crate::faults::declared::Kind;
 use crate::network::state::Traffic;
 use crate::observe::checks::outside_of_steps;
 use crate::observe::coverage::Coverage;
@@ -97,10 +97,10 @@ impl TimedRun<'_> {
 
         // The losses of `degrade` show in the traffic.
         let only_slows =
-            |fault: &Fault| matches!(fault, Fault::Slow(_) | Fault::DiskSlow(_) | Fault::Clock(_) | Fault::Degrade(_));
+            |kind: &Kind| matches!(kind, Kind::Slow(_) | Kind::DiskSlow(_) | Kind::Clock(_) | Kind::Degrade(_));
         let mut applied = self.setup.faults.iter().zip(&self.faults).filter(|(_, count)| count.applied > 0);
-        let is_broken =
-            traffic.lost + traffic.corrupted + traffic.overflowed > 0 || applied.any(|(fault, _)| !only_slows(fault));
+        let is_broken = traffic.lost + traffic.corrupted + traffic.overflowed > 0
+            || applied.any(|(fault, _)| !only_slows(&fault.kind));
 
         let conditions = Conditions { start_max: start_max.min(first_fault), healthy_until, is_broken };
         let service = self.clients.service(now, self.setup.run_for, conditions);

@@ -2,16 +2,14 @@
 
 use crate::cluster::clocks::Wrong;
 use crate::faults::active::ActiveFault;
-use crate::faults::declared::{Clock, ClockChange, Fault};
+use crate::faults::declared::{Clock, ClockChange, Kind};
 use crate::faults::frozen::frozen;
-use crate::faults::plan::{Action, Links, NodeFault, Planned, Window, links_around};
-use crate::network::state::Cut;
+use crate::faults::plan::{Action, NodeFault, Planned, Window};
 use crate::observe::summary::FaultCount;
 use crate::run::event::{Event, PendingCrash};
 use crate::run::timed::TimedRun;
 use splitbrain_core::node::external;
 use splitbrain_core::node::{Nanos, NodeId};
-use splitbrain_core::spec::story::some_of;
 
 impl TimedRun<'_> {
     /// Injects a planned fault, or defers it until there is a leader.
@@ -24,6 +22,7 @@ impl TimedRun<'_> {
             self.faults[self.plan[planned].fault].deferred += 1;
             return self.transport.awaiting_leader.push(planned);
         };
+
         let Planned { fault, length, mut action, .. } = self.plan[planned].clone();
         self.faults[fault].applied += 1;
         self.first_fault.get_or_insert((self.cluster.now, self.transport.network.traffic.lost));
@@ -31,9 +30,12 @@ impl TimedRun<'_> {
             let (planned, count) = (&self.plan[planned], self.setup.nodes);
             recording.faults.extend(frozen(&self.setup.faults[fault], planned, &nodes, self.cluster.now, count));
         }
-        if let Some(failpoint) = self.setup.faults[fault].as_failpoint() {
-            return self.arm(planned, nodes, &failpoint);
+
+        // The fault of a failpoint begins only when a call reaches it.
+        if let Action::Arm(failpoint) = &action {
+            return self.arm(planned, nodes, failpoint);
         }
+
         if let Some(links) = action.links_mut() {
             self.cut_clients(planned, links);
         }
@@ -44,23 +46,36 @@ impl TimedRun<'_> {
         self.note_injection(fault, &action, &nodes, true);
         self.narrate_injection(planned, &action, &nodes);
         self.blocks_from_now(planned, &nodes);
-        match action {
-            _ if let Some(own) = self.setup.faults[fault].carried() => self.inject_carried(planned, &nodes, &own),
-            Action::Crash { inside, again, remains, .. } => {
-                for node in nodes {
-                    self.crash_target(node, PendingCrash { by: planned, length, inside, again, remains });
-                }
-                return;
-            }
-            Action::Node(_, node_fault) => self.begin_node_faults(planned, &nodes, node_fault),
-            Action::Corrupt(_, word) => self.corrupt_disks(planned, &nodes, word),
-            Action::Rot(_, draw) => self.rot_disks(planned, &nodes, draw),
-            Action::Cut(links) => self.cut(planned, links, &nodes),
-            Action::Hold(links) => self.hold(planned, links, &nodes),
-            Action::Degrade(links) => self.degrade(planned, links, &nodes),
-        }
-        if let Window::For(length) = length {
+
+        // A crash may wait for a later step, so its length counts from there.
+        let is_crash = matches!(action, Action::Crash { .. });
+        self.apply(planned, action, &nodes);
+        if !is_crash && let Window::For(length) = length {
             self.transport.queue.push(self.cluster.now + length, Event::End { planned });
+        }
+    }
+
+    /// Carries out the action of the occurrence `by`.
+    fn apply(&mut self, by: usize, action: Action, nodes: &[NodeId]) {
+        match action {
+            Action::Crash { inside, again, remains } => {
+                for &node in nodes {
+                    self.crash_target(node, PendingCrash { by, length: self.plan[by].length, inside, again, remains });
+                }
+            }
+            Action::Node(node_fault) => self.begin_node_faults(by, nodes, node_fault),
+            Action::Corrupt(word) => self.corrupt_disks(by, nodes, word),
+            Action::Rot(draw) => self.rot_disks(by, nodes, draw),
+            Action::Cut(links) => self.cut(by, links, nodes),
+            Action::Hold(links) => self.hold(by, links, nodes),
+            Action::Degrade(links) => self.degrade(by, links, nodes),
+            Action::Order { order, lasts } => self.order_all(by, nodes, order, lasts),
+            Action::Restart => self.restart_early(by, nodes),
+            Action::Resume => self.resume_early(by, nodes),
+            Action::Heal(peer) => self.heal_early(by, nodes, peer),
+            Action::Request => self.send_request(by, nodes),
+            Action::Plant(bugs) => self.plant(by, nodes, &bugs),
+            Action::Arm(_) => unreachable!("a failpoint waits for its call"),
         }
     }
 
@@ -149,8 +164,8 @@ impl TimedRun<'_> {
 
     /// Returns the time between two jumps of a clock that jumps back and forth. Returns `None` for other faults.
     fn strobe_period(&self, by: usize) -> Option<Nanos> {
-        match &self.setup.faults[self.plan[by].fault] {
-            Fault::Clock(Clock { change: ClockChange::Strobe(strobe), .. }) => Some(strobe.period),
+        match &self.setup.faults[self.plan[by].fault].kind {
+            Kind::Clock(Clock { change: ClockChange::Strobe(strobe), .. }) => Some(strobe.period),
             _ => None,
         }
     }
@@ -182,66 +197,6 @@ impl TimedRun<'_> {
         let is_noticed = reads != read_before && self.notify(node, external::Event::ClockStep);
         if moves_timer || is_noticed {
             self.transport.effective.push(by);
-        }
-    }
-
-    fn cut(&mut self, by: usize, links: Links, nodes: &[NodeId]) {
-        if let Links::Swizzled(windows) = &links {
-            return self.swizzle(by, windows);
-        }
-        for (from, to) in links.ends(self.members, nodes) {
-            self.cluster.links(false, &from, &to);
-            self.transport.network.cut(Cut::new(by, from, to));
-        }
-    }
-
-    fn hold(&mut self, by: usize, links: Links, nodes: &[NodeId]) {
-        if let Links::Swizzled(windows) = &links {
-            return self.swizzle(by, windows);
-        }
-        for (from, to) in links.ends(self.members, nodes) {
-            self.transport.holds.hold(Cut::new(by, from, to));
-        }
-    }
-
-    fn degrade(&mut self, by: usize, links: Option<Links>, nodes: &[NodeId]) {
-        let sides = links.map(|links| links.ends(self.members, nodes));
-        let fault = self.plan[by].fault;
-        let kinds =
-            if let Fault::Degrade(degrade) = &self.setup.faults[fault] { degrade.messages.clone() } else { Vec::new() };
-        self.transport.network.change(by, fault, sides, kinds);
-    }
-
-    fn swizzle(&mut self, planned: usize, windows: &[(NodeId, Nanos, Nanos)]) {
-        for (node, gone, back) in windows {
-            let now = self.cluster.now;
-            self.transport.queue.push(now + *gone, Event::Swizzle { planned, node: *node, gone: true });
-            self.transport.queue.push(now + *back, Event::Swizzle { planned, node: *node, gone: false });
-        }
-    }
-
-    /// Isolates or reconnects one node of a swizzle.
-    pub fn swizzled(&mut self, by: usize, node: NodeId, gone: bool) {
-        if self.machines.was_cut_short(by) {
-            return;
-        }
-        let cuts = matches!(self.plan[by].action, Action::Cut(_));
-        for (from, to) in links_around(self.members, &[node], true, true) {
-            match (cuts, gone) {
-                (true, true) => {
-                    self.cluster.links(false, &from, &to);
-                    self.transport.network.cut(Cut::new(by, from, to));
-                }
-                (true, false) => {
-                    let healed = self.transport.network.heal_links(by, &from, &to);
-                    self.on_healed_links(healed);
-                }
-                (false, true) => self.transport.holds.hold(Cut::new(by, from, to)),
-                (false, false) => {
-                    let released = self.transport.holds.release(by, |link| link.from == from && link.to == to);
-                    self.transport.redeliver(self.cluster.now, released);
-                }
-            }
         }
     }
 
@@ -296,49 +251,18 @@ impl TimedRun<'_> {
         }
     }
 
-    pub fn on_healed_links(&mut self, cuts: Vec<Cut>) {
-        for cut in cuts {
-            self.cluster.links(true, &cut.from, &cut.to);
-        }
-    }
-
     /// Adds a fault to the trace if no step would show it.
     fn note_injection(&mut self, fault: usize, action: &Action, nodes: &[NodeId], begins: bool) {
-        let silent = match action {
-            Action::Crash { .. } | Action::Cut(_) | Action::Corrupt(..) | Action::Rot(..) => true,
-            Action::Node(_, node_fault) => node_fault.is_of_clock(),
-            Action::Hold(_) | Action::Degrade(_) => false,
+        let is_shown = match action {
+            Action::Hold(_) | Action::Degrade(_) | Action::Order { lasts: true, .. } => false,
+            Action::Node(node_fault) => node_fault.is_of_clock(),
+            _ => true,
         };
-        if self.cluster.recording.is_none() || silent {
+        if self.cluster.recording.is_none() || is_shown {
             return;
         }
         let node = if let [node] = nodes { Some(*node) } else { None };
         self.cluster.note_period(node, begins, || self.setup.faults[fault].headline());
-    }
-
-    /// Adds a fault to the story if it delays or changes links.
-    fn narrate_injection(&mut self, planned: usize, action: &Action, nodes: &[NodeId]) {
-        let (members, fault) = (self.members, &self.setup.faults[self.plan[planned].fault]);
-        let named = |links: &Links| {
-            let ends = links.clone().ends(members, nodes);
-            let Some((from, to)) = ends.first() else { return "no links".to_owned() };
-            let more = match &ends[1..] {
-                [] => "",
-                [(back_from, back_to)] if back_from == to && back_to == from => " and back",
-                _ => " and some others",
-            };
-            format!("the links from {} to {}{more}", some_of(from), some_of(to))
-        };
-
-        self.cluster.narrate(|chronicle, now| match (action, fault) {
-            (Action::Hold(links), _) => chronicle.fault_begins(now, planned, format!("{} are held up", named(links))),
-            (Action::Degrade(links), Fault::Degrade(degrade)) => {
-                let links = links.as_ref().map_or("all links between nodes".to_owned(), named);
-                let changes = degrade.network.changes().join(", ");
-                chronicle.fault_begins(now, planned, format!("{links} are degraded ({changes})"));
-            }
-            _ => {}
-        });
     }
 
     /// Draws faults that react to facts emitted in this step. Then counts the faults that had an effect. Each

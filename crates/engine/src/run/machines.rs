@@ -1,9 +1,7 @@
 //! What the engine does only for machines with programs: it passes on faults as orders, grants quiet periods, and lets
 //! clients wait for long requests.
 
-use crate::faults::declared::CarriedFault;
-use crate::faults::plan::{Action, NodeFault, Window};
-
+use crate::faults::plan::{NodeFault, Window};
 use crate::run::event::Event;
 use crate::run::timed::TimedRun;
 use splitbrain_core::node::external::{self, LongRequest};
@@ -77,12 +75,9 @@ impl TimedRun<'_> {
     }
 
     /// Begins an occurrence of a fault of machines.
-    pub fn order_all(&mut self, by: usize, nodes: &[NodeId], fault: &CarriedFault) {
-        let instant = if let Action::Rot(_, draw) = self.plan[by].action { Some(draw) } else { None };
-        let order = fault.order(instant.unwrap_or(0));
-
+    pub fn order_all(&mut self, by: usize, nodes: &[NodeId], order: Order, lasts: bool) {
         for &node in nodes {
-            if instant.is_none() {
+            if lasts {
                 self.transport.active_faults.add(by, node, NodeFault::Killed);
             }
             if self.cluster.is_up(node) {
@@ -162,7 +157,8 @@ impl TimedRun<'_> {
     /// Moves an occurrence to the end of the quiet period, unless its fault repeats anyway.
     pub fn postpone(&mut self, planned: usize) {
         self.machines.has_postponed = true;
-        let (timing, until) = (self.setup.faults[self.plan[planned].fault].timing(), self.machines.quiet_until);
+        let timing = &self.setup.faults[self.plan[planned].fault].timing;
+        let until = self.machines.quiet_until;
         if timing.every.is_none() && timing.whenever.is_none() && until < self.setup.run_for {
             self.transport.queue.push(until, Event::Fault { planned });
         }

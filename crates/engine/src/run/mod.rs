@@ -1,7 +1,6 @@
 //! The execution of a run from its first event to its result, on simulated time or by a schedule.
 
 pub(crate) mod blockade;
-mod carried;
 pub(crate) mod client_actions;
 pub(crate) mod damage;
 pub(crate) mod disturbance;
@@ -9,10 +8,12 @@ pub(crate) mod event;
 pub(crate) mod event_loop;
 pub(crate) mod failpoints;
 mod finish;
+mod guests;
 pub(crate) mod inbox;
 pub(crate) mod inject;
 pub mod interrupt;
 pub(crate) mod lasting;
+mod link_faults;
 pub(crate) mod livelock;
 mod machines;
 #[doc(hidden)]

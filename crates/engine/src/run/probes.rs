@@ -8,7 +8,7 @@
 use crate::cluster::panics::catch_panic;
 use crate::config::{Arrivals, WorkloadConfig};
 use crate::erased::Blueprint;
-use crate::faults::declared::Fault;
+use crate::faults::declared::{Fault, Kind};
 use crate::faults::plan::Planned;
 use crate::observe::availability::Availability;
 use crate::observe::service::usual::grace;
@@ -60,9 +60,9 @@ pub fn probe(setup: &Setup, blueprint: &dyn Fn() -> Blueprint, deadline: Option<
 
 /// Returns whether anything is stopped, cut or lost. Otherwise the cluster is at most slowed down.
 fn breaks_anything(setup: &Setup) -> bool {
-    let breaks = |fault: &Fault| match fault {
-        Fault::Slow(_) | Fault::DiskSlow(_) | Fault::Clock(_) => false,
-        Fault::Degrade(degrade) => degrade.network.loss.max(degrade.network.corruption) > Some(Chance::NEVER),
+    let breaks = |fault: &Fault| match &fault.kind {
+        Kind::Slow(_) | Kind::DiskSlow(_) | Kind::Clock(_) => false,
+        Kind::Degrade(degrade) => degrade.network.loss.max(degrade.network.corruption) > Some(Chance::NEVER),
         _ => true,
     };
     let mut links = setup.network.models.iter();
@@ -120,7 +120,7 @@ fn reactions_to_clients(setup: &Setup, blueprint: Blueprint) -> (Vec<usize>, Vec
 /// Elections need no client, and a fault that reacts to them must hit the leaders of its own run.
 fn reacts_to_clients(fault: &Fault, family: &Outline) -> bool {
     let election = family.fact_roles.lead.filter(|_| family.has_leaders || family.has_groups);
-    fault.timing().reacts_to().is_some_and(|(pattern, _)| Some(pattern.fact.as_str()) != election)
+    fault.timing.reacts_to().is_some_and(|(pattern, _)| Some(pattern.fact.as_str()) != election)
 }
 
 fn same_operations(setup: &Setup) -> WorkloadConfig {

@@ -1,4 +1,4 @@
-//! Ends faults before their time: `restart`, `resume` and `heal`. Each function returns whether it has ended any.
+//! Ends faults before their time: `restart`, `resume` and `heal`. The helpers return whether they have ended any.
 
 use crate::faults::plan::{Action, NodeFault};
 use crate::network::state::Cut;
@@ -6,20 +6,43 @@ use crate::run::timed::TimedRun;
 use splitbrain_core::node::NodeId;
 
 impl TimedRun<'_> {
-    /// Starts a node that has crashed, or whose processes are dead.
-    pub fn restart_early(&mut self, node: NodeId) -> bool {
-        let was_down = !self.cluster.is_up(node);
-        let was_killed = self.end_node_faults(node, NodeFault::Killed);
+    /// Starts the nodes that have crashed, or whose processes are dead.
+    pub fn restart_early(&mut self, by: usize, nodes: &[NodeId]) {
+        for &node in nodes {
+            let was_down = !self.cluster.is_up(node);
+            let was_killed = self.end_node_faults(node, NodeFault::Killed);
+            self.restart(node, None);
+            self.review_lasting_node(node);
 
-        self.restart(node, None);
-        self.review_lasting_node(node);
-        was_killed || was_down && self.cluster.is_up(node)
+            // A node with a damaged disk may stay down.
+            if was_killed || was_down && self.cluster.is_up(node) {
+                self.transport.effective.push(by);
+            }
+        }
     }
 
-    pub fn resume_early(&mut self, node: NodeId) -> bool {
-        let was_paused = self.end_node_faults(node, NodeFault::Paused);
-        self.review_lasting_node(node);
-        was_paused
+    pub fn resume_early(&mut self, by: usize, nodes: &[NodeId]) {
+        for &node in nodes {
+            if self.end_node_faults(node, NodeFault::Paused) {
+                self.transport.effective.push(by);
+            }
+            self.review_lasting_node(node);
+        }
+    }
+
+    /// Heals the links between `nodes` and `peer`, or all other nodes, in both directions.
+    pub fn heal_early(&mut self, by: usize, nodes: &[NodeId], peer: Option<NodeId>) {
+        let has_healed = if peer.is_none() && nodes.len() == self.members as usize {
+            self.heal_everything()
+        } else {
+            let peers: Vec<NodeId> = peer.map_or_else(|| NodeId::all(self.setup.nodes).collect(), |peer| vec![peer]);
+            self.heal_one_way(nodes, &peers) | self.heal_one_way(&peers, nodes)
+        };
+        self.review_lasting_links();
+
+        if has_healed {
+            self.transport.effective.push(by);
+        }
     }
 
     fn end_node_faults(&mut self, node: NodeId, kind: NodeFault) -> bool {
@@ -42,7 +65,7 @@ impl TimedRun<'_> {
     }
 
     /// Ends every partition, also between clients and nodes.
-    pub fn heal_everything(&mut self) -> bool {
+    fn heal_everything(&mut self) -> bool {
         let is_active = |by: &usize| {
             matches!(self.plan[*by].action, Action::Cut(_))
                 && (self.transport.network.cuts().iter().any(|cut| cut.by == *by)
@@ -50,17 +73,10 @@ impl TimedRun<'_> {
         };
         let occurrences: Vec<usize> = (0..self.plan.len()).filter(is_active).collect();
 
-        occurrences.iter().for_each(|by| self.end_early(*by));
-        self.review_lasting_links();
+        for &by in &occurrences {
+            self.end_early(by);
+        }
         !occurrences.is_empty()
-    }
-
-    /// Heals the links between `nodes` and `peer`, or all other nodes, in both directions.
-    pub fn heal_between(&mut self, nodes: &[NodeId], peer: Option<NodeId>) -> bool {
-        let peers: Vec<NodeId> = peer.map_or_else(|| NodeId::all(self.setup.nodes).collect(), |peer| vec![peer]);
-        let has_healed = self.heal_one_way(nodes, &peers) | self.heal_one_way(&peers, nodes);
-        self.review_lasting_links();
-        has_healed
     }
 
     fn heal_one_way(&mut self, senders: &[NodeId], receivers: &[NodeId]) -> bool {

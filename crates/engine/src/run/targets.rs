@@ -14,13 +14,12 @@ impl TimedRun<'_> {
     /// Returns the targets of an occurrence, and replaces the roles in its groups or links. Returns `None` if it must
     /// wait for a leader.
     pub fn resolve(&mut self, planned: usize) -> Option<Vec<NodeId>> {
-        let (mut action, emitter) = (self.plan[planned].action.clone(), self.plan[planned].emitter);
-        if let Action::Crash { whom, .. } | Action::Node(whom, _) | Action::Corrupt(whom, _) | Action::Rot(whom, _) =
-            &action
-        {
+        let emitter = self.plan[planned].emitter;
+        if let Some(whom) = &self.plan[planned].whom {
             return self.nodes_of(whom, emitter);
         }
 
+        let mut action = self.plan[planned].action.clone();
         match action.links_mut() {
             Some(Links::Of { whom, .. }) => return self.nodes_of(whom, emitter),
             Some(Links::Named(shape, drawn)) => {

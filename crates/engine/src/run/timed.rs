@@ -123,7 +123,7 @@ impl<'s> TimedRun<'s> {
         let Blueprint { family, operations, build, read_back, cut_off, disk_groups, harness, script, .. } = blueprint;
         let members = setup.nodes - harness.helpers;
         let choices = NodeId::all(setup.nodes).map(|node| setup.choices(node)).collect();
-        let on_disks = setup.faults.iter().any(Fault::is_on_disks);
+        let on_disks = setup.faults.iter().any(|fault| fault.kind.is_on_disks());
         let immediate = setup.disk.sync.max == Nanos::ZERO && !on_disks;
         let workload = &setup.workload;
         let mut draws = Draws::new(&setup.faults, members, family.has_leaders, setup.run_for, setup.seed);
@@ -272,7 +272,7 @@ fn counts(setup: &Setup, draws: &Draws, plan: &[Planned]) -> Vec<FaultCount> {
         fault: fault.headline(),
         absent: u64::from(draws.is_absent(place)),
         scheduled: plan.iter().filter(|planned| planned.fault == place).count() as u64,
-        may_be_missing: fault.timing().may_be_missing(setup.run_for),
+        may_be_missing: fault.timing.may_be_missing(setup.run_for),
         ..FaultCount::default()
     };
     setup.faults.iter().enumerate().map(count).collect()

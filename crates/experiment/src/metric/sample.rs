@@ -4,6 +4,7 @@ use super::Metric;
 use splitbrain_core::node::Nanos;
 use splitbrain_core::spec::history::Operation;
 use splitbrain_core::spec::measure::Sample;
+use splitbrain_engine::faults::declared::Kind;
 use splitbrain_engine::observe::service::{Answer, Measurement, Service};
 use splitbrain_engine::observe::summary::{Ending, Summary};
 use splitbrain_scenario::{Finished, Runnable, ScenarioFile};
@@ -32,7 +33,7 @@ impl Metric {
         let scenario = &ready.scenario().file;
         let sample = || self.sample_from(run, scenario, start);
         // The summary counts a leader until it crashes or steps down, even if nobody hears from it.
-        let has_silent_faults = scenario.faults.iter().any(|fault| fault.as_crash().is_none());
+        let has_silent_faults = scenario.faults.iter().any(|fault| !matches!(fault.kind, Kind::Crash(_)));
 
         match self {
             Metric::Availability { from, grace } if ready.has_probes() => {

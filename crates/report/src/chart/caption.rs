@@ -8,7 +8,7 @@ use crate::table::{count, number};
 use serde_json::{Value, json};
 use splitbrain_core::node::{Chance, Nanos};
 use splitbrain_core::spec::story::some_of;
-use splitbrain_engine::faults::declared::Fault;
+use splitbrain_engine::faults::declared::Kind;
 use splitbrain_experiment::{
     ChartKind, Expectation, Experiment, Measured, Metric, Point, Sample, Statistic, are_equal, estimate, is_lower_bound,
 };
@@ -148,7 +148,7 @@ fn faults(experiment: &Experiment) -> Vec<String> {
         for (index, fault) in faults.iter().enumerate() {
             let name = if !experiment.file.controls.is_empty() {
                 // A chart with controls has an author, who has said whom the faults hit.
-                fault.kind().to_owned()
+                fault.kind.word().to_owned()
             } else if index < declared {
                 fault.headline()
             } else {
@@ -182,7 +182,7 @@ pub(super) fn losses(scenarios: &[&ScenarioFile]) -> Vec<String> {
             if are_all { &mut between_nodes } else { &mut on_some }.extend(links.network.loss);
         }
         for fault in &file.faults {
-            if let Fault::Degrade(degrade) = fault {
+            if let Kind::Degrade(degrade) = &fault.kind {
                 if degrade.shape.is_none() { &mut between_nodes } else { &mut on_some }.extend(degrade.network.loss);
             }
         }

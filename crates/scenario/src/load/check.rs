@@ -138,10 +138,10 @@ fn check_changes(file: &ScenarioFile, found: &mut Vec<Problem>) {
 fn names_of_faults(file: &ScenarioFile, found: &mut Vec<Problem>) {
     let mut names = BTreeSet::new();
     for (place, fault) in file.faults.iter().enumerate() {
-        if let Some(name) = fault.timing().name
+        if let Some(name) = fault.name.as_deref()
             && !names.insert(name)
         {
-            let key = format!("faults[{place}].{}.name", fault.kind());
+            let key = format!("faults[{place}].{}.name", fault.kind.word());
             found.push(Problem::at(key, format!("`{name}` is used twice: each fault needs its own name")));
         }
     }
@@ -153,7 +153,7 @@ fn clients_of_faults(file: &ScenarioFile, found: &mut Vec<Problem>) {
         for (party, key) in fault.shape().map(Shape::parties).unwrap_or_default() {
             if party.client().is_some_and(|client| client.index() >= count as usize) {
                 let why = format!("unknown client {party}, expected c1 to c{count}");
-                found.push(Problem::at(format!("faults[{place}].{}.{key}", fault.kind()), why));
+                found.push(Problem::at(format!("faults[{place}].{}.{key}", fault.kind.word()), why));
             }
         }
     }

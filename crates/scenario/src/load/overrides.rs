@@ -5,7 +5,7 @@ use crate::Problem;
 use serde_json::{Value, json};
 use splitbrain_core::node::Chance;
 use splitbrain_core::spec::names::meant;
-use splitbrain_engine::faults::declared::Fault;
+use splitbrain_engine::faults::declared::KINDS;
 
 /// The maximum number of keys in the path of an override.
 const OVERRIDE_DEPTH_MAX: usize = 64;
@@ -105,7 +105,7 @@ fn lose_between_nodes(scenario: &mut Value, loss: Value) -> Result<(), String> {
 
 /// Returns the kind of a fault, if `key` is no kind and must therefore be one of its keys.
 fn kind_with(fault: &Value, key: &str) -> Option<String> {
-    let is_kind = Fault::KINDS.iter().any(|(kind, ..)| kind.eq_ignore_ascii_case(key));
+    let is_kind = KINDS.iter().any(|kind| kind.word.eq_ignore_ascii_case(key));
     fault.as_object().filter(|kinds| kinds.len() == 1 && !is_kind)?.keys().next().cloned()
 }
 

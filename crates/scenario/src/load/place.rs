@@ -4,7 +4,7 @@
 use jsonc_parser::ast::Value as Syntax;
 use jsonc_parser::common::Ranged;
 use jsonc_parser::{CollectOptions, ParseOptions, parse_to_ast};
-use splitbrain_engine::faults::declared::Fault;
+use splitbrain_engine::faults::declared::KINDS;
 use std::collections::BTreeMap;
 use std::ops::Range;
 
@@ -85,7 +85,7 @@ impl Tree {
             Some(Inside::List(faults)) => faults.len(),
             Some(_) | None => 0,
         };
-        let kinds = |place| Fault::KINDS.iter().map(move |(kind, ..)| format!("faults[{place}].{kind}"));
+        let kinds = |place| KINDS.iter().map(move |kind| format!("faults[{place}].{}", kind.word));
         let plain = ["", "network", "disk", "workload", "workload.mix", "run", "expect"].map(str::to_owned);
         plain.into_iter().chain((0..faults).flat_map(kinds)).filter(|path| list(path)).collect()
     }

@@ -4,7 +4,7 @@ use super::read;
 use serde_json::{Map, Value, json};
 use splitbrain_core::node::{Nanos, Span};
 use splitbrain_core::spec::names::meant;
-use splitbrain_engine::faults::declared::Fault;
+use splitbrain_engine::faults::declared::KINDS;
 
 type Object = Map<String, Value>;
 
@@ -124,18 +124,18 @@ fn expand_fault(fault: &mut Value) {
     }
 
     for (kind, keys) in outer {
-        let known = Fault::KINDS.iter().find(|(name, ..)| meant(kind, &[name]).is_some());
-        let (Some((.., own_keys)), Value::Object(keys)) = (known, keys) else { continue };
+        let known = KINDS.iter().find(|known| meant(kind, &[known.word]).is_some());
+        let (Some(known), Value::Object(keys)) = (known, keys) else { continue };
 
         FAULT_KEYS.iter().for_each(|(other, usual)| rename(keys, other, usual));
         expand_until(keys);
-        if own_keys.contains(&"target") {
+        if known.keys.contains(&"target") {
             ["node", "nodes", "targets"].iter().for_each(|other| rename(keys, other, "target"));
         }
-        if own_keys.contains(&"shape") {
+        if known.keys.contains(&"shape") {
             expand_shape(keys);
         }
-        if own_keys.contains(&"network") {
+        if known.keys.contains(&"network") {
             expand_change_of_links(keys);
         }
     }

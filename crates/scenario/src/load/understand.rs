@@ -4,7 +4,8 @@ use crate::load::{ReadError, apply_value, read};
 use crate::{Problem, ProblemKind, ScenarioFile};
 use serde::de::DeserializeOwned;
 use serde_json::{Map, Value, json};
-use splitbrain_engine::faults::declared::Fault;
+use splitbrain_core::node::{Nanos, NodeId};
+use splitbrain_engine::faults::declared::{Fault, Pause};
 use std::collections::BTreeSet;
 
 /// A scenario and its errors. Parts that could not be parsed have their default values.
@@ -114,8 +115,7 @@ impl Parts {
 
 /// Creates a placeholder for a fault that could not be parsed, so that the other faults keep their indices.
 fn stand_in() -> Fault {
-    let fault = json!({ "pause": { "at": "1ns", "target": "n1" } });
-    read(&fault).expect("a fault as scenarios write it")
+    Pause::new().on(NodeId::new(0)).at(Nanos(1))
 }
 
 /// Returns the first error in a value that should be a `T`.

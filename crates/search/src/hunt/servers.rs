@@ -21,7 +21,7 @@ use super::job::Job;
 use atlas::Atlas;
 use episodes::{Cluster, Episode};
 use splitbrain_core::node::{Nanos, Stream};
-use splitbrain_engine::faults::declared::Fault;
+use splitbrain_engine::faults::declared::{Fault, Kind};
 use std::collections::{BTreeSet, VecDeque};
 
 pub(super) use edit::Edit;
@@ -153,10 +153,9 @@ impl Guide {
 fn useful_plans(candidates: &[Candidate], roles: ForServers) -> VecDeque<usize> {
     let faults_of = |plan: usize| {
         let file = &candidates[plan].swarm.plain().scenario().file;
-        let needs_peers = |fault: &Fault| matches!(fault, Fault::Partition(_) | Fault::Hold(_) | Fault::Degrade(_));
+        let needs_peers = |fault: &Fault| matches!(fault.kind, Kind::Partition(_) | Kind::Hold(_) | Kind::Degrade(_));
         // Every plan has the actions, and a kill after them.
-        let is_common =
-            |fault: &Fault| fault.carried().is_some_and(|own| own.needs_servers()) || matches!(fault, Fault::Kill(_));
+        let is_common = |fault: &Fault| fault.kind.needs_servers() || matches!(fault.kind, Kind::Kill(_));
         Vec::from_iter(file.faults.iter().filter(|fault| !is_common(fault) && (file.nodes > 1 || !needs_peers(fault))))
     };
 

@@ -5,7 +5,7 @@ use rayon::prelude::*;
 use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::{Nanos, Span};
 use splitbrain_engine::config::{DiskConfig, NetworkConfig};
-use splitbrain_engine::faults::declared::{Crash, Fault, RestartDisk};
+use splitbrain_engine::faults::declared::{Crash, Kind, RestartDisk};
 use splitbrain_scenario::{Runnable, ScenarioFile, Seed};
 use std::sync::atomic::{AtomicBool, Ordering};
 
@@ -307,7 +307,7 @@ fn fewer_differences(failure: &Failure) -> Vec<ScenarioFile> {
     let simplifications: [fn(&mut Crash); 2] = [|crash| crash.disk = RestartDisk::Same, |crash| crash.config.clear()];
     for simplify in simplifications {
         all.extend(variants(failure, 0..failure.file.faults.len(), |file, place| {
-            if let (None, Fault::Crash(crash)) = (file.faults[place].carried(), &mut file.faults[place]) {
+            if let Kind::Crash(crash) = &mut file.faults[place].kind {
                 simplify(crash);
             }
         }));

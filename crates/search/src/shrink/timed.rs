@@ -7,7 +7,7 @@ use crate::shrink::settings::{Failure, Load, first_failure};
 use rayon::prelude::*;
 use splitbrain_core::node::{ClientId, Nanos, NodeId, RequestId, SortedMap};
 use splitbrain_engine::config::{DiskConfig, NetworkConfig};
-use splitbrain_engine::faults::declared::{Fault, Unsynced};
+use splitbrain_engine::faults::declared::{Fault, Kind, Unsynced};
 use splitbrain_engine::observe::trace::{Recording, TraceEvent};
 use splitbrain_scenario::{ScenarioFile, Seed};
 use std::collections::BTreeSet;
@@ -150,7 +150,7 @@ impl Shrinker<'_> {
     fn end_early(&mut self) {
         let end = self.best.time + Nanos::from_millis(1);
         self.change(|file| {
-            file.faults.retain(|fault| fault.timing().at.is_none_or(|at| at.min < end));
+            file.faults.retain(|fault| fault.timing.at.is_none_or(|at| at.min < end));
             file.workload.script.iter_mut().for_each(|script| script.retain(|line| time_of(line) < end));
             if end < file.run.length {
                 file.run.length = Nanos(end.0.next_multiple_of(1_000_000));
@@ -198,11 +198,11 @@ impl Shrinker<'_> {
 
         for delay in RACE_DELAYS.map(|delay| delay.map(Nanos::from_millis)) {
             for fault in file.faults.iter().rev().take(FEW_FAULTS - 1) {
-                let Some(at) = fault.timing().at.map(|at| at.min) else { continue };
+                let Some(at) = fault.timing.at.map(|at| at.min) else { continue };
                 let Some(last) = script.iter().rposition(|line| time_of(line) < at) else { continue };
                 let at = delay.map_or(at, |delay| time_of(&script[last]) + delay);
                 files.push(self.changed(|file| {
-                    file.faults = vec![fault.clone().once(at, fault.timing().length)];
+                    file.faults = vec![fault.clone().once(at, fault.timing.length)];
                     file.workload.script = Some(script[last.saturating_sub(2)..].to_vec());
                 }));
             }
@@ -235,7 +235,7 @@ impl Shrinker<'_> {
     fn prolong_one_fault(&mut self) {
         let faults = &self.best.file.faults;
         if (2..=FEW_FAULTS).contains(&faults.len()) {
-            let without_end = |fault: &Fault| Some(fault.clone().once(fault.timing().at?.min, None));
+            let without_end = |fault: &Fault| Some(fault.clone().once(fault.timing.at?.min, None));
             let alone = |fault| self.changed(|file| file.faults = vec![fault]);
             self.attempt(faults.iter().filter_map(without_end).map(alone).collect());
         }
@@ -286,7 +286,7 @@ impl Shrinker<'_> {
 /// Makes every crash lose all that was not synced. Unlike a random part, that stays the same when other faults go.
 fn losing_all(mut file: ScenarioFile) -> ScenarioFile {
     for fault in &mut file.faults {
-        if let Fault::Crash(crash) = fault {
+        if let Kind::Crash(crash) = &mut fault.kind {
             crash.unsynced = Unsynced::Lost;
         }
     }

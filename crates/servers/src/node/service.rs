@@ -6,7 +6,7 @@ use super::host::{START_DELAY, Timer, no_start};
 use super::orders::acted;
 use crate::family::Fact;
 use splitbrain_core::node::external::LogKind;
-use splitbrain_core::node::failpoints::{Blow, Strike};
+use splitbrain_core::node::failpoints::{FailpointAction, Strike};
 use splitbrain_core::node::places::CallKind;
 use splitbrain_core::node::{Chance, Context, Nanos, Outcome};
 use splitbrain_host::disk::{Image, Record};
@@ -106,9 +106,9 @@ impl Server {
         let (outputs, status) = service.program.run(now);
 
         let mut loses_power = false;
-        for Strike { blow, visit, .. } in failpoints.borrow().struck.iter().filter(|own| own.visit.node == cx.id()) {
-            service.disk_has_failed |= *blow == Blow::Error && visit.place.call != CallKind::Send;
-            loses_power |= blow.is_power_failure();
+        for Strike { action, visit, .. } in failpoints.borrow().struck.iter().filter(|own| own.visit.node == cx.id()) {
+            service.disk_has_failed |= *action == FailpointAction::Error && visit.place.call != CallKind::Send;
+            loses_power |= action.is_power_failure();
         }
 
         for output in outputs {

@@ -1,36 +1,26 @@
 //! Validation of declared faults.
 
-use super::failpoint::check_pattern;
-use crate::faults::declared::{CarriedFault, ClockChange, Fault, Length, Shape, Target};
+use crate::faults::declared::{Fault, Kind, Length, Shape, Target};
 use splitbrain_core::node::{Chance, Nanos};
-use splitbrain_core::spec::family::FamilySpec;
 use splitbrain_core::spec::outline::Outline;
 
 /// The maximum number of occurrences of a repeated fault in one run.
 const OCCURRENCES_MAX: u64 = 1_000_000;
 
 /// A key within the fault, and a sentence with the value found and the values allowed.
-type Wrong = (String, String);
+pub(super) type WrongKey = (&'static str, String);
 
 impl Fault {
     #[doc(hidden)]
     pub const NO_TRIGGER: &'static str = "does not say when: it needs one of `at`, `every`, `when` and `whenever`";
 
-    /// Checks the fault for a cluster of `nodes` nodes with the family `F`. `run_for` is the time at which the faults
-    /// end.
-    ///
-    /// # Errors
-    /// Returns the invalid key within the fault, and a sentence with the value found and the values allowed.
-    pub fn check<F: FamilySpec>(&self, nodes: u32, run_for: Nanos) -> Result<(), Wrong> {
-        self.check_in(Outline::of::<F>(), nodes, run_for)
-    }
-
+    /// Checks the fault for a cluster whose faults end at `run_for`. An error has the wrong key and the reason.
     #[doc(hidden)]
-    pub fn check_in(&self, family: &Outline, nodes: u32, run_for: Nanos) -> Result<(), Wrong> {
-        let at = |key: &str| format!("{}.{key}", self.kind());
+    pub fn check_in(&self, family: &Outline, nodes: u32, run_for: Nanos) -> Result<(), (String, String)> {
+        let at = |key: &str| format!("{}.{key}", self.kind.word());
         self.check_trigger(run_for)
-            .map_err(|(key, why)| if key.is_empty() { (self.kind().to_owned(), why) } else { (at(key), why) })?;
-        if let Some((pattern, again)) = self.timing().reacts_to() {
+            .map_err(|(key, why)| if key.is_empty() { (self.kind.word().to_owned(), why) } else { (at(key), why) })?;
+        if let Some((pattern, again)) = self.timing.reacts_to() {
             let key = if again { "whenever" } else { "when" };
             pattern.check_in(family.facts, nodes).map_err(|why| (at(key), why))?;
         }
@@ -40,11 +30,12 @@ impl Fault {
         if let Some(shape) = self.shape() {
             shape.check(nodes).and_then(|()| self.check_clients(shape)).map_err(|(key, why)| (at(key), why))?;
         }
-        self.check_own(run_for).map_err(|(key, why)| (at(key), why))
+        self.check_keys(run_for).map_err(|(key, why)| (at(key), why))?;
+        self.check_length().map_err(|why| (at("for"), why))
     }
 
-    fn check_trigger(&self, run_for: Nanos) -> Result<(), (&'static str, String)> {
-        let timing = self.timing();
+    fn check_trigger(&self, run_for: Nanos) -> Result<(), WrongKey> {
+        let timing = &self.timing;
         let given = [
             // With `every` or `whenever`, it is only the time from which the fault repeats.
             ("at", timing.at.is_some() && timing.every.is_none() && timing.whenever.is_none()),
@@ -79,17 +70,17 @@ impl Fault {
         Ok(())
     }
 
-    fn check_clients(&self, shape: &Shape) -> Result<(), (&'static str, String)> {
+    fn check_clients(&self, shape: &Shape) -> Result<(), WrongKey> {
         let Some((party, key)) = shape.parties().into_iter().find(|(party, _)| party.is_of_clients()) else {
             return Ok(());
         };
-        if !matches!(self, Fault::Partition(_)) {
+        if !matches!(self.kind, Kind::Partition(_)) {
             return Err((
                 key,
                 format!("found `{party}`, expected nodes: only `partition` affects the links of clients"),
             ));
         }
-        if self.timing().length == Some(Length::Forever) {
+        if self.timing.length == Some(Length::Forever) {
             return Err(("for", "the links of clients always heal, so that they can test the cluster".to_owned()));
         }
         Ok(())
@@ -107,7 +98,7 @@ impl Fault {
             Target::LeaderOf(_) if !family.has_groups => {
                 wrong("this family has no groups: expected a node or `random`".to_owned())
             }
-            Target::Emitter if self.timing().reacts_to().is_none() => {
+            Target::Emitter if self.timing.reacts_to().is_none() => {
                 wrong("`emitter` is the node that emitted the fact of `when` or `whenever`: add one of them".into())
             }
             Target::Follower if nodes < 2 => wrong("a cluster with one node has no followers".to_owned()),
@@ -133,86 +124,20 @@ impl Fault {
     }
 
     /// A request has one client, which is used once.
-    fn check_request(&self) -> Result<(), (&'static str, String)> {
+    pub(super) fn check_request(&self) -> Result<(), WrongKey> {
         let once = || "a request occurs once: expected `at` or `when`, or more clients in `workload`".to_owned();
-        match self.target() {
-            _ if self.timing().every.is_some() => Err(("every", once())),
-            _ if self.timing().whenever.is_some() => Err(("whenever", once())),
-            Some((several @ (Target::All | Target::Minority | Target::Nodes(&[_, _, ..])), key)) => {
-                Err((key, format!("found `{several}`, expected a single node")))
+        match self.target {
+            _ if self.timing.every.is_some() => Err(("every", once())),
+            _ if self.timing.whenever.is_some() => Err(("whenever", once())),
+            Some(several @ (Target::All | Target::Minority | Target::Nodes(&[_, _, ..]))) => {
+                Err(("target", format!("found `{several}`, expected a single node")))
             }
             _ => Ok(()),
         }
     }
-
-    /// Checks the keys that only this kind of fault has.
-    fn check_own(&self, run_for: Nanos) -> Result<(), (&'static str, String)> {
-        let length = self.timing().length;
-        let no_length = |why: &str| if length.is_some() { Err(("for", why.to_owned())) } else { Ok(()) };
-        match self {
-            Fault::Crash(_) if let Some(own) = self.carried() => match own {
-                CarriedFault::Failpoint(failpoint) => failpoint.check(length),
-                CarriedFault::Damage(damage) if let Err(why) = check_pattern(&damage.files) => Err(("files", why)),
-                CarriedFault::Damage(_) => no_length("a damaged file stays damaged: leave `for` out"),
-                CarriedFault::Stop(_) | CarriedFault::Action(_) => Ok(()),
-                CarriedFault::Request(_) if let Err(wrong) = self.check_request() => Err(wrong),
-                CarriedFault::Restart(_)
-                | CarriedFault::Resume(_)
-                | CarriedFault::Heal(_)
-                | CarriedFault::Request(_)
-                | CarriedFault::Plant(_) => no_length("this takes no time: leave `for` out"),
-            },
-            Fault::Slow(slow) if slow.takes.max == Nanos::ZERO => {
-                Err(("takes", "0s is not allowed: expected more than 0s".to_owned()))
-            }
-            Fault::Degrade(degrade) if degrade.network.is_empty() => {
-                Err(("network", "the object is empty: expected at least one key".to_owned()))
-            }
-            Fault::DiskCorrupt(_) => no_length("a corrupted record stays corrupted: leave `for` out"),
-            Fault::BitRot(_) => no_length("damaged data stays damaged: leave `for` out"),
-            Fault::Clock(clock) => match &clock.change {
-                ClockChange::Jump(_) => no_length("a jump is never reversed: leave `for` out, or use `offset`"),
-                ClockChange::Strobe(strobe) => {
-                    let lasts = match length {
-                        Some(Length::For(span)) => span.max.min(run_for),
-                        Some(Length::Forever) | None => run_for,
-                    };
-                    check_interval(strobe.period, lasts).map_err(|why| ("change.strobe.period", why))
-                }
-                ClockChange::Offset(_) | ClockChange::Drift(_) | ClockChange::Freeze => Ok(()),
-            },
-            Fault::Crash(crash)
-                if length == Some(Length::Forever)
-                    && (crash.disk == super::RestartDisk::Empty || !crash.config.is_empty()) =>
-            {
-                Err(("for", "found `forever`, expected a time: `disk` and `config` act at the restart".to_owned()))
-            }
-            Fault::Hold(_) if length == Some(Length::Forever) => {
-                Err(("for", "messages that are held forever are lost: use `partition`".to_owned()))
-            }
-            Fault::Partition(_) | Fault::Degrade(_) if length == Some(Length::Forever) => match self.shape() {
-                None => Err(("for", "not all links can stay faulty forever: add a `shape`".to_owned())),
-                Some(shape @ (Shape::Swizzle | Shape::Any)) => {
-                    Err(("for", format!("`{shape}` cannot last forever: expected a time, or another shape")))
-                }
-                Some(_) => Ok(()),
-            },
-            Fault::Crash(_)
-            | Fault::Pause(_)
-            | Fault::Kill(_)
-            | Fault::Slow(_)
-            | Fault::Partition(_)
-            | Fault::Hold(_)
-            | Fault::Degrade(_)
-            | Fault::DiskStall(_)
-            | Fault::DiskSlow(_)
-            | Fault::DiskFull(_)
-            | Fault::DiskLie(_) => Ok(()),
-        }
-    }
 }
 
-fn check_interval(interval: Nanos, run_for: Nanos) -> Result<(), String> {
+pub(super) fn check_interval(interval: Nanos, run_for: Nanos) -> Result<(), String> {
     if interval == Nanos::ZERO {
         return Err("0s is not allowed: expected more than 0s".to_owned());
     }

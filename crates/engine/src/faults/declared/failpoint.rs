@@ -1,8 +1,8 @@
 //! The validation and the description of a failpoint.
 
-use super::{Failpoint, Length, Target};
+use super::{Failpoint, Length};
 use splitbrain_core::node::Nanos;
-use splitbrain_core::node::failpoints::{Blow, Selector, Side};
+use splitbrain_core::node::failpoints::{FailpointAction, Selector, Side};
 use splitbrain_core::node::places::CallKind;
 
 impl Failpoint {
@@ -11,7 +11,7 @@ impl Failpoint {
         Selector { place, call, file, function, line }
     }
 
-    pub(super) fn headline(&self, target: Target) -> String {
+    pub(super) fn headline(&self, target: &str) -> String {
         let parts = [
             Some(self.call.map_or("a call", CallKind::word).to_owned()),
             self.file.clone(),
@@ -38,11 +38,13 @@ impl Failpoint {
             ("file", "a call that sends or logs has no file: leave `file` out")
         } else if self.line.is_some() && self.call.is_some_and(|call| call != CallKind::Log) {
             ("line", "only the call `log` has a line: leave `line` or `call` out")
-        } else if self.does == Blow::Error && self.side == Side::After {
+        } else if self.does == FailpointAction::Error && self.side == Side::After {
             ("side", "found `after`, expected `before`: an error replaces the call")
-        } else if self.does == Blow::Error && length.is_some() {
+        } else if self.does == FailpointAction::Error && length.is_some() {
             ("for", "an error hits one call: leave `for` out, and use `every` for more")
-        } else if matches!(self.does, Blow::Stall | Blow::Pause) && length == Some(Length::For(Nanos::ZERO.into())) {
+        } else if matches!(self.does, FailpointAction::Stall | FailpointAction::Pause)
+            && length == Some(Length::For(Nanos::ZERO.into()))
+        {
             ("for", "0s is not allowed: expected more than 0s")
         } else if length == Some(Length::Forever) {
             ("for", "found `forever`, expected a time; without `for`, it lasts until the faults end")

@@ -1,22 +1,24 @@
-//! The kinds of faults that a scenario can declare under `faults`.
+//! The kinds of faults that a scenario can declare under `faults`: their keys, their headlines and their rules.
 
-use super::macros::{fault_kinds, fault_structs, swap_common_fields};
+use super::check::{WrongKey, check_interval};
+use super::failpoint::check_pattern;
+use super::macros::fault_kinds;
+use super::{ClockChange, Fault, Inside, KindInfo, Length, RestartDisk, Shape, Target, Timing, Unsynced};
 use crate::config::LinkChange;
-use crate::faults::declared::{ClockChange, Inside, Length, Party, Shape, Target, Timing};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
-use splitbrain_core::node::failpoints::{Blow, Side};
+use splitbrain_core::node::failpoints::{FailpointAction, Side};
 use splitbrain_core::node::order::Harm;
 use splitbrain_core::node::places::{CallKind, PlaceId};
 use splitbrain_core::node::{Chance, Nanos, NodeId, Span};
 use splitbrain_core::spec::pattern::Pattern;
 
+const NODES: &str = "The affected node or nodes.";
+
 fault_kinds! {
     /// A node crashes and restarts with nothing but the data on its disk.
-    Crash "crash" {
-        /// The affected node or nodes.
-        target: Target,
+    "crash" => Crash(), target: NODES {
         /// Crashes inside a step instead of between two steps.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         inside: Option<Inside>,
@@ -33,31 +35,31 @@ fault_kinds! {
         #[serde(default, skip_serializing_if = "Map::is_empty")]
         config: Map<String, Value>,
     }
+
     /// A node freezes and resumes later without noticing (SIGSTOP, a long GC pause). Incoming events wait, and the
     /// node's clock continues to run.
-    Pause "pause" {
-        /// The affected node or nodes.
-        target: Target,
-    }
+    "pause" => Pause(), target: NODES {}
+
     /// Each step of a node takes longer, and incoming events wait for the previous step.
-    Slow "slow" {
-        /// The affected node or nodes.
-        target: Target,
+    "slow" => Slow(takes: Span), target: NODES {
         /// The duration of a step.
         takes: Span,
     }
+
     /// Links are cut: messages in transit and new messages are lost.
-    Partition "partition" {
+    "partition" => Partition(shape: Shape) {
         /// The links.
         shape: Shape,
     }
+
     /// Links hold their messages back and deliver all of them at once when the fault ends.
-    Hold "hold" {
+    "hold" => Hold(shape: Shape) {
         /// The links that a partition of this shape would cut.
         shape: Shape,
     }
+
     /// Links temporarily get other properties, such as more loss, delay or duplication.
-    Degrade "degrade" {
+    "degrade" => Degrade(network: LinkChange) {
         /// The links that a partition of this shape would cut. Default: all links.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         shape: Option<Shape>,
@@ -67,76 +69,55 @@ fault_kinds! {
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         messages: Vec<String>,
     }
+
     /// No sync of a node's disk completes while the fault lasts.
-    DiskStall "disk-stall" {
-        /// The affected node or nodes.
-        target: Target,
-    }
+    "disk-stall" => DiskStall(), target: NODES {}
+
     /// Syncs of a node's disk take longer.
-    DiskSlow "disk-slow" {
-        /// The affected node or nodes.
-        target: Target,
+    "disk-slow" => DiskSlow(sync: Span), target: NODES {
         /// The duration of a sync.
         sync: Span,
     }
+
     /// A node's disk has no room for new records. Records written earlier still reach the disk. New ones wait until
     /// there is room again.
-    DiskFull "disk-full" {
-        /// The affected node or nodes.
-        target: Target,
-    }
+    "disk-full" => DiskFull(), target: NODES {}
+
     /// A node's disk reports syncs as complete without performing them. A crash loses the affected records, unless an
     /// honest sync has completed before it.
-    DiskLie "disk-lie" {
-        /// The affected node or nodes.
-        target: Target,
-    }
+    "disk-lie" => DiskLie(), target: NODES {}
+
     /// A synced record on a node's disk becomes corrupted. The node finds it at its next start and stays down, unless
     /// its protocol can recover.
-    DiskCorrupt "disk-corrupt" {
-        /// The affected node or nodes.
-        target: Target,
-    }
+    "disk-corrupt" => DiskCorrupt(), target: NODES {}
+
     /// A node's clock is wrong, and its timers follow it.
-    Clock "clock" {
-        /// The affected node or nodes.
-        target: Target,
+    "clock" => Clock(change: ClockChange), target: NODES {
         /// The error of the clock.
         change: ClockChange,
     }
+
     /// A piece of data on a running node's disk changes silently. Only a checksum reveals it. The fault has an effect
     /// on protocols that store blocks, such as `file-system`.
-    BitRot "bit-rot" {
-        /// The affected node or nodes.
-        target: Target,
-    }
+    "bit-rot" => BitRot(), target: NODES {}
+
     /// The processes of a server die (SIGKILL), and start again when the fault ends. The machine keeps its page cache
     /// and resets its connections. Only the protocol `servers` supports this fault.
-    Kill "kill" {
-        /// The affected node or nodes.
-        target: Target,
-    };
+    "kill" => Kill(), target: NODES {}
 
     /// A server gets SIGTERM, and SIGKILL after `config.grace`. It starts again when it has ended and the fault is
     /// over. Only the protocol `servers` supports this fault.
-    Stop "stop" {
-        /// The affected node or nodes.
-        target: Target,
-    }
+    "stop" => Stop(), target: NODES {}
 
     /// A command of an administrator runs next to a server. Only the protocol `servers` supports this fault.
-    Action "action" {
-        /// The affected node or nodes.
-        target: Target,
+    "action" => Action(run: String), target: NODES {
         /// The name of the command in `config.actions`.
         run: String,
     }
 
     /// A file in the data folder of a server is damaged. It counts against `disk.budget`. Only the protocol `servers`
     /// supports this fault.
-    Damage "damage" {
-        /// The affected node or nodes.
-        target: Target,
+    "damage" => Damage(files: String), target: NODES {
         /// A pattern such as `wal/*.log`, of whose files one is drawn. Without a `/`, it matches in every folder.
         files: String,
         /// What happens to the file.
@@ -149,13 +130,11 @@ fault_kinds! {
 
     /// A fault strikes at a system call of a server. The trigger arms the failpoint, by default at the start, and it
     /// strikes once. `for` counts from then. Only the protocol `servers` supports this fault.
-    Failpoint "failpoint" {
-        /// The nodes whose calls count. The fault strikes the one that makes the call. Default: all.
-        #[serde(default = "all_nodes")]
-        target: Target,
+    "failpoint" => Failpoint(does: FailpointAction),
+    target: "The nodes whose calls count. The fault strikes the one that makes the call. Default: all." or "all_nodes" {
         /// What happens.
         #[serde(alias = "do", alias = "effect", alias = "action")]
-        does: Blow,
+        does: FailpointAction,
         /// Whether it happens before or after the call.
         #[serde(default)]
         side: Side,
@@ -183,40 +162,26 @@ fault_kinds! {
     }
 
     /// A node that has crashed or was killed starts now, whatever the length of that fault.
-    Restart "restart" {
-        /// The affected node or nodes.
-        target: Target,
-    }
+    "restart" => Restart(), target: NODES {}
 
     /// A paused node runs again, whatever the length of the pause.
-    Resume "resume" {
-        /// The affected node or nodes.
-        target: Target,
-    }
+    "resume" => Resume(), target: NODES {}
 
     /// Links that are cut work again, in both directions. Without `target` and `peer`, every partition ends.
-    Heal "heal" {
-        /// The nodes at one end of the links. Default: all.
-        #[serde(default = "all_nodes")]
-        target: Target,
+    "heal" => Heal(), target: "The nodes at one end of the links. Default: all." or "all_nodes" {
         /// The node at the other end. Default: all.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         peer: Option<NodeId>,
     }
 
     /// An additional client performs one operation. It follows redirects and retries like the others.
-    Request "request" {
-        /// The node that it asks first.
-        target: Target,
+    "request" => Request(op: String), target: "The node that it asks first." {
         /// The operation as in a trace, such as `get k1`. For a name of `workload.mix`, the rest is drawn.
         op: String,
     }
 
     /// Nodes get other planted bugs, without a restart.
-    Plant "plant" {
-        /// The affected node or nodes. Default: all.
-        #[serde(default = "all_nodes")]
-        target: Target,
+    "plant" => Plant(bugs: Vec<String>), target: "The affected node or nodes. Default: all." or "all_nodes" {
         /// The list that replaces `config.bugs` from now on.
         bugs: Vec<String>,
     }
@@ -226,160 +191,90 @@ fn all_nodes() -> Target {
     Target::All
 }
 
-/// The fate of records that were not synced before a crash.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "kebab-case")]
-pub enum Unsynced {
-    /// All of them are lost.
-    #[default]
-    Lost,
-    /// The first few reached the disk. Their number is random, from none to all.
-    Partly,
-    /// The first few reached the disk, and the next one only in part. The node detects the torn record at its start and
-    /// discards it.
-    Torn,
-    /// One of the three above, with equal probability.
-    Any,
-}
-
-impl Unsynced {
-    fn is_lost(&self) -> bool {
-        *self == Unsynced::Lost
+impl Kind {
+    /// Returns whether it affects syncs or records. The engine then runs syncs one by one, and keeps records.
+    #[doc(hidden)]
+    pub fn is_on_disks(&self) -> bool {
+        use Kind::{DiskCorrupt, DiskFull, DiskLie, DiskSlow, DiskStall};
+        matches!(self, DiskStall(_) | DiskSlow(_) | DiskFull(_) | DiskLie(_) | DiskCorrupt(_))
     }
-}
 
-/// The disk with which a crashed node restarts.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "kebab-case")]
-pub enum RestartDisk {
-    /// The one that it had.
-    #[default]
-    Same,
-    /// A new one without any data. It counts against `disk.budget`.
-    Empty,
-}
-
-impl RestartDisk {
-    fn is_same(&self) -> bool {
-        *self == RestartDisk::Same
+    /// Returns whether only the protocol `servers` supports it.
+    #[doc(hidden)]
+    pub fn needs_servers(&self) -> bool {
+        matches!(self, Kind::Stop(_) | Kind::Action(_) | Kind::Damage(_) | Kind::Failpoint(_))
     }
-}
 
-impl Crash {
-    fn headline(&self) -> String {
-        let mut details = Vec::new();
-        details.extend(self.inside.map(|_| "inside a step"));
-        details.extend(self.again.map(|_| "twice"));
-        details.extend((self.disk == RestartDisk::Empty).then_some("with an empty disk"));
-        details.extend((!self.config.is_empty()).then_some("with other settings"));
-        format!("crash {} {}", self.target, details.join(", ")).trim_end().to_owned()
+    /// Summarizes the fault. The subject is its target or its links.
+    pub(super) fn headline(&self, subject: &str) -> String {
+        match self {
+            Kind::Crash(crash) => crash.headline(subject),
+            Kind::Degrade(degrade) => format!("degrade {subject}: {}", degrade.network.changes().join(", ")),
+            Kind::Clock(Clock { change }) => format!("clock {subject} {change}"),
+            Kind::Action(Action { run }) => format!("action {run} on {subject}"),
+            Kind::Damage(Damage { files, how, .. }) => format!("damage {subject}: {} {files}", how.word()),
+            Kind::Failpoint(failpoint) => failpoint.headline(subject),
+            Kind::Heal(Heal { peer: Some(peer) }) => format!("heal {subject} {peer}"),
+            Kind::Request(Request { op }) => format!("request {subject} {op}"),
+            Kind::Plant(Plant { bugs }) if bugs.is_empty() => format!("plant no bugs on {subject}"),
+            Kind::Plant(Plant { bugs }) => format!("plant {} on {subject}", bugs.join(", ")),
+            _ => format!("{} {subject}", self.word()),
+        }
     }
 }
 
 impl Fault {
-    /// Summarizes the fault for reports: `crash leader`, `partition majority-minority`.
-    pub fn headline(&self) -> String {
-        let kind = self.kind();
-        let what = match self {
-            Fault::Crash(crash) => self.carried().map_or_else(|| crash.headline(), |own| own.headline(crash.target)),
-            Fault::Pause(pause) => format!("{kind} {}", pause.target),
-            Fault::Kill(kill) => format!("{kind} {}", kill.target),
-            Fault::Slow(slow) => format!("{kind} {}", slow.target),
-            Fault::Partition(partition) => format!("{kind} {}", partition.shape),
-            Fault::Hold(hold) => format!("{kind} {}", hold.shape),
-            Fault::Degrade(degrade) => {
-                let changes = degrade.network.changes().join(", ");
-                match &degrade.shape {
-                    Some(shape) => format!("{kind} {shape}: {changes}"),
-                    None => format!("{kind} all links: {changes}"),
+    /// Checks the keys that only this kind has.
+    pub(super) fn check_keys(&self, run_for: Nanos) -> Result<(), WrongKey> {
+        match &self.kind {
+            Kind::Slow(slow) if slow.takes.max == Nanos::ZERO => {
+                Err(("takes", "0s is not allowed: expected more than 0s".to_owned()))
+            }
+            Kind::Degrade(degrade) if degrade.network.is_empty() => {
+                Err(("network", "the object is empty: expected at least one key".to_owned()))
+            }
+            Kind::Clock(Clock { change: ClockChange::Strobe(strobe) }) => {
+                let lasts = match self.timing.length {
+                    Some(Length::For(span)) => span.max.min(run_for),
+                    Some(Length::Forever) | None => run_for,
+                };
+                check_interval(strobe.period, lasts).map_err(|why| ("change.strobe.period", why))
+            }
+            Kind::Damage(damage) => check_pattern(&damage.files).map_err(|why| ("files", why)),
+            Kind::Failpoint(failpoint) => failpoint.check(self.timing.length),
+            Kind::Request(_) => self.check_request(),
+            _ => Ok(()),
+        }
+    }
+
+    /// Checks that this kind can last as long as `for` says.
+    pub(super) fn check_length(&self) -> Result<(), String> {
+        let Some(length) = self.timing.length else { return Ok(()) };
+        let is_forever = length == Length::Forever;
+
+        let why = match &self.kind {
+            Kind::DiskCorrupt(_) => "a corrupted record stays corrupted: leave `for` out",
+            Kind::BitRot(_) => "damaged data stays damaged: leave `for` out",
+            Kind::Damage(_) => "a damaged file stays damaged: leave `for` out",
+            Kind::Clock(Clock { change: ClockChange::Jump(_) }) => {
+                "a jump is never reversed: leave `for` out, or use `offset`"
+            }
+            Kind::Restart(_) | Kind::Resume(_) | Kind::Heal(_) | Kind::Request(_) | Kind::Plant(_) => {
+                "this takes no time: leave `for` out"
+            }
+            Kind::Crash(crash) if is_forever && (crash.disk == RestartDisk::Empty || !crash.config.is_empty()) => {
+                "found `forever`, expected a time: `disk` and `config` act at the restart"
+            }
+            Kind::Hold(_) if is_forever => "messages that are held forever are lost: use `partition`",
+            Kind::Partition(_) | Kind::Degrade(_) if is_forever => match self.shape() {
+                None => "not all links can stay faulty forever: add a `shape`",
+                Some(shape @ (Shape::Swizzle | Shape::Any)) => {
+                    return Err(format!("`{shape}` cannot last forever: expected a time, or another shape"));
                 }
-            }
-            Fault::DiskStall(disk) => format!("{kind} {}", disk.target),
-            Fault::DiskSlow(disk) => format!("{kind} {}", disk.target),
-            Fault::DiskFull(disk) => format!("{kind} {}", disk.target),
-            Fault::DiskLie(disk) => format!("{kind} {}", disk.target),
-            Fault::DiskCorrupt(disk) => format!("{kind} {}", disk.target),
-            Fault::BitRot(rot) => format!("{kind} {}", rot.target),
-            Fault::Clock(clock) => format!("{kind} {} {}", clock.target, clock.change),
+                Some(_) => return Ok(()),
+            },
+            _ => return Ok(()),
         };
-        match self.timing().name {
-            Some(name) => format!("{name}: {what}"),
-            None => what,
-        }
-    }
-
-    /// Returns the target and the key that defines it. Returns `None` if the fault affects links and its shape has no
-    /// target.
-    pub fn target(&self) -> Option<(Target, &'static str)> {
-        match self {
-            Fault::Crash(fault) => Some((fault.target, "target")),
-            Fault::Pause(fault) => Some((fault.target, "target")),
-            Fault::Kill(fault) => Some((fault.target, "target")),
-            Fault::Slow(fault) => Some((fault.target, "target")),
-            Fault::Partition(fault) => fault.shape.target(),
-            Fault::Hold(fault) => fault.shape.target(),
-            Fault::Degrade(fault) => fault.shape.as_ref().and_then(Shape::target),
-            Fault::DiskStall(fault) => Some((fault.target, "target")),
-            Fault::DiskSlow(fault) => Some((fault.target, "target")),
-            Fault::DiskFull(fault) => Some((fault.target, "target")),
-            Fault::DiskLie(fault) => Some((fault.target, "target")),
-            Fault::DiskCorrupt(fault) => Some((fault.target, "target")),
-            Fault::BitRot(fault) => Some((fault.target, "target")),
-            Fault::Clock(fault) => Some((fault.target, "target")),
-        }
-    }
-
-    /// Returns all targets with their keys, including those in lists of groups and links.
-    pub fn targets(&self) -> Vec<(Target, &'static str)> {
-        let mut targets = Vec::from_iter(self.target());
-        for (party, key) in self.shape().map(Shape::parties).unwrap_or_default() {
-            if let Party::Nodes(target) = party {
-                targets.push((target, key));
-            }
-        }
-        if let Some(CarriedFault::Heal(Heal { peer: Some(peer), .. })) = self.carried() {
-            targets.push((Target::Node(peer), "peer"));
-        }
-        targets
-    }
-
-    /// Returns whether the fault affects syncs or records. The engine then runs syncs one by one, and keeps records.
-    pub fn is_on_disks(&self) -> bool {
-        match self {
-            Fault::DiskStall(_)
-            | Fault::DiskSlow(_)
-            | Fault::DiskFull(_)
-            | Fault::DiskLie(_)
-            | Fault::DiskCorrupt(_) => true,
-            Fault::Crash(_)
-            | Fault::Pause(_)
-            | Fault::Kill(_)
-            | Fault::Slow(_)
-            | Fault::Partition(_)
-            | Fault::Hold(_)
-            | Fault::Degrade(_)
-            | Fault::BitRot(_)
-            | Fault::Clock(_) => false,
-        }
-    }
-
-    /// Returns the affected links, if the fault affects links.
-    pub fn shape(&self) -> Option<&Shape> {
-        match self {
-            Fault::Partition(fault) => Some(&fault.shape),
-            Fault::Hold(fault) => Some(&fault.shape),
-            Fault::Degrade(fault) => fault.shape.as_ref(),
-            Fault::Crash(_)
-            | Fault::Pause(_)
-            | Fault::Kill(_)
-            | Fault::Slow(_)
-            | Fault::DiskStall(_)
-            | Fault::DiskSlow(_)
-            | Fault::DiskFull(_)
-            | Fault::DiskLie(_)
-            | Fault::DiskCorrupt(_)
-            | Fault::BitRot(_)
-            | Fault::Clock(_) => None,
-        }
+        Err(why.to_owned())
     }
 }

@@ -1,10 +1,11 @@
 //! Faults as declared in a scenario, with a trigger, a target and a duration. They are plain data.
 //! [`plan`](crate::faults::plan) draws their times and targets, before the run if possible.
 
-mod carried;
 mod check;
 mod clock;
+mod crash;
 mod failpoint;
+mod fault;
 mod inside;
 mod kinds;
 mod macros;
@@ -14,13 +15,10 @@ mod target;
 mod timing;
 
 pub use clock::{ClockChange, Ppm, Shift, Strobe};
+pub use crash::{RestartDisk, Unsynced};
+pub use fault::{Fault, KindInfo};
 pub use inside::{Count, Inside};
-pub use kinds::{
-    BitRot, Clock, Crash, Degrade, DiskCorrupt, DiskFull, DiskLie, DiskSlow, DiskStall, Fault, Hold, Kill, Partition,
-    Pause, RestartDisk, Slow, Unsynced,
-};
-#[doc(hidden)]
-pub use kinds::{CarriedFault, Failpoint};
+pub use kinds::*;
 pub(crate) use party::Parties;
 pub use party::{Party, Route};
 pub use shape::{OneWay, Shape};
@@ -48,10 +46,10 @@ mod tests {
             let shape: Shape = from_value(written.clone()).unwrap();
             assert_eq!(serde_json::to_value(&shape).unwrap(), written);
         }
-        for (word, about, keys) in Fault::KINDS {
+        for KindInfo { word, about, keys } in KINDS {
             assert!(about.ends_with('.') && !keys.is_empty(), "{word}");
         }
         let unknown = from_value::<Fault>(json!({ "explode": {} })).unwrap_err().to_string();
-        assert!(Fault::KINDS.iter().all(|(word, ..)| unknown.contains(&format!("`{word}`"))), "{unknown}");
+        assert!(KINDS.iter().all(|KindInfo { word, .. }| unknown.contains(&format!("`{word}`"))), "{unknown}");
     }
 }

@@ -46,6 +46,12 @@ const WORDS: [(&str, Target, &str); 7] = [
     ("emitter", Target::Emitter, "the node that emitted the fact of `when` or `whenever`"),
 ];
 
+impl From<NodeId> for Target {
+    fn from(node: NodeId) -> Self {
+        Target::Node(node)
+    }
+}
+
 impl Target {
     /// Returns the keyword and the description of every target except single nodes.
     pub fn words() -> impl Iterator<Item = (&'static str, &'static str)> {

@@ -7,18 +7,17 @@ use splitbrain_core::spec::pattern::Pattern;
 
 /// The timing that every fault has. It has one of `at`, `every`, `when` and `whenever`, or `at` with one
 /// of the two that repeat.
-#[derive(Clone, Copy, Debug)]
-pub struct Timing<'a> {
-    /// The name by which expectations refer to the fault.
-    pub name: Option<&'a str>,
-    /// Occurs once, at this time.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Timing {
+    /// Occurs once, at this time. With `every` or `whenever`, it repeats from this time on.
     pub at: Option<Span>,
     /// Occurs repeatedly. The time until the next occurrence is drawn from this interval.
     pub every: Option<Span>,
     /// Occurs once, when this fact is emitted for the k-th time.
-    pub when: Option<&'a Pattern>,
+    pub when: Option<Pattern>,
     /// Occurs every k-th time that this fact is emitted.
-    pub whenever: Option<&'a Pattern>,
+    pub whenever: Option<Pattern>,
     /// The delay after the fact.
     pub after: Option<Span>,
     /// The share of seeds in which the fault exists. `None` means all.
@@ -29,13 +28,15 @@ pub struct Timing<'a> {
     pub length: Option<Length>,
 }
 
-impl<'a> Timing<'a> {
+impl Timing {
     /// Returns the fact that triggers the fault, and whether it does so repeatedly.
-    pub fn reacts_to(&self) -> Option<(&'a Pattern, bool)> {
-        self.when.map(|pattern| (pattern, false)).or(self.whenever.map(|pattern| (pattern, true)))
+    #[doc(hidden)]
+    pub fn reacts_to(&self) -> Option<(&Pattern, bool)> {
+        self.when.as_ref().map(|pattern| (pattern, false)).or(self.whenever.as_ref().map(|pattern| (pattern, true)))
     }
 
     /// Returns whether a random draw can prevent every occurrence in a run whose faults last `run_for`.
+    #[doc(hidden)]
     pub fn may_be_missing(&self, run_for: Nanos) -> bool {
         let may_be_late =
             self.at.is_none() && self.every.is_some_and(|every| every.min < run_for && every.max >= run_for);

@@ -1,7 +1,8 @@
 //! Draws the occurrences of faults: time, target, links and duration.
 
-use crate::faults::declared::{CarriedFault, ClockChange, Crash, Fault, Length, Party, Shape, Target, Unsynced};
-use crate::faults::plan::{Action, Links, NodeFault, Planned, Remains, Whom, Window, shapes};
+use super::action::half_word;
+use crate::faults::declared::{Fault, Length, Party, Shape, Target};
+use crate::faults::plan::{Action, Links, Planned, Whom, Window, shapes};
 use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::{Chance, Digest, Nanos, NodeId, Purpose, SortedMap, Stream};
 use std::hash::Hasher;
@@ -31,7 +32,7 @@ pub struct Draws {
 }
 
 /// The parts of an occurrence's stream: one per drawn property.
-mod part {
+pub(super) mod part {
     pub const TIME: u64 = 0;
     pub const CHANCE: u64 = 1;
     pub const LENGTH: u64 = 2;
@@ -50,7 +51,7 @@ mod part {
 fn keys(faults: &[Fault]) -> Vec<u64> {
     let mut seen: SortedMap<String, u64> = SortedMap::new();
     let key = |fault: &Fault| {
-        let identity = match fault.timing().name {
+        let identity = match fault.name.as_deref() {
             Some(name) => format!("name {name}"),
             // `emitter` was called `teller` at first. The key keeps the old word, so that old runs can be repeated.
             None => {
@@ -74,7 +75,7 @@ impl Draws {
         let stream = |key| (key, Stream::new(seed, Purpose::Fault, key));
         let streams: Vec<(u64, Stream)> = keys(faults).into_iter().map(stream).collect();
         let absent = |(fault, (_, stream)): (&Fault, &(u64, Stream))| {
-            fault.timing().seeds.is_some_and(|share| !happens(share, &mut stream.part(part::ABSENT)))
+            fault.timing.seeds.is_some_and(|share| !happens(share, &mut stream.part(part::ABSENT)))
         };
         let absent = faults.iter().zip(&streams).map(absent).collect();
         Draws { nodes, has_leaders, run_for, streams, drawn: vec![0; faults.len()], absent }
@@ -88,9 +89,9 @@ impl Draws {
             if self.absent[place] {
                 continue;
             }
-            let timing = fault.timing();
+            let timing = &fault.timing;
             let mut at = Nanos::ZERO;
-            if let (Some(once), None) = (timing.at, timing.whenever) {
+            if let (Some(once), None) = (timing.at, &timing.whenever) {
                 at = self.next(place).part(part::TIME).within(once);
                 planned.extend(self.occurrence(place, fault, |time| time.within(once)));
             }
@@ -104,8 +105,7 @@ impl Draws {
         }
         planned.retain(|planned| planned.at < self.run_for);
         // A repair also ends what begins at the same time.
-        let repairs: Vec<bool> = faults.iter().map(|fault| fault.carried().is_some_and(|own| own.repairs())).collect();
-        planned.compact_sort_by_key(|planned| (planned.at, repairs[planned.fault], self.key(planned.fault)));
+        planned.compact_sort_by_key(|planned| (planned.at, planned.action.is_repair(), self.key(planned.fault)));
         planned
     }
 
@@ -139,10 +139,10 @@ impl Draws {
     /// prevents it.
     pub fn reacting(&mut self, place: usize, fault: &Fault, now: Nanos, emitter: NodeId) -> Option<Planned> {
         let is_early = |from| now < self.streams[place].1.part(part::FROM).within(from);
-        if self.absent[place] || fault.timing().at.is_some_and(is_early) {
+        if self.absent[place] || fault.timing.at.is_some_and(is_early) {
             return None;
         }
-        let after = fault.timing().after;
+        let after = fault.timing.after;
         let planned = self.occurrence(place, fault, |time| now + after.map_or(Nanos::ZERO, |after| time.within(after)));
         let planned = planned.filter(|planned| planned.at < self.run_for)?;
         Some(Planned { emitter: Some(emitter), ..planned })
@@ -159,87 +159,36 @@ impl Draws {
         self.drawn[place] += 1;
         let part = |part| stream.part(part);
         let at = at(&mut part(part::TIME));
-        let takes_place = fault.timing().chance.is_none_or(|chance| happens(chance, &mut part(part::CHANCE)));
-        let length = match fault.timing().length {
+        let takes_place = fault.timing.chance.is_none_or(|chance| happens(chance, &mut part(part::CHANCE)));
+        let length = match fault.timing.length {
             None => Window::UntilSettling,
             Some(Length::Forever) => Window::Forever,
             Some(Length::For(span)) => Window::For(part(part::LENGTH).within(span)),
         };
-        let mut cluster = Cluster { nodes: self.nodes, has_leaders: self.has_leaders, number, length };
-        let action = cluster.action(fault, stream);
-        let length = cluster.length;
-        takes_place.then_some(Planned { fault: place, at, length, action, emitter: None, effective: false })
+
+        let mut occurrence = Occurrence { nodes: self.nodes, has_leaders: self.has_leaders, number, length, stream };
+        let whom = fault.target.map(|target| occurrence.whom(target, &mut part(part::TARGET)));
+        let action = Action::draw(&fault.kind, &mut occurrence);
+        let length = occurrence.length;
+        takes_place.then_some(Planned { fault: place, at, length, whom, action, emitter: None, effective: false })
     }
 }
 
 fn happens(chance: Chance, stream: &mut Stream) -> bool {
-    chance.happens((stream.next_word() >> 32) as u32)
+    chance.happens(half_word(stream))
 }
 
-/// The context in which an occurrence is drawn.
-struct Cluster {
+/// An occurrence while it is drawn.
+pub(super) struct Occurrence {
     nodes: u32,
     has_leaders: bool,
     /// The number of earlier occurrences of the fault.
     number: u64,
-    length: Window,
+    pub length: Window,
+    pub stream: Stream,
 }
 
-impl Cluster {
-    fn action(&mut self, fault: &Fault, stream: Stream) -> Action {
-        let mut target = stream.part(part::TARGET);
-        let mut amount = stream.part(part::AMOUNT);
-        let node = |whom, node_fault| Action::Node(self.whom(whom, &mut stream.part(part::TARGET)), node_fault);
-        match fault {
-            // To the engine, a carried fault is like a kill if it ends a server, and else like rot.
-            Fault::Crash(crash) => match (fault.carried(), crash.length) {
-                (None, _) => self.crash(crash, stream),
-                (Some(CarriedFault::Stop(_)), _) | (Some(CarriedFault::Action(_)), Some(_)) => {
-                    node(crash.target, NodeFault::Killed)
-                }
-                (Some(_), _) => Action::Rot(self.whom(crash.target, &mut target), amount.next_word() >> 32),
-            },
-            Fault::Pause(pause) => node(pause.target, NodeFault::Paused),
-            Fault::Kill(kill) => node(kill.target, NodeFault::Killed),
-            Fault::Slow(slow) => node(slow.target, NodeFault::Slow(slow.takes)),
-            Fault::Partition(partition) => Action::Cut(self.links(&partition.shape, &mut target)),
-            Fault::Hold(hold) => Action::Hold(self.links(&hold.shape, &mut target)),
-            Fault::Degrade(degrade) => {
-                Action::Degrade(degrade.shape.as_ref().map(|shape| self.links(shape, &mut target)))
-            }
-            Fault::DiskStall(stall) => node(stall.target, NodeFault::Stalled),
-            Fault::DiskSlow(slow) => node(slow.target, NodeFault::SlowSync(slow.sync)),
-            Fault::DiskFull(full) => node(full.target, NodeFault::Full),
-            Fault::DiskLie(lie) => node(lie.target, NodeFault::Lies),
-            Fault::BitRot(rot) => Action::Rot(self.whom(rot.target, &mut target), amount.next_word() >> 32),
-            Fault::DiskCorrupt(corrupt) => Action::Corrupt(self.whom(corrupt.target, &mut target), amount.next_word()),
-            Fault::Clock(clock) => {
-                let change = match &clock.change {
-                    ClockChange::Offset(shift) => NodeFault::Offset(shift.draw(&mut amount)),
-                    ClockChange::Jump(shift) => NodeFault::Jumped(shift.draw(&mut amount)),
-                    ClockChange::Drift(ppm) => NodeFault::Drifts(ppm.draw(&mut amount)),
-                    ClockChange::Strobe(strobe) => NodeFault::Strobes { by: strobe.by.draw(&mut amount), off: true },
-                    ClockChange::Freeze => NodeFault::Frozen,
-                };
-                node(clock.target, change)
-            }
-        }
-    }
-
-    fn crash(&self, crash: &Crash, stream: Stream) -> Action {
-        let whom = self.whom(crash.target, &mut stream.part(part::TARGET));
-        let inside = crash.inside.map(|inside| inside.draw(&mut stream.part(part::INSIDE)));
-        let again = crash.again.map(|again| again.draw(&mut stream.part(part::AGAIN)));
-        let mut remains = stream.part(part::REMAINS);
-        let (which, word) = (remains.below(3), remains.next_word());
-        let remains = match (crash.unsynced, which) {
-            (Unsynced::Lost, _) | (Unsynced::Any, 0) => Remains::Nothing,
-            (Unsynced::Partly, _) | (Unsynced::Any, 1) => Remains::First(word),
-            (Unsynced::Torn, _) | (Unsynced::Any, _) => Remains::Torn(word),
-        };
-        Action::Crash { whom, inside, again, remains }
-    }
-
+impl Occurrence {
     fn whom(&self, target: Target, stream: &mut Stream) -> Whom {
         let nodes = self.nodes;
         match target {
@@ -258,7 +207,7 @@ impl Cluster {
         }
     }
 
-    fn links(&mut self, shape: &Shape, stream: &mut Stream) -> Links {
+    pub fn links(&mut self, shape: &Shape, stream: &mut Stream) -> Links {
         let nodes = self.nodes;
         let of = |target, inbound, outbound, stream: &mut Stream| {
             let whom = self.whom(target, stream);

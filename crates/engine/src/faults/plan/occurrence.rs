@@ -1,8 +1,8 @@
 //! An occurrence of a fault: its time, its targets or links, and its duration.
 
-use crate::faults::crash_point::CrashPoint;
 use crate::faults::declared::{Shape, Target};
-use splitbrain_core::node::{Nanos, NodeId, Span};
+use crate::faults::plan::Action;
+use splitbrain_core::node::{Nanos, NodeId};
 
 /// One occurrence of a declared fault.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -13,6 +13,8 @@ pub struct Planned {
     pub at: Nanos,
     /// The duration.
     pub length: Window,
+    /// The affected nodes. `None` for a fault of links.
+    pub whom: Option<Whom>,
     /// The effect.
     pub action: Action,
     /// The node that emitted the fact to which the fault reacts.
@@ -30,100 +32,6 @@ pub enum Window {
     UntilSettling,
     /// Beyond the end of the faults.
     Forever,
-}
-
-/// The effect of an occurrence.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Action {
-    /// Crashes nodes.
-    Crash {
-        /// The nodes.
-        whom: Whom,
-        /// The point inside a step, or `None` for a crash between two steps.
-        inside: Option<CrashPoint>,
-        /// The point after the restart at which the node crashes again.
-        again: Option<CrashPoint>,
-        /// The unsynced records that survive.
-        remains: Remains,
-    },
-    /// Makes nodes slow, or affects their disks or clocks, until the occurrence ends.
-    Node(Whom, NodeFault),
-    /// Corrupts a record on the disks of nodes. The random word selects it.
-    Corrupt(Whom, u64),
-    /// Silently damages data of running nodes. The random number selects it.
-    Rot(Whom, u64),
-    /// Cuts links.
-    Cut(Links),
-    /// Holds back the messages on links.
-    Hold(Links),
-    /// Changes the properties of links. `None` means all links.
-    Degrade(Option<Links>),
-}
-
-impl Action {
-    /// Returns the links that the action affects, unless these are all or none.
-    pub(crate) fn links_mut(&mut self) -> Option<&mut Links> {
-        match self {
-            Action::Cut(links) | Action::Hold(links) | Action::Degrade(Some(links)) => Some(links),
-            Action::Crash { .. } | Action::Node(..) | Action::Corrupt(..) | Action::Rot(..) | Action::Degrade(None) => {
-                None
-            }
-        }
-    }
-}
-
-/// A fault of a node that is up.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum NodeFault {
-    /// The node does not run.
-    Paused,
-    /// Each step of the node takes this long.
-    Slow(Span),
-    /// The disk completes no sync.
-    Stalled,
-    /// The disk has no room for new records.
-    Full,
-    /// Each sync of the disk takes this long.
-    SlowSync(Span),
-    /// The disk reports syncs as complete without performing them.
-    Lies,
-    /// The clock is off by this number of nanoseconds. The end of the fault reverts it.
-    Offset(i64),
-    /// The clock was moved once, by this number of nanoseconds. The end of the fault does not revert it.
-    Jumped(i64),
-    /// The clock jumps back and forth.
-    Strobes {
-        /// The distance in nanoseconds.
-        by: i64,
-        /// Whether the clock is currently off.
-        off: bool,
-    },
-    /// The clock runs too fast by this number of parts per million.
-    Drifts(i64),
-    /// The clock stands still.
-    Frozen,
-    /// The processes of the node are dead, and its machine runs.
-    Killed,
-}
-
-impl NodeFault {
-    /// Returns whether the fault affects the clock of the node.
-    pub fn is_of_clock(self) -> bool {
-        match self {
-            NodeFault::Offset(_)
-            | NodeFault::Jumped(_)
-            | NodeFault::Strobes { .. }
-            | NodeFault::Drifts(_)
-            | NodeFault::Frozen => true,
-            NodeFault::Paused
-            | NodeFault::Killed
-            | NodeFault::Slow(_)
-            | NodeFault::Stalled
-            | NodeFault::Full
-            | NodeFault::SlowSync(_)
-            | NodeFault::Lies => false,
-        }
-    }
 }
 
 /// The unsynced records that survive a crash. Random words determine their number when the node crashes.

@@ -6,7 +6,7 @@ use super::sighting::{Moments, Seen, Sighting};
 use crate::hunt::job::Job;
 use crate::hunt::{PlaceCount, choose, rarity};
 use splitbrain_core::node::Stream;
-use splitbrain_core::node::failpoints::Blow;
+use splitbrain_core::node::failpoints::FailpointAction;
 use splitbrain_core::node::places::{CallKind, PlaceId};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
@@ -93,7 +93,7 @@ impl Entry {
 
 fn allows_strike(sighting: &Sighting) -> bool {
     // Linux forgets a failed sync, and hardly any server promises to survive a later power failure.
-    sighting.hits.len() < DEPTH_MAX && sighting.hits.iter().all(|hit| hit.blow != Blow::Error)
+    sighting.hits.len() < DEPTH_MAX && sighting.hits.iter().all(|hit| hit.action != FailpointAction::Error)
 }
 
 impl Atlas {

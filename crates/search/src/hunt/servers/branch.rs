@@ -8,10 +8,10 @@ use super::{in_millis, pick};
 use crate::hunt::job::Job;
 use serde::Deserialize;
 use serde_json::json;
-use splitbrain_core::node::failpoints::{Blow, Side};
+use splitbrain_core::node::failpoints::{FailpointAction, Side};
 use splitbrain_core::node::places::CallKind;
 use splitbrain_core::node::{Nanos, Stream};
-use splitbrain_engine::faults::declared::Fault;
+use splitbrain_engine::faults::declared::{Failpoint, Fault, Kind};
 
 /// The `choice` that keeps only data. The next ones keep only names and sizes, and all changes but one.
 const FIRST_DISK: u32 = 1;
@@ -20,22 +20,22 @@ const OTHER_DISKS: usize = 2;
 struct Aim {
     moment: Moment,
     side: Side,
-    blow: Blow,
+    action: FailpointAction,
     disk: u32,
 }
 
 impl Aim {
     /// The first try at a place is the most promising one for its class.
     fn at(Moments { own, sync, later }: Moments, tries: u64, draws: &mut Stream) -> Aim {
-        use Blow::{Crash, CrashAll, Error, Kill, Pause, Stall};
+        use FailpointAction::{Crash, CrashAll, Error, Kill, Pause, Stall};
 
-        let (moment, side, blow) = match (Class::of(own.call), tries) {
+        let (moment, side, action) = match (Class::of(own.call), tries) {
             // Whatever replaces the file does not exist yet.
             (Class::Metadata, 0) if own.call == CallKind::Remove => (own, Side::After, Kill),
             // Until the next sync, the change and the data that relies on it can reach the disk in any order.
             (Class::Metadata, 0) => {
                 let side = if sync.is_some() { Side::Before } else { Side::After };
-                return Aim { moment: sync.unwrap_or(own), side, blow: Crash, disk: FIRST_DISK };
+                return Aim { moment: sync.unwrap_or(own), side, action: Crash, disk: FIRST_DISK };
             }
             // One step of a longer change is durable, and the next has not begun.
             (Class::Sync, 0) | (Class::Metadata, 1) => (own, Side::After, Kill),
@@ -46,40 +46,42 @@ impl Aim {
                 pick(&[Kill, Crash, CrashAll, Stall, Pause, Pause], draws),
             ),
             _ => match pick(&[Kill, Kill, Crash, Crash, CrashAll, Stall, Stall, Error], draws) {
-                blow @ (Crash | CrashAll) => (pick(&[sync, sync, later], draws).unwrap_or(own), Side::Before, blow),
+                action @ (Crash | CrashAll) => (pick(&[sync, sync, later], draws).unwrap_or(own), Side::Before, action),
                 Error => (own, Side::Before, Error),
-                blow => (own, pick(&[Side::Before, Side::After], draws), blow),
+                action => (own, pick(&[Side::Before, Side::After], draws), action),
             },
         };
-        Aim { moment, side, blow, disk: 8 + draws.below(992) as u32 }
+        Aim { moment, side, action, disk: 8 + draws.below(992) as u32 }
     }
 }
 
 /// Returns a run that equals the lead up to one of its moments, and has a failpoint there.
 pub fn at(Lead { run, moments }: &Lead, tries: u64, cluster: &Cluster, draws: &mut Stream) -> Job {
-    let Aim { moment: Moment { place, call, node, time, armed_at, skip }, side, blow, disk } =
+    let Aim { moment: Moment { place, call, node, time, armed_at, skip }, side, action, disk } =
         Aim::at(*moments, tries, draws);
-    let blow = match blow {
-        Blow::Crash | Blow::CrashAll if !cluster.is_durable => Blow::Kill,
-        Blow::CrashAll if cluster.nodes == 1 => Blow::Crash,
+    let action = match action {
+        FailpointAction::Crash | FailpointAction::CrashAll if !cluster.is_durable => FailpointAction::Kill,
+        FailpointAction::CrashAll if cluster.nodes == 1 => FailpointAction::Crash,
         // A later power failure of a plan would meet the data that the sync has dropped.
-        Blow::Error if call == CallKind::Sync && run.plan != cluster.short => Blow::Kill,
-        blow => blow,
+        FailpointAction::Error if call == CallKind::Sync && run.plan != cluster.short => FailpointAction::Kill,
+        action => action,
     };
     let failpoint = |at: Nanos, skip: u32, length: Option<Nanos>| {
-        let mut keys = json!({ "target": node, "does": blow, "side": side, "call": call, "place": place });
+        let mut keys = json!({ "target": node, "does": action, "side": side, "call": call, "place": place });
         keys["skip"] = json!((skip > 0).then_some(skip));
-        keys["choice"] = json!(blow.is_power_failure().then_some(disk));
+        keys["choice"] = json!(action.is_power_failure().then_some(disk));
         fault("failpoint", at, length, keys)
     };
 
     let (brief, medium, long) =
         (cluster.tenths(1, 5, draws), cluster.tenths(15, 40, draws), cluster.tenths(60, 100, draws));
     let soon = in_millis(time) + brief;
-    let (length, sequel) = match blow {
-        Blow::Kill | Blow::Crash | Blow::CrashAll => (pick(&[brief, brief, brief, medium], draws), Vec::new()),
+    let (length, sequel) = match action {
+        FailpointAction::Kill | FailpointAction::Crash | FailpointAction::CrashAll => {
+            (pick(&[brief, brief, brief, medium], draws), Vec::new())
+        }
         // A server may refuse all work after an error, until its administrator restarts it.
-        Blow::Error => (
+        FailpointAction::Error => (
             Nanos::ZERO,
             vec![fault(
                 "kill",
@@ -89,21 +91,24 @@ pub fn at(Lead { run, moments }: &Lead, tries: u64, cluster: &Cluster, draws: &m
             )],
         ),
         // The other threads may have acknowledged what this one has not done.
-        Blow::Stall if cluster.is_durable && draws.below(2) == 0 => {
+        FailpointAction::Stall if cluster.is_durable && draws.below(2) == 0 => {
             (brief * 2, vec![power_failure(json!("all"), soon, brief)])
         }
-        Blow::Stall => (pick(&[brief, medium, long], draws), Vec::new()),
-        Blow::Pause => (medium, Vec::new()),
+        FailpointAction::Stall => (pick(&[brief, medium, long], draws), Vec::new()),
+        FailpointAction::Pause => (medium, Vec::new()),
     };
 
     let end = sequel.iter().map(start_of).fold(in_millis(time) + length, Nanos::max);
     // Clients would soon overwrite what a restart has lost, so half of the runs go straight to their final reads.
-    let ends_early = (!matches!(blow, Blow::Stall | Blow::Pause) || !sequel.is_empty()) && draws.below(2) == 0;
+    let ends_early = (!matches!(action, FailpointAction::Stall | FailpointAction::Pause) || !sequel.is_empty())
+        && draws.below(2) == 0;
     let end = end + if ends_early { Nanos::from_millis(1) } else { cluster.aftermath() };
 
     let earlier = run.edit.iter().flat_map(|edit| &edit.faults).filter(|fault| start_of(fault) <= time).cloned();
-    let faults =
-        earlier.chain([failpoint(armed_at, skip, (blow != Blow::Error).then_some(length))]).chain(sequel).collect();
+    let faults = earlier
+        .chain([failpoint(armed_at, skip, (action != FailpointAction::Error).then_some(length))])
+        .chain(sequel)
+        .collect();
     Job { edit: Some(Edit { faults, length: end, episodes: Vec::new(), prefix: Some(time) }), ..Job::clone(run) }
 }
 
@@ -119,7 +124,7 @@ pub fn with_other_disks(branch: &Job, unsynced: usize) -> impl Iterator<Item = J
     (1..=unsynced.saturating_sub(1).min(OTHER_DISKS) as u32).filter_map(|step| {
         let mut other = branch.clone();
         let last = other.edit.as_mut().filter(|edit| edit.prefix.is_some())?.faults.last_mut()?;
-        last.as_failpoint().filter(|failpoint| failpoint.choice == Some(FIRST_DISK))?;
+        let Kind::Failpoint(Failpoint { choice: Some(FIRST_DISK), .. }) = last.kind else { return None };
 
         let mut written = json!(last);
         written["failpoint"]["choice"] = json!(FIRST_DISK + step);

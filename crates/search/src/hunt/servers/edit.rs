@@ -20,7 +20,7 @@ pub struct Edit {
 }
 
 pub fn start_of(fault: &Fault) -> Nanos {
-    fault.timing().at.map_or(Nanos::ZERO, |at| at.max)
+    fault.timing.at.map_or(Nanos::ZERO, |at| at.max)
 }
 
 /// Returns the length of all runs, if the command line sets it.

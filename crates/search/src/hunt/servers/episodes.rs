@@ -106,8 +106,8 @@ impl Cluster {
             faults.extend(self.faults(*episode, at, draws));
         }
 
-        let end_of = |fault: &Fault| match fault.timing().length {
-            _ if fault.timing().at.is_none() => at + self.timeout * 6,
+        let end_of = |fault: &Fault| match fault.timing.length {
+            _ if fault.timing.at.is_none() => at + self.timeout * 6,
             Some(Length::For(length)) => start_of(fault) + length.max,
             _ => start_of(fault),
         };
@@ -185,7 +185,7 @@ impl Cluster {
 /// Moves a fault from a run of one length to the same part of a shorter run.
 fn compressed(fault: Fault, from: Nanos, to: Nanos) -> Fault {
     let scale = |time: Span| in_millis(Nanos((u128::from(time.max.0) * u128::from(to.0) / u128::from(from.0)) as u64));
-    match (fault.timing().at, fault.timing().length) {
+    match (fault.timing.at, fault.timing.length) {
         (Some(at), Some(Length::For(length))) => {
             fault.once(scale(at), Some(Length::For(scale(length).max(Nanos::from_millis(1)).into())))
         }

@@ -2,7 +2,7 @@
 
 use super::{in_millis, pick};
 use serde::{Deserialize, Serialize};
-use splitbrain_core::node::failpoints::{Blow, Observed, Strike, Visit};
+use splitbrain_core::node::failpoints::{FailpointAction, Observed, Strike, Visit};
 use splitbrain_core::node::places::{CallKind, PlaceId};
 use splitbrain_core::node::{Nanos, NodeId, Stream};
 use std::collections::BTreeMap;
@@ -51,7 +51,7 @@ pub struct Moment {
 #[derive(Serialize, Deserialize)]
 pub struct Hit {
     pub place: PlaceId,
-    pub blow: Blow,
+    pub action: FailpointAction,
     pub text: String,
 }
 
@@ -71,9 +71,9 @@ impl Sighting {
             let first = (!indexes.is_empty()).then(|| pick(indexes, &mut draws));
             Seen { place, moments: first.map(|first| moments(visits, first, window.end, &mut draws)) }
         };
-        let hit = |strike @ Strike { visit, blow, .. }: &Strike| {
+        let hit = |strike @ Strike { visit, action, .. }: &Strike| {
             let text = format!("{} at {}: {}", visit.node, visit.time.rounded(), strike.describe());
-            Hit { place: visit.place.id, blow: *blow, text }
+            Hit { place: visit.place.id, action: *action, text }
         };
 
         let (places, hits) = (by_place.into_iter().map(seen).collect(), observed.strikes.iter().map(hit).collect());

@@ -9,19 +9,17 @@ fn draw(faults: &[Fault]) -> Vec<Planned> {
 }
 
 fn crash(target: Target) -> Fault {
-    let every = Some(Span::new(Nanos(1), Nanos(50)));
-    Fault::Crash(Crash { every, target, length: Some(Length::For(Nanos(5).into())), ..Crash::default() })
+    Crash::new().on(target).every(Span::new(Nanos(1), Nanos(50))).lasting(Nanos(5))
 }
 
 /// Returns two equal faults, a named one, two with many random draws per occurrence, and one that most seeds leave
 /// out.
 fn some() -> Vec<Fault> {
-    let every = Some(Span::new(Nanos(100), Nanos(200)));
-    let length = Some(Length::For(Span::new(Nanos(1), Nanos(90))));
-    let partition = |shape| Fault::Partition(Partition { every, length, shape, ..Partition::default() });
-    let named = Fault::Crash(Crash { name: Some("named".to_owned()), every, length, ..Crash::default() });
-    let seeds = Some(Chance::from_decimal("0.4").unwrap());
-    let seldom = Fault::Crash(Crash { every, length, seeds, ..Crash::default() });
+    let timed = |fault: Fault| fault.every(Span::new(Nanos(100), Nanos(200))).lasting(Span::new(Nanos(1), Nanos(90)));
+    let partition = |shape| timed(Partition::new(shape).into());
+    let named = Fault { name: Some("named".to_owned()), ..timed(crash(Target::Random)) };
+    let mut seldom = timed(crash(Target::Random));
+    seldom.timing.seeds = Some(Chance::from_decimal("0.4").unwrap());
     vec![crash(Target::Random), partition(Shape::Any), crash(Target::Random), named, partition(Shape::Swizzle), seldom]
 }
 
@@ -64,10 +62,9 @@ fn equal_faults_draw_apart_and_a_name_keeps_the_draws() {
     let drawn_apart = drawn(&pair, 5, 3);
     assert_ne!(drawn_apart[0].1, drawn_apart[1].1);
     let named = |takes| {
-        let every = Some(Span::new(Nanos(100), Nanos(200)));
-        let length = Some(Length::For(Nanos(takes).into()));
-        let fault = Fault::Crash(Crash { name: Some("it".to_owned()), every, length, ..Crash::default() });
-        let of = |planned: Planned| (planned.at, planned.action);
+        let fault = crash(Target::Random).every(Span::new(Nanos(100), Nanos(200))).lasting(Nanos(takes));
+        let fault = Fault { name: Some("it".to_owned()), ..fault };
+        let of = |planned: Planned| (planned.at, planned.whom, planned.action);
         draw(&[fault]).into_iter().map(of).collect::<Vec<_>>()
     };
     assert_eq!(named(5), named(6), "a named fault may be edited");
@@ -84,10 +81,10 @@ fn another_node_draws_other_targets_and_all_else_as_before() {
 
 #[test]
 fn the_order_of_the_faults_in_the_file_decides_nothing() {
-    let once = |target| Fault::Crash(Crash { at: Some(Nanos(10).into()), target, ..Crash::default() });
+    let once = |target| Crash::new().on(target).at(Nanos(10));
     let order = |faults: [Fault; 3]| {
         let planned = draw(&faults);
-        planned.into_iter().map(|planned| planned.action).collect::<Vec<_>>()
+        planned.into_iter().map(|planned| planned.whom).collect::<Vec<_>>()
     };
     let [one, two, all] = [once(Target::Node(NodeId::new(0))), once(Target::Node(NodeId::new(1))), once(Target::All)];
     let forth = order([one.clone(), two.clone(), all.clone()]);
@@ -97,8 +94,8 @@ fn the_order_of_the_faults_in_the_file_decides_nothing() {
 #[test]
 fn targets_go_around_and_minorities_are_small() {
     let nodes_of = |target| {
-        let hit = |planned: Planned| match planned.action {
-            Action::Crash { whom: Whom::Nodes(nodes), .. } => nodes,
+        let hit = |planned: Planned| match planned.whom {
+            Some(Whom::Nodes(nodes)) => nodes,
             other => panic!("{other:?} names no nodes"),
         };
         draw(&[crash(target)]).into_iter().map(hit).collect::<Vec<_>>()
