@@ -5,6 +5,7 @@
 
 use crate::files::{in_folder, json_files, on_disk, unreadable};
 use crate::output::{Failure, say};
+use splitbrain_core::node::monitor::Progress;
 use splitbrain_registry::{Entry, named};
 use splitbrain_results::Input;
 use std::path::{Component, Path, PathBuf};
@@ -28,6 +29,10 @@ pub(crate) struct Catalog<'e> {
     pub built_in: &'e [(&'e str, &'e str)],
     /// For `merge`: the files that the shards have read. They replace all others.
     pub stored: &'e [Input],
+    /// Whether a scenario opens only if this host has its programs.
+    pub needs_programs: bool,
+    /// Shows a slow start of servers, unless the user wants silence.
+    pub progress: Option<Progress>,
 }
 
 impl<'e> Catalog<'e> {

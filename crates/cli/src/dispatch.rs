@@ -65,12 +65,10 @@ pub fn main_with_bundle(entries: &[Entry], bundle: &Bundle, args: Vec<OsString>)
         );
     }
     signals::install();
-    if !cli.quiet {
-        splitbrain_core::node::external::watch_trials(crate::progress::show_slow_start);
-    }
     bundle.version.into_iter().for_each(provenance::set_version);
     provenance::set_command(&args.iter().skip(1).map(|word| word.to_string_lossy().into_owned()).collect::<Vec<_>>());
-    let catalog = Catalog { entries, built_in: bundle.files, stored: &[] };
+    let progress = (!cli.quiet).then_some(crate::progress::show_slow_start as _);
+    let catalog = Catalog { entries, built_in: bundle.files, stored: &[], needs_programs: true, progress };
     match catch_unwind(AssertUnwindSafe(|| dispatch(&catalog, bundle, &cli, &args))) {
         Ok(Ok(code)) => ExitCode::from(code),
         Ok(Err(failure)) => ExitCode::from(failed(&failure)),

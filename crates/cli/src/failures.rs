@@ -1,5 +1,6 @@
 //! Records failures in files, and repeats them.
 
+use crate::catalog::Catalog;
 use crate::executables;
 use crate::export::resolved;
 use crate::files::in_folder;
@@ -10,7 +11,7 @@ use crate::read;
 use crate::write::{NewFile, write_files};
 use serde_json::Value;
 use splitbrain_core::spec::escape::joined;
-use splitbrain_registry::{Entry, find};
+use splitbrain_registry::find;
 use splitbrain_report::failure::FailureFile;
 use splitbrain_report::json::ENGINE;
 use splitbrain_report::table::number;
@@ -22,10 +23,10 @@ use std::path::{Path, PathBuf};
 const OTHER_SEEDS: u64 = 20;
 
 /// Repeats all failures in a folder, and prints the results: to standard error if standard output is for data.
-pub(crate) fn replay_all(entries: &[Entry], folder: &Path, is_data: bool) -> Result<(), Failure> {
+pub(crate) fn replay_all(catalog: &Catalog, folder: &Path, is_data: bool) -> Result<(), Failure> {
     let mut lines = Vec::new();
     for path in in_folder(folder).unwrap_or_default() {
-        lines.push(replay(entries, &path, &text_of(&path)?, false)?.line);
+        lines.push(replay(catalog, &path, &text_of(&path)?, false)?.line);
     }
     match is_data {
         true => lines.iter().for_each(|line| say(line)),
@@ -43,19 +44,19 @@ pub(crate) struct Replayed {
 }
 
 /// Repeats one failure.
-pub(crate) fn replay(entries: &[Entry], path: &Path, text: &str, update: bool) -> Result<Replayed, Failure> {
+pub(crate) fn replay(catalog: &Catalog, path: &Path, text: &str, update: bool) -> Result<Replayed, Failure> {
     let name = path.display();
     if json_of::<Value>(text).is_ok_and(|file| file.get("protocol").is_some()) {
-        return replay_scenario(entries, path, text, update);
+        return replay_scenario(catalog, path, text, update);
     }
     let mut file: FailureFile = json_of(text).map_err(|error| {
         let why = Problem::in_json(&error);
         Failure::Bad(format!("{name}: this is not a failure file or a scenario: {why}"))
     })?;
     let scenario = Scenario::parse(text, &name.to_string(), &[]).map_err(Failure::Scenario)?;
-    let entry = find(entries, &scenario).map_err(Failure::Scenario)?;
+    let entry = find(catalog.entries, &scenario).map_err(Failure::Scenario)?;
     let ready = entry.load(scenario).map_err(Failure::Scenario)?;
-    ready.try_start()?;
+    ready.try_start_with(catalog.progress)?;
     ready.warnings().into_iter().for_each(warn_once);
     let finished = ready.run(file.seed.0, true);
     let mut reason = Reason::of(&finished.summary, &ready.scenario().file.expect);
@@ -118,12 +119,12 @@ pub(crate) fn text_of(path: &Path) -> Result<String, Failure> {
 }
 
 /// Repeats a scenario or a schedule. The failure that it records is the one that it expects.
-fn replay_scenario(entries: &[Entry], path: &Path, text: &str, update: bool) -> Result<Replayed, Failure> {
+fn replay_scenario(catalog: &Catalog, path: &Path, text: &str, update: bool) -> Result<Replayed, Failure> {
     let name = path.display().to_string();
     let scenario = Scenario::parse_so_far(text, &name, &[])?;
-    let entry = find(entries, &scenario)?;
+    let entry = find(catalog.entries, &scenario)?;
     let ready = entry.load(scenario)?;
-    ready.try_start()?;
+    ready.try_start_with(catalog.progress)?;
     ready.warnings().into_iter().for_each(warn_once);
     if update {
         warn_once(format!("{name} is not a failure file, so --update leaves it as it is"));

@@ -47,7 +47,7 @@ impl Opened<'_> {
 pub(crate) fn open<'e>(catalog: &Catalog<'e>, args: &ScenarioArgs) -> Result<Opened<'e>, Failure> {
     let opened = open_without_start(catalog, args)?;
     if catalog.stored.is_empty() {
-        opened.ready.try_start()?;
+        opened.ready.try_start_with(catalog.progress)?;
     }
     Ok(opened)
 }
@@ -55,7 +55,8 @@ pub(crate) fn open<'e>(catalog: &Catalog<'e>, args: &ScenarioArgs) -> Result<Ope
 /// Does the same, but starts no server.
 pub(crate) fn open_without_start<'e>(catalog: &Catalog<'e>, args: &ScenarioArgs) -> Result<Opened<'e>, Failure> {
     let open = || {
-        let scenario = read::scenario(catalog, &args.scenario, &args.changes.overrides())?;
+        let mut scenario = read::scenario(catalog, &args.scenario, &args.changes.overrides())?;
+        scenario.needs_programs = catalog.needs_programs;
         let entry = find(catalog.entries, &scenario)?;
         let ready = entry.load(scenario.clone())?;
         let swarm = args.changes.swarm.then(|| entry.swarm(scenario)).transpose()?;

@@ -20,7 +20,7 @@ pub(crate) fn run(catalog: &Catalog, args: &ReplayArgs) -> Result<u8, Failure> {
     let (mut fails, mut results) = (false, Vec::new());
     for path in paths {
         let text = catalog.text(&path).map_or_else(|| text_of(&path), |text| Ok(text.to_owned()))?;
-        let replayed = replay(catalog.entries, &path, &text, args.update)?;
+        let replayed = replay(catalog, &path, &text, args.update)?;
         fails |= replayed.fails;
         if args.json { results.push(replayed.json) } else { print(&joined([replayed.line]))? }
     }

@@ -11,19 +11,16 @@ use crate::output::{Failure, print, print_data, print_report, say};
 use crate::progress::Progress;
 use crate::signals::{EXIT_CODE, listen};
 use crate::write::{NewFile, write_files};
-use splitbrain_core::node::failpoints;
 use splitbrain_core::node::{Harness, NodeId};
 use splitbrain_core::spec::escape::joined;
-use splitbrain_engine::observe::story::Story;
 use splitbrain_engine::observe::summary::{Ending, Summary};
 use splitbrain_engine::observe::trace::{Line, TraceEvent};
 use splitbrain_engine::run::interrupt;
 use splitbrain_registry::Entry;
 use splitbrain_report::account::Account;
 use splitbrain_report::{compare, json, places, run as text, trace};
-use splitbrain_scenario::{Finished, Runnable, Scenario, ScenarioFile, Seed, SeedRange};
+use splitbrain_scenario::{Finished, RunOptions, Runnable, Scenario, ScenarioFile, Seed, SeedRange};
 use splitbrain_search::first::first;
-use std::cell::Cell;
 use std::path::{Path, PathBuf};
 
 pub(crate) fn run(catalog: &Catalog, args: &RunArgs, quiet: bool) -> Result<u8, Failure> {
@@ -49,8 +46,9 @@ pub(crate) fn run(catalog: &Catalog, args: &RunArgs, quiet: bool) -> Result<u8, 
         doing(command);
         latest = seed;
     };
-    let story = Cell::new(None);
-    let run = |seed| run_seed(&opened, args, seed, (!several).then_some(&story));
+    // Only the last of several seeds needs its story.
+    let tells_story = !several && opened.swarm.is_none();
+    let run = |seed| run_seed(&opened, args, seed, tells_story);
     let listening = listen();
     let found = first(&scenario.file.expect, seeds, run, interrupt::flag(), begins);
     progress.clear();
@@ -65,8 +63,11 @@ pub(crate) fn run(catalog: &Catalog, args: &RunArgs, quiet: bool) -> Result<u8, 
     if !args.json {
         record_violation(&*ready, seed, &mut finished);
     }
-    let story = story.take().or_else(|| Some(finished.recording.as_ref()?.story.clone()));
-    let story = story.unwrap_or_else(|| ready.run_with_story(seed, false).1);
+    let story = match &finished.recording {
+        _ if tells_story => std::mem::take(&mut finished.observations.story),
+        Some(recording) => recording.story.clone(),
+        None => ready.run_with_story(seed, false).1,
+    };
     let account = Account::of(&*ready, seed, &finished.summary, &story);
     // An interrupted run cannot be compared.
     let compared = baseline.filter(|_| is_whole).map(|ready| ready.run(seed, false));
@@ -95,8 +96,8 @@ pub(crate) fn run(catalog: &Catalog, args: &RunArgs, quiet: bool) -> Result<u8, 
     Ok(if interrupt::is_set() { EXIT_CODE } else { code })
 }
 
-/// Runs one seed. Its story goes to `story`, unless the recording has it.
-fn run_seed(opened: &Opened, args: &RunArgs, seed: u64, story: Option<&Cell<Option<Story>>>) -> Finished {
+/// Runs one seed. A recorded run tells its story in any case.
+fn run_seed(opened: &Opened, args: &RunArgs, seed: u64, tells_story: bool) -> Finished {
     // Both runs of a seed are recorded, so that the report can show the first difference.
     if args.twice {
         return opened.seeded().run_twice(seed, true);
@@ -106,10 +107,10 @@ fn run_seed(opened: &Opened, args: &RunArgs, seed: u64, story: Option<&Cell<Opti
     }
 
     let records = args.out.is_some() || !args.show.is_empty();
-    let Some(story) = story.filter(|_| opened.swarm.is_none()) else { return opened.seeded().run(seed, records) };
-    let (finished, told) = opened.ready.run_with_story(seed, records);
-    story.set(Some(told));
-    finished
+    if tells_story {
+        return opened.ready.run_with(seed, RunOptions { story: true, ..RunOptions::recording(records) });
+    }
+    opened.seeded().run(seed, records)
 }
 
 /// Checks the options against the scenario, and returns the seeds to run.
@@ -211,8 +212,10 @@ fn as_json(scenario: &Scenario, seed: u64, finished: &Finished, account: &Accoun
 }
 
 fn show_places(ready: &dyn Runnable, seed: u64) {
-    let (_, observed) = failpoints::observe(|| ready.run(seed, false));
-    places::table(&observed.visits).iter().for_each(|line| say(line));
+    let finished = ready.run_with(seed, RunOptions { places: true, ..RunOptions::default() });
+    for line in places::table(&finished.observations.places.visits) {
+        say(&line);
+    }
 }
 
 fn show_lines(finished: &Finished, shown: &[Shown]) {

@@ -60,7 +60,7 @@ fn report_all(
     quiet: bool,
 ) -> Result<u8, Failure> {
     if let Some(folder) = args.failures.as_deref().filter(|folder| folder.is_dir()) {
-        replay_all(catalog.entries, folder, args.json || args.per_seed.is_some())?;
+        replay_all(catalog, folder, args.json || args.per_seed.is_some())?;
     }
     if args.per_seed == Some(PerSeed::Csv) {
         print_data(&measured::csv_head(all.first().map_or(&[], |first| first.set)))?;

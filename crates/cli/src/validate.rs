@@ -8,7 +8,6 @@ use crate::open::{Opened, check_schedule, open_without_start};
 use crate::output::{Failure, print, print_data, print_error, print_json, warn_once};
 use crate::read::{self, Kind};
 use serde_json::{Value, json};
-use splitbrain_core::node::dry_run::without_programs;
 use splitbrain_core::spec::escape::joined;
 use splitbrain_report::table::count;
 use splitbrain_scenario::{Problem, ScenarioError, Seed};
@@ -39,10 +38,13 @@ pub(crate) fn run(catalog: &Catalog, args: &ValidateArgs) -> Result<u8, Failure>
             claim_file::read(catalog, path).and_then(|_| valid("a claim".to_owned()))
         } else if args.resolved {
             let Seed(seed) = args.seed.unwrap_or(Seed(0));
-            let text = |opened: Opened| resolved(opened.drawn(seed).ready.as_ref());
-            let (text, missing) = without_programs(|| open_without_start(catalog, &scenario).map(text));
-            missing.into_iter().for_each(warn_once);
-            text.and_then(|text| print_data(&text))
+            open_without_start(&Catalog { needs_programs: false, ..*catalog }, &scenario).and_then(|opened| {
+                let ready = opened.drawn(seed).ready;
+                for (_, why) in ready.harness().abilities.missing_programs {
+                    warn_once(why);
+                }
+                print_data(&resolved(&*ready))
+            })
         } else {
             open_without_start(catalog, &scenario).and_then(|opened| {
                 check_schedule(&opened)?;

@@ -18,7 +18,7 @@ use splitbrain_report::run::{command, quoted_path};
 use splitbrain_report::table::number;
 use splitbrain_report::why::{BUDGET, Explanation, failed_check};
 use splitbrain_report::{causes, page, shrunk};
-use splitbrain_scenario::{Finished, Parting, Runnable};
+use splitbrain_scenario::{Finished, Parting, RunOptions, Runnable};
 use std::cell::RefCell;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
@@ -87,7 +87,9 @@ pub(crate) fn draw(catalog: &Catalog, scenario: &Path, page: &Path) -> Result<()
 fn run_and_pack(ready: &dyn Runnable, seed: u64) -> (Finished, RunWriter) {
     let writer = Rc::new(RefCell::new(RunWriter::default()));
     let shared = Rc::clone(&writer);
-    let finished = ready.run_into(seed, Box::new(move |lines| shared.borrow_mut().add_lines(lines)));
+    let mut options = RunOptions::recording(true);
+    options.line_sink = Some(Box::new(move |lines| shared.borrow_mut().add_lines(lines)));
+    let finished = ready.run_with(seed, options);
 
     let has_failed = failed_check(&finished.summary, &ready.scenario().file.expect).is_some();
     if !has_failed || finished.recording.as_ref().is_some_and(Recording::is_whole) {

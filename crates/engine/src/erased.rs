@@ -10,6 +10,7 @@ use crate::typed::history::TypedHistory;
 use crate::typed::nodes::Typed;
 use crate::typed::operations::Ledger;
 use crate::typed::settings::Settings;
+use splitbrain_core::node::external::Surroundings;
 use splitbrain_core::node::{ClientId, Harness, Nanos, Need, Node, NodeId, Protocol, Revision, SortedMap};
 use splitbrain_core::spec::family::FamilySpec;
 use splitbrain_core::spec::history::{History, Operation, operations};
@@ -47,6 +48,8 @@ pub struct Blueprint {
     pub tells_story: bool,
     /// Where a timed run hands over its recorded events.
     pub line_sink: Option<LineSink>,
+    /// What all machines share with each other and with the caller.
+    pub surroundings: Surroundings,
 }
 
 /// Says which node has which configuration. Configurations are numbered from 0.
@@ -117,6 +120,7 @@ impl Blueprint {
             guest_ops: SortedMap::new(),
             tells_story: false,
             line_sink: None,
+            surroundings: Surroundings::default(),
         }
     }
 }

@@ -1,6 +1,7 @@
 //! Runs one program on one machine, without faults and without the engine.
 
 use crate::machine;
+use splitbrain_core::node::monitor::Monitor;
 use splitbrain_core::node::{Nanos, NodeId, Purpose, Stream};
 use splitbrain_kernel::network::Network;
 use splitbrain_supervisor::{Command, Machine, Options, Output, Status, Supervisor};
@@ -58,11 +59,11 @@ impl Exec {
     }
 
     /// The error says why the program cannot start.
-    pub fn run(&self, seed: u64, terminal: &mut dyn Terminal) -> Result<Ending, String> {
+    pub fn run(&self, seed: u64, terminal: &mut dyn Terminal, monitor: Rc<Monitor>) -> Result<Ending, String> {
         const SIGPIPE: i32 = 13;
         let (random, mut now) = (Stream::new(seed, Purpose::Choices, 0), Nanos::ZERO);
         let network = Rc::new(RefCell::new(Network::new(ADDRESS, Vec::new(), random.part(2))));
-        let start = |machine| Supervisor::start(Arc::new(machine), 0, network, random, now);
+        let start = |machine| Supervisor::start(Arc::new(machine), 0, network, random, now, monitor);
         let mut supervisor = Machine::new(self.options.clone()).and_then(start).map_err(|why| why.to_string())?;
         supervisor.describe_calls(self.traces_calls);
 

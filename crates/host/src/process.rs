@@ -1,7 +1,7 @@
 //! A running program: its supervisor, the lines that it prints, and how it ends.
 
 use crate::log::{Lines, Log};
-use splitbrain_core::node::{Nanos, details};
+use splitbrain_core::node::Nanos;
 use splitbrain_kernel::files::Request;
 use splitbrain_supervisor::{Channel, Exit, GuestId, Output, Status, Supervisor};
 use std::collections::BTreeMap;
@@ -30,7 +30,7 @@ pub enum Event {
 
 impl Process {
     pub fn new(mut supervisor: Supervisor, traces_calls: bool) -> Process {
-        supervisor.describe_calls(traces_calls || details::are_wanted());
+        supervisor.describe_calls(traces_calls);
         Process {
             supervisor,
             due: Some(Nanos::ZERO),

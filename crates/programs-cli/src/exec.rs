@@ -5,10 +5,12 @@ mod streams;
 
 use crate::say;
 use clap::{ArgMatches, CommandFactory, FromArgMatches, Parser};
-use splitbrain_core::node::{Nanos, yield_points};
+use splitbrain_core::node::Nanos;
+use splitbrain_core::node::monitor::Monitor;
 use splitbrain_host::exec::{Ending, Exec, Exit};
 use splitbrain_scenario::{Seed, SeedRange};
 use std::ffi::OsString;
+use std::rc::Rc;
 use streams::Streams;
 
 pub use splitbrain_host::exec::await_machines;
@@ -76,7 +78,8 @@ impl Options {
 
         let mut streams = Streams::new(self.seeds.is_none());
         for seed in self.seeds.map_or(self.seed.0..=self.seed.0, SeedRange::all) {
-            let ending = yield_points::settle(|| exec.run(seed, streams.rewind()));
+            let monitor = Rc::new(Monitor::default());
+            let ending = monitor.settle(|| exec.run(seed, streams.rewind(), monitor.clone()));
             let ending = ending.map_err(|why| format!("`{program}` cannot start: {why}"))?;
             if self.seeds.is_none() || !matches!(ending, Ending::Exited(Exit::Code(0))) {
                 streams.finish()?;

@@ -2,7 +2,7 @@
 
 use crate::options::{Distribution, Nemesis, Options};
 use serde_json::{Value, json};
-use splitbrain_core::node::external::{self, Obstacle};
+use splitbrain_core::node::monitor::Obstacle;
 use splitbrain_core::node::{Digest, Nanos};
 use splitbrain_programs::config::Workload;
 use splitbrain_registry::{Entry, find};
@@ -216,7 +216,7 @@ impl Test {
             trial
                 .overrides
                 .extend(["faults=[]", "plan=null", "run.for=1s", "workload.operations=20"].map(str::to_owned));
-            match trial.ready(entries).and_then(|ready| external::trial(|| ready.run(0, false)).1) {
+            match trial.ready(entries).and_then(|ready| ready.run(0, false).observations.obstacle) {
                 Some(Obstacle::NeedsLog) if !has_log => has_log = true,
                 Some(Obstacle::NeedsServices) if !has_services => has_services = true,
                 _ => return self.settings(has_log, has_services),

@@ -2,6 +2,7 @@
 
 use crate::config::Config;
 use crate::process::{ASSERTIONS_VARIABLE, FLOOD, Output, Process, Wait, Wake};
+use splitbrain_core::node::monitor::Monitor;
 use splitbrain_core::node::{Nanos, NodeId, Purpose, Stream};
 use splitbrain_host::machine;
 use splitbrain_host::process::{self, Event};
@@ -36,7 +37,8 @@ pub fn check(path: &Path, config: &Config) -> Result<(), String> {
     machine::check_format(path)?;
 
     let machine = machine(path, config, NodeId::new(0), "n1");
-    match machine.and_then(|machine| supervise(machine, Stream::new(0, Purpose::Choices, 0), Nanos::ZERO)) {
+    let random = Stream::new(0, Purpose::Choices, 0);
+    match machine.and_then(|machine| supervise(machine, random, Nanos::ZERO, Rc::default())) {
         Ok(_) => Ok(()),
         Err(StartError::Program(why)) => Err(why),
         Err(StartError::System(why)) => Err(format!("{why}. {}", crate::program::WITHOUT_SUPERVISOR)),
@@ -44,9 +46,14 @@ pub fn check(path: &Path, config: &Config) -> Result<(), String> {
 }
 
 /// Starts the program with a network that reaches only its own machine.
-fn supervise(machine: Arc<Machine>, random: Stream, now: Nanos) -> Result<Supervisor, StartError> {
+fn supervise(
+    machine: Arc<Machine>,
+    random: Stream,
+    now: Nanos,
+    monitor: Rc<Monitor>,
+) -> Result<Supervisor, StartError> {
     let network = Network::new(Ipv4Addr::LOCALHOST, Vec::new(), random.part(2));
-    Supervisor::start(machine, 0, Rc::new(RefCell::new(network)), random, now)
+    Supervisor::start(machine, 0, Rc::new(RefCell::new(network)), random, now, monitor)
 }
 
 pub fn start(
@@ -54,8 +61,9 @@ pub fn start(
     config: &Config,
     random: Stream,
     now: Nanos,
+    monitor: Rc<Monitor>,
 ) -> Result<Box<dyn Process>, StartError> {
-    let process = process::Process::new(supervise(machine, random, now)?, config.trace_calls);
+    let process = process::Process::new(supervise(machine, random, now, monitor)?, config.trace_calls);
     Ok(Box::new(Supervised { process, is_busy: false, has_spoken: false }))
 }
 

@@ -17,6 +17,7 @@ mod migration;
 mod mixed;
 mod names;
 mod network;
+mod options;
 mod plan;
 mod prepared;
 mod protocol;
@@ -50,6 +51,7 @@ pub use load::{Scenario, Strict, apply_override, apply_value, id_of};
 pub use load::{bytes_of, full_path, json_of, value_of_text};
 #[doc(hidden)]
 pub use names::check_catchers;
+pub use options::{Observations, Repeat, RunOptions};
 pub use plan::{Plan, plans};
 #[doc(hidden)]
 pub use prepared::Prepared;

@@ -50,6 +50,9 @@ pub struct Scenario {
     pub drawn: Option<Vec<&'static str>>,
     /// The original text, to find the positions of errors.
     pub text: String,
+    /// Whether this host must have the programs of the nodes. A caller that starts nothing can switch this off.
+    #[doc(hidden)]
+    pub needs_programs: bool,
     /// The errors found so far.
     problems: Vec<Problem>,
     /// The keys of the parts that could not be parsed.
@@ -144,6 +147,7 @@ impl Scenario {
             overrides,
             file,
             drawn: None,
+            needs_programs: true,
             text,
             problems,
             broken,
@@ -175,7 +179,8 @@ impl Scenario {
 
         // The caller may have changed other parts since.
         let file = ScenarioFile { faults: again.file.faults, ..self.file };
-        Ok(Scenario { file, id: self.id, drawn: self.drawn, unknown_targets: Vec::new(), ..again })
+        let Scenario { id, drawn, needs_programs, .. } = self;
+        Ok(Scenario { file, id, drawn, needs_programs, unknown_targets: Vec::new(), ..again })
     }
 
     /// Returns the content as JSON. Roles stay names, because their nodes depend on the other settings.

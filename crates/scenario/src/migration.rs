@@ -78,7 +78,7 @@ impl Prepared {
 
     fn fit(&self) -> Fit {
         let lines = self.schedule.as_deref().expect("only a schedule is migrated");
-        let run = self.judged(self.play_strictly(lines, false));
+        let run = self.judged(self.play_strictly(lines, false, self.scripted_blueprint()));
 
         let expects_violation = self.scenario.file.expect.violates.is_some();
         match run.summary.ending {

@@ -60,7 +60,7 @@ impl Prepared {
         mut found: Vec<Problem>,
     ) -> Result<Self, ScenarioError> {
         let declared = scenario.clone();
-        let config = config.and_then(|config| checked_variants(config, &scenario.file, &mut found));
+        let config = config.and_then(|config| checked_variants(config, &scenario, &mut found));
         // A panic here is reported below.
         let harness = config.as_deref().and_then(|config| catch_panic(|| config.harness(scenario.file.nodes)).ok());
         let harness = harness.unwrap_or_default();
@@ -217,11 +217,11 @@ fn checked_config(
 
 fn checked_variants(
     common: Box<dyn Configured>,
-    file: &ScenarioFile,
+    scenario: &Scenario,
     found: &mut Vec<Problem>,
 ) -> Option<Box<dyn Configured>> {
-    catch_panic(|| with_variants(common, file, found)).unwrap_or_else(|panic| {
-        found.push(panicked(file, "node_config", "checks its configuration", panic));
+    catch_panic(|| with_variants(common, scenario, found)).unwrap_or_else(|panic| {
+        found.push(panicked(&scenario.file, "node_config", "checks its configuration", panic));
         None
     })
 }

@@ -2,7 +2,7 @@
 
 use crate::Prepared;
 use crate::run::AnyRun;
-use splitbrain_engine::erased::{AnyOp, AnyOutcome};
+use splitbrain_engine::erased::{AnyOp, AnyOutcome, Blueprint};
 use splitbrain_engine::observe::summary::{Ending, Summary};
 use splitbrain_engine::observe::trace::Recording;
 use splitbrain_engine::run::schedule::{self, Line};
@@ -66,10 +66,14 @@ impl Replay for RecordedSteps<'_> {
 
 impl Prepared {
     /// Plays a schedule and skips its impossible lines.
-    pub(crate) fn play_leniently(&self, lines: &[Line<AnyOp>], record: bool) -> AnyOutcome {
-        let steps = AnySteps::of(self.script(lines, false), self.scripted_blueprint());
+    pub(crate) fn play_leniently(&self, lines: &[Line<AnyOp>], record: bool, blueprint: Blueprint) -> AnyOutcome {
+        // Finding the steps plays the schedule too, so it needs the same yield points.
+        let mut rehearsal = self.scripted_blueprint();
+        rehearsal.surroundings.monitor = blueprint.surroundings.monitor.clone();
+        let steps = AnySteps::of(self.script(lines, false), rehearsal);
+
         let all: Vec<usize> = (0..steps.count()).collect();
-        let (mut outcome, steps) = steps.play(&all, record, self.scripted_blueprint());
+        let (mut outcome, steps) = steps.play(&all, record, blueprint);
         // A violation ends the run before the remaining lines.
         let ended = matches!(outcome.summary.ending, Ending::Violated(_));
         let reached = steps.last().filter(|_| ended).map_or(all.len(), |last| last + 1);

@@ -5,9 +5,11 @@ use crate::liveness::{judge_liveness, liveness_bounds, too_short};
 use crate::mixed::summed;
 use crate::names::not_promised;
 use crate::prepared::{Prepared, delays};
-use crate::{Runnable, Seeded, Verdict, VerdictKind};
+use crate::{Observations, RunOptions, Runnable, Seeded, Verdict, VerdictKind};
 use serde_json::json;
-use splitbrain_core::node::yield_points;
+use splitbrain_core::node::external::Surroundings;
+use splitbrain_core::node::failpoints::Observed;
+use splitbrain_core::node::monitor::Monitor;
 use splitbrain_core::node::{Chance, Delays, Nanos, Need, Revision, within};
 use splitbrain_engine::cluster::panics::catch_panic;
 use splitbrain_engine::config::WorkloadConfig;
@@ -15,12 +17,12 @@ use splitbrain_engine::erased::{AnyHistory, AnyOp, AnyOutcome, Blueprint};
 use splitbrain_engine::network::model::NetworkModel;
 use splitbrain_engine::observe::checks::outside_of_steps;
 use splitbrain_engine::observe::liveness::LivenessBounds;
-use splitbrain_engine::observe::story::Story;
 use splitbrain_engine::observe::summary::{Ending, Summary};
-use splitbrain_engine::observe::trace::{LineSink, Recording};
+use splitbrain_engine::observe::trace::Recording;
 use splitbrain_engine::run::schedule::{Line, ScheduleStep};
 use splitbrain_engine::run::scripted::{Script, play_any, play_to_stall};
 use splitbrain_engine::run::{setup::Setup, timed::run_any};
+use std::rc::Rc;
 
 /// A [`Run`](crate::Run) of any protocol.
 pub(crate) struct AnyRun {
@@ -28,58 +30,72 @@ pub(crate) struct AnyRun {
     pub summary: Summary,
     pub history: AnyHistory,
     pub recording: Option<Recording>,
+    pub observations: Observations,
 }
 
 impl Prepared {
     /// Runs from `seed`, and records a trace if `record` is set.
     pub(crate) fn run_from(&self, seed: u64, record: bool) -> AnyRun {
-        let outcome = yield_points::settle(|| match &self.schedule {
-            Some(lines) if self.scenario.file.lenient => self.play_leniently(lines, record),
-            Some(lines) => self.play_strictly(lines, record),
-            None => run_any(&self.setup(seed, record), self.timed_blueprint()),
-        });
-        self.judged(outcome)
+        self.run_once(seed, &mut RunOptions::recording(record))
     }
 
-    /// Does the same, and also returns the story of the run.
-    pub(crate) fn run_narrated(&self, seed: u64, record: bool) -> (AnyRun, Story) {
-        if self.schedule.is_some() {
-            let mut run = self.run_from(seed, true);
-            let story = run.recording.as_ref().map(|recording| recording.story.clone());
-            run.recording = run.recording.filter(|_| record);
-            return (run, story.unwrap_or_default());
-        }
+    /// Runs from `seed`, whatever [`RunOptions::repeat`] says. Takes the line sink.
+    pub(crate) fn run_once(&self, seed: u64, options: &mut RunOptions) -> AnyRun {
+        let monitor =
+            Rc::new(Monitor { logs_details: options.details, progress: options.progress, ..Monitor::default() });
+        let (outcome, places) = monitor.settle(|| {
+            let surroundings = Surroundings { monitor: monitor.clone(), ..Surroundings::default() };
+            surroundings.failpoints.borrow_mut().observed = options.places.then(Observed::default);
 
-        let mut outcome = yield_points::settle(|| {
-            let mut blueprint = self.timed_blueprint();
-            blueprint.tells_story = true;
-            run_any(&self.setup(seed, record), blueprint)
+            let outcome = match &self.schedule {
+                Some(lines) => self.play(lines, options, &surroundings),
+                None => self.run_timed(seed, options, &surroundings),
+            };
+            (outcome, surroundings.failpoints.take().observed)
         });
-        let story = outcome.story.take().unwrap_or_default();
-        (self.judged(outcome), story)
+
+        let mut run = self.judged(outcome);
+        run.observations.places = places.unwrap_or_default();
+        run.observations.obstacle = monitor.obstacle.take();
+        run.observations.host_inputs = monitor.host_inputs.take();
+        run
     }
 
-    /// See [`Runnable::run_into`].
-    pub(crate) fn run_with_sink(&self, seed: u64, sink: LineSink) -> AnyRun {
-        // A run of programs begins again when it finds a yield point, and a sink cannot take anything back.
-        if self.schedule.is_some() || self.is_external() {
-            return self.run_from(seed, true);
-        }
-
+    fn run_timed(&self, seed: u64, options: &mut RunOptions, surroundings: &Surroundings) -> AnyOutcome {
         let mut blueprint = self.timed_blueprint();
-        blueprint.line_sink = Some(sink);
-        self.judged(run_any(&self.setup(seed, true), blueprint))
+        blueprint.surroundings = surroundings.clone();
+        blueprint.tells_story = options.story;
+        // A run of programs begins again when it finds a yield point, and a sink cannot take anything back.
+        if !self.is_external() {
+            blueprint.line_sink = options.line_sink.take();
+        }
+
+        run_any(&Setup { twins: options.twins, ..self.setup(seed, options.record) }, blueprint)
+    }
+
+    fn play(&self, lines: &[Line<AnyOp>], options: &RunOptions, surroundings: &Surroundings) -> AnyOutcome {
+        // A schedule tells its story only while it is recorded.
+        let record = options.record || options.story;
+        let mut blueprint = self.scripted_blueprint();
+        blueprint.surroundings = surroundings.clone();
+
+        let play = if self.scenario.file.lenient { Self::play_leniently } else { Self::play_strictly };
+        let mut outcome = play(self, lines, record, blueprint);
+        if !options.record {
+            outcome.recording = None;
+        }
+        outcome
     }
 
     /// Plays a schedule up to its first impossible line.
-    pub(crate) fn play_strictly(&self, lines: &[Line<AnyOp>], record: bool) -> AnyOutcome {
+    pub(crate) fn play_strictly(&self, lines: &[Line<AnyOp>], record: bool, blueprint: Blueprint) -> AnyOutcome {
         let play = if self.scenario.file.expect.stalls.is_some() { play_to_stall } else { play_any };
-        play(&self.script(lines, record), self.scripted_blueprint())
+        play(&self.script(lines, record), blueprint)
     }
 
     /// Checks the history of a run, and compares the result with the expectations.
     pub(crate) fn judged(&self, outcome: AnyOutcome) -> AnyRun {
-        let AnyOutcome { mut summary, history, recording, configs, .. } = outcome;
+        let AnyOutcome { mut summary, history, recording, configs, story } = outcome;
         summary.bugs = summed(configs.iter().flat_map(|config| (self.protocol().bugs_after_run)(&**config)));
         summary.not_guaranteed = not_promised(&*self.config, &self.scenario.file.expect).collect();
         if self.harness().hides_leaders.is_some() {
@@ -122,7 +138,8 @@ impl Prepared {
             let place = place.map_or(String::new(), |(line, column)| format!(":{line}:{column}"));
             verdict.reasons = vec![format!("{}{place}: {line}", self.scenario.origin)];
         }
-        AnyRun { verdict, summary, history, recording }
+        let observations = Observations { story: story.unwrap_or_default(), ..Observations::default() };
+        AnyRun { verdict, summary, history, recording, observations }
     }
 
     /// Says if too few operations have completed. The limit does not apply to variants, which have other faults.

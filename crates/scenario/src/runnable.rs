@@ -1,7 +1,8 @@
 //! Runs scenarios without a type parameter for the protocol, for sweeps and commands.
 
 use crate::run::AnyRun;
-use crate::{Parting, Prepared, Replay, Scenario, ScenarioError, Twice, Verdict, VerdictKind};
+use crate::{Observations, Parting, Prepared, Repeat, Replay, RunOptions, Scenario, ScenarioError, Twice, Verdict};
+use splitbrain_core::node::monitor::Progress;
 use splitbrain_core::node::{Harness, Nanos};
 use splitbrain_core::spec::history::Operation;
 use splitbrain_core::spec::measure::{Arguments, MeasureInfo, Sample};
@@ -10,7 +11,7 @@ use splitbrain_engine::observe::availability::Availability;
 use splitbrain_engine::observe::checks::outside_of_steps;
 use splitbrain_engine::observe::story::Story;
 use splitbrain_engine::observe::summary::{Ending, Summary};
-use splitbrain_engine::observe::trace::{LineSink, Recording};
+use splitbrain_engine::observe::trace::Recording;
 
 /// A completed run, without a type parameter for the protocol.
 #[derive(Debug)]
@@ -29,6 +30,8 @@ pub struct Finished {
     pub measured: Option<Sample>,
     /// The result of running the seed twice. `None` if it ran once.
     pub twice: Option<Twice>,
+    /// All further results.
+    pub observations: Observations,
 }
 
 impl Finished {
@@ -96,13 +99,18 @@ pub trait Runnable: Seeded {
     }
     /// Runs from `seed` like [`Seeded::run`], and also returns the story of the run. This is cheaper than a recording.
     fn run_with_story(&self, seed: u64, record: bool) -> (Finished, Story) {
-        (self.run(seed, record), Story::default())
+        let mut finished = self.run_with(seed, RunOptions { story: true, ..RunOptions::recording(record) });
+        let story = std::mem::take(&mut finished.observations.story);
+        (finished, story)
     }
-    /// Records a run from `seed`. Its first events may go to `sink` instead of the recording.
+    /// Runs from `seed`. The default knows only [`RunOptions::record`] and [`RunOptions::repeat`].
     #[doc(hidden)]
-    fn run_into(&self, seed: u64, sink: LineSink) -> Finished {
-        drop(sink);
-        self.run(seed, true)
+    fn run_with(&self, seed: u64, options: RunOptions) -> Finished {
+        match options.repeat {
+            Repeat::Never => self.run(seed, options.record),
+            Repeat::Warily => self.run_warily(seed, options.record),
+            Repeat::Always => self.run_twice(seed, options.record),
+        }
     }
     /// Returns [`FamilySpec::PROBING`](splitbrain_core::spec::family::FamilySpec::PROBING).
     #[doc(hidden)]
@@ -129,6 +137,11 @@ pub trait Runnable: Seeded {
     /// # Errors
     /// Returns an error with the end of its log if a server or a driver does not start.
     fn try_start(&self) -> Result<(), ScenarioError> {
+        self.try_start_with(None)
+    }
+    /// Does the same with [`RunOptions::progress`].
+    #[doc(hidden)]
+    fn try_start_with(&self, _progress: Option<Progress>) -> Result<(), ScenarioError> {
         Ok(())
     }
 
@@ -145,24 +158,11 @@ impl Seeded for Prepared {
     }
 
     fn run_twice(&self, seed: u64, record: bool) -> Finished {
-        let (run, twice) = self.compare_two_runs(seed, record);
-        self.finished(run).with(twice)
+        self.run_with(seed, RunOptions { repeat: Repeat::Always, ..RunOptions::recording(record) })
     }
 
     fn run_warily(&self, seed: u64, record: bool) -> Finished {
-        /// A second run of up to this many steps takes hardly longer than the start of the nodes.
-        const SHORT: u64 = 1000;
-
-        let first = self.run_from(seed, record);
-        if self.harness().seldom_differs
-            && first.summary.steps > SHORT
-            && first.summary.ending == Ending::Completed
-            && first.verdict.kind != VerdictKind::Unmet
-        {
-            return self.finished(first);
-        }
-        let (run, twice) = self.compare_with_second_run(first, seed, record);
-        self.finished(run).with(twice)
+        self.run_with(seed, RunOptions { repeat: Repeat::Warily, ..RunOptions::recording(record) })
     }
 
     fn allows_idle_faults(&self) -> bool {
@@ -170,7 +170,7 @@ impl Seeded for Prepared {
     }
 
     fn lint(&self, seed: u64) -> Finished {
-        self.finished(self.run_with_twins(seed))
+        self.run_with(seed, RunOptions { twins: true, ..RunOptions::default() })
     }
 
     fn find_parting(&self, seed: u64) -> Option<Parting> {
@@ -180,16 +180,16 @@ impl Seeded for Prepared {
 
 impl Runnable for Prepared {
     fn measure(&self, seed: u64, record: bool, measure: Option<(&str, &Arguments)>) -> Finished {
-        let AnyRun { verdict, summary, recording, history } = self.run_from(seed, record);
+        let AnyRun { verdict, summary, recording, history, observations } = self.run_from(seed, record);
         let operations = history.operations(&summary.clients.unknown_reads);
         let measured = measure.and_then(|(name, arguments)| {
             let place = self.measures().iter().position(|measure| measure.name == name)?;
             Some(match history.sample(place, arguments) {
-                Sample::Nothing if !self.is_external() => self.run_narrated(seed, false).1.sample(place),
+                Sample::Nothing if !self.is_external() => self.run_with_story(seed, false).1.sample(place),
                 sample => sample,
             })
         });
-        Finished { verdict, summary, history: Vec::new(), recording, operations, measured, twice: None }
+        Finished { verdict, summary, history: Vec::new(), recording, operations, measured, twice: None, observations }
     }
 
     fn steps(&self, seed: u64) -> Result<Box<dyn Replay + '_>, String> {
@@ -242,13 +242,16 @@ impl Runnable for Prepared {
             .collect()
     }
 
-    fn run_with_story(&self, seed: u64, record: bool) -> (Finished, Story) {
-        let (run, story) = self.run_narrated(seed, record);
-        (self.finished(run), story)
-    }
+    fn run_with(&self, seed: u64, mut options: RunOptions) -> Finished {
+        assert!(options.line_sink.is_none() || options.repeat == Repeat::Never, "a comparison needs whole traces");
 
-    fn run_into(&self, seed: u64, sink: LineSink) -> Finished {
-        self.finished(self.run_with_sink(seed, sink))
+        let first = self.run_once(seed, &mut options);
+        if !self.needs_second_run(&first, options.repeat) {
+            return self.finished(first);
+        }
+
+        let (run, twice) = self.compare(first, self.run_once(seed, &mut options), seed);
+        self.finished(run).with(twice)
     }
 
     fn probing_operations(&self) -> &'static [&'static str] {
@@ -271,15 +274,15 @@ impl Runnable for Prepared {
         self.run_probes(seed, deadline)
     }
 
-    fn try_start(&self) -> Result<(), ScenarioError> {
-        if self.harness().runs_servers { self.run_trial() } else { Ok(()) }
+    fn try_start_with(&self, progress: Option<Progress>) -> Result<(), ScenarioError> {
+        if self.harness().runs_servers { self.run_trial(progress) } else { Ok(()) }
     }
 }
 
 impl Prepared {
     /// Turns the history of a run into text. The family's own code formats the operations, and it may panic.
     fn finished(&self, run: AnyRun) -> Finished {
-        let AnyRun { mut verdict, mut summary, recording, history } = run;
+        let AnyRun { mut verdict, mut summary, recording, history, observations } = run;
         let lines = || match recording {
             Some(_) => self.named_by_promise(history.json_lines()),
             None => Vec::new(),
@@ -289,7 +292,16 @@ impl Prepared {
             verdict = Verdict::on(&summary, &self.scenario.file.expect);
             Vec::new()
         });
-        Finished { verdict, summary, history, recording, operations: Vec::new(), measured: None, twice: None }
+        Finished {
+            verdict,
+            summary,
+            history,
+            recording,
+            operations: Vec::new(),
+            measured: None,
+            twice: None,
+            observations,
+        }
     }
 
     /// Writes the consistency model of a history into its first line, if the model is weaker than `check` assumes.

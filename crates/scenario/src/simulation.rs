@@ -2,13 +2,14 @@
 
 use crate::protocol::{ConfigOf, ProtocolType};
 use crate::run::AnyRun;
-use crate::{Finished, Parting, Prepared, Replay, Runnable, Scenario, ScenarioError, Seeded, Twice, Verdict};
+use crate::{
+    Finished, Parting, Prepared, Replay, RunOptions, Runnable, Scenario, ScenarioError, Seeded, Twice, Verdict,
+};
 use splitbrain_core::node::{Nanos, Node, Protocol};
 use splitbrain_core::spec::family::FamilySpec;
 use splitbrain_core::spec::history::History;
 use splitbrain_core::spec::measure::{Arguments, MeasureInfo};
 use splitbrain_engine::observe::availability::Availability;
-use splitbrain_engine::observe::story::Story;
 use splitbrain_engine::observe::summary::Summary;
 use splitbrain_engine::observe::trace::Recording;
 use std::fmt;
@@ -134,7 +135,7 @@ impl<N: Protocol<Family: FamilySpec>> Simulation<N> {
     ///
     /// The steps of a schedule run only once.
     pub fn lint(&self, seed: u64) -> Run<N> {
-        Run::typed(self.prepared.run_with_twins(seed))
+        Run::typed(self.prepared.run_once(seed, &mut RunOptions { twins: true, ..RunOptions::default() }))
     }
 
     /// Runs twice from `seed`, in the same thread, and compares everything that is visible of the two runs. Returns the
@@ -151,7 +152,7 @@ impl<N: Protocol<Family: FamilySpec>> Simulation<N> {
 }
 
 impl<N: Node<Family: FamilySpec>> Run<N> {
-    fn typed(AnyRun { verdict, summary, history, recording }: AnyRun) -> Self {
+    fn typed(AnyRun { verdict, summary, history, recording, .. }: AnyRun) -> Self {
         Run { verdict, summary, history: history.typed::<N::Family>(), recording }
     }
 }
@@ -216,8 +217,8 @@ impl<N: Protocol<Family: FamilySpec>> Runnable for Simulation<N> {
         self.prepared.may_differ()
     }
 
-    fn run_with_story(&self, seed: u64, record: bool) -> (Finished, Story) {
-        self.prepared.run_with_story(seed, record)
+    fn run_with(&self, seed: u64, options: RunOptions) -> Finished {
+        self.prepared.run_with(seed, options)
     }
 
     fn has_probes(&self) -> bool {

@@ -1,13 +1,13 @@
 //! Starts real servers once without faults. If that fails, the scenario is wrong, and no search should begin.
 
-use crate::{Expect, Prepared, Problem, RunConfig, ScenarioError, ScenarioFile};
+use crate::{Expect, Prepared, Problem, RunConfig, RunOptions, ScenarioError, ScenarioFile};
 use splitbrain_core::node::Nanos;
-use splitbrain_core::node::external::{self, Obstacle};
+use splitbrain_core::node::monitor::{Obstacle, Progress};
 use splitbrain_engine::config::{DiskConfig, NetworkConfig, WorkloadConfig};
 use splitbrain_engine::observe::summary::Ending;
 
 impl Prepared {
-    pub(crate) fn run_trial(&self) -> Result<(), ScenarioError> {
+    pub(crate) fn run_trial(&self, progress: Option<Progress>) -> Result<(), ScenarioError> {
         let declared = &self.declared.file;
         let WorkloadConfig { timeout, deadline, .. } = declared.workload;
         let file = ScenarioFile {
@@ -24,7 +24,8 @@ impl Prepared {
         };
 
         let calm = Prepared::of(self.protocol(), self.declared.with_file(file)?)?;
-        let why = match external::trial(|| calm.run_from(0, false).summary.ending) {
+        let run = calm.run_once(0, &mut RunOptions { progress, ..RunOptions::default() });
+        let why = match (run.summary.ending, run.observations.obstacle) {
             (Ending::Completed, _) => None,
             (_, Some(Obstacle::NoStart(why))) => Some(why),
             (Ending::Stalled(reasons), _) if declared.expect.stalls.is_none() => {

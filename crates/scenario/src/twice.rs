@@ -2,12 +2,10 @@
 //! order of a hash map, a clock, a thread, or a counter that outlives the run. Two different runs reveal that.
 
 use crate::run::AnyRun;
-use crate::{Finished, Prepared, Verdict, VerdictKind};
-use splitbrain_core::node::details;
-use splitbrain_core::node::external;
+use crate::{Finished, Prepared, Repeat, RunOptions, Runnable, Verdict, VerdictKind};
 use splitbrain_engine::observe::summary::Ending;
 use splitbrain_engine::observe::trace::{Line, TraceEvent};
-use splitbrain_engine::run::{interrupt, setup::Setup, timed::run_any};
+use splitbrain_engine::run::interrupt;
 
 /// The result of running a seed twice.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -53,6 +51,9 @@ impl Parting {
 /// difference: a set of two elements has the same order in every other run.
 const PAIRS_MAX: u32 = 32;
 
+/// A second run of up to this many steps takes hardly longer than the start of the nodes.
+const SHORT_RUN_STEPS: u64 = 1000;
+
 /// The supervisor cannot intercept this instruction.
 fn likely_source(host_inputs: &[String]) -> String {
     const OTHERS: &str = "a file of the host that changes, or the instruction `rdrand` outside libstdc++ and OpenSSL";
@@ -63,25 +64,23 @@ fn likely_source(host_inputs: &[String]) -> String {
 }
 
 impl Prepared {
-    /// Runs every handler a second time on a copy of its node, unless the scenario is a schedule.
-    pub(crate) fn run_with_twins(&self, seed: u64) -> AnyRun {
-        if self.schedule.is_some() {
-            return self.run_from(seed, false);
+    pub(crate) fn needs_second_run(&self, first: &AnyRun, repeat: Repeat) -> bool {
+        match repeat {
+            Repeat::Never => false,
+            Repeat::Always => true,
+            Repeat::Warily => {
+                let has_passed = first.summary.ending == Ending::Completed && first.verdict.kind != VerdictKind::Unmet;
+                !has_passed || first.summary.steps <= SHORT_RUN_STEPS || !self.harness().seldom_differs
+            }
         }
-        let setup = Setup { twins: true, ..self.setup(seed, false) };
-        self.judged(run_any(&setup, self.timed_blueprint()))
     }
 
     /// Runs twice in this thread. Returns the run with the worse verdict, and the differences.
     pub(crate) fn compare_two_runs(&self, seed: u64, record: bool) -> (AnyRun, Twice) {
-        self.compare_with_second_run(self.run_from(seed, record), seed, record)
+        self.compare(self.run_from(seed, record), self.run_from(seed, record), seed)
     }
 
-    pub(crate) fn compare_with_second_run(&self, first: AnyRun, seed: u64, record: bool) -> (AnyRun, Twice) {
-        external::take_host_inputs();
-        let second = self.run_from(seed, record);
-        let host_inputs = external::take_host_inputs();
-
+    pub(crate) fn compare(&self, first: AnyRun, second: AnyRun, seed: u64) -> (AnyRun, Twice) {
         let worse_is_second = second.verdict.kind.badness() > first.verdict.kind.badness();
         if interrupt::is_set() {
             return (if worse_is_second { second } else { first }, Twice::Interrupted);
@@ -107,13 +106,16 @@ impl Prepared {
         } else if self.config.may_differ() && run.verdict.kind == VerdictKind::Unmet {
             run.verdict.kind = VerdictKind::Undecided;
         }
-        run.verdict.reasons.extend(self.config.may_differ().then(|| likely_source(&host_inputs)));
+        if self.config.may_differ() {
+            run.verdict.reasons.push(likely_source(&run.observations.host_inputs));
+        }
         (run, Twice::Differs(Box::new(difference)))
     }
 
     /// Compares two more runs in which the nodes log every detail, such as each system call of a program.
     fn parting_in_detail(&self, seed: u64) -> Option<Parting> {
-        let lines = || details::wanted_in(|| self.run_from(seed, true)).recording.map(|recording| recording.lines);
+        let mut options = RunOptions { details: true, ..RunOptions::recording(true) };
+        let mut lines = || self.run_once(seed, &mut options).recording.map(|recording| recording.lines);
         let (first, second) = (lines()?, lines()?);
         first_difference(&first, &second, |one, other| one != other).filter(|_| !interrupt::is_set())
     }

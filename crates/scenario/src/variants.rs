@@ -3,7 +3,7 @@
 use crate::load::section_with;
 use crate::mixed::{Mixed, rules_of};
 use crate::protocol::Configured;
-use crate::{Problem, ScenarioFile};
+use crate::{Problem, Scenario, ScenarioFile};
 use serde_json::{Map, Value};
 use splitbrain_engine::erased::Variants;
 use splitbrain_engine::faults::declared::Kind;
@@ -16,7 +16,7 @@ const VARIANTS_MAX: usize = 256;
 
 /// The configurations so far. The first one is the scenario's `config`.
 struct Found<'f> {
-    file: &'f ScenarioFile,
+    scenario: &'f Scenario,
     configs: Vec<Box<dyn Configured>>,
     /// Each configuration as it is written, and with all defaults.
     values: Vec<(Keys, Value)>,
@@ -26,15 +26,21 @@ struct Found<'f> {
 /// Adds the variants that the scenario declares to its configuration. Returns `None` if one is invalid.
 pub(crate) fn with_variants(
     common: Box<dyn Configured>,
-    file: &ScenarioFile,
+    scenario: &Scenario,
     problems: &mut Vec<Problem>,
 ) -> Option<Box<dyn Configured>> {
+    if let Err((key, why)) = check_programs(&*common, scenario) {
+        problems.push(Problem::at(format!("config.{key}"), why));
+        return None;
+    }
+
+    let file = &scenario.file;
     let changes = changes(file);
     if changes.is_empty() && file.node_config.is_empty() {
         return Some(common);
     }
     let values = vec![(file.config.clone(), common.to_json().ok()?)];
-    let mut found = Found { file, configs: vec![common], values, problems };
+    let mut found = Found { scenario, configs: vec![common], values, problems };
 
     let mut variants = Variants::default();
     for (node, change) in &file.node_config {
@@ -55,6 +61,14 @@ pub(crate) fn with_variants(
     }
     variants.changes = changes.into_iter().map(|(_, change)| Value::Object(change).to_string()).collect();
     Some(Box::new(Mixed::new(found.configs, variants)))
+}
+
+/// Checks that this host has the programs of a valid configuration. Returns the key of a missing one, and the reason.
+fn check_programs(config: &dyn Configured, scenario: &Scenario) -> Result<(), (&'static str, String)> {
+    if !scenario.needs_programs || !config.protocol().is_external {
+        return Ok(());
+    }
+    config.harness(scenario.file.nodes).abilities.missing_programs.into_iter().next().map_or(Ok(()), Err)
 }
 
 /// Returns the changes that faults make, each with its key in the scenario.
@@ -111,7 +125,7 @@ impl Found<'_> {
                 format!("the nodes can have more than {VARIANTS_MAX} different configurations"),
             ));
         }
-        let (common, nodes) = (&*self.configs[0], self.file.nodes);
+        let (common, nodes) = (&*self.configs[0], self.scenario.file.nodes);
         let differing = differences(&self.values[0].1, resolved, "");
         match common.protocol().node_options {
             Some(allowed) => {
@@ -131,7 +145,8 @@ impl Found<'_> {
             }
             None => {}
         }
-        config.check_config(nodes).map_err(|(key, why)| (key.to_owned(), why))
+        let checked = config.check_config(nodes).and_then(|()| check_programs(config, self.scenario));
+        checked.map_err(|(key, why)| (key.to_owned(), why))
     }
 }
 

@@ -12,6 +12,7 @@ use nix::libc::{S_IFCHR, S_IFDIR, S_IFIFO, S_IFMT, S_IFREG};
 use nix::poll::{PollFd, PollFlags, PollTimeout, poll};
 use nix::sys::stat::{fstat, major, makedev};
 use nix::unistd::Pid;
+use splitbrain_core::node::monitor::Monitor;
 use std::cell::Cell;
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
@@ -53,7 +54,7 @@ pub struct OpenFile {
 const TERMINALS: [u64; 2] = [5, 136];
 
 impl Descriptor {
-    fn of(duplicate: OwnedFd, machine: &Machine) -> nix::Result<Self> {
+    fn of(duplicate: OwnedFd, machine: &Machine, monitor: &Monitor) -> nix::Result<Self> {
         let status = fstat(&duplicate)?;
         if let Some((_, channel)) = machine.outputs.iter().find(|(file, _)| *file == status.into()) {
             return Ok(Descriptor::Output(*channel));
@@ -62,7 +63,7 @@ impl Descriptor {
         Ok(match status.st_mode & S_IFMT {
             S_IFCHR if [makedev(1, 8), makedev(1, 9)].contains(&status.st_rdev) => Descriptor::Entropy,
             S_IFREG if status.st_dev == machine.devices.proc => {
-                Volatile::of(&path()).map_or(Descriptor::File, |kind| Descriptor::Volatile(duplicate, kind))
+                Volatile::of(&path(), monitor).map_or(Descriptor::File, |kind| Descriptor::Volatile(duplicate, kind))
             }
             S_IFREG | S_IFDIR if machine.devices.own(status.into()) => {
                 Descriptor::Private(OpenFile { file: duplicate, identity: status.into(), has_error: Cell::new(false) })
@@ -142,11 +143,11 @@ impl Descriptors {
         Ok(Descriptors { process: sys::open_process(process)?, known })
     }
 
-    pub fn get(&mut self, number: RawFd, machine: &Machine) -> nix::Result<Rc<Descriptor>> {
+    pub fn get(&mut self, number: RawFd, machine: &Machine, monitor: &Monitor) -> nix::Result<Rc<Descriptor>> {
         if let Some(known) = self.known.get(&number) {
             return Ok(known.clone());
         }
-        let descriptor = Rc::new(Descriptor::of(self.duplicate(number)?, machine)?);
+        let descriptor = Rc::new(Descriptor::of(self.duplicate(number)?, machine, monitor)?);
         self.insert(number, descriptor.clone());
         Ok(descriptor)
     }

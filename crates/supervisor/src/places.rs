@@ -8,7 +8,7 @@ use splitbrain_core::node::Digest;
 use splitbrain_core::node::failpoints::Selector;
 use splitbrain_core::node::places::{CallKind, Place, PlaceId, form_of_line, form_of_path};
 use std::collections::BTreeMap;
-use std::rc::Rc;
+use std::sync::Arc;
 
 /// The number of callers in the description of a place.
 const CALLERS_SHOWN: usize = 5;
@@ -42,7 +42,7 @@ impl Act {
 /// The places of a process, until its code changes.
 pub struct Places {
     code: Code,
-    known: BTreeMap<u64, Rc<Place>>,
+    known: BTreeMap<u64, Arc<Place>>,
 }
 
 impl Places {
@@ -50,7 +50,7 @@ impl Places {
         Places { code: Code::of(thread.id), known: BTreeMap::new() }
     }
 
-    pub fn find(&mut self, act: &Act, thread: &Thread) -> Rc<Place> {
+    pub fn find(&mut self, act: &Act, thread: &Thread) -> Arc<Place> {
         let registers = &thread.call.as_ref().expect("the thread has stopped before a call").registers;
         let stack = self.code.unwind(Memory(thread.id), registers);
 
@@ -64,7 +64,7 @@ impl Places {
                 stack.iter().filter_map(|address| self.code.frame(*address)).map(Caller::of).collect();
             let id = PlaceId(Digest::fingerprint(&(call, &subject, &callers, previous)) as u32);
             let context = context(&callers, previous, &self.code.program);
-            Rc::new(Place {
+            Arc::new(Place {
                 id,
                 call,
                 subject,

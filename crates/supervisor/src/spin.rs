@@ -6,7 +6,7 @@
 //! - If all registers repeat, the loop changes nothing, and the number of its rounds does not matter. The thread
 //!   continues to a fixed point of the loop, and yields there.
 //! - Any other loop may be a long computation, and continues until the patience is over. Then the run starts again,
-//!   with a [yield point](yield_points) in that loop.
+//!   with a [yield point](YieldPoint) in that loop.
 //!
 //! Both use the breakpoints of the processor, which leave the code as it is.
 
@@ -23,7 +23,7 @@ use nix::libc::{self, SIGTRAP};
 use nix::sys::ptrace;
 use nix::unistd::Pid;
 use sample::Sample;
-use splitbrain_core::node::yield_points::{self, YieldPoint};
+use splitbrain_core::node::monitor::{Monitor, YieldPoint};
 use std::path::PathBuf;
 use std::sync::{Mutex, PoisonError};
 
@@ -70,14 +70,17 @@ fn set_breakpoint(thread: Pid, number: usize, address: Option<u64>) -> nix::Resu
     ptrace::write_user(thread, register(7), others | i64::from(address.is_some()) << (2 * number))
 }
 
-fn points_of(thread: Pid) -> Vec<u64> {
-    let own = yield_points::known().into_iter().filter(|point| point.executable == executable(thread));
+fn points_of(thread: Pid, monitor: &Monitor) -> Vec<u64> {
+    let points = monitor.yield_points.borrow();
+    let own = points.iter().filter(|point| point.executable == executable(thread));
     own.map(|point| point.address).collect()
 }
 
 /// Sets the yield points of a new thread, or of one that has executed a program.
-pub fn arm(thread: Pid) -> nix::Result<()> {
-    (0..).zip(points_of(thread)).try_for_each(|(number, address)| set_breakpoint(thread, number, Some(address)))
+pub fn arm(thread: Pid, monitor: &Monitor) -> nix::Result<()> {
+    (0..)
+        .zip(points_of(thread, monitor))
+        .try_for_each(|(number, address)| set_breakpoint(thread, number, Some(address)))
 }
 
 pub fn is_at_breakpoint(thread: Pid) -> bool {
@@ -141,8 +144,8 @@ impl Supervisor {
             if !endless.contains(&point) {
                 endless.push(point.clone());
             }
-            if !is_alone && points_of(id).len() < POINTS_MAX {
-                yield_points::add(point);
+            if !is_alone && points_of(id, &self.monitor).len() < POINTS_MAX {
+                self.monitor.add_yield_point(point);
             }
         }
         Ok(Looked::EndsTurn)

@@ -18,9 +18,11 @@ use nix::fcntl::{FcntlArg, OFlag, fcntl, open};
 use nix::sys::ptrace::{self, Options as Trace};
 use nix::sys::stat::Mode;
 use nix::unistd::{Pid, read};
+use splitbrain_core::node::monitor::Monitor;
 use splitbrain_core::node::{Nanos, Stream};
 use std::collections::VecDeque;
 use std::os::fd::AsFd;
+use std::rc::Rc;
 use std::sync::Arc;
 
 const NO_INTERPRETER: &str = "its interpreter does not exist: see `ldd`, or its `#!` line, which must not end in CRLF";
@@ -37,8 +39,10 @@ impl Supervisor {
         network: SharedNetwork,
         random: Stream,
         now: Nanos,
+        monitor: Rc<Monitor>,
     ) -> Result<Supervisor, StartError> {
-        let mut supervisor = Supervisor::attach(machine, command, network, random).map_err(StartError::of_tracing)?;
+        let mut supervisor =
+            Supervisor::attach(machine, command, network, random, monitor).map_err(StartError::of_tracing)?;
 
         // Real nodes never start in the same nanosecond, and programs seed generators with that time.
         let now = supervisor.clock.follow(now);
@@ -48,7 +52,13 @@ impl Supervisor {
         Ok(supervisor)
     }
 
-    fn attach(machine: Arc<Machine>, command: u8, network: SharedNetwork, random: Stream) -> nix::Result<Supervisor> {
+    fn attach(
+        machine: Arc<Machine>,
+        command: u8,
+        network: SharedNetwork,
+        random: Stream,
+        monitor: Rc<Monitor>,
+    ) -> nix::Result<Supervisor> {
         let page = open(&machine.path(CLOCK_FILE), OFlag::O_RDWR | OFlag::O_CLOEXEC, Mode::empty())?;
         let clock = Clock::new(SharedWords::map(page.as_fd())?);
 
@@ -94,6 +104,7 @@ impl Supervisor {
             watch: Watch::new(machine.options.patience, machine.options.interrupt),
             pin: Pin::get(),
             machine,
+            monitor,
         };
 
         supervisor.trace(process, None)?;

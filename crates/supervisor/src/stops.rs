@@ -240,7 +240,7 @@ impl Supervisor {
 
         // The program may have held locks through the descriptors that it has lost.
         self.retry_locks();
-        spin::arm(process)?;
+        spin::arm(process, &self.monitor)?;
         instructions::trap_in_program(process);
         vdso::install(process, [self.entropy.next_word(), self.entropy.next_word()])
     }
@@ -251,7 +251,7 @@ impl Supervisor {
         self.threads_created += 1;
         self.threads.push(Thread::new(child, if is_thread { process } else { child }, self.threads_created));
         sys::wait(Some(child))?;
-        spin::arm(child)?;
+        spin::arm(child, &self.monitor)?;
         if !is_thread {
             let descriptors = Descriptors::new(child, Some(self.descriptors(process)))?;
             self.processes.push(Process::new(child, descriptors, self.guest_of(process)));

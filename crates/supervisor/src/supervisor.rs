@@ -14,6 +14,7 @@ use crate::watchdog::{Stuck, Watch};
 
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
+use splitbrain_core::node::monitor::Monitor;
 use splitbrain_core::node::{Nanos, Stream};
 use std::collections::VecDeque;
 use std::rc::{Rc, Weak};
@@ -39,6 +40,7 @@ const PREEMPTION_INTERVAL: u64 = 256;
 /// A running program. Dropping it kills all its processes, which closes their sockets.
 pub struct Supervisor {
     pub(crate) machine: Arc<Machine>,
+    pub(crate) monitor: Rc<Monitor>,
     pub(crate) clock: Clock,
     /// The random bytes of the program, and the choices of the scheduler.
     pub(crate) entropy: Stream,
@@ -130,9 +132,9 @@ impl Supervisor {
         self.threads.iter().filter(|thread| thread.parked.is_some()).filter_map(line).collect()
     }
 
-    /// Sets whether the outputs contain a description of each call.
+    /// Sets whether the outputs contain a description of each call, even if the run does not log details.
     pub fn describe_calls(&mut self, describes: bool) {
-        self.describes_calls = describes;
+        self.describes_calls = describes || self.monitor.logs_details;
     }
 
     /// Returns the last file that the program could not open for writing, because the host's files are read-only.

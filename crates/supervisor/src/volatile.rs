@@ -3,7 +3,8 @@
 
 use crate::machine::Machine;
 use crate::paths::path_of;
-use splitbrain_core::node::{Stream, external};
+use splitbrain_core::node::Stream;
+use splitbrain_core::node::monitor::Monitor;
 use std::os::fd::OwnedFd;
 use std::path::Path;
 
@@ -54,7 +55,7 @@ pub enum Volatile {
 }
 
 impl Volatile {
-    pub fn of(path: &Path) -> Option<Self> {
+    pub fn of(path: &Path, monitor: &Monitor) -> Option<Self> {
         let is_of_process = path.parent()?.file_name()?.to_str()?.parse::<u32>().is_ok();
         match path.file_name()?.to_str()? {
             "uuid" => Some(Volatile::Uuid),
@@ -78,7 +79,7 @@ impl Volatile {
             "cgroups" => Some(Volatile::Fixed("#subsys_name\thierarchy\tnum_cgroups\tenabled\n")),
             name => {
                 if !STEADY.contains(&name) && !path.starts_with("/proc/sys") {
-                    external::note_host_input(path.display().to_string());
+                    monitor.note_host_input(path.display().to_string());
                 }
                 None
             }

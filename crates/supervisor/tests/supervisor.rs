@@ -66,7 +66,7 @@ fn start(machine: &Arc<Machine>, seed: u64, now: Nanos) -> Supervisor {
 fn try_start(machine: &Arc<Machine>, seed: u64, now: Nanos) -> Result<Supervisor, StartError> {
     let random = Stream::new(seed, Purpose::Choices, 0);
     let network = Network::new(ADDRESS, Vec::new(), random.part(2));
-    Supervisor::start(machine.clone(), 0, Rc::new(RefCell::new(network)), random, now)
+    Supervisor::start(machine.clone(), 0, Rc::new(RefCell::new(network)), random, now, Rc::default())
 }
 
 /// Runs a program until it ends, waits for input, or has reached `until`. Returns its standard output.

@@ -1,16 +1,16 @@
 //! All that the simulator knows about nodes that run external programs.
 //!
 //! The engine tells such a node about the [`Event`]s of its machine, and shows it its [`Surroundings`]. The node tells
-//! a [`trial`] about an [`Obstacle`], and the trace about the [`LogKind`] of each line.
+//! the [`Monitor`] about obstacles, and the trace about the [`LogKind`] of each line.
 
 use super::failpoints::SharedFailpoints;
+use super::monitor::Monitor;
 use super::order::Order;
 use super::{NodeId, RequestId};
 use std::any::Any;
 use std::cell::{OnceCell, RefCell};
 use std::collections::{BTreeMap, VecDeque};
 use std::rc::Rc;
-use std::sync::OnceLock;
 
 /// Something that happens to a machine while it stays up.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -43,6 +43,7 @@ pub struct Surroundings {
     pub shared: Rc<OnceCell<Rc<dyn Any>>>,
     /// Those of all machines.
     pub failpoints: SharedFailpoints,
+    pub monitor: Rc<Monitor>,
     /// The kind of each `Effect::Log` that has not been carried out. That released type has room only for the text.
     pub log_kinds: RefCell<VecDeque<LogKind>>,
     /// Why the node has declined the latest [`Order`], if it has.
@@ -79,6 +80,8 @@ pub struct Abilities {
     pub is_durable: bool,
     /// Sentences about files of the user that nothing uses.
     pub warnings: Vec<String>,
+    /// For each node that needs a program which this host lacks: the key of `config`, and the reason.
+    pub missing_programs: Vec<(&'static str, String)>,
 }
 
 /// The names of the operations of a workload.
@@ -119,62 +122,4 @@ impl LogKind {
             LogKind::Remark | LogKind::Damage => "",
         }
     }
-}
-
-/// Why a scenario cannot test its programs as it is written.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Obstacle {
-    /// A program does not start. The text is a sentence for the user.
-    NoStart(String),
-    /// It calls a service of Maelstrom.
-    NeedsServices,
-    /// It reports the facts of a replicated log.
-    NeedsLog,
-}
-
-thread_local! {
-    /// The obstacles so far, during a trial.
-    static TRIAL: RefCell<Option<Vec<Obstacle>>> = const { RefCell::new(None) };
-    static HOST_INPUTS: RefCell<Vec<String>> = const { RefCell::new(Vec::new()) };
-}
-
-static PROGRESS: OnceLock<fn(&str)> = OnceLock::new();
-
-/// Makes a run that only finds out whether the programs work. Returns its first obstacle too.
-pub fn trial<T>(run: impl FnOnce() -> T) -> (T, Option<Obstacle>) {
-    TRIAL.set(Some(Vec::new()));
-    let result = run();
-    (result, TRIAL.take().into_iter().flatten().next())
-}
-
-/// Reports an obstacle, if this run is a trial.
-pub fn report(obstacle: Obstacle) {
-    TRIAL.with_borrow_mut(|trial| trial.as_mut().map(|obstacles| obstacles.push(obstacle)));
-}
-
-/// Sets the function that shows how far a trial has come.
-pub fn watch_trials(show: fn(&str)) {
-    let _ = PROGRESS.set(show);
-}
-
-/// Passes a line to that function, if this run is a trial.
-pub fn progress(line: impl FnOnce() -> String) {
-    if let Some(show) = PROGRESS.get().filter(|_| TRIAL.with_borrow(Option::is_some)) {
-        show(&line());
-    }
-}
-
-/// Notes the name of something that a program has read although it is not simulated.
-pub fn note_host_input(name: String) {
-    const NAMES_MAX: usize = 16;
-    HOST_INPUTS.with_borrow_mut(|names| {
-        if names.len() < NAMES_MAX && !names.contains(&name) {
-            names.push(name);
-        }
-    });
-}
-
-/// Returns these names since the last call. They are the suspects if two runs differ.
-pub fn take_host_inputs() -> Vec<String> {
-    HOST_INPUTS.take()
 }

@@ -10,6 +10,7 @@ use serde::{Deserialize, Serialize};
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
+use std::sync::Arc;
 
 /// When a failpoint strikes.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -95,7 +96,7 @@ pub struct Armed {
 pub struct Visit {
     pub time: Nanos,
     pub node: NodeId,
-    pub place: Rc<Place>,
+    pub place: Arc<Place>,
 }
 
 /// A call at which a failpoint strikes.
@@ -145,7 +146,7 @@ impl Failpoints {
     }
 
     /// Counts a call, and returns the strike that is due at it.
-    pub fn visit(&mut self, node: NodeId, place: Rc<Place>, matches: &dyn Fn(&Selector) -> bool) -> Option<Strike> {
+    pub fn visit(&mut self, node: NodeId, place: Arc<Place>, matches: &dyn Fn(&Selector) -> bool) -> Option<Strike> {
         let (visit, mut due) = (Visit { time: self.now, node, place }, None);
         for armed in self.armed.iter_mut().filter(|armed| armed.nodes.contains(&node) && matches(&armed.selector)) {
             if armed.spared > 0 {
@@ -172,26 +173,4 @@ impl Failpoints {
         self.observed.iter_mut().for_each(|observed| observed.strikes.push(strike.clone()));
         true
     }
-}
-
-thread_local! {
-    /// During [`observe`], the failpoints of the latest run. The released results of a run have no room for them.
-    static LATEST: RefCell<Option<SharedFailpoints>> = const { RefCell::new(None) };
-}
-
-/// Does some work, and also returns the places of its last run.
-pub fn observe<T>(work: impl FnOnce() -> T) -> (T, Observed) {
-    let outer = LATEST.replace(Some(SharedFailpoints::default()));
-    let result = work();
-    (result, LATEST.replace(outer).and_then(|latest| latest.take().observed).unwrap_or_default())
-}
-
-/// Registers a run that begins.
-pub fn begin_run(failpoints: &SharedFailpoints) {
-    LATEST.with_borrow_mut(|latest| {
-        if let Some(latest) = latest {
-            failpoints.borrow_mut().observed = Some(Observed::default());
-            *latest = failpoints.clone();
-        }
-    });
 }

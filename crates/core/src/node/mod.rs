@@ -18,11 +18,7 @@ mod amount;
 mod choices;
 mod context;
 mod deprecated;
-#[doc(hidden)]
-pub mod details;
 mod digest;
-#[doc(hidden)]
-pub mod dry_run;
 #[doc(hidden)]
 pub mod external;
 #[doc(hidden)]
@@ -35,6 +31,8 @@ mod id;
 #[doc(hidden)]
 pub mod input;
 mod leaders;
+#[doc(hidden)]
+pub mod monitor;
 #[doc(hidden)]
 pub mod order;
 mod part;
@@ -51,8 +49,6 @@ mod schema;
 mod sorted;
 mod time;
 mod traits;
-#[doc(hidden)]
-pub mod yield_points;
 
 #[doc(hidden)]
 pub use amount::{BadAmount, scaled, split_amount};

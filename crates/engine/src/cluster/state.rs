@@ -76,8 +76,13 @@ pub(crate) struct Cluster {
 }
 
 impl Cluster {
-    pub fn new(judge: Judge, choices: Vec<Choices>, immediate: bool, record: bool) -> Self {
-        let surroundings = Surroundings::default();
+    pub fn new(
+        judge: Judge,
+        choices: Vec<Choices>,
+        immediate: bool,
+        record: bool,
+        surroundings: &Surroundings,
+    ) -> Self {
         let slot = |choices| Slot {
             surroundings: surroundings.clone(),
             is_up: false,

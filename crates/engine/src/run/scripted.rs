@@ -84,7 +84,7 @@ pub fn play_to_stall(script: &Script<AnyOp>, blueprint: Blueprint) -> AnyOutcome
 pub(in crate::run) fn play_with(
     script: &Script<AnyOp>,
     record: bool,
-    Blueprint { family, operations, build, revision, .. }: Blueprint,
+    Blueprint { family, operations, build, revision, surroundings, .. }: Blueprint,
     play: &mut dyn FnMut(&mut ScriptedRun) -> Result<(), Unplayable>,
 ) -> AnyOutcome {
     let layout = Layout { nodes: script.nodes, immediate: script.immediate, twins: false };
@@ -100,7 +100,7 @@ pub(in crate::run) fn play_with(
     let judge = Judge::new(family, &script.except, &script.watched, &[]);
     let clients = PlayedClients::new(operations, script.lines.iter().filter_map(|line| line.what.request()));
     let mut run = ScriptedRun {
-        cluster: Cluster::new(judge, choices, script.immediate, record),
+        cluster: Cluster::new(judge, choices, script.immediate, record, &surroundings),
         nodes,
         transport: ScriptedTransport::new(script.nodes, clients, revision),
         before_read_back: None,

@@ -25,7 +25,7 @@ use crate::run::probes::LastResult;
 use crate::run::setup::Setup;
 use crate::run::transport::TimedTransport;
 use splitbrain_core::compact::CompactSort;
-use splitbrain_core::node::{Leaders, Nanos, Need, Node, NodeId, failpoints};
+use splitbrain_core::node::{Leaders, Nanos, Need, Node, NodeId};
 use splitbrain_core::spec::family::FamilySpec;
 use splitbrain_core::spec::history::History;
 use std::rc::Rc;
@@ -152,9 +152,8 @@ impl<'s> TimedRun<'s> {
         let mut transport = TimedTransport::new(setup, family, clients.guest_ops.len());
         transport.ignores_deposed_leaders = harness.ignores_deposed_leaders;
         transport.group_leaders = GroupLeaders::new(harness.leaders.as_ref().and_then(|leaders| leaders.first));
-        let mut cluster = Cluster::new(judge, choices, immediate, setup.record);
+        let mut cluster = Cluster::new(judge, choices, immediate, setup.record, &blueprint.surroundings);
         cluster.revision = blueprint.revision;
-        failpoints::begin_run(&cluster.slots[0].surroundings.failpoints);
         TimedRun {
             setup,
             cluster,

@@ -5,6 +5,7 @@ use super::host::Hosting;
 use crate::process::{Output, Process, Wait, Wake};
 use crate::program::Program;
 use crate::{native, supervised};
+use splitbrain_core::node::monitor::Monitor;
 use splitbrain_core::node::{Context, Nanos, Stream};
 use splitbrain_host::clock::Clock;
 use std::path::Path;
@@ -52,7 +53,8 @@ fn launch_native<H: Hosting>(
     };
     match directory {
         Directory::Machine(machine) => {
-            supervised::start(machine, config, random, boot.clock.monotonic(cx)).map_err(|why| why.to_string())
+            supervised::start(machine, config, random, boot.clock.monotonic(cx), Monitor::of(cx))
+                .map_err(|why| why.to_string())
         }
         Directory::Temporary(folder) => native::spawn(path, config, folder.path()).map_err(|why| why.to_string()),
     }

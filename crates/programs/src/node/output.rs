@@ -8,7 +8,7 @@ use super::services::{self, Call};
 use crate::config::{Config, Workload};
 use crate::family::{Body, Fact, short};
 use serde_json::{Map, Value, json};
-use splitbrain_core::node::external::{self, Obstacle};
+use splitbrain_core::node::monitor::{Monitor, Obstacle};
 use splitbrain_core::node::{Context, Digest, LONGEST, Nanos, NodeId, Outcome, RequestId};
 use splitbrain_families::replicated_log::LogFact;
 
@@ -254,7 +254,7 @@ impl Running {
 }
 
 fn blame_scenario<H: Hosting>(obstacle: Obstacle, why: &str, cx: &mut Context<H>) {
-    external::report(obstacle);
+    Monitor::of(cx).report(obstacle);
     cx.fact(Fact::Unsupported { why: why.to_owned() });
 }
 

@@ -4,7 +4,7 @@ use super::Candidate;
 use super::servers::{Edit, Sighting};
 use crate::shrink::Reason;
 use serde::{Deserialize, Serialize};
-use splitbrain_core::node::failpoints::{self, Observed};
+use splitbrain_core::node::failpoints::Observed;
 use splitbrain_core::node::{Digest, Nanos, Purpose, Stream};
 use splitbrain_core::spec::sometimes::Sometimes;
 use splitbrain_engine::observe::service::Answer;
@@ -12,7 +12,7 @@ use splitbrain_engine::observe::summary::{Ending, Summary};
 use splitbrain_engine::overrides::Redraw;
 use splitbrain_results::{Journal, Record};
 use splitbrain_scenario::exercised::Signs;
-use splitbrain_scenario::{Difference, Finished, Runnable, Twice};
+use splitbrain_scenario::{Difference, Finished, Repeat, RunOptions, Runnable, Twice};
 
 /// A run: the scenario that a plan draws from a seed, and the times from which it draws everything anew.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -86,10 +86,7 @@ impl Job {
 
     pub fn run(&self, candidates: &[Candidate], care: Care) -> Record<Ran> {
         let drawn = self.draw(candidates);
-        let finish = || self.finish(&*drawn, care);
-        let (Finished { summary, twice, .. }, observed) =
-            if care.observes_places { failpoints::observe(finish) } else { (finish(), Observed::default()) };
-
+        let Finished { summary, twice, observations, .. } = self.finish(&*drawn, care);
         let file = &drawn.scenario().file;
 
         let reason = match twice {
@@ -102,7 +99,7 @@ impl Job {
         let result = Ran {
             plan: candidates[self.plan].plan.clone(),
             job: self.clone(),
-            sighting: care.is_of_servers.then(|| self.sighting(&observed, &summary, file.run.length)),
+            sighting: care.is_of_servers.then(|| self.sighting(&observations.places, &summary, file.run.length)),
             covered: summary.covered.situations().map(|next| next - std::mem::replace(&mut before, next)).collect(),
             length: file.run.length.min(summary.time),
             signs: Signs::of(&*drawn, &summary),
@@ -115,15 +112,18 @@ impl Job {
     }
 
     fn finish(&self, drawn: &dyn Runnable, care: Care) -> Finished {
+        let run = |repeat| {
+            drawn.run_with(self.seed, RunOptions { repeat, places: care.observes_places, ..RunOptions::default() })
+        };
         if drawn.may_differ() && care.is_wary {
-            return drawn.run_warily(self.seed, false);
+            return run(Repeat::Warily);
         }
 
         // A failure that cannot be repeated accuses nobody.
-        let finished = drawn.run(self.seed, false);
+        let finished = run(Repeat::Never);
         let reason = || Reason::of(&finished.summary, &drawn.scenario().file.expect);
         if drawn.may_differ() && reason().is_some_and(|(reason, _)| !care.found.contains(&reason)) {
-            let mut second = drawn.run(self.seed, false);
+            let mut second = run(Repeat::Never);
             let (digests, verdicts) = (
                 [finished.summary.digest, second.summary.digest.clone()],
                 [finished.verdict.kind, second.verdict.kind],

@@ -56,7 +56,9 @@ impl Config {
             }
         }
 
-        let plans = NodeId::all(nodes).map(|node| Plan::of(self, nodes, node)).collect::<Result<Vec<_>, _>>()?;
+        // A scenario can be valid on a host that lacks its programs. The harness lists those.
+        let plans =
+            NodeId::all(nodes).map(|node| Plan::resolve(self, nodes, node, false)).collect::<Result<Vec<_>, _>>()?;
         let facts = self.fact_names();
         require(
             facts.contains("stored") || !facts.contains("committed"),

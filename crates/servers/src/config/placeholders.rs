@@ -22,6 +22,8 @@ pub struct Placeholders<'a> {
     pub node: NodeId,
     /// The current directory of splitbrain.
     pub here: &'a str,
+    /// Whether the name of a program is replaced by its path on this host.
+    pub finds_programs: bool,
 }
 
 impl Placeholders<'_> {
@@ -98,7 +100,8 @@ mod tests {
 
     fn filled(text: &str) -> Result<String, String> {
         let config = serde_json::from_str(r#"{"roles": {"master": {"nodes": ["n3"]}}}"#).unwrap();
-        Placeholders { config: &config, nodes: 3, node: NodeId::new(1), here: "/a ${b}" }.fill(text)
+        Placeholders { config: &config, nodes: 3, node: NodeId::new(1), here: "/a ${b}", finds_programs: true }
+            .fill(text)
     }
 
     #[test]

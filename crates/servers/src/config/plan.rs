@@ -6,7 +6,6 @@ use super::templates::{self, TestCommand};
 use super::text::{Content, Details, Scalar, Words};
 use regex_lite::Regex;
 use splitbrain_core::node::NodeId;
-use splitbrain_core::node::dry_run;
 use splitbrain_host::machine::{self, Environment, PROCESSES_PER_NODE, find};
 use splitbrain_supervisor::{Command, Mount, Options, REPORT_FILE, SDK_FOLDER, STOP_FAULTS_FILE, WORKING_DIRECTORY};
 use std::collections::BTreeMap;
@@ -78,8 +77,13 @@ fn merged<'a, T>(
 
 impl Plan {
     pub fn of(config: &Config, nodes: u32, node: NodeId) -> Result<Plan, Invalid> {
+        Plan::resolve(config, nodes, node, true)
+    }
+
+    /// Without `finds_programs`, programs keep their names, and this host need not have them.
+    pub fn resolve(config: &Config, nodes: u32, node: NodeId, finds_programs: bool) -> Result<Plan, Invalid> {
         let here = std::env::current_dir().unwrap_or_default();
-        let names = Placeholders { config, nodes, node, here: &here.to_string_lossy() };
+        let names = Placeholders { config, nodes, node, here: &here.to_string_lossy(), finds_programs };
         let plan = Plan::with(names, config.role(node).map(|(_, role)| role));
         plan.map_err(|(key, why)| match config.role(node).filter(|(_, role)| role.sets(key)) {
             Some((name, _)) => ("roles", format!("`{key}` of `{name}`: {why}")),
@@ -311,7 +315,8 @@ fn command(
     };
     let program = match program.strip_prefix(&format!("{WORKING_DIRECTORY}/")).unwrap_or(program) {
         name if is_own(name) && program.contains('/') => Path::new(WORKING_DIRECTORY).join(name),
-        _ => find(program, environment).or_else(|why| dry_run::excuse(why).map(|()| program.into()))?,
+        _ if names.finds_programs => find(program, environment)?,
+        _ => program.into(),
     };
     Ok(Command { program, arguments: arguments.iter().map(argument).collect(), environment: environment.clone() })
 }

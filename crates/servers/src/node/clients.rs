@@ -66,7 +66,9 @@ impl Server {
                 self.drivers[index].is_redirected = false;
                 self.ask(index, id, op, cx);
             }
-            Err(why) => cx.fact(Fact::Undecided { why: no_start(cx.id(), &format!(" its driver: {why}")) }),
+            Err(why) => {
+                cx.fact(Fact::Undecided { why: no_start(&self.monitor, cx.id(), &format!(" its driver: {why}")) })
+            }
         }
     }
 
@@ -170,7 +172,7 @@ impl Server {
 
         let rest = format!("{how}{}{}{log}", asked.unwrap_or_default(), self.plan.hint(&log));
         let why = match self.last_answer {
-            None => no_start(cx.id(), &format!(" to serve: its driver {rest}")),
+            None => no_start(&self.monitor, cx.id(), &format!(" to serve: its driver {rest}")),
             Some(_) => format!("has a driver that {rest}"),
         };
         cx.fact(Fact::Undecided { why });

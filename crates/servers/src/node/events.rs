@@ -143,7 +143,7 @@ impl Node for Server {
         let service = self.service.as_ref()?;
         let state = match self.awaited().filter(|_| !service.is_ready) {
             Some(awaited) if service.is_first => {
-                return Some(no_start(id, &format!(": it {awaited}{}", service.program.log.excerpt())));
+                return Some(no_start(&self.monitor, id, &format!(": it {awaited}{}", service.program.log.excerpt())));
             }
             Some(awaited) => format!("is not ready: it {awaited}"),
             None => format!("is ready{}", self.describe_drivers()),

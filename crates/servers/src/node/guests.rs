@@ -46,7 +46,8 @@ impl Server {
         service.program.due = Some(now);
         match service.program.supervisor.start_guest(program, entropy, now) {
             Ok(id) => service.guests.push(Guest { id, task, log: Log::default() }),
-            Err(why) => cx.fact(Fact::Undecided { why: no_start(cx.id(), &format!(" `{}`: {why}", task.name())) }),
+            Err(why) => cx
+                .fact(Fact::Undecided { why: no_start(&self.monitor, cx.id(), &format!(" `{}`: {why}", task.name())) }),
         }
     }
 

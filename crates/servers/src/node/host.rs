@@ -7,7 +7,7 @@ use super::setup::{self, Job};
 use super::shared::Shared;
 use crate::config::{Plan, address};
 use crate::family::Fact;
-use splitbrain_core::node::external::{self, Obstacle};
+use splitbrain_core::node::monitor::{Monitor, Obstacle};
 use splitbrain_core::node::order::Order;
 use splitbrain_core::node::{Context, Nanos, NodeId, Stream};
 use splitbrain_host::clock::Clock;
@@ -65,6 +65,7 @@ pub struct Server {
     /// Whether a fault keeps the server from starting.
     pub(super) is_killed: bool,
     pub(super) shared: Shared,
+    pub(super) monitor: Rc<Monitor>,
     /// The fingerprints of the assertions that have become facts.
     pub(super) asserted: BTreeSet<u64>,
     pub(super) backlog: Backlog,
@@ -87,18 +88,19 @@ pub struct Server {
 }
 
 /// Blames the scenario if this is its trial run. Returns the end of a sentence about the node.
-pub(super) fn no_start(node: NodeId, rest: &str) -> String {
+pub(super) fn no_start(monitor: &Monitor, node: NodeId, rest: &str) -> String {
     let words = format!("does not start{rest}");
-    external::report(Obstacle::NoStart(format!("{node} {words}")));
+    monitor.report(Obstacle::NoStart(format!("{node} {words}")));
     words
 }
 
 impl Server {
     /// Returns a machine on which nothing runs yet.
     pub(super) fn boot(random: Stream, shared: Shared, cx: &mut Context<Self>) -> Server {
+        let monitor = Monitor::of(cx);
         // A file can have gone since the scenario was checked.
         let plan = Plan::of(cx.config(), cx.nodes(), cx.id()).unwrap_or_else(|(key, why)| {
-            cx.fact(Fact::Undecided { why: no_start(cx.id(), &format!(": `{key}`: {why}")) });
+            cx.fact(Fact::Undecided { why: no_start(&monitor, cx.id(), &format!(": `{key}`: {why}")) });
             Plan::default()
         });
         let network = Network::new(address(cx.id()), NodeId::all(cx.nodes()).map(address).collect(), random.part(0));
@@ -111,6 +113,7 @@ impl Server {
             machine: None,
             is_killed: false,
             shared,
+            monitor,
             asserted: BTreeSet::new(),
             backlog: Backlog::default(),
             drivers: Vec::new(),
@@ -154,8 +157,9 @@ impl Server {
         cx: &Context<Self>,
     ) -> Result<Process, StartError> {
         let life = self.random.next_word();
+        let random = self.random.part(life);
         let mut supervisor =
-            Supervisor::start(machine, command, self.network.clone(), self.random.part(life), self.now(cx))?;
+            Supervisor::start(machine, command, self.network.clone(), random, self.now(cx), self.monitor.clone())?;
         supervisor.set_clock_steps(self.clock.steps);
         Ok(Process::new(supervisor, cx.config().trace_calls))
     }
@@ -229,10 +233,10 @@ impl Server {
         later.into_iter().for_each(|output| self.write(output, cx));
         self.set_timer(cx);
 
-        external::progress(|| {
+        if let Some(show) = self.monitor.progress {
             let line = self.processes().find_map(|process| process.log.last()).unwrap_or("no log yet");
-            format!("{} at {}: {}", cx.id(), now.rounded(), short(line))
-        });
+            show(&format!("{} at {}: {}", cx.id(), now.rounded(), short(line)));
+        }
     }
 
     pub(super) fn set_timer(&mut self, cx: &mut Context<Self>) {

@@ -76,7 +76,13 @@ impl Protocol for Server {
         let own = facts.into_iter().filter(|name| !["leader", "follower", "stored", "committed"].contains(name));
         harness.logged = own.map(str::to_owned).collect();
 
-        for plan in NodeId::all(nodes).filter_map(|node| Plan::of(config, nodes, node).ok()) {
+        for node in NodeId::all(nodes) {
+            // `check_config` has accepted everything but the programs.
+            let plan = Plan::of(config, nodes, node).unwrap_or_else(|missing| {
+                harness.abilities.missing_programs.push(missing);
+                Plan::default()
+            });
+
             let stray =
                 |path: &PathBuf| format!("`{}` never runs, because it has no prefix of a test command", path.display());
             harness.abilities.warnings.extend(plan.strays.iter().map(stray));

@@ -4,7 +4,7 @@ use super::Server;
 use crate::family::Fact;
 use serde::Deserialize;
 use serde_json::{Map, Value};
-use splitbrain_core::node::external::{self, Obstacle};
+use splitbrain_core::node::monitor::Obstacle;
 use splitbrain_core::node::{Context, Digest, Nanos};
 use splitbrain_core::spec::sometimes::PropertyKind;
 use splitbrain_host::assertions::Assertion;
@@ -18,7 +18,7 @@ impl Server {
     pub(super) fn read_report(&mut self, line: &str, cx: &mut Context<Self>) {
         if let Err(why) = self.interpret(line, cx) {
             let why = format!("has a program that reports `{}`: {why}", short(line));
-            external::report(Obstacle::NoStart(format!("{} {why}", cx.id())));
+            self.monitor.report(Obstacle::NoStart(format!("{} {why}", cx.id())));
             cx.fact(Fact::Undecided { why });
         }
     }

@@ -74,7 +74,7 @@ impl Server {
                     disk_has_failed: !cx.stable().damaged.is_empty(),
                 });
             }
-            Err(why) => cx.fact(Fact::Undecided { why: no_start(cx.id(), &format!(": {why}")) }),
+            Err(why) => cx.fact(Fact::Undecided { why: no_start(&self.monitor, cx.id(), &format!(": {why}")) }),
         }
     }
 
@@ -255,7 +255,7 @@ impl Server {
         let is_starting =
             is_first && !self.has_run_before && !has_been_asked && (!is_ready || self.now(cx) < started + START_UP);
         let node = cx.id();
-        let told = |how: String| if is_starting { no_start(node, &format!(": it {how}")) } else { how };
+        let told = |how: String| if is_starting { no_start(&self.monitor, node, &format!(": it {how}")) } else { how };
 
         cx.fact(match (ending(status), program.supervisor.read_only_path()) {
             (Err(why), _) => Fact::Undecided { why: format!("{why}{log}") },

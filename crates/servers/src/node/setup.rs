@@ -14,10 +14,11 @@ use super::shared::Shared;
 use crate::config::Config;
 use crate::family::Fact;
 use bench::{Bench, Seat};
-use splitbrain_core::node::external::{self, Obstacle};
+use splitbrain_core::node::monitor::{Monitor, Obstacle};
 use splitbrain_core::node::{Context, Nanos, NodeId, Stream};
 use splitbrain_host::disk::Image;
 use std::cell::RefCell;
+use std::rc::Rc;
 
 pub use job::Job;
 
@@ -45,7 +46,7 @@ struct Snapshot {
 
 fn rack<'a>(cx: &Context<'a, Server>) -> &'a RefCell<Rack> {
     let shared = &cx.surroundings().expect("the engine runs the node").shared;
-    shared.get_or_init(|| std::rc::Rc::new(RefCell::<Rack>::default())).downcast_ref().expect("all nodes are servers")
+    shared.get_or_init(|| Rc::new(RefCell::<Rack>::default())).downcast_ref().expect("all nodes are servers")
 }
 
 pub fn shared(cx: &Context<Server>) -> Shared {
@@ -64,17 +65,17 @@ pub fn enrol(random: Stream, cx: &mut Context<Server>) {
     rack.configs.push(cx.config().clone());
     rack.streams.push(random);
     if rack.configs.len() == cx.nodes() as usize
-        && let Err(why) = rack.set_up()
+        && let Err(why) = rack.set_up(&Monitor::of(cx))
     {
-        external::report(Obstacle::NoStart(why.clone()));
+        Monitor::of(cx).report(Obstacle::NoStart(why.clone()));
         cx.fact(Fact::Undecided { why: format!("cannot begin the run: {why}") });
     }
 }
 
 impl Rack {
-    fn set_up(&mut self) -> Result<(), String> {
-        let prepared = folders::prepared(&self.configs)?;
-        let mut bench = Bench::new(&self.configs, &self.streams, &prepared, self.shared.clone())?;
+    fn set_up(&mut self, monitor: &Rc<Monitor>) -> Result<(), String> {
+        let prepared = folders::prepared(&self.configs, monitor)?;
+        let mut bench = Bench::new(&self.configs, &self.streams, &prepared, self.shared.clone(), monitor)?;
         if prepared.awaits_signal {
             if !bench.await_signal()? {
                 return Err(format!(

@@ -164,7 +164,8 @@ impl Supervisor {
 
     pub(super) fn descriptor(&mut self, call: &Call, number: u64) -> nix::Result<Rc<Descriptor>> {
         let machine = self.machine.clone();
-        self.descriptors(call.process).get(number as i32, &machine)
+        let monitor = self.monitor.clone();
+        self.descriptors(call.process).get(number as i32, &machine, &monitor)
     }
 
     /// Returns the descriptor through which a call reads or writes. A socket stays the same while the call waits.

@@ -8,11 +8,13 @@ use crate::family::Fact;
 use crate::node::host::{Server, Timer};
 use crate::node::shared::Shared;
 use splitbrain_core::node::external::{LogKind, Surroundings};
+use splitbrain_core::node::monitor::Monitor;
 use splitbrain_core::node::{Choices, Context, Effect, Nanos, Node, NodeId, StepEnv, Stream};
 use splitbrain_host::disk::{Disk, Image};
 use splitbrain_kernel::network::Packet;
 use std::cell::Cell;
 use std::collections::VecDeque;
+use std::rc::Rc;
 use std::sync::Arc;
 
 const LATENCY: Nanos = Nanos(100_000);
@@ -23,6 +25,7 @@ pub struct Bench<'a> {
     configs: &'a [Config],
     pub seats: Vec<Seat>,
     pub shared: Shared,
+    monitor: &'a Rc<Monitor>,
     now: Nanos,
 }
 
@@ -52,9 +55,15 @@ pub struct Sent {
 }
 
 impl<'a> Bench<'a> {
-    pub fn new(configs: &'a [Config], streams: &[Stream], from: &Snapshot, shared: Shared) -> Result<Self, String> {
-        let mut bench =
-            Bench { configs, seats: configs.iter().map(|_| Seat::default()).collect(), shared, now: from.time };
+    pub fn new(
+        configs: &'a [Config],
+        streams: &[Stream],
+        from: &Snapshot,
+        shared: Shared,
+        monitor: &'a Rc<Monitor>,
+    ) -> Result<Self, String> {
+        let seats = configs.iter().map(|_| Seat::default()).collect();
+        let mut bench = Bench { configs, seats, shared, monitor, now: from.time };
         for (node, random) in bench.nodes().into_iter().zip(streams) {
             bench.seats[node.index()].facts = from.assertions.get(node.index()).cloned().unwrap_or_default();
             bench.boot(node, *random, from.images.get(node.index()).cloned())?;
@@ -110,7 +119,7 @@ impl<'a> Bench<'a> {
             disk_is_full: false,
             shadow: None,
         };
-        let surroundings = Surroundings::default();
+        let surroundings = Surroundings { monitor: self.monitor.clone(), ..Surroundings::default() };
         handle(&mut seat.server, &mut Context::new(env).within(&surroundings));
         seat.disk.files.sync_all();
 

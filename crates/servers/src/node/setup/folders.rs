@@ -5,22 +5,24 @@ use super::bench::Bench;
 use crate::config::Config;
 use crate::node::Server;
 use crate::node::shared::Shared;
-use splitbrain_core::node::{Nanos, NodeId, Purpose, Stream, yield_points};
+use splitbrain_core::node::monitor::Monitor;
+use splitbrain_core::node::{Nanos, NodeId, Purpose, Stream};
 use std::collections::VecDeque;
+use std::rc::Rc;
 use std::sync::{Mutex, PoisonError};
 
 /// The latest results, by the settings of all nodes. A chart can have hundreds of settings.
 static PREPARED: Mutex<VecDeque<(String, Snapshot)>> = Mutex::new(VecDeque::new());
 const KEPT: usize = 8;
 
-pub fn prepared(configs: &[Config]) -> Result<Snapshot, String> {
+pub fn prepared(configs: &[Config], monitor: &Rc<Monitor>) -> Result<Snapshot, String> {
     // The other threads of a search wait here, and do not repeat the work.
     let (key, mut all) = (format!("{configs:?}"), PREPARED.lock().unwrap_or_else(PoisonError::into_inner));
     if let Some((_, snapshot)) = all.iter().find(|(other, _)| *other == key) {
         return Ok(snapshot.clone());
     }
 
-    let snapshot = yield_points::settle(|| prepare(configs))?;
+    let snapshot = monitor.settle(|| prepare(configs, monitor))?;
     all.push_front((key, snapshot.clone()));
     all.truncate(KEPT);
     Ok(snapshot)
@@ -30,9 +32,9 @@ fn stream(node: NodeId) -> Stream {
     Stream::new(0, Purpose::Choices, node.index() as u64)
 }
 
-fn prepare(configs: &[Config]) -> Result<Snapshot, String> {
+fn prepare(configs: &[Config], monitor: &Rc<Monitor>) -> Result<Snapshot, String> {
     let streams: Vec<Stream> = NodeId::all(configs.len() as u32).map(stream).collect();
-    let mut bench = Bench::new(configs, &streams, &Snapshot::default(), Shared::default())?;
+    let mut bench = Bench::new(configs, &streams, &Snapshot::default(), Shared::default(), monitor)?;
     for node in bench.nodes() {
         set_up(&mut bench, node, &[])?;
     }
@@ -56,7 +58,8 @@ fn prepare(configs: &[Config]) -> Result<Snapshot, String> {
     let awaits_signal = match configs[0].setup_complete {
         Some(given) => given,
         None => {
-            configs[0].has_tests() && Bench::new(configs, &streams, &snapshot, Shared::default())?.await_signal()?
+            configs[0].has_tests()
+                && Bench::new(configs, &streams, &snapshot, Shared::default(), monitor)?.await_signal()?
         }
     };
     Ok(Snapshot { awaits_signal, ..snapshot })

@@ -1,0 +1,87 @@
+//! What the caller of a run shares with the nodes and supervisors of external programs.
+
+use super::{Context, Node};
+use std::cell::RefCell;
+use std::path::PathBuf;
+use std::rc::Rc;
+
+/// The names all go into one sentence, so more would not help its reader.
+const HOST_INPUTS_MAX: usize = 16;
+
+/// Shows a line about the work of a node to a waiting user.
+pub type Progress = fn(&str);
+
+/// Carries options down to the programs of a run, and their findings back up.
+#[derive(Default)]
+pub struct Monitor {
+    /// Whether nodes log every detail, such as each system call. Only logs may depend on this.
+    pub logs_details: bool,
+    pub progress: Option<Progress>,
+    /// The first obstacle. Later ones are mostly its consequences.
+    pub obstacle: RefCell<Option<Obstacle>>,
+    /// What programs have read although it is not simulated. These are the suspects if two runs differ.
+    pub host_inputs: RefCell<Vec<String>>,
+    pub yield_points: RefCell<Vec<YieldPoint>>,
+}
+
+/// Why a scenario cannot test its programs as it is written.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Obstacle {
+    /// A program does not start. The text is a sentence for the user.
+    NoStart(String),
+    /// It calls a service of Maelstrom.
+    NeedsServices,
+    /// It reports the facts of a replicated log.
+    NeedsLog,
+}
+
+/// An instruction at which a spinning thread lets the others run. It applies to all processes of an executable, because
+/// their addresses are not random.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct YieldPoint {
+    pub executable: PathBuf,
+    pub address: u64,
+}
+
+impl Monitor {
+    /// Returns the monitor of a node's run. Outside the engine, nobody reads it.
+    pub fn of<N: Node>(cx: &Context<N>) -> Rc<Monitor> {
+        cx.surroundings().map(|surroundings| surroundings.monitor.clone()).unwrap_or_default()
+    }
+
+    pub fn report(&self, obstacle: Obstacle) {
+        self.obstacle.borrow_mut().get_or_insert(obstacle);
+    }
+
+    pub fn note_host_input(&self, name: String) {
+        let mut names = self.host_inputs.borrow_mut();
+        if names.len() < HOST_INPUTS_MAX && !names.contains(&name) {
+            names.push(name);
+        }
+    }
+
+    /// Adds a yield point. The caller must then end the run.
+    pub fn add_yield_point(&self, point: YieldPoint) {
+        let mut points = self.yield_points.borrow_mut();
+        if !points.contains(&point) {
+            points.push(point);
+        }
+    }
+
+    /// Repeats a run until it finds no new yield point.
+    ///
+    /// Only the real time shows that a thread spins. If its loop changes something, the run is spoilt by then, and
+    /// starts again with a point in that loop.
+    pub fn settle<T>(&self, mut run: impl FnMut() -> T) -> T {
+        // A set-up runs within the first seed that needs it. Neither may depend on the points of the other.
+        let outer = self.yield_points.take();
+        loop {
+            let known = self.yield_points.borrow().len();
+            let result = run();
+            if self.yield_points.borrow().len() == known {
+                self.yield_points.replace(outer);
+                return result;
+            }
+        }
+    }
+}

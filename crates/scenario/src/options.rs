@@ -1,0 +1,59 @@
+//! What a caller can ask of a run, and the answers. No option changes what happens in the run.
+
+use splitbrain_core::node::failpoints::Observed;
+use splitbrain_core::node::monitor::{Obstacle, Progress};
+use splitbrain_engine::observe::story::Story;
+use splitbrain_engine::observe::trace::LineSink;
+
+/// The options of [`Runnable::run_with`](crate::Runnable::run_with). By default, all are off.
+#[derive(Default)]
+pub struct RunOptions {
+    /// Records a trace.
+    pub record: bool,
+    /// May take the first events of that trace, which the recording then lacks.
+    pub line_sink: Option<LineSink>,
+    /// Lets the nodes log every detail, such as each system call of a program.
+    pub details: bool,
+    /// Fills [`Observations::story`]. This is cheaper than a recording.
+    pub story: bool,
+    /// Fills [`Observations::places`].
+    pub places: bool,
+    /// Runs every handler a second time on a copy of its node, unless the scenario is a schedule.
+    pub twins: bool,
+    /// When a second run checks that the first one was deterministic.
+    pub repeat: Repeat,
+    /// Receives a line after each step of a server.
+    pub progress: Option<Progress>,
+}
+
+impl RunOptions {
+    /// Returns the options of a run that at most records a trace.
+    pub fn recording(record: bool) -> Self {
+        RunOptions { record, ..RunOptions::default() }
+    }
+}
+
+/// When a seed runs a second time.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Repeat {
+    /// It runs once.
+    #[default]
+    Never,
+    /// As in [`Seeded::run_warily`](crate::Seeded::run_warily).
+    Warily,
+    /// It runs twice.
+    Always,
+}
+
+/// What a run has shown besides its summary. A part is empty unless [`RunOptions`] asks for it, or it costs nothing.
+#[derive(Debug, Default)]
+pub struct Observations {
+    /// The main events.
+    pub story: Story,
+    /// The calls of servers at which a failpoint can strike.
+    pub places: Observed,
+    /// The first sign that the scenario does not fit its programs. It proves that only in a run without faults.
+    pub obstacle: Option<Obstacle>,
+    /// What programs have read although it is not simulated.
+    pub host_inputs: Vec<String>,
+}
