@@ -1,16 +1,42 @@
-//! Assertions in the format of the SDKs of Antithesis.
+//! Reads what programs and servers report through the SDKs of Antithesis: one JSON object per line.
 
 use serde::Deserialize;
-use serde_json::Value;
+use serde_json::{Map, Value};
+use splitbrain_core::node::Nanos;
 use splitbrain_core::spec::sometimes::PropertyKind;
+
+/// The variable that tells the SDKs to which file they write.
+pub const ASSERTIONS_VARIABLE: &str = "ANTITHESIS_SDK_LOCAL_OUTPUT";
+
+/// The meaning of one key of a line.
+pub enum Report {
+    Assertion(Assertion),
+    SetupComplete,
+    /// The request for a quiet period of this length.
+    StopFaults(Nanos),
+    /// An event of the user, guidance, or the version of the SDK.
+    Other,
+}
+
+/// The declaration or the result of an assertion.
+pub struct Assertion {
+    pub name: String,
+    pub kind: PropertyKind,
+    /// Whether some seed must make it true.
+    pub must_occur: bool,
+    /// Whether the program has evaluated it, with the result that it wants.
+    pub is_true: bool,
+    /// If it is violated, its place and its values as the end of a sentence.
+    pub failure: Option<String>,
+}
 
 /// The value of `antithesis_assert`. One that is not `hit` only declares that the assertion exists.
 #[derive(Deserialize)]
-pub struct Assertion {
+struct Written {
     assert_type: AssertType,
-    pub message: String,
+    message: String,
     hit: bool,
-    pub must_hit: bool,
+    must_hit: bool,
     condition: bool,
     #[serde(default)]
     details: Value,
@@ -26,29 +52,57 @@ enum AssertType {
     Reachability,
 }
 
+/// Returns whether a line of standard output comes from an SDK. The one for Python announces [`ASSERTIONS_VARIABLE`].
+pub fn is_notice(line: &str) -> bool {
+    line.starts_with("Assertion output will be sent to: ")
+}
+
+/// Reads a line. A damaged one is an error, because it may have been a failure.
+pub fn read(line: &str) -> Result<Vec<Report>, String> {
+    let keys: Map<String, Value> =
+        serde_json::from_str(line).map_err(|why| format!("expected a JSON object ({why})"))?;
+    keys.iter().map(|(key, value)| read_key(key, value)).collect()
+}
+
+fn read_key(key: &str, value: &Value) -> Result<Report, String> {
+    match key {
+        "antithesis_assert" => Assertion::read(value).map(Report::Assertion),
+        "antithesis_setup" if value["status"] == "complete" => Ok(Report::SetupComplete),
+        "antithesis_setup" => Err("expected `complete` in `status`".to_owned()),
+        // Our script writes a string. An event of the user with the same name has an object.
+        "stop_faults" if !value.is_object() => {
+            let length = value.as_str().and_then(|seconds| format!("{seconds}s").parse().ok());
+            Ok(Report::StopFaults(length.ok_or("expected a number of seconds after `$ANTITHESIS_STOP_FAULTS`")?))
+        }
+        _ if key == "assert_type" || value.get("assert_type").is_some() => {
+            Err("expected an assertion under the key `antithesis_assert`".to_owned())
+        }
+        _ => Ok(Report::Other),
+    }
+}
+
 impl Assertion {
-    pub fn kind(&self) -> PropertyKind {
-        match (&self.assert_type, self.must_hit) {
+    /// Reads the value of `antithesis_assert`.
+    pub fn read(value: &Value) -> Result<Assertion, String> {
+        let Written { assert_type, message, hit, must_hit, condition, details, location } =
+            Written::deserialize(value).map_err(|why| format!("invalid assertion: {why}"))?;
+        let kind = match (&assert_type, must_hit) {
             (AssertType::Always, true) => PropertyKind::Always,
             (AssertType::Always, false) => PropertyKind::AlwaysOrUnreachable,
             (AssertType::Sometimes, _) => PropertyKind::Sometimes,
             (AssertType::Reachability, true) => PropertyKind::Reachable,
             (AssertType::Reachability, false) => PropertyKind::Unreachable,
-        }
-    }
+        };
 
-    /// Returns whether the program has evaluated it, with the result that it wants.
-    pub fn is_true(&self) -> bool {
-        self.hit && if self.assert_type == AssertType::Reachability { self.must_hit } else { self.condition }
+        let is_wanted = if assert_type == AssertType::Reachability { must_hit } else { condition };
+        let is_violated = hit && !is_wanted && assert_type != AssertType::Sometimes;
+        let failure = is_violated.then(|| describe(&location, &details));
+        Ok(Assertion { name: message, kind, must_occur: must_hit, is_true: hit && is_wanted, failure })
     }
+}
 
-    /// If it is violated, returns its place and its values as the end of a sentence.
-    pub fn failure(&self) -> Option<String> {
-        (self.hit && !self.is_true() && self.assert_type != AssertType::Sometimes).then(|| {
-            let place =
-                self.location["file"].as_str().map(|file| format!(" at {file}:{}", self.location["begin_line"]));
-            let values = (!self.details.is_null()).then(|| format!(", with {}", self.details));
-            place.into_iter().chain(values).collect()
-        })
-    }
+fn describe(location: &Value, details: &Value) -> String {
+    let place =
+        location["file"].as_str().map_or(String::new(), |file| format!(" at {file}:{}", location["begin_line"]));
+    if details.is_null() { place } else { format!("{place}, with {details}") }
 }

@@ -3,6 +3,7 @@
 use crate::files::{Change, Inode, Request};
 use splitbrain_core::node::Nanos;
 
+pub use splitbrain_host::assertions::ASSERTIONS_VARIABLE;
 pub use splitbrain_host::log::Lines;
 
 /// A running program. Dropping it kills it.
@@ -20,9 +21,6 @@ pub trait Process {
         false
     }
 }
-
-/// The variable that tells the SDKs of Antithesis to which file they write their assertions.
-pub const ASSERTIONS_VARIABLE: &str = "ANTITHESIS_SDK_LOCAL_OUTPUT";
 
 /// Something that a program has done.
 pub enum Output {

@@ -134,11 +134,10 @@ impl Fact {
             }
         }))
     }
+}
 
-    /// Reads the value of `antithesis_assert`.
-    pub fn of_assertion(assertion: &Value) -> Result<Fact, String> {
-        let one = Assertion::deserialize(assertion).map_err(|error| error.to_string())?;
-        let (is_true, details) = (one.is_true(), one.failure());
-        Ok(Fact::Asserted { name: one.message, is_true, must_occur: one.must_hit, details })
+impl From<Assertion> for Fact {
+    fn from(Assertion { name, is_true, must_occur, failure, .. }: Assertion) -> Fact {
+        Fact::Asserted { name, is_true, must_occur, details: failure }
     }
 }

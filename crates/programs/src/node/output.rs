@@ -11,6 +11,7 @@ use serde_json::{Map, Value, json};
 use splitbrain_core::node::monitor::{Monitor, Obstacle};
 use splitbrain_core::node::{Context, Digest, LONGEST, Nanos, NodeId, Outcome, RequestId};
 use splitbrain_families::replicated_log::LogFact;
+use splitbrain_host::assertions::{self, Assertion, Report};
 
 /// Why a run without services is undecided. The command `maelstrom` then adds them.
 const NEEDS_SERVICES: &str = "uses a service: set `config.services` to true, and add a node for the services";
@@ -35,8 +36,7 @@ const DEFINITE: [(u64, &str); 9] = [
 
 impl Running {
     pub fn interpret<H: Hosting>(&mut self, line: &str, cx: &mut Context<H>) -> Result<(), String> {
-        // The Python SDK of Antithesis prints this because of a variable that we have set.
-        if line.starts_with("Assertion output will be sent to: ") {
+        if assertions::is_notice(line) {
             return Ok(());
         }
         let mut message: Map<String, Value> = serde_json::from_str(line)
@@ -103,15 +103,13 @@ impl Running {
         Ok(())
     }
 
-    /// Interprets a line in the format of the SDKs of Antithesis. They also write events, which mean nothing here.
+    /// Interprets a line in the format of the SDKs of Antithesis. A program has no set-up and no quiet periods.
     pub fn interpret_assertion<H: Hosting>(&mut self, line: &str, cx: &mut Context<H>) -> Result<(), String> {
-        let line: Value = serde_json::from_str(line).map_err(|_| "writes an assertion that is not JSON")?;
-        line.get("antithesis_assert").map_or(Ok(()), |assertion| self.evaluate(assertion, cx))
-    }
-
-    fn evaluate<H: Hosting>(&mut self, assertion: &Value, cx: &mut Context<H>) -> Result<(), String> {
-        let fact = Fact::of_assertion(assertion).map_err(|why| format!("prints an invalid assertion: {why}"))?;
-        self.assert(fact, cx);
+        for report in assertions::read(line).map_err(damaged_report)? {
+            if let Report::Assertion(assertion) = report {
+                self.assert(assertion.into(), cx);
+            }
+        }
         Ok(())
     }
 
@@ -123,7 +121,8 @@ impl Running {
 
     fn report<H: Hosting>(&mut self, mut body: Body, cx: &mut Context<H>) -> Result<(), String> {
         if let Some(assertion) = body.0.get("antithesis_assert") {
-            return self.evaluate(assertion, cx);
+            self.assert(Assertion::read(assertion).map_err(damaged_report)?.into(), cx);
+            return Ok(());
         }
         if !H::HAS_LOG {
             blame_scenario(Obstacle::NeedsLog, NEEDS_LOG, cx);
@@ -251,6 +250,10 @@ impl Running {
         self.set_sleep_timer(cx);
         answers.into_iter().for_each(|answer| self.receive(CLOCK, answer, cx));
     }
+}
+
+fn damaged_report(why: String) -> String {
+    format!("writes a damaged report: {why}")
 }
 
 fn blame_scenario<H: Hosting>(obstacle: Obstacle, why: &str, cx: &mut Context<H>) {

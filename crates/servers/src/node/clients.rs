@@ -8,6 +8,7 @@ use crate::family::{Call, Fact, Op, Reply};
 use splitbrain_core::node::external::LogKind;
 use splitbrain_core::node::{ClientId, Context, Nanos, NodeId, Outcome, RequestId};
 use splitbrain_core::spec::sometimes::PropertyKind;
+use splitbrain_host::assertions::is_notice;
 use splitbrain_host::disk::Image;
 use splitbrain_host::log::{plain, short};
 use splitbrain_host::process::{Event, Process, ending};
@@ -134,7 +135,7 @@ impl Server {
         for output in outputs {
             match output {
                 Event::Called(call) => cx.log(|| format!("driver: {call}")),
-                Event::Line(Channel::Out, _) if mistake.is_some() => {}
+                Event::Line(Channel::Out, line) if mistake.is_some() || is_notice(&line) => {}
                 Event::Line(Channel::Out, line) => match Violation::in_line(&line) {
                     Some(Ok(Violation { check, text })) => {
                         has_reported = true;

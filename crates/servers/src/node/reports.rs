@@ -2,12 +2,10 @@
 
 use super::Server;
 use crate::family::Fact;
-use serde::Deserialize;
-use serde_json::{Map, Value};
 use splitbrain_core::node::monitor::Obstacle;
 use splitbrain_core::node::{Context, Digest, Nanos};
 use splitbrain_core::spec::sometimes::PropertyKind;
-use splitbrain_host::assertions::Assertion;
+use splitbrain_host::assertions::{self, Assertion, Report};
 use splitbrain_host::log::short;
 
 /// Longer than the faults of any run of servers.
@@ -24,32 +22,19 @@ impl Server {
     }
 
     fn interpret(&mut self, line: &str, cx: &mut Context<Self>) -> Result<(), String> {
-        let keys: Map<String, Value> =
-            serde_json::from_str(line).map_err(|why| format!("expected a JSON object ({why})"))?;
-        for (key, value) in &keys {
-            match key.as_str() {
-                "antithesis_assert" => {
-                    let assertion = Assertion::deserialize(value).map_err(|why| format!("invalid assertion: {why}"))?;
-                    if assertion.message.trim().is_empty() {
-                        return Err("expected the name of the assertion in `message`".to_owned());
-                    }
-                    let failure = assertion.failure().map(|details| format!("fails this assertion{details}"));
-                    self.assert(&assertion.message, assertion.kind(), assertion.is_true(), failure, cx);
+        for report in assertions::read(line)? {
+            match report {
+                // A violation takes its name from the assertion.
+                Report::Assertion(assertion) if assertion.name.trim().is_empty() => {
+                    return Err("expected the name of the assertion in `message`".to_owned());
                 }
-                "antithesis_setup" if value["status"] == "complete" => {
-                    self.shared.borrow_mut().is_setup_complete = true
+                Report::Assertion(Assertion { name, kind, is_true, failure, .. }) => {
+                    let failure = failure.map(|details| format!("fails this assertion{details}"));
+                    self.assert(&name, kind, is_true, failure, cx);
                 }
-                "antithesis_setup" => return Err("expected `complete` in `status`".to_owned()),
-                "stop_faults" => {
-                    let seconds = value.as_str().and_then(|seconds| format!("{seconds}s").parse::<Nanos>().ok());
-                    let length = seconds.ok_or("expected a number of seconds after `$ANTITHESIS_STOP_FAULTS`")?;
-                    cx.fact(Fact::Quiet { length: length.min(QUIET_MAX) });
-                }
-                _ if key == "assert_type" || value.get("assert_type").is_some() => {
-                    return Err("expected an assertion under the key `antithesis_assert`".to_owned());
-                }
-                // Events, guidance and the version of the SDK.
-                _ => cx.log(|| format!("reports {}", short(line))),
+                Report::SetupComplete => self.shared.borrow_mut().is_setup_complete = true,
+                Report::StopFaults(length) => cx.fact(Fact::Quiet { length: length.min(QUIET_MAX) }),
+                Report::Other => cx.log(|| format!("reports {}", short(line))),
             }
         }
         Ok(())
