@@ -44,7 +44,7 @@ impl HasFolder for Disk {
 #[derive(Clone, Default)]
 pub struct Disk {
     pub files: Files,
-    file_system: FileSystem,
+    pub file_system: FileSystem,
     /// Whether the folder has received its initial files, so that the next start is a restart.
     pub is_installed: bool,
     /// The number of syncs that programs have asked for.
@@ -104,6 +104,8 @@ pub enum Record {
         path: String,
         change: Change,
     },
+    /// Chooses the file system of a folder that has no initial files.
+    Mount(FileSystem),
 }
 
 /// Completes the sentence "n1 writes …".
@@ -119,6 +121,7 @@ impl fmt::Debug for Record {
             }
             Record::Sync { file: Some(file), .. } => write!(f, "{} to its disk (fsync)", file.path),
             Record::Damage { path, change } => write!(f, "{} to its disk, as damage", change.describe(path)),
+            Record::Mount(_) => f.write_str("the type of its file system"),
             Record::Full => f.write_str("nothing (the disk is full)"),
             Record::Crash { .. } => f.write_str("what the crash has left of its cache"),
             Record::WriteBack => f.write_str("any old changes back to its disk"),
@@ -132,14 +135,16 @@ impl Stable for Disk {
     fn apply(&mut self, record: Record) {
         match record {
             Record::Install(image, file_system) => {
-                (self.files, self.file_system, self.is_installed) =
-                    (Files::of(Tree::clone(&image.0)), file_system, true);
+                self.files = Files::of(Tree::clone(&image.0));
+                self.file_system = file_system;
+                self.is_installed = true;
             }
             Record::Change { path, change, time, is_damaged } => {
                 self.files.stamp(&change, time);
                 self.change(path, change, is_damaged);
             }
             Record::Sync { file, succeeds } => self.sync(file, succeeds),
+            Record::Mount(file_system) => self.file_system = file_system,
             Record::Full => {}
             Record::Damage { path, change } => {
                 let changed = change.file().or(change.directories().next()).expect("it changes bytes or a name");

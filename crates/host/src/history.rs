@@ -8,6 +8,7 @@ use splitbrain_core::node::Family;
 use splitbrain_core::spec::family::FamilySpec;
 use splitbrain_core::spec::history::{Event, Stage};
 use splitbrain_core::spec::history_check::{Checked, Failure};
+use splitbrain_core::spec::names::unknown;
 
 pub type Events<F> = [Event<<F as Family>::Op, <F as Family>::Reply>];
 
@@ -96,6 +97,45 @@ pub fn transactions(history: &History, writes_follow_reads: bool) -> Result<tran
     builder.writes_follow_reads = writes_follow_reads;
     history.operations.iter().try_for_each(|operation| builder.add_operation(operation))?;
     Ok(builder.finish())
+}
+
+/// Builds an array with an item for each isolation level that a scenario can ask for, between two lists of other items.
+/// `item` is a macro, because a check of histories is a function pointer and cannot capture its level.
+#[macro_export]
+macro_rules! with_isolation_levels {
+    ([$($before:expr),* $(,)?], $item:ident, [$($after:expr),* $(,)?]) => {
+        [
+            $($before,)*
+            $item!(ReadUncommitted),
+            $item!(ReadCommitted),
+            $item!(CursorStability),
+            $item!(MonotonicAtomicView),
+            $item!(ReadAtomic),
+            $item!(Causal),
+            $item!(RepeatableRead),
+            $item!(SnapshotIsolation),
+            $item!(StrongSessionSnapshotIsolation),
+            $item!(StrongSnapshotIsolation),
+            $item!(Serializable),
+            $item!(StrongSessionSerializable),
+            $item!(StrictSerializable),
+            $($after,)*
+        ]
+    };
+}
+
+macro_rules! model {
+    ($name:ident) => {
+        Model::$name
+    };
+}
+
+pub const ISOLATION_LEVELS: [Model; 13] = with_isolation_levels!([], model, []);
+
+/// Returns the level with this name, which can also have the spelling of SQL.
+pub fn isolation_level(name: &str) -> Result<Model, String> {
+    let level = Model::named(&name.replace([' ', '_'], "-")).filter(|level| ISOLATION_LEVELS.contains(level));
+    level.ok_or_else(|| unknown("isolation level", name, &ISOLATION_LEVELS.map(Model::name)))
 }
 
 /// Checks an isolation level. `advice` follows the name of an anomaly.

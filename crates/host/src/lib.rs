@@ -2,6 +2,7 @@
 //!
 //! | module | content |
 //! |---|---|
+//! | `config` | checks the keys that programs and servers share |
 //! | `machine` | describes a machine to the supervisor |
 //! | `process` | a running program, and how it ends |
 //! | `disk` | the data folder with its page cache, as records of the engine |
@@ -15,6 +16,7 @@
 
 pub mod assertions;
 pub mod clock;
+pub mod config;
 pub mod disk;
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 pub mod exec;

@@ -4,6 +4,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use splitbrain_core::node::{Chance, Nanos};
 use splitbrain_engine::units::Size;
+use splitbrain_host::disk::{FileSystem, WRITE_BACK};
 use std::collections::BTreeMap;
 
 /// A workload of Maelstrom.
@@ -122,6 +123,12 @@ pub struct Config {
     pub patience: Nanos,
     /// Supervised: whether a crash loses what the program has not synced in its working directory, as for a server.
     pub page_cache: bool,
+    /// With `page_cache`: what a power failure can leave of data that was not synced. Default: `journaled`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub file_system: Option<FileSystem>,
+    /// With `page_cache`: the age at which changes reach the disk without a sync. Default: 30 s.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub write_back: Option<Nanos>,
     /// Supervised: whether traces show each system call that the supervisor handles.
     pub trace_calls: bool,
 }
@@ -158,6 +165,8 @@ impl Default for Config {
             processors: None,
             patience: Nanos::from_secs(10),
             page_cache: false,
+            file_system: None,
+            write_back: None,
             trace_calls: false,
         }
     }
@@ -167,6 +176,11 @@ impl Config {
     /// Returns the workload. A configuration without one is rejected before any run.
     pub fn workload(&self) -> Workload {
         self.workload.unwrap_or_default()
+    }
+
+    /// Returns the age at which changes reach the disk without a sync.
+    pub fn write_back(&self) -> Nanos {
+        self.write_back.unwrap_or(WRITE_BACK)
     }
 
     /// Returns whether a native program runs under the supervisor.

@@ -11,14 +11,15 @@ use splitbrain_consistency::workloads::{Options, Workload as Checker};
 use splitbrain_core::spec::family::invariant;
 use splitbrain_core::spec::history::Event;
 use splitbrain_core::spec::history_check::HistoryCheck;
-use splitbrain_host::history::{self, Found};
+use splitbrain_host::history::{self, Found, ISOLATION_LEVELS, isolation_level};
+use splitbrain_host::with_isolation_levels;
 
 type Events = [Event<Request, Body>];
 
 /// The number of checks before those of transactions.
 const WORKLOADS: usize = 6;
 
-pub const fn checks<const LOG: bool>() -> [HistoryCheck<Maelstrom<LOG>>; WORKLOADS + 13] {
+pub const fn checks<const LOG: bool>() -> [HistoryCheck<Maelstrom<LOG>>; WORKLOADS + ISOLATION_LEVELS.len()] {
     macro_rules! check {
         ($name:expr, $meaning:expr, $check:expr) => {
             HistoryCheck {
@@ -31,32 +32,21 @@ pub const fn checks<const LOG: bool>() -> [HistoryCheck<Maelstrom<LOG>>; WORKLOA
             check!(Model::$model.name(), Model::$model.meaning(), |history| isolation(history, Model::$model))
         };
     }
-    [
-        check!("faithful-echo", "a client hears exactly what it said", echo),
-        check!("unique-ids", "no ID is generated twice", |all| workload(all, Checker::UniqueIds)),
-        check!("set", "in the end, each node has every acknowledged element", |all| workload(all, Checker::Set)),
-        check!("eventual-counter", "in the end, each node has the sum", |all| workload(all, Checker::EventualCounter)),
-        check!("kafka", "no record is lost, duplicated, reordered or skipped", |all| workload(all, Checker::Kafka)),
-        check!("linearizable", "each operation takes effect between its call and its return", linearizable),
-        check!(ReadUncommitted),
-        check!(ReadCommitted),
-        check!(CursorStability),
-        check!(MonotonicAtomicView),
-        check!(ReadAtomic),
-        check!(Causal),
-        check!(RepeatableRead),
-        check!(SnapshotIsolation),
-        check!(StrongSessionSnapshotIsolation),
-        check!(StrongSnapshotIsolation),
-        check!(Serializable),
-        check!(StrongSessionSerializable),
-        check!(StrictSerializable),
-    ]
-}
-
-/// Returns the names that `config.consistency_models` can contain.
-pub fn transaction_models() -> Vec<&'static str> {
-    checks::<false>().iter().skip(WORKLOADS).map(|check| check.invariant.name).collect()
+    with_isolation_levels!(
+        [
+            check!("faithful-echo", "a client hears exactly what it said", echo),
+            check!("unique-ids", "no ID is generated twice", |all| workload(all, Checker::UniqueIds)),
+            check!("set", "in the end, each node has every acknowledged element", |all| workload(all, Checker::Set)),
+            check!("eventual-counter", "in the end, each node has the sum", |all| workload(
+                all,
+                Checker::EventualCounter
+            )),
+            check!("kafka", "no record is lost, duplicated, reordered or skipped", |all| workload(all, Checker::Kafka)),
+            check!("linearizable", "each operation takes effect between its call and its return", linearizable),
+        ],
+        check,
+        []
+    )
 }
 
 /// Returns whether a check belongs to the workload. A schedule can withhold any message, so it cannot show that nodes
@@ -70,7 +60,9 @@ pub fn applies(check: &str, config: &serde_json::Value, has_settled: bool) -> bo
         Workload::GCounter | Workload::PnCounter => check == "eventual-counter" && has_settled,
         Workload::Kafka => check == "kafka",
         Workload::LinKv => check == "linearizable",
-        Workload::TxnListAppend | Workload::TxnRwRegister => config.consistency_models.iter().any(|one| one == check),
+        Workload::TxnListAppend | Workload::TxnRwRegister => {
+            config.consistency_models.iter().any(|name| isolation_level(name).is_ok_and(|level| level.name() == check))
+        }
     }
 }
 

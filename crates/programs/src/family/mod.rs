@@ -12,7 +12,6 @@ mod spec;
 mod story;
 
 pub use facts::Fact;
-pub use history::transaction_models;
 pub use request::{Body, Request};
 pub use spec::Maelstrom;
 pub use splitbrain_host::history::short;

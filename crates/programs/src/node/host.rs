@@ -16,7 +16,7 @@ use splitbrain_core::node::{
     Context, Family, Nanos, Node, NodeId, NotDurable, Outcome, Purpose, RequestId, Requires, Stream,
 };
 use splitbrain_host::clock::Clock;
-use splitbrain_host::disk::{self, WRITE_BACK};
+use splitbrain_host::disk;
 use std::fmt;
 use std::marker::PhantomData;
 
@@ -126,7 +126,11 @@ impl<const LOG: bool, R: Runtime> Node for Host<LOG, R> {
 
         if cx.config().page_cache {
             disk::recover(cx.config().sector as usize, &mut random, cx);
-            cx.set_timer(Timer::WriteBack, disk::write_back_period(WRITE_BACK));
+            let file_system = cx.config().file_system.unwrap_or_default();
+            if file_system != cx.stable().folder.file_system {
+                cx.write(disk::Record::Mount(file_system).into());
+            }
+            cx.set_timer(Timer::WriteBack, disk::write_back_period(cx.config().write_back()));
         } else if let Some(fates) = cx.stable().folder.files.draw_fates(&mut random, cx.config().sector as usize) {
             let sentences = cx.stable().folder.files.describe(&fates);
             sentences.into_iter().for_each(|sentence| cx.log_as(LogKind::Damage, || sentence));
@@ -179,7 +183,7 @@ impl<const LOG: bool, R: Runtime> Node for Host<LOG, R> {
                     self.boot.machine.as_ref().map(|machine| machine.dirty_pages(cx.now())).unwrap_or_default(),
                     cx,
                 );
-                cx.set_timer(timer, disk::write_back_period(WRITE_BACK));
+                cx.set_timer(timer, disk::write_back_period(cx.config().write_back()));
             }
         }
     }

@@ -3,14 +3,11 @@
 use super::Host;
 use super::names::{self, Names};
 use crate::config::{Config, Workload};
-use crate::family::transaction_models;
 use crate::program::{Program, Runtime};
 use splitbrain_core::node::{Delays, FinalReads, Harness, Nanos, NodeId, PlantedBug, Protocol, schema_of};
-use splitbrain_core::spec::names::unknown;
+use splitbrain_host::config::{Invalid, NODES_MAX, check_machine, require, require_positive};
+use splitbrain_host::history::isolation_level;
 use splitbrain_registry::{Entry, entry};
-
-/// Each node is a process, or reserves 4 GiB of addresses.
-const NODES_MAX: u32 = 200;
 
 /// Returns the protocols `maelstrom` and `maelstrom-log`.
 pub fn entries<R: Runtime>() -> [Entry; 2] {
@@ -28,8 +25,7 @@ impl<const LOG: bool, R: Runtime> Protocol for Host<LOG, R> {
     /// This plan starts hundreds of processes in each run, which takes too long for a hunt.
     const NOT_UNDER: &'static [&'static str] = &["restart-storm"];
 
-    fn check_config(config: &Config, nodes: u32) -> Result<(), (&'static str, String)> {
-        let require = |holds: bool, key, why: &str| if holds { Ok(()) } else { Err((key, why.to_owned())) };
+    fn check_config(config: &Config, nodes: u32) -> Result<(), Invalid> {
         require(!config.bin.is_empty(), "bin", "is missing: expected the path of a WASI module or an executable file")?;
         require(config.workload.is_some(), "workload", "is missing: expected a workload of Maelstrom, such as `echo`")?;
         require(
@@ -39,32 +35,23 @@ impl<const LOG: bool, R: Runtime> Protocol for Host<LOG, R> {
         )?;
         require(nodes <= NODES_MAX, "bin", &format!("can run on at most {NODES_MAX} nodes, found {nodes}"))?;
         require(!config.consistency_models.is_empty(), "consistency_models", "is empty: expected at least one model")?;
-        let models = transaction_models();
-        if let Some(name) = config.consistency_models.iter().find(|name| !models.contains(&name.as_str())) {
-            return Err(("consistency_models", unknown("model", name, &models)));
+        for name in &config.consistency_models {
+            isolation_level(name).map_err(|why| ("consistency_models", why))?;
         }
+
         let length = config.max_txn_length;
         require(
             (1..=1000).contains(&length),
             "max_txn_length",
             &format!("must be between 1 and 1000, found {length}"),
         )?;
-        let amounts = [
-            ("max_writes_per_key", config.max_writes_per_key.into()),
-            ("sector", config.sector.into()),
-            ("fuel", config.fuel),
-            ("timeout", config.timeout.0),
-            ("recovery", config.recovery.0),
-            ("patience", config.patience.0),
-        ];
-        amounts.into_iter().try_for_each(|(key, amount)| require(amount > 0, key, "must be more than 0, found 0"))?;
-        let (first, processors) = (config.first_node, config.processors.unwrap_or(1));
-        require(first <= 1, "first_node", &format!("must be 0 or 1, found {first}"))?;
-        require(
-            (1..=64).contains(&processors),
-            "processors",
-            &format!("must be between 1 and 64, found {processors}"),
-        )?;
+        require_positive("max_writes_per_key", config.max_writes_per_key.into())?;
+        require_positive("fuel", config.fuel)?;
+        require_positive("timeout", config.timeout.0)?;
+        require_positive("recovery", config.recovery.0)?;
+        check_machine(config.processors, config.patience, config.sector, config.write_back())?;
+
+        require(config.first_node <= 1, "first_node", &format!("must be 0 or 1, found {}", config.first_node))?;
         names::check(config, nodes).map_err(|why| ("names", why))?;
         let has_null =
             config.args.iter().chain(config.env.keys()).chain(config.env.values()).any(|text| text.contains('\0'));
@@ -73,6 +60,9 @@ impl<const LOG: bool, R: Runtime> Protocol for Host<LOG, R> {
         let program = Program::load::<R>(config).map_err(|why| ("bin", why))?;
         let why = "needs a native program under the supervisor: remove it; a WASI module always has a page cache";
         require(!config.page_cache || matches!(program, Program::Supervised(_)), "page_cache", why)?;
+        let why = "needs a native program with `config.page_cache`: remove it, or set that";
+        require(config.page_cache || config.file_system.is_none(), "file_system", why)?;
+        require(config.page_cache || config.write_back.is_none(), "write_back", why)?;
         if let Program::Supervised(_) | Program::Native(_) = program {
             let why = "has no effect on a native program: remove it, or compile the program to WASI";
             require(config.cost == Nanos::ZERO, "cost", why)?;

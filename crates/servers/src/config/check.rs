@@ -2,57 +2,38 @@
 
 use super::placeholders::RESERVED;
 use super::{Config, Invalid, Plan, Workload};
-use crate::family::isolation_level;
 use splitbrain_core::node::{Nanos, NodeId};
 use splitbrain_core::spec::names::unknown;
 use splitbrain_families::store::OPERATIONS;
-
-/// Each node has several processes and namespaces.
-const NODES_MAX: u32 = 200;
-
-fn require(holds: bool, key: &'static str, why: String) -> Result<(), Invalid> {
-    if holds { Ok(()) } else { Err((key, why)) }
-}
+use splitbrain_host::config::{NODES_MAX, check_machine, require, require_positive};
+use splitbrain_host::history::isolation_level;
 
 impl Config {
     /// Checks the configuration. This reads files, and starts nothing.
     pub fn check(&self, nodes: u32) -> Result<(), Invalid> {
-        require(nodes <= NODES_MAX, "command", format!("can run on at most {NODES_MAX} nodes, found {nodes}"))?;
-        let amounts = [
-            ("timeout", self.timeout.0),
-            ("recovery", self.recovery.0),
-            ("patience", self.patience.0),
-            ("sector", self.sector.into()),
-        ];
-        amounts
-            .into_iter()
-            .try_for_each(|(key, amount)| require(amount > 0, key, "must be more than 0, found 0".into()))?;
-        require(
-            self.write_back >= Nanos::from_millis(10),
-            "write_back",
-            format!("must be at least 10ms, found {}", self.write_back),
-        )?;
-        let processors = self.processors.unwrap_or(1);
-        require((1..=64).contains(&processors), "processors", format!("must be between 1 and 64, found {processors}"))?;
+        require(nodes <= NODES_MAX, "command", &format!("can run on at most {NODES_MAX} nodes, found {nodes}"))?;
+        require_positive("timeout", self.timeout.0)?;
+        require_positive("recovery", self.recovery.0)?;
+        check_machine(self.processors, self.patience, self.sector, self.write_back)?;
 
         for name in &self.operations {
-            require(OPERATIONS.contains(&name.as_str()), "operations", unknown("operation", name, OPERATIONS))?;
+            require(OPERATIONS.contains(&name.as_str()), "operations", &unknown("operation", name, OPERATIONS))?;
         }
         let has = |name: &str| self.operations.iter().any(|other| other == name);
         let is_enough = has("get") && (has("put") || has("append"));
-        require(is_enough, "operations", "expected at least `get`, and `put` or `append`".into())?;
+        require(is_enough, "operations", "expected at least `get`, and `put` or `append`")?;
 
         for (name, role) in &self.roles {
             let is_free = !RESERVED.contains(&name.as_str()) && name.parse::<NodeId>().is_err();
-            require(is_free, "roles", format!("`{name}` is the name of a placeholder: expected another one"))?;
+            require(is_free, "roles", &format!("`{name}` is the name of a placeholder: expected another one"))?;
             for node in &role.nodes {
                 require(
                     node.index() < nodes as usize,
                     "roles",
-                    format!("`{name}` has {node}, expected n1 to n{nodes}"),
+                    &format!("`{name}` has {node}, expected n1 to n{nodes}"),
                 )?;
                 let first = self.role(*node).map_or(name, |(first, _)| first);
-                require(first == name, "roles", format!("{node} is in `{first}` and `{name}`: expected one role"))?;
+                require(first == name, "roles", &format!("{node} is in `{first}` and `{name}`: expected one role"))?;
             }
         }
 
@@ -60,41 +41,37 @@ impl Config {
         let plans =
             NodeId::all(nodes).map(|node| Plan::resolve(self, nodes, node, false)).collect::<Result<Vec<_>, _>>()?;
         let facts = self.fact_names();
-        require(
-            facts.contains("stored") || !facts.contains("committed"),
-            "facts",
-            "`committed` needs `stored` too".into(),
-        )?;
+        require(facts.contains("stored") || !facts.contains("committed"), "facts", "`committed` needs `stored` too")?;
         self.check_workload(&plans)
     }
 
     fn check_workload(&self, plans: &[Plan]) -> Result<(), Invalid> {
         let workload = self.workload();
         let why = "needs transactions: expected `list-append` or `rw-register` in `config.workload`";
-        require(self.isolation.is_none() || workload.has_transactions(), "isolation", why.into())?;
+        require(self.isolation.is_none() || workload.has_transactions(), "isolation", why)?;
         if workload.has_transactions() {
             let why = "needs `config.isolation`, the level that the system promises, such as `serializable`";
             let level = self.isolation.as_ref().ok_or(("workload", why.to_owned()))?;
             isolation_level(level).map_err(|why| ("isolation", why))?;
         }
         let is_whole = self.ttl > Nanos::ZERO && self.ttl.0.is_multiple_of(1_000_000);
-        require(is_whole, "ttl", format!("must be whole milliseconds, found {}", self.ttl))?;
+        require(is_whole, "ttl", &format!("must be whole milliseconds, found {}", self.ttl))?;
 
         let has_driver = plans.iter().any(|plan| plan.driver.is_some());
         if workload != Workload::Tests {
-            require(!self.has_tests(), "workload", "cannot be combined with `tests`, which are the workload".into())?;
+            require(!self.has_tests(), "workload", "cannot be combined with `tests`, which are the workload")?;
             let why =
                 "is missing: expected `tests`, or a program that calls the server, such as `splitbrain driver etcd`";
-            return require(has_driver, "driver", why.into());
+            return require(has_driver, "driver", why);
         }
 
         let commands = || plans.iter().flat_map(|plan| &plan.tests).map(|test| &test.command);
-        require(commands().next().is_some(), "tests", "is missing: expected a folder of test commands".into())?;
-        require(!has_driver, "driver", "cannot be combined with `tests`: use one scenario for each".into())?;
+        require(commands().next().is_some(), "tests", "is missing: expected a folder of test commands")?;
+        require(!has_driver, "driver", "cannot be combined with `tests`: use one scenario for each")?;
         for command in commands() {
             let has_work = commands().any(|other| other.template == command.template && other.prefix.is_of_workload());
             let expected = "parallel_driver_, serial_driver_, singleton_driver_ or anytime_";
-            require(has_work, "tests", format!("the template of `{}` needs a command with {expected}", command.name))?;
+            require(has_work, "tests", &format!("the template of `{}` needs a command with {expected}", command.name))?;
         }
         Ok(())
     }

@@ -12,6 +12,7 @@ mod workload;
 
 pub use file::Config;
 pub use placeholders::address;
-pub use plan::{Invalid, Plan};
+pub use plan::Plan;
+pub use splitbrain_host::config::Invalid;
 pub use templates::{Prefix, TestCommand};
 pub use workload::Workload;

@@ -1,5 +1,6 @@
 //! What one node runs: the configuration with its role applied, its placeholders filled and its programs found.
 
+use super::Invalid;
 use super::file::{Config, Ready, Role};
 use super::placeholders::{Placeholders, address};
 use super::templates::{self, TestCommand};
@@ -10,9 +11,6 @@ use splitbrain_host::machine::{self, Environment, PROCESSES_PER_NODE, find};
 use splitbrain_supervisor::{Command, Mount, Options, REPORT_FILE, SDK_FOLDER, STOP_FAULTS_FILE, WORKING_DIRECTORY};
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
-
-/// The key of `config` that is wrong, and why.
-pub type Invalid = (&'static str, String);
 
 /// The variables that programs inherit, because they say where software is. All others would make a run depend on the
 /// terminal.

@@ -3,12 +3,12 @@
 use super::{ACCOUNTS, Servers, Settings, store};
 use crate::config::Workload;
 use splitbrain_consistency::history::{BadLine, History};
-use splitbrain_consistency::transactions::{MODELS, Model};
+use splitbrain_consistency::transactions::Model;
 use splitbrain_consistency::workloads::{FINAL_READ, Options, Report, Workload as Checker, finals};
 use splitbrain_core::spec::family::invariant;
 use splitbrain_core::spec::history_check::HistoryCheck;
-use splitbrain_core::spec::names::unknown;
-use splitbrain_host::history::{self, Found};
+use splitbrain_host::history::{self, Found, isolation_level};
+use splitbrain_host::with_isolation_levels;
 
 const TOTAL: i64 = 100 * ACCOUNTS as i64;
 
@@ -35,50 +35,34 @@ macro_rules! check {
     };
 }
 
-pub const CHECKS: &[HistoryCheck<Servers>] = &[
-    store::CHECK,
-    check!("commits-survive", "in the end, each node has every committed write", JEPSEN, |all| {
-        Ok(only("commits-survive", finals::check(all)))
-    }),
-    check!(ReadUncommitted),
-    check!(ReadCommitted),
-    check!(CursorStability),
-    check!(MonotonicAtomicView),
-    check!(ReadAtomic),
-    check!(Causal),
-    check!(RepeatableRead),
-    check!(SnapshotIsolation),
-    check!(StrongSessionSnapshotIsolation),
-    check!(StrongSnapshotIsolation),
-    check!(Serializable),
-    check!(StrongSessionSerializable),
-    check!(StrictSerializable),
-    check!(Checker::SetFull, "set", "in the end, each node has every element that was acknowledged or read, once"),
-    check!(Checker::TotalQueue, "queue", "every acknowledged element comes out, and nothing else"),
-    check!(Checker::Counter, "counter", "a read includes all earlier additions, and none twice"),
-    check!(Checker::EventualCounter, "eventual-counter", "in the end, each node has the sum"),
-    check!(Checker::Bank, "bank", "every read shows the same total, and no negative balance"),
-    check!(Checker::Lease, "fencing", "each holder of a lock gets a greater token than all before it", CHUBBY),
-    check!(Checker::Lease, "lease-kept", "a lease lasts for its time from its latest renewal", CHUBBY),
-    check!(Checker::Lease, "mutual-exclusion", "nobody gets a lock while another holder's lease lasts", CHUBBY),
-    check!(Checker::Watch, "revision-rises", "each change gets a greater revision than all before it", ETCD),
-    check!(Checker::Watch, "watch-ordered", "a watch delivers its events in the order of their revisions", ETCD),
-    check!(Checker::Watch, "watch-unique", "a watch delivers no event twice", ETCD),
-    check!(Checker::Watch, "watch-genuine", "a watch delivers only changes that clients have made", ETCD),
-    check!(Checker::Watch, "watch-complete", "a watch skips no change, and delivers the last one in the end", ETCD),
-    check!(Checker::Watch, "watch-resumable", "a watch begins at its revision, unless that is compacted", ETCD),
-    check!("replicas-agree", "the final reads of all nodes return the same", JEPSEN, |all| {
-        Ok(only("replicas-agree", finals::check(all)))
-    }),
-];
-
-/// Returns the level that `config.isolation` names, also in the spelling of SQL.
-pub fn isolation_level(name: &str) -> Result<Model, String> {
-    let is_checked = |name: &&str| CHECKS.iter().any(|check| check.invariant.name == *name);
-    let names: Vec<&str> = MODELS.into_iter().map(Model::name).filter(is_checked).collect();
-    let level = Model::named(&name.replace([' ', '_'], "-")).filter(|level| is_checked(&level.name()));
-    level.ok_or_else(|| unknown("isolation level", name, &names))
-}
+pub const CHECKS: &[HistoryCheck<Servers>] = &with_isolation_levels!(
+    [
+        store::CHECK,
+        check!("commits-survive", "in the end, each node has every committed write", JEPSEN, |all| {
+            Ok(only("commits-survive", finals::check(all)))
+        }),
+    ],
+    check,
+    [
+        check!(Checker::SetFull, "set", "in the end, each node has every element that was acknowledged or read, once"),
+        check!(Checker::TotalQueue, "queue", "every acknowledged element comes out, and nothing else"),
+        check!(Checker::Counter, "counter", "a read includes all earlier additions, and none twice"),
+        check!(Checker::EventualCounter, "eventual-counter", "in the end, each node has the sum"),
+        check!(Checker::Bank, "bank", "every read shows the same total, and no negative balance"),
+        check!(Checker::Lease, "fencing", "each holder of a lock gets a greater token than all before it", CHUBBY),
+        check!(Checker::Lease, "lease-kept", "a lease lasts for its time from its latest renewal", CHUBBY),
+        check!(Checker::Lease, "mutual-exclusion", "nobody gets a lock while another holder's lease lasts", CHUBBY),
+        check!(Checker::Watch, "revision-rises", "each change gets a greater revision than all before it", ETCD),
+        check!(Checker::Watch, "watch-ordered", "a watch delivers its events in the order of their revisions", ETCD),
+        check!(Checker::Watch, "watch-unique", "a watch delivers no event twice", ETCD),
+        check!(Checker::Watch, "watch-genuine", "a watch delivers only changes that clients have made", ETCD),
+        check!(Checker::Watch, "watch-complete", "a watch skips no change, and delivers the last one in the end", ETCD),
+        check!(Checker::Watch, "watch-resumable", "a watch begins at its revision, unless that is compacted", ETCD),
+        check!("replicas-agree", "the final reads of all nodes return the same", JEPSEN, |all| {
+            Ok(only("replicas-agree", finals::check(all)))
+        }),
+    ]
+);
 
 impl Settings {
     fn level(&self) -> Option<&'static str> {

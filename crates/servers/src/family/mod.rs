@@ -14,6 +14,5 @@ mod story;
 mod writes;
 
 pub use facts::{Fact, Servers};
-pub use history::isolation_level;
 pub use operations::{ACCOUNTS, Batch, Call, Change, Lease, Op, Reply, Step};
 pub use settings::Settings;
