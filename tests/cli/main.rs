@@ -40,6 +40,7 @@ mod options;
 mod play_in_browser;
 mod playing;
 mod profile;
+mod programs_and_servers;
 mod projects_of_servers;
 mod reading;
 mod real_histories;

@@ -11,6 +11,7 @@ mod roles;
 mod short_forms;
 mod source;
 mod strict;
+pub(crate) mod synonyms;
 mod syntax;
 mod understand;
 mod verbatim;
@@ -349,6 +350,7 @@ fn lists_for_objects(said: &Value, meant: &Value, path: String, problems: &mut V
 fn as_written(text: &str, overrides: &[String]) -> Result<Value, Problem> {
     let mut value = parse_json(text)?;
     short_forms::expand(&mut value);
+    synonyms::resolve(&mut value, "")?;
 
     // These limits were measured for other settings. They go first, so that an override can set new ones.
     let keeps_limits = overrides.is_empty() || overrides.iter().any(|change| change == "expect.as-written=false");

@@ -30,7 +30,8 @@ pub fn apply_override(scenario: &mut Value, change: &str) -> Result<(), Problem>
         Some(list) => append_value(scenario, list, value),
         None => apply_value(scenario, path, value),
     };
-    applied.map_err(|why| Problem::at("--set", why))
+    applied.map_err(|why| Problem::at("--set", why))?;
+    super::synonyms::resolve(scenario, path)
 }
 
 /// Puts the section in front of a key that only one section can have: `latency` is `network.latency`.

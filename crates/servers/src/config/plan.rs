@@ -8,6 +8,7 @@ use super::text::{Content, Details, Scalar, Words};
 use regex_lite::Regex;
 use splitbrain_core::node::NodeId;
 use splitbrain_host::machine::{self, Environment, PROCESSES_PER_NODE, find};
+use splitbrain_scenario::split_command;
 use splitbrain_supervisor::{Command, Mount, Options, REPORT_FILE, SDK_FOLDER, STOP_FAULTS_FILE, WORKING_DIRECTORY};
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -16,8 +17,6 @@ use std::path::{Path, PathBuf};
 /// terminal.
 const INHERITED: [&str; 9] =
     ["PATH", "HOME", "LANG", "LD_LIBRARY_PATH", "JAVA_HOME", "PYTHONPATH", "VIRTUAL_ENV", "NODE_PATH", "PYENV_VERSION"];
-
-const SHELL_OPERATORS: [&str; 10] = [">", ">>", "2>", "2>&1", "<", "|", "||", "&", "&&", ";"];
 
 /// The variables with which the SDKs of Antithesis reach splitbrain.
 const OF_SDK: [[&str; 2]; 3] = [
@@ -291,11 +290,7 @@ fn command(
         Words::Line(line) => {
             // A list may give several words, but a path with spaces or quotes stays one.
             const HERE: &str = "\u{fffc}";
-            let words = shlex::split(&Placeholders { here: HERE, ..names }.fill(line)?);
-            let words = words.ok_or_else(|| format!("`{line}` has an open quote"))?;
-            if let Some(word) = words.iter().find(|word| SHELL_OPERATORS.contains(&word.as_str())) {
-                return Err(format!("has `{word}`, but no shell runs: expected `sh -c '…'` or a list of words"));
-            }
+            let words = split_command(&Placeholders { here: HERE, ..names }.fill(line)?)?;
             words.iter().map(|word| word.replace(HERE, names.here)).collect()
         }
     };
