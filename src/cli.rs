@@ -1,14 +1,17 @@
 //! The command line, with the built-in protocols, scenarios, experiments and claims.
 
+mod driver;
+#[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+mod exec;
+mod maelstrom;
+
 use crate::registry::{Entry, built_in};
+use maelstrom::Translation;
 use splitbrain_base::cli::{Bundle, Extension, Next, main_with_bundle};
 use splitbrain_base::report::scenario::text;
 use splitbrain_programs::native_entries;
-use splitbrain_programs_cli::driver;
-#[cfg(all(target_os = "linux", target_arch = "x86_64"))]
-use splitbrain_programs_cli::exec;
-use splitbrain_programs_cli::maelstrom::{self, Translation};
 use std::ffi::OsString;
+use std::io::Write;
 use std::process::ExitCode;
 
 pub use splitbrain_base::cli::write_scenario;
@@ -55,6 +58,11 @@ pub fn main_with(own: &[Entry], args: Vec<OsString>) -> ExitCode {
     };
 
     #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
-    exec::await_machines();
+    splitbrain_host::exec::await_machines();
     code
+}
+
+/// Writes a line to standard error. If that fails, there is no way to report it.
+fn say(line: &str) {
+    let _ = writeln!(std::io::stderr(), "{}", splitbrain_core::spec::escape::line(line));
 }

@@ -174,19 +174,14 @@ fn output_has_one_way_out() {
         // `exec` passes on the bytes of its program unchanged.
         (
             "io::stdout()",
-            &[
-                "crates/programs-cli/src/exec/streams.rs",
-                "crates/cli/src/output.rs",
-                "crates/cli/src/dispatch.rs",
-                DRIVER,
-            ],
+            &["crates/host/src/exec/streams.rs", "crates/cli/src/output.rs", "crates/cli/src/dispatch.rs", DRIVER],
         ),
         // These files report panics, the seeds that cause them, and the numbers of a test that passes.
         (
             "io::stderr()",
             &[
-                "crates/programs-cli/src/lib.rs",
-                "crates/programs-cli/src/exec/streams.rs",
+                "src/cli.rs",
+                "crates/host/src/exec/streams.rs",
                 "crates/cli/src/output.rs",
                 "crates/engine/src/cluster/panics.rs",
                 "crates/search/src/sweep/seed.rs",

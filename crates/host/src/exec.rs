@@ -1,17 +1,21 @@
 //! Runs one program on one machine, without faults and without the engine.
 
+mod input;
+mod streams;
+
 use crate::machine;
 use splitbrain_core::node::monitor::Monitor;
 use splitbrain_core::node::{Nanos, NodeId, Purpose, Stream};
 use splitbrain_kernel::network::Network;
-use splitbrain_supervisor::{Command, Machine, Options, Output, Status, Supervisor};
+use splitbrain_supervisor::{Channel, Command, Machine, Options, Output, Status, Supervisor};
 use std::cell::RefCell;
 use std::ffi::OsString;
 use std::net::Ipv4Addr;
 use std::rc::Rc;
 use std::sync::Arc;
 
-pub use splitbrain_supervisor::{Channel, Exit, await_machines};
+pub use splitbrain_supervisor::{Exit, await_machines};
+pub use streams::Streams;
 
 const NAME: &str = "n1";
 const ADDRESS: Ipv4Addr = Ipv4Addr::new(10, 0, 0, 1);
@@ -21,14 +25,6 @@ pub struct Exec {
     /// The simulated time after which the program counts as stalled.
     pub timeout: Option<Nanos>,
     pub traces_calls: bool,
-}
-
-/// The other side of the program's standard streams.
-pub trait Terminal {
-    /// Waits for the next piece of the input, which is empty at the end. No simulated time passes meanwhile.
-    fn input(&mut self) -> &[u8];
-    /// Returns whether anybody still reads the output.
-    fn output(&mut self, channel: Channel, bytes: &[u8]) -> bool;
 }
 
 /// The texts complete a sentence about the program.
@@ -59,7 +55,12 @@ impl Exec {
     }
 
     /// The error says why the program cannot start.
-    pub fn run(&self, seed: u64, terminal: &mut dyn Terminal, monitor: Rc<Monitor>) -> Result<Ending, String> {
+    pub fn run(&self, seed: u64, streams: &mut Streams) -> Result<Ending, String> {
+        let monitor = Rc::new(Monitor::default());
+        monitor.settle(|| self.attempt(seed, streams.rewind(), monitor.clone()))
+    }
+
+    fn attempt(&self, seed: u64, streams: &mut Streams, monitor: Rc<Monitor>) -> Result<Ending, String> {
         const SIGPIPE: i32 = 13;
         let (random, mut now) = (Stream::new(seed, Purpose::Choices, 0), Nanos::ZERO);
         let network = Rc::new(RefCell::new(Network::new(ADDRESS, Vec::new(), random.part(2))));
@@ -70,15 +71,15 @@ impl Exec {
         let why = loop {
             let (outputs, status) = supervisor.run(now);
             let is_read = outputs.into_iter().all(|output| match output {
-                Output::Written(channel, bytes) => terminal.output(channel, &bytes),
-                Output::Called(call) => terminal.output(Channel::Error, format!("{call}\n").as_bytes()),
+                Output::Written(channel, bytes) => streams.output(channel, &bytes),
+                Output::Called(call) => streams.output(Channel::Error, format!("{call}\n").as_bytes()),
                 Output::GuestWrote(..) | Output::GuestEnded(..) => unreachable!("the program is alone"),
                 Output::Disk(_) => unreachable!("no journal follows the files"),
             });
 
             match status {
                 _ if !is_read => return Ok(Ending::Exited(Exit::Signal(SIGPIPE))),
-                Status::Waits(_) if supervisor.wants_input() => match terminal.input() {
+                Status::Waits(_) if supervisor.wants_input() => match streams.input() {
                     [] => supervisor.end_input(),
                     piece => supervisor.give(piece),
                 },

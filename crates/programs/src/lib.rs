@@ -9,6 +9,7 @@
 //! | `family` | workloads, facts and checks |
 //! | `program` | loads a program, and starts a process of it |
 //! | `supervised`, `native` | native processes with and without the supervisor; `splitbrain-maelstrom` adds WASI |
+//! | `settings` | builds a scenario for the command `maelstrom` |
 //! | `process`, `config` | what all kinds of processes share |
 
 #[doc(hidden)]
@@ -22,6 +23,7 @@ mod node;
 #[doc(hidden)]
 pub mod process;
 mod program;
+mod settings;
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 mod supervised;
 
@@ -34,6 +36,7 @@ pub use node::{Host, entries};
 #[doc(hidden)]
 pub use program::is_module;
 pub use program::{Module, NativeOnly, Runtime};
+pub use settings::{Needs, Settings};
 #[doc(hidden)]
 pub use splitbrain_kernel::files;
 

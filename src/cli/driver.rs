@@ -1,6 +1,6 @@
 //! The command `driver`.
 
-use crate::say;
+use super::say;
 use clap::{ArgMatches, CommandFactory, FromArgMatches, Parser, ValueEnum};
 use splitbrain_servers::Driver;
 use std::ffi::OsString;

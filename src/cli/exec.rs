@@ -1,19 +1,11 @@
 //! The command `exec`.
 
-mod input;
-mod streams;
-
-use crate::say;
+use super::say;
 use clap::{ArgMatches, CommandFactory, FromArgMatches, Parser};
 use splitbrain_core::node::Nanos;
-use splitbrain_core::node::monitor::Monitor;
-use splitbrain_host::exec::{Ending, Exec, Exit};
+use splitbrain_host::exec::{Ending, Exec, Exit, Streams};
 use splitbrain_scenario::{Seed, SeedRange};
 use std::ffi::OsString;
-use std::rc::Rc;
-use streams::Streams;
-
-pub use splitbrain_host::exec::await_machines;
 
 const AFTER_HELP: &str = "Examples:
   splitbrain exec -- python3 -m unittest
@@ -74,41 +66,41 @@ impl Options {
         let program = self.command[0].to_string_lossy();
         let mut exec =
             Exec::new(&program, &self.command[1..], self.processors, self.patience.unwrap_or(Nanos::from_secs(10)))?;
-        (exec.timeout, exec.traces_calls) = (self.timeout, self.trace_calls);
+        exec.timeout = self.timeout;
+        exec.traces_calls = self.trace_calls;
 
-        let mut streams = Streams::new(self.seeds.is_none());
+        let mut streams = Streams::new(self.seeds.is_none(), say);
         for seed in self.seeds.map_or(self.seed.0..=self.seed.0, SeedRange::all) {
-            let monitor = Rc::new(Monitor::default());
-            let ending = monitor.settle(|| exec.run(seed, streams.rewind(), monitor.clone()));
-            let ending = ending.map_err(|why| format!("`{program}` cannot start: {why}"))?;
+            let ending = exec.run(seed, &mut streams).map_err(|why| format!("`{program}` cannot start: {why}"))?;
             if self.seeds.is_none() || !matches!(ending, Ending::Exited(Exit::Code(0))) {
                 streams.finish()?;
-                return Ok(self.report(&program, seed, ending));
+                self.report(&program, seed, &ending);
+                return Ok(exit_code(&ending));
             }
         }
 
-        self.seeds.inspect(|seeds| say(&format!("all seeds of {seeds} exit with code 0")));
+        if let Some(seeds) = self.seeds {
+            say(&format!("all seeds of {seeds} exit with code 0"));
+        }
         Ok(0)
     }
 
-    fn report(&self, program: &str, seed: u64, ending: Ending) -> u8 {
-        let (code, lines) = match ending {
-            Ending::Exited(exit) => {
-                let code = match exit {
-                    Exit::Code(code) => code,
-                    Exit::Signal(signal) => 128 + signal,
-                };
-                (code as u8, self.seeds.iter().map(|_| format!("with seed {seed}, `{program}` {exit}")).collect())
-            }
+    fn report(&self, program: &str, seed: u64, ending: &Ending) {
+        match ending {
+            // A single run adds nothing to the output of its program.
+            Ending::Exited(_) if self.seeds.is_none() => {}
+            Ending::Exited(exit) => say(&format!("with seed {seed}, `{program}` {exit}")),
             Ending::Stalled { why, threads } => {
-                let threads = threads.iter().map(|thread| format!("  {thread}"));
-                (3, [format!("error: `{program}` {why}")].into_iter().chain(threads).collect())
+                say(&format!("error: `{program}` {why}"));
+                for thread in threads {
+                    say(&format!("  {thread}"));
+                }
             }
-            Ending::Unsupported(why) => (4, vec![format!("error: `{program}` {why}")]),
-        };
-
-        lines.into_iter().chain(self.seeds.map(|_| self.repeat(seed))).for_each(|line| say(&line));
-        code
+            Ending::Unsupported(why) => say(&format!("error: `{program}` {why}")),
+        }
+        if self.seeds.is_some() {
+            say(&self.repeat(seed));
+        }
     }
 
     fn repeat(&self, seed: u64) -> String {
@@ -121,5 +113,15 @@ impl Options {
         let words: Vec<_> = self.command.iter().map(|word| word.to_string_lossy()).collect();
         let command = shlex::try_join(words.iter().map(AsRef::as_ref)).unwrap_or_default();
         format!("repeat: splitbrain exec --seed {seed}{options} -- {command}")
+    }
+}
+
+/// Returns the code that [`AFTER_HELP`] promises.
+fn exit_code(ending: &Ending) -> u8 {
+    match *ending {
+        Ending::Exited(Exit::Code(code)) => code as u8,
+        Ending::Exited(Exit::Signal(signal)) => 128 + signal as u8,
+        Ending::Stalled { .. } => 3,
+        Ending::Unsupported(_) => 4,
     }
 }

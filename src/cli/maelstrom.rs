@@ -1,17 +1,20 @@
 //! The commands `maelstrom` and `new --maelstrom`.
 
-use crate::options::{Nemesis, Options};
-use crate::say;
-use crate::translate::{OF_MAELSTROM, SHORT, Test};
+mod options;
+mod translate;
+
+use super::Entry;
+use super::say;
 use clap::error::ErrorKind;
 use clap::parser::ValueSource;
 use clap::{ArgMatches, CommandFactory, FromArgMatches};
+use options::{Nemesis, Options};
 use serde_json::{Value, json};
 use splitbrain_programs::config::Workload;
 use splitbrain_programs::is_module;
-use splitbrain_registry::Entry;
 use std::ffi::OsString;
 use std::path::PathBuf;
+use translate::{OF_MAELSTROM, SHORT, Test};
 
 /// What Maelstrom's options come to.
 pub struct Translation {
@@ -30,8 +33,13 @@ pub fn define() -> clap::Command {
 
 /// Returns `None` if the options name a WASI module that `entries` cannot run.
 pub fn translate(matches: &ArgMatches, entries: &[Entry], has_wasi: bool) -> Option<Translation> {
-    let test = Some(test_of(matches)).filter(|test| has_wasi || !is_module(&test.0.bin))?;
-    without_effect(&test).for_each(|warning| say(&format!("warning: {warning}")));
+    let test = test_of(matches);
+    if !has_wasi && is_module(&test.options.bin) {
+        return None;
+    }
+    for warning in without_effect(&test) {
+        say(&format!("warning: {warning}"));
+    }
 
     let settings = test.detected(entries);
     let scenario = settings.valid_scenario(entries);
@@ -41,7 +49,7 @@ pub fn translate(matches: &ArgMatches, entries: &[Entry], has_wasi: bool) -> Opt
 
 /// Returns a sentence for each option that Maelstrom accepts and then ignores.
 fn without_effect(test: &Test) -> impl Iterator<Item = &'static str> {
-    let options = &test.0;
+    let options = &test.options;
     let has_names = !options.nodes.is_empty() || options.nodes_file.is_some();
     let has_transactions = matches!(options.workload, Workload::TxnListAppend | Workload::TxnRwRegister);
     let has_partitions = options.nemesis.iter().any(|nemesis| matches!(nemesis, Nemesis::Partition));
@@ -75,9 +83,9 @@ fn test_of(matches: &ArgMatches) -> Test {
     let begins_with_argument = typed.min_by_key(|id| matches.index_of(id)) == Some("args");
     if begins_with_argument && options.args[0] == "test" {
         options.args.remove(0);
-        return Test(options, &OF_MAELSTROM);
+        return Test { options, defaults: &OF_MAELSTROM };
     }
-    Test(options, &SHORT)
+    Test { options, defaults: &SHORT }
 }
 
 /// Returns the options if these arguments of the program call `new` for a Maelstrom program. The flag or the protocol

@@ -1,12 +1,11 @@
 //! Translates Maelstrom's options into a scenario, and into the command that runs it.
 
-use crate::options::{Distribution, Nemesis, Options};
+use super::Entry;
+use super::options::{Distribution, Nemesis, Options};
 use serde_json::{Value, json};
-use splitbrain_core::node::monitor::Obstacle;
 use splitbrain_core::node::{Digest, Nanos};
 use splitbrain_programs::config::Workload;
-use splitbrain_registry::{Entry, find};
-use splitbrain_scenario::{Runnable, Scenario, apply_override};
+use splitbrain_programs::{Needs, Settings};
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 
@@ -50,38 +49,38 @@ pub const SHORT: Defaults = Defaults {
 /// The delays of `--latency 0`. Maelstrom's threads and pipes take about as long, and time must pass while nodes talk.
 const NO_LATENCY: [Nanos; 2] = [Nanos(100_000), Nanos(500_000)];
 
-/// A protocol, and the overrides that turn its default scenario into the requested one.
-pub struct Settings {
-    protocol: &'static str,
-    overrides: Vec<String>,
-}
-
 /// The options, with their defaults.
-pub struct Test(pub Options, pub &'static Defaults);
+pub struct Test {
+    pub options: Options,
+    pub defaults: &'static Defaults,
+}
 
 impl Test {
     fn names(&self) -> Vec<&str> {
-        let given = self.0.nodes.iter().chain(self.0.nodes_file.iter().flatten()).map(|name| name.trim());
-        given.filter(|_| self.0.node_count.is_none()).collect()
+        let given = self.options.nodes.iter().chain(self.options.nodes_file.iter().flatten()).map(|name| name.trim());
+        given.filter(|_| self.options.node_count.is_none()).collect()
     }
 
     pub fn nodes(&self) -> u32 {
-        self.0.node_count.or(Some(self.names().len() as u32).filter(|count| *count > 0)).unwrap_or(self.1.nodes)
+        self.options
+            .node_count
+            .or(Some(self.names().len() as u32).filter(|count| *count > 0))
+            .unwrap_or(self.defaults.nodes)
     }
 
     fn length(&self) -> Nanos {
-        Nanos::from_secs(self.0.time_limit.unwrap_or(self.1.time_limit).into())
+        Nanos::from_secs(self.options.time_limit.unwrap_or(self.defaults.time_limit).into())
     }
 
     fn mean_latency(&self) -> Option<Nanos> {
-        self.0.latency.or(self.1.latency).map(|mean| Nanos::from_millis(mean.into()))
+        self.options.latency.or(self.defaults.latency).map(|mean| Nanos::from_millis(mean.into()))
     }
 
     fn latency(&self) -> Option<Value> {
-        let least = if self.1.as_maelstrom { NO_LATENCY[0] } else { Nanos::ZERO };
-        self.mean_latency().map(|mean| match self.0.latency_dist {
+        let least = if self.defaults.as_maelstrom { NO_LATENCY[0] } else { Nanos::ZERO };
+        self.mean_latency().map(|mean| match self.options.latency_dist {
             _ if mean < least => json!({ "uniform": NO_LATENCY }),
-            Distribution::Constant if self.0.reorder => {
+            Distribution::Constant if self.options.reorder => {
                 json!({ "uniform": [mean + NO_LATENCY[0], mean + NO_LATENCY[1]] })
             }
             Distribution::Constant => json!({ "constant": mean }),
@@ -92,27 +91,28 @@ impl Test {
 
     /// Maelstrom delivers by the time of sending plus the latency, so only different latencies reorder messages.
     fn keeps_order(&self) -> bool {
-        let is_constant = matches!(self.0.latency_dist, Distribution::Constant);
-        self.1.as_maelstrom && !self.0.reorder && (is_constant || self.mean_latency() == Some(Nanos::ZERO))
+        let is_constant = matches!(self.options.latency_dist, Distribution::Constant);
+        self.defaults.as_maelstrom && !self.options.reorder && (is_constant || self.mean_latency() == Some(Nanos::ZERO))
     }
 
     /// Each kind of fault is active half of the time. In Maelstrom, it begins soon after the start.
     fn faults(&self) -> Vec<Value> {
-        let half = Nanos(self.0.nemesis_interval.unwrap_or(self.1.nemesis_interval).0 / 2);
+        let half = Nanos(self.options.nemesis_interval.unwrap_or(self.defaults.nemesis_interval).0 / 2);
         let first = [Nanos::ZERO, Nanos(half.min(self.length()).0 / 5)];
         let mut faults = Vec::new();
-        for nemesis in &self.0.nemesis {
+        for nemesis in &self.options.nemesis {
             let (kind, fault) = match nemesis {
-                Nemesis::Partition if self.nodes() == 1 && self.1.as_maelstrom => continue,
+                Nemesis::Partition if self.nodes() == 1 && self.defaults.as_maelstrom => continue,
                 Nemesis::Partition => ("partition", json!({ "shape": "any" })),
                 Nemesis::Kill => ("crash", json!({ "target": "random", "unsynced": "any" })),
                 Nemesis::Pause => ("pause", json!({ "target": "random" })),
             };
-            let begins = self.1.as_maelstrom.then_some(("at", first));
+            let begins = self.defaults.as_maelstrom.then_some(("at", first));
             let repeats = (begins.is_none() || half * 3 < self.length()).then_some(("every", [half * 3, half * 5]));
             for (key, times) in begins.into_iter().chain(repeats) {
                 let mut fault = fault.clone();
-                (fault[key], fault["for"]) = (json!(times), json!([half, half * 3]));
+                fault[key] = json!(times);
+                fault["for"] = json!([half, half * 3]);
                 faults.push(json!({ kind: fault }));
             }
         }
@@ -121,17 +121,18 @@ impl Test {
 
     /// Returns whether plans crash nodes. Maelstrom does not by default, so its programs keep everything in memory.
     fn has_crashes(&self) -> bool {
-        let are_wanted = self.0.plan.is_some() || self.0.nemesis.iter().any(|nemesis| matches!(nemesis, Nemesis::Kill));
-        !self.0.no_crashes && (are_wanted || !self.1.as_maelstrom)
+        let are_wanted =
+            self.options.plan.is_some() || self.options.nemesis.iter().any(|nemesis| matches!(nemesis, Nemesis::Kill));
+        !self.options.no_crashes && (are_wanted || !self.defaults.as_maelstrom)
     }
 
     fn clients(&self) -> u32 {
-        self.0.concurrency.0 * if self.0.concurrency.1 { self.nodes() } else { 1 }
+        self.options.concurrency.0 * if self.options.concurrency.1 { self.nodes() } else { 1 }
     }
 
     /// Returns the rate. Instead of 0, it is one request in months.
     fn rate(&self) -> f64 {
-        self.0.rate.unwrap_or(self.1.rate).max(1e-7)
+        self.options.rate.unwrap_or(self.defaults.rate).max(1e-7)
     }
 
     /// Returns the settings of clients that ask random nodes, and pause after each answer.
@@ -152,7 +153,7 @@ impl Test {
 
     /// Returns the settings of Maelstrom's clients, for which requests arrive at the rate.
     fn local_clients(&self) -> Vec<(&'static str, Value)> {
-        let (options, every) = (&self.0, Nanos((1e9 / self.rate()) as u64));
+        let (options, every) = (&self.options, Nanos((1e9 / self.rate()) as u64));
         let timeout = match options.workload {
             Workload::LinKv => (self.mean_latency().unwrap_or_default() * 10).max(Nanos::from_secs(1)),
             _ => Nanos::from_secs(5),
@@ -170,8 +171,11 @@ impl Test {
         ]
     }
 
-    fn settings(&self, has_log: bool, has_services: bool) -> Settings {
-        let (options, as_maelstrom, names, faults) = (&self.0, self.1.as_maelstrom, self.names(), self.faults());
+    fn settings(&self, Needs { has_log, has_services }: Needs) -> Settings {
+        let options = &self.options;
+        let as_maelstrom = self.defaults.as_maelstrom;
+        let names = self.names();
+        let faults = self.faults();
         let values = [
             ("config.bin", json!(options.bin)),
             ("config.args", json!((!options.args.is_empty()).then_some(&options.args))),
@@ -193,7 +197,7 @@ impl Test {
             ("plan", json!(options.plan)),
             ("run.for", json!(self.length())),
             ("workload.clients", json!(self.clients())),
-            ("workload.keys", json!(options.key_count.or(self.1.key_count))),
+            ("workload.keys", json!(options.key_count.or(self.defaults.key_count))),
         ];
         let clients = if as_maelstrom { self.local_clients() } else { self.roaming_clients() };
         let given = values.into_iter().chain(clients).filter(|(_, value)| !value.is_null());
@@ -205,36 +209,27 @@ impl Test {
         Settings { protocol, overrides: overrides.chain(options.set.iter().cloned()).collect() }
     }
 
-    /// Runs the program briefly to see whether it reports facts or uses services.
+    /// Returns the settings, with the services and the checks of a log if the program needs them.
     pub fn detected(&self, entries: &[Entry]) -> Settings {
-        let (mut has_log, mut has_services) = (false, self.1.as_maelstrom);
-        if has_services && self.0.workload != Workload::LinKv {
-            return self.settings(has_log, has_services);
+        let needs = Needs { has_log: false, has_services: self.defaults.as_maelstrom };
+        // `test` always has the services, and looks for facts only in one workload.
+        if needs.has_services && self.options.workload != Workload::LinKv {
+            return self.settings(needs);
         }
-        loop {
-            let mut trial = self.settings(has_log, has_services);
-            trial
-                .overrides
-                .extend(["faults=[]", "plan=null", "run.for=1s", "workload.operations=20"].map(str::to_owned));
-            match trial.ready(entries).and_then(|ready| ready.run(0, false).observations.obstacle) {
-                Some(Obstacle::NeedsLog) if !has_log => has_log = true,
-                Some(Obstacle::NeedsServices) if !has_services => has_services = true,
-                _ => return self.settings(has_log, has_services),
-            }
-        }
+        self.settings(needs.complete(&|needs| self.settings(needs), entries))
     }
 
     /// Returns the file in which the scenario is kept, so that the commands in the report are short. Its name depends
     /// on its content, and other tests therefore do not replace it or its results.
     pub fn file(&self, scenario: &Value) -> Option<PathBuf> {
-        let folder = self.1.out.filter(|_| self.0.out.is_none())?;
-        let (workload, hash) = (json!(self.0.workload), Digest::fingerprint(&scenario.to_string()) as u32);
+        let folder = self.defaults.out.filter(|_| self.options.out.is_none())?;
+        let (workload, hash) = (json!(self.options.workload), Digest::fingerprint(&scenario.to_string()) as u32);
         Some(Path::new(folder).join(format!("{}-{hash:08x}.json", workload.as_str()?)))
     }
 
     /// Returns the arguments of the command that runs the scenario.
     pub fn arguments(&self, settings: &Settings, file: Option<&Path>) -> Vec<OsString> {
-        let Test(options, defaults) = self;
+        let Test { options, defaults } = self;
         let verb = match (options.hunt, &options.seeds) {
             (true, _) => "hunt",
             (false, Some(_)) => "sweep",
@@ -263,23 +258,5 @@ impl Test {
         ];
         args.extend(flags.into_iter().filter(|(is_set, _)| *is_set).map(|(_, flag)| flag.into()));
         args
-    }
-}
-
-impl Settings {
-    fn scenario(&self) -> Option<Value> {
-        let mut scenario = json!({ "about": "A Maelstrom program serves its workload", "protocol": self.protocol });
-        self.overrides.iter().try_for_each(|change| apply_override(&mut scenario, change)).ok()?;
-        Some(scenario)
-    }
-
-    /// Returns `None` if the scenario is invalid. `run` then explains why.
-    pub fn valid_scenario(&self, entries: &[Entry]) -> Option<Value> {
-        self.scenario().filter(|_| self.ready(entries).is_some())
-    }
-
-    fn ready(&self, entries: &[Entry]) -> Option<Box<dyn Runnable>> {
-        let scenario = Scenario::parse(&self.scenario()?.to_string(), self.protocol, &[]).ok()?;
-        find(entries, &scenario).ok()?.load(scenario).ok()
     }
 }

@@ -1,6 +1,5 @@
 //! Our standard input in pieces. Their bounds depend only on the bytes, so the time of their arrival changes no run.
 
-use crate::say;
 use std::io::{self, BufRead, Read};
 use std::sync::mpsc::{RecvTimeoutError, channel};
 use std::time::Duration;
@@ -26,16 +25,16 @@ impl Input {
     }
 
     /// Returns the next piece, which is empty at the end.
-    pub fn next(&mut self) -> io::Result<&[u8]> {
+    pub fn next(&mut self, say: fn(&str)) -> io::Result<&[u8]> {
         if self.taken == self.pieces.len() {
-            let piece = self.read()?;
+            let piece = self.read(say)?;
             self.pieces.push(piece);
         }
         self.taken += 1;
         Ok(&self.pieces[self.taken - 1])
     }
 
-    fn read(&mut self) -> io::Result<Vec<u8>> {
+    fn read(&mut self, say: fn(&str)) -> io::Result<Vec<u8>> {
         let (mut source, mut piece) = (io::stdin().lock().take(BLOCK), Vec::new());
         let (reading, finished) = channel::<()>();
 

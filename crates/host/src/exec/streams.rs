@@ -1,13 +1,13 @@
 //! Connects a program to our standard streams. A run can start again, but its output must appear only once.
 
 use super::input::Input;
-use crate::say;
 use splitbrain_core::node::Digest;
-use splitbrain_host::exec::{Channel, Terminal};
+use splitbrain_supervisor::Channel;
 use std::io::{self, ErrorKind, Write};
 
-#[derive(Default)]
 pub struct Streams {
+    /// Shows a note to the user.
+    say: fn(&str),
     /// Whether output appears at once. Otherwise it waits for [`Streams::finish`].
     is_live: bool,
     input: Input,
@@ -25,13 +25,15 @@ struct Position {
 }
 
 impl Streams {
-    pub fn new(is_live: bool) -> Self {
-        Streams { is_live, ..Streams::default() }
+    pub fn new(is_live: bool, say: fn(&str)) -> Self {
+        let start = Position::default();
+        Streams { say, is_live, input: Input::default(), held: Vec::new(), written: start, shown: start, error: None }
     }
 
     /// Prepares for a run from the beginning.
-    pub fn rewind(&mut self) -> &mut Self {
-        (self.held, self.written) = Default::default();
+    pub(super) fn rewind(&mut self) -> &mut Self {
+        self.held.clear();
+        self.written = Position::default();
         self.input.rewind();
         self
     }
@@ -48,7 +50,9 @@ impl Streams {
             return self.held.clear();
         }
         if self.written.writes <= self.shown.writes {
-            say("note: the program has started again because a thread spins, and its output differs; here it is whole");
+            (self.say)(
+                "note: the program has started again because a thread spins, and its output differs; here it is whole",
+            );
         }
 
         self.shown = self.written;
@@ -60,17 +64,17 @@ impl Streams {
             self.error = Some(error);
         }
     }
-}
 
-impl Terminal for Streams {
-    fn input(&mut self) -> &[u8] {
-        self.input.next().unwrap_or_else(|error| {
+    /// Waits for the next piece of the input, which is empty at the end. No simulated time passes meanwhile.
+    pub(super) fn input(&mut self) -> &[u8] {
+        self.input.next(self.say).unwrap_or_else(|error| {
             self.error = Some(error);
             &[]
         })
     }
 
-    fn output(&mut self, channel: Channel, bytes: &[u8]) -> bool {
+    /// Returns whether anybody still reads the output.
+    pub(super) fn output(&mut self, channel: Channel, bytes: &[u8]) -> bool {
         let Position { writes, hash } = self.written;
         self.written = Position { writes: writes + 1, hash: Digest::fingerprint(&(hash, channel as u8, bytes)) };
         self.held.push((channel, bytes.to_vec()));
