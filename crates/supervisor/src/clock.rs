@@ -15,8 +15,6 @@ const UPTIME: u64 = 100_000 * SECOND;
 
 /// The time that one reading takes. Without it, two readings could be equal.
 pub const READING: u8 = 25;
-/// The number of readings after which the next one is a system call. A loop that waits for a time thus stops.
-const READINGS_MAX: u64 = 200;
 
 // The words of the page. The code in `vdso.rs` uses them too.
 const READINGS_LEFT: usize = 0;
@@ -84,8 +82,9 @@ impl Clock {
         self.now().saturating_add(wait)
     }
 
-    pub fn allow_readings(&self) {
-        self.page.get()[READINGS_LEFT].store(READINGS_MAX, Relaxed);
+    /// Sets the number of readings after which the next one is a system call.
+    pub fn allow_readings(&self, count: u64) {
+        self.page.get()[READINGS_LEFT].store(count, Relaxed);
     }
 
     /// Reads the clock with this ID.

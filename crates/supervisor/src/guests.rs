@@ -2,63 +2,40 @@
 //!
 //! They share its scheduler, so locks, signals and Unix sockets work between them. They end with it.
 
-use crate::machine::{Input, StartError};
-use crate::output::{Exit, Output};
-use crate::supervisor::Supervisor;
 use nix::unistd::Pid;
-use splitbrain_core::node::{Nanos, Stream};
+use splitbrain_core::node::Stream;
 
 /// A command with all the processes that it has started.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct GuestId(usize);
 
-pub struct Guest {
+struct Guest {
     /// `None` once that has ended.
     first_process: Option<Pid>,
     /// With a stream of its own, it makes the same random choices if other commands are left out.
     entropy: Stream,
 }
 
-impl Supervisor {
-    /// Executes another command of the machine, without input.
-    ///
-    /// # Errors
-    /// Returns an error if its file cannot be executed.
-    pub fn start_guest(&mut self, command: u8, entropy: Stream, now: Nanos) -> Result<GuestId, StartError> {
-        self.clock.follow(now);
-        let process = self.machine.fork(command, Input::Nothing).map_err(StartError::of_tracing)?;
-        let id = GuestId(self.guests.len());
-        self.guests.push(Guest { first_process: Some(process), entropy });
+#[derive(Default)]
+pub struct Guests(Vec<Guest>);
 
-        self.trace(process, Some(id)).map_err(StartError::of_tracing)?;
-        self.await_execution(Some(id)).map(|()| id)
+impl Guests {
+    pub fn add(&mut self, first_process: Pid, entropy: Stream) -> GuestId {
+        self.0.push(Guest { first_process: Some(first_process), entropy });
+        GuestId(self.0.len() - 1)
     }
 
-    /// Kills all processes of a guest. No output reports that.
-    pub fn kill_guest(&mut self, id: GuestId) {
-        self.guests[id.0].first_process = None;
-        while let Some(process) = self.processes.iter().rfind(|process| process.guest == Some(id)) {
-            self.kill_process(process.id);
-        }
+    pub fn entropy(&mut self, id: GuestId) -> &mut Stream {
+        &mut self.0[id.0].entropy
     }
 
-    pub(crate) fn guest_of(&self, process: Pid) -> Option<GuestId> {
-        self.processes.iter().find(|other| other.id == process)?.guest
+    /// Keeps the end of a guest from being reported.
+    pub fn forget(&mut self, id: GuestId) {
+        self.0[id.0].first_process = None;
     }
 
-    /// Does some work with the random bytes of a guest, or else with those of the program.
-    pub(crate) fn on_behalf_of<T>(&mut self, guest: Option<GuestId>, work: impl FnOnce(&mut Self) -> T) -> T {
-        let Some(GuestId(index)) = guest else { return work(self) };
-        std::mem::swap(&mut self.entropy, &mut self.guests[index].entropy);
-        let result = work(self);
-        std::mem::swap(&mut self.entropy, &mut self.guests[index].entropy);
-        result
-    }
-
-    /// Reports the end of a guest, if this was its first process.
-    pub(crate) fn note_exit_in(&mut self, id: GuestId, process: Pid, exit: Exit) {
-        if self.guests[id.0].first_process.take_if(|first| *first == process).is_some() {
-            self.outputs.push(Output::GuestEnded(id, exit));
-        }
+    /// Notes the end of one of its processes, and returns whether the guest ends with it.
+    pub fn ends_with(&mut self, id: GuestId, process: Pid) -> bool {
+        self.0[id.0].first_process.take_if(|first| *first == process).is_some()
     }
 }

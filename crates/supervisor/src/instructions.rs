@@ -5,7 +5,7 @@
 
 use crate::mappings::Mapping;
 use crate::memory::Memory;
-use crate::supervisor::Supervisor;
+use crate::program::Program;
 use nix::libc::CLOCK_MONOTONIC;
 use nix::sys::ptrace;
 use nix::unistd::Pid;
@@ -32,40 +32,38 @@ pub enum Emulated {
     Other,
 }
 
-impl Supervisor {
-    /// Executes the instruction at which a thread has faulted. Returns `None` if the fault is the program's own.
-    pub(crate) fn emulate(&mut self, thread: Pid) -> nix::Result<Option<Emulated>> {
-        let (mut cpu, mut code) = (ptrace::getregs(thread)?, [0; 3]);
-        let _ = Memory(thread).read_into(cpu.rip, &mut code);
+/// Executes the instruction at which a thread has faulted. Returns `None` if the fault is the program's own.
+pub fn emulate(program: &mut Program, thread: Pid, process: Pid) -> nix::Result<Option<Emulated>> {
+    let (mut cpu, mut code) = (ptrace::getregs(thread)?, [0; 3]);
+    let _ = Memory(thread).read_into(cpu.rip, &mut code);
 
-        let (length, emulated) = match code {
-            [0x0f, 0x31, _] => (2, Emulated::TimeStamp),
-            // `rdtscp` also names the processor.
-            [0x0f, 0x01, 0xf9] => {
-                cpu.rcx = 0;
-                (3, Emulated::TimeStamp)
-            }
-            [0x0f, 0xa2, _] => {
-                let CpuidResult { eax, ebx, ecx, edx } = cpuid(cpu.rax as u32, cpu.rcx as u32);
-                [cpu.rax, cpu.rbx, cpu.rcx, cpu.rdx] = [eax, ebx, ecx, edx].map(u64::from);
-                (2, Emulated::Other)
-            }
-            [TRAP, 0xc7, operand @ 0xf0..=0xff] => {
-                let targets = [&mut cpu.rax, &mut cpu.rcx, &mut cpu.rdx, &mut cpu.rbx];
-                *targets[usize::from(operand & 3)] = self.entropy.next_word() >> 32;
-                cpu.eflags = cpu.eflags & !STATUS_FLAGS | 1;
-                (3, Emulated::Other)
-            }
-            _ => return Ok(None),
-        };
-
-        if emulated == Emulated::TimeStamp {
-            let time = self.clock.read(CLOCK_MONOTONIC);
-            (cpu.rax, cpu.rdx) = (time & u64::from(u32::MAX), time >> 32);
+    let (length, emulated) = match code {
+        [0x0f, 0x31, _] => (2, Emulated::TimeStamp),
+        // `rdtscp` also names the processor.
+        [0x0f, 0x01, 0xf9] => {
+            cpu.rcx = 0;
+            (3, Emulated::TimeStamp)
         }
-        cpu.rip += length;
-        ptrace::setregs(thread, cpu).map(|()| Some(emulated))
+        [0x0f, 0xa2, _] => {
+            let CpuidResult { eax, ebx, ecx, edx } = cpuid(cpu.rax as u32, cpu.rcx as u32);
+            [cpu.rax, cpu.rbx, cpu.rcx, cpu.rdx] = [eax, ebx, ecx, edx].map(u64::from);
+            (2, Emulated::Other)
+        }
+        [TRAP, 0xc7, operand @ 0xf0..=0xff] => {
+            let targets = [&mut cpu.rax, &mut cpu.rcx, &mut cpu.rdx, &mut cpu.rbx];
+            *targets[usize::from(operand & 3)] = program.entropy(process).next_word() >> 32;
+            cpu.eflags = cpu.eflags & !STATUS_FLAGS | 1;
+            (3, Emulated::Other)
+        }
+        _ => return Ok(None),
+    };
+
+    if emulated == Emulated::TimeStamp {
+        let time = program.clock.read(CLOCK_MONOTONIC);
+        (cpu.rax, cpu.rdx) = (time & u64::from(u32::MAX), time >> 32);
     }
+    cpu.rip += length;
+    ptrace::setregs(thread, cpu).map(|()| Some(emulated))
 }
 
 /// Describes the real processor, without `rdrand`, `rdseed`, `rdpid` and the number of the core.

@@ -10,18 +10,20 @@
 //! |---|---|
 //! | `table` | what happens with each system call |
 //! | `machine` | the namespaces, their mounts and their first process |
-//! | `supervisor`, `wake` | the scheduler |
-//! | `stops` | lets a thread run to its next call; follows `clone`, `exec` and `exit` |
-//! | `start`, `guests` | execute a command, and further ones next to it |
+//! | `supervisor` | the interface, and the loop of turns |
+//! | `scheduler` | which thread runs next, and how time passes; read this first |
+//! | `wake` | finds the threads whose wait is over |
+//! | `tracer`, `lifecycle`, `inject` | let a thread run to its next call; follow `clone`, `exec` and `exit`; add a call |
+//! | `program`, `guests` | the parts of a program's state; further commands next to it |
 //! | `spin`, `instructions` | threads that make no call; instructions that would read the host |
 //! | `paths`, `times`, `mappings` | the files that a program names, their times, and those in its memory |
 //! | `failpoints`, `places` | stop a program at a call; name that call |
 //! | `stack`, `binary` | the callers of a call, and the functions in their files |
 //! | `calls` | the simulated calls |
-//! | `socket`, `journal` | connect real descriptors and files to the models of `splitbrain-kernel` |
-//! | `output`, `volatile` | what the caller learns; the files of `/proc` that would differ between runs |
+//! | `socket`, `sockets`, `journal` | connect real descriptors and files to the models of `splitbrain-kernel` |
+//! | `stdin`, `output`, `volatile` | what the caller gives and learns; the files of `/proc` that would differ between runs |
 //! | `clock`, `vdso` | the time, and how a program reads it without a call |
-//! | `thread`, `descriptor`, `memory` | what the supervisor knows of a program |
+//! | `tasks`, `thread`, `descriptor`, `memory` | threads and processes, their open files and their memory |
 //! | `pin`, `watchdog` | the real processor and the real time, which never affect a result |
 //! | `sys` | all unsafe code |
 //!
@@ -36,8 +38,10 @@ mod copies;
 mod descriptor;
 mod failpoints;
 mod guests;
+mod inject;
 mod instructions;
 mod journal;
+mod lifecycle;
 mod machine;
 mod mappings;
 mod memory;
@@ -45,16 +49,20 @@ mod output;
 mod paths;
 mod pin;
 mod places;
+mod program;
+mod scheduler;
 mod socket;
+mod sockets;
 mod spin;
 mod stack;
-mod start;
-mod stops;
+mod stdin;
 mod supervisor;
 mod sys;
 mod table;
+mod tasks;
 mod thread;
 mod times;
+mod tracer;
 mod vdso;
 mod volatile;
 mod wake;

@@ -1,9 +1,13 @@
 //! What a supervisor reports about its program.
 
 use crate::guests::GuestId;
+use crate::thread::Process;
 use splitbrain_core::node::Nanos;
 use splitbrain_kernel::files::Request;
 use std::fmt;
+
+/// The maximum number of writes to outputs before the program is idle again.
+const WRITES_MAX: u64 = 100_000;
 
 /// Where a program writes to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -63,4 +67,45 @@ pub enum Status {
     Floods,
     /// It cannot be simulated. The text completes a sentence that starts with the name of the node.
     Unsupported(String),
+}
+
+/// What the caller of the supervisor has yet to learn.
+#[derive(Default)]
+pub struct Outbox {
+    pub outputs: Vec<Output>,
+    /// Why the program cannot continue.
+    pub end: Option<Status>,
+    /// What the program has written since it was last idle.
+    bytes: u64,
+    writes: u64,
+}
+
+impl Outbox {
+    pub fn give_up(&mut self, why: impl Into<String>) {
+        self.end = Some(Status::Unsupported(why.into()));
+    }
+
+    /// Counts a write, and returns whether it exceeds the limits.
+    pub fn floods(&mut self, bytes: usize, bytes_max: Option<u64>) -> bool {
+        self.bytes += bytes as u64;
+        self.writes += 1;
+        bytes_max.is_some_and(|most| self.bytes > most || self.writes > WRITES_MAX)
+    }
+
+    pub fn renew_limits(&mut self) {
+        self.bytes = 0;
+        self.writes = 0;
+    }
+
+    pub fn collect(&mut self, process: &mut Process, channel: Channel, bytes: Vec<u8>) {
+        self.outputs.push(match (channel, process.guest) {
+            (Channel::Report, _) => {
+                let end = bytes.iter().rposition(|byte| *byte == b'\n').map_or(0, |end| process.report.len() + end + 1);
+                process.report.extend(bytes);
+                Output::Written(channel, process.report.drain(..end).collect())
+            }
+            (_, Some(guest)) => Output::GuestWrote(guest, channel, bytes),
+            (_, None) => Output::Written(channel, bytes),
+        });
+    }
 }

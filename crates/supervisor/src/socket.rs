@@ -6,8 +6,8 @@
 use nix::errno::Errno;
 use nix::poll::PollFlags;
 use nix::sys::socket::{MsgFlags, Shutdown, recv, send, setsockopt, shutdown, sockopt};
-use splitbrain_kernel::network::{Error, Network, Readiness, SocketId, TcpState};
-use std::cell::{Cell, RefCell};
+use splitbrain_kernel::network::{Error, Network, Readiness, Settings, SocketId, TcpState};
+use std::cell::{Cell, RefCell, RefMut};
 use std::collections::BTreeMap;
 use std::os::fd::{AsRawFd, OwnedFd};
 use std::rc::Rc;
@@ -20,7 +20,7 @@ const PLUG: usize = 2048;
 
 pub struct Socket {
     pub id: SocketId,
-    network: SharedNetwork,
+    pub network: SharedNetwork,
     /// A duplicate of the program's end, and the other end until the connection is over.
     pub near: OwnedFd,
     far: RefCell<Option<OwnedFd>>,
@@ -44,6 +44,14 @@ impl Socket {
         setsockopt(&near, sockopt::SndBuf, &0)?;
         let shown = Cell::new(Readiness { is_writable: true, ..Readiness::default() });
         Ok(Socket { id, network, near, far: RefCell::new(Some(far)), shown, options: RefCell::default() })
+    }
+
+    pub fn settings(&self) -> RefMut<'_, Settings> {
+        RefMut::map(self.network.borrow_mut(), |network| network.settings(self.id))
+    }
+
+    pub fn is_ipv6(&self) -> bool {
+        self.settings().is_ipv6
     }
 
     /// Returns whether its end has reported a hang-up, which cannot be undone.

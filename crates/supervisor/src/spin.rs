@@ -12,13 +12,12 @@
 
 mod sample;
 
-use crate::mappings;
 use crate::memory::SECOND;
-use crate::output::Status;
-use crate::supervisor::Supervisor;
-use crate::sys;
-use crate::thread::{self, Blocker, Parked, Thread};
+use crate::program::Program;
+use crate::thread::{self, Thread};
+use crate::tracer::Next;
 use crate::watchdog::Look;
+use crate::{mappings, scheduler, sys};
 use nix::libc::{self, SIGTRAP};
 use nix::sys::ptrace;
 use nix::unistd::Pid;
@@ -29,10 +28,6 @@ use std::sync::{Mutex, PoisonError};
 
 /// The processor has four breakpoints. The last one is for a loop that changes nothing.
 const POINTS_MAX: usize = 3;
-/// A thread passes yield points this often after a call before it yields. Most loops end on their own.
-const PASSES_MAX: u64 = 32;
-/// Each pause is this much longer than the last one, in nanoseconds.
-const PAUSE_GROWTH: u64 = 5000;
 /// After this many yields, the supervisor checks again that a loop changes nothing. The thread may have left it.
 const YIELDS_PER_CHECK: u64 = 200;
 /// A thread is stuck after it has spun for this many simulated seconds.
@@ -44,18 +39,11 @@ static ENDLESS: Mutex<Vec<YieldPoint>> = Mutex::new(Vec::new());
 /// What a thread has done since its last call.
 #[derive(Default)]
 pub struct Spin {
-    passes: u64,
-    yields: u64,
-    paused: u64,
+    pub passes: u64,
+    pub yields: u64,
+    pub paused: u64,
     /// Whether it has a breakpoint in a loop that changes nothing.
-    is_idle: bool,
-}
-
-/// What a thread does after a look.
-pub enum Looked {
-    /// It may already have stopped with this status for a reason of its own.
-    Continues(Option<i32>),
-    EndsTurn,
+    pub is_idle: bool,
 }
 
 fn executable(thread: Pid) -> PathBuf {
@@ -78,9 +66,10 @@ fn points_of(thread: Pid, monitor: &Monitor) -> Vec<u64> {
 
 /// Sets the yield points of a new thread, or of one that has executed a program.
 pub fn arm(thread: Pid, monitor: &Monitor) -> nix::Result<()> {
-    (0..)
-        .zip(points_of(thread, monitor))
-        .try_for_each(|(number, address)| set_breakpoint(thread, number, Some(address)))
+    for (number, address) in points_of(thread, monitor).into_iter().enumerate() {
+        set_breakpoint(thread, number, Some(address))?;
+    }
+    Ok(())
 }
 
 pub fn is_at_breakpoint(thread: Pid) -> bool {
@@ -101,83 +90,75 @@ impl Thread {
     }
 }
 
-impl Supervisor {
-    /// Handles a thread that the watchdog has interrupted.
-    pub(crate) fn look_at(&mut self, index: usize, look: Look) -> nix::Result<Looked> {
-        // The kernel would remove the handler of a blocked `SIGTRAP`.
-        let id = self.threads[index].id;
-        let mask = sys::change_mask(id, |mask| mask & !(1 << (SIGTRAP - 1)))?;
-        let looked = self.step_through(index, look);
-        sys::change_mask(id, |_| mask).and(looked)
+/// Handles a thread that the watchdog has interrupted.
+pub fn look_at(program: &mut Program, index: usize, look: Look) -> nix::Result<Next> {
+    // The kernel would remove the handler of a blocked `SIGTRAP`.
+    let id = program.tasks.threads[index].id;
+    let mask = sys::change_mask(id, |mask| mask & !(1 << (SIGTRAP - 1)))?;
+    let looked = step_through(program, index, look);
+    sys::change_mask(id, |_| mask).and(looked)
+}
+
+fn step_through(program: &mut Program, index: usize, look: Look) -> nix::Result<Next> {
+    let id = program.tasks.threads[index].id;
+    let mut sample = Sample::take(id, look)?;
+    if let Some(status) = sample.other_stop {
+        return Ok(Next::HasStopped(status));
     }
 
-    fn step_through(&mut self, index: usize, look: Look) -> nix::Result<Looked> {
-        let id = self.threads[index].id;
-        let mut sample = Sample::take(id, look)?;
-        if let Some(status) = sample.other_stop {
-            return Ok(Looked::Continues(Some(status)));
+    let is_alone = program.tasks.threads.len() == 1 && !program.timers.is_any_set();
+    if let Some(address) = sample.finish_idle_loop()? {
+        if is_alone {
+            give_up(program, index, Some(address), "spins forever");
+        } else {
+            set_breakpoint(id, POINTS_MAX, Some(address))?;
+            program.tasks.threads[index].spin.is_idle = true;
         }
-
-        let is_alone = self.threads.len() == 1 && self.timers.iter().all(|timer| timer.due.is_none());
-        if let Some(address) = sample.finish_idle_loop()? {
-            if is_alone {
-                self.give_up(index, Some(address), "spins forever");
-            } else {
-                set_breakpoint(id, POINTS_MAX, Some(address))?;
-                self.threads[index].spin.is_idle = true;
-            }
-            return Ok(Looked::EndsTurn);
-        }
-
-        let mut endless = ENDLESS.lock().unwrap_or_else(PoisonError::into_inner);
-        let executable = executable(id);
-        let known = endless.iter().find(|point| point.executable == executable && sample.repeats(point.address));
-        let point = match (known, look) {
-            (Some(known), Look::Again | Look::Last) => Some(known.clone()),
-            (None, Look::Last) => sample.head().map(|address| YieldPoint { executable, address }),
-            _ => return Ok(Looked::Continues(None)),
-        };
-
-        let how = format!("computes for {} s", self.machine.options.patience);
-        self.give_up(index, point.as_ref().map(|point| point.address), &how);
-        if let Some(point) = point {
-            if !endless.contains(&point) {
-                endless.push(point.clone());
-            }
-            if !is_alone && points_of(id, &self.monitor).len() < POINTS_MAX {
-                self.monitor.add_yield_point(point);
-            }
-        }
-        Ok(Looked::EndsTurn)
+        return Ok(Next::EndsTurn);
     }
 
-    /// Handles a thread at a breakpoint. Returns whether it yields.
-    pub(crate) fn pass_breakpoint(&mut self, index: usize) -> nix::Result<bool> {
-        let Thread { id, spin, parked, .. } = &mut self.threads[index];
-        spin.passes += 1;
-        if !spin.is_idle && spin.passes <= PASSES_MAX {
-            return Ok(false);
-        }
+    let mut endless = ENDLESS.lock().unwrap_or_else(PoisonError::into_inner);
+    let executable = executable(id);
+    let known = endless.iter().find(|point| point.executable == executable && sample.repeats(point.address));
+    let point = match (known, look) {
+        (Some(known), Look::Again | Look::Last) => Some(known.clone()),
+        (None, Look::Last) => sample.head().map(|address| YieldPoint { executable, address }),
+        _ => return Ok(Next::Continues),
+    };
 
-        spin.yields += 1;
-        let pause = spin.yields * PAUSE_GROWTH;
-        spin.paused += pause;
-        *parked = Some(Parked { blocker: Blocker::Throttle, deadline: Some(self.clock.after(pause)) });
-        if spin.yields.is_multiple_of(YIELDS_PER_CHECK) && std::mem::take(&mut spin.is_idle) {
-            set_breakpoint(*id, POINTS_MAX, None)?;
+    let how = format!("computes for {} s", program.machine.options.patience);
+    give_up(program, index, point.as_ref().map(|point| point.address), &how);
+    if let Some(point) = point {
+        if !endless.contains(&point) {
+            endless.push(point.clone());
         }
+        if !is_alone && points_of(id, &program.monitor).len() < POINTS_MAX {
+            program.monitor.add_yield_point(point);
+        }
+    }
+    Ok(Next::EndsTurn)
+}
 
-        if spin.paused > SPIN_SECONDS * SECOND {
-            let address = ptrace::getregs(*id)?.rip;
-            self.give_up(index, Some(address), &format!("spins for {SPIN_SECONDS} simulated seconds"));
-        }
-        Ok(true)
+/// Handles a thread at a breakpoint.
+pub fn pass_breakpoint(program: &mut Program, index: usize) -> nix::Result<Next> {
+    if !scheduler::pauses_in_loop(&mut program.tasks.threads[index], &program.clock) {
+        return Ok(Next::Continues);
     }
 
-    fn give_up(&mut self, index: usize, address: Option<u64>, how: &str) {
-        let thread = &self.threads[index];
-        let place = address.map_or(String::new(), |address| format!(", in {}", mappings::describe(thread.id, address)));
-        let why = format!("is stuck: {} {how} without a system call{place}", thread.describe());
-        self.end = Some(Status::Unsupported(why));
+    let Thread { id, spin, .. } = &mut program.tasks.threads[index];
+    if spin.yields.is_multiple_of(YIELDS_PER_CHECK) && std::mem::take(&mut spin.is_idle) {
+        set_breakpoint(*id, POINTS_MAX, None)?;
     }
+    if spin.paused > SPIN_SECONDS * SECOND {
+        let address = ptrace::getregs(*id)?.rip;
+        give_up(program, index, Some(address), &format!("spins for {SPIN_SECONDS} simulated seconds"));
+    }
+    Ok(Next::EndsTurn)
+}
+
+fn give_up(program: &mut Program, index: usize, address: Option<u64>, how: &str) {
+    let thread = &program.tasks.threads[index];
+    let place = address.map_or(String::new(), |address| format!(", in {}", mappings::describe(thread.id, address)));
+    let why = format!("is stuck: {} {how} without a system call{place}", thread.describe());
+    program.outbox.give_up(why);
 }

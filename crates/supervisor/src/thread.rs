@@ -6,6 +6,7 @@ use crate::descriptor::{Descriptor, Descriptors};
 use crate::guests::GuestId;
 use crate::machine::Identity;
 use crate::places::Places;
+use crate::scheduler::Activity;
 use crate::spin::Spin;
 use nix::fcntl::OFlag;
 use nix::libc::user_regs_struct;
@@ -43,13 +44,9 @@ pub struct Thread {
     pub call: Option<Pending>,
     /// `None` if it is ready to run.
     pub parked: Option<Parked>,
-    /// The number of calls that achieved nothing since it has last done some work or waited.
-    pub vain_calls: u64,
+    pub activity: Activity,
     /// Whether its `wait` has found no child that has ended.
     pub lacks_child: bool,
-    /// How often it has waited for a futex and then slept since its last input or output, and whether it is in between.
-    pub idle_sleeps: u32,
-    pub has_waited: bool,
     pub processor_time: u64,
     pub spin: Spin,
     /// The socket or the named pipe of its call, which stays open even if another thread closes its descriptor.
@@ -72,10 +69,8 @@ impl Thread {
             number,
             call: None,
             parked: None,
-            vain_calls: 0,
+            activity: Activity::default(),
             lacks_child: false,
-            idle_sleeps: 0,
-            has_waited: false,
             processor_time: 0,
             spin: Spin::default(),
             held: None,
@@ -83,6 +78,25 @@ impl Thread {
             affinity: u64::MAX,
             last_act: None,
             strike: None,
+        }
+    }
+
+    pub fn blocker(&self) -> Option<&Blocker> {
+        self.parked.as_ref().map(|parked| &parked.blocker)
+    }
+
+    pub fn park(&mut self, blocker: Blocker, deadline: Option<u64>) {
+        assert!(self.parked.is_none(), "a thread waits for one thing at a time");
+        self.parked = Some(Parked { blocker, deadline });
+    }
+
+    pub fn wake(&mut self, reason: Reason) {
+        let Parked { blocker, .. } = self.parked.take().expect("only a parked thread wakes");
+        // These pauses are not a part of a call, so its handler must not learn of them.
+        if !matches!(blocker, Blocker::Throttle | Blocker::Preempted | Blocker::Failpoint(_))
+            && let Some(call) = &mut self.call
+        {
+            call.woken_by = Some(reason);
         }
     }
 }
@@ -181,4 +195,10 @@ pub fn status<const N: usize>(thread: Pid, keys: [&str; N], radix: u32) -> [u64;
         let value = text.lines().find_map(|line| line.strip_prefix(key)?.split_whitespace().last());
         value.and_then(|value| u64::from_str_radix(value, radix).ok()).unwrap_or(0)
     })
+}
+
+/// Returns the signals that are pending for a thread or its process, as a mask.
+pub fn pending_signals(thread: Pid) -> u64 {
+    let [own, shared] = status(thread, ["SigPnd:", "ShdPnd:"], 16);
+    own | shared
 }

@@ -1,10 +1,10 @@
-//! Parks threads, and wakes them when their time has come, a descriptor is ready, or a signal is pending.
+//! Wakes parked threads when their time has come, a descriptor is ready, or a signal is pending.
 
-use crate::descriptor::Descriptor;
-use crate::supervisor::{LEAD_MAX, Supervisor};
+use crate::calls::show_signals;
+use crate::program::Program;
+use crate::scheduler::nap_slack;
 use crate::thread::{self, Blocker, Parked, Reason, Thread};
 use nix::libc::{SIGCHLD, SIGCONT, SIGURG, SIGWINCH};
-use std::io::Write;
 
 const fn bit(signal: i32) -> u64 {
     1 << (signal - 1)
@@ -12,26 +12,22 @@ const fn bit(signal: i32) -> u64 {
 
 const IGNORED_BY_DEFAULT: u64 = bit(SIGCHLD) | bit(SIGCONT) | bit(SIGURG) | bit(SIGWINCH);
 
-/// Like the timer slack of Linux, this saves wake-ups. The monitor thread of Go's runtime would otherwise make four in
-/// ten calls of a server.
-const NAP_SLACK: u64 = 50_000_000;
-/// A thread spins after this many calls that achieve nothing.
-const SPINNING: u64 = 20;
+/// What may have happened since the last turn. Looking at descriptors and signals takes real system calls, so the
+/// supervisor does that only after a hint.
+#[derive(Default)]
+pub struct Hints {
+    /// Whether a descriptor may have become ready.
+    pub has_moved_data: bool,
+    /// Whether a signal may have been sent.
+    pub has_signalled: bool,
+    /// Whether the last look has found a signal that woke no thread.
+    has_pending_signals: bool,
+}
 
 impl Thread {
     fn deadline(&self, slack: u64) -> Option<u64> {
         let Parked { blocker, deadline } = self.parked.as_ref()?;
         deadline.map(|deadline| if matches!(blocker, Blocker::Nap) { deadline + slack } else { deadline })
-    }
-
-    pub fn wake(&mut self, reason: Reason) {
-        let was_in_call = !matches!(
-            self.parked.take(),
-            Some(Parked { blocker: Blocker::Throttle | Blocker::Preempted | Blocker::Failpoint(_), .. })
-        );
-        if let Some(call) = self.call.as_mut().filter(|_| was_in_call) {
-            call.woken_by = Some(reason);
-        }
     }
 
     /// Returns whether any signal is pending, and how the signals end the thread's wait, if they do.
@@ -42,11 +38,11 @@ impl Thread {
         // The kernel queues even ignored signals for a traced thread.
         let pending = own | shared;
         let effective = pending & !ignored & (caught | !IGNORED_BY_DEFAULT);
-        let reason = match &self.parked {
-            None | Some(Parked { blocker: Blocker::Vfork(_) | Blocker::Siblings | Blocker::Disk { .. }, .. }) => None,
-            Some(Parked { blocker: Blocker::Throttle | Blocker::Preempted | Blocker::Failpoint(_), .. }) => None,
-            Some(Parked { blocker: Blocker::Signals(awaited), .. }) if pending & awaited != 0 => Some(Reason::Event),
-            Some(Parked { blocker: Blocker::Descriptors(_, Some(mask)) | Blocker::Events(_, Some(mask)), .. }) => {
+        let reason = match self.blocker() {
+            None | Some(Blocker::Vfork(_) | Blocker::Siblings | Blocker::Disk { .. }) => None,
+            Some(Blocker::Throttle | Blocker::Preempted | Blocker::Failpoint(_)) => None,
+            Some(Blocker::Signals(awaited)) if pending & awaited != 0 => Some(Reason::Event),
+            Some(Blocker::Descriptors(_, Some(mask)) | Blocker::Events(_, Some(mask))) => {
                 (effective & !mask != 0).then_some(Reason::Signal)
             }
             Some(_) => (effective & !blocked != 0).then_some(Reason::Signal),
@@ -55,49 +51,21 @@ impl Thread {
     }
 }
 
-impl Supervisor {
-    pub(crate) fn park(&mut self, index: usize, blocker: Blocker, deadline: Option<u64>) {
-        // A loop of tiny sleeps spins as much as one without them.
-        let thread = &mut self.threads[index];
-        let is_short = deadline.is_some_and(|deadline| deadline < self.clock.after(LEAD_MAX));
-        thread.vain_calls = if is_short { thread.vain_calls + 1 } else { 0 };
-        thread.parked = Some(Parked { blocker, deadline });
-
-        // A signal may have arrived while the thread was ready, or been blocked until this call.
+impl Hints {
+    /// Notes that a thread has parked. A signal may have arrived while it was ready, or been blocked until this call.
+    pub fn note_parked(&mut self, thread: &Thread) {
         self.has_signalled |= self.has_pending_signals && thread.signals().1.is_some();
     }
 
-    /// Wakes the threads that can continue. Returns the index of one that must run next to receive its signal.
-    pub(crate) fn wake(&mut self) -> Option<usize> {
-        self.fill_input();
-        self.fire_timers();
-        self.show_sockets();
-        if self.has_signalled {
-            self.show_signals();
-        }
-
-        let (now, has_moved_data) = (self.clock.now(), std::mem::take(&mut self.has_moved_data));
-        let slack = self.slack();
-        for thread in &mut self.threads {
-            match &thread.parked {
-                Some(Parked { blocker: Blocker::Descriptors(all, _) | Blocker::Events(all, _), .. })
-                    if has_moved_data && all.iter().any(|(descriptor, events)| descriptor.is_ready(*events)) =>
-                {
-                    thread.wake(Reason::Event);
-                }
-                _ if thread.deadline(slack).is_some_and(|deadline| deadline <= now) => thread.wake(Reason::Timeout),
-                Some(_) | None => {}
-            }
-        }
-
-        if self.has_signalled { self.wake_for_signal() } else { None }
+    /// Notes that a thread has taken a signal, which may be one of those that were pending.
+    pub fn note_delivery(&mut self) {
+        self.has_signalled |= self.has_pending_signals;
     }
 
-    /// Wakes the first thread that a signal interrupts. The kernel gives a signal for a process to the first thread
-    /// that runs, so no other may come between.
-    fn wake_for_signal(&mut self) -> Option<usize> {
+    /// Wakes the first thread that a signal interrupts. The hint stays until there is none.
+    fn wake_for_signal(&mut self, threads: &mut [Thread]) -> Option<usize> {
         self.has_pending_signals = false;
-        for (index, thread) in self.threads.iter_mut().enumerate() {
+        for (index, thread) in threads.iter_mut().enumerate() {
             let (is_pending, reason) = thread.signals();
             self.has_pending_signals |= is_pending;
             if let Some(reason) = reason {
@@ -108,61 +76,45 @@ impl Supervisor {
         self.has_signalled = false;
         None
     }
+}
 
-    /// Wakes the threads whose wait this function selects.
-    pub(crate) fn wake_all(&mut self, is_over: impl Fn(&Thread, &Blocker) -> bool) {
-        for thread in &mut self.threads {
-            if thread.parked.as_ref().is_some_and(|parked| is_over(thread, &parked.blocker)) {
-                thread.wake(Reason::Event);
-            }
+/// Wakes the threads that can continue. Returns the index of one that has woken for a signal.
+pub fn wake_threads(program: &mut Program) -> Option<usize> {
+    program.hints.has_moved_data |= program.stdin.fill(&program.machine);
+    program.timers.fire(&program.clock, &mut program.tasks, &mut program.hints);
+    show_network(program);
+
+    let Program { hints, tasks, clock, .. } = program;
+    if hints.has_signalled {
+        show_signals(tasks, hints);
+    }
+
+    let has_moved_data = std::mem::take(&mut hints.has_moved_data);
+    let slack = nap_slack(&tasks.threads);
+    for thread in &mut tasks.threads {
+        if has_moved_data
+            && let Some(Blocker::Descriptors(all, _) | Blocker::Events(all, _)) = thread.blocker()
+            && all.iter().any(|(descriptor, events)| descriptor.is_ready(*events))
+        {
+            thread.wake(Reason::Event);
+        } else if thread.deadline(slack).is_some_and(|deadline| deadline <= clock.now()) {
+            thread.wake(Reason::Timeout);
         }
     }
 
-    pub(crate) fn show_sockets(&mut self) {
-        if !self.has_news() {
-            return;
-        }
-        self.shown_version = self.network.borrow().version();
-        self.wake_all(|_, blocker| matches!(blocker, Blocker::Network));
-        self.sockets.retain(|descriptor| match descriptor.upgrade().as_deref() {
-            Some(Descriptor::Socket(socket)) => {
-                self.has_moved_data |= socket.show();
-                true
-            }
-            _ => false,
-        });
-    }
+    if hints.has_signalled { hints.wake_for_signal(&mut tasks.threads) } else { None }
+}
 
-    fn fill_input(&mut self) {
-        if self.input.is_empty() {
-            self.has_moved_data |= self.is_input_over && self.machine.feed().take().is_some();
-            return;
-        }
-        // A full pipe gives an error.
-        if let Some(Ok(count)) = self.machine.feed().as_mut().map(|feed| feed.write(self.input.make_contiguous())) {
-            self.input.drain(..count);
-            self.has_moved_data = true;
-        }
+/// Lets the program see what has changed in the network.
+pub fn show_network(program: &mut Program) {
+    if program.sockets.has_news() {
+        program.hints.has_moved_data |= program.sockets.show();
+        program.tasks.wake_all(|_, blocker| matches!(blocker, Blocker::Network));
     }
+}
 
-    /// Returns how much longer a nap lasts now. A watcher is needed at once if a thread blocks or spins.
-    fn slack(&self) -> u64 {
-        let is_content = |thread: &Thread| match &thread.parked {
-            None => thread.vain_calls < SPINNING || thread.idle_sleeps > 0,
-            Some(Parked {
-                blocker: Blocker::Time | Blocker::Nap | Blocker::Futex(_) | Blocker::Events(..) | Blocker::Preempted,
-                ..
-            }) => true,
-            Some(_) => false,
-        };
-        if self.threads.iter().all(is_content) { NAP_SLACK } else { 0 }
-    }
-
-    pub(crate) fn next_deadline(&self) -> Option<u64> {
-        let slack = self.slack();
-        let of_threads = self.threads.iter().filter_map(|thread| thread.deadline(slack));
-        of_threads
-            .chain(self.timers.iter().filter(|timer| !timer.counts_processor_time()).filter_map(|timer| timer.due))
-            .min()
-    }
+/// Returns the next time at which a thread wakes or a timer fires.
+pub fn next_deadline(Program { tasks, timers, .. }: &Program) -> Option<u64> {
+    let slack = nap_slack(&tasks.threads);
+    tasks.threads.iter().filter_map(|thread| thread.deadline(slack)).chain(timers.next_deadline()).min()
 }

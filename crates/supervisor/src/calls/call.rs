@@ -10,6 +10,7 @@ use crate::table;
 use crate::thread::{Blocker, Pending, Reason};
 use nix::errno::Errno;
 use nix::libc::user_regs_struct;
+use nix::sys::ptrace;
 use nix::unistd::Pid;
 use splitbrain_kernel::network::SocketId;
 use std::os::fd::OwnedFd;
@@ -90,6 +91,8 @@ pub struct Call {
     pub index: usize,
     pub process: Pid,
     pub memory: Memory,
+    /// The registers with which the thread has made it.
+    pub registers: user_regs_struct,
     pub number: i64,
     pub arguments: [u64; 6],
     /// The time of its first attempt.
@@ -100,6 +103,20 @@ pub struct Call {
 impl Call {
     pub fn is_interrupted(&self) -> bool {
         self.woken_by == Some(Reason::Signal)
+    }
+
+    /// Lets the kernel execute another call, or this one with other first arguments. [`Call::restore`] must follow.
+    pub fn replace(&self, number: i64, arguments: &[u64]) -> nix::Result<()> {
+        let mut all = self.arguments;
+        all[..arguments.len()].copy_from_slice(arguments);
+        let [rdi, rsi, rdx, r10, r8, r9] = all;
+        let registers = user_regs_struct { orig_rax: number as u64, rdi, rsi, rdx, r10, r8, r9, ..self.registers };
+        ptrace::setregs(self.memory.0, registers)
+    }
+
+    /// Ends a replaced call with this result. A program relies on finding its other registers unchanged.
+    pub fn restore(&self, result: i64) -> nix::Result<()> {
+        ptrace::setregs(self.memory.0, user_regs_struct { rax: result as u64, ..self.registers })
     }
 
     /// Waits without a timeout. With a signal pending, the real call returns at once, and the kernel decides whether to

@@ -5,10 +5,10 @@
 
 use super::call::{Action, After, Call, Handled};
 use crate::descriptor::Descriptor;
-use crate::machine::Identity;
+use crate::machine::{Identity, Machine};
 use crate::paths::{Named, path_of};
-use crate::supervisor::Supervisor;
-use crate::thread::{Blocker, Parked, Reason};
+use crate::tasks::Tasks;
+use crate::thread::{Blocker, Reason};
 use nix::errno::Errno;
 use nix::fcntl::{OFlag, open};
 use nix::libc::{self, S_IFIFO, S_IFMT};
@@ -34,40 +34,36 @@ fn has_other_end(fifo: &OwnedFd, access: OFlag) -> nix::Result<bool> {
     }
 }
 
-impl Supervisor {
-    /// Returns `None` if the kernel can execute the call like any other `open`.
-    pub(super) fn open_fifo(&mut self, call: &Call, named: &Named, flags: i32) -> Option<Handled> {
-        if let Some(bridge) = self.threads[call.index].held.take() {
-            return Some(Ok(Action::Run(After::Fifo(bridge))));
-        }
-
-        let handle = named.open(flags & libc::O_NOFOLLOW == 0).ok()?;
-        let status = fstat(&handle).ok()?;
-        let is_named_pipe = status.st_mode & S_IFMT == S_IFIFO && self.machine.devices.own(status.into());
-        if !is_named_pipe || flags & (libc::O_PATH | libc::O_EXCL | libc::O_DIRECTORY) != 0 {
-            return None;
-        }
-
-        let (fifo, access) = (Identity::from(status), OFlag::from_bits_retain(flags & libc::O_ACCMODE));
-        let is_partner = |index: &usize| match self.threads[*index].parked {
-            Some(Parked { blocker: Blocker::Fifo { fifo: awaited, access: own }, .. }) => {
-                awaited == fifo && own != access
-            }
-            _ => false,
-        };
-        let partners: Vec<usize> = (0..self.threads.len()).filter(is_partner).collect();
-
-        if partners.is_empty() {
-            let may_wait = access != OFlag::O_RDWR && flags & libc::O_NONBLOCK == 0;
-            let waits = may_wait && !has_other_end(&handle, access).ok()?;
-            return waits.then(|| call.wait(Blocker::Fifo { fifo, access }));
-        }
-
-        let bridge = Rc::new(Descriptor::Stream(reopen(&handle, OFlag::O_RDWR).ok()?));
-        for partner in partners {
-            self.threads[partner].held = Some(bridge.clone());
-            self.threads[partner].wake(Reason::Event);
-        }
-        Some(Ok(Action::Run(After::Fifo(bridge))))
+/// Returns `None` if the kernel can execute the call like any other `open`.
+pub fn open_fifo(tasks: &mut Tasks, machine: &Machine, call: &Call, named: &Named, flags: i32) -> Option<Handled> {
+    if let Some(bridge) = tasks.threads[call.index].held.take() {
+        return Some(Ok(Action::Run(After::Fifo(bridge))));
     }
+
+    let handle = named.open(flags & libc::O_NOFOLLOW == 0).ok()?;
+    let status = fstat(&handle).ok()?;
+    let is_named_pipe = status.st_mode & S_IFMT == S_IFIFO && machine.devices.own(status.into());
+    if !is_named_pipe || flags & (libc::O_PATH | libc::O_EXCL | libc::O_DIRECTORY) != 0 {
+        return None;
+    }
+
+    let (fifo, access) = (Identity::from(status), OFlag::from_bits_retain(flags & libc::O_ACCMODE));
+    let is_partner = |index: &usize| match tasks.threads[*index].blocker() {
+        Some(&Blocker::Fifo { fifo: awaited, access: own }) => awaited == fifo && own != access,
+        _ => false,
+    };
+    let partners: Vec<usize> = (0..tasks.threads.len()).filter(is_partner).collect();
+
+    if partners.is_empty() {
+        let may_wait = access != OFlag::O_RDWR && flags & libc::O_NONBLOCK == 0;
+        let waits = may_wait && !has_other_end(&handle, access).ok()?;
+        return waits.then(|| call.wait(Blocker::Fifo { fifo, access }));
+    }
+
+    let bridge = Rc::new(Descriptor::Stream(reopen(&handle, OFlag::O_RDWR).ok()?));
+    for partner in partners {
+        tasks.threads[partner].held = Some(bridge.clone());
+        tasks.threads[partner].wake(Reason::Event);
+    }
+    Some(Ok(Action::Run(After::Fifo(bridge))))
 }

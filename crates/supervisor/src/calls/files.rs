@@ -1,55 +1,55 @@
 //! Opening, closing and duplicating descriptors.
 
 use super::call::{Action, After, Call, Handled, RUN};
-use crate::supervisor::Supervisor;
+use super::{fifo, sockets};
+use crate::program::Program;
+use crate::tasks::Tasks;
 use crate::thread::Blocker;
 use nix::libc::{self, CLOSE_RANGE_CLOEXEC, F_DUPFD, F_DUPFD_CLOEXEC, O_ACCMODE, O_CREAT, O_TRUNC, O_WRONLY};
 use std::sync::atomic::Ordering::Relaxed;
 
-impl Supervisor {
-    pub(super) fn open(&mut self, call: &Call) -> Handled {
-        let (path, flags) = match (call.number, call.arguments) {
-            (libc::SYS_creat, [path, ..]) => (path, O_WRONLY | O_CREAT | O_TRUNC),
-            (libc::SYS_open, [path, flags, ..]) | (_, [_, path, flags, ..]) => (path, flags as i32),
-        };
+pub fn open(program: &mut Program, call: &Call) -> Handled {
+    let (path, flags) = match (call.number, call.arguments) {
+        (libc::SYS_creat, [path, ..]) => (path, O_WRONLY | O_CREAT | O_TRUNC),
+        (libc::SYS_open, [path, flags, ..]) | (_, [_, path, flags, ..]) => (path, flags as i32),
+    };
 
-        // Finding the file costs as much as opening it, and most machines never have a named pipe.
-        if self.machine.has_fifos.load(Relaxed) {
-            let named = if call.number == libc::SYS_openat { call.path_at(0) } else { call.path(0) };
-            if let Some(handled) = self.open_fifo(call, &named, flags) {
-                return handled;
-            }
+    // Finding the file costs as much as opening it, and most machines never have a named pipe.
+    if program.machine.has_fifos.load(Relaxed) {
+        let named = if call.number == libc::SYS_openat { call.path_at(0) } else { call.path(0) };
+        if let Some(handled) = fifo::open_fifo(&mut program.tasks, &program.machine, call, &named, flags) {
+            return handled;
         }
-        if flags & (O_ACCMODE | O_CREAT | O_TRUNC) == 0 { RUN } else { Ok(Action::Run(After::Open { path, flags })) }
     }
+    if flags & (O_ACCMODE | O_CREAT | O_TRUNC) == 0 { RUN } else { Ok(Action::Run(After::Open { path, flags })) }
+}
 
-    pub(super) fn close(&mut self, call: &Call) -> Handled {
-        let [first, last, flags, ..] = call.arguments.map(|argument| argument as u32);
-        if call.number == libc::SYS_close {
-            if let Some(deadline) = self.lingers_until(call) {
-                return Ok(Action::Park(Blocker::Network, Some(deadline)));
-            }
-            self.descriptors(call.process).forget(first..=first);
-        } else if flags & CLOSE_RANGE_CLOEXEC == 0 {
-            self.descriptors(call.process).forget(first..=last);
+pub fn close(program: &mut Program, call: &Call) -> Handled {
+    let [first, last, flags, ..] = call.arguments.map(|argument| argument as u32);
+    if call.number == libc::SYS_close {
+        if let Some(deadline) = sockets::lingers_until(program, call) {
+            return Ok(Action::Park(Blocker::Network, Some(deadline)));
         }
-        self.retry_locks();
-        RUN
+        program.tasks.descriptors(call.process).forget(first..=first);
+    } else if flags & CLOSE_RANGE_CLOEXEC == 0 {
+        program.tasks.descriptors(call.process).forget(first..=last);
     }
+    program.tasks.retry_locks();
+    RUN
+}
 
-    pub(super) fn duplicate(&mut self, call: &Call) -> Handled {
-        let [old, second, ..] = call.arguments.map(|argument| argument as u32);
-        if call.number == libc::SYS_fcntl && !matches!(second as i32, F_DUPFD | F_DUPFD_CLOEXEC) {
-            return RUN;
-        }
-        let descriptors = self.descriptors(call.process);
-        let known = descriptors.known(old as i32);
-        if matches!(call.number, libc::SYS_dup2 | libc::SYS_dup3) {
-            // The call leaves the second descriptor alone if the first one is bad.
-            descriptors.duplicate(old as i32)?;
-            descriptors.forget(second..=second);
-            self.retry_locks();
-        }
-        Ok(Action::Run(known.map_or(After::Nothing, After::Duplicate)))
+pub fn duplicate(tasks: &mut Tasks, call: &Call) -> Handled {
+    let [old, second, ..] = call.arguments.map(|argument| argument as u32);
+    if call.number == libc::SYS_fcntl && !matches!(second as i32, F_DUPFD | F_DUPFD_CLOEXEC) {
+        return RUN;
     }
+    let descriptors = tasks.descriptors(call.process);
+    let known = descriptors.known(old as i32);
+    if matches!(call.number, libc::SYS_dup2 | libc::SYS_dup3) {
+        // The call leaves the second descriptor alone if the first one is bad.
+        descriptors.duplicate(old as i32)?;
+        descriptors.forget(second..=second);
+        tasks.retry_locks();
+    }
+    Ok(Action::Run(known.map_or(After::Nothing, After::Duplicate)))
 }

@@ -1,7 +1,8 @@
 //! The simulated system calls. `dispatch` passes each one to its handler.
 //!
 //! A handler answers the call itself, or lets the kernel execute it once it is certain not to block. If the call must
-//! wait, the handler parks the thread, and runs again when the thread wakes.
+//! wait, the handler parks the thread, and runs again when the thread wakes. It takes the parts of the program that
+//! it needs, or the whole program if those are many.
 
 mod acts;
 mod addresses;
@@ -31,5 +32,9 @@ mod time;
 mod timers;
 mod transfer;
 
-pub use call::{Action, After, Call, name};
-pub use timers::Timer;
+pub use acts::{act_of, kind_of};
+pub use call::{Action, After, Call, Handled, name};
+pub use disk::Files;
+pub use dispatch::{finish, handle};
+pub use signalfd::show_signals;
+pub use timers::Timers;

@@ -1,11 +1,12 @@
 //! Changes of names, attributes and times. The kernel executes them, and the supervisor then looks at the result.
 
 use super::call::{Action, After, Call, Handled, RUN};
+use super::disk;
 use crate::descriptor::Descriptor;
-use crate::machine::Identity;
+use crate::machine::{Identity, Machine};
 use crate::memory::SECOND;
 use crate::paths::{Entry, Named, path_of};
-use crate::supervisor::Supervisor;
+use crate::program::Program;
 use nix::fcntl::readlink;
 use nix::libc::{self, AT_FDCWD, AT_SYMLINK_NOFOLLOW};
 use nix::sys::stat::fstat;
@@ -78,56 +79,58 @@ impl Call {
     }
 }
 
-impl Supervisor {
-    /// The directories must be found first, because a rename can move them.
-    pub(super) fn change_names(&self, names: &[Named]) -> Handled {
-        let entries: Vec<Entry> = names.iter().filter_map(Named::entry).collect();
-        let is_own = entries.first().is_some_and(|entry| self.machine.devices.own(entry.directory));
-        if is_own { Ok(Action::Run(After::Names(entries))) } else { RUN }
-    }
+/// The directories must be found first, because a rename can move them.
+pub fn change_names(machine: &Machine, names: &[Named]) -> Handled {
+    let entries: Vec<Entry> = names.iter().filter_map(Named::entry).collect();
+    let is_own = entries.first().is_some_and(|entry| machine.devices.own(entry.directory));
+    if is_own { Ok(Action::Run(After::Names(entries))) } else { RUN }
+}
 
-    pub(super) fn names_changed(&mut self, entries: &[Entry]) {
-        let now = self.clock.stamp();
-        for entry in entries {
-            self.machine.times().modify(entry.directory, now);
-            if let Some(Ok(status)) = entry.open().map(fstat) {
-                self.machine.times().change(status.into(), now);
-                self.machine.has_fifos.fetch_or(status.st_mode & libc::S_IFMT == libc::S_IFIFO, Relaxed);
-            }
+pub fn names_changed(program: &mut Program, entries: &[Entry]) {
+    let now = program.clock.stamp();
+    for entry in entries {
+        program.machine.times().modify(entry.directory, now);
+        if let Some(Ok(status)) = entry.open().map(fstat) {
+            program.machine.times().change(status.into(), now);
+            program.machine.has_fifos.fetch_or(status.st_mode & libc::S_IFMT == libc::S_IFIFO, Relaxed);
         }
-        self.report(entries[0].directory, now, |journal| journal.renamed(entries));
+    }
+    disk::report(program, entries[0].directory, now, |journal| journal.renamed(entries));
+}
+
+pub fn attributes_changed(program: &mut Program, call: &Call, file: &OwnedFd) -> nix::Result<()> {
+    let (identity, now) = (Identity::from(fstat(file)?), program.clock.stamp());
+    let [accessed, modified] = call.new_times(now)?;
+    if program.machine.devices.own(identity) {
+        let mut all = program.machine.times();
+        let times = all.change(identity, now);
+        (times.accessed, times.modified) = (accessed.unwrap_or(times.accessed), modified.unwrap_or(times.modified));
     }
 
-    pub(super) fn attributes_changed(&mut self, call: &Call, file: &OwnedFd) -> nix::Result<()> {
-        let (identity, now) = (Identity::from(fstat(file)?), self.clock.stamp());
-        let [accessed, modified] = call.new_times(now)?;
-        if self.machine.devices.own(identity) {
-            let mut all = self.machine.times();
-            let times = all.change(identity, now);
-            (times.accessed, times.modified) = (accessed.unwrap_or(times.accessed), modified.unwrap_or(times.modified));
+    let is_extended = (libc::SYS_setxattr..=libc::SYS_fremovexattr).contains(&call.number);
+    disk::report(program, identity, modified.unwrap_or(now), |journal| {
+        if modified.is_some() {
+            journal.touched(identity.inode);
         }
+        journal.inspect(file, is_extended).map(drop)
+    });
+    Ok(())
+}
 
-        let is_extended = (libc::SYS_setxattr..=libc::SYS_fremovexattr).contains(&call.number);
-        self.report(identity, modified.unwrap_or(now), |journal| {
-            modified.inspect(|_| journal.touched(identity.inode));
-            journal.inspect(file, is_extended).map(drop)
-        });
-        Ok(())
-    }
+/// Completes an `open` that may have created or truncated a file.
+pub fn opened(program: &mut Program, call: &Call, number: u64, flags: i32) -> nix::Result<()> {
+    let descriptor = program.descriptor(call, number)?;
+    let Descriptor::Private(open) = &*descriptor else { return Ok(()) };
+    let is_new = program.machine.times().get(open.identity).is_none();
 
-    /// Completes an `open` that may have created or truncated a file.
-    pub(super) fn opened(&mut self, call: &Call, number: u64, flags: i32) -> nix::Result<()> {
-        let descriptor = self.descriptor(call, number)?;
-        let Descriptor::Private(open) = &*descriptor else { return Ok(()) };
-        let is_new = self.machine.times().get(open.identity).is_none();
-
-        // The path in the call may have been a link.
-        if is_new && flags & libc::O_CREAT != 0 {
-            let named = Named::new(call.memory.0, AT_FDCWD, readlink(&path_of(&open.file))?.into());
-            named.entry().into_iter().for_each(|entry| self.names_changed(&[entry]));
-        } else if flags & libc::O_TRUNC != 0 || flags & libc::O_TMPFILE == libc::O_TMPFILE {
-            self.modified(open, |journal| journal.inspect(&open.file, false).map(drop));
+    // The path in the call may have been a link.
+    if is_new && flags & libc::O_CREAT != 0 {
+        let named = Named::new(call.memory.0, AT_FDCWD, readlink(&path_of(&open.file))?.into());
+        if let Some(entry) = named.entry() {
+            names_changed(program, &[entry]);
         }
-        Ok(())
+    } else if flags & libc::O_TRUNC != 0 || flags & libc::O_TMPFILE == libc::O_TMPFILE {
+        disk::modified(program, open, |journal| journal.inspect(&open.file, false).map(drop));
     }
+    Ok(())
 }

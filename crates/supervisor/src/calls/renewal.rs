@@ -1,8 +1,9 @@
 //! Gives a socket that connects again a new stand-in. The old one has reported a hang-up, which cannot be undone.
 
 use super::call::Call;
+use crate::machine::Machine;
 use crate::socket::Socket;
-use crate::supervisor::Supervisor;
+use crate::tasks::Tasks;
 use nix::libc::{self, AF_UNIX, SOCK_CLOEXEC, SOCK_NONBLOCK, SOCK_STREAM};
 use nix::unistd::Pid;
 
@@ -42,29 +43,33 @@ impl Interest {
     }
 }
 
-impl Supervisor {
-    /// The descriptor keeps its number, its flags and its place in interest lists.
-    pub(super) fn renew_descriptor(&mut self, call: &Call, socket: &Socket, blocks: bool) -> nix::Result<()> {
-        let (thread, number) = (&self.threads[call.index], call.arguments[0]);
-        let kind = if blocks { SOCK_STREAM } else { SOCK_STREAM | SOCK_NONBLOCK };
-        let closes_on_exec = thread.inject(libc::SYS_fcntl, [number, libc::F_GETFD as u64, 0, 0])? != 0;
-        let interests = Interest::all(thread.id, number);
+/// The descriptor keeps its number, its flags and its place in interest lists.
+pub fn renew_descriptor(
+    tasks: &mut Tasks,
+    machine: &Machine,
+    call: &Call,
+    socket: &Socket,
+    blocks: bool,
+) -> nix::Result<()> {
+    let (thread, number) = (&tasks.threads[call.index], call.arguments[0]);
+    let kind = if blocks { SOCK_STREAM } else { SOCK_STREAM | SOCK_NONBLOCK };
+    let closes_on_exec = thread.inject(libc::SYS_fcntl, [number, libc::F_GETFD as u64, 0, 0])? != 0;
+    let interests = Interest::all(thread.id, number);
 
-        let new = thread.inject(libc::SYS_socket, [AF_UNIX as u64, kind as u64, 0, 0])?;
-        thread.inject(libc::SYS_dup3, [new, number, if closes_on_exec { SOCK_CLOEXEC as u64 } else { 0 }, 0])?;
-        thread.inject(libc::SYS_close, [new, 0, 0, 0])?;
+    let new = thread.inject(libc::SYS_socket, [AF_UNIX as u64, kind as u64, 0, 0])?;
+    thread.inject(libc::SYS_dup3, [new, number, if closes_on_exec { SOCK_CLOEXEC as u64 } else { 0 }, 0])?;
+    thread.inject(libc::SYS_close, [new, 0, 0, 0])?;
 
-        let near = self.descriptors(call.process).duplicate(number as i32)?;
-        let far = self.machine.connect(&near)?;
-        socket.renew(near, far)?;
-        socket.show();
+    let near = tasks.descriptors(call.process).duplicate(number as i32)?;
+    let far = machine.connect(&near)?;
+    socket.renew(near, far)?;
+    socket.show();
 
-        let thread = &self.threads[call.index];
-        for interest in interests {
-            let add =
-                |event| thread.inject(libc::SYS_epoll_ctl, [interest.epoll, libc::EPOLL_CTL_ADD as u64, number, event]);
-            thread.with_bytes(&interest.event(), add)?;
-        }
-        Ok(())
+    let thread = &tasks.threads[call.index];
+    for interest in interests {
+        let add =
+            |event| thread.inject(libc::SYS_epoll_ctl, [interest.epoll, libc::EPOLL_CTL_ADD as u64, number, event]);
+        thread.with_bytes(&interest.event(), add)?;
     }
+    Ok(())
 }

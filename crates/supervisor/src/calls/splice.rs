@@ -2,9 +2,11 @@
 
 use super::call::{Action, Call, Handled};
 use super::streams::write_now;
+use super::{disk, io, sockets, transfer};
 use crate::descriptor::Descriptor;
+use crate::program::Program;
 use crate::socket::errno;
-use crate::supervisor::Supervisor;
+use crate::tasks::Tasks;
 use nix::errno::Errno;
 use nix::fcntl::{FcntlArg, OFlag, SpliceFFlags, fcntl, tee};
 use nix::libc::{self, S_IFIFO, S_IFMT, S_IFREG, S_IFSOCK};
@@ -41,104 +43,99 @@ impl End {
     }
 }
 
-impl Supervisor {
-    pub(super) fn splice(&mut self, call: &Call) -> Handled {
-        let [from, from_offset, to, to_offset, count, flags] = match call.arguments {
-            [to, from, offset, count, ..] if call.number == libc::SYS_sendfile => [from, offset, to, 0, count, 0],
-            arguments => arguments,
-        };
-        let (input, output) = (self.end_of(call, from, from_offset)?, self.end_of(call, to, to_offset)?);
-        check(call, &input, &output)?;
+pub fn splice(program: &mut Program, call: &Call) -> Handled {
+    let [from, from_offset, to, to_offset, count, flags] = match call.arguments {
+        [to, from, offset, count, ..] if call.number == libc::SYS_sendfile => [from, offset, to, 0, count, 0],
+        arguments => arguments,
+    };
+    let (input, output) = (end_of(program, call, from, from_offset)?, end_of(program, call, to, to_offset)?);
+    check(call, &input, &output)?;
 
-        let wait = |this: &mut Self, end: &End, event| match end.kind {
-            S_IFIFO if flags as u32 & libc::SPLICE_F_NONBLOCK != 0 => Err(Errno::EAGAIN),
-            _ => this.await_socket(call, &end.descriptor, event, None),
-        };
+    let wait = |program: &mut Program, end: &End, event| match end.kind {
+        S_IFIFO if flags as u32 & libc::SPLICE_F_NONBLOCK != 0 => Err(Errno::EAGAIN),
+        _ => sockets::await_socket(program, call, &end.descriptor, event, None),
+    };
 
-        // Only a file is read until the count is reached.
-        self.has_moved_data = true;
-        while let missing @ 1.. = count.min(COUNT_MAX) as usize - *self.moved(call) {
-            let bytes = match self.peek(call, &input, missing.min(PIECE)) {
-                Ok(bytes) if bytes.is_empty() => break,
-                Err(Errno::EAGAIN) => {
-                    self.wants_input |= matches!(*input.descriptor, Descriptor::Input(_));
-                    return wait(self, &input, PollFlags::POLLIN);
-                }
-                bytes => bytes?,
-            };
-            match self.put(call, &output, bytes) {
-                Ok(Action::Return(written)) => self.consume(call, &input, &output, written as usize)?,
-                Err(Errno::EAGAIN) => return self.await_rest(call, |this| wait(this, &output, PollFlags::POLLOUT)),
-                other => return self.await_rest(call, |_| other),
+    // Only a file is read until the count is reached.
+    program.hints.has_moved_data = true;
+    while let missing @ 1.. = count.min(COUNT_MAX) as usize - *program.tasks.moved(call) {
+        let bytes = match peek(call, &input, missing.min(PIECE)) {
+            Ok(bytes) if bytes.is_empty() => break,
+            Err(Errno::EAGAIN) => {
+                program.stdin.is_awaited |= matches!(*input.descriptor, Descriptor::Input(_));
+                return wait(program, &input, PollFlags::POLLIN);
             }
-            if input.kind != S_IFREG || output.kind == S_IFIFO {
-                break;
+            bytes => bytes?,
+        };
+        match put(program, call, &output, bytes) {
+            Ok(Action::Return(written)) => consume(&mut program.tasks, call, &input, &output, written as usize)?,
+            Err(Errno::EAGAIN) => {
+                return transfer::await_rest(program, call, |program| wait(program, &output, PollFlags::POLLOUT));
             }
+            other => return transfer::await_rest(program, call, |_| other),
         }
-        let moved = *self.moved(call);
-        self.has_worked(call, Ok(Action::Return(moved as i64)))
+        if input.kind != S_IFREG || output.kind == S_IFIFO {
+            break;
+        }
+    }
+    let moved = *program.tasks.moved(call);
+    program.tasks.has_worked(call, Ok(Action::Return(moved as i64)))
+}
+
+fn end_of(program: &mut Program, call: &Call, number: u64, offset_at: u64) -> nix::Result<End> {
+    let file = program.tasks.descriptors(call.process).duplicate(number as i32)?;
+    Ok(End { descriptor: program.descriptor(call, number)?, kind: fstat(&file)?.st_mode & S_IFMT, file, offset_at })
+}
+
+fn peek(call: &Call, input: &End, most: usize) -> nix::Result<Vec<u8>> {
+    let offset = input.offset(call)?;
+    if let Descriptor::Socket(socket) = &*input.descriptor {
+        return Ok(socket.network.borrow_mut().receive(socket.id, most, true).map_err(errno)?.bytes);
     }
 
-    fn end_of(&mut self, call: &Call, number: u64, offset_at: u64) -> nix::Result<End> {
-        let file = self.descriptors(call.process).duplicate(number as i32)?;
-        Ok(End { descriptor: self.descriptor(call, number)?, kind: fstat(&file)?.st_mode & S_IFMT, file, offset_at })
+    crate::copies::await_closes();
+    let mut bytes = vec![0; most];
+    let count = match input.kind {
+        S_IFSOCK => recv(input.file.as_raw_fd(), &mut bytes, MsgFlags::MSG_PEEK | MsgFlags::MSG_DONTWAIT)?,
+        S_IFIFO => {
+            let (reader, writer) = pipe2(OFlag::O_CLOEXEC)?;
+            let count = tee(&input.file, &writer, most, SpliceFFlags::SPLICE_F_NONBLOCK)?;
+            read(reader, &mut bytes[..count])?
+        }
+        _ => pread(
+            &input.file,
+            &mut bytes,
+            offset.map_or_else(|| lseek(&input.file, 0, Whence::SeekCur), |at| Ok(at as i64))?,
+        )?,
+    };
+    bytes.truncate(count);
+    Ok(bytes)
+}
+
+fn put(program: &mut Program, call: &Call, output: &End, bytes: Vec<u8>) -> Handled {
+    let offset = output.offset(call)?;
+    let count = match &*output.descriptor {
+        Descriptor::Output(channel) => return io::collect(program, call, *channel, bytes),
+        Descriptor::Private(open) => return disk::store(program, open, offset, bytes),
+        Descriptor::Socket(socket) => socket.network.borrow_mut().send(socket.id, &bytes, None).map_err(errno)?,
+        _ if let Some(offset) = offset => nix::sys::uio::pwrite(&output.file, &bytes, offset as i64)?,
+        _ => write_now(&output.file, &bytes)?,
+    };
+    Ok(Action::Return(count as i64))
+}
+
+fn consume(tasks: &mut Tasks, call: &Call, input: &End, output: &End, count: usize) -> nix::Result<()> {
+    *tasks.moved(call) += count;
+    for end in [input, output] {
+        call.memory.put_words(end.offset_at, [end.offset(call)?.unwrap_or(0) + count as u64])?;
     }
 
-    fn peek(&mut self, call: &Call, input: &End, most: usize) -> nix::Result<Vec<u8>> {
-        let offset = input.offset(call)?;
-        if let Descriptor::Socket(socket) = &*input.descriptor {
-            return self
-                .network
-                .borrow_mut()
-                .receive(socket.id, most, true)
-                .map(|received| received.bytes)
-                .map_err(errno);
+    match &*input.descriptor {
+        Descriptor::Socket(socket) => {
+            socket.network.borrow_mut().receive(socket.id, count, false).map(drop).map_err(errno)
         }
-
-        crate::copies::await_closes();
-        let mut bytes = vec![0; most];
-        let count = match input.kind {
-            S_IFSOCK => recv(input.file.as_raw_fd(), &mut bytes, MsgFlags::MSG_PEEK | MsgFlags::MSG_DONTWAIT)?,
-            S_IFIFO => {
-                let (reader, writer) = pipe2(OFlag::O_CLOEXEC)?;
-                let count = tee(&input.file, &writer, most, SpliceFFlags::SPLICE_F_NONBLOCK)?;
-                read(reader, &mut bytes[..count])?
-            }
-            _ => pread(
-                &input.file,
-                &mut bytes,
-                offset.map_or_else(|| lseek(&input.file, 0, Whence::SeekCur), |at| Ok(at as i64))?,
-            )?,
-        };
-        bytes.truncate(count);
-        Ok(bytes)
-    }
-
-    fn put(&mut self, call: &Call, output: &End, bytes: Vec<u8>) -> Handled {
-        let offset = output.offset(call)?;
-        let count = match &*output.descriptor {
-            Descriptor::Output(channel) => return self.collect(call, *channel, bytes),
-            Descriptor::Private(open) => return self.store(open, offset, bytes),
-            Descriptor::Socket(socket) => self.network.borrow_mut().send(socket.id, &bytes, None).map_err(errno)?,
-            _ if let Some(offset) = offset => nix::sys::uio::pwrite(&output.file, &bytes, offset as i64)?,
-            _ => write_now(&output.file, &bytes)?,
-        };
-        Ok(Action::Return(count as i64))
-    }
-
-    fn consume(&mut self, call: &Call, input: &End, output: &End, count: usize) -> nix::Result<()> {
-        *self.moved(call) += count;
-        for end in [input, output] {
-            call.memory.put_words(end.offset_at, [end.offset(call)?.unwrap_or(0) + count as u64])?;
-        }
-
-        match &*input.descriptor {
-            Descriptor::Socket(socket) => {
-                self.network.borrow_mut().receive(socket.id, count, false).map(drop).map_err(errno)
-            }
-            _ if input.offset_at != 0 => Ok(()),
-            _ => read(&input.file, &mut vec![0; count]).map(drop),
-        }
+        _ if input.offset_at != 0 => Ok(()),
+        _ => read(&input.file, &mut vec![0; count]).map(drop),
     }
 }
 

@@ -1,9 +1,10 @@
 //! The status of files and file systems, without what differs between runs.
 
 use super::call::{Action, After, Call, Handled};
-use crate::machine::Identity;
+use super::disk::Files;
+use crate::machine::{Identity, Machine};
 use crate::memory::{Memory, SECOND};
-use crate::supervisor::Supervisor;
+use crate::program::Program;
 use crate::times::Times;
 use nix::libc::{self, S_IFCHR, S_IFDIR, S_IFIFO, S_IFMT, S_IFSOCK};
 use nix::sys::stat::{fstat, major, makedev, minor};
@@ -35,80 +36,81 @@ struct Fields {
     modified: usize,
 }
 
-impl Supervisor {
-    pub(super) fn status(call: &Call) -> Handled {
-        Ok(Action::Run(match call.number {
-            libc::SYS_statx => After::Status(call.arguments[4], Layout::Statx),
-            libc::SYS_newfstatat => After::Status(call.arguments[2], Layout::Stat),
-            _ => After::Status(call.arguments[1], Layout::Stat),
-        }))
+pub fn status(call: &Call) -> Handled {
+    Ok(Action::Run(match call.number {
+        libc::SYS_statx => After::Status(call.arguments[4], Layout::Statx),
+        libc::SYS_newfstatat => After::Status(call.arguments[2], Layout::Stat),
+        _ => After::Status(call.arguments[1], Layout::Stat),
+    }))
+}
+
+/// Replaces the times, and the numbers that the kernel has chosen for the machine's own files.
+pub fn disguise(
+    files: &mut Files,
+    machine: &Machine,
+    memory: Memory,
+    address: u64,
+    layout: &Layout,
+) -> nix::Result<()> {
+    let mut words: [u64; 18] = memory.words(address)?;
+    let (at, mode, device) = match layout {
+        Layout::Stat => {
+            (Fields { device: 0, inode: 1, accessed: 9, born: None, changed: 13, modified: 11 }, words[3], words[0])
+        }
+        Layout::Statx => {
+            memory.put_words(address + MOUNT_ID, [1])?;
+            let fields = Fields { device: 17, inode: 4, accessed: 8, born: Some(10), changed: 12, modified: 14 };
+            (fields, words[3] >> 32, makedev(words[17] & u64::from(u32::MAX), words[17] >> 32))
+        }
+    };
+    let (file, kind) = (Identity { device, inode: words[at.inode] }, mode as u32 & S_IFMT);
+
+    let shown = shown_identity(files, machine, file, kind);
+    if let Some(Identity { device, inode }) = shown {
+        words[at.device] = if matches!(layout, Layout::Stat) { device } else { major(device) | minor(device) << 32 };
+        words[at.inode] = inode;
     }
 
-    /// Replaces the times, and the numbers that the kernel has chosen for the machine's own files.
-    pub(super) fn disguise(&mut self, memory: Memory, address: u64, layout: &Layout) -> nix::Result<()> {
-        let mut words: [u64; 18] = memory.words(address)?;
-        let (at, mode, device) = match layout {
-            Layout::Stat => {
-                (Fields { device: 0, inode: 1, accessed: 9, born: None, changed: 13, modified: 11 }, words[3], words[0])
-            }
-            Layout::Statx => {
-                memory.put_words(address + MOUNT_ID, [1])?;
-                let fields = Fields { device: 17, inode: 4, accessed: 8, born: Some(10), changed: 12, modified: 14 };
-                (fields, words[3] >> 32, makedev(words[17] & u64::from(u32::MAX), words[17] >> 32))
-            }
-        };
-        let (file, kind) = (Identity { device, inode: words[at.inode] }, mode as u32 & S_IFMT);
-
-        let shown = self.shown_identity(file, kind);
-        if let Some(Identity { device, inode }) = shown {
-            words[at.device] =
-                if matches!(layout, Layout::Stat) { device } else { major(device) | minor(device) << 32 };
-            words[at.inode] = inode;
+    // Any process on the host can read its files, and add one to a folder. Python watches the times of the folders
+    // in which it looks for modules, and would list them again.
+    words.copy_within(at.modified..at.modified + 2, at.accessed);
+    if shown.is_some() || kind == S_IFDIR {
+        let Times { accessed, born, changed, modified } = machine.times().get(file).unwrap_or(Times::INITIAL);
+        let times = [(at.accessed, accessed), (at.changed, changed), (at.modified, modified)];
+        for (index, time) in times.into_iter().chain(at.born.map(|index| (index, born))) {
+            (words[index], words[index + 1]) =
+                (time.div_euclid(SECOND.into()) as u64, time.rem_euclid(SECOND.into()) as u64);
         }
+    }
+    memory.put_words(address, words)
+}
 
-        // Any process on the host can read its files, and add one to a folder. Python watches the times of the folders
-        // in which it looks for modules, and would list them again.
-        words.copy_within(at.modified..at.modified + 2, at.accessed);
-        if shown.is_some() || kind == S_IFDIR {
-            let Times { accessed, born, changed, modified } = self.machine.times().get(file).unwrap_or(Times::INITIAL);
-            let times = [(at.accessed, accessed), (at.changed, changed), (at.modified, modified)];
-            for (index, time) in times.into_iter().chain(at.born.map(|index| (index, born))) {
-                (words[index], words[index + 1]) =
-                    (time.div_euclid(SECOND.into()) as u64, time.rem_euclid(SECOND.into()) as u64);
-            }
-        }
-        memory.put_words(address, words)
+/// Returns `None` for a file of the host.
+fn shown_identity(files: &mut Files, machine: &Machine, file: Identity, kind: u32) -> Option<Identity> {
+    let devices = &machine.devices;
+    if devices.own(file) {
+        return Some(Identity { device: if file.device == devices.data { DISK } else { MEMORY }, ..file });
+    }
+    if file.device != devices.proc && !matches!(kind, S_IFIFO | S_IFSOCK | S_IFCHR | 0) {
+        return None;
     }
 
-    /// Returns `None` for a file of the host.
-    fn shown_identity(&mut self, file: Identity, kind: u32) -> Option<Identity> {
-        let devices = &self.machine.devices;
-        if devices.own(file) {
-            return Some(Identity { device: if file.device == devices.data { DISK } else { MEMORY }, ..file });
-        }
-        if file.device != devices.proc && !matches!(kind, S_IFIFO | S_IFSOCK | S_IFCHR | 0) {
-            return None;
-        }
+    Some(Identity { device: OTHER, inode: files.shown_inode(file) })
+}
 
-        let known = self.inodes.iter().position(|other| *other == file);
-        self.inodes.extend(known.is_none().then_some(file));
-        Some(Identity { device: OTHER, inode: known.unwrap_or(self.inodes.len() - 1) as u64 + 1 })
+pub fn file_system(program: &mut Program, call: &Call) -> Handled {
+    let named = if call.number == libc::SYS_statfs { call.path(0) } else { call.open_file() };
+    let is_data = named.open(true).and_then(fstat).is_ok_and(|status| status.st_dev == program.machine.devices.data);
+    if is_data && program.files.has_space.is_none() && program.machine.journal().is_some() {
+        return Ok(Action::AskForSpace);
     }
+    Ok(Action::Run(After::FileSystem { is_data }))
+}
 
-    pub(super) fn file_system(&mut self, call: &Call) -> Handled {
-        let named = if call.number == libc::SYS_statfs { call.path(0) } else { call.open_file() };
-        let is_data = named.open(true).and_then(fstat).is_ok_and(|status| status.st_dev == self.machine.devices.data);
-        if is_data && self.has_space.is_none() && self.machine.journal().is_some() {
-            return Ok(Action::AskForSpace);
-        }
-        Ok(Action::Run(After::FileSystem { is_data }))
-    }
-
-    /// Replaces the first fields of a `statfs`: the type, the blocks, the inodes and the ID.
-    pub(super) fn disguise_file_system(&self, call: &Call, is_data: bool) -> nix::Result<()> {
-        let [real_kind, block_size] = call.memory.words(call.arguments[1])?;
-        let kind = if is_data { libc::EXT4_SUPER_MAGIC as u64 } else { real_kind };
-        let free = if is_data && self.has_space == Some(false) { 0 } else { FREE };
-        call.memory.put_words(call.arguments[1], [kind, block_size, BLOCKS, free, free, BLOCKS, FREE, kind])
-    }
+/// Replaces the first fields of a `statfs`: the type, the blocks, the inodes and the ID.
+pub fn disguise_file_system(files: &Files, call: &Call, is_data: bool) -> nix::Result<()> {
+    let [real_kind, block_size] = call.memory.words(call.arguments[1])?;
+    let kind = if is_data { libc::EXT4_SUPER_MAGIC as u64 } else { real_kind };
+    let free = if is_data && files.has_space == Some(false) { 0 } else { FREE };
+    call.memory.put_words(call.arguments[1], [kind, block_size, BLOCKS, free, free, BLOCKS, FREE, kind])
 }

@@ -2,15 +2,18 @@
 
 use super::call::{Action, Call, Handled, RUN};
 use super::control::Control;
+use super::sockets;
+use crate::clock::Clock;
 use crate::descriptor::Descriptor;
+use crate::program::Program;
 use crate::socket::{SetOptions, Socket, errno};
-use crate::supervisor::Supervisor;
+use crate::tasks::Tasks;
 use crate::thread::Blocker;
 use nix::errno::Errno;
 use nix::libc::{self, MSG_ERRQUEUE, MSG_NOSIGNAL, MSG_OOB, MSG_PEEK, MSG_TRUNC, MSG_WAITALL};
 use nix::poll::PollFlags;
 use nix::sys::socket::{Shutdown, shutdown};
-use splitbrain_kernel::network::{Error, Received, SocketId, Transport};
+use splitbrain_kernel::network::{Error, Received, Transport};
 use std::os::fd::AsRawFd;
 use std::rc::Rc;
 
@@ -21,120 +24,112 @@ const CHUNK: usize = 1 << 19;
 const NAME_LENGTH: u64 = 8;
 const FLAGS: u64 = 48;
 
-impl Supervisor {
-    /// Returns the number of bytes that earlier attempts of a call have moved.
-    pub(super) fn moved(&mut self, call: &Call) -> &mut usize {
-        &mut self.threads[call.index].call.as_mut().expect("the thread is in this call").moved
-    }
+pub fn send(program: &mut Program, call: &Call, descriptor: &Rc<Descriptor>, socket: &Socket) -> Handled {
+    let (id, length) = (socket.id, call.length()?);
+    let to = call.receiver()?.map(|(address, _)| call.memory.socket_address(address, socket.is_ipv6())).transpose()?;
+    let usual = socket.settings().marks;
+    let marks = call.marks(usual)?;
 
-    pub(super) fn send(&mut self, call: &Call, descriptor: &Rc<Descriptor>, socket: &Socket) -> Handled {
-        let (id, length) = (socket.id, call.length()?);
-        let to =
-            call.receiver()?.map(|(address, _)| call.memory.socket_address(address, self.is_ipv6(id))).transpose()?;
-        let usual = self.network.borrow_mut().settings(id).marks;
-        let marks = call.marks(usual)?;
-
-        let error = loop {
-            if let Some(partly) = self.before_error(call, id) {
-                return partly;
-            }
-            let bytes = call.gather(*self.moved(call), CHUNK)?;
-            self.network.borrow_mut().settings(id).marks = marks;
-            let sent = self.network.borrow_mut().send(id, &bytes, to);
-            self.network.borrow_mut().settings(id).marks = usual;
-            match sent {
-                Ok(count) => *self.moved(call) += count,
-                Err(error) => break error,
-            }
-            if *self.moved(call) == length {
-                return self.has_worked(call, Ok(Action::Return(length as i64)));
-            }
-        };
-
-        let timeout = self.network.borrow_mut().settings(id).send_timeout;
-        match error {
-            Error::WouldBlock => {
-                self.await_rest(call, |this| this.await_socket(call, descriptor, PollFlags::POLLOUT, timeout))
-            }
-            _ if *self.moved(call) > 0 => Ok(Action::Return(*self.moved(call) as i64)),
-            // The real call then fails in the same way, and raises `SIGPIPE`.
-            Error::BrokenPipe if call.flags() & MSG_NOSIGNAL == 0 && to.is_none() => {
-                shutdown(socket.near.as_raw_fd(), Shutdown::Write).and(RUN)
-            }
-            error => Err(errno(error)),
-        }
-    }
-
-    /// Ends a call that has moved bytes before an error. The next call reports that.
-    fn before_error(&mut self, call: &Call, id: SocketId) -> Option<Handled> {
-        let moved = *self.moved(call);
-        (moved > 0 && self.network.borrow().readiness(id).has_error).then_some(Ok(Action::Return(moved as i64)))
-    }
-
-    /// Lets a call wait that wants to see all its bytes without taking them. Its socket is readable meanwhile.
-    fn await_whole_peek(&self, call: &Call, id: SocketId, length: usize) -> Option<Action> {
-        let mut network = self.network.borrow_mut();
-        let deadline = network.settings(id).receive_timeout.map(|timeout| call.began + timeout.0);
-        let is_short = (1..length).contains(&network.available(id)) && !network.readiness(id).is_at_end;
-        let has_time = !call.is_interrupted() && deadline.is_none_or(|deadline| deadline > self.clock.now());
-        (is_short && has_time).then_some(Action::Park(Blocker::Network, deadline))
-    }
-
-    /// Waits if possible. Otherwise a call that has moved some bytes returns their number.
-    pub(super) fn await_rest(&mut self, call: &Call, wait: impl FnOnce(&mut Self) -> Handled) -> Handled {
-        let moved = *self.moved(call);
-        let partly = Ok(Action::Return(moved as i64));
-        if moved > 0 && call.is_interrupted() {
+    let error = loop {
+        if let Some(partly) = before_error(&mut program.tasks, call, socket) {
             return partly;
         }
-        match wait(self) {
-            Err(_) if moved > 0 => self.has_worked(call, partly),
-            waits => waits,
+        let bytes = call.gather(*program.tasks.moved(call), CHUNK)?;
+        socket.settings().marks = marks;
+        let sent = socket.network.borrow_mut().send(id, &bytes, to);
+        socket.settings().marks = usual;
+        match sent {
+            Ok(count) => *program.tasks.moved(call) += count,
+            Err(error) => break error,
+        }
+        if *program.tasks.moved(call) == length {
+            return program.tasks.has_worked(call, Ok(Action::Return(length as i64)));
+        }
+    };
+
+    let timeout = socket.settings().send_timeout;
+    match error {
+        Error::WouldBlock => await_rest(program, call, |program| {
+            sockets::await_socket(program, call, descriptor, PollFlags::POLLOUT, timeout)
+        }),
+        _ if *program.tasks.moved(call) > 0 => Ok(Action::Return(*program.tasks.moved(call) as i64)),
+        // The real call then fails in the same way, and raises `SIGPIPE`.
+        Error::BrokenPipe if call.flags() & MSG_NOSIGNAL == 0 && to.is_none() => {
+            shutdown(socket.near.as_raw_fd(), Shutdown::Write).and(RUN)
+        }
+        error => Err(errno(error)),
+    }
+}
+
+/// Ends a call that has moved bytes before an error. The next call reports that.
+fn before_error(tasks: &mut Tasks, call: &Call, socket: &Socket) -> Option<Handled> {
+    let moved = *tasks.moved(call);
+    (moved > 0 && socket.network.borrow().readiness(socket.id).has_error).then_some(Ok(Action::Return(moved as i64)))
+}
+
+/// Lets a call wait that wants to see all its bytes without taking them. Its socket is readable meanwhile.
+fn await_whole_peek(clock: &Clock, call: &Call, socket: &Socket, length: usize) -> Option<Action> {
+    let deadline = socket.settings().receive_timeout.map(|timeout| call.began + timeout.0);
+    let network = socket.network.borrow();
+    let is_short = (1..length).contains(&network.available(socket.id)) && !network.readiness(socket.id).is_at_end;
+    let has_time = !call.is_interrupted() && deadline.is_none_or(|deadline| deadline > clock.now());
+    (is_short && has_time).then_some(Action::Park(Blocker::Network, deadline))
+}
+
+/// Waits if possible. Otherwise a call that has moved some bytes returns their number.
+pub fn await_rest(program: &mut Program, call: &Call, wait: impl FnOnce(&mut Program) -> Handled) -> Handled {
+    let moved = *program.tasks.moved(call);
+    let partly = Ok(Action::Return(moved as i64));
+    if moved > 0 && call.is_interrupted() {
+        return partly;
+    }
+    match wait(program) {
+        Err(_) if moved > 0 => program.tasks.has_worked(call, partly),
+        waits => waits,
+    }
+}
+
+pub fn receive(program: &mut Program, call: &Call, descriptor: &Rc<Descriptor>, socket: &Socket) -> Handled {
+    let (id, flags, length) = (socket.id, call.flags(), call.length()?);
+    let is_stream = socket.network.borrow().kind(id).0 == Transport::Tcp;
+    if flags & (MSG_ERRQUEUE | MSG_OOB) != 0 {
+        return Err(Errno::EAGAIN);
+    }
+
+    if is_stream
+        && flags & MSG_WAITALL != 0
+        && flags & MSG_PEEK != 0
+        && call.blocks_on(descriptor)
+        && let Some(waits) = await_whole_peek(&program.clock, call, socket, length)
+    {
+        return Ok(waits);
+    }
+
+    let wants_all = is_stream && flags & (MSG_WAITALL | MSG_PEEK) == MSG_WAITALL;
+    loop {
+        if let Some(partly) = before_error(&mut program.tasks, call, socket) {
+            return partly;
+        }
+        let moved = *program.tasks.moved(call);
+        let received = socket.network.borrow_mut().receive(id, length - moved, flags & MSG_PEEK != 0);
+        let received = match received {
+            Ok(received) => received,
+            Err(Error::WouldBlock) if length > 0 || !is_stream => break,
+            Err(error) if moved == 0 && error != Error::WouldBlock => return Err(errno(error)),
+            Err(_) => return Ok(Action::Return(moved as i64)),
+        };
+
+        call.scatter(moved, &received.bytes)?;
+        *program.tasks.moved(call) += received.bytes.len();
+        if !wants_all || received.bytes.is_empty() || *program.tasks.moved(call) == length {
+            call.describe_message(&received, &socket.options.borrow(), socket.is_ipv6())?;
+            let count = if flags & MSG_TRUNC != 0 { received.length } else { *program.tasks.moved(call) };
+            return program.tasks.has_worked(call, Ok(Action::Return(count as i64)));
         }
     }
 
-    pub(super) fn receive(&mut self, call: &Call, descriptor: &Rc<Descriptor>, socket: &Socket) -> Handled {
-        let (id, flags, length) = (socket.id, call.flags(), call.length()?);
-        let is_stream = self.network.borrow().kind(id).0 == Transport::Tcp;
-        if flags & (MSG_ERRQUEUE | MSG_OOB) != 0 {
-            return Err(Errno::EAGAIN);
-        }
-
-        if is_stream
-            && flags & MSG_WAITALL != 0
-            && flags & MSG_PEEK != 0
-            && call.blocks_on(descriptor)
-            && let Some(waits) = self.await_whole_peek(call, id, length)
-        {
-            return Ok(waits);
-        }
-
-        let wants_all = is_stream && flags & (MSG_WAITALL | MSG_PEEK) == MSG_WAITALL;
-        loop {
-            if let Some(partly) = self.before_error(call, id) {
-                return partly;
-            }
-            let moved = *self.moved(call);
-            let received = self.network.borrow_mut().receive(id, length - moved, flags & MSG_PEEK != 0);
-            let received = match received {
-                Ok(received) => received,
-                Err(Error::WouldBlock) if length > 0 || !is_stream => break,
-                Err(error) if moved == 0 && error != Error::WouldBlock => return Err(errno(error)),
-                Err(_) => return Ok(Action::Return(moved as i64)),
-            };
-
-            call.scatter(moved, &received.bytes)?;
-            *self.moved(call) += received.bytes.len();
-            if !wants_all || received.bytes.is_empty() || *self.moved(call) == length {
-                call.describe_message(&received, &socket.options.borrow(), self.is_ipv6(id))?;
-                let count = if flags & MSG_TRUNC != 0 { received.length } else { *self.moved(call) };
-                return self.has_worked(call, Ok(Action::Return(count as i64)));
-            }
-        }
-
-        let timeout = self.network.borrow_mut().settings(id).receive_timeout;
-        self.await_rest(call, |this| this.await_socket(call, descriptor, PollFlags::POLLIN, timeout))
-    }
+    let timeout = socket.settings().receive_timeout;
+    await_rest(program, call, |program| sockets::await_socket(program, call, descriptor, PollFlags::POLLIN, timeout))
 }
 
 impl Call {

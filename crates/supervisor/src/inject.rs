@@ -1,0 +1,70 @@
+//! Makes a stopped thread skip its call, repeat it, or make another one first.
+
+use crate::memory::Memory;
+use crate::sys;
+use crate::thread::Thread;
+use nix::errno::Errno;
+use nix::libc;
+use nix::sys::ptrace;
+use std::mem::offset_of;
+
+/// The length of the instruction `syscall`.
+const SYSCALL: u64 = 2;
+/// The bytes below the stack pointer that a function may use. The arguments of its call can lie there.
+const RED_ZONE: u64 = 128;
+
+/// Returns the registers with which a thread skips or leaves its call, and then makes it again.
+pub fn rewound(call: libc::user_regs_struct) -> libc::user_regs_struct {
+    libc::user_regs_struct { rax: call.orig_rax, orig_rax: u64::MAX, rip: call.rip - SYSCALL, ..call }
+}
+
+impl Thread {
+    /// Gives its call a result without executing it. Setting two registers is quicker than setting all.
+    pub fn skip_call(&self, result: i64) -> nix::Result<()> {
+        let set = |offset: usize, value| ptrace::write_user(self.id, offset as ptrace::AddressType, value);
+        set(offset_of!(libc::user_regs_struct, orig_rax), -1)?;
+        set(offset_of!(libc::user_regs_struct, rax), result)
+    }
+
+    /// Takes the `SIGSTOP` of the watchdog from a thread that has stopped on its own first. It runs no instruction but
+    /// that of its call.
+    pub fn discard_stop(&self) -> nix::Result<()> {
+        let proceed = || sys::resume(self.id, 0, false).and_then(|()| sys::wait(Some(self.id))).map(drop);
+        if let Some(call) = self.call {
+            ptrace::setregs(self.id, rewound(call.registers))?;
+            proceed()?;
+        }
+        proceed()
+    }
+
+    /// Makes a thread that has stopped before a call make another one first, which must not block.
+    pub fn inject(&self, number: i64, [rdi, rsi, rdx, r10]: [u64; 4]) -> nix::Result<u64> {
+        let own = self.call.expect("the thread has stopped before a call").registers;
+        let proceed = |registers, stops_after_call| {
+            ptrace::setregs(self.id, registers)?;
+            sys::resume(self.id, 0, stops_after_call)?;
+            sys::wait(Some(self.id))
+        };
+
+        // No handler of a signal may run in between.
+        crate::copies::await_closes();
+        let mask = sys::change_mask(self.id, |_| u64::MAX)?;
+        proceed(libc::user_regs_struct { orig_rax: number as u64, rdi, rsi, rdx, r10, ..own }, true)?;
+        let result = ptrace::getregs(self.id)?.rax as i64;
+        proceed(rewound(own), false)?;
+        sys::change_mask(self.id, |_| mask)?;
+
+        u64::try_from(result).map_err(|_| Errno::from_raw(-result as i32))
+    }
+
+    /// Lends an injected call some bytes on the thread's stack, and restores the stack afterwards.
+    pub fn with_bytes<T>(&self, bytes: &[u8], call: impl FnOnce(u64) -> nix::Result<T>) -> nix::Result<T> {
+        let stack = self.call.expect("the thread has stopped before a call").registers.rsp;
+        let (memory, address) = (Memory(self.id), stack.wrapping_sub(RED_ZONE + bytes.len() as u64));
+        let former = memory.read((address, bytes.len()))?;
+
+        memory.write(address, bytes)?;
+        let result = call(address);
+        memory.write(address, &former).and(result)
+    }
+}

@@ -1,0 +1,56 @@
+//! The simulated sockets of a program, and the network that they show.
+
+use crate::descriptor::Descriptor;
+use crate::machine::Identity;
+use crate::socket::{SharedNetwork, Socket};
+use nix::sys::stat::fstat;
+use std::os::fd::OwnedFd;
+use std::rc::{Rc, Weak};
+
+pub struct Sockets {
+    pub network: SharedNetwork,
+    /// A socket closes with its last descriptor.
+    open: Vec<Weak<Descriptor>>,
+    /// The version of the network that they show.
+    shown_version: u64,
+    /// Those that are on their way to another process, which keeps them open.
+    pub in_transit: Vec<Rc<Descriptor>>,
+}
+
+impl Sockets {
+    pub fn new(network: SharedNetwork) -> Sockets {
+        Sockets { network, open: Vec::new(), shown_version: 0, in_transit: Vec::new() }
+    }
+
+    pub fn add(&mut self, socket: Socket) -> Rc<Descriptor> {
+        socket.show();
+        let descriptor = Rc::new(Descriptor::Socket(socket));
+        self.open.push(Rc::downgrade(&descriptor));
+        descriptor
+    }
+
+    /// Returns the socket in transit that a process has received as this file.
+    pub fn arrive(&mut self, received: &OwnedFd) -> Option<Rc<Descriptor>> {
+        let identity = |file: &OwnedFd| fstat(file).map(Identity::from).ok();
+        let index = self.in_transit.iter().position(|sent| sent.stream().and_then(identity) == identity(received))?;
+        Some(self.in_transit.remove(index))
+    }
+
+    pub fn has_news(&self) -> bool {
+        self.network.borrow().version() != self.shown_version
+    }
+
+    /// Makes each descriptor as ready as its socket. Returns whether any has changed.
+    pub fn show(&mut self) -> bool {
+        self.shown_version = self.network.borrow().version();
+        self.open.retain(|descriptor| descriptor.strong_count() > 0);
+
+        let mut has_changed = false;
+        for descriptor in &self.open {
+            if let Some(Descriptor::Socket(socket)) = descriptor.upgrade().as_deref() {
+                has_changed |= socket.show();
+            }
+        }
+        has_changed
+    }
+}
