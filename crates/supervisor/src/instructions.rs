@@ -60,7 +60,8 @@ pub fn emulate(program: &mut Program, thread: Pid, process: Pid) -> nix::Result<
 
     if emulated == Emulated::TimeStamp {
         let time = program.clock.read(CLOCK_MONOTONIC);
-        (cpu.rax, cpu.rdx) = (time & u64::from(u32::MAX), time >> 32);
+        cpu.rax = time & u64::from(u32::MAX);
+        cpu.rdx = time >> 32;
     }
     cpu.rip += length;
     ptrace::setregs(thread, cpu).map(|()| Some(emulated))

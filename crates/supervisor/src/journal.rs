@@ -104,7 +104,11 @@ impl Journal {
 
     pub fn resized(&mut self, real: u64, size: u64) {
         let Some(known) = self.files.get_mut(&real).filter(|known| known.size != size) else { return };
-        (known.reserved, known.size) = (if size < known.size { 0 } else { known.reserved }, size);
+        // Truncation frees the space that `fallocate` has reserved.
+        if size < known.size {
+            known.reserved = 0;
+        }
+        known.size = size;
         if let Some(mapped) = self.mapped.get_mut(&real) {
             mapped.hashes.split_off(&page_of(size));
         }

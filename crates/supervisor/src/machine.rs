@@ -147,7 +147,9 @@ static DYING: Mutex<Vec<Pid>> = Mutex::new(Vec::new());
 
 /// Waits until all dropped machines have gone. Their processor time then counts as that of our children, as in `time`.
 pub fn await_machines() {
-    DYING.lock().unwrap_or_else(PoisonError::into_inner).drain(..).for_each(|init| _ = waitpid(init, None));
+    for init in DYING.lock().unwrap_or_else(PoisonError::into_inner).drain(..) {
+        let _ = waitpid(init, None);
+    }
 }
 
 impl Drop for Init {

@@ -154,6 +154,7 @@ pub fn install(process: Pid, random: [u64; 2]) -> nix::Result<()> {
     for (word, address) in image().as_chunks::<8>().0.iter().zip((vdso..).step_by(8)) {
         ptrace::write(process, address as ptrace::AddressType, i64::from_le_bytes(*word))?;
     }
-    (registers.r12, registers.rip) = (registers.rip, vdso + START);
+    registers.r12 = registers.rip;
+    registers.rip = vdso + START;
     ptrace::setregs(process, registers)
 }

@@ -29,8 +29,11 @@ impl Call {
         for (address, length) in self.buffers()? {
             let start = skipped.min(length);
             let count = most.min(length - start);
-            parts.extend((count > 0).then_some((address.wrapping_add(start as u64), count)));
-            (skipped, most) = (skipped - start, most - count);
+            if count > 0 {
+                parts.push((address.wrapping_add(start as u64), count));
+            }
+            skipped -= start;
+            most -= count;
         }
         Ok(parts)
     }

@@ -104,7 +104,8 @@ pub fn attributes_changed(program: &mut Program, call: &Call, file: &OwnedFd) ->
     if program.machine.devices.own(identity) {
         let mut all = program.machine.times();
         let times = all.change(identity, now);
-        (times.accessed, times.modified) = (accessed.unwrap_or(times.accessed), modified.unwrap_or(times.modified));
+        times.accessed = accessed.unwrap_or(times.accessed);
+        times.modified = modified.unwrap_or(times.modified);
     }
 
     let is_extended = (libc::SYS_setxattr..=libc::SYS_fremovexattr).contains(&call.number);

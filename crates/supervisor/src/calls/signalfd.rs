@@ -85,7 +85,8 @@ pub fn signal_was_read(hints: &mut Hints, call: &Call, address: u64) -> nix::Res
     let [signal_and_error, code, sender, value] = call.memory.words(address)?;
     let mut info = [0; INFO as usize / 8];
     info[..3].copy_from_slice(&[signal_and_error, code & u64::from(u32::MAX) | sender << 32, sender >> 32]);
-    (info[5], info[6]) = (value << 32 | value & u64::from(u32::MAX), value);
+    info[5] = value << 32 | value & u64::from(u32::MAX);
+    info[6] = value;
     call.memory.put_words(address, info)?;
 
     hints.has_signalled = true;

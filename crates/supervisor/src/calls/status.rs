@@ -78,8 +78,8 @@ pub fn disguise(
         let Times { accessed, born, changed, modified } = machine.times().get(file).unwrap_or(Times::INITIAL);
         let times = [(at.accessed, accessed), (at.changed, changed), (at.modified, modified)];
         for (index, time) in times.into_iter().chain(at.born.map(|index| (index, born))) {
-            (words[index], words[index + 1]) =
-                (time.div_euclid(SECOND.into()) as u64, time.rem_euclid(SECOND.into()) as u64);
+            words[index] = time.div_euclid(SECOND.into()) as u64;
+            words[index + 1] = time.rem_euclid(SECOND.into()) as u64;
         }
     }
     memory.put_words(address, words)

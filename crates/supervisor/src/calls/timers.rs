@@ -201,7 +201,8 @@ pub fn alarm(program: &mut Program, call: &Call) -> Handled {
     if call.number == libc::SYS_alarm {
         let (timer, seconds) = (&mut program.timers.0[index], u64::from(first as u32));
         let left = timer.due.map_or(0, |due| due.saturating_sub(program.clock.now()).div_ceil(SECOND));
-        (timer.due, timer.interval) = ((seconds > 0).then(|| program.clock.after(seconds * SECOND)), 0);
+        timer.due = (seconds > 0).then(|| program.clock.after(seconds * SECOND));
+        timer.interval = 0;
         return Ok(Action::Return(left as i64));
     }
     let (new, old) = if call.number == libc::SYS_setitimer { (second, third) } else { (0, second) };

@@ -66,7 +66,8 @@ impl Restoration<'_> {
         self.created.insert(inode, (path.to_owned(), real.inode));
 
         let known = self.journal.add(real.inode, inode);
-        (known.link, known.attributes) = (link, self.tree.attributes(inode).cloned());
+        known.link = link;
+        known.attributes = self.tree.attributes(inode).cloned();
         known.size = self.tree.content(inode).size() as u64;
         Ok(())
     }

@@ -115,7 +115,9 @@ impl Sample {
     /// callers too.
     pub fn head(&self) -> Option<u64> {
         let mut counts = BTreeMap::new();
-        self.states.iter().for_each(|state| *counts.entry((Reverse(state.stack), state.address)).or_insert(0) += 1);
+        for state in &self.states {
+            *counts.entry((Reverse(state.stack), state.address)).or_insert(0) += 1;
+        }
         counts.into_iter().find(|(_, count)| self.is_whole && *count >= ROUNDS).map(|((_, address), _)| address)
     }
 }
