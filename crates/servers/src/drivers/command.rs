@@ -1,7 +1,6 @@
 //! The command `driver`: reads operations, passes them to a server, and prints the answers.
 
 use super::etcd::Etcd;
-use super::grpc::Channel;
 use super::redis::Redis;
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -70,7 +69,7 @@ impl Driver {
         };
         match self {
             Driver::Etcd { is_serializable } => {
-                serve(&|it| Box::new(Etcd { channel: Channel::new(it), is_serializable }), &place(2379))
+                serve(&|it| Box::new(Etcd { connection: it, is_serializable }), &place(2379))
             }
             Driver::Redis => serve(&|it| Box::new(Redis(it)), &place(6379)),
         }

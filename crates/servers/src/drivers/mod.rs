@@ -2,7 +2,7 @@
 
 mod command;
 mod etcd;
-mod grpc;
+mod http;
 mod redis;
 
 pub use command::Driver;
