@@ -2,6 +2,7 @@
 # What the stages share. `.ci/run` starts them in the checkout.
 set -euo pipefail
 source .ci/tools.sh
+source .ci/debian.sh
 
 # shellcheck disable=SC2034 # for the stages
 program="$PWD/target/release/splitbrain"
@@ -25,24 +26,11 @@ tests() {
 # Prints the names of the tests that are ignored as slow.
 slow_tests() { grep --recursive -A1 '#\[ignore = "slow' tests | grep --only-matching --perl-regexp 'fn \K\w+'; }
 
-has_python() { python3 -m pip --version; }
-
-needs_python() {
-    from_debian has_python python3-pip
-    # The tests start Python hundreds of times, and the wrappers of version managers are slow.
-    PATH="$(python3 -c 'import os, sys; print(os.path.dirname(sys.executable))'):$PATH"
-}
-
-has_python_tests() { python3 -c 'import test.test_poll'; }
-needs_python_tests() { from_debian has_python_tests libpython3-testsuite; }
-
-has_wasi() { echo 'int main(void) {}' | clang --target=wasm32-wasi -x c -o "$work/empty.wasm" -; }
-has_runtimes() { node --version && javac -version && unshare --version; }
-
 # Provides the languages of the programs in adapters/maelstrom/tests.
 needs_languages() {
-    from_debian has_wasi clang lld wasi-libc libclang-rt-dev-wasm32
-    from_debian has_runtimes nodejs default-jdk-headless util-linux
+    needs_wasi
+    needs_node
+    needs_java
     needs_python
 
     # Debian's Go may be too old for WASI.
@@ -57,23 +45,7 @@ needs_linters() {
     program_from_conda actionlint 'actionlint=1.7.*'
 }
 
-has_libraries_of_redis() { (($(/sbin/ldconfig -p | grep -c -E 'lib(jemalloc.so.2|lzf.so.1|atomic.so.1) ') >= 3)); }
-
-# Provides Debian's etcd and Redis. Their packages are only unpacked, because installing them would start services.
-needs_servers() {
-    local folder="$tools/servers" package
-    PATH="$folder/usr/bin:$PATH"
-    type -P etcd >/dev/null && type -P redis-server >/dev/null && return
-
-    from_debian has_libraries_of_redis libjemalloc2 liblzf1 libatomic1 libssl3 libsystemd0
-    mkdir -p "$folder"
-    download() { (cd "$folder" && apt-get download -qq etcd-server redis-tools); }
-    download || { retry as_root apt-get update -qq && retry download; }
-
-    for package in "$folder"/*.deb; do dpkg -x "$package" "$folder"; done
-    # Debian's Redis is one file, which acts by the name that it is called.
-    cp "$folder"/usr/bin/{redis-check-rdb,redis-server}
-}
+needs_cargo_deny() { program_from_conda cargo-deny 'cargo-deny=0.19.*'; }
 
 # Makes packages of PyPI importable.
 needs_modules() {

@@ -58,6 +58,6 @@ from_debian() {
 
     type -P apt-get >/dev/null || fail "install what Debian calls $*"
     retry as_root apt-get update -qq
-    retry as_root apt-get install -y -qq --no-install-recommends "$@" >/dev/null
+    retry as_root env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "$@" >/dev/null
     "$check" >/dev/null || fail "$* did not provide what \`$check\` looks for"
 }

@@ -28,6 +28,14 @@ jobs:
       - uses: ./.github/actions/prepare
       - run: .ci/run ${{ matrix.stages }}
 
+  advisories:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 15
+    steps:
+      - uses: actions/checkout@v5
+      - uses: ./.github/actions/prepare
+      - run: .ci/advisories
+
   long:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-24.04
@@ -37,7 +45,7 @@ jobs:
       matrix:
         stages:
           - campaigns mistakes openraft
-          - release
+          - debian release
     steps:
       - uses: actions/checkout@v5
       - uses: ./.github/actions/prepare

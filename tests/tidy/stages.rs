@@ -1,6 +1,6 @@
-//! Checks that no stage of CI is forgotten anywhere.
+//! Checks that no stage of CI is forgotten anywhere, and what the stages and workflows depend on.
 
-use super::root;
+use super::{files, root};
 
 fn read(path: &str) -> String {
     std::fs::read_to_string(root().join(path)).unwrap()
@@ -28,4 +28,42 @@ fn the_script_the_workflow_and_the_guide_have_each_stage_once() {
     let guide = read("CONTRIBUTING.md");
     let section = guide.split("\n## ").find(|section| section.starts_with("Stages")).unwrap();
     assert_eq!(names(section, |line| line.strip_prefix("| `")?.split('`').next()), stages);
+}
+
+/// The stage `debian` tries only the packages of that file.
+#[test]
+fn no_stage_names_a_debian_package_itself() {
+    for folder in [".ci", ".ci/stages", "release"] {
+        for entry in std::fs::read_dir(root().join(folder)).unwrap() {
+            let path = entry.unwrap().path();
+            if path.is_dir() || path.ends_with("debian.sh") || path.ends_with("tools.sh") {
+                continue;
+            }
+            let text = std::fs::read_to_string(&path).unwrap();
+            assert!(!text.contains("from_debian") && !text.contains("apt-get"), "{path:?}: use .ci/debian.sh");
+        }
+    }
+}
+
+/// The first major version of each action that runs on Node.js 24. GitHub has retired Node.js 20.
+const ACTIONS: [(&str, u32); 4] = [
+    ("actions/checkout", 5),
+    ("actions/download-artifact", 7),
+    ("actions/upload-artifact", 6),
+    ("mamba-org/setup-micromamba", 3),
+];
+
+#[test]
+fn our_workflows_and_the_emitted_one_use_supported_actions() {
+    let mut unused = ACTIONS.to_vec();
+    for path in [files(".github", "yml"), files("crates", "yml")].concat() {
+        let text = std::fs::read_to_string(&path).unwrap();
+        for (action, version) in text.lines().filter_map(|line| line.split_once("uses: ")?.1.split_once('@')) {
+            let version: u32 = version.trim_start_matches('v').parse().unwrap();
+            let is_supported = ACTIONS.iter().any(|(name, first)| *name == action && version >= *first);
+            assert!(is_supported, "{path:?}: {action}@v{version}");
+            unused.retain(|(name, _)| *name != action);
+        }
+    }
+    assert_eq!(unused, []);
 }

@@ -5,7 +5,7 @@ runs:
   steps:
     - run: rustup toolchain install
       shell: bash
-    - uses: mamba-org/setup-micromamba@v2
+    - uses: mamba-org/setup-micromamba@v3
       with:
         init-shell: none
     - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0

@@ -12,7 +12,7 @@ jobs:
     steps:
       - uses: actions/checkout@v5
       - run: cargo install --locked --path . --root tool
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         with:
           name: tool
           path: tool
@@ -25,7 +25,7 @@ jobs:
         shard: [%NUMBERS%]
     steps:
       - uses: actions/checkout@v5
-      - uses: actions/download-artifact@v5
+      - uses: actions/download-artifact@v7
         with:
           name: tool
           path: tool
@@ -35,7 +35,7 @@ jobs:
           # shellcheck disable=SC1003,SC1112,SC2016,SC2088
           chmod +x tool/bin/* && %TASK%
       - if: always()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v6
         with:
           name: shard-${{ matrix.shard }}
           path: %FOLDER%
@@ -47,11 +47,11 @@ jobs:
     runs-on: ubuntu-latest
     steps:
       - uses: actions/checkout@v5
-      - uses: actions/download-artifact@v5
+      - uses: actions/download-artifact@v7
         with:
           name: tool
           path: tool
-      - uses: actions/download-artifact@v5
+      - uses: actions/download-artifact@v7
         with:
           pattern: shard-*
           merge-multiple: true
@@ -65,7 +65,7 @@ jobs:
           mkdir "$RUNNER_TEMP/report"
           find . -type f -newer "$RUNNER_TEMP/start" -exec cp --parents -t "$RUNNER_TEMP/report" {} +
       - if: always()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v6
         with:
           name: report
           path: ${{ runner.temp }}/report
