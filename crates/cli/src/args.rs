@@ -1,7 +1,7 @@
 //! The command-line arguments. Doc comments on commands and options are the text of `--help`.
 
 pub(crate) use chart::{ChartArgs, ClaimsArgs, ProfileArgs};
-pub(crate) use check::{CheckArgs, Consistency, Converted, DataType, NamedField, Order};
+pub(crate) use check::{CheckArgs, Converted};
 use clap::{Args, Parser, Subcommand, ValueEnum};
 pub(crate) use explore::ExploreArgs;
 pub(crate) use help::{command, command_with};

@@ -9,6 +9,7 @@ pub mod causes;
 pub mod chart;
 pub mod charted;
 pub mod check;
+pub mod checker;
 pub mod claims;
 pub mod compare;
 pub mod consistency;

@@ -30,7 +30,7 @@ pub use splitbrain_scenario::Name;
 pub use survey::{Conflict, Failures, Survey};
 
 /// Describes an error of a file, without the error number of the operating system.
-fn failed(path: &std::path::Path, verb: &str, error: &std::io::Error) -> String {
+pub fn failed(path: &std::path::Path, verb: &str, error: &std::io::Error) -> String {
     let text = error.to_string();
     format!("{} cannot be {verb}: {}", path.display(), text.split(" (os error").next().unwrap_or(&text))
 }

@@ -1,13 +1,10 @@
 //! The arguments of `check`.
 
 use clap::{Args, ValueEnum};
-use splitbrain_consistency::format::{Format, Meaning, edn};
+use splitbrain_consistency::format::{Format, edn};
 use splitbrain_consistency::history::Value;
-use splitbrain_consistency::linearizable::translate::Model;
-use splitbrain_consistency::workloads::Workload;
-use splitbrain_consistency::{transactions, weak};
-use splitbrain_core::spec::names::unknown;
 use splitbrain_engine::units::Size;
+use splitbrain_report::checker::{CheckOptions, Consistency, DataType, NamedField, Order, format_named};
 use std::path::PathBuf;
 
 #[derive(Clone, Debug, Args)]
@@ -16,7 +13,7 @@ pub(crate) struct CheckArgs {
     #[arg(required_unless_present = "models", value_name = "FILE")]
     pub files: Vec<PathBuf>,
     /// File format: jepsen-log, edn, jsonl, json, plume, polysi, awdit or dbcop [default: detected]
-    #[arg(long, value_parser = |word: &str| named("format", word, Format::ALL))]
+    #[arg(long, value_parser = format_named)]
     pub format: Option<Format>,
     /// Say what a field means, as in `key=path` or `key=value.id`: process, type, f, key, value, result, error, time,
     /// start or end
@@ -42,7 +39,7 @@ pub(crate) struct CheckArgs {
     pub unknown_initial: bool,
     /// What decides the order of events if their times and their lines disagree [default: that is an error]
     #[arg(long, value_name = "BY")]
-    pub order: Option<Order>,
+    pub order: Option<OrderBy>,
     /// Allow negative balances in a bank
     #[arg(long)]
     pub negative_balances: bool,
@@ -87,97 +84,34 @@ pub(crate) enum Converted {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-pub(crate) enum Order {
+pub(crate) enum OrderBy {
     /// Sort the events by time, as for the joined logs of several clients
     Time,
     /// Keep the order of the lines, as for clients whose clocks differ
     Lines,
 }
 
-/// A field whose meaning the user gives.
-#[derive(Clone, Debug)]
-pub(crate) struct NamedField {
-    pub meaning: Meaning,
-    pub name: String,
-}
+impl CheckArgs {
+    pub fn options(&self) -> CheckOptions {
+        let mut options = CheckOptions::default();
+        options.format = self.format;
+        options.fields = self.field.clone();
+        options.ignored_fields = self.ignore_field.clone();
+        options.order = self.order.map(|order| if order == OrderBy::Time { Order::Time } else { Order::Lines });
 
-impl std::str::FromStr for NamedField {
-    type Err = String;
-    fn from_str(text: &str) -> Result<Self, String> {
-        let (meaning, name) = text.split_once('=').ok_or("expected a meaning and a name, such as `key=path`")?;
-        Ok(NamedField { meaning: named("meaning", meaning, Meaning::ALL)?, name: name.trim_start_matches(':').into() })
+        options.model = self.model;
+        options.consistency = self.consistency;
+        options.initial = self.initial.clone();
+        options.unknown_initial = self.unknown_initial;
+        options.negative_balances = self.negative_balances;
+        options.assume.sequential_keys = self.sequential_keys;
+        options.assume.linearizable_keys = self.linearizable_keys;
+        options.writes_follow_reads = self.wfr_keys;
+
+        options.memory = self.memory.map(|size| size.0);
+        options.steps = self.steps;
+        options.keeps_events = self.html.is_some() || self.convert.is_some();
+        options.draws_graph = self.dot.is_some();
+        options
     }
-}
-
-/// What the operations of a history mean.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum DataType {
-    Object(Model),
-    Workload(Workload),
-    /// Transactions, with the default model if it is not the strongest one.
-    Transactions(Option<transactions::Model>),
-}
-
-impl std::str::FromStr for DataType {
-    type Err = String;
-    fn from_str(word: &str) -> Result<Self, String> {
-        let objects = Model::ALL.iter().chain(&[("cas-register", Model::Register)]);
-        let mut all: Vec<_> = objects.map(|(name, model)| (*name, DataType::Object(*model))).collect();
-        all.extend(Workload::ALL.iter().map(|(name, workload)| (*name, DataType::Workload(*workload))));
-        let names = ["list-append", "append", "rw-register", "multi-register"];
-        all.extend(names.map(|name| (name, DataType::Transactions(None))));
-        all.push(("long-fork", DataType::Transactions(Some(transactions::Model::Prefix))));
-        named("model", word, &all)
-    }
-}
-
-/// The consistency model for a check.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Consistency {
-    /// There is an order of all operations that respects their calls and returns.
-    Linearizable,
-    /// A model weaker than linearizability.
-    Weak(weak::Model),
-    /// A model for transactions.
-    Transactions(transactions::Model),
-    /// Each read returns the last write before it, or a concurrent one.
-    Regular,
-    /// All models, to find out which of them hold.
-    All,
-}
-
-impl std::str::FromStr for Consistency {
-    type Err = String;
-    fn from_str(word: &str) -> Result<Self, String> {
-        let word = &word.to_ascii_lowercase();
-        if word == "all" {
-            return Ok(Consistency::All);
-        }
-        if word == "regular" {
-            return Ok(Consistency::Regular);
-        }
-        // `causal` is also a model of single operations. The history decides which one is meant.
-        if let Some(model) = transactions::Model::named(word).filter(|_| word != "causal") {
-            return Ok(Consistency::Transactions(model));
-        }
-        let weak = weak::Model::all(splitbrain_core::node::Nanos::ZERO, 0);
-        let names = weak.iter().map(|model| model.name()).chain(transactions::MODELS.map(transactions::Model::name));
-        let mut names: Vec<&str> = names.chain(["regular", "all"]).collect();
-        names.dedup();
-        let name = word.split('=').next().unwrap_or_default();
-        if !names.contains(&name) {
-            return Err(unknown("consistency model", name, &names));
-        }
-        Ok(match weak::Model::parse(word)? {
-            weak::Model::Linearizable => Consistency::Linearizable,
-            model => Consistency::Weak(model),
-        })
-    }
-}
-
-/// Finds the value with this name. The error suggests the nearest name.
-fn named<T: Copy>(what: &str, word: &str, all: &[(&str, T)]) -> Result<T, String> {
-    let names: Vec<&str> = all.iter().map(|(name, _)| *name).collect();
-    let found = all.iter().find(|(name, _)| name.eq_ignore_ascii_case(word));
-    found.map(|(_, named)| *named).ok_or_else(|| unknown(what, word, &names))
 }

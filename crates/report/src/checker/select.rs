@@ -2,27 +2,24 @@
 
 use super::guesses::{self, Unwritten};
 use super::load::{Content, Loaded, in_file};
-use super::{fields, hints};
-use crate::args::{CheckArgs, Consistency, DataType};
-use crate::output::Failure;
-use crate::write::{NewFile, write_files};
+use super::{CheckOptions, CheckedFile, Consistency, DataType, fields, hints};
+use crate::check::{Checked, linearizable};
 use serde_json::json;
 use splitbrain_consistency::format::{Format, only_lists};
 use splitbrain_consistency::history::{BadLine, History, Value};
 use splitbrain_consistency::linearizable::translate::Model;
 use splitbrain_consistency::linearizable::turns::{Limits, Verdict, judge_history};
 use splitbrain_consistency::order::Budget;
-use splitbrain_consistency::transactions::{self, Assume, Builder, is_transactional, judge_models};
+use splitbrain_consistency::transactions::{self, Builder, is_transactional, judge_models};
 use splitbrain_consistency::workloads::{Options, Workload, finals};
 use splitbrain_consistency::{answers, weak};
 use splitbrain_families::atomic_commit::recorded::RecordedTransactions;
 use splitbrain_families::store::recorded::regular_history;
-use splitbrain_report as report;
-use splitbrain_report::check::{Checked, linearizable};
 use splitbrain_scenario::VerdictKind;
 use std::collections::BTreeSet;
 
 const STRICT: transactions::Model = transactions::Model::StrictSerializable;
+const BANK: DataType = DataType::Workload(Workload::Bank);
 
 /// Up to this number of transactions, all models are decided even if the user asks for one.
 const FEW_TRANSACTIONS: usize = 30;
@@ -30,8 +27,11 @@ const FEW_TRANSACTIONS: usize = 30;
 /// The approximate memory for one visited state of the search for linearizability.
 const STATE_BYTES: u64 = 80;
 
+/// The maximum number of names of operations in an error.
+const NAMES_MAX: usize = 20;
+
 struct Check<'c> {
-    args: &'c CheckArgs,
+    options: &'c CheckOptions,
     name: &'c str,
     format: Format,
     model: Option<DataType>,
@@ -40,34 +40,38 @@ struct Check<'c> {
     bytes: Option<u64>,
     /// The total that the history of a bank declares, as in `bank=800`.
     total: Option<i64>,
+    /// The anomalies of transactions for Graphviz, once they are drawn.
+    graph: Option<String>,
 }
 
-pub(super) fn check(loaded: &mut Loaded, args: &CheckArgs) -> Result<Checked, Failure> {
+pub(super) fn check(loaded: &mut Loaded, options: &CheckOptions) -> Result<CheckedFile, String> {
     // If the user chose no model, use the one that the history names.
-    let promised = loaded.notes.promised.as_deref().filter(|_| args.model.is_none()).unwrap_or_default();
+    let promised = loaded.notes.promised.as_deref().filter(|_| options.model.is_none()).unwrap_or_default();
     let total = loaded.notes.promised.as_deref().and_then(|promised| promised.strip_prefix("bank=")?.parse().ok());
     let promised = if total.is_some() { "bank" } else { promised };
-    let check = Check {
-        args,
+    let mut check = Check {
+        options,
         total,
         name: &loaded.name,
         format: loaded.format,
-        model: args.model.or(promised.parse().ok().filter(|_| args.consistency.is_none() || promised != "convergent")),
-        consistency: args.consistency.or(promised.parse().ok()),
-        bytes: args.memory.map(|limit| limit.0.saturating_sub(loaded.bytes)),
+        model: options
+            .model
+            .or(promised.parse().ok().filter(|_| options.consistency.is_none() || promised != "convergent")),
+        consistency: options.consistency.or(promised.parse().ok()),
+        bytes: options.memory.map(|limit| limit.saturating_sub(loaded.bytes)),
+        graph: None,
     };
-    match &mut loaded.content {
-        Content::Operations(history) => check.with_final_reads(history),
-        Content::Transactions(builder) => check.transactions(std::mem::take(builder)),
+
+    let report = match &mut loaded.content {
+        Content::Operations(history) => check.with_final_reads(history)?,
+        Content::Transactions(builder) => check.transactions(std::mem::take(builder))?,
         Content::TooLarge => {
-            let (kind, why) = (VerdictKind::Undecided, "the history does not fit into --memory");
-            Ok(Checked {
-                kind,
-                lines: vec![format!("undecided: {why}")],
-                json: json!({ "verdict": kind, "doubts": [why] }),
-            })
+            let why = "the history does not fit into --memory";
+            let json = json!({ "verdict": VerdictKind::Undecided, "doubts": [why] });
+            Checked { kind: VerdictKind::Undecided, lines: vec![format!("undecided: {why}")], json }
         }
-    }
+    };
+    Ok(CheckedFile { report, graph: check.graph, page: None })
 }
 
 /// Turns a pass into a vacuous result if no operation has observed anything.
@@ -86,50 +90,41 @@ fn are_registers(history: &History) -> bool {
 }
 
 impl Check<'_> {
-    fn at<T>(&self, result: Result<T, BadLine>) -> Result<T, Failure> {
+    fn at<T>(&self, result: Result<T, BadLine>) -> Result<T, String> {
         result.map_err(|bad| in_file(self.name, &bad))
     }
 
-    fn require(&self, holds: bool, why: &str) -> Result<(), Failure> {
-        if holds { Ok(()) } else { Err(Failure::Bad(format!("{}: {why}", self.name))) }
+    fn require(&self, holds: bool, why: &str) -> Result<(), String> {
+        if holds { Ok(()) } else { Err(format!("{}: {why}", self.name)) }
     }
 
     /// Checks the operations, and then whether the final reads of the nodes agree.
-    fn with_final_reads(&self, history: &mut History) -> Result<Checked, Failure> {
+    fn with_final_reads(&mut self, history: &mut History) -> Result<Checked, String> {
         // The final read of a watch is the rest of its stream, so those of two nodes need not agree.
         let model = || self.model.or_else(|| Workload::of(history).map(DataType::Workload));
         if !finals::are_in(history) || model() == Some(DataType::Workload(Workload::Watch)) {
             return self.operations(history);
         }
-        let (checked, compared) = (self.operations(&mut finals::resolved(history))?, finals::check(history));
+
+        let checked = self.operations(&mut finals::resolved(history))?;
+        let compared = finals::check(history);
         if checked.kind == VerdictKind::Violated || compared.findings.is_empty() {
             return Ok(checked);
         }
-        Ok(report::check::findings(history, "final reads", &compared))
+        Ok(crate::check::findings(history, "final reads", &compared))
     }
 
-    fn operations(&self, history: &mut History) -> Result<Checked, Failure> {
-        let args = self.args;
+    fn operations(&mut self, history: &mut History) -> Result<Checked, String> {
+        let options = self.options;
         if self.consistency.is_some() && self.model.is_none() && Workload::of(history) == Some(Workload::Convergent) {
             // A final read looks into a replica. It is not an operation that a consistency model could order.
             let events = std::mem::take(&mut history.events).into_iter().filter(|event| event.f != "final-read");
             *history = self.at(History::of_events(events.collect()))?;
         }
-        let detected = || match (Workload::of(history), self.consistency) {
-            (Some(workload), _) => Some(DataType::Workload(workload)),
-            (None, Some(Consistency::Transactions(_))) => Some(DataType::Transactions(None)),
-            (None, _) if is_transactional(history) => Some(DataType::Transactions(None)),
-            (None, _) => Model::of(history).map(DataType::Object),
-        };
-        let model = self.model.or_else(detected);
-        let is_bank = model == Some(DataType::Workload(Workload::Bank));
-        self.require(is_bank || !args.negative_balances, "--negative-balances needs the history of a bank")?;
-        let needs_transactions =
-            args.dot.is_some() || args.sequential_keys || args.linearizable_keys || args.unknown_initial;
-        let why = "--dot, --sequential-keys, --linearizable-keys and --unknown-initial need a history of transactions";
-        self.require(!needs_transactions || matches!(model, Some(DataType::Transactions(_))), why)?;
-        let why = "--wfr-keys needs a history of transactions";
-        self.require(!args.wfr_keys || matches!(model, Some(DataType::Transactions(_))), why)?;
+
+        let model = self.model.or_else(|| self.detect(history));
+        self.reject_unused_options(model)?;
+
         let checked = match model {
             Some(DataType::Workload(workload)) => self.workload(history, workload)?,
             Some(DataType::Transactions(_)) => match RecordedTransactions::of(history) {
@@ -142,8 +137,8 @@ impl Check<'_> {
                     self.at(answers::answers(history).and_then(|found| found.ok_or_else(|| no_model(history))))?;
                 let why =
                     format!("the {} workload has only its own check: omit --consistency and --initial", answers.family);
-                self.require(args.consistency.is_none() && args.initial.is_none(), &why)?;
-                report::consistency::answers(&answers)
+                self.require(options.consistency.is_none() && options.initial.is_none(), &why)?;
+                crate::consistency::answers(&answers)
             }
         };
 
@@ -155,43 +150,74 @@ impl Check<'_> {
         if history.lacks_calls {
             guesses::of_calls(&mut checked);
         }
-        if is_bank && args.initial.is_none() && self.total.is_none() {
+        if model == Some(BANK) && options.initial.is_none() && self.total.is_none() {
             guesses::of_total(&mut checked);
         }
         if checked.kind == VerdictKind::Violated && matches!(model, Some(DataType::Object(_))) && are_registers(history)
         {
-            hints::of_registers(&mut checked, history, args.initial.as_ref());
+            hints::of_registers(&mut checked, history, options.initial.as_ref());
         }
         Ok(checked)
     }
 
-    fn workload(&self, history: &History, workload: Workload) -> Result<Checked, Failure> {
+    /// Infers the type of the data from the names and values of the operations.
+    fn detect(&self, history: &History) -> Option<DataType> {
+        if let Some(workload) = Workload::of(history) {
+            return Some(DataType::Workload(workload));
+        }
+        if matches!(self.consistency, Some(Consistency::Transactions(_))) || is_transactional(history) {
+            return Some(DataType::Transactions(None));
+        }
+        Model::of(history).map(DataType::Object)
+    }
+
+    /// An option without an effect would let the user believe that it was checked.
+    fn reject_unused_options(&self, model: Option<DataType>) -> Result<(), String> {
+        let CheckOptions { negative_balances, draws_graph, assume, unknown_initial, .. } = *self.options;
+        self.require(model == Some(BANK) || !negative_balances, "--negative-balances needs the history of a bank")?;
+        if matches!(model, Some(DataType::Transactions(_))) {
+            return Ok(());
+        }
+
+        let why = "--dot, --sequential-keys, --linearizable-keys and --unknown-initial need a history of transactions";
+        self.require(!(draws_graph || assume.sequential_keys || assume.linearizable_keys || unknown_initial), why)?;
+        self.require(!self.options.writes_follow_reads, "--wfr-keys needs a history of transactions")
+    }
+
+    fn workload(&self, history: &History, workload: Workload) -> Result<Checked, String> {
         let is_set = matches!(workload, Workload::Set | Workload::SetFull);
         let linearizable = is_set && self.consistency == Some(Consistency::Linearizable);
         let why = format!("the {} workload does not support this model: omit --consistency", workload.word());
         self.require(self.consistency.is_none() || linearizable, &why)?;
+
         let has_total = matches!(workload, Workload::Bank | Workload::Counter | Workload::EventualCounter);
-        let initial = self.args.initial.as_ref().and_then(Value::int).filter(|_| has_total);
+        let initial = self.options.initial.as_ref().and_then(Value::int).filter(|_| has_total);
         let why = "--initial needs registers, or an integer for a bank or a counter";
-        self.require(initial.is_some() == self.args.initial.is_some(), why)?;
-        let options =
-            Options { initial: initial.or(self.total), negative_balances: self.args.negative_balances, linearizable };
-        Ok(report::check::workload(history, workload, &self.at(workload.check(history, options))?))
+        self.require(initial.is_some() == self.options.initial.is_some(), why)?;
+
+        let options = Options {
+            initial: initial.or(self.total),
+            negative_balances: self.options.negative_balances,
+            linearizable,
+        };
+        Ok(crate::check::workload(history, workload, &self.at(workload.check(history, options))?))
     }
 
-    fn objects(&self, history: &mut History, model: Model) -> Result<Checked, Failure> {
-        let initial = self.args.initial.clone().unwrap_or(Value::Nil);
+    fn objects(&self, history: &mut History, model: Model) -> Result<Checked, String> {
+        let initial = self.options.initial.clone().unwrap_or(Value::Nil);
         let why = "--initial needs registers: only reads, writes and cas";
         self.require(are_registers(history) || initial == Value::Nil, why)?;
         self.at(fields::require_no_key_in_values(history))?;
-        if self.args.html.is_none() {
+        if !self.options.keeps_events {
             history.events = Vec::new();
         }
+
         let size = self.bytes.map_or(Limits::PATIENT.size, |bytes| (bytes / STATE_BYTES) as usize);
-        let limits = Limits { steps: self.args.steps.unwrap_or(Limits::PATIENT.steps), size };
+        let limits = Limits { steps: self.options.steps.unwrap_or(Limits::PATIENT.steps), size };
         let mut budget = weak::Budget::default();
-        budget.frontiers = self.args.steps.map_or(budget.frontiers, |steps| steps as usize);
-        budget.frontier_words = self.bytes.map_or(budget.frontier_words, |bytes| bytes as usize / 8);
+        budget.frontiers = self.options.steps.map_or(budget.frontiers, |steps| steps as usize);
+        budget.frontier_words = self.bytes.map_or(budget.frontier_words, |bytes| bytes as usize / size_of::<u64>());
+
         history.exchange_with_nil(&initial);
         let checked = match self.consistency.unwrap_or(Consistency::Linearizable) {
             Consistency::Linearizable => {
@@ -200,21 +226,18 @@ impl Check<'_> {
                 return Ok(linearizable(history, model.word(), objects, &judged));
             }
             Consistency::Transactions(asked) => {
-                return Err(Failure::Bad(format!(
-                    "{asked} is a model of transactions, but --model is {}",
-                    model.word()
-                )));
+                return Err(format!("{asked} is a model of transactions, but --model is {}", model.word()));
             }
-            Consistency::Regular => report::consistency::regular(self.at(regular_history(history))?),
+            Consistency::Regular => crate::consistency::regular(self.at(regular_history(history))?),
             Consistency::Weak(model) => {
                 let verdict = weak::registers(history).map(|all| weak::check(model, &all, &budget));
-                report::consistency::one(model, verdict.unwrap_or_else(weak::Verdict::Undecided))
+                crate::consistency::one(model, verdict.unwrap_or_else(weak::Verdict::Undecided))
             }
             Consistency::All => {
                 let known = known_linearizable(history, self.at(judge_history(history, model, limits))?.1.verdict);
                 let registers = weak::registers(history);
                 let registers = registers.as_ref().map_err(String::as_str);
-                report::consistency::all(&weak::survey(registers, known.as_slice(), &budget))
+                crate::consistency::all(&weak::survey(registers, known.as_slice(), &budget))
             }
         };
         history.exchange_with_nil(&initial);
@@ -223,36 +246,40 @@ impl Check<'_> {
 
     /// Checks transactions that use accounts or rings. If some of them use lists too, the lists are checked first,
     /// because that check shows which transactions conflict.
-    fn accounts(&self, history: &History, recorded: &RecordedTransactions) -> Result<Checked, Failure> {
+    fn accounts(&mut self, history: &History, recorded: &RecordedTransactions) -> Result<Checked, String> {
         let is_strict = matches!(self.consistency, None | Some(Consistency::Transactions(STRICT) | Consistency::All));
         self.require(is_strict, "transactions on accounts and rings can only be checked for strict-serializable")?;
-        self.require(self.args.initial.is_none(), "--initial does not apply to transactions on accounts and rings")?;
+        self.require(self.options.initial.is_none(), "--initial does not apply to transactions on accounts and rings")?;
+
         let lists = only_lists(&history.events);
         if lists != history.events {
             let lists = self.builder(&self.at(History::of_events(lists))?)?;
-            let checked = Check { consistency: None, ..*self }.transactions(lists)?;
+            // The lists must satisfy the strongest model, even with `--consistency all`.
+            self.consistency = None;
+            let checked = self.transactions(lists)?;
             if checked.kind == VerdictKind::Violated {
                 return Ok(checked);
             }
         }
-        Ok(report::consistency::strict_serializable(recorded.count() as u64, recorded.check()))
+        Ok(crate::consistency::strict_serializable(recorded.count() as u64, recorded.check()))
     }
 
-    fn builder(&self, history: &History) -> Result<Builder, Failure> {
+    fn builder(&self, history: &History) -> Result<Builder, String> {
         let mut builder = Builder::default();
         builder.lacks_real_time = history.lacks_calls;
         self.at(history.operations.iter().try_for_each(|operation| builder.add_operation(operation)))?;
         Ok(builder)
     }
 
-    fn transactions(&self, mut builder: Builder) -> Result<Checked, Failure> {
-        let args = self.args;
-        let usual = (self.format == Format::Plume && !args.unknown_initial).then_some(&Value::Int(0));
-        builder.has_unknown_initial = args.unknown_initial;
-        builder.writes_follow_reads = args.wfr_keys;
-        builder.initial = args.initial.as_ref().or(usual).map(Value::to_string);
+    fn transactions(&mut self, mut builder: Builder) -> Result<Checked, String> {
+        let options = self.options;
+        let usual = (self.format == Format::Plume && !options.unknown_initial).then_some(&Value::Int(0));
+        builder.has_unknown_initial = options.unknown_initial;
+        builder.writes_follow_reads = options.writes_follow_reads;
+        builder.initial = options.initial.as_ref().or(usual).map(Value::to_string);
         let history = builder.finish();
-        let all = report::transactions::applicable(&history);
+
+        let all = crate::transactions::applicable(&history);
         let asked = match (self.consistency, self.model) {
             (None, Some(DataType::Transactions(Some(model)))) | (Some(Consistency::Transactions(model)), _) => {
                 Some(model)
@@ -263,19 +290,20 @@ impl Check<'_> {
             (Some(Consistency::Weak(model)), _) => Some(self.namesake(model.name())?),
             (Some(Consistency::Regular), _) => Some(self.namesake("regular")?),
         };
+
         let others = all.into_iter().filter(|_| asked.is_none() || history.len() <= FEW_TRANSACTIONS);
         let default = Budget::default();
-        let budget = Budget { steps: args.steps.unwrap_or(default.steps), bytes: self.bytes.unwrap_or(default.bytes) };
-        let assume = Assume { sequential_keys: args.sequential_keys, linearizable_keys: args.linearizable_keys };
-        let judged = judge_models(&history, assume, &others.chain(asked).collect::<Vec<_>>(), budget);
-        if let Some(path) = &args.dot {
-            write_files(&[NewFile::text(path.clone(), &report::transactions::dot(&history, &judged, asked))])?;
+        let budget =
+            Budget { steps: options.steps.unwrap_or(default.steps), bytes: self.bytes.unwrap_or(default.bytes) };
+        let judged = judge_models(&history, options.assume, &others.chain(asked).collect::<Vec<_>>(), budget);
+        if options.draws_graph {
+            self.graph = Some(crate::transactions::dot(&history, &judged, asked));
         }
 
-        let mut checked = unless_vacuous(report::transactions::checked(&history, &judged, asked), history.observes());
+        let mut checked = unless_vacuous(crate::transactions::checked(&history, &judged, asked), history.observes());
         let is_violated = checked.kind == VerdictKind::Violated;
         let is_default = self.consistency.is_none() && self.model != Some(DataType::Transactions(asked));
-        let may_lack_initial = is_violated && args.initial.is_none() && !args.unknown_initial;
+        let may_lack_initial = is_violated && options.initial.is_none() && !options.unknown_initial;
         if may_lack_initial && let Some(value) = history.unwritten_value() {
             guesses::of_initial(&mut checked, value, Unwritten::ByTransactions);
         } else if let (Some(model), true) = (asked, is_violated && is_default) {
@@ -285,10 +313,10 @@ impl Check<'_> {
     }
 
     /// Returns the model of transactions that has the same name as a model of single operations.
-    fn namesake(&self, name: &str) -> Result<transactions::Model, Failure> {
+    fn namesake(&self, name: &str) -> Result<transactions::Model, String> {
         transactions::Model::named(name).ok_or_else(|| {
             let why = "is a model of single operations, and this is a history of transactions: see `check --models`";
-            Failure::Bad(format!("{}: {name} {why}", self.name))
+            format!("{}: {name} {why}", self.name)
         })
     }
 }
@@ -316,7 +344,7 @@ fn no_model(history: &History) -> BadLine {
         history.operations.iter().find(|one| models.clone().all(|(_, known)| !known.contains(&one.f.as_str())));
     let what = unknown.map_or("all operations of this history".to_owned(), |one| format!("an operation `{}`", one.f));
     let found: BTreeSet<&str> = history.operations.iter().map(|operation| operation.f.as_str()).collect();
-    let found = found.into_iter().take(20).collect::<Vec<_>>().join(", ");
+    let found = found.into_iter().take(NAMES_MAX).collect::<Vec<_>>().join(", ");
     let models: Vec<String> = models.map(|(word, known)| format!("{word} ({})", known.join(", "))).collect();
     let message = format!("no model has {what}: found {found}; expected transactions, or one of {}", models.join(", "));
     BadLine { line: unknown.unwrap_or(&history.operations[0]).line, message }

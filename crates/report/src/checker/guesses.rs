@@ -1,10 +1,10 @@
 //! Says what `check` has assumed where a history leaves a choice, and how to choose otherwise.
 
-use crate::args::DataType;
+use super::DataType;
+use crate::check::Checked;
 use serde_json::json;
 use splitbrain_consistency::linearizable::translate::Model;
 use splitbrain_consistency::workloads::Workload;
-use splitbrain_report::check::Checked;
 
 /// The maximum length of a value in a hint, in bytes.
 const VALUE_MAX: usize = 40;

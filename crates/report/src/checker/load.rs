@@ -1,16 +1,13 @@
 //! Reads the history for `check` from a file or from standard input.
 
-use super::fields;
-use crate::args::{CheckArgs, DataType, Order};
-use crate::files::unreadable;
-use crate::output::Failure;
-use crate::progress::Progress;
+use super::{CheckOptions, DataType, Order, fields};
+use crate::table::count;
 use flate2::read::MultiGzDecoder;
 use splitbrain_consistency::format::streamed::{Objects, Transactions, calls_and_bytes};
 use splitbrain_consistency::format::{Format, Notes, Reader};
 use splitbrain_consistency::history::{BadLine, Event, History};
 use splitbrain_consistency::transactions::Builder;
-use splitbrain_report::table::count;
+use splitbrain_results::failed;
 use std::fs::File;
 use std::io::{self, Read};
 use std::path::Path;
@@ -38,12 +35,14 @@ pub(super) enum Content {
 /// The approximate memory for an event and its share of an operation and of the checker's tables, without its value.
 const EVENT_BYTES: u64 = 400;
 
-pub(super) fn in_file(name: &str, bad: &BadLine) -> Failure {
-    Failure::Bad(format!("{name}:{}: {}", bad.line, bad.message))
+pub(super) fn in_file(name: &str, bad: &BadLine) -> String {
+    format!("{name}:{}: {}", bad.line, bad.message)
 }
 
 /// A pipe of up to this size is kept in memory, so that it can be read again.
 const PIPE_BYTES_MAX: u64 = 4 << 20;
+
+const GZIP_MAGIC: [u8; 2] = [0x1f, 0x8b];
 
 /// A file or a pipe with a history.
 pub(super) struct Source<'p> {
@@ -55,15 +54,15 @@ pub(super) struct Source<'p> {
 }
 
 impl<'p> Source<'p> {
-    pub fn new(path: &'p Path) -> Result<Self, Failure> {
+    pub fn new(path: &'p Path) -> Result<Self, String> {
         let mut rest: Box<dyn Read> = match path {
             _ if path == "-" => Box::new(io::stdin().lock()),
             _ if path.is_file() => return Ok(Source { path, head: Vec::new(), rest: None }),
-            _ => Box::new(File::open(path).map_err(|why| unreadable(path, &why))?),
+            _ => Box::new(File::open(path).map_err(|why| failed(path, "read", &why))?),
         };
 
         let mut head = Vec::new();
-        rest.by_ref().take(PIPE_BYTES_MAX).read_to_end(&mut head).map_err(|why| unreadable(path, &why))?;
+        rest.by_ref().take(PIPE_BYTES_MAX).read_to_end(&mut head).map_err(|why| failed(path, "read", &why))?;
         Ok(Source { path, head, rest: Some(rest) })
     }
 
@@ -71,31 +70,31 @@ impl<'p> Source<'p> {
         (self.head.len() as u64) < PIPE_BYTES_MAX
     }
 
-    pub fn load(&mut self, args: &CheckArgs, progress: &mut Progress) -> Result<Loaded, Failure> {
+    pub fn load(&mut self, options: &CheckOptions, progress: &mut dyn FnMut(&str)) -> Result<Loaded, String> {
         if self.can_be_read_again()
-            && let Some(loaded) = self.attempt(args, true, progress)?
+            && let Some(loaded) = self.attempt(options, true, progress)?
         {
             return Ok(loaded);
         }
-        Ok(self.attempt(args, false, progress)?.expect("it may not give up"))
+        Ok(self.attempt(options, false, progress)?.expect("it may not give up"))
     }
 
     fn attempt(
         &mut self,
-        args: &CheckArgs,
+        options: &CheckOptions,
         may_give_up: bool,
-        progress: &mut Progress,
-    ) -> Result<Option<Loaded>, Failure> {
+        progress: &mut dyn FnMut(&str),
+    ) -> Result<Option<Loaded>, String> {
         let path = self.path;
         let name = path.display().to_string();
-        let input = self.open().and_then(unpacked).map_err(|why| unreadable(path, &why))?;
+        let input = self.open().and_then(unpacked).map_err(|why| failed(path, "read", &why))?;
 
-        let mut reader = Reader::new(input, args.format).map_err(|bad| in_file(&name, &bad))?;
-        reader.allows_any_times = args.order.is_some();
+        let mut reader = Reader::new(input, options.format).map_err(|bad| in_file(&name, &bad))?;
+        reader.allows_any_times = options.order.is_some();
         reader.skips_cut_line = true;
-        reader.notes.layout = fields::layout(args)?;
+        reader.notes.layout = fields::layout(options)?;
 
-        read(&mut reader, &name, args, may_give_up, progress).map_err(|bad| {
+        read(&mut reader, &name, options, may_give_up, progress).map_err(|bad| {
             in_file(&name, &BadLine { message: bad.message + &fields::advice(&reader.notes.layout), ..bad })
         })
     }
@@ -113,7 +112,7 @@ impl<'p> Source<'p> {
 fn unpacked<'i>(mut input: Box<dyn Read + 'i>) -> io::Result<Box<dyn Read + 'i>> {
     let mut start = Vec::new();
     input.by_ref().take(2).read_to_end(&mut start)?;
-    let is_gzip = start == [0x1f, 0x8b];
+    let is_gzip = start == GZIP_MAGIC;
     let input = io::Cursor::new(start).chain(input);
     Ok(if is_gzip { Box::new(MultiGzDecoder::new(input)) } else { Box::new(input) })
 }
@@ -127,12 +126,12 @@ enum Target {
 
 impl Target {
     /// Chooses a way without events, if the first ones and the options permit it.
-    fn after(first: &[Event], args: &CheckArgs, may_give_up: bool) -> Self {
-        if args.html.is_some() || args.convert.is_some() || args.order == Some(Order::Time) {
+    fn after(first: &[Event], options: &CheckOptions, may_give_up: bool) -> Self {
+        if options.keeps_events || options.order == Some(Order::Time) {
             return Target::Events;
         }
-        let transactions = matches!(args.model, None | Some(DataType::Transactions(_)));
-        let objects = may_give_up && matches!(args.model, None | Some(DataType::Object(_)));
+        let transactions = matches!(options.model, None | Some(DataType::Transactions(_)));
+        let objects = may_give_up && matches!(options.model, None | Some(DataType::Object(_)));
         if let Some(transactions) = Transactions::after(first).filter(|_| transactions) {
             return Target::Transactions(Box::new(transactions));
         }
@@ -144,20 +143,22 @@ impl Target {
 fn read(
     reader: &mut Reader<impl Read>,
     name: &str,
-    args: &CheckArgs,
+    options: &CheckOptions,
     may_give_up: bool,
-    progress: &mut Progress,
+    progress: &mut dyn FnMut(&str),
 ) -> Result<Option<Loaded>, BadLine> {
-    let needs_both_orders = |notes: &Notes| args.order.is_none() && notes.first_early.is_some();
+    let needs_both_orders = |notes: &Notes| options.order.is_none() && notes.first_early.is_some();
 
-    let (mut events, mut target) = (Vec::new(), None);
-    let (mut operations, mut bytes) = (0, 0);
-    let fits = |bytes| args.memory.is_none_or(|limit| bytes <= limit.0);
+    let mut events = Vec::new();
+    let mut target = None;
+    let mut operations = 0;
+    let mut bytes = 0;
+    let fits = |bytes| options.memory.is_none_or(|limit| bytes <= limit);
     while let Some(mut batch) = reader.batch()?.filter(|_| fits(bytes)) {
         if !events.is_empty() && target.is_none() {
             // The transactions of servers declare their level, and end with final reads that need all operations.
             let has_final_reads = reader.notes.promised.is_some() && Transactions::after(&events).is_some();
-            target = Some(if has_final_reads { Target::Events } else { Target::after(&events, args, may_give_up) });
+            target = Some(if has_final_reads { Target::Events } else { Target::after(&events, options, may_give_up) });
         }
         let (calls, values) = calls_and_bytes(&batch);
         let values = if let Some(Target::Transactions(_)) = target { values / 8 } else { values * 2 };
@@ -182,7 +183,7 @@ fn read(
                 }
             }
         }
-        progress.say(&format!("{name}: {} read", count(operations, "operation")));
+        progress(&format!("{name}: {} read", count(operations, "operation")));
     }
 
     let mut by_time = None;
@@ -194,7 +195,7 @@ fn read(
             None => return Ok(None),
         },
         None | Some(Target::Events) => {
-            if args.order == Some(Order::Time) {
+            if options.order == Some(Order::Time) {
                 events = reader.sorted(events)?;
             } else if needs_both_orders(&reader.notes) {
                 // If the times alone give no history, because some are missing, only the lines remain.
@@ -205,6 +206,6 @@ fn read(
             Content::Operations(history)
         }
     };
-    let (format, notes) = (reader.format, std::mem::take(&mut reader.notes));
-    Ok(Some(Loaded { name: name.to_owned(), format, notes, content, by_time, operations, bytes }))
+    let notes = std::mem::take(&mut reader.notes);
+    Ok(Some(Loaded { name: name.to_owned(), format: reader.format, notes, content, by_time, operations, bytes }))
 }

@@ -4,37 +4,37 @@
 //! each meaning that fits the field's values.
 
 use super::load::{Content, Loaded, Source};
-use super::verdict;
-use crate::args::{CheckArgs, NamedField, Order};
-use crate::output::Failure;
-use crate::progress::Progress;
+use super::{CheckOptions, NamedField, Order, select};
 use splitbrain_consistency::format::{Layout, Meaning, UnknownField};
 use splitbrain_consistency::history::{BadLine, History, Operation};
 use splitbrain_core::spec::story::some_of;
 use splitbrain_scenario::VerdictKind;
 
 /// Returns what the options say about the fields.
-pub(super) fn layout(args: &CheckArgs) -> Result<Layout, Failure> {
+pub(super) fn layout(options: &CheckOptions) -> Result<Layout, String> {
     let mut layout = Layout::default();
-    layout.keeps_lines = args.order == Some(Order::Lines);
+    layout.keeps_lines = options.order == Some(Order::Lines);
 
-    let ignored = args.ignore_field.iter().map(|name| (name.trim_start_matches(':'), None));
-    for (name, meaning) in args.field.iter().map(|field| (field.name.as_str(), Some(field.meaning))).chain(ignored) {
+    let ignored = options.ignored_fields.iter().map(|name| (name.trim_start_matches(':'), None));
+    for (name, meaning) in options.fields.iter().map(|field| (field.name.as_str(), Some(field.meaning))).chain(ignored)
+    {
         if layout.given.insert(name.to_owned(), meaning).is_some_and(|other| other != meaning) {
-            return Err(Failure::Bad(format!("--field: found two meanings for `{name}`, expected one")));
+            return Err(format!("--field: found two meanings for `{name}`, expected one"));
         }
     }
     Ok(layout)
 }
 
 /// Rejects a `--field` that no event has, and times in two units.
-pub(super) fn require_given(loaded: &Loaded, args: &CheckArgs) -> Result<(), Failure> {
+pub(super) fn require_given(loaded: &Loaded, options: &CheckOptions) -> Result<(), String> {
     let layout = &loaded.notes.layout;
-    require_one_unit(layout).map_err(|why| Failure::Bad(format!("{}: {why}", loaded.name)))?;
+    require_one_unit(layout).map_err(|why| format!("{}: {why}", loaded.name))?;
 
-    let Some(absent) = args.field.iter().find(|field| !layout.renamed.contains_key(&field.name)) else { return Ok(()) };
+    let Some(absent) = options.fields.iter().find(|field| !layout.renamed.contains_key(&field.name)) else {
+        return Ok(());
+    };
     let others = if layout.unknown.is_empty() { String::new() } else { format!("; found {}", unknown(layout)) };
-    Err(Failure::Bad(format!("{}: --field: no event has a field `{}`{others}", loaded.name, absent.name)))
+    Err(format!("{}: --field: no event has a field `{}`{others}", loaded.name, absent.name))
 }
 
 /// With an end in a finer unit than the start, all operations would overlap, and any order would be allowed.
@@ -75,29 +75,31 @@ pub(super) fn require_no_key_in_values(history: &History) -> Result<(), BadLine>
     Err(BadLine { line: read.line, message: message.to_owned() })
 }
 
+/// Returns the verdict that contradicts this one, if it is definite.
+pub(super) fn opposite(verdict: VerdictKind) -> Option<VerdictKind> {
+    match verdict {
+        VerdictKind::Pass => Some(VerdictKind::Violated),
+        VerdictKind::Violated => Some(VerdictKind::Pass),
+        _ => None,
+    }
+}
+
 /// A history, and its verdict without the unknown fields.
 pub(super) struct Judged<'j> {
     pub loaded: &'j Loaded,
-    pub args: &'j CheckArgs,
+    pub options: &'j CheckOptions,
     pub verdict: VerdictKind,
 }
 
 impl Judged<'_> {
     /// Fails if an unknown field could reverse the verdict.
-    pub fn require_certainty(&self, source: &mut Source) -> Result<(), Failure> {
-        let opposite = match self.verdict {
-            VerdictKind::Pass => VerdictKind::Violated,
-            VerdictKind::Violated => VerdictKind::Pass,
-            _ => return Ok(()),
-        };
+    pub fn require_certainty(&self, source: &mut Source) -> Result<(), String> {
+        let Some(opposite) = opposite(self.verdict) else { return Ok(()) };
 
         for (name, field) in &self.loaded.notes.layout.unknown {
             let refusal = |doubt: &str, options: &str| {
                 let choice = format!("If so, use `{options}`. If not, use `--ignore-field {name}`");
-                Err(Failure::Bad(format!(
-                    "{}: the verdict may depend on whether `{name}` {doubt}. {choice}",
-                    self.loaded.name
-                )))
+                Err(format!("{}: the verdict may depend on whether `{name}` {doubt}. {choice}", self.loaded.name))
             };
 
             if self.may_show_stale_read(field) {
@@ -135,7 +137,7 @@ impl Judged<'_> {
     fn may_show_stale_read(&self, field: &UnknownField) -> bool {
         let lacks_calls = matches!(&self.loaded.content, Content::Operations(history) if history.lacks_calls);
         let is_time = (field.may_be_time || field.may_hold_times) && (field.varies || !self.lacks(Meaning::Time));
-        self.verdict == VerdictKind::Pass && lacks_calls && is_time && self.args.order != Some(Order::Lines)
+        self.verdict == VerdictKind::Pass && lacks_calls && is_time && self.options.order != Some(Order::Lines)
     }
 
     /// Without types, an operation that has ended counts as successful.
@@ -147,7 +149,7 @@ impl Judged<'_> {
 
     fn fits(&self, field: &UnknownField, meaning: Meaning) -> bool {
         let has_form = match meaning {
-            Meaning::Time => !field.is_label && field.may_be_time && field.falls && self.args.order.is_none(),
+            Meaning::Time => !field.is_label && field.may_be_time && field.falls && self.options.order.is_none(),
             // Any label, such as that of a server, splits a correct history into wrong ones.
             Meaning::Key => field.is_label && (field.has_name_of_key || self.verdict == VerdictKind::Violated),
             _ => true,
@@ -157,12 +159,13 @@ impl Judged<'_> {
 
     /// Returns `None` if the history makes no sense with this guess.
     fn verdict_with(&self, guess: NamedField, source: &mut Source) -> Option<VerdictKind> {
-        let meaning = guess.meaning;
-        let mut args = CheckArgs { dot: None, html: None, ..self.args.clone() };
-        args.order = args.order.or((meaning == Meaning::Time).then_some(Order::Time));
-        args.field.push(guess);
+        let mut options = CheckOptions { draws_graph: false, keeps_events: false, ..self.options.clone() };
+        if guess.meaning == Meaning::Time {
+            options.order.get_or_insert(Order::Time);
+        }
+        options.fields.push(guess);
 
-        let mut loaded = source.load(&args, &mut Progress::new(true)).ok()?;
-        Some(verdict::check(&mut loaded, &args).ok()?.kind)
+        let mut loaded = source.load(&options, &mut |_| {}).ok()?;
+        Some(select::check(&mut loaded, &options).ok()?.report.kind)
     }
 }
