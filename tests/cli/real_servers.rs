@@ -64,3 +64,17 @@ fn a_finding_in_etcd_repeats_and_names_the_functions_of_go() {
     let folder = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("benches/known-bugs/found");
     expect_in(&folder, "run etcd-first-start.json", 0, "kill after rename etcd/member/wal in wal.(*WAL).renameWAL");
 }
+
+#[test]
+#[ignore = "needs etcd"]
+fn only_the_job_files_of_servers_prepare_their_machines() {
+    let emit = |scenario: &str, kind: &str| expect("emit", &format!("hunt {scenario} --shards 2 --emit {kind}"), 0, "");
+    assert!(emit("etcd", "kubernetes").contains("privileged: true"));
+    assert!(!emit("raft", "kubernetes").contains("privileged"));
+
+    // Both the shards and the merge run nodes.
+    for step in ["sysctl kernel.apparmor_restrict_unprivileged_userns=0\n", "programs=(etcd)\n"] {
+        assert_eq!(emit("etcd", "github").matches(step).count(), 2, "{step}");
+        assert!(!emit("raft", "github").contains(step), "{step}");
+    }
+}

@@ -3,22 +3,20 @@
 
 use crate::args::{JobFile, Share, Spread};
 use crate::output::{Failure, print_bytes, say};
-use command::ShardCommand;
+use crate::write::{NewFile, write_files};
 use splitbrain_report::table::count;
+use splitbrain_results::jobs::{Job, SbatchOptions, ShardCommand, Submission, shard_of_task, short_name, utf8};
 use splitbrain_results::{Campaign, Folder, Journal, Shard, Survey, Trouble};
 use std::ffi::OsString;
 use std::ops::ControlFlow::{self, Break, Continue};
 use std::path::{Path, PathBuf};
 
-mod auto;
-mod command;
-mod emit;
 mod report;
 mod slurm;
 mod work;
 
-pub(crate) use command::{split_off, with_options};
 pub(crate) use report::Seen;
+pub(crate) use splitbrain_results::jobs::{split_off, with_options};
 pub(crate) use work::{Part, Stops, Work, input};
 
 /// Where a command comes from.
@@ -67,18 +65,18 @@ pub(crate) fn start<'s>(
         _ if spread.results.is_none() && spread.shards.is_none() => {
             return Ok(Continue(Session { journal: Journal::none(), recorded: None }));
         }
-        Invocation::Typed(words) => command::for_one_machine(words)?,
+        Invocation::Typed(words) => for_one_machine(words).map_err(Failure::Bad)?,
     };
 
     let work = work();
     let campaign = work.campaign(words);
     let path = spread.results.clone().unwrap_or_else(|| default_folder(&campaign, spread));
-    let command = ShardCommand::new(&campaign, &path)?;
+    let command = ShardCommand::new(&campaign.command, &path).map_err(Failure::Bad)?;
     let role = match (spread.shard, spread.shards) {
         (None, None) => Role::Whole,
-        (None, Some(shards)) => return elsewhere(spread, (&work, campaign, &command), shards, quiet).map(Break),
+        (None, Some(shards)) => return elsewhere(spread, &work, campaign, &command, shards, quiet).map(Break),
         (Some(Share::Given(shard)), _) => Role::Shard(shard),
-        (Some(Share::Auto), shards) => Role::Shard(auto::shard(&|name| std::env::var(name).ok(), shards)?),
+        (Some(Share::Auto), shards) => Role::Shard(shard_of_task(shards).map_err(Failure::Bad)?),
     };
 
     let shard = if let Role::Shard(shard) = role { shard } else { Shard::WHOLE };
@@ -88,6 +86,19 @@ pub(crate) fn start<'s>(
         say(&format!("resuming: {} has the results of {}", path.display(), count(survey.recorded() as u64, "seed")));
     }
     Recorded { work, command, role, survey }.session(|| Journal::of_shard(&folder, &path, shard))
+}
+
+/// Returns the typed words without the program and without the options for several machines. The command comes first.
+fn for_one_machine(typed: &[OsString]) -> Result<Vec<String>, String> {
+    let typed = typed.iter().skip(1).map(|word| utf8(word.as_ref())).collect::<Result<Vec<_>, _>>()?;
+
+    // Only --quiet can come before the command.
+    let begin = typed.iter().position(|word| !word.starts_with('-')).unwrap_or(0);
+    Ok(split_off(&typed[begin..], Spread::OPTIONS, &["-q", "--quiet"]).0)
+}
+
+fn job_name(campaign: &Campaign) -> String {
+    short_name(&format!("{} {}", campaign.verb(), campaign.names.first().map_or("", String::as_str)))
 }
 
 /// Rejects options that would have no effect.
@@ -112,38 +123,47 @@ fn default_folder(campaign: &Campaign, spread: &Spread) -> PathBuf {
     // A job file may be for another build, and should not change with each one.
     let build = if spread.emit.is_some() { String::new() } else { campaign.build.clone() };
     let hash = Campaign { build, ..campaign.clone() }.fingerprint().wrapping_add(spread.shards.map_or(0, u64::from));
-    Path::new("output/results").join(format!("{}-{:08x}", command::short_name(campaign), hash as u32))
+    Path::new("output/results").join(format!("{}-{:08x}", job_name(campaign), hash as u32))
 }
 
 /// Submits the shards, or prints a job file for them.
 fn elsewhere(
     spread: &Spread,
-    (work, campaign, command): (&Work, Campaign, &ShardCommand),
+    work: &Work,
+    campaign: Campaign,
+    command: &ShardCommand,
     shards: u32,
     quiet: bool,
 ) -> Result<u8, Failure> {
     if campaign.inputs.iter().any(|input| input.name == "-" || input.name.starts_with("/dev/")) {
         return Err(Failure::Bad("other machines cannot read standard input or a pipe: save it as a file".to_owned()));
     }
-    let options = slurm::Options::of(&spread.sbatch)?;
+    let results = Path::new(&command.results);
+    let options = SbatchOptions::parse(&spread.sbatch).map_err(Failure::Bad)?;
+    let mut job = Job::new(&job_name(&campaign), &campaign.command, results, shards).map_err(Failure::Bad)?;
+    work.add_requirements(&mut job);
+
     if let Some(kind) = spread.emit {
         let text = match kind {
-            JobFile::Slurm => emit::slurm(command, shards, &options)?,
-            JobFile::Kubernetes => emit::kubernetes(command, shards, spread.image.as_deref()),
-            JobFile::Github => emit::github(command, shards)?,
+            JobFile::Slurm => job.slurm(&options).map_err(Failure::Bad)?,
+            JobFile::Kubernetes => job.kubernetes(spread.image.as_deref()),
+            JobFile::Github => job.github().map_err(Failure::Bad)?,
         };
+        if !job.programs.is_empty() {
+            say(&format!("warning: each machine needs {}, which this file does not install", job.programs.join(", ")));
+        }
         return print_bytes(text.as_bytes()).map(|()| 0);
     }
 
-    let seeds = campaign.parts.iter().map(|seeds| seeds.count()).sum::<u128>();
-    let folder = Folder::read_for_all(Path::new(&command.results), campaign, shards).map_err(Failure::Bad)?;
+    let folder = Folder::read_for_all(results, campaign, shards).map_err(Failure::Bad)?;
     let missing = surveyed(&folder, shards)?.missing(work.stops == Stops::EachShard);
     let tasks: Vec<u32> = missing.iter().map(|(shard, _)| shard.number).collect();
-    let header = folder.campaign.header(Shard { number: 1, count: shards });
-    slurm::run(
-        &slurm::Jobs { command, header, shards, tasks, options, seeds: u64::try_from(seeds).unwrap_or(u64::MAX) },
-        quiet,
-    )
+    let submission = Submission::new(job, options, write_file).map_err(Failure::Bad)?;
+    slurm::OnSlurm { submission, campaign: &folder.campaign, command }.run(&tasks, quiet)
+}
+
+fn write_file(path: &Path, text: &str) -> Result<(), String> {
+    write_files(&[NewFile::bytes(path.to_owned(), text.as_bytes())]).map_err(|why| why.to_string())
 }
 
 fn merge<'s>(work: Work<'s>, folder: &Folder, paths: &[PathBuf]) -> Result<ControlFlow<u8, Session<'s>>, Failure> {
@@ -175,7 +195,8 @@ fn merge<'s>(work: Work<'s>, folder: &Folder, paths: &[PathBuf]) -> Result<Contr
     } else {
         paths[0].parent().filter(|path| path.is_dir()).unwrap_or(Path::new("."))
     };
-    let (command, survey) = (ShardCommand::new(stored, path)?.without_jobs(), surveyed(folder, folder.shards)?);
+    let command = ShardCommand::new(&stored.command, path).map_err(Failure::Bad)?.without_jobs();
+    let survey = surveyed(folder, folder.shards)?;
     Recorded { work, command, role: Role::Merge(folder.shards), survey }.session(|| Journal::of_merge(folder))
 }
 

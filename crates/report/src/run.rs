@@ -16,7 +16,8 @@ use splitbrain_scenario::{Finished, Scenario, SeedRange, Twice, VerdictKind};
 
 mod commands;
 
-pub use commands::{command, command_on, command_with, program, quoted, quoted_path, repeat};
+pub use commands::{command, command_on, command_with, repeat};
+pub use splitbrain_results::shell::{program, quoted, quoted_path};
 
 /// Formats the report on a run: the verdict first, then the length, faults, clients, checks and digest.
 ///

@@ -13,10 +13,12 @@
 mod campaign;
 mod counter;
 mod folder;
+pub mod jobs;
 mod journal;
 mod line;
 mod lines;
 mod shard;
+pub mod shell;
 mod survey;
 mod writer;
 

@@ -1,6 +1,5 @@
 //! The reports that one machine never prints: on a shard, on missing seeds, and on seeds with two results.
 
-use super::command::ranges;
 use super::{Recorded, Role, Session};
 use crate::output::{Failure, print_json, print_report};
 use crate::signals::EXIT_CODE;
@@ -10,6 +9,7 @@ use splitbrain_engine::run::interrupt;
 use splitbrain_report::json::ENGINE;
 use splitbrain_report::run::{command_with, program};
 use splitbrain_report::table::{count, number};
+use splitbrain_results::jobs::ranges;
 use splitbrain_results::{Conflict, Failures, Input, Key, Shard};
 use splitbrain_scenario::VerdictKind;
 

@@ -4,6 +4,7 @@ use crate::executables;
 use splitbrain_core::node::Digest;
 use splitbrain_experiment::Identity;
 use splitbrain_report::json::ENGINE;
+use splitbrain_results::jobs::Job;
 use splitbrain_results::{Campaign, Input};
 use splitbrain_scenario::{Runnable, Scenario, SeedRange};
 use std::collections::BTreeSet;
@@ -49,7 +50,26 @@ pub(crate) fn input(name: &Path, origin: &str, text: &str) -> Input {
     Input { name: name.to_string_lossy().into_owned(), origin: origin.to_owned(), text: text.to_owned() }
 }
 
+/// Returns the name by which another machine finds a file: through `PATH`, or from its working directory.
+fn portable_name(path: &Path) -> String {
+    let search_path = std::env::var_os("PATH").unwrap_or_default();
+    let folder = std::env::split_paths(&search_path).find(|folder| path.parent() == Some(folder));
+    let folder = folder.or_else(|| std::env::current_dir().ok()).unwrap_or_default();
+    path.strip_prefix(folder).unwrap_or(path).display().to_string()
+}
+
 impl Work<'_> {
+    /// Tells a job what the nodes need from their machine.
+    pub(super) fn add_requirements(&self, job: &mut Job) {
+        let mut programs = BTreeSet::new();
+        for harness in self.parts.iter().filter_map(|part| part.ready).map(Runnable::harness) {
+            // The runs of a program seldom differ exactly if it is under the supervisor.
+            job.needs_namespaces |= harness.runs_servers || (harness.has_processes && harness.seldom_differs);
+            programs.extend(harness.executables.iter().map(|path| portable_name(path)));
+        }
+        job.programs = programs.into_iter().collect();
+    }
+
     pub(super) fn campaign(&self, command: Vec<String>) -> Campaign {
         let mut names: Vec<String> = self.parts.iter().map(|part| part.name.clone()).collect();
         names.dedup();

@@ -1,27 +1,19 @@
 //! The words of the command that a shard runs.
 
-use crate::args::Spread;
-use crate::output::Failure;
-use splitbrain_report::run::{program, quoted, quoted_path};
-use splitbrain_results::Campaign;
-use std::ffi::OsString;
+use crate::shell::{program, quoted, quoted_path};
 use std::path::Path;
 
 const JOBS: &[&str] = &["--jobs", "-j", "-qj"];
 
-/// Returns the typed words without the program and without the options for several machines. The command comes first.
-pub(super) fn for_one_machine(typed: &[OsString]) -> Result<Vec<String>, Failure> {
-    let text = |word: &OsString| word.to_str().map(str::to_owned).ok_or_else(|| not_text(word.as_ref()));
-    let typed = typed.iter().skip(1).map(text).collect::<Result<Vec<String>, Failure>>()?;
-
-    // Only --quiet can stand before the command.
-    let begin = typed.iter().position(|word| !word.starts_with('-')).unwrap_or(0);
-    Ok(split_off(&typed[begin..], Spread::OPTIONS, &["-q", "--quiet"]).0)
-}
+/// Kubernetes allows 63 characters, and adds its own to the names of pods.
+const NAME_MAX: usize = 40;
 
 /// Returns the words without some options, and then these options. Those in `with_value` take a value.
-pub(crate) fn split_off(words: &[String], with_value: &[&str], flags: &[&str]) -> (Vec<String>, Vec<String>) {
-    let (mut words, mut kept, mut options) = (words.iter().cloned(), Vec::new(), Vec::new());
+pub fn split_off(words: &[String], with_value: &[&str], flags: &[&str]) -> (Vec<String>, Vec<String>) {
+    let mut kept = Vec::new();
+    let mut options = Vec::new();
+
+    let mut words = words.iter().cloned();
     while let Some(word) = words.next() {
         // The value follows after `=`, or directly after a short option.
         let has_value = |option: &&str| {
@@ -40,45 +32,48 @@ pub(crate) fn split_off(words: &[String], with_value: &[&str], flags: &[&str]) -
     (kept, options)
 }
 
-fn not_text(word: &Path) -> Failure {
-    Failure::Bad(format!("`{}` is not UTF-8, so the results cannot record it: rename the file", word.display()))
+/// Returns a word of a command as text, or an error if it is not UTF-8.
+pub fn utf8(word: &Path) -> Result<String, String> {
+    let wrong = || format!("`{}` is not UTF-8, so no job or result can record it: rename the file", word.display());
+    word.to_str().map(str::to_owned).ok_or_else(wrong)
 }
 
 /// Adds options to a command. They must come before `--`.
-pub(crate) fn with_options(words: &[String], options: impl IntoIterator<Item = String>) -> Vec<String> {
+pub fn with_options(words: &[String], options: impl IntoIterator<Item = String>) -> Vec<String> {
     let (before, after) = words.split_at(words.iter().position(|word| word == "--").unwrap_or(words.len()));
     before.iter().cloned().chain(options).chain(after.iter().cloned()).collect()
 }
 
 /// Returns a name for jobs and folders, with only lower-case letters, digits and dashes.
-pub(super) fn short_name(campaign: &Campaign) -> String {
-    let name = format!("{} {}", campaign.verb(), campaign.names.first().map_or("", String::as_str)).to_lowercase();
+pub fn short_name(title: &str) -> String {
+    let name = title.to_lowercase();
     let words: Vec<&str> = name.split(|c: char| !c.is_ascii_alphanumeric()).filter(|word| !word.is_empty()).collect();
-    words.join("-").chars().take(40).collect::<String>().trim_end_matches('-').to_owned()
+    words.join("-").chars().take(NAME_MAX).collect::<String>().trim_end_matches('-').to_owned()
 }
 
 /// A command with its folder of results, but without the number of a shard.
-pub(super) struct ShardCommand {
+#[derive(Clone, Debug)]
+pub struct ShardCommand {
     words: Vec<String>,
+    /// The folder of results.
     pub results: String,
-    pub name: String,
 }
 
 impl ShardCommand {
-    pub fn new(campaign: &Campaign, results: &Path) -> Result<Self, Failure> {
-        let results = results.to_str().ok_or_else(|| not_text(results))?;
-        let results = if results.starts_with('-') { format!("./{results}") } else { results.to_owned() };
-        let words = with_options(&campaign.command, ["--results".to_owned(), results.clone()]);
-        Ok(ShardCommand { words, results, name: short_name(campaign) })
+    /// Takes the words after the program. Fails if the folder's path is not UTF-8.
+    pub fn new(words: &[String], results: &Path) -> Result<Self, String> {
+        let results = utf8(results)?;
+        let results = if results.starts_with('-') { format!("./{results}") } else { results };
+        Ok(ShardCommand { words: with_options(words, ["--results".to_owned(), results.clone()]), results })
     }
 
     /// Returns the words after the program, with these options.
-    pub fn words(&self, options: &[&str]) -> Vec<String> {
+    pub(super) fn words(&self, options: &[&str]) -> Vec<String> {
         with_options(&self.words, options.iter().map(|option| (*option).to_owned()))
     }
 
     /// Returns the words after the program for a shell. `code` is added as it is, and each other word is quoted.
-    pub fn for_shell(&self, code: &str) -> String {
+    pub(super) fn for_shell(&self, code: &str) -> String {
         let words: Vec<String> = self.words.iter().map(|word| quoted(word)).collect();
         with_options(&words, (!code.is_empty()).then(|| code.to_owned())).join(" ")
     }
@@ -94,7 +89,7 @@ impl ShardCommand {
     }
 
     /// Returns whether the user has chosen the number of threads.
-    pub fn has_jobs(&self) -> bool {
+    pub(super) fn has_jobs(&self) -> bool {
         !split_off(&self.words, JOBS, &[]).1.is_empty()
     }
 
@@ -105,6 +100,6 @@ impl ShardCommand {
 }
 
 /// Joins ascending numbers to ranges.
-pub(super) fn ranges(numbers: &[u32]) -> impl Iterator<Item = (u32, u32)> {
+pub fn ranges(numbers: &[u32]) -> impl Iterator<Item = (u32, u32)> {
     numbers.chunk_by(|one, next| one + 1 == *next).map(|run| (run[0], run[run.len() - 1]))
 }

@@ -1,55 +1,69 @@
 //! `--shard auto`: takes the shard from the variables of a scheduler.
 
-use crate::output::Failure;
-use splitbrain_results::Shard;
+use crate::Shard;
 
 /// Returns the value of an environment variable.
 type Environment<'e> = dyn Fn(&str) -> Option<String> + 'e;
 
-/// The variable with the index, the first index, and the variable with the number of all. A CI job may start an array,
-/// whose tasks inherit its variables, so GitLab comes last.
-const SCHEDULERS: [(&str, u64, Option<&str>); 3] = [
-    ("JOB_COMPLETION_INDEX", 0, None),
-    ("AWS_BATCH_JOB_ARRAY_INDEX", 0, Some("AWS_BATCH_JOB_ARRAY_SIZE")),
-    ("CI_NODE_INDEX", 1, Some("CI_NODE_TOTAL")),
+/// The variables with which a scheduler describes a task.
+struct Scheduler {
+    index: &'static str,
+    first_index: u64,
+    count: Option<&'static str>,
+}
+
+/// A CI job may start an array, whose tasks inherit its variables, so GitLab comes last.
+const SCHEDULERS: [Scheduler; 3] = [
+    Scheduler { index: "JOB_COMPLETION_INDEX", first_index: 0, count: None },
+    Scheduler { index: "AWS_BATCH_JOB_ARRAY_INDEX", first_index: 0, count: Some("AWS_BATCH_JOB_ARRAY_SIZE") },
+    Scheduler { index: "CI_NODE_INDEX", first_index: 1, count: Some("CI_NODE_TOTAL") },
 ];
 
 const SLURM: &str = "SLURM_ARRAY_TASK_ID";
 
 /// Returns the shard of this process. `shards` is the value of `--shards`.
-pub(super) fn shard(environment: &Environment, shards: Option<u32>) -> Result<Shard, Failure> {
-    detected(environment, shards.map(u64::from)).map_err(|why| Failure::Bad(format!("--shard auto: {why}")))
+pub fn shard_of_task(shards: Option<u32>) -> Result<Shard, String> {
+    detected(&|name| std::env::var(name).ok(), shards.map(u64::from)).map_err(|why| format!("--shard auto: {why}"))
 }
 
 fn detected(environment: &Environment, shards: Option<u64>) -> Result<Shard, String> {
-    let (variable, index, first, count) = match number(environment, SLURM)? {
-        Some(task) => of_slurm(environment, task)?,
-        None => of_others(environment)?,
-    };
+    if let Some(task) = number(environment, SLURM)? {
+        return of_slurm(environment, task, shards);
+    }
 
-    let count = match (count, shards) {
-        (Some(count), Some(shards)) if count != shards => {
-            return Err(format!("the array has the size {count}, but --shards is {shards}"));
+    for Scheduler { index: variable, first_index, count } in SCHEDULERS {
+        let Some(index) = number(environment, variable)? else { continue };
+        let size = count.map_or(Ok(None), |name| number(environment, name))?;
+        let count = agreed_count(variable, size, shards)?;
+
+        // `Shard::new` has the better error for an empty array.
+        let last_index = count.saturating_add(first_index).saturating_sub(1);
+        if index < first_index || (index > last_index && count > 0) {
+            return Err(format!("{variable}: found {index}, expected {first_index} to {last_index}"));
         }
-        (Some(count), _) | (None, Some(count)) => count,
-        (None, None) => return Err(format!("{variable} does not say how many shards there are: add `--shards N`")),
-    };
-    match index.checked_sub(first) {
-        Some(before) if before < count || count == 0 => Shard::new(before.saturating_add(1), count),
-        _ => Err(format!(
-            "{variable}: found {index}, expected {first} to {}",
-            count.saturating_add(first).saturating_sub(1)
-        )),
+        return Shard::new((index - first_index).saturating_add(1), count);
+    }
+
+    let others = SCHEDULERS.map(|scheduler| scheduler.index).join(", ");
+    Err(format!("this is no task of an array: expected one of the variables {SLURM}, {others}; or use `--shard I/N`"))
+}
+
+/// Returns the number of shards from the size of the array, from `--shards`, or from both if they agree.
+fn agreed_count(variable: &str, size: Option<u64>, shards: Option<u64>) -> Result<u64, String> {
+    match (size, shards) {
+        (Some(size), Some(shards)) if size != shards => {
+            Err(format!("the array has the size {size}, but --shards is {shards}"))
+        }
+        (Some(count), _) | (None, Some(count)) => Ok(count),
+        (None, None) => Err(format!("{variable} does not say how many shards there are: add `--shards N`")),
     }
 }
 
-/// The variable that has decided, the index, the first index, and the number of all.
-type Found = (&'static str, u64, u64, Option<u64>);
-
-fn of_slurm(environment: &Environment, task: u64) -> Result<Found, String> {
+fn of_slurm(environment: &Environment, task: u64, shards: Option<u64>) -> Result<Shard, String> {
     let needed = |name: &str| number(environment, name)?.ok_or_else(|| format!("{SLURM} is set, but {name} is not"));
-    let (least, most, count) =
-        (needed("SLURM_ARRAY_TASK_MIN")?, needed("SLURM_ARRAY_TASK_MAX")?, needed("SLURM_ARRAY_TASK_COUNT")?);
+    let least = needed("SLURM_ARRAY_TASK_MIN")?;
+    let most = needed("SLURM_ARRAY_TASK_MAX")?;
+    let count = needed("SLURM_ARRAY_TASK_COUNT")?;
     let step = number(environment, "SLURM_ARRAY_TASK_STEP")?.unwrap_or(1).max(1);
 
     // `--array=3,7,9` has the step 1. It probably repeats some shards of a larger array, whose size is unknown here.
@@ -60,17 +74,7 @@ fn of_slurm(environment: &Environment, task: u64) -> Result<Found, String> {
              `--shard \"${SLURM}/N\"`"
         ));
     }
-    Ok((SLURM, (task - least) / step, 0, Some(count)))
-}
-
-fn of_others(environment: &Environment) -> Result<Found, String> {
-    for (variable, first, total) in SCHEDULERS {
-        if let Some(index) = number(environment, variable)? {
-            return Ok((variable, index, first, total.map(|total| number(environment, total)).transpose()?.flatten()));
-        }
-    }
-    let others = SCHEDULERS.map(|(variable, ..)| variable).join(", ");
-    Err(format!("this is no task of an array: expected one of the variables {SLURM}, {others}; or use `--shard I/N`"))
+    Shard::new((task - least) / step + 1, agreed_count(SLURM, Some(count), shards)?)
 }
 
 fn number(environment: &Environment, name: &str) -> Result<Option<u64>, String> {

@@ -29,7 +29,7 @@ jobs:
         with:
           name: tool
           path: tool
-      - env:
+%PREPARE%      - env:
           SHARD: ${{ matrix.shard }}
         run: |
           # shellcheck disable=SC1003,SC1112,SC2016,SC2088
@@ -56,7 +56,7 @@ jobs:
           pattern: shard-*
           merge-multiple: true
           path: %FOLDER%
-      - run: |
+%PREPARE%      - run: |
           # shellcheck disable=SC1003,SC1112,SC2016,SC2088
           chmod +x tool/bin/* && touch "$RUNNER_TEMP/start" && %MERGE%
       - name: Collect the files that the merge has written
