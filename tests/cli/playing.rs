@@ -160,6 +160,7 @@ fn what_if_takes_the_same_words() {
         ("raft", "cut n1->n2 at 1s", "links cut: n1 -> n2"),
         ("raft", "request n2 get k1 at 1s", "begins c5#1: get k1"),
         ("raft/leader-crash", "restart all at 2100ms", "starts"),
+        ("two-phase-commit", "cut coordinator->n2 at 1s", "links cut: n1 -> n2"),
         ("two-phase-commit", "crash coordinator at 1s", "n1    crashes"),
     ] {
         let ran = splitbrain(&["run", scenario, "--what-if", words]);
@@ -177,6 +178,8 @@ fn what_if_takes_the_same_words() {
         ("request all get at 1s", "expected a single node"),
         ("request n1 fly at 1s", "`fly`"),
         ("plant moths at 1s", "`moths`"),
+        ("crash coordinator at 1s", "is not a target"),
+        ("crash n1 at 1s for ages", "`ages`"),
     ] {
         let ran = splitbrain(&["run", "raft", "--what-if", words]);
         assert!(ran.code == 2 && ran.err.contains(says), "{words}: {}", ran.err);

@@ -2,15 +2,15 @@
 
 use crate::args::ScenarioArgs;
 use crate::catalog::Catalog;
-use crate::intervention::{Intervention, reason};
-use crate::open::{Opened, open, open_without_start};
+use crate::open::{Opened, open};
 use crate::output::{Failure, print};
-use serde_json::{Value, json};
+use serde_json::json;
 use splitbrain_core::node::Nanos;
 use splitbrain_core::spec::escape::joined;
 use splitbrain_report::compare::difference;
 use splitbrain_report::run::command;
 use splitbrain_scenario::{Finished, Seed};
+use splitbrain_search::branches::WhatIf;
 use std::path::PathBuf;
 
 /// Opens the run to compare with: another seed, the same seed with an override, or the run of another scenario. Also
@@ -72,38 +72,13 @@ pub(crate) fn what_if(
     redraw: Option<Nanos>,
 ) -> Result<u8, Failure> {
     let finished = opened.ready.run(seed, true);
-    let mut other = args.clone();
-    let mut draws: Vec<Value> = opened.scenario.file.run.draws.iter().map(|draw| json!(draw)).collect();
-    let with_draws = |other: &ScenarioArgs, draws: &[Value]| {
-        let mut other = other.clone();
-        let is_changed = draws.len() > opened.scenario.file.run.draws.len();
-        other.changes.settings.set.extend(is_changed.then(|| format!("run.draws={}", json!(draws))));
-        other
-    };
-
-    let mut with_faults: Option<Opened> = None;
+    let mut what_if = WhatIf::new(opened.entry, &opened.scenario, seed);
     for words in changes {
-        let wrong = |why: String| Failure::Bad(format!("--what-if: `{words}`: {why}"));
-        if words.trim_start().starts_with('{') {
-            draws.push(serde_json::from_str(words).map_err(|why| wrong(why.to_string()))?);
-            continue;
-        }
-
-        match Intervention::parse(words, None, &with_faults.as_ref().unwrap_or(opened).scenario.file).map_err(wrong)? {
-            Intervention::Fault { fault, .. } => {
-                other.changes.settings.set.push(format!("faults+={fault}"));
-                with_faults = Some(open_without_start(catalog, &other).map_err(|failure| wrong(reason(failure)))?);
-            }
-            // After a fault, the nodes send other messages.
-            Intervention::Message(change) if with_faults.is_some() => {
-                let so_far = open_without_start(catalog, &with_draws(&other, &draws))?.seeded().run(seed, true);
-                draws.push(change.find_in(&so_far).map_err(wrong)?.draw);
-            }
-            Intervention::Message(change) => draws.push(change.find_in(&finished).map_err(wrong)?.draw),
-        }
+        what_if.add(words, &finished).map_err(|why| Failure::Bad(format!("--what-if: `{words}`: {why}")))?;
     }
 
-    let mut other = with_draws(&other, &draws);
+    let mut other = args.clone();
+    other.changes.settings.set.extend(what_if.overrides());
     if let Some(from) = redraw {
         other.changes.settings.set.push(format!("run.redraw={}", json!([{ "from": from, "seed": 1 }])));
     }

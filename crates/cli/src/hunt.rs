@@ -7,7 +7,7 @@ use crate::campaign::{self, Invocation, Part, Seen, Stops, Work, input};
 use crate::catalog::Catalog;
 use crate::doing::doing;
 use crate::failures::{known, record_run};
-use crate::open::{Opened, candidates, for_servers};
+use crate::open::{Opened, candidates};
 use crate::output::{Failure, print, print_json, print_report, say, warn_once};
 use crate::progress::deadline;
 use crate::signals::{EXIT_CODE, listen};
@@ -20,13 +20,14 @@ use splitbrain_engine::run::interrupt;
 use splitbrain_report::hunt as text;
 use splitbrain_report::run::command;
 use splitbrain_scenario::{Scenario, SeedRange, VerdictKind};
-use splitbrain_search::hunt::{Found, Hunt, Method, Search};
+use splitbrain_search::hunt::{ForServers, Found, Hunt, Search, Stop};
 use splitbrain_search::shrink::Reason;
 use std::ops::ControlFlow;
 
 pub(crate) fn run(catalog: &Catalog, args: &HuntArgs, invocation: Invocation, quiet: bool) -> Result<u8, Failure> {
     let (opened, mut candidates) = candidates(catalog, &args.scenario)?;
-    let (scenario, servers) = (&opened.scenario, for_servers(&opened, &mut candidates, !args.no_failpoints));
+    let scenario = &opened.scenario;
+    let servers = ForServers::add_to(&mut candidates, opened.entry, !args.no_failpoints);
     warn_of_idle_options(args, servers.is_some());
     let budget @ Budget { seeds, time } = Budget::of(args, &opened, invocation);
     let mut session = match campaign::start(&args.spread, invocation, quiet, || work(&opened, seeds, args))? {
@@ -45,9 +46,9 @@ pub(crate) fn run(catalog: &Catalog, args: &HuntArgs, invocation: Invocation, qu
     }
 
     let known = args.failures.as_ref().map(|folder| known(folder, scenario)).unwrap_or_default();
-    let (method, interrupted) = (Method { first: !args.all, guided: args.guide }, interrupt::flag());
-    let search =
-        Search { candidates: &candidates, method, servers, known: &known, is_late: &deadline(time), interrupted };
+    let is_late = &deadline(time);
+    let stop = Stop { at_first_failure: !args.all, known: &known, is_late, interrupted: interrupt::flag() };
+    let search = Search { candidates: &candidates, is_guided: args.guide, servers, stop };
 
     let (_listening, is_merge, journal) = (listen(), session.merges().is_some(), &mut session.journal);
     let hunted = pool.install(|| match is_merge {
@@ -139,7 +140,7 @@ fn report(
         }
     }
 
-    let new = hunted.found.iter().find(|found| !search.known.contains(&found.reason));
+    let new = hunted.found.iter().find(|found| !search.stop.known.contains(&found.reason));
     let found = new.or(hunted.found.first()).filter(|_| !args.all && !args.no_shrink && !interrupt::is_set());
     let mut written = Ok(());
     if let Some(found) = found.filter(|found| found.reason != Reason::nondeterminism()) {

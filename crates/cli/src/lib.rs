@@ -35,7 +35,6 @@ mod failures;
 mod files;
 mod glossary;
 mod hunt;
-mod intervention;
 mod keys;
 mod lint;
 mod list;

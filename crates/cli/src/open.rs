@@ -11,7 +11,7 @@ use splitbrain_registry::{Entry, find};
 use splitbrain_report::run::command;
 use splitbrain_scenario::{Finished, Problem, Runnable, Scenario, ScenarioFile, Seed, Seeded};
 use splitbrain_search::first::first;
-use splitbrain_search::hunt::{Candidate, ForServers};
+use splitbrain_search::hunt::{self, Candidate};
 use splitbrain_search::swarm::Swarm;
 
 /// A scenario that is ready to run.
@@ -86,61 +86,15 @@ pub(crate) fn nothing_to_draw(scenario: &Scenario) -> Failure {
     Failure::Bad(format!("{} is a schedule, which leaves nothing to draw", scenario.origin))
 }
 
-/// The name of the faults that the scenario itself declares, in the list of plans.
-const OWN: &str = "own faults";
-
-/// Opens a scenario for a hunt: once with its own faults, and once with each plan. If the user has chosen a plan,
-/// returns only that.
+/// Opens a scenario for a hunt.
 pub(crate) fn candidates<'e>(
     catalog: &Catalog<'e>,
     args: &ScenarioArgs,
 ) -> Result<(Opened<'e>, Vec<Candidate>), Failure> {
-    let mut changes = Changes { swarm: true, ..args.changes.clone() };
-    let mut opened = open(catalog, &ScenarioArgs { scenario: args.scenario.clone(), changes: changes.clone() })?;
-    let chosen = changes.overrides().iter().rev().find_map(|change| change.strip_prefix("plan=")).map(str::to_owned);
-    let has_faults = !opened.scenario.file.faults.is_empty() || chosen.is_some();
-    let own = opened.swarm.take().filter(|_| has_faults);
-    let plan = chosen.clone().unwrap_or_else(|| OWN.to_owned());
-    let mut candidates: Vec<Candidate> = own.into_iter().map(|swarm| Candidate { plan: plan.clone(), swarm }).collect();
-
-    // This names a fault of the scenario, so it would make every plan invalid.
-    if opened.ready.scenario().file.expect.blocks.is_some() {
-        changes.settings.set.push("expect.blocks=null".to_owned());
-    }
-
-    let entry = opened.entry;
-    for plan in entry.plans().iter().filter(|_| chosen.is_none()) {
-        let changes = Changes { only_plan: Some(plan.name.to_owned()), ..changes.clone() };
-        let scenario = read::scenario(catalog, &args.scenario, &changes.overrides()).map_err(Failure::Scenario)?;
-        // Some plans need more nodes than the scenario has. The swarm draws their number anyway.
-        let sizes = [scenario.file.nodes]
-            .into_iter()
-            .chain(entry.sizes.iter().copied().filter(|_| !opened.ready.is_external()));
-        let mut fitting = sizes.filter_map(|nodes| {
-            let mut scenario = scenario.clone();
-            scenario.file.nodes = nodes;
-            entry.swarm(scenario).ok()
-        });
-        candidates.extend(fitting.next().map(|swarm| Candidate { plan: plan.name.to_owned(), swarm }));
-    }
+    let changes = Changes { swarm: true, ..args.changes.clone() };
+    let mut opened = open(catalog, &ScenarioArgs { scenario: args.scenario.clone(), changes })?;
+    let candidates = hunt::candidates(opened.entry, opened.swarm.take().expect("it was opened as a swarm"))?;
     Ok((opened, candidates))
-}
-
-/// Adds the short runs to the candidates of real servers, unless the user has chosen a plan.
-pub(crate) fn for_servers(
-    opened: &Opened,
-    candidates: &mut Vec<Candidate>,
-    has_failpoints: bool,
-) -> Option<ForServers> {
-    if !opened.ready.harness().runs_servers || candidates.len() == 1 {
-        return None;
-    }
-    let place_of = |name| candidates.iter().position(|candidate| candidate.plan == name);
-    let roles = ForServers { short: candidates.len(), own: place_of(OWN), has_failpoints };
-
-    let swarm = opened.entry.swarm(candidates[place_of("calm")?].swarm.declared().clone()).ok()?;
-    candidates.push(Candidate { plan: "short runs".to_owned(), swarm });
-    Some(roles)
 }
 
 /// Returns the seed that `run` would choose. Returns `None` after an interrupt.

@@ -1,7 +1,5 @@
 //! `play`: serves the page of a run, and computes the branches that its user asks for.
 
-mod branches;
-mod futures;
 mod guard;
 mod server;
 mod session;
@@ -26,7 +24,7 @@ pub(crate) fn run(catalog: &Catalog, args: &PlayArgs) -> Result<u8, Failure> {
     }
     let Some(seed) = failing_seed(&opened, args.run.seed) else { return Ok(EXIT_CODE) };
     let opened = opened.drawn(seed);
-    let mut session = Session::new(&opened, seed);
+    let mut session = Session::new(&opened, seed)?;
 
     let server = server::start(args.port)?;
     print(&joined([
@@ -40,7 +38,7 @@ pub(crate) fn run(catalog: &Catalog, args: &PlayArgs) -> Result<u8, Failure> {
     for job in server.jobs {
         // The page may have been closed meanwhile.
         let _ = job.reply.send(session.handle(job.request));
-        session.tidy_up();
+        session.branches.tidy_up();
     }
     Err(Failure::Internal("the server has ended".to_owned()))
 }

@@ -213,7 +213,7 @@ fn as_json(scenario: &Scenario, seed: u64, finished: &Finished, account: &Accoun
 
 fn show_places(ready: &dyn Runnable, seed: u64) {
     let finished = ready.run_with(seed, RunOptions { places: true, ..RunOptions::default() });
-    for line in places::table(&finished.observations.places.visits) {
+    for line in places::table(&finished.observations.places.calls) {
         say(&line);
     }
 }

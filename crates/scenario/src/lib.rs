@@ -48,7 +48,7 @@ pub use file::{RunConfig, ScenarioFile, Seed, SeedRange};
 pub use interned::Name;
 pub use load::{Scenario, Strict, apply_override, apply_value, id_of};
 #[doc(hidden)]
-pub use load::{bytes_of, full_path, json_of, synonyms::split_command, value_of_text};
+pub use load::{bytes_of, full_path, json_of, read_with_roles, synonyms::split_command, value_of_text};
 #[doc(hidden)]
 pub use names::check_catchers;
 pub use options::{Observations, Repeat, RunOptions};

@@ -22,6 +22,7 @@ use check::check;
 pub use overrides::{apply_override, apply_value, full_path, value_of_text};
 use place::{DuplicateKey, Tree};
 pub(crate) use reader::{ReadError, read};
+pub use roles::read_with_roles;
 use serde_json::Value;
 pub use source::bytes_of;
 use source::{STDIN, in_failure_file, text_of};
@@ -157,6 +158,13 @@ impl Scenario {
             recorded_digest: None,
             former: None,
         })
+    }
+
+    /// Reads the text again as far as possible, with these overrides instead of its own.
+    #[doc(hidden)]
+    pub fn with_overrides(&self, overrides: &[String]) -> Result<Self, ScenarioError> {
+        let again = Self::parse_with_roles(&self.text, &self.origin, overrides, &[])?;
+        Ok(Scenario { recorded_digest: self.recorded_digest.clone(), ..again })
     }
 
     /// Returns whether a fault has a target that only the protocol can know.

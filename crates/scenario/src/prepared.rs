@@ -150,7 +150,7 @@ fn check_faults(file: &ScenarioFile, family: &Outline, members: u32, found: &mut
 
 /// Returns the names that the protocol has for nodes. If the configuration has errors, which are reported later, these
 /// are the names of the default one.
-fn roles_in(protocol: &ProtocolType, file: &ScenarioFile) -> Vec<NodeRole> {
+pub(crate) fn roles_in(protocol: &ProtocolType, file: &ScenarioFile) -> Vec<NodeRole> {
     let mut file = file.clone();
     crate::spelling::respell_names(&mut file, protocol);
     let config = checked_config(protocol, &file, &mut Vec::new()).or_else(|| {

@@ -1,9 +1,10 @@
 //! Runs scenarios without a type parameter for the protocol, for sweeps and commands.
 
+use crate::prepared::roles_in;
 use crate::run::AnyRun;
 use crate::{Observations, Parting, Prepared, Repeat, Replay, RunOptions, Scenario, ScenarioError, Twice, Verdict};
 use splitbrain_core::node::monitor::Progress;
-use splitbrain_core::node::{Harness, Nanos};
+use splitbrain_core::node::{Harness, Nanos, NodeRole};
 use splitbrain_core::spec::history::Operation;
 use splitbrain_core::spec::measure::{Arguments, MeasureInfo, Sample};
 use splitbrain_engine::cluster::panics::catch_panic;
@@ -80,6 +81,11 @@ pub trait Runnable: Seeded {
     #[doc(hidden)]
     fn declared(&self) -> &Scenario {
         self.scenario()
+    }
+    /// Returns the further names that faults can use for nodes: the zones, and the roles of the protocol.
+    #[doc(hidden)]
+    fn roles(&self) -> Vec<NodeRole> {
+        Vec::new()
     }
     /// Returns the configuration of the protocol as JSON, including all defaults.
     fn config(&self) -> serde_json::Value;
@@ -206,6 +212,12 @@ impl Runnable for Prepared {
 
     fn declared(&self) -> &Scenario {
         &self.declared
+    }
+
+    fn roles(&self) -> Vec<NodeRole> {
+        let file = &self.scenario.file;
+        let zones = file.network.zones.iter().map(|(name, nodes)| NodeRole::of(name, nodes.clone()));
+        zones.chain(roles_in(self.protocol(), file)).collect()
     }
 
     fn config(&self) -> serde_json::Value {

@@ -1,44 +1,40 @@
 //! Hunts for failures: spreads seeds over several plans of faults, each with a swarm.
 //!
-//! Many bugs show under almost any plan if the settings are right, and some only under one. So each plan gets a seed in
-//! turn, and every other round prefers broad plans and those whose runs reach rare situations.
+//! One loop runs all hunts in rounds, and a strategy chooses the runs of each round. The result does not depend on the
+//! number of worker threads.
 //!
-//! A *guided* hunt also returns to rare situations: it repeats a run that has reached one up to some time, and draws
-//! everything anew from there (Ecoffet et al. 2021, "First return, then explore").
-//!
-//! The result does not depend on the number of worker threads.
+//! | strategy | runs |
+//! |---|---|
+//! | `plans` | each plan in turn, and more often those that reach rare situations |
+//! | `servers` | short runs of real servers, and branches of them with a failpoint |
+//! | `futures` | runs that share their past with a branch of `play` |
 
 use crate::exercised::Exercised;
 use crate::shrink::Reason;
-use crate::swarm::Swarm;
-use job::{Job, Ran};
-use servers::Guide;
-use splitbrain_core::node::{Nanos, Stream};
+use job::{Job, RunResult};
 use splitbrain_core::spec::sometimes::Sometimes;
 use splitbrain_engine::observe::coverage::SITUATIONS;
 use splitbrain_results::{Journal, Record};
 use splitbrain_scenario::{Runnable, SeedRange};
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::AtomicBool;
+use strategy::{Strategy, rarity};
 
+mod candidates;
+pub(crate) mod futures;
 mod job;
 mod plans;
+mod rounds;
 mod search;
 mod servers;
+mod strategy;
 
+pub use candidates::Candidate;
 #[doc(hidden)]
-pub use {search::Search, servers::ForServers};
-
-/// A swarm with the name of its plan.
-pub struct Candidate {
-    /// The name of the plan, or `none` for the faults of the scenario itself.
-    pub plan: String,
-    /// The scenarios to draw.
-    pub swarm: Swarm,
-}
-
-fn swarms(candidates: &[Candidate]) -> Vec<&Swarm> {
-    candidates.iter().map(|candidate| &candidate.swarm).collect()
-}
+pub use {
+    candidates::{ForServers, candidates},
+    rounds::Stop,
+    search::Search,
+};
 
 /// How a hunt goes on, and when it ends.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -108,14 +104,25 @@ pub struct Hunt {
     pub exercised: Exercised,
     /// Whether an interrupt has ended the hunt early.
     pub is_interrupted: bool,
-    /// For each situation, the number of runs that have reached it, and the latest of these runs.
-    reached: Vec<(u64, Option<Origin>)>,
-    guide: Option<Guide>,
+    #[doc(hidden)]
+    pub details: HuntDetails,
+}
+
+/// The part of a [`Hunt`] that only strategies and reports read.
+#[derive(Clone, Default)]
+#[doc(hidden)]
+pub struct HuntDetails {
+    /// For each situation, the number of runs that have reached it.
+    reached: Vec<u64>,
     /// For each failure, a sentence about each failpoint that has struck in its first run.
-    #[doc(hidden)]
     pub strikes: Vec<Vec<String>>,
-    #[doc(hidden)]
     pub is_out_of_time: bool,
+    /// `None` if the hunt has no failpoints.
+    pub places: Option<PlaceCount>,
+    /// The indexes of the plans that mean nothing for the cluster.
+    pub skipped_plans: Vec<usize>,
+    /// The number of kinds of faults that a hunt for servers has not got to in its short runs.
+    pub untried_episodes: usize,
 }
 
 /// The number of places that servers have reached, and of those at which a failpoint has struck.
@@ -128,14 +135,6 @@ pub struct PlaceCount {
     pub branches: u64,
 }
 
-/// A run to return to.
-#[derive(Clone, Debug)]
-struct Origin {
-    job: Job,
-    /// The length of the run without its recovery phase.
-    length: Nanos,
-}
-
 /// Runs `seeds`. Calls `progress` after each round. An interrupt ends the hunt early.
 pub fn hunt(
     candidates: &[Candidate],
@@ -144,113 +143,65 @@ pub fn hunt(
     interrupted: &AtomicBool,
     mut progress: impl FnMut(&Hunt),
 ) -> Hunt {
-    let search = Search { candidates, method, servers: None, known: &[], is_late: &|| false, interrupted };
-    search.run(seeds, &mut Journal::none(), &mut progress)
+    let stop = Stop { at_first_failure: method.first, known: &[], is_late: &|| false, interrupted };
+    Search { candidates, is_guided: method.guided, servers: None, stop }.run(seeds, &mut Journal::none(), &mut progress)
 }
-
-/// Returns how rare a situation is that `count` runs have reached, in parts of [`RAREST`].
-fn rarity(count: u64) -> u64 {
-    RAREST / count.max(1)
-}
-
-/// The rarity of a situation that a single run has reached.
-const RAREST: u64 = 1 << 20;
 
 impl Hunt {
-    /// Returns `None` if the hunt has no failpoints.
-    #[doc(hidden)]
-    pub fn places(&self) -> Option<PlaceCount> {
-        self.guide.as_ref().filter(|guide| guide.has_failpoints()).map(|guide| guide.atlas.count())
-    }
-
-    /// Returns whether a plan means nothing for the cluster.
-    #[doc(hidden)]
-    pub fn skips(&self, plan: usize) -> bool {
-        self.guide.as_ref().is_some_and(|guide| guide.skips(plan)) && self.tallies[plan].seeds == 0
-    }
-
-    /// Returns the number of kinds of faults that a hunt for servers has not got to in its short runs.
-    #[doc(hidden)]
-    pub fn untried_episodes(&self) -> usize {
-        self.guide.as_ref().map_or(0, Guide::untried_episodes)
-    }
-
-    fn new(candidates: &[Candidate], guide: Option<Guide>) -> Self {
-        // The features of servers are faults, which the short runs have anyway.
-        let exercised = Exercised::new(&if guide.is_some() { Vec::new() } else { swarms(candidates) });
+    fn new(plans: usize) -> Self {
         Hunt {
-            guide,
-            strikes: Vec::new(),
-            is_out_of_time: false,
-            tallies: vec![Tally::default(); candidates.len()],
+            tallies: vec![Tally::default(); plans],
             count: 0,
-            undecided: None,
             found: Vec::new(),
+            undecided: None,
             bugs: Vec::new(),
             sometimes: Sometimes::default(),
-            exercised,
+            exercised: Exercised::new(&[]),
             is_interrupted: false,
-            reached: vec![(0, None); SITUATIONS],
+            details: HuntDetails { reached: vec![0; SITUATIONS], ..HuntDetails::default() },
         }
     }
 
-    fn add(&mut self, candidates: &[Candidate], Record { digest, failure, result: ran }: Record<Ran>) {
-        self.count += 1;
-        self.sometimes.merge(&ran.sometimes);
-        let Job { plan, seed, .. } = ran.job;
-        self.exercised.add((plan, seed, &digest), &ran.signs);
+    fn add(&mut self, strategy: &mut dyn Strategy, record: Record<RunResult>) {
+        strategy.learn(&record, self);
 
-        if let Some((guide, sighting)) = self.guide.as_mut().zip(ran.sighting.as_ref()) {
-            guide.learn(&ran.job, sighting, failure.is_none() && ran.undecided.is_none());
-        }
+        let Record { digest, failure, result } = record;
+        let Job { plan, seed, .. } = result.job;
+        self.count += 1;
+        self.sometimes.merge(&result.sometimes);
+        self.exercised.add((plan, seed, &digest), &result.signs);
 
         let tally = &mut self.tallies[plan];
         tally.seeds += 1;
-        for situation in ran.situations() {
-            let (count, origin) = &mut self.reached[situation];
+        for situation in result.situations() {
+            let count = &mut self.details.reached[situation];
             *count += 1;
             tally.new += u64::from(*count == 1);
             tally.rare += rarity(*count);
-            *origin = Some(Origin { job: ran.job.clone(), length: ran.length });
         }
 
-        self.bugs.extend(ran.bugs.iter().skip(self.bugs.len()).map(|(bug, _)| (bug.clone(), 0)));
-        for ((_, seeds), (_, has_acted)) in self.bugs.iter_mut().zip(&ran.bugs) {
+        self.bugs.extend(result.bugs.iter().skip(self.bugs.len()).map(|(bug, _)| (bug.clone(), 0)));
+        for ((_, seeds), (_, has_acted)) in self.bugs.iter_mut().zip(&result.bugs) {
             *seeds += u64::from(*has_acted);
         }
 
-        if let Some(why) = ran.undecided {
+        if let Some(why) = result.undecided {
             tally.undecided += 1;
-            self.undecided.get_or_insert_with(|| Undecided { seed, drawn: ran.job.draw(candidates), why });
+            self.undecided.get_or_insert_with(|| Undecided { seed, drawn: strategy.draw(&result.job), why });
         }
 
-        let (Some(check), Some((form, evidence))) = (failure, ran.evidence) else { return };
+        let (Some(check), Some((form, evidence))) = (failure, result.evidence) else { return };
         tally.failed += 1;
         let reason = Reason { check, form };
-        let known = self.found.iter().position(|found| found.reason == reason).unwrap_or_else(|| {
-            let (drawn, by_plan) = (ran.job.draw(candidates), vec![0; self.tallies.len()]);
+        let index = self.found.iter().position(|found| found.reason == reason).unwrap_or(self.found.len());
+        if index == self.found.len() {
+            let drawn = strategy.draw(&result.job);
+            let by_plan = vec![0; self.tallies.len()];
             self.found.push(Found { seed, after: self.count, drawn, reason, evidence, by_plan });
-            self.strikes.push(ran.sighting.into_iter().flat_map(|own| own.hits).map(|hit| hit.text).collect());
-            self.found.len() - 1
-        });
-        self.found[known].by_plan[plan] += 1;
-    }
 
-    /// Finds out which features have never acted, unless there is a failure to report instead.
-    fn conclude(&mut self, candidates: &[Candidate], interrupted: &AtomicBool) {
-        if self.found.is_empty() && !interrupted.load(Ordering::Relaxed) {
-            self.exercised.compare(&swarms(candidates));
+            let injections = result.coverage.unwrap_or_default().injections;
+            self.details.strikes.push(injections.into_iter().map(|injection| injection.text).collect());
         }
+        self.found[index].by_plan[plan] += 1;
     }
-}
-
-/// Chooses a place at random, in proportion to its weight.
-fn choose(weights: &[u64], draws: &mut Stream) -> usize {
-    let mut left = draws.below(weights.iter().sum::<u64>().max(1));
-    let passes = |weight: &&u64| {
-        let passes = left >= **weight;
-        left = left.saturating_sub(**weight);
-        passes
-    };
-    weights.iter().take_while(passes).count().min(weights.len() - 1)
 }

@@ -1,5 +1,6 @@
 //! Searches over many runs, on several threads: sweeps and hunts over seeds, and the search of every interleaving.
 
+pub mod branches;
 pub mod cause;
 pub mod crash_points;
 pub mod first;

@@ -93,7 +93,7 @@ pub struct Armed {
 
 /// A call at a place.
 #[derive(Clone, Debug)]
-pub struct Visit {
+pub struct ObservedCall {
     pub time: Nanos,
     pub node: NodeId,
     pub place: Arc<Place>,
@@ -105,19 +105,19 @@ pub struct Strike {
     pub by: usize,
     pub side: Side,
     pub action: FailpointAction,
-    pub visit: Visit,
+    pub call: ObservedCall,
 }
 
 impl Strike {
     pub fn describe(&self) -> String {
-        format!("{} {} {}", self.action.word(), self.side.word(), self.visit.place)
+        format!("{} {} {}", self.action.word(), self.side.word(), self.call.place)
     }
 }
 
 /// What has happened at the places of a run.
 #[derive(Debug, Default)]
 pub struct Observed {
-    pub visits: Vec<Visit>,
+    pub calls: Vec<ObservedCall>,
     pub strikes: Vec<Strike>,
     /// The number of unsynced changes at the latest power failure that a failpoint has caused.
     pub unsynced: usize,
@@ -147,17 +147,18 @@ impl Failpoints {
 
     /// Counts a call, and returns the strike that is due at it.
     pub fn visit(&mut self, node: NodeId, place: Arc<Place>, matches: &dyn Fn(&Selector) -> bool) -> Option<Strike> {
-        let (visit, mut due) = (Visit { time: self.now, node, place }, None);
+        let call = ObservedCall { time: self.now, node, place };
+        let mut due = None;
         for armed in self.armed.iter_mut().filter(|armed| armed.nodes.contains(&node) && matches(&armed.selector)) {
             if armed.spared > 0 {
                 armed.spared -= 1;
             } else if due.is_none() {
-                due = Some(Strike { by: armed.by, side: armed.side, action: armed.action, visit: visit.clone() });
+                due = Some(Strike { by: armed.by, side: armed.side, action: armed.action, call: call.clone() });
             }
         }
 
         if let Some(observed) = &mut self.observed {
-            observed.visits.push(visit);
+            observed.calls.push(call);
         }
         due
     }
@@ -168,9 +169,14 @@ impl Failpoints {
             return false;
         }
 
-        self.holding.extend((strike.action != FailpointAction::Error).then_some(strike.by));
+        // After an error, the thread continues at once.
+        if strike.action != FailpointAction::Error {
+            self.holding.insert(strike.by);
+        }
         self.struck.push(strike.clone());
-        self.observed.iter_mut().for_each(|observed| observed.strikes.push(strike.clone()));
+        if let Some(observed) = &mut self.observed {
+            observed.strikes.push(strike.clone());
+        }
         true
     }
 }

@@ -47,7 +47,7 @@ impl TimedRun<'_> {
     }
 
     fn carry_out(&mut self, strike: Strike) {
-        let (by, node, length) = (strike.by, strike.visit.node, self.plan[strike.by].length);
+        let (by, node, length) = (strike.by, strike.call.node, self.plan[strike.by].length);
         let lasts =
             if let Window::For(length) = length { format!(", for {}", length.rounded()) } else { String::new() };
         let text = format!("reaches a failpoint: {}{lasts}", strike.describe());

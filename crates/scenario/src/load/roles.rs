@@ -4,9 +4,11 @@
 
 use super::read;
 use super::short_forms::{SHAPES, items};
+use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 use splitbrain_core::node::{NodeId, NodeRole};
 use splitbrain_core::spec::names::meant;
+use splitbrain_core::spec::story::some_of;
 use splitbrain_engine::faults::declared::Party;
 
 /// Replaces all known names. Returns the other ones that are no targets.
@@ -18,6 +20,19 @@ pub(super) fn resolve(scenario: &mut Value, roles: &[NodeRole]) -> Vec<String> {
         fault.get_mut("shape").into_iter().for_each(|shape| names.replace_in_shape(shape));
     }
     names.unknown
+}
+
+/// Reads a target or a list of parties, in which these roles can stand for nodes.
+#[doc(hidden)]
+pub fn read_with_roles<T: DeserializeOwned>(mut written: Value, roles: &[NodeRole]) -> Result<T, String> {
+    let mut names = Names { known: roles.to_vec(), unknown: Vec::new() };
+    names.replace(&mut written);
+    serde_json::from_value(written).map_err(|why| {
+        if names.unknown.is_empty() || roles.is_empty() {
+            return why.to_string();
+        }
+        format!("{why}; this cluster also has {}", some_of(roles.iter().map(|role| format!("`{}`", role.name))))
+    })
 }
 
 fn zones(scenario: &Value) -> Vec<NodeRole> {

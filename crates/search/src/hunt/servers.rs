@@ -1,42 +1,57 @@
-//! Chooses the runs of a hunt for real servers, where each run takes seconds.
+//! The strategy for real servers, where each run takes seconds.
 //!
-//! It begins with short runs of a few faults. Each run shows the places that the servers have reached. Most later runs
-//! are *branches*: they repeat an earlier run up to a place, and let a failpoint strike there. The long runs of the
-//! named plans get a small share.
+//! It begins with short runs of a few faults. The coverage of a run is the set of *places*, or call sites, that its
+//! servers have reached. Most later runs are *branches*: they repeat a run of the corpus up to a place, and let a
+//! failpoint strike there. The long runs of the named plans get a small share.
 //!
 //! | module | content |
 //! |---|---|
-//! | `edit`, `episodes` | what the hunt adds to a scenario; the faults of short runs |
-//! | `sighting`, `atlas` | the places of one run, and of all runs |
+//! | `mutation`, `episodes` | what the hunt adds to a scenario; the faults of short runs |
+//! | `coverage`, `corpus` | the places of one run; the runs that reach each place |
 //! | `branch` | the failpoint of a branch |
 
-mod atlas;
 mod branch;
-mod edit;
+mod corpus;
+mod coverage;
 mod episodes;
-mod sighting;
+mod mutation;
 
-use super::Candidate;
-use super::job::Job;
-use atlas::Atlas;
+use super::job::{Job, RunResult, failure_of};
+use super::strategy::Strategy;
+use super::{Candidate, ForServers, Hunt};
+use corpus::Corpus;
 use episodes::{Cluster, Episode};
+use serde_json::json;
 use splitbrain_core::node::{Nanos, Stream};
 use splitbrain_engine::faults::declared::{Fault, Kind};
+use splitbrain_results::Record;
+use splitbrain_scenario::{Difference, Finished, Repeat, RunOptions, Runnable, Twice};
 use std::collections::{BTreeSet, VecDeque};
 
-pub(super) use edit::Edit;
-pub(super) use sighting::Sighting;
+pub(super) use coverage::Coverage;
+pub(super) use mutation::Mutation;
 
-/// How a hunt for servers uses its candidates.
-#[derive(Clone, Copy, Debug)]
-#[doc(hidden)]
-pub struct ForServers {
-    /// The candidate that has only the actions. Short runs add their faults to it.
-    pub short: usize,
-    /// The one with the faults of the scenario.
-    pub own: Option<usize>,
-    pub has_failpoints: bool,
-}
+/// The unit of all times that the hunt draws, so that commands and files stay readable.
+const MILLISECOND: Nanos = Nanos::from_millis(1);
+
+/// Early results change the most, and later rounds can keep more threads busy. So rounds begin with this many runs,
+/// and grow by as many after every [`ROUND_GROWS_EVERY`] runs.
+const ROUND_STEP: usize = 2;
+const ROUND_GROWS_EVERY: usize = 8;
+const ROUND_MAX: usize = 64;
+
+/// Threads idle at the end of a batch, so each thread after the first makes it longer by this many runs.
+const BATCH_PER_THREAD: usize = 7;
+
+/// A second run doubles the cost. So the hunt looks for nondeterminism only in its first runs, and then now and then.
+const WARY_FIRST: u64 = 2;
+const WARY_EVERY: u64 = 32;
+
+/// A check hides others if it fails in one of this many runs, and at least [`FREQUENT_MIN`] times.
+const FREQUENT_ONE_IN: u64 = 16;
+const FREQUENT_MIN: u64 = 3;
+/// Such a check can fail in several ways, so one of this many runs keeps it.
+const KEPT_ONE_IN: u64 = 4;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Turn {
@@ -61,92 +76,191 @@ const CYCLE: [Turn; 16] = {
     ]
 };
 
-pub(super) struct Guide {
+pub(super) struct Servers<'a> {
+    candidates: &'a [Candidate],
     roles: ForServers,
     cluster: Cluster,
     /// The plans that mean something for this cluster, with the next one first.
     plans: VecDeque<usize>,
-    pub atlas: Atlas,
+    corpus: Corpus,
     /// Branches that differ from an earlier one only in their length, or in what their power failure leaves.
     variants: VecDeque<Job>,
-    tried: BTreeSet<Episode>,
+    untried: BTreeSet<Episode>,
     runs: usize,
     short_runs: usize,
 }
 
-impl Guide {
-    pub fn new(candidates: &[Candidate], roles: ForServers, shard: usize) -> Guide {
+impl<'a> Servers<'a> {
+    pub fn new(candidates: &'a [Candidate], roles: ForServers, shard: usize) -> Self {
         let cluster = Cluster::of(candidates, roles.short);
+        // A shard gets to few plans, so each begins with another one.
         let mut plans = useful_plans(candidates, roles);
         plans.rotate_left(shard % plans.len().max(1));
-        Guide {
+
+        Servers {
+            candidates,
             roles,
+            untried: cluster.fitting_episodes().into_iter().collect(),
             cluster,
             plans,
-            atlas: Atlas::default(),
+            corpus: Corpus::default(),
             variants: VecDeque::new(),
-            tried: BTreeSet::new(),
             runs: 0,
             short_runs: 0,
         }
     }
 
-    pub fn skips(&self, plan: usize) -> bool {
-        plan != self.roles.short && Some(plan) != self.roles.own && !self.plans.contains(&plan)
-    }
-
-    pub fn untried_episodes(&self) -> usize {
-        self.cluster.untried(&self.tried)
-    }
-
-    pub fn has_failpoints(&self) -> bool {
-        self.roles.has_failpoints
-    }
-
-    /// Returns the number of runs that are chosen together. Early results change the most, and later rounds can keep
-    /// more threads busy.
-    pub fn round_size(&self) -> usize {
-        (self.runs / 8 * 2).clamp(2, 64)
-    }
-
-    pub fn next(&mut self, seed: u64, draws: &mut Stream) -> Job {
+    fn next(&mut self, seed: u64, draws: &mut Stream) -> Job {
         let turn = OPENING.get(self.runs).unwrap_or_else(|| &CYCLE[(self.runs - OPENING.len()) % CYCLE.len()]);
         self.runs += 1;
 
         let job = match turn {
             Turn::Short => None,
             Turn::Own => self.roles.own.map(|plan| Job::new(plan, seed)),
-            Turn::Plan => {
-                self.plans.pop_front().inspect(|plan| self.plans.push_back(*plan)).map(|plan| Job::new(plan, seed))
-            }
-            Turn::Branch => self.variants.pop_front().or_else(|| {
-                self.atlas.next_try(draws).map(|(lead, tries)| branch::at(lead, tries, &self.cluster, draws))
-            }),
-            Turn::Again => self.atlas.rare_episodes(draws).map(|episodes| self.short_run(seed, episodes, draws)),
+            Turn::Plan => self.next_plan().map(|plan| Job::new(plan, seed)),
+            Turn::Branch if !self.variants.is_empty() => self.variants.pop_front(),
+            Turn::Branch => self.corpus.next_target(draws).map(|target| branch::at(&target, &self.cluster, draws)),
+            Turn::Again => self.corpus.rare_episodes(draws).map(|episodes| self.short_run(seed, episodes, draws)),
         };
+        // A turn that has nothing to try goes to a short run too.
         job.unwrap_or_else(|| {
             self.short_runs += 1;
             self.short_run(seed, self.cluster.episodes(self.short_runs - 1, draws), draws)
         })
     }
 
+    fn next_plan(&mut self) -> Option<usize> {
+        let plan = self.plans.pop_front()?;
+        self.plans.push_back(plan);
+        Some(plan)
+    }
+
     fn short_run(&self, seed: u64, episodes: Vec<Episode>, draws: &mut Stream) -> Job {
-        Job { edit: Some(self.cluster.short_run(episodes, draws)), ..Job::new(self.roles.short, seed) }
+        Job { mutation: Some(self.cluster.short_run(episodes, draws)), ..Job::new(self.roles.short, seed) }
     }
 
-    pub fn learn(&mut self, job: &Job, sighting: &Sighting, has_passed: bool) {
-        self.cluster.start_up = self.cluster.start_up.into_iter().chain(sighting.first_answer).min();
-        self.tried.extend(job.edit.iter().flat_map(|edit| &edit.episodes));
+    fn update_figures(&self, hunt: &mut Hunt) {
+        hunt.details.places = self.roles.has_failpoints.then(|| self.corpus.count());
+        hunt.details.untried_episodes = self.untried.len();
+    }
+}
 
-        self.atlas.add(job, sighting, has_passed);
-        if !has_passed {
-            return;
+impl Strategy for Servers<'_> {
+    /// Tracks no features. Those of servers are faults, which the short runs have anyway.
+    fn begin(&self) -> Hunt {
+        let ForServers { short, own, .. } = self.roles;
+        let is_skipped = |plan: &usize| *plan != short && Some(*plan) != own && !self.plans.contains(plan);
+
+        let mut hunt = Hunt::new(self.candidates.len());
+        hunt.details.skipped_plans = (0..self.candidates.len()).filter(is_skipped).collect();
+        self.update_figures(&mut hunt);
+        hunt
+    }
+
+    fn plan(&self, index: usize) -> &str {
+        &self.candidates[index].plan
+    }
+
+    fn round_size(&self) -> usize {
+        (self.runs / ROUND_GROWS_EVERY * ROUND_STEP).clamp(ROUND_STEP, ROUND_MAX)
+    }
+
+    fn batch_size(&self) -> usize {
+        1 + BATCH_PER_THREAD * (rayon::current_num_threads() - 1)
+    }
+
+    fn choose(&mut self, _: u64, seeds: &[u64], hunt: &Hunt, draws: &mut Stream) -> Vec<Job> {
+        let mut jobs = Vec::new();
+        for seed in seeds {
+            let mut job = self.next(*seed, draws);
+            // A branch needs the exceptions of its parent to get as far.
+            if draws.below(KEPT_ONE_IN) != 0 && job.except.is_empty() {
+                job.except = frequent_checks(hunt);
+            }
+            jobs.push(job);
         }
-        match branch::extended(job, &self.cluster).filter(|_| self.atlas.pursue(sighting)) {
-            Some(longer) => self.variants.push_back(longer),
-            None => self.variants.extend(branch::with_other_disks(job, sighting.unsynced)),
+        jobs
+    }
+
+    fn draw(&self, job: &Job) -> Box<dyn Runnable> {
+        let swarm = &self.candidates[job.plan].swarm;
+        let Some(mutation) = &job.mutation else { return swarm.draw(job.seed) };
+
+        let needed = mutation.overrides(swarm.declared());
+        let exceptions = job.except.iter().map(|check| format!("expect.except+={}", json!(check)));
+        let all: Vec<String> = needed.iter().cloned().chain(exceptions).collect();
+
+        // A scenario that names a check does not allow an exception for it.
+        let drawn = swarm.draw_with(job.seed, &all).or_else(|| swarm.draw_with(job.seed, &needed));
+        drawn.unwrap_or_else(|| swarm.draw(job.seed))
+    }
+
+    fn run(&self, job: &Job, number: u64, hunt: &Hunt) -> Record<RunResult> {
+        let drawn = &*self.draw(job);
+        let places = self.roles.has_failpoints;
+        let run = |repeat| drawn.run_with(job.seed, RunOptions { repeat, places, ..RunOptions::default() });
+
+        let is_wary = number < WARY_FIRST || number.is_multiple_of(WARY_EVERY);
+        let mut finished = run(if is_wary { Repeat::Warily } else { Repeat::Never });
+
+        // A new failure that cannot be repeated accuses nobody.
+        let is_new = |(reason, _)| hunt.found.iter().all(|found| found.reason != reason);
+        if !is_wary && failure_of(drawn, &finished).is_some_and(is_new) {
+            finished = compared(&finished, run(Repeat::Never));
+        }
+
+        let coverage = Coverage::of(job, &finished, drawn.scenario().file.run.length);
+        let mut record = job.record(self.plan(job.plan), drawn, failure_of(drawn, &finished), finished.summary);
+        record.result.coverage = Some(coverage);
+        record
+    }
+
+    fn learn(&mut self, record: &Record<RunResult>, hunt: &mut Hunt) {
+        // The results of older versions have no coverage.
+        let RunResult { job, coverage: Some(coverage), undecided, .. } = &record.result else { return };
+        let has_passed = record.failure.is_none() && undecided.is_none();
+
+        self.cluster.start_up = self.cluster.start_up.into_iter().chain(coverage.first_answer).min();
+        if let Some(mutation) = &job.mutation {
+            self.untried.retain(|episode| !mutation.episodes.contains(episode));
+        }
+        self.corpus.add(job, coverage, has_passed);
+        self.update_figures(hunt);
+
+        // The variants of a failing branch would only fail again.
+        if has_passed && job.prefix().is_some() {
+            if self.corpus.pursue(coverage) {
+                self.variants.push_back(branch::extended(job, &self.cluster));
+            } else {
+                self.variants.extend(branch::with_other_disks(job, coverage.unsynced));
+            }
         }
     }
+}
+
+/// Returns the checks that end so many runs that other failures may stay hidden.
+fn frequent_checks(hunt: &Hunt) -> Vec<String> {
+    let least = (hunt.count / FREQUENT_ONE_IN).max(FREQUENT_MIN);
+    let mut checks = Vec::new();
+    for found in &hunt.found {
+        if found.by_plan.iter().sum::<u64>() >= least && found.reason.lets_run_go_on() {
+            checks.push(found.reason.check.clone());
+        }
+    }
+    checks.dedup();
+    checks
+}
+
+/// Returns the second run of a seed, with its differences from the first.
+fn compared(first: &Finished, mut second: Finished) -> Finished {
+    let digests = [first.summary.digest.clone(), second.summary.digest.clone()];
+    let verdicts = [first.verdict.kind, second.verdict.kind];
+    let parts = [("digest", digests[0] != digests[1]), ("verdict", first.verdict != second.verdict)];
+    let parts: Vec<&str> = parts.into_iter().filter(|(_, differs)| *differs).map(|(part, _)| part).collect();
+    if !parts.is_empty() {
+        second.twice = Some(Twice::Differs(Box::new(Difference { parts, digests, verdicts, parting: None })));
+    }
+    second
 }
 
 /// Leaves out the plans that have no fault for this cluster, or the same faults as another one.
@@ -160,20 +274,18 @@ fn useful_plans(candidates: &[Candidate], roles: ForServers) -> VecDeque<usize> 
     };
 
     let mut seen = vec![faults_of(roles.short)];
-    let is_new = |plan: &usize| {
-        let faults = faults_of(*plan);
-        let is_new = !seen.contains(&faults);
-        seen.push(faults);
-        is_new
-    };
-    (0..candidates.len()).filter(|plan| Some(*plan) != roles.own).filter(is_new).collect()
+    let mut plans = VecDeque::new();
+    for plan in 0..candidates.len() {
+        let faults = faults_of(plan);
+        if Some(plan) != roles.own && !seen.contains(&faults) {
+            seen.push(faults);
+            plans.push_back(plan);
+        }
+    }
+    plans
 }
 
-fn pick<T: Clone>(values: &[T], draws: &mut Stream) -> T {
-    values[draws.below(values.len() as u64) as usize].clone()
-}
-
-/// Rounds a time down, so that commands and files stay readable.
+/// Rounds a time down to whole milliseconds.
 fn in_millis(time: Nanos) -> Nanos {
-    Nanos::from_millis(time.0 / 1_000_000)
+    MILLISECOND * (time.0 / MILLISECOND.0)
 }

@@ -106,8 +106,8 @@ impl Server {
         let (outputs, status) = service.program.run(now);
 
         let mut loses_power = false;
-        for Strike { action, visit, .. } in failpoints.borrow().struck.iter().filter(|own| own.visit.node == cx.id()) {
-            service.disk_has_failed |= *action == FailpointAction::Error && visit.place.call != CallKind::Send;
+        for Strike { action, call, .. } in failpoints.borrow().struck.iter().filter(|own| own.call.node == cx.id()) {
+            service.disk_has_failed |= *action == FailpointAction::Error && call.place.call != CallKind::Send;
             loses_power |= action.is_power_failure();
         }
 

@@ -1,134 +1,142 @@
-//! Derives a run from an earlier one.
+//! Derives a run from one of the corpus.
 
-use super::atlas::{Class, Lead};
-use super::edit::{Edit, start_of};
-use super::episodes::{Cluster, fault, power_failure};
-use super::sighting::{Moment, Moments};
-use super::{in_millis, pick};
+use super::corpus::{Class, Target};
+use super::coverage::{InjectionPoint, InjectionPoints};
+use super::episodes::{AT_ONCE, Cluster, LONG, MEDIUM, Tenths, power_failure};
+use super::mutation::{Mutation, start_of};
+use super::{MILLISECOND, in_millis};
 use crate::hunt::job::Job;
-use serde::Deserialize;
-use serde_json::json;
-use splitbrain_core::node::failpoints::{FailpointAction, Side};
+use crate::hunt::strategy::pick;
+use splitbrain_core::node::failpoints::FailpointAction::{self, Crash, CrashAll, Error, Kill, Pause, Stall};
+use splitbrain_core::node::failpoints::Side;
 use splitbrain_core::node::places::CallKind;
 use splitbrain_core::node::{Nanos, Stream};
-use splitbrain_engine::faults::declared::{Failpoint, Fault, Kind};
+use splitbrain_engine::faults::declared::{self, Failpoint, Fault, Kind};
+use std::ops::Range;
 
-/// The `choice` that keeps only data. The next ones keep only names and sizes, and all changes but one.
+/// The `choice` of a power failure that keeps only data.
 const FIRST_DISK: u32 = 1;
-const OTHER_DISKS: usize = 2;
+/// Those that keep only names and sizes, and all changes but one.
+const OTHER_DISKS: [u32; 2] = [2, 3];
+/// Random choices. They cover all eight kinds of loss equally, differ from the fixed ones, and are short to type.
+const RANDOM_DISKS: Range<u32> = 8..1000;
 
-struct Aim {
-    moment: Moment,
+/// No other node notices a failpoint of this length. A stall cannot last 0.
+const BRIEF: Tenths = 1..=5;
+
+/// The shares of the actions after a line of the log or a packet. These announce a new state, which a pause outdates.
+const AFTER_OUTPUT: [FailpointAction; 6] = [Kill, Crash, CrashAll, Stall, Pause, Pause];
+/// Their shares at a change of files. An error allows no further branch, so it gets a small one.
+const AT_FILES: [FailpointAction; 8] = [Kill, Kill, Crash, Crash, CrashAll, Stall, Stall, Error];
+
+/// Where a branch injects which fault.
+struct Choice {
+    point: InjectionPoint,
     side: Side,
     action: FailpointAction,
     disk: u32,
 }
 
-impl Aim {
-    /// The first try at a place is the most promising one for its class.
-    fn at(Moments { own, sync, later }: Moments, tries: u64, draws: &mut Stream) -> Aim {
-        use FailpointAction::{Crash, CrashAll, Error, Kill, Pause, Stall};
-
-        let (moment, side, action) = match (Class::of(own.call), tries) {
+impl Choice {
+    /// The first tries at a place are the most promising ones for its class.
+    fn draw(target: &Target, draws: &mut Stream) -> Choice {
+        let InjectionPoints { own, sync, later } = target.entry.points;
+        let (point, side, action) = match (Class::of(own.call), target.tries) {
             // Whatever replaces the file does not exist yet.
             (Class::Metadata, 0) if own.call == CallKind::Remove => (own, Side::After, Kill),
             // Until the next sync, the change and the data that relies on it can reach the disk in any order.
             (Class::Metadata, 0) => {
                 let side = if sync.is_some() { Side::Before } else { Side::After };
-                return Aim { moment: sync.unwrap_or(own), side, action: Crash, disk: FIRST_DISK };
+                return Choice { point: sync.unwrap_or(own), side, action: Crash, disk: FIRST_DISK };
             }
             // One step of a longer change is durable, and the next has not begun.
             (Class::Sync, 0) | (Class::Metadata, 1) => (own, Side::After, Kill),
             (Class::Write, 0) | (Class::Metadata, 2) => (own, Side::Before, Error),
-            (Class::Log | Class::Send, _) => (
-                pick(&[own, own, later.unwrap_or(own)], draws),
-                Side::After,
-                pick(&[Kill, Crash, CrashAll, Stall, Pause, Pause], draws),
-            ),
-            _ => match pick(&[Kill, Kill, Crash, Crash, CrashAll, Stall, Stall, Error], draws) {
-                action @ (Crash | CrashAll) => (pick(&[sync, sync, later], draws).unwrap_or(own), Side::Before, action),
+            (Class::Log | Class::Send, _) => {
+                (pick(&[own, own, later.unwrap_or(own)], draws), Side::After, pick(&AFTER_OUTPUT, draws))
+            }
+            _ => match pick(&AT_FILES, draws) {
+                // A power failure can lose the most just before a sync.
+                crash @ (Crash | CrashAll) => (pick(&[sync, sync, later], draws).unwrap_or(own), Side::Before, crash),
                 Error => (own, Side::Before, Error),
                 action => (own, pick(&[Side::Before, Side::After], draws), action),
             },
         };
-        Aim { moment, side, action, disk: 8 + draws.below(992) as u32 }
+        Choice { point, side, action, disk: RANDOM_DISKS.start + draws.below(RANDOM_DISKS.len() as u64) as u32 }
+    }
+
+    fn failpoint(&self, length: Nanos) -> Fault {
+        let Choice { point, side, action, disk } = *self;
+        let mut failpoint = Failpoint::new(action).side(side).call(point.call).place(point.place);
+        failpoint.skip = (point.skip > 0).then_some(point.skip);
+        failpoint.choice = action.is_power_failure().then_some(disk);
+
+        let fault = failpoint.on(point.node).at(point.armed_at);
+        if action == Error { fault } else { fault.lasting(length) }
     }
 }
 
-/// Returns a run that equals the lead up to one of its moments, and has a failpoint there.
-pub fn at(Lead { run, moments }: &Lead, tries: u64, cluster: &Cluster, draws: &mut Stream) -> Job {
-    let Aim { moment: Moment { place, call, node, time, armed_at, skip }, side, action, disk } =
-        Aim::at(*moments, tries, draws);
-    let action = match action {
-        FailpointAction::Crash | FailpointAction::CrashAll if !cluster.is_durable => FailpointAction::Kill,
-        FailpointAction::CrashAll if cluster.nodes == 1 => FailpointAction::Crash,
+/// Returns a run that equals that of the target up to one of its injection points, and has a failpoint there.
+pub fn at(target: &Target, cluster: &Cluster, draws: &mut Stream) -> Job {
+    let parent = &*target.entry.job;
+    let mut choice = Choice::draw(target, draws);
+    let InjectionPoint { call, node, time, .. } = choice.point;
+    choice.action = match choice.action {
+        Crash | CrashAll if !cluster.is_durable => Kill,
+        CrashAll if cluster.nodes == 1 => Crash,
         // A later power failure of a plan would meet the data that the sync has dropped.
-        FailpointAction::Error if call == CallKind::Sync && run.plan != cluster.short => FailpointAction::Kill,
+        Error if call == CallKind::Sync && parent.plan != cluster.short => Kill,
         action => action,
     };
-    let failpoint = |at: Nanos, skip: u32, length: Option<Nanos>| {
-        let mut keys = json!({ "target": node, "does": action, "side": side, "call": call, "place": place });
-        keys["skip"] = json!((skip > 0).then_some(skip));
-        keys["choice"] = json!(action.is_power_failure().then_some(disk));
-        fault("failpoint", at, length, keys)
-    };
 
-    let (brief, medium, long) =
-        (cluster.tenths(1, 5, draws), cluster.tenths(15, 40, draws), cluster.tenths(60, 100, draws));
-    let soon = in_millis(time) + brief;
-    let (length, sequel) = match action {
-        FailpointAction::Kill | FailpointAction::Crash | FailpointAction::CrashAll => {
-            (pick(&[brief, brief, brief, medium], draws), Vec::new())
-        }
+    let start = in_millis(time);
+    let [brief, medium, long] = [BRIEF, MEDIUM, LONG].map(|range| cluster.time(range, draws));
+    let mut sequel = None;
+    let length = match choice.action {
+        Kill | Crash | CrashAll => pick(&[brief, brief, brief, medium], draws),
         // A server may refuse all work after an error, until its administrator restarts it.
-        FailpointAction::Error => (
-            Nanos::ZERO,
-            vec![fault(
-                "kill",
-                pick(&[in_millis(time) + cluster.tenths(1, 1, draws), soon], draws),
-                Nanos::ZERO,
-                json!({ "target": node }),
-            )],
-        ),
-        // The other threads may have acknowledged what this one has not done.
-        FailpointAction::Stall if cluster.is_durable && draws.below(2) == 0 => {
-            (brief * 2, vec![power_failure(json!("all"), soon, brief)])
+        Error => {
+            let delay = pick(&[cluster.time(AT_ONCE, draws), brief], draws);
+            sequel = Some(declared::Kill::new().on(node).at(start + delay).lasting(Nanos::ZERO));
+            Nanos::ZERO
         }
-        FailpointAction::Stall => (pick(&[brief, medium, long], draws), Vec::new()),
-        FailpointAction::Pause => (medium, Vec::new()),
+        // The other threads may have acknowledged what this one has not done, so the power fails halfway.
+        Stall if cluster.is_durable && pick(&[true, false], draws) => {
+            sequel = Some(power_failure(declared::Target::All).at(start + brief).lasting(brief));
+            brief * 2
+        }
+        Stall => pick(&[brief, medium, long], draws),
+        Pause => medium,
     };
 
-    let end = sequel.iter().map(start_of).fold(in_millis(time) + length, Nanos::max);
-    // Clients would soon overwrite what a restart has lost, so half of the runs go straight to their final reads.
-    let ends_early = (!matches!(action, FailpointAction::Stall | FailpointAction::Pause) || !sequel.is_empty())
-        && draws.below(2) == 0;
-    let end = end + if ends_early { Nanos::from_millis(1) } else { cluster.aftermath() };
+    // Clients would soon overwrite what a restart has lost, so half of these runs go straight to their final reads.
+    let restarts = !matches!(choice.action, Stall | Pause) || sequel.is_some();
+    let aftermath = if restarts && pick(&[true, false], draws) { MILLISECOND } else { cluster.aftermath() };
+    let end = sequel.iter().map(start_of).fold(start + length, Nanos::max) + aftermath;
 
-    let earlier = run.edit.iter().flat_map(|edit| &edit.faults).filter(|fault| start_of(fault) <= time).cloned();
-    let faults = earlier
-        .chain([failpoint(armed_at, skip, (action != FailpointAction::Error).then_some(length))])
-        .chain(sequel)
-        .collect();
-    Job { edit: Some(Edit { faults, length: end, episodes: Vec::new(), prefix: Some(time) }), ..Job::clone(run) }
+    let mut faults = parent.mutation.clone().unwrap_or_default().faults;
+    faults.retain(|fault| start_of(fault) <= time);
+    faults.push(choice.failpoint(length));
+    faults.extend(sequel);
+    Job { mutation: Some(Mutation { faults, length: end, episodes: Vec::new(), prefix: Some(time) }), ..parent.clone() }
 }
 
-/// If a run is a branch, returns it with more time for a recovery.
-pub fn extended(run: &Job, cluster: &Cluster) -> Option<Job> {
-    let mut longer = run.clone();
-    longer.edit.as_mut().filter(|edit| edit.prefix.is_some())?.length += cluster.aftermath();
-    Some(longer)
+/// Returns a branch with more time for a recovery.
+pub fn extended(branch: &Job, cluster: &Cluster) -> Job {
+    let mut longer = branch.clone();
+    longer.mutation.as_mut().expect("a branch has a mutation").length += cluster.aftermath();
+    longer
 }
 
-/// If a branch ends with the first power failure for its place, returns runs in which that leaves something else.
+/// If a branch ends with the first power failure for its place, returns runs in which that leaves something else. Each
+/// unsynced change after the first allows one more.
 pub fn with_other_disks(branch: &Job, unsynced: usize) -> impl Iterator<Item = Job> {
-    (1..=unsynced.saturating_sub(1).min(OTHER_DISKS) as u32).filter_map(|step| {
+    OTHER_DISKS.into_iter().take(unsynced.saturating_sub(1)).filter_map(|disk| {
         let mut other = branch.clone();
-        let last = other.edit.as_mut().filter(|edit| edit.prefix.is_some())?.faults.last_mut()?;
-        let Kind::Failpoint(Failpoint { choice: Some(FIRST_DISK), .. }) = last.kind else { return None };
-
-        let mut written = json!(last);
-        written["failpoint"]["choice"] = json!(FIRST_DISK + step);
-        *last = Fault::deserialize(written).ok()?;
+        match &mut other.mutation.as_mut()?.faults.last_mut()?.kind {
+            Kind::Failpoint(failpoint) if failpoint.choice == Some(FIRST_DISK) => failpoint.choice = Some(disk),
+            _ => return None,
+        }
         Some(other)
     })
 }

@@ -1,5 +1,6 @@
 //! What a hunt adds to the variant of a seed. It becomes overrides, so one command repeats the run without the hunt.
 
+use super::MILLISECOND;
 use super::episodes::Episode;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -9,7 +10,7 @@ use splitbrain_engine::faults::survivors::Survivors;
 use splitbrain_scenario::{Scenario, full_path};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Edit {
+pub struct Mutation {
     pub faults: Vec<Fault>,
     /// The time at which the faults end.
     pub length: Nanos,
@@ -29,16 +30,20 @@ pub fn fixed_length(Scenario { file, overrides, .. }: &Scenario) -> Option<Nanos
     paths.any(|path| ["run", "run.for"].contains(&full_path(path).as_str())).then_some(file.run.length)
 }
 
-impl Edit {
+impl Mutation {
     /// Whatever the user has set stays.
     pub fn overrides(&self, scenario @ Scenario { file, .. }: &Scenario) -> Vec<String> {
-        let of_user = file.faults.iter().map(|fault| start_of(fault) + Nanos::from_millis(1));
+        let of_user = file.faults.iter().map(|fault| start_of(fault) + MILLISECOND);
         let length = fixed_length(scenario).unwrap_or_else(|| of_user.fold(self.length, Nanos::max));
 
         let mut overrides = vec![format!("run.for={length}")];
-        overrides.extend(file.run.after_faults.is_none().then(|| "run.after_faults=0s".to_owned()));
+        if file.run.after_faults.is_none() {
+            overrides.push("run.after_faults=0s".to_owned());
+        }
         // A node that stays down could not show that it fails to recover.
-        overrides.extend((file.run.survivors == Survivors::Drawn).then(|| "run.survivors=all".to_owned()));
+        if file.run.survivors == Survivors::Drawn {
+            overrides.push("run.survivors=all".to_owned());
+        }
 
         let in_time = self.faults.iter().filter(|fault| start_of(fault) < length);
         overrides.extend(in_time.map(|fault| format!("faults+={}", json!(fault))));

@@ -1,0 +1,90 @@
+//! The scenario of a branch. It is the first scenario with some additions, so it runs from the start like any other.
+
+use splitbrain_core::compact::CompactSort;
+use splitbrain_core::node::Nanos;
+use splitbrain_engine::faults::declared::Fault;
+use splitbrain_engine::overrides::{Draw, Redraw};
+use splitbrain_registry::Entry;
+use splitbrain_scenario::{Expect, Runnable, Scenario, ScenarioError, ScenarioFile, Seed};
+
+/// What one intervention adds to a scenario. It has no effect before `at`.
+#[derive(Clone, Default)]
+pub(crate) struct Change {
+    pub at: Nanos,
+    pub words: String,
+    pub faults: Vec<Fault>,
+    pub draw: Option<Draw>,
+    /// The seed of all random numbers from `at` on.
+    pub seed: Option<u64>,
+}
+
+/// The run from which all branches grow.
+pub(crate) struct Trunk {
+    pub entry: Entry,
+    pub seed: u64,
+    pub scenario: Scenario,
+    /// The expectations that also make sense with other faults.
+    pub of_branches: Expect,
+}
+
+impl Trunk {
+    pub fn new(entry: &Entry, mut scenario: Scenario, seed: u64) -> Self {
+        scenario.file = ScenarioFile { seed: Some(Seed(seed)), seeds: None, schema: None, ..scenario.file };
+
+        // Some checks count only where a scenario names them, and `violates` does that too.
+        let mut of_branches = scenario.file.expect.of_measurements();
+        let is_new_check = |name: &String| !Expect::BREAKABLE.contains(&name.as_str()) && !of_branches.names(name);
+        if let Some(check) = scenario.file.expect.violates.clone().filter(is_new_check) {
+            of_branches.holds.push(check);
+        }
+        Trunk { entry: entry.clone(), seed, scenario, of_branches }
+    }
+
+    pub fn load(&self, changes: &[Change]) -> Result<Box<dyn Runnable>, String> {
+        let mut file = self.scenario.file.clone();
+        for Change { at, faults, draw, seed, .. } in changes.iter().cloned() {
+            file.expect = self.of_branches.clone();
+            file.faults.extend(faults);
+            file.run.draws.extend(draw);
+
+            if let Some(seed) = seed {
+                file.run.redraw.retain(|redraw| redraw.from != at);
+                file.run.redraw.push(Redraw { from: at, seed });
+                file.run.redraw.compact_sort_by_key(|redraw| redraw.from);
+            }
+        }
+        self.prepare(&file).map_err(reason)
+    }
+
+    /// Returns the faults of a plan, if it fits the cluster.
+    pub fn faults_of(&self, plan: &str) -> Option<Vec<Fault>> {
+        let mut file = ScenarioFile { faults: Vec::new(), plan: Some(plan.to_owned()), ..self.scenario.file.clone() };
+        file.expect = self.of_branches.clone();
+        Some(self.prepare(&file).ok()?.scenario().file.faults.clone())
+    }
+
+    /// Goes through the text, so that a branch has exactly the checks and the run of its saved file.
+    fn prepare(&self, file: &ScenarioFile) -> Result<Box<dyn Runnable>, ScenarioError> {
+        let text = file.to_json().expect("a scenario is plain data").to_string();
+        self.entry.load(Scenario::parse_so_far(&text, &self.scenario.origin, &[])?)
+    }
+}
+
+/// Checks that a further fault would change nothing in a run before its own start.
+pub(crate) fn keeps_past(fault: &Fault, file: &ScenarioFile) -> Result<(), &'static str> {
+    // A fault of disks turns every sync of the run into a step.
+    let syncs_are_steps = file.disk.sync.max > Nanos::ZERO || file.faults.iter().any(|own| own.kind.is_on_disks());
+    if fault.kind.is_on_disks() && !syncs_are_steps {
+        return Err("a fault of disks would change the past, because syncs take no time: set `disk.sync`");
+    }
+    if fault.timing.when.is_some() {
+        return Err("`when` counts facts from the start of the run: expected `at`, alone or with `whenever`");
+    }
+    Ok(())
+}
+
+/// Says why a scenario rejects an intervention. Its keys would mean nothing to someone who has not written them.
+pub(super) fn reason(error: ScenarioError) -> String {
+    let messages = error.problems.into_iter().map(|problem| problem.message.replace(" (after --set)", ""));
+    messages.collect::<Vec<_>>().join("; ")
+}

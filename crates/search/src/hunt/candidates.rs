@@ -1,0 +1,86 @@
+//! The swarms among which a hunt spreads its seeds.
+
+use crate::swarm::Swarm;
+use splitbrain_registry::Entry;
+use splitbrain_scenario::ScenarioError;
+
+/// The names of the candidates that are no plans.
+const OWN: &str = "own faults";
+const SHORT: &str = "short runs";
+
+/// The plan that has no faults, except for the actions of servers.
+pub(super) const CALM: &str = "calm";
+
+/// A swarm with the name of its plan.
+pub struct Candidate {
+    /// The name of the plan, or `none` for the faults of the scenario itself.
+    pub plan: String,
+    /// The scenarios to draw.
+    pub swarm: Swarm,
+}
+
+pub(super) fn swarms(candidates: &[Candidate]) -> Vec<&Swarm> {
+    candidates.iter().map(|candidate| &candidate.swarm).collect()
+}
+
+/// Returns a scenario once with its own faults, and once with each plan. If an override chooses a plan, returns only
+/// that.
+#[doc(hidden)]
+pub fn candidates(entry: &Entry, own: Swarm) -> Result<Vec<Candidate>, ScenarioError> {
+    let mut overrides = own.declared().overrides.clone();
+    if let Some(chosen) = overrides.iter().rev().find_map(|change| change.strip_prefix("plan=")) {
+        return Ok(vec![Candidate { plan: chosen.to_owned(), swarm: own }]);
+    }
+
+    // This names a fault of the scenario, so it would make every plan invalid.
+    if own.declared().file.expect.blocks.is_some() {
+        overrides.push("expect.blocks=null".to_owned());
+    }
+    // Some plans need more nodes than the scenario has. The swarm of a model draws their number anyway.
+    let other_sizes = if entry.is_external() { &[] } else { entry.sizes };
+
+    let mut candidates = Vec::new();
+    for plan in entry.plans() {
+        // These are overrides, so that the command that repeats a run has them.
+        let of_plan = ["faults=[]".to_owned(), format!("plan={}", plan.name)];
+        let mut scenario = own.declared().with_overrides(&[&of_plan[..], &overrides].concat())?;
+        for nodes in [scenario.file.nodes].iter().chain(other_sizes) {
+            scenario.file.nodes = *nodes;
+            if let Ok(swarm) = entry.swarm(scenario.clone()) {
+                candidates.push(Candidate { plan: plan.name.to_owned(), swarm });
+                break;
+            }
+        }
+    }
+
+    if !own.plain().scenario().file.faults.is_empty() {
+        candidates.insert(0, Candidate { plan: OWN.to_owned(), swarm: own });
+    }
+    Ok(candidates)
+}
+
+/// How a hunt for servers uses its candidates.
+#[derive(Clone, Copy, Debug)]
+#[doc(hidden)]
+pub struct ForServers {
+    /// The index of the candidate that has only the actions. Short runs add their faults to it.
+    pub(super) short: usize,
+    /// That of the one with the faults of the scenario.
+    pub(super) own: Option<usize>,
+    pub(super) has_failpoints: bool,
+}
+
+impl ForServers {
+    /// Adds the short runs to the candidates. Returns `None` if no servers run, or if the user has chosen a plan.
+    pub fn add_to(candidates: &mut Vec<Candidate>, entry: &Entry, has_failpoints: bool) -> Option<ForServers> {
+        let index_of = |name| candidates.iter().position(|candidate| candidate.plan == name);
+        let calm = &candidates[index_of(CALM)?].swarm;
+        if !calm.plain().harness().runs_servers || candidates.len() == 1 {
+            return None;
+        }
+
+        let roles = ForServers { short: candidates.len(), own: index_of(OWN), has_failpoints };
+        candidates.push(Candidate { plan: SHORT.to_owned(), swarm: entry.swarm(calm.declared().clone()).ok()? });
+        Some(roles)
+    }
+}

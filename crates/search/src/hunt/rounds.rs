@@ -1,0 +1,150 @@
+//! The loop of every hunt. Each round chooses its runs from the results of all earlier rounds, and then runs them in
+//! parallel.
+
+use super::Hunt;
+use super::job::{Job, RunResult};
+use super::strategy::Strategy;
+use crate::shrink::Reason;
+use rayon::prelude::*;
+use splitbrain_core::node::{Purpose, Stream};
+use splitbrain_results::{Journal, Record};
+use splitbrain_scenario::SeedRange;
+use std::sync::OnceLock;
+use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering::Relaxed};
+
+/// When a hunt ends before its last seed.
+#[derive(Clone, Copy)]
+#[doc(hidden)]
+pub struct Stop<'a> {
+    pub at_first_failure: bool,
+    /// The failures that do not end the hunt.
+    pub known: &'a [Reason],
+    /// Tells whether the time of the user is over. That decides how many seeds run, but never what they do.
+    pub is_late: &'a (dyn Fn() -> bool + Sync),
+    pub interrupted: &'a AtomicBool,
+}
+
+impl Stop<'_> {
+    fn follows(&self, record: &Record<RunResult>) -> bool {
+        let (Some(check), Some((form, _))) = (&record.failure, &record.result.evidence) else { return false };
+        self.at_first_failure && !self.known.iter().any(|known| known.check == *check && known.form == *form)
+    }
+}
+
+pub(super) struct Rounds<'a> {
+    strategy: &'a mut dyn Strategy,
+    stop: Stop<'a>,
+    hunt: Hunt,
+}
+
+impl<'a> Rounds<'a> {
+    pub fn new(strategy: &'a mut dyn Strategy, stop: Stop<'a>) -> Self {
+        Rounds { hunt: strategy.begin(), strategy, stop }
+    }
+
+    /// Runs the journal's share of the seeds. Calls `progress` after each batch.
+    pub fn run(mut self, seeds: SeedRange, journal: &mut Journal, progress: &mut dyn FnMut(&Hunt)) -> Hunt {
+        let draws = Stream::new(seeds.first, Purpose::Swarm, u64::from(journal.shard().number - 1));
+        let mut remaining = journal.own(seeds);
+
+        for round in 0.. {
+            let seeds: Vec<u64> = remaining.by_ref().take(self.strategy.round_size()).collect();
+            if seeds.is_empty() {
+                break;
+            }
+
+            let jobs = self.strategy.choose(round, &seeds, &self.hunt, &mut draws.part(round));
+            assert!(jobs.is_empty() || jobs.len() == seeds.len(), "the journal stores each job under one seed");
+
+            let size = self.strategy.batch_size();
+            for (seeds, jobs) in seeds.chunks(size).zip(jobs.chunks(size)) {
+                let goes_on = self.run_batch(seeds, jobs, journal);
+                journal.flush();
+                progress(&self.hunt);
+                if !goes_on || journal.trouble().is_some() {
+                    return self.hunt;
+                }
+            }
+        }
+        self.hunt
+    }
+
+    /// Adds all recorded runs in the order of their seeds, and runs nothing.
+    pub fn merge(mut self, journal: &mut Journal) -> Hunt {
+        while let Some(seed) = journal.next_recorded().filter(|_| !self.stop.interrupted.load(Relaxed)) {
+            if let Some(record) = self.recorded(journal, seed) {
+                self.hunt.add(self.strategy, record);
+            }
+        }
+        self.hunt
+    }
+
+    fn recorded(&self, journal: &mut Journal, seed: u64) -> Option<Record<RunResult>> {
+        let mut record: Record<RunResult> = journal.recorded(seed)?;
+        let plan = &record.result.plan;
+        let Some(index) = (0..self.hunt.tallies.len()).find(|index| self.strategy.plan(*index) == plan) else {
+            let why =
+                format!("seed {seed} has used the plan `{plan}`, which this build does not have for its scenario");
+            journal.fail(why);
+            return None;
+        };
+        record.result.job.plan = index;
+        Some(record)
+    }
+
+    /// Runs the jobs that are not recorded yet, and adds all results in order. Returns whether the hunt goes on.
+    fn run_batch(&mut self, seeds: &[u64], jobs: &[Job], journal: &mut Journal) -> bool {
+        let recorded: Vec<_> = seeds.iter().map(|seed| self.recorded(journal, *seed)).collect();
+        let fresh = self.run_missing(jobs, &recorded);
+
+        for ((seed, recorded), mut fresh) in seeds.iter().zip(recorded).zip(fresh) {
+            if let Some(record) = &mut fresh {
+                self.hunt.exercised.keep_news(&mut record.result.signs);
+                journal.record(*seed, record);
+            }
+            // Results after a gap do not count, because they would depend on the speed of the threads.
+            let Some(record) = recorded.or(fresh) else {
+                self.hunt.details.is_out_of_time = (self.stop.is_late)();
+                return false;
+            };
+
+            let is_last = self.stop.follows(&record);
+            self.hunt.add(self.strategy, record);
+            if is_last {
+                return false;
+            }
+        }
+        true
+    }
+
+    fn run_missing(&self, jobs: &[Job], recorded: &[Option<Record<RunResult>>]) -> Vec<Option<Record<RunResult>>> {
+        let Rounds { strategy, stop, hunt } = self;
+
+        // Seeds after the first failure need not run. They do not count, so the result is always the same.
+        let last = recorded.iter().position(|record| record.as_ref().is_some_and(|record| stop.follows(record)));
+        let last = AtomicUsize::new(last.unwrap_or(usize::MAX));
+        let next = AtomicUsize::new(0);
+        let results: Vec<OnceLock<Record<RunResult>>> = jobs.iter().map(|_| OnceLock::new()).collect();
+
+        (0..jobs.len()).into_par_iter().with_max_len(1).for_each(|_| {
+            // The jobs begin in their order, so that little is wasted when the hunt ends.
+            let index = next.fetch_add(1, Relaxed);
+            let number = hunt.count + index as u64;
+            // Even the shortest time allows one run, because a hunt without any would pass.
+            let is_late = number > 0 && (stop.is_late)();
+            if recorded[index].is_some() || index > last.load(Relaxed) || is_late || stop.interrupted.load(Relaxed) {
+                return;
+            }
+
+            let record = strategy.run(&jobs[index], number, hunt);
+            if stop.follows(&record) {
+                last.fetch_min(index, Relaxed);
+            }
+            // An interrupt may have cut the run short.
+            if !stop.interrupted.load(Relaxed) {
+                assert!(results[index].set(record).is_ok(), "each job runs once");
+            }
+        });
+        results.into_iter().map(OnceLock::into_inner).collect()
+    }
+}
