@@ -63,12 +63,9 @@ pub(crate) fn run(catalog: &Catalog, args: &RunArgs, quiet: bool) -> Result<u8, 
     if !args.json {
         record_violation(&*ready, seed, &mut finished);
     }
-    let story = match &finished.recording {
-        _ if tells_story => std::mem::take(&mut finished.observations.story),
-        Some(recording) => recording.story.clone(),
-        None => ready.run_with_story(seed, false).1,
-    };
-    let account = Account::of(&*ready, seed, &finished.summary, &story);
+    let has_story = tells_story || finished.recording.is_some();
+    let story = if has_story { &finished.observations.story } else { &ready.run_with_story(seed, false).1 };
+    let account = Account::of(&*ready, seed, &finished.summary, story);
     // An interrupted run cannot be compared.
     let compared = baseline.filter(|_| is_whole).map(|ready| ready.run(seed, false));
     let compared = compared.filter(|_| !interrupt::is_set());
@@ -135,7 +132,10 @@ fn record_violation(ready: &dyn Runnable, seed: u64, finished: &mut Finished) {
     if matches!(finished.summary.ending, Ending::Violated(_)) && finished.recording.is_none() {
         // A node that is not deterministic may behave differently this time.
         let again = ready.run(seed, true);
-        finished.recording = again.recording.filter(|_| again.summary.digest == finished.summary.digest);
+        if again.summary.digest == finished.summary.digest {
+            finished.recording = again.recording;
+            finished.observations = again.observations;
+        }
     }
 }
 

@@ -46,7 +46,7 @@ impl Exposure {
     pub fn before_call(&mut self, program: &mut Program, call: &Call) -> Option<Action> {
         let node = self.node?;
         let kind = kind_of(program, call)?;
-        let due = self.visit(program, node, call, kind);
+        let due = self.count_call(program, node, call, kind);
         let thread = &mut program.tasks.threads[call.index];
         thread.last_act = Some(kind);
 
@@ -76,7 +76,7 @@ impl Exposure {
         true
     }
 
-    fn visit(&self, program: &mut Program, node: NodeId, call: &Call, kind: CallKind) -> Option<Strike> {
+    fn count_call(&self, program: &mut Program, node: NodeId, call: &Call, kind: CallKind) -> Option<Strike> {
         if !self.failpoints.borrow().needs_places(node) {
             return None;
         }
@@ -84,7 +84,7 @@ impl Exposure {
         let thread = &program.tasks.threads[call.index];
         let process = program.tasks.processes.iter_mut().find(|process| process.id == call.process)?;
         let place = process.places.get_or_insert_with(|| Places::of(thread)).find(&act, thread);
-        self.failpoints.borrow_mut().visit(node, place.clone(), &|selector| act.matches(&place, selector))
+        self.failpoints.borrow_mut().count_call(node, place.clone(), &|selector| act.matches(&place, selector))
     }
 
     fn strike(&mut self, strike: &Strike) -> Option<Blocker> {

@@ -146,7 +146,12 @@ impl Failpoints {
     }
 
     /// Counts a call, and returns the strike that is due at it.
-    pub fn visit(&mut self, node: NodeId, place: Arc<Place>, matches: &dyn Fn(&Selector) -> bool) -> Option<Strike> {
+    pub fn count_call(
+        &mut self,
+        node: NodeId,
+        place: Arc<Place>,
+        matches: &dyn Fn(&Selector) -> bool,
+    ) -> Option<Strike> {
         let call = ObservedCall { time: self.now, node, place };
         let mut due = None;
         for armed in self.armed.iter_mut().filter(|armed| armed.nodes.contains(&node) && matches(&armed.selector)) {
