@@ -129,14 +129,16 @@ fn a_program_takes_an_isolation_level_in_the_spelling_of_sql() {
     let config = json!({ "workload": "list-append", "isolation": "REPEATABLE READ" });
     let project =
         program("level of a program", "", json!({ "config": config, "workload": { "keys": 1, "think": "200ms" } }));
-    project.expect("run s.json", 1, "violated repeatable-read");
+    project.expect("run s.json", 1, "repeatable-read: a transaction contradicts itself");
     project.expect("run s.json --set config.isolation=serialisable", 2, "did you mean `serializable`");
 }
 
 #[test]
 #[ignore = "needs Python and namespaces"]
 fn programs_and_drivers_read_the_same_reports() {
-    let failed = json!({ "assert_type": "always", "message": "m", "hit": true, "must_hit": true, "condition": false, "details": 7 });
+    let failed = json!({
+        "assert_type": "always", "message": "m", "hit": true, "must_hit": true, "condition": false, "details": 7,
+    });
     for (line, [code_of_program, code_of_driver], part) in [
         (json!({ "stop_faults": { "an": "event" } }), [0, 0], "verdict    pass"),
         (json!({ "antithesis_assert": failed }), [1, 1], ", with 7"),

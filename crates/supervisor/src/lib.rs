@@ -13,7 +13,7 @@
 //! | `supervisor` | the interface, and the loop of turns |
 //! | `scheduler` | which thread runs next, and how time passes; read this first |
 //! | `wake` | finds the threads whose wait is over |
-//! | `tracer`, `lifecycle`, `inject` | let a thread run to its next call; follow `clone`, `exec` and `exit`; add a call |
+//! | `tracer`, `lifecycle`, `inject` | run a thread to its next call; follow `clone`, `exec` and `exit`; add a call |
 //! | `program`, `guests` | the parts of a program's state; further commands next to it |
 //! | `spin`, `instructions` | threads that make no call; instructions that would read the host |
 //! | `paths`, `times`, `mappings` | the files that a program names, their times, and those in its memory |
@@ -21,7 +21,7 @@
 //! | `stack`, `binary` | the callers of a call, and the functions in their files |
 //! | `calls` | the simulated calls |
 //! | `socket`, `sockets`, `journal` | connect real descriptors and files to the models of `splitbrain-kernel` |
-//! | `stdin`, `output`, `volatile` | what the caller gives and learns; the files of `/proc` that would differ between runs |
+//! | `stdin`, `output`, `volatile` | what the caller gives and learns; the unsteady files of `/proc` |
 //! | `clock`, `vdso` | the time, and how a program reads it without a call |
 //! | `tasks`, `thread`, `descriptor`, `memory` | threads and processes, their open files and their memory |
 //! | `pin`, `watchdog` | the real processor and the real time, which never affect a result |

@@ -29,8 +29,8 @@
 //!
 //! Instructions take no time. The k-th call since the program was last idle takes k nanoseconds, up to [`CALL_MAX`].
 //! Short work thus takes next to no time, and time still passes for a program that never waits. If no thread is ready,
-//! the clock jumps to the next deadline. It may run ahead of its node up to the *horizon* ([`LEAD_MAX`]). The supervisor
-//! then returns, so that the other nodes can catch up.
+//! the clock jumps to the next deadline. It may run ahead of its node up to the *horizon* ([`LEAD_MAX`]). The
+//! supervisor then returns, so that the other nodes can catch up.
 //!
 //! # Busy waiting
 //!

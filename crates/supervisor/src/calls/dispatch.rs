@@ -44,9 +44,49 @@ pub fn handle(program: &mut Program, exposure: &mut Exposure, index: usize, desc
     action
 }
 
+/// Handles the calls about time, threads, signals and the machine.
 fn dispatch(program: &mut Program, call: &Call) -> Handled {
+    let Program { tasks, clock, machine, .. } = program;
     match call.number {
         libc::SYS_futex => futex::futex(program, call),
+        libc::SYS_clock_gettime | libc::SYS_clock_getres | libc::SYS_gettimeofday => {
+            time::read_clock(tasks, clock, call)
+        }
+        libc::SYS_time | libc::SYS_times => time::read_clock(tasks, clock, call),
+        libc::SYS_adjtimex | libc::SYS_clock_adjtime => time::clock_status(tasks, clock, call),
+        libc::SYS_nanosleep | libc::SYS_clock_nanosleep => time::sleep(tasks, clock, call),
+        libc::SYS_sched_yield => tasks.in_vain(call, DONE),
+
+        libc::SYS_timerfd_create => timers::create_timer_descriptor(call),
+        libc::SYS_timerfd_settime | libc::SYS_timerfd_gettime => timers::timer_descriptor(program, call),
+        libc::SYS_alarm | libc::SYS_setitimer | libc::SYS_getitimer => timers::alarm(program, call),
+        libc::SYS_timer_create => timers::create_posix_timer(program, call),
+        libc::SYS_timer_settime | libc::SYS_timer_gettime => timers::posix_timer(program, call),
+        libc::SYS_timer_getoverrun | libc::SYS_timer_delete => timers::posix_timer(program, call),
+
+        libc::SYS_clone => processes::create(call),
+        libc::SYS_execve | libc::SYS_execveat => Ok(Action::Run(After::Execute)),
+        libc::SYS_exit => processes::exit_thread(tasks, call),
+        libc::SYS_wait4 | libc::SYS_waitid => processes::await_child(tasks, call),
+        libc::SYS_pause | libc::SYS_rt_sigsuspend | libc::SYS_rt_sigtimedwait => processes::await_signal(call),
+        libc::SYS_kill | libc::SYS_tkill | libc::SYS_tgkill => Ok(Action::Run(After::Signal)),
+        libc::SYS_rt_sigqueueinfo | libc::SYS_rt_tgsigqueueinfo => Ok(Action::Run(After::Signal)),
+        libc::SYS_pidfd_send_signal => Ok(Action::Run(After::Signal)),
+        libc::SYS_signalfd | libc::SYS_signalfd4 => signalfd::create_signal_descriptor(program, call),
+
+        libc::SYS_getrandom => io::fill_randomly(program, call, &[(call.arguments[0], call.arguments[1] as usize)]),
+        libc::SYS_getcpu | libc::SYS_sched_getaffinity | libc::SYS_sched_setaffinity => {
+            system::processors(tasks, machine, call)
+        }
+        libc::SYS_getrusage | libc::SYS_sysinfo => system::resources(tasks, clock, call),
+
+        _ => dispatch_io(program, call),
+    }
+}
+
+/// Handles the calls about files, sockets, locks and other objects that processes share.
+fn dispatch_io(program: &mut Program, call: &Call) -> Handled {
+    match call.number {
         libc::SYS_read | libc::SYS_readv => io::read(program, call),
         libc::SYS_recvfrom | libc::SYS_recvmsg | libc::SYS_accept | libc::SYS_accept4 => io::read(program, call),
         libc::SYS_write | libc::SYS_writev | libc::SYS_sendto | libc::SYS_sendmsg => io::write(program, call),
@@ -72,21 +112,6 @@ fn dispatch(program: &mut Program, call: &Call) -> Handled {
         libc::SYS_select | libc::SYS_pselect6 => poll::select(program, call),
         libc::SYS_epoll_wait | libc::SYS_epoll_pwait | libc::SYS_epoll_pwait2 => poll::epoll(program, call),
 
-        libc::SYS_clock_gettime | libc::SYS_clock_getres | libc::SYS_gettimeofday => {
-            time::read_clock(&mut program.tasks, &program.clock, call)
-        }
-        libc::SYS_time | libc::SYS_times => time::read_clock(&mut program.tasks, &program.clock, call),
-        libc::SYS_adjtimex | libc::SYS_clock_adjtime => time::clock_status(&mut program.tasks, &program.clock, call),
-        libc::SYS_nanosleep | libc::SYS_clock_nanosleep => time::sleep(&mut program.tasks, &program.clock, call),
-        libc::SYS_sched_yield => program.tasks.in_vain(call, DONE),
-
-        libc::SYS_timerfd_create => timers::create_timer_descriptor(call),
-        libc::SYS_timerfd_settime | libc::SYS_timerfd_gettime => timers::timer_descriptor(program, call),
-        libc::SYS_alarm | libc::SYS_setitimer | libc::SYS_getitimer => timers::alarm(program, call),
-        libc::SYS_timer_create => timers::create_posix_timer(program, call),
-        libc::SYS_timer_settime | libc::SYS_timer_gettime => timers::posix_timer(program, call),
-        libc::SYS_timer_getoverrun | libc::SYS_timer_delete => timers::posix_timer(program, call),
-
         libc::SYS_open | libc::SYS_openat | libc::SYS_creat => files::open(program, call),
         libc::SYS_close | libc::SYS_close_range => files::close(program, call),
         libc::SYS_flock | libc::SYS_fcntl if call.is_lock() => locks::lock(&mut program.tasks, call),
@@ -96,22 +121,6 @@ fn dispatch(program: &mut Program, call: &Call) -> Handled {
         libc::SYS_dup | libc::SYS_dup2 | libc::SYS_dup3 | libc::SYS_fcntl => files::duplicate(&mut program.tasks, call),
         libc::SYS_stat | libc::SYS_fstat | libc::SYS_lstat | libc::SYS_newfstatat => status::status(call),
         libc::SYS_statx => status::status(call),
-
-        libc::SYS_clone => processes::create(call),
-        libc::SYS_execve | libc::SYS_execveat => Ok(Action::Run(After::Execute)),
-        libc::SYS_exit => processes::exit_thread(&program.tasks, call),
-        libc::SYS_wait4 | libc::SYS_waitid => processes::await_child(&mut program.tasks, call),
-        libc::SYS_pause | libc::SYS_rt_sigsuspend | libc::SYS_rt_sigtimedwait => processes::await_signal(call),
-        libc::SYS_kill | libc::SYS_tkill | libc::SYS_tgkill => Ok(Action::Run(After::Signal)),
-        libc::SYS_rt_sigqueueinfo | libc::SYS_rt_tgsigqueueinfo => Ok(Action::Run(After::Signal)),
-        libc::SYS_pidfd_send_signal => Ok(Action::Run(After::Signal)),
-        libc::SYS_signalfd | libc::SYS_signalfd4 => signalfd::create_signal_descriptor(program, call),
-
-        libc::SYS_getrandom => io::fill_randomly(program, call, &[(call.arguments[0], call.arguments[1] as usize)]),
-        libc::SYS_getcpu | libc::SYS_sched_getaffinity | libc::SYS_sched_setaffinity => {
-            system::processors(&mut program.tasks, &program.machine, call)
-        }
-        libc::SYS_getrusage | libc::SYS_sysinfo => system::resources(&mut program.tasks, &program.clock, call),
 
         _ if let Some(names) = call.changed_names() => names::change_names(&program.machine, &names),
         _ if let Some(file) = call.changed_file() => Ok(Action::Run(file.map_or(After::Nothing, After::Attributes))),
