@@ -5,8 +5,8 @@
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use splitbrain_core::node::external::LogKind;
-use splitbrain_core::node::{Context, Nanos, Node, Purpose, Stable, Stream};
+use splitbrain_core::node::external::{LogKind, LogLine};
+use splitbrain_core::node::{Context, Family, Nanos, Node, Purpose, Stable, Stream};
 use splitbrain_kernel::files::{Change, Extent, Fate, Files, ROOT, Request, Synced, Tree};
 use std::collections::BTreeMap;
 use std::fmt;
@@ -217,7 +217,11 @@ pub fn note_dirty_pages<N: Node<Stable: HasFolder>>(dirty_pages: Vec<Request>, c
 }
 
 /// Draws what a power failure has left of the pending changes.
-pub fn recover<N: Node<Stable: HasFolder>>(sector: usize, draws: &mut Stream, cx: &mut Context<N>) {
+pub fn recover<N: Node<Stable: HasFolder, Family: Family<Fact: From<LogLine>>>>(
+    sector: usize,
+    draws: &mut Stream,
+    cx: &mut Context<N>,
+) {
     let Disk { files, file_system, .. } = cx.stable().folder();
     let failpoints = cx.surroundings().map(|surroundings| surroundings.failpoints.clone()).unwrap_or_default();
     let choice = failpoints.borrow_mut().disk_states.remove(&cx.id());

@@ -212,12 +212,12 @@ mod tests {
         add(1, 0, sent(1, 1));
         add(1, 0, sent(2, 1));
         add(2, 2, delivered(0, 1));
-        add(2, 2, TraceEvent::Fact { fact: "Elsewhere".to_owned() });
+        add(2, 2, TraceEvent::Fact { fact: "Elsewhere".to_owned(), leads: None });
         add(3, 0, fired("Late"));
         add(3, 0, sent(2, 2));
         add(4, 1, fired("Idle"));
         add(5, 1, delivered(0, 1));
-        add(5, 1, TraceEvent::Fact { fact: "Wrong".to_owned() });
+        add(5, 1, TraceEvent::Fact { fact: "Wrong".to_owned(), leads: None });
         add(5, 1, TraceEvent::Violated { invariant: "x", evidence: "n2 is wrong".to_owned() });
         let found: Vec<String> = causes(&recording).unwrap().into_iter().map(entry).collect();
         let expected = [
@@ -237,7 +237,7 @@ mod tests {
     #[test]
     fn the_story_mentions_rare_names_and_crashes() {
         let mut recording = Recording::default();
-        let fact = |text: &str| TraceEvent::Fact { fact: text.to_owned() };
+        let fact = |text: &str| TraceEvent::Fact { fact: text.to_owned(), leads: None };
         let mut add = |step, text: &str| {
             recording.add(Nanos(step), step, NodeId::new(0), TraceEvent::Fired { timer: "Tick".to_owned() });
             recording.add(Nanos(step), step, NodeId::new(0), fact(text));

@@ -38,7 +38,7 @@ pub(crate) fn steps(recording: &Recording, violation: &Violation) -> Vec<String>
 
 fn fact(line: &Line) -> Option<&str> {
     match &line.what {
-        TraceEvent::Fact { fact } => Some(fact),
+        TraceEvent::Fact { fact, .. } => Some(fact),
         _ => None,
     }
 }
@@ -83,7 +83,7 @@ mod tests {
             time: Nanos(*step),
             step: *step,
             node: Some(NodeId::new(*node)),
-            what: TraceEvent::Fact { fact: (*fact).to_owned() },
+            what: TraceEvent::Fact { fact: (*fact).to_owned(), leads: None },
         };
         let mut recording = Recording::default();
         recording.lines = facts.iter().map(line).collect();

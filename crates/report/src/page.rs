@@ -120,7 +120,7 @@ mod tests {
     fn nothing_in_a_run_can_leave_its_place_in_the_page() {
         let mut recording = Recording::default();
         let hostile = "</script><script>alert(1)</script><!-- run -->/* script */";
-        recording.add(Nanos(1), 1, NodeId::new(0), TraceEvent::Fact { fact: hostile.to_owned() });
+        recording.add(Nanos(1), 1, NodeId::new(0), TraceEvent::Fact { fact: hostile.to_owned(), leads: None });
         let page = html(&[of_run(&json!({ "scenario": hostile }), &recording, &[])], None).unwrap();
         assert!(!page.contains("alert(1)") && !page.contains("<!-- run -->") && !page.contains("/* style */"));
         assert_eq!(page.matches("</script>").count(), 2);

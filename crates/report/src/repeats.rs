@@ -38,7 +38,7 @@ pub(crate) fn kind_of(what: &TraceEvent) -> Option<String> {
         TraceEvent::Delivered { text, .. } => words("receives", text, variants),
         TraceEvent::Sent { text, .. } => words("sends", text, variants),
         TraceEvent::Wrote { record, .. } => words("writes", record, variants),
-        TraceEvent::Fact { fact } => words("fact", fact, variants),
+        TraceEvent::Fact { fact, .. } => words("fact", fact, variants),
         TraceEvent::Changed { after, .. } => words("becomes", after.split(' ').next().unwrap_or(after), |_| true),
         TraceEvent::Begun { .. } => "begins".to_owned(),
         TraceEvent::Requested { .. } => "is asked".to_owned(),

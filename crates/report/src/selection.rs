@@ -123,7 +123,7 @@ mod tests {
         let mut recording = Recording::default();
         let mut add = |step, node, what| recording.add(Nanos(step * 10), step, NodeId::new(node), what);
         let fired = |timer: &str| TraceEvent::Fired { timer: timer.to_owned() };
-        let fact = |fact: &str| TraceEvent::Fact { fact: fact.to_owned() };
+        let fact = |fact: &str| TraceEvent::Fact { fact: fact.to_owned(), leads: None };
         add(1, 0, fired("Election"));
         add(1, 0, fact("Elected { term: t1 }"));
         add(1, 0, fact("Appended { entry: c1#2 put k12 5 }"));

@@ -5,7 +5,7 @@ use crate::trace;
 use splitbrain_core::node::external::LogKind;
 use splitbrain_core::node::{Harness, Nanos};
 use splitbrain_core::spec::family::Leadership;
-use splitbrain_engine::observe::trace::{Line, Mark, Recording, TraceEvent};
+use splitbrain_engine::observe::trace::{Line, Recording, TraceEvent};
 use splitbrain_scenario::ScenarioFile;
 use splitbrain_search::shrink::Part;
 
@@ -41,16 +41,16 @@ pub fn parts(parts: &[Part]) -> Vec<String> {
 
 /// Formats a run of real servers as a story: its faults, its leaders and its operations, each with its time.
 pub fn timeline(recording: &Recording) -> Vec<String> {
-    let is_shown = |(line, mark): &(&Line, Option<&Mark>)| match line.what {
-        TraceEvent::Fact { .. } => matches!(mark, Some(Mark::Leads(Leadership::Begins(_)))),
-        TraceEvent::Logged { .. } => matches!(mark, Some(Mark::Logged(LogKind::Damage))),
+    let is_shown = |line: &&Line| match &line.what {
+        TraceEvent::Fact { leads, .. } => matches!(leads, Some(Leadership::Begins(_))),
+        TraceEvent::Logged { line } => line.kind == LogKind::Damage,
 
         TraceEvent::Started | TraceEvent::Crashed { .. } | TraceEvent::Links { .. } => true,
         TraceEvent::Fault { .. } | TraceEvent::ClockPut { .. } | TraceEvent::RecordCorrupted { .. } => true,
         TraceEvent::DiskEmptied | TraceEvent::Configured { .. } => true,
         _ => is_of_client(line),
     };
-    let shown = recording.marked().filter(is_shown).map(|(line, _)| line);
+    let shown = recording.lines.iter().filter(is_shown);
     let shown = shown.filter(|line| line.time.0 > 0 || line.what != TraceEvent::Started);
 
     // Many operations must not push the faults out of the report.
@@ -87,10 +87,10 @@ fn told(events: &[&Line], nodes: u32, with_times: bool) -> Vec<String> {
     let mut repeated = (String::new(), 0);
     for line in events.iter().filter(|line| line.step > u64::from(nodes) || !is_of_start(line)) {
         match &line.what {
-            TraceEvent::Fact { fact } => effects.push(fact.clone()),
-            TraceEvent::Logged { text } => {
+            TraceEvent::Fact { fact, .. } => effects.push(fact.clone()),
+            TraceEvent::Logged { line } => {
                 lines.extend(below(&mut effects, &indent));
-                lines.push(format!("{indent}{text}"));
+                lines.push(format!("{indent}{line}"));
             }
             TraceEvent::Replied { done: true, .. } => effects.push(trace::words(&line.what)),
             TraceEvent::Changed { after, .. } => effects.push(after.clone()),

@@ -12,7 +12,7 @@
 use splitbrain_core::node::external::LogKind;
 use splitbrain_core::node::{Nanos, NodeId};
 use splitbrain_core::spec::escape;
-use splitbrain_engine::observe::trace::{Line, Mark, Recording, TraceEvent};
+use splitbrain_engine::observe::trace::{Line, Recording, TraceEvent};
 use splitbrain_transcript::words::{self, Words};
 
 /// Formats the trace of a recorded run.
@@ -32,13 +32,13 @@ pub fn selected(lines: &[&Line]) -> String {
 
 /// Returns what the program of a node has written to its log, each line with its time.
 pub fn standard_error(recording: &Recording, node: NodeId) -> String {
-    let written = |(line, mark): (&Line, Option<&Mark>)| match (&line.what, mark) {
-        (TraceEvent::Logged { text }, Some(Mark::Logged(kind @ LogKind::Output))) => {
-            Some(format!("{} {}", seconds(line.time), &text[kind.label().len()..]))
+    let written = |event: &Line| match &event.what {
+        TraceEvent::Logged { line } if line.kind == LogKind::Output => {
+            Some(format!("{} {}", seconds(event.time), line.text))
         }
         _ => None,
     };
-    escape::joined(recording.marked().filter(|(line, _)| line.node == Some(node)).filter_map(written))
+    escape::joined(recording.lines.iter().filter(|line| line.node == Some(node)).filter_map(written))
 }
 
 /// Returns all random draws of a run, one per line: the time, and the draw as an element of `run.draws`.

@@ -4,7 +4,10 @@
 //! fits better. A violation in the current protocol is never traded for a pass.
 
 use crate::{Prepared, Scenario, Seed, VerdictKind};
+use splitbrain_core::node::order::Order;
+use splitbrain_engine::erased::AnyOp;
 use splitbrain_engine::observe::summary::Ending;
+use splitbrain_engine::run::schedule::{Line, ScheduleStep};
 
 /// How well a schedule fits a behaviour, from worst to best.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -95,5 +98,50 @@ impl Prepared {
         let protocol = &self.scenario.file.protocol;
         let runs = if self.schedule.is_some() { "schedule plays" } else { "failure repeats" };
         Some(format!("{origin}: this {runs} with `{protocol}` of an earlier release, in which {difference}"))
+    }
+}
+
+/// Converts the orders in a schedule of servers from cb24a9e2, which wrote them as timers: `fire n1 order(stop)`.
+pub(crate) fn convert_orders(lines: &mut [Line<AnyOp>]) {
+    for line in lines {
+        if let ScheduleStep::Fire(node, timer) = &line.what
+            && let Some(order) = order_in_timer(timer)
+        {
+            line.what = ScheduleStep::Order(*node, order);
+        }
+    }
+}
+
+fn order_in_timer(name: &str) -> Option<Order> {
+    let mut words: Vec<String> = name.strip_prefix("order(")?.strip_suffix(')')?.split(':').map(Into::into).collect();
+    if let [_, _, files] = &mut words[..] {
+        *files = serde_json::Value::from(percent_decoded(files)?).to_string();
+    }
+    words.join(" ").parse().ok()
+}
+
+fn percent_decoded(text: &str) -> Option<String> {
+    let mut parts = text.split('%');
+    let mut bytes = Vec::from(parts.next()?);
+    for part in parts {
+        let (digits, rest) = part.split_at_checked(2)?;
+        bytes.push(u8::from_str_radix(digits, 16).ok()?);
+        bytes.extend(rest.bytes());
+    }
+    String::from_utf8(bytes).ok()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use splitbrain_core::node::order::Harm;
+
+    #[test]
+    fn orders_that_were_timers_are_read() {
+        let damage = Order::Damage { files: "Aä :/*.log", how: Harm::Truncate, draw: 7 };
+        assert_eq!(order_in_timer("order(truncate:7:%41%c3%a4%20%3a/*.log)"), Some(damage));
+        assert_eq!(order_in_timer("order(action:fail-over)"), Some(Order::Act("fail-over")));
+        assert_eq!(order_in_timer("order(stop)"), Some(Order::Stop));
+        assert_eq!(order_in_timer("wake"), None);
     }
 }

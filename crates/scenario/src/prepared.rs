@@ -97,7 +97,7 @@ impl Prepared {
         }
         let script = crate::script::parse(protocol, file, &mut found);
         let guest_ops = crate::requests::parse(protocol, file, &harness, &mut found);
-        let schedule = file.schedule.as_ref().map(|lines| parse_lines(protocol, file, lines, &mut found));
+        let schedule = file.schedule.as_ref().map(|lines| parse_lines(protocol, file, lines, &harness, &mut found));
         let mut after_faults = file.run.after_faults;
         if let (Some(config), Ok(network)) = (config.as_deref(), &network) {
             match panics_before_a_run(file, config, network) {
@@ -250,6 +250,7 @@ fn parse_lines(
     protocol: &ProtocolType,
     file: &ScenarioFile,
     lines: &[String],
+    harness: &Harness,
     found: &mut Vec<Problem>,
 ) -> Vec<Line<AnyOp>> {
     let (mut parsed, mut wrong) = (Vec::new(), Vec::new());
@@ -262,5 +263,10 @@ fn parse_lines(
         }
     }
     found.append(&mut wrong);
+
+    // Another protocol may have a timer with such a name.
+    if harness.runs_servers {
+        crate::migration::convert_orders(&mut parsed);
+    }
     parsed
 }

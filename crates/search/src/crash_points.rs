@@ -66,6 +66,7 @@ pub fn crash_points(recording: &Recording, end: Nanos, down: Nanos) -> Vec<Crash
                 Some(format!("{} timer", name.split('(').next().unwrap_or(&name)))
             }
             TraceEvent::Requested { op, .. } => Some(format!("{} request", op.split(' ').next().unwrap_or(op))),
+            TraceEvent::Ordered { .. } => Some("order".to_owned()),
             TraceEvent::Synced { .. } => Some("completed sync".to_owned()),
             TraceEvent::Started => {
                 close(&mut step);

@@ -59,7 +59,7 @@ impl<'e> Row<'e> {
             TraceEvent::Fault { .. } | TraceEvent::CrashArmed { .. } | TraceEvent::CrashDisarmed => plain("fault"),
 
             TraceEvent::Started => plain("start"),
-            TraceEvent::Fired { .. } => plain("fire"),
+            TraceEvent::Fired { .. } | TraceEvent::Ordered { .. } => plain("fire"),
             TraceEvent::Synced { .. } => plain("sync"),
             TraceEvent::CorruptionFound { .. } => plain("found"),
             TraceEvent::Wrote { .. } => plain("write"),

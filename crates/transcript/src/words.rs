@@ -54,7 +54,8 @@ fn describe(what: &TraceEvent, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         TraceEvent::ClockPut { reads, ppm: 0 } => write!(f, " clock is set to {reads}"),
         TraceEvent::ClockPut { reads, ppm: -1_000_000 } => write!(f, " clock stands still at {reads}"),
         TraceEvent::ClockPut { reads, ppm } => write!(f, " clock reads {reads} and runs {ppm:+}ppm off"),
-        TraceEvent::Fault { text } => write!(f, " {text}"),
+        TraceEvent::Fault { note } => write!(f, " {note}"),
+        TraceEvent::Ordered { order } => write!(f, " gets the order: {order}"),
         TraceEvent::CrashArmed { crash_point } => write!(f, " will crash after {crash_point}"),
         TraceEvent::CrashDisarmed => f.write_str(" will not crash after all"),
         TraceEvent::Links { healed, from, to } => {
@@ -67,9 +68,9 @@ fn describe(what: &TraceEvent, f: &mut fmt::Formatter<'_>) -> fmt::Result {
             write!(f, "-> {to}  {}{}", message(name, text), note_on(*fate))
         }
         TraceEvent::Replied { request, outcome, .. } => write!(f, "  answers {request}: {outcome}"),
-        TraceEvent::Fact { fact } => write!(f, "  fact {fact}"),
+        TraceEvent::Fact { fact, .. } => write!(f, "  fact {fact}"),
         TraceEvent::Chose { answer, .. } => write!(f, "  chooses {answer}"),
-        TraceEvent::Logged { text } => write!(f, "  {text}"),
+        TraceEvent::Logged { line } => write!(f, "  {line}"),
         TraceEvent::Changed { before, after } => write!(f, "  {before} -> {after}"),
         TraceEvent::Undelivered { from, name, why } => {
             write!(f, "<x {from}  {}#{}: {why}", name.kind, name.number)

@@ -1,6 +1,6 @@
 //! The interface between a handler and the outside world: [`Context`], and the [`Effect`]s that it collects.
 
-use crate::node::external::{LogKind, Surroundings};
+use crate::node::external::{LogKind, LogLine, Surroundings};
 use crate::node::{
     Chance, Choices, Fact, Nanos, Node, NodeId, Outcome, Record, Reply, RequestId, Revision, Span, Stable,
 };
@@ -377,15 +377,19 @@ impl<'a, N: Node> Context<'a, N> {
 
     /// Adds a line to the trace. `text` is called only if the run is recorded. The line is not part of the digest.
     pub fn log(&mut self, text: impl FnOnce() -> String) {
-        self.log_as(LogKind::Remark, text);
-    }
-
-    /// Does the same with a line of an external program or its machine.
-    #[doc(hidden)]
-    pub fn log_as(&mut self, kind: LogKind, text: impl FnOnce() -> String) {
         if self.env.note_choices {
             self.env.room().push(Effect::Log(text().into()));
-            self.surroundings.inspect(|surroundings| surroundings.log_kinds.borrow_mut().push_back(kind));
+        }
+    }
+
+    /// Does the same with a line of an external program or its machine. Its family has a fact for such lines.
+    #[doc(hidden)]
+    pub fn log_as(&mut self, kind: LogKind, text: impl FnOnce() -> String)
+    where
+        Fact<N>: From<LogLine>,
+    {
+        if self.env.note_choices {
+            self.fact(LogLine { kind, text: text() }.into());
         }
     }
 

@@ -9,7 +9,8 @@ use super::order::Order;
 use super::{NodeId, RequestId};
 use std::any::Any;
 use std::cell::{OnceCell, RefCell};
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::BTreeMap;
+use std::fmt;
 use std::rc::Rc;
 
 /// Something that happens to a machine while it stays up.
@@ -44,8 +45,6 @@ pub struct Surroundings {
     /// Those of all machines.
     pub failpoints: SharedFailpoints,
     pub monitor: Rc<Monitor>,
-    /// The kind of each `Effect::Log` that has not been carried out. That released type has room only for the text.
-    pub log_kinds: RefCell<VecDeque<LogKind>>,
     /// Why the node has declined the latest [`Order`], if it has.
     pub refusal: RefCell<Option<String>>,
     /// The requests that may take any time. Their clients wait beyond their timeout, unless the node crashes.
@@ -104,9 +103,8 @@ pub struct NamedAction {
 }
 
 /// What a line is that a node adds to the trace.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum LogKind {
-    #[default]
     Remark,
     /// A program has printed it.
     Output,
@@ -114,12 +112,18 @@ pub enum LogKind {
     Damage,
 }
 
-impl LogKind {
-    /// Returns what precedes the text in a trace.
-    pub fn label(self) -> &'static str {
-        match self {
-            LogKind::Output => "logs: ",
-            LogKind::Remark | LogKind::Damage => "",
+/// A line that a node adds to the trace.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct LogLine {
+    pub kind: LogKind,
+    pub text: String,
+}
+
+impl fmt::Display for LogLine {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self.kind {
+            LogKind::Output => write!(f, "logs: {}", self.text),
+            LogKind::Remark | LogKind::Damage => f.write_str(&self.text),
         }
     }
 }

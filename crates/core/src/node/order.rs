@@ -4,9 +4,10 @@ use crate::interned::intern;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::fmt;
+use std::str::FromStr;
 
 /// A request to a machine. It declines one that it cannot carry out.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Order {
     /// Asks the server to end.
     Stop,
@@ -40,47 +41,40 @@ impl Harm {
     }
 }
 
-/// A schedule ignores case and spaces in the name of a timer, so a pattern is encoded as in a URL.
-impl fmt::Debug for Order {
+/// The pattern is a JSON string, because it can contain spaces.
+impl fmt::Display for Order {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
+        match *self {
             Order::Stop => f.write_str("stop"),
-            Order::Act(name) => write!(f, "action:{name}"),
-            Order::Damage { files, how, draw } => {
-                write!(f, "{}:{draw}:", how.word())?;
-                files.bytes().try_for_each(|byte| match byte {
-                    b'a'..=b'z' | b'0'..=b'9' | b'*' | b'.' | b'/' | b'-' | b'_' => write!(f, "{}", char::from(byte)),
-                    _ => write!(f, "%{byte:02x}"),
-                })
-            }
+            Order::Act(name) => write!(f, "action {name}"),
+            Order::Damage { files, how, draw } => write!(f, "{} {draw} {}", how.word(), serde_json::Value::from(files)),
         }
     }
 }
 
-impl Order {
-    /// Reads the order in the name of a timer, such as `order(stop)`.
-    pub fn in_timer(name: &str) -> Option<Order> {
-        match name.split_once('(')?.1.strip_suffix(')')?.split(':').collect::<Vec<_>>()[..] {
-            ["stop"] => Some(Order::Stop),
-            ["action", name] => Some(Order::Act(intern(name))),
-            [word, draw, files] => {
-                let how = [Harm::Flip, Harm::Truncate, Harm::Delete].into_iter().find(|how| how.word() == word)?;
-                Some(Order::Damage { files: intern(&decoded(files)?), how, draw: draw.parse().ok()? })
+impl FromStr for Order {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Order, String> {
+        let wrong = || {
+            format!(
+                "`{text}` is not an order: expected `stop`, `action NAME`, or `flip`, `truncate` or `delete` with a \
+                 number and a pattern, such as `flip 7 \"wal/*.log\"`"
+            )
+        };
+
+        let (verb, rest) = text.split_once(' ').unwrap_or((text, ""));
+        match (verb, rest.trim()) {
+            ("stop", "") => Ok(Order::Stop),
+            ("action", name) if !name.is_empty() => Ok(Order::Act(intern(name))),
+            (_, rest) => {
+                let (draw, files) = rest.split_once(' ').ok_or_else(wrong)?;
+                let how = serde_json::from_value(verb.into()).map_err(|_| wrong())?;
+                let files: String = serde_json::from_str(files).map_err(|_| wrong())?;
+                Ok(Order::Damage { files: intern(&files), how, draw: draw.parse().map_err(|_| wrong())? })
             }
-            _ => None,
         }
     }
-}
-
-fn decoded(text: &str) -> Option<String> {
-    let mut parts = text.split('%');
-    let mut bytes = Vec::from(parts.next()?);
-    for part in parts {
-        let (digits, rest) = part.split_at_checked(2)?;
-        bytes.push(u8::from_str_radix(digits, 16).ok()?);
-        bytes.extend(rest.bytes());
-    }
-    String::from_utf8(bytes).ok()
 }
 
 #[cfg(test)]
@@ -89,9 +83,12 @@ mod tests {
 
     #[test]
     fn a_schedule_keeps_every_order() {
-        let damage = Order::Damage { files: "$G/ä b:(100%)/*.BLK", how: Harm::Truncate, draw: 7 };
+        let damage = Order::Damage { files: "$G/ä  \"b:(100%)/*.BLK", how: Harm::Truncate, draw: 7 };
         for order in [Order::Stop, Order::Act("fail-over"), damage] {
-            assert_eq!(Order::in_timer(&format!("Order({order:?})").to_lowercase().replace(' ', "")), Some(order));
+            assert_eq!(order.to_string().parse(), Ok(order));
+        }
+        for wrong in ["", "stop now", "action", "flip 7", "flip 7 wal", "flip x \"wal\"", "melt 7 \"wal\""] {
+            assert!(wrong.parse::<Order>().is_err(), "{wrong}");
         }
     }
 }

@@ -209,10 +209,22 @@ pub trait Node: Sized + 'static {
         let _ = (durable, cx);
     }
 
-    /// Returns the timer that stands for an event of the node's machine. It fires without being set, so a schedule
-    /// needs no other kind of step.
+    /// Returns the timer that stands for an event of the node's machine. It fires without being set.
     #[doc(hidden)]
     fn timer_for(_: super::external::Event) -> Option<Self::Timer> {
+        None
+    }
+
+    /// Returns the order that such a timer stands for.
+    #[doc(hidden)]
+    fn order_of(_: Self::Timer) -> Option<super::order::Order> {
+        None
+    }
+
+    /// Returns the line of a fact from `Context::log_as`. It goes to the trace at once, and nowhere else.
+    #[doc(hidden)]
+    #[inline(always)]
+    fn line_of(_: &Fact<Self>) -> Option<&super::external::LogLine> {
         None
     }
 

@@ -4,7 +4,9 @@ use crate::cluster::nodes::{Envelope, Nodes};
 use crate::cluster::panics::Running;
 use crate::cluster::state::Cluster;
 use crate::cluster::transport::Sending;
-use crate::observe::trace::{Mark, Recording, TraceEvent};
+use crate::observe::trace::{FaultNote, Recording, TraceEvent};
+use splitbrain_core::node::external::{LogKind, LogLine};
+use splitbrain_core::node::order::Order;
 use splitbrain_core::node::{NodeId, Outcome, RequestId};
 use splitbrain_core::spec::family::Leadership;
 use std::fmt::{Debug, Display};
@@ -23,12 +25,6 @@ impl Cluster {
             let what = what(recording);
             self.running = before;
             recording.add(self.now, self.steps, node, what);
-        }
-    }
-
-    fn mark(&mut self, mark: Mark) {
-        if let Some(recording) = &mut self.recording {
-            recording.mark(mark);
         }
     }
 
@@ -58,16 +54,22 @@ impl Cluster {
 
     #[cold]
     pub fn record_fact(&mut self, id: NodeId, fact: &dyn Debug, leads: Option<Leadership>) {
-        self.record(id, |recording| TraceEvent::Fact { fact: recording.text_of(fact) });
-        leads.into_iter().for_each(|change| self.mark(Mark::Leads(change)));
+        self.record(id, |recording| TraceEvent::Fact { fact: recording.text_of(fact), leads });
     }
 
     #[cold]
-    pub fn record_log(&mut self, id: NodeId, text: Box<str>) {
-        // A part of a node has no surroundings, so its lines have no kind.
-        let kind = self.slots[id.index()].surroundings.log_kinds.get_mut().pop_front().unwrap_or_default();
-        self.record(id, |_| TraceEvent::Logged { text: format!("{}{text}", kind.label()) });
-        self.mark(Mark::Logged(kind));
+    pub fn record_remark(&mut self, id: NodeId, text: Box<str>) {
+        self.record_log(id, LogLine { kind: LogKind::Remark, text: text.into() });
+    }
+
+    #[cold]
+    pub fn record_log(&mut self, id: NodeId, line: LogLine) {
+        self.record(id, |_| TraceEvent::Logged { line });
+    }
+
+    #[cold]
+    pub fn record_order(&mut self, id: NodeId, order: Order) {
+        self.record(id, |_| TraceEvent::Ordered { order });
     }
 
     #[cold]
@@ -122,17 +124,16 @@ impl Cluster {
 
     /// Adds the start or the end of a fault to the trace.
     pub fn note_period(&mut self, node: Option<NodeId>, begins: bool, fault: impl FnOnce() -> String) {
-        if self.is_recording() {
-            let fault = fault();
-            self.note_fault(node, || format!("{fault} {}", if begins { "begins" } else { "ends" }));
-            self.mark(if begins { Mark::FaultBegins(fault) } else { Mark::FaultEnds(fault) });
+        if let Some(recording) = &mut self.recording {
+            let note = if begins { FaultNote::Begins(fault()) } else { FaultNote::Ends(fault()) };
+            recording.add(self.now, self.steps, node, TraceEvent::Fault { note });
         }
     }
 
     /// Adds a line about a fault to the trace. This is not a step, because the fault shows only in later steps.
     pub fn note_fault(&mut self, node: Option<NodeId>, text: impl FnOnce() -> String) {
         if let Some(recording) = &mut self.recording {
-            recording.add(self.now, self.steps, node, TraceEvent::Fault { text: text() });
+            recording.add(self.now, self.steps, node, TraceEvent::Fault { note: FaultNote::Remark(text()) });
         }
     }
 }

@@ -201,8 +201,6 @@ impl Cluster {
         let slot = &mut self.slots[id.index()];
         slot.is_up = false;
         slot.boot += 1;
-        // A crash within a step drops the remaining effects.
-        slot.surroundings.log_kinds.get_mut().clear();
         slot.surroundings.long_requests.get_mut().clear();
         slot.crash_point.take().is_some_and(|(crash_point, _)| crash_point.is_reached())
     }

@@ -4,6 +4,7 @@ pub mod availability;
 pub mod checks;
 pub(crate) mod chronicle;
 pub mod coverage;
+mod event;
 pub mod liveness;
 pub(crate) mod measures;
 mod message_names;

@@ -112,6 +112,7 @@ fn happening(node: Option<NodeId>, what: &TraceEvent, answers: &Answers) -> Opti
         TraceEvent::Started => ScheduleStep::Restart(here()),
         TraceEvent::Delivered { from, name, .. } => ScheduleStep::Deliver(*from, here(), name.clone()),
         TraceEvent::Fired { timer } => ScheduleStep::Fire(here(), timer_name(timer)),
+        TraceEvent::Ordered { order } => ScheduleStep::Order(here(), *order),
         TraceEvent::Requested { request, op } => ScheduleStep::Request(here(), *request, op.clone()),
         TraceEvent::Begun { request, op } => ScheduleStep::Begin(*request, op.clone()),
         TraceEvent::Answered { request, from, number, .. } => {

@@ -22,6 +22,7 @@
 //! | `disarm n3` | cancels a crash inside a later step |
 //! | `empty-disk n3` | the disk of a node that is down is replaced by an empty one |
 //! | `configure n3 {"batch":1}` | a node that is down gets other values for these keys of `config` |
+//! | `order n3 stop` | a server gets the order of a fault; also `action compact` and `flip 7 "wal/*.log"` |
 //! | `restart n3` | the node starts from the contents of its disk |
 //! | `cut n1,n2->n3`, `heal n1,n2->n3` | messages on these links cannot be delivered until the links heal |
 //! | `choose n2 4` | determines the next random choice of the node |
@@ -38,6 +39,7 @@
 use crate::faults::crash_point::CrashPoint;
 use crate::observe::trace::MessageName;
 pub use crate::run::recorded::{lines_of_steps, of_recording};
+use splitbrain_core::node::order::Order;
 use splitbrain_core::node::{Nanos, NodeId, RequestId};
 use splitbrain_core::spec::family::FamilySpec;
 use std::fmt;
@@ -99,6 +101,8 @@ pub enum ScheduleStep<O> {
     EmptyDisk(NodeId),
     /// A node that is down gets other settings. The text is a JSON object without spaces.
     Configure(NodeId, String),
+    /// A fault asks something of the machine of a server.
+    Order(NodeId, Order),
 }
 
 impl<O> ScheduleStep<O> {
@@ -124,6 +128,7 @@ impl<O> ScheduleStep<O> {
             Self::Heal(from, to) => ScheduleStep::Heal(from, to),
             Self::Choose(node, answer) => ScheduleStep::Choose(node, answer),
             Self::BitRot(node, draw) => ScheduleStep::BitRot(node, draw),
+            Self::Order(node, order) => ScheduleStep::Order(node, order),
             Self::ReadBack => ScheduleStep::ReadBack,
             Self::EmptyDisk(node) => ScheduleStep::EmptyDisk(node),
             Self::Configure(node, change) => ScheduleStep::Configure(node, change),
@@ -185,6 +190,7 @@ impl<O: fmt::Display> fmt::Display for Line<O> {
             ScheduleStep::Heal(from, to) => write!(f, "heal {}->{}", names(from), names(to)),
             ScheduleStep::Choose(node, answer) => write!(f, "choose {node} {answer}"),
             ScheduleStep::BitRot(node, draw) => write!(f, "bit-rot {node} {draw}"),
+            ScheduleStep::Order(node, order) => write!(f, "order {node} {order}"),
             ScheduleStep::ReadBack => f.write_str("read-back"),
             ScheduleStep::EmptyDisk(node) => write!(f, "empty-disk {node}"),
             ScheduleStep::Configure(node, change) => write!(f, "configure {node} {change}"),
@@ -266,6 +272,7 @@ pub fn parse_with<O>(text: &str, nodes: u32, parse_op: fn(&str) -> Result<O, Str
         ("read-back", []) => ScheduleStep::ReadBack,
         ("empty-disk", [id]) => ScheduleStep::EmptyDisk(node(id)?),
         ("configure", [id, _, ..]) => ScheduleStep::Configure(node(id)?, change(&rest.trim_start()[id.len()..])?),
+        ("order", [id, _, ..]) => ScheduleStep::Order(node(id)?, rest.trim_start()[id.len()..].trim_start().parse()?),
         _ => return Err(unreadable(text)),
     };
     Ok(Line { at, what })
@@ -277,7 +284,7 @@ fn unreadable(text: &str) -> String {
          `drop n2->n1 Vote#1`, `request n1 c1#1 …`, `begin c1#1 …`, `answer n1 c1#1`, `fail c1#1`, `give-up c1#1`, \
          `sync n2`, `sync n2 4 lie`, `crash n3`, \
          `crash n3 after-write 1`, `crash n3 keeping 2`, `disarm n3`, `restart n3`, `corrupt n3 5`, \
-         `empty-disk n3`, `configure n3 {{…}}`, \
+         `empty-disk n3`, `configure n3 {{…}}`, `order n3 stop`, \
          `bit-rot n3 7`, `clock n2 1500ms 200ppm`, `cut n1->n2,n3`, `heal n1->n2,n3`, `choose n2 4` or `read-back`"
     )
 }

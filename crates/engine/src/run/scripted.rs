@@ -216,6 +216,7 @@ impl ScriptedRun {
     pub fn play_step(&mut self, what: &ScheduleStep<AnyOp>) -> Result<(), String> {
         match what {
             ScheduleStep::Fire(node, timer) => self.fire(*node, timer)?,
+            ScheduleStep::Order(node, order) => self.order(*node, *order)?,
             ScheduleStep::Deliver(from, to, name) => self.deliver(*from, *to, name)?,
             ScheduleStep::Drop(from, to, name) => {
                 self.transport.sent(*from, *to, name)?;
@@ -337,9 +338,16 @@ impl ScriptedRun {
         Ok(())
     }
 
+    fn order(&mut self, node: NodeId, order: Order) -> Result<(), String> {
+        self.up(node)?;
+        let timer = self.nodes.timer_for(node, external::Event::Order(order), &mut self.transport);
+        self.nodes.fire(node, timer.ok_or("only servers take orders")?, &mut self.cluster, &mut self.transport);
+        Ok(())
+    }
+
     fn fire(&mut self, node: NodeId, timer: &str) -> Result<(), String> {
         self.up(node)?;
-        for event in external::Event::PLAIN.into_iter().chain(Order::in_timer(timer).map(external::Event::Order)) {
+        for event in external::Event::PLAIN {
             if let Some(id) = self.nodes.timer_for(node, event, &mut self.transport)
                 && self.transport.timer_names[node.index()][id.0 as usize] == timer
             {

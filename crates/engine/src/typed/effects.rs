@@ -84,7 +84,12 @@ impl<N: Node<Family: FamilySpec>> Typed<N> {
                 }
             }
             Effect::Log(ref mut text) => {
-                cluster.record_log(id, std::mem::take(text));
+                cluster.record_remark(id, std::mem::take(text));
+                return None;
+            }
+            Effect::Fact(ref fact) if let Some(line) = N::line_of(fact) => {
+                cluster.record_log(id, line.clone());
+                *effect = spent();
                 return None;
             }
             Effect::Chose { number, answer } => {
@@ -292,6 +297,7 @@ impl<N: Node<Family: FamilySpec>> Typed<N> {
     ) {
         for effect in &mut *effects {
             match *effect {
+                Effect::Fact(ref fact) if N::line_of(fact).is_some() => {}
                 Effect::Fact(_) if self.waits(id, cluster) => self.hold(id, effect),
                 Effect::Fact(ref fact) => self.checks.emit(id, fact, cluster, transport),
                 Effect::Chose { number, answer } => cluster.record_choice(id, number, answer),

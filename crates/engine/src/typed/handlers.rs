@@ -47,7 +47,10 @@ impl<N: Node<Family: FamilySpec>> Typed<N> {
         cluster.begin(Step::Timer, id);
         timer.hash(&mut cluster.judge.digest);
         if cluster.is_recording() {
-            cluster.record_timer(id, &timer);
+            match N::order_of(timer) {
+                Some(order) => cluster.record_order(id, order),
+                None => cluster.record_timer(id, &timer),
+            }
         }
         if self.twins.is_some() {
             self.note_input(id, Input::Timer(timer), cluster);

@@ -2,6 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
+use splitbrain_core::node::external::LogLine;
 use splitbrain_core::node::{Digest, NodeId, RequestId};
 use splitbrain_core::spec::family::{FactShape, fact};
 use splitbrain_families::replicated_log::{Command, Entry, Index, LogFact, Term};
@@ -25,6 +26,15 @@ pub enum Fact {
     /// The program has done something that cannot be simulated. The run is undecided.
     #[serde(untagged)]
     Unsupported { why: String },
+    /// A line of the program or its machine, for the trace.
+    #[serde(untagged, skip)]
+    Printed(LogLine),
+}
+
+impl From<LogLine> for Fact {
+    fn from(line: LogLine) -> Self {
+        Fact::Printed(line)
+    }
 }
 
 /// The variants before [`Fact::Log`], in their order.
@@ -54,6 +64,7 @@ impl fmt::Debug for Fact {
                 write!(f, "Recovered {{ term: {term}, vote: {vote}, entries: {} }}", entries.len())
             }
             Fact::Log(fact) => fact.fmt(f),
+            Fact::Printed(line) => line.fmt(f),
         }
     }
 }

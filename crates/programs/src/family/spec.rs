@@ -57,6 +57,7 @@ impl<const LOG: bool> FamilySpec for Maelstrom<LOG> {
 
     fn fact_kind(fact: &Fact) -> usize {
         match fact {
+            Fact::Printed(_) => unreachable!("only the trace gets lines"),
             Fact::Acknowledged { .. } => 0,
             Fact::Asserted { .. } => 1,
             Fact::Ended { .. } | Fact::Unsupported { .. } => 2,

@@ -11,7 +11,7 @@ use crate::process::{Wait, Wake};
 use crate::program::Runtime;
 use serde::Serialize;
 use serde_json::{Value, json};
-use splitbrain_core::node::external::{Event, LogKind};
+use splitbrain_core::node::external::{Event, LogKind, LogLine};
 use splitbrain_core::node::{
     Context, Family, Nanos, Node, NodeId, NotDurable, Outcome, Purpose, RequestId, Requires, Stream,
 };
@@ -186,6 +186,10 @@ impl<const LOG: bool, R: Runtime> Node for Host<LOG, R> {
                 cx.set_timer(timer, disk::write_back_period(cx.config().write_back()));
             }
         }
+    }
+
+    fn line_of(fact: &Fact) -> Option<&LogLine> {
+        if let Fact::Printed(line) = fact { Some(line) } else { None }
     }
 
     fn timer_for(event: Event) -> Option<Timer> {

@@ -5,7 +5,7 @@ use crate::chart::scale::{linear, short};
 use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::{Nanos, NodeId, SortedMap};
 use splitbrain_core::spec::family::Leadership;
-use splitbrain_engine::observe::trace::{self, Recording, TraceEvent};
+use splitbrain_engine::observe::trace::{FaultNote, Recording, TraceEvent};
 use splitbrain_experiment::Experiment;
 use splitbrain_scenario::Finished;
 
@@ -84,17 +84,17 @@ enum Open<'a> {
 pub fn events(recording: &Recording, length: Nanos) -> Events {
     let mut events = Events::default();
     let mut open: SortedMap<Open, Nanos> = SortedMap::new();
-    for (line, mark) in recording.marked().take_while(|(line, _)| line.time < length) {
-        let (fault, begins) = match (&line.what, mark, line.node) {
-            (TraceEvent::Started, _, Some(node)) => (Open::Down(node), false),
-            (TraceEvent::Crashed { .. }, _, Some(node)) => {
+    for line in recording.lines.iter().take_while(|line| line.time < length) {
+        let (fault, begins) = match (&line.what, line.node) {
+            (TraceEvent::Started, Some(node)) => (Open::Down(node), false),
+            (TraceEvent::Crashed { .. }, Some(node)) => {
                 events.crashed.push((line.time, node));
                 (Open::Down(node), true)
             }
             (TraceEvent::Links { healed, from, to }, ..) => (Open::Cut { from, to }, !healed),
-            (_, Some(trace::Mark::FaultBegins(fault)), node) => (Open::Other { fault, node }, true),
-            (_, Some(trace::Mark::FaultEnds(fault)), node) => (Open::Other { fault, node }, false),
-            (_, Some(trace::Mark::Leads(Leadership::Begins(_))), Some(node)) => {
+            (TraceEvent::Fault { note: FaultNote::Begins(fault) }, node) => (Open::Other { fault, node }, true),
+            (TraceEvent::Fault { note: FaultNote::Ends(fault) }, node) => (Open::Other { fault, node }, false),
+            (TraceEvent::Fact { leads: Some(Leadership::Begins(_)), .. }, Some(node)) => {
                 events.elected.push((line.time, node));
                 continue;
             }

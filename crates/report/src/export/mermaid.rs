@@ -73,7 +73,7 @@ mod tests {
         recording.add(Nanos(0), 1, NodeId::new(0), sent(2, Sent::Lost));
         let delivered = TraceEvent::Delivered { from: NodeId::new(0), name: name(), text: text() };
         recording.add(Nanos(5), 2, NodeId::new(1), delivered);
-        recording.add(Nanos(5), 2, NodeId::new(1), TraceEvent::Fact { fact: "Voted".to_owned() });
+        recording.add(Nanos(5), 2, NodeId::new(1), TraceEvent::Fact { fact: "Voted".to_owned(), leads: None });
         let lines: Vec<&Line> = recording.lines.iter().collect();
         let expected = "sequenceDiagram
     participant n1

@@ -5,6 +5,7 @@ use super::oracle::{Checks, INVARIANTS};
 use super::{Op, Reply, Settings, export, history, rounds, store};
 use serde::Serialize;
 use serde_json::{Map, Value};
+use splitbrain_core::node::external::LogLine;
 use splitbrain_core::node::{Family, Nanos, RequestId};
 use splitbrain_core::spec::family::{FactRoles, FactShape, FamilySpec, Invariant, Leadership, fact};
 use splitbrain_core::spec::history::{History, Stage};
@@ -85,6 +86,15 @@ pub enum Fact {
     Started {
         command: String,
     },
+    /// A line of the program or its machine, for the trace.
+    #[serde(skip)]
+    Printed(LogLine),
+}
+
+impl From<LogLine> for Fact {
+    fn from(line: LogLine) -> Self {
+        Fact::Printed(line)
+    }
 }
 
 const fn shape(name: &'static str, fields: &'static [&'static str], about: &'static str) -> FactShape {
@@ -157,6 +167,7 @@ impl FamilySpec for Servers {
             Fact::Damaged { .. } => 16,
             Fact::Quiet { .. } => 17,
             Fact::Started { .. } => 18,
+            Fact::Printed(_) => unreachable!("only the trace gets lines"),
         }
     }
 

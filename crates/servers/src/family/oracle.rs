@@ -207,7 +207,7 @@ impl Checks {
                 self.sometimes.note(&format!("the action {action} succeeds"), succeeds);
             }
             Fact::Damaged { .. } => _ = self.damaged.insert(node),
-            Fact::Deposed | Fact::Logged { .. } | Fact::Quiet { .. } | Fact::Started { .. } => {}
+            Fact::Deposed | Fact::Logged { .. } | Fact::Quiet { .. } | Fact::Started { .. } | Fact::Printed(_) => {}
         }
     }
 

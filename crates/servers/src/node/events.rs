@@ -7,7 +7,8 @@ use crate::config::Config;
 use crate::family::{Fact, Op, Servers, Settings};
 use serde::Serialize;
 use serde_json::{Value, json};
-use splitbrain_core::node::external::Event;
+use splitbrain_core::node::external::{Event, LogLine};
+use splitbrain_core::node::order::Order;
 use splitbrain_core::node::{Context, Nanos, Node, NodeId, NotDurable, Purpose, RequestId, Requires, Stream};
 use splitbrain_host::disk::{self, Disk, Record};
 use splitbrain_kernel::network::Packet;
@@ -94,6 +95,14 @@ impl Node for Server {
             Timer::Order(_) | Timer::WindDown | Timer::ClockStep | Timer::Release => self.set_timer(cx),
             _ => self.work(self.now(cx), cx),
         }
+    }
+
+    fn line_of(fact: &Fact) -> Option<&LogLine> {
+        if let Fact::Printed(line) = fact { Some(line) } else { None }
+    }
+
+    fn order_of(timer: Timer) -> Option<Order> {
+        if let Timer::Order(order) = timer { Some(order) } else { None }
     }
 
     fn timer_for(event: Event) -> Option<Timer> {

@@ -7,7 +7,7 @@ use crate::config::Config;
 use crate::family::Fact;
 use crate::node::host::{Server, Timer};
 use crate::node::shared::Shared;
-use splitbrain_core::node::external::{LogKind, Surroundings};
+use splitbrain_core::node::external::{LogKind, LogLine, Surroundings};
 use splitbrain_core::node::monitor::Monitor;
 use splitbrain_core::node::{Choices, Context, Effect, Nanos, Node, NodeId, StepEnv, Stream};
 use splitbrain_host::disk::{Disk, Image};
@@ -34,18 +34,13 @@ pub struct Bench<'a> {
 pub struct Seat {
     pub server: Option<Server>,
     pub disk: Disk,
-    pub log: Vec<Logged>,
+    pub log: Vec<LogLine>,
     pub facts: Vec<Fact>,
     /// Those that it has sent and that have not arrived.
     pub packets: VecDeque<Sent>,
     /// Whether its server has been asked to end.
     pub may_end: bool,
     wakes: Option<Nanos>,
-}
-
-pub struct Logged {
-    pub kind: LogKind,
-    pub text: String,
 }
 
 pub struct Sent {
@@ -134,11 +129,9 @@ impl<'a> Bench<'a> {
                 Effect::Fact(Fact::Ended { how, .. } | Fact::Undecided { why: how }) => {
                     return Err(format!("{node} {how}"));
                 }
+                Effect::Fact(Fact::Printed(line)) => seat.log.push(line),
                 Effect::Fact(fact) => seat.facts.push(fact),
-                Effect::Log(text) => {
-                    let kind = surroundings.log_kinds.borrow_mut().pop_front().expect("each line has a kind");
-                    seat.log.push(Logged { kind, text: text.into() });
-                }
+                Effect::Log(text) => seat.log.push(LogLine { kind: LogKind::Remark, text: text.into() }),
                 _ => {}
             }
         }
