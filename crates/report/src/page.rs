@@ -13,7 +13,7 @@ use flate2::Compression;
 use flate2::write::GzEncoder;
 use serde_json::{Value, json};
 use splitbrain_engine::observe::trace::{Line, Recording};
-use splitbrain_transcript::packed::{self, Packer};
+use splitbrain_engine::transcript::packed::{self, Packer};
 use std::io;
 
 mod shown;

@@ -13,7 +13,7 @@ use splitbrain_core::node::external::LogKind;
 use splitbrain_core::node::{Nanos, NodeId};
 use splitbrain_core::spec::escape;
 use splitbrain_engine::observe::trace::{Line, Recording, TraceEvent};
-use splitbrain_transcript::words::{self, Words};
+use splitbrain_engine::transcript::words::{self, Words};
 
 /// Formats the trace of a recorded run.
 pub fn text(recording: &Recording) -> String {

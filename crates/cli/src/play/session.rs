@@ -6,12 +6,12 @@ use crate::{set_aside, view};
 use serde::Deserialize;
 use serde_json::{Value, json};
 use splitbrain_core::node::Nanos;
+use splitbrain_engine::transcript::packed::Packer;
+use splitbrain_engine::transcript::still::still;
 use splitbrain_registry::Entry;
 use splitbrain_report::scenario;
 use splitbrain_scenario::{Runnable, ScenarioError, SeedRange};
 use splitbrain_search::branches::{Branches, Fork, FutureHunt, Outcome, Recorded, branches};
-use splitbrain_transcript::packed::Packer;
-use splitbrain_transcript::still::still;
 
 /// The number of futures of a model in one request. The page asks again unless its user stops the hunt.
 const FUTURES_AT_ONCE: u64 = 10;

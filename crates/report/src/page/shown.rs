@@ -11,7 +11,7 @@ use splitbrain_consistency::linearizable::turns::{Limits, Verdict};
 use splitbrain_consistency::transactions::is_transactional;
 use splitbrain_core::node::SortedMap;
 use splitbrain_engine::observe::trace::Recording;
-use splitbrain_transcript::row::{self, number};
+use splitbrain_engine::transcript::row::{self, number};
 use std::collections::BTreeSet;
 
 /// When operations may have taken effect, as pairs of requests: the second one was called just before that moment.

@@ -12,12 +12,12 @@
 //!
 //! The bytes of an event depend only on earlier events, so two runs have the same bytes up to their first difference.
 
-use crate::row::{Name, Row, number};
-use crate::words::Words;
+use super::row::{Name, Row, number};
+use super::words::Words;
+use crate::observe::trace::{Line, Recording};
 use serde_json::{Value, json};
 use splitbrain_core::compact::Lookup;
 use splitbrain_core::spec::story::Sentence;
-use splitbrain_engine::observe::trace::{Line, Recording};
 use std::fmt::Write as _;
 use std::io::{self, BufWriter, Write};
 
@@ -210,7 +210,7 @@ pub fn write_json(shown: &Value, out: &mut dyn Write) -> io::Result<()> {
     packer.end(&[], &header, &mut out)
 }
 
-/// Reads what [`to_json`](crate::row::to_json) writes.
+/// Reads what [`to_json`](super::row::to_json) writes.
 fn event_of(row: &Value) -> Event<'_> {
     let mut event = Event {
         time: row[1].as_f64().unwrap_or_default(),

@@ -1,10 +1,10 @@
 //! Describes the events of a trace.
 
+use crate::cluster::disk::Loss;
+use crate::observe::trace::{MessageName, Sent, TraceEvent};
+use crate::run::schedule::timer_name;
 use splitbrain_core::node::NodeId;
 use splitbrain_core::spec::story::grouped;
-use splitbrain_engine::cluster::disk::Loss;
-use splitbrain_engine::observe::trace::{MessageName, Sent, TraceEvent};
-use splitbrain_engine::run::schedule::timer_name;
 use std::fmt::{self, Display};
 
 /// Returns false if an event is a consequence of the one before it.

@@ -1,7 +1,7 @@
 //! A still: the part of a run that the page needs for a single moment. It arrives long before the whole run.
 
+use crate::observe::trace::{Line, Recording, TraceEvent, Viewed};
 use splitbrain_core::node::{Nanos, SortedMap};
-use splitbrain_engine::observe::trace::{Line, Recording, TraceEvent, Viewed};
 
 /// The number of lines before and after the moment. They have the messages that are on their way.
 const NEIGHBOURS: usize = 500;

@@ -1,9 +1,9 @@
 //! What the page needs to know about an event, besides its text.
 
-use crate::words::Words;
+use super::words::Words;
+use crate::observe::trace::{Line, MessageName, Sent, TraceEvent};
 use serde_json::{Value, json};
 use splitbrain_core::node::{NodeId, RequestId};
-use splitbrain_engine::observe::trace::{Line, MessageName, Sent, TraceEvent};
 
 /// The message or the operation that an event belongs to.
 pub(crate) enum Name<'e> {

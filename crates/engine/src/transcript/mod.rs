@@ -1,0 +1,7 @@
+//! The events of a trace in words, and packed for web pages.
+#![doc(hidden)]
+
+pub mod packed;
+pub mod row;
+pub mod still;
+pub mod words;
