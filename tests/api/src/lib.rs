@@ -6,6 +6,7 @@
 //! A record lists each item with its paths and with facts about it, such as the signature of a method. A later version
 //! is compatible if all these paths lead to the item and all these facts still hold.
 
+mod additions;
 mod check;
 mod crates;
 mod describe;
@@ -16,6 +17,7 @@ mod names;
 mod record;
 mod signature;
 
+pub use additions::additions;
 pub use check::check;
 pub use crates::Crates;
 pub use describe::record;

@@ -1,6 +1,7 @@
 //! The commands `check` and `record`. `tests/compatibility/README.md` shows their use.
 
 use splitbrain_api::{Crates, Record};
+use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
@@ -34,6 +35,7 @@ fn check(folder: &Path) -> Result<ExitCode, String> {
     let crates = Crates::read(folder)?;
     let mut code = ExitCode::SUCCESS;
 
+    let mut releases = Vec::new();
     for file in record_files()? {
         let text = fs::read_to_string(&file).map_err(|error| format!("{}: {error}", file.display()))?;
         let record = Record::parse(&text).map_err(|problem| format!("{}: {problem}", file.display()))?;
@@ -44,8 +46,30 @@ fn check(folder: &Path) -> Result<ExitCode, String> {
             code = ExitCode::FAILURE;
         }
         println!("{}: {} items, breaking changes: {}", file.display(), record.item_count(), breaks.len());
+        releases.push(record);
+    }
+
+    if !are_listed(&splitbrain_api::additions(&splitbrain_api::record(&crates, &ROOTS)?, &releases))? {
+        code = ExitCode::FAILURE;
     }
     Ok(code)
+}
+
+/// Compares the additions with `additions.txt`, and prints the differences.
+fn are_listed(additions: &[String]) -> Result<bool, String> {
+    let file = Path::new(env!("CARGO_MANIFEST_DIR")).join("additions.txt");
+    let text = fs::read_to_string(&file).map_err(|error| format!("{}: {error}", file.display()))?;
+    let listed: BTreeSet<&str> = text.lines().filter(|line| !line.starts_with('#')).collect();
+    let found: BTreeSet<&str> = additions.iter().map(String::as_str).collect();
+
+    for line in found.difference(&listed) {
+        println!("public, but not listed: {line}");
+    }
+    for line in listed.difference(&found) {
+        println!("listed, but not found: {line}");
+    }
+    println!("{}: {} additions, differences: {}", file.display(), found.len(), (&found ^ &listed).len());
+    Ok(found == listed)
 }
 
 fn record_files() -> Result<Vec<PathBuf>, String> {

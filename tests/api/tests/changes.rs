@@ -4,7 +4,7 @@
 //! `+`, and a part of the expected report after `!`.
 #![cfg(unix)]
 
-use splitbrain_api::{Crates, Record, check, record};
+use splitbrain_api::{Crates, Record, additions, check, record};
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -78,6 +78,24 @@ fn each_breaking_change_is_reported() {
 fn compatible_changes_pass() {
     let breaks = breaks("compatible", &cases(include_str!("fixtures/compatible.txt")));
     assert!(breaks.is_empty(), "{}", breaks.join("\n"));
+}
+
+#[test]
+fn additions_are_listed() {
+    let version =
+        |name, code| record(&Crates::read(&document(name, code, RELEASED_PART)).unwrap(), &["facade"]).unwrap();
+    let released = version("few", "pub mod deep { pub struct Old; impl Old { pub fn kept() {} } pub fn same() {} }");
+    let current = version(
+        "more",
+        "pub mod deep { pub struct Old; impl Old { pub fn kept() {} pub fn added() {} } pub fn same() {} }
+         pub use deep::same;
+         pub enum Closed { A }
+         #[non_exhaustive] pub struct Open { pub a: u8 }
+         #[doc(hidden)] pub fn hidden() {}",
+    );
+
+    let expected = ["enum facade::Closed (exhaustive): A", "struct facade::Open: a", "struct facade::deep::Old: added"];
+    assert_eq!(additions(&current, &[released]), expected);
 }
 
 #[test]
