@@ -7,8 +7,8 @@ mod maelstrom;
 
 use crate::registry::{Entry, built_in};
 use maelstrom::Translation;
-use splitbrain_base::cli::{Bundle, Extension, Next, main_with_bundle};
 use splitbrain_base::report::scenario::text;
+use splitbrain_cli::{Bundle, Extension, Next, main_with_bundle};
 use splitbrain_programs::native_entries;
 use std::ffi::OsString;
 use std::io::Write;
@@ -33,9 +33,10 @@ pub fn main_with(own: &[Entry], args: Vec<OsString>) -> ExitCode {
         return ExitCode::from(code);
     }
 
-    let mut entries = [built_in(), native_entries(), splitbrain_servers::entries()].concat();
+    let built_in = built_in().iter().map(Entry::unwrapped).collect();
+    let mut entries = [built_in, native_entries(), splitbrain_servers::entries()].concat();
     entries.retain(|entry| own.iter().all(|mine| mine.name != entry.name));
-    entries.extend(own.iter().cloned());
+    entries.extend(own.iter().map(Entry::unwrapped));
 
     let has_wasi = own.iter().any(|entry| entry.name == "maelstrom");
     let run_maelstrom = |matches: &_| match maelstrom::translate(matches, &entries, has_wasi) {
@@ -52,7 +53,9 @@ pub fn main_with(own: &[Entry], args: Vec<OsString>) -> ExitCode {
 
     let new = maelstrom::options_of_new(&args);
     let code = match new.and_then(|matches| maelstrom::translate_new(&matches, &entries, has_wasi)) {
-        Some(Translation { scenario: Some(new), file, .. }) => write_scenario(&entries, &text(&new), file.as_deref()),
+        Some(Translation { scenario: Some(new), file, .. }) => {
+            splitbrain_cli::write_scenario(&entries, &text(&new), file.as_deref())
+        }
         Some(invalid) => main_with_bundle(&entries, &bundle, invalid.args),
         None => main_with_bundle(&entries, &bundle, args),
     };

@@ -45,6 +45,7 @@
 //! | [`protocols`] | the built-in protocols, which cannot import the engine |
 //! | [`registry`] | a protocol by name; it uses the exhaustive search, which [`search`] re-exports |
 //! | [`scenario`] | scenario files and verdicts |
+//! | [`faults`] | all kinds of faults, as types |
 //! | [`engine`] | the simulator, which knows no protocol |
 //! | [`spec`], [`parts`], [`consistency`] | the problems that protocols solve, building blocks, consistency models |
 //! | [`node`] | the interface for authors of protocols |
@@ -71,8 +72,10 @@ pub mod spec;
 
 #[cfg(feature = "cli")]
 pub use cli::main;
+#[doc(inline)]
+pub use splitbrain_base::{
+    consistency, engine, experiment, faults, node, planted_bugs, prelude, scenario, search, simple,
+};
 #[cfg(feature = "cli")]
 #[doc(inline)]
-pub use splitbrain_base::report;
-#[doc(inline)]
-pub use splitbrain_base::{consistency, engine, experiment, node, planted_bugs, prelude, scenario, search, simple};
+pub use splitbrain_base::{jobs, report};

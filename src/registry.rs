@@ -16,5 +16,5 @@ pub fn built_in() -> Vec<Entry> {
     ]
     .concat();
     entries.sort_by_key(|entry| entry.name);
-    entries
+    entries.into_iter().map(Entry::wrapping).collect()
 }

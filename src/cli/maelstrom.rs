@@ -3,7 +3,6 @@
 mod options;
 mod translate;
 
-use super::Entry;
 use super::say;
 use clap::error::ErrorKind;
 use clap::parser::ValueSource;
@@ -12,6 +11,7 @@ use options::{Nemesis, Options};
 use serde_json::{Value, json};
 use splitbrain_programs::config::Workload;
 use splitbrain_programs::is_module;
+use splitbrain_registry::Entry;
 use std::ffi::OsString;
 use std::path::PathBuf;
 use translate::{OF_MAELSTROM, SHORT, Test};

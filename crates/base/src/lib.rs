@@ -3,32 +3,49 @@
 //! Every item has the same path as in the crate `splitbrain`. If your manifest renames this crate to `splitbrain`, you
 //! can switch between the two without a change to your code.
 
-mod deprecated;
+// Each module lists its exports. They come from `v1` if the inside has outgrown them.
+#[cfg(feature = "cli")]
+pub mod cli;
+pub mod consistency;
+pub mod engine;
+pub mod experiment;
+pub mod faults;
+pub mod registry;
+#[cfg(feature = "cli")]
+pub mod report;
+pub mod scenario;
+pub mod search;
+mod v1;
 
 #[cfg(feature = "cli")]
-pub use splitbrain_cli::{self as cli, main};
+pub use cli::main;
+// Users implement the traits in these, so the inside shares them.
 pub use splitbrain_core::{node, planted_bugs};
-pub use splitbrain_engine as engine;
-pub use splitbrain_experiment as experiment;
-pub use splitbrain_parts as parts;
-pub use splitbrain_registry as registry;
-#[cfg(feature = "cli")]
-pub use splitbrain_report as report;
-pub use splitbrain_scenario as scenario;
-pub use splitbrain_search as search;
 pub use splitbrain_simple as simple;
 
-/// Consistency models and the histories that are checked against them. [`splitbrain_consistency`] has an overview.
-pub mod consistency {
-    #[doc(hidden)]
-    pub use crate::deprecated::*;
-    pub use splitbrain_consistency::*;
+/// Job files that spread a search over many machines.
+#[cfg(feature = "cli")]
+pub mod jobs {
+    pub use splitbrain_results::jobs::{Job, SbatchOptions};
+}
+
+/// Building blocks that several protocols share. They know neither the protocols nor the engine.
+pub mod parts {
+    pub use splitbrain_parts::{
+        connections, features, gossip, leader_timeouts, log, machine, membership, quorum, reads, session, settings,
+        snapshot, sometimes, status, waiting,
+    };
 }
 
 /// The interface of families, and the families that several groups of protocols share.
 pub mod spec {
-    pub use splitbrain_core::spec::*;
-    pub use splitbrain_families::*;
+    #[doc(hidden)]
+    pub use splitbrain_core::spec::judged;
+    pub use splitbrain_core::spec::{
+        echo, escape, family, field, history, history_check, measure, names, oracle, pattern, picture, scoped,
+        sometimes, story,
+    };
+    pub use splitbrain_families::{atomic_commit, consensus, quorum_core, replicated_log, store, version_vector};
 }
 
 /// Everything that a crate with its own protocol or family needs: `use splitbrain::prelude::*;`.

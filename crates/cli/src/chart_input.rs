@@ -18,7 +18,7 @@ use std::path::{Path, PathBuf};
 
 /// An experiment to draw.
 pub(crate) struct Input {
-    pub experiment: Experiment,
+    pub experiment: Experiment<'static>,
     /// The name of its files.
     pub stem: String,
     /// The command that draws it alone.

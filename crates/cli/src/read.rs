@@ -91,7 +91,7 @@ pub(crate) fn experiment(
     catalog: &Catalog,
     name: &Path,
     seeds: Option<SeedRange>,
-) -> Result<Experiment, ScenarioError> {
+) -> Result<Experiment<'static>, ScenarioError> {
     Experiment::of(catalog.entries, experiment_file(catalog, name)?, seeds)
 }
 

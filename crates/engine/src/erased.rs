@@ -5,7 +5,6 @@ use crate::cluster::nodes::Nodes;
 use crate::observe::story::Story;
 use crate::observe::summary::Summary;
 use crate::observe::trace::{LineSink, Recording};
-use crate::run::timed::Outcome;
 use crate::typed::history::TypedHistory;
 use crate::typed::nodes::Typed;
 use crate::typed::operations::Ledger;
@@ -125,7 +124,7 @@ impl Blueprint {
     }
 }
 
-/// An [`Outcome`] of any protocol.
+/// The results of a run.
 pub struct AnyOutcome {
     pub summary: Summary,
     pub history: AnyHistory,
@@ -133,16 +132,6 @@ pub struct AnyOutcome {
     pub story: Option<Story>,
     /// The configurations of the nodes, with the counts of their planted bugs.
     pub configs: Vec<Box<dyn Any>>,
-}
-
-impl AnyOutcome {
-    /// Restores the types. `N` must be the node of the run's [`Blueprint`].
-    pub(crate) fn typed<N: Node<Family: FamilySpec>>(self) -> Outcome<N> {
-        let AnyOutcome { summary, history, recording, configs, .. } = self;
-        let config =
-            configs.into_iter().next().map(|config| *config.downcast().expect("the configuration of this protocol"));
-        Outcome { summary, history: history.typed::<N::Family>(), recording, config }
-    }
 }
 
 /// The history of a run of any family.

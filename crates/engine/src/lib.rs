@@ -24,6 +24,3 @@ mod schema;
 pub mod transcript;
 mod typed;
 pub mod units;
-
-#[doc(hidden)]
-pub use deprecated::*;

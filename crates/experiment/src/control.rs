@@ -60,7 +60,7 @@ pub fn controls(
 pub(crate) type Sampler<'s> = dyn FnMut(&Point, bool) -> Result<Option<Samples>, Unmeasured> + 's;
 
 /// Returns the points that the controls need in any case: the last one of each of their series.
-pub(crate) fn first_points(experiment: &Experiment) -> Vec<(&Control, &Point)> {
+pub(crate) fn first_points<'e>(experiment: &'e Experiment) -> Vec<(&'e Control, &'e Point<'e>)> {
     let mut points = Vec::new();
     for control in &experiment.file.controls {
         for series in series_of(experiment, control) {

@@ -1,7 +1,7 @@
 //! The types of experiment files. They are strict: unknown keys, duplicate keys and wrong types are errors.
 
 use crate::law::{Expectation, Law};
-use crate::metric::{self, Metric};
+use crate::metric::Metric;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
@@ -36,7 +36,7 @@ pub struct ExperimentFile {
     /// The seeds to run at each point.
     pub seeds: SeedRange,
     /// The value to measure in each run.
-    #[serde(deserialize_with = "metric::deserialize")]
+    #[serde(deserialize_with = "Metric::read")]
     pub metric: Metric,
     /// The time at which the measurement begins, for all metrics that cover a period. The paths `crashed` and `down`
     /// crash their nodes at this time.
@@ -70,7 +70,7 @@ pub struct ExperimentFile {
     pub below: Option<Plot>,
 }
 
-fn is_zero(time: &Nanos) -> bool {
+pub(crate) fn is_zero(time: &Nanos) -> bool {
     *time == Nanos::ZERO
 }
 
@@ -99,7 +99,7 @@ impl Control {
 #[serde(deny_unknown_fields)]
 pub struct Plot {
     /// The value to measure in each run.
-    #[serde(deserialize_with = "metric::deserialize")]
+    #[serde(deserialize_with = "Metric::read")]
     pub metric: Metric,
     /// The title of the measured value.
     #[serde(default, skip_serializing_if = "Option::is_none")]

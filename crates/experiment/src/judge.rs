@@ -103,12 +103,6 @@ pub fn findings_of_plot(experiment: &Experiment, measured: &Measured) -> Vec<Fin
     compare(experiment, &drawn(experiment, measured), samples)
 }
 
-/// Compares all laws with the values alone.
-#[deprecated = "use `findings`, which also sees single runs that contradict `exactly` or a cliff"]
-pub fn judge(experiment: &Experiment, numbers: &[Drawn]) -> Vec<Finding> {
-    compare(experiment, numbers, &[])
-}
-
 /// A value of the chart, with the samples of its runs.
 struct Observed<'a> {
     number: &'a Drawn,
@@ -129,7 +123,8 @@ impl Observed<'_> {
 /// Whether the expectation is met, whether anything was tested, and a description.
 type Comparison = (bool, bool, String);
 
-fn compare(experiment: &Experiment, numbers: &[Drawn], samples: &[Vec<Sample>]) -> Vec<Finding> {
+/// Compares all laws with the values, and with the samples of their runs if there are any.
+pub fn compare(experiment: &Experiment, numbers: &[Drawn], samples: &[Vec<Sample>]) -> Vec<Finding> {
     let mut findings = Vec::new();
     for line in &experiment.file.laws {
         let mut observed = Vec::new();

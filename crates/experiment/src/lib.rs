@@ -1,7 +1,7 @@
 //! Experiments: one question about a system, answered by many runs.
 //!
 //! An experiment file (`scenarios/charts/*.json`) contains a scenario, the values to vary in it (the axes and the
-//! series), the seeds of each point, the metric, and the laws that theory predicts. [`Experiment::read`] creates the
+//! series), the seeds of each point, the metric, and the laws that theory predicts. [`Experiment::of`] creates the
 //! scenarios of all points and checks them before the first run. [`measure()`] runs them, [`estimate()`] computes a
 //! value with confidence intervals from the samples of a point, and [`findings()`] compares them with the laws.
 //! A [`profile`] needs no such file.
@@ -37,17 +37,15 @@ pub use bounds::{Bound, bounds};
 pub use caveat::{caveats, caveats_of};
 pub use claim::{Claim, Evidence, Truth};
 pub use control::{ControlFinding, controls};
-#[doc(hidden)]
-pub use deprecated::*;
 pub use estimate::{Estimate, are_equal, estimate, is_lower_bound, may_differ, quantile, value_of};
-pub use file::{Axis, ChartKind, Control, DrawnNodes, ExperimentFile, LawLine, Multiple, PointAt, Series, Statistic};
-#[expect(deprecated, reason = "earlier releases export it")]
-pub use judge::judge;
-pub use judge::{Drawn, Finding, drawn, findings, findings_of_plot, law_at};
+pub use file::{
+    Axis, ChartKind, Control, DrawnNodes, ExperimentFile, LawLine, Multiple, Plot, PointAt, Series, Statistic,
+};
+pub use judge::{Drawn, Finding, compare, drawn, findings, findings_of_plot, law_at};
 pub use law::{ChartPoint, Direction, Expectation, Law};
 pub use load::{Experiment, POINTS_MAX, Point};
 pub use measure::{Measured, Unmeasured, failed_run, measure, timeline};
-pub use metric::{Metric, MetricInfo, general_metrics};
+pub use metric::{FamilyMetric, Metric, MetricInfo, general_metrics};
 #[doc(hidden)]
 pub use recorded::Recorded;
 pub use resume::{Checkpoint, Identity};

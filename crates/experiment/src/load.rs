@@ -14,7 +14,7 @@ use splitbrain_scenario::{Problem, Runnable, Scenario, ScenarioError, SeedRange,
 use std::path::Path;
 
 /// An experiment that is ready to run.
-pub struct Experiment {
+pub struct Experiment<'r> {
     /// The path under `scenarios/`, without `.json`.
     pub id: String,
     /// The path as the user gave it, for the command that repeats the experiment.
@@ -26,14 +26,15 @@ pub struct Experiment {
     /// The positions on the y axis, with their labels.
     pub ys: Vec<(f64, String)>,
     /// All points, sorted by series, then by x, then by y.
-    pub points: Vec<Point>,
+    pub points: Vec<Point<'r>>,
     /// The experiment of the second plot.
-    pub below: Option<Box<Experiment>>,
-    entries: Vec<Entry>,
+    pub below: Option<Box<Self>>,
+    /// The protocols, for variants of the points.
+    pub entries: Vec<Entry>,
 }
 
 /// A point of the chart: a scenario that is run from every seed.
-pub struct Point {
+pub struct Point<'r> {
     /// The index of the series.
     pub series: usize,
     /// The index of the position on the x axis.
@@ -41,12 +42,12 @@ pub struct Point {
     /// The index of the position on the y axis.
     pub y: usize,
     /// The scenario, ready to run.
-    pub ready: Box<dyn Runnable>,
+    pub ready: Box<dyn Runnable + 'r>,
     /// The scenario as JSON. Two points with the same text are equal.
     pub text: String,
 }
 
-impl Point {
+impl Point<'_> {
     /// Returns how many nodes the seed chooses to crash. Their crashes are the last faults of the scenario.
     #[doc(hidden)]
     pub fn random_crashes(&self) -> usize {
@@ -81,15 +82,7 @@ pub fn too_large(points: usize, seeds: SeedRange) -> Option<String> {
     }
 }
 
-impl Experiment {
-    /// Reads an experiment file. `seeds` replaces the seeds in the file.
-    ///
-    /// # Errors
-    /// Returns an error if the file or the scenario of one of its points is invalid.
-    pub fn read(entries: &[Entry], path: &Path, seeds: Option<SeedRange>) -> Result<Self, ScenarioError> {
-        Self::of(entries, Strict::read(path)?, seeds)
-    }
-
+impl<'r> Experiment<'r> {
     /// Creates an experiment from a file that was already parsed.
     ///
     /// # Errors
@@ -154,18 +147,18 @@ impl Experiment {
     }
 
     /// Returns the experiments of all plots, from top to bottom.
-    pub fn plots(&self) -> impl Iterator<Item = &Experiment> {
+    pub fn plots(&self) -> impl Iterator<Item = &Self> {
         std::iter::successors(Some(self), |plot| plot.below.as_deref())
     }
 
     /// Returns the points of each series that has any.
     #[doc(hidden)]
-    pub fn by_series(&self) -> impl Iterator<Item = &[Point]> {
+    pub fn by_series(&self) -> impl Iterator<Item = &[Point<'r>]> {
         self.points.chunk_by(|one, next| one.series == next.series)
     }
 
     /// Returns a point with further changes of its scenario.
-    pub(crate) fn changed(&self, point: &Point, set: &Map<String, Value>) -> Result<Point, String> {
+    pub(crate) fn changed(&self, point: &Point, set: &Map<String, Value>) -> Result<Point<'static>, String> {
         let mut scenario: Value = serde_json::from_str(&point.text).map_err(|error| error.to_string())?;
         for (path, value) in set {
             apply_value(&mut scenario, path, value.clone())?;
@@ -173,7 +166,13 @@ impl Experiment {
         let text = scenario.to_string();
         let checked = for_seed(&text, &self.file, point.series, self.file.seeds.first)?.unwrap_or_else(|| text.clone());
         let first = |error: ScenarioError| format!("`{}`: {}", error.problems[0].key, error.problems[0].message);
-        Ok(Point { ready: ready(&self.entries, &checked, &self.origin).map_err(first)?, text, ..*point })
+        Ok(Point {
+            ready: ready(&self.entries, &checked, &self.origin).map_err(first)?,
+            text,
+            series: point.series,
+            x: point.x,
+            y: point.y,
+        })
     }
 
     /// Returns the scenario of a point with the nodes that a seed chooses; `None` if the seed chooses none.
@@ -193,7 +192,10 @@ impl Experiment {
 }
 
 /// Creates the experiment of the second plot, if the file has one.
-fn below(entries: &[Entry], strict: &Strict<ExperimentFile>) -> Result<Option<Box<Experiment>>, ScenarioError> {
+fn below(
+    entries: &[Entry],
+    strict: &Strict<ExperimentFile>,
+) -> Result<Option<Box<Experiment<'static>>>, ScenarioError> {
     let Some(Plot { metric, measured, statistic, laws, below }) = strict.file.below.clone() else { return Ok(None) };
     if !matches!(strict.file.chart, ChartKind::Line | ChartKind::Step | ChartKind::Bars) {
         return Err(strict.error(vec![Problem::at("below", "a second plot needs a chart of lines, steps or bars")]));
@@ -221,7 +223,7 @@ fn points(
     strict: &Strict<ExperimentFile>,
     xs: &[Place],
     ys: &[Place],
-) -> Result<Vec<Point>, ScenarioError> {
+) -> Result<Vec<Point<'static>>, ScenarioError> {
     let count = strict.file.series.len().saturating_mul(xs.len()).saturating_mul(ys.len());
     if let Some(why) = too_large(count, strict.file.seeds) {
         return Err(strict.error(vec![Problem::at(if count > POINTS_MAX { "x" } else { "seeds" }, why)]));

@@ -25,14 +25,6 @@ pub(super) fn problems(file: &ExperimentFile, points: &[Point], entries: &[Entry
     };
     found.extend(too_late(file.from).filter(|_| file.from > Nanos::ZERO).map(|(_, why)| Problem::at("from", why)));
     let wrong = match &file.metric {
-        Metric::SuccessRate { from, grace } | Metric::AllDone { from, grace } | Metric::Tolerated { from, grace } => {
-            too_late(*from + *grace)
-        }
-        Metric::Availability { from, grace } => too_late(*from + *grace),
-        Metric::Leaderless { from } | Metric::MeanLatency { from } | Metric::UnavailableFrom { from } => {
-            too_late(*from)
-        }
-        Metric::OfFamily(family) => family.arguments(0).times.values().max().and_then(|time| too_late(*time)),
         Metric::Windows { length } if *length == Nanos::ZERO || *length > longest => {
             Some((".length", format!("found {length}, expected more than 0s and at most {longest}")))
         }
@@ -50,21 +42,15 @@ pub(super) fn problems(file: &ExperimentFile, points: &[Point], entries: &[Entry
             .iter()
             .find_map(|(point, family)| never_violated(file, point, family, name))
             .map(|why| (".invariant", why)),
-        _ => None,
+        other => other.time_needed().and_then(too_late),
     };
-    found.extend(wrong.map(|(key, why)| Problem::at(format!("metric.{}{key}", name_of(&file.metric)), why)));
+    found.extend(wrong.map(|(key, why)| Problem::at(format!("metric.{}{key}", file.metric.name()), why)));
     found
 }
 
-fn family_of<'p>(point: &'p Point, entries: &[Entry]) -> Option<(&'p Point, FamilyInfo)> {
+fn family_of<'p>(point: &'p Point, entries: &[Entry]) -> Option<(&'p Point<'p>, FamilyInfo)> {
     let protocol = &point.ready.scenario().file.protocol;
     entries.iter().find(|entry| entry.name == protocol).map(|entry| (point, entry.family.clone()))
-}
-
-/// Returns the name of a metric in an experiment file.
-fn name_of(metric: &Metric) -> String {
-    let written = serde_json::to_value(metric).unwrap_or_default();
-    written.as_object().and_then(|keys| keys.keys().next().cloned()).unwrap_or_default()
 }
 
 /// Returns the reason why no run of a point can violate a check: it does not exist, or it does not count.

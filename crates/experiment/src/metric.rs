@@ -1,16 +1,18 @@
 //! Metrics: the values to measure in a run. They are integers or pairs of integers, and therefore the same on every
 //! platform.
 
+mod by_name;
 mod sample;
 
+pub use by_name::{FamilyMetric, MetricInfo, general_metrics};
+use sample::{LOST, all_done, counted, facts, leaderless, longest_gap, recovery, share, success_rate, time, violates};
 use schemars::JsonSchema;
-use serde::de::{Deserializer, Error as _};
 use serde::{Deserialize, Serialize};
-use serde_json::{Map, Value};
-use splitbrain_core::node::{Nanos, SortedSet, schema_of};
-use splitbrain_core::spec::measure::{Arguments, MeasureInfo, Unit};
-use splitbrain_core::spec::names::unknown;
-use std::collections::BTreeMap;
+use splitbrain_core::node::Nanos;
+use splitbrain_core::spec::measure::{Sample, Unit};
+use splitbrain_engine::observe::service::{Answer, Measurement};
+use splitbrain_engine::observe::summary::Ending;
+use splitbrain_scenario::Finished;
 
 /// The value to measure in each run.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -76,15 +78,12 @@ pub enum Metric {
     /// The number of served operations per second, from the start-up to the end of the workload or of the faults.
     /// Aborted transactions do not count.
     Throughput {},
-    /// [`Metric::UnavailableFrom`] for the whole run.
-    #[serde(skip_deserializing)]
-    Unavailable {},
     /// The longest time after the start-up in which clients waited and none was served. In a healthy cluster,
     /// this is about the latency.
-    #[serde(rename = "unavailable")]
-    UnavailableFrom {
+    Unavailable {
         /// The time from which the measurement counts.
-        #[serde(default)]
+        #[serde(default, skip_serializing_if = "crate::file::is_zero")]
+        #[schemars(!skip_serializing_if)]
         from: Nanos,
     },
     /// The longest time without a leader, apart from the first election: the failover time. It includes the time until
@@ -137,107 +136,59 @@ fn usual_window() -> Nanos {
     Nanos::from_millis(100)
 }
 
-/// The definition of a metric that works for every family.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct MetricInfo {
-    /// The name in experiment files and for `--measure`.
-    pub name: String,
-    /// What it measures.
-    pub about: String,
-    /// The names of its arguments.
-    pub arguments: Vec<String>,
-}
-
-/// Returns the definitions of the metrics that work for every family. They are the doc comments of [`Metric`].
-pub fn general_metrics() -> Vec<MetricInfo> {
-    let schema = schema_of::<Metric>();
-    let mut metrics = Vec::new();
-    for variant in schema["anyOf"].as_array().into_iter().flatten() {
-        for (name, arguments) in variant["properties"].as_object().into_iter().flatten() {
-            let about = variant["description"].as_str().unwrap_or_default().replace('\n', " ");
-            let arguments = arguments["properties"].as_object().into_iter().flatten().map(|(key, _)| key.clone());
-            metrics.push(MetricInfo { name: name.clone(), about, arguments: arguments.collect() });
-        }
-    }
-    metrics
-}
-
-/// A metric that only the scenario's family has, with its times as arguments.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
-#[serde(transparent)]
-pub struct FamilyMetric {
-    /// The name of the metric, with its arguments.
-    written: BTreeMap<String, BTreeMap<String, Nanos>>,
-    /// The description that the family provides. It is set when the experiment is loaded.
-    #[serde(skip)]
-    info: Option<MeasureInfo>,
-}
-
-impl FamilyMetric {
-    /// Returns the name of the metric.
-    pub fn name(&self) -> &str {
-        self.written.keys().next().map_or("", String::as_str)
-    }
-
-    /// Returns the arguments of the metric, in a cluster of `nodes` nodes.
-    pub fn arguments(&self, nodes: u32) -> Arguments {
-        Arguments { nodes, times: self.written.values().next().cloned().unwrap_or_default() }
-    }
-
-    /// Finds the description of the metric among those of the family.
-    ///
-    /// # Errors
-    /// Returns an error if the family has no such metric, or if the metric has no argument of a given name.
-    pub(super) fn resolve(&mut self, offered: &[MeasureInfo]) -> Result<(), String> {
-        let Some(info) = offered.iter().find(|info| info.name == self.name()) else {
-            let own: SortedSet<&str> = offered.iter().map(|info| info.name).collect();
-            let general = general_metrics();
-            let names: Vec<&str> = general.iter().map(|info| info.name.as_str()).chain(own).collect();
-            return Err(unknown("metric", self.name(), &names));
-        };
-        let given = self.written.values().flat_map(BTreeMap::keys);
-        if let Some(name) = given.into_iter().find(|name| !info.times.contains(&name.as_str())) {
-            return Err(unknown("argument", name, info.times));
-        }
-        self.info = Some(*info);
-        Ok(())
-    }
-
-    /// Returns the description of the metric.
-    ///
-    /// # Panics
-    /// Panics if the experiment has not been loaded.
-    pub(crate) fn info(&self) -> MeasureInfo {
-        self.info.expect("a measure is looked up as its experiment is loaded")
-    }
-}
-
-/// Reads a metric. An unknown name may be a metric of the family, which is only known later.
-///
-/// # Errors
-/// Returns an error if the value is no name or object with one key, or if a general metric has wrong arguments.
-pub(super) fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Metric, D::Error> {
-    let map = match Value::deserialize(deserializer)? {
-        Value::String(name) => Map::from_iter([(name, Value::Object(Map::new()))]),
-        other => Map::deserialize(other).map_err(D::Error::custom)?,
-    };
-    let mut names = map.keys();
-    let (Some(name), None) = (names.next(), names.next()) else {
-        return Err(D::Error::custom(format!("found {} keys, expected the name of one metric", map.len())));
-    };
-    if general_metrics().iter().any(|info| info.name == *name) {
-        let why = format!("an argument of `{name}` is missing or wrong: `list metrics` shows them");
-        return match Metric::deserialize(Value::Object(map)) {
-            // With wrong arguments, serde falls back to the untagged variant.
-            Ok(Metric::OfFamily(_)) | Err(_) => Err(D::Error::custom(why)),
-            Ok(Metric::UnavailableFrom { from: Nanos::ZERO }) => Ok(Metric::Unavailable {}),
-            Ok(metric) => Ok(metric),
-        };
-    }
-    serde_json::from_value(Value::Object(map)).map(Metric::OfFamily).map_err(D::Error::custom)
-}
-
 impl Metric {
+    /// Returns the sample of a run whose faults ended at `end`. Metrics of a period ignore the time before `start`.
+    pub fn sample_between(&self, run: &Finished, start: Nanos, end: Nanos) -> Sample {
+        let summary = &run.summary;
+        let service = &summary.clients.service;
+        let since = |from: &Nanos| start.max(*from);
+
+        match self {
+            Metric::Availability { from, grace } => {
+                let (down, all) = service.downtime(since(from), Some(*grace).filter(|grace| *grace > Nanos::ZERO));
+                if service.calls.is_empty() { Sample::Nothing } else { share((all - down).0, all.0) }
+            }
+            Metric::SuccessRate { from, grace } => success_rate(&run.operations, since(from), *grace, end),
+            Metric::AllDone { from, grace } | Metric::Tolerated { from, grace } => {
+                all_done(service, since(from), *grace, end)
+            }
+            Metric::Windows { length } => {
+                let (served, silent) = service.windows(*length, start);
+                share(served, served + silent)
+            }
+            Metric::Latency { percentile } => time(service.latencies(start).percentile(*percentile)),
+            Metric::MeanLatency { from } => time(service.latencies(since(from)).mean()),
+            Metric::Throughput {} => match service.throughput(start) {
+                (_, Nanos::ZERO) => Sample::Nothing,
+                (served, time) => Sample::Ratio(served * 1_000_000_000, time.0),
+            },
+            Metric::Unavailable { from } => longest_gap(service, since(from)),
+            Metric::Leaderless { from } => leaderless(summary, since(from), end),
+            Metric::InDoubt {} => match &summary.doubts {
+                Some(doubts) => {
+                    time(doubts.longest().map(|time| Measurement { time, is_lower_bound: doubts.lasting > 0 }))
+                }
+                None => Sample::Nothing,
+            },
+            Metric::Recovery {} => recovery(summary, end),
+            Metric::DataLoss {} => {
+                let is_read_back = summary.ending == Ending::Completed && summary.read_back.is_some();
+                counted(summary, LOST, None).unwrap_or(if is_read_back { Sample::Amount(0) } else { Sample::Nothing })
+            }
+            Metric::TermBumps {} => summary.term_bumps.map_or(Sample::Nothing, Sample::Amount),
+            Metric::LeaderChanges {} => summary.leader_changes.map_or(Sample::Nothing, Sample::Amount),
+            Metric::Messages {} => {
+                let served = service.calls.iter().filter(|call| call.answer == Answer::Served).count();
+                Sample::Ratio(summary.traffic.sent, served as u64)
+            }
+            Metric::Facts { fact } => facts(summary, fact),
+            Metric::Counted { name, of } => counted(summary, name, of.as_deref()).unwrap_or(Sample::Nothing),
+            Metric::Flawless {} => Sample::Outcome(summary.ending == Ending::Completed),
+            Metric::OfFamily(_) => run.measured.unwrap_or(Sample::Nothing),
+            Metric::Violations { invariant } => Sample::Outcome(violates(summary, invariant.as_deref())),
+        }
+    }
+
     /// Returns the unit of the metric.
     pub fn unit(&self) -> Unit {
         match self {
@@ -251,8 +202,7 @@ impl Metric {
             | Metric::Violations { .. } => Unit::Share,
             Metric::Latency { .. }
             | Metric::MeanLatency { .. }
-            | Metric::Unavailable {}
-            | Metric::UnavailableFrom { .. }
+            | Metric::Unavailable { .. }
             | Metric::Leaderless { .. }
             | Metric::InDoubt {}
             | Metric::Recovery {} => Unit::Time,
@@ -280,7 +230,7 @@ impl Metric {
             Metric::MeanLatency { .. } => "mean latency".to_owned(),
             Metric::Throughput {} => "operations per second".to_owned(),
             Metric::DataLoss {} => "writes lost".to_owned(),
-            Metric::Unavailable {} | Metric::UnavailableFrom { .. } => "longest time without service".to_owned(),
+            Metric::Unavailable { .. } => "longest time without service".to_owned(),
             Metric::Leaderless { .. } => "time without a leader".to_owned(),
             Metric::InDoubt {} => "longest time in doubt".to_owned(),
             Metric::Recovery {} => "time to recover".to_owned(),
@@ -297,7 +247,6 @@ impl Metric {
     }
 
     /// Returns the definition for a caption, if the title can be misread without it.
-    #[doc(hidden)]
     pub fn definition(&self) -> Option<String> {
         let text = match self {
             Metric::OfFamily(family) => family.info().about,
@@ -306,7 +255,7 @@ impl Metric {
                  involve all nodes. With several clients, batches and entries that a leader sends again decide the \
                  count: `--set clients=1` compares the rounds of protocols"
             }
-            Metric::Unavailable {} | Metric::UnavailableFrom { .. } => {
+            Metric::Unavailable { .. } => {
                 "A client that asks a dead node waits for its timeout, so the time without service is seldom shorter"
             }
             Metric::InDoubt {} => {
@@ -320,7 +269,6 @@ impl Metric {
     }
 
     /// Returns whether the metric is about the cost of an operation.
-    #[doc(hidden)]
     pub fn is_cost(&self) -> bool {
         matches!(
             self,
@@ -350,13 +298,42 @@ impl Metric {
                 | Metric::Latency { .. }
                 | Metric::MeanLatency { .. }
                 | Metric::Throughput {}
-                | Metric::Unavailable {}
-                | Metric::UnavailableFrom { .. }
+                | Metric::Unavailable { .. }
         )
     }
 
     /// Returns whether the metric measures violations. Otherwise no run may have any.
     pub fn counts_violations(&self) -> bool {
         matches!(self, Metric::Violations { .. } | Metric::Flawless {})
+    }
+
+    /// Returns the time that a run must outlast for this metric, if its arguments name one.
+    pub(crate) fn time_needed(&self) -> Option<Nanos> {
+        match self {
+            Metric::Availability { from, grace }
+            | Metric::SuccessRate { from, grace }
+            | Metric::AllDone { from, grace }
+            | Metric::Tolerated { from, grace } => Some(*from + *grace),
+            Metric::Leaderless { from } | Metric::MeanLatency { from } | Metric::Unavailable { from } => Some(*from),
+            Metric::OfFamily(family) => family.arguments(0).times.into_values().max(),
+            _ => None,
+        }
+    }
+
+    pub(crate) fn is_about_leaders(&self) -> bool {
+        matches!(self, Metric::Leaderless { .. } | Metric::TermBumps {} | Metric::LeaderChanges {})
+    }
+
+    /// Says what a run must have for a sample.
+    pub(crate) fn needs(&self) -> &'static str {
+        match self {
+            Metric::OfFamily(family) => family.info().about,
+            _ if self.is_about_leaders() => "It needs a protocol with one elected leader, such as raft",
+            Metric::InDoubt {} => "It needs sites that vote, as in two-phase-commit",
+            Metric::DataLoss {} => "It needs runs that recover, read their writes back, and have all checks",
+            Metric::Counted { .. } => "It needs a name that `run` lists under `counted`",
+            Metric::Facts { .. } => "It needs a protocol with this fact",
+            _ => "It needs clients that are busy while it measures: see `workload.clients` and `workload.operations`",
+        }
     }
 }

@@ -138,7 +138,7 @@ impl ProfilePoint {
 }
 
 /// A profile of some scenarios.
-#[non_exhaustive]
+#[derive(Clone)]
 pub struct Profile {
     /// The scenarios.
     pub subjects: Vec<Subject>,

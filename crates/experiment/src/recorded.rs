@@ -11,7 +11,7 @@ use std::sync::atomic::AtomicBool;
 
 /// The measurement of one experiment.
 pub struct Recorded<'r> {
-    experiment: &'r Experiment,
+    experiment: &'r Experiment<'r>,
     journal: &'r mut Journal,
     /// The number of the next part.
     part: usize,

@@ -5,7 +5,6 @@
 
 use crate::load::{Experiment, Point};
 use crate::measure::Measured;
-use crate::metric::Metric;
 use splitbrain_core::node::{Nanos, SortedMap};
 use splitbrain_core::spec::measure::Sample;
 use splitbrain_engine::observe::summary::{Ending, Summary};
@@ -120,24 +119,5 @@ impl Seen {
             }
         };
         idle.map(reason).collect()
-    }
-}
-
-impl Metric {
-    fn is_about_leaders(&self) -> bool {
-        matches!(self, Metric::Leaderless { .. } | Metric::TermBumps {} | Metric::LeaderChanges {})
-    }
-
-    /// Says what a run must have for a sample.
-    fn needs(&self) -> &'static str {
-        match self {
-            Metric::OfFamily(family) => family.info().about,
-            _ if self.is_about_leaders() => "It needs a protocol with one elected leader, such as raft",
-            Metric::InDoubt {} => "It needs sites that vote, as in two-phase-commit",
-            Metric::DataLoss {} => "It needs runs that recover, read their writes back, and have all checks",
-            Metric::Counted { .. } => "It needs a name that `run` lists under `counted`",
-            Metric::Facts { .. } => "It needs a protocol with this fact",
-            _ => "It needs clients that are busy while it measures: see `workload.clients` and `workload.operations`",
-        }
     }
 }

@@ -41,7 +41,6 @@ mod batch;
 mod breadth;
 mod canonical;
 mod chunk;
-mod deprecated;
 mod excess;
 mod history;
 mod intern;
@@ -67,12 +66,8 @@ mod table;
 mod threads;
 mod typed;
 
-#[doc(hidden)]
-pub use deprecated::*;
 pub use options::{EVENTUALLY, Findings, Options};
 pub use plan::{Explorable, Messages, Search};
 pub use report::{Ended, Report, Violation};
-#[doc(hidden)]
-pub use scenario::explore_within;
-pub use scenario::{Exploration, Explored, Limits, explore_scenario, explore_scenario_with};
+pub use scenario::{Exploration, Explored, Limits, explore_scenario_with};
 pub use typed::{explore, explore_with};

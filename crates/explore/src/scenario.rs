@@ -6,7 +6,7 @@ use splitbrain_core::spec::family::{FamilySpec, Generator};
 use splitbrain_core::spec::pattern::Pattern;
 use splitbrain_engine::cluster::panics::catch_panic;
 use splitbrain_engine::observe::checks::GENERIC;
-use splitbrain_scenario::{Expect, Problem, Scenario, ScenarioError, ScenarioFile, Simulation};
+use splitbrain_scenario::{Expect, Prepared, Problem, ProtocolType, Runnable, Scenario, ScenarioError, ScenarioFile};
 
 /// The options and limits of a search.
 #[derive(Clone, Debug)]
@@ -57,42 +57,20 @@ pub struct Explored {
 ///
 /// # Errors
 /// Returns an error if the scenario is invalid, or expects something that a search cannot check. Also returns an error
-/// if the protocol has no state constraint with the given name.
-pub fn explore_scenario<N: Protocol<Family: FamilySpec> + Explorable>(
-    scenario: Scenario,
-    limits: &Limits,
-) -> Result<Exploration, ScenarioError> {
-    explore_within(scenario, limits, N::STATE_CONSTRAINTS)
-}
-
-/// Searches like [`explore_scenario`], but `limits` selects one of the given state constraints.
-pub fn explore_within<N: Protocol<Family: FamilySpec> + Explorable>(
-    scenario: Scenario,
-    limits: &Limits,
-    constraints: &[StateConstraint<N>],
-) -> Result<Exploration, ScenarioError> {
-    let options = Options { jobs: 1, ..Options::default() };
-    Ok(explore_scenario_with(scenario, limits, &options, constraints)?.exploration)
-}
-
-/// Searches like [`explore_scenario`], with options. `limits` selects one of the state constraints, which are usually
-/// [`Protocol::STATE_CONSTRAINTS`].
-///
-/// # Errors
-/// Returns an error in the same cases as [`explore_scenario`], and if the options do not fit.
+/// if `constraints` lacks the one that `limits` names, or if the options do not fit.
 pub fn explore_scenario_with<N: Protocol<Family: FamilySpec> + Explorable>(
     scenario: Scenario,
     limits: &Limits,
     options: &Options,
     constraints: &[StateConstraint<N>],
 ) -> Result<Explored, ScenarioError> {
-    let simulation = Simulation::<N>::of(scenario)?;
+    let prepared = Prepared::of(ProtocolType::of::<N>(), scenario)?;
     let constraint = find_constraint(constraints, limits.constraint.as_deref());
-    let constraint = constraint.map_err(|problem| simulation.scenario().error(vec![problem]))?;
-    let file = &simulation.scenario().file;
+    let constraint = constraint.map_err(|problem| prepared.scenario().error(vec![problem]))?;
+    let file = &prepared.scenario().file;
     let problems = problems(file, options);
     if !problems.is_empty() {
-        return Err(simulation.scenario().error(problems));
+        return Err(prepared.scenario().error(problems));
     }
 
     // The search does not count its memory until the requests exist, so their size is checked here.
@@ -104,7 +82,7 @@ pub fn explore_scenario_with<N: Protocol<Family: FamilySpec> + Explorable>(
     let requests = catch_panic(|| requests::<N>(limits.requests, file, options)).map_err(|panic| {
         let (family, panic) = (N::Family::NAME, panic.of_others());
         let why = format!("the family `{family}` panics as it draws operations: {panic}");
-        simulation.scenario().error(vec![Problem::at("workload", why)])
+        prepared.scenario().error(vec![Problem::at("workload", why)])
     })?;
 
     let search = Search::<N> {
@@ -115,9 +93,9 @@ pub fn explore_scenario_with<N: Protocol<Family: FamilySpec> + Explorable>(
         states: limits.states,
         memory: limits.memory,
         limit: constraint.within,
-        except: simulation.except().to_vec(),
+        except: prepared.except.clone(),
         watched: file.expect.watched(),
-        ..Search::new(file.nodes, simulation.config().clone())
+        ..Search::new(file.nodes, prepared.config_of::<N>().clone())
     };
     let findings = explore_with(&search, &Options { holds: file.expect.holds.clone(), ..options.clone() });
     let is_idle = limits.requests == 0 && !findings.report.checked.is_empty() && findings.checks_after_start == 0;

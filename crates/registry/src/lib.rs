@@ -1,14 +1,12 @@
 //! Protocols by name. After this point, the rest of the program handles them without knowing their types.
 
-mod deprecated;
-
 use splitbrain_core::node::{Feature, PlantedBug, Protocol, Replayed};
 use splitbrain_core::spec::family::{FactShape, FamilySpec, Invariant};
 use splitbrain_core::spec::measure::MeasureInfo;
 use splitbrain_core::spec::names::unknown;
 use splitbrain_engine::observe::checks::GENERIC;
 use splitbrain_engine::observe::liveness::LIVENESS;
-use splitbrain_explore::{Explorable, Exploration, Explored, Limits, Options, explore_scenario_with};
+use splitbrain_explore::{Explorable, Explored, Limits, Options, explore_scenario_with};
 use splitbrain_scenario::exercised::Exercised;
 use splitbrain_scenario::schema::{self, ProtocolWords};
 use splitbrain_scenario::swarm::{Choices, Swarm};
@@ -106,7 +104,8 @@ pub struct Entry {
     /// Returns the JSON Schema of the configuration, if it has one.
     pub config_schema: fn() -> Option<serde_json::Value>,
     protocol: &'static ProtocolType,
-    explore: Option<Explore>,
+    /// The exhaustive search, if it supports the protocol.
+    pub explore: Option<Explore>,
 }
 
 /// Creates the entry of a protocol.
@@ -206,16 +205,6 @@ impl Entry {
     ///
     /// # Errors
     /// Returns all errors in the scenario.
-    pub fn explore(&self, scenario: Scenario, limits: &Limits) -> Option<Result<Exploration, ScenarioError>> {
-        let mut options = Options::default();
-        options.jobs = 1;
-        Some(self.explore_with(scenario, limits, &options)?.map(|explored| explored.exploration))
-    }
-
-    /// Does the same as [`Entry::explore`], with more threads, symmetry or further properties.
-    ///
-    /// # Errors
-    /// Returns all errors in the scenario and the options.
     pub fn explore_with(
         &self,
         scenario: Scenario,

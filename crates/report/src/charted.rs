@@ -12,7 +12,6 @@ use std::path::PathBuf;
 
 /// Everything that an experiment has shown, apart from its numbers.
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct Results {
     /// The tests of the laws.
     pub findings: Vec<Finding>,
@@ -83,10 +82,6 @@ impl Results {
         });
         format!("{line}\n")
     }
-
-    fn of_laws(findings: &[Finding], bounds: &[Bound]) -> Self {
-        Results { findings: findings.to_vec(), bounds: bounds.to_vec(), ..Results::default() }
-    }
 }
 
 /// Adds the title of its plot to a bound, unless this is the first plot.
@@ -95,16 +90,6 @@ fn titled(experiment: &Experiment, plot: &Experiment, bound: Bound) -> Bound {
         return bound;
     }
     Bound { series: format!("{}, {}", bound.series, plot.file.measured_title()), ..bound }
-}
-
-/// Formats the question, the test of each law, the bounds and the files written.
-pub fn text(experiment: &Experiment, findings: &[Finding], bounds: &[Bound], written: &[PathBuf]) -> String {
-    Results::of_laws(findings, bounds).text(experiment, written)
-}
-
-/// Formats the same as one line of JSON.
-pub fn json(experiment: &Experiment, findings: &[Finding], bounds: &[Bound], written: &[PathBuf]) -> String {
-    Results::of_laws(findings, bounds).json(experiment, written)
 }
 
 /// Describes the result of a control in one line.

@@ -23,19 +23,6 @@ pub use splitbrain_results::shell::{program, quoted, quoted_path};
 ///
 /// If the command tried several seeds, `seeds` contains their range and the last one that ran. `verbose` also shows the
 /// counters that are 0.
-pub fn text(
-    entry: &Entry,
-    scenario: &Scenario,
-    seed: u64,
-    finished: &Finished,
-    seeds: Option<(SeedRange, u64)>,
-    verbose: bool,
-) -> String {
-    text_with(entry, scenario, seed, (finished, &Account::default()), seeds, verbose)
-}
-
-/// Does the same, with the story and the availability.
-#[doc(hidden)]
 pub fn text_with(
     entry: &Entry,
     scenario: &Scenario,

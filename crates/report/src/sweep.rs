@@ -16,12 +16,6 @@ use splitbrain_search::sweep::{BugTotal, Counted, Group, Operations, Repeated, S
 
 /// Formats the report on a sweep: the number of seeds, and each kind of failure with its shortest run and the command
 /// to repeat it.
-pub fn text(entry: &Entry, scenario: &Scenario, report: &SweepReport) -> String {
-    text_with(entry, scenario, report, &Sometimes::default())
-}
-
-/// Does the same, with the properties of all seeds.
-#[doc(hidden)]
 pub fn text_with(entry: &Entry, scenario: &Scenario, report: &SweepReport, properties: &Sometimes) -> String {
     let nodes = match scenario.drawn {
         Some(_) => "a different variant for each seed".to_owned(),

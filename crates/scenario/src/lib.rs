@@ -2,7 +2,6 @@
 //! users and command-line flags share one configuration.
 
 mod availability;
-mod builder;
 mod error;
 #[doc(hidden)]
 pub mod exercised;
@@ -28,7 +27,6 @@ mod run;
 mod runnable;
 pub mod schema;
 mod script;
-mod simulation;
 mod spelling;
 #[doc(hidden)]
 pub mod swarm;
@@ -40,7 +38,6 @@ mod vacuous;
 mod variants;
 mod verdict;
 
-pub use builder::ScenarioBuilder;
 pub use error::{Problem, ProblemKind, ScenarioError};
 pub use expect::{Blocks, Expect};
 pub use file::{RunConfig, ScenarioFile, Seed, SeedRange};
@@ -58,8 +55,8 @@ pub use prepared::Prepared;
 #[doc(hidden)]
 pub use protocol::ProtocolType;
 pub use replay::{Replay, Replayed};
+pub use run::AnyRun;
 pub use runnable::{Finished, Runnable, Seeded};
-pub use simulation::{Run, Simulation};
 #[doc(hidden)]
 pub use spelling::{SHORT_NAMES, protocol_meant};
 pub use twice::{Difference, Parting, Twice};

@@ -92,7 +92,7 @@ impl Scenario {
     /// Parses a scenario and applies `overrides`. Errors show `origin` as the name of the file.
     ///
     /// # Errors
-    /// If the text contains an error, or a role as a target. [`Simulation`](crate::Simulation) knows the roles.
+    /// If the text contains an error, or a role as a target. Only the protocol knows the roles.
     pub fn parse(text: &str, origin: &str, overrides: &[String]) -> Result<Self, ScenarioError> {
         Self::parse_so_far(text, origin, overrides)?.whole()
     }

@@ -7,10 +7,11 @@ use crate::names::{
 };
 use crate::network::resolve_network;
 use crate::plan::faults_of;
-use crate::protocol::{Configured, ProtocolType};
+use crate::protocol::{ConfigOf, Configured, ProtocolType};
 use crate::variants::with_variants;
 use crate::{Problem, Scenario, ScenarioError, ScenarioFile};
-use splitbrain_core::node::{Delays, FormerBehaviour, Leaders, NodeRole, SortedMap};
+use splitbrain_core::node::{Delays, FormerBehaviour, Harness, Leaders, NodeRole, Protocol, SortedMap};
+use splitbrain_core::spec::family::FamilySpec;
 use splitbrain_core::spec::outline::Outline;
 use splitbrain_engine::cluster::panics::{Panic, catch_panic};
 use splitbrain_engine::erased::{AnyOp, GuestOp, TimedOp};
@@ -28,7 +29,7 @@ pub struct Prepared {
     pub(crate) schedule: Option<Vec<Line<AnyOp>>>,
     pub(crate) script: Option<Vec<TimedOp>>,
     pub(crate) guest_ops: SortedMap<usize, GuestOp>,
-    pub(crate) except: Vec<String>,
+    pub except: Vec<String>,
     /// The behaviour that the schedule was written for, if it is not the current one.
     pub(crate) former: Option<FormerBehaviour>,
 }
@@ -121,8 +122,18 @@ impl Prepared {
         Ok(Prepared { config, network, schedule, script, guest_ops, except, scenario, declared, former }.migrated())
     }
 
+    /// Returns the configuration. `N` must be the protocol of the scenario.
+    pub fn config_of<N: Protocol<Family: FamilySpec>>(&self) -> &N::Config {
+        &self.config.common().downcast_ref::<ConfigOf<N>>().expect("the configuration of this protocol").0
+    }
+
+    /// Replaces the configuration, and checks it like that of the file.
+    pub fn with_config_of<N: Protocol<Family: FamilySpec>>(self, config: N::Config) -> Result<Self, ScenarioError> {
+        self.with_config(Box::new(ConfigOf::<N>(config)))
+    }
+
     /// Replaces the configuration, and checks the scenario again.
-    pub(crate) fn with_config(self, config: Box<dyn Configured>) -> Result<Self, ScenarioError> {
+    fn with_config(self, config: Box<dyn Configured>) -> Result<Self, ScenarioError> {
         let protocol = self.protocol();
         let mut scenario = self.declared;
         scenario.file.expect.forget_as_written();

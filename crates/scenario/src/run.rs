@@ -24,8 +24,9 @@ use splitbrain_engine::run::scripted::{Script, play_any, play_to_stall};
 use splitbrain_engine::run::{setup::Setup, timed::run_any};
 use std::rc::Rc;
 
-/// A [`Run`](crate::Run) of any protocol.
-pub(crate) struct AnyRun {
+/// A completed run, with the history in the types of its family.
+#[doc(hidden)]
+pub struct AnyRun {
     pub verdict: Verdict,
     pub summary: Summary,
     pub history: AnyHistory,
@@ -35,12 +36,12 @@ pub(crate) struct AnyRun {
 
 impl Prepared {
     /// Runs from `seed`, and records a trace if `record` is set.
-    pub(crate) fn run_from(&self, seed: u64, record: bool) -> AnyRun {
+    pub fn run_from(&self, seed: u64, record: bool) -> AnyRun {
         self.run_once(seed, &mut RunOptions::recording(record))
     }
 
     /// Runs from `seed`, whatever [`RunOptions::repeat`] says. Takes the line sink.
-    pub(crate) fn run_once(&self, seed: u64, options: &mut RunOptions) -> AnyRun {
+    pub fn run_once(&self, seed: u64, options: &mut RunOptions) -> AnyRun {
         let monitor =
             Rc::new(Monitor { logs_details: options.details, progress: options.progress, ..Monitor::default() });
         let (outcome, places) = monitor.settle(|| {

@@ -78,12 +78,8 @@ pub trait Runnable: Seeded {
     /// Returns the scenario, including the faults of its plan.
     fn scenario(&self) -> &Scenario;
     /// Returns the scenario with the name of its plan instead of the plan's faults.
-    #[doc(hidden)]
-    fn declared(&self) -> &Scenario {
-        self.scenario()
-    }
+    fn declared(&self) -> &Scenario;
     /// Returns the further names that faults can use for nodes: the zones, and the roles of the protocol.
-    #[doc(hidden)]
     fn roles(&self) -> Vec<NodeRole> {
         Vec::new()
     }
@@ -96,13 +92,9 @@ pub trait Runnable: Seeded {
     /// Returns [`Protocol::may_differ`](splitbrain_core::node::Protocol::may_differ).
     fn may_differ(&self) -> bool;
     /// Returns [`Protocol::harness`](splitbrain_core::node::Protocol::harness).
-    fn harness(&self) -> Harness {
-        Harness::default()
-    }
+    fn harness(&self) -> Harness;
     /// Returns a sentence for each option that the scenario sets although it has no effect, and for the harness.
-    fn warnings(&self) -> Vec<String> {
-        Vec::new()
-    }
+    fn warnings(&self) -> Vec<String>;
     /// Runs from `seed` like [`Seeded::run`], and also returns the story of the run. This is cheaper than a recording.
     fn run_with_story(&self, seed: u64, record: bool) -> (Finished, Story) {
         let mut finished = self.run_with(seed, RunOptions { story: true, ..RunOptions::recording(record) });
@@ -110,34 +102,16 @@ pub trait Runnable: Seeded {
         (finished, story)
     }
     /// Runs from `seed`. The default knows only [`RunOptions::record`] and [`RunOptions::repeat`].
-    #[doc(hidden)]
-    fn run_with(&self, seed: u64, options: RunOptions) -> Finished {
-        match options.repeat {
-            Repeat::Never => self.run(seed, options.record),
-            Repeat::Warily => self.run_warily(seed, options.record),
-            Repeat::Always => self.run_twice(seed, options.record),
-        }
-    }
+    fn run_with(&self, seed: u64, options: RunOptions) -> Finished;
     /// Returns [`FamilySpec::PROBING`](splitbrain_core::spec::family::FamilySpec::PROBING).
-    #[doc(hidden)]
-    fn probing_operations(&self) -> &'static [&'static str] {
-        &[]
-    }
+    fn probing_operations(&self) -> &'static [&'static str];
     /// Names a timeout of the protocol that is too short for the usual delays of the network and the disks.
-    #[doc(hidden)]
-    fn short_timeout(&self) -> Option<String> {
-        None
-    }
+    fn short_timeout(&self) -> Option<String>;
     /// Returns whether probes measure the availability. Otherwise the scenario's own clients do.
-    fn has_probes(&self) -> bool {
-        false
-    }
+    fn has_probes(&self) -> bool;
     /// Runs `seed` with probes instead of the clients. `deadline` replaces the usual time in which a probe must be
     /// served. Returns `None` if the scenario has no probes, or if their run ends early.
-    fn availability(&self, seed: u64, deadline: Option<Nanos>) -> Option<Availability> {
-        let _ = (seed, deadline);
-        None
-    }
+    fn availability(&self, seed: u64, deadline: Option<Nanos>) -> Option<Availability>;
     /// Starts the nodes once without faults if they [run servers](Harness::runs_servers).
     ///
     /// # Errors
@@ -146,16 +120,10 @@ pub trait Runnable: Seeded {
         self.try_start_with(None)
     }
     /// Does the same with [`RunOptions::progress`].
-    #[doc(hidden)]
-    fn try_start_with(&self, _progress: Option<Progress>) -> Result<(), ScenarioError> {
-        Ok(())
-    }
+    fn try_start_with(&self, progress: Option<Progress>) -> Result<(), ScenarioError>;
 
     /// Returns whether clients repeat requests, so that the protocol must cope with copies.
-    #[doc(hidden)]
-    fn repeats_requests(&self) -> bool {
-        false
-    }
+    fn repeats_requests(&self) -> bool;
 }
 
 impl Seeded for Prepared {

@@ -16,6 +16,7 @@ use serde_json::{Map, Value, json};
 use splitbrain_core::node::{Digest, Feature, Nanos, Purpose, Span, Stream};
 use splitbrain_engine::overrides::Redraw;
 use std::hash::Hasher;
+use std::sync::Arc;
 
 /// Prepares a scenario.
 pub type Prepare = dyn Fn(Scenario) -> Result<Box<dyn Runnable>, ScenarioError> + Send + Sync;
@@ -35,13 +36,14 @@ pub struct Choices {
 /// A scenario of which each seed runs a different variant.
 ///
 /// It keeps the faults of the scenario, and everything that overrides set. A feature can add faults to those of a plan.
+#[derive(Clone)]
 pub struct Swarm {
     scenario: Scenario,
     /// The scenario without changes, ready to run. It runs if no variant is valid.
-    plain: Box<dyn Runnable>,
+    plain: Arc<dyn Runnable>,
     scale: &'static Scale,
-    choices: Choices,
-    prepare: Box<Prepare>,
+    choices: Arc<Choices>,
+    prepare: Arc<Prepare>,
     signs: &'static [(&'static str, &'static [&'static str])],
 }
 
@@ -65,7 +67,8 @@ impl Swarm {
                 return Err(scenario.error(vec![Problem::at(format!("swarm.{path}"), format!("no value fits: {why}"))]));
             }
         }
-        Ok(Swarm { scale: Scale::of(&*plain), plain, scenario, choices, prepare, signs: &[] })
+        let scale = Scale::of(&*plain);
+        Ok(Swarm { scale, plain: plain.into(), scenario, choices: choices.into(), prepare: prepare.into(), signs: &[] })
     }
 
     /// Adds [`Protocol::FEATURE_SIGNS`](splitbrain_core::node::Protocol::FEATURE_SIGNS).

@@ -76,7 +76,7 @@ impl Prepared {
     }
 
     /// Runs twice in this thread. Returns the run with the worse verdict, and the differences.
-    pub(crate) fn compare_two_runs(&self, seed: u64, record: bool) -> (AnyRun, Twice) {
+    pub fn compare_two_runs(&self, seed: u64, record: bool) -> (AnyRun, Twice) {
         self.compare(self.run_from(seed, record), self.run_from(seed, record), seed)
     }
 

@@ -16,6 +16,7 @@ use splitbrain_core::spec::sometimes::Sometimes;
 use splitbrain_engine::observe::coverage::SITUATIONS;
 use splitbrain_results::{Journal, Record};
 use splitbrain_scenario::{Runnable, SeedRange};
+use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 use strategy::{Strategy, rarity};
 
@@ -61,13 +62,14 @@ pub struct Tally {
 }
 
 /// A kind of failure.
-pub struct Found {
+#[derive(Clone)]
+pub struct Found<'r> {
     /// The seed from which the scenario was drawn.
     pub seed: u64,
     /// The number of seeds that had run by then, including this one.
     pub after: u64,
     /// The scenario that was drawn for this seed.
-    pub drawn: Box<dyn Runnable>,
+    pub drawn: Arc<dyn Runnable + 'r>,
     /// The reason of the failure.
     pub reason: Reason,
     /// What was observed.
@@ -77,25 +79,27 @@ pub struct Found {
 }
 
 /// A run that has ended without a result.
-pub struct Undecided {
+#[derive(Clone)]
+pub struct Undecided<'r> {
     /// The seed from which the scenario was drawn.
     pub seed: u64,
     /// The scenario that was drawn for this seed.
-    pub drawn: Box<dyn Runnable>,
+    pub drawn: Arc<dyn Runnable + 'r>,
     /// The limit that the run has reached.
     pub why: String,
 }
 
 /// The state or the result of a hunt.
-pub struct Hunt {
+#[derive(Clone)]
+pub struct Hunt<'r> {
     /// For each plan, what its seeds have shown.
     pub tallies: Vec<Tally>,
     /// The number of seeds that have run.
     pub count: u64,
     /// The different failures, in the order in which they were found.
-    pub found: Vec<Found>,
+    pub found: Vec<Found<'r>>,
     /// The first run that has ended without a result.
-    pub undecided: Option<Undecided>,
+    pub undecided: Option<Undecided<'r>>,
     /// The planted bugs, each with the number of seeds in which it took effect.
     pub bugs: Vec<(String, u64)>,
     /// The assertions that must be true in some run.
@@ -141,13 +145,13 @@ pub fn hunt(
     seeds: SeedRange,
     method: Method,
     interrupted: &AtomicBool,
-    mut progress: impl FnMut(&Hunt),
-) -> Hunt {
+    mut progress: impl FnMut(&Hunt<'static>),
+) -> Hunt<'static> {
     let stop = Stop { at_first_failure: method.first, known: &[], is_late: &|| false, interrupted };
     Search { candidates, is_guided: method.guided, servers: None, stop }.run(seeds, &mut Journal::none(), &mut progress)
 }
 
-impl Hunt {
+impl Hunt<'static> {
     fn new(plans: usize) -> Self {
         Hunt {
             tallies: vec![Tally::default(); plans],
@@ -187,7 +191,7 @@ impl Hunt {
 
         if let Some(why) = result.undecided {
             tally.undecided += 1;
-            self.undecided.get_or_insert_with(|| Undecided { seed, drawn: strategy.draw(&result.job), why });
+            self.undecided.get_or_insert_with(|| Undecided { seed, drawn: strategy.draw(&result.job).into(), why });
         }
 
         let (Some(check), Some((form, evidence))) = (failure, result.evidence) else { return };
@@ -195,7 +199,7 @@ impl Hunt {
         let reason = Reason { check, form };
         let index = self.found.iter().position(|found| found.reason == reason).unwrap_or(self.found.len());
         if index == self.found.len() {
-            let drawn = strategy.draw(&result.job);
+            let drawn = strategy.draw(&result.job).into();
             let by_plan = vec![0; self.tallies.len()];
             self.found.push(Found { seed, after: self.count, drawn, reason, evidence, by_plan });
 

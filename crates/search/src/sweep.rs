@@ -137,25 +137,6 @@ pub struct Progress {
     pub failed: u64,
 }
 
-/// Runs `seeds` on `jobs` workers, and those that `repeat` selects twice. Calls `goes_on` after each chunk, and stops
-/// if it returns `false`. Ends early if `interrupted` is set.
-///
-/// # Errors
-/// Returns an error if the workers cannot be started.
-pub fn sweep(
-    ready: &dyn Seeded,
-    expect: &Expect,
-    seeds: SeedRange,
-    repeat: Repeat,
-    jobs: usize,
-    interrupted: &AtomicBool,
-    mut goes_on: impl FnMut(Progress) -> bool,
-) -> Result<SweepReport, String> {
-    let work = Work { ready, expect, seeds, repeat, jobs, is_slow: false };
-    sweep_with(&work, &mut Journal::none(), interrupted, &mut |progress, _| goes_on(progress))
-        .map(|totals| totals.report)
-}
-
 /// The parameters of [`sweep`].
 #[doc(hidden)]
 pub struct Work<'w> {
@@ -175,9 +156,11 @@ pub struct Totals {
     pub properties: Sometimes,
 }
 
-/// Does the same as [`sweep`] for the seeds of a journal. For one of several shards, only the counts and the failures
-/// of the report have a meaning.
-#[doc(hidden)]
+/// Runs `seeds` on `jobs` workers, and those that `repeat` selects twice. Calls `goes_on` after each chunk, and stops
+/// if it returns `false`. Ends early if `interrupted` is set.
+///
+/// # Errors
+/// Returns an error if the workers cannot be started.
 pub fn sweep_with(
     &Work { ready, expect, seeds, repeat, jobs, is_slow }: &Work,
     journal: &mut Journal,

@@ -8,7 +8,7 @@ use crate::setup::{Setup, Subject};
 use crate::{Actor, Failure, Nodes, Passed};
 use serde_json::json;
 use splitbrain_core::node::{Nanos, Span};
-use splitbrain_scenario::{Runnable, Scenario, ScenarioError, Simulation};
+use splitbrain_scenario::{Prepared, ProtocolType, Runnable, Scenario, ScenarioError};
 use std::any::{Any, type_name};
 use std::io::Write;
 use std::ops::Range;
@@ -265,7 +265,8 @@ impl<A: Actor> Cluster<A> {
         let seen = Seen::new(self.conditions.len());
         let (cluster, noted) = (self.clone(), seen.clone());
         let prepare = move |scenario: Scenario, focus: Focus| -> Result<Box<dyn Runnable>, ScenarioError> {
-            Ok(Box::new(Simulation::<Host<A>>::of(scenario)?.with_config(cluster.config(focus, &noted))?))
+            let prepared = Prepared::of(ProtocolType::of::<Host<A>>(), scenario)?;
+            Ok(Box::new(prepared.with_config_of::<Host<A>>(cluster.config(focus, &noted))?))
         };
         Subject { setup: self.setup.clone(), seen, prepare: Arc::new(prepare) }
     }

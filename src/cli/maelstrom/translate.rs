@@ -1,11 +1,11 @@
 //! Translates Maelstrom's options into a scenario, and into the command that runs it.
 
-use super::Entry;
 use super::options::{Distribution, Nemesis, Options};
 use serde_json::{Value, json};
 use splitbrain_core::node::{Digest, Nanos};
 use splitbrain_programs::config::Workload;
 use splitbrain_programs::{Needs, Settings};
+use splitbrain_registry::Entry;
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 

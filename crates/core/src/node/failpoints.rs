@@ -15,6 +15,7 @@ use std::sync::Arc;
 /// When a failpoint strikes.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
 pub enum Side {
     /// The call has not begun.
     #[default]
@@ -35,6 +36,7 @@ impl Side {
 /// What happens at a failpoint.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
 pub enum FailpointAction {
     /// The processes of the server die.
     #[default]

@@ -20,6 +20,7 @@ pub enum Order {
 /// What happens to a damaged file.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
 pub enum Harm {
     /// One bit of its data flips.
     #[default]

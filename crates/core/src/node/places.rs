@@ -7,6 +7,7 @@ use std::fmt;
 /// What a system call does.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
 pub enum CallKind {
     /// Writes to a file in the data folder.
     #[serde(alias = "pwrite", alias = "pwrite64", alias = "writev")]
@@ -53,7 +54,7 @@ impl CallKind {
 /// The ID of a place: `p` and eight hexadecimal digits.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(try_from = "String", into = "String")]
-pub struct PlaceId(pub u32);
+pub struct PlaceId(#[doc(hidden)] pub u32);
 
 impl fmt::Display for PlaceId {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

@@ -65,8 +65,8 @@ impl TimedRun<'_> {
             FailpointAction::Crash | FailpointAction::CrashAll => {
                 nodes.into_iter().for_each(|node| self.cut_power(by, node))
             }
-            // The supervisor has done these.
-            FailpointAction::Error | FailpointAction::Stall | FailpointAction::Pause => {}
+            // The supervisor has done the others.
+            _ => {}
         }
 
         if let Window::For(length) = length {

@@ -41,7 +41,6 @@ use crate::observe::trace::MessageName;
 pub use crate::run::recorded::{lines_of_steps, of_recording};
 use splitbrain_core::node::order::Order;
 use splitbrain_core::node::{Nanos, NodeId, RequestId};
-use splitbrain_core::spec::family::FamilySpec;
 use std::fmt;
 
 /// One line of a schedule.
@@ -106,35 +105,6 @@ pub enum ScheduleStep<O> {
 }
 
 impl<O> ScheduleStep<O> {
-    /// Converts the operation, if the step has one.
-    pub(crate) fn map<P>(self, convert: fn(O) -> P) -> ScheduleStep<P> {
-        match self {
-            Self::Request(node, request, op) => ScheduleStep::Request(node, request, convert(op)),
-            Self::Begin(request, op) => ScheduleStep::Begin(request, convert(op)),
-            Self::Fire(node, timer) => ScheduleStep::Fire(node, timer),
-            Self::Deliver(from, to, name) => ScheduleStep::Deliver(from, to, name),
-            Self::Drop(from, to, name) => ScheduleStep::Drop(from, to, name),
-            Self::Answer(node, request, number) => ScheduleStep::Answer(node, request, number),
-            Self::Fail(request) => ScheduleStep::Fail(request),
-            Self::GiveUp(request, process) => ScheduleStep::GiveUp(request, process),
-            Self::Sync(node, upto, lie) => ScheduleStep::Sync(node, upto, lie),
-            Self::Crash(node, kept) => ScheduleStep::Crash(node, kept),
-            Self::CrashPoint(node, point, kept) => ScheduleStep::CrashPoint(node, point, kept),
-            Self::Corrupt(node, record) => ScheduleStep::Corrupt(node, record),
-            Self::Clock(node, reads, ppm) => ScheduleStep::Clock(node, reads, ppm),
-            Self::Spare(node) => ScheduleStep::Spare(node),
-            Self::Restart(node) => ScheduleStep::Restart(node),
-            Self::Cut(from, to) => ScheduleStep::Cut(from, to),
-            Self::Heal(from, to) => ScheduleStep::Heal(from, to),
-            Self::Choose(node, answer) => ScheduleStep::Choose(node, answer),
-            Self::BitRot(node, draw) => ScheduleStep::BitRot(node, draw),
-            Self::Order(node, order) => ScheduleStep::Order(node, order),
-            Self::ReadBack => ScheduleStep::ReadBack,
-            Self::EmptyDisk(node) => ScheduleStep::EmptyDisk(node),
-            Self::Configure(node, change) => ScheduleStep::Configure(node, change),
-        }
-    }
-
     /// Returns the request of a client to which the step refers.
     pub fn request(&self) -> Option<RequestId> {
         match self {
@@ -202,12 +172,6 @@ impl<O: fmt::Display> fmt::Display for Line<O> {
 ///
 /// # Errors
 /// Returns a sentence with the text found and the forms allowed.
-pub fn parse<F: FamilySpec>(text: &str, nodes: u32) -> Result<Line<F::Op>, String> {
-    parse_with(text, nodes, F::parse_op)
-}
-
-/// Does the same as [`parse`] with this parser of operations.
-#[doc(hidden)]
 pub fn parse_with<O>(text: &str, nodes: u32, parse_op: fn(&str) -> Result<O, String>) -> Result<Line<O>, String> {
     let text = text.trim();
     let (at, rest) = match text.strip_prefix('@') {

@@ -13,11 +13,9 @@ use crate::observe::summary::{Ending, Summary, Unplayable};
 use crate::observe::trace::MessageName;
 use crate::run::schedule::{Line, ScheduleStep};
 use crate::run::scripted_transport::ScriptedTransport;
-use crate::run::timed::Outcome as RunOutcome;
 use splitbrain_core::node::external;
 use splitbrain_core::node::order::Order;
-use splitbrain_core::node::{Choices, Node, NodeId, Op};
-use splitbrain_core::spec::family::FamilySpec;
+use splitbrain_core::node::{Choices, NodeId};
 use splitbrain_core::spec::pattern::Pattern;
 use std::fmt::Debug;
 
@@ -39,32 +37,16 @@ pub struct Script<O> {
 }
 
 impl<O> Script<O> {
-    /// Returns the same schedule without the type of its operations.
-    pub(in crate::run) fn erased<F: FamilySpec<Op = O>>(&self) -> Script<AnyOp>
-    where
-        O: Clone,
-    {
-        let Script { nodes, immediate, lines, except, watched, record } = self.clone();
-        let lines = lines.into_iter().map(|Line { at, what }| Line { at, what: what.map(AnyOp::of::<F>) }).collect();
-        Script { nodes, immediate, lines, except, watched, record }
-    }
-
     /// Returns the number of choices at the beginning of the schedule. They belong to the start of the nodes.
     pub(in crate::run) fn choices_ahead(&self) -> usize {
         self.lines.iter().take_while(|line| matches!(line.what, ScheduleStep::Choose(..))).count()
     }
 }
 
-/// Runs a schedule on a cluster of `N`. The result depends only on the arguments.
+/// Runs a schedule. The result depends only on the arguments.
 ///
 /// # Panics
 /// If the engine itself fails. A panic in a node is reported as a violation.
-pub fn play<N: Node<Family: FamilySpec>>(script: &Script<Op<N>>, config: N::Config) -> RunOutcome<N> {
-    play_any(&script.erased::<N::Family>(), Blueprint::of::<N>(config)).typed()
-}
-
-/// Does the same as [`play`] for any protocol.
-#[doc(hidden)]
 pub fn play_any(script: &Script<AnyOp>, blueprint: Blueprint) -> AnyOutcome {
     play_with(script, script.record, blueprint, &mut |run| run.play_all(script))
 }

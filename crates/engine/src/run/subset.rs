@@ -12,12 +12,9 @@ use crate::erased::{AnyOp, AnyOutcome, Blueprint};
 use crate::observe::trace::MessageName;
 use crate::run::schedule::{Line, ScheduleStep};
 use crate::run::scripted::{Script, ScriptedRun, play_with};
-use crate::run::timed::Outcome;
 use splitbrain_core::compact::{CompactSort, Lookup};
-use splitbrain_core::node::{Choices, Nanos, Node, NodeId};
-use splitbrain_core::spec::family::FamilySpec;
+use splitbrain_core::node::{Choices, Nanos, NodeId};
 use std::collections::BTreeMap;
-use std::marker::PhantomData;
 use std::ops::Range;
 
 /// The origin of a message: the step in which it was sent, and its number among the messages of this kind on this link
@@ -78,13 +75,6 @@ struct Unit {
 }
 
 /// A schedule, any part of which can be played.
-#[derive(Clone, Debug)]
-pub struct Steps<O> {
-    steps: AnySteps,
-    operations: PhantomData<O>,
-}
-
-/// The [`Steps`] of any protocol.
 #[doc(hidden)]
 #[derive(Clone, Debug)]
 pub struct AnySteps {
@@ -92,44 +82,6 @@ pub struct AnySteps {
     units: Vec<Unit>,
     /// Whether the steps happen at their recorded times.
     keeps_time: bool,
-}
-
-/// The result of playing some of the steps.
-pub struct Played<N: Node> {
-    /// The result of the run.
-    pub outcome: Outcome<N>,
-    /// The indexes of the steps that took place. The others were impossible, or the run had ended before them.
-    pub steps: Vec<usize>,
-}
-
-impl<O: Clone> Steps<O> {
-    /// Splits a schedule into its steps.
-    pub fn of<N>(script: Script<O>, config: N::Config) -> Self
-    where
-        N: Node<Family: FamilySpec<Op = O>>,
-    {
-        Steps { steps: AnySteps::of(script.erased::<N::Family>(), Blueprint::of::<N>(config)), operations: PhantomData }
-    }
-
-    /// Returns the number of steps.
-    pub fn count(&self) -> usize {
-        self.steps.count()
-    }
-
-    /// Returns groups of steps that belong together, with the largest group first: those of a client, of a request, of
-    /// a timer, of a kind of message, and of a link.
-    pub fn groups(&self) -> Vec<Vec<usize>> {
-        self.steps.groups()
-    }
-
-    /// Plays the steps with the indexes `kept`, in ascending order.
-    pub fn play<N>(&self, kept: &[usize], record: bool, config: N::Config) -> Played<N>
-    where
-        N: Node<Family: FamilySpec<Op = O>>,
-    {
-        let (outcome, steps) = self.steps.play(kept, record, Blueprint::of::<N>(config));
-        Played { outcome: outcome.typed(), steps }
-    }
 }
 
 impl AnySteps {

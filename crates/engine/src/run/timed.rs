@@ -12,7 +12,7 @@ use crate::faults::group_leaders::GroupLeaders;
 use crate::faults::plan::{Draws, Planned};
 use crate::observe::checks::Judge;
 use crate::observe::summary::{Ending, FaultCount, Summary};
-use crate::observe::trace::{LineSink, Recording, TraceEvent};
+use crate::observe::trace::{LineSink, TraceEvent};
 use crate::overrides::Draw;
 use crate::run::blockade::Blocking;
 use crate::run::event::Event;
@@ -25,33 +25,13 @@ use crate::run::probes::LastResult;
 use crate::run::setup::Setup;
 use crate::run::transport::TimedTransport;
 use splitbrain_core::compact::CompactSort;
-use splitbrain_core::node::{Leaders, Nanos, Need, Node, NodeId};
-use splitbrain_core::spec::family::FamilySpec;
-use splitbrain_core::spec::history::History;
+use splitbrain_core::node::{Leaders, Nanos, Need, NodeId};
 use std::rc::Rc;
 
-/// The results of a run.
-pub struct Outcome<N: Node> {
-    /// The summary.
-    pub summary: Summary,
-    /// The history that the clients recorded.
-    pub history: History<N::Family>,
-    /// The trace, if it was recorded.
-    pub recording: Option<Recording>,
-    /// The configuration, whose planted bugs have counted their effects. `None` if the run could not start.
-    pub config: Option<N::Config>,
-}
-
-/// Runs a cluster of `N` as described by `setup`. The result depends only on the arguments.
+/// Runs a cluster as described by `setup`. The result depends only on the arguments.
 ///
 /// # Panics
 /// If the engine itself fails. A panic in a node is reported as a violation.
-pub fn run<N: Node<Family: FamilySpec>>(setup: &Setup, config: N::Config) -> Outcome<N> {
-    run_any(setup, Blueprint::of::<N>(config)).typed()
-}
-
-/// Does the same as [`run`] for any protocol.
-#[doc(hidden)]
 pub fn run_any(setup: &Setup, blueprint: Blueprint) -> AnyOutcome {
     let (family, operations) = (blueprint.family, blueprint.operations.clone());
     let tells_story = blueprint.tells_story || setup.record;

@@ -1,4 +1,4 @@
-//! Takes the sample of a metric from a finished run.
+//! The arithmetic behind samples, and the samples that need the scenario.
 
 use super::Metric;
 use splitbrain_core::node::Nanos;
@@ -10,14 +10,9 @@ use splitbrain_engine::observe::summary::{Ending, Summary};
 use splitbrain_scenario::{Finished, Runnable, ScenarioFile};
 
 /// The name under which the report of a run counts lost writes.
-const LOST: &str = "acknowledged writes lost";
+pub(super) const LOST: &str = "acknowledged writes lost";
 
 impl Metric {
-    /// Returns the sample of a run whose faults lasted for `length`.
-    pub fn sample(&self, run: &Finished, length: Nanos) -> Sample {
-        self.sample_between(run, Nanos::ZERO, length)
-    }
-
     /// Returns the sample of a run of this scenario. Metrics that cover a period ignore the time before `from`.
     pub fn sample_from(&self, run: &Finished, scenario: &ScenarioFile, from: Nanos) -> Sample {
         // Without all checks, a run that passes may still have lost writes.
@@ -52,63 +47,13 @@ impl Metric {
             _ => sample(),
         }
     }
-
-    fn sample_between(&self, run: &Finished, start: Nanos, end: Nanos) -> Sample {
-        let (summary, service) = (&run.summary, &run.summary.clients.service);
-        let since = |from: &Nanos| start.max(*from);
-        match self {
-            Metric::Availability { from, grace } => {
-                let (down, all) = service.downtime(since(from), Some(*grace).filter(|grace| *grace > Nanos::ZERO));
-                if service.calls.is_empty() { Sample::Nothing } else { share((all - down).0, all.0) }
-            }
-            Metric::SuccessRate { from, grace } => success_rate(&run.operations, since(from), *grace, end),
-            Metric::AllDone { from, grace } | Metric::Tolerated { from, grace } => {
-                all_done(service, since(from), *grace, end)
-            }
-            Metric::Windows { length } => {
-                let (served, silent) = service.windows(*length, start);
-                share(served, served + silent)
-            }
-            Metric::Latency { percentile } => time(service.latencies(start).percentile(*percentile)),
-            Metric::MeanLatency { from } => time(service.latencies(since(from)).mean()),
-            Metric::Throughput {} => match service.throughput(start) {
-                (_, Nanos::ZERO) => Sample::Nothing,
-                (served, time) => Sample::Ratio(served * 1_000_000_000, time.0),
-            },
-            Metric::Unavailable {} => longest_gap(service, start),
-            Metric::UnavailableFrom { from } => longest_gap(service, since(from)),
-            Metric::Leaderless { from } => leaderless(summary, since(from), end),
-            Metric::InDoubt {} => match &summary.doubts {
-                Some(doubts) => {
-                    time(doubts.longest().map(|time| Measurement { time, is_lower_bound: doubts.lasting > 0 }))
-                }
-                None => Sample::Nothing,
-            },
-            Metric::Recovery {} => recovery(summary, end),
-            Metric::DataLoss {} => {
-                let is_read_back = summary.ending == Ending::Completed && summary.read_back.is_some();
-                counted(summary, LOST, None).unwrap_or(if is_read_back { Sample::Amount(0) } else { Sample::Nothing })
-            }
-            Metric::TermBumps {} => summary.term_bumps.map_or(Sample::Nothing, Sample::Amount),
-            Metric::LeaderChanges {} => summary.leader_changes.map_or(Sample::Nothing, Sample::Amount),
-            Metric::Messages {} => {
-                let served = service.calls.iter().filter(|call| call.answer == Answer::Served).count();
-                Sample::Ratio(summary.traffic.sent, served as u64)
-            }
-            Metric::Facts { fact } => facts(summary, fact),
-            Metric::Counted { name, of } => counted(summary, name, of.as_deref()).unwrap_or(Sample::Nothing),
-            Metric::Flawless {} => Sample::Outcome(summary.ending == Ending::Completed),
-            Metric::OfFamily(_) => run.measured.unwrap_or(Sample::Nothing),
-            Metric::Violations { invariant } => Sample::Outcome(violates(summary, invariant.as_deref())),
-        }
-    }
 }
 
-fn share(part: u64, whole: u64) -> Sample {
+pub(super) fn share(part: u64, whole: u64) -> Sample {
     if whole == 0 { Sample::Nothing } else { Sample::Share(part, whole) }
 }
 
-fn time(found: Option<Measurement>) -> Sample {
+pub(super) fn time(found: Option<Measurement>) -> Sample {
     match found {
         Some(Measurement { time, is_lower_bound: true }) => Sample::AtLeast(time.0),
         Some(Measurement { time, is_lower_bound: false }) => Sample::Amount(time.0),
@@ -116,7 +61,7 @@ fn time(found: Option<Measurement>) -> Sample {
     }
 }
 
-fn success_rate(operations: &[Operation], from: Nanos, grace: Nanos, end: Nanos) -> Sample {
+pub(super) fn success_rate(operations: &[Operation], from: Nanos, grace: Nanos, end: Nanos) -> Sample {
     let (mut done, mut all) = (0, 0);
     for operation in operations.iter().filter(|operation| operation.begun >= from && operation.begun + grace < end) {
         done += u64::from(operation.done.is_some_and(|done| done < end));
@@ -125,14 +70,14 @@ fn success_rate(operations: &[Operation], from: Nanos, grace: Nanos, end: Nanos)
     share(done, all)
 }
 
-fn all_done(service: &Service, from: Nanos, grace: Nanos, end: Nanos) -> Sample {
+pub(super) fn all_done(service: &Service, from: Nanos, grace: Nanos, end: Nanos) -> Sample {
     // A client that has been stuck since before `from` begins nothing later, so its open operation must count.
     let calls = service.calls.iter().filter(|call| call.ended >= from && call.begun + grace < end);
     let done = calls.map(|call| call.answer != Answer::Failed && call.ended < end).reduce(|all, one| all && one);
     done.map_or(Sample::Nothing, Sample::Outcome)
 }
 
-fn longest_gap(service: &Service, from: Nanos) -> Sample {
+pub(super) fn longest_gap(service: &Service, from: Nanos) -> Sample {
     if service.calls.is_empty() {
         return Sample::Nothing;
     }
@@ -141,7 +86,7 @@ fn longest_gap(service: &Service, from: Nanos) -> Sample {
     time(Some(Measurement { time: length, is_lower_bound: length > Nanos::ZERO && !is_served_later }))
 }
 
-fn leaderless(summary: &Summary, from: Nanos, end: Nanos) -> Sample {
+pub(super) fn leaderless(summary: &Summary, from: Nanos, end: Nanos) -> Sample {
     if summary.leaderless.is_none() {
         return Sample::Nothing;
     }
@@ -158,7 +103,7 @@ fn leaderless(summary: &Summary, from: Nanos, end: Nanos) -> Sample {
     }
 }
 
-fn recovery(summary: &Summary, end: Nanos) -> Sample {
+pub(super) fn recovery(summary: &Summary, end: Nanos) -> Sample {
     match (&summary.ending, summary.settled) {
         (Ending::Stalled(_), _) => Sample::AtLeast(summary.time.saturating_sub(end).0),
         (_, Some((took, _))) => Sample::Amount(took.0),
@@ -166,20 +111,20 @@ fn recovery(summary: &Summary, end: Nanos) -> Sample {
     }
 }
 
-fn counted(summary: &Summary, name: &str, of: Option<&str>) -> Option<Sample> {
+pub(super) fn counted(summary: &Summary, name: &str, of: Option<&str>) -> Option<Sample> {
     let count = |name: &str| summary.counted.iter().find(|(other, _)| *other == name).map(|(_, count)| *count);
     let Some(of) = of else { return count(name).map(Sample::Amount) };
     let (part, whole) = (count(name)?, count(of)?);
     (whole > 0 && part <= whole).then_some(Sample::Share(part, whole))
 }
 
-fn facts(summary: &Summary, fact: &str) -> Sample {
+pub(super) fn facts(summary: &Summary, fact: &str) -> Sample {
     let found = summary.reached.iter().find(|(name, _)| *name == fact);
     found.map_or(Sample::Nothing, |(_, count)| Sample::Amount(*count))
 }
 
 /// Returns whether a run violated this invariant; without a name, any invariant.
-fn violates(summary: &Summary, invariant: Option<&str>) -> bool {
+pub(super) fn violates(summary: &Summary, invariant: Option<&str>) -> bool {
     match &summary.ending {
         Ending::Violated(violation) => invariant.is_none_or(|name| name == violation.invariant),
         Ending::Completed | Ending::Stalled(_) | Ending::Undecided(_) | Ending::Unplayable(_) => false,

@@ -28,7 +28,14 @@ pub struct Limits<'p> {
 impl Profile {
     /// Returns the limits of a subject under a stress.
     pub fn limits(&self, subject: usize, stress: Stress) -> Limits<'_> {
-        let curve = || self.curve(subject, stress);
+        Limits::of(&Vec::from_iter(self.curve(subject, stress)))
+    }
+}
+
+impl<'p> Limits<'p> {
+    #[doc(hidden)]
+    pub fn of(points: &[&'p ProfilePoint]) -> Self {
+        let curve = || points.iter().copied();
         let is_low = |availability: Option<f64>| availability.is_some_and(|share| share < SERVING_MIN);
         Limits {
             stops_serving: curve().find(|point| is_low(point.estimate(Gauge::Availability).map(|found| found.value))),

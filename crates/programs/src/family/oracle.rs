@@ -117,7 +117,7 @@ fn expect_success(sometimes: &mut Sometimes, request: &Request, reply: Option<&B
 impl Checks {
     fn fact(&mut self, node: NodeId, fact: &Fact, results: &mut CheckResults) {
         match fact {
-            Fact::Acknowledged { .. } => {}
+            Fact::Acknowledged { .. } | Fact::Printed(_) => {}
             Fact::Asserted { name, is_true, must_occur, details } => {
                 if *must_occur {
                     self.sometimes.note(name, *is_true);

@@ -11,7 +11,7 @@ use splitbrain_experiment::{
 
 /// What a plot shows.
 struct Plot<'a> {
-    experiment: &'a Experiment,
+    experiment: &'a Experiment<'a>,
     numbers: &'a [Drawn],
     /// One for each of the numbers.
     dots: Vec<Option<Dot>>,

@@ -18,19 +18,6 @@ pub struct Files {
     pub csv: String,
 }
 
-/// Creates the chart of an experiment from its samples and from the numbers estimated from them.
-///
-/// # Errors
-/// If the picture cannot be drawn.
-pub fn of_measured(
-    experiment: &Experiment,
-    measured: &Measured,
-    numbers: &[Drawn],
-    style: Style,
-) -> Result<Files, String> {
-    of_results(experiment, measured, numbers, &Results::of(experiment, measured, Vec::new()), style)
-}
-
 /// Creates the same chart with the results of its controls in the caption.
 ///
 /// # Errors

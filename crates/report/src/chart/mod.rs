@@ -19,6 +19,6 @@ mod series;
 mod timeline;
 
 pub use canvas::Style;
-pub use files::{Files, of_measured, of_results, of_run};
+pub use files::{Files, of_results, of_run};
 pub use gallery::Gallery;
 pub use profile::profile_files;

@@ -51,7 +51,7 @@ impl<'t> Futures<'t> {
     }
 
     /// Runs one future for each seed, up to the first failure.
-    pub fn hunt(&mut self, seeds: SeedRange) -> Hunt {
+    pub fn hunt(&mut self, seeds: SeedRange) -> Hunt<'static> {
         let stop = Stop { at_first_failure: true, known: &[], is_late: &|| false, interrupted: interrupt::flag() };
         Rounds::new(self, stop).run(seeds, &mut Journal::none(), &mut |_| {})
     }
@@ -123,7 +123,7 @@ impl<'t> Futures<'t> {
 }
 
 impl Strategy for Futures<'_> {
-    fn begin(&self) -> Hunt {
+    fn begin(&self) -> Hunt<'static> {
         Hunt::new(self.plans.len())
     }
 

@@ -76,7 +76,7 @@ impl Entry {
 }
 
 impl Strategy for Plans<'_> {
-    fn begin(&self) -> Hunt {
+    fn begin(&self) -> Hunt<'static> {
         Hunt { exercised: Exercised::new(&swarms(self.candidates)), ..Hunt::new(self.candidates.len()) }
     }
 
@@ -123,7 +123,7 @@ impl Strategy for Plans<'_> {
         job.record(self.plan(job.plan), &*drawn, failure_of(&*drawn, &finished), finished.summary)
     }
 
-    fn learn(&mut self, Record { result, .. }: &Record<RunResult>, _: &mut Hunt) {
+    fn learn(&mut self, Record { result, .. }: &Record<RunResult>, _: &mut Hunt<'static>) {
         if self.is_guided {
             for situation in result.situations() {
                 self.corpus[situation] = Some(Entry { job: result.job.clone(), length: result.length });

@@ -34,7 +34,7 @@ impl Stop<'_> {
 pub(super) struct Rounds<'a> {
     strategy: &'a mut dyn Strategy,
     stop: Stop<'a>,
-    hunt: Hunt,
+    hunt: Hunt<'static>,
 }
 
 impl<'a> Rounds<'a> {
@@ -43,7 +43,12 @@ impl<'a> Rounds<'a> {
     }
 
     /// Runs the journal's share of the seeds. Calls `progress` after each batch.
-    pub fn run(mut self, seeds: SeedRange, journal: &mut Journal, progress: &mut dyn FnMut(&Hunt)) -> Hunt {
+    pub fn run(
+        mut self,
+        seeds: SeedRange,
+        journal: &mut Journal,
+        progress: &mut dyn FnMut(&Hunt<'static>),
+    ) -> Hunt<'static> {
         let draws = Stream::new(seeds.first, Purpose::Swarm, u64::from(journal.shard().number - 1));
         let mut remaining = journal.own(seeds);
 
@@ -70,7 +75,7 @@ impl<'a> Rounds<'a> {
     }
 
     /// Adds all recorded runs in the order of their seeds, and runs nothing.
-    pub fn merge(mut self, journal: &mut Journal) -> Hunt {
+    pub fn merge(mut self, journal: &mut Journal) -> Hunt<'static> {
         while let Some(seed) = journal.next_recorded().filter(|_| !self.stop.interrupted.load(Relaxed)) {
             if let Some(record) = self.recorded(journal, seed) {
                 self.hunt.add(self.strategy, record);

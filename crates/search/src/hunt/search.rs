@@ -22,14 +22,19 @@ pub struct Search<'a> {
 
 impl Search<'_> {
     /// Runs the seeds of a journal. Each of several shards is a hunt of its own, which adapts only to its own runs.
-    pub fn run(&self, seeds: SeedRange, journal: &mut Journal, progress: &mut dyn FnMut(&Hunt)) -> Hunt {
+    pub fn run(
+        &self,
+        seeds: SeedRange,
+        journal: &mut Journal,
+        progress: &mut dyn FnMut(&Hunt<'static>),
+    ) -> Hunt<'static> {
         let mut strategy = self.strategy(journal.shard(), journal.count(seeds));
         let hunt = Rounds::new(&mut *strategy, self.stop).run(seeds, journal, progress);
         self.conclude(hunt, journal.shard() == Shard::WHOLE && journal.trouble().is_none())
     }
 
     /// Combines the recorded runs of all shards into one hunt.
-    pub fn merge(&self, journal: &mut Journal) -> Hunt {
+    pub fn merge(&self, journal: &mut Journal) -> Hunt<'static> {
         let hunt = Rounds::new(&mut *self.strategy(Shard::WHOLE, 0), self.stop).merge(journal);
         self.conclude(hunt, true)
     }
@@ -43,7 +48,7 @@ impl Search<'_> {
     }
 
     /// Finds out which features have never acted, unless runs are missing or there is a failure to report instead.
-    fn conclude(&self, mut hunt: Hunt, is_whole: bool) -> Hunt {
+    fn conclude(&self, mut hunt: Hunt<'static>, is_whole: bool) -> Hunt<'static> {
         if is_whole && hunt.found.is_empty() && !self.stop.interrupted.load(Relaxed) {
             hunt.exercised.compare(&swarms(self.candidates));
         }

@@ -139,7 +139,7 @@ impl<'a> Servers<'a> {
         Job { mutation: Some(self.cluster.short_run(episodes, draws)), ..Job::new(self.roles.short, seed) }
     }
 
-    fn update_figures(&self, hunt: &mut Hunt) {
+    fn update_figures(&self, hunt: &mut Hunt<'static>) {
         hunt.details.places = self.roles.has_failpoints.then(|| self.corpus.count());
         hunt.details.untried_episodes = self.untried.len();
     }
@@ -147,7 +147,7 @@ impl<'a> Servers<'a> {
 
 impl Strategy for Servers<'_> {
     /// Tracks no features. Those of servers are faults, which the short runs have anyway.
-    fn begin(&self) -> Hunt {
+    fn begin(&self) -> Hunt<'static> {
         let ForServers { short, own, .. } = self.roles;
         let is_skipped = |plan: &usize| *plan != short && Some(*plan) != own && !self.plans.contains(plan);
 
@@ -215,7 +215,7 @@ impl Strategy for Servers<'_> {
         record
     }
 
-    fn learn(&mut self, record: &Record<RunResult>, hunt: &mut Hunt) {
+    fn learn(&mut self, record: &Record<RunResult>, hunt: &mut Hunt<'static>) {
         // The results of older versions have no coverage.
         let RunResult { job, coverage: Some(coverage), undecided, .. } = &record.result else { return };
         let has_passed = record.failure.is_none() && undecided.is_none();

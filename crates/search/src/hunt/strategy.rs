@@ -13,7 +13,7 @@ const RAREST: u64 = 1 << 20;
 /// a hunt can resume from its recorded results.
 pub(super) trait Strategy: Sync {
     /// Returns the hunt before its first run.
-    fn begin(&self) -> Hunt;
+    fn begin(&self) -> Hunt<'static>;
 
     /// Returns the name of the plan with this index.
     fn plan(&self, index: usize) -> &str;
@@ -36,7 +36,7 @@ pub(super) trait Strategy: Sync {
     fn run(&self, job: &Job, number: u64, hunt: &Hunt) -> Record<RunResult>;
 
     /// Sees each result in the order of the seeds, and updates the figures that only this strategy knows.
-    fn learn(&mut self, _record: &Record<RunResult>, _hunt: &mut Hunt) {}
+    fn learn(&mut self, _record: &Record<RunResult>, _hunt: &mut Hunt<'static>) {}
 }
 
 /// Returns how rare something is that `count` runs have reached, in parts of [`RAREST`].

@@ -47,6 +47,7 @@ impl Server {
             Harm::Delete => {
                 (Change::Link { inode: file, from: Some(name.clone()), to: None }, format!("{path} disappears"))
             }
+            _ => unreachable!("`{}` needs a change of the file", how.word()),
         };
 
         self.machine.iter().try_for_each(|machine| machine.damage(path, &change)).map_err(|error| error.to_string())?;

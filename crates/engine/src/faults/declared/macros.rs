@@ -22,8 +22,13 @@ macro_rules! fault_kinds {
         }
 
         /// All kinds of faults.
+        #[doc(hidden)]
         pub const KINDS: &[KindInfo] = &[$(
-            KindInfo { word: $word, about: concat!($($about),*), keys: &[$(stringify!($target),)? $(stringify!($key)),*] },
+            KindInfo {
+                word: $word,
+                about: concat!($($about),*),
+                keys: &[$(stringify!($target),)? $(stringify!($key)),*],
+            },
         )*];
 
         impl Kind {
@@ -100,7 +105,11 @@ macro_rules! fault_kinds {
                     /// The probability of each occurrence. Default: 1.
                     #[serde(default, skip_serializing_if = "Option::is_none")]
                     chance: Option<Chance>,
-                    $( #[schemars(description = $target_about)] $(#[serde(default = $target_default)])? $target: Target, )?
+                    $(
+                        #[schemars(description = $target_about)]
+                        $(#[serde(default = $target_default)])?
+                        $target: Target,
+                    )?
                     $( $(#[doc = $doc])* $(#[serde($($serde)*)])* $key: $type, )*
                     /// The duration. Default: until the faults end.
                     #[serde(default, rename = "for", skip_serializing_if = "Option::is_none")]

@@ -7,7 +7,7 @@ mod crash;
 mod failpoint;
 mod fault;
 mod inside;
-mod kinds;
+pub mod kinds;
 mod macros;
 mod party;
 mod shape;

@@ -151,6 +151,7 @@ fn draw_clock(change: &ClockChange, amount: &mut Stream) -> NodeFault {
 
 /// A fault of a node that is up.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
 pub enum NodeFault {
     /// The node does not run.
     Paused,

@@ -1,6 +1,7 @@
 //! Tests: the text of lines, and the errors for bad ones.
 
 use super::*;
+use splitbrain_core::spec::family::FamilySpec;
 use splitbrain_families::replicated_log::ReplicatedLog;
 
 #[test]
@@ -35,7 +36,7 @@ fn a_line_is_read_as_it_is_written() {
         "bit-rot n3 7",
         "@2s read-back",
     ] {
-        assert_eq!(parse::<ReplicatedLog>(text, 3).map(|line| line.to_string()), Ok(text.to_owned()));
+        assert_eq!(parse_with(text, 3, ReplicatedLog::parse_op).map(|line| line.to_string()), Ok(text.to_owned()));
     }
 }
 
@@ -66,7 +67,7 @@ fn a_bad_line_says_what_is_allowed() {
         ("@1y fire n1 election", "is not a duration"),
         ("@1s", "nothing happens"),
     ] {
-        let error = parse::<ReplicatedLog>(text, 3).unwrap_err();
+        let error = parse_with(text, 3, ReplicatedLog::parse_op).unwrap_err();
         assert!(error.contains(says), "{text}: {error}");
     }
 }

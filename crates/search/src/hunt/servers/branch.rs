@@ -107,6 +107,7 @@ pub fn at(target: &Target, cluster: &Cluster, draws: &mut Stream) -> Job {
         }
         Stall => pick(&[brief, medium, long], draws),
         Pause => medium,
+        other => unreachable!("the hunt never chooses `{}`", other.word()),
     };
 
     // Clients would soon overwrite what a restart has lost, so half of these runs go straight to their final reads.

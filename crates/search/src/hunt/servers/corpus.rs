@@ -81,6 +81,7 @@ impl Class {
             CallKind::Write => Class::Write,
             CallKind::Log => Class::Log,
             CallKind::Send => Class::Send,
+            other => unreachable!("`{}` needs a class", other.word()),
         }
     }
 }

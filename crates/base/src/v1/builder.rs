@@ -1,13 +1,14 @@
 //! Builds scenarios in Rust code instead of JSON.
 
-use crate::{Problem, Scenario, ScenarioError, apply_value};
+use super::scenario::Scenario;
 use serde::Serialize;
 use serde_json::{Value, json};
+use splitbrain_scenario::{Problem, ScenarioError, apply_value};
 
 /// Builds a scenario step by step. It has the same keys as a scenario file.
 ///
 /// ```
-/// # mod splitbrain { pub use {splitbrain_consensus as protocols, splitbrain_scenario as scenario}; }
+/// # mod splitbrain { pub use {splitbrain_base::scenario, splitbrain_consensus as protocols}; }
 /// use serde_json::json;
 /// use splitbrain::protocols::raft::Raft;
 /// use splitbrain::scenario::{Scenario, Simulation, VerdictKind};
@@ -47,7 +48,8 @@ impl ScenarioBuilder {
         self
     }
 
-    /// Adds a fault, such as `json!({ "crash": { "at": "2s", "target": "leader", "for": "1s" } })`.
+    /// Adds a [typed fault](crate::faults), or
+    /// `json!({ "crash": { "at": "2s", "target": "leader", "for": "1s" } })`.
     pub fn fault(mut self, fault: impl Serialize) -> Self {
         match (serde_json::to_value(fault), self.scenario["faults"].as_array_mut()) {
             (Ok(fault), Some(faults)) => faults.push(fault),

@@ -1,25 +1,30 @@
 //! Runs a scenario on one type of node. This is the entry point of the library.
 
-use crate::protocol::{ConfigOf, ProtocolType};
-use crate::run::AnyRun;
-use crate::{
-    Finished, Parting, Prepared, Replay, RunOptions, Runnable, Scenario, ScenarioError, Seeded, Twice, Verdict,
-};
-use splitbrain_core::node::{Nanos, Node, Protocol};
+use super::convert::Released;
+use super::finished::{Finished, Parting, Twice};
+use super::recording::Recording;
+use super::runnable::{Replay, Runnable, Seeded, runnable_by_inner, seeded_by_inner};
+use super::scenario::Scenario;
+use splitbrain_core::node::{Harness, Nanos, Node, Protocol};
 use splitbrain_core::spec::family::FamilySpec;
 use splitbrain_core::spec::history::History;
 use splitbrain_core::spec::measure::{Arguments, MeasureInfo};
 use splitbrain_engine::observe::availability::Availability;
+use splitbrain_engine::observe::story::Story;
 use splitbrain_engine::observe::summary::Summary;
-use splitbrain_engine::observe::trace::Recording;
+use splitbrain_scenario::{
+    self as inner, AnyRun, Prepared, ProtocolType, RunOptions, Runnable as _, ScenarioError, Seeded as _, Verdict,
+};
 use std::fmt;
 use std::marker::PhantomData;
 use std::panic::{RefUnwindSafe, UnwindSafe};
 use std::path::Path;
+use std::sync::OnceLock;
 
 /// A scenario with nodes of type `N`, ready to run.
 pub struct Simulation<N: Node<Family: FamilySpec>> {
-    prepared: Prepared,
+    inner: Box<Prepared>,
+    scenario: OnceLock<Scenario>,
     seed: u64,
     record: bool,
     nodes: PhantomData<fn() -> N>,
@@ -44,7 +49,7 @@ pub struct Run<N: Node<Family: FamilySpec>> {
 impl<N: Node<Family: FamilySpec>> fmt::Debug for Simulation<N> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("Simulation")
-            .field("scenario", &self.prepared.scenario.id)
+            .field("scenario", &self.inner.scenario().id)
             .field("seed", &self.seed)
             .finish_non_exhaustive()
     }
@@ -71,7 +76,7 @@ impl<N: Protocol<Family: FamilySpec>> Simulation<N> {
     /// # Errors
     /// If the text contains an error.
     pub fn from_text(text: &str) -> Result<Self, ScenarioError> {
-        Self::of(Scenario::parse_so_far(text, "scenario", &[])?)
+        Self::of(Scenario::from_inner(inner::Scenario::parse_so_far(text, "scenario", &[])?))
     }
 
     /// Checks a scenario against `N` and its family.
@@ -79,9 +84,9 @@ impl<N: Protocol<Family: FamilySpec>> Simulation<N> {
     /// # Errors
     /// If the scenario contains an error.
     pub fn of(scenario: Scenario) -> Result<Self, ScenarioError> {
-        let prepared = Prepared::of(ProtocolType::of::<N>(), scenario)?;
-        let seed = prepared.scenario.file.seeds_to_run().first;
-        Ok(Simulation { prepared, seed, record: false, nodes: PhantomData })
+        let inner = Box::new(Prepared::of(ProtocolType::of::<N>(), scenario.to_inner())?);
+        let seed = inner.scenario().file.seeds_to_run().first;
+        Ok(Simulation { inner, scenario: OnceLock::new(), seed, record: false, nodes: PhantomData })
     }
 
     /// Sets the seed. The default is the scenario's `seed`, otherwise the first of its `seeds`, otherwise 0.
@@ -98,8 +103,7 @@ impl<N: Protocol<Family: FamilySpec>> Simulation<N> {
 
     /// Returns the configuration, including all defaults.
     pub fn config(&self) -> &N::Config {
-        let config = self.prepared.config.common();
-        &config.downcast_ref::<ConfigOf<N>>().expect("the configuration of this protocol").0
+        self.inner.config_of::<N>()
     }
 
     /// Replaces the configuration. It is checked like that of the file, and the faults of the plan are scaled to it.
@@ -107,17 +111,17 @@ impl<N: Protocol<Family: FamilySpec>> Simulation<N> {
     /// # Errors
     /// If the configuration is invalid, or if the rest of the scenario does not fit it.
     pub fn with_config(self, config: N::Config) -> Result<Self, ScenarioError> {
-        Ok(Simulation { prepared: self.prepared.with_config(Box::new(ConfigOf::<N>(config)))?, ..self })
+        Ok(Simulation { inner: Box::new(self.inner.with_config_of::<N>(config)?), scenario: OnceLock::new(), ..self })
     }
 
     /// Returns the scenario, including the faults of its plan.
     pub fn scenario(&self) -> &Scenario {
-        &self.prepared.scenario
+        Runnable::scenario(self)
     }
 
     /// Returns the names of the checks that do not count in this scenario.
     pub fn except(&self) -> &[String] {
-        &self.prepared.except
+        &self.inner.except
     }
 
     /// Runs the simulation. The result depends only on the scenario, the seed and the version of splitbrain.
@@ -127,7 +131,7 @@ impl<N: Protocol<Family: FamilySpec>> Simulation<N> {
 
     /// Runs from `seed`, and records a trace if `record` is set.
     pub fn run_from(&self, seed: u64, record: bool) -> Run<N> {
-        Run::typed(self.prepared.run_from(seed, record))
+        Run::typed(self.inner.run_from(seed, record))
     }
 
     /// Runs from `seed`, and runs every handler a second time on a copy of its node. If a handler then does something
@@ -135,97 +139,33 @@ impl<N: Protocol<Family: FamilySpec>> Simulation<N> {
     ///
     /// The steps of a schedule run only once.
     pub fn lint(&self, seed: u64) -> Run<N> {
-        Run::typed(self.prepared.run_once(seed, &mut RunOptions { twins: true, ..RunOptions::default() }))
+        Run::typed(self.inner.run_once(seed, &mut RunOptions { twins: true, ..RunOptions::default() }))
     }
 
     /// Runs twice from `seed`, in the same thread, and compares everything that is visible of the two runs. Returns the
     /// run with the worse verdict.
     pub fn run_twice(&self, seed: u64, record: bool) -> (Run<N>, Twice) {
-        let (run, twice) = self.prepared.compare_two_runs(seed, record);
-        (Run::typed(run), twice)
+        let (run, twice) = self.inner.compare_two_runs(seed, record);
+        (Run::typed(run), Twice::from_inner(twice))
     }
 
     /// Records pairs of runs from `seed` until two traces differ. Returns `None` if all pairs are identical.
     pub fn find_parting(&self, seed: u64) -> Option<Parting> {
-        self.prepared.find_parting(seed)
+        Seeded::find_parting(self, seed)
     }
 }
 
 impl<N: Node<Family: FamilySpec>> Run<N> {
     fn typed(AnyRun { verdict, summary, history, recording, .. }: AnyRun) -> Self {
-        Run { verdict, summary, history: history.typed::<N::Family>(), recording }
+        Run { verdict, summary, history: history.typed::<N::Family>(), recording: Released::from_inner(recording) }
     }
 }
 
 /// Threads can share a simulation, because a run does not change it.
 impl<N: Protocol<Family: FamilySpec>> Seeded for Simulation<N> {
-    fn run(&self, seed: u64, record: bool) -> Finished {
-        self.prepared.run(seed, record)
-    }
-
-    fn run_twice(&self, seed: u64, record: bool) -> Finished {
-        self.prepared.run_twice(seed, record)
-    }
-
-    fn allows_idle_faults(&self) -> bool {
-        self.prepared.allows_idle_faults()
-    }
-
-    fn lint(&self, seed: u64) -> Finished {
-        self.prepared.lint(seed)
-    }
-
-    fn find_parting(&self, seed: u64) -> Option<Parting> {
-        self.prepared.find_parting(seed)
-    }
+    seeded_by_inner!();
 }
 
 impl<N: Protocol<Family: FamilySpec>> Runnable for Simulation<N> {
-    fn measure(&self, seed: u64, record: bool, measure: Option<(&str, &Arguments)>) -> Finished {
-        self.prepared.measure(seed, record, measure)
-    }
-
-    fn steps(&self, seed: u64) -> Result<Box<dyn Replay + '_>, String> {
-        self.prepared.steps(seed)
-    }
-
-    fn measures(&self) -> Vec<MeasureInfo> {
-        self.prepared.measures()
-    }
-
-    fn scenario(&self) -> &Scenario {
-        self.prepared.scenario()
-    }
-
-    fn config(&self) -> serde_json::Value {
-        self.prepared.config()
-    }
-
-    fn base_timeout(&self) -> Nanos {
-        self.prepared.base_timeout()
-    }
-
-    fn is_external(&self) -> bool {
-        self.prepared.is_external()
-    }
-
-    fn harness(&self) -> splitbrain_core::node::Harness {
-        self.prepared.harness()
-    }
-
-    fn may_differ(&self) -> bool {
-        self.prepared.may_differ()
-    }
-
-    fn run_with(&self, seed: u64, options: RunOptions) -> Finished {
-        self.prepared.run_with(seed, options)
-    }
-
-    fn has_probes(&self) -> bool {
-        self.prepared.has_probes()
-    }
-
-    fn availability(&self, seed: u64, deadline: Option<Nanos>) -> Option<Availability> {
-        self.prepared.availability(seed, deadline)
-    }
+    runnable_by_inner!();
 }
