@@ -24,6 +24,7 @@ mod placement;
 mod plans;
 mod read_back;
 mod regressions;
+mod released;
 mod replay;
 mod scenarios;
 mod silent;

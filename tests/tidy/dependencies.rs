@@ -74,6 +74,16 @@ fn no_protocol_depends_on_the_searches() {
     assert!(!below_protocols().contains("splitbrain-search"));
 }
 
+/// The released types that cannot grow are in the facade. Without this dependency, no other crate can name them.
+#[test]
+fn no_crate_depends_on_the_facade() {
+    for folder in crates() {
+        let manifest = std::fs::read_to_string(folder.join("Cargo.toml")).unwrap();
+        let mut keys = manifest.lines().filter_map(|line| line.split([' ', '.']).next());
+        assert_eq!(keys.find(|key| ["splitbrain", "splitbrain-base"].contains(key)), None, "{}", folder.display());
+    }
+}
+
 /// Below level 2, a crate reuses the generic code that its dependencies have compiled.
 #[test]
 fn no_protocol_depends_on_an_unoptimised_crate() {

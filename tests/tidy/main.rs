@@ -163,6 +163,25 @@ fn decisions_are_made_without_chance_clock_thread_or_float() {
     }
 }
 
+/// The options and the results of a run are values. These files keep something else per thread.
+const THREAD_LOCALS: [&str; 5] = [
+    // Two default methods call each other, and a node may implement neither.
+    "crates/core/src/node/deprecated.rs",
+    // A panic hook has no arguments of ours.
+    "crates/engine/src/cluster/panics.rs",
+    // Two caches of pure functions.
+    "crates/protocols/placement/src/hash_ring/surveys.rs",
+    "crates/protocols/stores/src/dynamo/membership.rs",
+    // The core to which the thread is bound.
+    "crates/supervisor/src/pin.rs",
+];
+
+#[test]
+fn no_value_of_a_run_travels_in_a_thread_local() {
+    let found = source().into_iter().filter(|(_, text)| code(text).any(|(_, line)| line.contains("thread_local!")));
+    assert_eq!(Vec::from_iter(found.map(|(file, _)| file)), THREAD_LOCALS);
+}
+
 /// Only two files may write output. They escape it, and they know which files may be replaced. A driver is a program
 /// of its own, which prints JSON.
 #[test]

@@ -1,0 +1,161 @@
+//! Typed faults, and the conversions between the released types and those of the inside.
+
+use serde_json::{Value, json};
+use splitbrain::engine::faults::declared::Fault as ReleasedFault;
+use splitbrain::engine::observe::trace::TraceEvent;
+use splitbrain::faults::*;
+use splitbrain::node::{Chance, Nanos, NodeId};
+use splitbrain::protocols::raft::Raft;
+use splitbrain::registry::{built_in, named};
+use splitbrain::report::{selection::Selection, shrunk};
+use splitbrain::scenario::{Expect, Finished, Parting, Scenario, SeedRange, Seeded, Simulation, VerdictKind};
+use splitbrain::search::branches::branches;
+use splitbrain::search::sweep::{Repeat, sweep};
+use std::sync::atomic::AtomicBool;
+
+const SECOND: Nanos = Nanos::from_secs(1);
+
+/// Returns a fault of each kind, with the keys that a scenario has for it besides `at` and `target`.
+fn all_kinds() -> Vec<(Fault, Value)> {
+    let node = NodeId::new(0);
+    let lossy = LinkChange { loss: Some(Chance::ALWAYS), ..LinkChange::default() };
+    let failpoint = Failpoint::new(FailpointAction::Kill).call(CallKind::Sync).side(Side::After);
+    vec![
+        (Crash::new().disk(RestartDisk::Empty).on(node), json!({ "disk": "empty" })),
+        (Pause::new().on(node).lasting(SECOND), json!({ "for": "1s" })),
+        (Slow::new(SECOND).on(node), json!({ "takes": "1s" })),
+        (Partition::new(Shape::Split).into(), json!({ "shape": "split" })),
+        (Hold::new(Shape::Bridge).into(), json!({ "shape": "bridge" })),
+        (Degrade::new(lossy).into(), json!({ "network": { "loss": 1 } })),
+        (DiskStall::new().on(node).every(SECOND), json!({ "every": "1s" })),
+        (DiskSlow::new(SECOND).on(node), json!({ "sync": "1s" })),
+        (DiskFull::new().on(node), json!({})),
+        (DiskLie::new().on(node), json!({})),
+        (DiskCorrupt::new().on(node), json!({})),
+        (Clock::new(ClockChange::Freeze).on(node), json!({ "change": "freeze" })),
+        (BitRot::new().on(node), json!({})),
+        (Kill::new().on(node), json!({})),
+        (Stop::new().on(node), json!({})),
+        (Action::new("compact").on(node), json!({ "run": "compact" })),
+        (Damage::new("*.log").how(Harm::Delete).on(node), json!({ "files": "*.log", "how": "delete" })),
+        (failpoint.on(node), json!({ "does": "kill", "call": "sync", "side": "after" })),
+        (Restart::new().on(node), json!({})),
+        (Resume::new().on(node), json!({})),
+        (Heal::new().peer(NodeId::new(1)).on(node), json!({ "peer": "n2" })),
+        (Request::new("get k1").on(node), json!({ "op": "get k1" })),
+        (Plant::new(["forget-vote".to_owned()]).on(node), json!({ "bugs": ["forget-vote"] })),
+    ]
+}
+
+fn raft_with(fault: impl serde::Serialize) -> Scenario {
+    Scenario::builder("raft", 3).set("run.for", "3s").fault(fault).build().unwrap()
+}
+
+#[test]
+fn types_build_every_kind_of_fault() {
+    assert_eq!(all_kinds().len(), ReleasedFault::KINDS.len());
+
+    for ((fault, mut keys), (word, _, own_keys)) in all_kinds().into_iter().zip(ReleasedFault::KINDS) {
+        keys["at"] = json!("1s");
+        if own_keys.contains(&"target") {
+            keys["target"] = json!("n1");
+        }
+        assert_eq!(fault.at(SECOND), serde_json::from_value(json!({ *word: keys })).unwrap());
+    }
+}
+
+#[test]
+fn the_released_enum_keeps_every_kind() {
+    for (fault, _) in all_kinds() {
+        let mut fault = fault.at(SECOND);
+        fault.name = Some("it".to_owned());
+
+        let released = ReleasedFault::from(fault.clone());
+        assert_eq!(released.kind(), fault.kind.word());
+        assert_eq!(json!(released), json!(fault));
+        assert_eq!(Fault::from(released), fault);
+    }
+}
+
+#[test]
+fn a_change_to_a_released_scenario_reaches_the_run() {
+    let mut scenario = raft_with(Request::new("get k1").on(NodeId::new(0)).at(SECOND));
+    let ReleasedFault::Crash(request) = &mut scenario.file.faults[0] else { panic!("it was released as a crash") };
+    request.target = Target::Leader;
+    request.at = Some((SECOND * 2).into());
+
+    let digest = |scenario| Simulation::<Raft>::of(scenario).unwrap().run().summary.digest;
+    assert_eq!(digest(scenario), digest(raft_with(Request::new("get k1").on(Target::Leader).at(SECOND * 2))));
+}
+
+#[test]
+fn no_setting_turns_a_crash_into_another_fault() {
+    for disguise in [json!({ "Heal": {} }), json!({ "heal": { "at": "1s" } })] {
+        let scenario =
+            raft_with(json!({ "crash": { "at": "1s", "target": "n1", "config": { "\0machine": disguise } } }));
+        assert_eq!(scenario.file.faults[0].kind(), "crash");
+
+        let error = Simulation::<Raft>::of(scenario).unwrap_err();
+        assert!(error.problems[0].key.starts_with("faults[0].crash.config"), "{error}");
+    }
+}
+
+#[test]
+fn a_released_recording_keeps_what_its_events_mean() {
+    let scenario = raft_with(Pause::new().on(NodeId::new(0)).at(SECOND));
+    let recording = Simulation::<Raft>::of(scenario).unwrap().record().run().recording.unwrap();
+    assert!(recording.lines.iter().any(|line| line.what == TraceEvent::Fault { text: "pause n1 begins".to_owned() }));
+
+    // Of all facts, a timeline shows only those with which a node begins to lead.
+    let timeline = shrunk::timeline(&recording).join("\n");
+    assert!(timeline.contains("Elected") && !timeline.contains("Voted"), "{timeline}");
+
+    let facts = recording.lines.iter().filter(|line| matches!(line.what, TraceEvent::Fact { .. }));
+    assert_eq!(Selection { facts: true, ..Selection::default() }.of(&recording), Vec::from_iter(facts));
+}
+
+/// Calls the run of seed 2 undecided.
+struct Doubting(Simulation<Raft>);
+
+impl Seeded for Doubting {
+    fn run(&self, seed: u64, record: bool) -> Finished {
+        let mut finished = Seeded::run(&self.0, seed, record);
+        if seed == 2 {
+            finished.verdict.kind = VerdictKind::Undecided;
+        }
+        finished
+    }
+
+    fn run_twice(&self, seed: u64, record: bool) -> Finished {
+        self.run(seed, record)
+    }
+
+    fn lint(&self, seed: u64) -> Finished {
+        self.run(seed, false)
+    }
+
+    fn find_parting(&self, _: u64) -> Option<Parting> {
+        None
+    }
+}
+
+#[test]
+fn a_sweep_calls_a_trait_that_the_user_implements() {
+    let own = Doubting(Simulation::of(raft_with(Crash::new().on(Target::Leader).at(SECOND))).unwrap());
+    let seeds = SeedRange { first: 1, last: 3 };
+    let report = sweep(&own, &Expect::default(), seeds, Repeat::Some, 1, &AtomicBool::new(false), |_| true).unwrap();
+    assert_eq!((report.count, report.passed), (3, 2));
+}
+
+#[test]
+fn a_branch_takes_a_typed_fault_and_can_be_saved() {
+    let scenario = raft_with(Crash::new().on(NodeId::new(0)).at(SECOND));
+    let mut branches = branches(named(&built_in(), "raft").unwrap(), scenario, 7).unwrap();
+    let fork = branches.intervene(0, Restart::new().on(NodeId::new(0)).at(SECOND * 2)).unwrap();
+
+    let digest = branches.run(fork.branch).unwrap().digest;
+    assert_ne!(digest, branches.run(0).unwrap().digest);
+
+    let saved = branches.to_json(fork.branch).unwrap().to_string();
+    assert_eq!(Simulation::<Raft>::from_text(&saved).unwrap().run().summary.digest, digest);
+}
