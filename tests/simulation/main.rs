@@ -1,6 +1,7 @@
 //! Tests the engine, the protocols, their checks and the searches through the library.
 
 mod actors;
+mod branches;
 mod bugs;
 mod charts;
 mod commit;
