@@ -6,10 +6,9 @@ use splitbrain::engine::observe::trace::TraceEvent;
 use splitbrain::faults::*;
 use splitbrain::node::{Chance, Nanos, NodeId};
 use splitbrain::protocols::raft::Raft;
-use splitbrain::registry::{built_in, named};
+use splitbrain::report::checker::{CheckOptions, check_file};
 use splitbrain::report::{selection::Selection, shrunk};
 use splitbrain::scenario::{Expect, Finished, Parting, Scenario, SeedRange, Seeded, Simulation, VerdictKind};
-use splitbrain::search::branches::branches;
 use splitbrain::search::sweep::{Repeat, sweep};
 use std::sync::atomic::AtomicBool;
 
@@ -148,14 +147,13 @@ fn a_sweep_calls_a_trait_that_the_user_implements() {
 }
 
 #[test]
-fn a_branch_takes_a_typed_fault_and_can_be_saved() {
-    let scenario = raft_with(Crash::new().on(NodeId::new(0)).at(SECOND));
-    let mut branches = branches(named(&built_in(), "raft").unwrap(), scenario, 7).unwrap();
-    let fork = branches.intervene(0, Restart::new().on(NodeId::new(0)).at(SECOND * 2)).unwrap();
-
-    let digest = branches.run(fork.branch).unwrap().digest;
-    assert_ne!(digest, branches.run(0).unwrap().digest);
-
-    let saved = branches.to_json(fork.branch).unwrap().to_string();
-    assert_eq!(Simulation::<Raft>::from_text(&saved).unwrap().run().summary.digest, digest);
+fn the_library_chooses_the_checker_of_a_file() {
+    let file = std::path::Path::new("tests/compatibility/1638fea/files/histories/write-skew.jsonl");
+    let verdict = |model: &str| {
+        let mut options = CheckOptions::default();
+        options.consistency = Some(model.parse().unwrap());
+        check_file(file, &options).unwrap().report.kind
+    };
+    assert_eq!(verdict("serializable"), VerdictKind::Violated);
+    assert_eq!(verdict("snapshot-isolation"), VerdictKind::Pass);
 }

@@ -15,7 +15,6 @@ use std::borrow::Cow;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(from = "Written", into = "Written")]
 #[non_exhaustive]
-#[must_use]
 pub struct Fault {
     /// The name by which expectations refer to the fault.
     pub name: Option<String>,
