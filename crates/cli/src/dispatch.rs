@@ -37,13 +37,11 @@ pub fn main_with(entries: &[Entry], args: Vec<OsString>) -> ExitCode {
 
 /// Runs the command line like [`main_with`], with built-in files. Each has a path that starts with `scenarios/`, and a
 /// text.
-#[doc(hidden)]
 pub fn main_with_files(entries: &[Entry], built_in: &[(&str, &str)], args: Vec<OsString>) -> ExitCode {
     main_with_bundle(entries, &Bundle { files: built_in, ..Bundle::default() }, args)
 }
 
 /// Runs the command line like [`main_with`], with all that a program has built in.
-#[doc(hidden)]
 pub fn main_with_bundle(entries: &[Entry], bundle: &Bundle, args: Vec<OsString>) -> ExitCode {
     let matches = match parse(bundle, args.clone()) {
         Ok(matches) => matches,

@@ -67,8 +67,6 @@ mod view;
 mod workers;
 mod write;
 
-#[doc(hidden)]
 pub use bundle::{Bundle, Extension, Next};
 pub use dispatch::{main, main_with, write_scenario};
-#[doc(hidden)]
 pub use dispatch::{main_with_bundle, main_with_files};

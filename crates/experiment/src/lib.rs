@@ -46,10 +46,8 @@ pub use law::{ChartPoint, Direction, Expectation, Law};
 pub use load::{Experiment, POINTS_MAX, Point};
 pub use measure::{Measured, Unmeasured, failed_run, measure, timeline};
 pub use metric::{FamilyMetric, Metric, MetricInfo, general_metrics};
-#[doc(hidden)]
 pub use recorded::Recorded;
 pub use resume::{Checkpoint, Identity};
 pub use schema::schema;
 pub use splitbrain_core::spec::measure::{Sample, Unit};
-#[doc(hidden)]
 pub use vacuous::why_vacuous;

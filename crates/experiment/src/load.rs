@@ -49,7 +49,6 @@ pub struct Point<'r> {
 
 impl Point<'_> {
     /// Returns how many nodes the seed chooses to crash. Their crashes are the last faults of the scenario.
-    #[doc(hidden)]
     pub fn random_crashes(&self) -> usize {
         let scenario: Value = serde_json::from_str(&self.text).unwrap_or_default();
         scenario[CRASHED].as_u64().unwrap_or(0) as usize
@@ -152,7 +151,6 @@ impl<'r> Experiment<'r> {
     }
 
     /// Returns the points of each series that has any.
-    #[doc(hidden)]
     pub fn by_series(&self) -> impl Iterator<Item = &[Point<'r>]> {
         self.points.chunk_by(|one, next| one.series == next.series)
     }

@@ -237,7 +237,6 @@ impl Entry {
     }
 
     /// Returns the plans of the default hunt. Some of them may not fit a given cluster.
-    #[doc(hidden)]
     pub fn plans(&self) -> Vec<Plan> {
         let features = (self.features)();
         plans()

@@ -57,7 +57,6 @@ pub fn workload(history: &History, workload: Workload, report: &Report) -> Check
 }
 
 /// Does the same for the checker with this name.
-#[doc(hidden)]
 pub fn findings(history: &History, name: &str, report: &Report) -> Checked {
     let (kind, verdict) = match &report.undecided {
         _ if !report.findings.is_empty() => (VerdictKind::Violated, "violated".to_owned()),

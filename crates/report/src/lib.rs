@@ -1,6 +1,5 @@
 //! Reports on runs for people and programs. Reports only format what traces and summaries contain.
 
-#[doc(hidden)]
 pub mod account;
 pub mod bugs;
 pub mod cause;
@@ -23,11 +22,9 @@ pub mod json;
 pub mod junit;
 pub mod measured;
 pub mod page;
-#[doc(hidden)]
 pub mod places;
 pub mod problems;
 pub mod profiled;
-#[doc(hidden)]
 pub mod properties;
 mod repeats;
 pub mod run;

@@ -18,7 +18,6 @@ use std::io;
 
 mod shown;
 
-#[doc(hidden)]
 pub use shown::explained;
 pub use shown::{of_history, of_run};
 
@@ -62,7 +61,6 @@ pub fn html(shown: &[Value], parting: Option<usize>) -> io::Result<String> {
 }
 
 /// Prepares a run for [`with_runs`]. Unlike [`of_run`], this includes its picture, and needs little memory.
-#[doc(hidden)]
 pub struct RunWriter {
     packer: Packer,
     gzip: Compressor,
@@ -93,14 +91,12 @@ fn compressor() -> Compressor {
     GzEncoder::new(EncoderStringWriter::new(&BASE64_STANDARD), Compression::new(LEVEL))
 }
 
-#[doc(hidden)]
 pub fn with_runs(runs: &[String], parting: Option<usize>) -> String {
     // Base64 cannot contain a placeholder, so the data comes last.
     with_script(SCRIPT_OF_FILE).replacen("<!-- run -->", &format!("{} {}", json!(parting), runs.join(" ")), 1)
 }
 
 /// Returns the page of `play`, which asks its server for runs. The browser runs only scripts with this `nonce`.
-#[doc(hidden)]
 pub fn for_play(nonce: &str) -> String {
     let page = with_script(&SCRIPTS_OF_PLAY.concat()).replacen("<!-- play -->", include_str!("page/play.html"), 1);
     page.replacen("<script>", &format!("<script nonce=\"{nonce}\">"), 1)

@@ -94,7 +94,6 @@ pub fn text_with(
 }
 
 /// Returns a line about what a check requires. Its evidence says what has happened instead.
-#[doc(hidden)]
 pub fn required(entry: &Entry, check: &str) -> Option<String> {
     let invariant = entry.family.checks().chain(GENERIC).chain(LIVENESS).find(|invariant| invariant.name == check)?;
     Some(format!("required   {}", invariant.meaning))

@@ -165,7 +165,6 @@ fn below(effects: &mut Vec<String>, indent: &str) -> Option<String> {
 }
 
 /// Lists the settings of the protocol that a scenario makes, each as `key=value`.
-#[doc(hidden)]
 pub fn settings(file: &ScenarioFile) -> Vec<String> {
     let common = file.config.iter().map(|(key, value)| format!("{key}={value}"));
     let of_nodes = file

@@ -195,7 +195,6 @@ fn earlier_duplicates(lines: &[Line], needed: &Needed) -> Vec<usize> {
 }
 
 /// Returns the name of the check or limit that a run has failed, or `stalled`.
-#[doc(hidden)]
 pub fn failed_check(summary: &Summary, expect: &Expect) -> Option<&'static str> {
     match &summary.ending {
         Ending::Violated(violation) => Some(violation.invariant),

@@ -305,7 +305,6 @@ impl<'de> Deserialize<'de> for Seed {
 }
 
 // Serde's code for a scenario is large. Through these functions, other crates do not compile it again.
-#[doc(hidden)]
 impl ScenarioFile {
     pub fn to_json(&self) -> serde_json::Result<serde_json::Value> {
         serde_json::to_value(self)
@@ -342,7 +341,6 @@ impl ScenarioFile {
     }
 
     /// Returns the keys of `config` in which nodes may differ, except for planted bugs.
-    #[doc(hidden)]
     pub fn keys_of_single_nodes(&self) -> Vec<&str> {
         let keys = self.changes_of_config().into_iter().flat_map(|(_, keys)| keys.keys());
         keys.map(String::as_str).filter(|key| *key != "bugs").collect()

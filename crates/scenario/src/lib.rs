@@ -3,7 +3,6 @@
 
 mod availability;
 mod error;
-#[doc(hidden)]
 pub mod exercised;
 mod expect;
 mod file;
@@ -28,7 +27,6 @@ mod runnable;
 pub mod schema;
 mod script;
 mod spelling;
-#[doc(hidden)]
 pub mod swarm;
 mod timeouts;
 mod trial;
@@ -41,29 +39,20 @@ mod verdict;
 pub use error::{Problem, ProblemKind, ScenarioError};
 pub use expect::{Blocks, Expect};
 pub use file::{RunConfig, ScenarioFile, Seed, SeedRange};
-#[doc(hidden)]
 pub use interned::Name;
 pub use load::{Scenario, Strict, apply_override, apply_value, id_of};
-#[doc(hidden)]
 pub use load::{bytes_of, full_path, json_of, read_with_roles, synonyms::split_command, value_of_text};
-#[doc(hidden)]
 pub use names::check_catchers;
 pub use options::{Observations, Repeat, RunOptions};
 pub use plan::{Plan, plans};
-#[doc(hidden)]
 pub use prepared::Prepared;
-#[doc(hidden)]
 pub use protocol::ProtocolType;
 pub use replay::{Replay, Replayed};
 pub use run::AnyRun;
 pub use runnable::{Finished, Runnable, Seeded};
-#[doc(hidden)]
 pub use spelling::{SHORT_NAMES, protocol_meant};
 pub use twice::{Difference, Parting, Twice};
-#[doc(hidden)]
 pub use vacuous::true_at_start;
-#[doc(hidden)]
 pub use verdict::broken_bounds;
-#[doc(hidden)]
 pub use verdict::forbidden_fact;
 pub use verdict::{Verdict, VerdictKind};

@@ -53,7 +53,6 @@ pub struct Scenario {
     /// The original text, to find the positions of errors.
     pub text: String,
     /// Whether this host must have the programs of the nodes. A caller that starts nothing can switch this off.
-    #[doc(hidden)]
     pub needs_programs: bool,
     /// The errors found so far.
     problems: Vec<Problem>,
@@ -108,7 +107,6 @@ impl Scenario {
         Self::parse_so_far(&text, &origin, overrides)
     }
 
-    #[doc(hidden)]
     pub fn parse_so_far(text: &str, origin: &str, overrides: &[String]) -> Result<Self, ScenarioError> {
         let Some(recorded) = in_failure_file(text) else { return Self::parse_with_roles(text, origin, overrides, &[]) };
         let scenario = Self::parse_with_roles(&recorded.scenario, origin, overrides, &[])?;
@@ -161,14 +159,12 @@ impl Scenario {
     }
 
     /// Reads the text again as far as possible, with these overrides instead of its own.
-    #[doc(hidden)]
     pub fn with_overrides(&self, overrides: &[String]) -> Result<Self, ScenarioError> {
         let again = Self::parse_with_roles(&self.text, &self.origin, overrides, &[])?;
         Ok(Scenario { recorded_digest: self.recorded_digest.clone(), ..again })
     }
 
     /// Returns whether a fault has a target that only the protocol can know.
-    #[doc(hidden)]
     pub fn needs_roles(&self) -> bool {
         !self.unknown_targets.is_empty()
     }
@@ -193,7 +189,6 @@ impl Scenario {
     }
 
     /// Returns the content as JSON. Roles stay names, because their nodes depend on the other settings.
-    #[doc(hidden)]
     pub fn to_json(&self) -> Value {
         let mut scenario = self.file.to_json().expect("a scenario is plain data");
         if self.needs_roles() {
@@ -212,7 +207,6 @@ impl Scenario {
     ///
     /// # Errors
     /// If the variant is invalid.
-    #[doc(hidden)]
     pub fn with_file(&self, file: ScenarioFile) -> Result<Self, ScenarioError> {
         let problems = check(&file);
         let recorded_digest = self.recorded_digest.clone().filter(|_| file == self.file);
@@ -225,7 +219,6 @@ impl Scenario {
     }
 
     /// Returns whether no error has been found so far.
-    #[doc(hidden)]
     pub fn is_whole(&self) -> bool {
         self.problems.is_empty()
     }
@@ -244,7 +237,6 @@ impl Scenario {
 
     /// Combines the errors found so far with `more`. With overrides, errors have no position, because an override may
     /// be the cause.
-    #[doc(hidden)]
     pub fn error(&self, more: Vec<Problem>) -> ScenarioError {
         let more = more.into_iter().filter(|problem| counts(problem, &self.broken));
         let mut problems: Vec<Problem> = self.problems.iter().cloned().chain(more).collect();

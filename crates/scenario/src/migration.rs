@@ -23,7 +23,6 @@ enum Fit {
 
 impl Scenario {
     /// Returns whether this is a prepared failure file that runs with a former behaviour of its protocol.
-    #[doc(hidden)]
     pub fn has_former_behaviour(&self) -> bool {
         self.former.is_some()
     }

@@ -80,7 +80,6 @@ pub(crate) fn not_promised<'e>(
 ///
 /// # Errors
 /// If a bug does not. The message names the first one.
-#[doc(hidden)]
 pub fn check_catchers(protocol: &ProtocolType) -> Result<(), String> {
     let mut allowed = Vocabulary::of(protocol).invariants;
     allowed.extend(Expect::BREAKABLE);

@@ -19,7 +19,6 @@ use splitbrain_engine::network::model::NetworkModel;
 use splitbrain_engine::run::schedule::{self, Line};
 
 /// A scenario of any protocol, ready to run.
-#[doc(hidden)]
 pub struct Prepared {
     pub(crate) scenario: Scenario,
     /// The original scenario, without the faults of its plan.

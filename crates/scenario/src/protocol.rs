@@ -13,7 +13,6 @@ use std::any::Any;
 use std::sync::Arc;
 
 /// The items of [`Protocol`] and of its family that need no configuration.
-#[doc(hidden)]
 pub struct ProtocolType {
     pub family: &'static Outline,
     pub(crate) bugs: &'static [PlantedBug],

@@ -25,7 +25,6 @@ use splitbrain_engine::run::{setup::Setup, timed::run_any};
 use std::rc::Rc;
 
 /// A completed run, with the history in the types of its family.
-#[doc(hidden)]
 pub struct AnyRun {
     pub verdict: Verdict,
     pub summary: Summary,

@@ -104,19 +104,16 @@ impl Swarm {
     }
 
     /// Draws the scenario for a seed with further overrides, unless they make it invalid.
-    #[doc(hidden)]
     pub fn draw_with(&self, seed: u64, overrides: &[String]) -> Option<Box<dyn Runnable>> {
         self.attempts(seed).find_map(|draws| self.attempt(&draws, overrides, None))
     }
 
     /// Returns the scenario without changes, and with the faults of its plan.
-    #[doc(hidden)]
     pub fn plain(&self) -> &dyn Runnable {
         &*self.plain
     }
 
     /// Returns the scenario without those faults.
-    #[doc(hidden)]
     pub fn declared(&self) -> &Scenario {
         &self.scenario
     }

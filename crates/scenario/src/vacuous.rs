@@ -54,7 +54,6 @@ pub(crate) fn unreached(summary: &Summary, expect: &Expect) -> Vec<String> {
 }
 
 /// Explains why a fact that occurs at the start of every run proves nothing.
-#[doc(hidden)]
 pub fn true_at_start(pattern: &Pattern) -> String {
     format!(
         "`{pattern}` is always reached when the nodes start: expected a fact that depends on what happens in the run"

@@ -168,14 +168,12 @@ impl Verdict {
 }
 
 /// Returns the first fact that has occurred although the scenario rules it out.
-#[doc(hidden)]
 pub fn forbidden_fact(summary: &Summary, expect: &Expect) -> Option<String> {
     let mut limits = expect.at_most.iter().zip(summary.watched.iter().skip(expect.reaches.len()));
     limits.find(|(pattern, seen)| pattern.times == 0 && **seen > 0).map(|(pattern, _)| pattern.one().to_string())
 }
 
 /// Returns the limits that the run broke. Each has its key and a sentence about what was found.
-#[doc(hidden)]
 pub fn broken_bounds(summary: &Summary, expect: &Expect) -> Vec<(&'static str, String)> {
     let mut broken = Vec::new();
     let limits = expect.at_most.iter().zip(summary.watched.iter().skip(expect.reaches.len()));

@@ -29,13 +29,9 @@ mod search;
 mod servers;
 mod strategy;
 
-pub use candidates::Candidate;
-#[doc(hidden)]
-pub use {
-    candidates::{ForServers, candidates},
-    rounds::Stop,
-    search::Search,
-};
+pub use candidates::{Candidate, ForServers, candidates};
+pub use rounds::Stop;
+pub use search::Search;
 
 /// How a hunt goes on, and when it ends.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -108,13 +104,11 @@ pub struct Hunt<'r> {
     pub exercised: Exercised,
     /// Whether an interrupt has ended the hunt early.
     pub is_interrupted: bool,
-    #[doc(hidden)]
     pub details: HuntDetails,
 }
 
 /// The part of a [`Hunt`] that only strategies and reports read.
 #[derive(Clone, Default)]
-#[doc(hidden)]
 pub struct HuntDetails {
     /// For each situation, the number of runs that have reached it.
     reached: Vec<u64>,
@@ -131,7 +125,6 @@ pub struct HuntDetails {
 
 /// The number of places that servers have reached, and of those at which a failpoint has struck.
 #[derive(Clone, Copy, serde::Serialize)]
-#[doc(hidden)]
 pub struct PlaceCount {
     pub seen: usize,
     pub hit: usize,

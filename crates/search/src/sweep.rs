@@ -138,7 +138,6 @@ pub struct Progress {
 }
 
 /// The parameters of [`sweep`].
-#[doc(hidden)]
 pub struct Work<'w> {
     pub ready: &'w dyn Seeded,
     pub expect: &'w Expect,
@@ -150,7 +149,6 @@ pub struct Work<'w> {
 }
 
 /// The result of [`sweep_with`].
-#[doc(hidden)]
 pub struct Totals {
     pub report: SweepReport,
     pub properties: Sometimes,

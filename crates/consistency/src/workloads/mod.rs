@@ -6,7 +6,6 @@
 mod bank;
 mod convergent;
 mod counter;
-#[doc(hidden)]
 pub mod finals;
 mod kafka;
 mod lease;

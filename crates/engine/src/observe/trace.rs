@@ -54,7 +54,6 @@ impl Viewed {
 }
 
 /// Takes the events of a long run from time to time, so that its recording need not keep them.
-#[doc(hidden)]
 pub type LineSink = Box<dyn FnMut(&[Line])>;
 
 /// The trace of a run so far.
@@ -72,9 +71,7 @@ pub struct Recording {
     pub story: Story,
     /// For each handler in which a planted bug has acted, the number of events before its end, and the count so far.
     /// Tests compare explanations with it, so no explanation may use it.
-    #[doc(hidden)]
     pub bugs_acted: Vec<(usize, u64)>,
-    #[doc(hidden)]
     pub picture: Picture,
     /// The health of the nodes as in the picture.
     pub(crate) health: SortedMap<NodeId, Health>,
@@ -109,7 +106,6 @@ impl Recording {
     }
 
     /// Returns whether `lines` has all events.
-    #[doc(hidden)]
     pub fn is_whole(&self) -> bool {
         self.handed_over == 0
     }

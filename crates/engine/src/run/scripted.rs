@@ -52,7 +52,6 @@ pub fn play_any(script: &Script<AnyOp>, blueprint: Blueprint) -> AnyOutcome {
 }
 
 /// Does the same as [`play_any`], but the run stalls if the nodes that are up still wait for something at its end.
-#[doc(hidden)]
 pub fn play_to_stall(script: &Script<AnyOp>, blueprint: Blueprint) -> AnyOutcome {
     play_with(script, script.record, blueprint, &mut |run| {
         run.play_all(script)?;

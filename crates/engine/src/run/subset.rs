@@ -75,7 +75,6 @@ struct Unit {
 }
 
 /// A schedule, any part of which can be played.
-#[doc(hidden)]
 #[derive(Clone, Debug)]
 pub struct AnySteps {
     script: Script<AnyOp>,

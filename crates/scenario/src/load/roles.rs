@@ -23,7 +23,6 @@ pub(super) fn resolve(scenario: &mut Value, roles: &[NodeRole]) -> Vec<String> {
 }
 
 /// Reads a target or a list of parties, in which these roles can stand for nodes.
-#[doc(hidden)]
 pub fn read_with_roles<T: DeserializeOwned>(mut written: Value, roles: &[NodeRole]) -> Result<T, String> {
     let mut names = Names { known: roles.to_vec(), unknown: Vec::new() };
     names.replace(&mut written);

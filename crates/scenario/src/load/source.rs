@@ -34,7 +34,6 @@ pub(super) const STDIN: &str = "-";
 /// a device may never end.
 ///
 /// A stream can be read only once, so its content is cached for later calls.
-#[doc(hidden)]
 pub fn bytes_of(path: &Path) -> Result<Vec<u8>, String> {
     static STREAMS: Mutex<BTreeMap<PathBuf, Result<Vec<u8>, String>>> = Mutex::new(BTreeMap::new());
     let all = |source: &mut dyn Read| {

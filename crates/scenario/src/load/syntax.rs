@@ -12,7 +12,6 @@ use std::ops::Range;
 ///
 /// # Errors
 /// If the text has another mistake.
-#[doc(hidden)]
 pub fn json_of<T: serde::de::DeserializeOwned>(text: &str) -> serde_json::Result<T> {
     serde_json::from_str(&plain_json(text))
 }

@@ -9,7 +9,6 @@ use splitbrain_registry::Entry;
 use splitbrain_scenario::{Finished, Runnable, Scenario, ScenarioError};
 
 /// A run with interventions. Unlike a branch, it keeps all expectations, and all interventions in any order.
-#[doc(hidden)]
 pub struct WhatIf<'a> {
     entry: &'a Entry,
     scenario: &'a Scenario,

@@ -25,7 +25,6 @@ pub(super) fn swarms(candidates: &[Candidate]) -> Vec<&Swarm> {
 
 /// Returns a scenario once with its own faults, and once with each plan. If an override chooses a plan, returns only
 /// that.
-#[doc(hidden)]
 pub fn candidates(entry: &Entry, own: Swarm) -> Result<Vec<Candidate>, ScenarioError> {
     let mut overrides = own.declared().overrides.clone();
     if let Some(chosen) = overrides.iter().rev().find_map(|change| change.strip_prefix("plan=")) {
@@ -61,7 +60,6 @@ pub fn candidates(entry: &Entry, own: Swarm) -> Result<Vec<Candidate>, ScenarioE
 
 /// How a hunt for servers uses its candidates.
 #[derive(Clone, Copy, Debug)]
-#[doc(hidden)]
 pub struct ForServers {
     /// The index of the candidate that has only the actions. Short runs add their faults to it.
     pub(super) short: usize,

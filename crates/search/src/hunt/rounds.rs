@@ -14,7 +14,6 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering::Relaxed};
 
 /// When a hunt ends before its last seed.
 #[derive(Clone, Copy)]
-#[doc(hidden)]
 pub struct Stop<'a> {
     pub at_first_failure: bool,
     /// The failures that do not end the hunt.

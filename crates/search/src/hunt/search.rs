@@ -11,7 +11,6 @@ use splitbrain_scenario::SeedRange;
 use std::sync::atomic::Ordering::Relaxed;
 
 /// All that a hunt depends on, except its seeds.
-#[doc(hidden)]
 pub struct Search<'a> {
     pub candidates: &'a [Candidate],
     /// See [`Method::guided`](super::Method::guided).
