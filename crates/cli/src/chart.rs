@@ -33,7 +33,7 @@ pub(crate) fn run(catalog: &Catalog, args: &ChartArgs, invocation: Invocation, q
     let points = inputs.iter().flat_map(|input| &input.experiment.points);
     points
         .filter(|point| point.x == 0 && catalog.stored.is_empty())
-        .try_for_each(|point| point.ready.try_start_with(catalog.progress))?;
+        .try_for_each(|point| point.ready.try_start(catalog.progress))?;
 
     let mut session = match campaign::start(&args.spread, invocation, quiet, || recorded::work(&inputs, args))? {
         ControlFlow::Continue(session) => session,

@@ -25,23 +25,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::Path;
 use std::process::ExitCode;
 
-/// Runs the command line for these protocols.
-pub fn main(entries: &[Entry]) -> ExitCode {
-    main_with(entries, std::env::args_os().collect())
-}
-
-/// Runs the command line like [`main`], but with these arguments. The first one is the name of the program.
-pub fn main_with(entries: &[Entry], args: Vec<OsString>) -> ExitCode {
-    main_with_files(entries, &[], args)
-}
-
-/// Runs the command line like [`main_with`], with built-in files. Each has a path that starts with `scenarios/`, and a
-/// text.
-pub fn main_with_files(entries: &[Entry], built_in: &[(&str, &str)], args: Vec<OsString>) -> ExitCode {
-    main_with_bundle(entries, &Bundle { files: built_in, ..Bundle::default() }, args)
-}
-
-/// Runs the command line like [`main_with`], with all that a program has built in.
+/// Runs the command line with all that a program has built in. The first argument is the name of the program.
 pub fn main_with_bundle(entries: &[Entry], bundle: &Bundle, args: Vec<OsString>) -> ExitCode {
     let matches = match parse(bundle, args.clone()) {
         Ok(matches) => matches,

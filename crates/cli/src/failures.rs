@@ -56,7 +56,7 @@ pub(crate) fn replay(catalog: &Catalog, path: &Path, text: &str, update: bool) -
     let scenario = Scenario::parse(text, &name.to_string(), &[]).map_err(Failure::Scenario)?;
     let entry = find(catalog.entries, &scenario).map_err(Failure::Scenario)?;
     let ready = entry.load(scenario).map_err(Failure::Scenario)?;
-    ready.try_start_with(catalog.progress)?;
+    ready.try_start(catalog.progress)?;
     ready.warnings().into_iter().for_each(warn_once);
     let finished = ready.run(file.seed.0, true);
     let mut reason = Reason::of(&finished.summary, &ready.scenario().file.expect);
@@ -124,7 +124,7 @@ fn replay_scenario(catalog: &Catalog, path: &Path, text: &str, update: bool) -> 
     let scenario = Scenario::parse_so_far(text, &name, &[])?;
     let entry = find(catalog.entries, &scenario)?;
     let ready = entry.load(scenario)?;
-    ready.try_start_with(catalog.progress)?;
+    ready.try_start(catalog.progress)?;
     ready.warnings().into_iter().for_each(warn_once);
     if update {
         warn_once(format!("{name} is not a failure file, so --update leaves it as it is"));

@@ -68,5 +68,4 @@ mod workers;
 mod write;
 
 pub use bundle::{Bundle, Extension, Next};
-pub use dispatch::{main, main_with, write_scenario};
-pub use dispatch::{main_with_bundle, main_with_files};
+pub use dispatch::{main_with_bundle, write_scenario};

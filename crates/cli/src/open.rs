@@ -9,10 +9,10 @@ use splitbrain_engine::observe::summary::Ending;
 use splitbrain_engine::run::interrupt;
 use splitbrain_registry::{Entry, find};
 use splitbrain_report::run::command;
+use splitbrain_scenario::swarm::Swarm;
 use splitbrain_scenario::{Finished, Problem, Runnable, Scenario, ScenarioFile, Seed, Seeded};
 use splitbrain_search::first::first;
 use splitbrain_search::hunt::{self, Candidate};
-use splitbrain_search::swarm::Swarm;
 
 /// A scenario that is ready to run.
 pub(crate) struct Opened<'e> {
@@ -47,7 +47,7 @@ impl Opened<'_> {
 pub(crate) fn open<'e>(catalog: &Catalog<'e>, args: &ScenarioArgs) -> Result<Opened<'e>, Failure> {
     let opened = open_without_start(catalog, args)?;
     if catalog.stored.is_empty() {
-        opened.ready.try_start_with(catalog.progress)?;
+        opened.ready.try_start(catalog.progress)?;
     }
     Ok(opened)
 }

@@ -20,7 +20,7 @@ use std::path::PathBuf;
 pub(crate) fn run(catalog: &Catalog, args: &ProfileArgs, quiet: bool) -> Result<u8, Failure> {
     let scenarios = named_scenarios(catalog, &args.scenarios, &args.settings.overrides())?;
     for (_, scenario) in &scenarios {
-        find(catalog.entries, scenario)?.load(scenario.clone())?.try_start_with(catalog.progress)?;
+        find(catalog.entries, scenario)?.load(scenario.clone())?.try_start(catalog.progress)?;
         set_aside::in_measurement(&scenario.origin, scenario);
     }
     let subjects = scenarios.into_iter().map(|(name, scenario)| Subject { name, scenario }).collect();

@@ -223,7 +223,7 @@ fn as_schedule(load: &Load, found: &Found, progress: &mut Progress) -> Option<Sm
     let ready = load(&found.file)?;
     let replay = ready.steps(found.seed()).ok()?;
     let fails = |summary: &Summary| Reason::of(summary, &found.file.expect).is_some_and(|(why, _)| why == found.reason);
-    let remaining = shrink_steps(replay.as_ref(), &fails, interrupt::flag(), |steps| {
+    let remaining = shrink_steps(replay.as_ref(), &fails, u64::MAX, interrupt::flag(), &mut |steps| {
         progress.say(&format!("removing steps: {} left", number(steps as u64)));
     })?;
     let recording = replay.play(&remaining.steps, true).recording?;

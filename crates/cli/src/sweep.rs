@@ -20,7 +20,7 @@ use splitbrain_engine::run::interrupt;
 use splitbrain_report::{compare, json::ENGINE, junit, measured, run::command, sweep as text, table::number, twice};
 use splitbrain_scenario::{SeedRange, VerdictKind};
 use splitbrain_search::measured::Measured;
-use splitbrain_search::sweep::{Group, Repeat, SweepReport, Totals, Work, sweep_with};
+use splitbrain_search::sweep::{Group, Repeat, SweepReport, Work, sweep_with};
 use std::ops::ControlFlow;
 use std::path::PathBuf;
 use work::Swept;
@@ -69,13 +69,13 @@ fn report_all(
     let is_over = deadline(args.time);
     let (mut worst, mut reports) = (VerdictKind::Pass, Vec::new());
     for swept in all {
-        let (totals, compared) = one(swept, args, session, quiet, &is_over)?;
+        let (report, compared) = one(swept, args, session, quiet, &is_over)?;
         if session.lacks_seeds() {
             return session.report_missing(None);
         }
-        worst = worse(worst, print_one(swept, args, &totals, compared.as_ref())?);
-        after(&swept.opened, &totals.report, args, quiet)?;
-        reports.push((swept.name(), totals.report));
+        worst = worse(worst, print_one(swept, args, &report, compared.as_ref())?);
+        after(&swept.opened, &report, args, quiet)?;
+        reports.push((swept.name(), report));
         if interrupt::is_set() || reader_has_gone() {
             break;
         }
@@ -103,7 +103,7 @@ fn shard(all: &[Swept], args: &SweepArgs, session: &mut Session, quiet: bool) ->
     for swept in all.iter().take_while(|_| !interrupt::is_set()) {
         session.journal.begin(swept.part());
         let own = session.journal.count(swept.seeds(args));
-        let (Totals { report, .. }, compared) = one(swept, args, session, quiet, &is_over)?;
+        let (report, compared) = one(swept, args, session, quiet, &is_over)?;
         for group in compared.iter().flat_map(|without| &without.failures) {
             worst = with_baseline(worst, group.kind, &swept.opened.scenario);
             let what = format!("{} without faults: {}", swept.name(), group.cause);
@@ -171,7 +171,7 @@ fn one(
     session: &mut Session,
     quiet: bool,
     is_over: &dyn Fn() -> bool,
-) -> Result<(Totals, Option<SweepReport>), Failure> {
+) -> Result<(SweepReport, Option<SweepReport>), Failure> {
     let Swept { opened, baseline, set, .. } = swept;
     let (id, seeds, is_shard) = (&opened.scenario.id, swept.seeds(args), session.is_shard());
     let repeat = if args.twice || opened.ready.may_differ() { Repeat::All } else { Repeat::Some };
@@ -205,7 +205,7 @@ fn one(
         let has_time = !is_over() || journal.ran == ran_before || journal.next_recorded().is_some();
         has_time && work::failures_max(args).is_none_or(|most| state.failed < most) && printed.is_ok()
     });
-    let Totals { report, properties } = report.map_err(Failure::Internal)?;
+    let report = report.map_err(Failure::Internal)?;
     printed?;
     progress.clear();
 
@@ -220,27 +220,26 @@ fn one(
             session.journal.begin(swept.part() + 1);
             Some(
                 sweep_with(&work, &mut session.journal, interrupt::flag(), &mut |_, _| true)
-                    .map_err(Failure::Internal)?
-                    .report,
+                    .map_err(Failure::Internal)?,
             )
         }
         (None, _) | (Some(_), None) => None,
     };
     session.check()?;
     // After an interrupt there are fewer runs without faults, so they cannot be compared.
-    Ok((Totals { report, properties }, compared.filter(|without| !without.interrupted)))
+    Ok((report, compared.filter(|without| !without.interrupted)))
 }
 
 /// Prints the report on one scenario. Returns the verdict, which includes the runs without faults.
 fn print_one(
     swept: &Swept,
     args: &SweepArgs,
-    Totals { report, properties }: &Totals,
+    report: &SweepReport,
     compared: Option<&SweepReport>,
 ) -> Result<VerdictKind, Failure> {
     let Opened { entry, scenario, .. } = &swept.opened;
     if args.json {
-        let sweep = splitbrain_report::properties::added_to(json!(report), properties);
+        let sweep = splitbrain_report::properties::added_to(json!(report), &report.sometimes);
         let mut line =
             json!({ "engine": ENGINE, "scenario": scenario.id, "overrides": scenario.overrides, "sweep": sweep });
         if let Some(difference) = &report.twice.difference {
@@ -252,7 +251,7 @@ fn print_one(
         print_data(&format!("{line}\n"))?;
     } else if args.per_seed.is_none() && (args.vary.is_empty() || report.verdict != VerdictKind::Pass) {
         let gap = if swept.place == 0 { "" } else { "\n" };
-        print_report(&format!("{gap}{}", text::text_with(entry, scenario, report, properties)))?;
+        print_report(&format!("{gap}{}", text::text(entry, scenario, report)))?;
         if let Some(without) = compared {
             print(&format!("\n{}", compare::of_sweeps(&report.operations, &without.operations)))?;
         }

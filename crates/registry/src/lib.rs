@@ -244,9 +244,7 @@ impl Entry {
             .filter(|plan| !self.not_under.contains(&plan.name) && plan.is_wanted_by(&features))
             .collect()
     }
-}
 
-impl Entry {
     /// Returns whether an argument names this protocol, and not a file. A folder with the same name is `./name`.
     pub fn is_named(&self, argument: &Path) -> bool {
         argument.to_str().is_some_and(|name| self.has_name(name)) && !argument.is_file()

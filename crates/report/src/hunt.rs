@@ -7,8 +7,8 @@ use serde_json::{Value, json};
 use splitbrain_core::compact::CompactSort;
 use splitbrain_core::spec::escape::joined;
 use splitbrain_registry::Entry;
+use splitbrain_scenario::exercised::IdleFeature;
 use splitbrain_scenario::{Scenario, SeedRange, VerdictKind};
-use splitbrain_search::exercised::IdleFeature;
 use splitbrain_search::hunt::{Candidate, Found, Hunt, PlaceCount};
 use splitbrain_search::shrink::Reason;
 
@@ -52,10 +52,10 @@ pub fn text(entry: &Entry, scenario: &Scenario, candidates: &[Candidate], hunt: 
         format!("protocol   {} ({}), a different variant for each seed", entry.name, entry.family.name),
         format!("seeds      {} ran, with {}", number(hunt.count), count(used as u64, "plan")),
     ];
-    if hunt.details.is_out_of_time {
+    if hunt.is_out_of_time {
         lines.push("           then the time was over: --time gives it more".to_owned());
     }
-    lines.extend(hunt.details.places.map(|PlaceCount { seen, hit, branches }| {
+    lines.extend(hunt.places.map(|PlaceCount { seen, hit, branches }| {
         format!("places     {seen} seen, {hit} hit by a failpoint in {}", count(branches, "run"))
     }));
     for (place, (bug, seeds)) in hunt.bugs.iter().enumerate() {
@@ -69,7 +69,7 @@ pub fn text(entry: &Entry, scenario: &Scenario, candidates: &[Candidate], hunt: 
         lines.extend(untested(entry, scenario, hunt).iter().map(|what| format!("untested   {what}")));
     }
     lines.extend(properties::table(&hunt.sometimes, true));
-    for (found, strikes) in hunt.found.iter().zip(&hunt.details.strikes) {
+    for (found, strikes) in hunt.found.iter().zip(&hunt.strikes) {
         lines.push(String::new());
         lines.extend(failure(candidates, found, strikes));
     }
@@ -116,10 +116,10 @@ pub fn json(entry: &Entry, scenario: &Scenario, candidates: &[Candidate], hunt: 
         "verdict": verdict(scenario, hunt),
         "seeds": hunt.count,
         "interrupted": hunt.is_interrupted,
-        "out_of_time": hunt.details.is_out_of_time,
-        "places": hunt.details.places,
+        "out_of_time": hunt.is_out_of_time,
+        "places": hunt.places,
         "bugs": hunt.bugs.iter().map(|(bug, seeds)| (bug.to_string(), *seeds)).collect::<Value>(),
-        "failures": hunt.found.iter().zip(&hunt.details.strikes).map(failure).collect::<Value>(),
+        "failures": hunt.found.iter().zip(&hunt.strikes).map(failure).collect::<Value>(),
         "undecided": undecided,
         "missing": hunt.sometimes.missed().filter(|_| is_complete).map(|reason| reason.to_string()).collect::<Value>(),
         "untested": if is_complete { untested(entry, scenario, hunt) } else { Vec::new() },
@@ -131,12 +131,12 @@ pub fn json(entry: &Entry, scenario: &Scenario, candidates: &[Candidate], hunt: 
 /// Lists the plans that never ran, the checks that had nothing to check, and the features that never acted.
 fn untested(entry: &Entry, scenario: &Scenario, hunt: &Hunt) -> Vec<String> {
     let mut lines = Vec::new();
-    let useful = (0..hunt.tallies.len()).filter(|plan| !hunt.details.skipped_plans.contains(plan));
+    let useful = (0..hunt.tallies.len()).filter(|plan| !hunt.skipped_plans.contains(plan));
     let unused = useful.filter(|plan| hunt.tallies[*plan].seeds == 0).count();
     if unused > 0 {
         lines.push(format!("{} got no seed", count(unused as u64, "plan")));
     }
-    if let untried @ 1.. = hunt.details.untried_episodes {
+    if let untried @ 1.. = hunt.untried_episodes {
         lines.push(format!("{} of faults got no short run", count(untried as u64, "kind")));
     }
 

@@ -6,7 +6,6 @@ use crate::twice;
 use splitbrain_core::node::Nanos;
 use splitbrain_core::spec::escape::joined;
 use splitbrain_core::spec::pattern::times;
-use splitbrain_core::spec::sometimes::Sometimes;
 use splitbrain_engine::observe::summary::FaultCount;
 use splitbrain_experiment::may_differ;
 use splitbrain_registry::Entry;
@@ -16,7 +15,7 @@ use splitbrain_search::sweep::{BugTotal, Counted, Group, Operations, Repeated, S
 
 /// Formats the report on a sweep: the number of seeds, and each kind of failure with its shortest run and the command
 /// to repeat it.
-pub fn text_with(entry: &Entry, scenario: &Scenario, report: &SweepReport, properties: &Sometimes) -> String {
+pub fn text(entry: &Entry, scenario: &Scenario, report: &SweepReport) -> String {
     let nodes = match scenario.drawn {
         Some(_) => "a different variant for each seed".to_owned(),
         None => count(u64::from(scenario.file.nodes), "node"),
@@ -51,7 +50,7 @@ pub fn text_with(entry: &Entry, scenario: &Scenario, report: &SweepReport, prope
     lines.push(format!("ran        {steps}, {begun} of which {} done", number(done)));
     lines.extend(faults_and_bugs(report));
     lines.extend(counted(report));
-    lines.extend(crate::properties::table(properties, true));
+    lines.extend(crate::properties::table(&report.sometimes, true));
     for (place, (reach, seeds)) in report.reached.iter().enumerate() {
         let name = if place == 0 { "reached" } else { "" };
         lines.push(format!("{name:<10} {reach} in {} of {} seeds", number(*seeds), number(report.count)));

@@ -13,7 +13,9 @@ use splitbrain_core::node::external::LogKind;
 use splitbrain_core::node::{Nanos, NodeId};
 use splitbrain_core::spec::escape;
 use splitbrain_engine::observe::trace::{Line, Recording, TraceEvent};
-use splitbrain_engine::transcript::words::{self, Words};
+use splitbrain_engine::transcript::words::Words;
+
+pub use splitbrain_engine::transcript::words::begins_step;
 
 /// Formats the trace of a recorded run.
 pub fn text(recording: &Recording) -> String {
@@ -56,11 +58,6 @@ pub fn seconds(time: Nanos) -> String {
 pub fn entry(line: &Line) -> String {
     let node = line.node.map_or(String::new(), |node| format!("{node} "));
     format!("{node}{}", words(&line.what))
-}
-
-/// Returns whether an event has a line with a time and a step. Other events are consequences of the one before them.
-pub fn begins_step(what: &TraceEvent) -> bool {
-    words::begins_step(what)
 }
 
 /// Formats one line of the trace.

@@ -80,14 +80,6 @@ impl Scenario {
         scenario
     }
 
-    /// Reads a scenario file and applies `overrides`.
-    ///
-    /// # Errors
-    /// If the file cannot be read or contains an error.
-    pub fn read(path: &Path, overrides: &[String]) -> Result<Self, ScenarioError> {
-        Self::read_so_far(path, overrides)?.whole()
-    }
-
     /// Parses a scenario and applies `overrides`. Errors show `origin` as the name of the file.
     ///
     /// # Errors
@@ -214,7 +206,8 @@ impl Scenario {
         Scenario { file, problems, broken, unknown_targets, recorded_digest, ..self.clone() }.whole()
     }
 
-    fn whole(self) -> Result<Self, ScenarioError> {
+    /// Returns the scenario, or the errors that have been found so far.
+    pub fn whole(self) -> Result<Self, ScenarioError> {
         if self.problems.is_empty() { Ok(self) } else { Err(self.error(Vec::new())) }
     }
 

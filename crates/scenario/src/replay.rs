@@ -18,10 +18,7 @@ pub trait Replay: Send + Sync {
     fn play(&self, kept: &[usize], record: bool) -> Replayed;
     /// Returns whether these steps violate a check even without the planted bugs, although the original run does not.
     /// They then show something else, such as a timer that never expires.
-    fn fails_without_bugs(&self, kept: &[usize]) -> bool {
-        let _ = kept;
-        false
-    }
+    fn fails_without_bugs(&self, kept: &[usize]) -> bool;
 }
 
 /// The result of playing a part of a run.

@@ -50,13 +50,9 @@ pub trait Seeded: Send + Sync {
     /// Runs twice from `seed` and compares the two runs.
     fn run_twice(&self, seed: u64, record: bool) -> Finished;
     /// Does the same, but may omit the second run if the first is long and passes. See [`Harness::seldom_differs`].
-    fn run_warily(&self, seed: u64, record: bool) -> Finished {
-        self.run_twice(seed, record)
-    }
+    fn run_warily(&self, seed: u64, record: bool) -> Finished;
     /// Returns [`Harness::allows_idle_faults`].
-    fn allows_idle_faults(&self) -> bool {
-        false
-    }
+    fn allows_idle_faults(&self) -> bool;
     /// Runs from `seed`, and runs every handler a second time on a copy of its node, to find hidden state.
     fn lint(&self, seed: u64) -> Finished;
     /// Records runs from `seed` until two traces differ, and returns the first difference. Returns `None` if no traces
@@ -101,7 +97,7 @@ pub trait Runnable: Seeded {
         let story = std::mem::take(&mut finished.observations.story);
         (finished, story)
     }
-    /// Runs from `seed`. The default knows only [`RunOptions::record`] and [`RunOptions::repeat`].
+    /// Runs from `seed`.
     fn run_with(&self, seed: u64, options: RunOptions) -> Finished;
     /// Returns [`FamilySpec::PROBING`](splitbrain_core::spec::family::FamilySpec::PROBING).
     fn probing_operations(&self) -> &'static [&'static str];
@@ -112,15 +108,12 @@ pub trait Runnable: Seeded {
     /// Runs `seed` with probes instead of the clients. `deadline` replaces the usual time in which a probe must be
     /// served. Returns `None` if the scenario has no probes, or if their run ends early.
     fn availability(&self, seed: u64, deadline: Option<Nanos>) -> Option<Availability>;
-    /// Starts the nodes once without faults if they [run servers](Harness::runs_servers).
+    /// Starts the nodes once without faults if they [run servers](Harness::runs_servers). See
+    /// [`RunOptions::progress`].
     ///
     /// # Errors
     /// Returns an error with the end of its log if a server or a driver does not start.
-    fn try_start(&self) -> Result<(), ScenarioError> {
-        self.try_start_with(None)
-    }
-    /// Does the same with [`RunOptions::progress`].
-    fn try_start_with(&self, progress: Option<Progress>) -> Result<(), ScenarioError>;
+    fn try_start(&self, progress: Option<Progress>) -> Result<(), ScenarioError>;
 
     /// Returns whether clients repeat requests, so that the protocol must cope with copies.
     fn repeats_requests(&self) -> bool;
@@ -254,7 +247,7 @@ impl Runnable for Prepared {
         self.run_probes(seed, deadline)
     }
 
-    fn try_start_with(&self, progress: Option<Progress>) -> Result<(), ScenarioError> {
+    fn try_start(&self, progress: Option<Progress>) -> Result<(), ScenarioError> {
         if self.harness().runs_servers { self.run_trial(progress) } else { Ok(()) }
     }
 }

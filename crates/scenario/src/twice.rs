@@ -41,6 +41,13 @@ pub struct Parting {
 }
 
 impl Parting {
+    /// Returns the first difference between two traces, or `None` if they are equal.
+    pub fn of(first: &[Line], second: &[Line]) -> Option<Parting> {
+        // The log of a native process may contain the real time.
+        let is_log = |line: Option<&Line>| matches!(line, Some(Line { what: TraceEvent::Logged { .. }, .. }));
+        first_difference(first, second, |one, other| one != other && !(is_log(one) && is_log(other)))
+    }
+
     /// Returns the step of the first difference.
     pub fn step(&self) -> u64 {
         self.lines.iter().flatten().map(|line| line.step).min().unwrap_or(0)
@@ -95,7 +102,7 @@ impl Prepared {
             parts,
             digests: [first.summary.digest.clone(), second.summary.digest.clone()],
             verdicts: [first.verdict.kind, second.verdict.kind],
-            parting: in_detail.or_else(|| traces.and_then(|(first, second)| parting_of(&first.lines, &second.lines))),
+            parting: in_detail.or_else(|| traces.and_then(|(first, second)| Parting::of(&first.lines, &second.lines))),
         };
 
         // What has escaped the simulation may also have caused the failure, so such a run accuses nobody.
@@ -138,26 +145,13 @@ fn parts(first: &AnyRun, second: &AnyRun) -> Vec<&'static str> {
         ("digest", first.summary.digest != second.summary.digest),
         ("verdict", first.verdict != second.verdict),
         ("history", first.history != second.history),
-        ("trace", traces.is_some_and(|(first, second)| parting_of(&first.lines, &second.lines).is_some())),
+        ("trace", traces.is_some_and(|(first, second)| Parting::of(&first.lines, &second.lines).is_some())),
     ];
     let mut parts: Vec<&str> = differ.iter().filter(|(_, differs)| *differs).map(|(name, _)| *name).collect();
     if parts.is_empty() && counts(first) != counts(second) {
         parts.push("counts");
     }
     parts
-}
-
-impl Parting {
-    /// Returns the first difference between two traces, or `None` if they are equal.
-    pub fn of(first: &[Line], second: &[Line]) -> Option<Self> {
-        parting_of(first, second)
-    }
-}
-
-fn parting_of(first: &[Line], second: &[Line]) -> Option<Parting> {
-    // The log of a native process may contain the real time.
-    let is_log = |line: Option<&Line>| matches!(line, Some(Line { what: TraceEvent::Logged { .. }, .. }));
-    first_difference(first, second, |one, other| one != other && !(is_log(one) && is_log(other)))
 }
 
 fn first_difference(
@@ -206,7 +200,7 @@ mod tests {
         let line = |step| Line { time: Nanos::ZERO, step, node: None, what: TraceEvent::Started };
         let part = |first: &[u64], second: &[u64]| {
             let lines = |steps: &[u64]| steps.iter().map(|step| line(*step)).collect::<Vec<_>>();
-            parting_of(&lines(first), &lines(second)).map(|parting| (parting.entry, parting.step()))
+            Parting::of(&lines(first), &lines(second)).map(|parting| (parting.entry, parting.step()))
         };
         assert_eq!(part(&[1, 2, 3], &[1, 2, 3]), None);
         assert_eq!(part(&[1, 2, 3], &[1, 5, 3]), Some((2, 2)));

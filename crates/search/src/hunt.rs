@@ -9,12 +9,12 @@
 //! | `servers` | short runs of real servers, and branches of them with a failpoint |
 //! | `futures` | runs that share their past with a branch of `play` |
 
-use crate::exercised::Exercised;
 use crate::shrink::Reason;
 use job::{Job, RunResult};
 use splitbrain_core::spec::sometimes::Sometimes;
 use splitbrain_engine::observe::coverage::SITUATIONS;
 use splitbrain_results::{Journal, Record};
+use splitbrain_scenario::exercised::Exercised;
 use splitbrain_scenario::{Runnable, SeedRange};
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
@@ -86,7 +86,7 @@ pub struct Undecided<'r> {
 }
 
 /// The state or the result of a hunt.
-#[derive(Clone)]
+#[derive(Clone, Default)]
 pub struct Hunt<'r> {
     /// For each plan, what its seeds have shown.
     pub tallies: Vec<Tally>,
@@ -104,16 +104,11 @@ pub struct Hunt<'r> {
     pub exercised: Exercised,
     /// Whether an interrupt has ended the hunt early.
     pub is_interrupted: bool,
-    pub details: HuntDetails,
-}
-
-/// The part of a [`Hunt`] that only strategies and reports read.
-#[derive(Clone, Default)]
-pub struct HuntDetails {
     /// For each situation, the number of runs that have reached it.
-    reached: Vec<u64>,
+    pub reached: Vec<u64>,
     /// For each failure, a sentence about each failpoint that has struck in its first run.
     pub strikes: Vec<Vec<String>>,
+    /// Whether the time limit has ended the hunt.
     pub is_out_of_time: bool,
     /// `None` if the hunt has no failpoints.
     pub places: Option<PlaceCount>,
@@ -146,17 +141,7 @@ pub fn hunt(
 
 impl Hunt<'static> {
     fn new(plans: usize) -> Self {
-        Hunt {
-            tallies: vec![Tally::default(); plans],
-            count: 0,
-            found: Vec::new(),
-            undecided: None,
-            bugs: Vec::new(),
-            sometimes: Sometimes::default(),
-            exercised: Exercised::new(&[]),
-            is_interrupted: false,
-            details: HuntDetails { reached: vec![0; SITUATIONS], ..HuntDetails::default() },
-        }
+        Hunt { tallies: vec![Tally::default(); plans], reached: vec![0; SITUATIONS], ..Hunt::default() }
     }
 
     fn add(&mut self, strategy: &mut dyn Strategy, record: Record<RunResult>) {
@@ -171,7 +156,7 @@ impl Hunt<'static> {
         let tally = &mut self.tallies[plan];
         tally.seeds += 1;
         for situation in result.situations() {
-            let count = &mut self.details.reached[situation];
+            let count = &mut self.reached[situation];
             *count += 1;
             tally.new += u64::from(*count == 1);
             tally.rare += rarity(*count);
@@ -197,7 +182,7 @@ impl Hunt<'static> {
             self.found.push(Found { seed, after: self.count, drawn, reason, evidence, by_plan });
 
             let injections = result.coverage.unwrap_or_default().injections;
-            self.details.strikes.push(injections.into_iter().map(|injection| injection.text).collect());
+            self.strikes.push(injections.into_iter().map(|injection| injection.text).collect());
         }
         self.found[index].by_plan[plan] += 1;
     }

@@ -13,15 +13,3 @@ pub mod sweep;
 
 #[doc(inline)]
 pub use splitbrain_explore as explore;
-
-/// What the runs of a hunt have exercised.
-pub mod exercised {
-    #[doc(inline)]
-    pub use splitbrain_scenario::exercised::{Exercised, IdleFeature};
-}
-
-/// A different variant of a scenario for each seed.
-pub mod swarm {
-    #[doc(inline)]
-    pub use splitbrain_scenario::swarm::{Choices, Prepare, Swarm, merge};
-}

@@ -119,6 +119,9 @@ pub struct SweepReport {
     pub verdict: VerdictKind,
     /// The reasons for the verdict, unless it is a pass.
     pub reasons: Vec<String>,
+    /// The assertions that must be true in some run.
+    #[serde(skip)]
+    pub sometimes: Sometimes,
 }
 
 /// The maximum number of seeds that are listed for a failure.
@@ -148,12 +151,6 @@ pub struct Work<'w> {
     pub is_slow: bool,
 }
 
-/// The result of [`sweep_with`].
-pub struct Totals {
-    pub report: SweepReport,
-    pub properties: Sometimes,
-}
-
 /// Runs `seeds` on `jobs` workers, and those that `repeat` selects twice. Calls `goes_on` after each chunk, and stops
 /// if it returns `false`. Ends early if `interrupted` is set.
 ///
@@ -164,7 +161,7 @@ pub fn sweep_with(
     journal: &mut Journal,
     interrupted: &AtomicBool,
     goes_on: &mut dyn FnMut(Progress, &Journal) -> bool,
-) -> Result<Totals, String> {
+) -> Result<SweepReport, String> {
     let pool = rayon::ThreadPoolBuilder::new().num_threads(jobs).build().map_err(|error| error.to_string())?;
     let mut total = Total::new(expect, ready.allows_idle_faults());
     total.twice.all = repeat == Repeat::All;
@@ -199,5 +196,5 @@ pub fn sweep_with(
         let seed = seed.parse().map_err(|_| format!("{seed} is not a seed"))?;
         difference.parting = pool.install(|| ready.find_parting(seed));
     }
-    Ok(Totals { properties: total.sometimes.clone(), report: total.report(seeds, expect) })
+    Ok(total.report(seeds, expect))
 }

@@ -9,7 +9,7 @@ use splitbrain_engine::observe::summary::{Ending, Summary};
 use splitbrain_engine::run::schedule;
 use splitbrain_scenario::{Finished, Runnable, ScenarioFile, VerdictKind};
 use splitbrain_search::shrink::{
-    Failure as Found, Load, Reason, alternatives, first_failure, freeze_faults, shrink_settings, shrink_steps_within,
+    Failure as Found, Load, Reason, alternatives, first_failure, freeze_faults, shrink_settings, shrink_steps,
 };
 use std::sync::atomic::AtomicBool;
 
@@ -123,7 +123,7 @@ fn as_schedule(load: &Load, found: &Found) -> Option<Found> {
     let ready = load(&found.file)?;
     let replay = ready.steps(found.seed()).ok()?;
     let fails = |summary: &Summary| Reason::of(summary, &found.file.expect).is_some_and(|(why, _)| why == found.reason);
-    let remaining = shrink_steps_within(&*replay, &fails, BUDGET, &NEVER_INTERRUPTED, &mut |_| {})?;
+    let remaining = shrink_steps(&*replay, &fails, BUDGET, &NEVER_INTERRUPTED, &mut |_| {})?;
 
     let recording = replay.play(&remaining.steps, true).recording?;
     let file = found.file.clone().played(schedule::of_recording(&recording, found.file.nodes));

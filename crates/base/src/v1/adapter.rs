@@ -90,7 +90,7 @@ impl<P: Deref<Target: Runnable> + Send + Sync> inner::Runnable for Adapter<P> {
         self.released.as_inner().is_some_and(inner::Runnable::repeats_requests)
     }
 
-    fn try_start_with(&self, _: Option<Progress>) -> Result<(), ScenarioError> {
+    fn try_start(&self, _: Option<Progress>) -> Result<(), ScenarioError> {
         self.released.try_start()
     }
 

@@ -192,7 +192,7 @@ macro_rules! runnable_by_inner {
         }
 
         fn try_start(&self) -> Result<(), ScenarioError> {
-            self.inner.try_start()
+            self.inner.try_start(None)
         }
     };
 }

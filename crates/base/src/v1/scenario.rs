@@ -137,7 +137,7 @@ impl Scenario {
     /// # Errors
     /// If the file cannot be read or contains an error.
     pub fn read(path: &Path, overrides: &[String]) -> Result<Self, ScenarioError> {
-        inner::Scenario::read(path, overrides).map(Released::from_inner)
+        inner::Scenario::read_so_far(path, overrides)?.whole().map(Released::from_inner)
     }
 
     /// Parses a scenario and applies `overrides`. Errors show `origin` as the name of the file.

@@ -73,7 +73,8 @@ pub struct SweepReport {
 convert_struct!(SweepReport = inner::sweep::SweepReport {
     seeds, asked, interrupted, count, passed, vacuous, found, outcomes, failures, steps, operations, faults, bugs,
     counted, reached, digest, verdict, reasons;
-    twice
+    twice;
+    sometimes
 });
 
 /// The seeds that were run twice.
@@ -110,8 +111,8 @@ pub fn sweep(
     mut goes_on: impl FnMut(Progress) -> bool,
 ) -> Result<SweepReport, String> {
     let work = Work { ready: &Adapter::new(ready), expect, seeds, repeat, jobs, is_slow: false };
-    let totals = sweep_with(&work, &mut Journal::none(), interrupted, &mut |progress, _| goes_on(progress))?;
-    Ok(SweepReport::from_inner(totals.report))
+    let report = sweep_with(&work, &mut Journal::none(), interrupted, &mut |progress, _| goes_on(progress))?;
+    Ok(SweepReport::from_inner(report))
 }
 
 /// Runs `seeds` in order until one shows a failure, or the violation that the scenario expects. If none does, returns

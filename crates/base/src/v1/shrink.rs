@@ -91,9 +91,9 @@ pub fn shrink_steps(
     replay: &dyn Replay,
     fails: &(dyn Fn(&Summary) -> bool + Sync),
     interrupted: &AtomicBool,
-    progress: impl FnMut(usize),
+    mut progress: impl FnMut(usize),
 ) -> Option<Remaining> {
-    inner::shrink_steps(&Adapter::new(replay), fails, interrupted, progress)
+    shrink_steps_within(replay, fails, u64::MAX, interrupted, &mut progress)
 }
 
 /// Does the same as [`shrink_steps`], but stops after its attempts have played about `budget` steps.
@@ -104,7 +104,7 @@ pub fn shrink_steps_within(
     interrupted: &AtomicBool,
     progress: &mut dyn FnMut(usize),
 ) -> Option<Remaining> {
-    inner::shrink_steps_within(&Adapter::new(replay), fails, budget, interrupted, progress)
+    inner::shrink_steps(&Adapter::new(replay), fails, budget, interrupted, progress)
 }
 
 /// Returns the smallest form of a failure that was found. Calls `progress` after each simplification.

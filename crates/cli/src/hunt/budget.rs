@@ -81,7 +81,7 @@ pub fn watch<'a>(
 }
 
 fn details(hunt: &Hunt) -> String {
-    let places = hunt.details.places.map(|PlaceCount { seen, hit, .. }| format!(", {hit} of {seen} places hit"));
+    let places = hunt.places.map(|PlaceCount { seen, hit, .. }| format!(", {hit} of {seen} places hit"));
     let undecided: u64 = hunt.tallies.iter().map(|tally| tally.undecided).sum();
     places.into_iter().chain((undecided > 0).then(|| format!(", {undecided} undecided"))).collect()
 }

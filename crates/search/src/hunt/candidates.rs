@@ -1,8 +1,8 @@
 //! The swarms among which a hunt spreads its seeds.
 
-use crate::swarm::Swarm;
 use splitbrain_registry::Entry;
 use splitbrain_scenario::ScenarioError;
+use splitbrain_scenario::swarm::Swarm;
 
 /// The names of the candidates that are no plans.
 const OWN: &str = "own faults";

@@ -10,12 +10,12 @@ use super::candidates::swarms;
 use super::job::{Job, RunResult, failure_of};
 use super::strategy::{Strategy, rarity, weighted_index};
 use super::{Candidate, Hunt};
-use crate::exercised::Exercised;
 use splitbrain_core::node::{Nanos, Stream};
 use splitbrain_engine::observe::coverage::SITUATIONS;
 use splitbrain_engine::overrides::Redraw;
 use splitbrain_results::Record;
 use splitbrain_scenario::Runnable;
+use splitbrain_scenario::exercised::Exercised;
 
 /// The plans that find the most planted bugs on their own: see docs/find-failures.md.
 const BROAD: [&str; 2] = ["default", "priorities"];
@@ -98,8 +98,7 @@ impl Strategy for Plans<'_> {
 
         let favourites = self.favourites(round);
         let plans: Vec<u64> = hunt.tallies.iter().map(|tally| 1 + tally.rare / tally.seeds.max(1)).collect();
-        let situations: Vec<u64> =
-            hunt.details.reached.iter().map(|runs| if *runs == 0 { 0 } else { rarity(*runs) }).collect();
+        let situations: Vec<u64> = hunt.reached.iter().map(|runs| if *runs == 0 { 0 } else { rarity(*runs) }).collect();
 
         let mut jobs = Vec::new();
         for (turn, seed) in seeds {

@@ -108,7 +108,7 @@ impl<'a> Rounds<'a> {
             }
             // Results after a gap do not count, because they would depend on the speed of the threads.
             let Some(record) = recorded.or(fresh) else {
-                self.hunt.details.is_out_of_time = (self.stop.is_late)();
+                self.hunt.is_out_of_time = (self.stop.is_late)();
                 return false;
             };
 

@@ -140,8 +140,8 @@ impl<'a> Servers<'a> {
     }
 
     fn update_figures(&self, hunt: &mut Hunt<'static>) {
-        hunt.details.places = self.roles.has_failpoints.then(|| self.corpus.count());
-        hunt.details.untried_episodes = self.untried.len();
+        hunt.places = self.roles.has_failpoints.then(|| self.corpus.count());
+        hunt.untried_episodes = self.untried.len();
     }
 }
 
@@ -152,7 +152,7 @@ impl Strategy for Servers<'_> {
         let is_skipped = |plan: &usize| *plan != short && Some(*plan) != own && !self.plans.contains(plan);
 
         let mut hunt = Hunt::new(self.candidates.len());
-        hunt.details.skipped_plans = (0..self.candidates.len()).filter(is_skipped).collect();
+        hunt.skipped_plans = (0..self.candidates.len()).filter(is_skipped).collect();
         self.update_figures(&mut hunt);
         hunt
     }

@@ -1,6 +1,6 @@
 //! Finds the steps that a violation needs, without changing the scenario. Their numbers thus stay those of the trace.
 
-use crate::shrink::{Reason, shrink_steps_within};
+use crate::shrink::{Reason, shrink_steps};
 use splitbrain_core::node::{NodeId, RequestId};
 use splitbrain_engine::observe::summary::{Ending, Summary};
 use splitbrain_engine::observe::trace::{Recording, TraceEvent};
@@ -77,7 +77,7 @@ pub fn needed_steps(
             && request.is_none_or(|request| named(&found.evidence).any(|other: RequestId| other == request))
             && nodes.iter().all(|node| named(&found.evidence).any(|other: NodeId| other == *node))
     };
-    let remaining = shrink_steps_within(&pinned, &fails, budget, interrupted, progress)?;
+    let remaining = shrink_steps(&pinned, &fails, budget, interrupted, progress)?;
 
     let alone = replay.play(&remaining.steps, true).recording?;
     let in_whole = remaining.steps.iter().filter_map(|step| lines.get(*step).copied());

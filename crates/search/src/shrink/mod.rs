@@ -22,5 +22,5 @@ pub use in_place::{Needed, needed_steps};
 pub use needed::{Part, parts};
 pub use reason::Reason;
 pub use settings::{Failure, Load, alternatives, first_failure, freeze_faults, shrink_settings};
-pub use steps::{Fails, Remaining, shrink_steps, shrink_steps_within};
+pub use steps::{Fails, Remaining, shrink_steps};
 pub use timed::shrink_timed;

@@ -48,17 +48,8 @@ struct Shrinker<'s> {
 
 /// Removes steps as long as `fails` accepts the run and the planted bugs remain its cause. Returns `None` if the whole
 /// schedule does not repeat the failure. Calls `progress` with the number of remaining steps.
+/// Stops after its attempts have played about `budget` steps.
 pub fn shrink_steps(
-    replay: &dyn Replay,
-    fails: &(dyn Fn(&Summary) -> bool + Sync),
-    interrupted: &AtomicBool,
-    mut progress: impl FnMut(usize),
-) -> Option<Remaining> {
-    shrink_steps_within(replay, fails, u64::MAX, interrupted, &mut progress)
-}
-
-/// Does the same as [`shrink_steps`], but stops after its attempts have played about `budget` steps.
-pub fn shrink_steps_within(
     replay: &dyn Replay,
     fails: &Fails,
     budget: u64,
@@ -223,6 +214,10 @@ mod tests {
     struct Needs(Vec<usize>);
 
     impl Replay for Needs {
+        fn fails_without_bugs(&self, _: &[usize]) -> bool {
+            false
+        }
+
         fn count(&self) -> usize {
             500
         }
@@ -251,7 +246,7 @@ mod tests {
     fn exactly_the_needed_steps_remain() {
         let needs = Needs(vec![300, 77]);
         let never = AtomicBool::new(false);
-        let found = shrink_steps(&needs, &|summary| summary.steps == 1, &never, |_| {}).unwrap();
+        let found = shrink_steps(&needs, &|summary| summary.steps == 1, u64::MAX, &never, &mut |_| {}).unwrap();
         assert_eq!(found.steps, [0, 1, 2, 4, 9, 18, 19, 37, 38, 75, 77, 150, 300]);
         assert!(found.all_needed);
     }

@@ -194,6 +194,7 @@ impl Total {
             digest: self.digest.to_string(),
             verdict,
             reasons,
+            sometimes: self.sometimes,
         }
     }
 }
