@@ -4,6 +4,7 @@
 use anstream::stream::RawStream;
 use anstream::{AutoStream, ColorChoice};
 use splitbrain_core::spec::escape;
+pub(crate) use splitbrain_core::text::plain;
 use splitbrain_report::problems;
 use splitbrain_scenario::ScenarioError;
 use std::fmt;
@@ -135,10 +136,4 @@ pub(crate) fn print_error(error: &ScenarioError) {
     // The text from the file is already escaped. Escaping the result would destroy the colours.
     let text = problems::text(error, styled);
     let _ = if styled { writeln!(io::stderr(), "{text}") } else { writeln!(io::stderr(), "{}", escape::lines(&text)) };
-}
-
-/// Formats an error without the error number of the operating system.
-pub(crate) fn plain(error: &io::Error) -> String {
-    let text = error.to_string();
-    text.split(" (os error").next().unwrap_or(&text).to_owned()
 }

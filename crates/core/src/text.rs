@@ -106,6 +106,12 @@ pub fn decode(file: &[u8]) -> Result<Vec<u8>, String> {
     Ok(text)
 }
 
+/// Formats an error without the error number of the operating system.
+pub fn plain(error: &std::io::Error) -> String {
+    let text = error.to_string();
+    text.split(" (os error").next().unwrap_or(&text).to_owned()
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -1,8 +1,8 @@
 //! Amounts of data and data rates.
 
+use serde::Serialize;
 use serde::de::{self, Deserialize, Deserializer};
-use serde::{Serialize, Serializer};
-use splitbrain_core::node::{BadAmount, Nanos, scaled, split_amount};
+use splitbrain_core::node::{BadAmount, Nanos, scaled, serialised_as_text, split_amount};
 use std::fmt;
 
 /// An amount of data in bytes, written with a unit: `64kB`.
@@ -104,17 +104,7 @@ impl fmt::Display for Rate {
     }
 }
 
-impl Serialize for Size {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        serializer.collect_str(self)
-    }
-}
-
-impl Serialize for Rate {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        serializer.collect_str(self)
-    }
-}
+serialised_as_text!(Size, Rate);
 
 impl<'de> Deserialize<'de> for Size {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {

@@ -9,6 +9,7 @@ use crate::load::{Experiment, Point};
 use serde_json::json;
 use splitbrain_core::node::Digest;
 use splitbrain_core::spec::measure::Sample;
+use splitbrain_core::text::plain;
 use std::collections::BTreeMap;
 use std::fs::{File, OpenOptions};
 use std::hash::Hasher;
@@ -142,12 +143,6 @@ fn undamaged(line: &str) -> Option<(String, Vec<Sample>)> {
 
 fn checksum(fingerprint: &str, samples: &[Sample]) -> String {
     format!("{:032x}", Digest::of(&(fingerprint, json!(samples).to_string())))
-}
-
-/// Formats a system error without its number.
-fn plain(error: &io::Error) -> String {
-    let text = error.to_string();
-    text.split(" (os error").next().unwrap_or(&text).to_owned()
 }
 
 /// Returns whether the path is an existing regular file. Other files must not be read: a FIFO has no end.

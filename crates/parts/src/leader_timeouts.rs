@@ -4,6 +4,7 @@
 //! becomes a candidate, and a leader sends heartbeats to prevent that (Ongaro & Ousterhout 2014, section 5.2).
 
 use crate::membership::Wrong;
+use crate::settings::check_times;
 use splitbrain_core::node::{Deadline, Delays, Nanos, Span};
 
 /// The timeouts of a protocol with a leader.
@@ -22,9 +23,7 @@ impl LeaderTimeouts {
     /// Returns the invalid key and a sentence that explains the problem.
     pub fn check(&self) -> Result<(), Wrong> {
         let (heartbeat, shortest) = (self.heartbeat, self.election.min);
-        if heartbeat == Nanos::ZERO {
-            return Err(("heartbeat", "0s is not allowed: expected more than 0s".to_owned()));
-        }
+        check_times(&[("heartbeat", heartbeat)])?;
         if shortest <= heartbeat {
             let why = "so every leader would be replaced at once";
             return Err((

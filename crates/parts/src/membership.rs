@@ -4,9 +4,10 @@
 //! configuration. The protocol decides how it gets from the old voters to the new ones.
 
 use crate::quorum::majority;
+use crate::settings::{check_nodes, check_times};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use splitbrain_core::node::{Nanos, Need, NodeId, Span};
+use splitbrain_core::node::{Need, NodeId, Span};
 use splitbrain_families::replicated_log::{Configuration, NodeSet};
 
 /// The administrator: from time to time, the leader chooses one of the listed sets as the new voters.
@@ -68,9 +69,7 @@ pub fn check_members(voters: Option<&[NodeId]>, membership: Option<&Membership>,
         check_set(voters, nodes).map_err(|why| ("voters", why))?;
     }
     let Some(membership) = membership else { return Ok(()) };
-    if membership.every.min == Nanos::ZERO {
-        return Err(("membership.every", "0s is not allowed: expected more than 0s".to_owned()));
-    }
+    check_times(&[("membership.every", membership.every.min)])?;
     if membership.sets.is_empty() {
         return Err(("membership.sets", "the list is empty: expected at least one set".to_owned()));
     }
@@ -81,15 +80,7 @@ fn check_set(set: &[NodeId], nodes: u32) -> Result<(), String> {
     if set.is_empty() {
         return Err("no voter is left: expected at least one node".to_owned());
     }
-    for (place, node) in set.iter().enumerate() {
-        if node.index() >= nodes as usize {
-            return Err(format!("unknown node {node}, expected n1 to n{nodes}"));
-        }
-        if set[..place].contains(node) {
-            return Err(format!("{node} is listed twice"));
-        }
-    }
-    Ok(())
+    check_nodes(set, nodes)
 }
 
 #[cfg(test)]

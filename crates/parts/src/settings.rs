@@ -1,6 +1,6 @@
 //! Checks of the settings that several protocols have: times and numbers.
 
-use splitbrain_core::node::Nanos;
+use splitbrain_core::node::{Nanos, NodeId};
 use std::ops::RangeInclusive;
 
 /// Checks that no time is zero. Each comes with its key in the configuration.
@@ -28,4 +28,16 @@ pub fn check_count(
         return Ok(());
     }
     Err((key, format!("found {found}, expected {} to {}: {why}", allowed.start(), allowed.end())))
+}
+
+/// Checks that a cluster of `nodes` has all of these nodes, and that they are different.
+#[doc(hidden)]
+pub fn check_nodes(set: &[NodeId], nodes: u32) -> Result<(), String> {
+    for (place, node) in set.iter().enumerate() {
+        node.in_cluster(nodes)?;
+        if set[..place].contains(node) {
+            return Err(format!("{node} is listed twice"));
+        }
+    }
+    Ok(())
 }

@@ -98,11 +98,7 @@ fn samples(lines: &[Line], mut steps: Vec<usize>, evidence: &str) -> Vec<usize> 
 pub fn explanation(recording: &Recording) -> Option<Vec<&Line>> {
     let begins = story(recording);
     let violation = recording.lines.iter().rfind(|line| matches!(line.what, TraceEvent::Violated { .. }))?;
-    let lines = |begin: usize| {
-        let rest = recording.lines[begin + 1..].iter().take_while(|line| !trace::begins_step(&line.what));
-        std::iter::once(&recording.lines[begin]).chain(rest)
-    };
-    Some(begins.into_iter().flat_map(lines).chain([violation]).collect())
+    Some(lines_of(recording, &begins).into_iter().chain([violation]).collect())
 }
 
 /// Returns the numbers of the lines that begin steps after which a node has another role.
@@ -186,6 +182,16 @@ impl Past {
             _ => {}
         }
     }
+}
+
+/// Returns all lines of the steps that begin at these lines.
+pub(crate) fn lines_of<'r>(recording: &'r Recording, steps: &[usize]) -> Vec<&'r Line> {
+    let mut lines = Vec::new();
+    for begin in steps {
+        lines.push(&recording.lines[*begin]);
+        lines.extend(recording.lines[begin + 1..].iter().take_while(|line| !trace::begins_step(&line.what)));
+    }
+    lines
 }
 
 #[cfg(test)]

@@ -8,13 +8,18 @@ pub fn number(number: u64) -> String {
 /// Aligns cells in columns with two spaces in between. The first column is aligned to the left, the others to the
 /// right.
 pub fn columns(rows: &[Vec<String>]) -> Vec<String> {
+    aligned(rows, 1)
+}
+
+/// Aligns the first `left` columns to the left, and the others to the right.
+fn aligned(rows: &[Vec<String>], left: usize) -> Vec<String> {
     let count = rows.iter().map(Vec::len).max().unwrap_or(0);
     let width = |column: usize| rows.iter().filter_map(|row| row.get(column)).map(|c| c.chars().count()).max();
     let widths: Vec<usize> = (0..count).map(|column| width(column).unwrap_or(0)).collect();
     let line = |row: &Vec<String>| {
         let cells = row.iter().enumerate().map(|(column, cell)| {
             let width = widths[column];
-            if column == 0 { format!("{cell:<width$}") } else { format!("{cell:>width$}") }
+            if column < left { format!("{cell:<width$}") } else { format!("{cell:>width$}") }
         });
         cells.collect::<Vec<_>>().join("  ").trim_end().to_owned()
     };
@@ -23,12 +28,7 @@ pub fn columns(rows: &[Vec<String>]) -> Vec<String> {
 
 /// Aligns cells in columns with two spaces in between, all to the left.
 pub fn left_aligned(rows: &[Vec<String>]) -> Vec<String> {
-    let width = |column: usize| rows.iter().filter_map(|row| row.get(column)).map(|c| c.chars().count()).max();
-    let line = |row: &Vec<String>| {
-        let cells = row.iter().enumerate().map(|(column, cell)| format!("{cell:<0$}", width(column).unwrap_or(0)));
-        cells.collect::<Vec<_>>().join("  ").trim_end().to_owned()
-    };
-    rows.iter().map(line).collect()
+    aligned(rows, usize::MAX)
 }
 
 /// Aligns terms and their descriptions in two columns, both on the left.

@@ -1,6 +1,6 @@
 //! Chooses the steps that explain a failure, for `trace --why` and `shrink`.
 
-use crate::causes::story;
+use crate::causes::{lines_of, story};
 use crate::repeats::{cycle, is_fault, kind_of, turning_points, without_repeats};
 use crate::trace;
 use splitbrain_core::compact::Lookup;
@@ -202,15 +202,6 @@ pub fn failed_check(summary: &Summary, expect: &Expect) -> Option<&'static str> 
         Ending::Completed => broken_bounds(summary, expect).first().map(|(key, _)| *key),
         Ending::Undecided(_) | Ending::Unplayable(_) => None,
     }
-}
-
-fn lines_of<'r>(recording: &'r Recording, steps: &[usize]) -> Vec<&'r Line> {
-    let mut lines = Vec::new();
-    for begin in steps {
-        lines.push(&recording.lines[*begin]);
-        lines.extend(recording.lines[begin + 1..].iter().take_while(|line| !trace::begins_step(&line.what)));
-    }
-    lines
 }
 
 /// Returns the time of the last fault, or of the last answer to a client.

@@ -33,8 +33,7 @@ pub use survey::{Conflict, Failures, Survey};
 
 /// Describes an error of a file, without the error number of the operating system.
 pub fn failed(path: &std::path::Path, verb: &str, error: &std::io::Error) -> String {
-    let text = error.to_string();
-    format!("{} cannot be {verb}: {}", path.display(), text.split(" (os error").next().unwrap_or(&text))
+    format!("{} cannot be {verb}: {}", path.display(), splitbrain_core::text::plain(error))
 }
 
 #[cfg(test)]

@@ -207,17 +207,9 @@ impl Expect {
 
     /// Returns the keys of the expectations about time. They make no sense with a schedule, in which no time passes.
     pub fn about_time(&self) -> Vec<&'static str> {
-        let given = [
-            ("stalls", self.stalls.is_some()),
-            ("blocks", self.blocks.is_some()),
-            ("leader-within", self.leader_within.is_some()),
-            ("unavailable-at-most", self.unavailable_at_most.is_some()),
-            ("in-doubt-at-most", self.in_doubt_at_most.is_some()),
-            ("in-doubt-at-least", self.in_doubt_at_least.is_some()),
-            ("term-bumps-at-most", self.term_bumps_at_most.is_some()),
-            ("settles-within", self.settles_within.is_some()),
-            ("done-at-least", self.done_at_least.is_some()),
-        ];
-        given.iter().filter(|(_, given)| *given).map(|(key, _)| *key).collect()
+        let given = [("stalls", self.stalls.is_some()), ("blocks", self.blocks.is_some())];
+        let keys = given.iter().filter(|(_, given)| *given).map(|(key, _)| *key);
+        // `at-most` only counts facts.
+        keys.chain(self.bounds().into_iter().filter(|key| *key != "at-most")).collect()
     }
 }

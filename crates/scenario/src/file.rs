@@ -5,7 +5,7 @@ use crate::load::{ReadError, read};
 use schemars::JsonSchema;
 use serde::de::{self, Deserialize, Deserializer, Visitor};
 use serde::{Serialize, Serializer};
-use splitbrain_core::node::{Nanos, NodeId};
+use splitbrain_core::node::{Nanos, NodeId, deserialised_from_text, serialised_as_text};
 use splitbrain_engine::config::{DiskConfig, NetworkConfig, WorkloadConfig};
 use splitbrain_engine::faults::declared::{Fault, Kind};
 use splitbrain_engine::faults::survivors::Survivors;
@@ -266,17 +266,9 @@ impl fmt::Display for SeedRange {
     }
 }
 
-impl Serialize for SeedRange {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        serializer.collect_str(self)
-    }
-}
+serialised_as_text!(SeedRange);
 
-impl<'de> Deserialize<'de> for SeedRange {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        String::deserialize(deserializer)?.parse().map_err(de::Error::custom)
-    }
-}
+deserialised_from_text!(SeedRange);
 
 impl Serialize for Seed {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {

@@ -32,8 +32,6 @@ fn parse_line(protocol: &ProtocolType, file: &ScenarioFile, line: &str) -> Resul
     if client.index() >= file.workload.clients as usize {
         return Err(format!("unknown client {client}, expected c1 to c{}", file.workload.clients));
     }
-    if node.index() >= file.nodes as usize {
-        return Err(format!("unknown node {node}, expected n1 to n{}", file.nodes));
-    }
+    node.in_cluster(file.nodes)?;
     Ok(TimedOp { at: at.parse()?, client, node, op: (protocol.parse_op)(&words[3..].join(" "))? })
 }

@@ -34,6 +34,15 @@ impl NodeId {
     pub fn all(nodes: u32) -> impl DoubleEndedIterator<Item = NodeId> + Clone {
         (0..nodes).map(NodeId)
     }
+
+    /// Returns the node if a cluster of `nodes` has it, and otherwise an error message.
+    #[doc(hidden)]
+    pub fn in_cluster(self, nodes: u32) -> Result<Self, String> {
+        if self.index() >= nodes as usize {
+            return Err(format!("unknown node {self}, expected n1 to n{nodes}"));
+        }
+        Ok(self)
+    }
 }
 
 /// A client of the cluster, printed as `c1`, `c2`, …

@@ -1,6 +1,6 @@
 //! Simulated time in whole nanoseconds, counted from the start of the run.
 
-use crate::node::{BadAmount, scaled, split_amount};
+use crate::node::{BadAmount, debug_is_display, scaled, serialised_as_text, split_amount};
 use crate::spec::names::any_case;
 use serde::de::{self, Deserialize, Deserializer, SeqAccess, Visitor};
 use serde::ser::{Serialize, Serializer};
@@ -117,11 +117,7 @@ impl fmt::Display for Nanos {
     }
 }
 
-impl fmt::Debug for Nanos {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        fmt::Display::fmt(self, f)
-    }
-}
+debug_is_display!(Nanos);
 
 /// Reads a sum of numbers with units: `150ms`, `1.5 s`, `1m30s`.
 impl std::str::FromStr for Nanos {
@@ -176,11 +172,7 @@ impl Nanos {
     }
 }
 
-impl Serialize for Nanos {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        serializer.collect_str(self)
-    }
-}
+serialised_as_text!(Nanos);
 
 struct DurationText;
 impl Visitor<'_> for DurationText {

@@ -243,6 +243,13 @@ impl CheckResults {
         self.time
     }
 
+    /// Returns the true time if all clocks show it, so that timers and the times in facts can be compared with it.
+    #[doc(hidden)]
+    #[inline]
+    pub fn true_time(&self) -> Option<Nanos> {
+        self.time.filter(|time| time.clocks_are_true).map(|time| time.now)
+    }
+
     #[doc(hidden)]
     #[inline]
     pub fn set_time(&mut self, time: Option<Time>) {

@@ -1,11 +1,11 @@
 //! Patterns that match facts, as written in scenarios: `Elected`, `Elected x2`, `Voted{candidate: n2}`.
 
-use crate::node::NodeId;
+use crate::node::{NodeId, deserialised_from_text, serialised_as_text};
 use crate::spec::family::{FactShape, FamilySpec};
 use crate::spec::field::has_form;
 use crate::spec::names::unknown;
-use serde::de::{self, Deserialize, Deserializer};
-use serde::{Serialize, Serializer};
+use serde::Serialize;
+use serde::de::{self, Deserialize};
 use serde_json::Value;
 use std::fmt;
 
@@ -188,17 +188,9 @@ impl fmt::Display for Pattern {
     }
 }
 
-impl Serialize for Pattern {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        serializer.collect_str(self)
-    }
-}
+serialised_as_text!(Pattern);
 
-impl<'de> Deserialize<'de> for Pattern {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        String::deserialize(deserializer)?.parse().map_err(de::Error::custom)
-    }
-}
+deserialised_from_text!(Pattern);
 
 crate::schemas! {
     Pattern, "Pattern", {

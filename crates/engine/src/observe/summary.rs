@@ -6,8 +6,8 @@ use crate::observe::coverage::Coverage;
 use crate::observe::service::Service;
 use crate::observe::story::Story;
 use crate::overrides::Draw;
-use serde::{Serialize, Serializer};
-use splitbrain_core::node::{BugCount, Nanos, NodeId};
+use serde::Serialize;
+use splitbrain_core::node::{BugCount, Nanos, NodeId, serialised_as_text};
 use splitbrain_core::spec::sometimes::Sometimes;
 use std::fmt;
 
@@ -46,11 +46,7 @@ impl fmt::Display for Unplayable {
     }
 }
 
-impl Serialize for Unplayable {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        serializer.collect_str(self)
-    }
-}
+serialised_as_text!(Unplayable);
 
 /// Counters for one declared fault.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]

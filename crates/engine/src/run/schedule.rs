@@ -183,7 +183,7 @@ pub fn parse_with<O>(text: &str, nodes: u32, parse_op: fn(&str) -> Result<O, Str
     };
     let (verb, rest) = rest.split_once(' ').unwrap_or((rest, ""));
     let words: Vec<&str> = rest.split_whitespace().collect();
-    let node = |word: &str| in_cluster(word.parse()?, nodes);
+    let node = |word: &str| NodeId::in_cluster(word.parse()?, nodes);
     let what = match (verb, words.as_slice()) {
         ("fire", [id, ..]) if words.len() > 1 => ScheduleStep::Fire(node(id)?, timer_name(&words[1..].concat())),
         ("deliver", [link, name]) => {
@@ -263,10 +263,6 @@ fn change(text: &str) -> Result<String, String> {
     }
 }
 
-fn in_cluster(node: NodeId, nodes: u32) -> Result<NodeId, String> {
-    if node.index() < nodes as usize { Ok(node) } else { Err(format!("unknown node {node}, expected n1 to n{nodes}")) }
-}
-
 fn number(word: &str, what: &str) -> Result<u64, String> {
     word.parse().map_err(|_| format!("`{word}` is not a valid {what}: expected a whole number"))
 }
@@ -301,8 +297,9 @@ fn crash_point(after: &str, count: &str) -> Result<CrashPoint, String> {
 fn both_sides(text: &str, nodes: u32) -> Result<(Vec<NodeId>, Vec<NodeId>), String> {
     let wrong = || format!("`{text}` names no links: expected `n1,n2->n3`");
     let (from, to) = text.split_once("->").ok_or_else(wrong)?;
-    let side =
-        |names: &str| names.split(',').map(|name| in_cluster(name.parse()?, nodes)).collect::<Result<Vec<_>, _>>();
+    let side = |names: &str| {
+        names.split(',').map(|name| NodeId::in_cluster(name.parse()?, nodes)).collect::<Result<Vec<_>, _>>()
+    };
     Ok((side(from)?, side(to)?))
 }
 

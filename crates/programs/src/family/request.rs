@@ -3,7 +3,7 @@
 use serde::Serialize;
 use serde_json::{Map, Value, json};
 use splitbrain_consistency::workloads::FINAL_READ;
-use splitbrain_core::node::NodeId;
+use splitbrain_core::node::{NodeId, debug_is_display};
 use std::fmt;
 
 /// The body of a message: a JSON object, usually with a `type`. It prints as `write {"key":1,"value":2}`.
@@ -28,11 +28,7 @@ impl fmt::Display for Body {
     }
 }
 
-impl fmt::Debug for Body {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        fmt::Display::fmt(self, f)
-    }
-}
+debug_is_display!(Body);
 
 /// An operation of a client.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

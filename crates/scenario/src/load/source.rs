@@ -2,7 +2,7 @@
 
 use crate::{Problem, ScenarioError};
 use serde_json::Value;
-use splitbrain_core::text::decode;
+use splitbrain_core::text::{decode, plain};
 use std::collections::BTreeMap;
 use std::fs::File;
 use std::io::Read;
@@ -39,14 +39,15 @@ pub fn bytes_of(path: &Path) -> Result<Vec<u8>, String> {
     let all = |source: &mut dyn Read| {
         let mut bytes = Vec::new();
         match source.take(FILE_MAX + 1).read_to_end(&mut bytes) {
-            Err(error) => Err(format!("the file cannot be read: {}", plain(&error))),
+            Err(error) => Err(format!("the file cannot be read: {}", plain(&error).to_lowercase())),
             Ok(count) if count as u64 > FILE_MAX => {
                 Err(format!("is too long: a scenario has at most {FILE_MAX} bytes"))
             }
             Ok(_) => decode(&bytes),
         }
     };
-    let open = || File::open(path).map_err(|error| format!("the file cannot be read: {}", plain(&error)));
+    let open =
+        || File::open(path).map_err(|error| format!("the file cannot be read: {}", plain(&error).to_lowercase()));
     let is_stdin = path == Path::new(STDIN);
     if !is_stdin && !std::fs::metadata(path).is_ok_and(|found| !found.is_file() && !found.is_dir()) {
         return all(&mut open()?);
@@ -54,12 +55,6 @@ pub fn bytes_of(path: &Path) -> Result<Vec<u8>, String> {
     let mut streams = STREAMS.lock().unwrap_or_else(PoisonError::into_inner);
     let read = || if is_stdin { all(&mut std::io::stdin().lock()) } else { all(&mut open()?) };
     streams.entry(path.to_owned()).or_insert_with(read).clone()
-}
-
-/// Formats an input error without the error number of the operating system.
-fn plain(error: &std::io::Error) -> String {
-    let text = error.to_string();
-    text.split(" (os error").next().unwrap_or(&text).to_lowercase()
 }
 
 /// The run in a failure file.

@@ -75,8 +75,7 @@ impl Placeholders<'_> {
             ("nodes", ..) => Ok(all.collect()),
             ("peers", ..) => Ok(all.filter(|node| *node != self.node).collect()),
             (_, Some(role), _) => Ok(role.nodes.clone()),
-            (.., Ok(node)) if node.index() < self.nodes as usize => Ok(vec![node]),
-            (.., Ok(node)) => Err(format!("unknown node {node}, expected n1 to n{}", self.nodes)),
+            (.., Ok(node)) => Ok(vec![node.in_cluster(self.nodes)?]),
             _ => {
                 let known: Vec<&str> =
                     RESERVED.into_iter().chain(self.config.roles.keys().map(String::as_str)).collect();

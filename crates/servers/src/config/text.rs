@@ -1,9 +1,9 @@
 //! Values that a scenario can write in several forms.
 
-use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
-use std::borrow::Cow;
+use splitbrain_core::schemas;
 
 /// Returns a string, a number or a Boolean as text.
 fn scalar(value: &Value) -> Option<String> {
@@ -118,24 +118,10 @@ impl TryFrom<Value> for Content {
     }
 }
 
-macro_rules! schemas {
-    ($($name:ident: $schema:tt;)*) => { $(
-        impl JsonSchema for $name {
-            fn schema_name() -> Cow<'static, str> {
-                stringify!($name).into()
-            }
-
-            fn json_schema(_: &mut SchemaGenerator) -> Schema {
-                json_schema!($schema)
-            }
-        }
-    )* };
-}
-
 schemas! {
-    Scalar: { "type": ["string", "number", "boolean"] };
-    Words: { "type": ["string", "array"], "items": { "type": ["string", "number", "boolean"] } };
-    Content: {
+    Scalar, "Scalar", { "type": ["string", "number", "boolean"] };
+    Words, "Words", { "type": ["string", "array"], "items": { "type": ["string", "number", "boolean"] } };
+    Content, "Content", {
         "type": ["string", "array", "object"],
         "items": { "type": ["string", "number", "boolean"] },
         "properties": { "from": { "type": "string" } },

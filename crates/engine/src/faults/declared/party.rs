@@ -4,8 +4,8 @@ use crate::faults::declared::{OneWay, Shape, Target};
 use schemars::JsonSchema;
 use serde::de::value::{MapAccessDeserializer, SeqAccessDeserializer, StrDeserializer};
 use serde::de::{self, Deserializer};
-use serde::{Deserialize, Serialize, Serializer};
-use splitbrain_core::node::{ClientId, NodeId, SortedSet};
+use serde::{Deserialize, Serialize};
+use splitbrain_core::node::{ClientId, NodeId, SortedSet, serialised_as_text};
 use std::fmt;
 
 /// A member of a group, or an end of a link.
@@ -166,11 +166,7 @@ impl fmt::Display for Party {
     }
 }
 
-impl Serialize for Party {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        serializer.collect_str(self)
-    }
-}
+serialised_as_text!(Party);
 
 fn party<E: de::Error>(text: &str) -> Result<Party, E> {
     let lower = text.to_ascii_lowercase();

@@ -177,7 +177,7 @@ fn check_groups(groups: &[Vec<NodeId>], nodes: u32) -> Result<(), String> {
     }
     let mut seen = SortedSet::new();
     for node in groups.iter().flatten() {
-        exists(*node, nodes)?;
+        node.in_cluster(nodes)?;
         if !seen.insert(node) {
             return Err(format!("{node} is listed twice"));
         }
@@ -189,7 +189,7 @@ fn check_links(links: &[OneWay], nodes: u32) -> Result<(), String> {
     if links.is_empty() || links.iter().any(|link| link.from.is_empty() || link.to.is_empty()) {
         return Err("each needs at least one node in `from` and one in `to`".to_owned());
     }
-    links.iter().flat_map(|link| link.from.iter().chain(&link.to)).try_for_each(|node| exists(*node, nodes))
+    links.iter().flat_map(|link| link.from.iter().chain(&link.to)).try_for_each(|node| node.in_cluster(nodes).map(drop))
 }
 
 fn check_sides(sides: &[Vec<Party>]) -> Result<(), String> {
@@ -214,10 +214,6 @@ fn check_route(Route { from, to }: &Route) -> Result<(), String> {
         return Err("clients send messages only to nodes: expected a node in `from` or `to`".to_owned());
     }
     Ok(())
-}
-
-fn exists(node: NodeId, nodes: u32) -> Result<(), String> {
-    if node.index() < nodes as usize { Ok(()) } else { Err(format!("unknown node {node}, expected n1 to n{nodes}")) }
 }
 
 fn names(parties: &[impl ToString]) -> String {

@@ -16,6 +16,7 @@ use splitbrain_core::node::{
 use splitbrain_families::atomic_commit::{AtomicCommit, CommitFact, Decision, Op, Part, Site, Txn};
 use splitbrain_families::consensus::Ballot;
 use splitbrain_parts::quorum::majority;
+use splitbrain_parts::settings::check_times;
 impl Node for ReplicatedCommit {
     type Family = AtomicCommit;
     type Config = Config;
@@ -282,9 +283,7 @@ impl Protocol for ReplicatedCommit {
             ("ballot_timeout", config.ballot_timeout.min),
             ("decision_timeout", config.decision_timeout),
         ];
-        if let Some((key, _)) = times.iter().find(|(_, time)| *time == Nanos::ZERO) {
-            return Err((key, "0s is not allowed: expected more than 0s".to_owned()));
-        }
+        check_times(&times)?;
         if let Some(bug) = config.bugs.iter().find(|bug| bug.via() != config.via) {
             let via = serde_json::to_value(bug.via()).unwrap_or_default();
             return Err(("bugs", format!("`{}` exists only with `\"via\": {via}`", bug.name())));

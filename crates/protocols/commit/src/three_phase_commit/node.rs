@@ -12,6 +12,7 @@ use splitbrain_core::node::{
     PlantedBug, Protocol, Record, RequestId, Requires, SortedMap, StateConstraint, schema_of,
 };
 use splitbrain_families::atomic_commit::{AtomicCommit, CommitFact, Decision, Op, Part};
+use splitbrain_parts::settings::check_times;
 impl Node for ThreePhaseCommit {
     type Family = AtomicCommit;
     type Config = Config;
@@ -231,9 +232,7 @@ impl Protocol for ThreePhaseCommit {
 
     fn check_config(config: &Config, nodes: u32) -> Result<(), (&'static str, String)> {
         let times = [("vote_timeout", config.vote_timeout), ("timeout", config.timeout), ("resend", config.resend)];
-        if let Some((key, _)) = times.iter().find(|(_, time)| *time == Nanos::ZERO) {
-            return Err((key, "0s is not allowed: expected more than 0s".to_owned()));
-        }
+        check_times(&times)?;
         if config.resend > config.timeout {
             let (resend, timeout) = (config.resend, config.timeout);
             let why = format!(

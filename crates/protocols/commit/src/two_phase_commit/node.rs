@@ -13,6 +13,7 @@ use splitbrain_core::node::{
 };
 use splitbrain_families::atomic_commit::{AtomicCommit, CommitFact, Decision, Op, Part, Txn};
 use splitbrain_parts::features::overtaken_requests;
+use splitbrain_parts::settings::check_times;
 impl Node for TwoPhaseCommit {
     type Family = AtomicCommit;
     type Config = Config;
@@ -190,9 +191,7 @@ impl Protocol for TwoPhaseCommit {
             ("decision_timeout", config.decision_timeout),
             ("resend", config.resend),
         ];
-        if let Some((key, _)) = times.iter().find(|(_, time)| *time == Nanos::ZERO) {
-            return Err((key, "0s is not allowed: expected more than 0s".to_owned()));
-        }
+        check_times(&times)?;
         if nodes < 2 {
             let why = "a coordinator without sites has nothing to decide: expected at least 2 nodes";
             return Err(("vote_timeout", why.to_owned()));

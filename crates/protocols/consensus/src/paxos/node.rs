@@ -6,6 +6,7 @@ use splitbrain_core::node::{
     Protocol, Record, RequestId, Requires, SortedMap, StateConstraint, schema_of,
 };
 use splitbrain_families::consensus::{Consensus, ConsensusFact, Decree, Op};
+use splitbrain_parts::settings::check_times;
 impl Node for Paxos {
     type Family = Consensus;
     type Config = Config;
@@ -200,9 +201,7 @@ impl Protocol for Paxos {
     }
 
     fn check_config(config: &Config, nodes: u32) -> Result<(), (&'static str, String)> {
-        if config.patience == Nanos::ZERO {
-            return Err(("patience", "0s is not allowed: expected more than 0s".to_owned()));
-        }
+        check_times(&[("patience", config.patience)])?;
         for (key, time) in [("backoff", config.backoff), ("catch_up", config.catch_up)] {
             if time == Some(Nanos::ZERO) {
                 return Err((key, "0s is not allowed: expected more than 0s, or null for none".to_owned()));

@@ -6,11 +6,6 @@
 use splitbrain_core::node::{Nanos, NodeId};
 use splitbrain_core::spec::oracle::CheckResults;
 
-/// Returns the true time, as long as all timers have followed it.
-pub(crate) fn true_time(results: &CheckResults) -> Option<Nanos> {
-    results.time().filter(|time| time.clocks_are_true).map(|time| time.now)
-}
-
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 struct Pace {
     /// When a record of the node last became durable. `None` while the record of its start may be missing.
@@ -44,12 +39,12 @@ impl Rounds {
 
     /// Notes a fact that follows from a record.
     pub fn synced(&mut self, node: NodeId, results: &CheckResults) {
-        self.nodes[node.index()].synced = true_time(results);
+        self.nodes[node.index()].synced = results.true_time();
     }
 
     /// Returns the time of the current fact, if it is prompt.
     pub fn prompt(&mut self, node: NodeId, results: &CheckResults) -> Option<Nanos> {
-        let now = true_time(results)?;
+        let now = results.true_time()?;
         let synced = *self.nodes[node.index()].synced.get_or_insert(now);
         (now > synced).then_some(now)
     }
@@ -61,7 +56,7 @@ impl Rounds {
         if let Some((before, now)) = pace.round.zip(prompt) {
             pace.longest = pace.longest.max(now - before);
         }
-        pace.round = true_time(results).filter(|_| self.faults_have_ended);
+        pace.round = results.true_time().filter(|_| self.faults_have_ended);
     }
 
     /// Checks that the survivors have kept their interval since the faults.

@@ -9,6 +9,7 @@ use splitbrain_core::node::{
     BugCount, Context, Delays, Fact, Feature, Nanos, Node, NodeId, NodeRole, NotDurable, PlantedBug, Protocol, Record,
     RequestId, Requires, SortedMap, StateConstraint, schema_of,
 };
+use splitbrain_parts::settings::check_times;
 
 impl Node for HashRing {
     type Family = Placement;
@@ -161,9 +162,7 @@ impl Protocol for HashRing {
         if points > POINTS_MAX {
             return Err(("virtual_nodes", format!("the ring would have {points} points: the limit is {POINTS_MAX}")));
         }
-        if config.gossip == Nanos::ZERO {
-            return wrong("gossip", "0s is not allowed: expected more than 0s");
-        }
+        check_times(&[("gossip", config.gossip)])?;
         let enough = config.gossip * u64::from(2 * nodes);
         match config.evict_after {
             Some(time) if time < enough => {

@@ -5,6 +5,7 @@ use crate::parts::placement::{Member, Ring};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use splitbrain_core::node::{Bugs, Nanos, NodeId, SortedSet, Span};
+use splitbrain_parts::settings::{check_nodes, check_times};
 /// The configuration, which is the same for all nodes.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
@@ -110,15 +111,9 @@ impl Config {
     /// # Errors
     /// Returns the wrong key, and a sentence with the value found and the values allowed.
     pub(super) fn check(&self, nodes: u32) -> Result<(), Wrong> {
-        let never = |key, time: Nanos| {
-            if time > Nanos::ZERO {
-                return Ok(());
-            }
-            Err((key, "0s is not allowed: expected more than 0s".to_owned()))
-        };
-        never("gossip", self.gossip)?;
-        never("patience", self.patience)?;
-        never("anti_entropy", self.anti_entropy.unwrap_or(self.patience))?;
+        check_times(&[("gossip", self.gossip)])?;
+        check_times(&[("patience", self.patience)])?;
+        check_times(&[("anti_entropy", self.anti_entropy.unwrap_or(self.patience))])?;
         self.check_quorums(nodes)?;
         for (key, number) in [("partitions", self.partitions), ("virtual_nodes", self.virtual_nodes)] {
             if number == 0 || number > MOST {
@@ -134,9 +129,7 @@ impl Config {
             );
             return Err(("suspect_after", why));
         }
-        if self.master.index() >= nodes as usize {
-            return Err(("master", format!("unknown node {}, expected n1 to n{nodes}", self.master)));
-        }
+        self.master.in_cluster(nodes).map_err(|why| ("master", why))?;
         self.check_sets(nodes)
     }
 
@@ -176,9 +169,7 @@ impl Config {
         };
         self.members.iter().try_for_each(enough).map_err(|why| ("members", why))?;
         let Some(administrator) = &self.administrator else { return Ok(()) };
-        if administrator.every.min == Nanos::ZERO {
-            return Err(("administrator.every", "0s is not allowed: expected more than 0s".to_owned()));
-        }
+        check_times(&[("administrator.every", administrator.every.min)])?;
         if administrator.sets.is_empty() {
             return Err(("administrator.sets", "the list is empty: expected at least one set".to_owned()));
         }
@@ -188,18 +179,6 @@ impl Config {
 
 /// The maximum number of partitions, and of points per member. More would only make runs slow.
 const MOST: u32 = 4096;
-
-fn check_nodes(set: &[NodeId], nodes: u32) -> Result<(), String> {
-    for (place, node) in set.iter().enumerate() {
-        if node.index() >= nodes as usize {
-            return Err(format!("unknown node {node}, expected n1 to n{nodes}"));
-        }
-        if set[..place].contains(node) {
-            return Err(format!("{node} is listed twice"));
-        }
-    }
-    Ok(())
-}
 
 /// Returns the number of gossip rounds after which almost certainly all nodes have some news. The number of nodes that
 /// know it about doubles in each round.

@@ -5,7 +5,7 @@
 
 use super::checks::Check;
 use super::chunks::{Mutation, Order};
-use super::oracle::{FileOracle, true_time};
+use super::oracle::FileOracle;
 use super::{Block, Chunk};
 use splitbrain_core::node::{Nanos, NodeId, RequestId, SortedSet};
 use splitbrain_core::spec::oracle::CheckResults;
@@ -21,7 +21,7 @@ pub(super) struct Admission {
 
 /// Checks that a time in a fact lies between an earlier event and the true time.
 pub(super) fn check_claim(node: NodeId, claimed: Nanos, earliest: Nanos, results: &mut CheckResults) {
-    let Some(now) = true_time(results) else { return };
+    let Some(now) = results.true_time() else { return };
     results.require(Check::OneLease as usize, (earliest..=now).contains(&claimed), || {
         format!("{node} counts a lease with the time {claimed}, but the true time was from {earliest} to {now}")
     });
@@ -75,7 +75,7 @@ impl FileOracle {
     pub(super) fn check_lease_is_over(&mut self, chunk: Chunk, results: &mut CheckResults) {
         let known = self.chunk(chunk);
         let version = known.version();
-        let (Some(now), Some(&end)) = (true_time(results), known.usable.get(&version)) else { return };
+        let (Some(now), Some(&end)) = (results.true_time(), known.usable.get(&version)) else { return };
         results.require(Check::OneLease as usize, now >= end || known.released.contains(&version), || {
             format!("{chunk} got a new version {} before the lease for version {version} ended", (end - now).rounded())
         });

@@ -54,11 +54,6 @@ pub struct FileOracle {
     due: Option<u64>,
 }
 
-/// Returns the true time if all clocks show it, so that the times in facts can be compared with it.
-pub(super) fn true_time(results: &CheckResults) -> Option<Nanos> {
-    results.time().filter(|time| time.clocks_are_true).map(|time| time.now)
-}
-
 impl FileOracle {
     pub(super) fn chunk(&mut self, chunk: Chunk) -> &mut KnownChunk {
         self.chunks.entry(chunk).or_default()
@@ -162,7 +157,7 @@ impl FileOracle {
                 self.located(node, (chunk, version), replicas, results);
             }
             FileFact::Cached { request, at } => {
-                let at = true_time(results).map_or(at, |now| at.min(now));
+                let at = results.true_time().map_or(at, |now| at.min(now));
                 if let Some(request) = self.requests.get(&request) {
                     self.caches.add(node, request, at);
                 }

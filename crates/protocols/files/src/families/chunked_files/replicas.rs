@@ -2,7 +2,7 @@
 
 use super::checks::Check;
 use super::chunks::{KnownChunk, Order, Replica, Version};
-use super::oracle::{FileOracle, true_time};
+use super::oracle::FileOracle;
 use super::{Block, Chunk};
 use splitbrain_core::node::{NodeId, SortedMap};
 use splitbrain_core::spec::oracle::CheckResults;
@@ -133,7 +133,7 @@ impl FileOracle {
         let (version, serial) = order;
         let clone_time = self.rules.clone_time;
         let known = self.chunk(chunk);
-        let now = true_time(results);
+        let now = results.true_time();
         let announced = now.map(|now| *known.announced.entry(version).or_insert(now));
 
         match blocks {

@@ -2,7 +2,7 @@
 
 use super::checks::Check;
 use super::namespace::Place;
-use super::oracle::{FileOracle, Request, true_time};
+use super::oracle::{FileOracle, Request};
 use super::{Block, Chunk, Extent, Op, Path, Reply};
 use splitbrain_core::node::{NodeId, RequestId};
 use splitbrain_core::spec::oracle::CheckResults;
@@ -42,7 +42,7 @@ impl FileOracle {
         });
 
         if let Op::Create(path) | Op::Delete(path) | Op::Rename(path, _) | Op::Snapshot(path, _) = *op
-            && let Some(began) = true_time(results).and(request.clock)
+            && let Some(began) = results.true_time().and(request.clock)
         {
             self.caches.forget(node, path, began, self.requests.len());
         }

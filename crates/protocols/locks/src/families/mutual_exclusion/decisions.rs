@@ -6,7 +6,7 @@ use crate::families::mutual_exclusion::endings::Endings;
 use crate::families::mutual_exclusion::failover::Failover;
 use crate::families::mutual_exclusion::holders::Holders;
 use crate::families::mutual_exclusion::invariants::place;
-use crate::families::mutual_exclusion::leases::{Leases, true_time};
+use crate::families::mutual_exclusion::leases::Leases;
 use crate::families::mutual_exclusion::replicas::Replicas;
 use crate::families::mutual_exclusion::servers::Servers;
 use crate::families::mutual_exclusion::sessions::Sessions;
@@ -62,7 +62,7 @@ impl Decisions {
 
         // The exhaustive search has no time, and each thing that the checks remember multiplies its states. So they
         // remember what concerns delays only while they know the time. A run that has lost it never gets it back.
-        let is_timed = true_time(results).is_some();
+        let is_timed = results.true_time().is_some();
         if is_timed {
             self.endings.check(node, fact, servers, &self.sessions, results);
         }
@@ -169,7 +169,7 @@ impl Decisions {
             LockFact::SessionOpened { session } => self.sessions.opened(node, session, results),
             LockFact::Queued { owner, .. } => self.sessions.queued(node, owner, results),
             LockFact::Lapsed { session } => {
-                self.sessions.set_lapsed(session, Some(true_time(results).unwrap_or_default()))
+                self.sessions.set_lapsed(session, Some(results.true_time().unwrap_or_default()))
             }
             LockFact::SessionEnded { session } => {
                 let lessee = Lessee::Session(session);

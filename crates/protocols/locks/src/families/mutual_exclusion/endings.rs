@@ -4,7 +4,6 @@
 //! lease repairs it. But all clients wait for that, and limits of time are too coarse to notice it.
 
 use crate::families::mutual_exclusion::invariants::place;
-use crate::families::mutual_exclusion::leases::true_time;
 use crate::families::mutual_exclusion::servers::Servers;
 use crate::families::mutual_exclusion::sessions::Sessions;
 use crate::families::mutual_exclusion::{LeaseTerms, Lock, LockFact, Owner};
@@ -108,7 +107,7 @@ impl Endings {
         // Servers that are not independent speak with one voice, so a single refusal is final.
         let dispensable = if self.terms.independent { self.terms.servers as usize - self.terms.quorum() } else { 0 };
         let refusals = attempt.refusals.len();
-        let is_cut_off = sessions.is_cut_off(owner, self.terms.grace, true_time(results).unwrap_or_default());
+        let is_cut_off = sessions.is_cut_off(owner, self.terms.grace, results.true_time().unwrap_or_default());
         let is_hopeless = refusals > dispensable || attempt.has_expired || is_cut_off;
 
         results.require(place::ATTEMPTS_END_CLEANLY, is_hopeless, || {
@@ -119,7 +118,7 @@ impl Endings {
 
     fn unlocked(&mut self, owner: Owner, results: &CheckResults) {
         if let Some(attempt) = self.attempts.get_mut(&owner) {
-            attempt.unlocked = true_time(results);
+            attempt.unlocked = results.true_time();
         }
     }
 
@@ -127,7 +126,7 @@ impl Endings {
     /// because it may have overtaken the request that sets them.
     fn ended(&self, owner: Owner, results: &mut CheckResults) {
         let Some(attempt) = self.attempts.get(&owner) else { return };
-        results.require(place::ATTEMPTS_END_CLEANLY, attempt.unlocked == true_time(results), || {
+        results.require(place::ATTEMPTS_END_CLEANLY, attempt.unlocked == results.true_time(), || {
             format!("{owner} has ended without asking the servers to delete its keys")
         });
     }

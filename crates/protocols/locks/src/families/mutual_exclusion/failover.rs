@@ -1,7 +1,6 @@
 //! The epochs of a master and its asynchronous replica.
 
 use crate::families::mutual_exclusion::invariants::place;
-use crate::families::mutual_exclusion::leases::true_time;
 use crate::families::mutual_exclusion::{Fence, Lock};
 use splitbrain_core::node::{Nanos, NodeId, SortedMap};
 use splitbrain_core::spec::oracle::CheckResults;
@@ -44,7 +43,7 @@ impl Failover {
         self.epochs.insert(server, epoch);
         self.masters.insert(epoch, server);
 
-        if let Some(now) = true_time(results)
+        if let Some(now) = results.true_time()
             && let Some(heard) = self.heard.get(&server)
         {
             results.require(place::ORDERLY_FAILOVER, now >= *heard + self.silence, || {

@@ -48,25 +48,20 @@ struct Request {
     repeated: Nanos,
 }
 
-/// Returns the true time of the current event, if timers measure it.
-pub(super) fn true_time(results: &CheckResults) -> Option<Nanos> {
-    results.time().filter(|time| time.clocks_are_true).map(|time| time.now)
-}
-
 impl Leases {
     pub(super) fn new(terms: LeaseTerms) -> Self {
         Leases { terms, ..Leases::default() }
     }
 
     pub(super) fn began(&mut self, owner: Owner, results: &CheckResults) {
-        let Some(now) = true_time(results) else { return };
+        let Some(now) = results.true_time() else { return };
         let lease = Lease { began: now, promised: now + self.terms.length, ..Lease::default() };
         self.leases.remove(&Lessee::Attempt(owner.displaces()));
         self.leases.insert(Lessee::Attempt(owner), lease);
     }
 
     pub(super) fn renewing(&mut self, lessee: Lessee, number: u64, results: &CheckResults) {
-        let Some(now) = true_time(results) else { return };
+        let Some(now) = results.true_time() else { return };
         let lease = self.leases.entry(lessee).or_default();
         let sent = lease.request.filter(|request| request.number == number).map_or(now, |request| request.sent);
         lease.request = Some(Request { number, sent, repeated: now });
@@ -91,7 +86,7 @@ impl Leases {
 
     /// Checks that a client relies only on what it has been promised.
     pub(super) fn trusted(&mut self, lessee: Lessee, length: Nanos, results: &mut CheckResults) {
-        let Some(now) = true_time(results) else { return };
+        let Some(now) = results.true_time() else { return };
         let Some(lease) = self.leases.get_mut(&lessee) else { return };
         lease.trusted = now + length;
         lease.late_access = None;
@@ -120,7 +115,7 @@ impl Leases {
     /// One late access proves nothing, because the client may have been paused. But the end of the lease is then due
     /// before any timer or answer that could cause a second one.
     pub(super) fn accessed(&mut self, owner: Owner, lessee: Lessee, results: &CheckResults) {
-        let Some(now) = true_time(results) else { return };
+        let Some(now) = results.true_time() else { return };
         let Some(lease) = self.leases.get_mut(&lessee).filter(|lease| now > lease.trusted) else { return };
 
         match lease.late_access {
@@ -142,7 +137,7 @@ impl Leases {
 
     /// Checks that a lease, and the `delay` after it, have run out when a server ends `what`.
     pub(super) fn ended(&self, server: NodeId, what: Lessee, lessee: Lessee, delay: Nanos, results: &mut CheckResults) {
-        let Some(now) = true_time(results) else { return };
+        let Some(now) = results.true_time() else { return };
         let Some(lease) = self.leases.get(&lessee) else { return };
 
         // With asynchronous replication, a server need not know of a renewal at the other one.
@@ -156,7 +151,7 @@ impl Leases {
 
     /// Returns whether a lease is known to last beyond the current event.
     pub(super) fn runs(&self, lessee: Lessee, results: &CheckResults) -> bool {
-        true_time(results).zip(self.leases.get(&lessee)).is_some_and(|(now, lease)| now < lease.promised)
+        results.true_time().zip(self.leases.get(&lessee)).is_some_and(|(now, lease)| now < lease.promised)
     }
 
     /// Returns when an attempt began, if that is known.

@@ -10,7 +10,6 @@ use super::requests::{AttemptId, Requests};
 use super::rules::{Mechanisms, Rules};
 use super::timers::{Timeline, Timer};
 use super::uniform::Uniformity;
-use crate::families::rounds::true_time;
 use splitbrain_core::node::{Nanos, NodeId, Outcome, RequestId, SortedMap, Span};
 use splitbrain_core::spec::oracle::CheckResults;
 
@@ -172,7 +171,7 @@ impl Conduct {
 
         let timeout = self.mechanisms.timeout;
         if let Some(id) = balancer.requests.picked((request, kind), choice.backend, timeout, &self.rules, results) {
-            self.trails.insert(id, Trail::new(node, choice.backend, true_time(results)));
+            self.trails.insert(id, Trail::new(node, choice.backend, results.true_time()));
         }
 
         if let Some(op) = balancer.requests.op(request)

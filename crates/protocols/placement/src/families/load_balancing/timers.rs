@@ -4,7 +4,6 @@
 //! handles its events in order, so a timer is wrong if the node has handled a later event before it.
 
 use super::checks::Check;
-use crate::families::rounds::true_time;
 use splitbrain_core::node::{Nanos, NodeId, Span};
 use splitbrain_core::spec::oracle::CheckResults;
 
@@ -19,7 +18,7 @@ pub(super) struct Timer {
 impl Timer {
     /// Starts a timer now. `what` names its event, such as `timeout`.
     pub fn start(what: &'static str, length: impl Into<Span>, results: &CheckResults) -> Self {
-        Timer { what, since: true_time(results), length: length.into() }
+        Timer { what, since: results.true_time(), length: length.into() }
     }
 
     /// Returns when the timer has started.
@@ -47,7 +46,7 @@ impl Timeline {
     pub fn reach(&mut self, time: Option<Nanos>, results: &CheckResults) {
         // A slow clock may delay any timer that is running.
         if let Some(time) = time
-            && true_time(results).is_some()
+            && results.true_time().is_some()
         {
             self.reached = self.reached.max(time);
         }
@@ -57,7 +56,7 @@ impl Timeline {
     pub fn expire(&mut self, timer: Timer, results: &mut CheckResults) {
         self.review(timer);
         let Some(since) = timer.since else { return };
-        let Some(now) = true_time(results) else { return };
+        let Some(now) = results.true_time() else { return };
 
         let earliest = since + timer.length.min;
         results.require(Check::Timers as usize, now >= earliest, || {

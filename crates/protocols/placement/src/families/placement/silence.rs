@@ -3,7 +3,7 @@
 //! These checks apply to protocols that emit [`Gossiped`](super::PlacementFact::Gossiped).
 
 use crate::families::placement::facts::place;
-use crate::families::rounds::{Rounds, true_time};
+use crate::families::rounds::Rounds;
 use serde::Deserialize;
 use splitbrain_core::node::{Nanos, NodeId, SortedMap};
 use splitbrain_core::spec::oracle::CheckResults;
@@ -42,7 +42,8 @@ impl Silence {
 
     pub fn restarted(&mut self, node: NodeId, results: &CheckResults) {
         self.rounds.restarted(node);
-        self.watchers[node.index()] = Watcher { started: true_time(results).unwrap_or_default(), ..Watcher::default() };
+        self.watchers[node.index()] =
+            Watcher { started: results.true_time().unwrap_or_default(), ..Watcher::default() };
     }
 
     /// Notes that a node has stored a membership change, which may start the timer for that member.
@@ -62,7 +63,7 @@ impl Silence {
 
     /// Checks that an eviction is not early.
     pub fn evicted(&self, node: NodeId, about: NodeId, times: Times, results: &mut CheckResults) {
-        let Some((now, patience)) = true_time(results).zip(times.evict_after) else { return };
+        let Some((now, patience)) = results.true_time().zip(times.evict_after) else { return };
         let watcher = &self.watchers[node.index()];
         let silent = now - watcher.heard_at.get(&about).copied().unwrap_or(watcher.started);
         results.require(place::TIMELY_EVICTION, silent >= patience, || {
@@ -87,7 +88,7 @@ impl Silence {
         watcher.rounds += 1;
 
         // A pause delays the rounds as much as the eviction, but a clock that jumps does not.
-        let Some(patience) = times.evict_after.filter(|_| true_time(results).is_some()) else { return };
+        let Some(patience) = times.evict_after.filter(|_| results.true_time().is_some()) else { return };
         let most = patience.0.div_ceil(times.gossip.0) + 1;
         for member in members().into_iter().filter(|member| *member != node) {
             let silent = watcher.rounds - watcher.heard_in.get(&member).copied().unwrap_or(0);

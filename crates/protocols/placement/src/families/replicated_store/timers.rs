@@ -5,7 +5,6 @@
 
 use crate::families::replicated_store::facts::place;
 use crate::families::replicated_store::{RingVersion, StoreFact};
-use crate::families::rounds::true_time;
 use serde::Deserialize;
 use serde_json::Value;
 use splitbrain_core::node::{Nanos, NodeId, RequestId, SortedMap};
@@ -64,7 +63,7 @@ impl Timers {
 
     pub fn fact(&mut self, node: NodeId, fact: &StoreFact, config: &Value, results: &CheckResults) {
         // A clock that jumps can delay one timer and spare another.
-        if true_time(results).is_none() {
+        if results.true_time().is_none() {
             return self.crashed(node);
         }
 

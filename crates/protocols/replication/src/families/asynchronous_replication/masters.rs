@@ -3,7 +3,6 @@
 use crate::families::asynchronous_replication::invariants::place;
 use crate::families::asynchronous_replication::leases::Lease;
 use crate::families::asynchronous_replication::rules::Mechanisms;
-use crate::families::asynchronous_replication::timers::true_time;
 use crate::families::asynchronous_replication::{Position, ReplicationFact, ReplicationOracle, Write};
 use splitbrain_core::node::{Nanos, NodeId, RequestId, SortedMap};
 use splitbrain_core::spec::oracle::{CheckResults, ensure};
@@ -165,7 +164,7 @@ impl ReplicationOracle {
             }
             Write::Invalidate { .. } => self.check_replicas(node, settings, results),
             Write::Expire { key, now: claimed } => {
-                if let Some(now) = true_time(results) {
+                if let Some(now) = results.true_time() {
                     results.require(place::EXPIRES_AFTER_TTL, *claimed <= now, || {
                         format!("{node} let {key} expire for the time {claimed}, but the time is {now}")
                     });
@@ -211,7 +210,7 @@ impl ReplicationOracle {
         let is_right = match (settings.ttl, expires) {
             (None, None) => return,
             (Some(ttl), Some(expires)) => {
-                true_time(results).is_none_or(|now| (self.timers.earliest(node) + ttl..=now + ttl).contains(&expires))
+                results.true_time().is_none_or(|now| (self.timers.earliest(node) + ttl..=now + ttl).contains(&expires))
             }
             (None, Some(_)) | (Some(_), None) => false,
         };
@@ -236,7 +235,7 @@ impl ReplicationOracle {
             *silent += 1;
             *silent <= most
         });
-        if true_time(results).is_none() {
+        if results.true_time().is_none() {
             return;
         }
 

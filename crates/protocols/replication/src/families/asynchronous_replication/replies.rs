@@ -3,7 +3,7 @@
 use crate::families::asynchronous_replication::database::hash_of;
 use crate::families::asynchronous_replication::invariants::place;
 use crate::families::asynchronous_replication::masters::Started;
-use crate::families::asynchronous_replication::timers::{not_before, true_time};
+use crate::families::asynchronous_replication::timers::not_before;
 use crate::families::asynchronous_replication::{Position, ReplicationOracle};
 use splitbrain_core::node::{NodeId, Outcome, RequestId};
 use splitbrain_core::spec::oracle::{CheckResults, ensure};
@@ -30,7 +30,7 @@ impl ReplicationOracle {
     pub(super) fn begin_wait(&mut self, node: NodeId, request: RequestId, results: &CheckResults) {
         let started = Started { at: self.timers.earliest(node), ticks: 0 };
         if self.rules.wait > 0
-            && true_time(results).is_some()
+            && results.true_time().is_some()
             && let Some(master) = self.master_mut(node)
         {
             master.waiting.insert(request, started);

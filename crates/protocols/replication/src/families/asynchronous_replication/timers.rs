@@ -34,14 +34,9 @@ pub(super) struct Timers {
     calm_since: Option<Nanos>,
 }
 
-/// Returns the true time, if all clocks show it.
-pub(super) fn true_time(results: &CheckResults) -> Option<Nanos> {
-    results.time().filter(|time| time.clocks_are_true).map(|time| time.now)
-}
-
 impl Timers {
     pub fn restarted(&mut self, node: NodeId, results: &CheckResults) {
-        if let Some(now) = true_time(results) {
+        if let Some(now) = results.true_time() {
             self.pulses.insert(node, Pulse { earliest: now, ..Pulse::default() });
         }
     }
@@ -53,7 +48,7 @@ impl Timers {
 
     /// Checks that heartbeats are not more frequent than configured.
     pub fn ticked(&mut self, node: NodeId, ping: Nanos, results: &mut CheckResults) {
-        let Some(now) = true_time(results) else { return };
+        let Some(now) = results.true_time() else { return };
         self.note_time(results);
 
         let pulse = self.pulses.entry(node).or_default();
@@ -100,7 +95,7 @@ impl Timers {
     /// Notes the first moment that is known to be after the faults.
     pub fn note_time(&mut self, results: &CheckResults) {
         if self.is_calm && self.calm_since.is_none() {
-            self.calm_since = true_time(results);
+            self.calm_since = results.true_time();
         }
     }
 
@@ -109,7 +104,7 @@ impl Timers {
         results.check(place::TIMERS_ON_TIME, self.overdue.take().map_or(Ok(()), Err));
 
         // Faults can slow a node down for a whole run. It must therefore also miss a heartbeat after they have ended.
-        let (Some(now), Some(calm_since)) = (true_time(results), self.calm_since) else { return };
+        let (Some(now), Some(calm_since)) = (results.true_time(), self.calm_since) else { return };
         for (node, pulse) in self.pulses.iter().filter(|(node, _)| survivors[node.index()]) {
             let (Some(last), Some(shortest)) = (pulse.last, pulse.shortest) else { continue };
             let silent = now.saturating_sub(last.max(calm_since));
@@ -122,7 +117,7 @@ impl Timers {
 
 /// Checks that something does not happen before its time.
 pub(super) fn not_before(due: Nanos, results: &mut CheckResults, what: impl FnOnce() -> String) {
-    let Some(now) = true_time(results) else { return };
+    let Some(now) = results.true_time() else { return };
     results.require(place::TIMERS_ON_TIME, now >= due, || {
         format!("{} came at {now}, but it was not due before {due}", what())
     });

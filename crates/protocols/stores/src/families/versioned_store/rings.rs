@@ -164,7 +164,7 @@ impl VersionOracle {
             Some(_) if epoch as usize <= own => Err(format!("it already had the ring {own}")),
             Some(first) => ensure(*first == members, || format!("other nodes have {first:?}")),
             None => {
-                let now = results.time().filter(|time| time.clocks_are_true).map(|time| time.now);
+                let now = results.true_time();
                 let verdict = rings.check_change(epoch as usize, &members, now);
                 rings.begin_change(members.clone());
                 verdict
