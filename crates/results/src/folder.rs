@@ -16,7 +16,7 @@ const BYTE_ORDER_MARK: &[u8] = b"\xef\xbb\xbf";
 const EXCERPT_MAX: usize = 40;
 
 /// The files of one campaign.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub struct Folder {
     /// The campaign.
     pub campaign: Campaign,
@@ -94,16 +94,7 @@ impl Folder {
     }
 
     fn of(campaign: Campaign) -> Folder {
-        Folder {
-            campaign,
-            shards: 0,
-            warnings: Vec::new(),
-            commands: BTreeSet::new(),
-            first: None,
-            found: Vec::new(),
-            stretches: Vec::new(),
-            torn: Vec::new(),
-        }
+        Folder { campaign, ..Folder::default() }
     }
 
     pub(crate) fn lines(&self) -> Result<Lines, String> {

@@ -211,13 +211,7 @@ impl CheckResults {
             enabled: !except.iter().any(|left_out| left_out == name),
             checked: 0,
         };
-        CheckResults {
-            counters: table.iter().map(counter).collect(),
-            violated: None,
-            own_name: None,
-            time: None,
-            nested: None,
-        }
+        CheckResults { counters: table.iter().map(counter).collect(), ..CheckResults::default() }
     }
 
     /// Runs the checks of another family inside an oracle, without counting them. Returns the first violation: the

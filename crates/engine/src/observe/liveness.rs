@@ -156,7 +156,7 @@ struct Unserved {
 }
 
 /// The state of the liveness checks.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub(crate) struct LivenessMonitor {
     /// `None` if there are no time limits, for example because the network loses too many messages.
     bounds: Option<LivenessBounds>,
@@ -219,21 +219,10 @@ impl LivenessMonitor {
             deadline,
             names,
             has_leaders,
-            period: None,
             served: vec![false; clients as usize],
             detours: vec![0; clients as usize],
-            done: 0,
-            waited: Nanos::ZERO,
             unserved: vec![Unserved::default(); names.len()],
-            leads: None,
-            leads_since: Nanos::ZERO,
-            known_to_all: None,
-            obligations: Vec::new(),
-            met_before: 0,
-            checked: [0; LIVENESS.len()],
-            longest_wait: (Nanos::ZERO, Nanos::ZERO),
-            found: [const { None }; LIVENESS.len()],
-            finds: Vec::new(),
+            ..LivenessMonitor::default()
         }
     }
 

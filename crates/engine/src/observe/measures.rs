@@ -7,7 +7,7 @@ use splitbrain_core::node::{Nanos, NodeId};
 use splitbrain_core::spec::family::Doubt;
 
 /// Measurements of leaders in one run.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub(crate) struct Measures {
     /// The start of the current time without a leader.
     pub leaderless_since: Option<Nanos>,
@@ -29,17 +29,7 @@ pub(crate) struct Measures {
 impl Measures {
     /// Creates the measurements at the start of a run, when there is no leader.
     pub fn new() -> Self {
-        Measures {
-            leaderless_since: Some(Nanos::ZERO),
-            longest_leaderless: (Nanos::ZERO, Nanos::ZERO),
-            leaderless: Vec::new(),
-            elected: false,
-            highest_term: 0,
-            bumps: 0,
-            last: None,
-            leader_changes: 0,
-            closed: false,
-        }
+        Measures { leaderless_since: Some(Nanos::ZERO), ..Measures::default() }
     }
 
     /// Registers whether there is a leader now.

@@ -27,7 +27,7 @@ impl Acceptor {
 }
 
 /// The state of a decree.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub(crate) struct Progress {
     /// The values that clients have proposed.
     proposed: SortedSet<Value>,
@@ -44,14 +44,7 @@ pub(crate) struct Progress {
 
 impl Progress {
     pub fn new(nodes: usize) -> Self {
-        Progress {
-            proposed: SortedSet::new(),
-            ballots: SortedMap::new(),
-            acceptors: vec![Acceptor::default(); nodes],
-            chosen: Vec::new(),
-            first: None,
-            learnt: vec![None; nodes],
-        }
+        Progress { acceptors: vec![Acceptor::default(); nodes], learnt: vec![None; nodes], ..Progress::default() }
     }
 
     pub fn proposed(&mut self, value: Value) {

@@ -8,7 +8,7 @@ use crate::replicated_log::{Command, Configuration, Index};
 use crate::store::{Model, Op, Reply};
 use splitbrain_core::node::{ClientId, NodeId, RequestId, SortedMap};
 /// The reference model with the committed log applied to it, and the states that replicas have reported.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub(super) struct Applied {
     model: Model,
     /// The last entry that the model has executed.
@@ -33,17 +33,6 @@ struct Replied {
 }
 
 impl Applied {
-    pub fn new() -> Self {
-        Applied {
-            model: Model::default(),
-            executed: Index(0),
-            replies: SortedMap::new(),
-            reads: Reads::default(),
-            configuration: None,
-            states: Vec::new(),
-        }
-    }
-
     /// Executes all entries that were committed since the last call. Stops at an entry that no disk ever held. In this
     /// case, another check has already failed.
     pub fn catch_up(&mut self, committed: &Committed, logs: &Logs) {

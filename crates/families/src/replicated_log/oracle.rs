@@ -40,7 +40,7 @@ impl Oracle<ReplicatedLog> for LogOracle {
             slots: Slots::new(nodes),
             elections: Elections::new(nodes),
             committed: Committed::new(nodes),
-            applied: Applied::new(),
+            applied: Applied::default(),
             lost: SortedSet::new(),
             may_change: false,
             due: Index(0),

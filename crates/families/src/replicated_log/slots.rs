@@ -14,7 +14,7 @@ use crate::replicated_log::logs::FURTHEST;
 use crate::replicated_log::{Command, Configuration, Entry, Index, Term};
 use splitbrain_core::node::{NodeId, SortedMap};
 /// The slots on every disk, and the chosen entries.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub(super) struct Slots {
     nodes: Vec<Vec<Option<Entry>>>,
     /// The nodes that have accepted the entry of a term, for slots without a chosen entry.
@@ -41,15 +41,7 @@ pub(super) struct Verdicts {
 
 impl Slots {
     pub fn new(nodes: u32) -> Self {
-        Slots {
-            nodes: vec![Vec::new(); nodes as usize],
-            votes: SortedMap::new(),
-            chosen: Vec::new(),
-            used: false,
-            chosen_to: Index(0),
-            configurations: Vec::new(),
-            after: None,
-        }
+        Slots { nodes: vec![Vec::new(); nodes as usize], ..Slots::default() }
     }
 
     /// Returns whether the logs of this run have independent slots.

@@ -14,6 +14,7 @@ use std::collections::BTreeMap;
 use std::hash::Hasher;
 
 /// The totals of all seeds so far.
+#[derive(Default)]
 pub(super) struct Total {
     pub count: u64,
     /// Whether the caller ended the sweep early.
@@ -41,24 +42,10 @@ pub(super) struct Total {
 impl Total {
     pub fn new(expect: &Expect, allows_idle_faults: bool) -> Self {
         Total {
-            count: 0,
-            stopped: false,
-            passed: 0,
-            vacuous: 0,
-            first_vacuous: None,
-            outcomes: Outcomes::default(),
-            steps: 0,
-            operations: Operations::default(),
-            faults: Vec::new(),
             allows_idle_faults,
-            bugs: Vec::new(),
-            counted: BTreeMap::new(),
             reached: vec![0; expect.reaches.len()],
             reached_at_start: vec![false; expect.reaches.len()],
-            sometimes: Sometimes::default(),
-            groups: SortedMap::new(),
-            twice: Repeated::default(),
-            digest: Digest::default(),
+            ..Total::default()
         }
     }
 

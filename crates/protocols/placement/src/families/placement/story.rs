@@ -35,16 +35,14 @@ pub(super) fn narrator(setting: &Setting) -> Box<dyn Narrator<Placement>> {
         keys: keys as u32,
         evicts: rules.evicts,
         replicas: rules.replicas,
-        refusal: None,
         has_default_mix: setting.has_default_mix,
         members: first.clone(),
         first,
-        standings: SortedMap::new(),
-        changes: Vec::new(),
-        crashed: SortedSet::new(),
+        ..Moves::default()
     })
 }
 
+#[derive(Default)]
 struct Moves {
     reference: Option<ExpectedOwners>,
     keys: u32,
