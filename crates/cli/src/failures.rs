@@ -1,14 +1,13 @@
 //! Records failures in files, and repeats them.
 
 use crate::catalog::Catalog;
-use crate::executables;
 use crate::export::resolved;
 use crate::files::in_folder;
 use crate::open::{Opened, failing_seed, playable};
 use crate::output::{Failure, print, say, warn_once};
 use crate::provenance::stamped;
-use crate::read;
 use crate::write::{NewFile, write_files};
+use crate::{executables, read};
 use serde_json::Value;
 use splitbrain_core::spec::escape::joined;
 use splitbrain_registry::find;

@@ -3,8 +3,7 @@
 use crate::args::{Changes, ScenarioArgs};
 use crate::catalog::Catalog;
 use crate::output::{Failure, instead, warn_once};
-use crate::read;
-use crate::set_aside;
+use crate::{read, set_aside};
 use splitbrain_engine::observe::summary::Ending;
 use splitbrain_engine::run::interrupt;
 use splitbrain_registry::{Entry, find};

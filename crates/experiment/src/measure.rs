@@ -8,8 +8,7 @@ use splitbrain_core::spec::measure::Sample;
 use splitbrain_engine::observe::summary::Ending;
 use splitbrain_engine::run::interrupt;
 use splitbrain_results::{Journal, Record};
-use splitbrain_scenario::Finished;
-use splitbrain_scenario::forbidden_fact;
+use splitbrain_scenario::{Finished, forbidden_fact};
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 

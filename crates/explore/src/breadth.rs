@@ -5,16 +5,15 @@ use crate::canonical::Canonical;
 use crate::chunk::{Chunk, Origin};
 use crate::judge::{Broken, NO_PANIC};
 use crate::learner::{Learner, Stop};
-use crate::liveness;
 use crate::model::AnySearch;
 use crate::options::Findings;
 use crate::path::schedule;
 use crate::report::{Ended, Report, Violation};
-use crate::room;
 use crate::seen::{Shard, shard_of};
 use crate::states::{Queue, Segment, State};
 use crate::symmetry::Symmetry;
 use crate::threads::Threads;
+use crate::{liveness, room};
 use splitbrain_engine::cluster::panics::{Panic, catch_panic};
 
 /// Runs a search to its end.

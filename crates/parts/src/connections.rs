@@ -20,8 +20,7 @@
 
 use splitbrain_core::node::{NodeId, SortedMap};
 use std::collections::VecDeque;
-use std::fmt;
-use std::mem;
+use std::{fmt, mem};
 
 /// The times after which a sender acts, in calls of [`Connections::tick`].
 #[derive(Clone, Copy, Debug)]

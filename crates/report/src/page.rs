@@ -18,8 +18,7 @@ use std::io;
 
 mod shown;
 
-pub use shown::explained;
-pub use shown::{of_history, of_run};
+pub use shown::{explained, of_history, of_run};
 
 const PAGE: &str = include_str!("page/page.html");
 const STYLES: [&str; 2] = [include_str!("page/style.css"), include_str!("page/stage.css")];

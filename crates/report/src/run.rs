@@ -1,10 +1,9 @@
 //! Reports a single run as text.
 
 use crate::account::Account;
-use crate::earlier;
 use crate::table::{columns, count, number};
 use crate::trace::seconds;
-use crate::twice;
+use crate::{earlier, twice};
 use splitbrain_core::node::{BugCount, Nanos};
 use splitbrain_core::spec::escape::joined;
 use splitbrain_core::spec::pattern::times;

@@ -40,8 +40,10 @@ pub use error::{Problem, ProblemKind, ScenarioError};
 pub use expect::{Blocks, Expect};
 pub use file::{RunConfig, ScenarioFile, Seed, SeedRange};
 pub use interned::Name;
-pub use load::{Scenario, Strict, apply_override, apply_value, id_of};
-pub use load::{bytes_of, full_path, json_of, read_with_roles, synonyms::split_command, value_of_text};
+pub use load::{
+    Scenario, Strict, apply_override, apply_value, bytes_of, full_path, id_of, json_of, read_with_roles,
+    synonyms::split_command, value_of_text,
+};
 pub use names::check_catchers;
 pub use options::{Observations, Repeat, RunOptions};
 pub use plan::{Plan, plans};
@@ -53,6 +55,4 @@ pub use runnable::{Finished, Runnable, Seeded};
 pub use spelling::{SHORT_NAMES, protocol_meant};
 pub use twice::{Difference, Parting, Twice};
 pub use vacuous::true_at_start;
-pub use verdict::broken_bounds;
-pub use verdict::forbidden_fact;
-pub use verdict::{Verdict, VerdictKind};
+pub use verdict::{Verdict, VerdictKind, broken_bounds, forbidden_fact};

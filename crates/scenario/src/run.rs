@@ -1,11 +1,10 @@
 //! Runs a prepared scenario and compares the result with its expectations.
 
-use crate::history;
 use crate::liveness::{judge_liveness, liveness_bounds, too_short};
 use crate::mixed::summed;
 use crate::names::not_promised;
 use crate::prepared::{Prepared, delays};
-use crate::{Observations, RunOptions, Runnable, Seeded, Verdict, VerdictKind};
+use crate::{Observations, RunOptions, Runnable, Seeded, Verdict, VerdictKind, history};
 use serde_json::json;
 use splitbrain_core::node::external::Surroundings;
 use splitbrain_core::node::failpoints::Observed;

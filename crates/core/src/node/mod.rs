@@ -64,8 +64,9 @@ pub use harness::Harness;
 pub use hosting::{HostedBy, Hosting};
 #[doc(hidden)]
 pub use id::parse_numbered;
-pub use id::{ClientId, NodeId, RequestId};
-pub use id::{debug_is_display, debug_is_inner, deserialised_from_text, serialised_as_text};
+pub use id::{
+    ClientId, NodeId, RequestId, debug_is_display, debug_is_inner, deserialised_from_text, serialised_as_text,
+};
 pub use leaders::Leaders;
 pub use part::{Answers, Hosts};
 pub use planted::{BugCount, Bugs, PlantedBug, planted_bugs};

@@ -8,8 +8,7 @@ use crate::faults::plan::{Action, NodeFault, Planned, Window};
 use crate::observe::summary::FaultCount;
 use crate::run::event::{Event, PendingCrash};
 use crate::run::timed::TimedRun;
-use splitbrain_core::node::external;
-use splitbrain_core::node::{Nanos, NodeId};
+use splitbrain_core::node::{Nanos, NodeId, external};
 
 impl TimedRun<'_> {
     /// Injects a planned fault, or defers it until there is a leader.

@@ -13,9 +13,8 @@ use crate::observe::summary::{Ending, Summary, Unplayable};
 use crate::observe::trace::MessageName;
 use crate::run::schedule::{Line, ScheduleStep};
 use crate::run::scripted_transport::ScriptedTransport;
-use splitbrain_core::node::external;
 use splitbrain_core::node::order::Order;
-use splitbrain_core::node::{Choices, NodeId};
+use splitbrain_core::node::{Choices, NodeId, external};
 use splitbrain_core::spec::pattern::Pattern;
 use std::fmt::Debug;
 

@@ -4,8 +4,7 @@ use crate::chart::distribution::{runs, sorted};
 use crate::chart::timeline::{Events, Interval};
 use crate::measured::field;
 use splitbrain_core::node::Nanos;
-use splitbrain_experiment::Measured;
-use splitbrain_experiment::{Drawn, Experiment, law_at};
+use splitbrain_experiment::{Drawn, Experiment, Measured, law_at};
 
 /// Formats a number with up to nine decimal places. Further places are only rounding errors.
 pub fn number(value: f64) -> String {

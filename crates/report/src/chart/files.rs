@@ -1,7 +1,6 @@
 //! Creates the files of a chart.
 
-use crate::chart::{canvas::Style, caption::caption};
-use crate::chart::{compose, csv, distribution, paint, picture::Picture, timeline};
+use crate::chart::{canvas::Style, caption::caption, compose, csv, distribution, paint, picture::Picture, timeline};
 use crate::charted::Results;
 use splitbrain_core::spec::escape;
 use splitbrain_experiment::{ChartKind, Drawn, Experiment, Measured, drawn};

@@ -1,8 +1,10 @@
 //! Finds the handler of a call, and describes calls for logs.
 
 use super::call::{Action, After, Call, DONE, ERESTARTSYS, Handled, RUN, arguments, unsupported};
-use super::{disk, files, futex, io, locks, names, poll, processes, semaphores};
-use super::{signalfd, sockets, splice, status, streams, system, time, timers};
+use super::{
+    disk, files, futex, io, locks, names, poll, processes, semaphores, signalfd, sockets, splice, status, streams,
+    system, time, timers,
+};
 use crate::failpoints::Exposure;
 use crate::memory::Memory;
 use crate::output::Output;

@@ -2,8 +2,7 @@
 //! Harchol-Balter 2006). The clients are a pool of connections. After the faults, only the first one continues.
 
 use crate::clients::workload::Clients;
-use splitbrain_core::node::exponential;
-use splitbrain_core::node::{ClientId, Nanos};
+use splitbrain_core::node::{ClientId, Nanos, exponential};
 
 impl Clients {
     /// Returns the time until the next arrival, unless the workload is closed or over.

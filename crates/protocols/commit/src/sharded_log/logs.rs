@@ -5,8 +5,7 @@ use super::{Config, ShardedLog};
 use crate::families::sharded_store::{CommandId, Group, ShardFact};
 use splitbrain_consensus::multi_paxos::{self, MultiPaxos};
 use splitbrain_consensus::raft::{self, Consensus, HostsLog, Log, LogChange, LogMessage, Raft, Replica};
-use splitbrain_core::node::Record;
-use splitbrain_core::node::{NodeId, SortedMap, Stable, debug_is_inner};
+use splitbrain_core::node::{NodeId, Record, SortedMap, Stable, debug_is_inner};
 use splitbrain_families::replicated_log::{self, LogFact};
 
 /// The first record of each life. It also keeps the layout, which `check_durable` needs.

@@ -1,10 +1,8 @@
 //! Multi-Paxos as the log of another protocol.
 
 use super::{Disk, Message, MultiPaxos, Role};
-use crate::raft::Consensus;
-use crate::raft::{AsLog, HostsLog};
-use splitbrain_core::node::Context;
-use splitbrain_core::node::HostedBy;
+use crate::raft::{AsLog, Consensus, HostsLog};
+use splitbrain_core::node::{Context, HostedBy};
 use splitbrain_families::replicated_log::{Command, Index};
 
 impl Consensus for MultiPaxos {

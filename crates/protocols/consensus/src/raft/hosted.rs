@@ -12,8 +12,7 @@
 
 use super::hosted_log::{Log, LogChange, LogMessage, PLACEHOLDER, names_in, snapshot_name};
 use super::{Config, Consensus, Raft};
-use splitbrain_core::node::{Context, Deadline, HostedBy, Hosting, Node, NodeId, Outcome, RequestId};
-use splitbrain_core::node::{Fact, Record};
+use splitbrain_core::node::{Context, Deadline, Fact, HostedBy, Hosting, Node, NodeId, Outcome, Record, RequestId};
 use splitbrain_families::replicated_log::{Index, LogFact};
 use splitbrain_families::store::Key;
 use std::collections::VecDeque;

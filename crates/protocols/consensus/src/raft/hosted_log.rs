@@ -2,11 +2,9 @@
 
 use super::{Consensus, Disk, Raft};
 use splitbrain_core::compact::Lookup;
-use splitbrain_core::node::Record;
-use splitbrain_core::node::{Node, NodeId, NotDurable, RequestId, SortedSet, Stable};
+use splitbrain_core::node::{Node, NodeId, NotDurable, Record, RequestId, SortedSet, Stable};
 use splitbrain_families::replicated_log::{Command, Index};
-use splitbrain_families::store::Key;
-use splitbrain_families::store::Op;
+use splitbrain_families::store::{Key, Op};
 use std::fmt;
 use std::hash::Hash;
 use std::sync::Arc;

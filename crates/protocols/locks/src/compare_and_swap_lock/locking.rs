@@ -4,9 +4,8 @@ use crate::compare_and_swap_lock::client::Attempt;
 use crate::compare_and_swap_lock::server::Server;
 use crate::compare_and_swap_lock::{Config, Message, Register, Swap, bugs};
 use crate::families::mutual_exclusion::{LeaseTerms, Lock, LockFact, Owner};
-use crate::parts::critical_section::contended;
 use crate::parts::critical_section::{
-    Change, Cx, Disk, Event, LockUser, Locking, Message as Sent, ResourceBug, Shared, Timer as At, unfenced,
+    Change, Cx, Disk, Event, LockUser, Locking, Message as Sent, ResourceBug, Shared, Timer as At, contended, unfenced,
 };
 use serde_json::json;
 use splitbrain_consensus::raft::{self, HostsLog, Log, LogChange, LogMessage, Raft};

@@ -5,9 +5,8 @@ use crate::lock_service::client::Attempt;
 use crate::lock_service::server::Server;
 use crate::lock_service::session::Connection;
 use crate::lock_service::{Command, Config, Message, Session, bugs};
-use crate::parts::critical_section::contended;
 use crate::parts::critical_section::{
-    Change, Cx, Disk, Event, LockUser, Locking, Message as Sent, ResourceBug, Shared, Timer as At, unfenced,
+    Change, Cx, Disk, Event, LockUser, Locking, Message as Sent, ResourceBug, Shared, Timer as At, contended, unfenced,
 };
 use serde_json::json;
 use splitbrain_consensus::raft::{self, HostsLog, Log, LogChange, LogMessage, Raft};

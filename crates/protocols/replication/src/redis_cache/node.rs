@@ -2,10 +2,10 @@
 
 use crate::families::asynchronous_replication::{AsynchronousReplication, ReplicationFact};
 use crate::redis_cache::config::Task;
-use crate::redis_cache::database;
 use crate::redis_cache::disk::fact_of;
 use crate::redis_cache::{
-    Application, Change, Config, Disk, Message, Persistence, Sentinel, Server, View, annotations, bugs, features,
+    Application, Change, Config, Disk, Message, Persistence, Sentinel, Server, View, annotations, bugs, database,
+    features,
 };
 use serde_json::json;
 use splitbrain_core::node::{

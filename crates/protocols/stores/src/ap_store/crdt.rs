@@ -4,9 +4,8 @@ use super::{Bug, Config};
 use crate::families::shared_objects::Object;
 use crate::parts::dotted::Dotted;
 use splitbrain_core::node::{NodeId, SortedSet};
-use splitbrain_families::store::Element;
-use splitbrain_families::store::Op;
 use splitbrain_families::store::sessions::Action;
+use splitbrain_families::store::{Element, Op};
 use splitbrain_families::version_vector::Dot;
 
 /// The state of an object. Each value has a logical timestamp, which only registers use.

@@ -8,8 +8,7 @@ use crate::families::versioned_store::{Version, VersionFact, Versioning};
 use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::{Context, NodeId, Outcome, RequestId, Revision, SortedMap};
 use splitbrain_families::store::sessions::{Reply, Token};
-use splitbrain_families::store::{self, Op};
-use splitbrain_families::store::{Element, Key};
+use splitbrain_families::store::{self, Element, Key, Op};
 use splitbrain_families::version_vector::VersionVector;
 
 /// A read or write. It stays open after the reply, until every replica or a substitute has answered.

@@ -2,8 +2,7 @@
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use splitbrain_core::node::mix;
-use splitbrain_core::node::{NodeId, SortedMap, debug_is_display, deserialised_from_text, serialised_as_text};
+use splitbrain_core::node::{NodeId, SortedMap, debug_is_display, deserialised_from_text, mix, serialised_as_text};
 use splitbrain_core::spec::field::field_values;
 use splitbrain_families::atomic_commit::Key;
 use std::fmt;

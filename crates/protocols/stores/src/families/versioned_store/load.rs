@@ -7,9 +7,8 @@ use splitbrain_core::node::{ClientId, Stream};
 use splitbrain_core::spec::family::{FamilySpec, Generator, ReadBack};
 use splitbrain_core::spec::history::Stage;
 use splitbrain_core::spec::measure::{Measure, MeasureInfo, Sample, Unit};
-use splitbrain_families::store::Key;
 use splitbrain_families::store::sessions::{Action, Op, Reply, Token};
-use splitbrain_families::store::{self, Load};
+use splitbrain_families::store::{self, Key, Load};
 
 /// The state of all clients.
 pub struct Clients {
