@@ -1,7 +1,11 @@
 //! The parts of an operating system that faults act on. They are plain data, and make no system call.
 
+#[doc(hidden)]
 pub mod cache;
+#[doc(hidden)]
 pub mod content;
+#[doc(hidden)]
 pub mod crash;
+#[doc(hidden)]
 pub mod files;
 pub mod network;

@@ -90,6 +90,7 @@ fn compressor() -> Compressor {
     GzEncoder::new(EncoderStringWriter::new(&BASE64_STANDARD), Compression::new(LEVEL))
 }
 
+/// Returns a page like [`html`], with runs from a [`RunWriter`].
 pub fn with_runs(runs: &[String], parting: Option<usize>) -> String {
     // Base64 cannot contain a placeholder, so the data comes last.
     with_script(SCRIPT_OF_FILE).replacen("<!-- run -->", &format!("{} {}", json!(parting), runs.join(" ")), 1)

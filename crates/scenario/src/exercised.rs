@@ -55,6 +55,7 @@ pub struct Signs {
 }
 
 impl Signs {
+    /// Collects the signs that a run of a drawn scenario shows.
     pub fn of(drawn: &dyn Runnable, summary: &Summary) -> Self {
         let scenario = drawn.scenario();
         let counts = summary.reached.iter().chain(&summary.checked).chain(&summary.counted);

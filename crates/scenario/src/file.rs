@@ -298,10 +298,12 @@ impl<'de> Deserialize<'de> for Seed {
 
 // Serde's code for a scenario is large. Through these functions, other crates do not compile it again.
 impl ScenarioFile {
+    /// Converts the scenario to JSON.
     pub fn to_json(&self) -> serde_json::Result<serde_json::Value> {
         serde_json::to_value(self)
     }
 
+    /// Reads a scenario from JSON.
     pub fn from_json(value: &serde_json::Value) -> serde_json::Result<Self> {
         read(value).map_err(ReadError::into_inner)
     }
@@ -338,6 +340,7 @@ impl ScenarioFile {
         keys.map(String::as_str).filter(|key| *key != "bugs").collect()
     }
 
+    /// Adds a fault that is given as JSON.
     pub fn add_fault(&mut self, fault: &serde_json::Value) -> serde_json::Result<()> {
         self.faults.push(read(fault).map_err(ReadError::into_inner)?);
         self.expect.forget_as_written();

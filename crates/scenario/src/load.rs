@@ -99,6 +99,7 @@ impl Scenario {
         Self::parse_so_far(&text, &origin, overrides)
     }
 
+    /// Does the same for a text. Errors show `origin` as the name of the file.
     pub fn parse_so_far(text: &str, origin: &str, overrides: &[String]) -> Result<Self, ScenarioError> {
         let Some(recorded) = in_failure_file(text) else { return Self::parse_with_roles(text, origin, overrides, &[]) };
         let scenario = Self::parse_with_roles(&recorded.scenario, origin, overrides, &[])?;

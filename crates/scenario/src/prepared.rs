@@ -28,12 +28,14 @@ pub struct Prepared {
     pub(crate) schedule: Option<Vec<Line<AnyOp>>>,
     pub(crate) script: Option<Vec<TimedOp>>,
     pub(crate) guest_ops: SortedMap<usize, GuestOp>,
+    /// The checks that do not count.
     pub except: Vec<String>,
     /// The behaviour that the schedule was written for, if it is not the current one.
     pub(crate) former: Option<FormerBehaviour>,
 }
 
 impl Prepared {
+    /// Checks a scenario against its protocol. The error lists all problems.
     pub fn of(protocol: &ProtocolType, mut scenario: Scenario) -> Result<Self, ScenarioError> {
         let mut found = Vec::new();
         if !scenario.has_nodes() {

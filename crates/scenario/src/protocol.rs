@@ -14,12 +14,15 @@ use std::sync::Arc;
 
 /// The items of [`Protocol`] and of its family that need no configuration.
 pub struct ProtocolType {
+    /// The description of the family.
     pub family: &'static Outline,
     pub(crate) bugs: &'static [PlantedBug],
     pub(crate) append: Option<&'static str>,
     pub(crate) former_behaviours: &'static [FormerBehaviour],
+    /// See [`Protocol::IS_EXTERNAL`].
     pub is_external: bool,
     pub(crate) safe_only_in_time: bool,
+    /// See [`Protocol::NODE_OPTIONS`].
     pub node_options: Option<&'static [&'static str]>,
     pub(crate) applies: fn(&str, Option<&Value>, bool) -> bool,
     pub(crate) exported_model: fn(Option<&Value>) -> Option<&'static str>,
@@ -34,6 +37,7 @@ pub struct ProtocolType {
 }
 
 impl ProtocolType {
+    /// Describes the protocol `N`.
     pub const fn of<N: Protocol<Family: FamilySpec>>() -> &'static Self {
         &const {
             ProtocolType {
@@ -66,6 +70,7 @@ impl ProtocolType {
         (0..).map_while(self.history_check)
     }
 
+    /// Returns the measures that the family offers to charts.
     pub fn measures(&self) -> Vec<MeasureInfo> {
         (0..).map_while(self.measure).collect()
     }

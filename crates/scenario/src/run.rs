@@ -25,10 +25,15 @@ use std::rc::Rc;
 
 /// A completed run, with the history in the types of its family.
 pub struct AnyRun {
+    /// How the run ended, compared with the expectations of the scenario.
     pub verdict: Verdict,
+    /// Counters, times and the ending of the run.
     pub summary: Summary,
+    /// The operations of the clients.
     pub history: AnyHistory,
+    /// The trace, if the run was recorded.
     pub recording: Option<Recording>,
+    /// All further results.
     pub observations: Observations,
 }
 

@@ -121,7 +121,9 @@ pub struct Hunt<'r> {
 /// The number of places that servers have reached, and of those at which a failpoint has struck.
 #[derive(Clone, Copy, serde::Serialize)]
 pub struct PlaceCount {
+    /// The number of places that were reached.
     pub seen: usize,
+    /// The number of places at which a failpoint has struck.
     pub hit: usize,
     /// The number of runs to which the hunt has added a failpoint.
     pub branches: u64,

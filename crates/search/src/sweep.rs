@@ -140,12 +140,17 @@ pub struct Progress {
     pub failed: u64,
 }
 
-/// The parameters of [`sweep`].
+/// The parameters of [`sweep_with`].
 pub struct Work<'w> {
+    /// The scenario or the swarm.
     pub ready: &'w dyn Seeded,
+    /// What the runs must show.
     pub expect: &'w Expect,
+    /// The seeds to run.
     pub seeds: SeedRange,
+    /// Which seeds run twice.
     pub repeat: Repeat,
+    /// The number of worker threads.
     pub jobs: usize,
     /// Whether runs take so long that the sweep asks after each seed whether it goes on.
     pub is_slow: bool,

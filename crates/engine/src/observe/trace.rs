@@ -72,6 +72,7 @@ pub struct Recording {
     /// For each handler in which a planted bug has acted, the number of events before its end, and the count so far.
     /// Tests compare explanations with it, so no explanation may use it.
     pub bugs_acted: Vec<(usize, u64)>,
+    /// The drawings of the family.
     pub picture: Picture,
     /// The health of the nodes as in the picture.
     pub(crate) health: SortedMap<NodeId, Health>,

@@ -84,6 +84,7 @@ pub struct AnySteps {
 }
 
 impl AnySteps {
+    /// Plays a script once to find its steps.
     pub fn of(script: Script<AnyOp>, blueprint: Blueprint) -> Self {
         let mut steps = AnySteps { units: units(&script), script, keeps_time: false };
         let (mut origins, mut reads_clock) = (Origins::default(), false);
@@ -112,10 +113,12 @@ impl AnySteps {
         steps
     }
 
+    /// Returns the number of steps.
     pub fn count(&self) -> usize {
         self.units.len()
     }
 
+    /// Returns groups of steps that belong together, with the largest group first.
     pub fn groups(&self) -> Vec<Vec<usize>> {
         let mut groups: BTreeMap<String, Vec<usize>> = BTreeMap::new();
         for (place, unit) in self.units.iter().enumerate() {

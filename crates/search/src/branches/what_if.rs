@@ -19,6 +19,7 @@ pub struct WhatIf<'a> {
 }
 
 impl<'a> WhatIf<'a> {
+    /// Starts from the run of `seed`.
     pub fn new(entry: &'a Entry, scenario: &'a Scenario, seed: u64) -> Self {
         WhatIf { entry, scenario, seed, faults: Vec::new(), draws: scenario.file.run.draws.clone() }
     }

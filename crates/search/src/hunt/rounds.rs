@@ -15,11 +15,13 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering::Relaxed};
 /// When a hunt ends before its last seed.
 #[derive(Clone, Copy)]
 pub struct Stop<'a> {
+    /// Whether a new failure ends the hunt.
     pub at_first_failure: bool,
     /// The failures that do not end the hunt.
     pub known: &'a [Reason],
     /// Tells whether the time of the user is over. That decides how many seeds run, but never what they do.
     pub is_late: &'a (dyn Fn() -> bool + Sync),
+    /// Ends the hunt once it is set.
     pub interrupted: &'a AtomicBool,
 }
 

@@ -12,10 +12,13 @@ use std::sync::atomic::Ordering::Relaxed;
 
 /// All that a hunt depends on, except its seeds.
 pub struct Search<'a> {
+    /// The plans, each with its swarm.
     pub candidates: &'a [Candidate],
     /// See [`Method::guided`](super::Method::guided).
     pub is_guided: bool,
+    /// Selects the strategy for real servers.
     pub servers: Option<ForServers>,
+    /// When the hunt ends early.
     pub stop: Stop<'a>,
 }
 
