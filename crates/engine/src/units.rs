@@ -1,6 +1,5 @@
 //! Amounts of data and data rates.
 
-use serde::Serialize;
 use serde::de::{self, Deserialize, Deserializer};
 use splitbrain_core::node::{BadAmount, Nanos, scaled, serialised_as_text, split_amount};
 use std::fmt;

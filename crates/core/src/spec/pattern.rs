@@ -5,7 +5,6 @@ use crate::spec::family::{FactShape, FamilySpec};
 use crate::spec::field::has_form;
 use crate::spec::names::unknown;
 use serde::Serialize;
-use serde::de::{self, Deserialize};
 use serde_json::Value;
 use std::fmt;
 
