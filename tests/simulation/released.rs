@@ -6,9 +6,11 @@ use splitbrain::engine::observe::trace::TraceEvent;
 use splitbrain::faults::*;
 use splitbrain::node::{Chance, Nanos, NodeId};
 use splitbrain::protocols::raft::Raft;
+use splitbrain::registry::entry;
 use splitbrain::report::checker::{CheckOptions, check_file};
 use splitbrain::report::{selection::Selection, shrunk};
 use splitbrain::scenario::{Expect, Finished, Parting, Scenario, SeedRange, Seeded, Simulation, VerdictKind};
+use splitbrain::search::swarm::{Choices, Swarm};
 use splitbrain::search::sweep::{Repeat, sweep};
 use std::sync::atomic::AtomicBool;
 
@@ -111,6 +113,25 @@ fn a_released_recording_keeps_what_its_events_mean() {
 
     let facts = recording.lines.iter().filter(|line| matches!(line.what, TraceEvent::Fact { .. }));
     assert_eq!(Selection { facts: true, ..Selection::default() }.of(&recording), Vec::from_iter(facts));
+}
+
+/// The variants depend on a method that only the inner trait has.
+#[test]
+fn a_swarm_with_the_loader_of_a_user_draws_the_same_variants() {
+    let raft = entry::<Raft>("raft");
+    let scenario = Scenario::builder("raft", 3).build().unwrap();
+    let built_in = raft.swarm(scenario.clone()).unwrap();
+
+    let choices = Choices {
+        sizes: raft.sizes,
+        features: (raft.features)(),
+        operations: raft.family.operations,
+        any_network: true,
+    };
+    let own = Swarm::new(scenario, choices, Box::new(move |scenario| raft.load(scenario))).unwrap();
+    for seed in 0..100 {
+        assert_eq!(own.draw(seed).scenario().file, built_in.draw(seed).scenario().file, "seed {seed}");
+    }
 }
 
 /// Calls the run of seed 2 undecided.

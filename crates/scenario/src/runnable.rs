@@ -61,6 +61,8 @@ pub trait Seeded: Send + Sync {
 }
 
 /// A scenario with its protocol, ready to run from any seed.
+///
+/// A new method should have no default, so that the adapter of the facade cannot forget it.
 pub trait Runnable: Seeded {
     /// Runs from `seed` and returns all operations. If `measure` is set, also returns a sample of that measure.
     fn measure(&self, seed: u64, record: bool, measure: Option<(&str, &Arguments)>) -> Finished;
@@ -76,9 +78,7 @@ pub trait Runnable: Seeded {
     /// Returns the scenario with the name of its plan instead of the plan's faults.
     fn declared(&self) -> &Scenario;
     /// Returns the further names that faults can use for nodes: the zones, and the roles of the protocol.
-    fn roles(&self) -> Vec<NodeRole> {
-        Vec::new()
-    }
+    fn roles(&self) -> Vec<NodeRole>;
     /// Returns the configuration of the protocol as JSON, including all defaults.
     fn config(&self) -> serde_json::Value;
     /// Returns the time after which a node considers a silent node dead.

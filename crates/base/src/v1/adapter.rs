@@ -3,7 +3,7 @@
 use super::convert::Released;
 use super::runnable::{Replay, Runnable, Seeded};
 use splitbrain_core::node::monitor::Progress;
-use splitbrain_core::node::{Harness, Nanos};
+use splitbrain_core::node::{Harness, Nanos, NodeRole};
 use splitbrain_core::spec::measure::{Arguments, MeasureInfo};
 use splitbrain_engine::observe::availability::Availability;
 use splitbrain_scenario::{self as inner, Repeat, RunOptions, ScenarioError};
@@ -76,6 +76,10 @@ impl<P: Deref<Target: Runnable> + Send + Sync> inner::Runnable for Adapter<P> {
 
     fn declared(&self) -> &inner::Scenario {
         self.released.as_inner().map_or(self.scenario(), inner::Runnable::declared)
+    }
+
+    fn roles(&self) -> Vec<NodeRole> {
+        self.released.as_inner().map_or_else(Vec::new, inner::Runnable::roles)
     }
 
     fn probing_operations(&self) -> &'static [&'static str] {

@@ -194,6 +194,10 @@ macro_rules! runnable_by_inner {
         fn try_start(&self) -> Result<(), ScenarioError> {
             self.inner.try_start(None)
         }
+
+        fn as_inner(&self) -> Option<&dyn inner::Runnable> {
+            Some(&*self.inner)
+        }
     };
 }
 
