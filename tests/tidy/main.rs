@@ -157,7 +157,9 @@ fn decisions_are_made_without_chance_clock_thread_or_float() {
             for (name, why) in BANNED {
                 // A probability in JSON is read as a float. It does not affect the run itself.
                 let written = file.ends_with("random.rs") && line.contains("parse::<f64>");
-                assert!(!line.contains(name) || written, "{file}:{number}: {name}: {why}");
+                // A page gets the times of a finished run as the numbers of JavaScript.
+                let is_for_page = file.ends_with("transcript/packed.rs") && *name == "f64";
+                assert!(!line.contains(name) || written || is_for_page, "{file}:{number}: {name}: {why}");
             }
         }
     }

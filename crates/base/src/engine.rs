@@ -48,8 +48,8 @@ pub mod observe {
 pub mod run {
     pub use splitbrain_engine::run::interrupt;
 
-    /// Schedules: explicit lists of events that replace simulated time and random choices. Golden tests, counterexamples of
-    /// the exhaustive search, shrunk runs and manual experiments use the same format.
+    /// Schedules: explicit lists of events that replace simulated time and random choices. Golden tests,
+    /// counterexamples of the exhaustive search, shrunk runs and manual experiments use the same format.
     ///
     /// [`splitbrain_engine::run::schedule`](mod@splitbrain_engine::run::schedule) has the details.
     pub mod schedule {

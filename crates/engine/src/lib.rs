@@ -21,6 +21,7 @@ pub mod observe;
 pub mod overrides;
 pub mod run;
 mod schema;
+#[doc(hidden)]
 pub mod transcript;
 mod typed;
 pub mod units;

@@ -218,7 +218,7 @@ pub fn caveats(experiment: &Experiment, measured: &Measured) -> Vec<String> {
 /// Runs each control with the seeds of the experiment, and compares its samples with `measured`.
 ///
 /// # Errors
-/// Returns an error for the same reasons as [`measure()`](crate::measure()).
+/// Returns an error for the same reasons as [`measure()`].
 pub fn controls(
     experiment: &Experiment,
     measured: &Measured,

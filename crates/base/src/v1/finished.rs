@@ -27,7 +27,9 @@ pub struct Finished {
     pub twice: Option<Twice>,
 }
 
-convert_struct!(Finished = inner::Finished { verdict, summary, history, operations, measured; recording, twice; observations });
+convert_struct!(Finished = inner::Finished {
+    verdict, summary, history, operations, measured; recording, twice; observations
+});
 
 impl Finished {
     /// Returns whether the run ended without a violation of any invariant.

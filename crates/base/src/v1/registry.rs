@@ -74,7 +74,8 @@ pub fn explorable_entry<N: Protocol<Family: FamilySpec> + Explorable>(name: &'st
 }
 
 /// Creates the entry of a protocol whose nodes cannot be cloned, such as those that contain a library. The exhaustive
-/// search repeats the history of a node instead ([`Replayed`](crate::node::Replayed)), so it only covers the first few events.
+/// search repeats the history of a node instead ([`Replayed`](crate::node::Replayed)), so it only covers the first few
+/// events.
 ///
 /// # Panics
 /// Panics in the same cases as [`entry`].

@@ -48,8 +48,8 @@ pub mod run {
 
     /// Formats the report on a run: the verdict first, then the length, faults, clients, checks and digest.
     ///
-    /// If the command tried several seeds, `seeds` contains their range and the last one that ran. `verbose` also shows the
-    /// counters that are 0.
+    /// If the command tried several seeds, `seeds` contains their range and the last one that ran. `verbose` also shows
+    /// the counters that are 0.
     pub fn text(
         entry: &Entry,
         scenario: &Scenario,
@@ -98,8 +98,8 @@ pub mod claims {
 pub mod sweep {
     use super::*;
 
-    /// Formats the report on a sweep: the number of seeds, and each kind of failure with its shortest run and the command
-    /// to repeat it.
+    /// Formats the report on a sweep: the number of seeds, and each kind of failure with its shortest run and the
+    /// command to repeat it.
     pub fn text(entry: &Entry, scenario: &Scenario, report: &SweepReport) -> String {
         inner::sweep::text(&entry.to_inner(), &scenario.to_inner(), &report.to_inner())
     }
@@ -252,8 +252,8 @@ pub mod failure {
             self.to_inner().name()
         }
 
-        /// Returns the steps between which another run of the same scenario differs for the first time. Returns `None` if
-        /// all milestones agree.
+        /// Returns the steps between which another run of the same scenario differs for the first time. Returns `None`
+        /// if all milestones agree.
         pub fn differs(&self, recording: &Recording) -> Option<(u64, u64)> {
             self.to_inner().differs(&recording.to_inner())
         }

@@ -143,7 +143,8 @@ impl Scenario {
     /// Parses a scenario and applies `overrides`. Errors show `origin` as the name of the file.
     ///
     /// # Errors
-    /// If the text contains an error, or a role as a target. [`Simulation`](super::simulation::Simulation) knows the roles.
+    /// If the text contains an error, or a role as a target. [`Simulation`](super::simulation::Simulation) knows the
+    /// roles.
     pub fn parse(text: &str, origin: &str, overrides: &[String]) -> Result<Self, ScenarioError> {
         inner::Scenario::parse(text, origin, overrides).map(Released::from_inner)
     }

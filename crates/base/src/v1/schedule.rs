@@ -21,7 +21,7 @@ pub struct Line<O> {
 /// The step that a line describes.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ScheduleStep<O> {
-    /// A timer expires. Its name has the format of [`timer_name`].
+    /// A timer expires. Its name has the format of [`timer_name`](inner::timer_name).
     Fire(NodeId, String),
     /// A message arrives: sender, receiver, name.
     Deliver(NodeId, NodeId, MessageName),

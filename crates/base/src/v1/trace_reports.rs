@@ -47,7 +47,8 @@ pub mod trace {
         inner::trace::entry(&line.to_inner())
     }
 
-    /// Returns whether an event has a line with a time and a step. Other events are consequences of the one before them.
+    /// Returns whether an event has a line with a time and a step. Other events are consequences of the one before
+    /// them.
     pub fn begins_step(what: &TraceEvent) -> bool {
         inner::trace::begins_step(&what.to_inner())
     }
@@ -74,8 +75,8 @@ pub mod causes {
     /// Returns the numbers of the lines that begin the steps which explain the violation, in order.
     ///
     /// These are the steps that mention what the evidence names: a term, a request, a value. A name that appears almost
-    /// everywhere explains nothing, so the rarest names come first. Crashes, partitions and changes of roles between these
-    /// steps belong to the story too. Returns no lines if nothing is violated.
+    /// everywhere explains nothing, so the rarest names come first. Crashes, partitions and changes of roles between
+    /// these steps belong to the story too. Returns no lines if nothing is violated.
     pub fn story(recording: &Recording) -> Vec<usize> {
         inner::causes::story(&recording.to_inner())
     }
@@ -108,7 +109,7 @@ pub mod mermaid {
     /// Formats some lines of a trace. Returns the number of steps instead if there are too many.
     ///
     /// # Errors
-    /// If there are more than [`STEPS_MAX`] steps.
+    /// If there are more than `STEPS_MAX` steps.
     pub fn text(lines: &[&Line], nodes: u32) -> Result<String, usize> {
         inner::export::mermaid::text(&Vec::from_iter(&all_to_inner(lines.iter().copied())), nodes)
     }
@@ -224,8 +225,8 @@ pub mod why {
     convert_struct!(Explanation = inner::why::Explanation { steps, cycle; });
 
     impl Explanation {
-        /// Explains the failure of a recorded run from `seed`. Returns `None` if it does not fail. See [`needed_steps`] for
-        /// the other parameters.
+        /// Explains the failure of a recorded run from `seed`. Returns `None` if it does not fail. See `needed_steps`
+        /// for the other parameters.
         pub fn of(
             ready: &dyn Runnable,
             (seed, finished): (u64, &Finished),

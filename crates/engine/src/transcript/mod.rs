@@ -1,5 +1,4 @@
 //! The events of a trace in words, and packed for web pages.
-#![doc(hidden)]
 
 pub mod packed;
 pub mod row;
