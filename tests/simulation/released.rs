@@ -66,6 +66,15 @@ fn types_build_every_kind_of_fault() {
 }
 
 #[test]
+fn a_target_must_fit_its_kind() {
+    for (mut fault, _) in all_kinds() {
+        fault.target = fault.target.xor(Some(Target::All));
+        let error = Scenario::builder("raft", 3).fault(fault.at(SECOND)).build().unwrap_err();
+        assert!(error.problems[0].message.ends_with("a target"), "{error}");
+    }
+}
+
+#[test]
 fn the_released_enum_keeps_every_kind() {
     for (fault, _) in all_kinds() {
         let mut fault = fault.at(SECOND);

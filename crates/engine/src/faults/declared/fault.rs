@@ -1,9 +1,9 @@
 //! A declared fault: what all kinds have in common.
 
-use super::kinds::Written;
+use super::kinds::{KINDS, Written};
 use super::{Crash, Degrade, Heal, Hold, Kind, Length, Partition, Party, Shape, Target, Timing};
 use schemars::{JsonSchema, Schema, SchemaGenerator};
-use serde::{Deserialize, Serialize};
+use serde::{Deserialize, Serialize, Serializer, ser::Error};
 use serde_json::{Map, Value};
 use splitbrain_core::node::{Nanos, Span};
 use splitbrain_core::spec::pattern::Pattern;
@@ -12,8 +12,8 @@ use std::borrow::Cow;
 /// A fault declared in a scenario.
 ///
 /// Make a fault of nodes with the method `on` of its kind, such as [`Crash::on`], and one of links with `Fault::from`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(from = "Written", into = "Written")]
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
+#[serde(from = "Written")]
 #[non_exhaustive]
 pub struct Fault {
     /// The name by which expectations refer to the fault.
@@ -143,6 +143,19 @@ impl From<Hold> for Fault {
 impl From<Degrade> for Fault {
     fn from(degrade: Degrade) -> Self {
         Fault::new(None, Kind::Degrade(degrade))
+    }
+}
+
+impl Serialize for Fault {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        // A user can change the target and the kind separately.
+        let word = self.kind.word();
+        let takes_target = KINDS.iter().any(|kind| kind.word == word && kind.keys.contains(&"target"));
+        match self.target {
+            None if takes_target => Err(S::Error::custom(format!("`{word}` needs a target"))),
+            Some(_) if !takes_target => Err(S::Error::custom(format!("`{word}` takes a shape instead of a target"))),
+            _ => Written::from(self.clone()).serialize(serializer),
+        }
     }
 }
 
