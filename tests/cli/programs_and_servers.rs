@@ -66,7 +66,9 @@ fn an_override_can_have_either_spelling() {
         ("maelstrom", "config.environment.A=x", "env", json!({ "A": "x" })),
         ("maelstrom", "config.isolation=causal", "consistency_models", json!(["causal"])),
     ] {
-        for config in [of_program(), of_server()] {
+        let mut as_one_line = of_server();
+        as_one_line["command"] = json!("./node 'a b'");
+        for config in [of_program(), of_server(), as_one_line] {
             assert_eq!(loaded(&scenario(protocol, &config), &[change]).unwrap()["config"][key], expected, "{change}");
         }
     }
@@ -88,6 +90,7 @@ fn a_key_without_a_clear_meaning_is_an_error() {
         ("maelstrom", json!({ "command": 5 }), "expected a command"),
         ("maelstrom", json!({ "command": "a > log" }), "no shell runs"),
         ("maelstrom", json!({ "command": "a ${name}" }), "only servers"),
+        ("maelstrom", json!({ "environment": { "A": "${name}" } }), "only servers"),
     ] {
         let error = loaded(&scenario(protocol, &config), &[]).unwrap_err();
         assert!(error.contains(part), "{config}: {error}");

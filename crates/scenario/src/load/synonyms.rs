@@ -83,7 +83,16 @@ impl Rewriter<'_> {
     /// Moves the value of a synonym to the protocol's own key, in the form of that key.
     fn convert(&self, config: &mut Map<String, Value>, synonym: &str, own: &str, place: &str) -> Result<(), String> {
         let Some(value) = config.remove(synonym) else { return Ok(()) };
-        let converted = match (synonym, value, config.remove(own)) {
+        let former = match config.remove(own) {
+            // `bin` and `args` each replace a part of the command, so they need its words.
+            Some(Value::String(line)) if own == "command" => Some(json!(split_command(&line)?)),
+            other => other,
+        };
+
+        let converted = match (synonym, value, former) {
+            ("command" | "environment", value, _) if value.to_string().contains("${") => {
+                return Err("has a placeholder, which only servers support".to_owned());
+            }
             ("command", command, _) => {
                 let words = words_of(command)?;
                 let (program, arguments) = words.split_first().ok_or("is empty: expected a program")?;
@@ -120,7 +129,6 @@ impl Rewriter<'_> {
 
 fn words_of(command: Value) -> Result<Vec<Value>, String> {
     match command {
-        _ if command.to_string().contains("${") => Err("has a placeholder, which only servers support".to_owned()),
         Value::String(line) => Ok(split_command(&line)?.into_iter().map(Value::from).collect()),
         Value::Array(words) => Ok(words),
         other => Err(format!("found {other}, expected a command as a string or as a list of strings")),
