@@ -4,5 +4,5 @@
           # shellcheck disable=SC1003,SC1112,SC2016,SC2088
           programs=(%PROGRAMS%)
           for program in "${programs[@]}"; do
-            [[ -e "$program" ]] || command -v "$program" || { echo "::error::install $program in this step"; exit 2; }
+            [[ -f "$program" ]] || command -v "$program" || { echo "::error::install $program in this step"; exit 2; }
           done
