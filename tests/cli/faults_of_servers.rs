@@ -101,3 +101,21 @@ fn mistakes_in_these_faults_are_named() {
         project.expect(&format!("validate {scenario} --set faults=[{fault}]"), 2, part);
     }
 }
+
+#[test]
+fn mistakes_in_the_orders_of_a_schedule_are_named() {
+    let config = json!({ "command": "sleep 9", "driver": "cat", "actions": { "compact": "true" } });
+    for (order, part) in [("action compcat", "`compact`"), (r#"flip 7 "../a""#, "data folder"), ("halt", "`stop`")] {
+        let scenario =
+            json!({ "protocol": "servers", "nodes": 1, "config": config, "schedule": [format!("order n1 {order}")] });
+        Project::of("wrong orders", scenario, json!({})).expect("validate s.json", 2, part);
+    }
+}
+
+#[test]
+#[ignore = "needs namespaces"]
+fn an_order_keeps_its_released_json() {
+    let changes = json!({ "faults": [{ "stop": { "at": "1s", "target": "n1", "for": "1s" } }] });
+    let project = server("order as JSON", "exec sleep 99", changes);
+    project.expect("trace s.json --format json", 0, r#""timer":"Order(stop)""#);
+}

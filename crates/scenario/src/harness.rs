@@ -2,8 +2,10 @@
 
 use crate::{Problem, ScenarioFile};
 use splitbrain_core::node::Harness;
+use splitbrain_core::node::external::NamedAction;
+use splitbrain_core::node::order::Order;
 use splitbrain_core::spec::names::unknown;
-use splitbrain_engine::faults::declared::{Fault, Kind, Target};
+use splitbrain_engine::faults::declared::{Fault, Kind, Target, check_pattern};
 
 pub(crate) fn problems(file: &ScenarioFile, harness: &Harness) -> Vec<Problem> {
     let unseen = harness.hides_leaders.filter(|_| file.expect.leader_within.is_some());
@@ -38,18 +40,34 @@ fn impossible_on_machine(fault: &Fault, harness: &Harness, key: &str) -> Option<
         return Some(Problem::at(key, "only the protocol `servers` has this fault"));
     }
     let Kind::Action(wanted) = &fault.kind else { return None };
-    let (name, actions) = (&wanted.run, &harness.abilities.actions);
-    let names: Vec<&str> = actions.iter().map(|action| action.name.as_str()).collect();
+    let name = &wanted.run;
 
-    let lasts = actions.iter().find(|action| action.name == *name).map(|action| action.lasts);
-    let (inner, why) = match (lasts, fault.timing.length) {
-        (None, _) if names.is_empty() => ("run", format!("found `{name}`, but `config.actions` is empty")),
-        (None, _) => ("run", unknown("action", name, &names)),
-        (Some(true), None) => ("run", format!("`{name}` has `rejoin`: expected a time or `forever` in `for`")),
-        (Some(false), Some(_)) => ("for", format!("`{name}` has no `rejoin`, so it ends by itself: leave `for` out")),
-        (Some(_), _) => return None,
+    let (inner, why) = match (find_action(name, harness).map(|action| action.lasts), fault.timing.length) {
+        (Err(why), _) => ("run", why),
+        (Ok(true), None) => ("run", format!("`{name}` has `rejoin`: expected a time or `forever` in `for`")),
+        (Ok(false), Some(_)) => ("for", format!("`{name}` has no `rejoin`, so it ends by itself: leave `for` out")),
+        (Ok(_), _) => return None,
     };
     Some(Problem::at(format!("{key}.{inner}"), why))
+}
+
+fn find_action<'h>(name: &str, harness: &'h Harness) -> Result<&'h NamedAction, String> {
+    let actions = &harness.abilities.actions;
+    if actions.is_empty() {
+        return Err(format!("found `{name}`, but `config.actions` is empty"));
+    }
+
+    let names: Vec<&str> = actions.iter().map(|action| action.name.as_str()).collect();
+    actions.iter().find(|action| action.name == name).ok_or_else(|| unknown("action", name, &names))
+}
+
+/// Checks an order in a schedule like its fault. A machine would decline a wrong one without a word.
+pub(crate) fn check_order(order: Order, harness: &Harness) -> Result<(), String> {
+    match order {
+        Order::Stop => Ok(()),
+        Order::Act(name) => find_action(name, harness).map(drop),
+        Order::Damage { files, .. } => check_pattern(files),
+    }
 }
 
 /// Finds a line of the script whose operation belongs to another workload.

@@ -269,6 +269,12 @@ fn parse_lines(
     for (place, line) in lines.iter().enumerate() {
         let key = format!("schedule[{place}]");
         match catch_panic(|| schedule::parse_with(line, file.nodes, protocol.parse_op)) {
+            Ok(Ok(Line { what: schedule::ScheduleStep::Order(_, order), .. }))
+                if harness.runs_servers
+                    && let Err(why) = crate::harness::check_order(order, harness) =>
+            {
+                wrong.push(Problem::at(key, why));
+            }
             Ok(Ok(line)) => parsed.push(line),
             Ok(Err(why)) => wrong.push(Problem::at(key, why)),
             Err(panic) => wrong.push(panicked(file, key, "reads this line", panic)),

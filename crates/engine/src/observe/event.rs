@@ -53,10 +53,11 @@ pub enum TraceEvent {
         /// The name of the timer.
         timer: String,
     },
-    /// Start of a step: a fault asked something of the node's machine.
+    /// Start of a step: a fault asked something of the node's machine. The released JSON lists this among the timers.
+    #[serde(rename = "fired")]
     Ordered {
         /// What it asked for.
-        #[serde(serialize_with = "as_text")]
+        #[serde(rename = "timer", serialize_with = "as_timer")]
         order: Order,
     },
     /// Start of a step: a client's request arrived.
@@ -268,4 +269,8 @@ impl Display for FaultNote {
 
 fn as_text<S: Serializer>(value: &dyn Display, serializer: S) -> Result<S::Ok, S::Error> {
     serializer.collect_str(value)
+}
+
+fn as_timer<S: Serializer>(order: &Order, serializer: S) -> Result<S::Ok, S::Error> {
+    serializer.collect_str(&format_args!("Order({order})"))
 }

@@ -58,7 +58,7 @@ impl Failpoint {
 }
 
 /// Rejects a pattern that no file of the data folder can match.
-pub(super) fn check_pattern(pattern: &str) -> Result<(), String> {
+pub fn check_pattern(pattern: &str) -> Result<(), String> {
     if pattern.split('/').any(|part| ["", ".."].contains(&part)) {
         return Err(format!(
             "found `{pattern}`, expected a pattern for paths within the data folder, such as `wal/*.log`"

@@ -16,6 +16,7 @@ mod timing;
 
 pub use clock::{ClockChange, Ppm, Shift, Strobe};
 pub use crash::{RestartDisk, Unsynced};
+pub use failpoint::check_pattern;
 pub use fault::{Fault, KindInfo};
 pub use inside::{Count, Inside};
 pub use kinds::*;
