@@ -8,7 +8,7 @@ use splitbrain::node::{Chance, Nanos, NodeId};
 use splitbrain::protocols::raft::Raft;
 use splitbrain::registry::entry;
 use splitbrain::report::checker::{CheckOptions, check_file};
-use splitbrain::report::{selection::Selection, shrunk};
+use splitbrain::report::{selection::Selection, shrunk, trace::begins_step};
 use splitbrain::scenario::{Expect, Finished, Parting, Scenario, SeedRange, Seeded, Simulation, VerdictKind};
 use splitbrain::search::swarm::{Choices, Swarm};
 use splitbrain::search::sweep::{Repeat, sweep};
@@ -91,11 +91,11 @@ fn the_released_enum_keeps_every_kind() {
 fn a_change_to_a_released_scenario_reaches_the_run() {
     let mut scenario = raft_with(Request::new("get k1").on(NodeId::new(0)).at(SECOND));
     let ReleasedFault::Crash(request) = &mut scenario.file.faults[0] else { panic!("it was released as a crash") };
-    request.target = Target::Leader;
+    request.target = NodeId::new(1).into();
     request.at = Some((SECOND * 2).into());
 
     let digest = |scenario| Simulation::<Raft>::of(scenario).unwrap().run().summary.digest;
-    assert_eq!(digest(scenario), digest(raft_with(Request::new("get k1").on(Target::Leader).at(SECOND * 2))));
+    assert_eq!(digest(scenario), digest(raft_with(Request::new("get k1").on(NodeId::new(1)).at(SECOND * 2))));
 }
 
 #[test]
@@ -120,8 +120,11 @@ fn a_released_recording_keeps_what_its_events_mean() {
     let timeline = shrunk::timeline(&recording).join("\n");
     assert!(timeline.contains("Elected") && !timeline.contains("Voted"), "{timeline}");
 
+    // A selection also has the first line of each step.
+    let mut selected = Selection { facts: true, ..Selection::default() }.of(&recording);
+    selected.retain(|line| !begins_step(&line.what));
     let facts = recording.lines.iter().filter(|line| matches!(line.what, TraceEvent::Fact { .. }));
-    assert_eq!(Selection { facts: true, ..Selection::default() }.of(&recording), Vec::from_iter(facts));
+    assert_eq!(selected, Vec::from_iter(facts));
 }
 
 /// The variants depend on a method that only the inner trait has.
