@@ -33,7 +33,7 @@ pub(super) fn by_path(path: &[&str]) -> Option<&'static str> {
         [.., "plant"] => r#"{ "at": "1s", "bugs": ["vote-not-persisted"] }"#,
         [.., "plant", "bugs"] => r#"["vote-not-persisted"]"#,
         ["faults", "request"] => r#"{ "at": "1s", "target": "n1", "op": "get k1" }"#,
-        ["faults", "restart" | "resume" | "heal"] => r#"{ "at": "2s", "target": "n1" }"#,
+        ["faults", "heal"] => r#"{ "at": "2s", "target": "n1" }"#,
         [.., "timer"] => r#""Election""#,
         [.., "bin"] => r#""./node.py""#,
         [.., "args"] => r#"["--verbose"]"#,
@@ -87,10 +87,14 @@ fn made_up_object(form: &Value, definitions: &Value) -> Value {
         Some(required) => required.contains(&json!(name)),
         None => keys.keys().find(|key| *key != "bugs") == Some(name),
     };
-    keys.iter()
-        .filter(|(name, _)| is_shown(name))
-        .map(|(name, key)| (name.clone(), made_up(key, definitions)))
-        .collect()
+    let shown = keys.iter().filter(|(name, _)| is_shown(name));
+    let mut object: Value = shown.map(|(name, key)| (name.clone(), made_up(key, definitions))).collect();
+
+    // A fault needs one of its triggers, although the schema requires none.
+    if keys.contains_key("whenever") {
+        object["at"] = json!("2s");
+    }
+    object
 }
 
 /// Returns the text that the description of a type or a key quotes.
