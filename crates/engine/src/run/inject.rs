@@ -22,7 +22,8 @@ impl TimedRun<'_> {
             return self.transport.awaiting_leader.push(planned);
         };
 
-        let Planned { fault, length, mut action, .. } = self.plan[planned].clone();
+        let Planned { fault, length, .. } = self.plan[planned];
+        let mut action = self.plan[planned].action.clone();
         self.faults[fault].applied += 1;
         self.first_fault.get_or_insert((self.cluster.now, self.transport.network.traffic.lost));
         if let Some(recording) = &mut self.cluster.recording {
@@ -42,7 +43,7 @@ impl TimedRun<'_> {
             self.make_lasting(planned, action.clone(), &nodes);
         }
         self.machines.begin(planned, length);
-        self.note_injection(fault, &action, &nodes, true);
+        self.note_injection(planned, &nodes, true);
         self.narrate_injection(planned, &action, &nodes);
         self.blocks_from_now(planned, &nodes);
 
@@ -204,7 +205,6 @@ impl TimedRun<'_> {
         if !self.machines.end(planned) {
             return;
         }
-        let Planned { fault, action, .. } = self.plan[planned].clone();
         self.blocks_no_more(planned);
         self.release(planned);
         self.cluster.narrate(|chronicle, now| chronicle.fault_ends(now, planned));
@@ -216,7 +216,7 @@ impl TimedRun<'_> {
         self.heal_clients(planned);
         let ended = self.transport.active_faults.end(planned, |_| true);
         let nodes: Vec<NodeId> = ended.iter().map(|active| active.node).collect();
-        self.note_injection(fault, &action, &nodes, false);
+        self.note_injection(planned, &nodes, false);
         self.on_healed_nodes(ended);
     }
 
@@ -251,7 +251,8 @@ impl TimedRun<'_> {
     }
 
     /// Adds a fault to the trace if no step would show it.
-    fn note_injection(&mut self, fault: usize, action: &Action, nodes: &[NodeId], begins: bool) {
+    fn note_injection(&mut self, planned: usize, nodes: &[NodeId], begins: bool) {
+        let Planned { fault, ref action, .. } = self.plan[planned];
         let is_shown = match action {
             Action::Hold(_) | Action::Degrade(_) | Action::Order { lasts: true, .. } => false,
             Action::Node(node_fault) => node_fault.is_of_clock(),
