@@ -116,6 +116,6 @@ fn mistakes_in_the_orders_of_a_schedule_are_named() {
 #[ignore = "needs namespaces"]
 fn an_order_keeps_its_released_json() {
     let changes = json!({ "faults": [{ "stop": { "at": "1s", "target": "n1", "for": "1s" } }] });
-    let project = server("order as JSON", "exec sleep 99", changes);
+    let project = server("order as JSON", "echo up; exec sleep 99", changes);
     project.expect("trace s.json --format json", 0, r#""timer":"Order(stop)""#);
 }
