@@ -2,10 +2,9 @@
 
 use super::convert::{Released, convert_struct};
 use super::experiment::Experiment;
-use super::finished::Finished;
 use super::profile::Profile;
 use splitbrain_experiment::profile::{ProfilePoint, ProfiledRun};
-use splitbrain_experiment::{Bound, ControlFinding, Drawn, Finding, Measured};
+use splitbrain_experiment::{Bound, ControlFinding, Finding, Measured};
 use splitbrain_report as inner;
 use std::path::PathBuf;
 
@@ -85,7 +84,9 @@ pub mod profiled {
 pub mod chart {
     use super::charted::Results;
     use super::*;
+    use crate::v1::finished::Finished;
     use inner::chart::{Files, Style};
+    use splitbrain_experiment::Drawn;
 
     /// Creates the same chart with the results of its controls in the caption.
     ///
