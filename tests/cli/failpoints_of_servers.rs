@@ -157,7 +157,9 @@ fn the_hunt_strikes_again_during_a_recovery() {
 #[test]
 #[ignore = "needs a C compiler and namespaces"]
 fn the_hunt_goes_on_past_a_known_failure() {
-    let project = register("known", "gap growth", json!({}));
+    // The growth of an empty table is safe. Which growth the hunt tries depends on the host, so none may be that one.
+    let files = json!({ "table": "\0".repeat(8), "value": "" });
+    let project = register("known", "gap growth", json!({ "config": { "files": files } }));
     let hunt = || project.expect("hunt s.json --no-shrink --failures found", 1, "new        found/");
     let causes = |report: String| ["the value is gone", "the table is too short"].map(|cause| report.contains(cause));
     assert!(causes(hunt()).contains(&false));
