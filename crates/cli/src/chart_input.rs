@@ -8,7 +8,7 @@ use crate::open::open;
 use crate::output::{Failure, instead, warn_once};
 use crate::read::{self, Kind};
 use crate::set_aside;
-use serde_json::{Value, json};
+use serde_json::{Map, Value, json};
 use splitbrain_core::spec::names::nearest;
 use splitbrain_experiment::{Experiment, ExperimentFile};
 use splitbrain_registry::find;
@@ -89,6 +89,12 @@ fn of_file(catalog: &Catalog, path: &Path, args: &ChartArgs) -> Result<Input, Fa
         apply_override(&mut scenario, change).map_err(|problem| Failure::Bad(format!("--set: {}", problem.message)))?;
     }
     strict.file.scenario = scenario.as_object().cloned().unwrap_or_default();
+    strict.file.rate = args.load.rate.or(strict.file.rate);
+    strict.file.deadline = args.load.deadline.or(strict.file.deadline);
+    strict.file.operation = args.operation.clone().or(strict.file.operation);
+    if let Some(name) = &args.statistic {
+        strict.file.statistic = serde_json::from_value(json!(name)).ok();
+    }
 
     let seeds = in_block(args.seeds.unwrap_or(strict.file.seeds), args.block)?;
     let experiment =
@@ -100,6 +106,17 @@ fn of_file(catalog: &Catalog, path: &Path, args: &ChartArgs) -> Result<Input, Fa
         })?;
     let (command, text) = (repeat(&[&experiment.origin], args), format!("{:#}\n", json!(experiment.file)));
     Ok(Input { stem: last_part(&experiment.id).to_owned(), command, text, experiment, sources })
+}
+
+/// Returns the keys of an experiment that options of the same name set.
+fn keys_of_options(args: &ChartArgs) -> Map<String, Value> {
+    let keys = [
+        ("rate", json!(args.load.rate)),
+        ("deadline", json!(args.load.deadline)),
+        ("operation", json!(args.operation)),
+        ("statistic", json!(args.statistic)),
+    ];
+    keys.into_iter().filter(|(_, value)| !value.is_null()).map(|(key, value)| (key.to_owned(), value)).collect()
 }
 
 /// Returns the workload for which textbooks count the messages of a commit: one transaction at a time, at all sites.
@@ -140,9 +157,10 @@ fn of_scenarios(catalog: &Catalog, paths: &[PathBuf], args: &ChartArgs) -> Resul
     let with_section =
         |text: &String| text.split_once('=').map_or(text.clone(), |(path, list)| format!("{}={list}", full_path(path)));
     let vary: Vec<String> = args.vary.iter().map(with_section).collect();
+    let named: Vec<String> = vary.iter().cloned().chain(set.iter().map(with_section)).collect();
     let written = |(name, scenario): &(String, Scenario)| {
         let name = if scenarios.len() == 1 { &scenario.file.protocol } else { name };
-        (name.clone(), without_defaults(scenario.to_json(), &vary))
+        (name.clone(), without_defaults(scenario.to_json(), &named))
     };
     let command = repeat(&origins, args);
     let seeds = in_block(args.seeds.unwrap_or(Sketch::SEEDS), args.block)?;
@@ -155,6 +173,7 @@ fn of_scenarios(catalog: &Catalog, paths: &[PathBuf], args: &ChartArgs) -> Resul
         set: &crashes,
         applied: &set,
         seeds,
+        keys: keys_of_options(args),
     };
     let text = sketch.text()?;
 
@@ -248,14 +267,23 @@ pub(crate) fn named_scenarios(
     Ok(scenarios.iter().map(|scenario| (name(scenario), scenario.clone())).collect())
 }
 
-/// Returns a scenario as JSON without the sections that only have default values, unless a varied path leads into them.
-fn without_defaults(mut scenario: Value, vary: &[String]) -> Value {
+/// Returns a scenario as JSON without the sections that only have default values, unless the user has named a path in
+/// them.
+fn without_defaults(mut scenario: Value, named: &[String]) -> Value {
     let least = json!({ "about": "", "protocol": "", "nodes": 0 });
     let defaults = serde_json::from_value::<ScenarioFile>(least).map(|defaults| json!(defaults)).unwrap_or_default();
     if let Some(keys) = scenario.as_object_mut() {
         keys.retain(|key, value| {
-            key == "about" || defaults[key] != *value || vary.iter().any(|text| text.starts_with(key))
+            key == "about" || defaults[key] != *value || named.iter().any(|text| text.starts_with(key))
         });
+    }
+
+    // An experiment that names its clients keeps them, so the default must not look like a choice.
+    let names_clients = named.iter().any(|text| text.starts_with("workload.clients="));
+    if let Some(workload) = scenario.get_mut("workload").and_then(Value::as_object_mut) {
+        if !names_clients && workload.get("clients") == defaults["workload"].get("clients") {
+            workload.remove("clients");
+        }
     }
     scenario
 }
@@ -282,6 +310,10 @@ fn repeat(origins: &[&str], args: &ChartArgs) -> String {
     ] {
         words.extend(values.iter().map(|value| format!("{option} {}", quoted(value))));
     }
+    words.extend(args.load.rate.map(|rate| format!("--rate {rate}")));
+    words.extend(args.load.deadline.map(|deadline| format!("--deadline {deadline}")));
+    words.extend(args.operation.as_ref().map(|kind| format!("--operation {}", quoted(kind))));
+    words.extend(args.statistic.as_ref().map(|name| format!("--statistic {name}")));
     words.join(" ")
 }
 

@@ -29,6 +29,8 @@ pub(crate) struct Sketch<'a> {
     /// The other overrides. The scenarios already contain them.
     pub applied: &'a [String],
     pub seeds: SeedRange,
+    /// Further keys of the file.
+    pub keys: Map<String, Value>,
 }
 
 impl Sketch<'_> {
@@ -60,8 +62,8 @@ impl Sketch<'_> {
             [(path, _), ..] => format!("How does {} affect {names}?", title(path)),
         };
         let mut below = Value::Null;
-        for (name, metric) in plots[1..].iter().rev() {
-            let next = std::mem::replace(&mut below, json!({ "metric": metric, "statistic": statistic(name) }));
+        for (_, metric) in plots[1..].iter().rev() {
+            let next = std::mem::replace(&mut below, json!({ "metric": metric }));
             if !next.is_null() {
                 below["below"] = next;
             }
@@ -76,13 +78,16 @@ impl Sketch<'_> {
             ("seeds", json!(self.seeds)),
             ("from", json!(self.crash_time(&axes))),
             ("metric", plots[0].1.clone()),
-            ("statistic", json!(statistic(&plots[0].0))),
             ("laws", self.laws()),
             ("below", below),
             ("chart", json!(chart)),
         ];
-        let head =
-            keys.iter().filter(|(_, value)| !value.is_null()).map(|(key, value)| format!("  \"{key}\": {value},\n"));
+        let further = self.keys.iter().map(|(key, value)| (key.as_str(), value.clone()));
+        let head = keys
+            .into_iter()
+            .chain(further)
+            .filter(|(_, value)| !value.is_null())
+            .map(|(key, value)| format!("  \"{key}\": {value},\n"));
         let scenario = self.scenarios[0].1.as_object().into_iter().flatten();
         let lines: Vec<String> = scenario.map(|(key, value)| format!("    \"{key}\": {value}")).collect();
         Ok(format!("{{\n{}  \"scenario\": {{\n{}\n  }}\n}}\n", head.collect::<String>(), lines.join(",\n")))
@@ -171,11 +176,6 @@ impl Sketch<'_> {
 fn difference(base: &Value, scenario: &Value) -> Map<String, Value> {
     let keys = [base, scenario].into_iter().filter_map(Value::as_object).flat_map(Map::keys);
     keys.filter(|key| base[key] != scenario[key]).map(|key| (key.clone(), scenario[key].clone())).collect()
-}
-
-/// Returns how the runs of a metric are combined. If one run in three loses data or blocks, a median would hide it.
-fn statistic(metric: &str) -> &'static str {
-    if ["data-loss", "lost-appends", "in-doubt"].contains(&metric) { "max" } else { "median" }
 }
 
 fn title(path: &str) -> &str {

@@ -44,6 +44,7 @@ pub(crate) fn run(catalog: &Catalog, args: &NewArgs) -> Result<u8, Failure> {
         set: &[],
         applied: &[],
         seeds: Sketch::SEEDS,
+        keys: serde_json::Map::new(),
     }
     .text()?;
     write_as(Kind::Experiment, &text, args.out.as_deref())

@@ -16,7 +16,7 @@ pub fn caveats(experiment: &Experiment, measured: &Measured) -> Vec<String> {
         let title = plot.file.measured.clone().unwrap_or_else(|| plot.file.metric.title());
         let has_intervals = matches!(plot.file.chart, ChartKind::Line | ChartKind::Step | ChartKind::Bars);
         let needs_intervals = has_intervals && !plot.file.metric.finds_maximum();
-        let found = caveats_of(&measured.samples, plot.file.statistic, needs_intervals);
+        let found = caveats_of(&measured.samples, plot.file.statistic(), needs_intervals);
         let prefix = if experiment.below.is_some() { format!("{title}: ") } else { String::new() };
         sentences.extend(found.into_iter().map(|sentence| format!("{prefix}{sentence}")));
     }

@@ -130,7 +130,7 @@ fn first_change(
 /// Describes the difference between two sets of samples from the same seeds, if it is both large and systematic.
 fn change(file: &ExperimentFile, before: &[Sample], after: &[Sample]) -> Option<String> {
     let [old, new] =
-        [before, after].map(|samples| estimate(samples, file.statistic).map(|found| file.shown(found.value)));
+        [before, after].map(|samples| estimate(samples, file.statistic()).map(|found| file.shown(found.value)));
     let (old, new) = (old?, new?);
 
     // The sign test: if the control had no effect, a run would rise as often as fall.

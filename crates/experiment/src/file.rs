@@ -45,9 +45,18 @@ pub struct ExperimentFile {
     /// The title of the measured value in the chart. By default, this is the name of the metric.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub measured: Option<String>,
-    /// How the amounts of many runs are combined into one number.
-    #[serde(default)]
-    pub statistic: Statistic,
+    /// The requests per second of the open load.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub rate: Option<f64>,
+    /// The time within which a request must succeed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub deadline: Option<Nanos>,
+    /// The only kind of request that counts, such as `write`. By default, all count.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub operation: Option<String>,
+    /// How the amounts of many runs are combined into one number. The default depends on the metric.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub statistic: Option<Statistic>,
     /// The unit in which times are shown, instead of milliseconds.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub times: Option<Multiple>,
@@ -258,6 +267,11 @@ impl LawLine {
 }
 
 impl ExperimentFile {
+    /// Returns how the amounts of many runs are combined into one number.
+    pub fn statistic(&self) -> Statistic {
+        self.statistic.unwrap_or(Statistic::Median)
+    }
+
     /// Returns the number by which measured values are divided for the chart.
     pub fn scale(&self) -> f64 {
         match (self.metric.unit(), &self.times) {

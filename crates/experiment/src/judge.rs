@@ -54,7 +54,7 @@ pub fn drawn(experiment: &Experiment, measured: &Measured) -> Vec<Drawn> {
         x: point.x,
         y: point.y,
         nodes: experiment.nodes(point),
-        estimate: estimate(samples, experiment.file.statistic).map(|found| shown(&experiment.file, found)),
+        estimate: estimate(samples, experiment.file.statistic()).map(|found| shown(&experiment.file, found)),
     };
     points.iter().map(one).collect()
 }

@@ -199,7 +199,7 @@ fn below(
         return Err(strict.error(vec![Problem::at("below", "a second plot needs a chart of lines, steps or bars")]));
     }
     let mut file = ExperimentFile { metric, measured, laws, below: below.map(|plot| *plot), ..strict.file.clone() };
-    file.statistic = statistic.unwrap_or(file.statistic);
+    file.statistic = statistic.or(file.statistic);
     file.controls.clear();
     let kept: Vec<String> = all_laws(&file).map(|line| line.name.clone()).collect();
     file.tolerances.retain(|name, _| kept.contains(name));

@@ -31,6 +31,8 @@ pub struct Experiment {
     /// The experiment of the second plot.
     pub below: Option<Box<Experiment>>,
     entries: Vec<splitbrain_registry::Entry>,
+    /// The file with the keys that were added after the release.
+    whole_file: inner::ExperimentFile,
 }
 
 /// A point of the chart: a scenario that is run from every seed.
@@ -63,7 +65,8 @@ impl Experiment {
         Experiment {
             id: inner.id,
             origin: inner.origin,
-            file: Released::from_inner(inner.file),
+            file: Released::from_inner(inner.file.clone()),
+            whole_file: inner.file,
             xs: inner.xs,
             ys: inner.ys,
             points: inner.points.into_iter().map(Point::from_inner).collect(),
@@ -76,7 +79,7 @@ impl Experiment {
         inner::Experiment {
             id: self.id.clone(),
             origin: self.origin.clone(),
-            file: self.file.to_inner(),
+            file: self.file.to_inner_with(&self.whole_file),
             xs: self.xs.clone(),
             ys: self.ys.clone(),
             points: self.points.iter().map(Point::to_inner).collect(),

@@ -70,13 +70,77 @@ pub struct ExperimentFile {
     pub below: Option<Plot>,
 }
 
-convert_struct!(ExperimentFile = inner::ExperimentFile {
-    schema, question, about, source, scenario, series, x, y, seeds, from, measured, statistic, times, chart, log,
-    laws, tolerances, controls;
-    metric, below
-});
+impl Released for ExperimentFile {
+    type Inner = inner::ExperimentFile;
+
+    fn from_inner(inner: Self::Inner) -> Self {
+        ExperimentFile {
+            statistic: inner.statistic(),
+            schema: inner.schema,
+            question: inner.question,
+            about: inner.about,
+            source: inner.source,
+            scenario: inner.scenario,
+            series: inner.series,
+            x: inner.x,
+            y: inner.y,
+            seeds: inner.seeds,
+            from: inner.from,
+            measured: inner.measured,
+            times: inner.times,
+            chart: inner.chart,
+            log: inner.log,
+            laws: inner.laws,
+            tolerances: inner.tolerances,
+            controls: inner.controls,
+            metric: Released::from_inner(inner.metric),
+            below: Released::from_inner(inner.below),
+        }
+    }
+
+    fn to_inner(&self) -> Self::Inner {
+        inner::ExperimentFile {
+            schema: self.schema.clone(),
+            question: self.question.clone(),
+            about: self.about.clone(),
+            source: self.source.clone(),
+            scenario: self.scenario.clone(),
+            series: self.series.clone(),
+            x: self.x.clone(),
+            y: self.y.clone(),
+            seeds: self.seeds,
+            from: self.from,
+            measured: self.measured.clone(),
+            times: self.times.clone(),
+            chart: self.chart,
+            log: self.log,
+            laws: self.laws.clone(),
+            tolerances: self.tolerances.clone(),
+            controls: self.controls.clone(),
+            metric: self.metric.to_inner(),
+            below: self.below.to_inner(),
+            statistic: Some(self.statistic),
+            rate: None,
+            deadline: None,
+            operation: None,
+        }
+    }
+}
 
 impl ExperimentFile {
+    /// Returns the inner file, with the keys of `whole` for which this type has no field.
+    pub(super) fn to_inner_with(&self, whole: &inner::ExperimentFile) -> inner::ExperimentFile {
+        let mut file = self.to_inner();
+        // The field has a statistic even if the file names none.
+        if self.statistic == whole.statistic() {
+            file.statistic = whole.statistic;
+        }
+        file.rate = whole.rate;
+        file.deadline = whole.deadline;
+        file.operation.clone_from(&whole.operation);
+        file
+    }
+
     /// Returns the number by which measured values are divided for the chart.
     pub fn scale(&self) -> f64 {
         self.to_inner().scale()

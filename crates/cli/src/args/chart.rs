@@ -2,6 +2,7 @@
 
 use super::{Settings, Spread};
 use clap::Args;
+use splitbrain_core::node::Nanos;
 use std::path::PathBuf;
 
 #[derive(Debug, Default, Args)]
@@ -23,6 +24,14 @@ pub(crate) struct ChartArgs {
     /// [default: availability]
     #[arg(long, value_name = "METRIC")]
     pub measure: Vec<String>,
+    #[command(flatten)]
+    pub load: OpenLoad,
+    /// Count only requests of this kind, such as `write` [default: all]
+    #[arg(long, value_name = "KIND")]
+    pub operation: Option<String>,
+    /// How the times or counts of many runs are combined [default: depends on the metric]
+    #[arg(long, value_name = "NAME", value_parser = ["median", "mean", "max"])]
+    pub statistic: Option<String>,
     /// Draw a formula of `x` and the number of nodes `n` in the first plot, such as `1/n`. Times are in milliseconds
     #[arg(long, value_name = "FORMULA", requires = "vary")]
     pub law: Vec<String>,
@@ -70,6 +79,22 @@ impl ChartArgs {
     pub const DEFAULT_SCALE: u8 = 2;
 }
 
+/// The open load under which clients are measured.
+#[derive(Clone, Copy, Debug, Default, Args)]
+pub(crate) struct OpenLoad {
+    /// Requests per second of the open load
+    #[arg(long, value_name = "N", value_parser = rate, allow_negative_numbers = true)]
+    pub rate: Option<f64>,
+    /// Time within which a request must succeed, such as `500ms`
+    #[arg(long, value_name = "TIME")]
+    pub deadline: Option<Nanos>,
+}
+
+fn rate(text: &str) -> Result<f64, String> {
+    let rate = text.parse::<f64>().ok().filter(|rate| rate.is_finite() && *rate > 0.0);
+    rate.ok_or_else(|| "expected a number of requests per second above 0".to_owned())
+}
+
 #[derive(Debug, Args)]
 pub(crate) struct ProfileArgs {
     /// Scenario files, built-in names, or names of protocols
@@ -77,6 +102,8 @@ pub(crate) struct ProfileArgs {
     pub scenarios: Vec<PathBuf>,
     #[command(flatten)]
     pub settings: Settings,
+    #[command(flatten)]
+    pub load: OpenLoad,
     /// Seeds of each point: A to B-1; A..=B includes B
     #[arg(long, value_name = "A..B", default_value = "0..30")]
     pub seeds: splitbrain_scenario::SeedRange,

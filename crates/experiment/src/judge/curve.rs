@@ -79,7 +79,7 @@ fn at_point(file: &ExperimentFile, holds: Expectation, point: &Observed<'_>, fou
                 None => Agreement::Agrees,
             }
         }
-        _ if is_lower_bound(point.samples, file.statistic) => Agreement::Open(UNFINISHED),
+        _ if is_lower_bound(point.samples, file.statistic()) => Agreement::Open(UNFINISHED),
         Expectation::Within(share) => by_value((found.value - law).abs() <= share * law.abs()),
 
         // Equal runs have no interval, but few others can differ. Allow each of these to differ by the whole value, or

@@ -60,7 +60,7 @@ fn sample(experiment: &Experiment, measured: &Measured, results: &Results) -> Ve
 
     let (mut statistics, mut has_interval, mut has_arrow) = (Vec::new(), false, false);
     for (plot, measured) in experiment.plots().zip(measured.plots()) {
-        let statistic = plot.file.statistic;
+        let statistic = plot.file.statistic();
         let is_amount = |sample: &Sample| matches!(sample, Sample::Amount(_) | Sample::AtLeast(_));
         statistics.push(match statistic {
             _ if !measured.samples.iter().flatten().any(is_amount) => "total",

@@ -23,7 +23,7 @@ pub fn compose(experiment: &Experiment, measured: &Measured, numbers: &[Drawn]) 
     let dot = |(place, number): (usize, &Drawn)| {
         // The values of `tolerated` come from several points.
         let samples = if experiment.file.metric.finds_maximum() { &[] } else { &measured.samples[place][..] };
-        Some(Dot::of(number.estimate?, samples, experiment.file.statistic))
+        Some(Dot::of(number.estimate?, samples, experiment.file.statistic()))
     };
     let dots = numbers.iter().enumerate().map(dot).collect();
     let plot = Plot { experiment, numbers, dots, findings: findings_of_plot(experiment, measured) };
