@@ -4,7 +4,15 @@
 
 #[doc(hidden)]
 pub use crate::v1::former_names::engine::*;
-pub use splitbrain_engine::{clients, cluster, config, network, overrides, units};
+pub use splitbrain_engine::{clients, cluster, network, overrides, units};
+
+/// Properties of the network, the disks and the clients in the absence of faults.
+pub mod config {
+    pub use crate::v1::clients::WorkloadConfig;
+    pub use splitbrain_engine::config::{
+        Arrivals, DiskConfig, LinkChange, NetworkConfig, Order, Override, Replay, Straggle,
+    };
+}
 
 /// Faults: declarations in a scenario, their plan for a run, and the active ones.
 pub mod faults {
@@ -34,7 +42,12 @@ pub mod faults {
 
 /// Observation of a run: checks, liveness limits, measurements, the trace and the summary.
 pub mod observe {
-    pub use splitbrain_engine::observe::{availability, checks, coverage, liveness, service, story, summary};
+    pub use splitbrain_engine::observe::{checks, coverage, liveness, service, story, summary};
+
+    /// The availability of a cluster: the share of the time in which it would serve a new request soon enough.
+    pub mod availability {
+        pub use crate::v1::availability::Availability;
+    }
 
     /// The trace of a run: a list of events for reports. It is kept only on request.
     pub mod trace {

@@ -24,7 +24,10 @@ pub(crate) fn run(catalog: &Catalog, args: &ProfileArgs, quiet: bool) -> Result<
         set_aside::in_measurement(&scenario.origin, scenario);
     }
     let subjects = scenarios.into_iter().map(|(name, scenario)| Subject { name, scenario }).collect();
-    let mut profile = Profile::plan(catalog.entries, subjects, args.seeds).map_err(Failure::Bad)?;
+    let rate = args.load.rate.map(|rate| rate.to_string().parse()).transpose();
+    let rate = rate.map_err(|why| Failure::Bad(format!("--rate: {why}")))?;
+    let mut profile =
+        Profile::plan(catalog.entries, subjects, args.seeds, rate, args.load.deadline).map_err(Failure::Bad)?;
     // Create the folder first, because a measurement is useless if its page cannot be written.
     make_folder(&args.out)?;
 

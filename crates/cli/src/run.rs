@@ -65,7 +65,7 @@ pub(crate) fn run(catalog: &Catalog, args: &RunArgs, quiet: bool) -> Result<u8, 
     }
     let has_story = tells_story || finished.recording.is_some();
     let story = if has_story { &finished.observations.story } else { &ready.run_with_story(seed, false).1 };
-    let account = Account::of(&*ready, seed, &finished.summary, story);
+    let account = Account::of(&*ready, &finished.summary, story);
     // An interrupted run cannot be compared.
     let compared = baseline.filter(|_| is_whole).map(|ready| ready.run(seed, false));
     let compared = compared.filter(|_| !interrupt::is_set());
@@ -243,6 +243,7 @@ fn write_all(
     let mut files = vec![
         NewFile::data(folder.join("verdict.json"), &format!("{:#}\n", as_json(scenario, seed, finished, account))),
         NewFile::data(folder.join("history.jsonl"), &history),
+        NewFile::data(folder.join("requests.csv"), &splitbrain_report::requests::csv(&finished.observations.requests)),
     ];
     if let Some(recording) = &finished.recording {
         files.push(NewFile::text(folder.join("trace.txt"), &trace::text(recording)));

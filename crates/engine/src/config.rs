@@ -2,6 +2,7 @@
 //! command-line options use the same types.
 
 use crate::network::latency::Latency;
+use crate::per_second::PerSecond;
 use crate::units::{Rate, Size};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -213,13 +214,30 @@ pub struct WorkloadConfig {
     /// client asks n1, the second asks n2, and so on.
     #[serde(skip_serializing_if = "none")]
     pub bound: u32,
-    /// Makes the workload open: operations arrive on their own, and an idle client takes each. `think` is not used.
+    /// Replaces the clients with an open load: this many requests arrive in each second, whatever the cluster does.
+    /// Each must succeed within `deadline`, and the faults stay until the last one is due. Without a `mix`, all
+    /// requests need more than one node.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub rate: Option<PerSecond>,
+    /// The time from which the figures about requests count. Default: 0s; with a `rate`, a fifth of the run, or the
+    /// time of the first fault if that is earlier.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub warm_up: Option<Nanos>,
+    /// Lets operations arrive at random times. An idle client takes each, or else it is dropped. `think` is not used.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub arrivals: Option<Arrivals>,
     /// Replaces all operations of the run, including those after the faults, with exactly these. A line has the time,
     /// the client, the node that it asks first, and the operation: `1500ms c1 n2 put k1 5`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub script: Option<Vec<String>>,
+}
+
+impl WorkloadConfig {
+    /// Returns whether operations arrive whatever has become of the earlier ones.
+    #[inline]
+    pub fn is_open(&self) -> bool {
+        self.rate.is_some() || self.arrivals.is_some()
+    }
 }
 
 /// A Poisson process of operations, or of bursts of them.
@@ -254,6 +272,8 @@ impl Default for WorkloadConfig {
             think: Nanos::ZERO.into(),
             roam: Chance::NEVER,
             bound: 0,
+            rate: None,
+            warm_up: None,
             arrivals: None,
             script: None,
         }

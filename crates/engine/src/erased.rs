@@ -2,6 +2,7 @@
 
 use crate::clients::operations::{NumberedEvent, Operations};
 use crate::cluster::nodes::Nodes;
+use crate::observe::requests::Requests;
 use crate::observe::story::Story;
 use crate::observe::summary::Summary;
 use crate::observe::trace::{LineSink, Recording};
@@ -128,6 +129,8 @@ impl Blueprint {
 pub struct AnyOutcome {
     pub summary: Summary,
     pub history: AnyHistory,
+    /// Empty for a schedule, which has no time.
+    pub requests: Requests,
     pub recording: Option<Recording>,
     pub story: Option<Story>,
     /// The configurations of the nodes, with the counts of their planted bugs.

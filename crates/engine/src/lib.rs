@@ -19,6 +19,7 @@ pub mod faults;
 pub mod network;
 pub mod observe;
 pub mod overrides;
+pub mod per_second;
 pub mod run;
 mod schema;
 #[doc(hidden)]

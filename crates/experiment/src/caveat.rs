@@ -1,13 +1,17 @@
 //! What a reader must know about the samples behind a chart: missing intervals, and runs without a full result.
 
-use crate::estimate::{estimate, is_amount};
+use crate::estimate::{estimate, is_amount, value_of};
 use crate::file::{ChartKind, Statistic};
+use crate::healthy;
 use crate::interval::{RUNS_FOR_A_MEAN, RUNS_FOR_A_MEDIAN};
+use crate::judge::amount;
 use crate::load::{Experiment, Point};
 use crate::measure::Measured;
 use crate::metric::Metric;
 use splitbrain_core::node::Nanos;
-use splitbrain_core::spec::measure::Sample;
+use splitbrain_core::spec::measure::{Sample, Unit};
+use splitbrain_engine::config::WorkloadConfig;
+use splitbrain_engine::observe::requests::Needs;
 
 /// Returns a sentence for each limit of the samples, for all plots.
 pub fn caveats(experiment: &Experiment, measured: &Measured) -> Vec<String> {
@@ -16,10 +20,12 @@ pub fn caveats(experiment: &Experiment, measured: &Measured) -> Vec<String> {
         let title = plot.file.measured.clone().unwrap_or_else(|| plot.file.metric.title());
         let has_intervals = matches!(plot.file.chart, ChartKind::Line | ChartKind::Step | ChartKind::Bars);
         let needs_intervals = has_intervals && !plot.file.metric.finds_maximum();
-        let found = caveats_of(&measured.samples, plot.file.statistic(), needs_intervals);
+        let mut found = caveats_of_plot(plot, measured, needs_intervals);
+        found.extend(second_peak(plot, measured).filter(|_| has_intervals));
         let prefix = if experiment.below.is_some() { format!("{title}: ") } else { String::new() };
         sentences.extend(found.into_iter().map(|sentence| format!("{prefix}{sentence}")));
     }
+    sentences.extend(healthy::slow_series(experiment, measured));
     sentences.extend(idle_series(experiment));
     // A chart with controls has an author, who has chosen these settings.
     if experiment.file.controls.is_empty() {
@@ -32,24 +38,63 @@ pub fn caveats(experiment: &Experiment, measured: &Measured) -> Vec<String> {
     sentences
 }
 
+fn caveats_of_plot(plot: &Experiment, measured: &Measured, needs_intervals: bool) -> Vec<String> {
+    if measured.latencies.iter().all(Vec::is_empty) {
+        return caveats_of(&measured.samples, plot.file.statistic(), needs_intervals);
+    }
+
+    // The percentile of a single run may lie beyond the deadline although that of all runs does not. Like a mean, it has
+    // an interval only with enough runs.
+    let count = |sample: &Sample| if *sample == Sample::Nothing { *sample } else { Sample::Ratio(1, 1) };
+    let counts: Vec<Vec<Sample>> = measured.samples.iter().map(|runs| runs.iter().map(count).collect()).collect();
+    caveats_of(&counts, Statistic::Mean, needs_intervals)
+}
+
+/// Names the first point at which the runs form two groups, unless the user has chosen how to combine them.
+fn second_peak(plot: &Experiment, measured: &Measured) -> Option<String> {
+    /// The factor between two neighbouring runs that separates two groups.
+    const GAP: f64 = 3.0;
+
+    let file = &plot.file;
+    if file.statistic.is_some() || file.statistic() != Statistic::Mean || file.metric.unit() != Unit::Time {
+        return None;
+    }
+    for (point, samples) in plot.points.iter().zip(&measured.samples) {
+        let mut values: Vec<f64> = samples.iter().filter_map(|sample| value_of(*sample)).collect();
+        values.sort_by(f64::total_cmp);
+        let Some(last) = values.windows(2).rposition(|pair| pair[1] > GAP * pair[0]) else { continue };
+
+        let (low, high) = (amount(file, file.shown(values[last])), amount(file, file.shown(values[last + 1])));
+        let (place, others) = (plot.place_of(point), values.len() - last - 1);
+        return Some(format!(
+            "{place}: this is the mean of two groups: {} of the runs have up to {low}, and {others} at least {high}",
+            last + 1
+        ));
+    }
+    None
+}
+
 /// Names the series whose clients have finished before the measurement begins, or before the faults end. Such a series
 /// misses what happens later. One run at its last point shows this.
 fn idle_series(experiment: &Experiment) -> Vec<String> {
     let (mut idle, mut early) = (Vec::new(), Vec::new());
     for (series, each) in experiment.file.series.iter().enumerate() {
         let Some(point) = experiment.points.iter().rfind(|point| point.series == series) else { continue };
-        if !experiment.plots().any(|plot| plot.file.metric.needs_demand(point.ready.has_probes())) {
+        let (scenario, metrics) = (&point.ready.scenario().file, experiment.plots().map(|plot| &plot.file.metric));
+        let needs_demand =
+            metrics.into_iter().any(|metric| metric.has_window() || matches!(metric, Metric::SuccessRate { .. }));
+        if !needs_demand || scenario.workload.operations >= WorkloadConfig::default().operations {
             continue;
         }
 
         let (finished, story) = point.ready.run_with_story(experiment.file.seeds.first, false);
         let service = &finished.summary.clients.service;
         let begins = service.first_fault.unwrap_or_default().max(experiment.file.from);
-        if service.end <= begins && service.demand_until < begins {
+        if service.end <= begins {
             idle.push(each.name.as_str());
         } else if experiment.file.controls.is_empty()
             && begins > Nanos::ZERO
-            && finished.summary.ran_out(&story).is_some()
+            && finished.summary.ran_out(&story, scenario.run.length).is_some()
         {
             early.push(each.name.as_str());
         }
@@ -65,18 +110,19 @@ fn idle_series(experiment: &Experiment) -> Vec<String> {
     reasons.into_iter().filter(|(names, _)| !names.is_empty()).map(sentence).collect()
 }
 
-/// Says if the default workload makes a protocol look cheap, because one node answers some operations alone.
+/// Says if one node answers some requests alone. They make a protocol look cheap, and hide blocked writes.
 fn local_answers(experiment: &Experiment, points: &[Point]) -> Option<String> {
-    experiment.plots().find(|plot| plot.file.metric.is_cost())?;
-    let point = points.last().filter(|point| point.ready.scenario().file.workload.mix.is_empty())?;
-    let calls = point.ready.run(experiment.file.seeds.first, false).summary.clients.service.calls;
+    experiment.plots().find(|plot| plot.file.metric.is_cost() || plot.file.metric.has_deadline())?;
+    let point = points.last().filter(|_| experiment.file.operation.is_none())?;
+    let workload = &point.ready.scenario().file.workload;
+    if workload.rate.is_some() && workload.mix.is_empty() {
+        return None;
+    }
 
-    let mean = |is_progress| {
-        let of_kind = || calls.iter().filter(move |call| call.is_progress == is_progress);
-        of_kind().map(|call| (call.ended - call.begun).0).sum::<u64>().checked_div(of_kind().count() as u64)
-    };
-    let text = "the workload includes cheap reads that one node answers alone: set `workload.mix` to leave them out";
-    (mean(false)? * 3 < mean(true)? * 2).then(|| text.to_owned())
+    let requests = point.ready.run_with(experiment.file.seeds.first, Default::default()).observations.requests;
+    let local = requests.measured().find(|request| request.needs == Needs::Node)?;
+    let other = requests.measured().find(|request| request.needs == Needs::Cluster)?;
+    Some(format!("one node may answer `{}` alone: `--operation {}` leaves that out", local.kind, other.kind))
 }
 
 /// Names the first point at which a timeout decides the result, and not the protocol.
@@ -89,7 +135,8 @@ fn short_timeout(experiment: &Experiment, points: &[Point]) -> Option<String> {
 /// Says why the availability is the same everywhere, if the scenarios leave no other result.
 fn flat_availability(experiment: &Experiment) -> Vec<String> {
     let is_availability = |plot: &Experiment| matches!(plot.file.metric, Metric::Availability { .. });
-    if !experiment.plots().any(is_availability) || !experiment.points.iter().all(|point| point.ready.has_probes()) {
+    if !experiment.plots().any(is_availability) || !experiment.points.iter().all(|point| point.ready.takes_open_load())
+    {
         return Vec::new();
     }
 
@@ -99,14 +146,14 @@ fn flat_availability(experiment: &Experiment) -> Vec<String> {
     }
     let clients = |point: &Point| {
         let workload = &point.ready.scenario().file.workload;
-        (workload.clients, workload.operations, workload.think, workload.backoff, workload.deadline)
+        workload.clients
     };
     if experiment
         .points
         .windows(2)
         .any(|pair| pair[0].series == pair[1].series && clients(&pair[0]) != clients(&pair[1]))
     {
-        sentences.push("availability does not depend on the clients: `latency` and `throughput` show what they get");
+        sentences.push("an open load replaces the clients: vary `rate`, or measure `latency` or `throughput`");
     }
     sentences.into_iter().map(str::to_owned).collect()
 }

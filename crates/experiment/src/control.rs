@@ -5,7 +5,7 @@ use crate::file::{Control, ExperimentFile};
 use crate::interval::is_lopsided;
 use crate::judge::amount;
 use crate::load::{Experiment, Point};
-use crate::measure::{Measured, Samples, Unmeasured, at_point, workers};
+use crate::measure::{Measured, Reading, Samples, Unmeasured, at_point, workers};
 use splitbrain_core::spec::measure::Sample;
 use splitbrain_scenario::Problem;
 use std::sync::atomic::AtomicBool;
@@ -117,7 +117,9 @@ fn first_change(
         };
 
         for ((plot, before), after) in experiment.plots().zip(measured.plots()).zip(found?) {
-            if let Some(change) = change(&plot.file, &before.samples[place], &after) {
+            if let Some(change) =
+                change(&plot.file, &before.samples[place], &Vec::from_iter(after.iter().map(Reading::sample)))
+            {
                 let (name, x) = (&experiment.file.series[series].name, &experiment.xs[point.x].1);
                 let at = if x.is_empty() { String::new() } else { format!(" at {x}") };
                 return Ok(Some(format!("{change} for {name}{at}")));

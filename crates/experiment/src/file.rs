@@ -267,11 +267,6 @@ impl LawLine {
 }
 
 impl ExperimentFile {
-    /// Returns how the amounts of many runs are combined into one number.
-    pub fn statistic(&self) -> Statistic {
-        self.statistic.unwrap_or(Statistic::Median)
-    }
-
     /// Returns the number by which measured values are divided for the chart.
     pub fn scale(&self) -> f64 {
         match (self.metric.unit(), &self.times) {

@@ -3,7 +3,7 @@
 mod cliff;
 mod curve;
 
-use crate::estimate::{Estimate, estimate, value_of};
+use crate::estimate::{Estimate, value_of};
 use crate::file::{ExperimentFile, LawLine};
 use crate::law::{ChartPoint, Expectation};
 use crate::load::{Experiment, Point};
@@ -49,14 +49,14 @@ pub fn drawn(experiment: &Experiment, measured: &Measured) -> Vec<Drawn> {
     if experiment.file.metric.finds_maximum() {
         return climbed(experiment, &points);
     }
-    let one = |(point, samples): &(&Point, &Vec<Sample>)| Drawn {
+    let one = |(place, point): (usize, &Point)| Drawn {
         series: point.series,
         x: point.x,
         y: point.y,
         nodes: experiment.nodes(point),
-        estimate: estimate(samples, experiment.file.statistic()).map(|found| shown(&experiment.file, found)),
+        estimate: measured.estimate(&experiment.file, place).map(|found| shown(&experiment.file, found)),
     };
-    points.iter().map(one).collect()
+    experiment.points.iter().enumerate().map(one).collect()
 }
 
 fn shown(file: &ExperimentFile, found: Estimate) -> Estimate {

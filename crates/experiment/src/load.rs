@@ -5,7 +5,7 @@ use crate::file::{Axis, ChartKind, ExperimentFile, LawLine, Plot, Series};
 use crate::law::Expectation;
 use crate::metric::Metric;
 use crate::vary::{Place, complete, places};
-use crate::{control, measurable, testable};
+use crate::{control, measurable, open_load, testable};
 use serde_json::{Map, Value};
 use splitbrain_core::spec::measure::MeasureInfo;
 use splitbrain_core::spec::names::unknown;
@@ -131,7 +131,7 @@ impl<'r> Experiment<'r> {
         }
         let shown = |places: Vec<Place>| places.into_iter().map(|place| (place.at, place.label)).collect();
         let (id, origin) = (id_of(Path::new(&strict.origin)), strict.origin.clone());
-        let experiment = Experiment {
+        let mut experiment = Experiment {
             below: below(entries, &strict)?,
             id,
             origin,
@@ -141,6 +141,7 @@ impl<'r> Experiment<'r> {
             points,
             entries: entries.to_vec(),
         };
+        experiment.points = open_load::apply(&experiment).map_err(|problem| strict.error(vec![problem]))?;
         let problems = control::problems(&experiment);
         if problems.is_empty() { Ok(experiment) } else { Err(strict.error(problems)) }
     }
@@ -181,6 +182,13 @@ impl<'r> Experiment<'r> {
     pub fn with_drawn(&self, point: &Point, seed: u64) -> Result<Option<Box<dyn Runnable>>, String> {
         let Some(text) = for_seed(&point.text, &self.file, point.series, seed)? else { return Ok(None) };
         ready(&self.entries, &text, &self.origin).map(Some).map_err(|error| error.to_string())
+    }
+
+    /// Names a point by its series and its position.
+    pub(crate) fn place_of(&self, point: &Point) -> String {
+        let labels = [&self.xs[point.x].1, &self.ys[point.y].1].into_iter().filter(|label| !label.is_empty());
+        let (name, labels) = (&self.file.series[point.series].name, labels.cloned().collect::<Vec<_>>());
+        if labels.is_empty() { name.clone() } else { format!("{name} at {}", labels.join(" and ")) }
     }
 
     /// Returns the number of nodes in the scenario of a point.
@@ -279,6 +287,7 @@ fn scenario_of(file: &ExperimentFile, series: &Series, places: [&Place; 2]) -> R
             return Ok(None);
         }
     }
+    open_load::allow_deadline(file, &mut scenario).map_err(|why| Problem::at("", why))?;
     Ok(complete(&mut scenario, file.from)?.then(|| scenario.to_string()))
 }
 

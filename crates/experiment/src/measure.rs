@@ -1,10 +1,15 @@
 //! Runs experiments point by point, with the seeds of each point in parallel.
 
 use crate::chosen::for_seed;
+use crate::estimate::{Estimate, estimate, is_lower_bound};
+use crate::file::ExperimentFile;
 use crate::load::{Experiment, Point};
 use crate::metric::Metric;
+use crate::pooled;
 use crate::resume::Checkpoint;
+use serde::{Deserialize, Serialize};
 use splitbrain_core::spec::measure::Sample;
+use splitbrain_engine::observe::requests::{Latencies, Requests};
 use splitbrain_engine::observe::summary::Ending;
 use splitbrain_engine::run::interrupt;
 use splitbrain_results::{Journal, Record};
@@ -20,6 +25,8 @@ const CHUNK: usize = 4096;
 pub struct Measured {
     /// For each point, one sample per seed.
     pub samples: Vec<Vec<Sample>>,
+    /// For each point, the latencies of each seed. They are kept only if the plot [pools](ExperimentFile::pools) them.
+    pub latencies: Vec<Vec<Latencies>>,
     /// The measurements of the second plot.
     pub below: Option<Box<Measured>>,
 }
@@ -28,6 +35,42 @@ impl Measured {
     /// Returns the measurements of all plots, from top to bottom.
     pub fn plots(&self) -> impl Iterator<Item = &Measured> {
         std::iter::successors(Some(self), |plot| plot.below.as_deref())
+    }
+
+    /// Returns the value of a point, before it is converted to the unit of the chart.
+    pub fn estimate(&self, file: &ExperimentFile, point: usize) -> Option<Estimate> {
+        match self.pooled(file, point) {
+            Some((found, _)) => Some(found),
+            None => estimate(&self.samples[point], file.statistic()),
+        }
+    }
+
+    /// Returns whether that value is only a lower bound.
+    pub fn is_lower_bound(&self, file: &ExperimentFile, point: usize) -> bool {
+        match self.pooled(file, point) {
+            Some((_, is_beyond)) => is_beyond,
+            None => is_lower_bound(&self.samples[point], file.statistic()),
+        }
+    }
+
+    fn pooled(&self, file: &ExperimentFile, point: usize) -> Option<(Estimate, bool)> {
+        pooled::percentile(self.latencies.get(point)?, file.pools()?)
+    }
+}
+
+/// What one run contributes to one plot.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(untagged)]
+pub(crate) enum Reading {
+    Alone(Sample),
+    Pooled { sample: Sample, latencies: Latencies },
+}
+
+impl Reading {
+    pub fn sample(&self) -> Sample {
+        match self {
+            Reading::Alone(sample) | Reading::Pooled { sample, .. } => *sample,
+        }
     }
 }
 
@@ -61,13 +104,13 @@ pub fn measure(
     let mut points = Vec::new();
     for (done, point) in experiment.points.iter().enumerate() {
         progress(each * done as u64, all);
-        points.push(match experiment.plots().map(|plot| kept.get(plot, point)).collect::<Option<Vec<_>>>() {
+        points.push(match experiment.plots().map(|plot| kept.readings(plot, point)).collect::<Option<Vec<_>>>() {
             Some(found) => found,
             None => {
                 let stopped = || Unmeasured::Interrupted(done, experiment.points.len());
                 let found = pool.install(|| at_point(experiment, point, interrupted))?.ok_or_else(stopped)?;
                 for (plot, samples) in experiment.plots().zip(&found) {
-                    kept.keep(plot, point, samples).map_err(Unmeasured::Failed)?;
+                    kept.keep_readings(plot, point, samples).map_err(Unmeasured::Failed)?;
                 }
                 found
             }
@@ -78,15 +121,23 @@ pub fn measure(
 }
 
 /// The samples of a point for each plot, in the order of the seeds.
-pub(crate) type Samples = Vec<Vec<Sample>>;
+pub(crate) type Samples = Vec<Vec<Reading>>;
 
 /// Sorts the samples of all points by their plot.
 pub(crate) fn stacked(experiment: &Experiment, points: Vec<Samples>) -> Measured {
-    let mut plots: Vec<Vec<Vec<Sample>>> = experiment.plots().map(|_| Vec::new()).collect();
+    let empty = || Measured { samples: Vec::new(), latencies: Vec::new(), below: None };
+    let mut plots: Vec<Measured> = experiment.plots().map(|_| empty()).collect();
     for point in points {
-        plots.iter_mut().zip(point).for_each(|(plot, samples)| plot.push(samples));
+        for (plot, readings) in plots.iter_mut().zip(point) {
+            plot.samples.push(readings.iter().map(Reading::sample).collect());
+            let latencies = readings.into_iter().filter_map(|reading| match reading {
+                Reading::Pooled { latencies, .. } => Some(latencies),
+                Reading::Alone(_) => None,
+            });
+            plot.latencies.push(latencies.collect());
+        }
     }
-    let stacked = plots.into_iter().rfold(None, |below, samples| Some(Box::new(Measured { samples, below })));
+    let stacked = plots.into_iter().rfold(None, |below, plot| Some(Box::new(Measured { below, ..plot })));
     *stacked.expect("an experiment has a plot")
 }
 
@@ -174,7 +225,7 @@ pub fn timeline(experiment: &Experiment) -> Result<Finished, Unmeasured> {
 }
 
 /// Runs one seed, and returns its sample for each plot, or the reason why the run cannot be measured.
-fn run(experiment: &Experiment, point: &Point, seed: u64) -> Result<Record<Vec<Sample>>, String> {
+fn run(experiment: &Experiment, point: &Point, seed: u64) -> Result<Record<Vec<Reading>>, String> {
     let drawn = experiment.with_drawn(point, seed)?;
     let ready = drawn.as_ref().unwrap_or(&point.ready);
     let scenario = &point.ready.scenario().file;
@@ -192,16 +243,32 @@ fn run(experiment: &Experiment, point: &Point, seed: u64) -> Result<Record<Vec<S
     let (series, x) = (&experiment.file.series[point.series].name, &experiment.xs[point.x].1);
     let failure = check(experiment, point, &finished, &format!("series `{series}`, x = {x}, seed {seed}")).err();
 
-    let sample = |plot: &Experiment| match &plot.file.metric {
+    let requests = counted_requests(&experiment.file, &finished);
+    let read = |plot: &Experiment| match &plot.file.metric {
         // A violation ends the run, so its other measurements are incomplete.
-        metric if !finished.shows_no_violation() && !metric.counts_violations() => Sample::Nothing,
+        metric if !finished.shows_no_violation() && !metric.counts_violations() => Reading::Alone(Sample::Nothing),
         metric @ Metric::OfFamily(_) if metric != first => {
-            metric.sample_from(&run_for(metric), scenario, plot.file.from)
+            Reading::Alone(metric.sample_from(&run_for(metric), scenario, plot.file.from))
         }
-        metric => metric.sample_of_seed(&**ready, seed, &finished, plot.file.from),
+        metric => {
+            let sample = metric.sample_of(&finished, &requests, scenario, plot.file.from);
+            match plot.file.pools() {
+                Some(_) => Reading::Pooled { sample, latencies: requests.latencies() },
+                None => Reading::Alone(sample),
+            }
+        }
     };
-    let result = if failure.is_none() { experiment.plots().map(sample).collect() } else { Vec::new() };
+    let result = if failure.is_none() { experiment.plots().map(read).collect() } else { Vec::new() };
     Ok(Record { digest: finished.summary.digest, failure, result })
+}
+
+/// Returns the requests of a run that an experiment counts.
+pub fn counted_requests(file: &ExperimentFile, finished: &Finished) -> Requests {
+    let requests = finished.observations.requests.clone().since(file.from);
+    match &file.operation {
+        Some(kind) => requests.of_kind(kind),
+        None => requests,
+    }
 }
 
 /// Returns an error if a run cannot be measured.
@@ -224,7 +291,8 @@ fn check(experiment: &Experiment, point: &Point, finished: &Finished, spot: &str
             Err(format!("{spot}: {invariant} {why}: {evidence}"))
         }
         Ending::Completed | Ending::Stalled(_) if finished.summary.clients.dropped > 0 => {
-            let why = "arrivals were dropped, so the load was lower than stated: raise `workload.clients`";
+            let why =
+                "arrivals were dropped, so the load was lower than stated: raise `workload.clients`, or use a `rate`";
             Err(format!("{spot}: {why}"))
         }
         Ending::Undecided(why) => Err(format!("{spot}: {why}")),

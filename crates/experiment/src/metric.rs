@@ -5,31 +5,29 @@ mod by_name;
 mod sample;
 
 pub use by_name::{FamilyMetric, MetricInfo, general_metrics};
-use sample::{LOST, all_done, counted, facts, leaderless, longest_gap, recovery, share, success_rate, time, violates};
+use sample::{LOST, counted, done_before, facts, longest_outage, recovery, share, time, violates};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use splitbrain_core::node::Nanos;
 use splitbrain_core::spec::measure::{Sample, Unit};
-use splitbrain_engine::observe::service::{Answer, Measurement};
+use splitbrain_engine::observe::requests::{Measurement, Outcome, Requests, Share};
 use splitbrain_engine::observe::summary::Ending;
-use splitbrain_scenario::Finished;
+use splitbrain_scenario::{Finished, ScenarioFile};
 
 /// The value to measure in each run.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "kebab-case")]
 pub enum Metric {
-    /// The share of the time in which the cluster serves a new request soon enough. Probes measure it, so it does not
-    /// depend on the number of clients. The start-up is no outage.
+    /// The share of the requests that succeed within the deadline.
     Availability {
         /// The time from which the measurement counts.
         #[serde(default)]
         from: Nanos,
-        /// The time within which a request must be served. By default, it follows the usual latency.
+        /// Another name for the `deadline` of the experiment.
         #[serde(default)]
         grace: Nanos,
     },
-    /// The share of the operations that were completed before the faults ended, however late. This hides outages:
-    /// waiting clients begin no operations, and they retry until `workload.deadline`.
+    /// The share of the requests of the scenario's own clients that succeed before the faults end, however late.
     SuccessRate {
         /// The time from which operations count.
         #[serde(default)]
@@ -38,7 +36,7 @@ pub enum Metric {
         #[serde(default)]
         grace: Nanos,
     },
-    /// The share of the runs in which all operations were completed before the faults ended.
+    /// The share of the runs in which all requests succeed before the faults end.
     AllDone {
         /// The time from which operations count, including those that are still waiting then.
         #[serde(default)]
@@ -56,15 +54,14 @@ pub enum Metric {
         #[serde(default)]
         grace: Nanos,
     },
-    /// The share of the time windows in which an operation was served. A window without one counts only if clients
-    /// waited throughout it, after the start-up.
+    /// The share of the time windows that have a success, out of those that have one or lie in an outage.
     Windows {
         /// The length of a window.
         #[serde(default = "usual_window")]
         length: Nanos,
     },
-    /// A percentile of the latency after the start-up. An operation that fails in an outage counts until the outage
-    /// ends, and a slow one also stands for those that its client could not begin meanwhile.
+    /// A percentile of the time from the arrival of a request to its answer, where a request without success counts as
+    /// beyond the deadline.
     Latency {
         /// The percentile, from 1 to 100.
         percentile: u64,
@@ -75,19 +72,18 @@ pub enum Metric {
         #[serde(default)]
         from: Nanos,
     },
-    /// The number of served operations per second, from the start-up to the end of the workload or of the faults.
-    /// Aborted transactions do not count.
+    /// The number of requests per second that end with `ok`.
     Throughput {},
-    /// The longest time after the start-up in which clients waited and none was served. In a healthy cluster,
-    /// this is about the latency.
+    /// The share of the answers that refuse an attempt or abort a transaction.
+    AbortRate {},
+    /// The longest outage: a time between two successes, from when a request first waits in it.
     Unavailable {
         /// The time from which the measurement counts.
         #[serde(default, skip_serializing_if = "crate::file::is_zero")]
         #[schemars(!skip_serializing_if)]
         from: Nanos,
     },
-    /// The longest time without a leader, apart from the first election: the failover time. It includes the time until
-    /// a leader that is cut off or paused is replaced. If there is none when the faults end, it is a lower bound.
+    /// The failover time: the longest time after the first election in which no running leader reaches a majority.
     Leaderless {
         /// The time from which the measurement counts.
         #[serde(default)]
@@ -104,7 +100,7 @@ pub enum Metric {
     TermBumps {},
     /// The number of times that a different node was elected than before.
     LeaderChanges {},
-    /// The number of messages between nodes in the whole run, including heartbeats, for each served operation.
+    /// The number of messages between nodes in the whole run, including heartbeats, for each request that ends with `ok`.
     Messages {},
     /// The number of times that a fact was emitted.
     Facts {
@@ -137,33 +133,52 @@ fn usual_window() -> Nanos {
 }
 
 impl Metric {
-    /// Returns the sample of a run whose faults ended at `end`. Metrics of a period ignore the time before `start`.
-    pub fn sample_between(&self, run: &Finished, start: Nanos, end: Nanos) -> Sample {
-        let summary = &run.summary;
-        let service = &summary.clients.service;
-        let since = |from: &Nanos| start.max(*from);
+    /// Returns the sample of a run of this scenario. Metrics that cover a period ignore the time before `from`.
+    pub fn sample_from(&self, run: &Finished, scenario: &ScenarioFile, from: Nanos) -> Sample {
+        self.sample_of(run, &run.observations.requests, scenario, from)
+    }
 
-        match self {
+    /// Does the same for some of the requests of the run.
+    pub(crate) fn sample_of(&self, run: &Finished, table: &Requests, scenario: &ScenarioFile, from: Nanos) -> Sample {
+        // Without all checks, a run that passes may still have lost writes.
+        let is_checked = scenario.expect.except.is_empty() && scenario.expect.holds.iter().any(|name| name == "all");
+        if *self == (Metric::DataLoss {}) && !is_checked {
+            return counted(&run.summary, LOST, None).unwrap_or(Sample::Nothing);
+        }
+        self.sample_between(run, table, from, scenario.faults_end())
+    }
+
+    /// Returns the sample of a run whose faults ended at `end`. Metrics of a period ignore the time before `start`.
+    pub fn sample_between(&self, run: &Finished, table: &Requests, start: Nanos, end: Nanos) -> Sample {
+        let summary = &run.summary;
+        let since = |from: Nanos| table.clone().since(start.max(from));
+
+        match *self {
             Metric::Availability { from, grace } => {
-                let (down, all) = service.downtime(since(from), Some(*grace).filter(|grace| *grace > Nanos::ZERO));
-                if service.calls.is_empty() { Sample::Nothing } else { share((all - down).0, all.0) }
+                let deadline = if grace > Nanos::ZERO { grace } else { table.deadline };
+                share(Requests { deadline, ..since(from) }.availability())
             }
-            Metric::SuccessRate { from, grace } => success_rate(&run.operations, since(from), *grace, end),
+            Metric::SuccessRate { from, grace } => {
+                share(done_before(table, end, grace, &|request| request.arrival >= start.max(from)))
+            }
+            // A client that has been stuck since before `from` begins nothing later, so its open request must count.
             Metric::AllDone { from, grace } | Metric::Tolerated { from, grace } => {
-                all_done(service, since(from), *grace, end)
+                let Share { part, whole } = done_before(table, end, grace, &|request| request.end >= start.max(from));
+                if whole == 0 { Sample::Nothing } else { Sample::Outcome(part == whole) }
             }
-            Metric::Windows { length } => {
-                let (served, silent) = service.windows(*length, start);
-                share(served, served + silent)
-            }
-            Metric::Latency { percentile } => time(service.latencies(start).percentile(*percentile)),
-            Metric::MeanLatency { from } => time(service.latencies(since(from)).mean()),
-            Metric::Throughput {} => match service.throughput(start) {
-                (_, Nanos::ZERO) => Sample::Nothing,
-                (served, time) => Sample::Ratio(served * 1_000_000_000, time.0),
+            Metric::Windows { length } => share(since(start).intervals_served(length)),
+            Metric::Latency { percentile } => time(since(start).latencies().percentile(percentile)),
+            Metric::MeanLatency { from } => time(since(from).latencies().mean()),
+            Metric::Throughput {} => match since(start) {
+                measured if measured.length() == Nanos::ZERO => Sample::Nothing,
+                measured => Sample::Ratio(measured.completed() * Nanos::from_secs(1).0, measured.length().0),
             },
-            Metric::Unavailable { from } => longest_gap(service, since(from)),
-            Metric::Leaderless { from } => leaderless(summary, since(from), end),
+            Metric::AbortRate {} => share(since(start).aborts()),
+            Metric::Unavailable { from } => longest_outage(&since(from)),
+            Metric::Leaderless { from } => {
+                let longest = summary.longest_failover(start.max(from), end);
+                time(longest.map(|longest| Measurement { time: longest.length, is_lower_bound: longest.is_lasting }))
+            }
             Metric::InDoubt {} => match &summary.doubts {
                 Some(doubts) => {
                     time(doubts.longest().map(|time| Measurement { time, is_lower_bound: doubts.lasting > 0 }))
@@ -178,14 +193,14 @@ impl Metric {
             Metric::TermBumps {} => summary.term_bumps.map_or(Sample::Nothing, Sample::Amount),
             Metric::LeaderChanges {} => summary.leader_changes.map_or(Sample::Nothing, Sample::Amount),
             Metric::Messages {} => {
-                let served = service.calls.iter().filter(|call| call.answer == Answer::Served).count();
+                let served = table.counted().filter(|request| request.outcome == Outcome::Ok).count();
                 Sample::Ratio(summary.traffic.sent, served as u64)
             }
-            Metric::Facts { fact } => facts(summary, fact),
-            Metric::Counted { name, of } => counted(summary, name, of.as_deref()).unwrap_or(Sample::Nothing),
+            Metric::Facts { ref fact } => facts(summary, fact),
+            Metric::Counted { ref name, ref of } => counted(summary, name, of.as_deref()).unwrap_or(Sample::Nothing),
             Metric::Flawless {} => Sample::Outcome(summary.ending == Ending::Completed),
             Metric::OfFamily(_) => run.measured.unwrap_or(Sample::Nothing),
-            Metric::Violations { invariant } => Sample::Outcome(violates(summary, invariant.as_deref())),
+            Metric::Violations { ref invariant } => Sample::Outcome(violates(summary, invariant.as_deref())),
         }
     }
 
@@ -197,6 +212,7 @@ impl Metric {
             | Metric::SuccessRate { .. }
             | Metric::AllDone { .. }
             | Metric::Windows { .. }
+            | Metric::AbortRate {}
             | Metric::Flawless {}
             | Metric::Counted { of: Some(_), .. }
             | Metric::Violations { .. } => Unit::Share,
@@ -229,6 +245,7 @@ impl Metric {
             Metric::Latency { percentile } => format!("latency, p{percentile}"),
             Metric::MeanLatency { .. } => "mean latency".to_owned(),
             Metric::Throughput {} => "operations per second".to_owned(),
+            Metric::AbortRate {} => "aborted or refused attempts".to_owned(),
             Metric::DataLoss {} => "writes lost".to_owned(),
             Metric::Unavailable { .. } => "longest time without service".to_owned(),
             Metric::Leaderless { .. } => "time without a leader".to_owned(),
@@ -286,20 +303,38 @@ impl Metric {
         matches!(self, Metric::OfFamily(family) if family.info().is_root)
     }
 
-    /// Returns whether the metric measures the service over time, so that it needs clients who are still busy.
-    pub(crate) fn needs_demand(&self, has_probes: bool) -> bool {
-        if let Metric::Availability { .. } = self {
-            return !has_probes;
-        }
-        matches!(
-            self,
-            Metric::SuccessRate { .. }
-                | Metric::Windows { .. }
-                | Metric::Latency { .. }
-                | Metric::MeanLatency { .. }
-                | Metric::Throughput {}
-                | Metric::Unavailable { .. }
-        )
+    /// Returns whether the metric is a function of the table of requests.
+    pub(crate) fn is_about_clients(&self) -> bool {
+        self.has_window()
+            || matches!(self, Metric::SuccessRate { .. } | Metric::AllDone { .. } | Metric::Tolerated { .. })
+            || matches!(self, Metric::Messages {})
+    }
+
+    /// Returns whether the metric leaves out the warm-up.
+    pub(crate) fn has_window(&self) -> bool {
+        self.is_about_waiting() || matches!(self, Metric::Throughput {} | Metric::Windows { .. })
+    }
+
+    /// Returns whether clients that wait would distort the metric, so that it gets an open load.
+    pub(crate) fn is_about_waiting(&self) -> bool {
+        self.has_deadline()
+            || matches!(self, Metric::Latency { .. } | Metric::MeanLatency { .. })
+            || matches!(self, Metric::Unavailable { .. } | Metric::AbortRate {})
+    }
+
+    pub(crate) fn has_deadline(&self) -> bool {
+        matches!(self, Metric::Availability { .. })
+    }
+
+    /// Returns whether the rate of an open load would decide the metric.
+    pub(crate) fn needs_own_clients(&self) -> bool {
+        matches!(self, Metric::Throughput {} | Metric::Messages {})
+    }
+
+    /// Returns whether a single run with a high value matters, however rare it is.
+    pub(crate) fn is_about_harm(&self) -> bool {
+        matches!(self, Metric::DataLoss {} | Metric::InDoubt {})
+            || matches!(self, Metric::OfFamily(family) if family.name() == "lost-appends")
     }
 
     /// Returns whether the metric measures violations. Otherwise no run may have any.
@@ -310,11 +345,13 @@ impl Metric {
     /// Returns the time that a run must outlast for this metric, if its arguments name one.
     pub(crate) fn time_needed(&self) -> Option<Nanos> {
         match self {
-            Metric::Availability { from, grace }
-            | Metric::SuccessRate { from, grace }
+            Metric::SuccessRate { from, grace }
             | Metric::AllDone { from, grace }
             | Metric::Tolerated { from, grace } => Some(*from + *grace),
-            Metric::Leaderless { from } | Metric::MeanLatency { from } | Metric::Unavailable { from } => Some(*from),
+            Metric::Availability { from, .. }
+            | Metric::Leaderless { from }
+            | Metric::MeanLatency { from }
+            | Metric::Unavailable { from } => Some(*from),
             Metric::OfFamily(family) => family.arguments(0).times.into_values().max(),
             _ => None,
         }

@@ -9,20 +9,27 @@ mod stress;
 pub use limits::{Limits, SERVING_MIN};
 pub use stress::Stress;
 
-use crate::estimate::{Estimate, estimate, value_of};
+use crate::estimate::{Estimate, estimate, is_lower_bound, value_of};
 use crate::file::Statistic;
 use crate::load::too_large;
 use crate::measure::{Unmeasured, workers};
 use crate::metric::Metric;
+use crate::pooled;
 use rayon::prelude::*;
 use serde_json::json;
 use splitbrain_core::node::Nanos;
 use splitbrain_core::spec::measure::{Sample, Unit};
+use splitbrain_engine::config::WorkloadConfig;
 use splitbrain_engine::observe::liveness::LIVENESS;
+use splitbrain_engine::observe::requests::Latencies;
 use splitbrain_engine::observe::summary::Ending;
+use splitbrain_engine::per_second::PerSecond;
 use splitbrain_registry::{Entry, find};
-use splitbrain_scenario::{Runnable, Scenario, ScenarioFile, SeedRange, forbidden_fact};
+use splitbrain_scenario::{Runnable, Scenario, ScenarioFile, SeedRange, USUAL_DEADLINE, USUAL_RATE, forbidden_fact};
 use std::sync::atomic::{AtomicBool, Ordering};
+
+/// The percentile of the latency.
+const TAIL: u64 = 99;
 
 /// What a profile measures in each run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -60,15 +67,16 @@ impl Gauge {
         self.metric().unit()
     }
 
-    /// Returns how the amounts of many runs are combined. A single run that loses a write must show.
+    /// Returns how the amounts of many runs are combined. A single run that loses a write must show. The latency is
+    /// that of all requests instead.
     pub fn statistic(self) -> Statistic {
-        if self == Gauge::LostWrites { Statistic::Max } else { Statistic::Median }
+        if self == Gauge::LostWrites { Statistic::Max } else { Statistic::Mean }
     }
 
     fn metric(self) -> Metric {
         match self {
             Gauge::Availability => Metric::Availability { from: Nanos::ZERO, grace: Nanos::ZERO },
-            Gauge::TailLatency => Metric::Latency { percentile: 99 },
+            Gauge::TailLatency => Metric::Latency { percentile: TAIL },
             Gauge::Recovery => Metric::Recovery {},
             Gauge::LostWrites => Metric::DataLoss {},
             Gauge::Violations => Metric::Violations { invariant: None },
@@ -99,6 +107,7 @@ pub struct ProfiledRun {
     pub is_undecided: bool,
     /// Whether a fault has changed anything.
     pub is_affected: bool,
+    latencies: Latencies,
 }
 
 /// All runs of one subject at one level of a stress.
@@ -123,7 +132,23 @@ impl ProfilePoint {
 
     /// Returns the value of a gauge. Times are in nanoseconds.
     pub fn estimate(&self, gauge: Gauge) -> Option<Estimate> {
-        estimate(&self.samples(gauge), gauge.statistic())
+        match gauge {
+            Gauge::TailLatency => self.tail_latency().map(|(found, _)| found),
+            _ => estimate(&self.samples(gauge), gauge.statistic()),
+        }
+    }
+
+    /// Returns whether that value is only a lower bound.
+    #[doc(hidden)]
+    pub fn is_lower_bound(&self, gauge: Gauge) -> bool {
+        match gauge {
+            Gauge::TailLatency => self.tail_latency().is_some_and(|(_, is_beyond)| is_beyond),
+            _ => is_lower_bound(&self.samples(gauge), gauge.statistic()),
+        }
+    }
+
+    fn tail_latency(&self) -> Option<(Estimate, bool)> {
+        pooled::percentile(&Vec::from_iter(self.runs.iter().map(|run| run.latencies.clone())), TAIL)
     }
 
     /// Returns the first run with the worst value of a gauge, and this value.
@@ -146,12 +171,16 @@ pub struct Profile {
     pub seeds: SeedRange,
     /// The time at which the faults and the measurement begin.
     pub from: Nanos,
-    /// The time at which the faults end and all nodes heal.
+    /// The time at which the requests end. The faults stay for one more deadline, and then all nodes heal.
     pub length: Nanos,
     /// The points by stress, then by subject, then by level. They have no runs before [`Profile::measure`].
     pub points: Vec<ProfilePoint>,
-    /// Whether probes measure the availability of all subjects.
-    pub has_probes: bool,
+    /// The requests per second.
+    pub rate: PerSecond,
+    /// The time within which a request must succeed.
+    pub deadline: Nanos,
+    /// For each subject, whether it takes an open load. Test commands, for example, do not.
+    takes_load: Vec<bool>,
     entries: Vec<Entry>,
 }
 
@@ -160,7 +189,13 @@ impl Profile {
     ///
     /// # Errors
     /// Returns an error if a subject is a schedule or cannot take the faults, or if there are too many runs.
-    pub fn plan(entries: &[Entry], subjects: Vec<Subject>, seeds: SeedRange) -> Result<Self, String> {
+    pub fn plan(
+        entries: &[Entry],
+        subjects: Vec<Subject>,
+        seeds: SeedRange,
+        rate: Option<PerSecond>,
+        deadline: Option<Nanos>,
+    ) -> Result<Self, String> {
         if let Some(subject) = subjects.iter().find(|subject| subject.scenario.file.schedule.is_some()) {
             return Err(format!("{} is a schedule, which takes no faults: expected a timed scenario", subject.name));
         }
@@ -178,9 +213,22 @@ impl Profile {
 
         let length = subjects.iter().map(|subject| subject.scenario.file.run.length).max().unwrap_or_default();
         let (from, entries) = (Nanos(length.0 / 5), entries.to_vec());
-        let mut profile = Profile { subjects, seeds, from, length, points, has_probes: true, entries };
+        let own =
+            subjects.iter().map(|subject| &subject.scenario.file.workload).find(|workload| workload.rate.is_some());
+        let rate = rate.or(own.and_then(|workload| workload.rate)).unwrap_or(USUAL_RATE);
+        let deadline = deadline.or(own.map(|workload| workload.deadline)).unwrap_or(USUAL_DEADLINE);
+
+        let mut takes_load = Vec::new();
+        for Subject { scenario, .. } in &subjects {
+            let mut closed = scenario.clone();
+            (closed.file.workload.arrivals, closed.file.workload.script) = (None, None);
+            let ready = find(&entries, &closed).and_then(|entry| entry.load(closed));
+            takes_load.push(ready.is_ok_and(|ready| ready.takes_open_load()));
+        }
+
+        let profile = Profile { subjects, seeds, from, length, points, rate, deadline, takes_load, entries };
         for point in &profile.points {
-            profile.has_probes &= profile.ready(point, seeds.first)?.has_probes();
+            profile.ready(point, seeds.first)?;
         }
         Ok(profile)
     }
@@ -199,7 +247,14 @@ impl Profile {
         let (count, each) = (self.points.len(), self.seeds.count() as u64);
         for place in 0..count {
             progress(place as u64 * each, count as u64 * each);
-            let one = |seed| (!interrupted.load(Ordering::Relaxed)).then(|| self.run(&self.points[place], seed));
+            // Only the crashed nodes depend on the seed, so the other scenarios are prepared once.
+            let point = &self.points[place];
+            let shared = self.ready(point, self.seeds.first).map_err(Unmeasured::Failed)?;
+            let run = |seed| match point.stress {
+                Stress::Crashes => Ok(self.run(&*self.ready(point, seed)?, seed)),
+                _ => Ok(self.run(&*shared, seed)),
+            };
+            let one = |seed| (!interrupted.load(Ordering::Relaxed)).then(|| run(seed));
             let runs: Vec<_> = pool.install(|| self.seeds.all().into_par_iter().map(one).collect());
             // An interrupt may have ended a run early.
             if interrupted.load(Ordering::Relaxed) {
@@ -220,18 +275,40 @@ impl Profile {
     pub fn overrides(&self, point: &ProfilePoint, seed: u64) -> Vec<String> {
         let scenario = &self.subjects[point.subject].scenario;
         let faults = point.stress.faults(point.level, scenario.file.nodes, self.from, seed);
-        [scenario.overrides.clone(), self.set_up(&scenario.file), vec![format!("faults={}", json!(faults))]].concat()
+        [
+            scenario.overrides.clone(),
+            self.load(point.subject),
+            self.set_up(&scenario.file),
+            vec![format!("faults={}", json!(faults))],
+        ]
+        .concat()
     }
 
-    /// Returns the overrides that give a scenario steady demand, and nothing but the stress to cope with.
+    /// Returns whether all subjects get the open load.
+    pub fn has_open_load(&self) -> bool {
+        self.takes_load.iter().all(|takes| *takes)
+    }
+
+    /// Returns the overrides that replace the clients of a subject with the open load.
+    fn load(&self, subject: usize) -> Vec<String> {
+        let (workload, usual) = (&self.subjects[subject].scenario.file.workload, WorkloadConfig::default());
+        let takes_load = self.takes_load[subject];
+        let changes = [
+            (workload.arrivals.is_some(), "workload.arrivals=null".to_owned()),
+            (workload.script.is_some(), "workload.script=null".to_owned()),
+            (workload.operations != usual.operations, format!("workload.operations={}", usual.operations)),
+            (takes_load && workload.think != usual.think, "workload.think=0s".to_owned()),
+            (takes_load, format!("workload.rate={}", self.rate)),
+            (takes_load, format!("workload.deadline={}", self.deadline)),
+            (true, format!("workload.warm_up={}", self.from)),
+        ];
+        changes.into_iter().filter_map(|(is_needed, change)| is_needed.then_some(change)).collect()
+    }
+
+    /// Returns the overrides that leave a scenario nothing but the stress to cope with.
     fn set_up(&self, file: &ScenarioFile) -> Vec<String> {
-        const THINK_MIN: Nanos = Nanos::from_millis(20);
         let checks = file.expect.of_measurements();
         let changes = [
-            (true, "workload.operations=1000000".to_owned()),
-            // Without a pause, clients on a fast network would use up any number of operations.
-            (file.workload.think.max < THINK_MIN, format!("workload.think={THINK_MIN}")),
-            (file.workload.arrivals.is_some(), "workload.arrivals=null".to_owned()),
             (true, "run.survivors=all".to_owned()),
             (file.run.length != self.length, format!("run.for={}", self.length)),
             (file.run.after_faults.is_some_and(|time| time > Nanos::ZERO), "run.after_faults=0s".to_owned()),
@@ -250,8 +327,7 @@ impl Profile {
         })
     }
 
-    fn run(&self, point: &ProfilePoint, seed: u64) -> Result<ProfiledRun, String> {
-        let ready = self.ready(point, seed)?;
+    fn run(&self, ready: &dyn Runnable, seed: u64) -> ProfiledRun {
         let finished = ready.measure(seed, false, None);
         let is_undecided = matches!(finished.summary.ending, Ending::Undecided(_) | Ending::Unplayable(_));
 
@@ -268,9 +344,14 @@ impl Profile {
             Gauge::Violations => Sample::Outcome(violates.is_some()),
             // A violation ends the run, so its times are incomplete.
             Gauge::Availability | Gauge::TailLatency | Gauge::Recovery if violates.is_some() => Sample::Nothing,
-            _ => gauge.metric().sample_of_seed(&*ready, seed, &finished, self.from),
+            _ => gauge.metric().sample_from(&finished, &ready.scenario().file, self.from),
         };
         let is_affected = finished.summary.faults.iter().any(|fault| fault.effective > 0);
-        Ok(ProfiledRun { seed, samples: Gauge::ALL.map(sample).to_vec(), violates, is_undecided, is_affected })
+        let samples = Gauge::ALL.map(sample).to_vec();
+        let latencies = match samples[Gauge::TailLatency as usize] {
+            Sample::Nothing => Latencies::default(),
+            _ => finished.observations.requests.latencies(),
+        };
+        ProfiledRun { seed, samples, violates, is_undecided, is_affected, latencies }
     }
 }

@@ -6,6 +6,7 @@
 //! may share it.
 
 use crate::load::{Experiment, Point};
+use crate::measure::Reading;
 use serde_json::json;
 use splitbrain_core::node::Digest;
 use splitbrain_core::spec::measure::Sample;
@@ -60,7 +61,7 @@ pub struct Checkpoint {
     path: PathBuf,
     program: Option<Identity>,
     file: Option<File>,
-    found: BTreeMap<String, Vec<Sample>>,
+    found: BTreeMap<String, Vec<Reading>>,
 }
 
 impl Checkpoint {
@@ -95,6 +96,10 @@ impl Checkpoint {
 
     /// Returns the samples of a point, if the same program has already measured all of them.
     pub fn get(&self, experiment: &Experiment, point: &Point) -> Option<Vec<Sample>> {
+        Some(self.readings(experiment, point)?.iter().map(Reading::sample).collect())
+    }
+
+    pub(crate) fn readings(&self, experiment: &Experiment, point: &Point) -> Option<Vec<Reading>> {
         let found = self.found.get(&fingerprint(self.program?, experiment, point))?;
         (found.len() as u128 == experiment.file.seeds.count()).then(|| found.clone())
     }
@@ -104,6 +109,15 @@ impl Checkpoint {
     /// # Errors
     /// Returns a message with the path and the reason if the file cannot be written.
     pub fn keep(&mut self, experiment: &Experiment, point: &Point, samples: &[Sample]) -> Result<(), String> {
+        self.keep_readings(experiment, point, &Vec::from_iter(samples.iter().copied().map(Reading::Alone)))
+    }
+
+    pub(crate) fn keep_readings(
+        &mut self,
+        experiment: &Experiment,
+        point: &Point,
+        samples: &[Reading],
+    ) -> Result<(), String> {
         let Some(program) = self.program else { return Ok(()) };
         let fingerprint = fingerprint(program, experiment, point);
         let line = format!("{}\n", json!((&fingerprint, samples, checksum(&fingerprint, samples))));
@@ -136,12 +150,12 @@ impl Checkpoint {
 }
 
 /// Parses a line of the file; `None` if it is damaged.
-fn undamaged(line: &str) -> Option<(String, Vec<Sample>)> {
-    let (fingerprint, samples, sum): (String, Vec<Sample>, String) = serde_json::from_str(line).ok()?;
+fn undamaged(line: &str) -> Option<(String, Vec<Reading>)> {
+    let (fingerprint, samples, sum): (String, Vec<Reading>, String) = serde_json::from_str(line).ok()?;
     (sum == checksum(&fingerprint, &samples)).then_some((fingerprint, samples))
 }
 
-fn checksum(fingerprint: &str, samples: &[Sample]) -> String {
+fn checksum(fingerprint: &str, samples: &[Reading]) -> String {
     format!("{:032x}", Digest::of(&(fingerprint, json!(samples).to_string())))
 }
 
@@ -175,6 +189,8 @@ fn fingerprint(program: Identity, experiment: &Experiment, point: &Point) -> Str
     if file.from.0 > 0 {
         metric += &file.from.to_string();
     }
+    metric.extend(file.operation.clone());
+    metric.extend(file.pools().map(|_| "pooled"));
     let draw = serde_json::to_string(&file.series[point.series].draw).unwrap_or_default();
     let all = (program, (&point.text, draw), file.seeds.first, file.seeds.last, metric);
     format!("{:032x}", Digest::of(&all))

@@ -1,5 +1,6 @@
 //! Compares a run with a run of the same seed without faults, to show the cost of the faults.
 
+use crate::requests::latency;
 use crate::table::{columns, number};
 use crate::trace::one;
 use serde_json::{Value, json};
@@ -14,7 +15,7 @@ pub fn of_runs(with: &Summary, without: &Summary) -> String {
     let (one, other) = (&with.clients, &without.clients);
     let count = |name: &str, count: fn(&Summary) -> u64| row(name, number(count(with)), number(count(without)));
     let at = |percent: u64| {
-        let time = |summary: &Summary| summary.clients.percentile(percent).map_or_else(dash, Nanos::rounded);
+        let time = |summary: &Summary| latency(&summary.clients.service.latencies(Nanos::ZERO), percent);
         row(&format!("latency p{percent}"), time(with), time(without))
     };
     let mut rows = vec![
@@ -67,7 +68,8 @@ pub fn difference(first: &Recording, second: &Recording) -> Vec<String> {
 /// Returns the ending of a run and the results of its clients as JSON.
 pub fn as_json(summary: &Summary) -> Value {
     let clients = &summary.clients;
-    let at = |percent| clients.percentile(percent).map(|time: Nanos| time.0);
+    let latencies = clients.service.latencies(Nanos::ZERO);
+    let at = |percent| latencies.percentile(percent).map(|found| found.time.0);
     json!({
         "ending": summary.ending,
         "done": clients.done,

@@ -2,10 +2,9 @@
 //! Seeds are strings, because many JSON readers round numbers above 2^53.
 
 use crate::run::repeat;
-use crate::twice;
+use crate::{requests, twice};
 use serde_json::{Value, json};
-use splitbrain_core::node::Nanos;
-use splitbrain_engine::observe::summary::{ClientCount, DoubtTimes, Summary};
+use splitbrain_engine::observe::summary::{DoubtTimes, Summary};
 use splitbrain_scenario::{Finished, Scenario};
 
 /// The name and version of this program, for the records that it writes.
@@ -40,6 +39,11 @@ pub fn run(scenario: &Scenario, seed: u64, finished: &Finished) -> Value {
         longest_wait_when_stable,
         ..
     } = &finished.summary;
+    let mut clients = json!(clients);
+    requests::add_figures(&mut clients, &finished.observations.requests);
+    let warm_up = finished.observations.requests.window.start;
+    let failover = finished.summary.longest_failover(warm_up, scenario.file.faults_end());
+
     let report = json!({
         "engine": ENGINE,
         "scenario": scenario.id,
@@ -59,12 +63,13 @@ pub fn run(scenario: &Scenario, seed: u64, finished: &Finished) -> Value {
         "disk_losses": disk_losses,
         "faults": faults,
         "bugs": bugs,
-        "clients": clients_of(clients),
+        "clients": clients,
         "reached": pairs(reached),
         "watched": watched_of(scenario, watched),
         "blocked": blocked,
         "longest_leaderless_ns": leaderless.map(|(long, _)| long.0),
         "longest_leaderless_from_ns": leaderless.map(|(_, from)| from.0),
+        "longest_failover_ns": failover.map(|failover| failover.length.0),
         "calm_wait_ns": longest_wait_when_stable.map(|(longest, _)| longest.0),
         "calm_bound_ns": longest_wait_when_stable.map(|(_, bound)| bound.0),
         "term_bumps": term_bumps,
@@ -88,18 +93,6 @@ fn pairs(pairs: &[(&'static str, u64)]) -> Value {
 fn watched_of(scenario: &Scenario, counts: &[u64]) -> Value {
     let patterns = scenario.file.expect.watched();
     patterns.iter().zip(counts).map(|(pattern, seen)| (pattern.one().to_string(), json!(seen))).collect()
-}
-
-/// Returns the operations of the clients with their latencies.
-fn clients_of(clients: &ClientCount) -> Value {
-    let at = |percent| clients.percentile(percent).map(|time: Nanos| time.0);
-    let mut json = json!(clients);
-    json["latency_ns"] = json!({ "p50": at(50), "p90": at(90), "p99": at(99), "max": at(100) });
-    let (down, measured) = clients.service.downtime(Nanos::ZERO, None);
-    (json["downtime_ns"], json["measured_ns"]) = (json!(down.0), json!(measured.0));
-    json["longest_gap_ns"] = json!(clients.longest_gap.0.0);
-    json["longest_gap_from_ns"] = json!(clients.longest_gap.1.0);
-    json
 }
 
 /// Returns how often and how long nodes were in doubt.

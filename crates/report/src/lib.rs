@@ -27,6 +27,7 @@ pub mod problems;
 pub mod profiled;
 pub mod properties;
 mod repeats;
+pub mod requests;
 pub mod run;
 pub mod scenario;
 pub mod selection;

@@ -3,7 +3,7 @@
 use crate::account::Account;
 use crate::table::{columns, count, number};
 use crate::trace::seconds;
-use crate::{earlier, twice};
+use crate::{earlier, requests, twice};
 use splitbrain_core::node::{BugCount, Nanos};
 use splitbrain_core::spec::escape::joined;
 use splitbrain_core::spec::pattern::times;
@@ -65,8 +65,7 @@ pub fn text_with(
     section(&mut lines, "names", account.names());
     section(&mut lines, "faults", faults(summary));
     section(&mut lines, "bugs", bugs(summary));
-    section(&mut lines, "clients", clients(summary, account));
-    section(&mut lines, "cluster", account.of_cluster(summary));
+    section(&mut lines, "clients", clients(finished, account));
     section(&mut lines, "messages", messages(summary).filter(|_| entry.is_external()).into_iter().collect());
     section(&mut lines, "leaders", leaders(summary));
     section(&mut lines, "in doubt", doubts(summary));
@@ -136,10 +135,10 @@ fn head(entry: &Entry, scenario: &Scenario, summary: &Summary) -> Vec<String> {
     let with = if calm > Nanos::ZERO { format!("{with} and {} without", calm.rounded()) } else { with.to_owned() };
     let length = match (&file.schedule, summary.settled, &summary.ending) {
         (Some(lines), ..) => format!("a schedule of {}", count(lines.len() as u64, "line")),
-        (None, Some((took, _)), _) => format!("{}{with}, then settled within {}", file.run.length, took.rounded()),
+        (None, Some((took, _)), _) => format!("{}{with}, then settled within {}", file.faults_end(), took.rounded()),
         (None, None, Ending::Stalled(_)) => {
-            let waited = summary.time.saturating_sub(file.run.length + calm).rounded();
-            format!("{}{with}, then not settled after {waited}", file.run.length)
+            let waited = summary.time.saturating_sub(file.faults_end() + calm).rounded();
+            format!("{}{with}, then not settled after {waited}", file.faults_end())
         }
         (None, None, _) => format!("stopped after {}", summary.time.rounded()),
     };
@@ -198,7 +197,8 @@ pub(crate) fn fault_row(fault: &FaultCount) -> Vec<String> {
     row
 }
 
-fn clients(summary: &Summary, account: &Account) -> Vec<String> {
+fn clients(finished: &Finished, account: &Account) -> Vec<String> {
+    let (summary, table) = (&finished.summary, &finished.observations.requests);
     let clients = &summary.clients;
     if clients.begun == 0 {
         return vec![];
@@ -218,10 +218,9 @@ fn clients(summary: &Summary, account: &Account) -> Vec<String> {
     if clients.dropped > 0 {
         lines.push(format!("{} dropped, because all clients were busy", count(clients.dropped, "arrival")));
     }
-    let at = |percent| clients.percentile(percent).map_or_else(|| "-".to_owned(), Nanos::rounded);
-    if clients.done > 0 && summary.settled.is_some() {
-        let (p50, p90, p99, max) = (at(50), at(90), at(99), at(100));
-        lines.push(format!("latency p50 {p50}, p90 {p90}, p99 {p99}, max {max}"));
+    lines.extend(requests::availability_lines(table));
+    if summary.settled.is_some() {
+        lines.extend(requests::latency_line(table));
     }
     if let Some(read_back) = summary.read_back {
         lines.push(format!(
@@ -234,7 +233,11 @@ fn clients(summary: &Summary, account: &Account) -> Vec<String> {
     if gap > Nanos::ZERO {
         lines.push(format!("longest time without progress {}, {}", gap.rounded(), starting(since)));
     }
-    lines.extend(account.of_clients(summary));
+    let downtime = table.downtime();
+    if downtime > gap {
+        lines.push(format!("{} in all outages that outlast their timeout", downtime.rounded()));
+    }
+    lines.extend(account.of_clients());
     if let Some((wait, bound)) = summary.longest_wait_when_stable {
         let (wait, bound) = (wait.rounded(), bound.rounded());
         lines.push(format!("longest wait without active faults {wait}; the limit is {bound}"));

@@ -1,7 +1,6 @@
 //! Scenario files, their errors and their expectations. The types come from the engine, so that files, library
 //! users and command-line flags share one configuration.
 
-mod availability;
 mod error;
 pub mod exercised;
 mod expect;
@@ -15,6 +14,7 @@ mod migration;
 mod mixed;
 mod names;
 mod network;
+mod open_load;
 mod options;
 mod plan;
 mod prepared;
@@ -45,6 +45,7 @@ pub use load::{
     synonyms::split_command, value_of_text,
 };
 pub use names::check_catchers;
+pub use open_load::{USUAL_DEADLINE, USUAL_RATE};
 pub use options::{Observations, Repeat, RunOptions};
 pub use plan::{Plan, plans};
 pub use prepared::Prepared;

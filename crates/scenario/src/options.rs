@@ -2,6 +2,7 @@
 
 use splitbrain_core::node::failpoints::Observed;
 use splitbrain_core::node::monitor::{Obstacle, Progress};
+use splitbrain_engine::observe::requests::Requests;
 use splitbrain_engine::observe::story::Story;
 use splitbrain_engine::observe::trace::LineSink;
 
@@ -48,6 +49,8 @@ pub enum Repeat {
 /// What a run has shown besides its summary. A part is empty unless [`RunOptions`] asks for it, or it costs nothing.
 #[derive(Debug, Default)]
 pub struct Observations {
+    /// The requests of the clients. A schedule has none.
+    pub requests: Requests,
     /// The main events.
     pub story: Story,
     /// The calls of servers at which a failpoint can strike.

@@ -96,6 +96,7 @@ impl Prepared {
         check_faults(file, &family, members, &mut found);
         if config.is_some() {
             found.extend(crate::harness::problems(file, &harness));
+            found.extend(crate::open_load::problem(file, &harness));
         }
         let script = crate::script::parse(protocol, file, &mut found);
         let guest_ops = crate::requests::parse(protocol, file, &harness, &mut found);

@@ -99,7 +99,7 @@ impl Prepared {
 
     /// Checks the history of a run, and compares the result with the expectations.
     pub(crate) fn judged(&self, outcome: AnyOutcome) -> AnyRun {
-        let AnyOutcome { mut summary, history, recording, configs, story } = outcome;
+        let AnyOutcome { mut summary, history, requests, recording, configs, story } = outcome;
         summary.bugs = summed(configs.iter().flat_map(|config| (self.protocol().bugs_after_run)(&**config)));
         summary.not_guaranteed = not_promised(&*self.config, &self.scenario.file.expect).collect();
         if self.harness().hides_leaders.is_some() {
@@ -142,7 +142,7 @@ impl Prepared {
             let place = place.map_or(String::new(), |(line, column)| format!(":{line}:{column}"));
             verdict.reasons = vec![format!("{}{place}: {line}", self.scenario.origin)];
         }
-        let observations = Observations { story: story.unwrap_or_default(), ..Observations::default() };
+        let observations = Observations { requests, story: story.unwrap_or_default(), ..Observations::default() };
         AnyRun { verdict, summary, history, recording, observations }
     }
 
@@ -196,7 +196,7 @@ impl Prepared {
             disk: file.disk.clone(),
             faults: file.faults.clone(),
             workload: self.workload(),
-            run_for: file.run.length,
+            run_for: file.faults_end(),
             events_max: file.run.events,
             bounds: bounds(&self.network),
             too_short: too_short(&*self.config, file, &delays).or_else(|| self.equal_timeouts()),
@@ -229,10 +229,13 @@ impl Prepared {
         if harness.abilities.runs_commands && declared.think.max == Nanos::ZERO {
             declared.think.max = self.config.base_timeout() * 2;
         }
+        if declared.rate.is_some() {
+            declared.warm_up.get_or_insert_with(|| self.scenario.file.usual_warm_up());
+        }
         if !harness.has_no_clients {
             return declared;
         }
-        WorkloadConfig { clients: 0, bound: 0, arrivals: None, ..declared }
+        WorkloadConfig { clients: 0, bound: 0, rate: None, arrivals: None, ..declared }
     }
 
     /// Prepares the protocol for a schedule.

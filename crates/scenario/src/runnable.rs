@@ -8,8 +8,8 @@ use splitbrain_core::node::{Harness, Nanos, NodeRole};
 use splitbrain_core::spec::history::Operation;
 use splitbrain_core::spec::measure::{Arguments, MeasureInfo, Sample};
 use splitbrain_engine::cluster::panics::catch_panic;
-use splitbrain_engine::observe::availability::Availability;
 use splitbrain_engine::observe::checks::outside_of_steps;
+use splitbrain_engine::observe::requests::Requests;
 use splitbrain_engine::observe::story::Story;
 use splitbrain_engine::observe::summary::{Ending, Summary};
 use splitbrain_engine::observe::trace::Recording;
@@ -103,11 +103,10 @@ pub trait Runnable: Seeded {
     fn probing_operations(&self) -> &'static [&'static str];
     /// Names a timeout of the protocol that is too short for the usual delays of the network and the disks.
     fn short_timeout(&self) -> Option<String>;
-    /// Returns whether probes measure the availability. Otherwise the scenario's own clients do.
-    fn has_probes(&self) -> bool;
-    /// Runs `seed` with probes instead of the clients. `deadline` replaces the usual time in which a probe must be
-    /// served. Returns `None` if the scenario has no probes, or if their run ends early.
-    fn availability(&self, seed: u64, deadline: Option<Nanos>) -> Option<Availability>;
+    /// Returns whether an open load can replace the clients.
+    fn takes_open_load(&self) -> bool;
+    /// Returns the requests of `seed` under an open load; `None` if the scenario takes none.
+    fn under_open_load(&self, seed: u64, deadline: Nanos) -> Option<Requests>;
     /// Starts the nodes once without faults if they [run servers](Harness::runs_servers). See
     /// [`RunOptions::progress`].
     ///
@@ -239,12 +238,14 @@ impl Runnable for Prepared {
         self.usually_too_short()
     }
 
-    fn has_probes(&self) -> bool {
-        self.can_be_probed()
+    fn takes_open_load(&self) -> bool {
+        crate::open_load::obstacle(&self.scenario.file, &self.harness()).is_none()
     }
 
-    fn availability(&self, seed: u64, deadline: Option<Nanos>) -> Option<Availability> {
-        self.run_probes(seed, deadline)
+    fn under_open_load(&self, seed: u64, deadline: Nanos) -> Option<Requests> {
+        let mut scenario = self.declared.clone();
+        scenario.file.open_load(scenario.file.workload.rate.unwrap_or(crate::USUAL_RATE), deadline);
+        Some(Prepared::of(self.protocol(), scenario).ok()?.run_from(seed, false).observations.requests)
     }
 
     fn try_start(&self, progress: Option<Progress>) -> Result<(), ScenarioError> {

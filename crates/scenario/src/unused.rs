@@ -2,7 +2,7 @@
 
 use crate::Prepared;
 use serde_json::Value;
-use splitbrain_core::node::Harness;
+use splitbrain_core::node::{Harness, Nanos};
 
 impl Prepared {
     /// Returns a warning for each unused option with a value other than its default. A resolved scenario contains all
@@ -31,6 +31,9 @@ impl Prepared {
         warnings.extend(abilities.warnings);
         if let Some((key, _)) = planned.filter(|(_, time)| *time >= end && file.schedule.is_none()) {
             warnings.push(self.without_effect(&format!("config.{key}"), &format!("`run.for` is only {end}")));
+        }
+        if file.workload.rate.is_some() && file.workload.think.max > Nanos::ZERO {
+            warnings.push(self.without_effect("workload.think", "`workload.rate` says when requests arrive"));
         }
         warnings
     }

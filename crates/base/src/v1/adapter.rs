@@ -5,7 +5,7 @@ use super::runnable::{Replay, Runnable, Seeded};
 use splitbrain_core::node::monitor::Progress;
 use splitbrain_core::node::{Harness, Nanos, NodeRole};
 use splitbrain_core::spec::measure::{Arguments, MeasureInfo};
-use splitbrain_engine::observe::availability::Availability;
+use splitbrain_engine::observe::requests::Requests;
 use splitbrain_scenario::{self as inner, Repeat, RunOptions, ScenarioError};
 use std::ops::Deref;
 use std::sync::OnceLock;
@@ -99,7 +99,10 @@ impl<P: Deref<Target: Runnable> + Send + Sync> inner::Runnable for Adapter<P> {
     }
 
     fn measure(&self, seed: u64, record: bool, measure: Option<(&str, &Arguments)>) -> inner::Finished {
-        self.released.measure(seed, record, measure).to_inner()
+        match self.released.as_inner() {
+            Some(inner) => inner.measure(seed, record, measure),
+            None => self.released.measure(seed, record, measure).to_inner(),
+        }
     }
 
     fn steps(&self, seed: u64) -> Result<Box<dyn inner::Replay + '_>, String> {
@@ -134,12 +137,12 @@ impl<P: Deref<Target: Runnable> + Send + Sync> inner::Runnable for Adapter<P> {
         self.released.warnings()
     }
 
-    fn has_probes(&self) -> bool {
+    fn takes_open_load(&self) -> bool {
         self.released.has_probes()
     }
 
-    fn availability(&self, seed: u64, deadline: Option<Nanos>) -> Option<Availability> {
-        self.released.availability(seed, deadline)
+    fn under_open_load(&self, seed: u64, deadline: Nanos) -> Option<Requests> {
+        self.released.availability(seed, Some(deadline)).map(|availability| availability.0)
     }
 }
 

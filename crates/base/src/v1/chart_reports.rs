@@ -1,10 +1,10 @@
 //! The reports on experiments and profiles, each in a module with the name of its public one.
 
 use super::convert::{Released, convert_struct};
-use super::experiment::Experiment;
+use super::experiment::{Experiment, Measured};
 use super::profile::Profile;
 use splitbrain_experiment::profile::{ProfilePoint, ProfiledRun};
-use splitbrain_experiment::{Bound, ControlFinding, Finding, Measured};
+use splitbrain_experiment::{Bound, ControlFinding, Finding};
 use splitbrain_report as inner;
 use std::path::PathBuf;
 
@@ -46,7 +46,7 @@ pub mod charted {
 
         /// Evaluates the samples of an experiment.
         pub fn of(experiment: &Experiment, measured: &Measured, controls: Vec<ControlFinding>) -> Self {
-            Released::from_inner(inner::charted::Results::of(&experiment.to_inner(), measured, controls))
+            Released::from_inner(inner::charted::Results::of(&experiment.to_inner(), &measured.to_inner(), controls))
         }
 
         /// Formats the question, the results and the files written.
@@ -99,7 +99,7 @@ pub mod chart {
         results: &Results,
         style: Style,
     ) -> Result<Files, String> {
-        inner::chart::of_results(&experiment.to_inner(), measured, numbers, &results.to_inner(), style)
+        inner::chart::of_results(&experiment.to_inner(), &measured.to_inner(), numbers, &results.to_inner(), style)
     }
 
     /// Creates the chart of a single run.

@@ -1,15 +1,13 @@
 //! Experiments, their measurement and their laws.
 
 use super::adapter::Adapter;
-use super::convert::{Released, all_to_inner};
+use super::convert::{Released, all_to_inner, convert_struct};
 use super::experiment_file::ExperimentFile;
 use super::finished::Finished;
 use super::registry::Entry;
 use super::runnable::{Runnable, released};
 use splitbrain_core::spec::measure::Sample;
-use splitbrain_experiment::{
-    self as inner, Bound, ControlFinding, Drawn, Finding, Identity, LawLine, Measured, Unmeasured,
-};
+use splitbrain_experiment::{self as inner, Bound, ControlFinding, Drawn, Finding, Identity, LawLine, Unmeasured};
 use splitbrain_scenario::{ScenarioError, SeedRange, Strict};
 use std::path::Path;
 use std::sync::atomic::AtomicBool;
@@ -129,6 +127,24 @@ impl Experiment {
     }
 }
 
+/// The measurements of an experiment.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Measured {
+    /// For each point, one sample per seed.
+    pub samples: Vec<Vec<Sample>>,
+    /// The measurements of the second plot.
+    pub below: Option<Box<Measured>>,
+}
+
+convert_struct!(Measured = inner::Measured { samples; below; latencies });
+
+impl Measured {
+    /// Returns the measurements of all plots, from top to bottom.
+    pub fn plots(&self) -> impl Iterator<Item = &Measured> {
+        std::iter::successors(Some(self), |plot| plot.below.as_deref())
+    }
+}
+
 /// The samples of finished points. They are kept in a file until the experiment is complete.
 #[derive(Debug)]
 pub struct Checkpoint(inner::Checkpoint);
@@ -191,7 +207,7 @@ pub fn measure(
     interrupted: &AtomicBool,
     progress: impl FnMut(u64, u64),
 ) -> Result<Measured, Unmeasured> {
-    inner::measure(&experiment.to_inner(), &mut kept.0, jobs, interrupted, progress)
+    inner::measure(&experiment.to_inner(), &mut kept.0, jobs, interrupted, progress).map(Released::from_inner)
 }
 
 /// Returns the scenario and the seed of the run that has stopped [`measure`]; `None` if no run has.
@@ -210,12 +226,12 @@ pub fn timeline(experiment: &Experiment) -> Result<Finished, Unmeasured> {
 /// Returns the bounds of an experiment. Points of a series share a bound if they have the same number of runs and the
 /// same type of result: nothing, everything, or another constant value.
 pub fn bounds(experiment: &Experiment, measured: &Measured) -> Vec<Bound> {
-    inner::bounds(&experiment.to_inner(), measured)
+    inner::bounds(&experiment.to_inner(), &measured.to_inner())
 }
 
 /// Returns a sentence for each limit of the samples, for all plots.
 pub fn caveats(experiment: &Experiment, measured: &Measured) -> Vec<String> {
-    inner::caveats(&experiment.to_inner(), measured)
+    inner::caveats(&experiment.to_inner(), &measured.to_inner())
 }
 
 /// Runs each control with the seeds of the experiment, and compares its samples with `measured`.
@@ -228,12 +244,12 @@ pub fn controls(
     jobs: usize,
     interrupted: &AtomicBool,
 ) -> Result<Vec<ControlFinding>, Unmeasured> {
-    inner::controls(&experiment.to_inner(), measured, jobs, interrupted)
+    inner::controls(&experiment.to_inner(), &measured.to_inner(), jobs, interrupted)
 }
 
 /// Returns the values to draw, sorted by series, then by x, then by y.
 pub fn drawn(experiment: &Experiment, measured: &Measured) -> Vec<Drawn> {
-    inner::drawn(&experiment.to_inner(), measured)
+    inner::drawn(&experiment.to_inner(), &measured.to_inner())
 }
 
 /// Returns the prediction of a law at the position of a value.
@@ -243,12 +259,12 @@ pub fn law_at(experiment: &Experiment, line: &LawLine, drawn: &Drawn) -> Option<
 
 /// Compares the laws of all plots with the samples.
 pub fn findings(experiment: &Experiment, measured: &Measured) -> Vec<Finding> {
-    inner::findings(&experiment.to_inner(), measured)
+    inner::findings(&experiment.to_inner(), &measured.to_inner())
 }
 
 /// Compares the laws of the uppermost plot with the samples.
 pub fn findings_of_plot(experiment: &Experiment, measured: &Measured) -> Vec<Finding> {
-    inner::findings_of_plot(&experiment.to_inner(), measured)
+    inner::findings_of_plot(&experiment.to_inner(), &measured.to_inner())
 }
 
 /// Compares all laws with the values alone.

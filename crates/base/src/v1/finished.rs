@@ -27,9 +27,31 @@ pub struct Finished {
     pub twice: Option<Twice>,
 }
 
-convert_struct!(Finished = inner::Finished {
-    verdict, summary, history, operations, measured; recording, twice; observations
-});
+impl Released for Finished {
+    type Inner = inner::Finished;
+
+    fn from_inner(inner: inner::Finished) -> Self {
+        let inner::Finished { verdict, summary, history, recording, operations, measured, twice, .. } = inner;
+        let (recording, twice) = (Released::from_inner(recording), Released::from_inner(twice));
+        Finished { verdict, summary, history, recording, operations, measured, twice }
+    }
+
+    fn to_inner(&self) -> inner::Finished {
+        inner::Finished {
+            verdict: self.verdict.clone(),
+            summary: self.summary.clone(),
+            history: self.history.clone(),
+            recording: self.recording.to_inner(),
+            operations: self.operations.clone(),
+            measured: self.measured,
+            twice: self.twice.to_inner(),
+            observations: inner::Observations {
+                requests: self.summary.clients.service.requests(),
+                ..Default::default()
+            },
+        }
+    }
+}
 
 impl Finished {
     /// Returns whether the run ended without a violation of any invariant.

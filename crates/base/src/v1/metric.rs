@@ -14,12 +14,11 @@ use std::collections::BTreeMap;
 /// The value to measure in each run.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Metric {
-    /// The share of the time in which the cluster serves a new request soon enough. Probes measure it, so it does not
-    /// depend on the number of clients. The start-up is no outage.
+    /// The share of the requests that succeed within the deadline.
     Availability {
         /// The time from which the measurement counts.
         from: Nanos,
-        /// The time within which a request must be served. By default, it follows the usual latency.
+        /// The deadline. By default, it is that of the experiment.
         grace: Nanos,
     },
     /// The share of the operations that were completed before the faults ended, however late. This hides outages:
@@ -50,8 +49,7 @@ pub enum Metric {
         /// The length of a window.
         length: Nanos,
     },
-    /// A percentile of the latency after the start-up. An operation that fails in an outage counts until the outage
-    /// ends, and a slow one also stands for those that its client could not begin meanwhile.
+    /// A percentile of the latency. A request without success counts as beyond the deadline.
     Latency {
         /// The percentile, from 1 to 100.
         percentile: u64,
@@ -177,7 +175,8 @@ impl Metric {
 
     /// Returns the sample of a run whose faults lasted for `length`.
     pub fn sample(&self, run: &Finished, length: Nanos) -> Sample {
-        self.to_inner().sample_between(&run.to_inner(), Nanos::ZERO, length)
+        let run = run.to_inner();
+        self.to_inner().sample_between(&run, &run.observations.requests, Nanos::ZERO, length)
     }
 
     /// Returns the sample of a run of this scenario. Metrics that cover a period ignore the time before `from`.

@@ -4,11 +4,13 @@
 //! result. No signature, field or variant in this folder may change. `tests/api` checks that.
 
 mod adapter;
+pub mod availability;
 pub mod builder;
 #[cfg(feature = "cli")]
 pub mod chart_reports;
 #[cfg(feature = "cli")]
 pub mod cli;
+pub mod clients;
 pub mod convert;
 pub mod event;
 pub mod experiment;

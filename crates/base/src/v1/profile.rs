@@ -1,6 +1,6 @@
 //! Profiles: how much of each kind of fault a protocol tolerates.
 
-use super::convert::{Released, all_to_inner, convert_struct, convert_view};
+use super::convert::{Released, all_to_inner, convert_struct};
 use super::registry::Entry;
 use super::scenario::Scenario;
 use splitbrain_core::node::Nanos;
@@ -29,17 +29,35 @@ pub struct Profile {
     pub seeds: SeedRange,
     /// The time at which the faults and the measurement begin.
     pub from: Nanos,
-    /// The time at which the faults end and all nodes heal.
+    /// The time at which the requests end. The faults stay for one more deadline, and then all nodes heal.
     pub length: Nanos,
     /// The points by stress, then by subject, then by level. They have no runs before [`Profile::measure`].
     pub points: Vec<ProfilePoint>,
-    /// Whether probes measure the availability of all subjects.
+    /// Whether an open load measures the availability of all subjects.
     pub has_probes: bool,
     /// All else. The fields above replace those in here.
     inner: inner::Profile,
 }
 
-convert_view!(Profile = inner::Profile { seeds, from, length, points, has_probes; subjects });
+impl Released for Profile {
+    type Inner = inner::Profile;
+
+    fn from_inner(inner: inner::Profile) -> Self {
+        let inner::Profile { subjects, seeds, from, length, points, .. } = inner.clone();
+        let has_probes = inner.has_open_load();
+        Profile { subjects: Released::from_inner(subjects), seeds, from, length, points, has_probes, inner }
+    }
+
+    fn to_inner(&self) -> inner::Profile {
+        let mut inner = self.inner.clone();
+        inner.subjects = self.subjects.to_inner();
+        inner.seeds = self.seeds;
+        inner.from = self.from;
+        inner.length = self.length;
+        inner.points.clone_from(&self.points);
+        inner
+    }
+}
 
 impl Profile {
     /// Plans the points, and checks the scenario of each one.
@@ -47,7 +65,7 @@ impl Profile {
     /// # Errors
     /// Returns an error if a subject is a schedule or cannot take the faults, or if there are too many runs.
     pub fn plan(entries: &[Entry], subjects: Vec<Subject>, seeds: SeedRange) -> Result<Self, String> {
-        inner::Profile::plan(&all_to_inner(entries), subjects.to_inner(), seeds).map(Released::from_inner)
+        inner::Profile::plan(&all_to_inner(entries), subjects.to_inner(), seeds, None, None).map(Released::from_inner)
     }
 
     /// Runs all points on `jobs` workers. Calls `progress` with the numbers of finished and of all runs.

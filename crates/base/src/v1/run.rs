@@ -1,5 +1,6 @@
 //! Runs of one type of node, without a scenario.
 
+use super::clients::WorkloadConfig;
 use super::convert::{Released, convert_struct};
 use super::fault::Fault;
 use super::recording::Recording;
@@ -8,7 +9,7 @@ use splitbrain_core::node::{FinalReads, Nanos, Need, Node, Op};
 use splitbrain_core::spec::family::FamilySpec;
 use splitbrain_core::spec::history::History;
 use splitbrain_core::spec::pattern::Pattern;
-use splitbrain_engine::config::{DiskConfig, WorkloadConfig};
+use splitbrain_engine::config::DiskConfig;
 use splitbrain_engine::erased::{AnyOp, AnyOutcome, Blueprint};
 use splitbrain_engine::faults::survivors::Survivors;
 use splitbrain_engine::network::model::NetworkModel;
@@ -80,10 +81,10 @@ pub struct Setup {
 }
 
 convert_struct!(Setup = setup::Setup {
-    nodes, network, disk, workload, run_for, events_max, bounds, too_short, after_faults, bounds_after_faults,
+    nodes, network, disk, run_for, events_max, bounds, too_short, after_faults, bounds_after_faults,
     deaf_are_harmless, keeps_connected_leaders, liveness_bound, exchange, disk_budget, survivors, needs,
     final_reads, except, watched, blocks, redraw, draws, seed, record, twins;
-    faults
+    faults, workload
 });
 
 /// The results of a run.

@@ -1,11 +1,11 @@
 //! The traits of things that can run, and their implementations for inner scenarios.
 
+use super::availability::Availability;
 use super::convert::Released;
 use super::finished::{Finished, Parting, Replayed};
 use super::scenario::Scenario;
 use splitbrain_core::node::{Harness, Nanos};
 use splitbrain_core::spec::measure::{Arguments, MeasureInfo};
-use splitbrain_engine::observe::availability::Availability;
 use splitbrain_engine::observe::story::Story;
 use splitbrain_scenario::{self as inner, ScenarioError};
 use std::sync::{Arc, OnceLock};
@@ -65,12 +65,12 @@ pub trait Runnable: Seeded {
     fn run_with_story(&self, seed: u64, record: bool) -> (Finished, Story) {
         (self.run(seed, record), Story::default())
     }
-    /// Returns whether probes measure the availability. Otherwise the scenario's own clients do.
+    /// Returns whether an open load can replace the scenario's own clients.
     fn has_probes(&self) -> bool {
         false
     }
-    /// Runs `seed` with probes instead of the clients. `deadline` replaces the usual time in which a probe must be
-    /// served. Returns `None` if the scenario has no probes, or if their run ends early.
+    /// Runs `seed` with an open load instead of the clients. `deadline` replaces the usual time in which a request must
+    /// succeed. Returns `None` if the scenario takes no open load.
     fn availability(&self, seed: u64, deadline: Option<Nanos>) -> Option<Availability> {
         let _ = (seed, deadline);
         None
@@ -184,11 +184,11 @@ macro_rules! runnable_by_inner {
         }
 
         fn has_probes(&self) -> bool {
-            self.inner.has_probes()
+            self.inner.takes_open_load()
         }
 
         fn availability(&self, seed: u64, deadline: Option<Nanos>) -> Option<Availability> {
-            self.inner.availability(seed, deadline)
+            self.inner.under_open_load(seed, deadline.unwrap_or(inner::USUAL_DEADLINE)).map(Availability)
         }
 
         fn try_start(&self) -> Result<(), ScenarioError> {

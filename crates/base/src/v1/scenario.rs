@@ -1,11 +1,12 @@
 //! Scenarios and their files.
 
-use super::convert::{Released, convert_struct, convert_view};
+use super::clients::WorkloadConfig;
+use super::convert::{Released, convert_struct};
 use super::fault::Fault;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use splitbrain_core::node::NodeId;
-use splitbrain_engine::config::{DiskConfig, NetworkConfig, WorkloadConfig};
+use splitbrain_engine::config::{DiskConfig, NetworkConfig};
 use splitbrain_scenario::{self as inner, Expect, RunConfig, ScenarioError, Seed, SeedRange};
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -78,9 +79,9 @@ pub struct ScenarioFile {
 }
 
 convert_struct!(ScenarioFile = inner::ScenarioFile {
-    schema, about, source, protocol, nodes, config, node_config, network, disk, plan, workload, schedule, lenient,
+    schema, about, source, protocol, nodes, config, node_config, network, disk, plan, schedule, lenient,
     run, seed, seeds, swarm, expect;
-    faults
+    faults, workload
 });
 
 impl ScenarioFile {
@@ -123,7 +124,29 @@ pub struct Scenario {
     inner: inner::Scenario,
 }
 
-convert_view!(Scenario = inner::Scenario { id, origin, overrides, drawn, text; file });
+impl Released for Scenario {
+    type Inner = inner::Scenario;
+
+    fn from_inner(inner: inner::Scenario) -> Self {
+        let inner::Scenario { id, origin, overrides, file, drawn, text, .. } = inner.clone();
+        Scenario { id, origin, overrides, file: Released::from_inner(file), drawn, text, inner }
+    }
+
+    fn to_inner(&self) -> inner::Scenario {
+        let mut inner = self.inner.clone();
+        inner.id.clone_from(&self.id);
+        inner.origin.clone_from(&self.origin);
+        inner.overrides.clone_from(&self.overrides);
+        inner.drawn.clone_from(&self.drawn);
+        inner.text.clone_from(&self.text);
+
+        // The released file has no room for the open load.
+        inner.file = self.file.to_inner();
+        inner.file.workload.rate = self.inner.file.workload.rate;
+        inner.file.workload.warm_up = self.inner.file.workload.warm_up;
+        inner
+    }
+}
 
 impl PartialEq for Scenario {
     fn eq(&self, other: &Self) -> bool {

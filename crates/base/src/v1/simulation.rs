@@ -1,5 +1,6 @@
 //! Runs a scenario on one type of node. This is the entry point of the library.
 
+use super::availability::Availability;
 use super::convert::Released;
 use super::finished::{Finished, Parting, Twice};
 use super::recording::Recording;
@@ -9,7 +10,6 @@ use splitbrain_core::node::{Harness, Nanos, Node, Protocol};
 use splitbrain_core::spec::family::FamilySpec;
 use splitbrain_core::spec::history::History;
 use splitbrain_core::spec::measure::{Arguments, MeasureInfo};
-use splitbrain_engine::observe::availability::Availability;
 use splitbrain_engine::observe::story::Story;
 use splitbrain_engine::observe::summary::Summary;
 use splitbrain_scenario::{

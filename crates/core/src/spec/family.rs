@@ -172,7 +172,7 @@ pub trait FamilySpec: Family<Fact: Serialize, Op: Display, Reply: Serialize + Di
     /// that was decided earlier would prove nothing.
     const PROVING: &'static [&'static str] = Self::OPERATIONS;
 
-    /// The names of the operations with which probes measure the availability. Leave out those of administrators.
+    /// The names of the operations of an open load without a `mix`. Leave out those of administrators.
     const PROBING: &'static [&'static str] = Self::PROVING;
 
     /// Whether clients repeat a request that fails or gets no answer. The nodes must then execute it only once.
@@ -268,6 +268,10 @@ pub trait FamilySpec: Family<Fact: Serialize, Op: Display, Reply: Serialize + Di
     fn serves(reply: &Self::Reply) -> bool {
         let _ = reply;
         true
+    }
+    /// Returns whether this result counts as a success for the availability, like an abort that the data demands.
+    fn is_success(reply: &Self::Reply) -> bool {
+        Self::serves(reply)
     }
     /// Returns the nodes to which this result sends its client, such as the owners of a key. If all of them are down,
     /// the client has not been served.

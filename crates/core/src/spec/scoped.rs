@@ -146,6 +146,9 @@ impl<F: FamilySpec> FamilySpec for Scoped<F> {
     fn serves(reply: &Self::Reply) -> bool {
         F::serves(&reply.inner)
     }
+    fn is_success(reply: &Self::Reply) -> bool {
+        F::is_success(&reply.inner)
+    }
     fn is_progress(op: &Self::Op) -> bool {
         F::is_progress(&op.inner)
     }

@@ -9,7 +9,7 @@ use crate::clients::timeouts::RequestTimeout;
 use crate::config::WorkloadConfig;
 use crate::erased::{GuestOp, TimedOp};
 use crate::observe::liveness::Ended;
-use crate::observe::service::Call;
+use crate::observe::requests::Request;
 use crate::observe::summary::{Blocked, ClientCount};
 use crate::observe::trace::TraceEvent;
 use crate::overrides::Draws;
@@ -22,15 +22,16 @@ use std::rc::Rc;
 
 mod arrivals;
 mod attempts;
-mod calls;
 mod client;
 mod guests;
-mod probes;
+mod open_load;
 mod read_back;
 mod script;
 mod settling;
+mod table;
 
 use client::{Client, Open, Rotation};
+pub(crate) use open_load::OpenLoad;
 
 /// What the engine must do next for a client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -45,11 +46,24 @@ pub(crate) enum ClientAction {
     Rest,
 }
 
+/// The kind of an operation.
+#[derive(Clone, Copy)]
+struct Kind {
+    /// The index in the family's table.
+    index: usize,
+    /// The name in the table of requests.
+    name: &'static str,
+}
+
+/// The name of the reads with which a run ends.
+const FINAL_READ: &str = "final-read";
+
 /// All clients of a run.
 pub(crate) struct Clients {
     config: WorkloadConfig,
     rotation: Rotation,
-    /// The weight of each operation, in the order of the family's table.
+    /// The name and the weight of each operation, in the order of the family's table.
+    names: &'static [&'static str],
     weights: Vec<u64>,
     /// The weights for the fresh operations that must complete after the faults.
     fresh_weights: Vec<u64>,
@@ -63,8 +77,7 @@ pub(crate) struct Clients {
     pub has_copies: bool,
     /// Whether each client stays with its node even after the faults.
     are_local: bool,
-    /// Whether the clients are probes of the availability.
-    pub are_probes: bool,
+    open_load: Option<OpenLoad>,
     pub operations: Rc<dyn Operations>,
     clients: Vec<Client>,
     /// Whether the faults have ended. Clients may then exceed the configured number of operations.
@@ -82,7 +95,7 @@ pub(crate) struct Clients {
     /// The operations of the guests that have not come, by the index of their fault.
     pub guest_ops: SortedMap<usize, GuestOp>,
     /// The operations that have ended.
-    calls: Vec<Call>,
+    rows: Vec<Request>,
     /// The latest result that referred only to nodes that were down.
     pub dead_end: Option<ReplyId>,
     /// The time at which the last operation of the workload began, if that was before the faults ended.
@@ -133,6 +146,7 @@ impl Clients {
         }
         Clients {
             rotation: Rotation { count: nodes, only: Vec::new() },
+            names: family.operations,
             weights,
             fresh_weights,
             proving: family.operations.iter().map(proves).collect(),
@@ -140,7 +154,7 @@ impl Clients {
             retries: family.retries,
             has_copies: false,
             are_local: false,
-            are_probes: false,
+            open_load: None,
             operations,
             clients: (0..config.clients).map(client).collect(),
             faults_ended: None,
@@ -150,7 +164,7 @@ impl Clients {
             repeats_reads: true,
             script: None,
             guest_ops: SortedMap::new(),
-            calls: Vec::new(),
+            rows: Vec::new(),
             dead_end: None,
             used_up: None,
             idle: VecDeque::new(),
@@ -201,11 +215,17 @@ impl Clients {
             None => self.operations.draw(kind, id, &mut draws),
             Some(_) => self.operations.draw_fresh(kind, id, &mut draws),
         });
-        self.open(id, op, kind, now)
+        let kind = self.drawn_kind(kind);
+        let name = if self.final_read.is_some() { FINAL_READ } else { kind.name };
+        self.open(id, op, Kind { name, ..kind }, now)
+    }
+
+    fn drawn_kind(&self, index: usize) -> Kind {
+        Kind { index, name: self.names[index] }
     }
 
     /// Makes `op` the client's open operation.
-    fn open(&mut self, id: ClientId, op: OpId, kind: usize, now: Nanos) -> ClientAction {
+    fn open(&mut self, id: ClientId, op: OpId, kind: Kind, now: Nanos) -> ClientAction {
         let client = &mut self.clients[id.index()];
         let request = RequestId { client: id, sequence: client.sequence };
         let deadline = now + self.config.deadline;
@@ -221,17 +241,20 @@ impl Clients {
         self.blocked.begun += u64::from(self.blockade.is_some());
         // No limit applies if the client asks only one node, which may redirect every request, or if the operation
         // needs another client to change something first. An open workload can overload any cluster.
-        let is_limited = !client.bound && !self.operations.depends_on_others(op) && self.config.arrivals.is_none();
+        let is_limited = !client.bound && !self.operations.depends_on_others(op) && !self.config.is_open();
         client.waiting = if is_limited { client.waiting.or(Some(now)) } else { None };
         client.open = Some(Open {
             request,
             op,
-            kind,
+            kind: kind.index,
+            name: kind.name,
             first: client.asks,
             begun: now,
             deadline,
             attempts: 1,
+            asked_at: now,
             refused: 0,
+            refusals: 0,
             redirected: false,
             blockade: self.blockade,
         });
@@ -240,6 +263,7 @@ impl Clients {
 
     fn end(&mut self, id: ClientId, stage: Stage<ReplyId>, now: Nanos) -> ClientAction {
         let clients = self.config.clients;
+        let is_connection = self.is_connection(id);
         let client = &mut self.clients[id.index()];
         let open = client.open.take().expect("only an open operation ends");
         let process = client.process;
@@ -270,8 +294,8 @@ impl Clients {
             }
             Stage::Fail => self.count.refused += 1,
             Stage::Info => {
-                // A generator may retire the key after this. Probes would then drift to the keys that still work.
-                if !self.are_probes {
+                // A generator may retire the key after this. An open load would then drift to the keys that still work.
+                if !is_connection {
                     self.operations.learn_for(id, open.op, None);
                 }
                 self.count.unknown += 1;
@@ -285,7 +309,7 @@ impl Clients {
     /// Records the end of an operation, and returns what its client does next.
     fn leave(&mut self, id: ClientId, process: u32, open: Open, stage: Stage<ReplyId>, now: Nanos) -> ClientAction {
         let is_done = matches!(stage, Stage::Ok(_));
-        self.calls.extend(self.call(&open, &stage, now));
+        self.enter(&open, &stage, now);
         // A read with an unknown outcome proves nothing about the store, so it is removed from the history.
         if stage == Stage::Info && self.operations.reads_only(open.op) {
             let invoked = self.history.iter().rposition(|event| event.request == open.request);
@@ -301,6 +325,7 @@ impl Clients {
             return self.dismiss(id);
         }
         if self.put_back(id) {
+            self.disconnect(id);
             return ClientAction::Rest;
         }
         let think = self.clients[id.index()].wait(id, 0, self.config.think, (now, &mut self.draws));

@@ -18,13 +18,31 @@ struct ClientCut {
     direction: Direction,
 }
 
+/// The connections of an open load. They belong in turn to the clients that the scenario names.
+#[derive(Clone, Copy)]
+pub(crate) struct Pool {
+    pub size: u32,
+    pub sources: u32,
+}
+
+impl Pool {
+    /// Returns the client to which a connection belongs. A guest is its own.
+    pub fn source_of(self, id: ClientId) -> ClientId {
+        let number = id.index() as u32;
+        if number < self.size { ClientId::new(number % self.sources) } else { id }
+    }
+}
+
 #[derive(Default)]
-pub(crate) struct ClientCuts(Vec<ClientCut>);
+pub(crate) struct ClientCuts {
+    cuts: Vec<ClientCut>,
+    pub pool: Option<Pool>,
+}
 
 impl ClientCuts {
     #[inline]
     pub fn is_empty(&self) -> bool {
-        self.0.is_empty()
+        self.cuts.is_empty()
     }
 
     /// Cuts those links of a route that have a client at one end and a node at the other.
@@ -33,23 +51,24 @@ impl ClientCuts {
             let clients: Vec<ClientId> = clients.iter().filter_map(Party::client).collect();
             let nodes: Vec<NodeId> = nodes.iter().filter_map(Party::node).collect();
             if !clients.is_empty() && !nodes.is_empty() {
-                self.0.push(ClientCut { by, clients, nodes, direction });
+                self.cuts.push(ClientCut { by, clients, nodes, direction });
             }
         }
     }
 
     pub fn has(&self, by: usize) -> bool {
-        self.0.iter().any(|cut| cut.by == by)
+        self.cuts.iter().any(|cut| cut.by == by)
     }
 
     /// Heals the links that an occurrence has cut. Returns whether there were any.
     pub fn heal(&mut self, by: usize) -> bool {
-        self.0.extract_if(.., |cut| cut.by == by).count() > 0
+        self.cuts.extract_if(.., |cut| cut.by == by).count() > 0
     }
 
     /// Returns the occurrences that cut a link.
     pub fn on(&self, client: ClientId, node: NodeId, direction: Direction) -> impl Iterator<Item = usize> {
-        let cuts = self.0.iter().filter(move |cut| cut.direction == direction);
+        let client = self.pool.map_or(client, |pool| pool.source_of(client));
+        let cuts = self.cuts.iter().filter(move |cut| cut.direction == direction);
         cuts.filter(move |cut| cut.clients.contains(&client) && cut.nodes.contains(&node)).map(|cut| cut.by)
     }
 }

@@ -1,11 +1,9 @@
 //! Notes the faults and the leaders of a run for its [`Story`].
 
-use crate::faults::plan::NodeFault;
 use crate::observe::story::Story;
 use splitbrain_core::node::{Nanos, NodeId};
 use splitbrain_core::spec::family::Leadership;
 use splitbrain_core::spec::story::{Moment, Sentence, by_number, some_of};
-use std::ops::Range;
 
 #[derive(Default)]
 pub(crate) struct Chronicle {
@@ -15,7 +13,6 @@ pub(crate) struct Chronicle {
     cuts: Periods<Cut>,
     others: Periods<Injected>,
     terms: Periods<Term>,
-    failovers: Vec<Range<Nanos>>,
     /// The story up to the end of the faults.
     pub before_settling: Option<Story>,
 }
@@ -34,8 +31,6 @@ struct Cut {
 struct Injected {
     occurrence: usize,
     text: String,
-    /// The nodes that send nothing meanwhile.
-    silent: Vec<NodeId>,
 }
 
 struct Term {
@@ -75,11 +70,6 @@ impl<T> Periods<T> {
         let Some(place) = self.open.iter().position(|index| matches(&self.all[*index].what)) else { return false };
         self.all[self.open.remove(place)].until = Some(now);
         true
-    }
-
-    fn open_since(&self, matches: impl Fn(&T) -> bool) -> Option<Nanos> {
-        let mut open = self.open.iter().map(|index| &self.all[*index]);
-        open.find(|period| matches(&period.what)).map(|period| period.from.time)
     }
 
     /// Groups the periods that begin in consecutive steps, and have the same times.
@@ -128,13 +118,7 @@ impl Chronicle {
     }
 
     pub fn fault_begins(&mut self, now: Moment, occurrence: usize, text: String) {
-        self.others.begin(now, Injected { occurrence, text, silent: Vec::new() });
-    }
-
-    pub fn node_fault_begins(&mut self, now: Moment, occurrence: usize, fault: NodeFault, nodes: &[NodeId]) {
-        let is_silent = matches!(fault, NodeFault::Paused | NodeFault::Stalled | NodeFault::Full);
-        let silent = if is_silent { nodes.to_vec() } else { Vec::new() };
-        self.others.begin(now, Injected { occurrence, text: fault.describe(nodes), silent });
+        self.others.begin(now, Injected { occurrence, text });
     }
 
     pub fn fault_ends(&mut self, now: Moment, occurrence: usize) {
@@ -148,11 +132,7 @@ impl Chronicle {
 
     /// Notes a fault that takes no time.
     pub fn strikes(&mut self, now: Moment, text: String) {
-        self.others.all.push(Period {
-            what: Injected { occurrence: usize::MAX, text, silent: Vec::new() },
-            from: now,
-            until: Some(now),
-        });
+        self.others.all.push(Period { what: Injected { occurrence: usize::MAX, text }, from: now, until: Some(now) });
     }
 
     pub fn leadership(&mut self, now: Moment, node: NodeId, group: Option<u32>, change: Leadership) {
@@ -160,20 +140,12 @@ impl Chronicle {
         let Leadership::Begins(number) = change else { return };
 
         for index in &self.terms.open {
-            let Period { what: earlier, from, .. } = &self.terms.all[*index];
+            let Period { what: earlier, .. } = &self.terms.all[*index];
             if earlier.group == group && earlier.number <= number && earlier.replaced.is_none() {
-                let since = self.silent_since(earlier.leader).map(|since| since.max(from.time));
-                self.failovers.extend(since.map(|since| since..now.time));
                 self.terms.all[*index].what.replaced = Some(now);
             }
         }
         self.terms.begin(now, Term { leader: node, group, number, replaced: None });
-    }
-
-    /// Returns the time since which a node has been stopped, or on the smaller side of a cut.
-    fn silent_since(&self, node: NodeId) -> Option<Nanos> {
-        let cut_off = self.cuts.open_since(|cut| cut.from.contains(&node) && cut.from.len() <= cut.to.len());
-        cut_off.into_iter().chain(self.others.open_since(|injected| injected.silent.contains(&node))).min()
     }
 
     /// Returns the part of the story that needs no family.
@@ -187,7 +159,7 @@ impl Chronicle {
         let leaders = self.terms.all.iter().map(|term| tell_term(term, has_groups)).collect();
 
         let faults_end = self.crashes.last_end(now).max(self.cuts.last_end(now)).max(self.others.last_end(now));
-        Story { faults, leaders, faults_end, end: now, failovers: self.failovers.clone(), ..Story::default() }
+        Story { faults, leaders, faults_end, end: now, ..Story::default() }
     }
 }
 

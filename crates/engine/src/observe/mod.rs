@@ -1,6 +1,5 @@
 //! Observation of a run: checks, liveness limits, measurements, the trace and the summary.
 
-pub mod availability;
 pub mod checks;
 pub(crate) mod chronicle;
 pub mod coverage;
@@ -9,6 +8,7 @@ pub mod liveness;
 pub(crate) mod measures;
 mod message_names;
 pub(crate) mod refusals;
+pub mod requests;
 pub mod service;
 pub mod story;
 pub mod summary;

@@ -4,7 +4,6 @@ use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::Nanos;
 use splitbrain_core::spec::measure::Sample;
 use splitbrain_core::spec::story::{Sentence, by_number};
-use std::ops::Range;
 
 const LINES_MAX: usize = 12;
 const SUMMARIES_MAX: usize = 4;
@@ -18,8 +17,6 @@ pub struct Story {
     /// The time at which the last fault ended, and at which the story does.
     pub(crate) faults_end: Option<Nanos>,
     pub(crate) end: Nanos,
-    /// The times for which a leader was cut off or paused before another one replaced it.
-    pub(crate) failovers: Vec<Range<Nanos>>,
     /// The narrator's samples, in the order of the family's measures.
     pub(crate) samples: Vec<Sample>,
     pub(crate) ends_in_violation: bool,
@@ -69,13 +66,6 @@ impl Story {
         lines.extend(Self::left_out(&topics));
         lines.extend(summaries);
         lines
-    }
-
-    /// Returns the longest time from `from` on for which a leader was cut off or paused before it was replaced.
-    #[doc(hidden)]
-    pub fn longest_failover(&self, from: Nanos) -> Nanos {
-        let lengths = self.failovers.iter().map(|failover| failover.end.saturating_sub(failover.start.max(from)));
-        lengths.max().unwrap_or_default()
     }
 
     /// Returns the narrator's sample of the measure at this index of the family's measures.

@@ -158,8 +158,7 @@ pub struct ClientCount {
     /// The start of each read with an unknown outcome. The history does not contain these reads.
     #[serde(skip)]
     pub unknown_reads: Vec<Nanos>,
-    /// The longest time in which clients waited and none was served, and its start. Covers the time before the faults
-    /// ended, including the start-up.
+    /// The length and the start of the longest outage between `workload.warm_up` and the end of the faults.
     #[serde(skip)]
     pub longest_gap: (Nanos, Nanos),
     /// The times of all operations. Empty in schedules.
@@ -199,6 +198,16 @@ impl DoubtTimes {
     pub fn longest(&self) -> Option<Nanos> {
         self.times.last().copied()
     }
+}
+
+/// A time without a leader.
+#[doc(hidden)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Failover {
+    pub start: Nanos,
+    pub length: Nanos,
+    /// Whether it lasted until the faults ended.
+    pub is_lasting: bool,
 }
 
 /// The reads with which a run ends. They are checked like all others, but they are not part of the workload.
@@ -246,7 +255,8 @@ pub struct Summary {
     pub bugs: Vec<BugCount>,
     /// Operations during a fault under which none should complete. `None` if the scenario declares no such fault.
     pub blocked: Option<Blocked>,
-    /// The longest time without a leader before the faults ended, and its start. `None` in families without leaders.
+    /// The longest time without a leader before the faults ended, and its start. A leader that is paused, or cut off from
+    /// half of the nodes, does not count as one. `None` in families without leaders.
     pub leaderless: Option<(Nanos, Nanos)>,
     /// The start and end of each time without a leader that ended before the faults did.
     pub leaderless_spells: Vec<(Nanos, Nanos)>,
@@ -299,9 +309,32 @@ impl Summary {
 
     /// Returns the time at which the workload was over, if that was before the faults were.
     #[doc(hidden)]
-    pub fn ran_out(&self, story: &Story) -> Option<Nanos> {
+    pub fn ran_out(&self, story: &Story, run_for: Nanos) -> Option<Nanos> {
         let service = &self.clients.service;
-        (!service.calls.is_empty() && service.end < self.disturbed_until(story)?).then_some(service.end)
+        (!service.calls.is_empty() && service.end < self.disturbed_until(story)?.min(run_for)).then_some(service.end)
+    }
+
+    /// Returns the longest time without a leader from `from` on, until the faults end at `end`. The first election does
+    /// not count, unless a fault precedes it. Returns `None` in families without leaders.
+    #[doc(hidden)]
+    pub fn longest_failover(&self, from: Nanos, end: Nanos) -> Option<Failover> {
+        self.leaderless?;
+        let first_fault = self.clients.service.first_fault;
+        let is_start_up = |begun, ended| begun == Nanos::ZERO && first_fault.is_none_or(|fault| ended <= fault);
+
+        let ended = self.leaderless_spells.iter().filter(|(begun, ended)| !is_start_up(*begun, *ended));
+        let ended = ended.map(|(begun, ended)| (*begun, *ended, false));
+        let lasting = self.leaderless_since.map(|begun| (begun, end.min(self.time), true));
+
+        let mut longest = Failover::default();
+        for (begun, ended, is_lasting) in ended.chain(lasting) {
+            let start = begun.max(from);
+            let length = ended.saturating_sub(start);
+            if length > longest.length {
+                longest = Failover { start, length, is_lasting };
+            }
+        }
+        Some(longest)
     }
 
     /// Combines the checks of the whole run with the measurements from `before` the read-back, if there was one.

@@ -6,7 +6,6 @@ use crate::clients::workload::{ClientAction, Clients};
 use crate::cluster::panics::Running;
 use crate::network::client_cuts::Direction;
 use crate::run::event::Event;
-use crate::run::probes::LastResult;
 use crate::run::queue::Key;
 use crate::run::timed::TimedRun;
 use splitbrain_core::node::{ClientId, Nanos, NodeId, Outcome, RequestId};
@@ -34,13 +33,14 @@ impl TimedRun<'_> {
     }
 
     fn await_arrival(&mut self) {
-        if let Some(gap) = self.clients.next_arrival() {
-            self.transport.queue.push(self.cluster.now + gap, Event::Arrival);
+        if let Some(at) = self.clients.next_arrival(self.cluster.now) {
+            self.transport.queue.push(at, Event::Arrival);
         }
     }
 
     pub fn on_arrival(&mut self) {
-        if let (Some(id), now) = (self.clients.take_idle(), self.cluster.now) {
+        let now = self.cluster.now;
+        if let Some(id) = self.clients.take_idle(now) {
             let action = self.of_clients(|clients| clients.begin(id, now));
             self.perform(id, action);
         }
@@ -55,7 +55,6 @@ impl TimedRun<'_> {
 
         let now = self.cluster.now;
         if let Outcome::Done(reply) = outcome {
-            self.last_result = Some(LastResult { node: from, at: now });
             if self.clients.is_guest(request.client) {
                 self.narrate_result(request.client, from, reply);
             }
@@ -92,12 +91,6 @@ impl TimedRun<'_> {
             ClientAction::Ask(node) => {
                 let now = self.cluster.now;
                 let Some((request, op, attempt)) = self.clients.attempt(id) else { return };
-                // The wait for a dead node would measure the timeout of the probe, and not the cluster.
-                if self.clients.are_probes && !self.cluster.is_up(node) {
-                    let action = self.clients.answered(request, (node, 0), Outcome::Refused("the node is down"), now);
-                    return self.perform(id, action);
-                }
-
                 if !self.transport.ask(now, node, request, op) {
                     self.note(|| format!("attempt {attempt} of {request} is lost on its way to {node}"));
                 }
@@ -108,7 +101,8 @@ impl TimedRun<'_> {
 
     #[inline(always)]
     fn start_timeout(&mut self, request: RequestId, attempt: u32) {
-        let (at, sequence) = (self.cluster.now + self.clients.timeout(), self.transport.queue.next_sequence());
+        let at = self.clients.expiry(request.client, self.cluster.now);
+        let sequence = self.transport.queue.next_sequence();
         if self.clients.timeouts[request.client.index()].set(request, attempt, at, sequence) {
             self.transport.queue.push_as(at, sequence, Event::RequestTimeout { client: request.client });
         }

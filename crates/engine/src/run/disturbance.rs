@@ -55,6 +55,7 @@ impl TimedRun<'_> {
     pub fn review_stability(&mut self) {
         self.transport.disturbed = false;
         self.draw_health();
+        self.review_leader();
         if !self.is_held_to_bounds() {
             return;
         }
@@ -78,6 +79,19 @@ impl TimedRun<'_> {
             StablePeriod { since: now, calm, ready, nodes, only_leader }
         });
         self.transport.liveness.begin(period, self.moment());
+    }
+
+    /// Notes whether the cluster has a leader. One that is stopped, or cut off from half of the nodes, leads nobody.
+    fn review_leader(&mut self) {
+        let Some(leader) = self.transport.leader() else { return };
+        let (network, faults) = (&self.transport.network, &self.transport.active_faults);
+
+        let is_stopped = faults.paused(leader).or(faults.no_sync_begins(leader)).is_some();
+        let is_cut = |node: &NodeId| network.would_cut(leader, *node) || network.would_cut(*node, leader);
+        let cut_off = if network.cuts_any() { NodeId::all(self.members).filter(is_cut).count() } else { 0 };
+
+        let leads = !is_stopped && 2 * cut_off < self.members as usize;
+        self.transport.measures.leader(self.cluster.now, leads);
     }
 
     /// Adds the faults of each node to the picture of a recorded run, if they have changed.

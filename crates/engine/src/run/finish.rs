@@ -6,12 +6,11 @@ use crate::cluster::panic_origin::record_ending;
 use crate::cluster::panics::{Panic, catch_panic};
 use crate::cluster::state::Cluster;
 use crate::erased::{AnyHistory, AnyOutcome};
-use crate::faults::declared::Kind;
 use crate::network::state::Traffic;
 use crate::observe::checks::outside_of_steps;
 use crate::observe::coverage::Coverage;
+use crate::observe::requests::Requests;
 use crate::observe::service::Service;
-use crate::observe::service::usual::Conditions;
 use crate::observe::summary::{ClientCount, Ending, Summary};
 use crate::observe::trace::{Line, Recording, TraceEvent};
 use crate::overrides::{Draw, Draws};
@@ -38,7 +37,12 @@ impl TimedRun<'_> {
         let idle_changes = self.take_draws();
         let summary = Summary { idle_changes, outside, ..self.summary(ending) };
         let (before, workload_events) = self.before_read_back.take().unzip();
-        let summary = summary.split_at_read_back(before);
+        let mut summary = summary.split_at_read_back(before);
+
+        let requests = self.clients.take_requests(self.cluster.now, self.setup.run_for);
+        let outage = requests.longest_outage();
+        summary.clients.longest_gap = (outage.end - outage.start, outage.start);
+        summary.clients.service = Service::of(&requests, summary.time, self.first_fault);
 
         let mut history = std::mem::take(&mut self.clients.history);
         rank(&mut history, &self.transport.answered);
@@ -46,7 +50,7 @@ impl TimedRun<'_> {
         if let Some(events) = workload_events {
             outcome.history.end_workload(events);
         }
-        outcome
+        AnyOutcome { requests, ..outcome }
     }
 
     /// Summarizes the run up to now.
@@ -55,7 +59,6 @@ impl TimedRun<'_> {
         measures.close(self.cluster.now.min(self.setup.run_for));
         self.clients.count.latencies.sort_unstable();
         let doubts = self.transport.doubts.clone().times(self.cluster.now, |node| self.cluster.is_up(node));
-        let service = self.service();
         let has_leaders = self.cluster.judge.family.has_leaders;
 
         let mut summary = Summary {
@@ -70,11 +73,7 @@ impl TimedRun<'_> {
             doubts: Some(doubts).filter(|doubts| !doubts.times.is_empty()),
             traffic: self.transport.network.traffic,
             faults: self.faults.clone(),
-            clients: ClientCount {
-                longest_gap: service.longest_gap(Nanos::ZERO),
-                service,
-                ..self.clients.count.clone()
-            },
+            clients: self.clients.count.clone(),
             longest_wait_when_stable: self.transport.liveness.longest(),
             late: self.transport.liveness.found(self.cluster.steps),
             ..self.cluster.summary(ending, self.nodes.oracle())
@@ -82,29 +81,6 @@ impl TimedRun<'_> {
         summary.checked.extend(self.transport.liveness.counts());
         self.machines.add_requirements(&mut summary.sometimes, self.setup.run_for);
         summary
-    }
-
-    pub fn service(&self) -> Service {
-        let (now, traffic) = (self.cluster.now, &self.transport.network.traffic);
-        let (first_fault, lost_before) = self.first_fault.unwrap_or((now, traffic.lost));
-
-        // A lossy network is a fault without a start. It may delay the start-up by a few timeouts, but no more.
-        let (start_max, healthy_until) = if lost_before > 0 {
-            (Nanos(self.setup.liveness_bound.0 / 5), Nanos::ZERO)
-        } else {
-            (self.setup.liveness_bound, first_fault)
-        };
-
-        // The losses of `degrade` show in the traffic.
-        let only_slows =
-            |kind: &Kind| matches!(kind, Kind::Slow(_) | Kind::DiskSlow(_) | Kind::Clock(_) | Kind::Degrade(_));
-        let mut applied = self.setup.faults.iter().zip(&self.faults).filter(|(_, count)| count.applied > 0);
-        let is_broken = traffic.lost + traffic.corrupted + traffic.overflowed > 0
-            || applied.any(|(fault, _)| !only_slows(&fault.kind));
-
-        let conditions = Conditions { start_max: start_max.min(first_fault), healthy_until, is_broken };
-        let service = self.clients.service(now, self.setup.run_for, conditions);
-        Service { first_fault: self.first_fault.map(|(time, _)| time), ..service }
     }
 
     /// Moves the draws into the trace, if there is one. Returns the changes of draws that were never made.
@@ -182,7 +158,7 @@ impl Cluster {
             report(panic);
             AnyHistory::new(Vec::new(), operations)
         });
-        AnyOutcome { summary, history, recording: self.recording, story, configs }
+        AnyOutcome { summary, history, recording: self.recording, story, configs, requests: Requests::default() }
     }
 
     /// Summarizes the actions of the nodes. Leaves out what only timed runs or only schedules know.
@@ -219,6 +195,7 @@ impl AnyOutcome {
             recording,
             story: None,
             configs: Vec::new(),
+            requests: Requests::default(),
         }
     }
 }

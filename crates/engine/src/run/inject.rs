@@ -25,7 +25,7 @@ impl TimedRun<'_> {
         let Planned { fault, length, .. } = self.plan[planned];
         let mut action = self.plan[planned].action.clone();
         self.faults[fault].applied += 1;
-        self.first_fault.get_or_insert((self.cluster.now, self.transport.network.traffic.lost));
+        self.first_fault.get_or_insert(self.cluster.now);
         if let Some(recording) = &mut self.cluster.recording {
             let (planned, count) = (&self.plan[planned], self.setup.nodes);
             recording.faults.extend(frozen(&self.setup.faults[fault], planned, &nodes, self.cluster.now, count));
@@ -155,7 +155,7 @@ impl TimedRun<'_> {
             }
         }
         if !affected.is_empty() {
-            self.cluster.narrate(|chronicle, now| chronicle.node_fault_begins(now, by, node_fault, &affected));
+            self.cluster.narrate(|chronicle, now| chronicle.fault_begins(now, by, node_fault.describe(&affected)));
         }
         if let Some(period) = self.strobe_period(by) {
             self.transport.queue.push(self.cluster.now + period, Event::Strobe { planned: by });

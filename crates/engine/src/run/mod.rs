@@ -16,7 +16,6 @@ pub(crate) mod lasting;
 mod link_faults;
 pub(crate) mod livelock;
 mod machines;
-pub mod probes;
 pub(crate) mod queue;
 pub(crate) mod read_back;
 pub(crate) mod recorded;

@@ -2,7 +2,7 @@
 //!
 //! The faults last for exactly `run_for`. `settle` handles the time after that.
 
-use crate::clients::workload::Clients;
+use crate::clients::workload::{Clients, OpenLoad};
 use crate::cluster::nodes::{AnyOracle, Nodes};
 use crate::cluster::panics::catch_panic;
 use crate::cluster::state::Cluster;
@@ -21,7 +21,6 @@ use crate::run::inbox::Inboxes;
 use crate::run::lasting::Lasting;
 use crate::run::livelock::LivelockWatch;
 use crate::run::machines::Machines;
-use crate::run::probes::LastResult;
 use crate::run::setup::Setup;
 use crate::run::transport::TimedTransport;
 use splitbrain_core::compact::CompactSort;
@@ -63,8 +62,8 @@ pub(crate) struct TimedRun<'s> {
     pub members: u32,
     /// The counters of each declared fault.
     pub faults: Vec<FaultCount>,
-    /// The time at which the first fault was applied, and the number of messages that were lost before it.
-    pub first_fault: Option<(Nanos, u64)>,
+    /// The time at which the first fault was applied.
+    pub first_fault: Option<Nanos>,
     /// For each node, the occurrences that have corrupted records on its disk.
     pub corrupted: Vec<Vec<usize>>,
     /// For each node, whether its disk may have lost synced records.
@@ -95,7 +94,6 @@ pub(crate) struct TimedRun<'s> {
     pub next_limit_check: u64,
     /// The state of the livelock detection.
     pub livelock: LivelockWatch,
-    pub last_result: Option<LastResult>,
 }
 
 impl<'s> TimedRun<'s> {
@@ -105,7 +103,10 @@ impl<'s> TimedRun<'s> {
         let choices = NodeId::all(setup.nodes).map(|node| setup.choices(node)).collect();
         let on_disks = setup.faults.iter().any(|fault| fault.kind.is_on_disks());
         let immediate = setup.disk.sync.max == Nanos::ZERO && !on_disks;
-        let workload = &setup.workload;
+        let open_load = OpenLoad::new(setup, harness.has_local_clients);
+        let pool = open_load.as_ref().map(|load| load.pool);
+        let mut workload = setup.workload.clone();
+        workload.clients = pool.map_or(workload.clients, |pool| pool.size);
         let mut draws = Draws::new(&setup.faults, members, family.has_leaders, setup.run_for, setup.seed);
         let plan = draws.ahead(&setup.faults);
         let count_of_nodes = setup.nodes as usize;
@@ -121,15 +122,19 @@ impl<'s> TimedRun<'s> {
         let judge = Judge::new(family, &setup.except, &setup.watched, &setup.faults);
         let client_draws = setup.draws(Draw::is_of_clients);
         let chosen = family.with_workload(&harness);
-        let mut clients = Clients::new(&chosen, operations, workload.clone(), members, setup.seed, client_draws);
+        let mut transport = TimedTransport::new(setup, family, workload.clients, blueprint.guest_ops.len());
+        transport.client_cuts.pool = pool;
+        let mut clients = Clients::new(&chosen, operations, workload, members, setup.seed, client_draws);
         clients.enter_at(&harness.abilities.entry_nodes);
         if harness.has_local_clients {
             clients.make_local();
         }
+        if let Some(load) = open_load {
+            clients.start_open_load(load, chosen.probing);
+        }
         let reads_back = read_back && script.is_none();
         script.into_iter().for_each(|script| clients.follow(script));
         clients.guest_ops = blueprint.guest_ops;
-        let mut transport = TimedTransport::new(setup, family, clients.guest_ops.len());
         transport.ignores_deposed_leaders = harness.ignores_deposed_leaders;
         transport.group_leaders = GroupLeaders::new(harness.leaders.as_ref().and_then(|leaders| leaders.first));
         let mut cluster = Cluster::new(judge, choices, immediate, setup.record, &blueprint.surroundings);
@@ -164,7 +169,6 @@ impl<'s> TimedRun<'s> {
             events: 0,
             next_limit_check: setup.events_max.min(PENDING_CHECKED_EVERY),
             livelock: LivelockWatch::default(),
-            last_result: None,
         }
     }
 
@@ -183,7 +187,7 @@ impl<'s> TimedRun<'s> {
     }
 
     /// Starts the nodes, and queues the planned faults.
-    pub fn start_cluster(&mut self) {
+    fn start_cluster(&mut self) {
         for id in NodeId::all(self.setup.nodes) {
             self.nodes.start(id, &mut self.cluster, &mut self.transport);
         }
@@ -192,7 +196,7 @@ impl<'s> TimedRun<'s> {
     }
 
     /// Runs from the start to the end of the faults. Returns an ending if the run is over.
-    pub fn run_with_faults(&mut self) -> Option<Ending> {
+    fn run_with_faults(&mut self) -> Option<Ending> {
         self.start_cluster();
         self.start_clients();
         self.review_stability();

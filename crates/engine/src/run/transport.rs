@@ -78,18 +78,18 @@ pub(crate) struct TimedTransport {
 }
 
 impl TimedTransport {
-    pub fn new(setup: &Setup, family: &Outline, guests: usize) -> Self {
+    pub fn new(setup: &Setup, family: &Outline, clients: u32, guests: usize) -> Self {
         let Setup { network, nodes, seed, .. } = setup;
         let (nodes, seed, sync) = (*nodes, *seed, setup.disk.sync);
-        let (count, clients) = (nodes as usize, setup.workload.clients as usize + guests);
+        let (count, askers) = (nodes as usize, clients as usize + guests);
         TimedTransport {
             queue: Queue::default(),
             network: Network::new(network.clone(), nodes, seed, setup.draws(Draw::is_of_network)),
-            requests: Links::new(seed, Purpose::Request, clients, count),
-            replies: Links::new(seed, Purpose::Answer, count, clients),
+            requests: Links::new(seed, Purpose::Request, askers, count),
+            replies: Links::new(seed, Purpose::Answer, count, askers),
             client_cuts: ClientCuts::default(),
             answered: Vec::new(),
-            made: vec![0; clients],
+            made: vec![0; askers],
             timers: (0..nodes).map(|_| Timers::default()).collect(),
             timer_seed: TimerSeed { seed, salts: Vec::new() },
             sync,
@@ -101,7 +101,7 @@ impl TimedTransport {
             measures: Measures::new(),
             liveness: LivenessMonitor::new(
                 setup.bounds,
-                (setup.workload.clients, setup.workload.deadline),
+                (clients, setup.workload.deadline),
                 family.operations,
                 family.has_leaders,
             ),
@@ -152,7 +152,9 @@ impl TimedTransport {
             // As a candidate, it can disturb the nodes that have ignored it.
             self.disturbed |= self.is_ignored(node) && self.network.cuts_any();
             self.leads[node.index()] = 0;
-            self.measures.leader(now, self.leader().is_some());
+            if self.leader().is_none() {
+                self.measures.leader(now, false);
+            }
         }
     }
 
@@ -338,8 +340,8 @@ impl Transport for TimedTransport {
             self.led_since = Some(now);
         }
         self.highest = self.highest.max(term);
-        self.measures.leader(now, self.leader().is_some());
         if term == self.highest {
+            self.measures.leader(now, true);
             self.measures.elected(node);
         }
         self.liveness.note_leader(Moment { now, step: 0, led: self.led() });

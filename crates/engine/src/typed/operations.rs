@@ -122,6 +122,10 @@ impl<F: FamilySpec> Operations for Ledger<F> {
         F::serves(&self.reply(reply))
     }
 
+    fn is_success(&self, reply: ReplyId) -> bool {
+        F::is_success(&self.reply(reply))
+    }
+
     fn is_dead_end(&self, reply: ReplyId, is_up: &dyn Fn(NodeId) -> bool) -> bool {
         let reply = self.reply(reply);
         let nodes = F::refers_to(&reply);

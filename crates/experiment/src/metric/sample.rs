@@ -1,55 +1,14 @@
-//! The arithmetic behind samples, and the samples that need the scenario.
+//! The arithmetic behind samples.
 
-use super::Metric;
 use splitbrain_core::node::Nanos;
-use splitbrain_core::spec::history::Operation;
 use splitbrain_core::spec::measure::Sample;
-use splitbrain_engine::faults::declared::Kind;
-use splitbrain_engine::observe::service::{Answer, Measurement, Service};
+use splitbrain_engine::observe::requests::{Measurement, Request, Requests, Share};
 use splitbrain_engine::observe::summary::{Ending, Summary};
-use splitbrain_scenario::{Finished, Runnable, ScenarioFile};
 
 /// The name under which the report of a run counts lost writes.
 pub(super) const LOST: &str = "acknowledged writes lost";
 
-impl Metric {
-    /// Returns the sample of a run of this scenario. Metrics that cover a period ignore the time before `from`.
-    pub fn sample_from(&self, run: &Finished, scenario: &ScenarioFile, from: Nanos) -> Sample {
-        // Without all checks, a run that passes may still have lost writes.
-        let is_checked = scenario.expect.except.is_empty() && scenario.expect.holds.iter().any(|name| name == "all");
-        if *self == (Metric::DataLoss {}) && !is_checked {
-            return counted(&run.summary, LOST, None).unwrap_or(Sample::Nothing);
-        }
-        self.sample_between(run, from, scenario.run.length)
-    }
-
-    /// Returns the sample of the run of `ready` from `seed`. Some metrics run the seed again.
-    pub(crate) fn sample_of_seed(&self, ready: &dyn Runnable, seed: u64, run: &Finished, start: Nanos) -> Sample {
-        let scenario = &ready.scenario().file;
-        let sample = || self.sample_from(run, scenario, start);
-        // The summary counts a leader until it crashes or steps down, even if nobody hears from it.
-        let has_silent_faults = scenario.faults.iter().any(|fault| !matches!(fault.kind, Kind::Crash(_)));
-
-        match self {
-            Metric::Availability { from, grace } if ready.has_probes() => {
-                let probed = ready.availability(seed, Some(*grace).filter(|grace| *grace > Nanos::ZERO));
-                probed.map_or(Sample::Nothing, |probed| probed.sample(start.max(*from)))
-            }
-            Metric::Leaderless { from } if run.summary.leader_changes > Some(0) && has_silent_faults => {
-                match sample() {
-                    Sample::Amount(longest) => {
-                        let (_, story) = ready.run_with_story(seed, false);
-                        Sample::Amount(longest.max(story.longest_failover(start.max(*from)).0))
-                    }
-                    other => other,
-                }
-            }
-            _ => sample(),
-        }
-    }
-}
-
-pub(super) fn share(part: u64, whole: u64) -> Sample {
+pub(super) fn share(Share { part, whole }: Share) -> Sample {
     if whole == 0 { Sample::Nothing } else { Sample::Share(part, whole) }
 }
 
@@ -61,46 +20,24 @@ pub(super) fn time(found: Option<Measurement>) -> Sample {
     }
 }
 
-pub(super) fn success_rate(operations: &[Operation], from: Nanos, grace: Nanos, end: Nanos) -> Sample {
-    let (mut done, mut all) = (0, 0);
-    for operation in operations.iter().filter(|operation| operation.begun >= from && operation.begun + grace < end) {
-        done += u64::from(operation.done.is_some_and(|done| done < end));
-        all += 1;
+/// Returns the share that succeeds before `end`, among the requests that `counts` selects and that arrive at least
+/// `grace` before it.
+pub(super) fn done_before(requests: &Requests, end: Nanos, grace: Nanos, counts: &dyn Fn(&Request) -> bool) -> Share {
+    let mut done = Share::default();
+    for request in requests.counted().filter(|request| counts(request) && request.arrival + grace < end) {
+        done.part += u64::from(request.outcome.is_success() && request.end < end);
+        done.whole += 1;
     }
-    share(done, all)
+    done
 }
 
-pub(super) fn all_done(service: &Service, from: Nanos, grace: Nanos, end: Nanos) -> Sample {
-    // A client that has been stuck since before `from` begins nothing later, so its open operation must count.
-    let calls = service.calls.iter().filter(|call| call.ended >= from && call.begun + grace < end);
-    let done = calls.map(|call| call.answer != Answer::Failed && call.ended < end).reduce(|all, one| all && one);
-    done.map_or(Sample::Nothing, Sample::Outcome)
-}
-
-pub(super) fn longest_gap(service: &Service, from: Nanos) -> Sample {
-    if service.calls.is_empty() {
+pub(super) fn longest_outage(requests: &Requests) -> Sample {
+    if requests.rows.is_empty() {
         return Sample::Nothing;
     }
-    let (length, begun) = service.longest_gap(from.max(service.start));
-    let is_served_later = service.calls.iter().any(|call| call.answer == Answer::Served && call.ended > begun);
-    time(Some(Measurement { time: length, is_lower_bound: length > Nanos::ZERO && !is_served_later }))
-}
-
-pub(super) fn leaderless(summary: &Summary, from: Nanos, end: Nanos) -> Sample {
-    if summary.leaderless.is_none() {
-        return Sample::Nothing;
-    }
-
-    // The first election is part of the start-up, unless a fault came first.
-    let is_start_up =
-        |(begun, ended): &&(Nanos, Nanos)| *begun == Nanos::ZERO && *ended <= summary.clients.service.start;
-    let spells = summary.leaderless_spells.iter().filter(|spell| !is_start_up(spell));
-    let longest = spells.map(|(begun, ended)| ended.saturating_sub(from.max(*begun))).max().unwrap_or_default();
-
-    match summary.leaderless_since.map(|begun| end.min(summary.time).saturating_sub(from.max(begun))) {
-        Some(lasting) if lasting > longest => Sample::AtLeast(lasting.0),
-        Some(_) | None => Sample::Amount(longest.0),
-    }
+    let outage = requests.longest_outage();
+    let ends = requests.counted().any(|request| request.outcome.is_success() && request.end > outage.start);
+    time(Some(Measurement { time: outage.end - outage.start, is_lower_bound: !outage.is_empty() && !ends }))
 }
 
 pub(super) fn recovery(summary: &Summary, end: Nanos) -> Sample {

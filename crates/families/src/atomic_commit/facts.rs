@@ -245,6 +245,11 @@ impl FamilySpec for AtomicCommit {
         matches!(reply, Reply::Committed(_))
     }
 
+    /// An abort is final only if the data demands it. Conflicts and timeouts are refusals, and the client tries again.
+    fn is_success(_: &Reply) -> bool {
+        true
+    }
+
     fn reads_only(op: &Op) -> bool {
         op.steps.iter().all(|step| step.only_reads())
     }

@@ -6,7 +6,7 @@ use crate::charted::{Results, of_control, of_law};
 use crate::json::ENGINE;
 use crate::table::{count, number};
 use serde_json::{Value, json};
-use splitbrain_core::node::{Chance, Nanos};
+use splitbrain_core::node::Chance;
 use splitbrain_core::spec::story::some_of;
 use splitbrain_engine::faults::declared::Kind;
 use splitbrain_experiment::{
@@ -129,7 +129,7 @@ fn set_up(experiment: &Experiment) -> Vec<String> {
         let (clients, timeout) = (some_of(values("/workload/clients")), some_of(values("/workload/timeout")));
         // Probes replace the clients.
         let is_probed = experiment.plots().all(|plot| matches!(plot.file.metric, Metric::Availability { .. }))
-            && experiment.points.iter().all(|point| point.ready.has_probes());
+            && experiment.points.iter().all(|point| point.ready.takes_open_load());
         parts.extend((!is_probed).then(|| format!("clients: {clients}, with a timeout of {timeout}")));
         parts.push(format!("workload.keys: {} · mix: {mix}", some_of(values("/workload/keys"))));
     }
@@ -203,23 +203,7 @@ pub(super) fn losses(scenarios: &[&ScenarioFile]) -> Vec<String> {
 
 /// Says who has measured the availability, if a plot shows it.
 fn meaning_of_availability(experiment: &Experiment) -> Option<String> {
-    let grace = experiment.plots().find_map(|plot| match plot.file.metric {
-        Metric::Availability { grace, .. } => Some(Some(grace).filter(|grace| *grace > Nanos::ZERO)),
-        _ => None,
-    })?;
-
-    let series = experiment.by_series();
-    let probed = series.filter_map(|points| points.last()?.ready.availability(experiment.file.seeds.first, grace));
-    let deadlines: BTreeSet<Nanos> = probed.map(|probed| probed.deadline()).collect();
-    let within = match deadlines.first().zip(deadlines.last()) {
-        None => return Some("Availability is the share of the time in which any client is served.".to_owned()),
-        Some((least, most)) if least == most => least.rounded(),
-        Some((least, most)) => format!("{} to {}", least.rounded(), most.rounded()),
-    };
-    Some(format!(
-        "Availability is the share of probes that are served in time (at the last point: {within}). The links of \
-         probes lose nothing."
-    ))
+    experiment.load_in_words()
 }
 
 /// Writes a setting without quotes and braces: `uniform 1ms to 10ms`.

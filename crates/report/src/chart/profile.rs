@@ -81,7 +81,7 @@ fn of_stress(profile: &Profile, stress: Stress) -> Picture {
 }
 
 fn meaning(profile: &Profile) -> &'static str {
-    if !profile.has_probes {
+    if !profile.has_open_load() {
         return "Availability is the share of the time in which requests are served.";
     }
     "Availability is the share of probes that are served in time: usually 100 ms, or the clients' timeout for \

@@ -179,7 +179,9 @@ fn check_workload(workload: &WorkloadConfig, found: &mut Vec<Problem>) {
     if workload.operations == 0 {
         bad("operations", "found 0, expected at least 1 operation".to_owned());
     }
-    if workload.timeout == Nanos::ZERO || workload.deadline < workload.timeout {
+    // The deadline of an open load also ends an attempt.
+    let is_too_late = workload.deadline < workload.timeout && workload.rate.is_none();
+    if workload.timeout == Nanos::ZERO || is_too_late {
         let (timeout, deadline) = (workload.timeout, workload.deadline);
         let allowed = format!("more than 0s and at most the deadline, {deadline} (`workload.deadline`)");
         bad("timeout", format!("found {timeout}, expected {allowed}"));

@@ -39,7 +39,7 @@ pub fn full_path(path: &str) -> String {
     let key = path.split(['.', '[', '+']).next().unwrap_or_default();
     let section = match key {
         "latency" | "duplication" | "bandwidth" => "network.",
-        "clients" | "operations" | "think" | "mix" => "workload.",
+        "clients" | "operations" | "think" | "mix" | "rate" | "deadline" | "warm_up" => "workload.",
         "sync" => "disk.",
         "duration" => "run.",
         "election_timeout" | "heartbeat" | "virtual_nodes" | "replicas" | "batch" | "placement" => "config.",

@@ -114,7 +114,7 @@ pub(super) fn run(ready: &dyn Seeded, seed: u64, twice: bool, interrupted: &Atom
     (!interrupted.load(Ordering::Relaxed)).then(|| record(finished))
 }
 
-fn record(Finished { summary, verdict, twice, .. }: Finished) -> Record<SeedResult> {
+fn record(Finished { summary, verdict, twice, observations, .. }: Finished) -> Record<SeedResult> {
     let shown = Some(Shown::of(&verdict, &summary)).filter(|shown| *shown != Shown::AsExpected);
     let reasons = verdict.reasons;
     let (cause, evidence) = match (verdict.kind, &summary.ending) {
@@ -141,10 +141,11 @@ fn record(Finished { summary, verdict, twice, .. }: Finished) -> Record<SeedResu
 
     let clients = &summary.clients;
     let latency_sum = clients.latencies.iter().fold(0, |sum: u64, took| sum.saturating_add(took.0));
-    let percentile = |percent| clients.percentile(percent).map(|took| took.0);
+    let latencies = observations.requests.latencies();
+    let percentile = |percent| latencies.percentile(percent).map(|found| found.time.0);
     let numbers = Numbers(
         [summary.steps, clients.begun, clients.done, summary.traffic.sent],
-        [latency_sum, clients.longest_gap.0.0, clients.service.longest_gap(clients.service.start).0.0],
+        [latency_sum, clients.longest_gap.0.0, clients.longest_gap.0.0],
         [percentile(50), percentile(99), summary.settled.map(|(took, _)| took.0), summary.leader_changes],
     );
     let fault = |FaultCount { fault, scheduled, applied, effective, deferred, withheld, absent, .. }| {

@@ -12,19 +12,32 @@ impl Clients {
         self.clients[id.index()].open.as_ref().map(|open| (open.request, open.op, open.attempts))
     }
 
-    pub fn timeout(&self) -> Nanos {
-        self.config.timeout
+    /// Returns the time at which an attempt that begins now expires.
+    #[inline]
+    pub fn expiry(&self, id: ClientId, now: Nanos) -> Nanos {
+        self.in_time(id, now + self.config.timeout)
+    }
+
+    /// A request of the open load ends at its deadline. Other clients notice theirs only when an attempt is over.
+    #[inline]
+    fn in_time(&self, id: ClientId, time: Nanos) -> Nanos {
+        match &self.clients[id.index()].open {
+            Some(open) if self.is_connection(id) => time.min(open.deadline),
+            Some(_) | None => time,
+        }
     }
 
     /// Handles the timeout of an attempt by asking the next node.
     pub fn timed_out(&mut self, request: RequestId, attempt: u32, now: Nanos) -> ClientAction {
-        let nodes = &self.rotation;
-        let client = &mut self.clients[request.client.index()];
+        let client = &self.clients[request.client.index()];
         let current = client.open.as_ref().is_some_and(|open| open.request == request && open.attempts == attempt);
         if !current {
             return ClientAction::Rest;
         }
-        client.take_turn(nodes);
+        if self.is_connection(request.client) {
+            return self.connection_timed_out(request.client, now);
+        }
+        self.clients[request.client.index()].take_turn(&self.rotation);
         self.ask_again(request.client, now, self.retries)
     }
 
@@ -33,14 +46,16 @@ impl Clients {
         let client = &self.clients[request.client.index()];
         match &client.open {
             Some(open) if open.request == request && open.attempts == attempt => {
-                self.ask_again(request.client, now, self.retries)
+                // A refusal by one node says nothing about the others, and nothing can take effect twice after it.
+                let is_harmless = self.is_connection(request.client) && open.refused == attempt && !self.has_copies;
+                self.ask_again(request.client, now, self.retries || is_harmless)
             }
             Some(_) | None => ClientAction::Rest,
         }
     }
 
     /// Makes another attempt, or ends the operation if that is too late or not allowed.
-    fn ask_again(&mut self, id: ClientId, now: Nanos, is_allowed: bool) -> ClientAction {
+    pub(super) fn ask_again(&mut self, id: ClientId, now: Nanos, is_allowed: bool) -> ClientAction {
         let client = &mut self.clients[id.index()];
         let Some(open) = &mut client.open else { return ClientAction::Rest };
         // In the end, every client begins something new, so nobody may come to do what this operation waits for.
@@ -58,6 +73,7 @@ impl Clients {
             return self.end(id, if refused { Stage::Fail } else { Stage::Info }, now);
         }
         open.attempts += 1;
+        open.asked_at = now;
         open.redirected = false;
         self.count.retries += 1;
         ClientAction::Ask(client.asks)
@@ -71,10 +87,13 @@ impl Clients {
         outcome: Outcome<ReplyId>,
         now: Nanos,
     ) -> ClientAction {
-        let (nodes, backoff) = (&self.rotation, self.config.backoff);
+        if matches!(outcome, Outcome::Done(_)) {
+            self.prefer(request.client, from, now);
+        }
+
+        let nodes = &self.rotation;
         let client = &mut self.clients[request.client.index()];
         let Some(open) = client.open.as_mut().filter(|open| open.request == request) else { return ClientAction::Rest };
-        let open_attempts = open.attempts;
         match outcome {
             Outcome::Done(reply) => {
                 if let Some(log) = &mut self.log {
@@ -95,9 +114,7 @@ impl Clients {
                 // Follow the first redirect immediately and pause before the next one. Otherwise two nodes that
                 // redirect to each other would keep the client busy without time passing.
                 if open.redirected || leader == from || client.bound {
-                    return ClientAction::AskAt(
-                        now + client.wait(request.client, open_attempts, backoff, (now, &mut self.draws)),
-                    );
+                    return self.back_off(request.client, now);
                 }
                 let action = self.ask_again(request.client, now, true);
                 if let Some(open) = &mut self.clients[request.client.index()].open {
@@ -106,13 +123,23 @@ impl Clients {
                 action
             }
             Outcome::Refused(_) | Outcome::Unknown => {
-                open.refused = (open.refused + u32::from(matches!(outcome, Outcome::Refused(_)))).min(open.attempts);
+                let refusal = u32::from(matches!(outcome, Outcome::Refused(_)));
+                open.refused = (open.refused + refusal).min(open.attempts);
+                open.refusals += refusal;
                 if from != client.asks {
                     return ClientAction::Rest;
                 }
                 client.take_turn(nodes);
-                ClientAction::AskAt(now + client.wait(request.client, open_attempts, backoff, (now, &mut self.draws)))
+                self.back_off(request.client, now)
             }
         }
+    }
+
+    /// Pauses before the next attempt.
+    fn back_off(&mut self, id: ClientId, now: Nanos) -> ClientAction {
+        let client = &self.clients[id.index()];
+        let attempts = client.open.as_ref().expect("only an open operation has attempts").attempts;
+        let pause = client.wait(id, attempts, self.config.backoff, (now, &mut self.draws));
+        ClientAction::AskAt(self.in_time(id, now + pause))
     }
 }

@@ -11,14 +11,19 @@ pub(super) struct Open {
     pub(super) op: OpId,
     /// The index of the operation in the family's table.
     pub(super) kind: usize,
+    pub(super) name: &'static str,
     pub(super) begun: Nanos,
     /// The node that the client has asked first.
     pub(super) first: NodeId,
     pub(super) deadline: Nanos,
     /// The number of attempts so far. Timeouts and retries carry this number, so outdated ones can be recognized.
     pub(super) attempts: u32,
-    /// The number of attempts that were definitely refused.
+    /// The time of the latest attempt.
+    pub(super) asked_at: Nanos,
+    /// The number of attempts that have certainly had no effect.
     pub(super) refused: u32,
+    /// The number of refusals that have arrived, without redirects.
+    pub(super) refusals: u32,
     /// Whether the current attempt follows a redirect.
     pub(super) redirected: bool,
     /// The blockade during which the operation began.
@@ -58,6 +63,19 @@ pub(super) struct Rotation {
 impl Rotation {
     fn node(&self, turn: NodeId) -> NodeId {
         self.only.get(turn.index()).copied().unwrap_or(turn)
+    }
+
+    /// Returns the turn of a node. One that clients reach only by a redirect gets the first.
+    pub(super) fn turn_of(&self, node: NodeId) -> NodeId {
+        if self.only.is_empty() && node.index() < self.count as usize {
+            return node;
+        }
+        NodeId::new(self.only.iter().position(|entry| *entry == node).unwrap_or(0) as u32)
+    }
+
+    /// Returns the node that follows this one.
+    pub(super) fn after(&self, node: NodeId) -> NodeId {
+        self.node(NodeId::new((self.turn_of(node).index() as u32 + 1) % self.count))
     }
 }
 

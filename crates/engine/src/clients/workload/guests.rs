@@ -11,16 +11,16 @@ use splitbrain_core::node::{ClientId, Nanos, NodeId};
 const FIRST_PROCESS: u32 = 1_000_000_000;
 
 impl Clients {
-    /// Adds the guest of a declared fault, and begins its operation. Runs with probes have no guests.
+    /// Adds the guest of a declared fault, and begins its operation.
     pub fn admit(&mut self, fault: usize, node: NodeId, seed: u64, now: Nanos) -> Option<(ClientId, ClientAction)> {
-        let wanted = self.guest_ops.remove(&fault).filter(|_| !self.are_probes)?;
+        let wanted = self.guest_ops.remove(&fault)?;
         let number = self.clients.len() as u32;
         let id = ClientId::new(number);
 
         let mut guest = Client::new(number, seed, self.rotation.count, false);
         (guest.asks, guest.sequence, guest.process) = (node, 1, FIRST_PROCESS + number);
         let (op, kind) = match wanted {
-            GuestOp::Drawn { kind } => (self.operations.draw(kind, id, &mut guest.operations), kind),
+            GuestOp::Drawn { kind } => (self.operations.draw(kind, id, &mut guest.operations), self.drawn_kind(kind)),
             GuestOp::Written(op) => self.adopt(&op),
         };
 

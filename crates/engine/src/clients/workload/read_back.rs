@@ -1,7 +1,7 @@
 //! The clients during the read-back: they share a list of reads, and repeat each one until it completes.
 
 use crate::clients::operations::OpId;
-use crate::clients::workload::{ClientAction, Clients};
+use crate::clients::workload::{ClientAction, Clients, FINAL_READ, Kind};
 use splitbrain_core::node::{ClientId, Nanos};
 use splitbrain_core::spec::family::ReadBack;
 
@@ -34,7 +34,7 @@ impl Clients {
         client.bound = read.node.is_some();
         client.asks = read.node.unwrap_or(client.asks);
         // The kind matters only for the limits on waiting times, which have ended.
-        self.open(id, read.op, 0, now)
+        self.open(id, read.op, Kind { index: 0, name: FINAL_READ }, now)
     }
 
     /// Handles the end of a read. If it has failed, it returns to the list.

@@ -1,7 +1,7 @@
 //! Workloads with a script: each operation is given, with its time, its client and its node.
 
 use crate::clients::operations::OpId;
-use crate::clients::workload::{ClientAction, Clients};
+use crate::clients::workload::{ClientAction, Clients, Kind};
 use crate::erased::{AnyOp, TimedOp};
 use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::{ClientId, Nanos};
@@ -43,9 +43,14 @@ impl Clients {
     }
 
     /// Also returns a kind, which decides whether the operation shows that the cluster works.
-    pub(super) fn adopt(&self, op: &AnyOp) -> (OpId, usize) {
+    pub(super) fn adopt(&self, op: &AnyOp) -> (OpId, Kind) {
         let op = self.operations.adopt(op);
         let changes = !self.operations.reads_only(op);
-        (op, self.proving.iter().position(|proves| *proves == changes).unwrap_or(0))
+        let index = self.proving.iter().position(|proves| *proves == changes).unwrap_or(0);
+
+        // Operations are written with their name first, unless they consist of several steps.
+        let text = self.operations.op_text(op);
+        let name = self.names.iter().find(|name| text.split(' ').next() == Some(name));
+        (op, Kind { index, name: name.unwrap_or(&"scripted") })
     }
 }

@@ -8,7 +8,11 @@ impl Clients {
     /// Handles the end of the faults. Returns the idle clients, which had reached the limit of the workload.
     pub fn end_faults(&mut self, now: Nanos, survivors: &[bool]) -> Vec<ClientId> {
         self.faults_ended = Some(now);
-        for id in std::mem::take(&mut self.idle) {
+        let mut idle = std::mem::take(&mut self.idle);
+        if self.open_load.is_some() {
+            idle.extend(self.ids().filter(|id| self.clients[id.index()].open.is_none()));
+        }
+        for id in idle {
             self.put_back(id);
         }
         // The node of a bound client may be down for good.

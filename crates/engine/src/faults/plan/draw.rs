@@ -125,11 +125,6 @@ impl Draws {
         self.streams.iter_mut().for_each(|(_, stream)| stream.rekey(salt));
     }
 
-    /// Draws no further occurrences of a declared fault.
-    pub(crate) fn leave_out(&mut self, place: usize) {
-        self.absent[place] = true;
-    }
-
     /// Returns whether a declared fault is left out for this seed.
     pub fn is_absent(&self, place: usize) -> bool {
         self.absent[place]

@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use splitbrain_core::node::failpoints::{FailpointAction, Observed, ObservedCall, Strike};
 use splitbrain_core::node::places::{CallKind, PlaceId};
 use splitbrain_core::node::{Digest, Nanos, NodeId, Purpose, Stream};
-use splitbrain_engine::observe::service::Answer;
+use splitbrain_engine::observe::requests::Outcome;
 use splitbrain_scenario::Finished;
 use std::collections::BTreeMap;
 
@@ -67,8 +67,8 @@ impl Coverage {
     /// Samples the calls of a run whose faults last until `end`.
     pub(super) fn of(job: &Job, Finished { summary, observations, .. }: &Finished, end: Nanos) -> Coverage {
         let Observed { calls, strikes, unsynced } = &observations.places;
-        let served = summary.clients.service.calls.iter().find(|call| call.answer == Answer::Served);
-        let first_answer = served.map(|call| call.ended);
+        let served = observations.requests.counted().find(|request| request.outcome == Outcome::Ok);
+        let first_answer = served.map(|request| request.end);
 
         let mut by_place: BTreeMap<PlaceId, Vec<usize>> = BTreeMap::new();
         for (index, call) in calls.iter().enumerate() {

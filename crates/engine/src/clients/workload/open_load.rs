@@ -1,0 +1,144 @@
+//! The open load: requests arrive at `workload.rate`, whatever the cluster does (Schroeder, Wierman & Harchol-Balter
+//! 2006).
+//!
+//! Each interval of 1/rate has one arrival, at a random moment. The number of requests is thus exact, and they do not
+//! keep step with heartbeats or faults. A request ends at its deadline, so a pool of connections can be large enough
+//! for all of them. To the rest of the engine, each connection is a client.
+//!
+//! Requests share what they know, as those of one client library do: they go to the node that has served last. The size
+//! of the pool therefore changes nothing. Clients that the scenario tells apart, by `workload.bound` or in a partition,
+//! are *sources* that take turns, and each has its own knowledge.
+
+use crate::clients::workload::{ClientAction, Clients};
+use crate::network::client_cuts::Pool;
+use crate::run::setup::Setup;
+use splitbrain_core::node::{ClientId, Nanos, NodeId, below};
+
+pub(crate) struct OpenLoad {
+    /// The time at which the arrivals end. The faults stay for one more deadline, so that no request is saved by their
+    /// end.
+    pub until: Nanos,
+    pub pool: Pool,
+    sources: Vec<Source>,
+}
+
+struct Source {
+    /// The connections without a request. The last one is used first, so a healthy run needs few of them.
+    idle: Vec<ClientId>,
+    /// The node to which requests go, and the time at which it has last answered one.
+    node: NodeId,
+    answered_at: Nanos,
+}
+
+impl OpenLoad {
+    /// Returns the load of a workload that has a rate. `are_local` says whether each client belongs to a node.
+    pub fn new(setup: &Setup, are_local: bool) -> Option<Self> {
+        let workload = &setup.workload;
+        let rate = workload.rate?;
+
+        let mut parties = setup.faults.iter().filter_map(|fault| fault.shape()).flat_map(|shape| shape.parties());
+        let are_apart = are_local || workload.bound > 0 || parties.any(|(party, _)| party.client().is_some());
+        let sources = if are_apart { workload.clients } else { 1 };
+
+        // A deadline touches at most two more intervals than it holds.
+        let each = rate.count_in(workload.deadline) / u64::from(sources) + 2;
+        let pool = Pool { size: each as u32 * sources, sources };
+        Some(OpenLoad { until: setup.run_for.saturating_sub(workload.deadline), pool, sources: Vec::new() })
+    }
+}
+
+impl Clients {
+    /// Fills the pool. Each source begins with the node of its first connection.
+    pub fn start_open_load(&mut self, mut load: OpenLoad, probing: &[&str]) {
+        for first in 0..load.pool.sources {
+            let client = &self.clients[first as usize];
+            let (node, bound) = (client.asks, client.bound);
+            let idle: Vec<ClientId> =
+                (first..load.pool.size).step_by(load.pool.sources as usize).rev().map(ClientId::new).collect();
+            for id in &idle {
+                self.clients[id.index()].bound = bound;
+            }
+            load.sources.push(Source { idle, node, answered_at: Nanos::ZERO });
+        }
+        self.open_load = Some(load);
+
+        // Local reads would hide an outage, and the operations of administrators would cause one.
+        if self.config.mix.is_empty() && !probing.is_empty() {
+            self.weights = self.names.iter().map(|name| u64::from(probing.contains(name))).collect();
+        }
+    }
+
+    /// Returns the time of the next arrival, unless the load is over.
+    pub(super) fn next_at_rate(&mut self) -> Option<Nanos> {
+        let (rate, load) = self.config.rate.zip(self.open_load.as_ref())?;
+        let (from, until) = (rate.time_of(self.arrived), rate.time_of(self.arrived + 1));
+        self.arrived += 1;
+        let at = from + Nanos(below(self.arrival_times.next_word(), (until - from).0));
+        (at < load.until).then_some(at)
+    }
+
+    /// Returns the connection for the request that arrives now.
+    pub(super) fn connect(&mut self) -> Option<ClientId> {
+        let sources = &mut self.open_load.as_mut()?.sources;
+        let turn = (self.arrived - 1) % sources.len() as u64;
+        let source = &mut sources[turn as usize];
+        let id = source.idle.pop().expect("the pool has a connection for every request within a deadline");
+
+        let client = &mut self.clients[id.index()];
+        client.asks = source.node;
+        client.turn = self.rotation.turn_of(source.node);
+        Some(id)
+    }
+
+    /// Returns a connection to the pool, if it belongs to one.
+    pub(super) fn disconnect(&mut self, id: ClientId) {
+        if let Some(source) = self.source(id) {
+            source.idle.push(id);
+        }
+    }
+
+    /// Returns whether this client is a connection of the open load. After the faults, one continues as a plain client.
+    #[inline]
+    pub(super) fn is_connection(&self, id: ClientId) -> bool {
+        self.open_load.is_some() && self.faults_ended.is_none() && !self.is_guest(id)
+    }
+
+    fn source(&mut self, id: ClientId) -> Option<&mut Source> {
+        let is_connection = self.is_connection(id);
+        let load = self.open_load.as_mut().filter(|_| is_connection)?;
+        Some(&mut load.sources[load.pool.source_of(id).index()])
+    }
+
+    /// Lets later requests go to a node that has given a result, however late.
+    #[inline]
+    pub(super) fn prefer(&mut self, id: ClientId, node: NodeId, now: Nanos) {
+        if let Some(source) = self.source(id) {
+            source.node = node;
+            source.answered_at = now;
+        }
+    }
+
+    /// Handles the timeout of a connection's attempt.
+    pub(super) fn connection_timed_out(&mut self, id: ClientId, now: Nanos) -> ClientAction {
+        let client = &self.clients[id.index()];
+        let open = client.open.as_ref().expect("only an open request times out");
+        let (asked, asked_at, deadline) = (client.asks, open.asked_at, open.deadline);
+        let next = if client.bound { asked } else { self.rotation.after(asked) };
+
+        // A node that has served others meanwhile is alive, and only this request has had bad luck.
+        let source = self.source(id).expect("the caller has checked it");
+        if source.node == asked && source.answered_at <= asked_at {
+            source.node = next;
+        }
+        let node = source.node;
+
+        // A second attempt could take effect twice, but the answer to the first one may still come.
+        if !self.retries && now < deadline {
+            return ClientAction::AskAt(deadline);
+        }
+        let client = &mut self.clients[id.index()];
+        client.asks = node;
+        client.turn = self.rotation.turn_of(node);
+        self.ask_again(id, now, true)
+    }
+}

@@ -1,0 +1,72 @@
+//! Enters the operations of the clients into the table of requests.
+
+use crate::clients::operations::ReplyId;
+use crate::clients::workload::{Clients, Open};
+use crate::observe::requests::{Needs, Outcome, Request, Requests};
+use splitbrain_core::node::Nanos;
+use splitbrain_core::spec::history::Stage;
+
+impl Clients {
+    /// Adds an operation that ends now, unless it belongs to the read-back.
+    pub(super) fn enter(&mut self, open: &Open, stage: &Stage<ReplyId>, now: Nanos) {
+        if self.unread.is_some() {
+            return;
+        }
+        let outcome = match *stage {
+            Stage::Ok(reply) if self.dead_end == Some(reply) => Outcome::Failed,
+            Stage::Ok(reply) if self.operations.serves(reply) => Outcome::Ok,
+            Stage::Ok(reply) if self.operations.is_success(reply) => Outcome::Aborted,
+            Stage::Ok(_) => Outcome::Failed,
+            Stage::Fail => Outcome::Refused,
+            Stage::Invoke | Stage::Info => Outcome::Unknown,
+        };
+        self.rows.push(self.row(open, outcome, now));
+    }
+
+    /// Adds an arrival that no client has taken.
+    pub(super) fn enter_dropped(&mut self, now: Nanos) {
+        self.count.dropped += 1;
+        let outcome = Outcome::Dropped;
+        self.rows.push(Request { arrival: now, end: now, outcome, kind: "", needs: Needs::Cluster, refusals: 0 });
+    }
+
+    fn row(&self, open: &Open, outcome: Outcome, end: Nanos) -> Request {
+        let needs = if self.operations.depends_on_others(open.op) {
+            Needs::Client
+        } else if self.has_progress && !self.operations.is_progress(open.op) {
+            Needs::Node
+        } else {
+            Needs::Cluster
+        };
+        Request { arrival: open.begun, end, outcome, kind: open.name, needs, refusals: open.refusals }
+    }
+
+    /// Takes the table of a run that ends at `now`, and whose faults last until `run_for`.
+    pub fn take_requests(&mut self, now: Nanos, run_for: Nanos) -> Requests {
+        let mut rows = std::mem::take(&mut self.rows);
+        let mut end = self.open_load.as_ref().map_or(run_for, |load| load.until).min(now);
+
+        let waiting = self.clients.iter().filter(|_| self.unread.is_none()).filter_map(|client| client.open.as_ref());
+        for open in waiting {
+            rows.push(self.row(open, Outcome::Waiting, now));
+            // The run has stopped before the faults ended, so this request has not had its chance.
+            if now < run_for {
+                end = end.min(open.begun);
+            }
+        }
+
+        // The silence after the last operation of the workload says nothing about the cluster.
+        if let Some(used_up) = self.used_up {
+            let last = rows.iter().rfind(|request| request.arrival <= used_up);
+            end = end.min(last.map_or(used_up, |request| request.end) + Nanos(1));
+        }
+
+        Requests {
+            rows,
+            window: self.config.warm_up.unwrap_or_default().min(end)..end,
+            deadline: self.config.deadline,
+            timeout: self.config.timeout,
+            is_open: self.config.is_open(),
+        }
+    }
+}

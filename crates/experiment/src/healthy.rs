@@ -1,0 +1,83 @@
+//! Tells a cluster that is slow from one that is down: it misses the deadline even without faults.
+//!
+//! These runs only decide about a warning. No figure of a chart comes from them.
+
+use crate::load::{Experiment, Point};
+use crate::measure::{Measured, counted_requests};
+use serde_json::{Map, Value, json};
+use splitbrain_core::node::Chance;
+use splitbrain_core::spec::measure::Sample;
+use std::collections::BTreeSet;
+
+/// The number of seeds to try. The latency may depend on which node leads.
+const SEEDS: usize = 3;
+
+/// Returns a sentence for each series that is slow or overloaded at some point.
+pub(crate) fn slow_series(experiment: &Experiment, measured: &Measured) -> Vec<String> {
+    let mut tried = BTreeSet::new();
+    let mut slow_series = BTreeSet::new();
+    let mut sentences = Vec::new();
+
+    for (place, point) in experiment.points.iter().enumerate() {
+        let workload = &point.ready.scenario().file.workload;
+        if workload.rate.is_none() || slow_series.contains(&point.series) || !may_miss(experiment, measured, place) {
+            continue;
+        }
+        // Many points differ only in their faults.
+        let Ok(healthy) = experiment.changed(point, &without_faults(point)) else { continue };
+        if !tried.insert(healthy.text.clone()) {
+            continue;
+        }
+
+        let (mut missed, mut all) = (0, 0);
+        for seed in experiment.file.seeds.all().take(SEEDS) {
+            let finished = healthy.ready.run_with(seed, Default::default());
+            let good = counted_requests(&experiment.file, &finished).availability();
+            missed += good.whole - good.part;
+            all += good.whole;
+        }
+        if missed > 0 {
+            slow_series.insert(point.series);
+            let (place, deadline) = (experiment.place_of(point), workload.deadline);
+            sentences.push(format!(
+                "{place}: slow or overloaded, not down: even without faults, {missed} of {all} requests miss the \
+                 deadline of {deadline}"
+            ));
+        }
+    }
+    sentences
+}
+
+/// Returns whether the samples of a point allow that a request has missed its deadline.
+fn may_miss(experiment: &Experiment, measured: &Measured, point: usize) -> bool {
+    let deadline = experiment.points[point].ready.scenario().file.workload.deadline;
+    let plots = experiment.plots().zip(measured.plots()).filter(|(plot, _)| plot.file.metric.is_about_waiting());
+    plots.flat_map(|(_, measured)| &measured.samples[point]).any(|sample| match *sample {
+        Sample::Share(part, whole) => part < whole,
+        Sample::Amount(time) => time > deadline.0,
+        Sample::AtLeast(_) => true,
+        Sample::Outcome(_) | Sample::Ratio(..) | Sample::Nothing => false,
+    })
+}
+
+/// Returns the changes that remove all faults and losses from a point.
+fn without_faults(point: &Point) -> Map<String, Value> {
+    let file = &point.ready.scenario().file;
+    let mut network = file.network.clone();
+    network.loss = Chance::NEVER;
+    network.corruption = Chance::NEVER;
+    for links in &mut network.overrides {
+        links.network.loss = None;
+        links.network.corruption = None;
+    }
+    network.overrides.retain(|links| !links.network.is_empty());
+
+    let changes = [
+        ("network", json!(network)),
+        ("faults", json!([])),
+        ("plan", Value::Null),
+        ("expect", json!(file.expect.of_measurements())),
+        (crate::chosen::CRASHED, json!(0)),
+    ];
+    changes.into_iter().map(|(path, value)| (path.to_owned(), value)).collect()
+}

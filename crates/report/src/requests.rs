@@ -1,0 +1,108 @@
+//! Reports the table of a run's requests: as CSV, and its figures as text and JSON.
+
+use crate::measured::field;
+use crate::table::number;
+use serde_json::{Value, json};
+use splitbrain_core::node::{Nanos, SortedSet};
+use splitbrain_engine::observe::requests::{Latencies, Measurement, Request, Requests, Share};
+use std::fmt::Write;
+
+/// The percentiles that reports show.
+const PERCENTILES: [(&str, u64); 4] = [("p50", 50), ("p90", 90), ("p99", 99), ("max", 100)];
+
+/// Formats the table, in the order of the arrivals.
+pub fn csv(requests: &Requests) -> String {
+    let mut rows: Vec<&Request> = requests.rows.iter().collect();
+    rows.sort_by_key(|request| request.arrival);
+
+    let mut text = "arrival_ns,end_ns,outcome,kind,needs,refusals\n".to_owned();
+    for Request { arrival, end, outcome, kind, needs, refusals } in rows {
+        let (outcome, kind, needs) = (outcome.word(), field(kind), needs.word());
+        writeln!(text, "{},{},{outcome},{kind},{needs},{refusals}", arrival.0, end.0).expect("a string can grow");
+    }
+    text
+}
+
+/// Formats a percentile of the latency.
+pub(crate) fn latency(latencies: &Latencies, percent: u64) -> String {
+    match latencies.percentile(percent) {
+        Some(Measurement { time, is_lower_bound: false }) => time.rounded(),
+        Some(Measurement { time, is_lower_bound: true }) => format!("over {}", time.rounded()),
+        None => "-".to_owned(),
+    }
+}
+
+/// Describes the latencies of the measured requests, if there are any.
+pub(crate) fn latency_line(requests: &Requests) -> Option<String> {
+    let latencies = requests.latencies();
+    let percentiles = PERCENTILES.map(|(name, percent)| format!("{name} {}", latency(&latencies, percent)));
+    let line = format!("latency {}", percentiles.join(", "));
+    match (latencies.count(), latencies.unserved) {
+        (0, _) => None,
+        (_, 0) => Some(line),
+        (_, unserved) => Some(format!("{line}; {} without success count as beyond the deadline", number(unserved))),
+    }
+}
+
+/// Describes the availability. Clients that wait send nothing, so only an open workload has one.
+pub(crate) fn availability_lines(requests: &Requests) -> Vec<String> {
+    let good = requests.availability();
+    if !requests.is_open || good.whole == 0 {
+        return Vec::new();
+    }
+
+    let (from, until, deadline) = (requests.window.start.rounded(), requests.window.end.rounded(), requests.deadline);
+    let (part, whole) = (number(good.part), number(good.whole));
+    let mut lines = vec![format!(
+        "available {}: {part} of the {whole} requests from {from} to {until} succeeded within {deadline}",
+        percent(good)
+    )];
+
+    let kinds = by_kind(requests);
+    if kinds.len() > 1 && good.part < good.whole {
+        let kinds: Vec<String> = kinds.iter().map(|(kind, good)| format!("{kind} {}", percent(*good))).collect();
+        lines.push(format!("by kind: {}", kinds.join(", ")));
+    }
+    lines
+}
+
+fn by_kind(requests: &Requests) -> Vec<(&'static str, Share)> {
+    let kinds: SortedSet<&str> = requests.measured().map(|request| request.kind).collect();
+    let named = kinds.into_iter().filter(|kind| !kind.is_empty());
+    named.map(|kind| (kind, requests.clone().of_kind(kind).availability())).collect()
+}
+
+/// Rounds down, so that 100 % means all.
+fn percent(Share { part, whole }: Share) -> String {
+    let permille = part * 1000 / whole;
+    format!("{}.{} %", permille / 10, permille % 10)
+}
+
+/// Adds the figures to the object `clients` of a report.
+pub(crate) fn add_figures(clients: &mut Value, requests: &Requests) {
+    let latencies = requests.latencies();
+    for (name, percent) in PERCENTILES {
+        clients["latency_ns"][name] = json!(latencies.percentile(percent).map(|found| found.time.0));
+    }
+
+    let outage = requests.longest_outage();
+    clients["longest_gap_ns"] = json!((outage.end - outage.start).0);
+    clients["longest_gap_from_ns"] = json!(outage.start.0);
+    clients["window_ns"] = json!({ "from": requests.window.start.0, "until": requests.window.end.0 });
+    clients["deadline_ns"] = json!(requests.deadline.0);
+    clients["measured_requests"] = json!(latencies.count());
+    clients["without_success"] = json!(latencies.unserved);
+
+    let (length, good) = (requests.length(), requests.availability());
+    let mut downtime = requests.downtime();
+    clients["unserved_ns"] = json!(downtime.0);
+    if requests.is_open && good.whole > 0 {
+        clients["availability"] = json!(good.part as f64 / good.whole as f64);
+        downtime = Nanos((u128::from(length.0) * u128::from(good.whole - good.part) / u128::from(good.whole)) as u64);
+    }
+
+    // Earlier releases state the availability as a share of the time, and name the deadline after their probes.
+    clients["downtime_ns"] = json!(downtime.0);
+    clients["measured_ns"] = json!(length.0);
+    clients["probe_deadline_ns"] = json!(requests.deadline.0);
+}
