@@ -82,8 +82,10 @@ impl Hasher for Digest {
         for word in words {
             self.absorb(u64::from_le_bytes(*word));
         }
-        if !rest.is_empty() {
-            self.absorb(rest.iter().rfold(0, |word, byte| word << 8 | u64::from(*byte)));
+        match bytes.last_chunk() {
+            _ if rest.is_empty() => {}
+            Some(last) => self.absorb(u64::from_le_bytes(*last) >> (64 - 8 * rest.len())),
+            None => self.absorb(rest.iter().rfold(0, |word, byte| word << 8 | u64::from(*byte))),
         }
     }
 
@@ -159,6 +161,20 @@ mod tests {
         let mut seen = std::collections::BTreeSet::new();
         for words in [&[][..], &[0], &[0, 0], &[1], &[1, 0], &[0, 1], &[u64::MAX]] {
             assert!(seen.insert(of(words)), "{words:?}");
+        }
+    }
+
+    #[test]
+    fn bytes_are_their_length_and_words_filled_with_zeros() {
+        let all: Vec<u8> = (1..=24).collect();
+        for length in 0..=all.len() {
+            let (mut digest, mut expected) = (Digest::default(), Digest::default());
+            digest.write(&all[..length]);
+            expected.absorb(length as u64);
+            for part in all[..length].chunks(8) {
+                expected.absorb(u64::from_le_bytes(std::array::from_fn(|place| *part.get(place).unwrap_or(&0))));
+            }
+            assert_eq!(digest, expected, "{length} bytes");
         }
     }
 

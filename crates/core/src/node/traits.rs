@@ -111,6 +111,7 @@ pub enum Outcome<R> {
 
 impl<R> Outcome<R> {
     /// Converts the result of a completed operation. A host uses this to wrap the results of its parts.
+    #[inline]
     pub fn map<S>(self, wrap: impl FnOnce(R) -> S) -> Outcome<S> {
         match self {
             Outcome::Done(reply) => Outcome::Done(wrap(reply)),

@@ -323,7 +323,9 @@ impl CheckResults {
     /// Adds successful checks of the invariant at index `place` that were counted elsewhere.
     #[inline]
     pub fn met(&mut self, place: usize, times: u64) {
-        self.counters[place].checked += times;
+        // No run makes 2^64 checks, so the test for an overflow would only take time.
+        let checked = &mut self.counters[place].checked;
+        *checked = checked.wrapping_add(times);
     }
 
     /// Returns the names of the enabled invariants in `table`, and how often each was checked.

@@ -21,17 +21,30 @@ pub type Part<'a, K, V, P> = std::iter::Map<std::slice::Iter<'a, (K, V)>, fn(&'a
 pub type EntriesMut<'a, K, V> =
     std::iter::Map<std::slice::IterMut<'a, (K, V)>, fn(&'a mut (K, V)) -> (&'a K, &'a mut V)>;
 
-/// Does the same as `binary_search_by`, but looks at the end first: in a long list, the newest keys are used most.
+/// Does the same as `binary_search_by` for distinct items. Most lists are short, and in a long one, the newest keys are
+/// used most. So it looks at the end first, and goes through the last few candidates one by one.
 #[inline]
 pub(super) fn search<T>(sorted: &[T], compare: impl Fn(&T) -> Ordering) -> Result<usize, usize> {
-    const NEWEST: usize = 8;
-    let is_new = sorted.len() > 4 * NEWEST && compare(&sorted[sorted.len() - NEWEST]).is_le();
-    let skipped = if is_new { sorted.len() - NEWEST } else { 0 };
-
-    match sorted[skipped..].binary_search_by(compare) {
-        Ok(place) => Ok(place.wrapping_add(skipped)),
-        Err(place) => Err(place.wrapping_add(skipped)),
+    const FEW: usize = 6;
+    let (mut rest, mut skipped) = (sorted, 0_usize);
+    let mut middle = if rest.len() > 5 * FEW { rest.len() - FEW } else { rest.len() / 2 };
+    while rest.len() > FEW {
+        if compare(&rest[middle]).is_gt() {
+            rest = &rest[..middle];
+        } else {
+            (rest, skipped) = (&rest[middle..], skipped.wrapping_add(middle));
+        }
+        middle = rest.len() / 2;
     }
+
+    while let [earlier @ .., last] = rest {
+        match compare(last) {
+            Ordering::Greater => rest = earlier,
+            Ordering::Equal => return Ok(skipped.wrapping_add(earlier.len())),
+            Ordering::Less => break,
+        }
+    }
+    Err(skipped.wrapping_add(rest.len()))
 }
 
 /// Returns the places of the entries whose keys are in a range.
