@@ -37,6 +37,22 @@ pub struct Fate {
     pub straggles: bool,
 }
 
+impl Fate {
+    /// Calls `arrives` with the time of each copy, in the order in which the copies are queued.
+    #[inline(always)]
+    pub(crate) fn for_each_arrival(&self, mut arrives: impl FnMut(Nanos)) {
+        if let Some(at) = self.copy_arrives {
+            arrives(at);
+        }
+        if let Some(at) = self.replayed {
+            arrives(at);
+        }
+        if let Ok(at) = self.arrives {
+            arrives(at);
+        }
+    }
+}
+
 #[derive(Clone, Copy, Debug)]
 struct Link {
     /// Not initialized before the first message.

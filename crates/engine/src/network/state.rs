@@ -76,10 +76,15 @@ impl Changed {
     }
 }
 
+/// The network remembers which links between this many nodes are cut.
+const REMEMBERED: usize = 16;
+
 pub(crate) struct Network {
     pub model: NetworkModel,
     links: Links,
     cuts: Vec<Cut>,
+    /// Whether a link is cut, by sender and receiver. `None` if it has not been used since the last change.
+    known_cuts: [[Option<bool>; REMEMBERED]; REMEMBERED],
     changed: Vec<Changed>,
     /// The draws about messages between nodes.
     pub draws: Draws,
@@ -98,7 +103,9 @@ impl Network {
         let narrow = model.models.iter().any(|model| model.bandwidth.is_some());
         let sizes_count = narrow || model.changes.iter().any(|change| change.bandwidth.is_some());
         let (cuts, changed, effective, traffic) = (Vec::new(), Vec::new(), Vec::new(), Traffic::default());
-        let mut network = Network { model, links, cuts, changed, draws, sizes_count, quiet: false, effective, traffic };
+        let known_cuts = Default::default();
+        let mut network =
+            Network { model, links, cuts, known_cuts, changed, draws, sizes_count, quiet: false, effective, traffic };
         network.look_whether_quiet();
         network
     }
@@ -113,8 +120,9 @@ impl Network {
         self.links.rekey(salt);
     }
 
-    /// Updates `quiet`. Must be called whenever links are cut, changed or healed.
+    /// Updates `quiet` and forgets `known_cuts`. Must be called whenever links are cut, changed or healed.
     fn look_whether_quiet(&mut self) {
+        self.known_cuts = [[None; REMEMBERED]; REMEMBERED];
         let plain = self.model.models.iter().all(LinkModel::is_plain) && !self.sizes_count;
         self.quiet = plain && self.cuts.is_empty() && self.changed.is_empty() && self.draws.are_plain();
     }
@@ -140,6 +148,7 @@ impl Network {
     }
 
     /// Determines which changes affect the kind of the next message.
+    #[inline(never)]
     pub fn select(&mut self, message: &dyn std::fmt::Debug) {
         for changed in self.changed.iter_mut().filter(|changed| !changed.kinds.is_empty()) {
             let kind = kind_of_value(&message);
@@ -246,9 +255,19 @@ impl Network {
     /// Returns whether a message cannot pass because the link is cut. Marks the partitions that cut it as effective.
     #[inline]
     pub fn is_cut(&mut self, from: NodeId, to: NodeId) -> bool {
-        if self.cuts.is_empty() { false } else { self.is_cut_by_any(from, to) }
+        if self.cuts.is_empty() {
+            return false;
+        }
+        let known = self.known_cut(from, to).and_then(|known| *known);
+        known.unwrap_or_else(|| self.is_cut_by_any(from, to))
     }
 
+    #[inline]
+    fn known_cut(&mut self, from: NodeId, to: NodeId) -> Option<&mut Option<bool>> {
+        self.known_cuts.get_mut(from.index())?.get_mut(to.index())
+    }
+
+    #[inline(never)]
     fn is_cut_by_any(&mut self, from: NodeId, to: NodeId) -> bool {
         let mut cut = false;
         for place in 0..self.cuts.len() {
@@ -259,6 +278,10 @@ impl Network {
                     self.mark_effective(active.by);
                 }
             }
+        }
+        // All cuts of the link are marked now, so asking again would change nothing.
+        if let Some(known) = self.known_cut(from, to) {
+            *known = Some(cut);
         }
         cut
     }

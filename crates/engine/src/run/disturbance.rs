@@ -114,8 +114,15 @@ impl TimedRun<'_> {
     }
 
     /// Passes the end of a client's operation to the liveness checks.
-    #[inline]
+    #[inline(always)]
     pub fn note_ended(&mut self) {
+        if self.clients.ended.is_some() {
+            self.check_ended();
+        }
+    }
+
+    #[inline(never)]
+    fn check_ended(&mut self) {
         let Some((ended, since)) = self.clients.ended.take() else { return };
         if !self.is_held_to_bounds() {
             return;

@@ -106,7 +106,7 @@ impl TimedRun<'_> {
                     self.nodes.fire(node, timer, &mut self.cluster, &mut self.transport);
                 }
             }
-            _ => self.take_place(key, *event),
+            _ => self.dispatch(key, *event),
         }
 
         let transport = &self.transport;
@@ -126,6 +126,12 @@ impl TimedRun<'_> {
     /// Handles an event of any kind.
     #[inline(never)]
     pub fn take_place(&mut self, key: Key, event: Event) {
+        self.dispatch(key, event);
+    }
+
+    /// Does the same without a call. With busy clients, most events are theirs.
+    #[inline(always)]
+    fn dispatch(&mut self, key: Key, event: Event) {
         let now = self.cluster.now;
         match event {
             Event::Deliver(envelope) => self.arrive(&envelope),

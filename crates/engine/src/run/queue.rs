@@ -176,9 +176,20 @@ impl<E: Copy + Default> Queue<E> {
         self.link(at, sequence, |place| *place = event)
     }
 
+    /// Each call in here comes last and returns the key, so this function need not save any registers.
     #[inline(never)]
     fn add(&mut self, at: Nanos, sequence: u64) -> Key {
+        if self.free == END {
+            return self.grow_and_add(at, sequence);
+        }
         self.link(at, sequence, |_| {})
+    }
+
+    #[cold]
+    #[inline(never)]
+    fn grow_and_add(&mut self, at: Nanos, sequence: u64) -> Key {
+        self.grow();
+        self.add(at, sequence)
     }
 
     /// Takes a free entry and puts it in order.
@@ -199,43 +210,45 @@ impl<E: Copy + Default> Queue<E> {
         self.len = self.len.wrapping_add(1);
 
         if key.group().wrapping_sub(self.wheel.start) >= GROUP as u64 {
-            self.push_far(key);
+            self.push_far(key)
         } else if key < self.slab[head as usize].key {
             self.wheel.prepend(slot, place);
+            key
         } else {
-            self.insert_behind(head, key);
+            self.insert_behind(head, key)
         }
-        key
     }
 
     /// Inserts an entry into the list of its slot, somewhere behind the entry `earlier`.
     #[inline(never)]
-    fn insert_behind(&mut self, mut earlier: u32, key: Key) {
+    fn insert_behind(&mut self, mut earlier: u32, key: Key) -> Key {
         for _ in 0..if self.len > CROWDED { 0 } else { PASSES_MAX } {
             let next = self.slab[earlier as usize].next;
             if key < self.slab[next as usize].key {
                 self.slab[earlier as usize].next = key.place() as u32;
                 self.slab[key.place()].next = next;
-                return;
+                return key;
             }
             earlier = next;
         }
-        self.push_far(key);
+        self.push_far(key)
     }
 
     #[inline(never)]
-    fn push_far(&mut self, mut key: Key) {
+    fn push_far(&mut self, key: Key) -> Key {
+        let mut in_heap = key;
         if self.len > CROWDED {
             let slot = key.time().0 >> SLOT_BITS;
             let crowd = self.crowds.entry(slot).or_default();
             crowd.push(key);
             if crowd.len() > 1 {
-                return;
+                return key;
             }
-            key = Key::new(Nanos(slot << SLOT_BITS), 0, END);
+            in_heap = Key::new(Nanos(slot << SLOT_BITS), 0, END);
         }
-        self.far.push(Reverse(key));
-        self.first_far = self.first_far.min(key);
+        self.far.push(Reverse(in_heap));
+        self.first_far = self.first_far.min(in_heap);
+        key
     }
 
     #[cold]

@@ -1,6 +1,6 @@
 //! The transport of a timed run. Messages, timers, syncs and replies become events in one queue.
 
-use crate::clients::operations::{OpId, ReplyId};
+use crate::clients::operations::ReplyId;
 use crate::cluster::clocks::Wrong;
 use crate::cluster::disk::Loss;
 use crate::cluster::nodes::{AnyMessage, Envelope, MessageId, Timer, TimerId};
@@ -9,19 +9,19 @@ use crate::cluster::transport::{Meaning, Sending, Transport};
 use crate::faults::active::ActiveFaults;
 use crate::faults::group_leaders::GroupLeaders;
 use crate::faults::plan::{NodeFault, Window};
-use crate::network::client_cuts::{ClientCuts, Direction};
+use crate::network::client_cuts::ClientCuts;
 use crate::network::held::Holds;
 use crate::network::links::Links;
 use crate::network::state::Network;
 use crate::observe::liveness::{LivenessMonitor, Moment};
 use crate::observe::measures::{Doubts, Measures};
 use crate::observe::trace::Sent;
-use crate::overrides::{Draw, Draws, End};
+use crate::overrides::{Draw, Draws};
 use crate::run::event::{Event, PendingCrash};
 use crate::run::queue::{Key, Queue};
 use crate::run::setup::Setup;
 use crate::run::syncs::Blocked;
-use splitbrain_core::node::{ClientId, Nanos, NodeId, Outcome, Purpose, RequestId, Span, Stream};
+use splitbrain_core::node::{Nanos, NodeId, Outcome, Purpose, RequestId, Span, Stream};
 use splitbrain_core::spec::family::Leadership;
 use splitbrain_core::spec::outline::Outline;
 use std::fmt::Debug;
@@ -29,13 +29,13 @@ use std::fmt::Debug;
 pub(crate) struct TimedTransport {
     pub queue: Queue<Event>,
     pub network: Network,
-    requests: Links,
-    replies: Links,
+    pub(super) requests: Links,
+    pub(super) replies: Links,
     pub client_cuts: ClientCuts,
     /// The requests whose results nodes have sent, in this order.
     pub answered: Vec<RequestId>,
     /// The sequence number of the last request of each client.
-    made: Vec<u32>,
+    pub(super) made: Vec<u32>,
     timers: Vec<Timers>,
     timer_seed: TimerSeed,
     pub(super) sync: Span,
@@ -156,54 +156,20 @@ impl TimedTransport {
         }
     }
 
-    /// Sends a client's request to a node. Returns `false` if it is lost.
-    pub fn ask(&mut self, now: Nanos, node: NodeId, request: RequestId, op: OpId) -> bool {
-        let (from, to) = (request.client.index(), node.index());
-        self.made[from] = request.sequence;
-        let mut fate = self.requests.fate(from, to, now, &self.network.model.clients, 0);
-        if !self.draws.are_plain() {
-            self.draws.fate(now, End::Client(request.client), End::Node(node), &mut fate);
-        }
-        if self.cuts_client(request.client, node, Direction::Request) {
-            return false;
-        }
-        for at in [fate.copy_arrives, fate.replayed].into_iter().flatten() {
-            self.queue.push(at, Event::Request { node, request, op });
-        }
-        if let Ok(at) = fate.arrives {
-            self.queue.push(at, Event::Request { node, request, op });
-        }
-        fate.arrives.is_ok()
-    }
-
-    /// Returns whether a partition cuts a link of a client, and marks it as effective.
-    #[inline]
-    pub fn cuts_client(&mut self, client: ClientId, node: NodeId, direction: Direction) -> bool {
-        if self.client_cuts.is_empty() {
-            return false;
-        }
-        let before = self.effective.len();
-        self.effective.extend(self.client_cuts.on(client, node, direction));
-        self.effective.len() > before
-    }
-
     /// Sends a message with any possible fate.
     #[inline(never)]
     fn send_slow(&mut self, now: Nanos, from: NodeId, to: NodeId, id: MessageId, message: &dyn AnyMessage) -> Sending {
         let size = if self.network.sizes_count { message.size() } else { 0 };
-        self.network.select(message);
+        if self.network.is_changed() {
+            self.network.select(message);
+        }
         let (fate, sent) = self.network.send(now, from, to, size);
 
         let mut copies = 0;
-        let mut arrives = |at| {
-            if let Some(at) = at {
-                self.queue.push(at, Event::Deliver(Envelope { from, to, number: fate.number, message: id }));
-                copies += 1;
-            }
-        };
-        arrives(fate.copy_arrives);
-        arrives(fate.replayed);
-        arrives(fate.arrives.ok());
+        fate.for_each_arrival(|at| {
+            self.queue.push(at, Event::Deliver(Envelope { from, to, number: fate.number, message: id }));
+            copies += 1;
+        });
         Sending { fate: sent, number: fate.number, copies }
     }
 
@@ -292,24 +258,7 @@ impl Transport for TimedTransport {
     }
 
     fn reply(&mut self, now: Nanos, node: NodeId, request: RequestId, outcome: Outcome<ReplyId>) {
-        let (from, to) = (node.index(), request.client.index());
-        if let Outcome::Done(_) = outcome {
-            self.answered.push(request);
-        }
-        let mut fate = self.replies.fate(from, to, now, &self.network.model.clients, 0);
-        if !self.draws.are_plain() {
-            self.draws.fate(now, End::Node(node), End::Client(request.client), &mut fate);
-        }
-        if self.cuts_client(request.client, node, Direction::Reply) {
-            return;
-        }
-        let number = fate.number;
-        for at in [fate.copy_arrives, fate.replayed].into_iter().flatten() {
-            self.queue.push(at, Event::Answer { from: node, request, number, outcome });
-        }
-        if let Ok(at) = fate.arrives {
-            self.queue.push(at, Event::Answer { from: node, request, number, outcome });
-        }
+        self.answer(now, node, request, outcome);
     }
 
     fn fact(&mut self, now: Nanos, node: NodeId, meaning: &Meaning) {

@@ -93,7 +93,7 @@ impl<F: FamilySpec> Checks<F> {
     }
 
     /// Observes the arrival of a request.
-    #[inline]
+    #[inline(always)]
     pub fn asked(&mut self, id: NodeId, request: RequestId, op: &F::Op, cluster: &mut Cluster) {
         if !F::reads_only(op) {
             // After this moment, the new attempt could explain an effect, or replace it.
@@ -118,6 +118,7 @@ impl<F: FamilySpec> Checks<F> {
     }
 
     /// Records and checks a reply. `was_made` says whether a client has made the request.
+    #[inline(always)]
     pub fn check_reply(
         &mut self,
         id: NodeId,

@@ -11,7 +11,7 @@ use crate::faults::crash_point::Done;
 use crate::observe::checks::Outgoing;
 use crate::typed::disk::Released;
 use crate::typed::nodes::Typed;
-use splitbrain_core::node::{Effect, Fact, Node, NodeId, Record, Span};
+use splitbrain_core::node::{Effect, Fact, Node, NodeId, Outcome, Record, Span};
 use splitbrain_core::spec::family::FamilySpec;
 use std::hash::Hash;
 use std::mem::ManuallyDrop;
@@ -222,7 +222,8 @@ impl<N: Node<Family: FamilySpec>> Typed<N> {
 
     #[inline(never)]
     fn reply(&mut self, id: NodeId, effect: &mut Effect<N>, cluster: &mut Cluster, transport: &mut dyn Transport) {
-        let Effect::Reply { request, outcome } = take(effect) else { unreachable!() };
+        let Effect::Reply { request, ref mut outcome } = *effect else { unreachable!() };
+        let outcome = std::mem::replace(outcome, Outcome::Unknown);
         let was_made = transport.was_made(request);
         self.checks.check_reply(id, request, was_made, &outcome, cluster);
         if was_made {

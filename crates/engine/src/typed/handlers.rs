@@ -149,7 +149,8 @@ impl<N: Node<Family: FamilySpec>> Typed<N> {
             self.compare_with_twin(id, cluster);
         }
         cluster.running = Running::Engine;
-        if cluster.clock_read.take() {
+        if cluster.clock_read.get() {
+            cluster.clock_read.set(false);
             transport.on_clock_read(id);
         }
         if N::Family::MACHINES.is_some()

@@ -42,7 +42,8 @@ impl<M: Clone> Messages<M> {
     /// ready, which saves a copy.
     #[inline(always)]
     pub fn insert(&mut self, message: impl FnOnce() -> M, copies: u32) {
-        if self.free as usize >= self.places.len() {
+        // After a loop, the compiler knows that the index needs no check.
+        while self.free as usize >= self.places.len() {
             self.grow();
         }
         let place = &mut self.places[self.free as usize];
