@@ -56,6 +56,19 @@ impl Swarm {
     /// # Errors
     /// If the scenario itself is invalid.
     pub fn new(scenario: Scenario, choices: Choices, prepare: Box<Prepare>) -> Result<Self, ScenarioError> {
+        Swarm::sharing(scenario, choices.into(), prepare.into())
+    }
+
+    /// Creates a swarm from another scenario of the same protocol. The two share their features.
+    ///
+    /// # Errors
+    /// If the scenario itself is invalid.
+    #[doc(hidden)]
+    pub fn with_scenario(&self, scenario: Scenario) -> Result<Self, ScenarioError> {
+        Ok(Swarm::sharing(scenario, self.choices.clone(), self.prepare.clone())?.with_signs(self.signs))
+    }
+
+    fn sharing(scenario: Scenario, choices: Arc<Choices>, prepare: Arc<Prepare>) -> Result<Self, ScenarioError> {
         let plain = prepare(scenario.clone())?;
         let scenario = with_nodes_for_roles(scenario, plain.scenario())?;
         for (path, values) in &scenario.file.swarm {
@@ -68,7 +81,7 @@ impl Swarm {
             }
         }
         let scale = Scale::of(&*plain);
-        Ok(Swarm { scale, plain: plain.into(), scenario, choices: choices.into(), prepare: prepare.into(), signs: &[] })
+        Ok(Swarm { scale, plain: plain.into(), scenario, choices, prepare, signs: &[] })
     }
 
     /// Adds [`Protocol::FEATURE_SIGNS`](splitbrain_core::node::Protocol::FEATURE_SIGNS).
@@ -163,11 +176,11 @@ impl Swarm {
     fn attempt(&self, draws: &Draws, further: &[String], left_out: Option<&str>) -> Option<Box<dyn Runnable>> {
         let (mut changes, mut features) = (Map::new(), Vec::new());
         for feature in self.features() {
+            if left_out == Some(feature.name) || !self.selects(feature, draws) {
+                continue;
+            }
             let mut with = changes.clone();
-            if left_out != Some(feature.name)
-                && self.selects(feature, draws)
-                && merge(&mut with, feature.scenario.as_object()?, false)
-            {
+            if merge(&mut with, feature.scenario.as_object()?, false) {
                 changes = with;
                 features.push(feature.name);
             }

@@ -38,14 +38,18 @@ pub fn candidates(entry: &Entry, own: Swarm) -> Result<Vec<Candidate>, ScenarioE
     // Some plans need more nodes than the scenario has. The swarm of a model draws their number anyway.
     let other_sizes = if entry.is_external() { &[] } else { entry.sizes };
 
-    let mut candidates = Vec::new();
+    let mut candidates: Vec<Candidate> = Vec::new();
     for plan in entry.plans() {
         // These are overrides, so that the command that repeats a run has them.
         let of_plan = ["faults=[]".to_owned(), format!("plan={}", plan.name)];
         let mut scenario = own.declared().with_overrides(&[&of_plan[..], &overrides].concat())?;
         for nodes in [scenario.file.nodes].iter().chain(other_sizes) {
             scenario.file.nodes = *nodes;
-            if let Ok(swarm) = entry.swarm(scenario.clone()) {
+            let swarm = match candidates.first() {
+                Some(first) => first.swarm.with_scenario(scenario.clone()),
+                None => entry.swarm(scenario.clone()),
+            };
+            if let Ok(swarm) = swarm {
                 candidates.push(Candidate { plan: plan.name.to_owned(), swarm });
                 break;
             }
