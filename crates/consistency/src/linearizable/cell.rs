@@ -63,8 +63,15 @@ impl Cell {
     pub fn new<'a>(operations: impl Iterator<Item = (&'a Action, Span)> + Clone) -> Self {
         let mut lists = Sequences::default();
         let behind = behind_what(operations.clone(), &mut lists);
-        let mut known = |symbols: &[u64]| lists.extend(EMPTY, symbols);
-        let code = |(action, span): (&Action, Span)| match action {
+        // Reads often come in a row, and see the same list.
+        let mut last: (&[u64], u32) = (&[], EMPTY);
+        let mut known = |symbols: &'a [u64]| {
+            if !symbols.iter().eq(last.0) {
+                last = (symbols, lists.extend(EMPTY, symbols));
+            }
+            last.1
+        };
+        let code = |(action, span): (&'a Action, Span)| match action {
             Action::Read(seen) => Code::Read(known(seen)),
             Action::Put(new) => Code::Put(known(new)),
             Action::Append(new) => {
@@ -93,10 +100,10 @@ impl Cell {
         let codes: Vec<Code> = operations.map(code).collect();
         let mut classes: Lookup<&Code, u32> = Lookup::new();
         let mut traits = Vec::with_capacity(codes.len());
-        for code in &codes {
+        for equal in codes.chunk_by(Code::eq) {
             let fresh = classes.len() as u32;
-            let class = *classes.entry(code).or_insert(fresh);
-            traits.push(Traits { class, ..traits_of(code, &behind, &mut lists) });
+            let class = *classes.entry(&equal[0]).or_insert(fresh);
+            traits.resize(traits.len() + equal.len(), Traits { class, ..traits_of(&equal[0], &behind, &mut lists) });
         }
         Cell { lists, codes, traits }
     }
@@ -110,8 +117,8 @@ fn behind_what<'a>(
 ) -> Lookup<u64, Option<u32>> {
     let mut symbols: Vec<u64> = Vec::new();
     for (action, _) in operations.clone() {
-        let added: &[u64] = match action {
-            Action::Read(_) => &[],
+        let added = match action {
+            Action::Read(_) => continue,
             Action::Put(new) | Action::Append(new) | Action::Cas(_, new, _) | Action::Propose(new, _) => new,
         };
         symbols.extend_from_slice(added);
@@ -119,6 +126,7 @@ fn behind_what<'a>(
     symbols.sort_unstable();
     let mut behind: Lookup<u64, Option<u32>> =
         symbols.chunk_by(u64::eq).filter(|equal| equal.len() == 1).map(|once| (once[0], None)).collect();
+    let mut last: &[u64] = &[];
     for (action, span) in operations {
         let seen = match (action, span.ret) {
             (Action::Read(seen), _) | (Action::Cas(seen, _, Some(true)) | Action::Propose(_, Some(seen)), Some(_)) => {
@@ -126,6 +134,9 @@ fn behind_what<'a>(
             }
             (Action::Put(_) | Action::Append(_) | Action::Cas(..) | Action::Propose(..), _) => continue,
         };
+        if seen.iter().eq(std::mem::replace(&mut last, seen)) {
+            continue;
+        }
         let mut list = EMPTY;
         for symbol in seen {
             if let Some(place) = behind.get_mut(symbol) {

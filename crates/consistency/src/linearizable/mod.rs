@@ -23,6 +23,7 @@ pub mod search;
 pub mod sequences;
 pub mod smallest;
 pub mod suppliers;
+mod timeline;
 pub mod translate;
 pub mod turns;
 pub mod windows;

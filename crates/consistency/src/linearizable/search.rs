@@ -30,6 +30,7 @@
 //! that fit in memory have the same fingerprint is below 2^-80.
 
 use crate::linearizable::model::{Object, Span, Traits};
+use crate::linearizable::timeline::in_order;
 use hashbrown::HashTable;
 use splitbrain_core::compact::LookupSet;
 use splitbrain_core::node::mix;
@@ -145,34 +146,31 @@ impl<M: Object> Search<M> {
     /// Creates a search over the operations of `object`. `spans` contains their calls and returns.
     pub fn new(object: M, spans: &[Span], preference: Preference<'_>) -> Self {
         let traits = object.traits().to_vec();
-        let mut entries: Vec<(u32, u32, bool)> = Vec::with_capacity(spans.len() * 2);
-        let idle = idle(&traits, spans);
-        for (operation, span) in spans.iter().enumerate().filter(|(operation, _)| !idle[*operation]) {
-            entries.push((span.call, operation as u32, false));
-            entries.extend(span.ret.map(|ret| (ret, operation as u32, true)));
-        }
-        entries.sort_unstable();
+        let mut entries = Vec::with_capacity(spans.len() * 2 + 1);
+        entries.push((NONE, false));
         let mut places = vec![(NONE, NONE); spans.len()];
-        for (place, (_, operation, returns)) in entries.iter().enumerate() {
-            let at = &mut places[*operation as usize];
-            *(if *returns { &mut at.1 } else { &mut at.0 }) = place as u32 + 1;
-        }
-        let count = entries.len() as u32;
+        in_order(spans, &idle(&traits, spans), |operation, returns| {
+            let at = &mut places[operation as usize];
+            *(if returns { &mut at.1 } else { &mut at.0 }) = entries.len() as u32;
+            entries.push((operation, returns));
+        });
+        let count = entries.len() as u32 - 1;
         let classes = traits.iter().map(|traits| traits.class as usize + 1).max().unwrap_or(0);
-        let states = traits.iter().flat_map(|t| [t.needs, t.makes]).flatten().max().map_or(0, |state| state + 1);
+        let above = |state: Option<u32>| state.map_or(0, |state| state + 1);
+        let states = traits.iter().map(|traits| above(traits.needs).max(above(traits.makes))).max().unwrap_or(0);
         let mut search = Search {
             object,
             spans: spans.to_vec(),
             keys: preference.keys(spans),
-            entries: [(NONE, false)].into_iter().chain(entries.iter().map(|(_, op, ret)| (*op, *ret))).collect(),
-            next: (0..=count).map(|place| if place < count { place + 1 } else { NONE }).collect(),
-            before: (0..=count).map(|place| place.saturating_sub(1)).collect(),
+            entries,
+            next: (1..count + 1).chain([NONE]).collect(),
+            before: [HEAD].into_iter().chain(0..count).collect(),
             places,
             wanted: vec![0; states as usize],
             supply: vec![0; states as usize],
             makers_of_any: 0,
             left: spans.iter().filter(|span| span.ret.is_some()).count() as u32,
-            trail: Vec::new(),
+            trail: Vec::with_capacity(spans.len()),
             sum: 0,
             frames: Vec::new(),
             candidates: Vec::new(),
@@ -358,6 +356,7 @@ impl<M: Object> Search<M> {
     }
 
     /// Updates the counters of states when an operation is ordered (`there` is false) or available again.
+    #[inline(always)]
     fn count(&mut self, operation: u32, there: bool) {
         let change = |count: &mut u32| *count = if there { *count + 1 } else { *count - 1 };
         let traits = &self.traits[operation as usize];

@@ -9,6 +9,8 @@ use splitbrain_core::node::{Family, SortedMap};
 use splitbrain_core::spec::family::Invariant;
 use splitbrain_core::spec::history::{Event, Stage};
 use splitbrain_core::spec::history_check::{Checked, Failure, HistoryCheck};
+use std::num::NonZeroU32;
+
 type StoreEvent = Event<Op, Reply>;
 
 /// The description of the check.
@@ -72,22 +74,23 @@ fn answered(op: &Op, reply: &Reply) -> Option<cell::Action> {
 
 /// Groups the operations by key. The index of an operation is that of the event in which it was requested.
 fn parts(history: &[StoreEvent]) -> Vec<Part> {
-    let mut ends: Vec<Option<usize>> = vec![None; history.len()];
-    let mut open: SortedMap<u32, usize> = SortedMap::new();
+    let mut ends: Vec<Option<NonZeroU32>> = vec![None; history.len()];
+    let mut open: SortedMap<u32, Option<usize>> = SortedMap::new();
     for (place, event) in history.iter().enumerate() {
+        let open = open.entry(event.process).or_default();
         match event.stage {
-            Stage::Invoke => drop(open.insert(event.process, place)),
+            Stage::Invoke => *open = Some(place),
             Stage::Ok(_) | Stage::Fail | Stage::Info => {
-                if let Some(invoked) = open.remove(&event.process) {
-                    ends[invoked] = Some(place);
+                if let Some(invoked) = open.take() {
+                    ends[invoked] = NonZeroU32::new(place as u32);
                 }
             }
         }
     }
     let mut parts: SortedMap<Key, Part> = SortedMap::new();
-    for (place, event) in history.iter().enumerate().filter(|(_, event)| event.stage == Stage::Invoke) {
-        let end = ends[place].map(|end| (end as u32, &history[end].stage));
-        let (action, ret) = match end {
+    for (place, event) in history.iter().enumerate().filter(|(_, event)| matches!(event.stage, Stage::Invoke)) {
+        let end = ends[place].map(|end| (end.get(), &history[end.get() as usize]));
+        let (action, ret) = match end.map(|(place, end)| (place, &end.stage)) {
             Some((end, Stage::Ok(reply))) => (answered(&event.op, reply), Some(end)),
             Some((_, Stage::Fail)) => continue,
             Some((_, Stage::Info | Stage::Invoke)) | None => (asked(&event.op), None),
@@ -97,7 +100,7 @@ fn parts(history: &[StoreEvent]) -> Vec<Part> {
         let placed = Placed { action: Action::Cell(action), span, operation: place as u32 };
         let part = parts.entry(event.op.key()).or_default();
         part.operations.push(placed);
-        part.ranks.push(ends[place].and_then(|end| history[end].rank).unwrap_or(u32::MAX));
+        part.ranks.push(end.and_then(|(_, end)| end.rank).unwrap_or(u32::MAX));
     }
     parts.into_iter().map(|(key, part)| Part { key: Some(key.to_string()), ..part }).collect()
 }

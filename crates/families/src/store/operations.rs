@@ -205,13 +205,16 @@ impl Model {
         let value = self.values.entry(op.key()).or_default();
         match op {
             Op::Get(_) => return Reply::Value(value.clone()),
-            Op::Put(_, element) => *value = vec![*element],
+            Op::Put(_, element) => {
+                value.clear();
+                value.push(*element);
+            }
             Op::Delete(_) => value.clear(),
             Op::Append(_, element) => value.push(*element),
             Op::Cas(_, expected, new) => {
                 let found = value.as_slice() == [*expected];
                 if found {
-                    *value = vec![*new];
+                    value[0] = *new;
                 }
                 return Reply::Swapped(found);
             }
