@@ -70,20 +70,23 @@ impl Applied {
     /// Returns the model's reply to a request.
     fn replied(&self, request: RequestId) -> Option<&Replied> {
         let replies = self.replies.get(&request.client)?;
-        // Callers usually ask for the last reply.
-        let last = replies.last().filter(|last| last.sequence == request.sequence);
-        let place = || replies.binary_search_by_key(&request.sequence, |replied| replied.sequence).ok();
-        last.or_else(|| Some(&replies[place()?]))
+        // Callers usually ask for the last reply, or for a request after it.
+        let last = replies.last()?;
+        if last.sequence <= request.sequence {
+            return (last.sequence == request.sequence).then_some(last);
+        }
+        Some(&replies[replies.binary_search_by_key(&request.sequence, |replied| replied.sequence).ok()?])
     }
 
     /// Checks that all replicas which applied the log up to `index` have the same state, and that such an entry exists.
+    #[inline]
     pub fn equal_state(&mut self, node: NodeId, index: Index, state: u64, logs: &Logs) -> Result<(), String> {
         if index > logs.furthest() {
             return Err(format!("{node} applied the log up to {index}, but no log has ever had an entry there"));
         }
         let place = index.0 as usize;
-        if self.states.len() <= place {
-            self.states.resize(place + 1, None);
+        while self.states.len() <= place {
+            self.states.push(None);
         }
         let (first, expected) = *self.states[place].get_or_insert((node, state));
         if expected == state {

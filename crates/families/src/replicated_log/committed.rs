@@ -213,15 +213,13 @@ impl Committed {
     /// Checks that at most one configuration in a node's log is not committed yet. Configurations of t0 do not count,
     /// because all logs begin with them.
     pub fn one_change(&self, node: NodeId, logs: &Logs) -> Result<(), String> {
-        let open: Vec<String> = logs
-            .configurations(node)
-            .iter()
-            .filter(|(at, _)| *at > self.last() && logs.term_at(node, *at) != Some(Term(0)))
-            .map(|(at, configuration)| format!("{configuration} at {at}"))
-            .collect();
-        if open.len() < 2 {
+        let all = logs.configurations(node);
+        let uncommitted = all[all.partition_point(|(at, _)| *at <= self.last())..].iter();
+        let open = uncommitted.filter(|(at, _)| logs.term_at(node, *at) != Some(Term(0)));
+        if open.clone().count() < 2 {
             return Ok(());
         }
+        let open: Vec<String> = open.map(|(at, configuration)| format!("{configuration} at {at}")).collect();
         Err(format!("the log of {node} contains several configurations that are not committed: {}", open.join(", ")))
     }
 

@@ -78,6 +78,7 @@ impl Logs {
         self.known(index, term).map(|known| known.prefix)
     }
 
+    #[inline]
     fn known(&self, index: Index, term: Term) -> Option<&Known> {
         let first = self.first.get((index.0 as usize).checked_sub(1)?)?.as_ref()?;
         if first.entry.term == term { Some(first) } else { self.others.get(&(index, term)) }
@@ -230,24 +231,27 @@ impl Logs {
             known.retain(|(at, _)| *at != index);
         }
         if let Command::Configure(configuration) = command {
-            known.push((index, configuration));
-            known.sort_unstable_by_key(|(at, _)| *at);
+            known.insert(known.partition_point(|(at, _)| *at < index), (index, configuration));
         }
     }
 
     /// Replaces a node's log up to `index` with a snapshot of the committed log. The copy still contains the replaced
     /// entries. `kept` says whether the node kept its entries after the snapshot.
     pub fn install(&mut self, node: NodeId, index: Index, kept: bool, committed: &Committed) {
-        let own = std::mem::take(&mut self.nodes[node.index()]);
-        self.configurations[node.index()].retain(|(at, _)| kept && *at > index);
-        for at in (1..=index.0).map(Index) {
-            let Some(known) = committed.term_at(at).and_then(|term| self.known(at, term)).copied() else { break };
-            self.configure(node, at, known.entry.command);
-            self.nodes[node.index()].push(Place { term: known.entry.term, prefix: known.prefix });
+        let mut log = Vec::with_capacity(index.min(committed.last()).0 as usize * 2);
+        let mut configurations = Vec::new();
+        for at in (0..index.0).map(|before| Index(before + 1)) {
+            let Some(known) = committed.term_at(at).and_then(|term| self.known(at, term)) else { break };
+            if let Command::Configure(configuration) = known.entry.command {
+                configurations.push((at, configuration));
+            }
+            log.push(Place { term: known.entry.term, prefix: known.prefix });
         }
         if kept {
-            self.nodes[node.index()].extend(own.into_iter().skip(index.0 as usize));
+            log.extend(self.nodes[node.index()].iter().skip(index.0 as usize));
+            configurations.extend(self.configurations(node).iter().filter(|(at, _)| *at > index));
         }
+        (self.nodes[node.index()], self.configurations[node.index()]) = (log, configurations);
     }
 
     /// Checks that terms never decrease along the log, neither before nor after this entry.

@@ -1,5 +1,7 @@
 //! The oracle of the family: it passes each fact to the checks that need it.
 
+mod losses;
+
 use crate::replicated_log::applied::Applied;
 use crate::replicated_log::committed::{Claim, Committed};
 use crate::replicated_log::elections::Elections;
@@ -59,56 +61,20 @@ impl Oracle<ReplicatedLog> for LogOracle {
         self.in_sync = rules.map(|rules| Box::new(InSync::new(rules, self.committed.nodes())));
     }
 
+    // The caller knows the kind of the event, so only one call remains.
+    #[inline(always)]
     fn observe(&mut self, seen: &Observed<ReplicatedLog>, results: &mut CheckResults) {
         match *seen {
-            Observed::Fact(node, fact) => {
-                if let Some(in_sync) = &mut self.in_sync {
-                    let disks = Disks { logs: &self.logs, committed: &self.committed, lost: &self.lost };
-                    in_sync.fact(node, *fact, disks, results);
-                }
-                self.fact(node, *fact, results);
-            }
-            Observed::Asked(request, op) => {
-                if matches!(op, Op::Get(_)) && self.in_sync.as_ref().is_some_and(|rules| rules.confirms_reads()) {
-                    self.applied.publish();
-                }
-                if let Some(in_sync) = &mut self.in_sync {
-                    in_sync.asked(request, *op);
-                }
-                self.applied.asked(request, op);
-            }
+            Observed::Fact(node, fact) => self.fact(node, fact, results),
+            Observed::Asked(request, op) => self.asked(request, op),
             Observed::Answered(node, request, Outcome::Done(reply)) => {
                 results.check(place::REPLIES_MATCH_MODEL, self.answered(node, request, reply));
             }
             Observed::Answered(_, _, Outcome::Refused(_) | Outcome::Unknown | Outcome::Redirect(_)) => {}
-            Observed::Crashed(node) => {
-                self.elections.crashed(node);
-                self.committed.crashed(node);
-                if let Some(in_sync) = &mut self.in_sync {
-                    in_sync.crashed(node);
-                }
-            }
+            Observed::Crashed(node) => self.crashed(node),
             Observed::Restarted(_) => {}
-            // The lost entries are no longer durable. But other nodes already rely on the node's terms, votes and
-            // commits, so a node that forgets them and breaks them is reported.
-            Observed::Lost(node) => {
-                self.logs.truncate(node, Index(0));
-                self.slots.lost(node);
-                self.lost.insert(node);
-                self.reset_view(node, Term(0));
-            }
-            Observed::Holds(node, LogFact::TermAdopted { term }) => self.reset_view(node, *term),
-            Observed::Holds(node, LogFact::Appended { index, entry }) => self.logs.hold(node, *index, *entry),
-            Observed::Holds(node, LogFact::Truncated { last }) => self.logs.truncate(node, *last),
-            Observed::Holds(node, LogFact::Accepted { index, entry } | LogFact::Decided { index, entry }) => {
-                self.slots.holds(node, *index, *entry);
-            }
-            Observed::Holds(node, LogFact::Installed { index, kept, .. }) => {
-                self.logs.install(node, *index, *kept, &self.committed);
-                self.slots.install(node, *index);
-            }
-            // The other facts do not change the copy of a log.
-            Observed::Holds(..) => {}
+            Observed::Lost(node) => self.lost(node),
+            Observed::Holds(node, fact) => self.holds(node, fact),
         }
     }
 
@@ -188,10 +154,14 @@ impl LogOracle {
         self.may_change || self.logs.members_change() || self.slots.members_change()
     }
 
-    fn reset_view(&mut self, node: NodeId, term: Term) {
+    fn asked(&mut self, request: RequestId, op: &Op) {
         if let Some(in_sync) = &mut self.in_sync {
-            in_sync.reset_term(node, term);
+            if matches!(op, Op::Get(_)) && in_sync.confirms_reads() {
+                self.applied.publish();
+            }
+            in_sync.asked(request, *op);
         }
+        self.applied.asked(request, op);
     }
 
     /// Checks a reply. A primary that answers early is compared with its own log, and not with the committed one.
@@ -208,8 +178,12 @@ impl LogOracle {
         self.applied.answered(node, request, reply, &self.committed, &self.logs)
     }
 
-    fn fact(&mut self, node: NodeId, fact: LogFact, results: &mut CheckResults) {
-        match fact {
+    fn fact(&mut self, node: NodeId, fact: &LogFact, results: &mut CheckResults) {
+        if let Some(in_sync) = &mut self.in_sync {
+            let disks = Disks { logs: &self.logs, committed: &self.committed, lost: &self.lost };
+            in_sync.fact(node, *fact, disks, results);
+        }
+        match *fact {
             LogFact::Elected { term } => {
                 results.check(place::ELECTION_SAFETY, self.elections.elected(node, term));
                 // With independent slots, a leader has been told what may be chosen, but does not have to store it yet.
@@ -395,7 +369,12 @@ impl LogOracle {
         results.check(place::COMMIT_MONOTONE, self.committed.advanced(claim));
         // One slot after the end of every log is enough to find the mistake.
         let last = claim.index.min(self.logs.furthest().next());
-        for index in (before.0 + 1..=last.0).map(Index) {
+        // Most slots are already committed, and the node holds what is chosen there.
+        let agreed = self.slots.agreed(claim.node).min(last).min(self.committed.last()).max(before);
+        for check in [place::COMMIT_WITHIN_LOG, place::STATE_MACHINE_SAFETY, place::COMMITTED_IS_DURABLE] {
+            results.met(check, agreed.0 - before.0);
+        }
+        for index in (agreed.0..last.0).map(|earlier| Index(earlier + 1)) {
             let [within, agrees, durable] = self.slots.committed(claim.node, index);
             results.check(place::COMMIT_WITHIN_LOG, within);
             results.check(place::STATE_MACHINE_SAFETY, agrees);

@@ -12,7 +12,9 @@
 
 use crate::replicated_log::logs::FURTHEST;
 use crate::replicated_log::{Command, Configuration, Entry, Index, Term};
+use splitbrain_core::compact::Cached;
 use splitbrain_core::node::{NodeId, SortedMap};
+
 /// The slots on every disk, and the chosen entries.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub(super) struct Slots {
@@ -29,6 +31,8 @@ pub(super) struct Slots {
     configurations: Vec<(Index, Configuration)>,
     /// How many slots after its own a configuration takes effect.
     after: Option<u32>,
+    /// For each node, a slot up to which it is known to hold the chosen commands.
+    agreed: Cached<Vec<Index>>,
 }
 
 /// The results of the checks on an accepted entry.
@@ -41,7 +45,8 @@ pub(super) struct Verdicts {
 
 impl Slots {
     pub fn new(nodes: u32) -> Self {
-        Slots { nodes: vec![Vec::new(); nodes as usize], ..Slots::default() }
+        let agreed = Cached(vec![Index(0); nodes as usize]);
+        Slots { nodes: vec![Vec::new(); nodes as usize], agreed, ..Slots::default() }
     }
 
     /// Returns whether the logs of this run have independent slots.
@@ -62,6 +67,22 @@ impl Slots {
     fn hold(&mut self, node: NodeId, index: Index, entry: Entry) {
         self.used = true;
         put(&mut self.nodes[node.index()], index, entry);
+        let agreed = &mut self.agreed.0[node.index()];
+        agreed.0 = agreed.0.min(index.0.saturating_sub(1));
+    }
+
+    /// Returns the slot up to which the node holds the chosen command in every slot. [`Slots::committed`] cannot fail
+    /// for these. After each restart, the node commits them again.
+    pub fn agreed(&mut self, node: NodeId) -> Index {
+        let agreed = &mut self.agreed.0[node.index()];
+        let slots = self.nodes[node.index()].iter().zip(&self.chosen).skip(agreed.0 as usize);
+        for slot in slots {
+            match slot {
+                (Some(held), Some(chosen)) if held.command == chosen.command => *agreed = agreed.next(),
+                _ => break,
+            }
+        }
+        *agreed
     }
 
     /// Records an accepted entry, which replaces the previous one in the slot.
@@ -101,9 +122,9 @@ impl Slots {
             return;
         }
         self.choose(index, entry);
-        let counted: Vec<_> =
-            self.votes.range((index, Term(0))..=(index, Term(u64::MAX))).map(|(key, _)| *key).collect();
-        counted.iter().for_each(|key| drop(self.votes.remove(key)));
+        while let Some((&key, _)) = self.votes.range((index, Term(0))..).next().filter(|((at, _), _)| *at == index) {
+            self.votes.remove(&key);
+        }
     }
 
     /// Records a chosen entry. A new configuration takes effect only after all slots before it are chosen.
@@ -233,10 +254,12 @@ impl Slots {
         if !self.used {
             return;
         }
-        for index in (1..=upto.0.min(self.chosen.len() as u64)).map(Index) {
-            if let Some(chosen) = self.chosen(index) {
-                self.hold(node, index, chosen);
-            }
+        let covered = &self.chosen[..upto.0.min(self.chosen.len() as u64) as usize];
+        let end = covered.iter().rposition(Option::is_some).map_or(0, |last| last + 1);
+        let slots = &mut self.nodes[node.index()];
+        slots.resize(slots.len().max(end), None);
+        for (slot, chosen) in slots.iter_mut().zip(covered).filter(|(_, chosen)| chosen.is_some()) {
+            *slot = *chosen;
         }
     }
 
@@ -251,6 +274,7 @@ impl Slots {
     /// Clears a node's slots, because its disk has lost records.
     pub fn lost(&mut self, node: NodeId) {
         self.nodes[node.index()].clear();
+        self.agreed.0[node.index()] = Index(0);
     }
 
     /// Restores an entry that is still on a node's disk.
@@ -265,6 +289,9 @@ fn at(slots: &[Option<Entry>], index: Index) -> Option<Entry> {
 
 fn put(slots: &mut Vec<Option<Entry>>, index: Index, entry: Entry) {
     let place = index.0.min(FURTHEST) as usize;
+    if slots.len() + 1 == place {
+        return slots.push(Some(entry));
+    }
     if slots.len() < place {
         slots.resize(place, None);
     }
