@@ -1,6 +1,8 @@
 //! Majorities.
 
 use splitbrain_core::node::NodeId;
+use std::fmt;
+use std::hash::{Hash, Hasher};
 
 /// Returns the size of the smallest majority of `nodes` nodes. Any two majorities have a node in common.
 pub const fn majority(nodes: u32) -> u32 {
@@ -21,44 +23,71 @@ pub fn reached_by_majority<T: Copy + Ord>(reached: &mut [T]) -> T {
 }
 
 /// Counts nodes until they form a quorum, for example with their votes. Each node counts only once.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+#[derive(Clone, Default, PartialEq, Eq)]
 pub struct Tally {
-    heard: Vec<NodeId>,
+    /// One bit for each of the first nodes, so that a small cluster allocates nothing.
+    first: u32,
+    count: u32,
+    /// The other nodes, in ascending order.
+    others: Vec<NodeId>,
+}
+
+/// Returns the bit of a node in [`Tally::first`], if it has one.
+#[inline]
+fn bit(node: NodeId) -> Option<u32> {
+    1_u32.checked_shl(node.index() as u32)
 }
 
 impl Tally {
     /// Creates a tally with one node.
+    #[inline]
     pub fn of(node: NodeId) -> Self {
-        Tally { heard: vec![node] }
+        Tally::default().with(node)
     }
 
     /// Returns the tally with this node added.
     #[must_use]
+    #[inline]
     pub fn with(mut self, node: NodeId) -> Self {
         self.add(node);
         self
     }
 
     /// Adds a node.
+    #[inline]
     pub fn add(&mut self, node: NodeId) {
-        if let Err(place) = self.heard.binary_search(&node) {
-            self.heard.insert(place, node);
+        let Some(bit) = bit(node) else { return self.add_other(node) };
+        self.count += u32::from(self.first & bit == 0);
+        self.first |= bit;
+    }
+
+    fn add_other(&mut self, node: NodeId) {
+        if let Err(place) = self.others.binary_search(&node) {
+            self.others.insert(place, node);
+            self.count += 1;
         }
     }
 
     /// Iterates over the counted nodes in ascending order.
     pub fn nodes(&self) -> impl Iterator<Item = NodeId> {
-        self.heard.iter().copied()
+        let first = NodeId::all(u32::BITS - self.first.leading_zeros()).filter(|node| self.has(*node));
+        first.chain(self.others.iter().copied())
     }
 
     /// Returns the number of counted nodes.
     pub fn count(&self) -> u32 {
-        self.heard.len() as u32
+        self.count
     }
 
     /// Returns whether the node was counted.
+    #[inline]
     pub fn has(&self, node: NodeId) -> bool {
-        self.heard.binary_search(&node).is_ok()
+        bit(node).map_or_else(|| self.has_other(node), |bit| self.first & bit != 0)
+    }
+
+    #[inline(never)]
+    fn has_other(&self, node: NodeId) -> bool {
+        self.others.binary_search(&node).is_ok()
     }
 
     /// Returns how many of these nodes were counted.
@@ -72,9 +101,24 @@ impl Tally {
     }
 }
 
+/// A message or a record may contain a tally, so its hash is a part of digests. It is that of the list of its nodes.
+impl Hash for Tally {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        state.write_usize(self.count as usize);
+        self.nodes().for_each(|node| node.hash(state));
+    }
+}
+
+impl fmt::Debug for Tally {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Tally").field("heard", &self.nodes().collect::<Vec<_>>()).finish()
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
+    use splitbrain_core::node::Digest;
 
     #[test]
     fn two_majorities_always_meet() {
@@ -91,6 +135,15 @@ mod tests {
         assert_eq!(reached_by_majority(&mut [7, 1, 3]), 3);
         assert_eq!(reached_by_majority(&mut [1, 2, 3, 4]), 2);
         assert_eq!(reached_by_majority(&mut [9, 9, 9, 0, 0]), 9);
+    }
+
+    #[test]
+    fn a_tally_of_any_nodes_looks_like_their_sorted_list() {
+        let tally = [40, 31, 0, 32, 40, 31].map(NodeId::new).into_iter().fold(Tally::default(), Tally::with);
+        let list = [0, 31, 32, 40].map(NodeId::new).to_vec();
+        assert!(NodeId::all(70).filter(|node| tally.has(*node)).eq(tally.nodes()));
+        assert_eq!((tally.count(), Digest::of(&tally)), (4, Digest::of(&list)));
+        assert_eq!(format!("{tally:?}"), "Tally { heard: [n1, n32, n33, n41] }");
     }
 
     #[test]

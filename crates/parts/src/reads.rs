@@ -118,6 +118,9 @@ impl PendingReads {
     /// Removes and returns all reads that can be answered, in the order of their arrival. `applied` is the last applied
     /// entry.
     pub fn take_ready(&mut self, applied: Index) -> Vec<(RequestId, Key)> {
+        if self.waiting.is_empty() {
+            return Vec::new();
+        }
         let over = if self.is_under_way() { self.round - 1 } else { self.round };
         let mut ready = Vec::new();
         self.waiting.retain(|reading| {

@@ -98,7 +98,7 @@ impl MultiPaxos {
         self.follow(cx);
         self.leader = Some(from);
         self.await_leader(cx);
-        let mut accepted = Vec::new();
+        let mut accepted = Vec::with_capacity(slots.len());
         let compacted = cx.stable().compacted();
         for (index, command) in slots {
             if index <= compacted {
