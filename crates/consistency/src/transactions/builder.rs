@@ -23,6 +23,14 @@ pub struct Builder {
     pub(super) values: Names,
 }
 
+/// A step on a list of numbers, with the name of its key.
+#[doc(hidden)]
+pub enum ListStep<'a> {
+    Append(&'a str, u64),
+    /// A read, with its result if that is known.
+    Read(&'a str, Option<Vec<u64>>),
+}
+
 /// What is known about a key.
 #[derive(Default)]
 struct Known {
@@ -62,6 +70,13 @@ impl Names {
         })
     }
 
+    fn of_number(&mut self, number: u64) -> u32 {
+        match number.try_into() {
+            Ok(integer) => self.of_integer(integer),
+            Err(_) => self.of_text(&number.to_string()),
+        }
+    }
+
     pub fn of_value(&mut self, value: &Value) -> u32 {
         match value {
             Value::Int(integer) => self.of_integer(*integer),
@@ -97,6 +112,37 @@ impl Builder {
                     .filter(|_| ending == Ending::Committed)
                     .map(|seen| seen.iter().map(|value| builder.values.of_text(value)).collect());
                 builder.read(key, shape, seen.as_deref(), line)?;
+            }
+            Ok(())
+        })
+    }
+
+    /// Does the same for lists of numbers, which need not be formatted.
+    #[doc(hidden)]
+    pub fn add_on_lists(
+        &mut self,
+        process: u64,
+        span: Span,
+        ending: Ending,
+        steps: &mut dyn Iterator<Item = ListStep<'_>>,
+    ) -> Result<(), BadLine> {
+        self.add_with(process, span, ending, &mut |builder, line| {
+            for step in &mut *steps {
+                let (ListStep::Append(key, _) | ListStep::Read(key, _)) = step;
+                let key = builder.keys.of_text(key);
+                match step {
+                    ListStep::Append(_, value) => {
+                        let value = builder.values.of_number(value);
+                        builder.write(key, Shape::List, value, line)?;
+                    }
+                    ListStep::Read(_, seen) => {
+                        let shape = seen.is_some().then_some(Shape::List);
+                        let seen: Option<Vec<u32>> = seen
+                            .filter(|_| ending == Ending::Committed)
+                            .map(|seen| seen.iter().map(|value| builder.values.of_number(*value)).collect());
+                        builder.read(key, shape, seen.as_deref(), line)?;
+                    }
+                }
             }
             Ok(())
         })

@@ -59,9 +59,11 @@ fn number(value: &Value) -> i64 {
 /// Checks that a transaction which only reads, and reads all accounts, finds all the money. `returned` contains what it
 /// read. Returns `None` for other transactions.
 pub(super) fn bank_total(accounts: u32, op: &Op, returned: &[Value]) -> Option<Result<(), String>> {
+    if accounts == 0 || op.steps.len() != accounts as usize || !op.steps.iter().all(|step| step.only_reads()) {
+        return None;
+    }
     let read: SortedSet<u32> = op.steps.iter().filter_map(|step| account(step.key())).collect();
-    let all = accounts > 0 && read.len() == op.steps.len() && read == (0..accounts).collect();
-    if !all || !op.steps.iter().all(|step| step.only_reads()) {
+    if !read.into_iter().eq(0..accounts) {
         return None;
     }
     let (found, right) = (returned.iter().map(number).sum::<i64>(), OPENING_BALANCE * i64::from(accounts));

@@ -134,6 +134,7 @@ pub(super) struct Findings<'r> {
 
 impl Findings<'_> {
     /// Reports a check, unless the table lacks its invariant.
+    #[inline(always)]
     pub fn check(&mut self, place: usize, result: Result<(), String>) {
         if place < self.count {
             self.results.check(self.first + place, result);

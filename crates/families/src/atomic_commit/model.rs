@@ -16,11 +16,18 @@ impl Model {
     /// # Errors
     /// Returns a sentence that names the step that cannot be executed, and the reason.
     pub fn reads(&self, steps: &[Step]) -> Result<Vec<Value>, String> {
+        if steps.iter().all(|step| step.only_reads()) {
+            return Ok(steps.iter().map(|step| self.value(step.key())).collect());
+        }
         let mut touched = SortedMap::new();
         for key in steps.iter().map(|step| step.key()) {
-            touched.insert(key, self.values.get(&key).cloned().unwrap_or_else(|| key.initial()));
+            touched.insert(key, self.value(key));
         }
         execute(&mut touched, steps)
+    }
+
+    fn value(&self, key: Key) -> Value {
+        self.values.get(&key).cloned().unwrap_or_else(|| key.initial())
     }
 
     /// Returns a transaction that is in doubt here and conflicts with these steps, and the key that both use.
@@ -41,11 +48,12 @@ impl Model {
 
     /// Finishes a transaction. If the site has not prepared it, nothing changes.
     pub fn finish(&mut self, txn: Txn, decision: Decision) {
-        let Some(steps) = self.in_doubt.remove(&txn) else { return };
+        let Some(mut steps) = self.in_doubt.remove(&txn) else { return };
         if decision == Decision::Commit {
             for key in steps.iter().map(|step| step.key()) {
                 self.values.entry(key).or_insert_with(|| key.initial());
             }
+            steps.retain(|step| !step.only_reads());
             // If a step is impossible, this was reported when the site prepared it.
             let _ = execute(&mut self.values, &steps);
         }

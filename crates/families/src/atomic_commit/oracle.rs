@@ -81,7 +81,7 @@ impl Oracle<AtomicCommit> for CommitOracle {
             let lags = |site: &Site| {
                 self.serves(*site, survivors) && progress.shares.get(site).is_none_or(|share| share.finished.is_none())
             };
-            if let Some(site) = progress.sites(self.sites).into_iter().find(lags) {
+            if let Some(site) = progress.first_site(self.sites, lags) {
                 return Err(format!("{site} has not executed the commit of {txn}"));
             }
         }
@@ -263,8 +263,8 @@ impl CommitOracle {
 
     fn decided(&mut self, node: NodeId, txn: Txn, decision: Decision, results: &mut Findings) {
         if decision == Decision::Commit {
-            let touched = self.transactions.get(&txn).map_or(Vec::new(), |progress| progress.sites(self.sites));
-            self.votes.chosen(node, txn, &touched, results);
+            let touched = || self.transactions.get(&txn).map_or(Vec::new(), |progress| progress.sites(self.sites));
+            self.votes.chosen(node, txn, touched, results);
         } else if self.of(txn).shares.values().all(|share| share.finished.is_none()) {
             self.votes.abort_chosen(node, txn, results);
         }
@@ -341,7 +341,7 @@ impl CommitOracle {
         let done = |site: &Site| progress.shares.get(site).is_some_and(|share| share.finished.is_some());
         let committed = progress.decided == Some(Decision::Commit)
             || progress.shares.values().any(|share| share.finished == Some(Decision::Commit));
-        if committed && !progress.sites(self.sites).iter().all(done) {
+        if committed && progress.first_site(self.sites, |site| !done(site)).is_some() {
             self.unfinished.insert(txn);
         } else {
             self.unfinished.remove(&txn);

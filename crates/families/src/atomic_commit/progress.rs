@@ -33,14 +33,21 @@ pub(super) struct Progress {
 impl Progress {
     /// Returns the sites that the transaction touches. The cluster has `sites` sites.
     pub fn sites(&self, sites: u32) -> Vec<Site> {
-        self.begun.iter().flat_map(|(_, op)| op.sites(sites)).collect()
+        self.begun.as_ref().map_or_else(Vec::new, |(_, op)| op.sites(sites).into_iter().collect())
+    }
+
+    /// Returns the lowest of those sites that `wanted` accepts.
+    pub fn first_site(&self, sites: u32, wanted: impl Fn(&Site) -> bool) -> Option<Site> {
+        let (_, op) = self.begun.as_ref()?;
+        op.steps.iter().map(|step| step.key().site(sites)).filter(wanted).min()
     }
 
     /// Checks that a decision agrees with all earlier ones. `site` is the site that decides now, or `None` for the
     /// coordinator.
     pub fn agrees(&self, txn: Txn, site: Option<Site>, decision: Decision) -> Result<(), String> {
-        let who = site.map_or_else(|| "the coordinator".to_owned(), |site| site.to_string());
+        let who = || site.map_or_else(|| "the coordinator".to_owned(), |site| site.to_string());
         if let Some(before) = self.decided.filter(|before| site.is_some() && *before != decision) {
+            let who = who();
             return Err(format!("{who} decided to {decision} {txn}, but the coordinator had decided to {before} it"));
         }
         let differs = |(other, share): &(&Site, &Share)| {
@@ -48,7 +55,7 @@ impl Progress {
         };
         match self.shares.iter().find(differs) {
             Some((other, share)) => {
-                let before = share.finished.expect("a decision that differs");
+                let (who, before) = (who(), share.finished.expect("a decision that differs"));
                 Err(format!("{who} decided to {decision} {txn}, but {other} has executed the decision to {before} it"))
             }
             None => Ok(()),
@@ -60,16 +67,14 @@ impl Progress {
         let Some((_, op)) = &self.begun else {
             return Err(format!("{txn} commits, but no coordinator has started it"));
         };
-        for site in op.sites(sites) {
-            match self.shares.get(&site).and_then(|share| share.prepared.as_ref()) {
-                None => return Err(format!("{txn} commits, but {site} has not prepared its part")),
-                Some((steps, _)) if *steps != op.part(site, sites) => {
-                    return Err(format!("{txn} commits, but {site} has prepared {steps:?} instead of its part"));
-                }
-                Some(_) => {}
-            }
-        }
-        Ok(())
+        let prepared = |site: &Site| self.shares.get(site).and_then(|share| share.prepared.as_ref());
+        let part = |site: Site| op.steps.iter().filter(move |step| step.key().site(sites) == site);
+        let is_ready = |site: &Site| prepared(site).is_some_and(|(steps, _)| steps.iter().eq(part(*site)));
+        let Some(site) = op.sites(sites).into_iter().find(|site| !is_ready(site)) else { return Ok(()) };
+        Err(match prepared(&site) {
+            None => format!("{txn} commits, but {site} has not prepared its part"),
+            Some((steps, _)) => format!("{txn} commits, but {site} has prepared {steps:?} instead of its part"),
+        })
     }
 
     /// Checks that there is a reason to abort. `crashes` is the number of crashes in the run so far.
@@ -90,7 +95,7 @@ impl Progress {
                 let share = self.shares.get(site);
                 share.is_some_and(|share| !share.failed && !share.precommitted && share.finished.is_none())
             };
-            match self.sites(sites).into_iter().find(uncertain) {
+            match self.first_site(sites, uncertain) {
                 Some(site) => {
                     Err(format!("{txn} commits, but {site} is up and does not know yet that all sites have prepared"))
                 }
@@ -105,7 +110,7 @@ impl Progress {
             || self.shares.values().any(|share| share.finished == Some(Decision::Commit));
         let unfinished =
             |site: &Site| self.shares.get(site).is_none_or(|share| share.finished != Some(Decision::Commit));
-        match self.sites(sites).into_iter().find(unfinished) {
+        match self.first_site(sites, unfinished) {
             Some(site) if committed => {
                 Err(format!("the coordinator forgets {txn}, but {site} has not executed the commit"))
             }
@@ -116,6 +121,9 @@ impl Progress {
     /// Returns the results of the transaction's reads, in the order of its steps.
     pub fn reads(&self, sites: u32) -> Vec<Value> {
         let Some((_, op)) = &self.begun else { return Vec::new() };
+        if !op.steps.iter().any(|step| step.only_reads()) {
+            return Vec::new();
+        }
         let mut left: SortedMap<Site, std::slice::Iter<Value>> = SortedMap::new();
         for (site, share) in &self.shares {
             left.extend(share.prepared.as_ref().map(|(_, reads)| (*site, reads.iter())));

@@ -3,11 +3,12 @@
 //! It covers only lists, because the value of a list shows everything that was done to it. Other checks of the family
 //! cover accounts and rings.
 
-use crate::atomic_commit::{self, AtomicCommit, Key, Op, Reply, Value};
+use crate::atomic_commit::{AtomicCommit, Key, Op, Reply, Step, Value};
 use splitbrain_consistency::order::Budget;
 use splitbrain_consistency::transactions::{
-    Assume, Builder, Ending, History, Model, Seen, Span, Standing, Step, judge_models,
+    Assume, Builder, Ending, History, ListStep, Model, Span, Standing, judge_models,
 };
+use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::SortedMap;
 use splitbrain_core::spec::family::Invariant;
 use splitbrain_core::spec::history::{Event, Stage};
@@ -69,12 +70,16 @@ pub fn strict_serializable(history: &[Transacted]) -> OfTransactions {
 fn transactions(history: &[Transacted]) -> History {
     let mut builder = Builder::default();
     let mut open: SortedMap<u32, usize> = SortedMap::new();
+    let mut names: Lookup<Key, String> = Lookup::new();
     let mut add = |invoked: usize, ended: Option<usize>| {
         let event = &history[invoked];
-        let (ending, steps) = match ended.map(|place| &history[place].stage) {
-            Some(Stage::Ok(Reply::Committed(returned))) => (Ending::Committed, steps(&event.op, returned)),
-            Some(Stage::Ok(Reply::Aborted) | Stage::Fail) => (Ending::Aborted, steps(&event.op, &[])),
-            Some(Stage::Info | Stage::Invoke) | None => (Ending::Unknown, steps(&event.op, &[])),
+        for key in event.op.steps.iter().map(|step| step.key()).filter(|key| matches!(key, Key::List(_))) {
+            names.entry(key).or_insert_with(|| key.to_string());
+        }
+        let (ending, returned) = match ended.map(|place| &history[place].stage) {
+            Some(Stage::Ok(Reply::Committed(returned))) => (Ending::Committed, &returned[..]),
+            Some(Stage::Ok(Reply::Aborted) | Stage::Fail) => (Ending::Aborted, &[][..]),
+            Some(Stage::Info | Stage::Invoke) | None => (Ending::Unknown, &[][..]),
         };
         let known = ended.filter(|_| ending != Ending::Unknown);
         let span = Span {
@@ -83,8 +88,9 @@ fn transactions(history: &[Transacted]) -> History {
             begin_line: invoked as u32 + 1,
             end_line: known.map(|place| place as u32 + 1),
         };
-        if !steps.is_empty() {
-            builder.add(u64::from(event.process), span, ending, &steps).expect("a list is always a list");
+        let mut steps = steps(&event.op, returned, &names).peekable();
+        if steps.peek().is_some() {
+            builder.add_on_lists(u64::from(event.process), span, ending, &mut steps).expect("a list is always a list");
         }
     };
     for (place, event) in history.iter().enumerate() {
@@ -104,25 +110,23 @@ fn transactions(history: &[Transacted]) -> History {
 }
 
 /// Returns the steps of a transaction on lists. `returned` contains the results of its reads.
-fn steps(op: &Op, returned: &[Value]) -> Vec<Step> {
+fn steps<'a>(op: &'a Op, returned: &'a [Value], names: &'a Lookup<Key, String>) -> impl Iterator<Item = ListStep<'a>> {
     let mut returned = returned.iter();
-    let step = |step: &atomic_commit::Step| {
+    op.steps.iter().filter_map(move |step| {
         let seen = if step.only_reads() { returned.next() } else { None };
-        let Key::List(_) = step.key() else { return None };
-        let key = step.key().to_string();
+        let key = names.get(&step.key())?;
         match step {
-            atomic_commit::Step::Read(_) => Some(Step::Read(key, list(seen))),
-            atomic_commit::Step::Append(_, element) => Some(Step::Append(key, element.to_string())),
-            atomic_commit::Step::Add(..) | atomic_commit::Step::Relink(..) => None,
+            Step::Read(_) => Some(ListStep::Read(key, seen.and_then(list))),
+            Step::Append(_, element) => Some(ListStep::Append(key, element.0)),
+            Step::Add(..) | Step::Relink(..) => None,
         }
-    };
-    op.steps.iter().filter_map(step).collect()
+    })
 }
 
-fn list(seen: Option<&Value>) -> Seen {
+fn list(seen: &Value) -> Option<Vec<u64>> {
     match seen {
-        Some(Value::List(elements)) => Seen::List(elements.iter().map(ToString::to_string).collect()),
-        Some(Value::Number(_)) | None => Seen::Unknown,
+        Value::List(elements) => Some(elements.iter().map(|element| element.0).collect()),
+        Value::Number(_) => None,
     }
 }
 

@@ -102,12 +102,12 @@ impl Votes {
 
     /// Checks a decision to commit: for each site, the value "prepared" must be chosen. A single coordinator without
     /// acceptors has nothing to choose, so there is nothing to check.
-    pub fn chosen(&mut self, node: NodeId, txn: Txn, sites: &[Site], results: &mut Findings) {
+    pub fn chosen(&mut self, node: NodeId, txn: Txn, sites: impl FnOnce() -> Vec<Site>, results: &mut Findings) {
         if self.acceptors.len() < 2 && self.instances.is_empty() {
             return;
         }
         let rules = Rules::majorities(self.nodes, &self.acceptors);
-        for site in sites {
+        for site in &sites() {
             let chosen = self.instance(*site, txn).is_chosen(node, value(Decision::Commit), &rules);
             results.check(place::DECISION_CHOSEN, chosen.map_err(|why| of(*site, txn, &why)));
         }

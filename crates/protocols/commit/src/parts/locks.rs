@@ -81,6 +81,9 @@ impl Locks {
     /// result, in order.
     pub fn release(&mut self, txn: Txn) -> Vec<Txn> {
         self.held.remove(&txn);
+        if self.queue.is_empty() {
+            return Vec::new();
+        }
         self.queue.retain(|(waiting, _)| *waiting != txn);
         let mut granted = Vec::new();
         for (waiting, claim) in std::mem::take(&mut self.queue) {

@@ -47,6 +47,9 @@ pub(crate) fn gather_from<P: Ord + Copy>(
     steps: impl Iterator<Item = (Step, P)>,
     read: &SortedMap<P, Vec<Value>>,
 ) -> Vec<Value> {
+    if read.values().all(Vec::is_empty) {
+        return Vec::new();
+    }
     let mut left: SortedMap<P, _> = read.iter().map(|(participant, values)| (*participant, values.iter())).collect();
     let reading = steps.filter(|(step, _)| step.only_reads());
     reading.filter_map(|(_, participant)| left.get_mut(&participant)?.next().cloned()).collect()
