@@ -73,7 +73,7 @@ impl HashTable {
             Phase::Read => Message::Read { request, ring, key },
             Phase::Write => Message::Write { request, ring, key, copy: pending.copy.clone() },
         };
-        let [owners, next] = cx.config().lists(self.placement_of(key, cx.config())).map(<[NodeId]>::to_vec);
+        let [owners, next] = cx.config().lists(self.placement_of(key, cx.config()));
         let newcomers = next.iter().filter(|node| !owners.contains(node));
         let me = cx.id();
         let mut own = false;

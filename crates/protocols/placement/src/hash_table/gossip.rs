@@ -79,6 +79,7 @@ impl HashTable {
     /// Switches to a new ring: deletes copies, fetches new ones and repeats open requests.
     pub(super) fn go_by(&mut self, view: Arc<RingView>, cx: &mut Context<Self>) {
         self.view = view;
+        self.partners.0 = None;
         self.trim(cx);
         self.begin_pulls(cx);
         self.ask_again(cx);

@@ -4,6 +4,7 @@
 use crate::families::replicated_store::{ReplicatedStore, StoreFact};
 use crate::hash_table::config::rounds_to_all;
 use crate::hash_table::{Change, Config, Disk, HashTable, Message, RingView, Timer, View, bugs, constraints, features};
+use splitbrain_core::compact::Cached;
 use splitbrain_core::node::{
     BugCount, Context, Deadline, Delays, Fact, Feature, FormerBehaviour, Harness, Leaders, Nanos, Need, Node, NodeId,
     NodeRole, NotDurable, PlantedBug, Protocol, Record, RequestId, Requires, Revision, SortedMap, SortedSet,
@@ -35,6 +36,7 @@ impl Node for HashTable {
             pending: SortedMap::new(),
             pulled: SortedMap::new(),
             heard: Self::first_beats(cx),
+            partners: Cached(None),
             partner: cx.id(),
             complete: Tally::default(),
             dead: SortedSet::new(),
@@ -147,7 +149,7 @@ impl Node for HashTable {
             Message::Gossip { beats, .. } if beats[from.index()] >> 32 != u64::from(disk.generation) => {
                 Err("the number of its starts is not on its disk")
             }
-            Message::ReadReply { key, copy, .. } if disk.copy(*key).cloned().unwrap_or_default() != *copy => {
+            Message::ReadReply { key, copy, .. } if disk.copy(*key).map_or(!copy.is_empty(), |own| own != copy) => {
                 Err(COPIES)
             }
             Message::Written { key, writes, .. }

@@ -2,10 +2,19 @@
 //! sections 4.5 and 4.7).
 
 use crate::families::replicated_store::{RingVersion, StoreFact};
-use crate::hash_table::{Bug, Change, HashTable, Message, Timer, Value};
+use crate::hash_table::{Bug, Change, HashTable, Message, RingView, Timer, Value};
 use crate::parts::register::Register;
 use splitbrain_core::node::{Context, Digest, NodeId, RequestId, SortedMap, SortedSet};
 use splitbrain_families::store::Key;
+
+impl RingView {
+    /// Returns the other nodes that own a partition together with this one, now or after the current change.
+    pub(super) fn partners_of(&self, node: NodeId) -> SortedSet<NodeId> {
+        let own = self.table.iter().filter(|(_, placement)| placement.has(node));
+        own.flat_map(|(_, placement)| placement.all()).filter(|other| *other != node).collect()
+    }
+}
+
 impl HashTable {
     /// Whether the node uses this version of the ring. Otherwise, the node with the older version gets the newer ring.
     pub(super) fn goes_by(&self, ring: RingVersion, from: NodeId, cx: &mut Context<Self>) -> bool {
@@ -89,12 +98,9 @@ impl HashTable {
         cx.set_timer(Timer::AntiEntropy, interval);
         cx.fact(StoreFact::Comparing { ring: self.view.ring });
 
-        let me = cx.id();
-        let mine = self.view.table.iter().filter(|(_, placement)| placement.has(me));
-        let others: SortedSet<NodeId> =
-            mine.flat_map(|(_, placement)| placement.all()).filter(|other| *other != me).collect();
-        let after = others.range(self.partner..).find(|other| **other != self.partner);
-        let Some(partner) = after.or(others.first()).copied() else { return };
+        let partners = self.partners.0.get_or_insert_with(|| self.view.partners_of(cx.id()));
+        let after = partners.iter().find(|other| **other > self.partner);
+        let Some(partner) = after.or(partners.first()).copied() else { return };
         self.partner = partner;
         let hash = |(key, copy): (Key, &Register<Value>)| (key, Digest::fingerprint(copy));
         let hashes = self.shared_with(partner, cx).map(hash).collect();

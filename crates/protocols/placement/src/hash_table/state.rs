@@ -4,6 +4,7 @@ use crate::families::replicated_store::{Partition, RingVersion, Table};
 use crate::hash_table::Value;
 use crate::parts::register::Register;
 use serde::Serialize;
+use splitbrain_core::compact::Cached;
 use splitbrain_core::node::{NodeId, RequestId, SortedMap, SortedSet, Stable};
 use splitbrain_families::store::{Key, Op};
 use splitbrain_parts::quorum::Tally;
@@ -171,6 +172,8 @@ pub struct HashTable {
     pub(super) pulled: SortedMap<Partition, Tally>,
     /// The heartbeats of all nodes, by node number.
     pub(super) heard: Vec<Heard>,
+    /// The other owners of the node's partitions. `None` before the first comparison under this ring.
+    pub(super) partners: Cached<Option<SortedSet<NodeId>>>,
     /// The owner with which the node has compared its copies last.
     pub(super) partner: NodeId,
     /// Master: the nodes that have received all data that they gain in this version.

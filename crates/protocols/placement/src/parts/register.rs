@@ -33,6 +33,17 @@ pub struct Write<V> {
     pub value: V,
 }
 
+impl<V> Write<V> {
+    /// Keeps the later of two writes of a client, or the lower version of the same write.
+    fn take_in(&mut self, other: Write<V>) {
+        if other.sequence > self.sequence {
+            *self = other;
+        } else if other.sequence == self.sequence {
+            self.version = self.version.min(other.version);
+        }
+    }
+}
+
 /// A copy of the register.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Register<V> {
@@ -78,7 +89,14 @@ impl<V: Copy + Eq> Register<V> {
 
     /// Adds all writes of another copy.
     pub fn merge(&mut self, other: &Register<V>) {
-        other.last.iter().for_each(|(client, write)| self.take_in(*client, *write));
+        if self.is_empty() {
+            *self = other.clone();
+        } else if self.last.keys().eq(other.last.keys()) {
+            // Most copies of a key have the same clients, so nothing has to be searched.
+            self.last.values_mut().zip(other.last.values()).for_each(|(own, write)| own.take_in(*write));
+        } else {
+            other.last.iter().for_each(|(client, write)| self.take_in(*client, *write));
+        }
     }
 
     /// Returns this copy with another one merged into it.
@@ -90,12 +108,7 @@ impl<V: Copy + Eq> Register<V> {
     }
 
     fn take_in(&mut self, client: ClientId, write: Write<V>) {
-        let own = self.last.entry(client).or_insert(write);
-        if write.sequence > own.sequence {
-            *own = write;
-        } else if write.sequence == own.sequence {
-            own.version = own.version.min(write.version);
-        }
+        self.last.entry(client).or_insert(write).take_in(write);
     }
 
     /// Iterates over the last write of each client in the copy.

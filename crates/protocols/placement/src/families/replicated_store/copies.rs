@@ -83,8 +83,8 @@ impl Copies {
     /// Replaces a node's copy of a key.
     pub fn stored(&mut self, node: NodeId, key: Key, partition: Partition, writes: &[RequestId]) {
         let fresh = || OfKey { partition, copies: SortedMap::new(), acknowledged: Vec::new() };
-        let copy = Copy(writes.to_vec());
-        self.keys.entry(key).or_insert_with(fresh).copies.insert(node, copy);
+        let Copy(copy) = self.keys.entry(key).or_insert_with(fresh).copies.entry(node).or_insert(Copy(Vec::new()));
+        writes.clone_into(copy);
         self.by_partition.entry(partition).or_default().insert(key);
     }
 
@@ -125,10 +125,10 @@ impl Copies {
     /// Checks that at least `least` of the nodes have the write.
     pub fn is_held(&self, key: Key, write: RequestId, nodes: &[NodeId], least: u32) -> Result<(), String> {
         let has = |node: &&NodeId| self.has(**node, key, write);
-        let holders: Vec<String> = nodes.iter().filter(has).map(NodeId::to_string).collect();
-        if holders.len() >= least as usize {
+        if nodes.iter().filter(has).count() >= least as usize {
             return Ok(());
         }
+        let holders: Vec<String> = nodes.iter().filter(has).map(NodeId::to_string).collect();
         let owners: Vec<String> = nodes.iter().map(NodeId::to_string).collect();
         let holders = if holders.is_empty() { "no node".to_owned() } else { holders.join(", ") };
         let owners = owners.join(", ");
