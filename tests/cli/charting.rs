@@ -96,7 +96,7 @@ fn a_block_has_fresh_seeds_and_a_law_names_its_series() {
     let here = folder("chart-block");
     assert_eq!(in_folder(&here, "chart lease-and-outage --block 2 --scale 1").code, 0);
     let read = |kind: &str| read_to_string(here.join(format!("output/charts/lease-and-outage.{kind}"))).unwrap();
-    assert!(read("svg").contains("30 seeds (60..90)") && read("svg").contains("Control, no crash: changes the result"));
+    assert!(read("svg").contains("30 seeds (60..90)") && read("svg").contains("control: no crash: changes the result"));
     assert!(read("csv").contains("\nlaw,one lease,1000,,,1000,,,file-system\n"), "{}", read("csv"));
 }
 

@@ -63,24 +63,25 @@ fn a_ring_moves_the_share_of_the_node_that_goes() {
 #[test]
 fn a_comparison_is_not_decided_by_local_reads_or_a_silent_timeout() {
     let here = folder("chart-like-with-like");
-    let line = "chart paxos multi-paxos 2pc --compare --vary latency=10ms,60ms --set clients=1 --measure latency";
+    let line = "chart paxos multi-paxos 2pc --compare --vary latency=10ms,60ms --set clients=1 --measure throughput";
     let ran = in_folder(&here, &format!("{line} {QUICK}"));
     assert!(ran.out.contains("two-phase-commit: at 60") && ran.out.contains("vote_timeout"), "{}{}", ran.out, ran.err);
 
     // Besides the round trip of the client, Paxos has two and Multi-Paxos has one.
     let found = values(&here, "it");
-    assert_eq!([found[0].3, found[2].3], [60.0, 40.0]);
+    assert_eq!([found[0].3, found[2].3].map(|rate| (1000.0 / rate).round()), [60.0, 40.0]);
 }
 
 #[test]
 fn a_caption_describes_all_seeds_and_all_series() {
     let here = folder("chart-caption");
     let line = format!("chart raft --vary crashed=1,2 --vary protocol=raft,multi-paxos --measure throughput {QUICK}");
-    assert_eq!(in_folder(&here, &line).code, 0);
+    let ran = in_folder(&here, &line);
+    assert!(ran.code == 0 && ran.out.contains("one open operation"), "{}{}", ran.out, ran.err);
 
     let picture = std::fs::read_to_string(here.join("output/charts/it.svg")).unwrap();
     let text = picture.lines().filter(|line| !line.starts_with('<')).collect::<Vec<_>>().join(" ");
-    for wanted in ["faults: crash random", "one open operation", "with a timeout of", "workload.keys"] {
+    for wanted in ["faults: crash random", "raft, multi-paxos", "4 seeds"] {
         assert!(text.contains(wanted), "{wanted}: {text}");
     }
     assert!(!text.contains("crash n") && !text.contains("runs raft"), "{text}");

@@ -14,7 +14,7 @@ use splitbrain_experiment::{
     ChartKind, Checkpoint, ControlFinding, Expectation, Experiment, Identity, Measured, Unmeasured, controls, drawn,
     failed_run, measure, timeline,
 };
-use splitbrain_report::chart::{Files, Gallery, Style, of_results, of_run};
+use splitbrain_report::chart::{Files, Gallery, Style, fits_in_caption, of_results, of_run};
 use splitbrain_report::charted::Results;
 use splitbrain_report::run::{program, quoted_path};
 use splitbrain_scenario::{SeedRange, VerdictKind};
@@ -65,7 +65,8 @@ fn draw_all(
 ) -> Result<u8, Failure> {
     let (jobs, style) = (threads(args.jobs), Style { scale: args.scale, dark: args.dark });
     let (mut verdicts, mut missing, mut gallery) = (Vec::new(), Vec::new(), Gallery::default());
-    for (place, Input { experiment, stem, command, .. }) in inputs.iter().enumerate() {
+    for (place, input) in inputs.iter().enumerate() {
+        let Input { experiment, stem, command, .. } = input;
         let (mut kept, mut failed) = (Checkpoint::disabled(), None);
         let measured = if session.has_folder() {
             recorded::measure(&inputs[..=place], &mut session.journal, (jobs, quiet), &mut failed)
@@ -76,7 +77,7 @@ fn draw_all(
         };
         session.sync()?;
 
-        let found = match measured.and_then(|measured| one(experiment, measured, style)) {
+        let found = match measured.and_then(|measured| one(input, measured, style)) {
             Ok(found) => found,
             Err(_) if session.lacks_seeds() => return session.report_missing(None),
             Err(Unmeasured::Interrupted(done, all)) => {
@@ -93,12 +94,12 @@ fn draw_all(
                 continue;
             }
         };
-        let mut written = write(stem, folder, &found.files)?;
+        let mut written = write(input, folder, &found.files)?;
         written.extend(args.save.clone());
         // Delete the saved samples only now. If the disk is full, they are still there for the next attempt.
         kept.done();
 
-        gallery.add(experiment, stem, command, &found.results.findings);
+        gallery.add(experiment, stem, command, &found.results);
         if args.json {
             print_data(&found.results.json(experiment, &written))?;
         } else {
@@ -239,24 +240,37 @@ fn measure_here(
 }
 
 fn one(
-    experiment: &Experiment,
+    input: &Input,
     (controls, measured): (Vec<ControlFinding>, Measured),
     style: Style,
 ) -> Result<Found, Unmeasured> {
+    let experiment = &input.experiment;
     let mut results = Results::of(experiment, &measured, controls);
+    results.command = Some(match file_for_caption(input) {
+        Some(name) => format!("{} chart {}", program(), quoted_path(&name)),
+        None => input.command.clone(),
+    });
     if experiment.file.chart == ChartKind::Timeline {
-        // The picture shows one run, so there is nothing to say about other runs.
-        results.bounds.clear();
-        let files = of_run(experiment, &timeline(experiment)?, style).map_err(Unmeasured::Failed)?;
+        let run = timeline(experiment)?;
+        results.show_run(experiment, &run);
+        let files = of_run(experiment, &run, &results, style).map_err(Unmeasured::Failed)?;
         return Ok(Found { files, results });
     }
     let files = of_results(experiment, &measured, &drawn(experiment, &measured), &results, style);
     Ok(Found { files: files.map_err(Unmeasured::Failed)?, results })
 }
 
-fn write(stem: &str, folder: &Path, files: &Files) -> Result<Vec<PathBuf>, Failure> {
-    let parts: [(&str, &[u8]); 3] = [("svg", files.svg.as_bytes()), ("png", &files.png), ("csv", files.csv.as_bytes())];
-    let path = |extension: &str| folder.join(format!("{stem}.{extension}"));
-    write_files(&parts.map(|(extension, bytes)| NewFile::bytes(path(extension), bytes)))?;
-    Ok(parts.iter().map(|(extension, _)| path(extension)).collect())
+/// Returns the name of a file for the experiment, if its command is too long for the caption.
+fn file_for_caption(input: &Input) -> Option<String> {
+    (!fits_in_caption(&input.command)).then(|| format!("{}.experiment.json", input.stem))
+}
+
+fn write(input: &Input, folder: &Path, files: &Files) -> Result<Vec<PathBuf>, Failure> {
+    let path = |extension: &str| folder.join(format!("{}.{extension}", input.stem));
+    let mut parts =
+        vec![(path("svg"), files.svg.as_bytes()), (path("png"), &files.png), (path("csv"), files.csv.as_bytes())];
+    parts.extend(file_for_caption(input).map(|name| (folder.join(name), input.text.as_bytes())));
+
+    write_files(&parts.iter().map(|(path, bytes)| NewFile::bytes(path.clone(), bytes)).collect::<Vec<_>>())?;
+    Ok(parts.into_iter().map(|(path, _)| path).collect())
 }

@@ -3,16 +3,17 @@
 use crate::args::{Changes, ChartArgs, ScenarioArgs};
 use crate::campaign::input;
 use crate::catalog::{CHARTS, Catalog};
-use crate::experiment::{CRASHES, Sketch, is_cost};
+use crate::chart_options::{self, repeat};
+use crate::chart_workload;
+use crate::experiment::{CRASHES, Sketch};
 use crate::open::open;
 use crate::output::{Failure, instead, warn_once};
 use crate::read::{self, Kind};
 use crate::set_aside;
-use serde_json::{Map, Value, json};
+use serde_json::{Value, json};
 use splitbrain_core::spec::names::nearest;
-use splitbrain_experiment::{Experiment, ExperimentFile};
-use splitbrain_registry::find;
-use splitbrain_report::run::{program, quoted, quoted_path};
+use splitbrain_experiment::{Experiment, ExperimentFile, USUAL_SEEDS};
+use splitbrain_report::run::{program, quoted};
 use splitbrain_scenario::{Scenario, ScenarioError, ScenarioFile, SeedRange, Strict, apply_override, full_path};
 use std::path::{Path, PathBuf};
 
@@ -46,9 +47,11 @@ pub(crate) fn inputs(catalog: &Catalog, args: &ChartArgs) -> Result<Vec<Input>, 
         }
     }
 
-    let has_scenarios = args.compare || !args.vary.is_empty() || !args.measure.is_empty();
+    let needs_scenarios = args.compare || !args.vary.is_empty() || !args.measure.is_empty();
+    let allows_scenarios = args.chart().is_some() || args.at_most.is_some() || args.at_least.is_some();
     let mut inputs = Vec::new();
     for paths in groups {
+        let has_scenarios = needs_scenarios || allows_scenarios && !is_experiment(catalog, &paths[0]);
         let mut input =
             if has_scenarios { of_scenarios(catalog, paths, args)? } else { of_file(catalog, &paths[0], args)? };
         input.stem = args.name.clone().unwrap_or(input.stem);
@@ -79,7 +82,7 @@ fn of_file(catalog: &Catalog, path: &Path, args: &ChartArgs) -> Result<Input, Fa
             entry.name,
             program()
         )),
-        None => instead(&error, ("protocol", "question"), "a scenario", "run").unwrap_or(Failure::Scenario(error)),
+        None => instead(&error, ("protocol", "scenario"), "a scenario", "run").unwrap_or(Failure::Scenario(error)),
     };
     let mut strict = read::experiment_file(catalog, path).map_err(wrong)?;
     let sources = vec![input(path, &strict.origin, &strict.text)];
@@ -89,53 +92,18 @@ fn of_file(catalog: &Catalog, path: &Path, args: &ChartArgs) -> Result<Input, Fa
         apply_override(&mut scenario, change).map_err(|problem| Failure::Bad(format!("--set: {}", problem.message)))?;
     }
     strict.file.scenario = scenario.as_object().cloned().unwrap_or_default();
-    strict.file.rate = args.load.rate.or(strict.file.rate);
-    strict.file.deadline = args.load.deadline.or(strict.file.deadline);
-    strict.file.operation = args.operation.clone().or(strict.file.operation);
-    if let Some(name) = &args.statistic {
-        strict.file.statistic = serde_json::from_value(json!(name)).ok();
-    }
+    chart_options::apply(args, &mut strict.file);
 
-    let seeds = in_block(args.seeds.unwrap_or(strict.file.seeds), args.block)?;
-    let experiment =
-        Experiment::of(catalog.entries, strict, Some(seeds)).map_err(|error| match &error.problems[0] {
-            problem if problem.key == "seeds" && args.seeds.is_some() => {
-                Failure::Bad(format!("--seeds: {}", problem.message))
-            }
-            _ => Failure::Scenario(error),
-        })?;
+    let seeds = in_block(args.chosen_seeds().unwrap_or(strict.file.seeds), args.block)?;
+    let experiment = Experiment::of(catalog.entries, strict, Some(seeds)).map_err(|error| {
+        let problem = &error.problems[0];
+        match chart_options::given_for(args, &problem.key) {
+            Some(option) => Failure::Bad(format!("{option}: {}", problem.message)),
+            None => Failure::Scenario(error),
+        }
+    })?;
     let (command, text) = (repeat(&[&experiment.origin], args), format!("{:#}\n", json!(experiment.file)));
     Ok(Input { stem: last_part(&experiment.id).to_owned(), command, text, experiment, sources })
-}
-
-/// Returns the keys of an experiment that options of the same name set.
-fn keys_of_options(args: &ChartArgs) -> Map<String, Value> {
-    let keys = [
-        ("rate", json!(args.load.rate)),
-        ("deadline", json!(args.load.deadline)),
-        ("operation", json!(args.operation)),
-        ("statistic", json!(args.statistic)),
-    ];
-    keys.into_iter().filter(|(_, value)| !value.is_null()).map(|(key, value)| (key.to_owned(), value)).collect()
-}
-
-/// Returns the workload for which textbooks count the messages of a commit: one transaction at a time, at all sites.
-/// It applies only if the user has given none.
-fn textbook_workload(
-    catalog: &Catalog,
-    paths: &[PathBuf],
-    args: &ChartArgs,
-    set: &[String],
-) -> &'static [&'static str] {
-    let commits = |path: &PathBuf| catalog.protocol(path).is_some_and(|entry| entry.family.name == "atomic-commit");
-    let mut changed = set.iter().chain(&args.vary).filter_map(|change| change.split('=').next()).map(full_path);
-    let is_open = !changed.any(|path| path.starts_with("workload") || path == "protocol");
-
-    if is_open && args.measure == ["messages"] && paths.iter().all(commits) {
-        &["workload.clients=1", "workload.mix.audit=1"]
-    } else {
-        &[]
-    }
 }
 
 fn of_scenarios(catalog: &Catalog, paths: &[PathBuf], args: &ChartArgs) -> Result<Input, Failure> {
@@ -147,11 +115,9 @@ fn of_scenarios(catalog: &Catalog, paths: &[PathBuf], args: &ChartArgs) -> Resul
 
     let is_crash = |change: &String| change.split('=').next().is_some_and(|path| CRASHES.contains(&path));
     let (crashes, mut set): (Vec<String>, Vec<String>) = args.settings.overrides().into_iter().partition(is_crash);
-    set.extend(textbook_workload(catalog, paths, args, &set).iter().map(|change| (*change).to_owned()));
+    set.extend(chart_workload::textbook_clients(catalog, paths, args));
     let mut scenarios = named_scenarios(catalog, paths, &set)?;
-    if paths.iter().all(|path| catalog.protocol(path).is_some()) && args.measure.iter().any(|name| is_cost(name)) {
-        compare_like_with_like(catalog, &mut scenarios)?;
-    }
+    chart_workload::choose_operations(catalog, paths, args, &mut scenarios)?;
     let origins: Vec<&str> = scenarios.iter().map(|(_, scenario)| scenario.origin.as_str()).collect();
 
     let with_section =
@@ -163,17 +129,17 @@ fn of_scenarios(catalog: &Catalog, paths: &[PathBuf], args: &ChartArgs) -> Resul
         (name.clone(), without_defaults(scenario.to_json(), &named))
     };
     let command = repeat(&origins, args);
-    let seeds = in_block(args.seeds.unwrap_or(Sketch::SEEDS), args.block)?;
+    let seed_of_run = scenarios[0].1.file.seeds_to_run().first;
+    let usual_seeds = if args.timeline { SeedRange::only(seed_of_run) } else { USUAL_SEEDS };
     let sketch = Sketch {
         scenarios: scenarios.iter().map(written).collect(),
-        source: &command,
         vary: &vary,
         measure: &args.measure,
         laws: &args.law,
         set: &crashes,
-        applied: &set,
-        seeds,
-        keys: keys_of_options(args),
+        seeds: in_block(args.chosen_seeds().unwrap_or(usual_seeds), args.block)?,
+        chart: args.chart(),
+        keys: chart_options::keys(args),
     };
     let text = sketch.text()?;
 
@@ -181,6 +147,9 @@ fn of_scenarios(catalog: &Catalog, paths: &[PathBuf], args: &ChartArgs) -> Resul
     let parsed = Strict::<ExperimentFile>::parse(&text, origins[0]);
     let mut experiment = parsed.and_then(|file| Experiment::of(catalog.entries, file, None)).map_err(|error| {
         let problem = &error.problems[0];
+        if let Some(option) = chart_options::given_for(args, &problem.key) {
+            return Failure::Bad(format!("{option}: {}", problem.message));
+        }
         Failure::Bad(match problem.key.split(['.', '[']).next() {
             Some("metric" | "below") => format!("--measure: {}", problem.message),
             Some("laws") => format!("--law: {}", problem.message),
@@ -205,24 +174,6 @@ fn of_scenarios(catalog: &Catalog, paths: &[PathBuf], args: &ChartArgs) -> Resul
     Ok(Input { experiment, stem, command, text, sources: paths.iter().zip(&scenarios).map(source).collect() })
 }
 
-/// Gives protocols of different families only the operations that need their cluster. Half of the default operations
-/// of Paxos are local reads, so it would look faster than Multi-Paxos.
-fn compare_like_with_like(catalog: &Catalog, scenarios: &mut [(String, Scenario)]) -> Result<(), Failure> {
-    let entries =
-        scenarios.iter().map(|(_, scenario)| find(catalog.entries, scenario)).collect::<Result<Vec<_>, _>>()?;
-    if entries.iter().all(|entry| entry.family.name == entries[0].family.name) {
-        return Ok(());
-    }
-
-    for (entry, (_, scenario)) in entries.iter().zip(scenarios) {
-        if scenario.file.workload.mix.is_empty() {
-            let operations = entry.load(scenario.clone())?.probing_operations();
-            scenario.file.workload.mix = operations.iter().map(|name| ((*name).to_owned(), 1)).collect();
-        }
-    }
-    Ok(())
-}
-
 /// Says where to find the right path, if one begins with no key of a scenario.
 fn advice_on_paths(vary: &[String]) -> String {
     let mut keys = vary.iter().filter_map(|text| text.split(['.', '[', '=']).next());
@@ -240,8 +191,10 @@ fn advice_on_paths(vary: &[String]) -> String {
 }
 
 fn is_experiment(catalog: &Catalog, name: &Path) -> bool {
-    catalog.stored.is_empty()
-        && catalog.protocol(name).is_none()
+    if let Some(stored) = catalog.stored(name) {
+        return Kind::of_text(&stored.text) == Kind::Experiment;
+    }
+    catalog.protocol(name).is_none()
         && catalog.file(name).is_some_and(|path| Kind::of(catalog, &path) == Kind::Experiment)
 }
 
@@ -293,28 +246,6 @@ fn in_block(seeds: SeedRange, block: u32) -> Result<SeedRange, Failure> {
     let moved = |seed: u64| u64::try_from(u128::from(seed) + seeds.count() * u128::from(block)).ok();
     let range = moved(seeds.first).zip(moved(seeds.last)).map(|(first, last)| SeedRange { first, last });
     range.ok_or_else(|| Failure::Bad(format!("--block: block {block} after {seeds} ends beyond the largest seed")))
-}
-
-/// Returns the command that draws one chart.
-fn repeat(origins: &[&str], args: &ChartArgs) -> String {
-    let mut words = vec![program(), "chart".to_owned()];
-    words.extend(origins.iter().map(|origin| quoted_path(origin)));
-    words.extend(args.compare.then(|| "--compare".to_owned()));
-    words.extend(args.seeds.map(|seeds| format!("--seeds {seeds}")));
-    words.extend((args.block > 0).then(|| format!("--block {}", args.block)));
-    for (option, values) in [
-        ("--set", &args.settings.overrides()),
-        ("--vary", &args.vary),
-        ("--measure", &args.measure),
-        ("--law", &args.law),
-    ] {
-        words.extend(values.iter().map(|value| format!("{option} {}", quoted(value))));
-    }
-    words.extend(args.load.rate.map(|rate| format!("--rate {rate}")));
-    words.extend(args.load.deadline.map(|deadline| format!("--deadline {deadline}")));
-    words.extend(args.operation.as_ref().map(|kind| format!("--operation {}", quoted(kind))));
-    words.extend(args.statistic.as_ref().map(|name| format!("--statistic {name}")));
-    words.join(" ")
 }
 
 fn last_part(id: &str) -> &str {

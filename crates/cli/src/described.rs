@@ -54,7 +54,7 @@ pub(crate) fn article(catalog: &Catalog, path: &Path) -> Result<Article, Failure
     let kind = Kind::of(catalog, path);
     let (what, about) = match kind {
         Kind::Scenario => ("a scenario", scenario(catalog, path)?.file.about),
-        Kind::Experiment => ("an experiment", read::experiment_file(catalog, path)?.file.question),
+        Kind::Experiment => ("an experiment", read::experiment(catalog, path, None)?.file.question),
         Kind::Claim => ("a claim", read::claim(catalog, path)?.file.gloss),
     };
     Ok(Article { name: id_of(path), what: what.to_owned(), lines: vec![about, kind.command(path)] })

@@ -17,6 +17,10 @@ mod cause;
 mod chart;
 #[cfg(feature = "charts")]
 mod chart_input;
+#[cfg(feature = "charts")]
+mod chart_options;
+#[cfg(feature = "charts")]
+mod chart_workload;
 mod check;
 mod claim_file;
 #[cfg(feature = "charts")]

@@ -37,13 +37,12 @@ pub(crate) fn run(catalog: &Catalog, args: &NewArgs) -> Result<u8, Failure> {
         .map_err(|error| Failure::Internal(error.to_string()))?;
     let text = Sketch {
         scenarios: vec![(entry.name.to_owned(), scenario)],
-        source: "Own measurement",
         vary: &["loss=0:0.5:0.1".to_owned()],
         laws: &[],
         measure: &["latency-p90".to_owned()],
         set: &[],
-        applied: &[],
-        seeds: Sketch::SEEDS,
+        chart: None,
+        seeds: splitbrain_experiment::USUAL_SEEDS,
         keys: serde_json::Map::new(),
     }
     .text()?;

@@ -69,7 +69,8 @@ pub(crate) fn open_without_start<'e>(catalog: &Catalog<'e>, args: &ScenarioArgs)
         Ok(Opened { entry, scenario, ready, swarm })
     };
     let opened = open().map_err(|error| {
-        instead(&error, ("question", "protocol"), "an experiment", "chart").unwrap_or(Failure::Scenario(error))
+        let with = |key| instead(&error, (key, "protocol"), "an experiment", "chart");
+        crate::read::Kind::KEYS_OF_EXPERIMENTS.into_iter().find_map(with).unwrap_or(Failure::Scenario(error))
     })?;
     // The variants of a swarm may use an option that the scenario itself does not.
     if opened.swarm.is_none() {

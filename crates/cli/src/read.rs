@@ -18,11 +18,19 @@ pub(crate) enum Kind {
 }
 
 impl Kind {
+    /// The keys that no other file has. An experiment needs none of them, but shows little without any.
+    pub const KEYS_OF_EXPERIMENTS: [&str; 5] = ["question", "x", "series", "metric", "chart"];
+
     /// Recognises a file by its keys. A broken file is treated as a scenario, whose reader reports the error.
     pub fn of(catalog: &Catalog, path: &Path) -> Kind {
         let bytes = bytes(catalog, path).unwrap_or_default();
-        let value: Value = json_of(&String::from_utf8_lossy(&bytes)).unwrap_or_default();
-        if value.get("question").is_some() {
+        Kind::of_text(&String::from_utf8_lossy(&bytes))
+    }
+
+    /// Does the same for the text of a file.
+    pub fn of_text(text: &str) -> Kind {
+        let value: Value = json_of(text).unwrap_or_default();
+        if Kind::KEYS_OF_EXPERIMENTS.iter().any(|key| value.get(key).is_some()) && value.get("protocol").is_none() {
             Kind::Experiment
         } else if value.get("sentence").is_some() {
             Kind::Claim

@@ -1,7 +1,7 @@
 //! `--vary` of `sweep` and `chart`: several values of a setting.
 
 use crate::output::Failure;
-use splitbrain_experiment::POINTS_MAX;
+use splitbrain_experiment::{POINTS_MAX, listed_values};
 
 /// Returns the overrides of all combinations of values. Each element of `vary` has the form `path=value,value,…`.
 pub(crate) fn combinations(vary: &[String]) -> Result<Vec<Vec<String>>, Failure> {
@@ -38,59 +38,12 @@ fn axis(text: &str) -> Result<(&str, Vec<String>), Failure> {
     let Some((path, list)) = text.split_once('=').filter(|(path, list)| !path.is_empty() && !list.is_empty()) else {
         return Err(bad("expected a path and its values, such as `loss=0,0.01,0.1`"));
     };
-    if list.starts_with(|c: char| c.is_ascii_digit()) && list.contains(':') {
-        let why = "expected first:last:step in one unit, for 2 to 1,000 rising values, such as `0:0.3:0.05`";
-        return Ok((path, range(list).ok_or_else(|| bad(why))?));
-    }
-    Ok((path, values(list).into_iter().map(str::to_owned).collect()))
-}
-
-/// Lists a range such as `10ms:50ms:10ms`. It counts in billionths, so that 0.1 and 0.2 make exactly 0.3.
-fn range(text: &str) -> Option<Vec<String>> {
-    const ONE: u128 = 1_000_000_000;
-    let unit = &text[text.trim_end_matches(|c: char| c.is_alphabetic() || c == '%').len()..];
-    let parts = text.split(':').map(|part| {
-        let number = part.strip_suffix(unit)?;
-        let (whole, fraction) = number.split_once('.').unwrap_or((number, ""));
-        format!("{whole}{fraction:0<9}").parse::<u128>().ok().filter(|_| fraction.len() <= 9)
-    });
-    let [first, last, step] = parts.collect::<Option<Vec<_>>>()?[..] else { return None };
-    let steps = last.checked_sub(first)?.checked_div(step).filter(|steps| (1..1000).contains(steps))?;
-    let decimals = (0..=steps).map(|k| first + k * step).map(|value| format!("{}.{:09}", value / ONE, value % ONE));
-    Some(decimals.map(|text| format!("{}{unit}", text.trim_end_matches('0').trim_end_matches('.'))).collect())
-}
-
-/// Splits a list at its commas, except for those inside brackets and quotes.
-fn values(list: &str) -> Vec<&str> {
-    let (mut depth, mut quoted, mut from, mut values) = (0_i32, false, 0, Vec::new());
-    for (place, c) in list.char_indices() {
-        match c {
-            '"' => quoted = !quoted,
-            '[' | '{' if !quoted => depth += 1,
-            ']' | '}' if !quoted => depth -= 1,
-            ',' if !quoted && depth == 0 => {
-                values.push(&list[from..place]);
-                from = place + 1;
-            }
-            _ => {}
-        }
-    }
-    values.push(&list[from..]);
-    values
+    Ok((path, listed_values(list).map_err(bad)?))
 }
 
 #[cfg(test)]
 mod tests {
-    use super::{combinations, range};
-
-    #[test]
-    fn a_range_includes_its_end_exactly() {
-        assert_eq!(range("0:0.3:0.1").unwrap(), ["0", "0.1", "0.2", "0.3"]);
-        assert_eq!(range("10ms:35ms:10ms").unwrap(), ["10ms", "20ms", "30ms"]);
-        for wrong in ["0:1", "0:1:0", "2:1:1", "0:1:0.000001", "1ms:1s:1ms", "1:2:x"] {
-            assert_eq!(range(wrong), None, "{wrong}");
-        }
-    }
+    use super::combinations;
 
     #[test]
     fn every_combination_occurs_once() {

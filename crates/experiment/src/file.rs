@@ -1,7 +1,9 @@
 //! The types of experiment files. They are strict: unknown keys, duplicate keys and wrong types are errors.
 
+use crate::defaults;
 use crate::law::{Expectation, Law};
 use crate::metric::Metric;
+use crate::short::{read_metric, read_values};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
@@ -17,26 +19,31 @@ pub struct ExperimentFile {
     /// The location of the JSON Schema, for editors.
     #[serde(default, rename = "$schema", skip_serializing_if = "Option::is_none")]
     pub schema: Option<String>,
-    /// The question that the chart answers. It is the title of the chart.
+    /// The question that the chart answers. It is the title of the chart. By default, it names the metric and the axes.
+    #[serde(default, alias = "title")]
     pub question: String,
     /// A summary of what the chart shows, and why.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
     pub about: String,
     /// The source of the laws and claims, such as a paper or an incident.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
     pub source: String,
     /// The scenario that the experiment varies.
     pub scenario: Map<String, Value>,
-    /// The series to compare, such as protocols or settings.
+    /// The series to compare, such as protocols or settings. By default, the scenario is the only one.
+    #[serde(default = "defaults::series")]
     pub series: Vec<Series>,
-    /// The horizontal axis. Charts of distributions and timelines have none.
+    /// The horizontal axis. Distributions and timelines have none, and bars need none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub x: Option<Axis>,
     /// The vertical axis of a heat map, or the values among which `tolerated` finds the largest.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub y: Option<Axis>,
     /// The seeds to run at each point.
+    #[serde(default = "defaults::seeds")]
     pub seeds: SeedRange,
-    /// The value to measure in each run.
-    #[serde(deserialize_with = "Metric::read")]
+    /// The value to measure in each run. It may be a name as for `--measure`, such as `latency-p99`.
+    #[serde(default = "defaults::metric", deserialize_with = "read_metric")]
     pub metric: Metric,
     /// The time at which the measurement begins, for all metrics that cover a period. The paths `crashed` and `down`
     /// crash their nodes at this time.
@@ -60,8 +67,18 @@ pub struct ExperimentFile {
     /// The unit in which times are shown, instead of milliseconds.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub times: Option<Multiple>,
-    /// The type of the chart.
+    /// The type of the chart. By default, two axes give a heat map, quantities a line, and anything else bars.
+    #[serde(default, rename = "chart", skip_serializing_if = "Option::is_none")]
+    pub named_chart: Option<ChartKind>,
+    /// The type of the chart that is drawn. It is set when the experiment is loaded.
+    #[serde(skip, default = "defaults::chart")]
     pub chart: ChartKind,
+    /// An upper limit for the first plot, such as `100ms`. The chart says where each series keeps it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub at_most: Option<Value>,
+    /// A lower limit for the first plot, such as `99%`. The chart says where each series keeps it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub at_least: Option<Value>,
     /// Whether the axis of the measured value is logarithmic, in charts of lines, steps and bars.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub log: bool,
@@ -108,7 +125,7 @@ impl Control {
 #[serde(deny_unknown_fields)]
 pub struct Plot {
     /// The value to measure in each run.
-    #[serde(deserialize_with = "Metric::read")]
+    #[serde(deserialize_with = "read_metric")]
     pub metric: Metric,
     /// The title of the measured value.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -128,7 +145,8 @@ pub struct Plot {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Series {
-    /// The name in the legend.
+    /// The name in the legend. By default, it lists the settings of the series, or is that of the protocol.
+    #[serde(default)]
     pub name: String,
     /// Paths in the scenario, with the values to set there. `null` removes a key of the scenario itself.
     #[serde(default, skip_serializing_if = "Map::is_empty")]
@@ -156,9 +174,10 @@ pub struct DrawnNodes {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Axis {
-    /// The title of the axis.
+    /// The title of the axis. By default, it is the path in words.
+    #[serde(default)]
     pub name: String,
-    /// The unit to show on the axis, if there is one.
+    /// The unit to show on the axis, if there is one. `share` shows positions from 0 to 1 in per cent.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub unit: Option<String>,
     /// Whether the axis is logarithmic.
@@ -176,8 +195,9 @@ pub struct Axis {
     /// of the others.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub down: Option<Nanos>,
-    /// The values: numbers, or times such as `150ms`, which the axis shows in milliseconds.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    /// The values: numbers, times, ranges such as `150ms..300ms`, percentages or words. Instead of a list, this may be
+    /// a text as for `--vary`, such as `0:0.3:0.05`.
+    #[serde(default, deserialize_with = "read_values", skip_serializing_if = "Vec::is_empty")]
     pub values: Vec<Value>,
     /// Points that each set several paths.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -233,6 +253,7 @@ pub enum ChartKind {
     /// A line with steps, for values that jump.
     Step,
     /// The share of the samples that do not exceed each value.
+    #[serde(alias = "distribution")]
     Cumulative,
     /// The number of samples in each of several equal intervals.
     Histogram,

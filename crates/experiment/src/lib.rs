@@ -15,6 +15,7 @@ mod caveat;
 mod chosen;
 mod claim;
 mod control;
+mod defaults;
 mod deprecated;
 mod estimate;
 mod file;
@@ -29,14 +30,19 @@ pub mod profile;
 mod recorded;
 mod resume;
 mod schema;
+mod short;
+mod target;
 mod testable;
 mod vacuous;
+mod values;
 mod vary;
+mod wording;
 
 pub use bounds::{Bound, bounds};
 pub use caveat::{caveats, caveats_of};
 pub use claim::{Claim, Evidence, Truth};
 pub use control::{ControlFinding, controls};
+pub use defaults::{USUAL_SEEDS, has_order};
 pub use estimate::{Estimate, are_equal, estimate, is_lower_bound, may_differ, quantile, value_of};
 pub use file::{
     Axis, ChartKind, Control, DrawnNodes, ExperimentFile, LawLine, Multiple, Plot, PointAt, Series, Statistic,
@@ -49,5 +55,9 @@ pub use metric::{FamilyMetric, Metric, MetricInfo, general_metrics};
 pub use recorded::Recorded;
 pub use resume::{Checkpoint, Identity};
 pub use schema::schema;
+pub use short::{listed_values, read_metric, text_of_value};
 pub use splitbrain_core::spec::measure::{Sample, Unit};
+pub use target::Target;
 pub use vacuous::why_vacuous;
+pub use values::{ValueKind, positions, range_in_millis};
+pub use wording::{labels_of_series, listed, setting};

@@ -4,13 +4,15 @@ use crate::chosen::{CRASHED, for_seed};
 use crate::file::{Axis, ChartKind, ExperimentFile, LawLine, Plot, Series};
 use crate::law::Expectation;
 use crate::metric::Metric;
+use crate::short::set_value;
+use crate::target::Target;
 use crate::vary::{Place, complete, places};
-use crate::{control, measurable, testable};
+use crate::{control, defaults, measurable, testable, wording};
 use serde_json::{Map, Value};
 use splitbrain_core::spec::measure::MeasureInfo;
 use splitbrain_core::spec::names::unknown;
 use splitbrain_registry::{Entry, find};
-use splitbrain_scenario::{Problem, Runnable, Scenario, ScenarioError, SeedRange, Strict, apply_value, id_of};
+use splitbrain_scenario::{Problem, Runnable, Scenario, ScenarioError, SeedRange, Strict, id_of};
 use std::path::Path;
 
 /// An experiment that is ready to run.
@@ -94,6 +96,7 @@ impl<'r> Experiment<'r> {
         if let Some(seeds) = seeds {
             strict.file.seeds = seeds;
         }
+        defaults::fill_in(&mut strict.file);
         let mut problems = check(&strict.file);
         if let Metric::OfFamily(family) = &strict.file.metric {
             let offered: Vec<MeasureInfo> = entries.iter().flat_map(|entry| entry.family.measures.clone()).collect();
@@ -126,12 +129,13 @@ impl<'r> Experiment<'r> {
         }
         let mut problems = measurable::problems(&strict.file, &points, entries);
         problems.extend(testable::problems(&strict.file, &xs, &ys, &points));
+        problems.extend(Target::of(&strict.file).err());
         if !problems.is_empty() {
             return Err(strict.error(problems));
         }
         let shown = |places: Vec<Place>| places.into_iter().map(|place| (place.at, place.label)).collect();
         let (id, origin) = (id_of(Path::new(&strict.origin)), strict.origin.clone());
-        let experiment = Experiment {
+        let mut experiment = Experiment {
             below: below(entries, &strict)?,
             id,
             origin,
@@ -141,6 +145,9 @@ impl<'r> Experiment<'r> {
             points,
             entries: entries.to_vec(),
         };
+        if experiment.file.question.is_empty() {
+            experiment.file.question = wording::title(&experiment);
+        }
         let problems = control::problems(&experiment);
         if problems.is_empty() { Ok(experiment) } else { Err(strict.error(problems)) }
     }
@@ -155,11 +162,17 @@ impl<'r> Experiment<'r> {
         self.points.chunk_by(|one, next| one.series == next.series)
     }
 
+    /// Returns whether a path has a probability or a share. Only those accept a percentage.
+    pub fn has_share_at(&self, path: &str) -> bool {
+        let percentage = Map::from_iter([(path.to_owned(), Value::from("1%"))]);
+        path == "down" || self.points.first().is_some_and(|point| self.changed(point, &percentage).is_ok())
+    }
+
     /// Returns a point with further changes of its scenario.
     pub(crate) fn changed(&self, point: &Point, set: &Map<String, Value>) -> Result<Point<'static>, String> {
         let mut scenario: Value = serde_json::from_str(&point.text).map_err(|error| error.to_string())?;
         for (path, value) in set {
-            apply_value(&mut scenario, path, value.clone())?;
+            set_value(&mut scenario, path, value)?;
         }
         let text = scenario.to_string();
         let checked = for_seed(&text, &self.file, point.series, self.file.seeds.first)?.unwrap_or_else(|| text.clone());
@@ -201,6 +214,7 @@ fn below(
     let mut file = ExperimentFile { metric, measured, laws, below: below.map(|plot| *plot), ..strict.file.clone() };
     file.statistic = statistic.or(file.statistic);
     file.controls.clear();
+    (file.at_most, file.at_least) = (None, None);
     let kept: Vec<String> = all_laws(&file).map(|line| line.name.clone()).collect();
     file.tolerances.retain(|name, _| kept.contains(name));
     let moved = |found| Problem { at: None, ..found }.under("below");
@@ -269,7 +283,7 @@ fn scenario_of(file: &ExperimentFile, series: &Series, places: [&Place; 2]) -> R
     }
     let mut scenario = Value::Object(file.scenario.clone());
     for (path, value) in &series.set {
-        apply_value(&mut scenario, path, value.clone()).map_err(|why| Problem::at("", why))?;
+        set_value(&mut scenario, path, value).map_err(|why| Problem::at("", why))?;
         if let Some(keys) = scenario.as_object_mut().filter(|_| value.is_null()) {
             keys.remove(path);
         }
@@ -308,7 +322,7 @@ fn check(file: &ExperimentFile) -> Vec<Problem> {
     let distribution = matches!(file.chart, ChartKind::Cumulative | ChartKind::Histogram | ChartKind::Timeline);
     match (&file.x, distribution) {
         (Some(_), true) => wrong("x".to_owned(), "a chart of a distribution, or of one run, has no x axis".to_owned()),
-        (None, false) => wrong(String::new(), "missing key `x`: only distributions have no x axis".to_owned()),
+        (None, false) => wrong(String::new(), "missing key `x`: lines, steps and heat maps need it".to_owned()),
         (Some(_), false) | (None, true) => {}
     }
     let climbs = file.metric.finds_maximum();

@@ -18,5 +18,23 @@ pub fn schema(mut scenarios: Value) -> Value {
     }
     schema["$defs"]["Scenario"] = scenarios;
     schema["properties"]["scenario"] = json!({ "$ref": "#/$defs/Scenario" });
+    add_short_forms(&mut schema);
     schema
+}
+
+/// Adds the forms that the readers accept besides those of the types.
+fn add_short_forms(schema: &mut Value) {
+    for place in ["/properties/metric", "/$defs/Plot/properties/metric"] {
+        if let Some(Value::Object(metric)) = schema.pointer_mut(place) {
+            let long = metric.remove("$ref");
+            metric.insert("anyOf".to_owned(), json!([{ "$ref": long }, { "type": "string" }]));
+        }
+    }
+    if let Some(Value::Array(kinds)) = schema.pointer_mut("/$defs/ChartKind/oneOf") {
+        kinds.push(
+            json!({ "description": "Another name for `cumulative`.", "type": "string", "const": "distribution" }),
+        );
+    }
+    schema["$defs"]["Axis"]["properties"]["values"]["type"] = json!(["array", "string"]);
+    schema["properties"]["title"] = json!({ "description": "Another name for `question`.", "type": "string" });
 }

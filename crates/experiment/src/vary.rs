@@ -2,9 +2,11 @@
 
 use crate::chosen::CRASHED;
 use crate::file::{Axis, PointAt};
+use crate::short::{set_value, text_of_value};
+use crate::values::{ValueKind, positions};
 use serde_json::{Value, json};
-use splitbrain_core::node::Nanos;
-use splitbrain_scenario::{Problem, apply_value};
+use splitbrain_core::node::{Chance, Nanos};
+use splitbrain_scenario::Problem;
 
 /// A position on an axis, with its label and its changes to the scenario.
 #[derive(Clone, Debug, PartialEq)]
@@ -35,8 +37,7 @@ impl Place {
     /// # Errors
     /// Returns an error if a path does not exist in the scenario.
     pub fn apply(&self, scenario: &mut Value, series: &str) -> Result<bool, Problem> {
-        let mut set =
-            |path: &str, value: &Value| apply_value(scenario, path, value.clone()).map_err(|why| Problem::at("", why));
+        let mut set = |path: &str, value: &Value| set_value(scenario, path, value).map_err(|why| Problem::at("", why));
         match &self.change {
             Change::Path(path, value) => set(path, value)?,
             Change::Set(point) => {
@@ -57,7 +58,7 @@ impl Place {
                     let target = format!("n{node}");
                     json!({ "crash": { "at": at, "target": target, "for": "forever", "seeds": share } })
                 };
-                if share.as_f64() != Some(0.0) {
+                if chance(share).is_some_and(|chance| !chance.is_never()) {
                     add_faults(scenario, (1..=nodes).map(crash))?;
                 }
             }
@@ -74,7 +75,7 @@ impl Place {
 pub fn complete(scenario: &mut Value, at: Nanos) -> Result<bool, Problem> {
     let wrong = |key, value: &Value, what| Problem::at("", format!("found {value} for `{key}`, expected {what}"));
     if let Some(value) = scenario.as_object_mut().and_then(|keys| keys.remove("down")) {
-        if !value.as_f64().is_some_and(|share| (0.0..=1.0).contains(&share)) {
+        if chance(&value).is_none() {
             return Err(wrong("down", &value, "a probability"));
         }
         Place { change: Change::Down(value, at), ..Place::only() }.apply(scenario, "")?;
@@ -112,20 +113,15 @@ pub fn places(key: &str, axis: &Axis) -> Result<Vec<Place>, Problem> {
     if axis.values.is_empty() {
         return wrong("", "expected `values` with at least one value");
     }
-    let places = axis.values.iter().enumerate().map(|(place, value)| {
-        let found = of_value(axis, value);
-        found.ok_or_else(|| {
-            let what = if axis.crashes.is_some() {
-                "a whole number"
-            } else if axis.down.is_some() {
-                "a probability"
-            } else {
-                "a number or a time such as `150ms`"
-            };
-            Problem::at(format!("{key}.values[{place}]"), format!("found {value}, expected {what}"))
-        })
-    });
-    places.collect()
+
+    let (kind, positions) = positions(&axis.values);
+    let mut places = Vec::new();
+    for (place, (value, at)) in axis.values.iter().zip(positions).enumerate() {
+        let wrong = |what| Problem::at(format!("{key}.values[{place}]"), format!("found {value}, expected {what}"));
+        let label = if kind == ValueKind::Words { text_of_value(value) } else { at.to_string() };
+        places.push(Place { at, label, change: change_of(axis, value).map_err(wrong)? });
+    }
+    Ok(places)
 }
 
 fn of_point(point: &PointAt) -> Place {
@@ -133,17 +129,17 @@ fn of_point(point: &PointAt) -> Place {
     Place { at: point.at, label, change: Change::Set(point.clone()) }
 }
 
-fn of_value(axis: &Axis, value: &Value) -> Option<Place> {
-    let at = match value {
-        Value::Number(number) => number.as_f64()?,
-        Value::String(text) => text.parse::<Nanos>().ok()?.0 as f64 / 1e6,
-        _ => return None,
-    };
-    let change = match (&axis.path, axis.crashes, axis.down) {
-        (Some(path), ..) => Change::Path(path.clone(), value.clone()),
-        (_, Some(time), _) => Change::Crash(value.as_u64()?, time),
-        (_, _, Some(time)) => Change::Down(Some(value.clone()).filter(|_| (0.0..=1.0).contains(&at))?, time),
-        (None, None, None) => return None,
-    };
-    Some(Place { at, label: at.to_string(), change })
+/// Returns what a value of an axis changes, or what the axis expects instead.
+fn change_of(axis: &Axis, value: &Value) -> Result<Change, &'static str> {
+    if let Some(time) = axis.crashes {
+        value.as_u64().map(|count| Change::Crash(count, time)).ok_or("a whole number")
+    } else if let Some(time) = axis.down {
+        chance(value).map(|_| Change::Down(value.clone(), time)).ok_or("a probability")
+    } else {
+        Ok(Change::Path(axis.path.clone().unwrap_or_default(), value.clone()))
+    }
+}
+
+fn chance(value: &Value) -> Option<Chance> {
+    serde_json::from_value(value.clone()).ok()
 }

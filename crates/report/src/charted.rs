@@ -1,16 +1,30 @@
 //! Reports the results of an experiment as text and JSON.
 
+pub mod amounts;
+pub mod axis;
+pub mod caption;
+pub mod dot;
+pub mod numbers;
+pub mod population;
+pub mod target;
+pub mod timeline;
+
 use crate::json::ENGINE;
+use crate::run::{program, quoted_path};
 use crate::table::count;
+use numbers::Numbers;
 use serde_json::{Value, json};
 use splitbrain_core::spec::escape::joined;
 use splitbrain_core::spec::measure::Sample;
 use splitbrain_experiment::{
-    Bound, ControlFinding, Expectation, Experiment, Finding, Measured, bounds, caveats, findings, why_vacuous,
+    Bound, ControlFinding, Expectation, Experiment, Finding, Measured, bounds, caveats, drawn, findings, why_vacuous,
 };
+use splitbrain_scenario::Finished;
 use std::path::PathBuf;
+use target::Answer;
+use timeline::Timeline;
 
-/// Everything that an experiment has shown, apart from its numbers.
+/// Everything that an experiment has shown.
 #[derive(Clone, Debug, Default)]
 pub struct Results {
     /// The tests of the laws.
@@ -23,11 +37,21 @@ pub struct Results {
     pub controls: Vec<ControlFinding>,
     /// The reasons why the chart shows nothing.
     pub vacuous: Vec<String>,
+    /// The measured values.
+    pub numbers: Numbers,
+    /// Where each series keeps the target.
+    pub answers: Vec<Answer>,
+    /// How the chart was measured, in short phrases.
+    pub set_up: Vec<String>,
+    /// The command that repeats the chart, if it needs more than the name of the experiment.
+    pub command: Option<String>,
 }
 
 impl Results {
     /// Evaluates the samples of an experiment.
     pub fn of(experiment: &Experiment, measured: &Measured, controls: Vec<ControlFinding>) -> Self {
+        let vacuous = why_vacuous(experiment, measured);
+        let shown = dot::plots(experiment, measured, &drawn(experiment, measured), &vacuous);
         let plots = experiment.plots().zip(measured.plots());
         Results {
             findings: findings(experiment, measured),
@@ -38,16 +62,71 @@ impl Results {
                 .collect(),
             caveats: caveats(experiment, measured),
             controls,
-            vacuous: why_vacuous(experiment, measured),
+            numbers: Numbers::of_plots(&shown),
+            answers: target::answers(&shown[0]),
+            set_up: caption::phrases(experiment, &shown),
+            command: None,
+            vacuous,
         }
     }
 
-    /// Formats the question, the results and the files written.
+    /// Replaces the numbers by those of the one run that a timeline shows.
+    pub fn show_run(&mut self, experiment: &Experiment, run: &Finished) {
+        self.numbers = Numbers::of_timeline(&Timeline::of(experiment, run));
+        self.set_up = caption::phrases(experiment, &[]);
+        // There is nothing to say about other runs.
+        self.bounds.clear();
+    }
+
+    /// Returns the command that repeats the chart.
+    pub fn command(&self, experiment: &Experiment) -> String {
+        self.command.clone().unwrap_or_else(|| format!("{} chart {}", program(), quoted_path(&experiment.origin)))
+    }
+
+    /// Returns what a reader of the picture must not miss, with the gravest first.
+    pub fn warnings(&self) -> Vec<String> {
+        let mut warnings: Vec<String> =
+            self.vacuous.iter().map(|reason| format!("THIS SHOWS NOTHING for {reason}")).collect();
+        warnings.extend(self.findings.iter().filter(|finding| !finding.kept).map(of_law));
+        let idle_controls = self.controls.iter().filter(|control| !control.changed);
+        warnings.extend(idle_controls.map(|control| format!("control {}", of_control(control))));
+        warnings.extend(self.caveats.iter().cloned());
+        warnings
+    }
+
+    /// Returns what a caption has no room for, each line with its heading.
+    pub fn details(&self, experiment: &Experiment) -> Vec<(&'static str, String)> {
+        let file = &experiment.file;
+        let mut lines = vec![("about", file.about.clone())];
+        // A chart with controls has an author, who has explained it.
+        if file.controls.is_empty() {
+            lines.extend(experiment.plots().filter_map(|plot| Some(("metric", plot.file.metric.definition()?))));
+        }
+        lines.extend(self.findings.iter().map(|finding| ("law", of_law(finding))));
+        lines.extend(file.tolerances.iter().map(|(law, why)| ("tolerance", format!("{law}: {why}"))));
+        lines.extend(self.controls.iter().map(|control| ("control", of_control(control))));
+        lines.extend(self.bounds.iter().map(|bound| ("bound", of_bound(bound))));
+        lines.push(("set-up", self.set_up.join(" · ")));
+        lines.push(("source", file.source.clone()));
+        lines.retain(|(_, text)| !text.is_empty());
+        lines
+    }
+
+    /// Formats the question, the numbers, the results and the files written.
     pub fn text(&self, experiment: &Experiment, written: &[PathBuf]) -> String {
         let mut lines = vec![format!("chart      {}: {}", experiment.id, experiment.file.question)];
-        lines.extend(self.findings.iter().map(|finding| format!("law        {}", of_law(finding))));
-        lines.extend(self.controls.iter().map(|control| format!("control    {}", of_control(control))));
-        lines.extend(self.bounds.iter().map(|bound| format!("bound      {}", of_bound(bound))));
+        for table in self.numbers.tables.iter().filter(|table| !table.is_empty()) {
+            lines.push(String::new());
+            lines.extend(table.iter().cloned());
+        }
+        if lines.len() > 1 {
+            lines.push(String::new());
+        }
+        if let Some(target) = target::target_of(&experiment.file) {
+            lines.push(format!("target     {}", target::in_words(&experiment.file, target)));
+        }
+        lines.extend(self.answers.iter().map(|answer| format!("           {}", answer.sentence)));
+        lines.extend(self.details(experiment).into_iter().map(|(heading, text)| format!("{heading:<11}{text}")));
         lines.extend(self.caveats.iter().map(|caveat| format!("note       {caveat}")));
         lines.extend(written.iter().map(|path| format!("written    {}", path.display())));
         joined(lines)
@@ -73,6 +152,14 @@ impl Results {
         let line = json!({
             "engine": ENGINE,
             "experiment": experiment.id,
+            "title": experiment.file.question,
+            "about": experiment.file.about,
+            "source": experiment.file.source,
+            "command": self.command(experiment),
+            "set_up": self.set_up,
+            "plots": self.numbers.json,
+            "targets": self.answers.iter().map(|answer| answer.json.clone()).collect::<Value>(),
+            "tolerances": experiment.file.tolerances,
             "laws": self.findings.iter().map(law).collect::<Value>(),
             "controls": self.controls.iter().map(control).collect::<Value>(),
             "bounds": self.bounds.iter().map(bound).collect::<Value>(),

@@ -1,10 +1,11 @@
 //! Reports the limits that a profile has found, as text and JSON.
 
 use crate::json::ENGINE;
-use crate::run::command;
+use crate::run::{self, program, quoted, quoted_path};
 use crate::table::{count, left_aligned};
 use serde_json::{Value, json};
 use splitbrain_core::spec::escape::joined;
+use splitbrain_experiment::USUAL_SEEDS;
 use splitbrain_experiment::profile::{Gauge, Profile, ProfilePoint, ProfiledRun, Stress};
 use std::path::PathBuf;
 
@@ -12,7 +13,18 @@ use std::path::PathBuf;
 pub fn repeat(profile: &Profile, point: &ProfilePoint, run: &ProfiledRun) -> String {
     let mut scenario = profile.subjects[point.subject].scenario.clone();
     scenario.overrides = profile.overrides(point, run.seed);
-    command("run", &scenario, run.seed)
+    run::command("run", &scenario, run.seed)
+}
+
+/// Returns the command that repeats a whole profile.
+pub fn command(profile: &Profile) -> String {
+    let mut words = vec![program(), "profile".to_owned()];
+    words.extend(profile.subjects.iter().map(|subject| quoted_path(&subject.scenario.origin)));
+    // All subjects have the same overrides.
+    let overrides = profile.subjects.iter().take(1).flat_map(|subject| &subject.scenario.overrides);
+    words.extend(overrides.map(|change| format!("--set {}", quoted(change))));
+    words.extend((profile.seeds != USUAL_SEEDS).then(|| format!("--seeds {}", profile.seeds)));
+    words.join(" ")
 }
 
 /// A cell of the table of limits.

@@ -37,7 +37,7 @@ pub mod charted {
         pub vacuous: Vec<String>,
     }
 
-    convert_struct!(Results = inner::charted::Results { findings, bounds, caveats, controls, vacuous; });
+    convert_struct!(Results = inner::charted::Results { findings, bounds, caveats, controls, vacuous; ; numbers, answers, set_up, command });
 
     impl Results {
         fn of_laws(findings: &[Finding], bounds: &[Bound]) -> Self {
@@ -88,7 +88,7 @@ pub mod chart {
     use inner::chart::{Files, Style};
     use splitbrain_experiment::Drawn;
 
-    /// Creates the same chart with the results of its controls in the caption.
+    /// Creates the same chart with a warning for each control that has failed.
     ///
     /// # Errors
     /// If the picture cannot be drawn.
@@ -107,7 +107,7 @@ pub mod chart {
     /// # Errors
     /// If the picture cannot be drawn.
     pub fn of_run(experiment: &Experiment, run: &Finished, style: Style) -> Result<Files, String> {
-        inner::chart::of_run(&experiment.to_inner(), &run.to_inner(), style)
+        inner::chart::of_run(&experiment.to_inner(), &run.to_inner(), &inner::charted::Results::default(), style)
     }
 
     /// Creates the chart of an experiment from its samples and from the numbers estimated from them.
@@ -138,7 +138,8 @@ pub mod chart {
     impl Gallery {
         /// Adds a chart whose files are called `stem`, with the command that draws it.
         pub fn add(&mut self, experiment: &Experiment, stem: &str, command: &str, findings: &[Finding]) {
-            self.0.add(&experiment.to_inner(), stem, command, findings)
+            let results = inner::charted::Results { findings: findings.to_vec(), ..Default::default() };
+            self.0.add(&experiment.to_inner(), stem, command, &results)
         }
 
         /// Returns the page.

@@ -120,6 +120,9 @@ impl Released for ExperimentFile {
             metric: self.metric.to_inner(),
             below: self.below.to_inner(),
             statistic: Some(self.statistic),
+            named_chart: Some(self.chart),
+            at_most: None,
+            at_least: None,
             rate: None,
             deadline: None,
             operation: None,
@@ -135,6 +138,8 @@ impl ExperimentFile {
         if self.statistic == whole.statistic() {
             file.statistic = whole.statistic;
         }
+        file.at_most.clone_from(&whole.at_most);
+        file.at_least.clone_from(&whole.at_least);
         file.rate = whole.rate;
         file.deadline = whole.deadline;
         file.operation.clone_from(&whole.operation);

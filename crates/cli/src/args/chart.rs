@@ -3,17 +3,19 @@
 use super::{Settings, Spread};
 use clap::Args;
 use splitbrain_core::node::Nanos;
+#[cfg(feature = "charts")]
+use splitbrain_experiment::ChartKind;
 use std::path::PathBuf;
 
 #[derive(Debug, Default, Args)]
 pub(crate) struct ChartArgs {
-    /// Experiment files, built-in names, or - for standard input. With --vary or --measure: scenarios, or names of
-    /// protocols
+    /// Experiment files, built-in names, or - for standard input. With --vary, --measure, --timeline or
+    /// --distribution: scenarios, or names of protocols
     #[arg(required_unless_present = "all", value_name = "EXPERIMENT")]
     pub experiments: Vec<PathBuf>,
     /// Draw every experiment in ./scenarios/charts, or the built-in ones if that folder does not exist
     #[arg(long, conflicts_with_all = ["experiments", "vary", "measure", "compare", "set", "save", "name"])]
-    #[arg(conflicts_with_all = ["plan", "bugs"])]
+    #[arg(conflicts_with_all = ["plan", "bugs", "heat", "timeline", "distribution", "at_most", "at_least", "title"])]
     pub all: bool,
     /// Vary a value of a scenario: a range with its step, `loss=0:0.3:0.05`, or a list, `nodes=3,5,7`. `loss` affects
     /// the messages between nodes, `crashed` is a number of crashed nodes, and `down` the probability that each has
@@ -32,6 +34,24 @@ pub(crate) struct ChartArgs {
     /// How the times or counts of many runs are combined [default: depends on the metric]
     #[arg(long, value_name = "NAME", value_parser = ["median", "mean", "max"])]
     pub statistic: Option<String>,
+    /// Draw a heat map, with the first two --vary as its axes
+    #[arg(long, group = "kind")]
+    pub heat: bool,
+    /// Draw one run over time: its successes, failures and latency, with its faults and leaders
+    #[arg(long, group = "kind", conflicts_with_all = ["vary", "measure", "compare", "statistic", "seeds"])]
+    pub timeline: bool,
+    /// Draw how a metric is distributed, with a curve for each value of each --vary [default metric: latency]
+    #[arg(long, group = "kind", conflicts_with_all = ["law", "statistic"])]
+    pub distribution: bool,
+    /// Draw an upper limit for the first --measure, such as `100ms`, and say where each series keeps it
+    #[arg(long, value_name = "LIMIT", group = "kind", allow_negative_numbers = true)]
+    pub at_most: Option<String>,
+    /// The same for a lower limit, such as `99%`
+    #[arg(long, value_name = "LIMIT", group = "kind", allow_negative_numbers = true)]
+    pub at_least: Option<String>,
+    /// Title of the chart [default: the experiment's question, or the names of the metric and the axes]
+    #[arg(long, value_name = "TEXT", value_parser = clap::builder::NonEmptyStringValueParser::new())]
+    pub title: Option<String>,
     /// Draw a formula of `x` and the number of nodes `n` in the first plot, such as `1/n`. Times are in milliseconds
     #[arg(long, value_name = "FORMULA", requires = "vary")]
     pub law: Vec<String>,
@@ -62,6 +82,9 @@ pub(crate) struct ChartArgs {
     /// Seeds of each point, instead of those in the experiment: A to B-1; A..=B includes B
     #[arg(long, value_name = "A..B")]
     pub seeds: Option<splitbrain_scenario::SeedRange>,
+    /// The only seed, as for a timeline [default for --timeline: the same seed as `run`]
+    #[arg(long, conflicts_with = "seeds", allow_negative_numbers = true)]
+    pub seed: Option<splitbrain_scenario::Seed>,
     /// Repeat with fresh seeds: skip N times as many seeds as each point has
     #[arg(long, value_name = "N", default_value_t = 0)]
     pub block: u32,
@@ -77,6 +100,24 @@ pub(crate) struct ChartArgs {
 
 impl ChartArgs {
     pub const DEFAULT_SCALE: u8 = 2;
+}
+
+#[cfg(feature = "charts")]
+impl ChartArgs {
+    /// Returns the type of chart that an option asks for.
+    pub fn chart(&self) -> Option<ChartKind> {
+        let kinds = [
+            (self.heat, ChartKind::Heat),
+            (self.timeline, ChartKind::Timeline),
+            (self.distribution, ChartKind::Cumulative),
+        ];
+        kinds.into_iter().find(|(is_given, _)| *is_given).map(|(_, kind)| kind)
+    }
+
+    /// Returns the seeds that --seed or --seeds asks for.
+    pub fn chosen_seeds(&self) -> Option<splitbrain_scenario::SeedRange> {
+        self.seed.map(|seed| splitbrain_scenario::SeedRange::only(seed.0)).or(self.seeds)
+    }
 }
 
 /// The open load under which clients are measured.

@@ -93,6 +93,16 @@ impl<B: DrawingBackend> Canvas<B> {
         self.root.draw_text(text, &self.font(font, colour).pos(Pos::new(side, VPos::Center)), at).map_err(failed)
     }
 
+    /// Draws a text that reads from bottom to top.
+    pub fn upright_text(&self, text: &str, centre: Pixel, font: Font, colour: Colour) -> Painted<()> {
+        let style = self.font(font, colour).transform(FontTransform::Rotate270);
+        self.root.draw_text(text, &style.pos(Pos::new(HPos::Center, VPos::Center)), centre).map_err(failed)
+    }
+
+    pub fn dot(&self, at: Pixel, colour: Colour) -> Painted<()> {
+        self.root.draw(&Circle::new(at, self.scaled(3), self.ink(colour).filled())).map_err(failed)
+    }
+
     pub fn area(&self, corners: Vec<Pixel>, colour: Colour, percent: u8) -> Painted<()> {
         let fill = self.ink(colour).mix(f64::from(percent) / 100.0).filled();
         self.root.draw(&Polygon::new(corners, fill)).map_err(failed)

@@ -1,38 +1,19 @@
-//! Turns the numbers of an experiment into a picture with lines, steps, bars or a heat map.
+//! Turns the numbers of a plot into a picture with lines or steps. Bars share its axes and laws.
 
-use crate::chart::picture::{CLAIM, Colour, Entry, LAW, Layer, Look, PALETTE, PAPER, Panel, Picture, Ruler, Stroke};
+use crate::chart::picture::{CLAIM, Colour, Entry, LAW, Layer, Look, Panel, Picture, Ruler, Stroke};
 use crate::chart::scale::{linear, logarithm, logarithmic, percent, short, whole};
-use crate::chart::series::{self, Dot, Lines, Series, in_legend, look_of, stairs};
+use crate::chart::series::{self, Lines, Series, in_legend, look_of, stairs};
+use crate::charted::axis::AxisText;
+use crate::charted::dot::{Plot, Shown};
+use crate::charted::target::{in_words, target_of};
 use splitbrain_core::compact::CompactSort;
 use splitbrain_core::spec::measure::Unit;
 use splitbrain_experiment::{
-    Axis, ChartKind, Drawn, Expectation, Experiment, Finding, LawLine, Measured, findings_of_plot, law_at,
+    Axis, ChartKind, Expectation, Experiment, Finding, LawLine, Target, findings_of_plot, law_at,
 };
 
-/// What a plot shows.
-struct Plot<'a> {
-    experiment: &'a Experiment<'a>,
-    numbers: &'a [Drawn],
-    /// One for each of the numbers.
-    dots: Vec<Option<Dot>>,
-    findings: Vec<Finding>,
-}
-
-/// Returns the picture of an experiment whose points lie on axes.
-pub fn compose(experiment: &Experiment, measured: &Measured, numbers: &[Drawn]) -> Picture {
-    let dot = |(place, number): (usize, &Drawn)| {
-        // The values of `tolerated` come from several points.
-        let samples = if experiment.file.metric.finds_maximum() { &[] } else { &measured.samples[place][..] };
-        Some(Dot::of(number.estimate?, samples, experiment.file.statistic()))
-    };
-    let dots = numbers.iter().enumerate().map(dot).collect();
-    let plot = Plot { experiment, numbers, dots, findings: findings_of_plot(experiment, measured) };
-    match experiment.file.chart {
-        ChartKind::Heat => heat(&plot),
-        ChartKind::Bars => bars(&plot),
-        _ => lines(&plot),
-    }
-}
+/// The number of digits that fit along an x axis.
+const DIGITS_ALONG_X: f64 = 80.0;
 
 /// Returns the axis for the measured values, from 0 to at least `highest`.
 pub fn measured_axis(experiment: &Experiment, highest: f64) -> Ruler {
@@ -45,29 +26,37 @@ pub fn measured_axis(experiment: &Experiment, highest: f64) -> Ruler {
     }
 }
 
-fn title_of(axis: &Axis) -> String {
-    // Values that are texts are times.
-    let unit = axis.unit.as_deref().or(axis.values.iter().any(serde_json::Value::is_string).then_some("ms"));
-    unit.map_or_else(|| axis.name.clone(), |unit| format!("{} [{unit}]", axis.name))
-}
-
 /// Returns the x axis and the position of each point on it.
 fn x_axis(experiment: &Experiment, axis: &Axis) -> (Ruler, Vec<f64>) {
     let at: Vec<f64> = experiment.xs.iter().map(|(at, _)| *at).collect();
     let (lowest, highest) = at.iter().fold((f64::MAX, f64::MIN), |(low, high), at| (low.min(*at), high.max(*at)));
     let log = axis.log && lowest > 0.0;
     let place = |value: f64| if log { logarithm(value) } else { value };
-    let span = (place(highest) - place(lowest)).max(1e-9);
-    let mut ticks: Vec<(f64, String)> = experiment.xs.iter().map(|(at, label)| (place(*at), grouped(label))).collect();
-    ticks.compact_sort_by(|one, other| one.0.total_cmp(&other.0));
-    // Leaves out labels that would touch the previous one. About 80 digits fit along the axis.
-    ticks.dedup_by(|next, kept| (next.0 - kept.0) * 160.0 < span * (next.1.len() + kept.1.len() + 3) as f64);
+    // A single position stands in the middle.
+    let span = if highest > lowest { place(highest) - place(lowest) } else { 1.0 };
+    let AxisText { title, labels, .. } = AxisText::of_x(experiment).expect("a chart of lines has an x axis");
+    let places: Vec<f64> = at.into_iter().map(place).collect();
+    let ticks = places.iter().copied().zip(labels).collect();
     let (low, high) = (place(lowest) - 0.04 * span, place(highest) + 0.04 * span);
-    (Ruler { title: title_of(axis), low, high, ticks }, at.into_iter().map(place).collect())
+    (thinned(Ruler { title, low, high, ticks }), places)
 }
 
-fn grouped(label: &str) -> String {
-    label.parse().map_or_else(|_| label.to_owned(), crate::table::number)
+/// Leaves out the labels of an x axis that would touch the previous one.
+pub fn thinned(mut x: Ruler) -> Ruler {
+    let digit = (x.high - x.low) / DIGITS_ALONG_X;
+    let needed = |one: &str, other: &str| digit * (one.chars().count() + other.chars().count() + 3) as f64 / 2.0;
+    x.ticks.compact_sort_by(|one, other| one.0.total_cmp(&other.0));
+    x.ticks.dedup_by(|next, kept| next.0 - kept.0 < needed(&next.1, &kept.1));
+    x
+}
+
+/// Returns the line of the plot's target and its entry in the legend, if there is a target.
+pub fn target_line(experiment: &Experiment, x: &Ruler, up: impl Fn(f64) -> f64) -> Option<(Layer, Entry)> {
+    let target = target_of(&experiment.file)?;
+    let height = up(target.limit());
+    let name = format!("target: {}", in_words(&experiment.file, target));
+    let entry = Entry { name, colour: CLAIM, sample: Look::Line(Stroke::Solid, None) };
+    Some((Layer::Line(vec![(x.low, height), (x.high, height)], CLAIM, Stroke::Solid), entry))
 }
 
 /// Returns a logarithmic axis with a small margin on both sides.
@@ -83,19 +72,21 @@ pub fn around(title: String, lowest: f64, highest: f64, show: impl Fn(f64) -> St
 
 /// Returns the axis for the measured values, and a function from a value to its position. The axis is logarithmic if
 /// the experiment says so. The value 0 is then at its lower end.
-fn y_axis(Plot { experiment, numbers, dots, .. }: &Plot<'_>) -> (Ruler, impl Fn(f64) -> f64 + use<>) {
-    let mut all: Vec<f64> = dots.iter().flatten().flat_map(|dot| <[f64; 2]>::from(dot.ends())).collect();
-    for number in *numbers {
+pub fn y_axis(Plot { experiment, shown, .. }: &Plot<'_>) -> (Ruler, impl Fn(f64) -> f64 + use<>) {
+    let dots = || shown.iter().filter_map(|shown| shown.dot);
+    let mut all: Vec<f64> = dots().flat_map(|dot| <[f64; 2]>::from(dot.ends())).collect();
+    all.extend(target_of(&experiment.file).map(Target::limit));
+    for Shown { number, .. } in shown {
         let laws =
             experiment.file.laws.iter().filter(|line| line.is_about(&experiment.file.series[number.series].name));
         all.extend(laws.filter_map(|line| law_at(experiment, line, number)));
     }
     // The sign of a lower bound needs room above its point.
-    let room = if dots.iter().flatten().any(|dot| dot.is_lower_bound) { 1.05 } else { 1.0 };
+    let room = if dots().any(|dot| dot.is_lower_bound) { 1.05 } else { 1.0 };
     let highest = all.iter().copied().fold(0.0, f64::max) * room;
 
     // An interval that reaches down to almost 0 must not stretch a logarithmic axis.
-    let least = dots.iter().flatten().map(|dot| dot.value).filter(|value| *value > 0.0).fold(f64::MAX, f64::min);
+    let least = dots().map(|dot| dot.value).filter(|value| *value > 0.0).fold(f64::MAX, f64::min);
     let lowest = all.into_iter().filter(|value| *value > least / 10.0).fold(f64::MAX, f64::min);
     let log = experiment.file.log && lowest < f64::MAX;
     let ruler = match experiment.file.metric.unit() {
@@ -111,8 +102,9 @@ fn y_axis(Plot { experiment, numbers, dots, .. }: &Plot<'_>) -> (Ruler, impl Fn(
     })
 }
 
-fn lines(plot: &Plot<'_>) -> Picture {
-    let Plot { experiment, numbers, .. } = *plot;
+/// Returns the picture of lines or steps.
+pub fn lines(plot: &Plot<'_>) -> Picture {
+    let experiment = plot.experiment;
     let axis = experiment.file.x.as_ref().expect("a chart of lines has an x axis");
     let (x, places) = x_axis(experiment, axis);
     let step = experiment.file.chart == ChartKind::Step;
@@ -121,16 +113,19 @@ fn lines(plot: &Plot<'_>) -> Picture {
     let (width, height) = (x.high - x.low, y.high - y.low);
 
     let mut all: Vec<Series> = vec![Vec::new(); experiment.file.series.len()];
-    for (number, dot) in numbers.iter().zip(&plot.dots) {
+    for Shown { number, dot, .. } in &plot.shown {
         all[number.series].push((places[number.x], dot.map(|dot| dot.map(&up))));
     }
     all.iter_mut().for_each(|series| series.compact_sort_by(|one, other| one.0.total_cmp(&other.0)));
     let Lines { behind: mut layers, mut marks } = series::lines(&all, &x, &y, step);
-    let mut legend: Vec<Entry> =
-        experiment.file.series.iter().enumerate().map(|(series, each)| in_legend(series, &each.name)).collect();
+    let mut legend = series_in_legend(plot);
+    if let Some((line, entry)) = target_line(experiment, &x, &up) {
+        layers.push(line);
+        legend.push(entry);
+    }
 
-    for (line, finding) in experiment.file.laws.iter().zip(&plot.findings) {
-        for (series, law) in law_lines(experiment, line, numbers, &places) {
+    for (line, finding) in experiment.file.laws.iter().zip(&findings_of_plot(experiment, plot.measured)) {
+        for (series, law) in law_lines(experiment, line, &plot.shown, &places) {
             let (stroke, colour) = stroke_of(&experiment.file.laws, line, finding, series);
             let law: Curve = match line.law.cliff() {
                 Some(cliff) => {
@@ -153,7 +148,14 @@ fn lines(plot: &Plot<'_>) -> Picture {
     Picture::stacked(&experiment.file.question, x, panels, legend)
 }
 
-fn verdict(finding: &Finding) -> String {
+/// Returns an entry for each series that has a value.
+pub fn series_in_legend(plot: &Plot<'_>) -> Vec<Entry> {
+    let has_value = |series: usize| plot.shown.iter().any(|shown| shown.number.series == series && shown.dot.is_some());
+    let shown = plot.labels.iter().enumerate().filter(|(series, _)| has_value(*series));
+    shown.map(|(series, label)| in_legend(series, label)).collect()
+}
+
+pub fn verdict(finding: &Finding) -> String {
     match (finding.expectation, finding.tested, finding.kept) {
         (_, false, _) => "not tested".to_owned(),
         (Expectation::Refuted, _, true) => "refuted".to_owned(),
@@ -165,7 +167,7 @@ fn verdict(finding: &Finding) -> String {
 }
 
 /// Laws with the same name and verdict, one for each series, share an entry in a neutral colour.
-fn add_to_legend(legend: &mut Vec<Entry>, finding: &Finding, stroke: Stroke, colour: Colour) {
+pub fn add_to_legend(legend: &mut Vec<Entry>, finding: &Finding, stroke: Stroke, colour: Colour) {
     let name = format!("{} ({})", finding.law, verdict(finding));
     match legend.iter_mut().find(|entry| entry.name == name) {
         Some(entry) if entry.colour != colour => entry.colour = LAW,
@@ -176,7 +178,7 @@ fn add_to_legend(legend: &mut Vec<Entry>, finding: &Finding, stroke: Stroke, col
 
 /// Returns the style for a law. Laws are dashed, in the colour of their series, or red if they fail. Claims that must
 /// be refuted are dotted and red, with wider gaps after the first.
-fn stroke_of(laws: &[LawLine], line: &LawLine, finding: &Finding, series: Option<usize>) -> (Stroke, Colour) {
+pub fn stroke_of(laws: &[LawLine], line: &LawLine, finding: &Finding, series: Option<usize>) -> (Stroke, Colour) {
     if line.holds != Expectation::Refuted && finding.tested && !finding.kept {
         return (Stroke::Dashed, CLAIM);
     }
@@ -190,18 +192,13 @@ fn stroke_of(laws: &[LawLine], line: &LawLine, finding: &Finding, series: Option
 type Curve = Vec<(f64, f64)>;
 
 /// Returns the lines of a law, each with its series. Series with the same prediction share the line of the first one.
-fn law_lines(
-    experiment: &Experiment,
-    line: &LawLine,
-    numbers: &[Drawn],
-    places: &[f64],
-) -> Vec<(Option<usize>, Curve)> {
+fn law_lines(experiment: &Experiment, line: &LawLine, shown: &[Shown], places: &[f64]) -> Vec<(Option<usize>, Curve)> {
     let mut found: Vec<(Option<usize>, Curve)> = Vec::new();
     for (series, each) in experiment.file.series.iter().enumerate() {
         if !line.is_about(&each.name) {
             continue;
         }
-        let mine = numbers.iter().filter(|number| number.series == series);
+        let mine = shown.iter().map(|shown| &shown.number).filter(|number| number.series == series);
         let law: Vec<(f64, f64)> =
             mine.filter_map(|number| Some((places[number.x], law_at(experiment, line, number)?))).collect();
         let is_new = !found.iter().any(|(_, other)| law.iter().all(|place| other.contains(place)));
@@ -211,88 +208,4 @@ fn law_lines(
         }
     }
     found
-}
-
-/// Draws bars. On a logarithmic axis, the length of a bar would mean nothing, so it draws marks instead.
-fn bars(plot: &Plot<'_>) -> Picture {
-    let Plot { experiment, numbers, .. } = *plot;
-    let axis = experiment.file.x.as_ref().expect("a chart of bars has an x axis");
-    let series = experiment.file.series.len();
-    let width = 0.8 / series as f64;
-    let ticks = experiment.xs.iter().enumerate().map(|(place, (_, label))| (place as f64, label.clone())).collect();
-    let x = Ruler { title: title_of(axis), low: -0.5, high: experiment.xs.len() as f64 - 0.5, ticks };
-    let (y, up) = y_axis(plot);
-    let mut layers = Vec::new();
-    for (number, dot) in numbers.iter().zip(&plot.dots) {
-        let Some(dot) = dot.map(|dot| dot.map(&up)) else { continue };
-        let left = number.x as f64 - 0.4 + width * number.series as f64;
-        let (middle, (colour, mark)) = (left + width * 0.46, look_of(number.series));
-        if experiment.file.log {
-            layers.push(Layer::Marks(vec![(middle, dot.value)], colour, mark));
-        } else {
-            layers.push(Layer::Field((left, y.low), (left + width * 0.92, dot.value), colour, 85));
-            // A bar that is too short to see is still a measurement.
-            let is_tiny =
-                dot.value < 0.1 * y.high && dot.interval.is_none_or(|(_, high)| high < dot.value + 0.02 * y.high);
-            layers.extend(
-                is_tiny.then(|| Layer::Label((middle, dot.value + 0.05 * y.high), show(experiment, dot.value), LAW)),
-            );
-        }
-        layers.extend(dot.interval.map(|(low, high)| Layer::Whisker(middle, low, high, LAW)));
-        layers.extend(dot.is_lower_bound.then_some(Layer::AtLeast((middle, dot.value), LAW)));
-    }
-
-    let entry = |(series, each): (usize, &splitbrain_experiment::Series)| {
-        let entry = in_legend(series, &each.name);
-        if experiment.file.log { entry } else { Entry { sample: Look::Field(85), ..entry } }
-    };
-    let mut legend: Vec<Entry> = experiment.file.series.iter().enumerate().map(entry).collect();
-    for (line, finding) in experiment.file.laws.iter().zip(&plot.findings) {
-        // In the colour of its bar, a law would be invisible.
-        let (stroke, colour) = stroke_of(&experiment.file.laws, line, finding, None);
-        for number in numbers {
-            let mine = line.is_about(&experiment.file.series[number.series].name);
-            let Some(law) = law_at(experiment, line, number).filter(|_| mine).map(&up) else { continue };
-            let left = number.x as f64 - 0.4 + width * number.series as f64;
-            layers.push(Layer::Line(vec![(left, law), (left + width * 0.92, law)], colour, stroke));
-        }
-        add_to_legend(&mut legend, finding, stroke, colour);
-    }
-    Picture::stacked(&experiment.file.question, x, vec![Panel { y, layers }], legend)
-}
-
-fn show(experiment: &Experiment, value: f64) -> String {
-    match experiment.file.metric.unit() {
-        Unit::Share => percent(value),
-        Unit::Time | Unit::Number => short(value),
-    }
-}
-
-/// Draws a rectangle for each pair of x and y values, with its number. Higher values are darker.
-fn heat(plot: &Plot<'_>) -> Picture {
-    let Plot { experiment, numbers, .. } = *plot;
-    let along = experiment.file.x.as_ref().expect("a heat map has an x axis");
-    let up = experiment.file.y.as_ref().expect("a heat map has a y axis");
-    let ruler = |axis: &Axis, places: &[(f64, String)]| Ruler {
-        title: title_of(axis),
-        low: -0.5,
-        high: places.len() as f64 - 0.5,
-        ticks: places.iter().enumerate().map(|(place, (_, label))| (place as f64, label.clone())).collect(),
-    };
-    let highest = numbers.iter().filter_map(|number| number.estimate).map(|found| found.value).fold(0.0, f64::max);
-    let mut layers = Vec::new();
-    for (number, dot) in numbers.iter().zip(&plot.dots) {
-        let Some(found) = dot else { continue };
-        let (x, y) = (number.x as f64, number.y as f64);
-        let share = if highest > 0.0 { found.value / highest } else { 0.0 };
-        // Zero is white, to distinguish it from low values.
-        let opaque = if found.value > 0.0 { 12 + (share * 83.0) as u8 } else { 0 };
-        layers.push(Layer::Field((x - 0.48, y - 0.46), (x + 0.48, y + 0.46), PALETTE[0], opaque));
-        let ink = if opaque > 55 { PAPER } else { LAW };
-        let sign = if found.is_lower_bound { "≥ " } else { "" };
-        layers.push(Layer::Label((x, y), format!("{sign}{}", show(experiment, found.value)), ink));
-    }
-    let legend = vec![Entry { name: experiment.file.measured_title(), colour: PALETTE[0], sample: Look::Field(85) }];
-    let (x, y) = (ruler(along, &experiment.xs), ruler(up, &experiment.ys));
-    Picture::stacked(&experiment.file.question, x, vec![Panel { y, layers }], legend)
 }

@@ -1,10 +1,10 @@
 //! Writes the numbers of a chart as CSV. The bytes are the same on every platform.
 
-use crate::chart::distribution::{runs, sorted};
-use crate::chart::timeline::{Events, Interval};
+use crate::charted::dot::Plot;
+use crate::charted::population::Population;
+use crate::charted::timeline::{Interval, Period, Timeline};
 use crate::measured::field;
-use splitbrain_core::node::Nanos;
-use splitbrain_experiment::{Drawn, Experiment, Measured, law_at};
+use splitbrain_experiment::{Drawn, Experiment, law_at};
 
 /// Formats a number with up to nine decimal places. Further places are only rounding errors.
 pub fn number(value: f64) -> String {
@@ -30,11 +30,13 @@ impl Extra {
 }
 
 /// Writes the numbers of all plots. The kinds of those below the first begin with `below-`.
-pub fn of_plots(plots: &[(&Experiment, Vec<Drawn>)]) -> String {
-    let extra = Extra { series: plots.iter().any(|(plot, _)| !plot.file.laws.is_empty()), metric: plots.len() > 1 };
+pub fn of_plots(plots: &[Plot<'_>]) -> String {
+    let extra =
+        Extra { series: plots.iter().any(|plot| !plot.experiment.file.laws.is_empty()), metric: plots.len() > 1 };
     let mut text = format!("kind,name,x,y,samples,value,low,high{}\n", extra.cells("series", "metric"));
-    for (place, (plot, numbers)) in plots.iter().enumerate() {
-        text += &of_points(plot, numbers, if place == 0 { "" } else { "below-" }, extra);
+    for (place, plot) in plots.iter().enumerate() {
+        let numbers: Vec<Drawn> = plot.shown.iter().map(|shown| shown.number).collect();
+        text += &of_points(plot.experiment, &numbers, if place == 0 { "" } else { "below-" }, extra);
     }
     text
 }
@@ -78,13 +80,12 @@ fn of_points(experiment: &Experiment, numbers: &[Drawn], prefix: &str, extra: Ex
 }
 
 /// Writes one line per sample in ascending order, with the share of runs that do not exceed it.
-pub fn of_samples(experiment: &Experiment, measured: &Measured) -> String {
+pub fn of_samples(plot: &Plot<'_>) -> String {
     let mut text = "name,value,share\n".to_owned();
-    for (series, each) in experiment.file.series.iter().enumerate() {
-        let values = sorted(experiment, measured, series);
-        let runs = runs(experiment, measured, series);
+    for (series, each) in plot.experiment.file.series.iter().enumerate() {
+        let Population { values, size, .. } = Population::of(plot, series);
         for (place, value) in values.iter().enumerate() {
-            let share = (place + 1) as f64 / runs as f64;
+            let share = (place + 1) as f64 / size as f64;
             text.push_str(&format!("{},{},{}\n", field(&each.name), number(*value), number(share)));
         }
     }
@@ -92,20 +93,17 @@ pub fn of_samples(experiment: &Experiment, measured: &Measured) -> String {
 }
 
 /// Writes one line per time interval, then one per fault, then one per election.
-pub fn of_timeline(intervals: &[Interval], events: &Events) -> String {
-    let mut text = "kind,from_ns,to_ns,done,median_ns,node,longest_ns\n".to_owned();
-    let mut from = Nanos::ZERO;
-    for interval in intervals {
-        let [median, longest] =
-            [interval.median, interval.longest].map(|time| time.map_or_else(String::new, |time| time.0.to_string()));
-        text.push_str(&format!("interval,{},{},{},{median},,{longest}\n", from.0, interval.end.0, interval.done));
-        from = interval.end;
+pub fn of_timeline(timeline: &Timeline) -> String {
+    let mut text = "kind,from_ns,to_ns,done,median_ns,node,longest_ns,failed,what\n".to_owned();
+    for Interval { from, to, done, failed, median, longest } in timeline.finest_intervals() {
+        let [median, longest] = [median, longest].map(|time| time.map_or_else(String::new, |time| time.0.to_string()));
+        text.push_str(&format!("interval,{},{},{done},{median},,{longest},{failed},\n", from.0, to.0));
     }
-    for (from, to) in &events.faults {
-        text.push_str(&format!("fault,{},{},,,,\n", from.0, to.0));
+    for Period { from, to, what } in &timeline.faults {
+        text.push_str(&format!("fault,{},{},,,,,,{}\n", from.0, to.0, field(what)));
     }
-    for (at, node) in &events.elected {
-        text.push_str(&format!("elected,{0},{0},,,{node},\n", at.0));
+    for (at, node) in &timeline.elected {
+        text.push_str(&format!("elected,{0},{0},,,{node},,,\n", at.0));
     }
     text
 }

@@ -4,58 +4,47 @@ use crate::chart::compose::around;
 use crate::chart::picture::{Entry, Layer, Look, Panel, Picture, Ruler, Stroke};
 use crate::chart::scale::{linear, logarithm, percent, short};
 use crate::chart::series::look_of;
-use splitbrain_core::compact::CompactSort;
-use splitbrain_core::spec::measure::Sample;
-use splitbrain_experiment::{ChartKind, Experiment, Measured, value_of};
+use crate::charted::amounts::{bare, with_unit};
+use crate::charted::dot::Plot;
+use crate::charted::population::Population;
+use splitbrain_experiment::ChartKind;
 
 /// The number of bars in a histogram.
 const BARS: usize = 24;
 
-/// Returns the samples of a series in ascending order, in the unit of the chart. Leaves out unfinished runs.
-pub fn sorted(experiment: &Experiment, measured: &Measured, series: usize) -> Vec<f64> {
-    let mine = experiment.points.iter().zip(&measured.samples).filter(|(point, _)| point.series == series);
-    let mut values: Vec<f64> = mine
-        .flat_map(|(_, samples)| samples)
-        .filter(|sample| !matches!(sample, Sample::AtLeast(_)))
-        .filter_map(|sample| Some(experiment.file.shown(value_of(*sample)?)))
-        .collect();
-    values.compact_sort_by(f64::total_cmp);
-    values
-}
-
-/// Returns the number of runs in a series, including those without a sample.
-pub fn runs(experiment: &Experiment, measured: &Measured, series: usize) -> usize {
-    let mine = experiment.points.iter().zip(&measured.samples).filter(|(point, _)| point.series == series);
-    mine.map(|(_, samples)| samples.len()).sum()
-}
-
 /// Returns the picture of a histogram or of cumulative curves.
-pub fn distribution(experiment: &Experiment, measured: &Measured) -> Picture {
-    let by_series: Vec<Vec<f64>> =
-        (0..experiment.file.series.len()).map(|series| sorted(experiment, measured, series)).collect();
-    match experiment.file.chart {
-        ChartKind::Histogram => histogram(experiment, &by_series),
-        _ => cumulative(experiment, measured, &by_series),
+pub fn distribution(plot: &Plot<'_>) -> Picture {
+    let populations = Population::all(plot);
+    match plot.experiment.file.chart {
+        ChartKind::Histogram => histogram(plot, &populations),
+        _ => cumulative(plot, &populations),
     }
 }
 
-fn cumulative(experiment: &Experiment, measured: &Measured, by_series: &[Vec<f64>]) -> Picture {
-    let all = || by_series.iter().flatten().copied();
+/// Returns what the values are values of.
+fn members(populations: &[(usize, Population)]) -> &'static str {
+    populations.first().map_or("runs", |(_, population)| population.members)
+}
+
+fn cumulative(plot: &Plot<'_>, populations: &[(usize, Population)]) -> Picture {
+    let experiment = plot.experiment;
+    let show = |value: f64| bare(&experiment.file, value);
+    let all = || populations.iter().flat_map(|(_, population)| &population.values).copied();
     let (lowest, highest) = (all().fold(f64::MAX, f64::min), all().fold(0.0, f64::max));
     // Times that span more than an order of magnitude need a logarithmic axis.
     let log = lowest > 0.0 && lowest < f64::MAX && highest > 10.0 * lowest;
     let on_axis = |value: f64| if log { logarithm(value) } else { value };
     let x = if log {
-        around(experiment.file.measured_title(), lowest, highest, short)
+        around(experiment.file.measured_title(), lowest, highest, show)
     } else {
-        linear(experiment.file.measured_title(), highest, short)
+        linear(experiment.file.measured_title(), highest, show)
     };
     let mut layers = Vec::new();
     let mut legend = Vec::new();
-    for (series, values) in by_series.iter().enumerate() {
-        let (colour, mark) = look_of(series);
-        // Runs without a sample count too, so the line may end below 100 %.
-        let count = runs(experiment, measured, series) as f64;
+    for (series, population) in populations {
+        let ((colour, mark), values) = (look_of(*series), &population.values);
+        // Members without a value count too, so the line may end below 100 %.
+        let count = population.size as f64;
         let mut line = Vec::new();
         let mut share = 0.0;
         for (place, value) in values.iter().enumerate() {
@@ -78,35 +67,30 @@ fn cumulative(experiment: &Experiment, measured: &Measured, by_series: &[Vec<f64
         };
         layers.push(Layer::Line(line, colour, Stroke::Solid));
         layers.push(Layer::Marks([25, 50, 75].into_iter().filter_map(at).collect(), colour, mark));
-        let mut name = experiment.file.series[series].name.clone();
-        if let Some(median) = values.get((count as usize).saturating_sub(1) / 2) {
-            name += &format!(": median {}", short(*median));
+        let mut name = plot.labels[*series].clone();
+        if let Some(median) = population.percentile(50) {
+            name += &format!(", median {}", with_unit(&experiment.file, median));
         }
-        if share < 1.0 {
-            let mine = experiment.points.iter().zip(&measured.samples).filter(|(point, _)| point.series == series);
-            let is_unfinished =
-                mine.flat_map(|(_, samples)| samples).any(|sample| matches!(sample, Sample::AtLeast(_)));
-            name += &format!(
-                " ({} in {} of the runs)",
-                if is_unfinished { "no end" } else { "no value" },
-                percent(1.0 - share)
-            );
+        if population.missing() > 0.0 {
+            name +=
+                &format!(" ({}: {} of the {})", population.instead, percent(population.missing()), population.members);
         }
         legend.push(Entry { name, colour, sample: Look::Line(Stroke::Solid, Some(mark)) });
     }
-    let y = linear("share of the runs".to_owned(), 1.0, percent);
+    let y = linear(format!("{} at or below the value", members(populations)), 1.0, percent);
     Picture::stacked(&experiment.file.question, x, vec![Panel { y, layers }], legend)
 }
 
-fn histogram(experiment: &Experiment, by_series: &[Vec<f64>]) -> Picture {
-    let highest = by_series.iter().flatten().copied().fold(0.0, f64::max);
-    let x = linear(experiment.file.measured_title(), highest, short);
+fn histogram(plot: &Plot<'_>, populations: &[(usize, Population)]) -> Picture {
+    let experiment = plot.experiment;
+    let highest = populations.iter().flat_map(|(_, population)| &population.values).copied().fold(0.0, f64::max);
+    let x = linear(experiment.file.measured_title(), highest, |value| bare(&experiment.file, value));
     let width = (x.high - x.low) / BARS as f64;
     let mut layers = Vec::new();
     let mut legend = Vec::new();
     let mut most = 0.0;
-    for (series, values) in by_series.iter().enumerate() {
-        let (colour, _) = look_of(series);
+    for (series, Population { values, .. }) in populations {
+        let (colour, _) = look_of(*series);
         let mut counts = [0u32; BARS];
         for value in values {
             counts[((value / width) as usize).min(BARS - 1)] += 1;
@@ -116,9 +100,9 @@ fn histogram(experiment: &Experiment, by_series: &[Vec<f64>]) -> Picture {
             layers.push(Layer::Field((left, 0.0), (left + width, f64::from(*count)), colour, 50));
             most = f64::max(most, f64::from(*count));
         }
-        let name = experiment.file.series[series].name.clone();
+        let name = plot.labels[*series].clone();
         legend.push(Entry { name, colour, sample: Look::Field(50) });
     }
-    let y: Ruler = linear("runs".to_owned(), most, short);
+    let y: Ruler = linear(members(populations).to_owned(), most, short);
     Picture::stacked(&experiment.file.question, x, vec![Panel { y, layers }], legend)
 }

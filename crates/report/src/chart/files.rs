@@ -1,9 +1,13 @@
 //! Creates the files of a chart.
 
-use crate::chart::{canvas::Style, caption::caption, compose, csv, distribution, paint, picture::Picture, timeline};
-use crate::charted::Results;
+use crate::chart::picture::{Picture, Texts};
+use crate::chart::{bars, canvas::Style, compose, csv, distribution, heat, paint, timeline};
+use crate::charted::dot::{Plot, plots};
+use crate::charted::timeline::Timeline;
+use crate::charted::{Results, caption, target};
+use crate::json::ENGINE;
 use splitbrain_core::spec::escape;
-use splitbrain_experiment::{ChartKind, Drawn, Experiment, Measured, drawn};
+use splitbrain_experiment::{ChartKind, Drawn, Expectation, Experiment, Measured};
 use splitbrain_scenario::Finished;
 
 /// The files of a chart.
@@ -17,7 +21,7 @@ pub struct Files {
     pub csv: String,
 }
 
-/// Creates the same chart with the results of its controls in the caption.
+/// Creates the chart of an experiment. `numbers` are those of its first plot.
 ///
 /// # Errors
 /// If the picture cannot be drawn.
@@ -28,38 +32,60 @@ pub fn of_results(
     results: &Results,
     style: Style,
 ) -> Result<Files, String> {
-    let caption = caption(experiment, Some(measured), results);
-    if matches!(experiment.file.chart, ChartKind::Cumulative | ChartKind::Histogram) {
-        let picture = Picture { caption, ..distribution::distribution(experiment, measured) };
-        return painted(&picture, csv::of_samples(experiment, measured), style);
-    }
-
-    let mut picture = Picture { caption, ..compose::compose(experiment, measured, numbers) };
-    let mut plots = vec![(experiment, numbers.to_vec())];
-    for (plot, measured) in experiment.plots().zip(measured.plots()).skip(1) {
-        let numbers = drawn(plot, measured);
-        let mut next = compose::compose(plot, measured, &numbers);
+    let plots = plots(experiment, measured, numbers, &results.vacuous);
+    let mut picture = picture_of(&plots[0]);
+    for plot in &plots[1..] {
+        let mut next = picture_of(plot);
         next.legend.retain(|entry| !picture.legend.contains(entry));
         picture.legend.extend(next.legend);
         picture.panels.extend(next.panels);
-        plots.push((plot, numbers));
     }
-    painted(&picture, csv::of_plots(&plots), style)
+
+    let mut subtitles = std::mem::take(&mut picture.texts.subtitles);
+    subtitles.extend(target::answers(&plots[0]).into_iter().map(|answer| answer.sentence));
+    let is_distribution = matches!(experiment.file.chart, ChartKind::Cumulative | ChartKind::Histogram);
+    if is_distribution {
+        // A distribution has no laws in its legend.
+        let tested = results.findings.iter().filter(|finding| finding.expectation != Expectation::Reference);
+        subtitles.extend(tested.map(|finding| format!("{} ({})", finding.law, compose::verdict(finding))));
+    }
+    picture.texts = Texts { subtitles, ..texts(experiment, &plots, results) };
+    painted(&picture, if is_distribution { csv::of_samples(&plots[0]) } else { csv::of_plots(&plots) }, style)
+}
+
+fn picture_of(plot: &Plot<'_>) -> Picture {
+    match plot.experiment.file.chart {
+        ChartKind::Cumulative | ChartKind::Histogram => distribution::distribution(plot),
+        ChartKind::Heat => heat::heat(plot),
+        ChartKind::Bars => bars::bars(plot),
+        ChartKind::Line | ChartKind::Step | ChartKind::Timeline => compose::lines(plot),
+    }
+}
+
+fn texts(experiment: &Experiment, plots: &[Plot<'_>], results: &Results) -> Texts {
+    let mut caption = caption::phrases(experiment, plots);
+    // The version joins the last phrase, so that it never takes a line of its own.
+    if let Some(last) = caption.last_mut() {
+        last.push_str(&format!(" · {ENGINE}"));
+    }
+    Texts {
+        subtitles: Vec::new(),
+        warnings: results.warnings().iter().map(|warning| format!("Warning: {warning}")).collect(),
+        caption,
+        command: results.command(experiment),
+        details: results.details(experiment).into_iter().map(|(heading, text)| format!("{heading}: {text}")).collect(),
+    }
 }
 
 /// Creates the chart of a single run.
 ///
 /// # Errors
 /// If the picture cannot be drawn.
-pub fn of_run(experiment: &Experiment, run: &Finished, style: Style) -> Result<Files, String> {
-    let file = &experiment.points[0].ready.scenario().file;
-    let (length, workload) = (file.run.length, file.workload.operations);
-    let picture = Picture {
-        caption: caption(experiment, None, &Results::default()),
-        ..timeline::timeline(experiment, run, length)
-    };
-    let events = run.recording.as_ref().map(|recording| timeline::events(recording, length)).unwrap_or_default();
-    painted(&picture, csv::of_timeline(&timeline::intervals(run, workload, length), &events), style)
+pub fn of_run(experiment: &Experiment, run: &Finished, results: &Results, style: Style) -> Result<Files, String> {
+    let timeline = Timeline::of(experiment, run);
+    let picture =
+        Picture { texts: texts(experiment, &[], results), ..timeline::timeline(&experiment.file.question, &timeline) };
+    painted(&picture, csv::of_timeline(&timeline), style)
 }
 
 /// Draws a picture and escapes its texts, because they come from files of the user.

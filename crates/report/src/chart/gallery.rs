@@ -1,8 +1,8 @@
 //! A web page with many charts. It needs only their files, in the same folder.
 
-use crate::charted::of_law;
+use crate::charted::{Results, of_law};
 use crate::junit::escaped;
-use splitbrain_experiment::{Expectation, Experiment, Finding};
+use splitbrain_experiment::{Expectation, Experiment};
 
 const HEAD: &str = r#"<!doctype html>
 <html lang="en">
@@ -29,17 +29,20 @@ pub struct Gallery {
 
 impl Gallery {
     /// Adds a chart whose files are called `stem`, with the command that draws it.
-    pub fn add(&mut self, experiment: &Experiment, stem: &str, command: &str, findings: &[Finding]) {
-        let [question, about, command] = [&experiment.file.question, &experiment.file.about, command].map(escaped);
+    pub fn add(&mut self, experiment: &Experiment, stem: &str, command: &str, results: &Results) {
+        let [question, command] = [&experiment.file.question, command].map(escaped);
         let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || byte == b'-';
         let in_url = |byte| if is_plain(byte) { char::from(byte).to_string() } else { format!("%{byte:02X}") };
         let name: String = stem.bytes().map(in_url).collect();
         self.contents += &format!("<li><a href=\"#{name}\">{question}</a></li>\n");
         self.sections += &format!("<section id=\"{name}\">\n<h2>{question}</h2>\n");
-        self.sections += &format!("<img src=\"{name}.svg\" alt=\"{about}\">\n<ul>\n");
-        for finding in findings {
-            let class = if finding.expectation == Expectation::Refuted { " class=\"refuted\"" } else { "" };
-            self.sections += &format!("<li{class}>{}</li>\n", escaped(&of_law(finding)));
+        self.sections += &format!("<img src=\"{name}.svg\" alt=\"{question}\">\n<ul>\n");
+        let refuted = results.findings.iter().filter(|finding| finding.expectation == Expectation::Refuted);
+        let refuted: Vec<String> = refuted.map(of_law).collect();
+        let notes = results.caveats.iter().map(|caveat| ("note", caveat.clone()));
+        for (heading, text) in results.details(experiment).into_iter().chain(notes) {
+            let class = if refuted.contains(&text) { " class=\"refuted\"" } else { "" };
+            self.sections += &format!("<li{class}><b>{heading}:</b> {}</li>\n", escaped(&text));
         }
         self.sections += &format!("</ul>\n<pre>{command}</pre>\n");
         self.sections += &format!("<a href=\"{name}.png\">PNG</a> · <a href=\"{name}.csv\">CSV</a>\n</section>\n");

@@ -1,16 +1,19 @@
 //! Draws the charts of experiments, each as SVG, PNG and CSV.
 //!
-//! `compose.rs`, `distribution.rs`, `timeline.rs` and `profile.rs` describe a picture as data. `paint.rs` draws it with
-//! plotters and built-in fonts. `csv.rs` writes the numbers. The same numbers always give the same CSV. The pictures
-//! are also identical on the same platform.
+//! `compose.rs`, `bars.rs`, `heat.rs`, `distribution.rs`, `timeline.rs` and `profile.rs` describe a picture as data.
+//! `layout.rs` finds room for its texts, and `paint.rs` draws it with plotters and built-in fonts. `csv.rs` writes the
+//! numbers. The same numbers always give the same CSV. The pictures are also identical on the same platform.
 
+mod bars;
 mod canvas;
-mod caption;
 mod compose;
 mod csv;
 mod distribution;
 mod files;
 mod gallery;
+mod heat;
+mod labels;
+mod layout;
 mod paint;
 mod picture;
 mod profile;
@@ -21,4 +24,5 @@ mod timeline;
 pub use canvas::Style;
 pub use files::{Files, of_results, of_run};
 pub use gallery::Gallery;
+pub use layout::fits_in_caption;
 pub use profile::profile_files;

@@ -1,8 +1,13 @@
 //! Draws a picture as SVG and PNG, with the same calls for both.
 
-use crate::chart::canvas::{Canvas, Font, Painted, Pixel, Style, failed, width_of, wrapped};
+use crate::chart::canvas::{Canvas, Painted, Pixel, Style, failed, width_of};
+use crate::chart::labels::{Notes, font_of_values, value};
+use crate::chart::layout::{
+    AXIS, CAPTION, CAPTION_LINE, GAP, GRID_COLUMNS, LABEL, LEGEND_LINE, Layout, MARGIN, PADDING, TITLE, TITLE_LINE,
+    WIDTH, X_LABELS, width_in_legend, width_of_sample,
+};
 use crate::chart::picture::{
-    Colour, Entry, FAINT, GRID, IN_THE_DARK, LAW, Layer, Look, PAPER, Panel, Picture, Ruler, Stroke,
+    Entry, FAINT, GRID, IN_THE_DARK, LAW, Layer, Look, PAPER, Panel, Picture, Ruler, Stroke, Texts, WARNING,
 };
 use crate::junit::escaped;
 use plotters::coord::Shift;
@@ -10,22 +15,8 @@ use plotters::coord::ranged1d::{KeyPointHint, NoDefaultFormatting, Ranged, Value
 use plotters::prelude::*;
 use plotters::style::text_anchor::HPos;
 
-const WIDTH: i32 = 960;
-const MARGIN: i32 = 20;
-/// The room for the sample of an entry in the legend, and between two entries.
-const SAMPLE: i32 = 46;
-const GAP: i32 = 24;
-/// The room for the labels and the title of the x axis.
-const X_LABELS: i32 = 58;
-const TITLE: Font = (27, FontStyle::Bold);
-const AXIS: Font = (20, FontStyle::Normal);
-const LABEL: Font = (18, FontStyle::Normal);
-const CAPTION: Font = (16, FontStyle::Normal);
-/// The heights of a line in the title, the legend and the caption.
-const LINES: [i32; 3] = [34, 25, 19];
-/// The number of columns and the height of a row, if the panels form a grid.
-const GRID_COLUMNS: usize = 3;
-const GRID_ROW: i32 = 260;
+/// The room for the title of a y axis, next to its labels.
+const Y_TITLE: i32 = 44;
 
 /// An axis for plotters, with the positions and labels of our own ticks.
 struct Scale {
@@ -58,51 +49,6 @@ impl ValueFormatter<f64> for Scale {
     }
 }
 
-/// The texts of a picture, broken into lines. The picture grows with them, so they never squeeze the plots.
-struct Layout<'p> {
-    title: Vec<String>,
-    legend: Vec<Vec<&'p Entry>>,
-    caption: Vec<(String, Colour)>,
-    /// The upper and lower ends of the plots, and the lower end of the picture.
-    top: i32,
-    bottom: i32,
-    height: i32,
-}
-
-fn width_in_legend(entry: &&Entry) -> i32 {
-    SAMPLE + width_of(&entry.name, LABEL) + GAP
-}
-
-impl<'p> Layout<'p> {
-    fn of(picture: &'p Picture) -> Self {
-        const LINES_MAX: usize = 40;
-        let room = WIDTH - 2 * MARGIN;
-        let lines = |text: &str, font| wrapped(text, font, room).into_iter().take(LINES_MAX);
-        let title: Vec<String> = lines(&picture.title, TITLE).collect();
-        let mut legend: Vec<Vec<&Entry>> = Vec::new();
-        for entry in &picture.legend {
-            match legend.last_mut().filter(|row| row.iter().chain([&entry]).map(width_in_legend).sum::<i32>() <= room) {
-                Some(row) => row.push(entry),
-                None => legend.push(vec![entry]),
-            }
-        }
-        let caption = picture.caption.iter().flat_map(|(text, ink)| lines(text, CAPTION).map(|line| (line, *ink)));
-        let caption: Vec<_> = caption.collect();
-        let top = MARGIN + title.len() as i32 * LINES[0] + legend.len() as i32 * LINES[1];
-        let count = picture.panels.len();
-        let plots = if picture.x.len() > 1 {
-            GRID_ROW * count.div_ceil(GRID_COLUMNS) as i32
-        } else {
-            // Each panel is at least as tall as its title is long.
-            let longest = picture.panels.iter().map(|panel| width_of(&panel.y.title, AXIS)).max().unwrap_or(0);
-            i32::max(300 + 160 * count as i32, (longest.min(WIDTH) + 30) * count as i32 + X_LABELS)
-        };
-        let bottom = top + plots;
-        let height = bottom + caption.len() as i32 * LINES[2] + MARGIN + 8;
-        Layout { title, legend, caption, top, bottom, height }
-    }
-}
-
 /// Draws a picture as SVG, with a title and a description for screen readers.
 ///
 /// # Errors
@@ -118,7 +64,8 @@ pub fn svg(picture: &Picture, style: Style) -> Painted<String> {
     let end = text.rfind("</svg>").unwrap_or(text.len());
     text.insert_str(end, &links.iter().map(link).collect::<String>());
 
-    let description: Vec<&str> = picture.caption.iter().map(|(text, _)| text.as_str()).collect();
+    let Texts { subtitles, warnings, details, .. } = &picture.texts;
+    let description = [&subtitles[..], warnings, details].concat();
     let (title, description) = (escaped(&picture.title), escaped(&description.join(" · ")));
     let mut head = format!(" role=\"img\">\n<title>{title}</title>\n<desc>{description}</desc>\n<style>\n");
     head += "text { font-family: 'DejaVu Sans', Verdana, sans-serif }\n@media (prefers-color-scheme: dark) {\n";
@@ -165,22 +112,45 @@ fn paint<'p, B: DrawingBackend>(
     let mut down = MARGIN + 6;
     for line in &layout.title {
         canvas.text(line, at(WIDTH / 2, down), TITLE, LAW, HPos::Center)?;
-        down += LINES[0];
+        down += TITLE_LINE;
+    }
+    for line in &layout.subtitles {
+        canvas.text(line, at(WIDTH / 2, down), LABEL, LAW, HPos::Center)?;
+        down += LEGEND_LINE;
     }
     for row in &layout.legend {
-        let mut right = (WIDTH + GAP - row.iter().map(width_in_legend).sum::<i32>()) / 2;
+        let mut right = (WIDTH + GAP - row.iter().copied().map(width_in_legend).sum::<i32>()) / 2;
         for entry in row {
             in_legend(canvas, entry, at(right, down))?;
             right += width_in_legend(entry);
         }
-        down += LINES[1];
+        down += LEGEND_LINE;
     }
-    for (row, (line, ink)) in (0..).zip(&layout.caption) {
-        canvas.text(line, at(MARGIN, layout.bottom + MARGIN + row * LINES[2]), CAPTION, *ink, HPos::Left)?;
+    warnings(canvas, layout)?;
+    for (row, line) in (0..).zip(&layout.caption) {
+        let down = layout.caption_top + row * CAPTION_LINE + CAPTION_LINE / 2;
+        canvas.text(line, at(MARGIN, down), CAPTION, FAINT, HPos::Left)?;
     }
     let links = panels(canvas, picture, layout)?;
     canvas.root.present().map_err(failed)?;
     Ok(links)
+}
+
+/// Draws the warnings in a box of their own.
+fn warnings<B: DrawingBackend>(canvas: &Canvas<B>, layout: &Layout<'_>) -> Painted<()> {
+    if layout.warnings.is_empty() {
+        return Ok(());
+    }
+    let at = |right, down| canvas.moved((0, 0), right, down);
+    let (top, bottom) = (layout.bottom + PADDING, layout.caption_top - PADDING / 2);
+    canvas.field([at(MARGIN, top), at(WIDTH - MARGIN, bottom)], WARNING, 18)?;
+    canvas.field([at(MARGIN, top), at(MARGIN + 4, bottom)], WARNING, 100)?;
+
+    let first = (top + bottom - (layout.warnings.len() as i32 - 1) * CAPTION_LINE) / 2;
+    for (row, line) in (0..).zip(&layout.warnings) {
+        canvas.text(line, at(MARGIN + PADDING, first + row * CAPTION_LINE), CAPTION, LAW, HPos::Left)?;
+    }
+    Ok(())
 }
 
 fn panels<'p, B: DrawingBackend>(
@@ -208,29 +178,33 @@ fn panels<'p, B: DrawingBackend>(
         return Ok(links);
     }
 
+    let labels = picture.panels.iter().flat_map(|panel| &panel.y.ticks).map(|(_, label)| width_of(label, LABEL));
+    let y_labels = labels.max().unwrap_or(0).clamp(48, WIDTH / 3) + Y_TITLE;
     // The lowest panel also has the labels of the x axis.
-    let height = (plots.dim_in_pixel().1 as i32 - canvas.scaled(X_LABELS - 8)) / count as i32;
+    let x_labels = if picture.x[0].ticks.is_empty() { 0 } else { X_LABELS - 8 };
+    let height = (plots.dim_in_pixel().1 as i32 - canvas.scaled(x_labels)) / count as i32;
     let breaks: Vec<i32> = (1..count as i32).map(|place| place * height).collect();
     for (place, (area, shown)) in plots.split_by_breakpoints([0; 0], breaks).iter().zip(&picture.panels).enumerate() {
-        let frame = if place + 1 == count { Frame::Lowest } else { Frame::Upper };
+        let frame = if place + 1 == count { Frame::Lowest(y_labels) } else { Frame::Upper(y_labels) };
         links.extend(panel(canvas, area, &picture.x[0], shown, frame)?);
     }
     Ok(links)
 }
 
-/// The place of a panel in its picture.
+/// The place of a panel in its picture. Stacked panels share the room for the labels of their y axes.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Frame {
-    Upper,
-    Lowest,
+    Upper(i32),
+    Lowest(i32),
     Cell,
 }
 
 fn in_legend<B: DrawingBackend>(canvas: &Canvas<B>, entry: &Entry, start: Pixel) -> Painted<()> {
     let at = |right, down| canvas.moved(start, right, down);
-    canvas.text(&entry.name, at(SAMPLE, 0), LABEL, LAW, HPos::Left)?;
+    canvas.text(&entry.name, at(width_of_sample(entry), 0), LABEL, LAW, HPos::Left)?;
     match entry.sample {
-        Look::Field(opaque) => canvas.field([at(6, -8), at(34, 8)], entry.colour, opaque),
+        Look::Field(opaque) => canvas.field([at(0, -8), at(28, 8)], entry.colour, opaque),
+        Look::Dot => canvas.dot(at(5, 0), entry.colour),
         Look::Line(stroke, mark) => {
             canvas.line(vec![start, at(39, 0)], entry.colour, stroke)?;
             mark.map_or(Ok(()), |mark| canvas.mark(at(19, 0), entry.colour, mark))
@@ -246,9 +220,11 @@ fn panel<'p, B: DrawingBackend>(
     panel: &'p Panel,
     frame: Frame,
 ) -> Painted<Vec<Link<'p>>> {
-    let last = frame != Frame::Upper;
-    let (label, axis, x_labels, y_labels) =
-        if frame == Frame::Cell { (CAPTION, LABEL, 48, 76) } else { (LABEL, AXIS, X_LABELS, 96) };
+    let last = !matches!(frame, Frame::Upper(_)) && !x.ticks.is_empty();
+    let (label, axis, x_labels, y_labels) = match frame {
+        Frame::Cell => (CAPTION, LABEL, 48, 76),
+        Frame::Upper(y_labels) | Frame::Lowest(y_labels) => (LABEL, AXIS, X_LABELS, y_labels),
+    };
     // Values at the ends of the axis stay clear of the frame.
     let room = 0.03 * (panel.y.high - panel.y.low);
     let y = Ruler { low: panel.y.low - room, high: panel.y.high + room, ..panel.y.clone() };
@@ -274,8 +250,15 @@ fn panel<'p, B: DrawingBackend>(
         .map_err(failed)?;
 
     let mut links = Vec::new();
+    let at = |place: &(f64, f64)| chart.backend_coord(place);
+    let value_font = font_of_values(canvas, &at, x, panel);
+    let mut notes = Notes { taken: Vec::new(), right_end: at(&(x.high, 0.0)).0 };
     for each in &panel.layers {
-        layer(canvas, &|place| chart.backend_coord(place), each)?;
+        match each {
+            Layer::Value(place, _, text, placement) => value(canvas, at(place), text, *placement, value_font)?,
+            Layer::Note(place, text) => notes.draw(canvas, at(place), text)?,
+            _ => layer(canvas, &at, each)?,
+        }
         if let Layer::Link(place, id, tooltip) = each {
             links.push((chart.backend_coord(place), id.as_str(), tooltip.as_str()));
         }
@@ -307,6 +290,7 @@ fn layer<B: DrawingBackend>(canvas: &Canvas<B>, at: &dyn Fn(&(f64, f64)) -> Pixe
             canvas.line(arrow(&[(0, 0), (0, -18)]), *ink, Stroke::Solid)?;
             canvas.line(arrow(&[(-4, -13), (0, -18), (4, -13)]), *ink, Stroke::Solid)
         }
-        Layer::Link(..) => Ok(()),
+        Layer::Dots(places, ink) => places.iter().try_for_each(|place| canvas.dot(at(place), *ink)),
+        Layer::Link(..) | Layer::Value(..) | Layer::Note(..) => Ok(()),
     }
 }

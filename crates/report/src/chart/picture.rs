@@ -11,6 +11,8 @@ pub const PALETTE: [Colour; 7] =
 pub const LAW: Colour = (20, 20, 20);
 /// The colour of claims that must be refuted. No series has this red.
 pub const CLAIM: Colour = (200, 0, 30);
+/// The colour of the box around warnings.
+pub const WARNING: Colour = PALETTE[1];
 pub const PAPER: Colour = (255, 255, 255);
 pub const FAINT: Colour = (100, 100, 100);
 pub const GRID: Colour = (222, 222, 222);
@@ -77,10 +79,54 @@ pub enum Layer {
     Whisker(f64, f64, f64, Colour),
     /// A text centred at a point.
     Label((f64, f64), String, Colour),
+    /// A number that must fit into a width along the x axis. It shrinks, or turns upright, if it does not.
+    Value((f64, f64), f64, String, Placement),
+    /// A text that begins at a point, or ends there if the plot ends first. It moves down to avoid earlier notes, and
+    /// is left out if there is no room.
+    Note((f64, f64), String),
+    /// A small dot at each of these points.
+    Dots(Vec<(f64, f64)>, Colour),
     /// A sign above a point, which says that its value is a lower bound.
     AtLeast((f64, f64), Colour),
     /// A link at a point, with the id of its target in the page and a tooltip. Only an SVG has it.
     Link((f64, f64), String, String),
+}
+
+/// Where a value stands.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Placement {
+    /// Above its point, as on a bar.
+    Above,
+    /// Around its point, in a colour that suits the field behind it.
+    Inside(Colour),
+}
+
+/// The texts around the plots, apart from the title and the legend.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Texts {
+    /// The sentences below the title.
+    pub subtitles: Vec<String>,
+    /// The sentences in a box below the plots.
+    pub warnings: Vec<String>,
+    /// The phrases of the caption, with the most important first. Those that do not fit are left out.
+    pub caption: Vec<String>,
+    /// The command that ends the caption.
+    pub command: String,
+    /// Further sentences, which only the description of an SVG has.
+    pub details: Vec<String>,
+}
+
+impl Texts {
+    fn with_texts(&self, change: &dyn Fn(&str) -> String) -> Texts {
+        let all = |texts: &[String]| texts.iter().map(|text| change(text)).collect();
+        Texts {
+            subtitles: all(&self.subtitles),
+            warnings: all(&self.warnings),
+            caption: all(&self.caption),
+            command: change(&self.command),
+            details: all(&self.details),
+        }
+    }
 }
 
 /// An entry of the legend.
@@ -101,6 +147,8 @@ pub enum Look {
     Line(Stroke, Option<Mark>),
     /// A filled rectangle, with its opacity in percent.
     Field(u8),
+    /// A small dot.
+    Dot,
 }
 
 /// An axis with its range and its ticks. On a logarithmic axis, all positions are logarithms.
@@ -136,19 +184,19 @@ pub struct Picture {
     pub panels: Vec<Panel>,
     /// The entries of the legend, in order.
     pub legend: Vec<Entry>,
-    /// The paragraphs below the chart, with their colours.
-    pub caption: Vec<(String, Colour)>,
+    /// The other texts.
+    pub texts: Texts,
 }
 
 impl Picture {
     /// Creates a picture whose panels share the x axis. It has no caption yet.
     pub fn stacked(title: &str, x: Ruler, panels: Vec<Panel>, legend: Vec<Entry>) -> Picture {
-        Picture { title: title.to_owned(), x: vec![x], panels, legend, caption: Vec::new() }
+        Picture { title: title.to_owned(), x: vec![x], panels, legend, texts: Texts::default() }
     }
 
     /// Returns the same picture with `change` applied to every text.
     pub fn with_texts(&self, change: &dyn Fn(&str) -> String) -> Picture {
-        let Picture { title, x, panels, legend, caption } = self;
+        let Picture { title, x, panels, legend, texts } = self;
         let entry =
             |Entry { name, colour, sample }: &Entry| Entry { name: change(name), colour: *colour, sample: *sample };
         Picture {
@@ -156,7 +204,7 @@ impl Picture {
             x: x.iter().map(|ruler| ruler.with_texts(change)).collect(),
             panels: panels.iter().map(|panel| panel.with_texts(change)).collect(),
             legend: legend.iter().map(entry).collect(),
-            caption: caption.iter().map(|(line, colour)| (change(line), *colour)).collect(),
+            texts: texts.with_texts(change),
         }
     }
 }
@@ -174,7 +222,10 @@ impl Panel {
         let layer = |layer: &Layer| match layer {
             Layer::Label(place, text, colour) => Layer::Label(*place, change(text), *colour),
             Layer::Link(place, id, text) => Layer::Link(*place, id.clone(), change(text)),
+            Layer::Value(place, width, text, placement) => Layer::Value(*place, *width, change(text), *placement),
+            Layer::Note(place, text) => Layer::Note(*place, change(text)),
             Layer::AtLeast(..)
+            | Layer::Dots(..)
             | Layer::Band(..)
             | Layer::Line(..)
             | Layer::Marks(..)

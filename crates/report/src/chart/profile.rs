@@ -3,16 +3,17 @@
 mod page;
 
 use crate::chart::canvas::Style;
-use crate::chart::caption::losses;
 use crate::chart::compose::around;
 use crate::chart::csv::number;
 use crate::chart::files::{Files, painted};
-use crate::chart::picture::{Colour, Entry, FAINT, LAW, Layer, Panel, Picture, Ruler};
+use crate::chart::picture::{Entry, Layer, Panel, Picture, Ruler, Texts};
 use crate::chart::scale::{linear, logarithm, percent, short, whole};
-use crate::chart::series::{self, Dot, Series, in_legend};
+use crate::chart::series::{self, Series, in_legend};
+use crate::charted::caption::losses;
+use crate::charted::dot::Dot;
 use crate::json::ENGINE;
 use crate::measured::field;
-use crate::profiled::{method, repeat};
+use crate::profiled::{command, method, repeat};
 use crate::table::count;
 use splitbrain_core::spec::escape;
 use splitbrain_experiment::profile::{Gauge, Profile, ProfilePoint, Stress, Subject};
@@ -44,19 +45,12 @@ fn overview(profile: &Profile) -> Picture {
     let cells: Vec<(Stress, Gauge)> = cells.collect();
     let x: Vec<Ruler> = cells.iter().map(|(stress, _)| x_axis(profile, *stress, 5)).collect();
     let panels = cells.iter().zip(&x).map(|((stress, gauge), x)| panel(profile, *stress, *gauge, x)).collect();
-    let about = &format!(
-        "{} {} {} {}",
-        meaning(profile),
-        Stress::Loss.about(),
-        Stress::Partitions.about(),
-        longest_wait(profile)
-    );
     Picture {
         title: "How much failure does each protocol tolerate?".to_owned(),
         x,
         panels,
         legend: legend(profile),
-        caption: caption(profile, about, &cells),
+        texts: texts(profile, &cells),
     }
 }
 
@@ -67,29 +61,7 @@ fn of_stress(profile: &Profile, stress: Stress) -> Picture {
     let cells: Vec<(Stress, Gauge)> = gauges.map(|gauge| (stress, gauge)).collect();
     let panels = cells.iter().map(|(_, gauge)| panel(profile, stress, *gauge, &x)).collect();
 
-    let about = format!(
-        "{} {} Recovery time runs from the end of the faults until every client has completed a new operation and all \
-         replicas have caught up. Lost writes are those of the worst run. A run that violates a check does not count \
-         in the times or the availability.",
-        stress.about(),
-        longest_wait(profile)
-    );
-    Picture {
-        caption: caption(profile, &about, &cells),
-        ..Picture::stacked(stress.question(), x, panels, legend(profile))
-    }
-}
-
-fn meaning(profile: &Profile) -> &'static str {
-    if !profile.has_probes {
-        return "Availability is the share of the time in which requests are served.";
-    }
-    "Availability is the share of probes that are served in time: usually 100 ms, or the clients' timeout for \
-     disks and clocks."
-}
-
-fn longest_wait(profile: &Profile) -> String {
-    format!("A latency near {} means that clients waited until the faults ended.", profile.length - profile.from)
+    Picture { texts: texts(profile, &cells), ..Picture::stacked(stress.question(), x, panels, legend(profile)) }
 }
 
 fn points(profile: &Profile, stress: Stress) -> impl Iterator<Item = &ProfilePoint> {
@@ -106,7 +78,7 @@ fn legend(profile: &Profile) -> Vec<Entry> {
     profile.subjects.iter().enumerate().map(|(series, subject)| in_legend(series, &name(subject))).collect()
 }
 
-fn caption(profile: &Profile, about: &str, cells: &[(Stress, Gauge)]) -> Vec<(String, Colour)> {
+fn texts(profile: &Profile, cells: &[(Stress, Gauge)]) -> Texts {
     let dots: Vec<Dot> = cells
         .iter()
         .flat_map(|(stress, gauge)| points(profile, *stress).filter_map(|point| dot(point, *gauge)))
@@ -118,17 +90,17 @@ fn caption(profile: &Profile, about: &str, cells: &[(Stress, Gauge)]) -> Vec<(St
         profile.subjects.iter().map(|subject| format!("{}: {}", subject.name, nodes(subject))).collect()
     };
 
-    let mut parts = vec![sizes.join(", "), method(profile), "times are medians of the runs".to_owned()];
+    let mut parts = vec![method(profile), sizes.join(", "), "times are medians of the runs".to_owned()];
     let scenarios: Vec<_> = profile.subjects.iter().map(|subject| subject.scenario.without_faults().file).collect();
     parts.extend(losses(&scenarios.iter().collect::<Vec<_>>()).iter().map(|loss| format!("besides, {loss}")));
-    parts.extend(dots.iter().any(|dot| dot.interval.is_some()).then(|| "intervals at 99.9 % confidence".to_owned()));
+    parts.extend(dots.iter().any(|dot| dot.interval.is_some()).then(|| "99.9 % intervals".to_owned()));
     parts.extend(dots.iter().any(|dot| dot.is_lower_bound).then(|| "an arrow marks a lower bound".to_owned()));
     parts.extend((profile.subjects.len() > 1).then(|| "equal marks stand side by side".to_owned()));
     let samples: Vec<_> = points(profile, cells[0].0).map(|point| point.samples(Gauge::Availability)).collect();
     let caveats = caveats_of(&samples, Gauge::Availability.statistic(), true);
-    parts.extend(caveats.into_iter().filter(|caveat| caveat.starts_with("too few")));
+    let warnings = caveats.iter().map(|caveat| format!("Warning: {caveat}")).collect();
     parts.push(ENGINE.to_owned());
-    vec![(about.to_owned(), LAW), (parts.join(" · "), FAINT)]
+    Texts { subtitles: Vec::new(), warnings, details: parts.clone(), caption: parts, command: command(profile) }
 }
 
 fn position(stress: Stress, level: u64) -> f64 {

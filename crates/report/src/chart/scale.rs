@@ -1,42 +1,7 @@
 //! Creates axes with their ticks and labels. Logarithms come from a library that gives the same bits on every platform.
 
 use crate::chart::picture::Ruler;
-
-/// Formats a value for an axis. Values below 1,000 have up to three significant digits and no trailing zeros.
-pub fn short(value: f64) -> String {
-    let magnitude = value.abs();
-    let digits = if magnitude >= 100.0 || magnitude == 0.0 {
-        0
-    } else if magnitude >= 10.0 {
-        1
-    } else if magnitude >= 1.0 {
-        2
-    } else if magnitude >= 0.01 {
-        3
-    } else {
-        5
-    };
-    let text = format!("{value:.digits$}");
-    let text = if text.contains('.') { text.trim_end_matches('0').trim_end_matches('.') } else { &text };
-    let whole = text.trim_start_matches('-');
-    // Add commas between groups of three digits.
-    if whole.len() > 3 && whole.bytes().all(|byte| byte.is_ascii_digit()) {
-        let mut grouped = String::new();
-        for (place, digit) in whole.chars().enumerate() {
-            if place > 0 && (whole.len() - place).is_multiple_of(3) {
-                grouped.push(',');
-            }
-            grouped.push(digit);
-        }
-        return if text.starts_with('-') { format!("-{grouped}") } else { grouped };
-    }
-    text.to_owned()
-}
-
-/// Formats a share as a percentage.
-pub fn percent(share: f64) -> String {
-    format!("{} %", short(share * 100.0))
-}
+pub use crate::charted::amounts::{percent, short};
 
 /// Returns an axis from 0 to a round number that is at least `highest`, with about five ticks.
 pub fn linear(title: String, highest: f64, show: impl Fn(f64) -> String) -> Ruler {

@@ -1,36 +1,7 @@
 //! Draws measured series as lines with marks and confidence intervals.
 
 use crate::chart::picture::{Colour, Entry, Layer, Look, MARKS, Mark, PALETTE, Ruler, Stroke};
-use splitbrain_experiment::{Estimate, Sample, Statistic, are_equal, is_lower_bound};
-
-/// A measured value as a picture shows it.
-#[derive(Clone, Copy, Debug)]
-pub struct Dot {
-    pub value: f64,
-    /// The confidence interval, unless there is nothing to draw.
-    pub interval: Option<(f64, f64)>,
-    pub is_lower_bound: bool,
-}
-
-impl Dot {
-    /// If all runs had the same value, their interval only says how few they were. Drawn, it would suggest a spread
-    /// that nobody has seen, so the caption states it instead.
-    pub fn of(found: Estimate, samples: &[Sample], statistic: Statistic) -> Dot {
-        let interval = (found.sure && !are_equal(samples)).then_some(found.interval);
-        Dot { value: found.value, interval, is_lower_bound: is_lower_bound(samples, statistic) }
-    }
-
-    /// Converts the numbers, for example to positions on an axis.
-    pub fn map(self, convert: impl Fn(f64) -> f64) -> Dot {
-        let interval = self.interval.map(|(low, high)| (convert(low), convert(high)));
-        Dot { value: convert(self.value), interval, ..self }
-    }
-
-    /// Returns the lowest and the highest number that must be visible.
-    pub fn ends(self) -> (f64, f64) {
-        self.interval.unwrap_or((self.value, self.value))
-    }
-}
+use crate::charted::dot::Dot;
 
 /// The points of a series: the position on the x axis, and the value if there is one.
 pub type Series = Vec<(f64, Option<Dot>)>;

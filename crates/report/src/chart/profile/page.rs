@@ -55,10 +55,17 @@ pub(super) fn html(profile: &Profile, pictures: &[(&str, Files)], csv: &str) -> 
         download("profile.csv", "text/csv", csv.as_bytes())
     );
     page += &figure(&pictures[0]);
+    page += &format!(
+        "<p>A latency near {} means that clients waited until the faults ended. Recovery time runs from the end of \
+         the faults until every client has completed a new operation and all replicas have caught up. Lost writes are \
+         those of the worst run. A run that violates a check does not count in the times or the availability.</p>\n",
+        profile.length - profile.from
+    );
     page += &table_of_limits(profile);
 
     for (stress, picture) in Stress::ALL.into_iter().zip(&pictures[1..]) {
         page += &format!("<section id=\"{}\">\n{}", stress.name(), figure(picture));
+        page += &format!("<p>{}</p>\n", escaped(stress.about()));
         page += "<details>\n<summary>The worst run of each point</summary>\n<div class=\"wide\"><table>\n";
         page += &format!("<tr><th>protocol<th>{}<th>metric<th>all runs<th>worst run<th>command</tr>\n", stress.title());
         for point in points(profile, stress) {

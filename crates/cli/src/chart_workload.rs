@@ -1,0 +1,66 @@
+//! The workload under which `chart` compares the costs of protocols. Scenario files keep their own.
+
+use crate::args::ChartArgs;
+use crate::catalog::Catalog;
+use crate::experiment::metric;
+use crate::output::Failure;
+use splitbrain_experiment::Metric;
+use splitbrain_registry::find;
+use splitbrain_scenario::{Scenario, full_path};
+use std::path::PathBuf;
+
+/// Returns the override for one client, if the chart counts messages as textbooks do. With more clients, batches and
+/// repeated entries would decide the count.
+pub(crate) fn textbook_clients(catalog: &Catalog, paths: &[PathBuf], args: &ChartArgs) -> Option<String> {
+    (are_protocols(catalog, paths) && counts_like_a_textbook(args)).then(|| "workload.clients=1".to_owned())
+}
+
+/// Chooses the operations of protocols whose default mix would distort a cost.
+pub(crate) fn choose_operations(
+    catalog: &Catalog,
+    paths: &[PathBuf],
+    args: &ChartArgs,
+    scenarios: &mut [(String, Scenario)],
+) -> Result<(), Failure> {
+    // A mix belongs to one family, so it would not suit the other protocols of an axis.
+    if !are_protocols(catalog, paths) || changes(args, "protocol") {
+        return Ok(());
+    }
+    let entries =
+        scenarios.iter().map(|(_, scenario)| find(catalog.entries, scenario)).collect::<Result<Vec<_>, _>>()?;
+    let is_rate = |text: &String| matches!(metric(text), Some(Metric::Throughput {} | Metric::Messages {}));
+    let has_several_families = entries.iter().any(|entry| entry.family.name != entries[0].family.name);
+
+    for (entry, (_, scenario)) in entries.iter().zip(scenarios) {
+        let operations = if !scenario.file.workload.mix.is_empty() {
+            continue;
+        } else if entry.family.name == "atomic-commit" && counts_like_a_textbook(args) {
+            // Textbooks count a transaction at all sites.
+            vec!["audit"]
+        } else if has_several_families && args.measure.iter().any(is_rate) {
+            // Half of the default operations of Paxos are local reads, so it would look cheaper than Multi-Paxos.
+            entry.load(scenario.clone())?.probing_operations().to_vec()
+        } else {
+            continue;
+        };
+        scenario.file.workload.mix = operations.into_iter().map(|name| (name.to_owned(), 1)).collect();
+    }
+    Ok(())
+}
+
+fn are_protocols(catalog: &Catalog, paths: &[PathBuf]) -> bool {
+    paths.iter().all(|path| catalog.protocol(path).is_some())
+}
+
+/// Returns whether the chart shows only messages, and the user has left the workload open.
+fn counts_like_a_textbook(args: &ChartArgs) -> bool {
+    let shows_messages = matches!(&args.measure[..], [only] if metric(only) == Some(Metric::Messages {}));
+    shows_messages && !changes(args, "workload") && args.load.rate.is_none()
+}
+
+/// Returns whether --set or --vary changes a key of the scenario, or anything in it.
+fn changes(args: &ChartArgs, key: &str) -> bool {
+    let set = args.settings.overrides();
+    let mut paths = set.iter().chain(&args.vary).filter_map(|change| change.split('=').next()).map(full_path);
+    paths.any(|path| path.split('.').next() == Some(key))
+}

@@ -1,0 +1,186 @@
+//! Describes how a chart was measured, in short phrases. A picture has room for the first few, and the terminal shows
+//! all.
+
+use crate::charted::amounts::percent;
+use crate::charted::dot::Plot;
+use crate::table::{count, number};
+use serde_json::{Value, json};
+use splitbrain_core::node::Chance;
+use splitbrain_core::spec::story::some_of;
+use splitbrain_engine::faults::declared::Kind;
+use splitbrain_experiment::{ChartKind, Experiment, Point, Sample, Statistic, setting};
+use splitbrain_scenario::ScenarioFile;
+use std::collections::BTreeSet;
+
+/// Returns the phrases, with the most important first. A chart of a single run has no `plots`.
+pub fn phrases(experiment: &Experiment, plots: &[Plot<'_>]) -> Vec<String> {
+    let mut phrases: Vec<String> = load_in_words(experiment).into_iter().collect();
+    phrases.extend(settings(experiment, "/config/bugs").iter().map(|bugs| format!("planted bug: {bugs}")));
+    phrases.extend(sample(experiment, plots));
+    phrases.extend(set_up(experiment));
+    phrases
+}
+
+/// Describes the load and the time that is measured, in at most about 90 characters.
+fn load_in_words(experiment: &Experiment) -> Option<String> {
+    let from = experiment.file.from;
+    (from.0 > 0).then(|| format!("measured from {from} on"))
+}
+
+/// Describes the seeds, how their samples are combined, and how certain the result is.
+fn sample(experiment: &Experiment, plots: &[Plot<'_>]) -> Vec<String> {
+    let file = &experiment.file;
+    let seeds = format!("{} ({})", count(u64::try_from(file.seeds.count()).unwrap_or(u64::MAX), "seed"), file.seeds);
+    if plots.is_empty() {
+        return vec![format!("one run, seed {}", file.seeds.first)];
+    }
+    if matches!(file.chart, ChartKind::Cumulative | ChartKind::Histogram) {
+        return vec![seeds];
+    }
+
+    let statistics: Vec<&str> = plots.iter().map(statistic).collect();
+    let mut phrases = vec![match statistics[0] {
+        first if statistics.iter().any(|other| *other != first) => {
+            format!("{seeds}; from the top: {}", statistics.join(", "))
+        }
+        TOTAL => seeds,
+        first => format!("{first} of {seeds}"),
+    }];
+
+    let dots = || plots.iter().flat_map(|plot| &plot.shown).filter_map(|shown| shown.dot);
+    if file.chart != ChartKind::Heat && !file.metric.finds_maximum() {
+        phrases.extend(dots().any(|dot| dot.interval.is_some()).then(|| "99.9 % intervals".to_owned()));
+        phrases.extend(dots().any(|dot| dot.is_lower_bound).then(|| "an arrow marks a lower bound".to_owned()));
+    }
+    phrases
+}
+
+/// How the runs are combined if their samples are shares or ratios.
+const TOTAL: &str = "total";
+
+fn statistic(plot: &Plot<'_>) -> &'static str {
+    let is_amount = |sample: &Sample| matches!(sample, Sample::Amount(_) | Sample::AtLeast(_));
+    match plot.experiment.file.statistic() {
+        _ if !plot.measured.samples.iter().flatten().any(is_amount) => TOTAL,
+        Statistic::Median => "median",
+        Statistic::Mean => "mean",
+        Statistic::Max => "worst",
+    }
+}
+
+/// Returns each value that the scenarios have at a JSON pointer, in words.
+fn settings(experiment: &Experiment, pointer: &str) -> Vec<String> {
+    let mut found: Vec<String> = Vec::new();
+    for point in &experiment.points {
+        let text = json!(point.ready.scenario().file).pointer(pointer).map(words).unwrap_or_default();
+        if !text.is_empty() && !found.contains(&text) {
+            found.push(text);
+        }
+    }
+    found
+}
+
+/// Describes the scenarios that ran. This comes from the points, so no author can forget a fault.
+fn set_up(experiment: &Experiment) -> Vec<String> {
+    let values = |pointer: &str| settings(experiment, pointer);
+    let sizes = || experiment.points.iter().map(|point| u64::from(experiment.nodes(point)));
+    let (fewest, most) = (sizes().min().unwrap_or(0), sizes().max().unwrap_or(0));
+    let from = if fewest < most { format!("{} to ", number(fewest)) } else { String::new() };
+    let mut parts = vec![values("/protocol").join(", "), format!("{from}{}", count(most, "node"))];
+    if let Some(sizes) = sizes_by_series(experiment).filter(|_| fewest < most && experiment.file.controls.is_empty()) {
+        parts[1] = sizes;
+    }
+    let faults = faults(experiment);
+    parts.extend((!faults.is_empty()).then(|| format!("faults: {}", some_of(faults))));
+    let scenarios: Vec<&ScenarioFile> = experiment.points.iter().map(|point| &point.ready.scenario().file).collect();
+    parts.extend(losses(&scenarios));
+    match values("/network/latency").as_slice() {
+        [only] => parts.push(format!("latency {only}")),
+        _ => parts.push("latency varies".to_owned()),
+    }
+    let mut overrides = scenarios.iter().flat_map(|file| &file.network.overrides);
+    if overrides.any(|links| links.network.changes() != ["loss"]) {
+        parts.push("some links have their own settings".to_owned());
+    }
+    let mix = values("/workload/mix");
+    parts.extend((!mix.is_empty()).then(|| format!("mix of operations: {}", some_of(mix))));
+    parts
+}
+
+/// Names each fault of the points once.
+fn faults(experiment: &Experiment) -> Vec<String> {
+    let mut names = Vec::new();
+    for point in &experiment.points {
+        let faults = &point.ready.scenario().file.faults;
+        let declared = faults.len().saturating_sub(point.random_crashes());
+        for (index, fault) in faults.iter().enumerate() {
+            let name = if !experiment.file.controls.is_empty() {
+                // A chart with controls has an author, who has said whom the faults hit.
+                fault.kind.word().to_owned()
+            } else if index < declared {
+                fault.headline()
+            } else {
+                format!("crash random nodes at {}", experiment.file.from)
+            };
+            names.extend((!names.contains(&name)).then_some(name));
+        }
+    }
+    names
+}
+
+/// Lists the number of nodes of each series, unless it changes along the axis or the legend has it.
+fn sizes_by_series(experiment: &Experiment) -> Option<String> {
+    let size = |points: &[Point]| {
+        let (name, nodes) = (&experiment.file.series[points[0].series].name, experiment.nodes(&points[0]));
+        let is_in_legend = name.contains(&setting("nodes", &json!(nodes)));
+        (!is_in_legend && points.iter().all(|point| experiment.nodes(point) == nodes))
+            .then(|| format!("{name}: {}", count(nodes.into(), "node")))
+    };
+    experiment.by_series().map(size).collect::<Option<Vec<_>>>().map(some_of)
+}
+
+/// Says which links lose messages, and how many.
+pub fn losses(scenarios: &[&ScenarioFile]) -> Vec<String> {
+    let (mut everywhere, mut between_nodes, mut on_some) = (BTreeSet::new(), BTreeSet::new(), BTreeSet::new());
+    for file in scenarios {
+        everywhere.insert(file.network.loss);
+        for links in &file.network.overrides {
+            let are_all = links.between.iter().flatten().chain(&links.from).chain(&links.to).all(|side| side == "all");
+            if are_all { &mut between_nodes } else { &mut on_some }.extend(links.network.loss);
+        }
+        for fault in &file.faults {
+            if let Kind::Degrade(degrade) = &fault.kind {
+                if degrade.shape.is_none() { &mut between_nodes } else { &mut on_some }.extend(degrade.network.loss);
+            }
+        }
+    }
+
+    let spares_clients = everywhere.iter().all(Chance::is_never);
+    let kinds = [
+        (everywhere, "on all links, including those of clients"),
+        (between_nodes, if spares_clients { "between nodes, none on the links of clients" } else { "between nodes" }),
+        (on_some, "on some links between nodes"),
+    ];
+    let part = |(losses, links): (BTreeSet<Chance>, &str)| {
+        let highest = losses.last().filter(|loss| !loss.is_never())?;
+        let highest = percent(json!(highest).as_f64()?);
+        Some(format!("loss {}{highest} {links}", if losses.len() > 1 { "up to " } else { "" }))
+    };
+    kinds.into_iter().filter_map(part).collect()
+}
+
+/// Writes a setting without quotes and braces: `uniform 1ms to 10ms`.
+fn words(value: &Value) -> String {
+    match value {
+        Value::Null => String::new(),
+        Value::String(text) => text.clone(),
+        Value::Array(all) => {
+            let all: Vec<String> = all.iter().map(words).collect();
+            all.join(if all.len() == 2 && all[0].starts_with(char::is_numeric) { " to " } else { ", " })
+        }
+        Value::Object(all) => {
+            all.iter().map(|(key, one)| format!("{key} {}", words(one))).collect::<Vec<_>>().join(", ")
+        }
+        Value::Bool(_) | Value::Number(_) => value.to_string(),
+    }
+}

@@ -1,0 +1,107 @@
+//! The values that pictures and tables show.
+
+use splitbrain_experiment::{
+    Drawn, Estimate, Experiment, Measured, Sample, Statistic, are_equal, drawn, is_lower_bound, labels_of_series,
+};
+
+/// A measured value as a picture shows it.
+#[derive(Clone, Copy, Debug)]
+pub struct Dot {
+    /// The value.
+    pub value: f64,
+    /// The confidence interval, unless there is nothing to draw.
+    pub interval: Option<(f64, f64)>,
+    /// Whether the true value may be higher, because some runs ended before it was known.
+    pub is_lower_bound: bool,
+}
+
+impl Dot {
+    /// If all runs had the same value, their interval only says how few they were. Drawn, it would suggest a spread
+    /// that nobody has seen, so the report states it instead.
+    pub fn of(found: Estimate, samples: &[Sample], statistic: Statistic) -> Dot {
+        let interval = (found.sure && !are_equal(samples)).then_some(found.interval);
+        Dot { value: found.value, interval, is_lower_bound: is_lower_bound(samples, statistic) }
+    }
+
+    /// Converts the numbers, for example to positions on an axis.
+    pub fn map(self, convert: impl Fn(f64) -> f64) -> Dot {
+        let interval = self.interval.map(|(low, high)| (convert(low), convert(high)));
+        Dot { value: convert(self.value), interval, ..self }
+    }
+
+    /// Formats the value, with a sign if it is a lower bound.
+    pub fn text(self, show: impl Fn(f64) -> String) -> String {
+        format!("{}{}", if self.is_lower_bound { "≥ " } else { "" }, show(self.value))
+    }
+
+    /// Returns the lowest and the highest number that must be visible.
+    pub fn ends(self) -> (f64, f64) {
+        self.interval.unwrap_or((self.value, self.value))
+    }
+}
+
+/// A position of a plot with its value.
+#[derive(Clone, Copy, Debug)]
+pub struct Shown {
+    /// The position and the estimate.
+    pub number: Drawn,
+    /// The value; `None` if nothing was measured, or if the series is vacuous.
+    pub dot: Option<Dot>,
+    /// Whether there are several runs, and all gave the same result.
+    pub is_unanimous: bool,
+}
+
+/// A plot with everything that it shows.
+pub struct Plot<'a> {
+    /// The experiment of this plot.
+    pub experiment: &'a Experiment<'a>,
+    /// Its samples.
+    pub measured: &'a Measured,
+    /// Its values, sorted by series, then by x, then by y.
+    pub shown: Vec<Shown>,
+    /// The name of each series, in words.
+    pub labels: Vec<String>,
+    /// For each series, whether it says nothing about the question.
+    pub is_vacuous: Vec<bool>,
+}
+
+/// Returns the plots from top to bottom. `numbers` are those of the first, and `vacuous` has the reasons why series
+/// show nothing.
+pub fn plots<'a>(
+    experiment: &'a Experiment<'a>,
+    measured: &'a Measured,
+    numbers: &[Drawn],
+    vacuous: &[String],
+) -> Vec<Plot<'a>> {
+    let is_vacuous = vacuous_series(experiment, measured, vacuous);
+    let labels = labels_of_series(experiment);
+    let mut plots = Vec::new();
+    for (experiment, measured) in experiment.plots().zip(measured.plots()) {
+        let numbers = if plots.is_empty() { numbers.to_vec() } else { drawn(experiment, measured) };
+        let mut shown = Vec::new();
+        for (place, number) in numbers.into_iter().enumerate() {
+            // The values of `tolerated` come from several points.
+            let samples = if experiment.file.metric.finds_maximum() { &[] } else { &measured.samples[place][..] };
+            let found = number.estimate.filter(|_| !is_vacuous[number.series]);
+            let dot = found.map(|found| Dot::of(found, samples, experiment.file.statistic()));
+            shown.push(Shown { number, dot, is_unanimous: samples.len() > 1 && are_equal(samples) });
+        }
+        plots.push(Plot { experiment, measured, shown, labels: labels.clone(), is_vacuous: is_vacuous.clone() });
+    }
+    plots
+}
+
+/// Returns for each series whether its values must not be shown. Each reason begins with the name of its series.
+fn vacuous_series(experiment: &Experiment, measured: &Measured, reasons: &[String]) -> Vec<bool> {
+    let mut is_vacuous = Vec::new();
+    for (series, each) in experiment.file.series.iter().enumerate() {
+        let own_reasons = reasons.iter().filter(|reason| reason.starts_with(&format!("{}: ", each.name))).count();
+        // A plot without any sample is one reason, but it does not discredit the other plots.
+        let is_empty = |plot: &&Measured| {
+            let of_series = experiment.points.iter().zip(&plot.samples).filter(|(point, _)| point.series == series);
+            of_series.flat_map(|(_, samples)| samples).all(|sample| *sample == Sample::Nothing)
+        };
+        is_vacuous.push(own_reasons > measured.plots().filter(is_empty).count());
+    }
+    is_vacuous
+}

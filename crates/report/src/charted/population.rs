@@ -1,0 +1,52 @@
+//! The values behind a distribution.
+
+use crate::charted::dot::Plot;
+use splitbrain_core::compact::CompactSort;
+use splitbrain_experiment::{Sample, value_of};
+
+/// The values of one series.
+#[derive(Clone, Debug)]
+pub struct Population {
+    /// The known values in ascending order, in the unit of the chart.
+    pub values: Vec<f64>,
+    /// The number of members, including those without a value.
+    pub size: usize,
+    /// What the members are, in the plural.
+    pub members: &'static str,
+    /// What a member without a value has instead.
+    pub instead: &'static str,
+}
+
+impl Population {
+    /// Reads the values of a series. Nothing else in a distribution looks at the samples.
+    pub fn of(plot: &Plot<'_>, series: usize) -> Population {
+        let points = plot.experiment.points.iter().zip(&plot.measured.samples);
+        let of_series = points.filter(|(point, _)| point.series == series);
+        let samples: Vec<Sample> = of_series.flat_map(|(_, samples)| samples).copied().collect();
+
+        let is_unfinished = |sample: &Sample| matches!(sample, Sample::AtLeast(_));
+        let finished = samples.iter().filter(|sample| !is_unfinished(sample));
+        let mut values: Vec<f64> =
+            finished.filter_map(|sample| Some(plot.experiment.file.shown(value_of(*sample)?))).collect();
+        values.compact_sort_by(f64::total_cmp);
+
+        let instead = if samples.iter().any(is_unfinished) { "no end" } else { "no value" };
+        Population { values, size: samples.len(), members: "runs", instead }
+    }
+
+    /// Returns the series that are not vacuous, each with its index.
+    pub fn all(plot: &Plot<'_>) -> Vec<(usize, Population)> {
+        let shown = (0..plot.is_vacuous.len()).filter(|series| !plot.is_vacuous[*series]);
+        shown.map(|series| (series, Population::of(plot, series))).collect()
+    }
+
+    /// Returns the lowest value that a percentage of the members do not exceed; `None` if too many have no value.
+    pub fn percentile(&self, percent: usize) -> Option<f64> {
+        self.values.get((self.size * percent).div_ceil(100).max(1) - 1).copied()
+    }
+
+    /// Returns the share of the members that have no value.
+    pub fn missing(&self) -> f64 {
+        (self.size - self.values.len()) as f64 / self.size.max(1) as f64
+    }
+}
