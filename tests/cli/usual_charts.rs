@@ -42,11 +42,11 @@ fn a_short_file_fits_the_schema_and_takes_short_names() {
         "title": "Mine",
         "scenario": { "protocol": "echo", "nodes": 2, "run": { "for": "3s" } },
         "series": [{ "set": { "latency": "10ms" } }],
-        "x": { "path": "down", "values": "0,10%" },
+        "x": { "path": "down", "values": "0,50%" },
         "metric": "latency-p90",
         "at_most": "1s",
         "below": { "metric": "latency" },
-        "seeds": "0..2",
+        "seeds": "0..8",
     });
     let schema = in_folder(&here, "schema experiments").out;
     let mut complete = file.clone();
@@ -56,7 +56,7 @@ fn a_short_file_fits_the_schema_and_takes_short_names() {
     write(here.join("short.json"), file.to_string()).unwrap();
     let found = in_folder(&here, "chart short.json --scale 1 --json").json();
     assert_eq!([&found["title"], &found["plots"][0]["title"]], ["Mine", "latency, p90 [ms]"]);
-    assert_eq!(found["plots"][1]["points"][1]["x"], 10.0);
+    assert_eq!(found["plots"][1]["points"][1]["x"], 50.0);
     assert_eq!(found["targets"][0]["series"], "latency=10ms");
 }
 
@@ -64,7 +64,7 @@ fn a_short_file_fits_the_schema_and_takes_short_names() {
 fn a_timeline_counts_successes_and_failures_and_names_faults_and_leaders() {
     let here = folder("chart-timeline");
     let scenario = json!({
-        "protocol": "raft", "nodes": 3, "workload": { "operations": 100_000, "deadline": "400ms" },
+        "protocol": "raft", "nodes": 3, "workload": { "operations": 100_000, "timeout": "200ms", "deadline": "400ms" },
         "faults": [{ "crash": { "at": "1s", "target": "all", "for": "1s" } }],
     });
     write(here.join("down.json"), scenario.to_string()).unwrap();
