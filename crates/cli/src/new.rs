@@ -186,7 +186,7 @@ fn text(entry: &Entry, reached: &str) -> String {
   "faults": [
     {{ "crash": {{ "every": ["1s", "3s"], "target": "random", "for": ["100ms", "1s"] }} }}
   ],
-  "workload": {{ "clients": 4, "operations": 500, "keys": 4, "mix": {{ {mix} }} }},
+  "workload": {{ "clients": 4, "keys": 4, "mix": {{ {mix} }} }},
   "run": {{ "for": "10s" }},
   "expect": {{ "holds": ["all"]{reached} }}
 }}

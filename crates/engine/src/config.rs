@@ -173,7 +173,8 @@ pub struct DiskConfig {
     pub sync: Span,
     /// The maximum number of nodes whose disks may lose synced data because of `disk-lie`, `disk-corrupt`,
     /// `bit-rot` and empty disks, in each group of nodes that hold the same data. Default: as many as the group
-    /// tolerates, which is floor((n-1)/2) for n nodes that use majorities.
+    /// tolerates, which is floor((n-1)/2) for n nodes that use majorities. The default does not limit a fault whose
+    /// target is `all` or names its nodes.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub budget: Option<u32>,
 }
@@ -190,7 +191,8 @@ impl Default for DiskConfig {
 pub struct WorkloadConfig {
     /// The number of clients.
     pub clients: u32,
-    /// The maximum number of operations that all clients together start before the faults end.
+    /// The maximum number of operations that all clients together start before the faults end. The default of
+    /// 1,000,000 only limits the memory, so clients work until the faults end.
     pub operations: u64,
     /// The number of keys in use at a time.
     pub keys: u32,
@@ -245,7 +247,7 @@ impl Default for WorkloadConfig {
     fn default() -> Self {
         WorkloadConfig {
             clients: 4,
-            operations: 1000,
+            operations: 1_000_000,
             keys: 8,
             mix: BTreeMap::new(),
             timeout: Nanos::from_millis(500),
