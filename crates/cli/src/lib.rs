@@ -39,6 +39,7 @@ mod keys;
 mod lint;
 mod list;
 mod list_json;
+mod losses;
 mod maelstrom;
 mod man;
 mod merge;

@@ -6,6 +6,7 @@ use crate::catalog::Catalog;
 use crate::compare::what_if;
 use crate::doing::doing;
 use crate::export::as_schedule;
+use crate::losses::count_losses;
 use crate::open::{Opened, no_seed_for_a_schedule, open};
 use crate::output::{Failure, print, print_data, print_report, say};
 use crate::progress::Progress;
@@ -63,6 +64,7 @@ pub(crate) fn run(catalog: &Catalog, args: &RunArgs, quiet: bool) -> Result<u8, 
     if !args.json {
         record_violation(&*ready, seed, &mut finished);
     }
+    let continued = if is_whole { count_losses(&*ready, seed, &mut finished) } else { None };
     let has_story = tells_story || finished.recording.is_some();
     let story = if has_story { &finished.observations.story } else { &ready.run_with_story(seed, false).1 };
     let account = Account::of(&*ready, seed, &finished.summary, story);
@@ -85,7 +87,7 @@ pub(crate) fn run(catalog: &Catalog, args: &RunArgs, quiet: bool) -> Result<u8, 
     let worse = |compared: Finished| with_baseline(finished.verdict.kind, compared.verdict.kind, &scenario).exit_code();
     let code = compared.map_or(code, worse);
     if let Some(folder) = args.out.as_ref().filter(|_| is_whole) {
-        let folder = write_all(folder, &*ready, &scenario, seed, (&finished, &account))?;
+        let folder = write_all(folder, &*ready, &scenario, seed, (&finished, &account), continued)?;
         if !quiet {
             say(&format!("written to {}", folder.display()));
         }
@@ -230,20 +232,24 @@ fn show_lines(finished: &Finished, shown: &[Shown]) {
     }
 }
 
-/// Writes all files about a run, and returns their folder.
+/// Writes all files about a run, and returns their folder. `continued` is the history beyond its violation.
 fn write_all(
     folder: &Path,
     ready: &dyn Runnable,
     scenario: &Scenario,
     seed: u64,
     (finished, account): (&Finished, &Account),
+    continued: Option<Vec<String>>,
 ) -> Result<PathBuf, Failure> {
     let folder = folder.join(&scenario.id).join(seed.to_string());
-    let history: String = finished.history.iter().map(|line| format!("{line}\n")).collect();
+    let text_of = |lines: &[String]| lines.iter().map(|line| format!("{line}\n")).collect::<String>();
     let mut files = vec![
         NewFile::data(folder.join("verdict.json"), &format!("{:#}\n", as_json(scenario, seed, finished, account))),
-        NewFile::data(folder.join("history.jsonl"), &history),
+        NewFile::data(folder.join("history.jsonl"), &text_of(&finished.history)),
     ];
+    if let Some(history) = continued {
+        files.push(NewFile::data(folder.join("history-continued.jsonl"), &text_of(&history)));
+    }
     if let Some(recording) = &finished.recording {
         files.push(NewFile::text(folder.join("trace.txt"), &trace::text(recording)));
         files.push(NewFile::data(folder.join("schedule.json"), &as_schedule(scenario, seed, finished)));

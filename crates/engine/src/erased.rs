@@ -37,6 +37,10 @@ pub struct Blueprint {
     /// The groups of nodes that hold the same data, each with the number of disks that must stay intact. They replace
     /// the budget of the whole cluster.
     pub disk_groups: Vec<Need>,
+    /// Whether a fault that names its nodes damages their disks even beyond the budget.
+    pub damages_named_disks: bool,
+    /// Whether a timed run counts its lost writes. It then continues after a violation.
+    pub counts_losses: bool,
     /// The surroundings that the nodes expect.
     pub harness: Harness,
     /// The operations that replace the workload.
@@ -88,11 +92,13 @@ pub(crate) struct Layout {
     pub immediate: bool,
     /// Whether every handler runs a second time, on a copy of its node.
     pub twins: bool,
+    pub salt: u64,
+    pub counts_losses: bool,
 }
 
 impl Blueprint {
     pub fn of<N: Node<Family: FamilySpec>>(config: N::Config) -> Self {
-        Self::of_settings::<N>(Settings { configs: vec![config], variants: None, count_bugs: |_| 0 })
+        Self::of_settings::<N>(Settings { configs: vec![config], variants: None, salt: 0, count_bugs: |_| 0 })
     }
 
     /// Prepares a protocol whose nodes have these configurations. Without `variants`, all have the first one.
@@ -101,7 +107,7 @@ impl Blueprint {
         variants: Option<Arc<Variants>>,
     ) -> Self {
         let count_bugs = |config: &N::Config| N::bugs(config).iter().map(|bug| bug.acted).sum();
-        Self::of_settings::<N>(Settings { configs, variants, count_bugs })
+        Self::of_settings::<N>(Settings { configs, variants, salt: 0, count_bugs })
     }
 
     fn of_settings<N: Node<Family: FamilySpec>>(settings: Settings<N>) -> Self {
@@ -114,6 +120,8 @@ impl Blueprint {
             read_back: true,
             cut_off: true,
             disk_groups: Vec::new(),
+            damages_named_disks: false,
+            counts_losses: false,
             harness: Harness::default(),
             script: None,
             guest_ops: SortedMap::new(),

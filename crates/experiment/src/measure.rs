@@ -178,11 +178,13 @@ fn run(experiment: &Experiment, point: &Point, seed: u64) -> Result<Record<Vec<S
     let drawn = experiment.with_drawn(point, seed)?;
     let ready = drawn.as_ref().unwrap_or(&point.ready);
     let scenario = &point.ready.scenario().file;
+    let counts_losses = experiment.plots().any(|plot| plot.file.metric.counts_losses());
+    let options = || splitbrain_scenario::RunOptions { counts_losses, ..Default::default() };
     let run_for = |metric: &Metric| match metric {
         Metric::OfFamily(family) => {
-            ready.measure(seed, false, Some((family.name(), &family.arguments(scenario.nodes))))
+            ready.measure_with(seed, options(), Some((family.name(), &family.arguments(scenario.nodes))))
         }
-        _ => ready.measure(seed, false, None),
+        _ => ready.measure_with(seed, options(), None),
     };
 
     // One run serves all plots, but it can take only one measure of the family.
@@ -194,7 +196,9 @@ fn run(experiment: &Experiment, point: &Point, seed: u64) -> Result<Record<Vec<S
 
     let sample = |plot: &Experiment| match &plot.file.metric {
         // A violation ends the run, so its other measurements are incomplete.
-        metric if !finished.shows_no_violation() && !metric.counts_violations() => Sample::Nothing,
+        metric if !finished.shows_no_violation() && !metric.counts_violations() && !metric.counts_losses() => {
+            Sample::Nothing
+        }
         metric @ Metric::OfFamily(_) if metric != first => {
             metric.sample_from(&run_for(metric), scenario, plot.file.from)
         }
@@ -212,7 +216,9 @@ fn check(experiment: &Experiment, point: &Point, finished: &Finished, spot: &str
 
     let metrics = || experiment.plots().map(|plot| &plot.file.metric);
     match &finished.summary.ending {
-        Ending::Violated(violation) if !metrics().any(Metric::counts_violations) => {
+        Ending::Violated(violation)
+            if !metrics().any(|metric| metric.counts_violations() || metric.counts_losses()) =>
+        {
             let (invariant, evidence) = (violation.invariant, &violation.evidence);
             let hint = "to chart how often this happens, measure `violations`";
             Err(format!("{spot}: {invariant} is violated: {evidence}; {hint}"))

@@ -2,10 +2,11 @@
 //! platform.
 
 mod by_name;
+mod loss;
 mod sample;
 
 pub use by_name::{FamilyMetric, MetricInfo, general_metrics};
-use sample::{LOST, all_done, counted, facts, leaderless, longest_gap, recovery, share, success_rate, time, violates};
+use sample::{all_done, counted, facts, leaderless, longest_gap, recovery, share, success_rate, time, violates};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use splitbrain_core::node::Nanos;
@@ -97,9 +98,10 @@ pub enum Metric {
     InDoubt {},
     /// The time from the end of the faults until the cluster had recovered. If it stalls, the result is a lower bound.
     Recovery {},
-    /// The number of acknowledged writes that are lost at the end. If the protocol promises to lose none, this is 0 for
-    /// a run that reads everything back and passes all checks.
+    /// The number of acknowledged writes that the cluster has lost. A run continues after a violation to count them.
     DataLoss {},
+    /// The share of the runs that lose at least one acknowledged write.
+    AnyLoss {},
     /// The number of times that the highest term rose after the first election.
     TermBumps {},
     /// The number of times that a different node was elected than before.
@@ -171,10 +173,7 @@ impl Metric {
                 None => Sample::Nothing,
             },
             Metric::Recovery {} => recovery(summary, end),
-            Metric::DataLoss {} => {
-                let is_read_back = summary.ending == Ending::Completed && summary.read_back.is_some();
-                counted(summary, LOST, None).unwrap_or(if is_read_back { Sample::Amount(0) } else { Sample::Nothing })
-            }
+            Metric::DataLoss {} | Metric::AnyLoss {} => self.sample_of_losses(summary, &Default::default()),
             Metric::TermBumps {} => summary.term_bumps.map_or(Sample::Nothing, Sample::Amount),
             Metric::LeaderChanges {} => summary.leader_changes.map_or(Sample::Nothing, Sample::Amount),
             Metric::Messages {} => {
@@ -198,6 +197,7 @@ impl Metric {
             | Metric::AllDone { .. }
             | Metric::Windows { .. }
             | Metric::Flawless {}
+            | Metric::AnyLoss {}
             | Metric::Counted { of: Some(_), .. }
             | Metric::Violations { .. } => Unit::Share,
             Metric::Latency { .. }
@@ -230,6 +230,7 @@ impl Metric {
             Metric::MeanLatency { .. } => "mean latency".to_owned(),
             Metric::Throughput {} => "operations per second".to_owned(),
             Metric::DataLoss {} => "writes lost".to_owned(),
+            Metric::AnyLoss {} => "runs that lose a write".to_owned(),
             Metric::Unavailable { .. } => "longest time without service".to_owned(),
             Metric::Leaderless { .. } => "time without a leader".to_owned(),
             Metric::InDoubt {} => "longest time in doubt".to_owned(),
@@ -330,7 +331,7 @@ impl Metric {
             Metric::OfFamily(family) => family.info().about,
             _ if self.is_about_leaders() => "It needs a protocol with one elected leader, such as raft",
             Metric::InDoubt {} => "It needs sites that vote, as in two-phase-commit",
-            Metric::DataLoss {} => "It needs runs that recover, read their writes back, and have all checks",
+            _ if self.counts_losses() => "It needs a store, or runs that read their writes back and pass all checks",
             Metric::Counted { .. } => "It needs a name that `run` lists under `counted`",
             Metric::Facts { .. } => "It needs a protocol with this fact",
             _ => "It needs clients that are busy while it measures: see `workload.clients` and `workload.operations`",

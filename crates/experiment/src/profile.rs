@@ -252,7 +252,11 @@ impl Profile {
 
     fn run(&self, point: &ProfilePoint, seed: u64) -> Result<ProfiledRun, String> {
         let ready = self.ready(point, seed)?;
-        let finished = ready.measure(seed, false, None);
+        let finished = ready.measure_with(
+            seed,
+            splitbrain_scenario::RunOptions { counts_losses: true, ..Default::default() },
+            None,
+        );
         let is_undecided = matches!(finished.summary.ending, Ending::Undecided(_) | Ending::Unplayable(_));
 
         // A cluster that is too slow is not unsafe. The other gauges show it.

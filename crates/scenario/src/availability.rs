@@ -23,6 +23,6 @@ impl Prepared {
         // The verdict is that of the scenario's own run. A violation here would only cut the measurement short.
         let mut setup = self.setup(seed, false);
         setup.except = Vocabulary::of(self.protocol()).invariants.into_iter().map(str::to_owned).collect();
-        probe(&setup, &|| self.timed_blueprint(), deadline)
+        probe(&setup, &|| self.timed_blueprint(seed), deadline)
     }
 }

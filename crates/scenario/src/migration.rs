@@ -5,9 +5,14 @@
 
 use crate::{Prepared, Scenario, Seed, VerdictKind};
 use splitbrain_core::node::order::Order;
+use splitbrain_core::node::{FormerBehaviour, Revision};
 use splitbrain_engine::erased::AnyOp;
+use splitbrain_engine::faults::declared::Fault;
 use splitbrain_engine::observe::summary::Ending;
 use splitbrain_engine::run::schedule::{Line, ScheduleStep};
+
+/// The releases up to [`Revision::Fourth`], as they name themselves in the `source` of a file that they write.
+const RELEASES: [&str; 4] = ["(b049b61", "(1638fea", "(47a0bbad", "(cb24a9e2"];
 
 /// How well a schedule fits a behaviour, from worst to best.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -31,10 +36,32 @@ impl Scenario {
 impl Prepared {
     /// Selects the behaviour that fits a stored run. With `lenient`, the user asks what the current protocol does.
     pub(crate) fn migrated(self) -> Self {
-        if self.scenario.file.lenient || self.protocol().former_behaviours.is_empty() {
-            return self;
+        match &self.schedule {
+            _ if self.scenario.file.lenient => self,
+            Some(_) if self.protocol().former_behaviours.is_empty() => self,
+            Some(_) => self.with_best_fit(),
+            None => self.with_recorded_digest(),
         }
-        if self.schedule.is_some() { self.with_best_fit() } else { self.with_recorded_digest() }
+    }
+
+    /// Returns how the engine of earlier releases ran this scenario, if that can make a difference.
+    fn former_engine(&self) -> Option<FormerBehaviour> {
+        let file = &self.scenario.file;
+        let difference = if self.protocol().uses_salt {
+            "all seeds place the keys in the same way"
+        } else if file.disk.budget.is_none() && file.faults.iter().any(Fault::damages_named_disks) {
+            "the default of `disk.budget` also spares disks that a fault names"
+        } else {
+            return None;
+        };
+        Some(FormerBehaviour { revision: Revision::Fourth, difference, is_mistake: false })
+    }
+
+    /// Returns whether an earlier release has saved this scenario with a seed, for example as a branch.
+    fn is_saved_by_release(&self) -> bool {
+        let file = &self.scenario.file;
+        let source = file.source.as_deref().unwrap_or_default();
+        file.seed.is_some() && source.contains("written by version") && RELEASES.iter().any(|one| source.contains(one))
     }
 
     /// Selects the behaviour with which the seed of a failure file gives the recorded run.
@@ -45,14 +72,24 @@ impl Prepared {
         }
 
         let (Some(digest), Some(Seed(seed))) = (self.scenario.recorded_digest.clone(), self.scenario.file.seed) else {
+            // A saved branch has no digest, but it names its release.
+            if self.is_saved_by_release() {
+                self.former = self.former_engine();
+            }
             return self;
         };
+
+        // To compare digests, the nodes must be able to start.
+        let of_engine = self.former_engine().filter(|_| self.scenario.needs_programs || !self.protocol().is_external);
+        if of_engine.is_none() && self.protocol().former_behaviours.is_empty() {
+            return self;
+        }
 
         // A failure that a corrected mistake has caused must not come back. Earlier behaviours had that mistake too.
         let is_planted = self.scenario.file.without_bugs().is_some();
         let former = self.protocol().former_behaviours.iter().take_while(|former| is_planted || !former.is_mistake);
 
-        for behaviour in [None].into_iter().chain(former.copied().map(Some)) {
+        for behaviour in [None].into_iter().chain(of_engine.into_iter().chain(former.copied()).map(Some)) {
             self.former = behaviour;
             if self.run_from(seed, false).summary.digest == digest {
                 self.scenario.former = behaviour;
@@ -95,7 +132,11 @@ impl Prepared {
         let difference = self.former?.difference;
         let origin = &self.scenario.origin;
         let protocol = &self.scenario.file.protocol;
-        let runs = if self.schedule.is_some() { "schedule plays" } else { "failure repeats" };
+        let runs = match (&self.schedule, self.scenario.has_former_behaviour()) {
+            (Some(_), _) => "schedule plays",
+            (None, true) => "failure repeats",
+            (None, false) => "saved run repeats",
+        };
         Some(format!("{origin}: this {runs} with `{protocol}` of an earlier release, in which {difference}"))
     }
 }

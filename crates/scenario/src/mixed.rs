@@ -110,8 +110,8 @@ impl Configured for Mixed {
         self.union(|config| config.needs(nodes))
     }
 
-    fn disk_groups(&self, nodes: u32) -> Vec<Need> {
-        self.union(|config| config.disk_groups(nodes))
+    fn disk_groups(&self, nodes: u32, salt: u64) -> Vec<Need> {
+        self.union(|config| config.disk_groups(nodes, salt))
     }
 
     fn unused_options(&self) -> Vec<(&'static str, &'static str)> {

@@ -20,6 +20,10 @@ pub struct RunOptions {
     pub places: bool,
     /// Runs every handler a second time on a copy of its node, unless the scenario is a schedule.
     pub twins: bool,
+    /// Lists the lost writes under [`Summary::counted`](splitbrain_engine::observe::summary::Summary::counted), and
+    /// fills the history. For that, a timed run continues after a violation. Its ending and its digest stay those of
+    /// the violation, and everything else covers the whole run.
+    pub counts_losses: bool,
     /// When a second run checks that the first one was deterministic.
     pub repeat: Repeat,
     /// Receives a line after each step of a server.

@@ -200,7 +200,7 @@ fn panics_before_a_run(file: &ScenarioFile, config: &dyn Configured, network: &N
     let delays = delays(file, network);
     let asked: [(&str, &dyn Fn()); 10] = [
         ("describes its surroundings", &|| _ = config.harness(file.nodes)),
-        ("lists its groups of disks", &|| _ = config.disk_groups(file.nodes)),
+        ("lists its groups of disks", &|| _ = config.disk_groups(file.nodes, 0)),
         ("lists its unused options", &|| _ = config.unused_options()),
         ("describes its final reads", &|| _ = config.final_reads(file.nodes)),
         ("says its liveness bound", &|| _ = config.liveness_bound(file.nodes, &delays)),

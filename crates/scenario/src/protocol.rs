@@ -19,6 +19,7 @@ pub struct ProtocolType {
     pub(crate) bugs: &'static [PlantedBug],
     pub(crate) append: Option<&'static str>,
     pub(crate) former_behaviours: &'static [FormerBehaviour],
+    pub(crate) uses_salt: bool,
     /// See [`Protocol::IS_EXTERNAL`].
     pub is_external: bool,
     pub(crate) safe_only_in_time: bool,
@@ -45,6 +46,7 @@ impl ProtocolType {
                 bugs: N::BUGS,
                 append: N::APPEND,
                 former_behaviours: N::FORMER_BEHAVIOURS,
+                uses_salt: N::USES_SALT,
                 is_external: N::IS_EXTERNAL,
                 safe_only_in_time: N::SAFE_ONLY_IN_TIME,
                 node_options: N::NODE_OPTIONS,
@@ -98,7 +100,7 @@ pub(crate) trait Configured: Any + Send + Sync {
     fn mixed_configuration(&self) -> Option<Value>;
     fn needs(&self, nodes: u32) -> Vec<Need>;
     fn roles(&self, nodes: u32) -> Vec<NodeRole>;
-    fn disk_groups(&self, nodes: u32) -> Vec<Need>;
+    fn disk_groups(&self, nodes: u32, salt: u64) -> Vec<Need>;
     fn unused_options(&self) -> Vec<(&'static str, &'static str)>;
     fn deadlines(&self, nodes: u32) -> Vec<Deadline>;
     fn not_guaranteed(&self) -> Vec<&'static str>;
@@ -170,8 +172,8 @@ impl<N: Protocol<Family: FamilySpec>> Configured for ConfigOf<N> {
         N::needs(&self.0, nodes)
     }
 
-    fn disk_groups(&self, nodes: u32) -> Vec<Need> {
-        N::disk_groups(&self.0, nodes)
+    fn disk_groups(&self, nodes: u32, salt: u64) -> Vec<Need> {
+        N::salted_disk_groups(&self.0, nodes, salt)
     }
 
     fn unused_options(&self) -> Vec<(&'static str, &'static str)> {

@@ -23,6 +23,9 @@ use splitbrain_engine::run::scripted::{Script, play_any, play_to_stall};
 use splitbrain_engine::run::{setup::Setup, timed::run_any};
 use std::rc::Rc;
 
+/// The pause of clients whose links have no latency. They then work about as often as on the default network.
+const THINK_WITHOUT_LATENCY: Nanos = Nanos::from_millis(10);
+
 /// A completed run, with the history in the types of its family.
 pub struct AnyRun {
     /// How the run ended, compared with the expectations of the scenario.
@@ -66,8 +69,9 @@ impl Prepared {
     }
 
     fn run_timed(&self, seed: u64, options: &mut RunOptions, surroundings: &Surroundings) -> AnyOutcome {
-        let mut blueprint = self.timed_blueprint();
-        blueprint.surroundings = surroundings.clone();
+        let mut blueprint = self.timed_blueprint(seed);
+        blueprint.surroundings = Surroundings { salt: blueprint.surroundings.salt, ..surroundings.clone() };
+        blueprint.counts_losses = options.counts_losses;
         blueprint.tells_story = options.story;
         // A run of programs begins again when it finds a yield point, and a sink cannot take anything back.
         if !self.is_external() {
@@ -229,6 +233,11 @@ impl Prepared {
         if harness.abilities.runs_commands && declared.think.max == Nanos::ZERO {
             declared.think.max = self.config.base_timeout() * 2;
         }
+        // Without a limit and without any delay, clients could do all their operations before any time passes.
+        let is_unlimited = declared.operations == WorkloadConfig::default().operations;
+        if is_unlimited && declared.think.max == Nanos::ZERO && self.network.clients.message_max() == Nanos::ZERO {
+            declared.think = THINK_WITHOUT_LATENCY.into();
+        }
         if !harness.has_no_clients {
             return declared;
         }
@@ -243,21 +252,25 @@ impl Prepared {
     }
 
     /// Prepares the protocol for a timed run.
-    pub(crate) fn timed_blueprint(&self) -> Blueprint {
+    pub(crate) fn timed_blueprint(&self, seed: u64) -> Blueprint {
         let mut blueprint = self.scripted_blueprint();
+        if blueprint.revision > Revision::Fourth {
+            blueprint.surroundings.salt = if self.protocol().uses_salt { seed } else { 0 };
+            blueprint.damages_named_disks = self.scenario.file.disk.budget.is_none();
+        }
         blueprint.read_back = self.scenario.file.run.read_back;
         blueprint.cut_off = self.scenario.file.run.cut_off;
         blueprint.harness = self.harness();
         blueprint.script = self.script.clone();
         blueprint.guest_ops = self.guest_ops.clone();
-        blueprint.disk_groups = self.disk_groups();
+        blueprint.disk_groups = self.disk_groups(blueprint.surroundings.salt);
         blueprint
     }
 
     /// Returns the protocol's groups of disks. A budget in the scenario applies to each of them.
-    fn disk_groups(&self) -> Vec<Need> {
+    fn disk_groups(&self, salt: u64) -> Vec<Need> {
         let file = &self.scenario.file;
-        let mut groups = self.config.disk_groups(file.nodes);
+        let mut groups = self.config.disk_groups(file.nodes, salt);
         if let Some(budget) = file.disk.budget {
             for group in &mut groups {
                 group.at_least = (group.nodes.len() as u32).saturating_sub(budget);

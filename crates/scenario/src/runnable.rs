@@ -66,6 +66,8 @@ pub trait Seeded: Send + Sync {
 pub trait Runnable: Seeded {
     /// Runs from `seed` and returns all operations. If `measure` is set, also returns a sample of that measure.
     fn measure(&self, seed: u64, record: bool, measure: Option<(&str, &Arguments)>) -> Finished;
+    /// Does the same, with any options. [`RunOptions::repeat`] has no effect.
+    fn measure_with(&self, seed: u64, options: RunOptions, measure: Option<(&str, &Arguments)>) -> Finished;
     /// Runs from `seed` and returns the steps of the run. If the scenario is a schedule, returns its steps.
     ///
     /// # Errors
@@ -121,7 +123,7 @@ pub trait Runnable: Seeded {
 
 impl Seeded for Prepared {
     fn run(&self, seed: u64, record: bool) -> Finished {
-        self.finished(self.run_from(seed, record))
+        self.finished(self.run_from(seed, record), false)
     }
 
     fn run_twice(&self, seed: u64, record: bool) -> Finished {
@@ -147,7 +149,11 @@ impl Seeded for Prepared {
 
 impl Runnable for Prepared {
     fn measure(&self, seed: u64, record: bool, measure: Option<(&str, &Arguments)>) -> Finished {
-        let AnyRun { verdict, summary, recording, history, observations } = self.run_from(seed, record);
+        self.measure_with(seed, RunOptions::recording(record), measure)
+    }
+
+    fn measure_with(&self, seed: u64, mut options: RunOptions, measure: Option<(&str, &Arguments)>) -> Finished {
+        let AnyRun { verdict, summary, recording, history, observations } = self.run_once(seed, &mut options);
         let operations = history.operations(&summary.clients.unknown_reads);
         let measured = measure.and_then(|(name, arguments)| {
             let place = self.measures().iter().position(|measure| measure.name == name)?;
@@ -220,11 +226,11 @@ impl Runnable for Prepared {
 
         let first = self.run_once(seed, &mut options);
         if !self.needs_second_run(&first, options.repeat) {
-            return self.finished(first);
+            return self.finished(first, options.counts_losses);
         }
 
         let (run, twice) = self.compare(first, self.run_once(seed, &mut options), seed);
-        self.finished(run).with(twice)
+        self.finished(run, options.counts_losses).with(twice)
     }
 
     fn probing_operations(&self) -> &'static [&'static str] {
@@ -254,12 +260,11 @@ impl Runnable for Prepared {
 
 impl Prepared {
     /// Turns the history of a run into text. The family's own code formats the operations, and it may panic.
-    fn finished(&self, run: AnyRun) -> Finished {
+    /// Only a recorded run has that text, unless the caller `wants_history`.
+    fn finished(&self, run: AnyRun, wants_history: bool) -> Finished {
         let AnyRun { mut verdict, mut summary, recording, history, observations } = run;
-        let lines = || match recording {
-            Some(_) => self.named_by_promise(history.json_lines()),
-            None => Vec::new(),
-        };
+        let has_lines = wants_history || recording.is_some();
+        let lines = || if has_lines { self.named_by_promise(history.json_lines()) } else { Vec::new() };
         let history = catch_panic(lines).unwrap_or_else(|panic| {
             summary.ending = outside_of_steps(self.protocol().family, panic, summary.steps, summary.time);
             verdict = Verdict::on(&summary, &self.scenario.file.expect);

@@ -102,6 +102,13 @@ impl<P: Deref<Target: Runnable> + Send + Sync> inner::Runnable for Adapter<P> {
         self.released.measure(seed, record, measure).to_inner()
     }
 
+    fn measure_with(&self, seed: u64, options: RunOptions, measure: Option<(&str, &Arguments)>) -> inner::Finished {
+        match self.released.as_inner() {
+            Some(inner) => inner.measure_with(seed, options, measure),
+            None => self.measure(seed, options.record, measure),
+        }
+    }
+
     fn steps(&self, seed: u64) -> Result<Box<dyn inner::Replay + '_>, String> {
         Ok(Box::new(Adapter::new(self.released.steps(seed)?)))
     }

@@ -9,6 +9,9 @@ use splitbrain_engine::observe::trace::MessageName;
 use splitbrain_engine::run::schedule as inner;
 use std::fmt;
 
+/// The released type has no variant for a salt, so it holds one as a change of settings. A real change is a JSON object.
+const SALT: &str = "salt ";
+
 /// One line of a schedule.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Line<O> {
@@ -101,6 +104,11 @@ impl<O> Line<O> {
     pub(super) fn to_inner<'l, P>(&'l self, convert: impl Fn(&'l O) -> P) -> inner::Line<P> {
         use inner::ScheduleStep as Inner;
 
+        if let ScheduleStep::Configure(_, change) = &self.what
+            && let Some(salt) = change.strip_prefix(SALT).and_then(|salt| salt.parse().ok())
+        {
+            return inner::Line { at: self.at, what: Inner::Salt(salt) };
+        }
         let what = convert_step!(&self.what, ScheduleStep => Inner,
             ScheduleStep::Request(node, request, op) => Inner::Request(*node, *request, convert(op)),
             ScheduleStep::Begin(request, op) => Inner::Begin(*request, convert(op)),
@@ -155,6 +163,7 @@ pub fn parse<F: FamilySpec>(text: &str, nodes: u32) -> Result<Line<F::Op>, Strin
     let what = convert_step!(&what, Inner => ScheduleStep,
         Inner::Request(node, request, op) => ScheduleStep::Request(*node, *request, op.clone()),
         Inner::Begin(request, op) => ScheduleStep::Begin(*request, op.clone()),
+        Inner::Salt(salt) => ScheduleStep::Configure(NodeId::new(0), format!("{SALT}{salt}")),
         Inner::Order(..) => return Err(format!("`{text}` is an order, which only the protocol `servers` takes")),
     );
     Ok(Line { at, what })

@@ -181,6 +181,13 @@ impl<'a, N: Node> Context<'a, N> {
         self.revision
     }
 
+    /// Returns the salt for the hash function that places keys. All nodes of a run have the same one. It is the seed if
+    /// the protocol sets `USES_SALT`, and otherwise 0.
+    #[doc(hidden)]
+    pub fn salt(&self) -> u64 {
+        self.surroundings.map_or(0, |surroundings| surroundings.salt)
+    }
+
     /// Returns the id of this node.
     pub fn id(&self) -> NodeId {
         self.env.id

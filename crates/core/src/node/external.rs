@@ -40,6 +40,8 @@ impl Event {
 pub struct Surroundings {
     /// The sum of all steps of the node's clock, in nanoseconds. A monotonic clock has none of them.
     pub clock_steps: i64,
+    /// See [`Context::salt`](crate::node::Context::salt).
+    pub salt: u64,
     /// A value that all machines of a run share, so that they can be set up together.
     pub shared: Rc<OnceCell<Rc<dyn Any>>>,
     /// Those of all machines.

@@ -165,6 +165,17 @@ pub trait Protocol: Node<Config: Clone + Serialize + DeserializeOwned + Send + S
     #[doc(hidden)]
     const FORMER_BEHAVIOURS: &'static [FormerBehaviour] = &[];
 
+    /// Whether the nodes place keys with the salt of their context, so that each seed has its own placement.
+    #[doc(hidden)]
+    const USES_SALT: bool = false;
+
+    /// Replaces [`Protocol::disk_groups`] if the groups depend on the salt.
+    #[doc(hidden)]
+    fn salted_disk_groups(config: &Self::Config, nodes: u32, salt: u64) -> Vec<Need> {
+        let _ = salt;
+        Self::disk_groups(config, nodes)
+    }
+
     /// Returns the optional parts of the protocol, which `--swarm` and `hunt` combine at random.
     fn features() -> Vec<Feature> {
         Vec::new()

@@ -14,6 +14,8 @@ pub enum Revision {
     Second,
     /// The behaviour of the release 47a0bbad.
     Third,
+    /// The behaviour of the release cb24a9e2.
+    Fourth,
     /// The behaviour of this version.
     Current,
 }

@@ -3,6 +3,7 @@
 use crate::node::{ClientId, Family, NodeId, Stream};
 use crate::spec::history::History;
 use crate::spec::history_check::{Checked, HistoryCheck};
+use crate::spec::losses::WriteTracker;
 use crate::spec::measure::Measure;
 use crate::spec::oracle::Oracle;
 use crate::spec::picture::Illustrator;
@@ -300,6 +301,12 @@ pub trait FamilySpec: Family<Fact: Serialize, Op: Display, Reply: Serialize + Di
     fn counted(history: &History<Self>, config: Option<&Value>) -> Vec<(&'static str, u64)> {
         let _ = (history, config);
         Vec::new()
+    }
+    /// Returns what finds the lost writes of a run. With `None`, the default, only [`Oracle::counted`] can list them.
+    #[doc(hidden)]
+    fn write_tracker(config: Option<&Value>) -> Option<Box<dyn WriteTracker<Self>>> {
+        let _ = config;
+        None
     }
     /// Returns the narrator that adds the family's own lines to the story of a run. By default, it adds none.
     fn narrator(setting: &Setting) -> Box<dyn Narrator<Self>> {

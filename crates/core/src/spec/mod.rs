@@ -13,6 +13,8 @@ pub mod history_check;
 #[doc(hidden)]
 pub mod judged;
 #[doc(hidden)]
+pub mod losses;
+#[doc(hidden)]
 pub mod machines;
 pub mod measure;
 pub mod names;
@@ -21,6 +23,8 @@ pub mod oracle;
 pub mod outline;
 pub mod pattern;
 pub mod picture;
+#[doc(hidden)]
+pub mod salt;
 pub mod scoped;
 pub mod sometimes;
 pub mod story;

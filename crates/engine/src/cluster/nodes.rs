@@ -75,6 +75,8 @@ pub(crate) trait Nodes {
     fn configure(&mut self, id: NodeId, change: &str, cluster: &mut Cluster) -> bool;
     /// Returns how often planted bugs have acted so far.
     fn bugs_acted(&self) -> u64;
+    /// Forgets the effects of a handler that has panicked.
+    fn abandon_step(&mut self);
 
     /// Returns a timer of a node, or `None` if the node has set fewer timers.
     fn timer(&self, id: NodeId, timer: TimerId) -> Option<&dyn Debug>;
@@ -129,6 +131,10 @@ pub(crate) trait AnyOracle {
     fn add_to_story(&mut self, story: &mut Story);
     fn sometimes(&self) -> Sometimes;
     fn counted(&self) -> Vec<(&'static str, u64)>;
+    /// Stops the checks after a violation, on which the memory of the oracle cannot build.
+    fn retire(&mut self);
+    /// Returns `None` unless the run tracks its writes.
+    fn lost_writes(&self) -> Option<splitbrain_core::node::SortedSet<RequestId>>;
     fn suffice(&self, nodes: &[bool]) -> bool;
     fn survivors(&self, nodes: u32, lost: &[bool], draws: &mut Stream) -> Vec<NodeId>;
 }

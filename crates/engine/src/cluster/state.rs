@@ -93,11 +93,15 @@ impl Cluster {
             halted: false,
             headline: String::new(),
         };
+        let mut recording = record.then(Recording::default);
+        if let Some(recording) = &mut recording {
+            recording.salt = surroundings.salt;
+        }
         Cluster {
             immediate,
             slots: choices.into_iter().map(slot).collect(),
             judge,
-            recording: record.then(Recording::default),
+            recording,
             chronicle: None,
             now: Nanos::ZERO,
             steps: 0,

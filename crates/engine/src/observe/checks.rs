@@ -70,6 +70,11 @@ pub struct Violation {
 }
 
 impl Violation {
+    /// Returns whether a run can continue after it: the step is complete, and time advances.
+    pub(crate) fn is_survivable(&self) -> bool {
+        ![GIVEN_UP.name, GENERIC[NO_PANIC].name, GENERIC[TIME_ADVANCES].name].contains(&self.invariant)
+    }
+
     pub(crate) fn ending(&self) -> Ending {
         if self.invariant == GIVEN_UP.name {
             Ending::Undecided(self.evidence.clone())

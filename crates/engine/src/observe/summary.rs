@@ -11,6 +11,10 @@ use splitbrain_core::node::{BugCount, Nanos, NodeId, serialised_as_text};
 use splitbrain_core::spec::sometimes::Sometimes;
 use std::fmt;
 
+/// The name under which a run counts the disks that it has damaged although the default budget was used up.
+#[doc(hidden)]
+pub const BEYOND_BUDGET: &str = "disks damaged beyond the tolerated number";
+
 /// The beginning of the reason for a stall that no protocol could avoid.
 #[doc(hidden)]
 pub const TOO_FEW: &str = "too few nodes";

@@ -74,6 +74,8 @@ pub struct Recording {
     pub bugs_acted: Vec<(usize, u64)>,
     /// The drawings of the family.
     pub picture: Picture,
+    /// The salt of the run.
+    pub(crate) salt: u64,
     /// The health of the nodes as in the picture.
     pub(crate) health: SortedMap<NodeId, Health>,
     /// For each node, the place of its latest state in `views`.

@@ -1,5 +1,6 @@
 //! Faults that destroy synced data, and the budget that limits them.
 
+use crate::observe::summary::BEYOND_BUDGET;
 use crate::run::timed::TimedRun;
 use splitbrain_core::node::{Need, NodeId, below};
 
@@ -36,8 +37,9 @@ impl TimedRun<'_> {
 
     /// Returns whether this disk may lose synced data. If so, it counts against the budget from now on.
     pub fn may_lose(&mut self, fault: usize, node: NodeId) -> bool {
-        let allowed = self.is_within_budget(node);
+        let allowed = self.may_damage(fault, node);
         if allowed {
+            self.beyond_budget += u64::from(!self.is_within_budget(node));
             self.lossy_disks[node.index()] = true;
         } else {
             self.faults[fault].withheld += 1;
@@ -46,8 +48,18 @@ impl TimedRun<'_> {
         allowed
     }
 
+    /// Returns whether this fault may damage this disk.
+    pub fn may_damage(&self, fault: usize, node: NodeId) -> bool {
+        self.is_within_budget(node) || self.damages_named_disks && self.setup.faults[fault].damages_named_disks()
+    }
+
+    /// Returns a line for the report if faults have damaged more disks than the protocol tolerates.
+    pub fn disks_beyond_budget(&self) -> Option<(&'static str, u64)> {
+        (self.beyond_budget > 0).then_some((BEYOND_BUDGET, self.beyond_budget))
+    }
+
     /// Returns whether this disk is damaged already, or one more may be.
-    pub fn is_within_budget(&self, node: NodeId) -> bool {
+    fn is_within_budget(&self, node: NodeId) -> bool {
         self.lossy_disks[node.index()] || self.has_budget_for(node)
     }
 

@@ -18,17 +18,23 @@ pub(super) const PENDING_CHECKED_EVERY: u64 = 1 << 14;
 impl TimedRun<'_> {
     /// Handles all events before `end`. Returns an ending if the run is over.
     pub fn run_until(&mut self, end: Nanos) -> Option<Ending> {
+        if self.counts_losses {
+            return self.run_despite_panics(end, |_| false);
+        }
         self.handle_events(end, |_| false)
     }
 
     /// Does the same, but stops as soon as `enough` returns `true`.
     pub fn run_until_enough(&mut self, end: Nanos, enough: fn(&mut Self) -> bool) -> Option<Ending> {
+        if self.counts_losses {
+            return self.run_despite_panics(end, enough);
+        }
         self.handle_events(end, enough)
     }
 
-    fn handle_events(&mut self, end: Nanos, enough: impl Fn(&mut Self) -> bool) -> Option<Ending> {
+    pub fn handle_events(&mut self, end: Nanos, enough: impl Fn(&mut Self) -> bool) -> Option<Ending> {
         loop {
-            if self.cluster.judge.violation.is_some() {
+            if self.cluster.judge.violation.is_some() && !self.continue_after_violation() {
                 return self.ending_so_far();
             }
             if self.events >= self.next_limit_check

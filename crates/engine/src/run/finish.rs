@@ -38,7 +38,8 @@ impl TimedRun<'_> {
         let idle_changes = self.take_draws();
         let summary = Summary { idle_changes, outside, ..self.summary(ending) };
         let (before, workload_events) = self.before_read_back.take().unzip();
-        let summary = summary.split_at_read_back(before);
+        let mut summary = summary.split_at_read_back(before);
+        self.add_losses(&mut summary);
 
         let mut history = std::mem::take(&mut self.clients.history);
         rank(&mut history, &self.transport.answered);
@@ -80,6 +81,7 @@ impl TimedRun<'_> {
             ..self.cluster.summary(ending, self.nodes.oracle())
         };
         summary.checked.extend(self.transport.liveness.counts());
+        summary.counted.extend(self.disks_beyond_budget());
         self.machines.add_requirements(&mut summary.sometimes, self.setup.run_for);
         summary
     }

@@ -15,6 +15,7 @@ pub mod interrupt;
 pub(crate) mod lasting;
 mod link_faults;
 pub(crate) mod livelock;
+mod losses;
 mod machines;
 pub mod probes;
 pub(crate) mod queue;

@@ -11,6 +11,9 @@ use splitbrain_core::node::{ClientId, Nanos, NodeId, RequestId};
 /// are not repeated: the schedule of a stalled run simply ends after its last line.
 pub fn of_recording(recording: &Recording, nodes: u32) -> Vec<String> {
     let mut lines: Vec<String> = Vec::new();
+    if recording.salt != 0 {
+        lines.push(schedule::Line { at: None, what: ScheduleStep::<String>::Salt(recording.salt) }.to_string());
+    }
     let mut started = 0;
     let mut clock = Nanos::ZERO;
     let (answers, shift) = (Answers::of(recording), shift_of_processes(recording));

@@ -44,7 +44,7 @@ impl TimedRun<'_> {
             let Some(by) = by else { continue };
             let Kind::Crash(crash) = &self.setup.faults[self.plan[*by].fault].kind else { continue };
             if crash.disk == RestartDisk::Empty
-                && !self.is_within_budget(*node)
+                && !self.may_damage(self.plan[*by].fault, *node)
                 && let Some(place) = self.transport.effective.iter().position(|counted| counted == by)
             {
                 self.transport.effective.remove(place);

@@ -26,6 +26,7 @@
 //! | `restart n3` | the node starts from the contents of its disk |
 //! | `cut n1,n2->n3`, `heal n1,n2->n3` | messages on these links cannot be delivered until the links heal |
 //! | `choose n2 4` | determines the next random choice of the node |
+//! | `salt 7` | only as the first line: keys are placed as in a run from this seed; without it, as with seed 0 |
 //! | `read-back` | the digest and the counters of the report end here; the checks go on |
 //!
 //! Any line may begin with a time, such as `@150ms `, to which the simulated time advances. Time never goes backward.
@@ -102,6 +103,8 @@ pub enum ScheduleStep<O> {
     Configure(NodeId, String),
     /// A fault asks something of the machine of a server.
     Order(NodeId, Order),
+    /// Sets the salt with which the nodes place keys.
+    Salt(u64),
 }
 
 impl<O> ScheduleStep<O> {
@@ -161,6 +164,7 @@ impl<O: fmt::Display> fmt::Display for Line<O> {
             ScheduleStep::Choose(node, answer) => write!(f, "choose {node} {answer}"),
             ScheduleStep::BitRot(node, draw) => write!(f, "bit-rot {node} {draw}"),
             ScheduleStep::Order(node, order) => write!(f, "order {node} {order}"),
+            ScheduleStep::Salt(salt) => write!(f, "salt {salt}"),
             ScheduleStep::ReadBack => f.write_str("read-back"),
             ScheduleStep::EmptyDisk(node) => write!(f, "empty-disk {node}"),
             ScheduleStep::Configure(node, change) => write!(f, "configure {node} {change}"),
@@ -233,6 +237,7 @@ pub fn parse_with<O>(text: &str, nodes: u32, parse_op: fn(&str) -> Result<O, Str
         }
         ("choose", [id, answer]) => ScheduleStep::Choose(node(id)?, number(answer, "choice")?),
         ("bit-rot", [id, draw]) => ScheduleStep::BitRot(node(id)?, number(draw, "draw")?),
+        ("salt", [salt]) => ScheduleStep::Salt(number(salt, "salt")?),
         ("read-back", []) => ScheduleStep::ReadBack,
         ("empty-disk", [id]) => ScheduleStep::EmptyDisk(node(id)?),
         ("configure", [id, _, ..]) => ScheduleStep::Configure(node(id)?, change(&rest.trim_start()[id.len()..])?),
@@ -248,7 +253,7 @@ fn unreadable(text: &str) -> String {
          `drop n2->n1 Vote#1`, `request n1 c1#1 …`, `begin c1#1 …`, `answer n1 c1#1`, `fail c1#1`, `give-up c1#1`, \
          `sync n2`, `sync n2 4 lie`, `crash n3`, \
          `crash n3 after-write 1`, `crash n3 keeping 2`, `disarm n3`, `restart n3`, `corrupt n3 5`, \
-         `empty-disk n3`, `configure n3 {{…}}`, `order n3 stop`, \
+         `empty-disk n3`, `configure n3 {{…}}`, `order n3 stop`, `salt 7`, \
          `bit-rot n3 7`, `clock n2 1500ms 200ppm`, `cut n1->n2,n3`, `heal n1->n2,n3`, `choose n2 4` or `read-back`"
     )
 }

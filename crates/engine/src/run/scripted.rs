@@ -38,7 +38,16 @@ pub struct Script<O> {
 impl<O> Script<O> {
     /// Returns the number of choices at the beginning of the schedule. They belong to the start of the nodes.
     pub(in crate::run) fn choices_ahead(&self) -> usize {
-        self.lines.iter().take_while(|line| matches!(line.what, ScheduleStep::Choose(..))).count()
+        let is_ahead = |line: &&Line<O>| matches!(line.what, ScheduleStep::Choose(..) | ScheduleStep::Salt(_));
+        self.lines.iter().take_while(is_ahead).count()
+    }
+
+    /// Returns the salt in the first line, or 0.
+    fn salt(&self) -> u64 {
+        match self.lines.first() {
+            Some(Line { what: ScheduleStep::Salt(salt), .. }) => *salt,
+            Some(_) | None => 0,
+        }
     }
 }
 
@@ -64,10 +73,12 @@ pub fn play_to_stall(script: &Script<AnyOp>, blueprint: Blueprint) -> AnyOutcome
 pub(in crate::run) fn play_with(
     script: &Script<AnyOp>,
     record: bool,
-    Blueprint { family, operations, build, revision, surroundings, .. }: Blueprint,
+    Blueprint { family, operations, build, revision, mut surroundings, .. }: Blueprint,
     play: &mut dyn FnMut(&mut ScriptedRun) -> Result<(), Unplayable>,
 ) -> AnyOutcome {
-    let layout = Layout { nodes: script.nodes, immediate: script.immediate, twins: false };
+    let salt = script.salt();
+    surroundings.salt = salt;
+    let layout = Layout { nodes: script.nodes, immediate: script.immediate, twins: false, salt, counts_losses: false };
     let mut nodes = match catch_panic(|| build(layout)) {
         Ok(nodes) => nodes,
         Err(panic) => return AnyOutcome::of_nothing(family, &*operations, panic, record),
@@ -227,6 +238,9 @@ impl ScriptedRun {
                 self.transport.clocks[node.index()] = clock;
                 self.cluster.clock_put(*node, clock);
             }
+            // The nodes were created with the salt of the first line.
+            ScheduleStep::Salt(salt) if *salt == self.cluster.slots[0].surroundings.salt => {}
+            ScheduleStep::Salt(_) => return Err("only the first line can set the salt".to_owned()),
             ScheduleStep::Spare(node) => self.cluster.disarm_crash(*node),
             ScheduleStep::Restart(node) => self.restart(*node)?,
             ScheduleStep::EmptyDisk(node) => {

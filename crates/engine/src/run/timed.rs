@@ -20,6 +20,7 @@ use crate::run::event_loop::PENDING_CHECKED_EVERY;
 use crate::run::inbox::Inboxes;
 use crate::run::lasting::Lasting;
 use crate::run::livelock::LivelockWatch;
+use crate::run::losses::FirstViolation;
 use crate::run::machines::Machines;
 use crate::run::probes::LastResult;
 use crate::run::setup::Setup;
@@ -84,6 +85,12 @@ pub(crate) struct TimedRun<'s> {
     pub settled_in: Option<(Nanos, Nanos)>,
     /// The groups in which some disks must stay intact.
     pub disk_groups: Vec<Need>,
+    /// Whether a fault that names its nodes damages their disks even beyond the budget, and how often one did.
+    pub damages_named_disks: bool,
+    pub beyond_budget: u64,
+    /// Whether the run counts its lost writes, and the violation after which it has continued for that.
+    pub counts_losses: bool,
+    pub first_violation: Option<FirstViolation>,
     /// Whether clients read back what they have written.
     pub reads_back: bool,
     /// The summary and the length of the history when the read-back began.
@@ -110,7 +117,8 @@ impl<'s> TimedRun<'s> {
         let plan = draws.ahead(&setup.faults);
         let count_of_nodes = setup.nodes as usize;
 
-        let mut nodes = build(Layout { nodes: setup.nodes, immediate, twins: setup.twins });
+        let (salt, counts_losses) = (blueprint.surroundings.salt, blueprint.counts_losses);
+        let mut nodes = build(Layout { nodes: setup.nodes, immediate, twins: setup.twins, salt, counts_losses });
         if on_disks {
             for id in NodeId::all(setup.nodes) {
                 nodes.disk(id).keep_persisted_log();
@@ -158,6 +166,10 @@ impl<'s> TimedRun<'s> {
             survivors: None,
             settled_in: None,
             disk_groups,
+            damages_named_disks: blueprint.damages_named_disks,
+            beyond_budget: 0,
+            counts_losses,
+            first_violation: None,
             reads_back,
             before_read_back: None,
             line_sink: blueprint.line_sink,

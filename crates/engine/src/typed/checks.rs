@@ -3,11 +3,13 @@
 use crate::cluster::nodes::AnyOracle;
 use crate::cluster::state::Cluster;
 use crate::cluster::transport::{Meaning, Transport};
+use crate::erased::Layout;
 use crate::observe::checks::Outgoing;
 use crate::observe::refusals::{Refusal, Refusals};
 use crate::observe::story::Story;
-use splitbrain_core::node::{Digest, NodeId, NotDurable, Outcome, RequestId, Requires, Stream};
+use splitbrain_core::node::{Digest, NodeId, NotDurable, Outcome, RequestId, Requires, SortedSet, Stream};
 use splitbrain_core::spec::family::{FamilySpec, kind};
+use splitbrain_core::spec::losses::WriteTracker;
 use splitbrain_core::spec::oracle::{Backlog, CheckResults, Observed, Oracle};
 use splitbrain_core::spec::picture::{Illustrator, Picture};
 use splitbrain_core::spec::sometimes::Sometimes;
@@ -21,22 +23,41 @@ pub(super) struct Checks<F: FamilySpec> {
     narrator: Option<Box<dyn Narrator<F>>>,
     /// `None` unless the run is also recorded.
     illustrator: Option<Box<dyn Illustrator<F>>>,
+    /// `None` unless the run counts its lost writes.
+    tracker: Option<Box<dyn WriteTracker<F>>>,
+    /// Whether only the tracker sees events. The oracle then demands nothing more.
+    is_retired: bool,
     /// The last fact that a message required, with its emitter. The next message usually requires the same one.
     last_required: Option<(F::Fact, Option<NodeId>)>,
     refusals: Refusals,
 }
 
 impl<F: FamilySpec> Checks<F> {
-    pub fn new(nodes: u32, config: Option<serde_json::Value>) -> Self {
-        let mut oracle = F::Oracle::new(nodes);
+    pub fn new(layout: Layout, config: Option<serde_json::Value>) -> Self {
+        let mut oracle = F::Oracle::new(layout.nodes);
         if let Some(config) = &config {
             oracle.configured(config);
         }
-        Checks { oracle, narrator: None, illustrator: None, last_required: None, refusals: Refusals::default() }
+        let tracker = if layout.counts_losses { F::write_tracker(config.as_ref()) } else { None };
+        Checks {
+            oracle,
+            narrator: None,
+            illustrator: None,
+            tracker,
+            is_retired: false,
+            last_required: None,
+            refusals: Refusals::default(),
+        }
     }
 
     #[inline(always)]
     pub fn observe(&mut self, id: NodeId, seen: &Observed<F>, cluster: &mut Cluster) {
+        if let Some(tracker) = &mut self.tracker {
+            tracker.observe(seen);
+            if self.is_retired {
+                return;
+            }
+        }
         if F::READS_TIME {
             let time = cluster.time_at(id);
             cluster.judge.results.set_time(time);
@@ -206,11 +227,11 @@ fn pass_on<F: FamilySpec>(id: NodeId, fact: &F::Fact, cluster: &mut Cluster, tra
 
 impl<F: FamilySpec> AnyOracle for Checks<F> {
     fn is_quiescent(&self, survivors: &[bool]) -> Result<(), String> {
-        self.oracle.is_quiescent(survivors)
+        if self.is_retired { Ok(()) } else { self.oracle.is_quiescent(survivors) }
     }
 
     fn is_at_rest(&self, survivors: &[bool]) -> bool {
-        self.oracle.is_at_rest(survivors)
+        self.is_retired || self.oracle.is_at_rest(survivors)
     }
 
     fn at_end(&mut self, survivors: &[bool], results: &mut CheckResults) {
@@ -259,6 +280,15 @@ impl<F: FamilySpec> AnyOracle for Checks<F> {
 
     fn counted(&self) -> Vec<(&'static str, u64)> {
         self.oracle.counted()
+    }
+
+    fn retire(&mut self) {
+        // Without a tracker, the oracle itself may have to count the lost writes.
+        self.is_retired = self.tracker.is_some();
+    }
+
+    fn lost_writes(&self) -> Option<SortedSet<RequestId>> {
+        self.tracker.as_ref().map(|tracker| tracker.lost())
     }
 
     fn suffice(&self, nodes: &[bool]) -> bool {

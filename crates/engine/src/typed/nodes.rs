@@ -45,8 +45,9 @@ pub(super) struct Member<N: Node> {
 }
 
 impl<N: Node<Family: FamilySpec>> Typed<N> {
-    pub fn new(settings: Settings<N>, ledger: Rc<Ledger<N::Family>>, layout: Layout) -> Self {
-        let checks = Checks::new(layout.nodes, settings.described());
+    pub fn new(mut settings: Settings<N>, ledger: Rc<Ledger<N::Family>>, layout: Layout) -> Self {
+        settings.salt = layout.salt;
+        let checks = Checks::new(layout, settings.described());
         let mut members = Vec::new();
         for id in NodeId::all(layout.nodes) {
             let (config, disk) = (settings.first(id), Disk::new(layout.immediate));
@@ -107,6 +108,10 @@ impl<N: Node<Family: FamilySpec>> Nodes for Typed<N> {
         member.config = config;
         cluster.configured(id, change);
         true
+    }
+
+    fn abandon_step(&mut self) {
+        self.effects.clear();
     }
 
     fn bugs_acted(&self) -> u64 {

@@ -2,12 +2,15 @@
 
 use crate::erased::Variants;
 use splitbrain_core::node::{Node, NodeId};
+use splitbrain_core::spec::salt::add_salt;
 use std::sync::Arc;
 
 pub(crate) struct Settings<N: Node> {
     pub configs: Vec<N::Config>,
     /// `None` if all nodes always have the first configuration.
     pub variants: Option<Arc<Variants>>,
+    /// The salt of the run.
+    pub salt: u64,
     /// Returns how often the planted bugs of a configuration have acted.
     pub count_bugs: fn(&N::Config) -> u64,
 }
@@ -26,10 +29,12 @@ impl<N: Node> Settings<N> {
 
     /// Returns the configuration for the oracle.
     pub fn described(&self) -> Option<serde_json::Value> {
-        match &self.variants {
-            Some(variants) => variants.described.clone(),
-            None => N::configuration(&self.configs[0]),
-        }
+        let mut config = match &self.variants {
+            Some(variants) => variants.described.clone()?,
+            None => N::configuration(&self.configs[0])?,
+        };
+        add_salt(&mut config, self.salt);
+        Some(config)
     }
 
     #[cold]

@@ -65,6 +65,10 @@ impl<N: Node<Family: FamilySpec>> Typed<N> {
             disk_is_full: self.members[id.index()].disk.is_full,
             shadow: None,
         });
+        // The twin needs the salt, but it must not share the processes of a machine.
+        if self.settings.salt != 0 {
+            cx = cx.within(&cluster.slots[id.index()].surroundings);
+        }
         twins.nodes[id.index()] = input.handle(twin, &mut cx);
 
         for place in 0..self.effects.len().max(effects.len()) {

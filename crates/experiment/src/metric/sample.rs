@@ -9,16 +9,11 @@ use splitbrain_engine::observe::service::{Answer, Measurement, Service};
 use splitbrain_engine::observe::summary::{Ending, Summary};
 use splitbrain_scenario::{Finished, Runnable, ScenarioFile};
 
-/// The name under which the report of a run counts lost writes.
-pub(super) const LOST: &str = "acknowledged writes lost";
-
 impl Metric {
     /// Returns the sample of a run of this scenario. Metrics that cover a period ignore the time before `from`.
     pub fn sample_from(&self, run: &Finished, scenario: &ScenarioFile, from: Nanos) -> Sample {
-        // Without all checks, a run that passes may still have lost writes.
-        let is_checked = scenario.expect.except.is_empty() && scenario.expect.holds.iter().any(|name| name == "all");
-        if *self == (Metric::DataLoss {}) && !is_checked {
-            return counted(&run.summary, LOST, None).unwrap_or(Sample::Nothing);
+        if self.counts_losses() {
+            return self.sample_of_losses(&run.summary, &scenario.expect);
         }
         self.sample_between(run, from, scenario.run.length)
     }

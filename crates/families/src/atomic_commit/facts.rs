@@ -12,6 +12,7 @@ use splitbrain_core::node::{Family, NodeId, RequestId, Stream, debug_is_display,
 use splitbrain_core::spec::family::{Doubt, FactRoles, FactShape, FamilySpec, Invariant, Leadership, facts};
 use splitbrain_core::spec::field::field_values;
 use splitbrain_core::spec::history_check::HistoryCheck;
+use splitbrain_core::spec::losses::WriteTracker;
 use splitbrain_core::spec::picture::Illustrator;
 use splitbrain_core::spec::story::{Narrator, Setting};
 use std::fmt;
@@ -187,6 +188,10 @@ impl FamilySpec for AtomicCommit {
 
     type Oracle = CommitOracle;
     type Generator = Transactions;
+
+    fn write_tracker(_: Option<&serde_json::Value>) -> Option<Box<dyn WriteTracker<Self>>> {
+        Some(Box::new(super::losses::Sites::default()))
+    }
 
     fn fact_kind(fact: &CommitFact) -> usize {
         fact.kind()

@@ -30,6 +30,8 @@ mod facts;
 mod group_logs;
 mod invariants;
 mod load;
+#[doc(hidden)]
+pub mod losses;
 mod model;
 mod oracle;
 mod picture;

@@ -7,6 +7,7 @@ use crate::quorum_core::majority_and_rest;
 use serde::Serialize;
 use splitbrain_core::node::{Family, NodeId, RequestId, Stream};
 use splitbrain_core::spec::family::{FactRoles, FactShape, FamilySpec, Invariant, Leadership, facts, invariant};
+use splitbrain_core::spec::losses::WriteTracker;
 use splitbrain_core::spec::measure::Measure;
 use splitbrain_core::spec::picture::Illustrator;
 use splitbrain_core::spec::story::{Narrator, Setting};
@@ -157,6 +158,10 @@ impl FamilySpec for Consensus {
 
     type Oracle = ConsensusOracle;
     type Generator = Proposals;
+
+    fn write_tracker(_: Option<&serde_json::Value>) -> Option<Box<dyn WriteTracker<Self>>> {
+        Some(Box::new(super::losses::Choices::default()))
+    }
 
     fn fact_kind(fact: &ConsensusFact) -> usize {
         fact.kind()

@@ -18,6 +18,7 @@ mod decree;
 mod deprecated;
 mod facts;
 mod load;
+mod losses;
 mod oracle;
 mod picture;
 mod story;

@@ -11,6 +11,7 @@ use splitbrain_core::node::{Family, NodeId, RequestId, Stream, debug_is_display,
 use splitbrain_core::spec::family::{FactRoles, FactShape, FamilySpec, Invariant, Leadership, Obligation, facts};
 use splitbrain_core::spec::field::field_values;
 use splitbrain_core::spec::history_check::HistoryCheck;
+use splitbrain_core::spec::losses::WriteTracker;
 use splitbrain_core::spec::measure::Measure;
 use splitbrain_core::spec::picture::Illustrator;
 use splitbrain_core::spec::story::{Narrator, Setting};
@@ -295,6 +296,10 @@ impl FamilySpec for ReplicatedLog {
 
     type Oracle = LogOracle;
     type Generator = Load;
+
+    fn write_tracker(_: Option<&serde_json::Value>) -> Option<Box<dyn WriteTracker<Self>>> {
+        Some(Box::new(super::losses::Branches::default()))
+    }
 
     fn fact_kind(fact: &LogFact) -> usize {
         fact.kind()

@@ -28,6 +28,7 @@ mod failover;
 mod in_sync;
 mod invariants;
 mod logs;
+mod losses;
 mod members;
 mod oracle;
 mod picture;

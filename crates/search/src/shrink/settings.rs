@@ -5,7 +5,8 @@ use rayon::prelude::*;
 use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::{Nanos, Span};
 use splitbrain_engine::config::{DiskConfig, NetworkConfig};
-use splitbrain_engine::faults::declared::{Crash, Kind, RestartDisk};
+use splitbrain_engine::faults::declared::{Crash, Fault, Kind, RestartDisk};
+use splitbrain_engine::observe::summary::BEYOND_BUDGET;
 use splitbrain_scenario::{Runnable, ScenarioFile, Seed};
 use std::sync::atomic::{AtomicBool, Ordering};
 
@@ -127,9 +128,21 @@ fn fails(load: &Load, file: &ScenarioFile, before: &Failure, (others, needs_bugs
     let ready = load(file)?;
     let run = |seed| {
         let found = Failure::of(file, seed, ready.as_ref());
-        found.filter(|found| found.reason == before.reason && !(needs_bugs && fails_without_bugs(load, found)))
+        found
+            .filter(|found| found.reason == before.reason && !(needs_bugs && fails_without_bugs(load, found)))
+            .filter(|found| !exceeds_disk_budget(load, found) || exceeds_disk_budget(load, before))
     };
     run(before.seed()).or_else(|| (0..others).into_par_iter().find_map_first(run))
+}
+
+/// Returns whether the run damages more disks than the protocol tolerates, which makes any protocol fail. With fewer
+/// nodes, or with fixed targets instead of random ones, a simpler scenario can do so although the original did not.
+fn exceeds_disk_budget(load: &Load, failure: &Failure) -> bool {
+    if !failure.file.faults.iter().any(Fault::damages_named_disks) {
+        return false;
+    }
+    let summary = load(&failure.file).map(|ready| ready.run(failure.seed(), false).summary);
+    summary.is_some_and(|summary| summary.counted.iter().any(|(name, _)| *name == BEYOND_BUDGET))
 }
 
 /// Returns whether the run fails for the same reason without its planted bugs.
@@ -233,7 +246,8 @@ fn fewer_faults(failure: &Failure) -> Vec<ScenarioFile> {
 
 fn fewer_operations(failure: &Failure) -> Vec<ScenarioFile> {
     let now = failure.file.workload.operations;
-    let fewer = [0, 1, 2, 3, 5, 10, 20, now / 2].into_iter().filter(|fewer| *fewer < now);
+    // Each operation takes a step, so a higher limit changes nothing.
+    let fewer = [0, 1, 2, 3, 5, 10, 20, now.min(failure.steps) / 2].into_iter().filter(|fewer| *fewer < now);
     variants(failure, fewer, |file, operations| file.workload.operations = operations)
 }
 

@@ -42,6 +42,16 @@ impl Fault {
         Fault { name: None, timing: Timing::default(), target, kind }
     }
 
+    /// Returns whether the fault destroys synced data on nodes that it names: as a list, as a zone or with `all`.
+    #[doc(hidden)]
+    pub fn damages_named_disks(&self) -> bool {
+        let damages = match &self.kind {
+            Kind::Crash(crash) => crash.disk == super::RestartDisk::Empty,
+            kind => matches!(kind, Kind::DiskLie(_) | Kind::DiskCorrupt(_) | Kind::BitRot(_) | Kind::Damage(_)),
+        };
+        damages && matches!(self.target, Some(Target::Node(_) | Target::Nodes(_) | Target::All))
+    }
+
     /// Sets [`Timing::at`].
     pub fn at(mut self, time: impl Into<Span>) -> Self {
         self.timing.at = Some(time.into());

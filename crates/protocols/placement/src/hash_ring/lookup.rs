@@ -4,7 +4,7 @@
 
 use crate::families::placement::{Answer, Rules, Said, Scheme};
 use crate::hash_ring::{Bug, Config, HashRing, mistakes, surveys};
-use crate::parts::placement::{Member, Placed};
+use crate::parts::placement::{Member, Placed, Salt};
 use splitbrain_core::node::{Context, NodeId, Outcome, RequestId};
 use splitbrain_families::store::Key;
 
@@ -43,7 +43,7 @@ impl HashRing {
     fn placed(&mut self, cx: &Context<Self>) -> &Placed {
         if self.placed.is_none() {
             let members: Vec<Member> = self.members(cx).map(|node| cx.config().member(node)).collect();
-            self.placed = Some(placed(members, cx.config()));
+            self.placed = Some(placed(members, cx.config(), Salt::of(cx.salt())));
         }
         self.placed.as_ref().expect("made just now")
     }
@@ -71,15 +71,15 @@ impl HashRing {
 }
 
 /// Computes the placement for the given members.
-fn placed(members: Vec<Member>, config: &Config) -> Placed {
+fn placed(members: Vec<Member>, config: &Config, salt: Salt) -> Placed {
     let modulo =
         config.bugs.makes_if(Bug::ModuloBehindRing, || config.placement != Scheme::Modulo).then_some(Scheme::Modulo);
     let rules = Rules { scheme: modulo.unwrap_or(config.placement), ..config.rules() };
     if config.bugs.is_empty() {
-        return Placed::of(&rules, members);
+        return Placed::salted(&rules, members, salt);
     }
     // The members join one by one, because some planted bugs act at a join. Without bugs, the result is the same.
-    let mut placed = Placed::of(&rules, []);
+    let mut placed = Placed::salted(&rules, [], salt);
     members.into_iter().for_each(|member| join(&mut placed, member, config));
     placed
 }

@@ -117,6 +117,7 @@ impl Protocol for HashRing {
     const SOURCE: &'static str =
         "Karger et al. 1997, sections 3 and 4; DeCandia et al. 2007 (Dynamo), sections 4.2, 4.3 and 4.8.1";
     const BUGS: &'static [PlantedBug] = bugs::BUGS;
+    const USES_SALT: bool = true;
     const NODE_OPTIONS: Option<&'static [&'static str]> = Some(&["bugs"]);
     const SIZES: &'static [u32] = &[5, 4, 7];
     const FEATURE_SIGNS: &'static [(&'static str, &'static [&'static str])] = features::SIGNS;

@@ -1,7 +1,7 @@
 //! The configuration of the hash table.
 
 use crate::hash_table::Bug;
-use crate::parts::placement::{Member, Ring};
+use crate::parts::placement::{Member, Ring, Salt};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use splitbrain_core::node::{Bugs, Nanos, NodeId, SortedSet, Span};
@@ -100,10 +100,10 @@ impl Config {
     }
 
     /// Returns the ring of the given members.
-    pub(super) fn ring(&self, members: &SortedSet<NodeId>) -> Ring {
+    pub(super) fn ring(&self, members: &SortedSet<NodeId>, salt: u64) -> Ring {
         let zone_of = |node: &NodeId| self.zones.iter().position(|zone| zone.contains(node)).map_or(0, |zone| zone + 1);
         let member = |node: &NodeId| Member { node: *node, weight: 1, zone: zone_of(node) as u32 };
-        Ring::of(members.iter().map(member), self.virtual_nodes, u64::BITS)
+        Ring::salted(members.iter().map(member), self.virtual_nodes, u64::BITS, Salt::of(salt))
     }
 
     /// Checks the configuration for a cluster of `nodes` nodes.

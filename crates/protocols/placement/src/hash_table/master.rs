@@ -16,9 +16,9 @@ use std::sync::Arc;
 
 impl RingView {
     /// Returns the ring at the start.
-    pub(super) fn first(config: &Config, nodes: u32) -> Self {
+    pub(super) fn first(config: &Config, nodes: u32, salt: u64) -> Self {
         let members = config.first_members(nodes);
-        let ring = config.ring(&members);
+        let ring = config.ring(&members, salt);
         let owners = |partition: u32| ring.preference_list(u64::from(partition), config.copies);
         let placements = (0..config.partitions).map(|p| Placement { owners: owners(p), next: Vec::new() });
         let table = Table::new(placements.collect());
@@ -26,8 +26,8 @@ impl RingView {
     }
 
     /// Returns the next version on the way to the given members. If no partition moves, the change is complete at once.
-    fn towards(&self, target: SortedSet<NodeId>, config: &Config) -> Self {
-        let ring = config.ring(&target);
+    fn towards(&self, target: SortedSet<NodeId>, config: &Config, salt: u64) -> Self {
+        let ring = config.ring(&target, salt);
         let placement = |(partition, placement): (Partition, &Placement)| {
             let owners = placement.owners.clone();
             let next = ring.preference_list(u64::from(partition.0), config.copies);
@@ -71,12 +71,12 @@ impl HashTable {
         let target = self.target(cx);
         let view = self.view.clone();
         match &view.joining {
-            None if target != view.members => self.decide(view.towards(target, cx.config()), cx),
+            None if target != view.members => self.decide(view.towards(target, cx.config(), cx.salt()), cx),
             None => {}
             Some(joining) if view.all_gained(&self.complete) => self.decide(view.arrived(joining.clone()), cx),
             // Waiting for a crashed node could take forever. If it returns, it joins again later.
             Some(joining) if target != *joining && joining.iter().any(|node| self.dead.contains(node)) => {
-                self.decide(view.towards(target, cx.config()), cx);
+                self.decide(view.towards(target, cx.config(), cx.salt()), cx);
             }
             Some(_) => {}
         }

@@ -26,7 +26,7 @@ impl Node for HashTable {
         cx.fact(StoreFact::Configured { copies, reads, writes, master });
         cx.write(Change::Start { generation: cx.stable().generation + 1 });
         let view = cx.stable().view.clone().unwrap_or_else(|| {
-            let first = Arc::new(RingView::first(cx.config(), cx.nodes()));
+            let first = Arc::new(RingView::first(cx.config(), cx.nodes(), cx.salt()));
             cx.write(Change::Adopt(first.clone()));
             first
         });
@@ -198,6 +198,7 @@ impl Protocol for HashTable {
         difference: "a read counts the write-backs of its earlier attempts",
         is_mistake: true,
     }];
+    const USES_SALT: bool = true;
     const NODE_OPTIONS: Option<&'static [&'static str]> = Some(&["bugs"]);
     const SIZES: &'static [u32] = &[5, 4, 3, 7];
     const FEATURE_SIGNS: &'static [(&'static str, &'static [&'static str])] = features::SIGNS;

@@ -121,6 +121,7 @@ impl Protocol for Dynamo {
         difference: "`suspects-leave-ring` affects only writes",
         is_mistake: false,
     }];
+    const USES_SALT: bool = true;
     const NODE_OPTIONS: Option<&'static [&'static str]> = Some(&["anti_entropy", "bugs", "timeout"]);
     const SIZES: &'static [u32] = &[5, 4, 3, 7];
     const NOT_EXPLORED: Option<&'static str> = Some("every version has a timestamp, and the search has no clocks");
@@ -200,7 +201,11 @@ impl Protocol for Dynamo {
     }
 
     fn disk_groups(config: &Config, nodes: u32) -> Vec<Need> {
-        limits::disk_groups(config, nodes)
+        limits::disk_groups(config, nodes, 0)
+    }
+
+    fn salted_disk_groups(config: &Config, nodes: u32, salt: u64) -> Vec<Need> {
+        limits::disk_groups(config, nodes, salt)
     }
 
     fn deadlines(config: &Config, _: u32) -> Vec<Deadline> {

@@ -75,7 +75,7 @@ fn hand_over(config: &Config, delays: &Delays) -> Nanos {
 }
 
 /// Returns the sets of replicas. Each keeps a majority of its disks, and one disk of every write quorum.
-pub fn disk_groups(config: &Config, nodes: u32) -> Vec<Need> {
+pub fn disk_groups(config: &Config, nodes: u32, salt: u64) -> Vec<Need> {
     let writes = if config.versioning == Versioning::Paxos { majority(config.copies) } else { config.writes };
     let may_fail = (writes - 1).min(config.copies - majority(config.copies));
 
@@ -85,7 +85,7 @@ pub fn disk_groups(config: &Config, nodes: u32) -> Vec<Need> {
         return vec![Need::of("replicas", members, nodes - config.proxies - may_fail)];
     }
 
-    let ring = ring_of(&config.first_members(nodes));
+    let ring = ring_of(&config.first_members(nodes), salt);
     let mut groups = BTreeSet::new();
     for point in ring.points() {
         let replicas: BTreeSet<NodeId> = ring.walk_from(point.token).take(config.copies as usize).collect();

@@ -15,7 +15,7 @@ use super::state::{Change, Disk, Message, Siblings, Timer};
 use super::{Bug, Config, Dynamo};
 use splitbrain_core::node::{Context, NodeId};
 use splitbrain_families::store::Key;
-use splitbrain_placement::parts::placement::{Member, Ring};
+use splitbrain_placement::parts::placement::{Member, Ring, Salt};
 use std::cell::RefCell;
 use std::sync::Arc;
 
@@ -65,21 +65,26 @@ fn toggled(members: &[NodeId], node: NodeId) -> Vec<NodeId> {
 /// The number of rings that are kept for other nodes.
 const RINGS_KEPT: usize = 4;
 
+/// A ring with its members and its salt.
+type KeptRing = (Vec<NodeId>, u64, Arc<Ring>);
+
 thread_local! {
-    /// The latest rings with their members. All nodes need the same ones, and 10,000 copies would take 13 GB.
-    static RINGS: RefCell<Vec<(Vec<NodeId>, Arc<Ring>)>> = const { RefCell::new(Vec::new()) };
+    /// The latest rings. All nodes need the same ones, and 10,000 copies would take 13 GB.
+    static RINGS: RefCell<Vec<KeptRing>> = const { RefCell::new(Vec::new()) };
 }
 
-/// Returns the ring of these members. It depends on nothing else.
-pub fn ring_of(members: &[NodeId]) -> Arc<Ring> {
+/// Returns the ring of these members with this salt. It depends on nothing else.
+pub fn ring_of(members: &[NodeId], salt: u64) -> Arc<Ring> {
     RINGS.with_borrow_mut(|rings| {
-        if let Some((_, ring)) = rings.iter().find(|(others, _)| others == members) {
+        if let Some((.., ring)) = rings.iter().find(|(others, other_salt, _)| *other_salt == salt && others == members)
+        {
             return ring.clone();
         }
 
-        let ring = Arc::new(Ring::of(members.iter().copied().map(Member::plain), VIRTUAL_NODES, 64));
+        let ring =
+            Arc::new(Ring::salted(members.iter().copied().map(Member::plain), VIRTUAL_NODES, 64, Salt::of(salt)));
         rings.truncate(RINGS_KEPT - 1);
-        rings.insert(0, (members.to_vec(), ring.clone()));
+        rings.insert(0, (members.to_vec(), salt, ring.clone()));
         ring
     })
 }
@@ -108,8 +113,8 @@ impl Disk {
     }
 
     /// Returns the ring before the latest change, if there was one.
-    pub fn previous_ring(&self) -> Option<Arc<Ring>> {
-        self.epoch.as_ref().map(|epoch| ring_of(&epoch.previous_members()))
+    pub fn previous_ring(&self, salt: u64) -> Option<Arc<Ring>> {
+        self.epoch.as_ref().map(|epoch| ring_of(&epoch.previous_members(), salt))
     }
 
     /// Returns the takers that have not confirmed the ranges of the node with this disk.
@@ -171,9 +176,9 @@ impl Dynamo {
     /// Switches to a later ring.
     pub(super) fn adopt(&mut self, epoch: Epoch, cx: &mut Context<Self>) {
         assert!(epoch.number > cx.stable().epoch_number(), "{} returns to the ring {}", cx.id(), epoch.number);
-        self.ring = ring_of(&epoch.members);
+        self.ring = ring_of(&epoch.members, cx.salt());
         cx.write(Change::Adopt(epoch));
-        self.previous_ring = cx.stable().previous_ring();
+        self.previous_ring = cx.stable().previous_ring(cx.salt());
         self.done_givers.clear();
 
         self.restart_operations(cx);

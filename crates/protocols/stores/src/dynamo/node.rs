@@ -32,8 +32,8 @@ impl Node for Dynamo {
         let Disk { copies, issued, .. } = disk;
         let forgets = !issued.is_empty() && config.bugs.makes(Bug::CounterNotDurable);
         Dynamo {
-            ring: ring_of(&disk.members(config, cx.nodes())),
-            previous_ring: disk.previous_ring(),
+            ring: ring_of(&disk.members(config, cx.nodes()), cx.salt()),
+            previous_ring: disk.previous_ring(cx.salt()),
             done_givers: SortedSet::new(),
             open: SortedMap::new(),
             transactions: Waiting::default(),

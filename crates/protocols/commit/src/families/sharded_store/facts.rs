@@ -8,6 +8,7 @@ use serde::Serialize;
 use splitbrain_core::node::{Family, NodeId, RequestId, Stream};
 use splitbrain_core::spec::family::{FactRoles, FactShape, FamilySpec, Invariant, Leadership, facts};
 use splitbrain_core::spec::history_check::HistoryCheck;
+use splitbrain_core::spec::losses::WriteTracker;
 use splitbrain_core::spec::measure::Measure;
 use splitbrain_core::spec::story::{Narrator, Remarks, Setting};
 use splitbrain_families::atomic_commit::strict_serializable::STRICT_SERIALIZABLE;
@@ -214,6 +215,10 @@ impl FamilySpec for ShardedStore {
     const MEASURES: &'static [Measure<Self>] = MEASURES;
     type Oracle = ShardOracle;
     type Generator = Clients;
+
+    fn write_tracker(_: Option<&serde_json::Value>) -> Option<Box<dyn WriteTracker<Self>>> {
+        Some(Box::new(splitbrain_families::atomic_commit::losses::Appends::default()))
+    }
 
     fn fact_kind(fact: &ShardFact) -> usize {
         fact.kind()

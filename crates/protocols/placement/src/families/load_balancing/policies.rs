@@ -31,7 +31,7 @@ impl Policies {
         let mut points = SortedMap::new();
         if policy == Policy::BoundedHashing {
             for backend in backends {
-                points.insert(backend, (0..RING_POINTS).map(|number| point_position(backend, number)).collect());
+                points.insert(backend, (0..RING_POINTS).map(|number| point_position(backend, number, 0)).collect());
             }
         }
         Policies { node, policy, points, idle: VecDeque::new(), turns: Vec::new(), start: 0 }

@@ -15,6 +15,7 @@ pub(crate) struct Traits {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(crate) struct ExpectedOwners {
     rules: Rules,
+    salt: u64,
     traits: Vec<Traits>,
     /// The positions of each node's points. Only for schemes with a ring.
     points: Vec<Vec<u64>>,
@@ -27,30 +28,36 @@ pub(crate) struct ExpectedOwners {
 /// A cache starts again when it has this many names of nodes.
 const CACHED_MAX: usize = 1 << 22;
 
-/// FNV-1a, followed by the final step of SplitMix64.
-fn digest(bytes: impl IntoIterator<Item = u8>) -> u64 {
+/// FNV-1a, followed by the salt and the final step of SplitMix64.
+fn digest(bytes: impl IntoIterator<Item = u8>, salt: u64) -> u64 {
     let mut word: u64 = 14_695_981_039_346_656_037;
     for byte in bytes {
         word ^= u64::from(byte);
         word = word.wrapping_mul(1_099_511_628_211);
     }
-    mix(word)
+    mix(word ^ mix(salt))
 }
 
 /// Returns the position of a key on a ring with 64 bits.
 pub(crate) fn key_position(key: u32) -> u64 {
-    digest(u64::from(key).to_le_bytes())
+    digest(key_bytes(key), 0)
 }
 
 /// Returns the position of one of a node's points on a ring with 64 bits.
-pub(crate) fn point_position(node: NodeId, number: u32) -> u64 {
-    digest(format!("{node}#{number}").into_bytes())
+pub(crate) fn point_position(node: NodeId, number: u32, salt: u64) -> u64 {
+    digest(format!("{node}#{number}").into_bytes(), salt)
 }
 
 impl ExpectedOwners {
-    pub fn new(rules: Rules, traits: Vec<Traits>) -> Self {
-        let mut expected =
-            ExpectedOwners { rules, traits, points: Vec::new(), orders: Cached::default(), bounded: Cached::default() };
+    pub fn new(rules: Rules, traits: Vec<Traits>, salt: u64) -> Self {
+        let mut expected = ExpectedOwners {
+            rules,
+            salt,
+            traits,
+            points: Vec::new(),
+            orders: Cached::default(),
+            bounded: Cached::default(),
+        };
         if let Scheme::Ring | Scheme::BoundedLoad = rules.scheme {
             expected.points = NodeId::all(expected.traits.len() as u32).map(|node| expected.points_of(node)).collect();
         }
@@ -65,9 +72,14 @@ impl ExpectedOwners {
         self.traits[node.index()]
     }
 
+    /// Returns the position of one of a node's points in this cluster, on a ring with 64 bits.
+    pub fn point_position(&self, node: NodeId, number: u32) -> u64 {
+        point_position(node, number, self.salt)
+    }
+
     fn points_of(&self, node: NodeId) -> Vec<u64> {
         let count = self.rules.virtual_nodes.saturating_mul(self.of(node).weight);
-        (0..count).map(|number| point_position(node, number) >> (64 - self.rules.hash_bits)).collect()
+        (0..count).map(|number| self.point_position(node, number) >> (64 - self.rules.hash_bits)).collect()
     }
 
     /// Returns the owner of a key. `members` must be in ascending order, and not empty.
@@ -123,7 +135,8 @@ impl ExpectedOwners {
     /// Returns the complement of the highest hash of the key with one of the node's sites. A node has as many sites as
     /// its weight.
     fn rank(&self, node: NodeId, key: u32) -> u64 {
-        let site = |number: u32| digest(format!("{node}#{number}#").into_bytes().into_iter().chain(key_bytes(key)));
+        let label = |number: u32| format!("{node}#{number}#").into_bytes().into_iter().chain(key_bytes(key));
+        let site = |number: u32| digest(label(number), self.salt);
         (0..self.of(node).weight).map(|number| u64::MAX - site(number)).min().unwrap_or(u64::MAX)
     }
 
@@ -133,9 +146,10 @@ impl ExpectedOwners {
         for node in members {
             buckets.resize(buckets.len() + self.of(*node).weight as usize, *node);
         }
+        let hash = digest(key_bytes(key), self.salt);
         let first = match self.rules.scheme {
-            Scheme::Jump => jumps(key_position(key), buckets.len() as u64),
-            _ => key_position(key) % buckets.len() as u64,
+            Scheme::Jump => jumps(hash, buckets.len() as u64),
+            _ => hash % buckets.len() as u64,
         };
         (buckets, first as usize)
     }
@@ -235,8 +249,8 @@ mod tests {
     /// Compares FNV-1a with its published test vectors, and the buckets with published ones.
     #[test]
     fn hash_and_jumps_are_the_published_ones() {
-        assert_eq!(digest(*b""), mix(0xCBF2_9CE4_8422_2325));
-        assert_eq!(digest(*b"foobar"), mix(0x8594_4171_F739_67E8));
+        assert_eq!(digest(*b"", 0), mix(0xCBF2_9CE4_8422_2325));
+        assert_eq!(digest(*b"foobar", 0), mix(0x8594_4171_F739_67E8));
         for (key, buckets, bucket) in
             [(1, 1, 0), (42, 57, 43), (0xDEAD_10CC, 1, 0), (0xDEAD_10CC, 666, 361), (256, 1024, 520)]
         {

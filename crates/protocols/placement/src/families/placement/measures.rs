@@ -11,10 +11,9 @@ pub(super) const MEASURES: &[Measure<Placement>] = &[
     Measure {
         info: MeasureInfo {
             name: "imbalance",
-            about: "The standard deviation of the number of keys that a member owns, divided by the mean. The same \
-                    members form the same ring in every seed; the chart `load-imbalance` averages over many rings. \
-                    The default mix has joins and leaves, whose rings count too: `--set mix.survey=1` avoids them. \
-                    A small `config.keys` adds an imbalance of its own",
+            about: "The standard deviation of the number of keys that a member owns, divided by the mean. The default \
+                    mix has joins and leaves, whose rings count too: `--set mix.survey=1` avoids them. A \
+                    small `config.keys` adds an imbalance of its own",
             title: "standard deviation of a node's load / mean",
             unit: Unit::Number,
             is_root: true,
@@ -35,7 +34,52 @@ pub(super) const MEASURES: &[Measure<Placement>] = &[
         },
         sample: |history, _| moved(&ownership_snapshots(history)),
     },
+    load::<100>("load-max", "load of the fullest node / mean", "The most keys that a member owns, divided by the mean"),
+    load::<99>("load-p99", "99th percentile of the load / mean", PERCENTILE),
+    load::<90>("load-p90", "90th percentile of the load / mean", PERCENTILE),
+    load::<50>("load-p50", "median load / mean", PERCENTILE),
+    load::<10>("load-p10", "10th percentile of the load / mean", PERCENTILE),
+    load::<1>("load-p1", "1st percentile of the load / mean", PERCENTILE),
 ];
+
+const PERCENTILE: &str = "This percentile of the numbers of keys that the members own, divided by their mean";
+
+/// Creates the measure of a percentile of the members' loads.
+const fn load<const PERCENT: usize>(
+    name: &'static str,
+    title: &'static str,
+    about: &'static str,
+) -> Measure<Placement> {
+    Measure {
+        info: MeasureInfo { name, about, title, unit: Unit::Number, is_root: false, times: &[] },
+        sample: |history, arguments| relative_load(&ownership_snapshots(history), arguments.nodes, PERCENT),
+    }
+}
+
+/// Measures a percentile of the members' loads by the nearest rank, divided by the mean: n·c/k, with the letters of
+/// [`imbalance`]. All snapshots of the run are added up.
+fn relative_load(ownership_snapshots: &[OwnershipSnapshot], nodes: u32, percent: usize) -> Sample {
+    let (mut part, mut whole) = (0, 0);
+    for ownership_snapshot in ownership_snapshots {
+        let mut of_nodes = vec![0; nodes as usize];
+        for owner in ownership_snapshot.owners.values().flatten() {
+            // A wrong answer can name a node that does not exist.
+            if let Some(load) = of_nodes.get_mut(owner.index()) {
+                *load += 1;
+            }
+        }
+
+        let members = NodeId::all(nodes).filter(|node| ownership_snapshot.outside.binary_search(node).is_err());
+        let mut loads: Vec<u64> = members.map(|node| of_nodes[node.index()]).collect();
+        loads.sort_unstable();
+        if !loads.is_empty() {
+            let rank = (loads.len() * percent).div_ceil(100);
+            part += loads[rank - 1] * loads.len() as u64;
+            whole += loads.iter().sum::<u64>();
+        }
+    }
+    if whole == 0 { Sample::Nothing } else { Sample::Ratio(part, whole) }
+}
 
 /// Measures the relative variance of the members' loads: the sum of (n·c − k)² over all members, divided by n·k². Here
 /// n is the number of members, c the number of keys of a member, and k the number of all keys with an owner.
@@ -95,6 +139,14 @@ mod tests {
         let uneven = ownership_snapshot(0, &[2], &[Some(0), Some(0), None]);
         assert_eq!(imbalance(&[uneven], 3), Sample::Ratio(8, 8));
         assert_eq!(imbalance(&[ownership_snapshot(0, &[], &[None])], 1), Sample::Nothing);
+    }
+
+    #[test]
+    fn percentiles_of_the_load_include_idle_members() {
+        // The four members own 0, 1, 2 and 5 keys, and n5 is not a member.
+        let owners = [1, 2, 2, 3, 3, 3, 3, 3].map(Some);
+        let at = |percent| relative_load(&[ownership_snapshot(0, &[4], &owners)], 5, percent);
+        assert_eq!([1, 50, 51, 100].map(at), [0, 4, 8, 20].map(|part| Sample::Ratio(part, 8)));
     }
 
     #[test]

@@ -11,6 +11,7 @@ use crate::families::placement::{Answer, Op, Placement, PlacementFact, Rules, Sa
 use splitbrain_core::compact::Lookup;
 use splitbrain_core::node::{NodeId, Outcome, RequestId, SortedSet};
 use splitbrain_core::spec::oracle::{Backlog, CheckResults, Observed, Oracle, ensure, read_config};
+use splitbrain_core::spec::salt::salt_of;
 use splitbrain_families::store::Key;
 /// The reference implementation checks one of this many keys in a survey. The other checks cover all keys.
 const SAMPLE: usize = 64;
@@ -171,7 +172,7 @@ impl PlacementOracle {
         let members = self.views.members(&answer.view);
         let Some(rules) = self.rules else { return };
         if self.expected.is_none() {
-            self.expected = Some(ExpectedOwners::new(rules, self.traits.clone()));
+            self.expected = Some(ExpectedOwners::new(rules, self.traits.clone(), salt_of(&self.config)));
         }
         match (op, &answer.said) {
             (Op::Lookup(key), Said::Replicas(replicas)) => {

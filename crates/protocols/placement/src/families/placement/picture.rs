@@ -3,12 +3,13 @@
 //! Like the story, it shows what the reference implementation computes for the newest membership.
 
 use super::configured::Configured;
-use super::expected::{key_position, point_position};
+use super::expected::key_position;
 use super::story::COMPARISONS_MAX;
 use super::{ExpectedOwners, Placement, PlacementFact, Scheme, Standing, Status};
 use splitbrain_core::node::{NodeId, SortedMap, SortedSet};
 use splitbrain_core::spec::oracle::Observed;
 use splitbrain_core::spec::picture::{Cell, Illustrator, Look, Picture};
+use splitbrain_core::spec::salt::salt_of;
 use splitbrain_core::spec::story::{Setting, some_of};
 
 /// More would not fit on the screen.
@@ -22,7 +23,8 @@ mod column {
 }
 
 pub(super) fn illustrator(setting: &Setting) -> Option<Box<dyn Illustrator<Placement>>> {
-    let Configured { rules, traits, members } = Configured::read(setting.config.as_ref()?, setting.nodes)?;
+    let config = setting.config.as_ref()?;
+    let Configured { rules, traits, members } = Configured::read(config, setting.nodes)?;
 
     // With bounded load, the owner of one key depends on all others.
     let points = traits.iter().map(|of| u64::from(of.weight)).sum::<u64>() * u64::from(rules.virtual_nodes);
@@ -33,7 +35,7 @@ pub(super) fn illustrator(setting: &Setting) -> Option<Box<dyn Illustrator<Place
 
     Some(Box::new(Ring {
         nodes: setting.nodes,
-        reference: ExpectedOwners::new(rules, traits),
+        reference: ExpectedOwners::new(rules, traits, salt_of(config)),
         members: NodeId::all(setting.nodes).filter(|node| members[node.index()]).collect(),
         standings: SortedMap::new(),
         owners: vec![None; rules.keys.min(KEYS_MAX) as usize],
@@ -89,7 +91,7 @@ impl Ring {
             Scheme::Ring | Scheme::BoundedLoad => rules.virtual_nodes * self.reference.of(node).weight,
             Scheme::Rendezvous | Scheme::Jump | Scheme::Modulo => 0,
         };
-        (0..count).map(|number| self.angle_of(point_position(node, number))).collect()
+        (0..count).map(|number| self.angle_of(self.reference.point_position(node, number))).collect()
     }
 
     fn angle_of(&self, hash: u64) -> u32 {

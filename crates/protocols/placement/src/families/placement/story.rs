@@ -8,6 +8,7 @@ use super::{ExpectedOwners, Placement, PlacementFact, Standing, Status};
 use splitbrain_core::node::{NodeId, Outcome, SortedMap, SortedSet};
 use splitbrain_core::spec::measure::Sample;
 use splitbrain_core::spec::oracle::Observed;
+use splitbrain_core::spec::salt::salt_of;
 use splitbrain_core::spec::story::{Moment, Narrator, Remarks, Sentence, Setting, by_number, some_of};
 
 /// The number of first and of last changes whose keys are counted. A story has no room for more.
@@ -31,7 +32,7 @@ pub(super) fn narrator(setting: &Setting) -> Box<dyn Narrator<Placement>> {
     let is_correct = config["bugs"].as_array().is_none_or(Vec::is_empty);
 
     Box::new(Moves {
-        reference: (are_enough && is_correct).then(|| ExpectedOwners::new(rules, traits)),
+        reference: (are_enough && is_correct).then(|| ExpectedOwners::new(rules, traits, salt_of(&config))),
         keys: keys as u32,
         evicts: rules.evicts,
         replicas: rules.replicas,

@@ -6,6 +6,7 @@ use serde::Serialize;
 use splitbrain_core::node::{Family, NodeId, RequestId, Stream};
 use splitbrain_core::spec::family::{FactRoles, FactShape, FamilySpec, Invariant, Leadership, facts, invariant};
 use splitbrain_core::spec::history_check::HistoryCheck;
+use splitbrain_core::spec::losses::WriteTracker;
 use splitbrain_core::spec::measure::Measure;
 use splitbrain_core::spec::story::{Narrator, Remarks, Setting};
 use splitbrain_families::store::linearizable::linearizable_check;
@@ -307,6 +308,10 @@ impl FamilySpec for ReplicatedStore {
 
     type Oracle = StoreOracle;
     type Generator = Requests;
+
+    fn write_tracker(_: Option<&serde_json::Value>) -> Option<Box<dyn WriteTracker<Self>>> {
+        Some(Box::new(super::losses::Registers::default()))
+    }
 
     fn fact_kind(fact: &StoreFact) -> usize {
         listed_at(fact.kind())

@@ -50,7 +50,7 @@ pub(super) struct Master {
 }
 
 impl Master {
-    pub fn new(nodes: u32, settings: Settings) -> Self {
+    pub fn new(nodes: u32, settings: Settings, salt: u64) -> Self {
         let zone_of = |node| settings.zones.iter().position(|zone| zone.contains(&node)).map_or(0, |zone| zone + 1);
         let traits = NodeId::all(nodes).map(|node| Traits { weight: 1, zone: zone_of(node) as u32 }).collect();
         let rules = Rules {
@@ -64,7 +64,7 @@ impl Master {
         };
 
         Master {
-            expected: ExpectedOwners::new(rules, traits),
+            expected: ExpectedOwners::new(rules, traits, salt),
             wanted: settings.members.clone().unwrap_or_else(|| NodeId::all(nodes).collect()).into_iter().collect(),
             silent: vec![0; nodes as usize],
             dead: SortedSet::new(),

@@ -25,6 +25,7 @@ mod copies;
 mod deprecated;
 mod facts;
 mod load;
+mod losses;
 mod master;
 mod oracle;
 mod repairs;

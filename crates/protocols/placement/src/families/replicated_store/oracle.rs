@@ -12,6 +12,7 @@ use serde_json::Value;
 use splitbrain_core::compact::LookupSet;
 use splitbrain_core::node::{NodeId, Outcome, RequestId};
 use splitbrain_core::spec::oracle::{Backlog, CheckResults, Observed, Oracle, read_config, read_setting};
+use splitbrain_core::spec::salt::salt_of;
 use splitbrain_families::store::{Element, Key, Reply};
 
 /// The configuration of the cluster. It comes from the scenario if it is there, and otherwise from the nodes at their
@@ -249,7 +250,7 @@ impl StoreOracle {
             self.rounds.synced(node, results);
         }
         if matches!(fact, StoreFact::Aimed { .. }) && self.master.is_none() && !self.is_master_damaged {
-            self.master = Some(Master::new(self.nodes, read_config(&self.config)));
+            self.master = Some(Master::new(self.nodes, read_config(&self.config), salt_of(&self.config)));
         }
 
         let Some(master) = &mut self.master else { return };

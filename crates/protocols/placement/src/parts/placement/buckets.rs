@@ -1,6 +1,6 @@
 //! Members in a row of buckets: jump consistent hashing (Lamping & Veach 2014) and the plain modulo.
 
-use crate::parts::placement::{Member, Zones, hash_key};
+use crate::parts::placement::{Member, Salt, Zones};
 use splitbrain_core::node::{NodeId, SortedSet};
 /// How a key finds its bucket.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -18,6 +18,7 @@ pub enum Row {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Buckets {
     row: Row,
+    salt: Salt,
     buckets: Vec<NodeId>,
     zones: Zones,
 }
@@ -44,7 +45,11 @@ pub fn jump(key: u64, buckets: u64) -> u64 {
 impl Buckets {
     /// Creates a row without members.
     pub fn new(row: Row) -> Self {
-        Buckets { row, buckets: Vec::new(), zones: Zones::default() }
+        Buckets::salted(row, Salt::NONE)
+    }
+
+    pub(super) fn salted(row: Row, salt: Salt) -> Self {
+        Buckets { row, salt, buckets: Vec::new(), zones: Zones::default() }
     }
 
     /// Adds a member. Does nothing if the node is already a member.
@@ -70,8 +75,8 @@ impl Buckets {
     fn first(&self, key: u64) -> usize {
         let count = self.buckets.len() as u64;
         let bucket = match self.row {
-            Row::Jump => jump(hash_key(key), count),
-            Row::Modulo => hash_key(key) % count,
+            Row::Jump => jump(self.salt.hash_key(key), count),
+            Row::Modulo => self.salt.hash_key(key) % count,
         };
         bucket as usize
     }
@@ -111,7 +116,7 @@ mod tests {
 
     #[test]
     fn a_key_that_jumps_jumps_to_the_new_bucket() {
-        for key in (0..2000).map(hash_key) {
+        for key in (0..2000).map(crate::parts::placement::hash_key) {
             for buckets in 1..40 {
                 let (before, after) = (jump(key, buckets), jump(key, buckets + 1));
                 assert!(after == before || after == buckets, "{key:x} of {buckets}");

@@ -47,13 +47,44 @@ pub fn hash(bytes: &[u8]) -> u64 {
 
 /// Returns the hash of a key: its number as 8 bytes, little-endian.
 pub fn hash_key(key: u64) -> u64 {
-    mix(Fnv::new().word(key).0)
+    Salt::NONE.hash_key(key)
 }
 
 /// Returns the hash of a virtual node, based on a label such as `n3#7`: the member and the number of the virtual node,
 /// counted from 0. Without the separator, `n1` with `11` would have the same label as `n11` with `1`.
 pub fn hash_virtual_node(node: NodeId, number: u32) -> u64 {
-    mix(Fnv::new().byte(b'n').decimal(node.index() as u64 + 1).byte(b'#').decimal(u64::from(number)).0)
+    Salt::NONE.hash_virtual_node(node, number)
+}
+
+/// Selects one of many independent hash functions. Real clusters differ in the same way, through their addresses.
+#[doc(hidden)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+pub struct Salt(u64);
+
+impl Salt {
+    /// The salt of the number 0, which leaves every hash as it is.
+    pub const NONE: Salt = Salt(0);
+
+    /// Creates the salt of a number. Similar numbers give unrelated salts.
+    pub fn of(number: u64) -> Self {
+        Salt(mix(number))
+    }
+
+    #[inline]
+    fn finish(self, hash: Fnv) -> u64 {
+        mix(hash.0 ^ self.0)
+    }
+
+    /// Returns [`hash_key`] with this salt.
+    #[inline]
+    pub fn hash_key(self, key: u64) -> u64 {
+        self.finish(Fnv::new().word(key))
+    }
+
+    /// Returns [`hash_virtual_node`] with this salt.
+    pub fn hash_virtual_node(self, node: NodeId, number: u32) -> u64 {
+        self.finish(Fnv::new().byte(b'n').decimal(node.index() as u64 + 1).byte(b'#').decimal(u64::from(number)))
+    }
 }
 
 /// A site for rendezvous hashing, with a label such as `n3#7`. A member has as many sites as its weight.
@@ -67,8 +98,8 @@ impl Site {
 
     /// Returns the hash of the label and a key.
     #[inline]
-    pub fn hash(self, key: u64) -> u64 {
-        mix(self.0.word(key).0)
+    pub fn hash(self, key: u64, salt: Salt) -> u64 {
+        salt.finish(self.0.word(key))
     }
 }
 
@@ -103,6 +134,6 @@ mod tests {
             assert_eq!(hash_virtual_node(NodeId::new(node), number), hash(label.as_bytes()), "{label}");
         }
         assert_eq!(hash_virtual_node(NodeId::new(u32::MAX), u32::MAX), hash(b"n4294967296#4294967295"));
-        assert_eq!(Site::new(NodeId::new(2), 7).hash(0x61), hash(b"n3#7#a\0\0\0\0\0\0\0"));
+        assert_eq!(Site::new(NodeId::new(2), 7).hash(0x61, Salt::NONE), hash(b"n3#7#a\0\0\0\0\0\0\0"));
     }
 }

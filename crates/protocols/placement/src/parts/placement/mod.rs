@@ -10,7 +10,7 @@
 //!   Hit Rates* (1998).
 //! - [`Placed`]: all of them behind one interface.
 //!
-//! The result depends only on the members, and all computations use integers. [`hash()`] never changes, which its tests
+//! The result depends only on the members and a salt, and all computations use integers. [`hash()`] never changes, which its tests
 //! ensure. Members belong to zones, and the copies of a key are distributed over the zones (see [`Zones::spread`]).
 
 mod bounded;
@@ -23,7 +23,7 @@ mod zones;
 
 pub use bounded::BoundedLoad;
 pub use buckets::{Buckets, Row, jump};
-pub use hash::{hash, hash_key, hash_virtual_node};
+pub use hash::{Salt, hash, hash_key, hash_virtual_node};
 pub use placed::Placed;
 pub use rendezvous::Rendezvous;
 pub use ring::{Point, Ring};

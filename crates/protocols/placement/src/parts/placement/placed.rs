@@ -1,7 +1,7 @@
 //! A common interface to all placement methods.
 
 use crate::families::placement::{Rules, Scheme};
-use crate::parts::placement::{BoundedLoad, Buckets, Member, Rendezvous, Ring, Row, Zones};
+use crate::parts::placement::{BoundedLoad, Buckets, Member, Rendezvous, Ring, Row, Salt, Zones};
 use splitbrain_core::node::NodeId;
 
 /// The members of a cluster, with the method that assigns keys to them.
@@ -23,15 +23,20 @@ impl Placed {
     /// # Panics
     /// Panics if the rules specify no virtual nodes, no keys or an invalid size of the ring.
     pub fn of(rules: &Rules, members: impl IntoIterator<Item = Member>) -> Self {
+        Placed::salted(rules, members, Salt::NONE)
+    }
+
+    /// Does the same with a salt.
+    pub(crate) fn salted(rules: &Rules, members: impl IntoIterator<Item = Member>, salt: Salt) -> Self {
         let mut placed = match rules.scheme {
-            Scheme::Ring => return Placed::Ring(Ring::of(members, rules.virtual_nodes, rules.hash_bits)),
+            Scheme::Ring => return Placed::Ring(Ring::salted(members, rules.virtual_nodes, rules.hash_bits, salt)),
             Scheme::BoundedLoad => {
-                let ring = Ring::of(members, rules.virtual_nodes, rules.hash_bits);
+                let ring = Ring::salted(members, rules.virtual_nodes, rules.hash_bits, salt);
                 return Placed::BoundedLoad(BoundedLoad::new(ring, rules.keys, rules.slack));
             }
-            Scheme::Jump => Placed::Buckets(Buckets::new(Row::Jump)),
-            Scheme::Modulo => Placed::Buckets(Buckets::new(Row::Modulo)),
-            Scheme::Rendezvous => Placed::Rendezvous(Rendezvous::default()),
+            Scheme::Jump => Placed::Buckets(Buckets::salted(Row::Jump, salt)),
+            Scheme::Modulo => Placed::Buckets(Buckets::salted(Row::Modulo, salt)),
+            Scheme::Rendezvous => Placed::Rendezvous(Rendezvous::salted(salt)),
         };
         members.into_iter().for_each(|member| placed.join(member));
         placed

@@ -9,17 +9,22 @@
 //! Schomaker (2005) uses logarithms instead. It is faster for large weights but needs floating-point numbers.
 
 use crate::parts::placement::hash::Site;
-use crate::parts::placement::{Member, Zones};
+use crate::parts::placement::{Member, Salt, Zones};
 use splitbrain_core::node::NodeId;
 use std::cmp::Reverse;
 
 /// The members of a cluster that uses rendezvous hashing.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Rendezvous {
+    salt: Salt,
     zones: Zones,
 }
 
 impl Rendezvous {
+    pub(super) fn salted(salt: Salt) -> Self {
+        Rendezvous { salt, zones: Zones::default() }
+    }
+
     /// Adds a member. Does nothing if the node is already a member.
     pub fn join(&mut self, member: Member) {
         self.zones.insert(member);
@@ -32,14 +37,14 @@ impl Rendezvous {
 
     /// Returns a value that orders members by their hashes of a key, with the highest hash first. If hashes are equal,
     /// the lower id comes first.
-    fn wish(member: Member, key: u64) -> (Reverse<u64>, NodeId) {
-        let highest = (0..member.weight).map(|site| Site::new(member.node, site).hash(key)).max();
+    fn wish(&self, member: Member, key: u64) -> (Reverse<u64>, NodeId) {
+        let highest = (0..member.weight).map(|site| Site::new(member.node, site).hash(key, self.salt)).max();
         (Reverse(highest.unwrap_or(0)), member.node)
     }
 
     /// Returns the owner of a key, or `None` without members.
     pub fn owner(&self, key: u64) -> Option<NodeId> {
-        self.zones.iter().map(|member| Rendezvous::wish(member, key)).min().map(|(_, node)| node)
+        self.zones.iter().map(|member| self.wish(member, key)).min().map(|(_, node)| node)
     }
 
     /// Returns the owner of each key below `keys`.
@@ -48,7 +53,7 @@ impl Rendezvous {
         for member in self.zones.iter() {
             for site in (0..member.weight).map(|site| Site::new(member.node, site)) {
                 for (key, best) in best.iter_mut().enumerate() {
-                    let hash = site.hash(key as u64);
+                    let hash = site.hash(key as u64, self.salt);
                     *best = std::hint::select_unpredictable(hash > best.0, (hash, Some(member.node)), *best);
                 }
             }
@@ -58,7 +63,7 @@ impl Rendezvous {
 
     /// Iterates over all members in the order in which they are preferred for a key.
     pub fn walk(&self, key: u64) -> impl Iterator<Item = NodeId> + use<> {
-        let mut wishes: Vec<_> = self.zones.iter().map(|member| Rendezvous::wish(member, key)).collect();
+        let mut wishes: Vec<_> = self.zones.iter().map(|member| self.wish(member, key)).collect();
         wishes.sort_unstable();
         wishes.into_iter().map(|(_, node)| node)
     }

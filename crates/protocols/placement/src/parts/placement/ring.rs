@@ -5,7 +5,7 @@
 //! position" (DeCandia et al. 2007, section 4.2). Here, a node at the same position counts too. "Each node gets
 //! assigned to multiple points in the ring": its virtual nodes, whose number is multiplied by the weight of the member.
 
-use crate::parts::placement::{Member, Zones, hash_key, hash_virtual_node};
+use crate::parts::placement::{Member, Salt, Zones, hash_key};
 use splitbrain_core::node::NodeId;
 /// A point on the ring.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -25,6 +25,7 @@ pub struct Point {
 pub struct Ring {
     bits: u32,
     virtual_nodes: u32,
+    salt: Salt,
     points: Vec<Point>,
     zones: Zones,
 }
@@ -37,7 +38,7 @@ impl Ring {
     pub fn new(virtual_nodes: u32, bits: u32) -> Self {
         assert!((1..=64).contains(&bits), "a ring of 2^{bits} places");
         assert!(virtual_nodes > 0, "a member must have a point on the ring");
-        Ring { bits, virtual_nodes, points: Vec::new(), zones: Zones::default() }
+        Ring { bits, virtual_nodes, salt: Salt::NONE, points: Vec::new(), zones: Zones::default() }
     }
 
     /// Creates a ring with these members. Their order does not matter.
@@ -45,7 +46,13 @@ impl Ring {
     /// # Panics
     /// Panics in the same cases as [`Ring::new`].
     pub fn of(members: impl IntoIterator<Item = Member>, virtual_nodes: u32, bits: u32) -> Self {
-        let mut ring = Ring::new(virtual_nodes, bits);
+        Ring::salted(members, virtual_nodes, bits, Salt::NONE)
+    }
+
+    /// Does the same, but the points depend on a salt. The positions of keys do not.
+    #[doc(hidden)]
+    pub fn salted(members: impl IntoIterator<Item = Member>, virtual_nodes: u32, bits: u32, salt: Salt) -> Self {
+        let mut ring = Ring { salt, ..Ring::new(virtual_nodes, bits) };
         members.into_iter().for_each(|member| ring.extend(member));
         ring.order();
         ring
@@ -80,9 +87,9 @@ impl Ring {
 
     /// Returns the tokens of a member's virtual nodes.
     pub fn tokens_of(&self, member: Member) -> impl Iterator<Item = u64> + use<> {
-        let spare = 64 - self.bits;
+        let (spare, salt) = (64 - self.bits, self.salt);
         let number = self.virtual_nodes.saturating_mul(member.weight);
-        (0..number).map(move |number| hash_virtual_node(member.node, number) >> spare)
+        (0..number).map(move |number| salt.hash_virtual_node(member.node, number) >> spare)
     }
 
     /// Adds a member with the given tokens instead of computed ones.

@@ -11,6 +11,7 @@ use splitbrain_core::node::{Family, Nanos, NodeId, RequestId, debug_is_display, 
 use splitbrain_core::spec::family::{FactRoles, FactShape, FamilySpec, Invariant, Leadership, facts};
 use splitbrain_core::spec::field::field_values;
 use splitbrain_core::spec::history_check::{Checked, HistoryCheck};
+use splitbrain_core::spec::losses::WriteTracker;
 use splitbrain_core::spec::measure::Measure;
 use splitbrain_core::spec::story::{Narrator, Remarks, Setting};
 use splitbrain_families::store::linearizable::{LINEARIZABLE, linearizable};
@@ -295,6 +296,12 @@ impl FamilySpec for VersionedStore {
     const MEASURES: &'static [Measure<Self>] = &[STALE_AFTER_WRITE];
     type Oracle = VersionOracle;
     type Generator = Clients;
+
+    fn write_tracker(config: Option<&serde_json::Value>) -> Option<Box<dyn WriteTracker<Self>>> {
+        let rules = Rules::of(config);
+        // Transactions store ballots instead of versions.
+        if rules.has_transactions() { None } else { Some(Box::new(super::losses::Holdings::new(rules.has_siblings()))) }
+    }
 
     fn fact_kind(fact: &VersionFact) -> usize {
         fact.kind()

@@ -13,6 +13,7 @@
 mod checks;
 mod facts;
 mod load;
+mod losses;
 mod operations;
 mod oracle;
 mod replicas;

@@ -65,9 +65,9 @@ impl VersionOracle {
     /// Returns what is known about a key, and places a new key on the ring.
     pub(super) fn key(&mut self, key: Key) -> &mut Versions {
         let nodes = self.coordinators.len() as u32;
-        let steps = self.rules.steps;
+        let Rules { steps, salt, .. } = self.rules;
         self.keys.entry(key).or_insert_with(|| Versions {
-            order: steps.map_or_else(Vec::new, |steps| clockwise(key, nodes, steps.virtual_nodes)),
+            order: steps.map_or_else(Vec::new, |steps| clockwise(key, nodes, steps.virtual_nodes, salt)),
             ..Versions::default()
         })
     }

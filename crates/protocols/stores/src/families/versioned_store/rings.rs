@@ -8,15 +8,15 @@ use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::{Nanos, NodeId, SortedSet};
 use splitbrain_core::spec::oracle::{CheckResults, ensure};
 use splitbrain_families::store::Key;
-use splitbrain_placement::parts::placement::{hash_key, hash_virtual_node};
+use splitbrain_placement::parts::placement::{Salt, hash_key};
 
 /// Returns all nodes, ordered by the clockwise distance from a key to their nearest point. The preference list on any
 /// ring consists of its members in this order.
-pub(super) fn clockwise(key: Key, nodes: u32, virtual_nodes: u32) -> Vec<NodeId> {
-    let position = hash_key(key.0.into());
+pub(super) fn clockwise(key: Key, nodes: u32, virtual_nodes: u32, salt: u64) -> Vec<NodeId> {
+    let (position, salt) = (hash_key(key.0.into()), Salt::of(salt));
     let mut distances = Vec::new();
     for node in NodeId::all(nodes) {
-        let nearest = (0..virtual_nodes).map(|point| hash_virtual_node(node, point).wrapping_sub(position)).min();
+        let nearest = (0..virtual_nodes).map(|point| salt.hash_virtual_node(node, point).wrapping_sub(position)).min();
         distances.push((nearest, node));
     }
 

@@ -5,6 +5,7 @@ use serde::Deserialize;
 use serde_json::Value;
 use splitbrain_core::node::Nanos;
 use splitbrain_core::spec::oracle::read_config;
+use splitbrain_core::spec::salt::salt_of;
 
 /// The settings that apply to every protocol of the family. Each key is optional.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Deserialize)]
@@ -18,6 +19,8 @@ pub(super) struct Rules {
     /// Whether some nodes have another `timeout` or `anti_entropy`.
     #[serde(default)]
     timers_differ: bool,
+    #[serde(skip)]
+    pub salt: u64,
     #[serde(skip)]
     pub steps: Option<Steps>,
 }
@@ -56,7 +59,7 @@ impl Rules {
     pub fn of(config: Option<&Value>) -> Self {
         let Some(config) = config.filter(|config| !config.is_null()) else { return Rules::default() };
         let rules: Rules = read_config(config);
-        Rules { steps: rules.reports_steps.then(|| read_config(config)), ..rules }
+        Rules { steps: rules.reports_steps.then(|| read_config(config)), salt: salt_of(config), ..rules }
     }
 
     pub fn has_siblings(&self) -> bool {
