@@ -43,6 +43,7 @@ mod keys;
 mod lint;
 mod list;
 mod list_json;
+mod losses;
 mod maelstrom;
 mod man;
 mod merge;

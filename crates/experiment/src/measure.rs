@@ -229,11 +229,15 @@ fn run(experiment: &Experiment, point: &Point, seed: u64) -> Result<Record<Vec<R
     let drawn = experiment.with_drawn(point, seed)?;
     let ready = drawn.as_ref().unwrap_or(&point.ready);
     let scenario = &point.ready.scenario().file;
+    // Such a run continues after a violation, so that its requests count too.
+    let any = |has: fn(&Metric) -> bool| experiment.plots().any(|plot| has(&plot.file.metric));
+    let counts_losses = any(Metric::counts_losses) || any(Metric::counts_violations) && any(Metric::is_about_clients);
+    let options = || splitbrain_scenario::RunOptions { counts_losses, ..Default::default() };
     let run_for = |metric: &Metric| match metric {
         Metric::OfFamily(family) => {
-            ready.measure(seed, false, Some((family.name(), &family.arguments(scenario.nodes))))
+            ready.measure_with(seed, options(), Some((family.name(), &family.arguments(scenario.nodes))))
         }
-        _ => ready.measure(seed, false, None),
+        _ => ready.measure_with(seed, options(), None),
     };
 
     // One run serves all plots, but it can take only one measure of the family.
@@ -245,8 +249,7 @@ fn run(experiment: &Experiment, point: &Point, seed: u64) -> Result<Record<Vec<R
 
     let requests = counted_requests(&experiment.file, &finished);
     let read = |plot: &Experiment| match &plot.file.metric {
-        // A violation ends the run, so its other measurements are incomplete.
-        metric if !finished.shows_no_violation() && !metric.counts_violations() => Reading::Alone(Sample::Nothing),
+        metric if !metric.can_measure(&finished, scenario) => Reading::Alone(Sample::Nothing),
         metric @ Metric::OfFamily(_) if metric != first => {
             Reading::Alone(metric.sample_from(&run_for(metric), scenario, plot.file.from))
         }
@@ -279,7 +282,9 @@ fn check(experiment: &Experiment, point: &Point, finished: &Finished, spot: &str
 
     let metrics = || experiment.plots().map(|plot| &plot.file.metric);
     match &finished.summary.ending {
-        Ending::Violated(violation) if !metrics().any(Metric::counts_violations) => {
+        Ending::Violated(violation)
+            if !metrics().any(|metric| metric.counts_violations() || metric.counts_losses()) =>
+        {
             let (invariant, evidence) = (violation.invariant, &violation.evidence);
             let hint = "to chart how often this happens, measure `violations`";
             Err(format!("{spot}: {invariant} is violated: {evidence}; {hint}"))

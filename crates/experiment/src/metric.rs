@@ -2,10 +2,11 @@
 //! platform.
 
 mod by_name;
+mod loss;
 mod sample;
 
 pub use by_name::{FamilyMetric, MetricInfo, general_metrics};
-use sample::{LOST, counted, done_before, facts, longest_outage, recovery, share, time, violates};
+use sample::{counted, done_before, facts, longest_outage, recovery, share, time, violates};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use splitbrain_core::node::Nanos;
@@ -93,9 +94,10 @@ pub enum Metric {
     InDoubt {},
     /// The time from the end of the faults until the cluster had recovered. If it stalls, the result is a lower bound.
     Recovery {},
-    /// The number of acknowledged writes that are lost at the end. If the protocol promises to lose none, this is 0 for
-    /// a run that reads everything back and passes all checks.
+    /// The number of acknowledged writes that the cluster has lost. A run continues after a violation to count them.
     DataLoss {},
+    /// The share of the runs that lose at least one acknowledged write.
+    AnyLoss {},
     /// The number of times that the highest term rose after the first election.
     TermBumps {},
     /// The number of times that a different node was elected than before.
@@ -140,10 +142,8 @@ impl Metric {
 
     /// Does the same for some of the requests of the run.
     pub(crate) fn sample_of(&self, run: &Finished, table: &Requests, scenario: &ScenarioFile, from: Nanos) -> Sample {
-        // Without all checks, a run that passes may still have lost writes.
-        let is_checked = scenario.expect.except.is_empty() && scenario.expect.holds.iter().any(|name| name == "all");
-        if *self == (Metric::DataLoss {}) && !is_checked {
-            return counted(&run.summary, LOST, None).unwrap_or(Sample::Nothing);
+        if self.counts_losses() {
+            return self.sample_of_losses(&run.summary, &scenario.expect);
         }
         self.sample_between(run, table, from, scenario.faults_end())
     }
@@ -186,10 +186,7 @@ impl Metric {
                 None => Sample::Nothing,
             },
             Metric::Recovery {} => recovery(summary, end),
-            Metric::DataLoss {} => {
-                let is_read_back = summary.ending == Ending::Completed && summary.read_back.is_some();
-                counted(summary, LOST, None).unwrap_or(if is_read_back { Sample::Amount(0) } else { Sample::Nothing })
-            }
+            Metric::DataLoss {} | Metric::AnyLoss {} => self.sample_of_losses(summary, &Default::default()),
             Metric::TermBumps {} => summary.term_bumps.map_or(Sample::Nothing, Sample::Amount),
             Metric::LeaderChanges {} => summary.leader_changes.map_or(Sample::Nothing, Sample::Amount),
             Metric::Messages {} => {
@@ -204,6 +201,12 @@ impl Metric {
         }
     }
 
+    /// Returns whether a run is complete enough. After a violation, only its clients and its losses can be trusted.
+    pub(crate) fn can_measure(&self, run: &Finished, scenario: &ScenarioFile) -> bool {
+        let has_all_requests = self.is_about_clients() && run.summary.time >= scenario.run.length;
+        run.shows_no_violation() || self.counts_violations() || self.counts_losses() || has_all_requests
+    }
+
     /// Returns the unit of the metric.
     pub fn unit(&self) -> Unit {
         match self {
@@ -214,6 +217,7 @@ impl Metric {
             | Metric::Windows { .. }
             | Metric::AbortRate {}
             | Metric::Flawless {}
+            | Metric::AnyLoss {}
             | Metric::Counted { of: Some(_), .. }
             | Metric::Violations { .. } => Unit::Share,
             Metric::Latency { .. }
@@ -247,6 +251,7 @@ impl Metric {
             Metric::Throughput {} => "operations per second".to_owned(),
             Metric::AbortRate {} => "aborted or refused attempts".to_owned(),
             Metric::DataLoss {} => "writes lost".to_owned(),
+            Metric::AnyLoss {} => "runs that lose a write".to_owned(),
             Metric::Unavailable { .. } => "longest time without service".to_owned(),
             Metric::Leaderless { .. } => "time without a leader".to_owned(),
             Metric::InDoubt {} => "longest time in doubt".to_owned(),
@@ -367,7 +372,7 @@ impl Metric {
             Metric::OfFamily(family) => family.info().about,
             _ if self.is_about_leaders() => "It needs a protocol with one elected leader, such as raft",
             Metric::InDoubt {} => "It needs sites that vote, as in two-phase-commit",
-            Metric::DataLoss {} => "It needs runs that recover, read their writes back, and have all checks",
+            _ if self.counts_losses() => "It needs a store, or runs that read their writes back and pass all checks",
             Metric::Counted { .. } => "It needs a name that `run` lists under `counted`",
             Metric::Facts { .. } => "It needs a protocol with this fact",
             _ => "It needs clients that are busy while it measures: see `workload.clients` and `workload.operations`",

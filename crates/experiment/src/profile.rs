@@ -25,7 +25,9 @@ use splitbrain_engine::observe::requests::Latencies;
 use splitbrain_engine::observe::summary::Ending;
 use splitbrain_engine::per_second::PerSecond;
 use splitbrain_registry::{Entry, find};
-use splitbrain_scenario::{Runnable, Scenario, ScenarioFile, SeedRange, USUAL_DEADLINE, USUAL_RATE, forbidden_fact};
+use splitbrain_scenario::{
+    RunOptions, Runnable, Scenario, ScenarioFile, SeedRange, USUAL_DEADLINE, USUAL_RATE, forbidden_fact,
+};
 use std::sync::atomic::{AtomicBool, Ordering};
 
 /// The percentile of the latency.
@@ -328,7 +330,7 @@ impl Profile {
     }
 
     fn run(&self, ready: &dyn Runnable, seed: u64) -> ProfiledRun {
-        let finished = ready.measure(seed, false, None);
+        let finished = ready.measure_with(seed, RunOptions { counts_losses: true, ..RunOptions::default() }, None);
         let is_undecided = matches!(finished.summary.ending, Ending::Undecided(_) | Ending::Unplayable(_));
 
         // A cluster that is too slow is not unsafe. The other gauges show it.
@@ -342,8 +344,9 @@ impl Profile {
         let sample = |gauge: Gauge| match gauge {
             _ if is_undecided => Sample::Nothing,
             Gauge::Violations => Sample::Outcome(violates.is_some()),
-            // A violation ends the run, so its times are incomplete.
-            Gauge::Availability | Gauge::TailLatency | Gauge::Recovery if violates.is_some() => Sample::Nothing,
+            _ if violates.is_some() && !gauge.metric().can_measure(&finished, &ready.scenario().file) => {
+                Sample::Nothing
+            }
             _ => gauge.metric().sample_from(&finished, &ready.scenario().file, self.from),
         };
         let is_affected = finished.summary.faults.iter().any(|fault| fault.effective > 0);

@@ -38,6 +38,7 @@ impl TimedRun<'_> {
         let summary = Summary { idle_changes, outside, ..self.summary(ending) };
         let (before, workload_events) = self.before_read_back.take().unzip();
         let mut summary = summary.split_at_read_back(before);
+        self.add_losses(&mut summary);
 
         let requests = self.clients.take_requests(self.cluster.now, self.setup.run_for);
         let outage = requests.longest_outage();
@@ -79,6 +80,7 @@ impl TimedRun<'_> {
             ..self.cluster.summary(ending, self.nodes.oracle())
         };
         summary.checked.extend(self.transport.liveness.counts());
+        summary.counted.extend(self.disks_beyond_budget());
         self.machines.add_requirements(&mut summary.sometimes, self.setup.run_for);
         summary
     }

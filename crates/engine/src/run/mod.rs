@@ -16,6 +16,7 @@ pub mod interrupt;
 pub(crate) mod lasting;
 mod link_faults;
 pub(crate) mod livelock;
+mod losses;
 mod machines;
 pub(crate) mod queue;
 pub(crate) mod read_back;

@@ -5,9 +5,6 @@ use splitbrain_core::spec::measure::Sample;
 use splitbrain_engine::observe::requests::{Measurement, Request, Requests, Share};
 use splitbrain_engine::observe::summary::{Ending, Summary};
 
-/// The name under which the report of a run counts lost writes.
-pub(super) const LOST: &str = "acknowledged writes lost";
-
 pub(super) fn share(Share { part, whole }: Share) -> Sample {
     if whole == 0 { Sample::Nothing } else { Sample::Share(part, whole) }
 }
