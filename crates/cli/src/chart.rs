@@ -22,6 +22,7 @@ use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
 
 mod recorded;
+mod runs;
 
 pub(crate) fn run(catalog: &Catalog, args: &ChartArgs, invocation: Invocation, quiet: bool) -> Result<u8, Failure> {
     let folder =
@@ -52,6 +53,9 @@ pub(crate) fn run(catalog: &Catalog, args: &ChartArgs, invocation: Invocation, q
     make_folder(&folder)?;
     if let Some(path) = &args.save {
         save(path, &inputs[0].text)?;
+    }
+    if let Some(folder) = &args.runs {
+        runs::write(&inputs[0].experiment, folder)?;
     }
     draw_all(&inputs, (args, &folder), &mut session, quiet)
 }

@@ -38,7 +38,9 @@ pub(crate) fn inputs(catalog: &Catalog, args: &ChartArgs) -> Result<Vec<Input>, 
         None => args.experiments.clone(),
     };
     let groups: Vec<&[PathBuf]> = if args.compare { vec![&paths] } else { paths.chunks(1).collect() };
-    for (option, is_given) in [("--save", args.save.is_some()), ("--name", args.name.is_some())] {
+    for (option, is_given) in
+        [("--save", args.save.is_some()), ("--name", args.name.is_some()), ("--runs", args.runs.is_some())]
+    {
         if is_given && groups.len() > 1 {
             return Err(Failure::Bad(format!(
                 "{option} needs one chart, but there are {}: add --compare, or draw one at a time",
@@ -56,6 +58,7 @@ pub(crate) fn inputs(catalog: &Catalog, args: &ChartArgs) -> Result<Vec<Input>, 
             if has_scenarios { of_scenarios(catalog, paths, args)? } else { of_file(catalog, &paths[0], args)? };
         input.stem = args.name.clone().unwrap_or(input.stem);
         warn_of_missing_points(&input.experiment);
+        crate::chart_workload::warn_of_replaced_clients(&input.experiment, args);
         for point in &input.experiment.points {
             set_aside::in_measurement(&input.experiment.origin, point.ready.scenario());
         }
@@ -88,7 +91,7 @@ fn of_file(catalog: &Catalog, path: &Path, args: &ChartArgs) -> Result<Input, Fa
     let sources = vec![input(path, &strict.origin, &strict.text)];
 
     let mut scenario = Value::Object(std::mem::take(&mut strict.file.scenario));
-    for change in &args.settings.overrides() {
+    for change in &crate::chart_options::overrides(args) {
         apply_override(&mut scenario, change).map_err(|problem| Failure::Bad(format!("--set: {}", problem.message)))?;
     }
     strict.file.scenario = scenario.as_object().cloned().unwrap_or_default();
@@ -114,7 +117,8 @@ fn of_scenarios(catalog: &Catalog, paths: &[PathBuf], args: &ChartArgs) -> Resul
     }
 
     let is_crash = |change: &String| change.split('=').next().is_some_and(|path| CRASHES.contains(&path));
-    let (crashes, mut set): (Vec<String>, Vec<String>) = args.settings.overrides().into_iter().partition(is_crash);
+    let (crashes, mut set): (Vec<String>, Vec<String>) =
+        crate::chart_options::overrides(args).into_iter().partition(is_crash);
     set.extend(chart_workload::textbook_clients(catalog, paths, args));
     let mut scenarios = named_scenarios(catalog, paths, &set)?;
     chart_workload::choose_operations(catalog, paths, args, &mut scenarios)?;

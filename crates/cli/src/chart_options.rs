@@ -2,6 +2,7 @@
 
 use crate::args::ChartArgs;
 use serde_json::{Map, Value, json};
+use splitbrain_core::node::Nanos;
 use splitbrain_experiment::{ExperimentFile, text_of_value};
 use splitbrain_report::run::{program, quoted, quoted_path};
 use splitbrain_scenario::value_of_text;
@@ -28,13 +29,26 @@ fn limit(text: Option<&str>) -> Option<Value> {
 
 /// Returns the keys that the options add to a new experiment.
 pub(crate) fn keys(args: &ChartArgs) -> Map<String, Value> {
-    given(args).into_iter().map(|(_, key, value)| (key.to_owned(), value)).collect()
+    let mut keys: Map<String, Value> = given(args).into_iter().map(|(_, key, value)| (key.to_owned(), value)).collect();
+    keys.extend(deadline(args).map(|deadline| ("deadline".to_owned(), json!(deadline))));
+    keys
+}
+
+fn deadline(args: &ChartArgs) -> Option<Nanos> {
+    args.load.take_deadline(&mut args.settings.overrides())
+}
+
+/// Returns the changes of the scenario.
+pub(crate) fn overrides(args: &ChartArgs) -> Vec<String> {
+    let mut overrides = args.settings.overrides();
+    args.load.take_deadline(&mut overrides);
+    overrides
 }
 
 /// Replaces the same keys in an experiment that comes from a file.
 pub(crate) fn apply(args: &ChartArgs, file: &mut ExperimentFile) {
     file.rate = args.load.rate.or(file.rate);
-    file.deadline = args.load.deadline.or(file.deadline);
+    file.deadline = deadline(args).or(file.deadline);
     file.operation = args.operation.clone().or(file.operation.take());
     file.named_chart = args.chart().or(file.named_chart);
     if let Some(name) = &args.statistic {

@@ -3,8 +3,8 @@
 use crate::args::ChartArgs;
 use crate::catalog::Catalog;
 use crate::experiment::metric;
-use crate::output::Failure;
-use splitbrain_experiment::Metric;
+use crate::output::{Failure, warn_once};
+use splitbrain_experiment::{Experiment, Metric};
 use splitbrain_registry::find;
 use splitbrain_scenario::{Scenario, full_path};
 use std::path::PathBuf;
@@ -46,6 +46,19 @@ pub(crate) fn choose_operations(
         scenario.file.workload.mix = operations.into_iter().map(|name| (name.to_owned(), 1)).collect();
     }
     Ok(())
+}
+
+/// Warns if --set changes clients that an open load replaces.
+pub(crate) fn warn_of_replaced_clients(experiment: &Experiment, args: &ChartArgs) {
+    if experiment.points.iter().all(|point| point.ready.scenario().file.workload.rate.is_none()) {
+        return;
+    }
+    for change in args.settings.overrides() {
+        let path = full_path(change.split('=').next().unwrap_or_default());
+        if ["workload.clients", "workload.think", "workload.operations"].contains(&path.as_str()) {
+            warn_once(format!("an open load replaces the clients, so `{path}` does not set the load: see --rate"));
+        }
+    }
 }
 
 fn are_protocols(catalog: &Catalog, paths: &[PathBuf]) -> bool {

@@ -18,7 +18,9 @@ use splitbrain_scenario::VerdictKind;
 use std::path::PathBuf;
 
 pub(crate) fn run(catalog: &Catalog, args: &ProfileArgs, quiet: bool) -> Result<u8, Failure> {
-    let scenarios = named_scenarios(catalog, &args.scenarios, &args.settings.overrides())?;
+    let mut overrides = args.settings.overrides();
+    let deadline = args.load.take_deadline(&mut overrides);
+    let scenarios = named_scenarios(catalog, &args.scenarios, &overrides)?;
     for (_, scenario) in &scenarios {
         find(catalog.entries, scenario)?.load(scenario.clone())?.try_start(catalog.progress)?;
         set_aside::in_measurement(&scenario.origin, scenario);
@@ -26,8 +28,7 @@ pub(crate) fn run(catalog: &Catalog, args: &ProfileArgs, quiet: bool) -> Result<
     let subjects = scenarios.into_iter().map(|(name, scenario)| Subject { name, scenario }).collect();
     let rate = args.load.rate.map(|rate| rate.to_string().parse()).transpose();
     let rate = rate.map_err(|why| Failure::Bad(format!("--rate: {why}")))?;
-    let mut profile =
-        Profile::plan(catalog.entries, subjects, args.seeds, rate, args.load.deadline).map_err(Failure::Bad)?;
+    let mut profile = Profile::plan(catalog.entries, subjects, args.seeds, rate, deadline).map_err(Failure::Bad)?;
     // Create the folder first, because a measurement is useless if its page cannot be written.
     make_folder(&args.out)?;
 

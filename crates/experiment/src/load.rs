@@ -1,7 +1,7 @@
 //! Loads experiments. The scenarios of all points are checked against their protocols before the first run.
 
 use crate::chosen::{CRASHED, for_seed};
-use crate::file::{Axis, ChartKind, ExperimentFile, LawLine, Plot, Series};
+use crate::file::{Axis, ChartKind, ExperimentFile, LawLine, Plot, Series, Statistic};
 use crate::law::Expectation;
 use crate::metric::Metric;
 use crate::short::set_value;
@@ -197,6 +197,18 @@ impl<'r> Experiment<'r> {
         ready(&self.entries, &text, &self.origin).map(Some).map_err(|error| error.to_string())
     }
 
+    /// Returns the scenario of one run as JSON, with its seed.
+    ///
+    /// # Errors
+    /// As for [`Experiment::with_drawn`].
+    pub fn scenario_of_run(&self, point: &Point, seed: u64) -> Result<Value, String> {
+        let text = for_seed(&point.text, &self.file, point.series, seed)?;
+        let mut scenario: Value =
+            serde_json::from_str(text.as_ref().unwrap_or(&point.text)).map_err(|why| why.to_string())?;
+        scenario["seed"] = seed.into();
+        Ok(scenario)
+    }
+
     /// Names a point by its series and its position.
     pub(crate) fn place_of(&self, point: &Point) -> String {
         let labels = [&self.xs[point.x].1, &self.ys[point.y].1].into_iter().filter(|label| !label.is_empty());
@@ -220,7 +232,8 @@ fn below(
         return Err(strict.error(vec![Problem::at("below", "a second plot needs a chart of lines, steps or bars")]));
     }
     let mut file = ExperimentFile { metric, measured, laws, below: below.map(|plot| *plot), ..strict.file.clone() };
-    file.statistic = statistic.or(file.statistic);
+    // The controls and the laws above belong to the same experiment.
+    file.statistic = statistic.or(file.statistic).or(strict.file.tests_theory().then_some(Statistic::Median));
     file.controls.clear();
     (file.at_most, file.at_least) = (None, None);
     let kept: Vec<String> = all_laws(&file).map(|line| line.name.clone()).collect();

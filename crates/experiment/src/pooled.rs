@@ -3,9 +3,8 @@
 //! The median of each run's percentile would hide the runs in which the leader was hit, and their mean would let one
 //! lost message in one run decide.
 
-use crate::estimate::{Estimate, estimate};
-use crate::file::Statistic;
-use splitbrain_core::spec::measure::Sample;
+use crate::estimate::Estimate;
+use crate::interval::of_ratio;
 use splitbrain_engine::observe::requests::Latencies;
 
 /// Returns the percentile in nanoseconds, and whether it lies beyond the deadline; `None` without requests.
@@ -20,20 +19,23 @@ pub(crate) fn percentile(runs: &[Latencies], percent: u64) -> Option<(Estimate, 
     Some((estimate, found.is_lower_bound))
 }
 
-/// Turns the interval of the share of the requests up to `value` into one of the latency (Woodruff 1952). That interval
-/// counts runs, because the requests of a run are not independent.
+/// Returns the latencies of which the runs cannot tell whether the wanted share of all requests is that fast. The
+/// interval of that share counts runs, because the requests of a run are not independent.
 fn interval(runs: &[Latencies], all: &Latencies, value: u64, percent: u64) -> Option<(f64, f64)> {
-    let share = |run: &Latencies| match run.count() {
-        0 => Sample::Nothing,
-        count => Sample::Share(run.sorted.partition_point(|latency| *latency <= value) as u64, count),
+    let share_within = |time: u64| {
+        let share =
+            |run: &Latencies| (run.sorted.partition_point(|latency| *latency <= time) as f64, run.count() as f64);
+        of_ratio(&Vec::from_iter(runs.iter().filter(|run| run.count() > 0).map(share)), 1.0)
     };
-    let shares: Vec<Sample> = runs.iter().map(share).collect();
-    let below = estimate(&shares, Statistic::Mean).filter(|below| below.sure && percent < 100)?;
+    // Further runs can always have a higher maximum.
+    share_within(value).filter(|_| percent < 100)?;
 
-    // If fewer requests lie below the value than it seems, the percentile is higher.
-    let (least, most) = below.interval;
     let wanted = percent as f64 / 100.0;
-    let at = |share: f64| all.at_rank((share.clamp(0.0, 1.0) * all.count() as f64).ceil() as u64);
-    let (low, high) = (at(wanted - (most - below.value))?, at(wanted + (below.value - least))?);
-    Some((low.time.0.min(value) as f64, high.time.0.max(value) as f64))
+    let rank = all.sorted.partition_point(|latency| *latency < value);
+    let (below, above) = all.sorted.split_at(rank);
+    let too_low = below.partition_point(|time| share_within(*time).is_some_and(|(_, most)| most < wanted));
+    let undecided = above.partition_point(|time| share_within(*time).is_some_and(|(least, _)| least < wanted));
+
+    let at = |index: usize| all.at_rank(index as u64 + 1).map(|found| found.time.0 as f64);
+    at(too_low).zip(at(rank + undecided))
 }

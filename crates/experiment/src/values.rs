@@ -26,7 +26,7 @@ pub fn positions(values: &[Value]) -> (ValueKind, Vec<f64>) {
     let of_all = |position: fn(&Value) -> Option<f64>| values.iter().map(position).collect::<Option<Vec<f64>>>();
     let are_distinct = |all: &Vec<f64>| all.iter().enumerate().all(|(place, at)| !all[..place].contains(at));
 
-    if let Some(numbers) = of_all(Value::as_f64) {
+    if let Some(numbers) = of_all(number) {
         return (ValueKind::Numbers, numbers);
     }
     if let Some(times) = of_all(milliseconds) {
@@ -47,6 +47,11 @@ pub fn range_in_millis(value: &Value) -> Option<(f64, f64)> {
     let inner = value.get("uniform").or(value.get("constant")).unwrap_or(value);
     let Span { min, max } = serde_json::from_value(inner.clone()).ok()?;
     Some((min.0 as f64 / NANOS_PER_MILLI, max.0 as f64 / NANOS_PER_MILLI))
+}
+
+/// Reads a number, also in quotes.
+fn number(value: &Value) -> Option<f64> {
+    value.as_f64().or_else(|| value.as_str()?.parse::<serde_json::Number>().ok()?.as_f64())
 }
 
 fn milliseconds(value: &Value) -> Option<f64> {

@@ -7,6 +7,7 @@ use serde_json::{Value, json};
 use splitbrain_core::spec::escape::joined;
 use splitbrain_experiment::USUAL_SEEDS;
 use splitbrain_experiment::profile::{Gauge, Profile, ProfilePoint, ProfiledRun, Stress};
+use splitbrain_scenario::{USUAL_DEADLINE, USUAL_RATE};
 use std::path::PathBuf;
 
 /// Returns the command that repeats a run of a profile.
@@ -23,6 +24,8 @@ pub fn command(profile: &Profile) -> String {
     // All subjects have the same overrides.
     let overrides = profile.subjects.iter().take(1).flat_map(|subject| &subject.scenario.overrides);
     words.extend(overrides.map(|change| format!("--set {}", quoted(change))));
+    words.extend((profile.rate != USUAL_RATE).then(|| format!("--rate {}", profile.rate)));
+    words.extend((profile.deadline != USUAL_DEADLINE).then(|| format!("--deadline {}", profile.deadline)));
     words.extend((profile.seeds != USUAL_SEEDS).then(|| format!("--seeds {}", profile.seeds)));
     words.join(" ")
 }
@@ -46,6 +49,7 @@ pub(crate) fn limits(profile: &Profile, subject: usize, stress: Stress) -> [Limi
     };
 
     let mut serving = match (limits.stops_serving, limits.unmeasured) {
+        (Some(point), _) if point.level == 0 => "too slow or overloaded without any fault".to_owned(),
         (Some(point), _) => match point.estimate(Gauge::Availability).map_or(0.0, |share| share.value * 100.0) {
             left @ 5.0.. => format!("at {} ({left:.0} % left)", amount(point)),
             _ => format!("at {}", amount(point)),
@@ -74,10 +78,13 @@ pub(crate) fn limits(profile: &Profile, subject: usize, stress: Stress) -> [Limi
 /// Says how a profile was measured.
 pub(crate) fn method(profile: &Profile) -> String {
     let seeds = count(profile.seeds.count() as u64, "seed");
-    format!(
-        "{seeds} per point ({}); one kind of fault at a time, from {} to {}",
-        profile.seeds, profile.from, profile.length
-    )
+    let Profile { rate, deadline, from, length, .. } = profile;
+    let load = if profile.has_open_load() {
+        format!("open load of {rate} requests a second, deadline {deadline}; ")
+    } else {
+        String::new()
+    };
+    format!("{load}{seeds} per point ({}); one kind of fault at a time, from {from} to {length}", profile.seeds)
 }
 
 /// Formats the table of limits, the commands that repeat unsafe and undecided runs, and the files written.

@@ -65,7 +65,7 @@ pub fn text_with(
     section(&mut lines, "names", account.names());
     section(&mut lines, "faults", faults(summary));
     section(&mut lines, "bugs", bugs(summary));
-    section(&mut lines, "clients", clients(finished, account));
+    section(&mut lines, "clients", clients(scenario, finished, account));
     section(&mut lines, "messages", messages(summary).filter(|_| entry.is_external()).into_iter().collect());
     section(&mut lines, "leaders", leaders(summary));
     section(&mut lines, "in doubt", doubts(summary));
@@ -197,7 +197,7 @@ pub(crate) fn fault_row(fault: &FaultCount) -> Vec<String> {
     row
 }
 
-fn clients(finished: &Finished, account: &Account) -> Vec<String> {
+fn clients(scenario: &Scenario, finished: &Finished, account: &Account) -> Vec<String> {
     let (summary, table) = (&finished.summary, &finished.observations.requests);
     let clients = &summary.clients;
     if clients.begun == 0 {
@@ -219,6 +219,14 @@ fn clients(finished: &Finished, account: &Account) -> Vec<String> {
         lines.push(format!("{} dropped, because all clients were busy", count(clients.dropped, "arrival")));
     }
     lines.extend(requests::availability_lines(table));
+    let good = table.availability();
+    let network = &scenario.file.network;
+    let has_loss = !network.loss.is_never() || network.overrides.iter().any(|links| links.network.loss.is_some());
+    let is_healthy =
+        summary.clients.service.first_fault.is_none() && summary.traffic.lost + summary.traffic.corrupted == 0;
+    if table.is_open && good.part < good.whole && is_healthy && !has_loss {
+        lines.push("nothing has failed, so the cluster is slow or overloaded, not down".to_owned());
+    }
     if summary.settled.is_some() {
         lines.extend(requests::latency_line(table));
     }

@@ -5,6 +5,7 @@ use clap::Args;
 use splitbrain_core::node::Nanos;
 #[cfg(feature = "charts")]
 use splitbrain_experiment::ChartKind;
+use splitbrain_scenario::full_path;
 use std::path::PathBuf;
 
 #[derive(Debug, Default, Args)]
@@ -28,7 +29,7 @@ pub(crate) struct ChartArgs {
     pub measure: Vec<String>,
     #[command(flatten)]
     pub load: OpenLoad,
-    /// Count only requests of this kind, such as `write` [default: all]
+    /// Count only requests of this kind, such as `put` [default: all]
     #[arg(long, value_name = "KIND")]
     pub operation: Option<String>,
     /// How the times or counts of many runs are combined [default: depends on the metric]
@@ -63,6 +64,9 @@ pub(crate) struct ChartArgs {
     /// Also write the experiment to this new file, from which `chart` draws the same again
     #[arg(long, value_name = "FILE")]
     pub save: Option<PathBuf>,
+    /// Also write the scenario of every run to this folder, with an index. `run FILE --out` exports its requests
+    #[arg(long, value_name = "DIR", conflicts_with = "all")]
+    pub runs: Option<PathBuf>,
     /// Name of the chart's files, without a folder or an extension [default: that of the experiment or the scenarios]
     #[arg(long)]
     pub name: Option<String>,
@@ -123,12 +127,27 @@ impl ChartArgs {
 /// The open load under which clients are measured.
 #[derive(Clone, Copy, Debug, Default, Args)]
 pub(crate) struct OpenLoad {
-    /// Requests per second of the open load
+    /// Requests per second of the open load [default: 20]
     #[arg(long, value_name = "N", value_parser = rate, allow_negative_numbers = true)]
     pub rate: Option<f64>,
-    /// Time within which a request must succeed, such as `500ms`
+    /// Time within which a request must succeed, such as `500ms` [default: 1s]
     #[arg(long, value_name = "TIME")]
     pub deadline: Option<Nanos>,
+}
+
+impl OpenLoad {
+    /// Takes `workload.deadline` out of the overrides, because all points have one deadline. Returns it, or that of
+    /// --deadline.
+    pub fn take_deadline(&self, overrides: &mut Vec<String>) -> Option<Nanos> {
+        let mut deadline = None;
+        overrides.retain(|change| {
+            let change = change.split_once('=').filter(|(path, _)| full_path(path) == "workload.deadline");
+            let time = change.and_then(|(_, time)| time.parse().ok());
+            deadline = time.or(deadline);
+            time.is_none()
+        });
+        self.deadline.or(deadline)
+    }
 }
 
 fn rate(text: &str) -> Result<f64, String> {

@@ -55,6 +55,9 @@ struct Kind {
     name: &'static str,
 }
 
+/// The number of operations for which a run reserves memory.
+const ROOM_FOR_OPERATIONS: u64 = 1500;
+
 /// The name of the reads with which a run ends.
 const FINAL_READ: &str = "final-read";
 
@@ -144,6 +147,8 @@ impl Clients {
         if !has_progress {
             fresh_weights = family.operations.iter().map(|name| u64::from(proves(name))).collect();
         }
+        // Growing lists would be copied several times in every run.
+        let room = config.operations.min(ROOM_FOR_OPERATIONS) as usize + config.clients as usize;
         Clients {
             rotation: Rotation { count: nodes, only: Vec::new() },
             names: family.operations,
@@ -164,7 +169,7 @@ impl Clients {
             repeats_reads: true,
             script: None,
             guest_ops: SortedMap::new(),
-            rows: Vec::new(),
+            rows: Vec::with_capacity(room),
             dead_end: None,
             used_up: None,
             idle: VecDeque::new(),
@@ -176,7 +181,7 @@ impl Clients {
             blockades: 0,
             blocked: Blocked::default(),
             ended: None,
-            history: Vec::new(),
+            history: Vec::with_capacity(2 * room),
             log: draws.are_recorded().then(Vec::new),
             draws,
             config,

@@ -58,7 +58,9 @@ impl TimedRun<'_> {
     pub fn summary(&mut self, ending: Ending) -> Summary {
         let mut measures = self.transport.measures.clone();
         measures.close(self.cluster.now.min(self.setup.run_for));
-        self.clients.count.latencies.sort_unstable();
+        // The summary before the read-back is the one that keeps the latencies.
+        let mut latencies = std::mem::take(&mut self.clients.count.latencies);
+        latencies.sort_unstable();
         let doubts = self.transport.doubts.clone().times(self.cluster.now, |node| self.cluster.is_up(node));
         let has_leaders = self.cluster.judge.family.has_leaders;
 
@@ -74,7 +76,7 @@ impl TimedRun<'_> {
             doubts: Some(doubts).filter(|doubts| !doubts.times.is_empty()),
             traffic: self.transport.network.traffic,
             faults: self.faults.clone(),
-            clients: self.clients.count.clone(),
+            clients: ClientCount { latencies, ..self.clients.count.clone() },
             longest_wait_when_stable: self.transport.liveness.longest(),
             late: self.transport.liveness.found(self.cluster.steps),
             ..self.cluster.summary(ending, self.nodes.oracle())

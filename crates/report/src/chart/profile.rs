@@ -132,7 +132,10 @@ fn shown(gauge: Gauge, value: f64) -> f64 {
 }
 
 fn dot(point: &ProfilePoint, gauge: Gauge) -> Option<Dot> {
-    Some(Dot::of(point.estimate(gauge)?, &point.samples(gauge), gauge.statistic()).map(|value| shown(gauge, value)))
+    Some(
+        Dot::of(point.estimate(gauge)?, &point.samples(gauge), point.is_lower_bound(gauge))
+            .map(|value| shown(gauge, value)),
+    )
 }
 
 /// Formats a value in the unit of its gauge.

@@ -14,17 +14,11 @@ use std::collections::BTreeSet;
 
 /// Returns the phrases, with the most important first. A chart of a single run has no `plots`.
 pub fn phrases(experiment: &Experiment, plots: &[Plot<'_>]) -> Vec<String> {
-    let mut phrases: Vec<String> = load_in_words(experiment).into_iter().collect();
+    let mut phrases: Vec<String> = experiment.load_in_words().into_iter().collect();
     phrases.extend(settings(experiment, "/config/bugs").iter().map(|bugs| format!("planted bug: {bugs}")));
     phrases.extend(sample(experiment, plots));
     phrases.extend(set_up(experiment));
     phrases
-}
-
-/// Describes the load and the time that is measured, in at most about 90 characters.
-fn load_in_words(experiment: &Experiment) -> Option<String> {
-    let from = experiment.file.from;
-    (from.0 > 0).then(|| format!("measured from {from} on"))
 }
 
 /// Describes the seeds, how their samples are combined, and how certain the result is.
@@ -61,6 +55,7 @@ const TOTAL: &str = "total";
 fn statistic(plot: &Plot<'_>) -> &'static str {
     let is_amount = |sample: &Sample| matches!(sample, Sample::Amount(_) | Sample::AtLeast(_));
     match plot.experiment.file.statistic() {
+        _ if plot.measured.latencies.iter().any(|runs| !runs.is_empty()) => "all requests",
         _ if !plot.measured.samples.iter().flatten().any(is_amount) => TOTAL,
         Statistic::Median => "median",
         Statistic::Mean => "mean",

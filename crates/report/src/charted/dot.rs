@@ -1,8 +1,6 @@
 //! The values that pictures and tables show.
 
-use splitbrain_experiment::{
-    Drawn, Estimate, Experiment, Measured, Sample, Statistic, are_equal, drawn, is_lower_bound, labels_of_series,
-};
+use splitbrain_experiment::{Drawn, Estimate, Experiment, Measured, Sample, are_equal, drawn, labels_of_series};
 
 /// A measured value as a picture shows it.
 #[derive(Clone, Copy, Debug)]
@@ -18,9 +16,9 @@ pub struct Dot {
 impl Dot {
     /// If all runs had the same value, their interval only says how few they were. Drawn, it would suggest a spread
     /// that nobody has seen, so the report states it instead.
-    pub fn of(found: Estimate, samples: &[Sample], statistic: Statistic) -> Dot {
+    pub fn of(found: Estimate, samples: &[Sample], is_lower_bound: bool) -> Dot {
         let interval = (found.sure && !are_equal(samples)).then_some(found.interval);
-        Dot { value: found.value, interval, is_lower_bound: is_lower_bound(samples, statistic) }
+        Dot { value: found.value, interval, is_lower_bound }
     }
 
     /// Converts the numbers, for example to positions on an axis.
@@ -82,8 +80,9 @@ pub fn plots<'a>(
         for (place, number) in numbers.into_iter().enumerate() {
             // The values of `tolerated` come from several points.
             let samples = if experiment.file.metric.finds_maximum() { &[] } else { &measured.samples[place][..] };
+            let is_lower_bound = !samples.is_empty() && measured.is_lower_bound(&experiment.file, place);
             let found = number.estimate.filter(|_| !is_vacuous[number.series]);
-            let dot = found.map(|found| Dot::of(found, samples, experiment.file.statistic()));
+            let dot = found.map(|found| Dot::of(found, samples, is_lower_bound));
             shown.push(Shown { number, dot, is_unanimous: samples.len() > 1 && are_equal(samples) });
         }
         plots.push(Plot { experiment, measured, shown, labels: labels.clone(), is_vacuous: is_vacuous.clone() });

@@ -2,6 +2,7 @@
 
 use crate::charted::dot::Plot;
 use splitbrain_core::compact::CompactSort;
+use splitbrain_engine::observe::requests::Latencies;
 use splitbrain_experiment::{Sample, value_of};
 
 /// The values of one series.
@@ -20,6 +21,15 @@ pub struct Population {
 impl Population {
     /// Reads the values of a series. Nothing else in a distribution looks at the samples.
     pub fn of(plot: &Plot<'_>, series: usize) -> Population {
+        let points = plot.experiment.points.iter().zip(&plot.measured.latencies);
+        let runs: Vec<Latencies> =
+            points.filter(|(point, _)| point.series == series).flat_map(|(_, runs)| runs.clone()).collect();
+        if !runs.is_empty() {
+            let all = Latencies::pooled(&runs);
+            let values = all.sorted.iter().map(|latency| plot.experiment.file.shown(*latency as f64)).collect();
+            return Population { values, size: all.count() as usize, members: "requests", instead: "no success" };
+        }
+
         let points = plot.experiment.points.iter().zip(&plot.measured.samples);
         let of_series = points.filter(|(point, _)| point.series == series);
         let samples: Vec<Sample> = of_series.flat_map(|(_, samples)| samples).copied().collect();

@@ -3,31 +3,15 @@
 use splitbrain_core::compact::CompactSort;
 use splitbrain_core::node::{Nanos, NodeId, SortedMap};
 use splitbrain_core::spec::family::Leadership;
-use splitbrain_engine::observe::service::Answer;
+use splitbrain_engine::observe::requests::Request;
 use splitbrain_engine::observe::trace::{FaultNote, Recording, TraceEvent};
-use splitbrain_experiment::Experiment;
+use splitbrain_experiment::{Experiment, counted_requests};
 use splitbrain_scenario::Finished;
 
 /// The numbers of intervals to choose from, with the finest first.
 const RESOLUTIONS: [u64; 3] = [100, 50, 20];
 /// With fewer requests in an interval, chance would decide the rates.
 const REQUESTS_PER_INTERVAL_MIN: u64 = 10;
-
-/// A request of a client.
-#[derive(Clone, Copy, Debug)]
-struct Request {
-    arrival: Nanos,
-    end: Nanos,
-    is_success: bool,
-}
-
-/// Reads the requests of a run. Nothing else in a timeline looks at the clients.
-fn requests(run: &Finished) -> Vec<Request> {
-    let calls = run.summary.clients.service.calls.iter();
-    calls
-        .map(|call| Request { arrival: call.begun, end: call.ended, is_success: call.answer == Answer::Served })
-        .collect()
-}
 
 /// The requests that ended in one interval of time.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -94,7 +78,7 @@ impl Timeline {
     pub fn of(experiment: &Experiment, run: &Finished) -> Timeline {
         let scenario = &experiment.points[0].ready.scenario().file;
         let length = scenario.run.length;
-        let mut requests = requests(run);
+        let mut requests: Vec<Request> = counted_requests(&experiment.file, run).counted().copied().collect();
         requests.retain(|request| request.arrival < length);
 
         let last = requests.iter().map(|request| request.end).max();
@@ -125,7 +109,7 @@ impl Timeline {
 
         let mut intervals = Vec::new();
         for (place, requests) in (0..).zip(ended) {
-            let successes = requests.iter().filter(|request| request.is_success);
+            let successes = requests.iter().filter(|request| request.outcome.is_success());
             let mut latencies: Vec<Nanos> = successes.map(|request| request.end - request.arrival).collect();
             latencies.compact_sort();
             intervals.push(Interval {
