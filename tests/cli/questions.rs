@@ -1,0 +1,195 @@
+//! Ordinary questions, each with an answer that was derived by hand.
+
+use crate::charting::{in_folder, values};
+use crate::{Ran, folder};
+use serde_json::{Value, json};
+
+/// Draws a chart in a folder that has these scenarios, and returns its values in the order of the CSV.
+fn ask(name: &str, scenarios: &[(&str, Value)], options: &str) -> (Vec<f64>, Ran) {
+    let here = folder(&format!("question-{name}"));
+    for (file, scenario) in scenarios {
+        std::fs::write(here.join(file), scenario.to_string()).unwrap();
+    }
+    let ran = in_folder(&here, &format!("chart --quiet --scale 1 --name it {options}"));
+    assert_eq!(ran.code, 0, "{}", ran.err);
+    (values(&here, "it").iter().map(|row| row.3).collect(), ran)
+}
+
+#[track_caller]
+fn near(found: &[f64], expected: &[f64], tolerance: f64) {
+    let is_near = found.iter().zip(expected).all(|(found, expected)| (found - expected).abs() <= tolerance);
+    assert!(is_near && found.len() == expected.len(), "found {found:?}, expected {expected:?}");
+}
+
+#[test]
+fn four_nodes_are_less_available_than_three() {
+    // The binomial law for a majority. 400 runs have a standard error of 0.02.
+    let (found, _) = ask("majority", &[], "raft --set down=0.2 --vary nodes=3,4,5 --seeds 0..400");
+    near(&found, &[0.896, 0.819, 0.942], 0.05);
+}
+
+#[test]
+fn two_phase_commit_aborts_unless_two_messages_of_each_site_arrive() {
+    let options = "two-phase-commit --set loss=0.1 --set mix.audit=1 --vary nodes=3,6 --measure abort-rate";
+    near(&ask("aborts", &[], options).0, &[1.0 - 0.9_f64.powi(4), 1.0 - 0.9_f64.powi(10)], 0.03);
+}
+
+#[test]
+fn both_logs_need_eight_messages_and_their_heartbeats() {
+    // One client completes 2.5 operations between two heartbeats, which add at most 8 messages.
+    let (found, _) = ask("messages", &[], "raft multi-paxos --compare --set nodes=5 --measure messages --seeds 0..5");
+    near(&found, &[10.0, 10.0], 2.0);
+}
+
+#[test]
+fn a_ring_moves_one_share_of_the_keys_and_modulo_all_others() {
+    let scenario = json!({
+        "protocol": "hash-ring", "nodes": 8,
+        "config": { "keys": 2000, "replicas": 1, "members": ["n1", "n2", "n3", "n4", "n5", "n6", "n7"] },
+        "workload": { "clients": 1, "operations": 8, "mix": { "survey": 3, "join": 1 } },
+        "run": { "for": "500ms", "survivors": "all" },
+    });
+    let (found, _) = ask("moved", &[("s.json", scenario)], "s.json --vary placement=ring,modulo --measure moved");
+    near(&found, &[0.125, 0.875], 0.02);
+}
+
+const SURVEY: &str = "hash-ring --set mix.survey=1 --set operations=1 --set clients=1 --set run.for=100ms";
+
+#[test]
+fn more_virtual_nodes_balance_a_ring_better() {
+    // The deviation is the root of (n - 1) / (nv + 1).
+    let options = "--set nodes=10 --set config.keys=20000 --vary virtual_nodes=4,8 --measure imbalance --seeds 0..60";
+    near(&ask("balance", &[], &format!("{SURVEY} {options}")).0, &[0.47, 0.33], 0.04);
+}
+
+#[test]
+fn the_load_of_a_ring_has_the_percentiles_of_figure_9_of_chord() {
+    // With v virtual nodes, the load follows Gamma(v) / v, and 100 keys for each node widen that a little.
+    let options = "--set nodes=1000 --set config.keys=100000 --set replicas=1 --set config.gossip=10s \
+                   --vary virtual_nodes=1,20 --measure load-p99 --measure load-p1 --seeds 0..4";
+    let (found, _) = ask("chord", &[], &format!("{SURVEY} {options}"));
+    near(&found[..1], &[4.6], 0.4);
+    near(&found[1..], &[1.65, 0.0, 0.5], 0.06);
+}
+
+#[test]
+fn an_outage_lasts_at_least_as_long_as_the_cluster_has_no_leader() {
+    let crash = json!([{ "crash": { "at": "7s", "target": "leader", "for": "3s" } }]);
+    let scenario = json!({ "protocol": "raft", "nodes": 5, "faults": crash, "run": { "for": "15s" } });
+    let options = "s.json --vary election_timeout=150ms..300ms,1s..2s --measure leaderless --measure unavailable";
+    let (found, _) = ask("failover", &[("s.json", scenario)], options);
+
+    // The first of four timers expires after 1.2 T. Clients then need up to one timeout of 500 ms to find the leader.
+    near(&found[..2], &[180.0, 1200.0], 120.0);
+    near(&found[2..], &[found[0] + 275.0, found[1] + 275.0], 275.0);
+}
+
+fn three_regions(near: &str) -> Value {
+    let link = |one: &str, other: &str, latency: &str| json!({ "between": [one, other], "latency": latency });
+    json!({
+        "protocol": "raft", "nodes": 3, "config": { "election_timeout": ["1s", "2s"], "heartbeat": "100ms" },
+        "network": {
+            "latency": "500us",
+            "overrides": [link("n1", "n2", near), link("n1", "n3", "60ms"), link("n2", "n3", "60ms")],
+        },
+        "faults": [{ "crash": { "at": "10s", "target": "n1", "for": "forever" } }],
+        "workload": { "operations": 100_000, "mix": { "put": 1 }, "think": "50ms" }, "run": { "for": "60s" },
+    })
+}
+
+#[test]
+fn a_faster_link_does_not_make_a_layout_less_available() {
+    let layouts = [("near.json", three_regions("5ms")), ("far.json", three_regions("60ms"))];
+    let (found, _) = ask("regions", &layouts, "near.json far.json --compare --measure availability --measure latency");
+    // In at most half of the runs, a failover costs about 1.5 s of 50 s.
+    near(&found[..2], &[0.99, 0.99], 0.01);
+    near(&found[2..], &[121.0, 121.0], 1.0);
+}
+
+#[test]
+fn a_slow_cluster_is_not_called_down() {
+    let (found, ran) = ask("slow", &[("s.json", three_regions("60ms"))], "s.json --compare --deadline 100ms --seeds 0..3");
+    assert!(found == [0.0] && ran.out.contains("slow or overloaded, not down"), "{}", ran.out);
+
+    let (found, ran) = ask("down", &[], "raft --vary crashed=0,2 --seeds 0..3");
+    assert!(found == [1.0, 0.0] && !ran.out.contains("slow"), "{}", ran.out);
+}
+
+#[test]
+fn a_heat_map_shows_that_long_timeouts_survive_loss() {
+    let options = "raft --set nodes=5 --heat --vary loss=0,0.6 --vary election_timeout=75ms..150ms,1s..2s --seeds 0..8";
+    let (found, _) = ask("heat", &[], options);
+    // With 60 % loss, a round trip succeeds with 0.16, and the short timeout expires between most heartbeats.
+    assert!(found[..2] == [1.0, 1.0] && found[2] < 0.5 && found[3] > found[2], "{found:?}");
+}
+
+#[test]
+fn the_99th_percentile_jumps_when_one_request_in_a_hundred_meets_a_loss() {
+    // A request and its reply can be lost, so the jump to the clients' timeout is at 0.5 %.
+    let options = "raft --set nodes=5 --vary network.loss=0.001,0.003,0.008,0.01 --measure latency-p99 --at-most 100ms";
+    let (found, ran) = ask("target", &[], options);
+    near(&found, &[32.0, 32.0, 520.0, 520.0], 15.0);
+    assert!(ran.out.contains("up to 0.3 %") && ran.out.contains("at 0.8 %"), "{}", ran.out);
+}
+
+#[test]
+fn clients_work_before_and_after_a_late_failover() {
+    let here = folder("question-throughput");
+    let crash = r#"faults=[{"crash":{"at":"7s","target":"leader"}}]"#;
+    let ran = in_folder(&here, &format!("run raft --set {crash} --set network.latency=5ms --set mix.put=1 --json")).json();
+
+    // Four clients need four messages of 5 ms each, and lose their timeout of 500 ms and the first election.
+    let clients = &ran["clients"];
+    near(&[clients["done"].as_f64().unwrap()], &[200.0 * 9.25], 80.0);
+    near(&[clients["longest_gap_ns"].as_f64().unwrap() / 1e6], &[520.0], 25.0);
+    assert!(clients.get("ran_out_ns").is_none() && clients.get("availability").is_none(), "{clients}");
+}
+
+#[test]
+fn more_copies_lose_fewer_writes_and_one_more_than_the_dead_disks_loses_none() {
+    let scenario = json!({
+        "protocol": "dynamo", "nodes": 10, "config": { "reads": 1, "writes": 1 },
+        "faults": [{ "crash": { "at": "5s", "target": ["n2", "n3", "n4"], "disk": "empty", "for": "1s" } }],
+        "workload": { "keys": 200, "operations": 300, "mix": { "put": 1 } },
+    });
+    let options = "s.json --vary config.copies=1,2,4 --measure data-loss --statistic mean";
+    let (found, _) = ask("copies", &[("s.json", scenario)], options);
+    // All copies of a key are among 3 of 10 nodes with a probability of 3/10 and 3/45.
+    near(&found, &[90.0, 20.0, 0.0], 10.0);
+    assert_eq!(found[2], 0.0);
+}
+
+#[test]
+fn the_runs_in_which_the_leader_is_hit_show() {
+    let options = "raft --set nodes=5 --vary crashed=0,1 --measure latency-p99 --measure unavailable";
+    let (found, ran) = ask("peak", &[], options);
+    assert!(found[1] > 10.0 * found[0] && found[3] > 2.0 * found[2], "{found:?}");
+    assert!(ran.out.contains("two groups"), "{}", ran.out);
+}
+
+#[test]
+fn a_report_and_a_chart_agree_on_the_time_without_a_leader() {
+    let here = folder("question-leaderless");
+    let cut = r#"--set faults=[{"partition":{"at":"3s","shape":{"isolate":"leader"},"for":"4s"}}] --set election_timeout=1s..2s"#;
+    in_folder(&here, &format!("chart raft {cut} --measure leaderless --seeds 1..2 --scale 1"));
+    let ran = in_folder(&here, &format!("run raft {cut} --seed 1 --json")).json();
+
+    let drawn = values(&here, "raft")[0].3;
+    assert!(drawn > 900.0 && ran["longest_leaderless_ns"].as_u64() >= ran["longest_failover_ns"].as_u64());
+    near(&[ran["longest_failover_ns"].as_f64().unwrap() / 1e6], &[drawn], 1e-6);
+}
+
+#[test]
+fn local_reads_do_not_hide_blocked_writes() {
+    let options = r#"paxos --set mix={"learn":1,"propose":1} --vary crashed=0,2 --seeds 0..5"#;
+    let (found, ran) = ask("mixed", &[], options);
+    assert!(found[1] > 0.3 && ran.out.contains("--operation propose"), "{found:?} {}", ran.out);
+    near(&ask("writes", &[], &format!("{options} --operation propose")).0, &[1.0, 0.0], 0.01);
+}
+
+#[test]
+fn clients_that_are_cut_off_get_their_share_of_the_open_load() {
+    let cut = json!({ "partition": { "at": "2s", "shape": { "groups": [["c1"], ["n1", "n2", "n3"]] } } });
+    let scenario = json!({ "protocol": "raft", "nodes": 3, "faults": [cut], "workload": { "clients": 4 } });
+    near(&ask("sources", &[("s.json", scenario)], "s.json --measure availability --seeds 0..3").0, &[0.75], 0.01);
+}
