@@ -21,20 +21,19 @@ pub fn check_stored_checkpoint(release: &Release) {
     let identity = Identity::of(release.name.as_bytes()).unwrap();
     let mut checkpoint = Checkpoint::in_file(&file, Some(identity)).unwrap();
 
-    // An interrupted measurement runs nothing, so all its progress comes from the file.
+    // The release measured with closed-loop clients. Its samples must not end up in a chart of the open load. An
+    // interrupted measurement runs nothing, so all its progress comes from the file.
     let interrupted = measure(&experiment, &mut checkpoint, 1, &AtomicBool::new(true), |_, _| {});
-    assert_eq!(interrupted.err(), Some(Unmeasured::Interrupted(stored_points, points)), "stored points are ignored");
+    assert_eq!(interrupted.err(), Some(Unmeasured::Interrupted(0, points)));
 
     let resumed = measure(&experiment, &mut checkpoint, 1, &AtomicBool::new(false), |_, _| {}).unwrap();
-    assert_eq!(read(&file).lines().count(), points, "each point must be measured exactly once");
+    assert_eq!(read(&file).lines().count(), stored_points + points, "each point must be measured exactly once");
 
+    // The new lines count, although they follow those of the release.
+    let mut checkpoint = Checkpoint::in_file(&file, Some(identity)).unwrap();
+    let stored = measure(&experiment, &mut checkpoint, 1, &AtomicBool::new(true), |_, _| {}).unwrap();
     let fresh = measure(&experiment, &mut Checkpoint::disabled(), 1, &AtomicBool::new(false), |_, _| {}).unwrap();
-    assert_eq!(resumed.samples[stored_points..], fresh.samples[stored_points..]);
-
-    // The stored samples have the release's definition of `latency`, so they cannot equal new ones.
-    for (line, samples) in read(&file).lines().zip(&resumed.samples) {
-        assert!(line.contains(&serde_json::to_string(samples).unwrap()), "{samples:?} are not those of the file");
-    }
+    assert!(resumed == fresh && stored == fresh);
 }
 
 /// Interrupts a long measurement as Ctrl-C does.
