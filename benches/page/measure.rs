@@ -18,7 +18,7 @@ const CLICK: &str = "{
 const DRAWN: &str = "new Promise((resolve) => requestAnimationFrame(() => resolve(performance.now())))";
 
 pub fn all() {
-    interventions("1,000 operations", &[]);
+    interventions("1,000 operations", &["--set=workload.operations=1000"]);
     interventions("busy", &[BUSY]);
     long_run(3);
     long_run(5);
