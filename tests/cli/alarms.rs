@@ -7,7 +7,6 @@ fn corrected_runs_pass() {
     let runs = [
         ("chain-replication", "32", "crash-inside-steps"),
         ("chain-replication", "5547", "deaf-candidate"),
-        ("dynamo", "5001849", "swarm"),
         ("file-system", "2001211", "default"),
         ("file-system", "2003691", "skew-one"),
         ("file-system", "4002807", "rolling-restart"),
@@ -24,6 +23,10 @@ fn corrected_runs_pass() {
         let ran = splitbrain(&["run", protocol, "--seed", seed, "--swarm", "--only-plan", plan]);
         assert_eq!(ran.code, 0, "{}", ran.out);
     }
+
+    // This run needs the ring of the release that found it.
+    let ran = splitbrain(&["run", "tests/cli/dynamo-alarm.json"]);
+    assert!(ran.code == 0 && ran.out.contains("d4:b5ebc026a2f842405415592f5c893c83"), "{}", ran.out);
 }
 
 /// The 1,509 timeouts of this run start as many processes, which is too many to check causal memory directly.

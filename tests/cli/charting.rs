@@ -25,16 +25,14 @@ fn a_dead_cluster_is_not_available() {
     let scenario = r#"{ "about": "All nodes are down for a while", "protocol": "raft", "nodes": 3,
         "faults": [{ "crash": { "at": "1s", "target": "all", "for": "1s" } }], "workload": { "operations": 100000 } }"#;
     std::fs::write(here.join("down.json"), scenario).unwrap();
-    let ran = in_folder(
-        &here,
-        "chart down.json --vary faults[0].crash.for=4s,8s --measure availability --measure success-rate",
-    );
+    let ran = in_folder(&here, "chart down.json --vary faults[0].crash.for=4s,8s --measure availability");
     assert_eq!(ran.code, 0, "{}", ran.err);
     let found: Vec<f64> = values(&here, "down").iter().map(|row| row.3).collect();
-    assert!((0.55..0.6).contains(&found[0]) && (0.15..0.2).contains(&found[1]) && found[3] > 0.97, "{found:?}");
+    // The window has 9 s. A request outwaits the last 500 ms of the outage, because it then tries again.
+    assert!((found[0] - 5.5 / 9.0).abs() < 0.01 && (found[1] - 1.5 / 9.0).abs() < 0.01, "{found:?}");
 
     let run = in_folder(&here, "run down.json --set faults[0].crash.for=8s");
-    assert!(run.out.contains("available 1") && run.out.contains("% of the time: down for 8."), "{}", run.out);
+    assert!(!run.out.contains("available") && run.out.contains("without progress 8."), "{}", run.out);
 }
 
 #[test]

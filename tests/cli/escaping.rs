@@ -68,7 +68,7 @@ fn texts_of_scenarios_are_escaped_by_every_command() {
         assert!(text.chars().all(is_safe), "{path:?}");
         count += 1;
     }
-    assert_eq!(count, 4);
+    assert_eq!(count, 5);
 }
 
 /// A description must not be able to start a new line and imitate a verdict.

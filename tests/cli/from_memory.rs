@@ -77,7 +77,8 @@ fn roles_work_in_searches_and_follow_the_size_of_the_cluster() {
         let ran = in_folder(&here, &format!("{command} it.json --seeds 0..3"));
         assert_eq!(ran.code, 0, "{command}: {}{}", ran.out, ran.err);
     }
-    assert!(values(&here, "it").iter().all(|row| (0.47..0.53).contains(&row.3)));
+    // The sites are up for 0.6 s of the 1.6 s after the warm-up.
+    assert!(values(&here, "it").iter().all(|row| (0.345..0.405).contains(&row.3)));
 }
 
 fn keys_in(schema: &Value, keys: &mut BTreeSet<String>) {

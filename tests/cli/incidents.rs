@@ -66,8 +66,13 @@ fn empty_disks_count_against_the_budget() {
         let events = events(&scenario("disk-budget", ("raft", 5), more));
         events.iter().filter(|event| event["event"] == "disk-emptied").count()
     };
-    assert_eq!(emptied(crash.clone()), 2);
-    assert_eq!(emptied(json!({ "faults": crash["faults"], "disk": { "budget": 5 } })), 5);
+    assert_eq!(emptied(crash.clone()), 5, "the default budget spares no disk that the user names");
+    assert_eq!(emptied(json!({ "faults": crash["faults"], "disk": { "budget": 2 } })), 2);
+
+    let drawn = json!({ "crash": { "every": "200ms", "target": "random", "disk": "empty", "for": "50ms" } });
+    let events = events(&scenario("disk-budget", ("raft", 5), json!({ "faults": [drawn] })));
+    let nodes = events.iter().filter(|event| event["event"] == "disk-emptied").map(|event| event["node"].to_string());
+    assert_eq!(nodes.collect::<std::collections::BTreeSet<_>>().len(), 2);
 }
 
 #[test]
@@ -195,7 +200,7 @@ fn a_planned_failover_after_the_run_gets_a_warning() {
 #[test]
 fn an_empty_disk_that_never_happens_does_not_pass() {
     let run = |nodes: u32, length: &str| {
-        let crash = json!({ "at": "1s", "target": "n1", "for": length, "disk": "empty" });
+        let crash = json!({ "at": "1s", "target": "random", "for": length, "disk": "empty" });
         splitbrain(&["run", &scenario("kept-disk", ("raft", nodes), json!({ "faults": [{ "crash": crash }] }))])
     };
     assert!(run(2, "200ms").value("verdict").starts_with("vacuous"));

@@ -60,3 +60,11 @@ fn an_old_failure_file_keeps_its_run_until_the_user_changes_it() {
     let corrected = splitbrain(&["run", path, "--set", "config.bugs=[]"]);
     assert!(corrected.code != 1 && !corrected.err.contains(warning), "{}{}", corrected.out, corrected.err);
 }
+
+/// Seed 2 shows this bug only on the ring that earlier releases used for all seeds.
+#[test]
+fn a_scenario_that_names_the_seed_of_its_failure_keeps_its_verdict() {
+    let text = std::fs::read_to_string("scenarios/hash-table/bugs/first-answer-taken.json").unwrap();
+    let ran = splitbrain(&["run", &crate::file("former-ring", text.replace(r#""seed": 1"#, r#""seed": 2"#))]);
+    assert!(ran.code == 0 && ran.err.contains("all seeds place the keys in the same way"), "{}{}", ran.out, ran.err);
+}

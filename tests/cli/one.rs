@@ -142,7 +142,7 @@ fn json_has_seeds_as_strings_and_times_in_nanoseconds() {
 }
 
 #[test]
-fn out_writes_four_files_and_the_schedule_is_the_same_run() {
+fn out_writes_five_files_and_the_schedule_is_the_same_run() {
     let out = folder("out");
     let ran = splitbrain(&["run", LEADER_CRASH, "--seed", "7", "--out", out.to_str().unwrap()]);
     let inside = out.join("raft/leader-crash/7");
@@ -150,7 +150,7 @@ fn out_writes_four_files_and_the_schedule_is_the_same_run() {
     assert_eq!(ran.out, splitbrain(&["run", LEADER_CRASH, "--seed", "7"]).out, "recording changes nothing");
     let mut names: Vec<_> = std::fs::read_dir(&inside).unwrap().map(|e| e.unwrap().file_name()).collect();
     names.sort();
-    assert_eq!(names, ["history.jsonl", "schedule.json", "trace.txt", "verdict.json"]);
+    assert_eq!(names, ["history.jsonl", "requests.csv", "schedule.json", "trace.txt", "verdict.json"]);
     let read = |name: &str| std::fs::read_to_string(inside.join(name)).unwrap();
     assert_eq!(read("verdict.json"), splitbrain(&["run", LEADER_CRASH, "--seed", "7", "--json"]).out);
     assert!(read("trace.txt").starts_with("       time      step  node\n"));

@@ -85,7 +85,7 @@ fn a_protocol_that_is_unsafe_without_faults_fails_its_profile() {
     let here = folder("profile-unsafe");
     let ran = in_folder(&here, r#"profile raft --set config.bugs=["vote-not-persisted"] --seeds 0..2 --scale 1"#);
     assert!(
-        ran.code == 1 && ran.out.contains("at 0 % (durable-before-send)") && ran.out.contains("unknown at 0"),
+        ran.code == 1 && ran.out.contains("at 0 % (durable-before-send)") && !ran.out.contains("unknown at"),
         "{}",
         ran.out
     );

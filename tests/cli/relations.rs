@@ -96,8 +96,15 @@ fn run_gives_the_sample_of_a_point() {
         let clients = &in_folder(here, "run it.json --seed 7 --set rate=20 --set deadline=1s --json").json()["clients"];
 
         let millis = |time: &Value| time.as_f64().unwrap() / 1e6;
-        let ran = [clients["availability"].as_f64().unwrap(), millis(&clients["latency_ns"]["p99"]), millis(&clients["longest_gap_ns"])];
-        assert!(drawn.iter().zip(ran).all(|(point, ran)| (point.value - ran).abs() < 1e-8), "{case:?}: {drawn:?} {ran:?}");
+        let ran = [
+            clients["availability"].as_f64().unwrap(),
+            millis(&clients["latency_ns"]["p99"]),
+            millis(&clients["longest_gap_ns"]),
+        ];
+        assert!(
+            drawn.iter().zip(ran).all(|(point, ran)| (point.value - ran).abs() < 1e-8),
+            "{case:?}: {drawn:?} {ran:?}"
+        );
     });
 }
 

@@ -68,7 +68,7 @@ fn a_timeline_counts_successes_and_failures_and_names_faults_and_leaders() {
         "faults": [{ "crash": { "at": "1s", "target": "all", "for": "1s" } }],
     });
     write(here.join("down.json"), scenario.to_string()).unwrap();
-    let ran = in_folder(&here, &format!("chart down.json --timeline --seed 7 --json {QUICK}"));
+    let ran = in_folder(&here, &format!("chart down.json --timeline --deadline 400ms --seed 7 --json {QUICK}"));
     let run = &ran.json()["plots"][0];
     assert_eq!(run["faults"], json!([{ "from_ns": 1_000_000_000, "to_ns": 2_000_000_000, "what": "n1, n2, n3 down" }]));
 

@@ -33,6 +33,7 @@ pub(crate) struct Cli {
 }
 
 #[derive(Debug, Subcommand)]
+#[expect(clippy::large_enum_variant, reason = "a process has one command")]
 pub(crate) enum Command {
     /// Watch a cluster in the browser, break it by hand, and save the result
     Play(PlayArgs),
@@ -138,7 +139,7 @@ pub(crate) struct RunArgs {
     #[arg(long, value_name = "TIME", alias = "reseed-at")]
     #[arg(conflicts_with_all = ["seeds", "twice", "json", "compare_without_faults", "out"])]
     pub redraw_from: Option<splitbrain_core::node::Nanos>,
-    /// Write verdict.json, trace.txt, history.jsonl, schedule.json and the logs of programs to DIR/SCENARIO/SEED/
+    /// Write verdict.json, trace.txt, history.jsonl, requests.csv, schedule.json and logs to DIR/SCENARIO/SEED/
     #[arg(long, short, value_name = "DIR")]
     pub out: Option<PathBuf>,
     /// Print these lines of the trace to standard error

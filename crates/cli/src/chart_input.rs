@@ -237,10 +237,11 @@ fn without_defaults(mut scenario: Value, named: &[String]) -> Value {
 
     // An experiment that names its clients keeps them, so the default must not look like a choice.
     let names_clients = named.iter().any(|text| text.starts_with("workload.clients="));
-    if let Some(workload) = scenario.get_mut("workload").and_then(Value::as_object_mut) {
-        if !names_clients && workload.get("clients") == defaults["workload"].get("clients") {
-            workload.remove("clients");
-        }
+    if let Some(workload) = scenario.get_mut("workload").and_then(Value::as_object_mut)
+        && !names_clients
+        && workload.get("clients") == defaults["workload"].get("clients")
+    {
+        workload.remove("clients");
     }
     scenario
 }

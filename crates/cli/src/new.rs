@@ -7,7 +7,7 @@ use crate::experiment::Sketch;
 use crate::output::{Failure, print, print_data};
 use crate::read::{self, Kind};
 use crate::write::write_new;
-use serde_json::Value;
+use serde_json::{Value, json};
 use splitbrain_core::spec::escape::joined;
 use splitbrain_core::spec::names::{nearest, unknown};
 use splitbrain_engine::observe::summary::Summary;
@@ -46,7 +46,17 @@ pub(crate) fn run(catalog: &Catalog, args: &NewArgs) -> Result<u8, Failure> {
         keys: serde_json::Map::new(),
     }
     .text()?;
-    write_as(Kind::Experiment, &text, args.out.as_deref())
+
+    // These keys have defaults, but they show what one can set.
+    let mut file: Value = serde_json::from_str(&text).map_err(|error| Failure::Internal(error.to_string()))?;
+    file["question"] = json!("How does the loss between nodes affect the latency?");
+    file["about"] = json!("A lost message must be sent again.");
+    file["source"] = json!(format!("{} new {name} --experiment", program()));
+    file["series"] = json!([{ "name": name }]);
+    file["x"]["name"] = json!("loss between nodes");
+    file["metric"] = json!({ "latency": { "percentile": 90 } });
+    file["chart"] = json!("line");
+    write_as(Kind::Experiment, &format!("{file:#}\n"), args.out.as_deref())
 }
 
 /// Copies a scenario, an experiment or a claim.
@@ -186,7 +196,7 @@ fn text(entry: &Entry, reached: &str) -> String {
   "faults": [
     {{ "crash": {{ "every": ["1s", "3s"], "target": "random", "for": ["100ms", "1s"] }} }}
   ],
-  "workload": {{ "clients": 4, "keys": 4, "mix": {{ {mix} }} }},
+  "workload": {{ "clients": 4, "operations": 1000000, "keys": 4, "mix": {{ {mix} }} }},
   "run": {{ "for": "10s" }},
   "expect": {{ "holds": ["all"]{reached} }}
 }}

@@ -43,8 +43,8 @@ fn caveats_of_plot(plot: &Experiment, measured: &Measured, needs_intervals: bool
         return caveats_of(&measured.samples, plot.file.statistic(), needs_intervals);
     }
 
-    // The percentile of a single run may lie beyond the deadline although that of all runs does not. Like a mean, it has
-    // an interval only with enough runs.
+    // The percentile of a single run may lie beyond the deadline although that of all runs does not. Like a mean, it
+    // has an interval only with enough runs.
     let count = |sample: &Sample| if *sample == Sample::Nothing { *sample } else { Sample::Ratio(1, 1) };
     let counts: Vec<Vec<Sample>> = measured.samples.iter().map(|runs| runs.iter().map(count).collect()).collect();
     caveats_of(&counts, Statistic::Mean, needs_intervals)

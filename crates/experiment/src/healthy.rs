@@ -29,18 +29,24 @@ pub(crate) fn slow_series(experiment: &Experiment, measured: &Measured) -> Vec<S
             continue;
         }
 
-        let (mut missed, mut all) = (0, 0);
+        let (mut missed, mut missed_later, mut all) = (0, 0, 0);
         for seed in experiment.file.seeds.all().take(SEEDS) {
             let finished = healthy.ready.run_with(seed, Default::default());
-            let good = counted_requests(&experiment.file, &finished).availability();
+            let requests = counted_requests(&experiment.file, &finished);
+            let first = requests.counted().find(|request| request.outcome.is_success()).map(|request| request.end);
+            let first = first.filter(|first| *first < requests.window.end);
+            let good = requests.availability();
+            let later = requests.since(first.unwrap_or_default()).availability();
             missed += good.whole - good.part;
+            missed_later += later.whole - later.part;
             all += good.whole;
         }
         if missed > 0 {
             slow_series.insert(point.series);
             let (place, deadline) = (experiment.place_of(point), workload.deadline);
+            let state = if missed_later > 0 { "slow or overloaded" } else { "still starting after the warm-up" };
             sentences.push(format!(
-                "{place}: slow or overloaded, not down: even without faults, {missed} of {all} requests miss the \
+                "{place}: {state}, not down: even without faults, {missed} of {all} requests miss the \
                  deadline of {deadline}"
             ));
         }

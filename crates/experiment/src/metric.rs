@@ -102,7 +102,7 @@ pub enum Metric {
     TermBumps {},
     /// The number of times that a different node was elected than before.
     LeaderChanges {},
-    /// The number of messages between nodes in the whole run, including heartbeats, for each request that ends with `ok`.
+    /// The number of messages between nodes in the whole run, including heartbeats, for each `ok` request.
     Messages {},
     /// The number of times that a fact was emitted.
     Facts {
@@ -345,6 +345,15 @@ impl Metric {
     /// Returns whether the metric measures violations. Otherwise no run may have any.
     pub fn counts_violations(&self) -> bool {
         matches!(self, Metric::Violations { .. } | Metric::Flawless {})
+    }
+
+    /// Returns the time from which the metric counts by its own arguments.
+    pub(crate) fn own_start(&self) -> Nanos {
+        match *self {
+            Metric::Availability { from, .. } | Metric::MeanLatency { from } | Metric::Unavailable { from } => from,
+            Metric::SuccessRate { from, .. } | Metric::AllDone { from, .. } | Metric::Tolerated { from, .. } => from,
+            _ => Nanos::ZERO,
+        }
     }
 
     /// Returns the time that a run must outlast for this metric, if its arguments name one.

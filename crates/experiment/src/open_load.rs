@@ -20,6 +20,9 @@ const WARM_UP: &str = "workload.warm_up";
 /// The settings that only the scenario's own clients have.
 const OF_CLIENTS: [&str; 3] = ["workload.clients", "workload.think", "workload.operations"];
 
+/// The time that a closed-loop client takes for an operation on a fast network.
+const QUICK_OPERATION: Nanos = Nanos::from_millis(1);
+
 /// What all points of an experiment get.
 struct Load {
     /// `None` if the workload stays as it is written.
@@ -125,11 +128,12 @@ fn usual_warm_up(point: &Point, gets_rate: bool) -> Nanos {
     let scenario = &point.ready.scenario().file;
     let workload = &scenario.workload;
 
-    // A limited workload may be over within the warm-up.
+    // A workload with few operations may be over within the warm-up.
+    let usual = scenario.usual_warm_up();
+    let needed = u64::from(workload.clients).saturating_mul(usual.0 / QUICK_OPERATION.0);
     let is_replaced = workload.rate.is_some() || gets_rate && point.ready.takes_open_load();
-    let is_limited = workload.script.is_some() || workload.operations < WorkloadConfig::default().operations;
-    let usual = if is_limited && !is_replaced { Nanos::ZERO } else { scenario.usual_warm_up() };
-    workload.warm_up.unwrap_or(usual)
+    let is_limited = workload.script.is_some() || workload.operations <= needed;
+    workload.warm_up.unwrap_or(if is_limited && !is_replaced { Nanos::ZERO } else { usual })
 }
 
 fn metrics(file: &ExperimentFile) -> impl Iterator<Item = &Metric> {
@@ -152,7 +156,7 @@ fn varies(file: &ExperimentFile, path: &str) -> bool {
 impl Experiment<'_> {
     /// Says under which load and over which time the figures about clients are measured, if the chart has any.
     pub fn load_in_words(&self) -> Option<String> {
-        metrics(&self.file).find(|metric| metric.is_about_clients())?;
+        let metric = metrics(&self.file).find(|metric| metric.is_about_clients())?;
         let scenarios = || self.points.iter().map(|point| &point.ready.scenario().file);
         let workloads = || scenarios().map(|scenario| &scenario.workload);
 
@@ -171,7 +175,9 @@ impl Experiment<'_> {
         if metrics(&self.file).any(Metric::is_about_waiting) || workloads().any(|workload| workload.rate.is_some()) {
             parts.push(format!("deadline {}", from_to(workloads().map(|workload| workload.deadline))?));
         }
-        let from = from_to(workloads().map(|workload| workload.warm_up.unwrap_or_default()))?;
+        let warm_up =
+            |workload: &WorkloadConfig| workload.warm_up.filter(|_| metric.has_window()).unwrap_or(self.file.from);
+        let from = from_to(workloads().map(|workload| warm_up(workload).max(metric.own_start())))?;
         parts.push(format!("measured from {from} until {}", from_to(scenarios().map(|file| file.run.length))?));
         Some(parts.join(", "))
     }

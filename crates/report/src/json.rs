@@ -39,11 +39,8 @@ pub fn run(scenario: &Scenario, seed: u64, finished: &Finished) -> Value {
         longest_wait_when_stable,
         ..
     } = &finished.summary;
-    let mut clients = json!(clients);
-    requests::add_figures(&mut clients, &finished.observations.requests);
-    let warm_up = finished.observations.requests.window.start;
-    let failover = finished.summary.longest_failover(warm_up, scenario.file.faults_end());
-
+    let table = &finished.observations.requests;
+    let failover = finished.summary.longest_failover(table.window.start, scenario.file.faults_end());
     let report = json!({
         "engine": ENGINE,
         "scenario": scenario.id,
@@ -63,7 +60,7 @@ pub fn run(scenario: &Scenario, seed: u64, finished: &Finished) -> Value {
         "disk_losses": disk_losses,
         "faults": faults,
         "bugs": bugs,
-        "clients": clients,
+        "clients": requests::with_figures(json!(clients), table),
         "reached": pairs(reached),
         "watched": watched_of(scenario, watched),
         "blocked": blocked,

@@ -79,7 +79,7 @@ fn percent(Share { part, whole }: Share) -> String {
 }
 
 /// Adds the figures to the object `clients` of a report.
-pub(crate) fn add_figures(clients: &mut Value, requests: &Requests) {
+pub(crate) fn with_figures(mut clients: Value, requests: &Requests) -> Value {
     let latencies = requests.latencies();
     for (name, percent) in PERCENTILES {
         clients["latency_ns"][name] = json!(latencies.percentile(percent).map(|found| found.time.0));
@@ -105,4 +105,5 @@ pub(crate) fn add_figures(clients: &mut Value, requests: &Requests) {
     clients["downtime_ns"] = json!(downtime.0);
     clients["measured_ns"] = json!(length.0);
     clients["probe_deadline_ns"] = json!(requests.deadline.0);
+    clients
 }

@@ -64,6 +64,8 @@ pub struct Scenario {
     roles: Vec<NodeRole>,
     /// The digest of the run, if the scenario comes from a failure file.
     pub(crate) recorded_digest: Option<String>,
+    /// Whether this is a variant that a search has made, and not what its file says.
+    pub(crate) is_variant: bool,
     /// The former behaviour of the protocol that gives this digest. It is known once the scenario is prepared.
     pub(crate) former: Option<FormerBehaviour>,
 }
@@ -147,6 +149,7 @@ impl Scenario {
             unknown_targets,
             roles: roles.to_vec(),
             recorded_digest: None,
+            is_variant: false,
             former: None,
         })
     }
@@ -204,7 +207,8 @@ impl Scenario {
         let problems = check(&file);
         let recorded_digest = self.recorded_digest.clone().filter(|_| file == self.file);
         let (broken, unknown_targets) = Default::default();
-        Scenario { file, problems, broken, unknown_targets, recorded_digest, ..self.clone() }.whole()
+        let is_variant = self.is_variant || file != self.file;
+        Scenario { file, problems, broken, unknown_targets, recorded_digest, is_variant, ..self.clone() }.whole()
     }
 
     /// Returns the scenario, or the errors that have been found so far.

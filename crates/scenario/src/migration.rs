@@ -75,8 +75,9 @@ impl Prepared {
             // A saved branch has no digest, but it names its release.
             if self.is_saved_by_release() {
                 self.former = self.former_engine();
+                return self;
             }
-            return self;
+            return self.with_expected_failure();
         };
 
         // To compare digests, the nodes must be able to start.
@@ -92,6 +93,26 @@ impl Prepared {
         for behaviour in [None].into_iter().chain(of_engine.into_iter().chain(former.copied()).map(Some)) {
             self.former = behaviour;
             if self.run_from(seed, false).summary.digest == digest {
+                self.scenario.former = behaviour;
+                return self;
+            }
+        }
+        Prepared { former: None, ..self }
+    }
+
+    /// Keeps the verdict of a scenario that names the seed of a failure, if an earlier release has found that seed.
+    fn with_expected_failure(mut self) -> Self {
+        let Scenario { file, overrides, drawn, is_variant, .. } = &self.scenario;
+        let is_as_written = overrides.is_empty() && drawn.is_none() && !is_variant;
+        let expects_failure = file.expect.violates.is_some() || file.expect.stalls.is_some();
+        let (Some(Seed(seed)), Some(former)) = (file.seed, self.former_engine()) else { return self };
+        if !is_as_written || !expects_failure || self.protocol().is_external {
+            return self;
+        }
+
+        for behaviour in [None, Some(former)] {
+            self.former = behaviour;
+            if self.run_from(seed, false).verdict.kind == VerdictKind::Pass {
                 self.scenario.former = behaviour;
                 return self;
             }

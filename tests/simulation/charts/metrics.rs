@@ -15,6 +15,7 @@ fn steady() -> Value {
 }
 
 const DOWN: &str = r#"faults=[{"crash":{"at":"1s","target":"all","for":"8s"}}]"#;
+const ERASED: &str = r#"faults=[{"crash":{"at":"3s","target":"all","disk":"empty","for":"1s"}}]"#;
 const NEVER_UP: &str = r#"faults=[{"crash":{"at":"0s","target":"all"}}]"#;
 const DEAD: &str = r#"faults=[{"crash":{"at":"2s","target":"n1","for":"forever"}},
     {"crash":{"at":"2s","target":"n2","for":"forever"}}]"#;
@@ -22,7 +23,8 @@ const FROZEN: &str = r#"faults=[{"pause":{"every":"500ms","target":"all","for":"
 const ANY_SURVIVORS: &str = "run={}";
 const LEADER_CRASH: &str = r#"faults=[{"crash":{"at":"2s","target":"leader"}}]"#;
 const SLOW_PACE: &str = "workload.think=3s";
-const SLOW_START: &str = r#"config.election_timeout=["2s","3s"]"#;
+/// The first election ends just within the warm-up.
+const SLOW_START: &str = r#"config.election_timeout=["1s","1900ms"]"#;
 const USED_UP: &str = "workload.operations=20";
 
 /// Returns the samples of five seeds. A metric without arguments can be given by its name.
@@ -54,17 +56,19 @@ const KNOWN: &[(&str, &[&str], f64, f64)] = &[
     ("availability", &[USED_UP], 1.0, 1.0),
     ("availability", &["workload.operations=1"], 1.0, 1.0),
     ("availability", &[r#"workload.arrivals={"every":"1s"}"#, "workload.clients=9"], 1.0, 1.0),
-    ("availability", &[r#"network.latency.constant=60ms"#, r#"config.election_timeout=["1s","2s"]"#], 1.0, 1.0),
+    ("availability", &[r#"network.latency.constant=60ms"#, r#"config.election_timeout=["500ms","1s"]"#], 1.0, 1.0),
     // After the outage of 8 s, an election and a client's timeout take up to 1 s.
     ("availability", &[DOWN], 0.1, 0.21),
     ("availability", &[NEVER_UP], 0.0, 0.0),
-    // Every operation is slow, but only because the cluster is frozen for nine tenths of the time.
-    ("availability", &["protocol=echo", r#"workload={"think":"30ms"}"#, FROZEN], 0.05, 0.25),
+    // The cluster is frozen for nine tenths of the time, but never for as long as the usual deadline.
+    ("availability", &["protocol=echo", "workload={}", FROZEN], 1.0, 1.0),
+    (r#"{"availability":{"grace":"100ms"}}"#, &["protocol=echo", "workload={}", FROZEN], 0.05, 0.25),
     // Slow disks break nothing, and every answer comes before the client's timeout.
     ("availability", &[r#"faults=[{"disk-slow":{"at":"2s","target":"all","sync":"60ms"}}]"#], 1.0, 1.0),
-    ("availability", &[DEAD, ANY_SURVIVORS], 0.19, 0.21),
-    ("availability", &[COMMIT[0], COMMIT[1], COMMIT[2], r#"faults=[{"crash":{"at":"2s","target":"n3"}}]"#], 0.19, 0.22),
-    (r#"{"availability":{"from":"2s"}}"#, &[DOWN], 0.0, 0.125),
+    // The window begins with these faults.
+    ("availability", &[DEAD, ANY_SURVIVORS], 0.0, 0.0),
+    ("availability", &[COMMIT[0], COMMIT[1], COMMIT[2], r#"faults=[{"crash":{"at":"2s","target":"n3"}}]"#], 0.0, 0.0),
+    (r#"{"availability":{"from":"2s"}}"#, &[DOWN], 1.5 / 8.0, 1.5 / 8.0),
     ("success-rate", &[r#"workload.deadline=20s"#, DOWN], 0.85, 1.0),
     ("success-rate", &[NEVER_UP], 0.0, 0.0),
     (r#"{"all-done":{"grace":"1s"}}"#, &[], 1.0, 1.0),
@@ -74,12 +78,16 @@ const KNOWN: &[(&str, &[&str], f64, f64)] = &[
     ("windows", &[SLOW_START], 1.0, 1.0),
     ("windows", &[DOWN], 0.05, 0.2),
     (P100, &[SLOW_START], 40.0 * MS, 40.0 * MS),
-    // Requests during four fifths of the time wait for up to 8 s.
-    (P50, &[DOWN], 3000.0 * MS, 4500.0 * MS),
+    // Five of six requests count with the deadline.
+    (P50, &[DOWN], 1000.0 * MS, 1000.0 * MS),
     ("mean-latency", &[], 40.0 * MS, 40.0 * MS),
-    ("mean-latency", &[DOWN], 3200.0 * MS, 4500.0 * MS),
+    ("mean-latency", &[DOWN], 833.0 * MS, 900.0 * MS),
     ("throughput", &[SLOW_START], 9.8, 10.0),
-    ("throughput", &[USED_UP], 10.0, 10.0),
+    // Twenty operations take 2 s, and the first election up to 500 ms.
+    ("throughput", &[USED_UP], 8.0, 10.0),
+    ("abort-rate", &[], 0.0, 0.0),
+    // Two requests for votes and two votes must arrive: 1 - 0.8^4.
+    ("abort-rate", &[COMMIT[0], COMMIT[1], COMMIT[2], "loss=0.2", "run.for=60s"], 0.56, 0.62),
     ("unavailable", &[SLOW_PACE], 40.0 * MS, 40.0 * MS),
     ("unavailable", &[SLOW_START], 40.0 * MS, 40.0 * MS),
     ("unavailable", &[DOWN], 8000.0 * MS, 9000.0 * MS),
@@ -91,6 +99,10 @@ const KNOWN: &[(&str, &[&str], f64, f64)] = &[
     // The client finishes its operation or its pause, and then completes another one. The followers hear of it soon.
     ("recovery", &[], 40.0 * MS, 250.0 * MS),
     ("data-loss", &[DOWN], 0.0, 0.0),
+    ("any-loss", &[DOWN], 0.0, 0.0),
+    ("any-loss", &[ERASED], 1.0, 1.0),
+    // One write in every 100 ms, from the first election until 3 s.
+    ("data-loss", &[ERASED], 25.0, 29.0),
     ("term-bumps", &[], 0.0, 0.0),
     ("leader-changes", &[LEADER_CRASH], 1.0, 1.0),
     // Four messages for each of two sites.
@@ -125,16 +137,12 @@ fn every_metric_gives_the_known_answer() {
 #[cfg_attr(debug_assertions, ignore = "takes minutes in a debug build")]
 fn every_protocol_is_always_available_without_faults() {
     for entry in built_in() {
-        for think in ["0s", "300ms", "3s"] {
-            let changes = [
-                format!("protocol={}", entry.name),
-                format!("nodes={}", entry.sizes[0]),
-                "network={}".to_owned(),
-                format!(r#"workload={{"think":"{think}"}}"#),
-            ];
-            let found = samples("availability", &changes.each_ref().map(String::as_str));
-            assert!(found.iter().all(|sample| value_of(*sample) == Some(1.0)), "{changes:?}: {found:?}");
-        }
+        // A job of map-reduce takes about as long as the deadline, so 20 of them a second would be an overload.
+        let workload = if entry.name == "map-reduce" { r#"workload={"rate":1}"# } else { "workload={}" };
+        let changes =
+            [&format!("protocol={}", entry.name), &format!("nodes={}", entry.sizes[0]), "network={}", workload];
+        let found = samples("availability", &changes);
+        assert!(found.iter().all(|sample| value_of(*sample) == Some(1.0)), "{changes:?}: {found:?}");
     }
 }
 
@@ -143,8 +151,8 @@ fn what_never_ends_is_a_lower_bound_and_not_left_out() {
     let all_down = r#"faults=[{"crash":{"at":"2s","target":"all"}}]"#;
     let coordinator = r#"faults=[{"crash":{"when":"Prepared x9","target":"n1","for":"forever"}}]"#;
     let cases: [(&str, &[&str], u64); 6] = [
-        (P100, &[DEAD, ANY_SURVIVORS], 7900),
-        ("mean-latency", &[DEAD, ANY_SURVIVORS], 3000),
+        (P100, &[DEAD, ANY_SURVIVORS], 1000),
+        ("mean-latency", &[DEAD, ANY_SURVIVORS], 1000),
         ("unavailable", &[DEAD, ANY_SURVIVORS], 7900),
         ("recovery", &[DEAD, ANY_SURVIVORS], 1000),
         ("leaderless", &[all_down], 8000),
@@ -173,7 +181,11 @@ fn lost_writes_count_even_if_only_the_read_back_finds_them() {
     for metric in ["data-loss", "lost-appends"] {
         assert_eq!(samples(metric, &changes), [Sample::Amount(10); 5], "{metric}");
     }
-    assert_eq!(samples("data-loss", &[r#"expect.except=["linearizable"]"#]), [Sample::Nothing; 5], "nobody checked");
+    assert_eq!(
+        samples("data-loss", &[r#"expect.except=["linearizable"]"#]),
+        [Sample::Amount(0); 5],
+        "the count needs no check"
+    );
 }
 
 #[test]

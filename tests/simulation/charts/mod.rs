@@ -71,10 +71,10 @@ fn the_schema_accepts_every_experiment_and_refuses_what_is_refused() {
         let value: serde_json::Value = serde_json::from_str(&text).unwrap();
         let wrong: Vec<String> = validator.iter_errors(&value).map(|error| error.to_string()).collect();
         assert!(wrong.is_empty(), "{}: {wrong:?}", value["question"]);
-        for key in ["metric", "scenario", "seeds"] {
+        for (key, is_needed) in [("metric", false), ("scenario", true), ("seeds", false)] {
             let mut less = value.clone();
             less.as_object_mut().unwrap().remove(key);
-            assert!(!validator.is_valid(&less), "{}: {key} is not missed", value["question"]);
+            assert_eq!(!validator.is_valid(&less), is_needed, "{}: {key}", value["question"]);
         }
         let mut odd = value.clone();
         odd["scenario"]["netwrok"] = serde_json::json!({});

@@ -6,6 +6,12 @@ use splitbrain::scenario::Scenario;
 
 /// Makes the disks of all nodes lie, one after the other. Returns the numbers of the nodes that the budget permits.
 fn lying_disks(protocol: &str, nodes: u32, config: &Value, budget: Option<u32>) -> Vec<u32> {
+    let excess: Vec<u64> = (0..=nodes).map(|liars| beyond_budget(protocol, nodes, config, budget, liars)).collect();
+    (1..=nodes).filter(|node| excess[*node as usize] == excess[*node as usize - 1]).collect()
+}
+
+/// Lets the first disks lie. The budget of a scenario skips those beyond it, and the default budget only counts them.
+fn beyond_budget(protocol: &str, nodes: u32, config: &Value, budget: Option<u32>, liars: u32) -> u64 {
     let lie = |node| json!({ "disk-lie": { "at": format!("{node}ms"), "target": format!("n{node}") } });
     let text = json!({
         "about": "All disks try to lie",
@@ -13,15 +19,19 @@ fn lying_disks(protocol: &str, nodes: u32, config: &Value, budget: Option<u32>) 
         "nodes": nodes,
         "config": config,
         "disk": { "budget": budget },
-        "faults": (1..=nodes).map(lie).collect::<Vec<_>>(),
+        "faults": (1..=liars).map(lie).collect::<Vec<_>>(),
         "workload": { "clients": 1, "operations": 1 },
         "run": { "for": "100ms" }
     });
     let scenario = Scenario::parse(&text.to_string(), "budget", &[]).unwrap_or_else(|error| panic!("{error}"));
     let ready = find(&built_in(), &scenario).unwrap().load(scenario).unwrap_or_else(|error| panic!("{error}"));
 
-    let faults = ready.run(1, false).summary.faults;
-    (1..).zip(faults).filter(|(_, fault)| fault.withheld == 0).map(|(node, _)| node).collect()
+    let summary = ready.run(1, false).summary;
+    let skipped: u64 = summary.faults.iter().map(|fault| fault.withheld).sum();
+    let counted = summary.counted.iter().find(|(name, _)| name.starts_with("disks damaged beyond"));
+    let damaged = counted.map_or(0, |(_, count)| *count);
+    assert_eq!(if budget.is_some() { damaged } else { skipped }, 0);
+    skipped + damaged
 }
 
 /// A minority of all twelve nodes would include a whole group.

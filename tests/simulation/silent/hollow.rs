@@ -135,7 +135,7 @@ const REFUSED: &[(&str, &str, &str)] = &[
     ("settles-within", r#""settles-within": "60m""#, "cannot be exceeded, because a run stalls after"),
     ("done-at-least", r#""done-at-least": 0"#, "is met by every run"),
     ("done-at-least", r#""done-at-least": 4"#, "each of the 4 clients completes one"),
-    ("done-at-least", r#""done-at-least": 1005, "violates": "done-at-least""#, "is met by no run"),
+    ("done-at-least", r#""done-at-least": 1000005, "violates": "done-at-least""#, "is met by no run"),
 ];
 
 #[test]

@@ -37,7 +37,9 @@ pub mod charted {
         pub vacuous: Vec<String>,
     }
 
-    convert_struct!(Results = inner::charted::Results { findings, bounds, caveats, controls, vacuous; ; numbers, answers, set_up, command });
+    convert_struct!(Results = inner::charted::Results {
+        findings, bounds, caveats, controls, vacuous; ; numbers, answers, set_up, command
+    });
 
     impl Results {
         fn of_laws(findings: &[Finding], bounds: &[Bound]) -> Self {

@@ -9,7 +9,7 @@ use splitbrain_engine::observe::trace::MessageName;
 use splitbrain_engine::run::schedule as inner;
 use std::fmt;
 
-/// The released type has no variant for a salt, so it holds one as a change of settings. A real change is a JSON object.
+/// The released type has no variant for a salt, so it holds one as a change of settings. A real one is an object.
 const SALT: &str = "salt ";
 
 /// One line of a schedule.

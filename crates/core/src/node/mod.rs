@@ -46,6 +46,7 @@ mod revision;
 mod rng;
 mod role;
 mod schema;
+mod shadow;
 mod sorted;
 mod time;
 mod traits;
@@ -53,7 +54,7 @@ mod traits;
 #[doc(hidden)]
 pub use amount::{BadAmount, scaled, split_amount};
 pub use choices::Choices;
-pub use context::{Context, DurableShadow, Effect, StepEnv};
+pub use context::{Context, Effect, StepEnv};
 #[doc(hidden)]
 pub use deprecated::*;
 pub use digest::Digest;
@@ -77,6 +78,7 @@ pub use replayed::{Replayed, Seen};
 pub use revision::{FormerBehaviour, Revision};
 pub use rng::NodeRng;
 pub use role::NodeRole;
+pub use shadow::DurableShadow;
 pub use sorted::{Entry, SortedMap, SortedSet};
 #[doc(hidden)]
 pub use time::duration_pattern;

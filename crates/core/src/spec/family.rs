@@ -1,6 +1,6 @@
 //! The interface of families: [`FamilySpec`] and its parts.
 
-use crate::node::{ClientId, Family, NodeId, Stream};
+use crate::node::{Family, NodeId, Stream};
 use crate::spec::history::History;
 use crate::spec::history_check::{Checked, HistoryCheck};
 use crate::spec::losses::WriteTracker;
@@ -11,6 +11,10 @@ use crate::spec::story::{Narrator, Remarks, Setting};
 use serde::Serialize;
 use serde_json::{Map, Value};
 use std::fmt::Display;
+
+mod generator;
+
+pub use generator::{Generator, ReadBack};
 
 /// A condition that must hold after every step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -359,72 +363,4 @@ pub fn kind<F: FamilySpec>(fact: &F::Fact) -> usize {
     let kind = F::fact_kind(fact);
     assert!(kind < F::FACTS.len(), "`fact_kind` says {kind} of {fact:?}, but `FACTS` has {} kinds", F::FACTS.len());
     kind
-}
-
-/// A read at the end of a run, which shows whether earlier writes are still there.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct ReadBack<O> {
-    /// The operation.
-    pub op: O,
-    /// The only node to ask. With `None`, the client follows redirects and tries other nodes as usual.
-    pub node: Option<NodeId>,
-}
-
-impl<O> ReadBack<O> {
-    /// Creates a read that any node may answer.
-    pub fn anywhere(op: O) -> Self {
-        ReadBack { op, node: None }
-    }
-
-    /// Creates a read that this node must answer.
-    pub fn at(node: NodeId, op: O) -> Self {
-        ReadBack { op, node: Some(node) }
-    }
-
-    /// Converts the operation.
-    pub fn map<P>(self, convert: impl FnOnce(O) -> P) -> ReadBack<P> {
-        ReadBack { op: convert(self.op), node: self.node }
-    }
-}
-
-/// The source of a workload's operations.
-pub trait Generator<F: Family> {
-    /// Creates the generator. At any time, clients use `keys` different keys.
-    fn new(keys: u32) -> Self;
-    /// Receives the result of [`Node::configuration`](crate::node::Node::configuration) before the run.
-    fn configured(&mut self, config: &Value) {
-        let _ = config;
-    }
-    /// Draws the next operation of a client. `kind` is an index into [`FamilySpec::OPERATIONS`], and `draws` is the
-    /// client's own random stream.
-    fn draw(&mut self, kind: usize, client: ClientId, draws: &mut Stream) -> F::Op;
-    /// Draws an operation that proves that the cluster works. `kind` refers to one of [`FamilySpec::PROVING`]. Earlier
-    /// decisions must not be enough to answer the operation.
-    fn draw_fresh(&mut self, kind: usize, client: ClientId, draws: &mut Stream) -> F::Op {
-        self.draw(kind, client, draws)
-    }
-    /// Returns the operation for the [final reads](crate::node::FinalReads) at `node`. With `None`, the default, it is
-    /// drawn with [`Generator::draw_fresh`].
-    fn final_read(&mut self, node: NodeId) -> Option<F::Op> {
-        let _ = node;
-        None
-    }
-    /// Returns reads of everything that clients have written. `survivors` is indexed by node.
-    ///
-    /// The engine calls this function when the cluster has settled. The clients share the reads, and repeat each one
-    /// until it completes. The engine then calls the function again, so that results can lead to further reads. An
-    /// empty list, the default, ends the run.
-    fn read_back(&mut self, survivors: &[bool]) -> Vec<ReadBack<F::Op>> {
-        let _ = survivors;
-        Vec::new()
-    }
-    /// Receives the result of an operation, or `None` if the result will never be known.
-    fn learn(&mut self, op: &F::Op, reply: Option<&F::Reply>) {
-        let _ = (op, reply);
-    }
-    /// Receives the same with the client. Implement this if clients remember something, such as a session token.
-    fn learn_for(&mut self, client: ClientId, op: &F::Op, reply: Option<&F::Reply>) {
-        let _ = client;
-        self.learn(op, reply);
-    }
 }

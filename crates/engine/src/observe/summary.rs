@@ -259,8 +259,8 @@ pub struct Summary {
     pub bugs: Vec<BugCount>,
     /// Operations during a fault under which none should complete. `None` if the scenario declares no such fault.
     pub blocked: Option<Blocked>,
-    /// The longest time without a leader before the faults ended, and its start. A leader that is paused, or cut off from
-    /// half of the nodes, does not count as one. `None` in families without leaders.
+    /// The longest time without a leader before the faults ended, and its start. A leader that is paused, or cut
+    /// off from half of the nodes, does not count as one. `None` in families without leaders.
     pub leaderless: Option<(Nanos, Nanos)>,
     /// The start and end of each time without a leader that ended before the faults did.
     pub leaderless_spells: Vec<(Nanos, Nanos)>,

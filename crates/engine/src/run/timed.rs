@@ -2,6 +2,7 @@
 //!
 //! The faults last for exactly `run_for`. `settle` handles the time after that.
 
+use crate::clients::operations::Operations;
 use crate::clients::workload::{Clients, OpenLoad};
 use crate::cluster::nodes::{AnyOracle, Nodes};
 use crate::cluster::panics::catch_panic;
@@ -25,7 +26,8 @@ use crate::run::machines::Machines;
 use crate::run::setup::Setup;
 use crate::run::transport::TimedTransport;
 use splitbrain_core::compact::CompactSort;
-use splitbrain_core::node::{Leaders, Nanos, Need, NodeId};
+use splitbrain_core::node::{Harness, Leaders, Nanos, Need, NodeId};
+use splitbrain_core::spec::outline::Outline;
 use std::rc::Rc;
 
 /// Runs a cluster as described by `setup`. The result depends only on the arguments.
@@ -110,10 +112,6 @@ impl<'s> TimedRun<'s> {
         let choices = NodeId::all(setup.nodes).map(|node| setup.choices(node)).collect();
         let on_disks = setup.faults.iter().any(|fault| fault.kind.is_on_disks());
         let immediate = setup.disk.sync.max == Nanos::ZERO && !on_disks;
-        let open_load = OpenLoad::new(setup, harness.has_local_clients);
-        let pool = open_load.as_ref().map(|load| load.pool);
-        let mut workload = setup.workload.clone();
-        workload.clients = pool.map_or(workload.clients, |pool| pool.size);
         let mut draws = Draws::new(&setup.faults, members, family.has_leaders, setup.run_for, setup.seed);
         let plan = draws.ahead(&setup.faults);
         let count_of_nodes = setup.nodes as usize;
@@ -125,24 +123,15 @@ impl<'s> TimedRun<'s> {
                 nodes.disk(id).keep_persisted_log();
             }
         }
-        operations.start_workload(workload.keys, nodes.configuration().as_ref());
+        operations.start_workload(setup.workload.keys, nodes.configuration().as_ref());
 
         let judge = Judge::new(family, &setup.except, &setup.watched, &setup.faults);
-        let client_draws = setup.draws(Draw::is_of_clients);
-        let chosen = family.with_workload(&harness);
-        let mut transport = TimedTransport::new(setup, family, workload.clients, blueprint.guest_ops.len());
-        transport.client_cuts.pool = pool;
-        let mut clients = Clients::new(&chosen, operations, workload, members, setup.seed, client_draws);
-        clients.enter_at(&harness.abilities.entry_nodes);
-        if harness.has_local_clients {
-            clients.make_local();
-        }
-        if let Some(load) = open_load {
-            clients.start_open_load(load, chosen.probing);
-        }
+        let mut clients = clients_of(setup, family, operations, &harness);
         let reads_back = read_back && script.is_none();
         script.into_iter().for_each(|script| clients.follow(script));
         clients.guest_ops = blueprint.guest_ops;
+        let mut transport = TimedTransport::new(setup, family, clients.ids().count() as u32, clients.guest_ops.len());
+        transport.client_cuts.pool = clients.pool();
         transport.ignores_deposed_leaders = harness.ignores_deposed_leaders;
         transport.group_leaders = GroupLeaders::new(harness.leaders.as_ref().and_then(|leaders| leaders.first));
         let mut cluster = Cluster::new(judge, choices, immediate, setup.record, &blueprint.surroundings);
@@ -259,6 +248,25 @@ impl<'s> TimedRun<'s> {
             recording.add(self.cluster.now, self.cluster.steps, None, TraceEvent::Client { text: text() });
         }
     }
+}
+
+/// Creates the clients, or the connections of an open load.
+fn clients_of(setup: &Setup, family: &Outline, operations: Rc<dyn Operations>, harness: &Harness) -> Clients {
+    let open_load = OpenLoad::new(setup, harness.has_local_clients);
+    let mut workload = setup.workload.clone();
+    workload.clients = open_load.as_ref().map_or(workload.clients, |load| load.pool.size);
+
+    let chosen = family.with_workload(harness);
+    let (members, draws) = (setup.nodes - harness.helpers, setup.draws(Draw::is_of_clients));
+    let mut clients = Clients::new(&chosen, operations, workload, members, setup.seed, draws);
+    clients.enter_at(&harness.abilities.entry_nodes);
+    if harness.has_local_clients {
+        clients.make_local();
+    }
+    if let Some(load) = open_load {
+        clients.start_open_load(load, chosen.probing);
+    }
+    clients
 }
 
 /// Returns the counters of the declared faults before the run.

@@ -56,7 +56,7 @@ impl Swarm {
         set("workload.think", json!(Span::new(Nanos::ZERO, (scale.think)(think, pace))))?;
         set("workload.roam", json!(draws.pick("roam", &[Chance::NEVER, Chance::ALWAYS])))?;
         set("workload.bound", json!(if draws.pick("bound", scale.binds) { clients } else { 0 }))?;
-        if scale.has_bursts && draws.of("bursts").below(4) == 0 {
+        if scale.has_bursts && self.scenario.file.workload.rate.is_none() && draws.of("bursts").below(4) == 0 {
             set("workload.clients", json!(clients * 2))?;
             set("workload.arrivals", json!({ "every": part(pace, 2), "burst": clients * 2 }))?;
         }

@@ -68,6 +68,10 @@ impl Clients {
         }
     }
 
+    pub fn pool(&self) -> Option<Pool> {
+        self.open_load.as_ref().map(|load| load.pool)
+    }
+
     /// Returns the time of the next arrival, unless the load is over.
     pub(super) fn next_at_rate(&mut self) -> Option<Nanos> {
         let (rate, load) = self.config.rate.zip(self.open_load.as_ref())?;

@@ -154,6 +154,7 @@ pub struct Phase1 {
 
 /// The role of a node, with the state that belongs to it. Every node is also an acceptor and a learner.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[expect(clippy::large_enum_variant, reason = "a node has one role, so a box would save nothing")]
 pub enum Role {
     /// Accepts the commands of a leader.
     Follower,

@@ -10,8 +10,9 @@
 //!   Hit Rates* (1998).
 //! - [`Placed`]: all of them behind one interface.
 //!
-//! The result depends only on the members and a salt, and all computations use integers. [`hash()`] never changes, which its tests
-//! ensure. Members belong to zones, and the copies of a key are distributed over the zones (see [`Zones::spread`]).
+//! The result depends only on the members and a salt, and all computations use integers. [`hash()`] never changes,
+//! which its tests ensure. Members belong to zones, and the copies of a key are distributed over the zones (see
+//! [`Zones::spread`]).
 
 mod bounded;
 mod buckets;
