@@ -94,6 +94,19 @@ fn a_distribution_has_a_curve_for_each_value() {
     let medians = [0, 1].map(|series| found["plots"][0]["distributions"][series]["median"].as_f64());
     assert_eq!(medians, [Some(20.0), Some(60.0)], "{found}");
     assert!(texts(&here, "it").contains(&"network latency: 30ms, median 60 ms".to_owned()));
+    assert_eq!(texts(&here, "it")[0], "Distribution of latency");
+    assert!(texts(&here, "it").contains(&"latency [ms]".to_owned()));
+}
+
+#[test]
+fn a_number_of_nodes_is_no_percentage() {
+    let here = folder("chart-crashed");
+    for (vary, labels) in [("crashed=0,1,2", ["0", "1", "2"]), ("down=0,0.1,0.2", ["0 %", "10 %", "20 %"])] {
+        let ran = in_folder(&here, &format!("chart raft --vary {vary} --seeds 0..4 {QUICK}"));
+        assert_eq!(ran.code, 0, "{}", ran.err);
+        let cells: Vec<&str> = ran.out.lines().flat_map(|line| line.split("  ").map(str::trim)).collect();
+        assert!(labels.iter().all(|label| cells.contains(label)) && !ran.out.contains("200 %"), "{}", ran.out);
+    }
 }
 
 /// A commit takes two round trips: one of the client, and one of the leader.

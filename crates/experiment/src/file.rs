@@ -303,11 +303,18 @@ impl ExperimentFile {
         if self.metric.is_root() { scaled.sqrt() } else { scaled }
     }
 
+    /// Returns whether the chart shows the latency of each request, so that no percentile applies.
+    pub(crate) fn shows_each_latency(&self) -> bool {
+        matches!(self.chart, ChartKind::Cumulative | ChartKind::Histogram)
+            && matches!(self.metric, Metric::Latency { .. })
+    }
+
     /// Returns the title of the measured value in the chart.
     pub fn measured_title(&self) -> String {
         let title = match (&self.measured, &self.y) {
             (Some(title), _) => title.clone(),
             (None, Some(axis)) if self.metric.finds_maximum() => format!("{} tolerated", axis.name),
+            (None, _) if self.shows_each_latency() => "latency".to_owned(),
             (None, _) => self.metric.title(),
         };
         match (self.metric.unit(), &self.times) {

@@ -166,7 +166,7 @@ impl<'r> Experiment<'r> {
     /// Returns whether a path has a probability or a share. Only those accept a percentage.
     pub fn has_share_at(&self, path: &str) -> bool {
         let percentage = Map::from_iter([(path.to_owned(), Value::from("1%"))]);
-        path == "down" || self.points.first().is_some_and(|point| self.changed(point, &percentage).is_ok())
+        self.points.first().is_some_and(|point| self.changed(point, &percentage).is_ok())
     }
 
     /// Returns a point with further changes of its scenario.
@@ -175,6 +175,8 @@ impl<'r> Experiment<'r> {
         for (path, value) in set {
             set_value(&mut scenario, path, value)?;
         }
+        complete(&mut scenario, self.file.from).map_err(|problem| problem.message)?;
+
         let text = scenario.to_string();
         let checked = for_seed(&text, &self.file, point.series, self.file.seeds.first)?.unwrap_or_else(|| text.clone());
         let first = |error: ScenarioError| format!("`{}`: {}", error.problems[0].key, error.problems[0].message);

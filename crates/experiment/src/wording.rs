@@ -110,6 +110,7 @@ pub(crate) fn title(experiment: &Experiment) -> String {
 fn name_of_measured(plot: &Experiment) -> String {
     match (&plot.file.measured, &plot.file.metric) {
         (Some(name), _) => name.clone(),
+        _ if plot.file.shows_each_latency() => "latency".to_owned(),
         (None, Metric::Latency { percentile: 50 }) => "median latency".to_owned(),
         (None, Metric::Latency { percentile }) => format!("p{percentile} latency"),
         (None, metric) => metric.title(),
