@@ -227,7 +227,8 @@ METRICS: dict[str, Callable[[list[Run]], float | None]] = {
 
 def differences(program: str, folder: Path, options: list[str], metrics: list[str]) -> list[str]:
     measures = [word for metric in metrics for word in ("--measure", metric)]
-    common = ["--quiet", "--seeds", "0..4", "--scale", "1", "--name", "it", "--out", folder, "--runs", folder / "runs"]
+    folders = ["--out", str(folder), "--runs", str(folder / "runs")]
+    common = ["--quiet", "--seeds", "0..4", "--scale", "1", "--name", "it", *folders]
     subprocess.run([program, "chart", *options, *measures, *common], stdout=subprocess.DEVNULL, check=True)
 
     kind = options[options.index("--operation") + 1] if "--operation" in options else None
