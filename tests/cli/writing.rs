@@ -141,7 +141,7 @@ fn writers_of_one_file_do_not_meet() {
         }
     }
     let inside = root.join("raft/happy-path/1");
-    assert_eq!(names(&inside), ["history.jsonl", "schedule.json", "trace.txt", "verdict.json"]);
+    assert_eq!(names(&inside), ["history.jsonl", "requests.csv", "schedule.json", "trace.txt", "verdict.json"]);
     let verdict = fs::read_to_string(inside.join("verdict.json")).unwrap();
     assert_eq!(verdict, splitbrain(&["run", HAPPY_PATH, "--seed", "1", "--json"]).out);
 }

@@ -36,5 +36,6 @@ fn add_short_forms(schema: &mut Value) {
         );
     }
     schema["$defs"]["Axis"]["properties"]["values"]["type"] = json!(["array", "string"]);
-    schema["properties"]["title"] = json!({ "description": "Another name for `question`.", "type": "string" });
+    schema["properties"]["title"] =
+        json!({ "description": "Another name for `question`, such as `Availability under loss`.", "type": "string" });
 }
