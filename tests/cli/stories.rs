@@ -87,3 +87,46 @@ fn a_shrunk_failure_names_the_settings_that_it_needs() {
     assert!(settings.contains("own-value-kept") && !settings.contains("patience"), "{}", ran.out);
     assert!(ran.out.contains("had to propose") && !ran.value("required").is_empty(), "{}", ran.out);
 }
+
+/// The trace is the judge: a story must not keep a node down that has started again.
+#[test]
+fn faults_that_the_recovery_repairs_end_in_the_story_too() {
+    let (mut repaired, mut left_out) = (0, 0);
+    for fault in ["crash n1 at 2s for 2s", "crash n1 at 2s", "pause n1 at 2s", "isolate n1 at 2s", "skew n1 1s at 2s"] {
+        for seed in 0..8 {
+            let changes = [&format!(r#"faults=["{fault}"]"#), "duration=4s", &format!("seed={seed}")];
+            let told = story("raft", &changes);
+            let of_n1 = |line: &&String| line.contains("n1") && !line.contains("leads");
+            let period = told.iter().find(of_n1).unwrap();
+
+            if told.iter().any(|line| line.starts_with("the faults end, except for n1")) {
+                assert!(period.ends_with("until the run ends") || fault.starts_with("isolate"), "{told:#?}");
+                left_out += 1;
+            } else {
+                assert!(period.ends_with("until 4.00s"), "{told:#?}");
+                assert_tells(&told, &["the faults end, and all nodes must recover"]);
+                repaired += 1;
+            }
+
+            if fault.starts_with("crash") {
+                let [faults, duration, seed] = changes;
+                let trace = splitbrain(&["trace", "raft", "--set", faults, "--set", duration, "--set", seed]).out;
+                let is_start = |line: &&str| line.contains("n1") && line.ends_with("starts");
+                let restarts = trace.lines().filter(is_start).any(|line| line.contains(" 4.000"));
+                assert_eq!(restarts, period.ends_with("until 4.00s"), "{told:#?}");
+            }
+        }
+    }
+    assert!(repaired > 0 && left_out > 0, "{repaired} {left_out}");
+}
+
+#[test]
+fn the_recovery_is_told_only_if_it_repairs_something() {
+    let told = story("raft", &[r#"faults=["crash n1 at 1s for 1s", "restart n2 at 3s"]"#]);
+    assert_tells(&told, &["is down until 2.00s", "crashes, and restarts at once"]);
+    assert!(!told.concat().contains("the faults end"), "{told:#?}");
+
+    let told = story("2pc", &[r#"faults=["crash coordinator when Prepared"]"#, "duration=4s"]);
+    assert_tells(&told, &["are blocked, in doubt", "the faults end"]);
+    assert!(!told.concat().contains("until the run ends"), "{told:#?}");
+}

@@ -133,8 +133,12 @@ fn head(entry: &Entry, scenario: &Scenario, summary: &Summary) -> Vec<String> {
         fate.iter().filter(|(n, _)| *n > 0).map(|(n, what)| format!("{} {what}", number(*n))).collect();
     let fate = if fate.is_empty() { String::new() } else { format!(" ({})", fate.join(", ")) };
     let with = if file.faults.is_empty() { "" } else { " with faults" };
+    let with = match file.workload.rate {
+        Some(_) => format!("{with} ({} and the deadline of the last request)", file.run.length),
+        None => with.to_owned(),
+    };
     let calm = file.run.after_faults.unwrap_or_default();
-    let with = if calm > Nanos::ZERO { format!("{with} and {} without", calm.rounded()) } else { with.to_owned() };
+    let with = if calm > Nanos::ZERO { format!("{with} and {} without", calm.rounded()) } else { with };
     let length = match (&file.schedule, summary.settled, &summary.ending) {
         (Some(lines), ..) => format!("a schedule of {}", count(lines.len() as u64, "line")),
         (None, Some((took, _)), _) => format!("{}{with}, then settled within {}", file.faults_end(), took.rounded()),

@@ -47,14 +47,20 @@ impl Cluster {
         });
     }
 
-    /// Keeps the story so far. The recovery heals some nodes and cuts off others, which no scenario has asked for.
+    /// Keeps the story at the end of the faults. Its figures are about that phase.
     pub fn keep_story(&mut self, nodes: &mut dyn Nodes) {
         let story = self.story_so_far(nodes);
-        self.narrate(|chronicle, _| chronicle.before_settling = story);
+        self.narrate(|chronicle, _| chronicle.kept = story);
+    }
+
+    /// Adds the recovery to the story that was kept. The read-back, which restarts all nodes, is not told.
+    pub fn add_recovery_to_story(&mut self, nodes: &mut dyn Nodes) {
+        let Some(later) = self.story_so_far(nodes) else { return };
+        self.narrate(|chronicle, _| chronicle.kept = chronicle.kept.take().map(|kept| kept.continued_by(later)));
     }
 
     pub fn end_story(&mut self, nodes: &mut dyn Nodes, ending: &Ending) -> Option<Story> {
-        let kept = self.chronicle.as_mut()?.before_settling.take();
+        let kept = self.chronicle.as_mut()?.kept.take();
         let Ending::Violated(violation) = ending else { return kept.or_else(|| self.story_so_far(nodes)) };
 
         let mut story = Story { ends_in_violation: true, ..self.story_so_far(nodes)? };

@@ -13,8 +13,8 @@ pub(crate) struct Chronicle {
     cuts: Periods<Cut>,
     others: Periods<Injected>,
     terms: Periods<Term>,
-    /// The story up to the end of the faults.
-    pub before_settling: Option<Story>,
+    /// The story up to the end of the faults, or up to the end of the recovery once that is over.
+    pub kept: Option<Story>,
 }
 
 struct Crash {
@@ -91,7 +91,7 @@ impl<T> Period<T> {
         let end = match self.until {
             Some(until) if until == self.from => String::new(),
             Some(until) => format!(" until {until}"),
-            None => " from now on".to_owned(),
+            None => " until the run ends".to_owned(),
         };
         Sentence::event(self.from, format!("{text}{end}"))
     }
@@ -114,7 +114,8 @@ impl Chronicle {
     pub fn links(&mut self, now: Moment, healed: bool, occurrence: Option<usize>, from: &[NodeId], to: &[NodeId]) {
         if healed {
             self.cuts.end(now, |cut| cut.occurrence == occurrence && cut.from == from && cut.to == to);
-        } else if !from.is_empty() && !to.is_empty() {
+        } else if !from.is_empty() && !to.is_empty() && self.kept.is_none() {
+            // Later cuts only silence the nodes that do not heal, which `settles` tells.
             self.cuts.begin(now, Cut { occurrence, from: from.to_vec(), to: to.to_vec() });
         }
     }
@@ -127,9 +128,17 @@ impl Chronicle {
         self.others.end(now, |injected| injected.occurrence == occurrence);
     }
 
-    pub fn settles(&mut self, now: Moment) {
-        while self.others.end(now, |_| true) {}
-        self.strikes(now, "the faults end, and the nodes that heal must recover".to_owned());
+    /// Notes the end of the faults. `lasts` tells the occurrences that go on, and `outside` the nodes that have them.
+    pub fn settles(&mut self, now: Moment, lasts: impl Fn(usize) -> bool, outside: &[String]) {
+        while self.others.end(now, |injected| !lasts(injected.occurrence)) {}
+
+        let ends_faults = self.kept.as_ref().is_some_and(|story| story.faults_end == Some(now.time));
+        if !outside.is_empty() {
+            let (nodes, them) = (some_of(outside), by_number(outside.len(), "it", "them"));
+            self.strikes(now, format!("the faults end, except for {nodes}; the others must recover without {them}"));
+        } else if ends_faults {
+            self.strikes(now, "the faults end, and all nodes must recover".to_owned());
+        }
     }
 
     /// Notes a fault that takes no time.
@@ -168,6 +177,13 @@ impl Chronicle {
 fn tell_crashes(crashes: &[Period<Crash>]) -> Sentence {
     let name = |crash: &Crash| format!("{}{}", crash.node, if crash.was_leader { " (leader)" } else { "" });
     let nodes = some_of(crashes.iter().map(|crash| name(&crash.what)));
+    let Period { from, until, .. } = crashes[0];
+    // The steps of a schedule take no time.
+    if from.time > Nanos::ZERO && until.is_some_and(|until| until.time == from.time) {
+        let verbs = by_number(crashes.len(), "crashes, and restarts", "crash, and restart");
+        return Sentence::event(from, format!("{nodes} {verbs} at once"));
+    }
+
     let verbs = by_number(crashes.len(), "crashes, and is down", "crash, and are down");
     crashes[0].lasting(&format!("{nodes} {verbs}"))
 }

@@ -8,7 +8,7 @@ use splitbrain_core::spec::story::{Sentence, by_number};
 const LINES_MAX: usize = 12;
 const SUMMARIES_MAX: usize = 4;
 
-/// What has happened in a run. Unless a step violates a check, the story ends with the faults.
+/// What has happened in a run. Unless a step violates a check, the story ends before the read-back.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Story {
     pub(crate) faults: Vec<Sentence>,
@@ -72,6 +72,13 @@ impl Story {
     #[doc(hidden)]
     pub fn sample(&self, place: usize) -> Sample {
         self.samples.get(place).copied().unwrap_or(Sample::Nothing)
+    }
+
+    /// Takes the events of a later story of the same run, and keeps the summaries and samples.
+    pub(crate) fn continued_by(self, later: Story) -> Story {
+        let events = later.of_family.into_iter().filter(|sentence| sentence.at.is_some());
+        let summaries = self.of_family.into_iter().filter(|sentence| sentence.at.is_none());
+        Story { faults: later.faults, leaders: later.leaders, of_family: events.chain(summaries).collect(), ..self }
     }
 
     fn topic<'s>(&self, sentences: &'s [Sentence], one: &'static str, several: &'static str) -> Topic<'s> {

@@ -37,6 +37,22 @@ impl TimedRun<'_> {
     /// Ends the faults and heals the survivors. Lets the clients continue for as long as the scenario says, and then
     /// waits until the cluster settles.
     pub fn settle(&mut self) -> Ending {
+        let ending = self.recover();
+        if !matches!(ending, Ending::Violated(_)) {
+            self.cluster.add_recovery_to_story(&mut *self.nodes);
+        }
+        if ending != Ending::Completed {
+            return ending;
+        }
+
+        if let Some(ending) = self.read_finally().or_else(|| self.read_back()) {
+            self.settled_in = None;
+            return ending;
+        }
+        self.check_at_end()
+    }
+
+    fn recover(&mut self) -> Ending {
         let resting = self.end_faults();
         let began = self.setup.run_for + self.setup.after_faults;
         if self.setup.after_faults > Nanos::ZERO
@@ -49,16 +65,7 @@ impl TimedRun<'_> {
         for id in self.clients.ids() {
             self.perform(id, ClientAction::BeginAt(began));
         }
-        let ending = self.come_to_rest(began);
-        if ending != Ending::Completed {
-            return ending;
-        }
-
-        if let Some(ending) = self.read_finally().or_else(|| self.read_back()) {
-            self.settled_in = None;
-            return ending;
-        }
-        self.check_at_end()
+        self.come_to_rest(began)
     }
 
     /// Heals the survivors and disconnects all other nodes. Returns the idle clients.
@@ -68,7 +75,6 @@ impl TimedRun<'_> {
         self.end_failpoints();
         self.tell_changed_messages();
         self.cluster.keep_story(&mut *self.nodes);
-        self.cluster.narrate(|chronicle, now| chronicle.settles(now));
         self.close_stable_period();
         self.find_corruption();
         let healed = self.choose_survivors();
@@ -93,7 +99,18 @@ impl TimedRun<'_> {
             }
         }
         self.draw_health();
+        self.tell_end_of_faults();
         resting
+    }
+
+    fn tell_end_of_faults(&mut self) {
+        if self.cluster.chronicle.is_none() {
+            return;
+        }
+        let outside = self.outside();
+        let lasts =
+            |by| self.lasting.occurrences.contains(&by) || self.transport.active_faults.nodes_of(by).next().is_some();
+        self.cluster.narrate(|chronicle, now| chronicle.settles(now, lasts, &outside));
     }
 
     /// Lets the clients continue on the healed cluster, to which the protocol's time limits apply.

@@ -29,7 +29,7 @@ impl Transaction {
         let end = match (ends, self.decision) {
             (Some(ends), Some(Decision::Commit)) => format!("until it commits at {}", ends.iter().max()?),
             (Some(ends), _) => format!("until it aborts at {}", ends.iter().max()?),
-            (None, _) => "from now on".to_owned(),
+            (None, _) => "until the run ends".to_owned(),
         };
         let (sites, verb) = (some_of(self.blocked.keys()), by_number(self.blocked.len(), "is", "are"));
         Some(Sentence::event(self.first_prepared?, format!("{sites} {verb} blocked, in doubt about {txn}, {end}")))
