@@ -112,7 +112,7 @@ fn faults_that_the_recovery_repairs_end_in_the_story_too() {
                 let [faults, duration, seed] = changes;
                 let trace = splitbrain(&["trace", "raft", "--set", faults, "--set", duration, "--set", seed]).out;
                 let is_start = |line: &&str| line.contains("n1") && line.ends_with("starts");
-                let restarts = trace.lines().filter(is_start).any(|line| line.contains(" 4.000"));
+                let restarts = trace.lines().filter(is_start).any(|line| line.starts_with("4.000"));
                 assert_eq!(restarts, period.ends_with("until 4.00s"), "{told:#?}");
             }
         }
