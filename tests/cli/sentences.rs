@@ -203,16 +203,46 @@ fn a_heal_or_a_new_amount_ends_a_change_of_links() {
 }
 
 #[test]
-fn joins_of_other_protocols_get_a_text_that_works() {
-    for (protocol, told) in [("raft", "members {n2,n3,n4,n5,n6}"), ("multi-paxos", "n6"), ("hash-table", "n6")] {
-        let ran = with_faults(&["run"], protocol, &json!(["join n6 at 1s", "leave n1 at 2s"]));
-        assert_eq!((ran.code, ran.err.matches("error").count()), (2, 1), "{}", ran.err);
+fn a_cluster_changes_its_members_at_the_given_times() {
+    let faults = json!(["join n6 at 1s", "leave n1 at 2s"]);
+    let without_n1 = "{n2,n3,n4,n5,n6}";
+    for (protocol, second) in [("raft", without_n1), ("multi-paxos", without_n1), ("hash-table", "ring v4")] {
+        let ran = with_faults(&["run", "--json"], protocol, &faults);
+        assert_eq!(ran.code, 0, "{}{}", ran.out, ran.err);
 
-        let keys = ran.err.split(" write ").nth(1).unwrap().lines().next().unwrap();
-        let ran = splitbrain(&["run", &path(format!(r#"{{ "protocol": "{protocol}", "duration": "3s", {keys} }}"#))]);
-        assert!(ran.code == 0 && ran.out.contains(told), "{}{}", ran.out, ran.err);
+        // These lines come from the facts of the nodes, not from the faults.
+        let story = ran.json()["story"].take();
+        let first = |words: &str| {
+            let is_it = |line: &&Value| {
+                let text = line["text"].as_str().unwrap().replace(", ", ",");
+                text.contains(words) && !text.contains("administrator")
+            };
+            let line = story.as_array().unwrap().iter().find(is_it).unwrap_or_else(|| panic!("{words}: {story:#}"));
+            line["time_ns"].as_u64().unwrap() / 1_000_000
+        };
+        assert!((1000..2000).contains(&first("n6")), "{story:#}");
+        assert!(first(second) >= 2000, "{story:#}");
     }
+}
 
+#[test]
+fn a_change_of_members_that_cannot_happen_never_passes() {
+    for (protocol, faults, code, words) in [
+        ("raft", json!(["leave n1 at 1s", "leave n1 at 2s"]), 5, "members n2"),
+        ("raft", json!(["join n6 when Elected", "leave n1 at 2s"]), 2, "one time in `at`"),
+        ("raft", json!(["leave n1 at 1s for 1s"]), 2, "takes no time"),
+        ("raft", json!(["members n1,n2 at 1s"]), 2, "has no administrator"),
+        ("raft", json!(["leave n1 at 1s", "members leader at 2s"]), 2, "by their names"),
+        ("hash-table", json!(["leave n1 at 1s", "leave n2 at 1s", "leave n3 at 1s"]), 2, "faults[2]"),
+        ("paxos", json!(["join n6 at 1s"]), 2, "only clients of `hash-ring`"),
+    ] {
+        let ran = with_faults(&["run"], protocol, &faults);
+        assert!(ran.code == code && (ran.out.clone() + &ran.err).contains(words), "{faults}: {}{}", ran.out, ran.err);
+    }
+}
+
+#[test]
+fn a_role_can_be_a_target() {
     let ran = splitbrain(&["run", &path("protocol: primary-backup\nnodes: 3\nfaults: [crash primary at 1s for 2s]")]);
     assert!(ran.code == 0 && ran.out.contains("n3 leads"), "{}{}", ran.out, ran.err);
 }

@@ -46,6 +46,7 @@ fn all_kinds() -> Vec<(Fault, Value)> {
         (Request::new("get k1").on(node), json!({ "op": "get k1" })),
         (Plant::new(["forget-vote".to_owned()]).on(node), json!({ "bugs": ["forget-vote"] })),
         (Timeout::new().on(node), json!({})),
+        (Members::new().on(node), json!({})),
     ]
 }
 

@@ -5,6 +5,7 @@ mod compose;
 mod context;
 mod hints;
 mod loose_keys;
+mod members;
 mod overrides;
 mod place;
 mod reader;

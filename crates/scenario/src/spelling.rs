@@ -42,7 +42,7 @@ const CONFIG_KEYS: [(&[&str], &[&str]); 6] = [
 ];
 
 /// Returns whether the configuration of a protocol has a key.
-pub(crate) fn has_key(protocol: &ProtocolType, key: &str) -> bool {
+fn has_key(protocol: &ProtocolType, key: &str) -> bool {
     let error = catch_panic(|| (protocol.read_config)(&json!({ key: null })).err()).ok().flatten();
     error.is_none_or(|error| Problem::from_serde("", error.inner()).0.kind != ProblemKind::UnknownKey(key.to_owned()))
 }

@@ -21,6 +21,8 @@ struct Found<'f> {
     /// Each configuration as it is written, and with all defaults.
     values: Vec<(Keys, Value)>,
     problems: &'f mut Vec<Problem>,
+    /// The path of the administrator's sets, if nodes may differ in them.
+    wishes: Option<String>,
 }
 
 /// Adds the variants that the scenario declares to its configuration. Returns `None` if one is invalid.
@@ -35,12 +37,15 @@ pub(crate) fn with_variants(
     }
 
     let file = &scenario.file;
-    let changes = changes(file);
+    let may_want_members =
+        file.schedule.is_some() || file.faults.iter().any(|fault| matches!(fault.kind, Kind::Members(_)));
+    let administrator = may_want_members.then(|| common.harness(file.nodes).administrator).flatten();
+    let changes = changes(file, administrator);
     if changes.is_empty() && file.node_config.is_empty() {
         return Some(common);
     }
     let values = vec![(file.config.clone(), common.to_json().ok()?)];
-    let mut found = Found { scenario, configs: vec![common], values, problems };
+    let mut found = Found { scenario, configs: vec![common], values, problems, wishes: None };
 
     let mut variants = Variants::default();
     for (node, change) in &file.node_config {
@@ -51,6 +56,9 @@ pub(crate) fn with_variants(
         }
         variants.first.insert(*node, found.changed(0, change, &key)?);
     }
+
+    // Unlike `node_config`, a fault tells the checks about other wishes of the administrator.
+    found.wishes = administrator.map(|key| format!("{key}.sets"));
 
     // Faults choose their nodes during the run, so any change can follow any other.
     while variants.after.len() < found.configs.len() {
@@ -72,10 +80,10 @@ fn check_programs(config: &dyn Configured, scenario: &Scenario) -> Result<(), (&
 }
 
 /// Returns the changes that faults make, each with its key in the scenario.
-fn changes(file: &ScenarioFile) -> Vec<(String, Keys)> {
+fn changes(file: &ScenarioFile, administrator: Option<&str>) -> Vec<(String, Keys)> {
     let mut changes = Vec::new();
     for (place, fault) in file.faults.iter().enumerate() {
-        let change = fault.change_of_config();
+        let change = fault.change_of_config(administrator);
         let key = if matches!(fault.kind, Kind::Crash(_)) { "crash.config" } else { fault.kind.word() };
         if !change.is_empty() {
             changes.push((format!("faults[{place}].{key}"), change));
@@ -126,7 +134,8 @@ impl Found<'_> {
             ));
         }
         let (common, nodes) = (&*self.configs[0], self.scenario.file.nodes);
-        let differing = differences(&self.values[0].1, resolved, "");
+        let mut differing = differences(&self.values[0].1, resolved, "");
+        differing.retain(|key| Some(key) != self.wishes.as_ref());
         match common.protocol().node_options {
             Some(allowed) => {
                 let covers = |option: &&str, key: &str| format!("{key}.").starts_with(&format!("{option}."));

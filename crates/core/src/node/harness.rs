@@ -47,4 +47,7 @@ pub struct Harness {
     pub planned: Option<(&'static str, Nanos)>,
     /// Whether the limits on time hold while a deposed leader, which hears nobody, keeps sending to the other nodes.
     pub ignores_deposed_leaders: bool,
+    /// The key of `config` whose `sets` the fault `members` replaces, if this configuration has an administrator.
+    #[doc(hidden)]
+    pub administrator: Option<&'static str>,
 }

@@ -42,6 +42,9 @@ pub trait Oracle<F: Family>: Clone + Eq + Hash {
     fn configured(&mut self, config: &serde_json::Value) {
         let _ = config;
     }
+    /// Receives the keys of the configuration that a fault changes at a node, as a JSON object.
+    #[doc(hidden)]
+    fn reconfigured(&mut self, _: NodeId, _: &str) {}
     /// Observes an event and reports every check to `results`. The cost must not grow with the length of the run.
     fn observe(&mut self, seen: &Observed<F>, results: &mut CheckResults);
     /// Returns the index of the check that fails if this request has taken effect, or `None` if it has had none. The

@@ -47,6 +47,10 @@ impl Cluster {
         });
     }
 
+    pub fn narrate_settings(&mut self, node: NodeId, change: &str) {
+        self.narrate(|chronicle, now| chronicle.strikes(now, format!("{node} gets the settings {change}")));
+    }
+
     /// Keeps the story at the end of the faults. Its figures are about that phase.
     pub fn keep_story(&mut self, nodes: &mut dyn Nodes) {
         let story = self.story_so_far(nodes);

@@ -73,6 +73,8 @@ pub(crate) trait Nodes {
     fn empty_disk(&mut self, id: NodeId, cluster: &mut Cluster);
     /// Changes the settings of a node that is down. Returns `false` if the run was not prepared for this change.
     fn configure(&mut self, id: NodeId, change: &str, cluster: &mut Cluster) -> bool;
+    /// Returns whether that would give the node other settings than it has.
+    fn would_change(&self, id: NodeId, change: &str) -> bool;
     /// Returns how often planted bugs have acted so far.
     fn bugs_acted(&self) -> u64;
     /// Forgets the effects of a handler that has panicked.

@@ -295,10 +295,6 @@ impl Cluster {
         self.begin(Step::Configure, id);
         self.judge.digest.write(change.as_bytes());
         self.record(id, |_| TraceEvent::Configured { change: change.to_owned() });
-        // The fault `plant` has one line for all its nodes.
-        if !self.is_up(id) {
-            self.narrate(|chronicle, now| chronicle.strikes(now, format!("{id} gets the settings {change}")));
-        }
     }
 
     /// Marks the start of the read-back in the trace. This is not a step.

@@ -76,6 +76,7 @@ impl TimedRun<'_> {
             Action::Request => self.send_request(by, nodes),
             Action::Plant(bugs) => self.plant(by, nodes, &bugs),
             Action::Timeout => nodes.iter().for_each(|node| self.time_out(by, *node)),
+            Action::Members => self.want_members(by, nodes),
             Action::Arm(_) => unreachable!("a failpoint waits for its call"),
         }
     }

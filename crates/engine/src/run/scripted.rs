@@ -278,13 +278,18 @@ impl ScriptedRun {
     }
 
     fn configure(&mut self, node: NodeId, change: &str) -> Result<(), String> {
-        // A running node asks for its planted bugs in each step, but may have used other settings at its start.
+        // A running node asks anew for its planted bugs and its administrator's sets, but may have used other settings
+        // at its start.
         let keys: serde_json::Map<_, _> = serde_json::from_str(change).unwrap_or_default();
-        if keys.keys().any(|key| key != "bugs") {
+        let is_wish = |value: &serde_json::Value| value.as_object().is_some_and(|keys| keys.keys().eq(["sets"]));
+        if keys.iter().any(|(key, value)| key != "bugs" && !is_wish(value)) {
             self.down(node)?;
         }
         if !self.nodes.configure(node, change, &mut self.cluster) {
             return Err("only the schedule of a scenario can change settings".to_owned());
+        }
+        if !self.cluster.is_up(node) {
+            self.cluster.narrate_settings(node, change);
         }
         Ok(())
     }

@@ -101,6 +101,8 @@ pub(crate) struct TimedRun<'s> {
     /// The summary and the length of the history when the read-back began.
     pub before_read_back: Option<(Summary, usize)>,
     pub line_sink: Option<LineSink>,
+    /// See [`Harness::administrator`].
+    pub administrator: Option<&'static str>,
     /// The number of events so far.
     pub events: u64,
     /// The number of events after which the limits of the run are checked next.
@@ -164,6 +166,7 @@ impl<'s> TimedRun<'s> {
             lasting: Lasting::default(),
             machines: Machines::new(harness.runs_servers),
             cuts_off: cut_off,
+            administrator: harness.administrator,
             leaders: harness.leaders,
             survivors: None,
             settled_in: None,

@@ -50,6 +50,10 @@ impl<F: FamilySpec> Checks<F> {
         }
     }
 
+    pub fn reconfigured(&mut self, id: NodeId, change: &str) {
+        self.oracle.reconfigured(id, change);
+    }
+
     #[inline(always)]
     pub fn observe(&mut self, id: NodeId, seen: &Observed<F>, cluster: &mut Cluster) {
         if let Some(tracker) = &mut self.tracker {

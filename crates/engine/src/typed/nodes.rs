@@ -108,7 +108,13 @@ impl<N: Node<Family: FamilySpec>> Nodes for Typed<N> {
         let Some(config) = self.settings.after(member.config, change) else { return false };
         member.config = config;
         cluster.configured(id, change);
+        self.checks.reconfigured(id, change);
         true
+    }
+
+    fn would_change(&self, id: NodeId, change: &str) -> bool {
+        let config = self.members[id.index()].config;
+        self.settings.after(config, change).is_some_and(|after| after != config)
     }
 
     fn abandon_step(&mut self) {

@@ -48,6 +48,8 @@ fn remark_on(node: NodeId, fact: &LogFact) -> Option<Remark> {
         LogFact::Replaced { term, old, new, .. } => {
             Remark::about(term, format!("the view service proposes {new} instead of {old}"))
         }
+        // Every log begins with the first members, in term 0.
+        LogFact::Appended { entry, .. } | LogFact::Accepted { entry, .. } if entry.term == Term(0) => return None,
         LogFact::Appended { index, entry } | LogFact::Accepted { index, entry } => match entry.command {
             Command::Configure(members) | Command::Reconfigure(members, _) => {
                 Remark::once(format!("the log proposes the members {members} at {index}"))

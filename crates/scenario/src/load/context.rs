@@ -1,5 +1,6 @@
 //! Gives sentences and flat faults the meaning that depends on the protocol or on the other faults.
 
+use super::members::expand_joins_and_leaves;
 use super::read;
 use super::sentence::usual_form;
 use super::short_forms::{is_one_of, items};
@@ -38,12 +39,10 @@ pub(super) fn expand_faults(keys: &mut Object) -> Vec<usize> {
         faults[place]["crash"]["for"] = json!("0s");
     }
 
-    let changes = Vec::from_iter(short.iter().filter_map(|place| Change::of(&faults[*place])));
     let spent = end_degrades(faults, &short, has_other_faults);
-    spent.iter().rev().for_each(|place| _ = faults.remove(*place));
-
-    if !changes.is_empty() && is_one_of(keys, &["hash-ring"]) {
-        prepare_ring(keys, changes);
+    expand_joins_and_leaves(keys, &short);
+    if let Some(Value::Array(faults)) = keys.get_mut("faults") {
+        spent.iter().rev().for_each(|place| _ = faults.remove(*place));
     }
     spent
 }
@@ -112,42 +111,4 @@ fn is_always_up(restart: &Value, faults: &[Value]) -> bool {
 
     let mut stopping = faults.iter().flat_map(|fault| STOPPING.iter().filter_map(|kind| fault.get(*kind)));
     stopping.all(|other| node(other).zip(node(restart)).is_some_and(|(one, another)| one != another))
-}
-
-/// A node joins or leaves.
-struct Change {
-    at: Option<Nanos>,
-    node: NodeId,
-    is_join: bool,
-}
-
-impl Change {
-    fn of(fault: &Value) -> Option<Change> {
-        let request = fault.get("request")?;
-        let (op, node) = request["op"].as_str()?.split_once(' ').filter(|(op, _)| ["join", "leave"].contains(op))?;
-        Some(Change { at: read(&request["at"]).ok(), node: node.parse().ok()?, is_join: op == "join" })
-    }
-}
-
-/// Makes these the only changes of the ring, and lets each of them change something.
-fn prepare_ring(keys: &mut Object, mut changes: Vec<Change>) {
-    // The default clients also add and remove nodes.
-    if let Value::Object(workload) = keys.entry("workload").or_insert(json!({}))
-        && !workload.contains_key("script")
-    {
-        workload.entry("mix").or_insert(json!({ "lookup": 9, "survey": 1 }));
-    }
-
-    // A node whose first change is a join begins outside of the ring, and need not be counted in `nodes`.
-    changes.sort_by_key(|change| (change.node, change.at.is_none(), change.at));
-    changes.dedup_by_key(|change| change.node);
-    let outside = Vec::from_iter(changes.iter().filter(|change| change.is_join).map(|change| change.node));
-
-    let Some(count) = keys.get("nodes").and_then(|nodes| read::<u16>(nodes).ok()).map(u32::from) else { return };
-    let Some(last) = outside.last() else { return };
-    if let Value::Object(config) = keys.entry("config").or_insert(json!({})) {
-        let members = NodeId::all(count).filter(|node| !outside.contains(node));
-        config.entry("members").or_insert(json!(Vec::from_iter(members)));
-    }
-    keys["nodes"] = json!((last.index() + 1).max(count as usize));
 }

@@ -4,7 +4,8 @@ use super::kinds::{KINDS, Written};
 use super::{Crash, Degrade, Heal, Hold, Kind, Length, Partition, Party, Shape, Target, Timing};
 use schemars::{JsonSchema, Schema, SchemaGenerator};
 use serde::{Deserialize, Serialize, Serializer, ser::Error};
-use serde_json::{Map, Value};
+use serde_json::{Map, Value, json};
+use std::collections::BTreeSet;
 use splitbrain_core::node::{Nanos, Span};
 use splitbrain_core::spec::pattern::Pattern;
 use std::borrow::Cow;
@@ -127,10 +128,18 @@ impl Fault {
         targets
     }
 
-    /// Returns the keys of `config` to which the fault gives other values.
+    /// Returns the keys of `config` to which the fault gives other values. `administrator` is that of the harness.
     #[doc(hidden)]
-    pub fn change_of_config(&self) -> Map<String, Value> {
+    pub fn change_of_config(&self, administrator: Option<&str>) -> Map<String, Value> {
         match &self.kind {
+            Kind::Members(_) if let Some(key) = administrator => {
+                let members = match self.target {
+                    Some(Target::Node(node)) => BTreeSet::from([node]),
+                    Some(Target::Nodes(nodes)) => nodes.iter().copied().collect(),
+                    _ => BTreeSet::new(),
+                };
+                Map::from_iter([(key.to_owned(), json!({ "sets": [members] }))])
+            }
             Kind::Crash(Crash { config, .. }) => config.clone(),
             Kind::Plant(plant) => Map::from_iter([("bugs".to_owned(), plant.bugs.clone().into())]),
             _ => Map::new(),

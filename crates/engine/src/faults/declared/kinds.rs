@@ -196,6 +196,10 @@ fault_kinds! {
 
     /// The next timer of a node expires now. Its clock jumps ahead to that moment, as with the fault `clock`.
     "timeout" => Timeout(), target: NODES {}
+
+    /// The administrator wants other members, and the cluster changes to them. `raft` and `multi-paxos` need
+    /// `config.membership` for it, and `hash-table` needs `config.administrator`.
+    "members" => Members(), target: "All nodes that should be members from then on." {}
 }
 
 fn all_nodes() -> Target {
@@ -256,6 +260,10 @@ impl Fault {
             Kind::Damage(damage) => check_pattern(&damage.files).map_err(|why| ("files", why)),
             Kind::Failpoint(failpoint) => failpoint.check(self.timing.length),
             Kind::Request(_) => self.check_request(),
+            Kind::Members(_) => match self.target {
+                Some(Target::Node(_) | Target::Nodes(_)) | None => Ok(()),
+                Some(other) => Err(("target", format!("found `{other}`, expected nodes by their names: `n1,n2,n4`"))),
+            },
             _ => Ok(()),
         }
     }
@@ -277,7 +285,8 @@ impl Fault {
             | Kind::Heal(_)
             | Kind::Request(_)
             | Kind::Plant(_)
-            | Kind::Timeout(_) => "this takes no time: leave `for` out",
+            | Kind::Timeout(_)
+            | Kind::Members(_) => "this takes no time: leave `for` out",
             Kind::Crash(crash) if is_forever && (crash.disk == RestartDisk::Empty || !crash.config.is_empty()) => {
                 "found `forever`, expected a time: `disk` and `config` act at the restart"
             }

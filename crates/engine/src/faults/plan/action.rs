@@ -54,6 +54,8 @@ pub enum Action {
     Plant(Vec<String>),
     /// Sets the clocks of the nodes ahead to their next timers.
     Timeout,
+    /// Makes the nodes the members that the administrator wants.
+    Members,
 }
 
 impl Action {
@@ -105,6 +107,7 @@ impl Action {
             Kind::Request(_) => Action::Request,
             Kind::Plant(plant) => Action::Plant(plant.bugs.clone()),
             Kind::Timeout(_) => Action::Timeout,
+            Kind::Members(_) => Action::Members,
         }
     }
 

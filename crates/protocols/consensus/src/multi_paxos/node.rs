@@ -261,8 +261,9 @@ impl Protocol for MultiPaxos {
     }
 
     /// An acceptor rejects every ballot below its promise.
-    fn harness(_: &Config, _: u32) -> Harness {
+    fn harness(config: &Config, _: u32) -> Harness {
         let mut harness = Harness::default();
+        harness.administrator = config.membership.is_some().then_some("membership");
         harness.ignores_deposed_leaders = true;
         harness
     }

@@ -281,8 +281,9 @@ impl Protocol for Raft {
     }
 
     /// "If a server receives a request with a stale term number, it rejects the request." (5.1)
-    fn harness(_: &Config, _: u32) -> Harness {
+    fn harness(config: &Config, _: u32) -> Harness {
         let mut harness = Harness::default();
+        harness.administrator = config.membership.is_some().then_some("membership");
         harness.ignores_deposed_leaders = true;
         harness
     }

@@ -214,7 +214,9 @@ impl Protocol for HashTable {
     }
 
     fn harness(config: &Config, nodes: u32) -> Harness {
-        Leaders::appointed(config.master, nodes).into()
+        let mut harness = Harness::from(Leaders::appointed(config.master, nodes));
+        harness.administrator = config.administrator.is_some().then_some("administrator");
+        harness
     }
 
     fn named_nodes(config: &Config, _: u32) -> Vec<NodeRole> {

@@ -108,11 +108,11 @@ impl Master {
         }
     }
 
-    /// Checks that the administrator's wish is one of the configured sets.
-    pub fn wanted(&mut self, members: &[NodeId], results: &mut CheckResults) {
+    /// Checks that the administrator's wish is one of the configured sets, or of those that faults have ordered.
+    pub fn wanted(&mut self, members: &[NodeId], ordered: &[Vec<NodeId>], results: &mut CheckResults) {
         self.wanted = members.iter().copied().collect();
-        let mut sets = self.settings.administrator.iter().flat_map(|administrator| &administrator.sets);
-        let is_listed = sets.any(|set| set.iter().copied().collect::<SortedSet<_>>() == self.wanted);
+        let sets = self.settings.administrator.iter().flat_map(|administrator| &administrator.sets);
+        let is_listed = sets.chain(ordered).any(|set| set.iter().copied().collect::<SortedSet<_>>() == self.wanted);
         results.require(place::WANTED_MEMBERS, is_listed, || {
             format!("the master stored the wish for {members:?}, which is not a set of the administrator")
         });

@@ -61,6 +61,8 @@ pub struct StoreOracle {
     timers: Timers,
     /// The versions of the ring under which each node has served each key.
     served: LookupSet<(RingVersion, Key, NodeId)>,
+    /// The sets of members that faults have given to the administrator.
+    ordered_sets: Vec<Vec<NodeId>>,
 }
 
 impl Oracle<ReplicatedStore> for StoreOracle {
@@ -80,6 +82,7 @@ impl Oracle<ReplicatedStore> for StoreOracle {
             rounds: Rounds::new(nodes),
             timers: Timers::new(nodes),
             served: LookupSet::new(),
+            ordered_sets: Vec::new(),
         }
     }
 
@@ -93,6 +96,15 @@ impl Oracle<ReplicatedStore> for StoreOracle {
         self.writes_back = is_on("write_back");
         self.repairs = is_on("read_repair").then(Repairs::default);
         self.config = config.clone();
+    }
+
+    fn reconfigured(&mut self, _: NodeId, change: &str) {
+        let change: Value = serde_json::from_str(change).expect("a change is JSON");
+        for set in read_setting::<Option<_>>(&change["administrator"], "sets").unwrap_or(Vec::new()) {
+            if !self.ordered_sets.contains(&set) {
+                self.ordered_sets.push(set);
+            }
+        }
     }
 
     fn observe(&mut self, seen: &Observed<ReplicatedStore>, results: &mut CheckResults) {
@@ -260,7 +272,7 @@ impl StoreOracle {
                     master.aimed(*ring, members, table, results);
                 }
             }
-            StoreFact::Wanted { members } => master.wanted(members, results),
+            StoreFact::Wanted { members } => master.wanted(members, &self.ordered_sets, results),
             StoreFact::Reviewed { .. } => {
                 self.rounds.round(node, results);
                 master.reviewed(results);
