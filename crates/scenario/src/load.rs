@@ -8,6 +8,7 @@ mod loose_keys;
 mod members;
 mod overrides;
 mod place;
+mod problems;
 mod reader;
 mod retype;
 mod roles;
@@ -23,11 +24,11 @@ mod verbs;
 mod yaml;
 
 use crate::error::line_and_column;
-use crate::{Expect, Problem, ProblemKind, ScenarioError, ScenarioFile};
+use crate::{Expect, Problem, ScenarioError, ScenarioFile};
 use check::check;
 pub(crate) use loose_keys::move_units;
 pub use overrides::{apply_override, apply_value, full_path, value_of_text};
-use place::{DuplicateKey, Tree};
+use problems::{counts, parse_text, placed, tree_of};
 pub(crate) use reader::{ReadError, read};
 pub use sentence::Sentence;
 use serde_json::Value;
@@ -41,7 +42,7 @@ use std::path::Path;
 pub use strict::Strict;
 pub use syntax::json_of;
 use syntax::parse_json;
-use understand::{Parsed, lies_in, take_away, understand};
+use understand::{Parsed, lies_in, understand};
 pub(crate) use understand::{section, section_with};
 
 /// A scenario as loaded, with its overrides applied.
@@ -256,112 +257,6 @@ impl Scenario {
         problems.compact_sort_by_key(|problem| problem.at.as_ref().map(|at| at.start));
         problems.dedup();
         ScenarioError { origin: self.origin.clone(), problems, text: Some(self.text.clone()) }
-    }
-}
-
-/// Returns whether a problem is independent of the parts that could not be parsed. Others are only follow-on errors.
-fn counts(problem: &Problem, broken: &BTreeSet<String>) -> bool {
-    let key = problem.key.as_str();
-    if broken.iter().any(|part| lies_in(key, part)) {
-        return false;
-    }
-    let rests_on = match key.split(['.', '[']).next().unwrap_or_default() {
-        "faults" => &["run"][..],
-        "plan" => &["config", "run"],
-        "expect" if key.starts_with("expect.blocks") => &["faults"],
-        "expect" if ["-within", "-at-most", "-at-least"].iter().any(|bound| key.ends_with(bound)) => {
-            &["run", "workload"]
-        }
-        _ => &[],
-    };
-    !broken.iter().any(|part| rests_on.iter().any(|other| lies_in(part, other)))
-}
-
-/// Adds the position of each problem: the key if the key itself is wrong, otherwise the value.
-fn placed(mut problems: Vec<Problem>, tree: &Tree) -> Vec<Problem> {
-    for Problem { kind, at, key, .. } in problems.iter_mut().filter(|problem| problem.at.is_none()) {
-        // The unknown name can be the key itself or a key below it.
-        *at = Some(match kind {
-            ProblemKind::UnknownName(name) if tree.has(&format!("{key}.{name}")) => {
-                tree.find(&format!("{key}.{name}"), true)
-            }
-            ProblemKind::UnknownKey(name) | ProblemKind::UnknownName(name) => {
-                tree.find(key, key.rsplit('.').next() == Some(name))
-            }
-            ProblemKind::MissingKey(_) | ProblemKind::MissingValue | ProblemKind::TooDeep | ProblemKind::Other => {
-                tree.find(key, false)
-            }
-        });
-    }
-    problems
-}
-
-/// Parses a text into the positions of its keys and, as far as possible, into a scenario.
-fn parse_text(text: &str, mut value: Value) -> Result<(Tree, Parsed), Problem> {
-    let (tree, twice) = tree_of(text).ok_or_else(|| Problem::at("", "nested too deep"))?;
-    let mut problems = stands_twice(text, twice);
-    let mut invalid = BTreeSet::new();
-    let mut broken = BTreeSet::new();
-    for key in tree.lists_for_objects() {
-        match key.strip_prefix("faults[").and_then(|rest| rest.split(']').next()) {
-            Some(place) => invalid.extend(place.parse::<usize>()),
-            None => {
-                take_away(&mut value, &key);
-                broken.insert(key.clone());
-            }
-        }
-        problems.push(Problem::at(key, "found a list, expected an object"));
-    }
-    if problems.iter().any(|problem| problem.key.is_empty()) {
-        return Err(Problem { at: Some(tree.find("", false)), ..problems.swap_remove(0) });
-    }
-    let mut understood = understand(value.clone(), &invalid);
-    if understood.problems.is_empty() {
-        let meant = serde_json::to_value(&understood.file).map_err(|error| Problem::at("", error.to_string()))?;
-        lists_for_objects(&value, &meant, String::new(), &mut problems);
-    }
-    understood.problems = problems.into_iter().chain(understood.problems).collect();
-    understood.broken.extend(broken);
-    Ok((tree, understood))
-}
-
-/// Returns the positions in a scenario, with the faults that remain in its usual form.
-fn tree_of(text: &str) -> Option<(Tree, Vec<DuplicateKey>)> {
-    let (mut tree, twice) = Tree::of(text)?;
-    if let Ok(mut value) = parse_json(text) {
-        tree.remove_faults(&short_forms::expand(&mut value));
-    }
-    Some((tree, twice))
-}
-
-/// Creates a problem for each duplicate key.
-fn stands_twice(text: &str, twice: Vec<DuplicateKey>) -> Vec<Problem> {
-    let problem = |twice: DuplicateKey| {
-        let (line, _) = line_and_column(text, twice.first);
-        let message = format!("duplicate key; the first one is in line {line}");
-        Problem { at: Some(twice.second), ..Problem::at(twice.key, message) }
-    };
-    twice.into_iter().map(problem).collect()
-}
-
-/// Finds lists where an object is expected. serde would accept such a list and assign its items to the keys in order.
-fn lists_for_objects(said: &Value, meant: &Value, path: String, problems: &mut Vec<Problem>) {
-    match (said, meant) {
-        (Value::Object(said), Value::Object(meant)) => {
-            for (key, value) in said {
-                let path = if path.is_empty() { key.clone() } else { format!("{path}.{key}") };
-                meant.get(key).into_iter().for_each(|meant| lists_for_objects(value, meant, path.clone(), problems));
-            }
-        }
-        (Value::Array(said), Value::Array(meant)) => {
-            for (place, (said, meant)) in said.iter().zip(meant).enumerate() {
-                lists_for_objects(said, meant, format!("{path}[{place}]"), problems);
-            }
-        }
-        // A list with one rate means that rate.
-        (Value::Array(said), Value::Object(_)) if lies_in(&path, "failures") && said.iter().all(Value::is_object) => {}
-        (Value::Array(_), Value::Object(_)) => problems.push(Problem::at(path, "found a list, expected an object")),
-        _ => {}
     }
 }
 

@@ -1,6 +1,8 @@
 //! Loads other JSON files as strictly as scenarios: all errors together, each with its position.
 
-use super::{Tree, lists_for_objects, parse_json, placed, section, stands_twice, text_of};
+use super::place::Tree;
+use super::problems::{lists_for_objects, placed, stands_twice};
+use super::{parse_json, section, text_of};
 use crate::{Problem, ScenarioError};
 use serde::Serialize;
 use serde::de::DeserializeOwned;

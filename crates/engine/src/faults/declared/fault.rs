@@ -5,10 +5,10 @@ use super::{Crash, Degrade, Heal, Hold, Kind, Length, Partition, Party, Shape, T
 use schemars::{JsonSchema, Schema, SchemaGenerator};
 use serde::{Deserialize, Serialize, Serializer, ser::Error};
 use serde_json::{Map, Value, json};
-use std::collections::BTreeSet;
 use splitbrain_core::node::{Nanos, Span};
 use splitbrain_core::spec::pattern::Pattern;
 use std::borrow::Cow;
+use std::collections::BTreeSet;
 
 /// A fault declared in a scenario.
 ///
