@@ -389,3 +389,13 @@ fn an_error_in_yaml_has_its_place() {
         assert!(ran.code == 2 && ran.err.contains(cause), "{cause}: {}", ran.err);
     }
 }
+
+#[test]
+fn explain_has_a_sentence_that_runs_for_each_verb_without_a_kind() {
+    for verb in ["reboot", "isolate", "cut", "loss", "latency", "duplication", "join", "leave"] {
+        let explained = splitbrain(&["explain", verb]).out;
+        let example = explained.lines().find_map(|line| line.strip_prefix(r#"  example: "faults": "#)).unwrap();
+        let ran = with_faults(&["run"], "raft", &serde_json::from_str(example).unwrap());
+        assert!(example.contains(verb) && ran.code == 0, "{example}: {}{}", ran.out, ran.err);
+    }
+}

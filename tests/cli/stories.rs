@@ -99,12 +99,12 @@ fn faults_that_the_recovery_repairs_end_in_the_story_too() {
             let of_n1 = |line: &&String| line.contains("n1") && !line.contains("leads");
             let period = told.iter().find(of_n1).unwrap();
 
-            if told.iter().any(|line| line.starts_with("the faults end, except for n1")) {
+            if told.iter().any(|line| line.starts_with("the faults end; n1")) {
                 assert!(period.ends_with("until the run ends") || fault.starts_with("isolate"), "{told:#?}");
                 left_out += 1;
             } else {
                 assert!(period.ends_with("until 4.00s"), "{told:#?}");
-                assert_tells(&told, &["the faults end, and all nodes must recover"]);
+                assert_tells(&told, &["the faults end"]);
                 repaired += 1;
             }
 

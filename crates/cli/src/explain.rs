@@ -17,7 +17,7 @@ use splitbrain_engine::observe::liveness::LIVENESS;
 use splitbrain_experiment as experiment;
 use splitbrain_registry::{Entry, named, scenario_schema};
 use splitbrain_report::run::program;
-use splitbrain_scenario::plans;
+use splitbrain_scenario::{OTHER_VERBS, plans};
 use std::collections::BTreeSet;
 use std::path::Path;
 
@@ -162,6 +162,11 @@ fn faults() -> Vec<Article> {
         lines: vec![about.trim().to_owned()],
     };
     let mut articles = Vec::new();
+    articles.extend(OTHER_VERBS.iter().map(|verb| Article {
+        name: verb.word.to_owned(),
+        what: "a verb of faults".to_owned(),
+        lines: vec![verb.about.to_owned(), format!("example: \"faults\": [\"{}\"]", verb.example)],
+    }));
     articles.extend(Target::words().map(|(word, about)| article(word, "a target of faults on nodes", about)));
     articles.extend(Shape::words().iter().map(|(word, about)| article(word, "a shape of faults on links", about)));
     articles.extend(plans().iter().map(|plan| Article {

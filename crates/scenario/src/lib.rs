@@ -43,7 +43,7 @@ pub use expect::{Blocks, Expect};
 pub use file::{RunConfig, ScenarioFile, Seed, SeedRange};
 pub use interned::Name;
 pub use load::{
-    Scenario, Sentence, Strict, apply_override, apply_value, bytes_of, full_path, id_of, json_of,
+    OTHER_VERBS, Scenario, Sentence, Strict, apply_override, apply_value, bytes_of, full_path, id_of, json_of,
     synonyms::split_command, value_of_text,
 };
 pub use names::check_catchers;

@@ -44,6 +44,7 @@ pub use syntax::json_of;
 use syntax::parse_json;
 use understand::{Parsed, lies_in, understand};
 pub(crate) use understand::{section, section_with};
+pub use verbs::OTHER_VERBS;
 
 /// A scenario as loaded, with its overrides applied.
 #[derive(Clone, Debug, PartialEq)]

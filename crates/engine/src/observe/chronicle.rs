@@ -128,14 +128,14 @@ impl Chronicle {
         self.others.end(now, |injected| injected.occurrence == occurrence);
     }
 
-    /// Notes the end of the faults. `lasts` tells the occurrences that go on, and `outside` the nodes that have them.
+    /// Notes the end of the faults. `lasts` tells the occurrences that go on, and `outside` the nodes left out.
     pub fn settles(&mut self, now: Moment, lasts: impl Fn(usize) -> bool, outside: &[String]) {
         while self.others.end(now, |injected| !lasts(injected.occurrence)) {}
 
         let ends_faults = self.kept.as_ref().is_some_and(|story| story.faults_end == Some(now.time));
         if !outside.is_empty() {
-            let (nodes, them) = (some_of(outside), by_number(outside.len(), "it", "them"));
-            self.strikes(now, format!("the faults end, except for {nodes}; the others must recover without {them}"));
+            let (nodes, are) = (some_of(outside), by_number(outside.len(), "is", "are"));
+            self.strikes(now, format!("the faults end; {nodes} {are} left out, and the others must recover"));
         } else if ends_faults {
             self.strikes(now, "the faults end, and all nodes must recover".to_owned());
         }

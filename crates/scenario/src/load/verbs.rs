@@ -39,15 +39,29 @@ const SYNONYMS: [(&[&str], &str); 11] = [
     (&["add", "add-node"], "join"),
     (&["remove", "remove-node"], "leave"),
 ];
-const OTHER_VERBS: [(&str, Verb); 8] = [
-    ("reboot", Verb::Reboot),
-    ("isolate", Verb::Isolate),
-    ("cut", Verb::Cut),
-    ("loss", Verb::Link("loss")),
-    ("latency", Verb::Link("latency")),
-    ("duplication", Verb::Link("duplication")),
-    ("join", Verb::Member("join")),
-    ("leave", Verb::Member("leave")),
+
+/// A verb that is no kind of fault.
+pub struct OtherVerb {
+    pub word: &'static str,
+    pub about: &'static str,
+    pub example: &'static str,
+    verb: Verb,
+}
+
+const fn other(word: &'static str, verb: Verb, about: &'static str, example: &'static str) -> OtherVerb {
+    OtherVerb { word, about, example, verb }
+}
+
+/// The verbs of sentences that are no kinds of faults.
+pub const OTHER_VERBS: [OtherVerb; 8] = [
+    other("reboot", Verb::Reboot, "A node crashes, and restarts at once.", "reboot n2 at 1s"),
+    other("isolate", Verb::Isolate, "A `partition` cuts all links of a node.", "isolate leader at 1s for 500ms"),
+    other("cut", Verb::Cut, "A `partition` cuts one link, or one direction of it.", "cut leader follower at 1s"),
+    other("loss", Verb::Link("loss"), "A `degrade` loses this share of the messages.", "loss 20% at 1s for 1s"),
+    other("latency", Verb::Link("latency"), "A `degrade` gives links this latency.", "latency 50ms on n1 at 1s"),
+    other("duplication", Verb::Link("duplication"), "A `degrade` duplicates messages.", "duplication 10% at 1s"),
+    other("join", Verb::Member("join"), "A node becomes a member. It begins outside.", "join n4 at 1s"),
+    other("leave", Verb::Member("leave"), "A node stops being a member.", "leave n3 at 1s"),
 ];
 
 /// The words of a subject that mean nothing.
@@ -57,7 +71,7 @@ const SEPARATORS: [&str; 4] = ["|", "/", "from", "vs"];
 const TARGET_KEYS: [&str; 4] = ["target", "targets", "node", "nodes"];
 
 pub(super) fn all() -> Vec<&'static str> {
-    KINDS.iter().map(|kind| kind.word).chain(OTHER_VERBS.map(|(word, _)| word)).collect()
+    KINDS.iter().map(|kind| kind.word).chain(OTHER_VERBS.map(|other| other.word)).collect()
 }
 
 pub(super) fn unknown_verb(word: &str) -> String {
@@ -69,7 +83,7 @@ impl Verb {
         let word = word.to_ascii_lowercase().replace('_', "-");
         let word = SYNONYMS.iter().find(|(others, _)| others.contains(&&*word)).map_or(&*word, |(_, usual)| usual);
 
-        let other = || OTHER_VERBS.iter().find(|(name, _)| *name == word).map(|(_, verb)| *verb);
+        let other = || OTHER_VERBS.iter().find(|other| other.word == word).map(|other| other.verb);
         KINDS.iter().find(|kind| kind.word == word).map(Verb::Kind).or_else(other)
     }
 
