@@ -224,7 +224,7 @@ impl Clients {
             None => self.operations.draw(kind, id, &mut draws),
             Some(_) => self.operations.draw_fresh(kind, id, &mut draws),
         });
-        let kind = self.drawn_kind(kind);
+        let kind = self.drawn_kind(self.replaced_kind(kind, op).unwrap_or(kind));
         let name = if self.final_read.is_some() { FINAL_READ } else { kind.name };
         self.open(id, op, Kind { name, ..kind }, now)
     }

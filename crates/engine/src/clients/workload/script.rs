@@ -48,9 +48,17 @@ impl Clients {
         let changes = !self.operations.reads_only(op);
         let index = self.proving.iter().position(|proves| *proves == changes).unwrap_or(0);
 
-        // Operations are written with their name first, unless they consist of several steps.
+        (op, Kind { index, name: self.named_kind(op).map_or("scripted", |named| self.names[named]) })
+    }
+
+    /// Returns the kind of a write that a generator has drawn in place of a read, because there is nothing to read yet.
+    pub(super) fn replaced_kind(&self, asked: usize, op: OpId) -> Option<usize> {
+        if self.proving[asked] || self.operations.reads_only(op) { None } else { self.named_kind(op) }
+    }
+
+    /// Operations are written with their name first, unless they consist of several steps.
+    fn named_kind(&self, op: OpId) -> Option<usize> {
         let text = self.operations.op_text(op);
-        let name = self.names.iter().find(|name| text.split(' ').next() == Some(name));
-        (op, Kind { index, name: name.unwrap_or(&"scripted") })
+        self.names.iter().position(|name| text.split(' ').next() == Some(name))
     }
 }
