@@ -130,3 +130,21 @@ fn the_recovery_is_told_only_if_it_repairs_something() {
     assert_tells(&told, &["are blocked, in doubt", "the faults end"]);
     assert!(!told.concat().contains("until the run ends"), "{told:#?}");
 }
+
+#[test]
+fn a_leader_that_steps_down_within_its_term_no_longer_leads() {
+    let first = r#"node_config={"n1":{"election_timeout":["100ms","110ms"]}}"#;
+    let removed = [first, r#"faults=["leave n1 at 1s"]"#];
+    let unheard = [first, "config.check_quorum=true", r#"faults=["isolate n1 at 1s for 3s"]"#];
+    for (protocol, changes) in [("raft", &removed[..]), ("multi-paxos", &removed), ("raft", &unheard)] {
+        let told = story(protocol, changes);
+        assert!(told[0].starts_with("n1 leads") && told[0].contains(" until 1."), "{told:#?}");
+    }
+}
+
+#[test]
+fn a_proposal_in_place_of_a_read_shows_that_the_cluster_works() {
+    // No decree is decided at first, so the client has nothing to learn.
+    let ran = run("paxos", &["clients=1", "operations=1", r#"mix={"learn":1000,"propose":1}"#], "--verbose");
+    assert_eq!(ran.value("verdict"), "pass", "{}", ran.out);
+}

@@ -222,6 +222,13 @@ pub trait Node: Sized + 'static {
         None
     }
 
+    /// Returns `false` if the node does not lead, even if no fact has said so. Only the story uses this.
+    #[doc(hidden)]
+    #[inline(always)]
+    fn may_lead(&self) -> bool {
+        true
+    }
+
     /// Returns the timer that stands for an event of the node's machine. It fires without being set.
     #[doc(hidden)]
     fn timer_for(_: super::external::Event) -> Option<Self::Timer> {

@@ -8,6 +8,7 @@ use crate::observe::chronicle::Chronicle;
 use crate::observe::story::Story;
 use crate::observe::summary::Ending;
 use splitbrain_core::node::NodeId;
+use splitbrain_core::spec::family::Leadership;
 use splitbrain_core::spec::story::{Moment, Sentence, Setting};
 
 impl Cluster {
@@ -45,6 +46,12 @@ impl Cluster {
             (None, Some((group, change))) => chronicle.leadership(now, node, Some(group), change),
             (None, None) => {}
         });
+    }
+
+    /// Ends the term of a node that has stepped down within it.
+    #[cold]
+    pub fn narrate_follower(&mut self, node: NodeId) {
+        self.narrate(|chronicle, now| chronicle.leadership(now, node, None, Leadership::Ends(0)));
     }
 
     pub fn narrate_settings(&mut self, node: NodeId, change: &str) {

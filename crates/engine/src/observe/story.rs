@@ -74,9 +74,10 @@ impl Story {
         self.samples.get(place).copied().unwrap_or(Sample::Nothing)
     }
 
-    /// Takes the events of a later story of the same run, and keeps the summaries and samples.
+    /// Takes the events of a later story of the same run, but none that the family sees in the recovery. Keeps the
+    /// summaries and the samples.
     pub(crate) fn continued_by(self, later: Story) -> Story {
-        let events = later.of_family.into_iter().filter(|sentence| sentence.at.is_some());
+        let events = later.of_family.into_iter().filter(|sentence| sentence.at.is_some_and(|at| at.time <= self.end));
         let summaries = self.of_family.into_iter().filter(|sentence| sentence.at.is_none());
         Story { faults: later.faults, leaders: later.leaders, of_family: events.chain(summaries).collect(), ..self }
     }

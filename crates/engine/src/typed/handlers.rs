@@ -159,6 +159,9 @@ impl<N: Node<Family: FamilySpec>> Typed<N> {
             transport.on_failpoint(cluster.now);
         }
         cluster.judge.handler_ended();
+        if cluster.chronicle.is_some() && self.members[id.index()].node.as_ref().is_some_and(|node| !node.may_lead()) {
+            cluster.narrate_follower(id);
+        }
         if cluster.is_recording() {
             cluster.record_change(id, self);
         }

@@ -102,6 +102,11 @@ impl Node for MultiPaxos {
         message.answer()
     }
 
+    #[inline(always)]
+    fn may_lead(&self) -> bool {
+        matches!(self.role, Role::Leader { .. })
+    }
+
     fn votes_so_far(&self, _: &Config, nodes: u32) -> Option<Votes> {
         self.open_votes(nodes)
     }

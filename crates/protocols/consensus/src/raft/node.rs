@@ -119,6 +119,11 @@ impl Node for Raft {
         message.answer()
     }
 
+    #[inline(always)]
+    fn may_lead(&self) -> bool {
+        matches!(self.role, Role::Leader { .. })
+    }
+
     fn votes_so_far(&self, _: &Config, nodes: u32) -> Option<Votes> {
         self.open_votes(nodes)
     }
