@@ -92,14 +92,14 @@ fn a_shrunk_failure_names_the_settings_that_it_needs() {
 #[test]
 fn faults_that_the_recovery_repairs_end_in_the_story_too() {
     let (mut repaired, mut left_out) = (0, 0);
-    for fault in ["crash n1 at 2s for 2s", "crash n1 at 2s", "pause n1 at 2s", "isolate n1 at 2s", "skew n1 1s at 2s"] {
+    for fault in ["crash n2 at 2s for 2s", "crash n2 at 2s", "pause n2 at 2s", "isolate n2 at 2s", "skew n2 1s at 2s"] {
         for seed in 0..8 {
             let changes = [&format!(r#"faults=["{fault}"]"#), "duration=4s", &format!("seed={seed}")];
             let told = story("raft", &changes);
-            let of_n1 = |line: &&String| line.contains("n1") && !line.contains("leads");
-            let period = told.iter().find(of_n1).unwrap();
+            let of_n2 = |line: &&String| line.contains("n2") && !line.contains("leads");
+            let period = told.iter().find(of_n2).unwrap();
 
-            if told.iter().any(|line| line.starts_with("the faults end; n1")) {
+            if told.iter().any(|line| line.starts_with("the faults end; n2")) {
                 assert!(period.ends_with("until the run ends") || fault.starts_with("isolate"), "{told:#?}");
                 left_out += 1;
             } else {
@@ -111,7 +111,7 @@ fn faults_that_the_recovery_repairs_end_in_the_story_too() {
             if fault.starts_with("crash") {
                 let [faults, duration, seed] = changes;
                 let trace = splitbrain(&["trace", "raft", "--set", faults, "--set", duration, "--set", seed]).out;
-                let is_start = |line: &&str| line.contains("n1") && line.ends_with("starts");
+                let is_start = |line: &&str| line.contains("n2") && line.ends_with("starts");
                 let restarts = trace.lines().filter(is_start).any(|line| line.starts_with("4.000"));
                 assert_eq!(restarts, period.ends_with("until 4.00s"), "{told:#?}");
             }
