@@ -4,6 +4,7 @@ use super::say;
 use clap::{ArgMatches, CommandFactory, FromArgMatches, Parser};
 use splitbrain_core::node::Nanos;
 use splitbrain_core::spec::sometimes::Sometimes;
+use splitbrain_host::config::{CpuChoice, HostConfig};
 use splitbrain_host::exec::{Ending, Exec, Exit, Heard, Streams};
 use splitbrain_scenario::{Seed, SeedRange};
 use std::ffi::OsString;
@@ -39,6 +40,9 @@ struct Options {
     /// The real time for which a thread may compute without a system call [default: 10s]
     #[arg(long, value_name = "TIME", value_parser = patience)]
     patience: Option<Nanos>,
+    /// Show the program the host's processor, with AES and AVX-512, instead of the same one on every host
+    #[arg(long)]
+    real_cpu: bool,
     /// Print each simulated system call to standard error
     #[arg(long)]
     trace_calls: bool,
@@ -66,8 +70,9 @@ pub fn run(matches: &ArgMatches) -> u8 {
 impl Options {
     fn run(&self) -> Result<u8, String> {
         let program = self.command[0].to_string_lossy();
-        let mut exec =
-            Exec::new(&program, &self.command[1..], self.processors, self.patience.unwrap_or(Nanos::from_secs(10)))?;
+        let host = HostConfig { cpu: self.real_cpu.then_some(CpuChoice::Real), ..HostConfig::default() };
+        let patience = self.patience.unwrap_or(Nanos::from_secs(10));
+        let mut exec = Exec::new(&program, &self.command[1..], self.processors, patience, &host)?;
         exec.timeout = self.timeout;
         exec.traces_calls = self.trace_calls;
 
@@ -104,6 +109,10 @@ impl Options {
 
     fn report(&self, program: &str, seed: u64, ending: &Ending, heard: &Heard) {
         heard.failure.iter().chain(&heard.damaged).for_each(|why| say(&format!("error: `{program}` {why}")));
+        // A test can expect a child to crash.
+        if exit_code(ending, heard) != 0 {
+            heard.stack.iter().for_each(|line| say(line));
+        }
         match ending {
             // A single run adds nothing to the output of its program.
             Ending::Exited(_) if self.seeds.is_none() => {}
@@ -126,6 +135,7 @@ impl Options {
             self.timeout.map(|time| format!(" --timeout {time}")),
             self.processors.map(|count| format!(" --processors {count}")),
             self.patience.map(|time| format!(" --patience {time}")),
+            self.real_cpu.then(|| " --real-cpu".to_owned()),
         ];
         let options: String = options.into_iter().flatten().collect();
         let words: Vec<_> = self.command.iter().map(|word| word.to_string_lossy()).collect();

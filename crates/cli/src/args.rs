@@ -5,6 +5,9 @@ pub(crate) use check::{CheckArgs, Converted};
 use clap::{Args, Parser, Subcommand, ValueEnum};
 pub(crate) use explore::ExploreArgs;
 pub(crate) use help::{command, command_with};
+#[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+pub(crate) use inspect::Stop;
+pub(crate) use inspect::{InspectArgs, PackArgs};
 pub(crate) use nines::NinesArgs;
 pub(crate) use scenario::{Changes, OneRun, Planted, ScenarioArgs, Settings};
 pub(crate) use search::{
@@ -18,6 +21,7 @@ mod chart;
 mod check;
 mod explore;
 mod help;
+mod inspect;
 pub(crate) mod nines;
 mod scenario;
 mod search;
@@ -65,6 +69,10 @@ pub(crate) enum Command {
     Cause(CauseArgs),
     /// Repeat recorded failures and see which still occur
     Replay(ReplayArgs),
+    /// Stop a run of real programs at a moment, and write their files, stacks and core files
+    Inspect(InspectArgs),
+    /// Write one archive with a failure and the files of this host that it needs
+    Pack(PackArgs),
     /// Hunt for a failure with many faults and settings, and shrink it
     Hunt(HuntArgs),
     /// Combine the results of shards into the report of one machine
@@ -199,6 +207,8 @@ pub(crate) enum TraceFormat {
     Perfetto,
     /// Events with vector clocks, for ShiViz
     Shiviz,
+    /// The packets of real servers, for Wireshark and tcpdump: all that are sent, or with --node all at these nodes
+    Pcap,
 }
 
 #[derive(Clone, Debug, Args)]

@@ -8,8 +8,8 @@ use crate::doing::take_command;
 use crate::output::{Failure, output_failed, print_bytes, print_data, print_error, say};
 use crate::write::{NewFile, write_files};
 use crate::{
-    bugs, cause, check, explain, explore, hunt, lint, list, maelstrom, man, merge, new, play, provenance, replay, run,
-    shrink, signals, sweep, trace, validate, view,
+    bugs, cause, check, explain, explore, hunt, lint, list, maelstrom, man, merge, new, packed, play, provenance,
+    replay, run, shrink, signals, sweep, trace, validate, view,
 };
 #[cfg(feature = "charts")]
 use crate::{chart, claims, profile};
@@ -46,11 +46,17 @@ pub fn main_with_bundle(entries: &[Entry], bundle: &Bundle, args: Vec<OsString>)
             "warning: this build ignores arithmetic overflows in nodes: set `overflow-checks = true` in its Cargo.toml",
         );
     }
+    // No other thread may exist yet.
+    let packed = match packed::enter(&cli.command) {
+        Ok(packed) => packed,
+        Err(failure) => return ExitCode::from(failed(&failure)),
+    };
     signals::install();
     bundle.version.into_iter().for_each(provenance::set_version);
     provenance::set_command(&args.iter().skip(1).map(|word| word.to_string_lossy().into_owned()).collect::<Vec<_>>());
     let progress = (!cli.quiet).then_some(crate::progress::show_slow_start as _);
-    let catalog = Catalog { entries, built_in: bundle.files, stored: &[], needs_programs: true, progress };
+    let catalog =
+        Catalog { entries, built_in: bundle.files, stored: packed.as_slice(), needs_programs: true, progress };
     match catch_unwind(AssertUnwindSafe(|| dispatch(&catalog, bundle, &cli, &args))) {
         Ok(Ok(code)) => ExitCode::from(code),
         Ok(Err(failure)) => ExitCode::from(failed(&failure)),
@@ -126,6 +132,12 @@ fn dispatch(catalog: &Catalog, bundle: &Bundle, cli: &Cli, words: &[OsString]) -
         Command::Sweep(args) => sweep::run(catalog, args, typed, cli.quiet),
         Command::Cause(args) => cause::run(catalog, args, cli.quiet),
         Command::Replay(args) => replay::run(catalog, args),
+        #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+        Command::Inspect(args) => crate::inspect::run(catalog, args, cli.quiet),
+        #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+        Command::Pack(args) => crate::pack::run(catalog, args),
+        #[cfg(not(all(target_os = "linux", target_arch = "x86_64")))]
+        Command::Inspect(_) | Command::Pack(_) => Err(Failure::Bad("this command needs Linux on x86-64".to_owned())),
         Command::Hunt(args) => hunt::run(catalog, args, typed, cli.quiet),
         Command::Merge(args) => merge::run(catalog, args, cli.quiet),
         Command::Bugs(args) => bugs::run(catalog, args, cli.quiet),

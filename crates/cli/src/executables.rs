@@ -12,7 +12,7 @@ pub(crate) fn hashes(ready: &dyn Runnable) -> BTreeMap<String, String> {
         let name = path.file_name().unwrap_or_default().to_string_lossy().into_owned();
         let mut names = [name.clone()].into_iter().chain((2..).map(|number| format!("{name} ({number})")));
         let name = names.find(|name| !hashes.contains_key(name)).unwrap_or_default();
-        let hash = std::fs::read(&path).map(|bytes| format!("{:032x}", Digest::of(&bytes)));
+        let hash = std::fs::read(&path).map(|bytes| format!("{:032x}", Digest::of_bytes(&bytes)));
         hashes.insert(name, hash.unwrap_or_else(|_| "unreadable".to_owned()));
     }
     hashes

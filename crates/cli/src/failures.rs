@@ -6,11 +6,11 @@ use crate::open::Opened;
 use crate::output::Failure;
 use crate::provenance::stamped;
 use crate::write::{NewFile, write_files};
-use crate::{executables, read};
+use crate::{executables, host, read};
 use splitbrain_engine::observe::trace::Recording;
 use splitbrain_engine::run::interrupt;
 use splitbrain_report::failure::FailureFile;
-use splitbrain_scenario::{Runnable, Scenario, json_of};
+use splitbrain_scenario::{Finished, Runnable, Scenario, json_of};
 use splitbrain_search::hunt::Found;
 use splitbrain_search::shrink::Reason;
 use std::path::{Path, PathBuf};
@@ -55,7 +55,15 @@ fn of_run(ready: &dyn Runnable, seed: u64) -> Result<Option<FailureFile>, Failur
     if interrupt::is_set() {
         return Ok(None);
     }
-    let finished = ready.run(seed, true);
+    of_finished(ready, seed, &host::run(ready, seed))
+}
+
+/// Describes the failure of a run from [`host::run`], if it has one.
+pub(crate) fn of_finished(
+    ready: &dyn Runnable,
+    seed: u64,
+    finished: &Finished,
+) -> Result<Option<FailureFile>, Failure> {
     let summary = &finished.summary;
     let Some((reason, evidence)) = Reason::of(summary, &ready.scenario().file.expect) else { return Ok(None) };
 
@@ -63,6 +71,7 @@ fn of_run(ready: &dyn Runnable, seed: u64) -> Result<Option<FailureFile>, Failur
     let mut file =
         describe(ready, seed, &summary.digest, (&reason, &evidence), recording.unwrap_or(&Recording::default()))?;
     file.struck = Some((0..summary.faults.len()).filter(|index| summary.faults[*index].effective > 0).collect());
+    file.host = host::record(&finished.observations.inputs, &file.scenario);
     Ok(Some(file))
 }
 

@@ -17,8 +17,8 @@ use budget::{Budget, watch};
 use serde_json::json;
 use splitbrain_core::spec::escape::joined;
 use splitbrain_engine::run::interrupt;
+use splitbrain_report::examined::Examined;
 use splitbrain_report::hunt as text;
-use splitbrain_report::power_failures::PowerFailures;
 use splitbrain_report::run::command;
 use splitbrain_scenario::{Scenario, SeedRange, VerdictKind};
 use splitbrain_search::hunt::{ForServers, Found, Hunt, Search, Stop};
@@ -149,12 +149,12 @@ fn report(
     quiet: bool,
 ) -> Result<(), Failure> {
     let (entry, scenario, candidates) = (opened.entry, &opened.scenario, search.candidates);
-    let examine = |found: &Found| PowerFailures::of(entry, &*found.drawn, found.seed, None);
-    let disks: Vec<PowerFailures> = hunted.found.iter().map(examine).collect();
+    let examine = |found: &Found| Examined::of(entry, &*found.drawn, found.seed, None);
+    let examined: Vec<Examined> = hunted.found.iter().map(examine).collect();
 
-    let mut json = args.json.then(|| text::json(entry, scenario, candidates, (hunted, &disks)));
+    let mut json = args.json.then(|| text::json(entry, scenario, candidates, (hunted, &examined)));
     if !args.json {
-        print_report(&text::text(entry, scenario, candidates, (hunted, &disks), args.all))?;
+        print_report(&text::text(entry, scenario, candidates, (hunted, &examined), args.all))?;
     }
     for line in recorded {
         if args.json { line?.iter().for_each(|line| say(line)) } else { print(&joined(line?))? }

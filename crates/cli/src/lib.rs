@@ -38,7 +38,10 @@ mod export;
 mod failures;
 mod files;
 mod glossary;
+mod host;
 mod hunt;
+#[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+mod inspect;
 mod keys;
 mod lint;
 mod list;
@@ -54,6 +57,9 @@ mod new_project;
 mod nines;
 mod open;
 mod output;
+#[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+mod pack;
+mod packed;
 mod play;
 #[cfg(feature = "charts")]
 mod profile;

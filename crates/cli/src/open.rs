@@ -2,8 +2,8 @@
 
 use crate::args::{Changes, ScenarioArgs};
 use crate::catalog::Catalog;
-use crate::output::{Failure, instead, warn_once};
-use crate::{read, set_aside};
+use crate::output::{Failure, instead, say, warn_once};
+use crate::{host, packed, read, set_aside};
 use splitbrain_engine::observe::summary::Ending;
 use splitbrain_engine::run::interrupt;
 use splitbrain_registry::{Entry, find};
@@ -42,7 +42,7 @@ impl Opened<'_> {
 }
 
 /// Reads a scenario and prepares it for its protocol. If it has real servers, checks that they start, except in
-/// a merge.
+/// a merge and among the files of a packed failure.
 pub(crate) fn open<'e>(catalog: &Catalog<'e>, args: &ScenarioArgs) -> Result<Opened<'e>, Failure> {
     let opened = open_without_start(catalog, args)?;
     if catalog.stored.is_empty() {
@@ -53,6 +53,10 @@ pub(crate) fn open<'e>(catalog: &Catalog<'e>, args: &ScenarioArgs) -> Result<Ope
 
 /// Does the same, but starts no server.
 pub(crate) fn open_without_start<'e>(catalog: &Catalog<'e>, args: &ScenarioArgs) -> Result<Opened<'e>, Failure> {
+    if catalog.stored.is_empty() && packed::is_archive(&args.scenario) {
+        return Err(Failure::Bad(format!("{}: {}", args.scenario.display(), packed::OTHER_COMMANDS)));
+    }
+
     let open = || {
         let mut scenario = read::scenario(catalog, &args.scenario, &args.changes.overrides())?;
         scenario.needs_programs = catalog.needs_programs;
@@ -75,6 +79,9 @@ pub(crate) fn open_without_start<'e>(catalog: &Catalog<'e>, args: &ScenarioArgs)
     // The variants of a swarm may use an option that the scenario itself does not.
     if opened.swarm.is_none() {
         opened.ready.warnings().into_iter().for_each(warn_once);
+    }
+    if let Some(restored) = host::restored(&*opened.ready).filter(|_| catalog.progress.is_some()) {
+        say(&format!("note: {restored}"));
     }
     match (&opened.swarm, &opened.scenario.file.schedule) {
         (Some(_), Some(_)) => Err(nothing_to_draw(&opened.scenario)),

@@ -63,6 +63,13 @@ pub(crate) fn text(path: &Path) -> Result<String, String> {
     String::from_utf8(bytes_of(path)?).map_err(|_| "the file is not UTF-8 or UTF-16".to_owned())
 }
 
+/// Returns the failure file with this name, if it is one.
+#[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+pub(crate) fn failure(catalog: &Catalog, name: &Path) -> Option<splitbrain_report::failure::FailureFile> {
+    let stored = catalog.stored(name).map(|input| input.text.clone());
+    json_of(&stored.or_else(|| text(&catalog.file(name)?).ok())?).ok()
+}
+
 /// Reads a scenario as far as possible. The name of a protocol stands for a cluster with its default settings.
 pub(crate) fn scenario(catalog: &Catalog, name: &Path, overrides: &[String]) -> Result<Scenario, ScenarioError> {
     scenario_of_size(catalog, name, overrides, |_| None)

@@ -4,9 +4,10 @@ use crate::args::ReplayArgs;
 use crate::catalog::Catalog;
 use crate::failures::write;
 use crate::files::{in_folder, json_files};
+use crate::host::{self, Differences};
 use crate::open::{Opened, failing_seed, load, playable};
-use crate::output::{Failure, print, print_json, say, warn_once};
-use crate::{executables, read};
+use crate::output::{Failure, print, print_bytes, print_json, say, warn_once};
+use crate::{executables, packed, read};
 use serde_json::{Value, json};
 use splitbrain_core::spec::escape::joined;
 use splitbrain_registry::find;
@@ -17,10 +18,14 @@ use splitbrain_scenario::{Finished, Problem, Scenario, VerdictKind, json_of};
 use splitbrain_search::replay::{Findings, Found, Stored};
 use splitbrain_search::shrink::Reason;
 use std::path::Path;
+use std::process::{Command, Stdio};
 
 /// The number of other seeds in the search, for real programs and for models.
 const SEEDS_OF_PROGRAMS: u64 = 20;
 const SEEDS_OF_MODELS: u64 = 200;
+
+/// Another distribution differs in every library.
+const DIFFERENCES_SHOWN: usize = 8;
 
 /// From best to worst.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -39,9 +44,27 @@ struct Replayed {
     details: String,
     /// The number of runs.
     runs: u64,
+    /// How the host differs from the recorded one.
+    differences: Vec<String>,
+    /// That of the stored seed's run.
+    digest: String,
 }
 
 impl Replayed {
+    fn compare(&mut self, Differences { of_programs, of_machine }: Differences, is_same_run: bool) {
+        // Only another host can have taken the failure away.
+        if self.answer == Answer::Fixed && of_programs.is_empty() {
+            (self.answer, self.state) = (Answer::CannotTell, "cannot tell");
+            self.details.insert_str(0, "no program has changed, but the recorded run cannot be repeated here; ");
+        }
+
+        self.differences = of_programs.into_iter().chain(of_machine.into_iter().filter(|_| !is_same_run)).collect();
+        self.details.extend(self.differences.iter().take(DIFFERENCES_SHOWN).map(|clause| format!("; {clause}")));
+        if let further @ 1.. = self.differences.len().saturating_sub(DIFFERENCES_SHOWN) {
+            self.details += &format!("; `--json` has {}", count(further as u64, "further difference"));
+        }
+    }
+
     fn line(&self, path: &Path) -> String {
         let Replayed { state, details, .. } = self;
         let check = self.check.as_ref().map_or(String::new(), |check| format!(": {check}"));
@@ -50,12 +73,12 @@ impl Replayed {
     }
 
     fn json(&self, path: &Path) -> Value {
-        let Replayed { answer, state, check, details, runs } = self;
+        let Replayed { answer, state, check, details, runs, differences, digest } = self;
         let (fails, answer) =
             (*answer == Answer::StillFails, ["fixed", "cannot tell", "still fails"][*answer as usize]);
         json!({
             "file": path.display().to_string(), "check": check, "answer": answer, "fails": fails, "state": state,
-            "details": details, "runs": runs,
+            "details": details, "runs": runs, "differences": differences, "digest": digest,
         })
     }
 }
@@ -63,7 +86,9 @@ impl Replayed {
 pub(crate) fn run(catalog: &Catalog, args: &ReplayArgs) -> Result<u8, Failure> {
     let mut paths = Vec::new();
     for path in &args.failures {
-        paths.extend(if path.is_dir() {
+        paths.extend(if catalog.stored(path).is_some() {
+            vec![path.clone()]
+        } else if path.is_dir() {
             json_files(path)?
         } else {
             vec![catalog.file(path).unwrap_or_else(|| path.clone())]
@@ -72,8 +97,19 @@ pub(crate) fn run(catalog: &Catalog, args: &ReplayArgs) -> Result<u8, Failure> {
 
     let (mut worst, mut results) = (Answer::Fixed, Vec::new());
     for path in paths {
-        let text = catalog.text(&path).map_or_else(|| text_of(&path), |text| Ok(text.to_owned()))?;
-        let replayed = replay(catalog, &path, &text, args.update, args.search)?;
+        let replayed = match catalog.stored(&path) {
+            Some(packed) => replay_packed(catalog, &path, &packed.text, args)?,
+            None if packed::is_archive(&path) => {
+                let (answer, result) = in_own_process(&path, args)?;
+                worst = worst.max(answer);
+                results.extend(result);
+                continue;
+            }
+            None => {
+                let text = catalog.text(&path).map_or_else(|| text_of(&path), |text| Ok(text.to_owned()))?;
+                replay(catalog, &path, &text, args.update, args.search)?
+            }
+        };
         worst = worst.max(replayed.answer);
         if args.json { results.push(replayed.json(&path)) } else { print(&joined([replayed.line(&path)]))? }
     }
@@ -87,6 +123,32 @@ pub(crate) fn run(catalog: &Catalog, args: &ReplayArgs) -> Result<u8, Failure> {
         Answer::StillFails => VerdictKind::Violated,
     };
     Ok(verdict.exit_code())
+}
+
+/// Other seeds could need files that the archive lacks, and its programs cannot have been fixed.
+fn replay_packed(catalog: &Catalog, path: &Path, text: &str, args: &ReplayArgs) -> Result<Replayed, Failure> {
+    if args.update || args.search.is_some() {
+        warn_once(format!("{} is a packed failure, so --update and --search do not apply", path.display()));
+    }
+    replay(catalog, path, text, false, Some(0))
+}
+
+/// Repeats one of several packed failures. Returns the answer, and with `--json` the result.
+fn in_own_process(path: &Path, args: &ReplayArgs) -> Result<(Answer, Vec<Value>), Failure> {
+    let mut child = Command::new(std::env::current_exe().unwrap_or_default());
+    child.arg("replay").args(args.json.then_some("--json")).arg("--").arg(path).stderr(Stdio::inherit());
+    let ended =
+        child.output().map_err(|error| Failure::Internal(format!("splitbrain cannot start itself: {error}")))?;
+
+    let answer = match ended.status.code() {
+        Some(1) => Answer::StillFails,
+        Some(4) => Answer::CannotTell,
+        _ => return Err(Failure::Bad(format!("{} cannot be repeated", path.display()))),
+    };
+    if !args.json {
+        print_bytes(&ended.stdout)?;
+    }
+    Ok((answer, serde_json::from_slice(&ended.stdout).unwrap_or_default()))
 }
 
 /// Repeats all failures in a folder, and prints the results: to standard error if standard output is for data.
@@ -138,13 +200,15 @@ fn replay(catalog: &Catalog, path: &Path, text: &str, update: bool, seeds: Optio
 fn open<'e>(catalog: &Catalog<'e>, scenario: Scenario) -> Result<Opened<'e>, Failure> {
     let entry = find(catalog.entries, &scenario)?;
     let ready = entry.load(scenario)?;
-    ready.try_start(catalog.progress)?;
+    if catalog.stored.is_empty() {
+        ready.try_start(catalog.progress)?;
+    }
     ready.warnings().into_iter().for_each(warn_once);
     Ok(Opened { entry, scenario: ready.scenario().clone(), ready, swarm: None })
 }
 
 fn replay_failure(opened: &Opened, file: &FailureFile, seeds: Option<u64>) -> Replayed {
-    let mut finished = opened.ready.run(file.seed.0, true);
+    let mut finished = host::run(&*opened.ready, file.seed.0);
     let place = match file.differs(&finished.recording.take().unwrap_or_default()) {
         // A later version can add facts for its checks to the trace. The digest leaves them out.
         Some(_) if finished.summary.digest == file.digest => "the run is the same, only its trace differs".to_owned(),
@@ -161,7 +225,13 @@ fn replay_failure(opened: &Opened, file: &FailureFile, seeds: Option<u64>) -> Re
     }
 
     replayed.details.extend((file.engine != ENGINE).then(|| format!("; found by {}", file.engine)));
-    replayed.details += &executables::changes(&file.executables, opened.ready.as_ref());
+    replayed.details.extend(host::restored(&*opened.ready).map(|restored| format!("; {restored}")));
+    match file.host.as_ref().zip(host::record(&finished.observations.inputs, &file.scenario)) {
+        Some((recorded, now)) => {
+            replayed.compare(Differences::between(recorded, &now), finished.summary.digest == file.digest)
+        }
+        None => replayed.details += &executables::changes(&file.executables, opened.ready.as_ref()),
+    }
     replayed
 }
 
@@ -185,7 +255,15 @@ fn replay_scenario(opened: &Opened, seeds: Option<u64>) -> Result<Replayed, Fail
         _ => (Answer::StillFails, "misses an expectation"),
     };
     let details = evidence.or(finished.verdict.reasons.first().cloned());
-    Ok(Replayed { answer, state, check, details: details.unwrap_or_else(|| "all checks hold".to_owned()), runs: 1 })
+    Ok(Replayed {
+        answer,
+        state,
+        check,
+        details: details.unwrap_or_else(|| "all checks hold".to_owned()),
+        runs: 1,
+        differences: Vec::new(),
+        digest: finished.summary.digest,
+    })
 }
 
 /// Searches around the run of a stored failure, unless it shows that. `place` compares it with the recorded run.
@@ -211,7 +289,15 @@ fn judge(opened: &Opened, stored: &Stored, run: &Finished, seeds: Option<u64>, p
     };
 
     let details: Vec<String> = why.into_iter().chain(place).filter(|part| !part.is_empty()).collect();
-    Replayed { answer, state, check: Some(stored.check.to_owned()), details: details.join("; "), runs: findings.runs }
+    Replayed {
+        answer,
+        state,
+        check: Some(stored.check.to_owned()),
+        details: details.join("; "),
+        runs: findings.runs,
+        differences: Vec::new(),
+        digest: run.summary.digest.clone(),
+    }
 }
 
 /// Says which run has failed, unless it is the stored one.

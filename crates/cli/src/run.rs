@@ -20,7 +20,7 @@ use splitbrain_engine::observe::trace::{Line, TraceEvent};
 use splitbrain_engine::run::interrupt;
 use splitbrain_registry::Entry;
 use splitbrain_report::account::Account;
-use splitbrain_report::power_failures::PowerFailures;
+use splitbrain_report::examined::Examined;
 use splitbrain_report::{compare, json, places, run as text, trace};
 use splitbrain_scenario::{Finished, RunOptions, Runnable, Scenario, ScenarioFile, Seed, SeedRange};
 use splitbrain_search::first::first;
@@ -69,8 +69,8 @@ pub(crate) fn run(catalog: &Catalog, args: &RunArgs, quiet: bool) -> Result<u8, 
     }
     let continued = if is_whole { count_losses(&*ready, seed, &mut finished) } else { None };
     let story = story_of(&*ready, seed, &finished, tells_story);
-    let disks = PowerFailures::of(entry, &*ready, seed, Some(&finished));
-    let account = Account::of(&*ready, &finished.summary, &story, disks);
+    let examined = Examined::of(entry, &*ready, seed, Some(&finished));
+    let account = Account::of(&*ready, &finished.summary, &story, examined);
     // An interrupted run cannot be compared.
     let compared = baseline.filter(|_| is_whole).map(|ready| ready.run(seed, false));
     let compared = compared.filter(|_| !interrupt::is_set());

@@ -8,10 +8,11 @@ use crate::export::as_schedule;
 use crate::open::{Opened, failing_seed, no_seed_for_a_schedule, open};
 use crate::output::{Failure, print_bytes};
 use crate::progress::Progress;
-use crate::signals::{EXIT_CODE, listen};
+use crate::signals::{EXIT_CODE, Listening, listen};
 use crate::write::{NewFile, write_files};
 use splitbrain_consistency::format::{Format, only_lists, promised, write_edn};
 use splitbrain_core::node::Harness;
+use splitbrain_core::node::monitor::Captured;
 use splitbrain_core::spec::escape::{self, joined};
 use splitbrain_engine::observe::summary::Ending;
 use splitbrain_engine::observe::trace::Line;
@@ -21,7 +22,8 @@ use splitbrain_report::selection::Selection;
 use splitbrain_report::shrunk::aliases;
 use splitbrain_report::why::{BUDGET, Explanation};
 use splitbrain_report::{run::command, table::count, table::number, trace};
-use splitbrain_scenario::{Finished, Runnable, Scenario};
+use splitbrain_scenario::{Finished, RunOptions, Runnable, Scenario};
+use std::io::IsTerminal;
 
 pub(crate) fn run(catalog: &Catalog, args: &TraceArgs, quiet: bool) -> Result<u8, Failure> {
     let opened = open(catalog, &args.run.scenario)?;
@@ -33,6 +35,9 @@ pub(crate) fn run(catalog: &Catalog, args: &TraceArgs, quiet: bool) -> Result<u8
     let selection = selection(args, scenario.file.nodes)?;
     doing(command("trace", &scenario, seed));
     let listening = listen();
+    if matches!(args.format, TraceFormat::Pcap) {
+        return capture(&*ready, seed, args, listening);
+    }
     let finished = ready.run(seed, true);
     drop(listening);
     if let Some(with) = &args.diff {
@@ -68,6 +73,27 @@ pub(crate) fn run(catalog: &Catalog, args: &TraceArgs, quiet: bool) -> Result<u8
         return Ok(EXIT_CODE);
     }
     Ok(finished.verdict.kind.exit_code())
+}
+
+/// Writes the packets that the nodes send, or all at the interfaces of some nodes.
+fn capture(ready: &dyn Runnable, seed: u64, args: &TraceArgs, listening: Listening) -> Result<u8, Failure> {
+    if !ready.harness().runs_servers {
+        return Err(Failure::Bad("--format pcap: only the protocol `servers` has packets".to_owned()));
+    }
+    if args.out.is_none() && std::io::stdout().is_terminal() {
+        return Err(Failure::Bad("--format pcap is no text: use --out FILE, or a pipe".to_owned()));
+    }
+    let finished = ready.run_with(seed, RunOptions { packets: true, ..RunOptions::default() });
+    drop(listening);
+
+    let is_shown =
+        |packet: &&Captured| if args.node.is_empty() { !packet.is_incoming } else { args.node.contains(&packet.node) };
+    let file = splitbrain_host::pcap(finished.observations.packets.iter().filter(is_shown));
+    match &args.out {
+        Some(path) => write_files(&[NewFile::bytes(path.clone(), &file)])?,
+        None => print_bytes(&file)?,
+    }
+    Ok(if interrupt::is_set() { EXIT_CODE } else { finished.verdict.kind.exit_code() })
 }
 
 /// The selected lines of a trace.
@@ -145,6 +171,7 @@ fn formatted(
         }
         TraceFormat::Perfetto => for_programs(&format!("{}\n", perfetto::json(recording, scenario.file.nodes))),
         TraceFormat::Shiviz => for_people(&shiviz::text(recording)),
+        TraceFormat::Pcap => unreachable!("packets are no text"),
         TraceFormat::Draws => for_people(&trace::draws(recording)),
         TraceFormat::Schedule => for_programs(&as_schedule(scenario, seed, finished)),
     })
@@ -157,7 +184,8 @@ fn selection(args: &TraceArgs, nodes: u32) -> Result<Selection, Failure> {
     if let Some(unknown) = node.iter().find(|node| node.index() >= nodes as usize) {
         return Err(Failure::Bad(format!("--node: unknown node {unknown}, expected n1 to n{nodes}")));
     }
-    let selects = !node.is_empty() || !about.is_empty() || facts || causes || why || last.is_some();
+    let selects_nodes = !node.is_empty() && !matches!(args.format, TraceFormat::Pcap);
+    let selects = selects_nodes || !about.is_empty() || facts || causes || why || last.is_some();
     let takes_parts = matches!(args.format, TraceFormat::Text | TraceFormat::Json | TraceFormat::Mermaid);
     if (selects || from.or(until).is_some()) && !takes_parts {
         let why = "only the formats `text`, `json` and `mermaid` can show a part of the trace";

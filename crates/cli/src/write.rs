@@ -18,7 +18,7 @@ use std::collections::BTreeSet;
 use std::fs::{self, FileType, Metadata, OpenOptions, Permissions};
 use std::io::{self, ErrorKind, Write};
 use std::path::{Path, PathBuf};
-use std::sync::{Mutex, PoisonError};
+use std::sync::{Mutex, OnceLock, PoisonError};
 use tempfile::NamedTempFile;
 
 /// The current temporary files, so that an interrupt can remove them.
@@ -28,6 +28,23 @@ static UNFINISHED: Mutex<BTreeSet<PathBuf>> = Mutex::new(BTreeSet::new());
 pub(crate) fn remove_unfinished() {
     for path in UNFINISHED.lock().unwrap_or_else(PoisonError::into_inner).iter() {
         let _ = fs::remove_file(path);
+    }
+}
+
+/// The ways to the user's current directory and root, if this process has moved into a packed failure.
+static OUTSIDE: OnceLock<[PathBuf; 2]> = OnceLock::new();
+
+#[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+pub(crate) fn write_outside(folder: PathBuf, root: PathBuf) {
+    OUTSIDE.get_or_init(|| [folder, root]);
+}
+
+/// Returns the path by which this process reaches one that the user has named.
+pub(crate) fn outside(path: &Path) -> PathBuf {
+    match (OUTSIDE.get().filter(|_| path != Path::new("-")), path.strip_prefix("/")) {
+        (None, _) => path.to_owned(),
+        (Some([_, root]), Ok(rest)) => root.join(rest),
+        (Some([folder, _]), Err(_)) => folder.join(path),
     }
 }
 
@@ -56,10 +73,11 @@ impl NewFile {
 
 /// Writes several files that belong together. If one of them cannot be prepared, none is replaced.
 pub(crate) fn write_files(files: &[NewFile]) -> Result<(), Failure> {
-    let prepared = files.iter().map(|NewFile { path, bytes }| prepare(path, bytes).map_err(|why| failed(path, &why)));
-    for prepared in prepared.collect::<Result<Vec<_>, _>>()? {
-        let path = prepared.path;
-        prepared.put(false).map_err(|why| failed(path, &why))?;
+    let places: Vec<PathBuf> = files.iter().map(|file| outside(&file.path)).collect();
+    let prepared = files.iter().zip(&places);
+    let prepared = prepared.map(|(file, place)| prepare(place, &file.bytes).map_err(|why| failed(&file.path, &why)));
+    for (file, prepared) in files.iter().zip(prepared.collect::<Result<Vec<_>, _>>()?) {
+        prepared.put(false).map_err(|why| failed(&file.path, &why))?;
     }
     Ok(())
 }

@@ -1,6 +1,71 @@
-//! The checks of the keys that the configurations of programs and servers share.
+//! The keys that the configurations of programs and servers share, and their checks.
 
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
 use splitbrain_core::node::Nanos;
+use std::collections::BTreeMap;
+
+/// What programs see instead of the host's own state. A failure file sets these to what it has recorded.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(default, deny_unknown_fields)]
+pub struct HostConfig {
+    /// The processor. Choose `real` for a program that needs AES or AVX-512.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub cpu: Option<CpuChoice>,
+    /// Values that replace the user's variables before programs inherit them. `null` removes one.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub variables: BTreeMap<String, Option<String>>,
+    /// The ID of the user. Default: your own, but servers run as `nobody` instead of root.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub user: Option<u32>,
+    /// The same for the group.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub group: Option<u32>,
+    /// The limit of open files, as far as the host allows it. Default: 4096.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub open_files: Option<u64>,
+    /// The same for the stack, in bytes. Default: 8 MiB.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub stack: Option<u64>,
+    /// The file that the command `splitbrain` means. Default: the running program.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub splitbrain: Option<String>,
+}
+
+/// The processor that programs see.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum CpuChoice {
+    /// One of the level x86-64-v3, if the host has that level and CPUID faulting. This is the default.
+    Simulated,
+    /// That of the host.
+    Real,
+}
+
+impl HostConfig {
+    pub fn is_empty(&self) -> bool {
+        *self == HostConfig::default()
+    }
+
+    pub fn check(&self) -> Result<(), Invalid> {
+        let is_valid = |(name, value): (&String, &Option<String>)| {
+            !name.is_empty() && !name.contains(['=', '\0']) && value.as_ref().is_none_or(|text| !text.contains('\0'))
+        };
+        require(
+            self.variables.iter().all(is_valid),
+            "host.variables",
+            "expected names without `=`, and no null character",
+        )?;
+
+        for (key, id) in [("host.user", self.user), ("host.group", self.group)] {
+            require(id != Some(u32::MAX), key, "found 4294967295, which is no ID")?;
+        }
+        for (key, limit, least) in [("host.open_files", self.open_files, 16), ("host.stack", self.stack, 1 << 17)] {
+            require(limit.is_none_or(|limit| limit >= least), key, &format!("must be at least {least}"))?;
+        }
+        Ok(())
+    }
+}
 
 /// The key of `config` that is wrong, and why.
 pub type Invalid = (&'static str, String);

@@ -4,11 +4,13 @@ mod heard;
 mod input;
 mod streams;
 
+use crate::config::HostConfig;
 use crate::machine;
+use splitbrain_core::node::host::Inheritance;
 use splitbrain_core::node::monitor::Monitor;
 use splitbrain_core::node::{Nanos, NodeId, Purpose, Stream};
 use splitbrain_kernel::network::Network;
-use splitbrain_supervisor::{Channel, Command, Machine, Options, Output, Status, Supervisor};
+use splitbrain_supervisor::{Channel, Command, Crash, Machine, Options, Output, Status, Supervisor};
 use std::cell::RefCell;
 use std::ffi::OsString;
 use std::net::Ipv4Addr;
@@ -43,9 +45,10 @@ impl Exec {
         arguments: &[OsString],
         processors: Option<u32>,
         patience: Nanos,
+        host: &HostConfig,
     ) -> Result<Exec, String> {
         let here = std::env::current_dir().map_err(|error| format!("the current directory cannot be used: {error}"))?;
-        let mut environment = machine::environment(|name| name != "TMPDIR", processors);
+        let mut environment = machine::environment(Inheritance::Most, host, processors);
         environment.insert("PWD".into(), here.clone().into());
         environment.extend(machine::OF_SDKS.map(|[name, path]| (name.into(), path.into())));
 
@@ -54,7 +57,7 @@ impl Exec {
         let usual = machine::options(vec![command], NodeId::new(0), NAME, processors, patience);
         let options =
             Options { hosts: vec![(NAME.to_owned(), ADDRESS)], start_in: Some(here), output_max: None, ..usual };
-        Ok(Exec { options, timeout: None, traces_calls: false })
+        Ok(Exec { options: machine::on_host(options, host), timeout: None, traces_calls: false })
     }
 
     /// The error says why the program cannot start.
@@ -90,6 +93,10 @@ impl Exec {
                 Output::DiskError(_) => true,
                 Output::Written(channel, bytes) => streams.output(channel, &bytes),
                 Output::Called(call) => streams.output(Channel::Error, format!("{call}\n").as_bytes()),
+                Output::Crashed(Crash { what, frames }) => {
+                    heard.stack = [what].into_iter().chain(frames.iter().map(|frame| format!("  {frame}"))).collect();
+                    true
+                }
                 Output::GuestWrote(..) | Output::GuestEnded(..) => unreachable!("the program is alone"),
                 Output::Disk(_) => unreachable!("no journal follows the files"),
             });

@@ -9,6 +9,8 @@
 //! | `syncs` | turns the requests of a process into these records, and answers them |
 //! | `clock` | the monotonic clock of a machine |
 //! | `exec` | one program on one machine, without the engine |
+//! | `inspection` | the files of a node at a moment, and a command that runs there |
+//! | `pack` | a failure in one archive with the files that it needs |
 //! | `log` | the lines that a program prints |
 //! | `assertions` | the lines that the SDKs of Antithesis write |
 //! | `history` | passes what clients saw to the checkers of `splitbrain check` |
@@ -21,9 +23,15 @@ pub mod disk;
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 pub mod exec;
 pub mod history;
+#[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+pub mod inspection;
 pub mod log;
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 pub mod machine;
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+pub mod pack;
+#[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 pub mod process;
 pub mod syncs;
+
+pub use splitbrain_kernel::network::pcap;

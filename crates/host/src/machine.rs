@@ -1,10 +1,15 @@
 //! Describes a machine to the supervisor.
 
 use crate::assertions::ASSERTIONS_VARIABLE;
+use crate::config::{CpuChoice, HostConfig};
+use splitbrain_core::node::host::{Access, HostRecord, Inheritance, shapes_runs};
+use splitbrain_core::node::monitor::Monitor;
 use splitbrain_core::node::{Nanos, NodeId};
-use splitbrain_supervisor::{Command, Options, REPORT_FILE, SDK_FOLDER, STOP_FAULTS_FILE, WORKING_DIRECTORY};
+use splitbrain_supervisor::{
+    Command, Cpu, Limits, Machine, Options, REPORT_FILE, SDK_FOLDER, STOP_FAULTS_FILE, StartError, WORKING_DIRECTORY,
+};
 use std::collections::BTreeMap;
-use std::ffi::OsString;
+use std::ffi::{OsStr, OsString};
 use std::fs::File;
 use std::io::Read;
 use std::net::Ipv4Addr;
@@ -25,18 +30,22 @@ pub const OF_SDKS: [[&str; 2]; 3] = [
     ["ANTITHESIS_STOP_FAULTS", STOP_FAULTS_FILE],
 ];
 
-/// The variables that differ between two terminals. The size of the environment decides the addresses on the stack.
-const VOLATILE: [&str; 12] =
-    ["_", "OLDPWD", "SHLVL", "DISPLAY", "WINDOWID", "COLUMNS", "LINES", "TMUX", "TMUX_PANE", "STY", "GPG_TTY", "TERM"];
-const VOLATILE_PREFIXES: [&str; 4] = ["SSH_", "XDG_SESSION", "DBUS_", "TERM_"];
+/// Returns the variables that programs take from the user, unless `host` replaces them.
+fn inherited(inheritance: Inheritance, host: &HostConfig) -> Environment {
+    let mut variables: Environment = std::env::vars_os().collect();
+    for (name, value) in &host.variables {
+        match value {
+            Some(value) => variables.insert(name.into(), value.into()),
+            None => variables.remove(OsStr::new(name)),
+        };
+    }
+    variables.retain(|name, _| inheritance.includes(&name.to_string_lossy()));
+    variables
+}
 
-/// Returns the user's variables that `inherits` selects, and those that fit the machine.
-pub fn environment(inherits: impl Fn(&str) -> bool, processors: Option<u32>) -> Environment {
-    let is_kept = |name: &str| {
-        inherits(name) && !VOLATILE.contains(&name) && !VOLATILE_PREFIXES.iter().any(|start| name.starts_with(start))
-    };
-    let mut variables: Environment = std::env::vars_os().filter(|(name, _)| is_kept(&name.to_string_lossy())).collect();
-
+/// Returns those variables, and the ones that fit the machine.
+pub fn environment(inheritance: Inheritance, host: &HostConfig, processors: Option<u32>) -> Environment {
+    let mut variables = inherited(inheritance, host);
     variables.insert("PWD".into(), WORKING_DIRECTORY.into());
     // Hides `rdrand` and `rdseed` from OpenSSL and its forks, also on a host without CPUID faulting.
     variables.insert("OPENSSL_ia32cap".into(), "~0x4000000000000000:~0x40000".into());
@@ -49,6 +58,7 @@ pub fn environment(inherits: impl Fn(&str) -> bool, processors: Option<u32>) -> 
 
 /// Returns the options of a machine that reaches only itself.
 pub fn options(commands: Vec<Command>, node: NodeId, name: &str, processors: Option<u32>, patience: Nanos) -> Options {
+    let [user, group] = Options::own_ids(true);
     Options {
         visible: visible(&commands),
         commands,
@@ -57,12 +67,64 @@ pub fn options(commands: Vec<Command>, node: NodeId, name: &str, processors: Opt
         hosts: vec![(name.to_owned(), Ipv4Addr::LOCALHOST)],
         first_process: 1000 + PROCESSES_PER_NODE * node.index() as u32,
         processors: processors.unwrap_or(PROCESSORS),
-        avoids_root: true,
+        user,
+        group,
+        limits: Limits::USUAL,
+        cpu: Cpu::usual(),
         preempts: true,
         patience: u32::try_from(patience.0.div_ceil(1_000_000_000)).unwrap_or(u32::MAX),
         output_max: Some(16 << 20),
         start_in: None,
         interrupt: splitbrain_engine::run::interrupt::flag(),
+    }
+}
+
+/// Applies what a scenario says about the host.
+pub fn on_host(options: Options, host: &HostConfig) -> Options {
+    let usual = options.limits;
+    let limits =
+        Limits { open_files: host.open_files.unwrap_or(usual.open_files), stack: host.stack.unwrap_or(usual.stack) };
+    Options {
+        user: host.user.unwrap_or(options.user),
+        group: host.group.unwrap_or(options.group),
+        limits: limits.possible(),
+        cpu: if host.cpu == Some(CpuChoice::Real) { Cpu::Real } else { options.cpu },
+        ..options
+    }
+}
+
+/// Creates a machine, and notes what it takes from the host if the caller of the run asks for that.
+pub fn create(
+    options: Options,
+    (inheritance, host): (Inheritance, &HostConfig),
+    monitor: &Monitor,
+) -> Result<Machine, StartError> {
+    let record = monitor.records_inputs().then(|| record(&options, inheritance, host));
+    let machine = Machine::new(options)?;
+
+    if let Some(inputs) = &mut *monitor.inputs.borrow_mut() {
+        machine.foundations().into_iter().for_each(|path| inputs.note(path, Access::Seen));
+        inputs.record = record;
+    }
+    Ok(machine)
+}
+
+fn record(options: &Options, inheritance: Inheritance, host: &HostConfig) -> HostRecord {
+    let text = |text: OsString| text.to_string_lossy().into_owned();
+    let all = inherited(inheritance, host).into_iter().map(|(name, value)| (text(name), text(value)));
+    let (variables, others): (BTreeMap<_, _>, BTreeMap<_, _>) = all.partition(|(name, _)| shapes_runs(name));
+
+    HostRecord {
+        folder: text(std::env::current_dir().unwrap_or_default().into()),
+        variables,
+        other_variables: (inheritance == Inheritance::Most).then(|| others.into_keys().collect()),
+        user: options.user,
+        group: options.group,
+        open_files: options.limits.open_files,
+        stack: options.limits.stack,
+        cpu: options.cpu.name().to_owned(),
+        kernel: std::fs::read_to_string("/proc/sys/kernel/osrelease").unwrap_or_default().trim().to_owned(),
+        ..HostRecord::default()
     }
 }
 

@@ -1,9 +1,12 @@
 //! A running program: its supervisor, the lines that it prints, and how it ends.
 
+use crate::inspection::Tap;
 use crate::log::{Lines, Log};
 use splitbrain_core::node::Nanos;
+use splitbrain_core::node::external::{LogKind, LogLine};
+use splitbrain_core::spec::escape::QUOTE;
 use splitbrain_kernel::files::Request;
-use splitbrain_supervisor::{Channel, Exit, GuestId, Output, Status, Supervisor};
+use splitbrain_supervisor::{Channel, Crash, Exit, GuestId, Output, Status, Supervisor};
 use std::collections::BTreeMap;
 
 /// Dropping it kills the program.
@@ -13,6 +16,10 @@ pub struct Process {
     pub due: Option<Nanos>,
     /// The lines that its node counts as its log.
     pub log: Log,
+    /// The latest of its processes that a signal has killed.
+    pub crash: Option<Crash>,
+    /// Takes the output of an inspection's command.
+    pub tap: Option<Tap>,
     /// The unfinished line of each channel.
     lines: [Lines; 3],
     lines_of_guests: BTreeMap<GuestId, [Lines; 2]>,
@@ -27,6 +34,7 @@ pub enum Event {
     GuestLine(GuestId, String),
     GuestEnded(GuestId, Exit),
     DiskError(Option<GuestId>),
+    Crashed(Crash),
 }
 
 impl Process {
@@ -36,6 +44,8 @@ impl Process {
             supervisor,
             due: Some(Nanos::ZERO),
             log: Log::default(),
+            crash: None,
+            tap: None,
             lines: Default::default(),
             lines_of_guests: BTreeMap::new(),
         }
@@ -48,6 +58,7 @@ impl Process {
     /// Lets the program run until it waits.
     pub fn run(&mut self, now: Nanos) -> (Vec<Event>, Status) {
         let (mut outputs, status) = self.supervisor.run(now);
+        self.tap.iter().for_each(|tap| tap.divert(&mut outputs, &status));
         self.due = match status {
             Status::Waits(due) => due,
             Status::NeedsSpace => Some(now),
@@ -63,6 +74,7 @@ impl Process {
             match output {
                 Output::Called(call) => events.push(Event::Called(call)),
                 Output::DiskError(guest) => events.push(Event::DiskError(guest)),
+                Output::Crashed(crash) => events.push(Event::Crashed(self.crash.insert(crash).clone())),
                 Output::Disk(request) => events.push(Event::Disk(request)),
                 Output::GuestWrote(guest, channel, bytes) => {
                     let lines = self.lines_of_guests.entry(guest).or_default()[channel as usize].add(&bytes);
@@ -81,6 +93,19 @@ impl Process {
         }
         (events, status)
     }
+
+    /// Returns the stack of its latest crash as the end of a sentence. A fact must not have it, because the lines
+    /// would then be a part of the digest.
+    pub fn stack(&self) -> String {
+        let Some(Crash { what, frames }) = &self.crash else { return String::new() };
+        frames.iter().fold(format!("{QUOTE}{what}"), |text, frame| format!("{text}{QUOTE}  {frame}"))
+    }
+}
+
+/// Returns the lines of a crash in a trace.
+pub fn crash_lines(Crash { what, frames }: Crash) -> impl Iterator<Item = LogLine> {
+    let frames = frames.into_iter().map(|text| LogLine { kind: LogKind::Frame, text });
+    [LogLine { kind: LogKind::Crash, text: what }].into_iter().chain(frames)
 }
 
 /// Says how a program has ended that should have kept running. Returns an error if it is not to blame.

@@ -4,6 +4,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use splitbrain_core::node::{Chance, Nanos};
 use splitbrain_engine::units::Size;
+use splitbrain_host::config::HostConfig;
 use splitbrain_host::disk::{FileSystem, WRITE_BACK};
 use std::collections::BTreeMap;
 
@@ -119,6 +120,9 @@ pub struct Config {
     /// Supervised: the number of processors that the program sees. Only one thread runs at a time anyway. By default
     /// there are four, of which Go uses one.
     pub processors: Option<u32>,
+    /// Supervised: what the program sees instead of the host's own state. A failure file sets this.
+    #[serde(skip_serializing_if = "HostConfig::is_empty")]
+    pub host: HostConfig,
     /// Supervised: the real time for which a thread may compute without a system call. It then counts as spinning.
     pub patience: Nanos,
     /// Supervised: whether a crash loses what the program has not synced in its working directory, as for a server.
@@ -163,6 +167,7 @@ impl Default for Config {
             isolate: true,
             supervise: true,
             processors: None,
+            host: HostConfig::default(),
             patience: Nanos::from_secs(10),
             page_cache: false,
             file_system: None,

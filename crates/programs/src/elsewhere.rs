@@ -42,13 +42,13 @@ pub mod supervised {
         Err(format!("{WHY}. {}", crate::program::WITHOUT_SUPERVISOR))
     }
 
-    pub fn machine(_: &Path, _: &Config, _: NodeId, _: &str) -> Result<Arc<Machine>, &'static str> {
+    pub fn machine(_: &Path, _: &Config, _: NodeId, _: &str, _: &Monitor) -> Result<Arc<Machine>, &'static str> {
         Err(WHY)
     }
 
     pub fn start(
         machine: Arc<Machine>,
-        _: &Config,
+        _: (&Config, NodeId),
         _: Stream,
         _: Nanos,
         _: Rc<Monitor>,

@@ -2,6 +2,7 @@
 
 use crate::files::{Change, Inode, Request};
 use splitbrain_core::node::Nanos;
+use splitbrain_core::node::external::LogLine;
 
 pub use splitbrain_host::assertions::ASSERTIONS_VARIABLE;
 pub use splitbrain_host::log::Lines;
@@ -20,6 +21,11 @@ pub trait Process {
     fn is_busy(&self) -> bool {
         false
     }
+    /// Returns the process under the supervisor, if this is one.
+    #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+    fn supervised(&mut self) -> Option<&mut splitbrain_host::process::Process> {
+        None
+    }
 }
 
 /// Something that a program has done.
@@ -36,6 +42,8 @@ pub enum Output {
     Changed(String, Change),
     /// One of its threads used the page cache.
     Disk(Request),
+    /// A signal has killed one of its processes, whose stack is in these lines.
+    Crashed(Vec<LogLine>),
 }
 
 /// What a program waits for.

@@ -1,6 +1,6 @@
 //! The parts of a report that the summary of a run lacks: its story, and whether its clients lasted.
 
-use crate::power_failures::PowerFailures;
+use crate::examined::Examined;
 use crate::shrunk::aliases;
 use serde_json::{Value, json};
 use splitbrain_core::node::Nanos;
@@ -16,18 +16,18 @@ pub struct Account {
     aliases: Option<String>,
     /// The time at which the clients had no operations left, if a fault lasted longer.
     ran_out: Option<Nanos>,
-    pub(crate) power_failures: PowerFailures,
+    pub(crate) examined: Examined,
 }
 
 impl Account {
     /// Completes the summary of a run.
-    pub fn of(ready: &dyn Runnable, summary: &Summary, story: &Story, power_failures: PowerFailures) -> Self {
+    pub fn of(ready: &dyn Runnable, summary: &Summary, story: &Story, examined: Examined) -> Self {
         let is_whole = matches!(summary.ending, Ending::Completed | Ending::Stalled(_));
         Account {
             story: story.lines(),
             aliases: aliases(&ready.harness()),
             ran_out: summary.ran_out(story, ready.scenario().file.run.length).filter(|_| is_whole),
-            power_failures,
+            examined,
         }
     }
 
@@ -57,7 +57,7 @@ impl Account {
     /// Adds itself to the result of [`json::run`](crate::json::run).
     pub fn add_to(&self, report: &mut Value) {
         report["story"] = self.story.iter().map(as_json).collect();
-        self.power_failures.add_to(report);
+        self.examined.add_to(report);
 
         if let Some(time) = self.ran_out {
             report["clients"]["ran_out_ns"] = json!(time.0);

@@ -5,6 +5,7 @@ use crate::trace::{begins_step, entry};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use splitbrain_core::node::Digest;
+use splitbrain_core::node::host::HostRecord;
 use splitbrain_engine::observe::trace::{Line, Recording, TraceEvent};
 use splitbrain_scenario::Seed;
 use splitbrain_search::shrink::Reason;
@@ -40,6 +41,9 @@ pub struct FailureFile {
     /// The indexes of the faults that have had an effect. The files of earlier releases lack this.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub struck: Option<Vec<usize>>,
+    /// What the programs have taken from the host, if they run under the supervisor.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub host: Option<HostRecord>,
     /// The scenario, with every default filled in.
     pub scenario: Value,
 }
@@ -67,6 +71,7 @@ impl FailureFile {
             milestones: milestones(&recording.lines, interval(steps)),
             fixed: None,
             struck: None,
+            host: None,
             executables: BTreeMap::new(),
             scenario,
         }

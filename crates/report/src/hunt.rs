@@ -1,6 +1,6 @@
 //! Reports a hunt as text and JSON.
 
-use crate::power_failures::PowerFailures;
+use crate::examined::Examined;
 use crate::properties;
 use crate::run::{command as run_command, command_on, drawn};
 use crate::table::{columns, count, number};
@@ -48,7 +48,7 @@ pub fn text(
     entry: &Entry,
     scenario: &Scenario,
     candidates: &[Candidate],
-    (hunt, disks): (&Hunt, &[PowerFailures]),
+    (hunt, examined): (&Hunt, &[Examined]),
     all: bool,
 ) -> String {
     let used = (0..candidates.len()).filter(|plan| is_listed(candidates, hunt, *plan)).count();
@@ -78,7 +78,7 @@ pub fn text(
     lines.extend(properties::table(&hunt.sometimes, true));
     for (index, (found, strikes)) in hunt.found.iter().zip(&hunt.strikes).enumerate() {
         lines.push(String::new());
-        lines.extend(failure(candidates, found, strikes, disks.get(index)));
+        lines.extend(failure(candidates, found, strikes, examined.get(index)));
     }
     // An interrupt also ends runs without a result.
     if let Some(undecided) = hunt.undecided.as_ref().filter(|_| !hunt.is_interrupted) {
@@ -100,7 +100,7 @@ pub fn json(
     entry: &Entry,
     scenario: &Scenario,
     candidates: &[Candidate],
-    (hunt, disks): (&Hunt, &[PowerFailures]),
+    (hunt, examined): (&Hunt, &[Examined]),
 ) -> Value {
     let failure = |(index, (found, strikes)): (usize, (&Found, &Vec<String>))| {
         let plans = found.by_plan.iter().zip(candidates).filter(|(seeds, _)| **seeds > 0);
@@ -113,7 +113,7 @@ pub fn json(
             "plans": plans.map(|(seeds, candidate)| (candidate.plan.clone(), *seeds)).collect::<Value>(),
             "repeat": run_command("run", found.drawn.scenario(), found.seed),
         });
-        disks.get(index).iter().for_each(|disk| disk.add_to(&mut failure));
+        examined.get(index).iter().for_each(|examined| examined.add_to(&mut failure));
         failure
     };
     let plans = candidates.iter().zip(&hunt.tallies).map(|(Candidate { plan, .. }, tally)| {
@@ -169,7 +169,7 @@ fn untested(entry: &Entry, scenario: &Scenario, hunt: &Hunt) -> Vec<String> {
     lines
 }
 
-fn failure(candidates: &[Candidate], found: &Found, strikes: &[String], disk: Option<&PowerFailures>) -> Vec<String> {
+fn failure(candidates: &[Candidate], found: &Found, strikes: &[String], examined: Option<&Examined>) -> Vec<String> {
     let check = &found.reason.check;
     let what = if found.reason.is_stall() { check.clone() } else { format!("violated {check}") };
     let seeds: u64 = found.by_plan.iter().sum();
@@ -181,8 +181,11 @@ fn failure(candidates: &[Candidate], found: &Found, strikes: &[String], disk: Op
     let scenario = found.drawn.scenario();
     let mut lines = vec![format!("{what}: {}", count(seeds, "seed")), format!("  seen     {}", found.evidence)];
     lines.extend(strikes.iter().map(|strike| format!("  strike   {strike}")));
-    lines.extend(disk.into_iter().flat_map(PowerFailures::losses).map(|loss| format!("  disk     {loss}")));
-    lines.extend(disk.and_then(PowerFailures::file_systems).map(|models| format!("  models   {models}")));
+    for (place, line) in examined.into_iter().flat_map(Examined::stack).enumerate() {
+        lines.push(format!("  {:<8} {line}", if place == 0 { "stack" } else { "" }));
+    }
+    lines.extend(examined.into_iter().flat_map(|it| it.disks.losses()).map(|loss| format!("  disk     {loss}")));
+    lines.extend(examined.and_then(|it| it.disks.file_systems()).map(|models| format!("  models   {models}")));
     lines.extend([
         format!("  after    {}, with the plan {}", count(found.after, "seed"), plans.join(", ")),
         format!("  drawn    {}", drawn(scenario).unwrap_or_default()),

@@ -19,7 +19,7 @@ const LINES_MAX: usize = 30;
 
 /// What the disks have contributed to a failure. It is empty if they have lost nothing.
 #[derive(Default)]
-pub struct PowerFailures {
+pub(crate) struct PowerFailures {
     losses: Vec<Loss>,
     /// For each file system, whether the same seed fails the same check there.
     fails_on: Vec<(&'static str, bool)>,
@@ -33,16 +33,10 @@ struct Loss {
 }
 
 impl PowerFailures {
-    /// Examines the run of a seed. `finished` saves repeating it, if it has a recording.
-    pub fn of(entry: &Entry, ready: &dyn Runnable, seed: u64, finished: Option<&Finished>) -> Self {
+    /// Examines the recorded run of a seed.
+    pub fn of(entry: &Entry, ready: &dyn Runnable, seed: u64, run: &Finished) -> Self {
         let file = &ready.scenario().file;
         let check = |run: &Finished| Reason::of(&run.summary, &file.expect).map(|(reason, _)| reason.check);
-        if !ready.is_external() || interrupt::is_set() || finished.is_some_and(|run| check(run).is_none()) {
-            return Self::default();
-        }
-
-        let repeated = finished.is_none_or(|run| run.recording.is_none()).then(|| ready.run(seed, true));
-        let run = repeated.as_ref().or(finished).expect("it is repeated if it is not given");
         let losses: Vec<Loss> = run.recording.iter().flat_map(|all| &all.lines).filter_map(Loss::of).collect();
 
         // A schedule fits only the run that it describes.

@@ -36,8 +36,9 @@ pub fn text_with(
     if let Ending::Violated(violation) = &summary.ending {
         lines.extend(required(entry, violation.invariant));
     }
-    section(&mut lines, "disk", account.power_failures.losses());
-    section(&mut lines, "models", account.power_failures.file_systems().into_iter().collect());
+    section(&mut lines, "stack", account.examined.stack());
+    section(&mut lines, "disk", account.examined.disks.losses());
+    section(&mut lines, "models", account.examined.disks.file_systems().into_iter().collect());
     match &finished.twice {
         None | Some(Twice::Interrupted) => {}
         Some(Twice::Same) => lines.push("twice      the seed was run twice, and both runs are the same".to_owned()),

@@ -4,6 +4,7 @@ mod check;
 mod compose;
 mod context;
 mod hints;
+mod host;
 mod loose_keys;
 mod members;
 mod overrides;
@@ -138,6 +139,7 @@ impl Scenario {
             understood = overridden(value);
         }
         let Parsed { mut file, mut problems, mut broken } = understood;
+        host::keep_real_cpu(&mut file);
         if file.about.is_empty() {
             file.about = format!("A cluster runs {}", file.protocol);
         }

@@ -31,6 +31,11 @@ impl ScenarioFile {
     pub(crate) fn is_generated(&self) -> bool {
         self.source.as_ref().is_some_and(|source| source.contains("written by version"))
     }
+
+    /// Returns whether an earlier release has done so.
+    pub(crate) fn is_of_release(&self) -> bool {
+        self.is_generated() && RELEASES.iter().any(|one| self.source.as_ref().is_some_and(|all| all.contains(one)))
+    }
 }
 
 impl Scenario {
@@ -71,9 +76,7 @@ impl Prepared {
 
     /// Returns whether an earlier release has saved this scenario with a seed, for example as a branch.
     fn is_saved_by_release(&self) -> bool {
-        let file = &self.scenario.file;
-        let source = file.source.as_deref().unwrap_or_default();
-        file.seed.is_some() && file.is_generated() && RELEASES.iter().any(|one| source.contains(one))
+        self.scenario.file.seed.is_some() && self.scenario.file.is_of_release()
     }
 
     /// Selects the behaviour with which the seed of a failure file gives the recorded run.

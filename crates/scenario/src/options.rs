@@ -2,10 +2,13 @@
 
 use splitbrain_core::node::NodeId;
 use splitbrain_core::node::failpoints::Observed;
-use splitbrain_core::node::monitor::{Obstacle, Progress};
+use splitbrain_core::node::host::Inputs;
+use splitbrain_core::node::inspection::Inspection;
+use splitbrain_core::node::monitor::{Captured, Obstacle, Progress};
 use splitbrain_engine::observe::requests::Requests;
 use splitbrain_engine::observe::story::Story;
 use splitbrain_engine::observe::trace::LineSink;
+use std::rc::Rc;
 
 /// The options of [`Runnable::run_with`](crate::Runnable::run_with). By default, all are off.
 #[derive(Default)]
@@ -30,6 +33,12 @@ pub struct RunOptions {
     pub repeat: Repeat,
     /// Receives a line after each step of a server.
     pub progress: Option<Progress>,
+    /// Fills [`Observations::inputs`].
+    pub inputs: bool,
+    /// Fills [`Observations::packets`].
+    pub packets: bool,
+    /// Ends the run at a moment, and looks inside its machines. The other results then mean nothing.
+    pub inspection: Option<Rc<Inspection>>,
 }
 
 impl RunOptions {
@@ -66,4 +75,8 @@ pub struct Observations {
     pub obstacle: Option<Obstacle>,
     /// What programs have read although it is not simulated.
     pub host_inputs: Vec<String>,
+    /// The variables and files that they have taken from the host.
+    pub inputs: Inputs,
+    /// The packets of servers, in the order of their times.
+    pub packets: Vec<Captured>,
 }

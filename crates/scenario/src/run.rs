@@ -48,9 +48,17 @@ impl Prepared {
 
     /// Runs from `seed`, whatever [`RunOptions::repeat`] says. Takes the line sink.
     pub fn run_once(&self, seed: u64, options: &mut RunOptions) -> AnyRun {
-        let monitor =
-            Rc::new(Monitor { logs_details: options.details, progress: options.progress, ..Monitor::default() });
+        let monitor = Rc::new(Monitor {
+            logs_details: options.details,
+            progress: options.progress,
+            inspection: options.inspection.clone(),
+            ..Monitor::default()
+        });
         let (outcome, places) = monitor.settle(|| {
+            monitor.inputs.replace(options.inputs.then(Default::default));
+            monitor.packets.replace(options.packets.then(Vec::new));
+            options.inspection.iter().for_each(|inspection| drop(inspection.findings.take()));
+
             let surroundings = Surroundings { monitor: monitor.clone(), ..Surroundings::default() };
             surroundings.failpoints.borrow_mut().observed = options.places.then(Observed::default);
 
@@ -65,6 +73,8 @@ impl Prepared {
         run.observations.places = places.unwrap_or_default();
         run.observations.obstacle = monitor.obstacle.take();
         run.observations.host_inputs = monitor.host_inputs.take();
+        run.observations.inputs = monitor.inputs.take().unwrap_or_default();
+        run.observations.packets = monitor.packets.take().unwrap_or_default();
         run
     }
 

@@ -1,10 +1,14 @@
 //! An executable or a shared library: its functions, and the tables for unwinding their stacks.
 
 mod go;
+mod lines;
+
+pub use lines::{Source, find as lines};
 
 use crate::mappings::Mapping;
-use elf::abi::{PF_X, PT_LOAD, STT_FUNC};
-use elf::segment::ProgramHeader;
+use elf::abi::{PF_X, PT_INTERP, PT_LOAD, STT_FUNC};
+use elf::file::{FileHeader, parse_ident};
+use elf::segment::{ProgramHeader, SegmentTable};
 use elf::{ElfBytes, endian::LittleEndian};
 use framehop::ExplicitModuleSectionInfo;
 use nix::unistd::Pid;
@@ -27,6 +31,8 @@ pub struct Binary {
     functions: Vec<Function>,
     /// The code from Go's compiler, which has frame pointers instead of tables.
     pub go_code: Range<u64>,
+    /// Whether it has debug information.
+    pub has_lines: bool,
     pub tables: ExplicitModuleSectionInfo<Arc<[u8]>>,
 }
 
@@ -36,6 +42,10 @@ pub struct Function {
 }
 
 impl Function {
+    pub fn symbol(&self) -> &str {
+        &self.name
+    }
+
     pub fn readable_name(&self) -> String {
         format!("{:#}", rustc_demangle::demangle(&self.name))
     }
@@ -81,6 +91,7 @@ impl Binary {
             code: file.segments()?.iter().filter(is_code).collect(),
             functions,
             go_code,
+            has_lines: section(&file, ".debug_line").is_some(),
             tables: ExplicitModuleSectionInfo {
                 eh_frame_svma,
                 eh_frame,
@@ -104,6 +115,16 @@ impl Binary {
         let after = self.functions.partition_point(|function| function.addresses.start <= address);
         self.functions[..after].last().filter(|function| function.addresses.contains(&address))
     }
+}
+
+/// Returns the bytes from the path of an executable's dynamic loader on. The start of the file is enough.
+pub fn loader(start: &[u8]) -> Option<&[u8]> {
+    let (ident, tail) = start.split_at_checked(elf::abi::EI_NIDENT)?;
+    let header = FileHeader::parse_tail(parse_ident::<LittleEndian>(ident).ok()?, tail).ok()?;
+
+    let segments = SegmentTable::new(LittleEndian, header.class, start.get(header.e_phoff as usize..)?);
+    let path = segments.iter().take(header.e_phnum.into()).find(|segment| segment.p_type == PT_INTERP)?;
+    start.get(path.p_offset as usize..)
 }
 
 fn symbols(file: &Elf) -> Option<Vec<Function>> {

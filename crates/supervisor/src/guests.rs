@@ -29,6 +29,11 @@ impl Guests {
         &mut self.0[id.0].entropy
     }
 
+    /// Returns whether this is the first process of a guest.
+    pub fn begins_with(&self, process: Pid) -> bool {
+        self.0.iter().any(|guest| guest.first_process == Some(process))
+    }
+
     /// Keeps the end of a guest from being reported.
     pub fn forget(&mut self, id: GuestId) {
         self.0[id.0].first_process = None;

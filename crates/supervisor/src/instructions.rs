@@ -9,7 +9,6 @@ use crate::program::Program;
 use nix::libc::CLOCK_MONOTONIC;
 use nix::sys::ptrace;
 use nix::unistd::Pid;
-use std::arch::x86_64::{__cpuid_count, CpuidResult};
 use std::collections::BTreeMap;
 use std::fs::File;
 use std::io;
@@ -45,8 +44,8 @@ pub fn emulate(program: &mut Program, thread: Pid, process: Pid) -> nix::Result<
             (3, Emulated::TimeStamp)
         }
         [0x0f, 0xa2, _] => {
-            let CpuidResult { eax, ebx, ecx, edx } = cpuid(cpu.rax as u32, cpu.rcx as u32);
-            [cpu.rax, cpu.rbx, cpu.rcx, cpu.rdx] = [eax, ebx, ecx, edx].map(u64::from);
+            let answer = program.machine.options.cpu.cpuid(cpu.rax as u32, cpu.rcx as u32);
+            [cpu.rax, cpu.rbx, cpu.rcx, cpu.rdx] = answer.map(u64::from);
             (2, Emulated::Other)
         }
         [TRAP, 0xc7, operand @ 0xf0..=0xff] => {
@@ -65,17 +64,6 @@ pub fn emulate(program: &mut Program, thread: Pid, process: Pid) -> nix::Result<
     }
     cpu.rip += length;
     ptrace::setregs(thread, cpu).map(|()| Some(emulated))
-}
-
-/// Describes the real processor, without `rdrand`, `rdseed`, `rdpid` and the number of the core.
-fn cpuid(leaf: u32, subleaf: u32) -> CpuidResult {
-    let real = __cpuid_count(leaf, subleaf);
-    match (leaf, subleaf) {
-        (1, _) => CpuidResult { ebx: real.ebx & 0x00ff_ffff, ecx: real.ecx & !(1 << 30), ..real },
-        (7, 0) => CpuidResult { ebx: real.ebx & !(1 << 18), ecx: real.ecx & !(1 << 22), ..real },
-        (0xb | 0x1f, _) => CpuidResult { edx: 0, ..real },
-        _ => real,
-    }
 }
 
 /// Overwrites the instructions in the program that a process has just executed.

@@ -15,10 +15,11 @@
 //! | `wake` | finds the threads whose wait is over |
 //! | `tracer`, `lifecycle`, `inject` | run a thread to its next call; follow `clone`, `exec` and `exit`; add a call |
 //! | `program`, `guests` | the parts of a program's state; further commands next to it |
-//! | `spin`, `instructions` | threads that make no call; instructions that would read the host |
+//! | `spin`, `instructions`, `cpu` | threads that make no call; instructions that would read the host |
 //! | `paths`, `times`, `mappings` | the files that a program names, their times, and those in its memory |
 //! | `failpoints`, `places` | stop a program at a call; name that call |
 //! | `stack`, `binary` | the callers of a call, and the functions in their files |
+//! | `autopsy`, `backtrace`, `core_file` | the stacks and the memory of a process that crashes or is inspected |
 //! | `calls` | the simulated calls |
 //! | `socket`, `sockets`, `journal` | connect real descriptors and files to the models of `splitbrain-kernel` |
 //! | `stdin`, `output`, `volatile` | what the caller gives and learns; the unsteady files of `/proc` |
@@ -31,10 +32,14 @@
 
 #![cfg(all(target_os = "linux", target_arch = "x86_64"))]
 
+mod autopsy;
+mod backtrace;
 mod binary;
 mod calls;
 mod clock;
 mod copies;
+mod core_file;
+mod cpu;
 mod descriptor;
 mod failpoints;
 mod guests;
@@ -69,12 +74,13 @@ mod volatile;
 mod wake;
 mod watchdog;
 
+pub use cpu::Cpu;
 pub use guests::GuestId;
 pub use machine::{
-    Command, Machine, Mount, Options, REPORT_FILE, SDK_FOLDER, STOP_FAULTS_FILE, StartError, WORKING_DIRECTORY,
-    await_machines,
+    Command, Limits, Machine, Mount, Options, REPORT_FILE, SDK_FOLDER, STOP_FAULTS_FILE, StartError, WORKING_DIRECTORY,
+    await_machines, write_files,
 };
-pub use output::{Channel, Exit, Output, Status};
+pub use output::{Channel, Crash, Exit, Output, Status};
 pub use socket::SharedNetwork;
 pub use supervisor::Supervisor;
 pub use table::{SYSTEM_CALLS, Treatment};

@@ -3,11 +3,12 @@
 //! Nothing of a machine is in the host's file system, and the kernel ends all its processes when its first one ends.
 //! That one dies with the thread that has created the machine, even after `kill -9`.
 
+mod host_paths;
 mod init;
 mod mounts;
 mod options;
 
-pub use options::{Command, Mount, Options};
+pub use options::{Command, Limits, Mount, Options};
 
 use crate::clock::EPOCH;
 use crate::journal::Journal;
@@ -26,12 +27,13 @@ use nix::sys::wait::{WaitPidFlag, WaitStatus, waitpid};
 use nix::unistd::{Pid, write};
 use splitbrain_core::node::Nanos;
 use splitbrain_kernel::files::{Change, Request, Tree};
+use std::collections::BTreeSet;
 use std::ffi::CStr;
 use std::fmt;
 use std::io::{self, PipeReader, PipeWriter, Read};
 use std::os::fd::{AsFd, AsRawFd, OwnedFd};
 use std::os::unix::net::UnixListener;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Mutex, MutexGuard, OnceLock, PoisonError};
 
@@ -122,6 +124,8 @@ pub struct Machine {
     pub(crate) boot_id: OnceLock<String>,
     /// Whether a named pipe has ever been among its own files.
     pub(crate) has_fifos: AtomicBool,
+    /// The entries of the host's private folders that stay visible.
+    kept: OnceLock<BTreeSet<PathBuf>>,
 }
 
 /// The real numbers of a machine's file systems.
@@ -226,6 +230,7 @@ impl Machine {
             times: Mutex::default(),
             boot_id: OnceLock::new(),
             has_fifos: AtomicBool::new(false),
+            kept: OnceLock::new(),
         })
     }
 
@@ -292,7 +297,7 @@ impl Machine {
     }
 
     /// Returns the path under which the host reaches a file of the machine.
-    pub(crate) fn path(&self, path: &str) -> PathBuf {
+    pub fn path(&self, path: &str) -> PathBuf {
         inside(self.init.0, path)
     }
 
@@ -322,6 +327,14 @@ impl Machine {
             }
         }
     }
+}
+
+/// Fills an empty folder of the host with the files of a model.
+///
+/// # Errors
+/// Returns an error if one cannot be written.
+pub fn write_files(folder: &Path, files: &Tree) -> io::Result<()> {
+    Journal::restore(folder, files, &mut FileTimes::default()).map(drop)
 }
 
 fn inside(init: Pid, path: &str) -> PathBuf {

@@ -10,6 +10,8 @@ use std::ops::Range;
 pub struct Mapping {
     pub addresses: Range<u64>,
     pub is_shared: bool,
+    pub is_readable: bool,
+    pub is_writable: bool,
     pub is_code: bool,
     pub offset: u64,
     pub file: Identity,
@@ -35,6 +37,8 @@ impl Mapping {
         Some(Mapping {
             addresses: number(start)?..number(end)?,
             is_shared: access.ends_with('s'),
+            is_readable: access.contains('r'),
+            is_writable: access.contains('w'),
             is_code: access.contains('x'),
             offset: number(offset)?,
             file: Identity { device: makedev(number(major)?, number(minor)?), inode: inode.parse().ok()? },
@@ -46,9 +50,14 @@ impl Mapping {
         self.offset + address - self.addresses.start
     }
 
+    /// Returns the path of its file on the machine.
+    pub fn path(&self) -> Option<&str> {
+        self.path.starts_with('/').then_some(&self.path)
+    }
+
     /// Returns the path under which the host reaches the file, if there is one.
     pub fn on_host(&self, thread: Pid) -> Option<String> {
-        self.path.starts_with('/').then(|| format!("/proc/{thread}/root{}", self.path))
+        self.path().map(|path| format!("/proc/{thread}/root{path}"))
     }
 }
 

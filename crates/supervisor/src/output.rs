@@ -35,6 +35,17 @@ pub enum Output {
     GuestEnded(GuestId, Exit),
     /// The program itself, or this guest, has found the disk full, got `EIO`, or opened a damaged file.
     DiskError(Option<GuestId>),
+    /// A signal kills one of its processes.
+    Crashed(Crash),
+}
+
+/// The last moment of a thread.
+#[derive(Clone, Debug)]
+pub struct Crash {
+    /// A sentence with the thread and the signal.
+    pub what: String,
+    /// Its functions, with the innermost first.
+    pub frames: Vec<String>,
 }
 
 /// How a process has ended.
@@ -77,6 +88,8 @@ pub struct Outbox {
     pub outputs: Vec<Output>,
     /// Why the program cannot continue.
     pub end: Option<Status>,
+    /// The call that the kernel is executing, if the outputs describe it: its place among them, and its words.
+    pub open_call: Option<(usize, String)>,
     /// What the program has written since it was last idle.
     bytes: u64,
     writes: u64,
@@ -85,6 +98,13 @@ pub struct Outbox {
 impl Outbox {
     pub fn give_up(&mut self, why: impl Into<String>) {
         self.end = Some(Status::Unsupported(why.into()));
+    }
+
+    /// Completes the description of the call that the kernel has executed.
+    pub fn close_call(&mut self, outcome: impl FnOnce() -> String) {
+        if let Some((place, request)) = self.open_call.take() {
+            self.outputs[place] = Output::Called(format!("{request}: {}", outcome()));
+        }
     }
 
     /// Counts a write, and returns whether it exceeds the limits.

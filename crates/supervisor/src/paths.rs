@@ -48,6 +48,18 @@ impl Named {
         names.iter().any(|name| self.path.ends_with(name))
     }
 
+    /// Returns the path from the root of the machine, without following its links.
+    pub fn absolute(&self) -> Option<PathBuf> {
+        let start = if self.path.is_absolute() { PathBuf::new() } else { readlink(self.start().as_str()).ok()?.into() };
+        Some(start.join(&self.path).components().collect())
+    }
+
+    /// Returns the link to the folder at which a relative path starts.
+    fn start(&self) -> String {
+        let Named { thread, base, .. } = *self;
+        if base == AT_FDCWD { format!("/proc/{thread}/cwd") } else { format!("/proc/{thread}/fd/{base}") }
+    }
+
     pub fn open(&self, follows: bool) -> nix::Result<OwnedFd> {
         self.resolve(&self.path, if follows { HANDLE } else { HANDLE | OFlag::O_NOFOLLOW })
     }
@@ -58,8 +70,7 @@ impl Named {
     }
 
     fn resolve(&self, path: &Path, flags: OFlag) -> nix::Result<OwnedFd> {
-        let Named { thread, base, .. } = *self;
-        let base = if base == AT_FDCWD { format!("/proc/{thread}/cwd") } else { format!("/proc/{thread}/fd/{base}") };
+        let (thread, base) = (self.thread, self.start());
         let below = |start: &str, path: &Path, limit| {
             let start = open(start, HANDLE, Mode::empty())?;
             loop {

@@ -17,7 +17,7 @@ use nix::fcntl::{OFlag, open};
 use nix::sys::stat::Mode;
 use nix::unistd::Pid;
 use splitbrain_core::node::monitor::Monitor;
-use splitbrain_core::node::{Nanos, Stream};
+use splitbrain_core::node::{Nanos, NodeId, Stream};
 use std::os::fd::AsFd;
 use std::rc::Rc;
 use std::sync::Arc;
@@ -25,6 +25,10 @@ use std::sync::Arc;
 pub struct Program {
     pub machine: Arc<Machine>,
     pub monitor: Rc<Monitor>,
+    /// Its node, if an inspection is about that.
+    pub inspected: Option<NodeId>,
+    /// Its number among the drivers of that node, if it is one.
+    pub driver: Option<usize>,
     /// The program ends with this one.
     pub first_process: Pid,
     entropy: Stream,
@@ -72,6 +76,8 @@ impl Program {
             outbox: Outbox::default(),
             machine,
             monitor,
+            inspected: None,
+            driver: None,
         })
     }
 

@@ -11,7 +11,7 @@ use crate::socket::SharedNetwork;
 use crate::thread::Thread;
 use crate::tracer::Tracer;
 use crate::watchdog::Stuck;
-use crate::{scheduler, wake};
+use crate::{autopsy, scheduler, wake};
 use nix::sys::signal::{Signal, kill};
 use splitbrain_core::node::failpoints::SharedFailpoints;
 use splitbrain_core::node::monitor::Monitor;
@@ -144,6 +144,23 @@ impl Supervisor {
         self.exposure.must_fail(sync)
     }
 
+    /// Lets the inspection of the run, if there is one, keep the core of a process that ends badly on this node.
+    pub fn belong_to(&mut self, node: NodeId) {
+        self.program.inspected = self.program.monitor.inspection_of(node).map(|_| node);
+    }
+
+    /// Tells an inspection that this is the node's driver with this number.
+    pub fn mark_as_driver(&mut self, number: usize) {
+        self.program.driver = Some(number);
+    }
+
+    /// Adds the stacks and the core files of all processes to that inspection.
+    pub fn dump(&self) {
+        if let Some((node, inspection)) = self.program.inspected.zip(self.program.monitor.inspection.as_ref()) {
+            autopsy::dump_all(&self.program, node, inspection);
+        }
+    }
+
     /// Returns a line for each thread that waits, with its call.
     pub fn describe_waits(&self) -> Vec<String> {
         let line = |thread: &Thread| Some(format!("{} waits in `{}`", thread.describe(), calls::name(&thread.call?)));
@@ -229,6 +246,7 @@ impl Supervisor {
         };
         let mut result = self.carry_out(index, action);
         let watched = self.tracer.watch.end_turn();
+        self.program.outbox.open_call = None;
         calls::report_closed(&mut self.program);
 
         // The thread may have ended, or moved in the table because others have.
@@ -272,7 +290,7 @@ impl Supervisor {
             Action::Run(mut after) => {
                 // The thread must stop at the end of its call if a failpoint waits there.
                 if matches!(after, After::Nothing) && thread.strike.is_some() {
-                    after = After::Failpoint;
+                    after = After::Watched;
                 }
                 program.hints.has_moved_data = true;
                 tracer.resume(program, exposure, index, after)?;

@@ -2,6 +2,7 @@
 //!
 //! Their IDs here are those of the host, which differ between runs. They serve as names, and never decide an order.
 
+use crate::calls;
 use crate::descriptor::{Descriptor, Descriptors};
 use crate::guests::GuestId;
 use crate::machine::Identity;
@@ -84,6 +85,17 @@ impl Thread {
 
     pub fn blocker(&self) -> Option<&Blocker> {
         self.parked.as_ref().map(|parked| &parked.blocker)
+    }
+
+    pub fn is_at_failpoint(&self) -> bool {
+        matches!(self.blocker(), Some(Blocker::Failpoint(_)))
+    }
+
+    /// Names the thread, and the call at which it has stopped.
+    pub fn describe_call(&self) -> String {
+        let place = if self.is_at_failpoint() { ", at a failpoint" } else { "" };
+        let call = self.call.map_or(String::new(), |call| format!(", in `{}`", calls::name(&call)));
+        format!("{}{call}{place}", self.describe())
     }
 
     pub fn park(&mut self, blocker: Blocker, deadline: Option<u64>) {

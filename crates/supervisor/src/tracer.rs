@@ -15,7 +15,7 @@ use crate::program::Program;
 use crate::tasks::Tasks;
 use crate::thread::{Blocker, Pending, Process, Thread};
 use crate::watchdog::Watch;
-use crate::{lifecycle, spin, sys};
+use crate::{autopsy, lifecycle, spin, sys};
 use nix::errno::Errno;
 use nix::libc::{self, CLONE_THREAD, SIGSEGV, SIGSTOP, SIGTRAP, WIFSTOPPED, WSTOPSIG};
 use nix::sys::ptrace::{self, Options as Trace};
@@ -78,6 +78,7 @@ impl Tracer {
         loop {
             let is_trying = program.tasks.threads[index].call.is_some();
             has_tried |= is_trying;
+            calls::note_inputs(program, index);
             self.resume(program, exposure, index, After::Nothing).map_err(StartError::of_tracing)?;
 
             let is_own_end = |last: &mut Output| matches!(last, Output::GuestEnded(id, _) if Some(*id) == guest);
@@ -184,8 +185,12 @@ impl Tracee {
                     return Ok(Next::Continues);
                 }
                 program.tasks.threads[self.index].park(Blocker::Vfork(child), None);
+                program.outbox.close_call(|| "waits for its child".to_owned());
             }
-            libc::PTRACE_EVENT_EXEC => lifecycle::executed(program, self.index)?,
+            libc::PTRACE_EVENT_EXEC => {
+                program.outbox.close_call(|| "succeeds".to_owned());
+                lifecycle::executed(program, self.index)?
+            }
             libc::PTRACE_EVENT_EXIT if self.number == Some(libc::SYS_exit) && self.id != self.process => {
                 lifecycle::remove_thread(&mut program.tasks, self.index);
             }
@@ -225,6 +230,7 @@ impl Tracee {
             }
             // Without a terminal, the kernel discards the other signals that would stop a process.
             _ => {
+                autopsy::before_signal(program, self.index, signal);
                 program.hints.note_delivery();
                 Ok(Next::Receives(signal))
             }

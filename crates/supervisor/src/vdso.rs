@@ -6,10 +6,11 @@
 //! The page is at 0x7e9000000000: far below the libraries, but in the range that ThreadSanitizer leaves to programs.
 
 use crate::clock::READING;
+use crate::cpu::{Cpu, FEATURES_EDX};
 use crate::machine::CLOCK_FILE;
 use crate::memory::Memory;
 use nix::errno::Errno;
-use nix::libc::{AT_NULL, AT_RANDOM, AT_SYSINFO_EHDR};
+use nix::libc::{AT_HWCAP, AT_HWCAP2, AT_MINSIGSTKSZ, AT_NULL, AT_RANDOM, AT_SYSINFO_EHDR};
 use nix::sys::ptrace;
 use nix::unistd::Pid;
 
@@ -67,6 +68,9 @@ const MAP_PAGE: &[&[u8]] = &[
     &[0x41, 0xff, 0xe4],                            // jmp r12
 ];
 
+/// The frame of a signal has the real registers. With AMX, they take almost this many bytes.
+const SIGNAL_FRAME_MAX: u64 = 12 << 10;
+
 // The offsets of the parts of the library.
 const DYNAMIC: u64 = 0xb0;
 const HASH: u64 = 0x150;
@@ -82,7 +86,7 @@ const SIZE: u64 = 0x300;
 const NAMES: &[u8] = b"\0linux-vdso.so.1\0LINUX_2.6\0__vdso_clock_gettime\0";
 
 /// Returns numbers of these sizes in bytes, one after the other.
-fn packed(sizes: &[usize], numbers: &[u64]) -> Vec<u8> {
+pub fn packed(sizes: &[usize], numbers: &[u64]) -> Vec<u8> {
     let fields = numbers.iter().zip(sizes.iter().cycle());
     fields.flat_map(|(number, size)| number.to_le_bytes().into_iter().take(*size)).collect()
 }
@@ -129,8 +133,9 @@ fn image() -> Vec<u8> {
     image
 }
 
-/// Prepares a process that has just executed a program: replaces its vDSO and the random bytes from the kernel.
-pub fn install(process: Pid, random: [u64; 2]) -> nix::Result<()> {
+/// Prepares a process that has just executed a program: replaces its vDSO and what the kernel has told it about
+/// random bytes and the processor.
+pub fn install(process: Pid, random: [u64; 2], cpu: Cpu) -> nix::Result<()> {
     let (memory, mut registers) = (Memory(process), ptrace::getregs(process)?);
 
     // The auxiliary vector follows the arguments and the environment on the stack.
@@ -145,6 +150,9 @@ pub fn install(process: Pid, random: [u64; 2]) -> nix::Result<()> {
             [AT_NULL, _] => break,
             [AT_RANDOM, address] => memory.put_words(address, random)?,
             [AT_SYSINFO_EHDR, address] => vdso = Some(address),
+            [AT_HWCAP, _] if cpu == Cpu::Fixed => memory.put_words(entry + 8, [FEATURES_EDX.into()])?,
+            [AT_HWCAP2, _] if cpu == Cpu::Fixed => memory.put_words(entry + 8, [0])?,
+            [AT_MINSIGSTKSZ, size] if cpu == Cpu::Fixed => memory.put_words(entry + 8, [size.max(SIGNAL_FRAME_MAX)])?,
             _ => {}
         }
     }

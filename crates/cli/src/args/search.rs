@@ -147,7 +147,7 @@ pub(crate) struct CauseArgs {
 
 #[derive(Debug, Args)]
 pub(crate) struct ReplayArgs {
-    /// Failure files, scenarios, schedules, or folders with them
+    /// Failure files, scenarios, schedules, folders with them, or archives from `pack`
     #[arg(required = true, value_name = "FILE")]
     pub failures: Vec<PathBuf>,
     /// Note in each file whether it still fails, so that a fixed failure is recognised if it comes back

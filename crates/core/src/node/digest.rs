@@ -55,6 +55,13 @@ impl Digest {
         mix(digest.first ^ digest.second)
     }
 
+    /// Does what [`Digest::of`] does with many bytes. It is compiled here, so it is quick in every crate.
+    #[doc(hidden)]
+    #[inline(never)]
+    pub fn of_bytes(bytes: &[u8]) -> u128 {
+        Digest::of(bytes)
+    }
+
     /// Returns the digest of a single value.
     pub fn of<T: Hash + ?Sized>(value: &T) -> u128 {
         let mut digest = Digest::default();

@@ -28,6 +28,10 @@ pub enum Event {
     WindDown,
     /// A failpoint no longer holds its threads. No program may run yet.
     Release,
+    /// The run has stopped for an inspection. No program may run.
+    Inspect,
+    /// The command of that inspection begins.
+    Errand,
 }
 
 impl Event {
@@ -116,6 +120,9 @@ pub enum LogKind {
     Damage,
     /// It says what a file has lost in a power failure.
     Loss,
+    /// It says that a signal kills a process. A line for each frame of its stack follows.
+    Crash,
+    Frame,
 }
 
 /// A line that a node adds to the trace.
@@ -129,7 +136,8 @@ impl fmt::Display for LogLine {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self.kind {
             LogKind::Output => write!(f, "logs: {}", self.text),
-            LogKind::Remark | LogKind::Damage | LogKind::Loss => f.write_str(&self.text),
+            LogKind::Frame => write!(f, "  {}", self.text),
+            LogKind::Remark | LogKind::Damage | LogKind::Loss | LogKind::Crash => f.write_str(&self.text),
         }
     }
 }

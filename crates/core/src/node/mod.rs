@@ -26,10 +26,14 @@ pub mod failpoints;
 mod feature;
 mod foreign;
 mod harness;
+#[doc(hidden)]
+pub mod host;
 mod hosting;
 mod id;
 #[doc(hidden)]
 pub mod input;
+#[doc(hidden)]
+pub mod inspection;
 mod leaders;
 #[doc(hidden)]
 pub mod monitor;

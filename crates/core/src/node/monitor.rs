@@ -1,6 +1,8 @@
 //! What the caller of a run shares with the nodes and supervisors of external programs.
 
-use super::{Context, Node};
+use super::host::{Access, Inputs};
+use super::inspection::Inspection;
+use super::{Context, Nanos, Node, NodeId};
 use std::cell::RefCell;
 use std::path::PathBuf;
 use std::rc::Rc;
@@ -22,6 +24,21 @@ pub struct Monitor {
     /// What programs have read although it is not simulated. These are the suspects if two runs differ.
     pub host_inputs: RefCell<Vec<String>>,
     pub yield_points: RefCell<Vec<YieldPoint>>,
+    /// What programs have taken from the host. `None` if nobody asks.
+    pub inputs: RefCell<Option<Inputs>>,
+    /// The same for their packets.
+    pub packets: RefCell<Option<Vec<Captured>>>,
+    pub inspection: Option<Rc<Inspection>>,
+}
+
+/// An IP packet at the interface of a node.
+#[derive(Clone, Debug)]
+pub struct Captured {
+    pub time: Nanos,
+    pub node: NodeId,
+    /// Whether it has come from another node. Otherwise this one has sent it.
+    pub is_incoming: bool,
+    pub bytes: Vec<u8>,
 }
 
 /// Why a scenario cannot test its programs as it is written.
@@ -58,6 +75,21 @@ impl Monitor {
         if names.len() < HOST_INPUTS_MAX && !names.contains(&name) {
             names.push(name);
         }
+    }
+
+    pub fn records_inputs(&self) -> bool {
+        self.inputs.borrow().is_some()
+    }
+
+    pub fn note_path(&self, path: PathBuf, access: Access) {
+        if let Some(inputs) = &mut *self.inputs.borrow_mut() {
+            inputs.note(path, access);
+        }
+    }
+
+    /// Returns the inspection if it is about this node.
+    pub fn inspection_of(&self, node: NodeId) -> Option<Rc<Inspection>> {
+        self.inspection.clone().filter(|inspection| inspection.nodes.contains(&node))
     }
 
     /// Adds a yield point. The caller must then end the run.

@@ -21,6 +21,9 @@ impl TimedRun<'_> {
         if self.counts_losses {
             return self.run_despite_panics(end, |_| false);
         }
+        if self.inspection.is_some() {
+            return self.run_to_moment(end, |_| false);
+        }
         self.handle_events(end, |_| false)
     }
 
@@ -28,6 +31,9 @@ impl TimedRun<'_> {
     pub fn run_until_enough(&mut self, end: Nanos, enough: fn(&mut Self) -> bool) -> Option<Ending> {
         if self.counts_losses {
             return self.run_despite_panics(end, enough);
+        }
+        if self.inspection.is_some() {
+            return self.run_to_moment(end, enough);
         }
         self.handle_events(end, enough)
     }
@@ -53,10 +59,16 @@ impl TimedRun<'_> {
 
     /// Advances the time to the event that has just left the queue, and handles it.
     #[inline(always)]
-    pub fn advance(&mut self, key: Key) {
+    fn advance(&mut self, key: Key) {
         self.events = self.events.wrapping_add(1);
         self.cluster.now = key.time();
         self.happen(key);
+    }
+
+    /// Does the same for loops that need no copy of that code.
+    #[inline(never)]
+    pub fn advance_slowly(&mut self, key: Key) {
+        self.advance(key);
     }
 
     #[inline]
@@ -75,7 +87,7 @@ impl TimedRun<'_> {
 
     /// Ends a run that takes too much time or memory. Returns `None` if the run can continue.
     #[cold]
-    fn given_up(&mut self, end: Nanos) -> Option<Ending> {
+    pub fn given_up(&mut self, end: Nanos) -> Option<Ending> {
         self.next_limit_check = self.setup.events_max.min(self.events + PENDING_CHECKED_EVERY);
         let now = self.cluster.now;
         if interrupt::is_set() {

@@ -9,8 +9,13 @@ use splitbrain_core::node::{NodeId, external};
 use std::cell::RefMut;
 
 impl TimedRun<'_> {
-    fn failpoints(&self) -> RefMut<'_, Failpoints> {
+    pub fn failpoints(&self) -> RefMut<'_, Failpoints> {
         self.cluster.slots[0].surroundings.failpoints.borrow_mut()
+    }
+
+    /// Returns how often failpoints have struck, even if their faults have not begun.
+    pub fn strikes(&self) -> u64 {
+        self.machines.strikes + self.failpoints().struck.len() as u64
     }
 
     pub fn arm(&mut self, by: usize, nodes: Vec<NodeId>, failpoint: &Failpoint) {
@@ -41,6 +46,7 @@ impl TimedRun<'_> {
 
     pub fn carry_out_strikes(&mut self) {
         let struck = std::mem::take(&mut self.failpoints().struck);
+        self.machines.strikes += struck.len() as u64;
         struck.into_iter().for_each(|strike| self.carry_out(strike));
     }
 

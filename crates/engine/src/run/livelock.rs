@@ -78,7 +78,7 @@ impl TimedRun<'_> {
                 let (count, example) = busy.entry(kind).or_default();
                 (*count, *example) = (*count + 1, what);
             }
-            self.advance(key);
+            self.advance_slowly(key);
             if time_passes || self.cluster.judge.violation.is_some() {
                 return None;
             }

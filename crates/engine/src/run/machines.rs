@@ -29,6 +29,8 @@ pub(crate) struct Machines {
     pub patterns: Sometimes,
     /// The failpoints that have stopped threads, each with its node.
     pub halts: Vec<(usize, NodeId)>,
+    /// The number of strikes whose faults have begun.
+    pub strikes: u64,
 }
 
 #[derive(Clone, Copy)]

@@ -13,6 +13,7 @@ mod finish;
 mod guests;
 pub(crate) mod inbox;
 pub(crate) mod inject;
+mod inspect;
 pub mod interrupt;
 pub(crate) mod lasting;
 mod link_faults;

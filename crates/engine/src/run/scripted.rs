@@ -103,7 +103,11 @@ pub(in crate::run) fn play_with(
         if record {
             run.cluster.begin_story(&mut *run.nodes, false);
         }
-        play(&mut run)
+        let played = play(&mut run);
+        if let Some(inspection) = run.cluster.inspection() {
+            run.cluster.inspect(&inspection, &mut *run.nodes, &mut run.transport);
+        }
+        played
     });
     let played = played.unwrap_or_else(|panic| {
         run.cluster.panicked(panic);
@@ -155,7 +159,7 @@ impl ScriptedRun {
         }
         self.cluster.judge.watches.all_started();
         for (place, line) in script.lines.iter().enumerate().skip(ahead) {
-            if self.cluster.judge.violation.is_some() {
+            if self.cluster.judge.violation.is_some() || self.cluster.stops_before(line.at) {
                 return Ok(());
             }
             if let Some(origins) = &mut self.transport.origins {

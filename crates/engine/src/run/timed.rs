@@ -26,6 +26,7 @@ use crate::run::machines::Machines;
 use crate::run::setup::Setup;
 use crate::run::transport::TimedTransport;
 use splitbrain_core::compact::CompactSort;
+use splitbrain_core::node::inspection::Inspection;
 use splitbrain_core::node::{Harness, Leaders, Nanos, Need, NodeId, Revision};
 use splitbrain_core::spec::outline::Outline;
 use std::rc::Rc;
@@ -101,6 +102,7 @@ pub(crate) struct TimedRun<'s> {
     /// The summary and the length of the history when the read-back began.
     pub before_read_back: Option<(Summary, usize)>,
     pub line_sink: Option<LineSink>,
+    pub inspection: Option<Rc<Inspection>>,
     /// See [`Harness::administrator`].
     pub administrator: Option<&'static str>,
     /// The number of events so far.
@@ -146,6 +148,7 @@ impl<'s> TimedRun<'s> {
         cluster.revision = blueprint.revision;
         TimedRun {
             setup,
+            inspection: cluster.inspection(),
             cluster,
             nodes,
             transport,
@@ -195,7 +198,9 @@ impl<'s> TimedRun<'s> {
             let workload = &self.setup.workload;
             self.cluster.begin_story(&mut *self.nodes, workload.mix.is_empty() && workload.script.is_none());
         }
-        self.run_with_faults().unwrap_or_else(|| self.settle())
+        let ending = self.run_with_faults().unwrap_or_else(|| self.settle());
+        self.inspect();
+        ending
     }
 
     /// Starts the nodes, and queues the planned faults.

@@ -7,6 +7,8 @@ use splitbrain_core::spec::sometimes::Sometimes;
 /// What a run has reported through the SDKs.
 #[derive(Default)]
 pub struct Heard {
+    /// The lines about the latest process that a signal has killed.
+    pub stack: Vec<String>,
     lines: Lines,
     /// The first assertion that has failed, as the end of a sentence about the program.
     pub failure: Option<String>,

@@ -2,7 +2,7 @@
 
 use super::addresses::TimeWait;
 use super::connection::{Connection, Phase};
-use super::packet::{Content, Header, Packet, Segment, Tokens};
+use super::packet::{Content, Header, Packet, Seen, Segment, Tokens};
 use super::socket::{Connect, Error, Owner, Readiness, Settings, Socket, SocketId, State, TcpState, Transport};
 use splitbrain_core::node::{Nanos, Stream};
 use std::collections::{BTreeMap, VecDeque};
@@ -28,6 +28,8 @@ pub struct Network {
     /// The packets that have neither left the host nor arrived on it.
     pub(super) packets: Vec<Packet>,
     pub(super) version: u64,
+    /// Copies of the packets that have passed its interfaces, if somebody listens.
+    pub seen: Option<Vec<Seen>>,
 }
 
 /// The result of a read.
@@ -56,6 +58,7 @@ impl Network {
             created: 0,
             packets: Vec::new(),
             version: 0,
+            seen: None,
         }
     }
 

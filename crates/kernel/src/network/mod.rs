@@ -8,10 +8,12 @@ mod listing;
 mod packet;
 mod socket;
 mod traffic;
+mod wire;
 
 pub use host::{Network, Received};
-pub use packet::{Header, Marks, Packet};
+pub use packet::{Header, Marks, Packet, Seen};
 pub use socket::{Error, Readiness, Settings, SocketId, TcpState, Transport};
+pub use wire::pcap;
 
 #[cfg(test)]
 mod tests;

@@ -14,6 +14,14 @@ pub struct Packet {
     pub(super) content: Content,
 }
 
+/// A packet at an interface of a host.
+pub struct Seen {
+    /// The packet.
+    pub packet: Packet,
+    /// Whether it has come from another host.
+    pub is_incoming: bool,
+}
+
 #[derive(Clone, Hash)]
 pub(super) enum Content {
     Segment(Tokens, Segment),

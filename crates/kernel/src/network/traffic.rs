@@ -3,7 +3,7 @@
 use super::addresses::{TimeWait, has_address};
 use super::connection::{BUFFER, Connection, Phase};
 use super::host::Network;
-use super::packet::{Content, Header, Packet, Segment, Tokens};
+use super::packet::{Content, Header, Packet, Seen, Segment, Tokens};
 use super::socket::{Error, Owner, Socket, SocketId, State};
 use splitbrain_core::node::{Digest, Nanos};
 use std::net::SocketAddr;
@@ -57,6 +57,7 @@ impl Network {
         let sender = self.hosts.iter().find(|host| has_address(**host, packet.from.ip()));
         self.neighbours.extend(sender.map(|host| (*host, self.now)));
 
+        self.show(&packet, true);
         self.arrive(packet);
         self.settle();
     }
@@ -64,7 +65,15 @@ impl Network {
     /// Returns the packets for other hosts. The writes since the last call share their segments.
     pub fn take_packets(&mut self) -> Vec<Packet> {
         self.transmit(|_| true);
-        std::mem::take(&mut self.packets)
+        let packets = std::mem::take(&mut self.packets);
+        packets.iter().for_each(|packet| self.show(packet, false));
+        packets
+    }
+
+    fn show(&mut self, packet: &Packet, is_incoming: bool) {
+        if let Some(seen) = &mut self.seen {
+            seen.push(Seen { packet: packet.clone(), is_incoming });
+        }
     }
 
     fn transmit(&mut self, is_due: fn(&Connection) -> bool) {
@@ -84,6 +93,7 @@ impl Network {
             let stays = |packet: &Packet| self.is_own(packet.to.ip());
             let Some(index) = self.packets.iter().position(stays) else { break };
             let packet = self.packets.remove(index);
+            self.show(&packet, false);
             self.arrive(packet);
         }
 

@@ -96,6 +96,25 @@ impl<const LOG: bool, R: Runtime> Host<LOG, R> {
         cx.fact(Fact::Ended { how: "is killed".to_owned(), is_allowed: true });
     }
 
+    /// Only a host with the supervisor has the command `inspect`.
+    #[cfg(not(all(target_os = "linux", target_arch = "x86_64")))]
+    fn on_inspection(&mut self, _: Timer, _: &mut Context<Self>) {}
+
+    #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+    fn on_inspection(&mut self, timer: Timer, cx: &mut Context<Self>) {
+        let is_held =
+            cx.surroundings().and_then(|all| all.monitor.inspection.clone()).is_some_and(|it| it.is_held.get());
+        if timer == Timer::Errand && is_held {
+            self.state = State::Killed;
+        }
+
+        let process = if let State::Running(running) = &mut self.state { running.process.supervised() } else { None };
+        match timer {
+            Timer::Errand => super::inspection::run_errand(process, &self.boot, cx),
+            _ => super::inspection::inspect(process, &self.boot, cx),
+        }
+    }
+
     fn serve(&mut self, from: NodeId, call: Call, cx: &mut Context<Self>) {
         if cx.stable().services.answer(from, &call).is_none() {
             let record = if cx.config().as_maelstrom { Record::LaxCall } else { Record::Call };
@@ -172,6 +191,7 @@ impl<const LOG: bool, R: Runtime> Node for Host<LOG, R> {
             Timer::Resend => self.with_process(cx, Running::resend),
             Timer::Init => self.with_process(cx, |running, cx| running.end_patience(cx)),
             Timer::Kill => self.kill(cx),
+            Timer::Inspect | Timer::Errand => self.on_inspection(timer, cx),
             Timer::ClockStep => {
                 self.boot.clock = Clock::of(cx);
                 if let State::Running(running) = &mut self.state {
@@ -197,6 +217,8 @@ impl<const LOG: bool, R: Runtime> Node for Host<LOG, R> {
             Event::Kill => Timer::Kill,
             Event::Restart => Timer::Restart,
             Event::ClockStep => Timer::ClockStep,
+            Event::Inspect => Timer::Inspect,
+            Event::Errand => Timer::Errand,
             Event::Order(_) | Event::WindDown | Event::Release => return None,
         })
     }

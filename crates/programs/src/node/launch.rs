@@ -33,17 +33,19 @@ fn launch_native<H: Hosting>(
     random: Stream,
     cx: &mut Context<H>,
 ) -> Result<Box<dyn Process>, String> {
-    let config = cx.config();
+    let (config, monitor) = (cx.config(), Monitor::of(cx));
     let directory = match boot.machine.clone().map(Directory::Machine).or(cx.stable().directory.clone()) {
         Some(directory) => directory,
         None if config.page_cache => {
-            let machine = supervised::machine(path, config, cx.id(), name).map_err(|why| why.to_string())?;
+            let machine = supervised::machine(path, config, cx.id(), name, &monitor).map_err(|why| why.to_string())?;
             machine.restore(&cx.stable().folder.files.cached).map_err(|why| why.to_string())?;
             Directory::Machine(boot.machine.insert(machine).clone())
         }
         None => {
             let directory = if config.is_supervised() {
-                Directory::Machine(supervised::machine(path, config, cx.id(), name).map_err(|why| why.to_string())?)
+                Directory::Machine(
+                    supervised::machine(path, config, cx.id(), name, &monitor).map_err(|why| why.to_string())?,
+                )
             } else {
                 Directory::Temporary(Arc::new(tempfile::tempdir().map_err(|why| why.to_string())?))
             };
@@ -53,7 +55,7 @@ fn launch_native<H: Hosting>(
     };
     match directory {
         Directory::Machine(machine) => {
-            supervised::start(machine, config, random, boot.clock.monotonic(cx), Monitor::of(cx))
+            supervised::start(machine, (config, cx.id()), random, boot.clock.monotonic(cx), monitor)
                 .map_err(|why| why.to_string())
         }
         Directory::Temporary(folder) => native::spawn(path, config, folder.path()).map_err(|why| why.to_string()),

@@ -49,4 +49,8 @@ pub enum Timer {
     Resume,
     /// Old changes in the page cache reach the disk.
     WriteBack,
+    /// The run has stopped for an inspection.
+    Inspect,
+    /// The command of that inspection runs.
+    Errand,
 }

@@ -9,6 +9,8 @@
 
 mod disk;
 mod host;
+#[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+mod inspection;
 mod launch;
 mod message;
 mod names;

@@ -50,6 +50,7 @@ impl<const LOG: bool, R: Runtime> Protocol for Host<LOG, R> {
         require_positive("timeout", config.timeout.0)?;
         require_positive("recovery", config.recovery.0)?;
         check_machine(config.processors, config.patience, config.sector, config.write_back())?;
+        config.host.check()?;
 
         require(config.first_node <= 1, "first_node", &format!("must be 0 or 1, found {}", config.first_node))?;
         names::check(config, nodes).map_err(|why| ("names", why))?;

@@ -31,7 +31,7 @@ const LAST_LINES: usize = 12;
 
 /// A process, and everything that ends with it.
 pub struct Running {
-    process: Box<dyn Process>,
+    pub process: Box<dyn Process>,
     pub wait: Wait,
     pub random: Stream,
     /// The request of [`CONTROL`] that the program has not answered yet. Requests of clients wait for the answer.
@@ -241,6 +241,7 @@ impl Running {
                     cx.fact(Fact::Malformed { how: format!("{why}; it wrote `{}`", short(&line)) });
                 }
             }
+            Output::Crashed(lines) => lines.into_iter().for_each(|line| cx.log_as(line.kind, || line.text)),
             Output::Log(line) => {
                 cx.log_as(LogKind::Output, || line.replace('\t', "  "));
                 self.log.note(Nanos::ZERO, line);

@@ -77,6 +77,9 @@ pub(super) fn in_failure_file(text: &str) -> Option<RecordedRun> {
         scenario.remove("seeds");
         scenario.insert("seed".to_owned(), file.get("seed")?.clone());
     }
+    if let Ok(record) = serde_json::from_value(file["host"].clone()) {
+        super::host::restore(&record, &mut scenario);
+    }
     let digest = file["digest"].as_str().map(str::to_owned);
     Some(RecordedRun { scenario: format!("{:#}\n", Value::Object(scenario)), digest })
 }

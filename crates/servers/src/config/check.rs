@@ -15,6 +15,7 @@ impl Config {
         require_positive("timeout", self.timeout.0)?;
         require_positive("recovery", self.recovery.0)?;
         check_machine(self.processors, self.patience, self.sector, self.write_back)?;
+        self.host.check()?;
 
         for name in &self.operations {
             require(OPERATIONS.contains(&name.as_str()), "operations", &unknown("operation", name, OPERATIONS))?;

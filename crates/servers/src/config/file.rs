@@ -6,6 +6,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use splitbrain_core::node::{Chance, Nanos, NodeId};
 use splitbrain_families::store::OPERATIONS;
+use splitbrain_host::config::HostConfig;
 use splitbrain_host::disk::FileSystem;
 use std::collections::BTreeMap;
 
@@ -116,6 +117,9 @@ with_server! {
         /// The number of processors that a program sees. By default there are four, of which Go uses one.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub processors: Option<u32>,
+        /// What programs see instead of the host's own state. A failure file sets this to what it has recorded.
+        #[serde(default, skip_serializing_if = "HostConfig::is_empty")]
+        pub host: HostConfig,
         /// The real time for which a thread may compute without a system call. It then counts as spinning.
         #[serde(default = "seconds::<10>")]
         pub patience: Nanos,

@@ -7,16 +7,12 @@ use super::templates::{self, TestCommand};
 use super::text::{Content, Details, Scalar, Words};
 use regex_lite::Regex;
 use splitbrain_core::node::NodeId;
+use splitbrain_core::node::host::Inheritance;
 use splitbrain_host::machine::{self, Environment, PROCESSES_PER_NODE, find};
 use splitbrain_scenario::split_command;
 use splitbrain_supervisor::{Command, Mount, Options, WORKING_DIRECTORY};
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
-
-/// The variables that programs inherit, because they say where software is. All others would make a run depend on the
-/// terminal.
-const INHERITED: [&str; 9] =
-    ["PATH", "HOME", "LANG", "LD_LIBRARY_PATH", "JAVA_HOME", "PYTHONPATH", "VIRTUAL_ENV", "NODE_PATH", "PYENV_VERSION"];
 
 /// What runs instead of a server, so that other commands can run next to it. Its input never ends.
 const IDLE: &str = "/bin/sh -c 'read line'";
@@ -46,6 +42,8 @@ pub struct Plan {
     pub tests: Vec<Test>,
     /// The executables among the tests that never run.
     pub strays: Vec<PathBuf>,
+    /// The folder of the tests.
+    pub test_folder: Option<PathBuf>,
     pub mounts: Vec<Mount>,
     pub driver: Option<Command>,
     pub setup: Option<Command>,
@@ -171,7 +169,17 @@ impl Plan {
             self.tests.push(Test { command, program });
         }
         self.strays = found.strays;
+        self.test_folder = Some(folder);
         Ok(())
+    }
+
+    /// Returns a command of the user. It has no placeholders, and gets the variables of the server.
+    pub fn errand(&self, config: &Config, (node, nodes): (NodeId, u32), words: &[String]) -> Result<Command, String> {
+        let here = std::env::current_dir().unwrap_or_default();
+        let names = Placeholders { config, nodes, node, here: &here.to_string_lossy(), finds_programs: true };
+        let words = Words::List(words.iter().map(|word| word.replace("${", "$${")).collect());
+        let server = self.programs.first().ok_or("the node has no programs")?;
+        command(names, &words, &server.environment, &self.files)
     }
 
     fn commands(&self) -> impl Iterator<Item = &Command> {
@@ -256,7 +264,7 @@ fn file(names: Placeholders, path: &str, content: &Content) -> Result<(String, V
 }
 
 fn environment(names: Placeholders, given: &BTreeMap<&String, &Scalar>) -> Result<Environment, String> {
-    let mut variables = machine::environment(|name| INHERITED.contains(&name), names.config.processors);
+    let mut variables = machine::environment(Inheritance::Few, &names.config.host, names.config.processors);
     variables.insert("PYTHONUNBUFFERED".into(), "1".into());
     variables.extend(machine::OF_SDKS.map(|[name, path]| (name.into(), path.into())));
 
@@ -302,6 +310,7 @@ fn command(
     };
     let program = match program.strip_prefix(&format!("{WORKING_DIRECTORY}/")).unwrap_or(program) {
         name if is_own(name) && program.contains('/') => Path::new(WORKING_DIRECTORY).join(name),
+        "splitbrain" if let Some(path) = &names.config.host.splitbrain => path.into(),
         _ if names.finds_programs => find(program, environment)?,
         _ => program.into(),
     };
@@ -318,11 +327,7 @@ impl Config {
         for (name, role) in self.roles.iter().filter(|(name, _)| is_host_name(name) && *name != "localhost") {
             hosts.extend(role.nodes.iter().map(|node| (name.clone(), address(*node))));
         }
-        Options {
-            hosts,
-            mounts: plan.mounts.clone(),
-            first_process: alone.first_process + number % PROCESSES_PER_NODE,
-            ..alone
-        }
+        let first_process = alone.first_process + number % PROCESSES_PER_NODE;
+        machine::on_host(Options { hosts, mounts: plan.mounts.clone(), first_process, ..alone }, &self.host)
     }
 }

@@ -3,6 +3,7 @@
 use super::Server;
 use super::answer::{Age, Question, Stream, Violation, Wrong};
 use super::host::no_start;
+use super::inspection::log_crash;
 use crate::config::Workload;
 use crate::family::{Call, Fact, Op, Reply};
 use splitbrain_core::node::external::LogKind;
@@ -151,6 +152,7 @@ impl Server {
                     self.drivers[index].program.iter_mut().for_each(|program| program.log.note(now, plain(&line)));
                 }
                 Event::DiskError(_) => {}
+                Event::Crashed(crash) => log_crash(crash, cx),
                 Event::Disk(_) | Event::GuestLine(..) | Event::GuestEnded(..) => {
                     unreachable!("a driver is alone, and has no disk")
                 }
@@ -169,7 +171,7 @@ impl Server {
     /// Ends the run as undecided, because a broken driver says nothing about the server.
     fn blame_driver(&mut self, index: usize, how: &str, cx: &mut Context<Self>) {
         let Driver { program, request, .. } = &mut self.drivers[index];
-        let log = program.take().map(|program| program.log.excerpt()).unwrap_or_default();
+        let log = program.take().map(|program| program.log.excerpt() + &program.stack()).unwrap_or_default();
         let asked = request.take().map(|open| format!(" after `{}`", open.line(cx.config().is_client(cx.id())).trim()));
 
         let rest = format!("{how}{}{}{log}", asked.unwrap_or_default(), self.plan.hint(&log));

@@ -91,6 +91,8 @@ impl Node for Server {
             Timer::Overdue => self.stop_waiting(cx),
             Timer::ClockStep => self.follow_clock(cx),
             Timer::Release => self.service.iter_mut().for_each(|service| service.program.due = Some(Nanos::ZERO)),
+            Timer::Inspect => return self.inspect(cx),
+            Timer::Errand => self.begin_errand(cx),
             Timer::WriteBack => return self.write_back(cx),
         }
 
@@ -116,6 +118,8 @@ impl Node for Server {
             Event::ClockStep => Some(Timer::ClockStep),
             Event::Order(order) => Some(Timer::Order(order)),
             Event::Release => Some(Timer::Release),
+            Event::Inspect => Some(Timer::Inspect),
+            Event::Errand => Some(Timer::Errand),
             Event::WindDown => Some(Timer::WindDown),
         }
     }

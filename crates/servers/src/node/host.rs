@@ -2,17 +2,20 @@
 
 use super::clients::Driver;
 use super::commands::Backlog;
+use super::inspection::note_tests;
 use super::service::Service;
 use super::setup::{self, Job};
 use super::shared::Shared;
 use crate::config::{Plan, address};
 use crate::family::Fact;
+use splitbrain_core::node::host::Inheritance;
 use splitbrain_core::node::monitor::{Monitor, Obstacle};
 use splitbrain_core::node::order::Order;
 use splitbrain_core::node::{Context, Nanos, NodeId, Stream};
 use splitbrain_host::clock::Clock;
 use splitbrain_host::disk::{self, Image};
 use splitbrain_host::log::short;
+use splitbrain_host::machine;
 use splitbrain_host::process::Process;
 use splitbrain_host::syncs::Syncs;
 use splitbrain_kernel::files::Request;
@@ -52,6 +55,10 @@ pub enum Timer {
     Overdue,
     /// A failpoint has ended.
     Release,
+    /// The run has stopped for an inspection.
+    Inspect,
+    /// The command of that inspection begins.
+    Errand,
 }
 
 /// A machine with a server. A crash is a power failure, and ends all of it.
@@ -103,7 +110,10 @@ impl Server {
             cx.fact(Fact::Undecided { why: no_start(&monitor, cx.id(), &format!(": `{key}`: {why}")) });
             Plan::default()
         });
-        let network = Network::new(address(cx.id()), NodeId::all(cx.nodes()).map(address).collect(), random.part(0));
+        let mut network =
+            Network::new(address(cx.id()), NodeId::all(cx.nodes()).map(address).collect(), random.part(0));
+        network.seen = monitor.packets.borrow().is_some().then(Vec::new);
+        note_tests(&plan, &monitor);
 
         Server {
             plan,
@@ -146,7 +156,10 @@ impl Server {
         number: u32,
         cx: &Context<Self>,
     ) -> Result<Machine, StartError> {
-        Machine::new(cx.config().machine(commands, &self.plan, (cx.id(), cx.nodes()), number))
+        let mut options = cx.config().machine(commands, &self.plan, (cx.id(), cx.nodes()), number);
+        // This command comes last, and must not change what the others see.
+        options.commands.extend(self.errand(cx).and_then(Result::ok));
+        machine::create(options, (Inheritance::Few, &cx.config().host), &self.monitor)
     }
 
     /// Starts a command of a machine in this node's network.
@@ -161,10 +174,11 @@ impl Server {
         let mut supervisor =
             Supervisor::start(machine, command, self.network.clone(), random, self.now(cx), self.monitor.clone())?;
         supervisor.set_clock_steps(self.clock.steps);
+        supervisor.belong_to(cx.id());
         Ok(Process::new(supervisor, cx.config().trace_calls))
     }
 
-    fn processes(&mut self) -> impl Iterator<Item = &mut Process> {
+    pub(super) fn processes(&mut self) -> impl Iterator<Item = &mut Process> {
         let drivers = self.drivers.iter_mut().filter_map(|driver| driver.program.as_mut());
         let service = self.service.iter_mut().map(|service| &mut service.program);
         self.job.iter_mut().map(|job| &mut job.process).chain(service).chain(drivers)
@@ -232,6 +246,7 @@ impl Server {
         }
         later.into_iter().for_each(|output| self.write(output, cx));
         self.set_timer(cx);
+        self.capture_packets(cx);
 
         if let Some(show) = self.monitor.progress {
             let line = self.processes().find_map(|process| process.log.last()).unwrap_or("no log yet");

@@ -21,6 +21,7 @@ mod damage;
 mod events;
 mod guests;
 mod host;
+mod inspection;
 mod orders;
 mod protocol;
 mod reports;

@@ -3,6 +3,7 @@
 use super::Server;
 use super::guests::Guest;
 use super::host::{START_DELAY, Timer, no_start};
+use super::inspection::log_crash;
 use super::orders::{acted, last_words};
 use crate::family::Fact;
 use splitbrain_core::node::external::LogKind;
@@ -92,7 +93,7 @@ impl Server {
         }
     }
 
-    fn start_program(&mut self, program: u8, cx: &Context<Self>) -> Result<Process, StartError> {
+    pub(super) fn start_program(&mut self, program: u8, cx: &Context<Self>) -> Result<Process, StartError> {
         let machine = match self.machine.clone() {
             Some(machine) => machine,
             None => {
@@ -120,6 +121,7 @@ impl Server {
                 Event::Line(Channel::Report, line) => self.read_report(&line, cx),
                 Event::GuestLine(guest, line) => self.read_guest_line(guest, plain(&line), now, cx),
                 Event::GuestEnded(guest, exit) => self.on_guest_ended(guest, exit, cx),
+                Event::Crashed(crash) => log_crash(crash, cx),
                 Event::DiskError(guest) => self.on_disk_error(guest),
                 Event::Line(_, line) => self.read_line(plain(&line), cx),
                 Event::Disk(change @ Request::Change { .. }) if later.is_empty() => self.write(change, cx),
@@ -265,7 +267,10 @@ impl Server {
         let is_starting =
             is_first && !self.has_run_before && !has_been_asked && (!is_ready || self.now(cx) < started + START_UP);
         let node = cx.id();
-        let told = |how: String| if is_starting { no_start(&self.monitor, node, &format!(": it {how}")) } else { how };
+        let told = |how: String| match is_starting {
+            true => no_start(&self.monitor, node, &format!(": it {how}{}", program.stack())),
+            false => how,
+        };
 
         cx.fact(match (ending(status), program.supervisor.read_only_path()) {
             (Err(why), _) => Fact::Undecided { why: format!("{why}{log}") },

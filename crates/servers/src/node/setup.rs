@@ -14,11 +14,13 @@ use super::shared::Shared;
 use crate::config::Config;
 use crate::family::Fact;
 use bench::{Bench, Seat};
+use splitbrain_core::node::host::Inputs;
 use splitbrain_core::node::monitor::{Monitor, Obstacle};
 use splitbrain_core::node::{Context, Nanos, NodeId, Stream};
 use splitbrain_host::disk::Image;
 use std::cell::RefCell;
 use std::rc::Rc;
+use std::sync::Arc;
 
 pub use job::Job;
 
@@ -42,6 +44,8 @@ struct Snapshot {
     time: Nanos,
     /// Whether servers that start from it are set up only when a program says so.
     awaits_signal: bool,
+    /// What `config.setup` has read on the host.
+    inputs: Arc<Inputs>,
 }
 
 fn rack<'a>(cx: &Context<'a, Server>) -> &'a RefCell<Rack> {

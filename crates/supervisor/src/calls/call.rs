@@ -34,8 +34,8 @@ pub enum Action {
 pub enum After {
     /// Nothing, so the thread need not stop again.
     Nothing,
-    /// Only a failpoint waits for its end.
-    Failpoint,
+    /// Only a failpoint or a trace waits for its end.
+    Watched,
     /// It may have sent a signal.
     Signal,
     /// `exec` may have ended other threads.

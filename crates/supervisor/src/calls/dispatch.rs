@@ -1,10 +1,11 @@
-//! Finds the handler of a call, and describes calls for logs.
+//! Finds the handler of a call.
 
 use super::call::{Action, After, Call, DONE, ERESTARTSYS, Handled, RUN, arguments, unsupported};
 use super::{
-    disk, files, futex, io, locks, names, poll, processes, semaphores, signalfd, sockets, splice, status, streams,
-    system, time, timers,
+    disk, files, futex, inputs, io, locks, names, poll, processes, semaphores, signalfd, sockets, splice, status,
+    streams, system, time, timers, words,
 };
+use crate::autopsy;
 use crate::failpoints::Exposure;
 use crate::memory::Memory;
 use crate::output::Output;
@@ -29,13 +30,25 @@ fn call_of(program: &Program, index: usize, registers: &user_regs_struct) -> Cal
     }
 }
 
+/// Notes the files of the call before which a thread has stopped, if the caller of the run asks for them.
+pub fn note_inputs(program: &Program, index: usize) {
+    if let Some(pending) = program.tasks.threads[index].call.as_ref().filter(|_| program.monitor.records_inputs()) {
+        inputs::note_inputs(program, &call_of(program, index, &pending.registers));
+    }
+}
+
 /// Handles the call before which a thread has stopped.
 pub fn handle(program: &mut Program, exposure: &mut Exposure, index: usize, describes: bool) -> Action {
     let pending = program.tasks.threads[index].call.expect("the thread has stopped before a call");
     let call = call_of(program, index, &pending.registers);
     program.tasks.threads[index].call = Some(Pending { began: Some(call.began), woken_by: None, ..pending });
 
-    let outputs = program.outbox.outputs.len();
+    note_inputs(program, index);
+    if call.number == libc::SYS_exit_group && program.inspected.is_some() {
+        autopsy::before_exit(program, index, call.arguments[0] as i32);
+    }
+
+    let (outputs, request) = (program.outbox.outputs.len(), describes.then(|| words::request(program, &call)));
     let instead = if pending.began.is_none() { exposure.before_call(program, &call) } else { None };
     let action =
         instead.map_or_else(|| dispatch(program, &call), Ok).unwrap_or_else(|error| Action::Return(-(error as i64)));
@@ -43,11 +56,13 @@ pub fn handle(program: &mut Program, exposure: &mut Exposure, index: usize, desc
         let guest = program.tasks.process(call.process).guest;
         program.outbox.outputs.push(Output::DiskError(guest));
     }
-    if describes {
-        let description = describe(program, &call, &action, program.outbox.outputs.get(outputs));
-        program.outbox.outputs.insert(outputs, Output::Called(description));
-    }
-    action
+    let Some(request) = request else { return action };
+
+    let outcome = words::outcome(program, &call, &action);
+    program.outbox.outputs.insert(outputs, Output::Called(format!("{request}: {outcome}")));
+    program.outbox.open_call = matches!(action, Action::Run(_)).then_some((outputs, request));
+    // A further stop takes no simulated time.
+    if matches!(action, Action::Run(After::Nothing)) { Action::Run(After::Watched) } else { action }
 }
 
 /// Handles the calls about time, threads, signals and the machine.
@@ -170,36 +185,11 @@ pub fn finish(program: &mut Program, index: usize, registers: &user_regs_struct,
         // The call has failed, or needs nothing.
         _ => {}
     }
-    Ok(())
-}
 
-/// Describes a call, as in `thread 2 calls write(0x1, 0x4c5000, 0x3): returns 3, with "ok\n"`.
-fn describe(program: &Program, call: &Call, action: &Action, output: Option<&Output>) -> String {
-    let [a, b, c, ..] = call.arguments;
-    let arguments = match call.number {
-        libc::SYS_open | libc::SYS_stat | libc::SYS_access | libc::SYS_execve => {
-            format!("{:?}", call.memory.text(a))
-        }
-        libc::SYS_openat | libc::SYS_openat2 | libc::SYS_newfstatat | libc::SYS_statx => {
-            format!("{:?}", call.memory.text(b))
-        }
-        _ => format!("{a:#x}, {b:#x}, {c:#x}"),
-    };
-    let outcome = match action {
-        Action::Return(result) if *result < 0 => format!("fails with {:?}", Errno::from_raw(-result as i32)),
-        Action::Return(result) => format!("returns {result}"),
-        Action::Run(_) => "goes to the kernel".to_owned(),
-        Action::Park(_, Some(deadline)) => format!("waits, at most until {}", program.clock.on_node(*deadline)),
-        Action::Park(_, None) => "waits".to_owned(),
-        Action::AskForSpace => "needs room on the disk".to_owned(),
-        Action::End(_) => "ends the run".to_owned(),
-    };
-    let data = match output {
-        Some(Output::Written(_, bytes)) => format!(", with {:?}", String::from_utf8_lossy(bytes)),
-        Some(_) | None => String::new(),
-    };
-    let (thread, name) = (program.tasks.threads[call.index].number, table::find(call.number).0);
-    format!("thread {thread} calls {name}({arguments}): {outcome}{data}")
+    // A handler may have replaced the result.
+    let seen = || ptrace::getregs(call.memory.0).map_or(result, |registers| registers.rax as i64);
+    program.outbox.close_call(|| words::result(&call, seen()));
+    Ok(())
 }
 
 /// Answers a call that has no handler.

@@ -3,7 +3,7 @@
 //! Both run in a copy of the supervisor's process and must not allocate, so [`Plan::new`] prepares everything.
 
 use super::mounts::{self, Step};
-use super::{COMMAND_FILE, Command, Input, Options, StartError};
+use super::{COMMAND_FILE, Command, Input, Limits, Options, StartError};
 use crate::sys::{self, Strings};
 use crate::table;
 use nix::errno::Errno;
@@ -25,6 +25,7 @@ pub struct Plan {
     steps: Vec<Step>,
     commands: Vec<Prepared>,
     filter: BpfProgram,
+    limits: Limits,
 }
 
 struct Prepared {
@@ -57,7 +58,7 @@ impl Prepared {
 impl Plan {
     pub fn new(options: &Options) -> Result<Plan, StartError> {
         let commands = options.commands.iter().map(Prepared::new).collect::<Result<_, _>>()?;
-        Ok(Plan { steps: mounts::steps(options), commands, filter: table::filter() })
+        Ok(Plan { steps: mounts::steps(options), commands, filter: table::filter(), limits: options.limits })
     }
 
     /// Explains what [`Plan::run`] has reported.
@@ -121,9 +122,10 @@ impl Plan {
         setsid()?;
         SigSet::empty().thread_set_mask()?;
 
-        // The limit of the stack decides where libraries lie. A core limit of 1 also keeps crash reporters away.
+        // A core limit of 1 also keeps crash reporters away.
+        let Limits { open_files, stack } = self.limits;
         for (resource, limit) in
-            [(Resource::RLIMIT_STACK, 8 << 20), (Resource::RLIMIT_NOFILE, 4096), (Resource::RLIMIT_CORE, 1)]
+            [(Resource::RLIMIT_STACK, stack), (Resource::RLIMIT_NOFILE, open_files), (Resource::RLIMIT_CORE, 1)]
         {
             let most = getrlimit(resource)?.1;
             let may_rise = resource == Resource::RLIMIT_STACK;

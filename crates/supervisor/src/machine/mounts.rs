@@ -14,10 +14,11 @@ use std::os::unix::ffi::OsStrExt;
 use std::path::{Path, PathBuf};
 
 /// The folders that are empty and writable. `/run` has the sockets of the host's services.
-const PRIVATE: [&str; 4] = ["/dev/shm", "/tmp", "/var/tmp", "/run"];
+pub(super) const PRIVATE: [&str; 4] = ["/dev/shm", "/tmp", "/var/tmp", "/run"];
 /// Where the private folders are built. They can replace those of the host only after the visible paths are bound.
 const STAGE: &str = "/sys/.private";
-const NOBODY: u32 = 65534;
+/// The files of the host that each machine replaces.
+pub(super) const NAME_FILES: [&str; 4] = ["/etc/hosts", "/etc/hostname", "/etc/resolv.conf", "/etc/nsswitch.conf"];
 
 /// One step of the set-up of a machine.
 pub enum Step {
@@ -97,11 +98,10 @@ fn staged(path: impl AsRef<Path>) -> CString {
 /// Returns all steps in their order.
 pub fn steps(options: &Options) -> Vec<Step> {
     let (user, group) = (geteuid().as_raw(), getegid().as_raw());
-    let inside = |id: u32| if user == 0 && options.avoids_root { NOBODY } else { id };
     let mut steps = vec![
         Step::Write(text("/proc/self/setgroups"), "deny".into()),
-        Step::Write(text("/proc/self/uid_map"), format!("{} {user} 1", inside(user)).into()),
-        Step::Write(text("/proc/self/gid_map"), format!("{} {group} 1", inside(group)).into()),
+        Step::Write(text("/proc/self/uid_map"), format!("{} {user} 1", options.user).into()),
+        Step::Write(text("/proc/self/gid_map"), format!("{} {group} 1", options.group).into()),
         Step::Name(options.host_name.clone()),
         Step::Detach,
         Step::ReadOnly(text("/")),
@@ -203,7 +203,7 @@ fn mirror(folder: &Path, copy: &Path, is_kept: impl Fn(&Path) -> bool) -> Vec<St
 }
 
 /// Returns the entries of the host's private folders that contain a visible path. Sockets never stay.
-fn kept(visible: &[PathBuf]) -> BTreeSet<PathBuf> {
+pub(super) fn kept(visible: &[PathBuf]) -> BTreeSet<PathBuf> {
     let mut kept = BTreeSet::new();
     for path in visible.iter().flat_map(|path| [Some(path.clone()), path.canonicalize().ok()]).flatten() {
         let is_entry = |entry: &&Path| PRIVATE.iter().any(|folder| entry.parent() == Some(Path::new(folder)));
@@ -219,14 +219,14 @@ fn kept(visible: &[PathBuf]) -> BTreeSet<PathBuf> {
 /// Returns the steps that let a program resolve the names of all hosts, and no others.
 fn names(options: &Options) -> Vec<Step> {
     let hosts: String = options.hosts.iter().map(|(name, address)| format!("{address} {name}\n")).collect();
-    let files = [
-        ("/etc/hosts", format!("127.0.0.1 localhost\n::1 ip6-localhost\n{hosts}")),
-        ("/etc/hostname", format!("{}\n", options.host_name)),
-        ("/etc/resolv.conf", "nameserver 127.0.0.1\n".to_owned()),
-        ("/etc/nsswitch.conf", "passwd: files\ngroup: files\nhosts: files dns\n".to_owned()),
+    let contents = [
+        format!("127.0.0.1 localhost\n::1 ip6-localhost\n{hosts}"),
+        format!("{}\n", options.host_name),
+        "nameserver 127.0.0.1\n".to_owned(),
+        "passwd: files\ngroup: files\nhosts: files dns\n".to_owned(),
     ];
     let mut steps = Vec::new();
-    for (path, content) in files.into_iter().filter(|(path, _)| Path::new(path).is_file()) {
+    for (path, content) in NAME_FILES.into_iter().zip(contents).filter(|(path, _)| Path::new(path).is_file()) {
         steps.extend([Step::Write(staged(path), content.into()), Step::Bind(text(path), staged(path))]);
     }
 

@@ -1,5 +1,8 @@
 //! The description of a machine.
 
+use crate::cpu::Cpu;
+use nix::sys::resource::{Resource, getrlimit, setrlimit};
+use nix::unistd::{getegid, geteuid};
 use std::collections::BTreeMap;
 use std::ffi::OsString;
 use std::net::Ipv4Addr;
@@ -30,8 +33,14 @@ pub struct Options {
     pub host_name: String,
     /// The names and addresses for `/etc/hosts`, including those of this machine.
     pub hosts: Vec<(String, Ipv4Addr)>,
-    /// Whether programs run as `nobody` if splitbrain runs as root, which some servers refuse.
-    pub avoids_root: bool,
+    /// The IDs of the user and the group that programs see.
+    pub user: u32,
+    /// See `user`.
+    pub group: u32,
+    /// The limits of their resources.
+    pub limits: Limits,
+    /// The kind of their processors.
+    pub cpu: Cpu,
     /// The ID of the program's first process.
     pub first_process: u32,
     /// The number of processors that the program sees, from 1 to 64.
@@ -55,4 +64,38 @@ pub struct Mount {
     pub place: PathBuf,
     /// The absolute path on the host.
     pub source: PathBuf,
+}
+
+/// The limits that decide what a program does. That of the stack also decides where libraries lie.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Limits {
+    /// The number of open files.
+    pub open_files: u64,
+    /// The size of the first thread's stack, in bytes.
+    pub stack: u64,
+}
+
+impl Limits {
+    /// Those of a program unless somebody wants others.
+    pub const USUAL: Limits = Limits { open_files: 4096, stack: 8 << 20 };
+
+    /// Returns as much of them as the hard limits of this process allow. An administrator can raise those.
+    pub fn possible(self) -> Limits {
+        let possible = |resource, wanted: u64| match getrlimit(resource) {
+            Ok((soft, hard)) if hard < wanted && setrlimit(resource, soft, wanted).is_err() => hard,
+            _ => wanted,
+        };
+        Limits {
+            open_files: possible(Resource::RLIMIT_NOFILE, self.open_files),
+            stack: possible(Resource::RLIMIT_STACK, self.stack),
+        }
+    }
+}
+
+impl Options {
+    /// Returns the IDs of the user and the group of this process. With `avoids_root`, root becomes `nobody`.
+    pub fn own_ids(avoids_root: bool) -> [u32; 2] {
+        const NOBODY: u32 = 65534;
+        if avoids_root && geteuid().is_root() { [NOBODY; 2] } else { [geteuid().as_raw(), getegid().as_raw()] }
+    }
 }

@@ -211,6 +211,6 @@ impl<'a> Bench<'a> {
         }
         let images = self.nodes().into_iter().map(|node| self.image(node));
         let assertions = self.nodes().into_iter().map(|node| self.assertions(node)).collect();
-        Ok(Snapshot { images: images.collect(), assertions, time: self.now, awaits_signal: false })
+        Ok(Snapshot { images: images.collect(), assertions, time: self.now, ..Snapshot::default() })
     }
 }

@@ -5,12 +5,13 @@ use super::bench::Bench;
 use crate::config::Config;
 use crate::node::Server;
 use crate::node::shared::Shared;
+use splitbrain_core::node::host::Inputs;
 use splitbrain_core::node::monitor::Monitor;
 use splitbrain_core::node::order::StopSignal;
 use splitbrain_core::node::{Nanos, NodeId, Purpose, Stream};
 use std::collections::VecDeque;
 use std::rc::Rc;
-use std::sync::{Mutex, PoisonError};
+use std::sync::{Arc, Mutex, PoisonError};
 
 /// The latest results, by the settings of all nodes. A chart can have hundreds of settings.
 static PREPARED: Mutex<VecDeque<(String, Snapshot)>> = Mutex::new(VecDeque::new());
@@ -20,13 +21,24 @@ pub fn prepared(configs: &[Config], monitor: &Rc<Monitor>) -> Result<Snapshot, S
     // The other threads of a search wait here, and do not repeat the work.
     let (key, mut all) = (format!("{configs:?}"), PREPARED.lock().unwrap_or_else(PoisonError::into_inner));
     if let Some((_, snapshot)) = all.iter().find(|(other, _)| *other == key) {
-        return Ok(snapshot.clone());
+        return Ok(used(snapshot, monitor));
     }
 
-    let snapshot = monitor.settle(|| prepare(configs, monitor))?;
-    all.push_front((key, snapshot.clone()));
+    // A later run may ask what the set-up has read.
+    let of_run = monitor.inputs.replace(Some(Inputs::default()));
+    let snapshot = monitor.settle(|| prepare(configs, monitor));
+    let inputs = Arc::new(monitor.inputs.replace(of_run).unwrap_or_default());
+
+    all.push_front((key, Snapshot { inputs, ..snapshot? }));
     all.truncate(KEPT);
-    Ok(snapshot)
+    Ok(used(&all[0].1, monitor))
+}
+
+fn used(snapshot: &Snapshot, monitor: &Monitor) -> Snapshot {
+    if monitor.records_inputs() {
+        snapshot.inputs.paths.iter().for_each(|(path, access)| monitor.note_path(path.clone(), *access));
+    }
+    snapshot.clone()
 }
 
 fn stream(node: NodeId) -> Stream {

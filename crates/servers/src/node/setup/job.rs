@@ -24,7 +24,7 @@ pub struct Job {
 impl Job {
     /// Returns the end of a sentence about the node.
     pub fn failure(&self, how: &str) -> String {
-        format!("cannot be set up: `{}` {how}{}", self.key, self.process.log.excerpt())
+        format!("cannot be set up: `{}` {how}{}{}", self.key, self.process.log.excerpt(), self.process.stack())
     }
 }
 
@@ -63,6 +63,11 @@ impl Server {
         }
     }
 
+    /// Lets a command run like one of the set-up, but on the machine of the server.
+    pub(in crate::node) fn adopt_job(&mut self, key: &'static str, process: Process) {
+        self.job = self.machine.clone().map(|machine| Job { process, machine, key });
+    }
+
     /// Lets the command run until it waits.
     pub(in crate::node) fn run_job(&mut self, now: Nanos, cx: &mut Context<Self>) {
         let Some(mut job) = self.job.take() else { return };
@@ -73,7 +78,7 @@ impl Server {
             match event {
                 Event::Called(call) => cx.log(|| format!("{}: {call}", job.key)),
                 Event::Line(Channel::Report, line) => self.read_report(&line, cx),
-                Event::DiskError(_) => {}
+                Event::DiskError(_) | Event::Crashed(_) => {}
                 Event::GuestLine(..) | Event::GuestEnded(..) => unreachable!("the command is alone"),
                 Event::Line(_, line) => {
                     cx.log_as(LogKind::Output, || format!("{}: {}", job.key, plain(&line)));
