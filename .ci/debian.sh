@@ -42,6 +42,12 @@ needs_file_systems() {
     from_debian has_file_systems e2fsprogs xfsprogs mount
 }
 
+has_gdb() { gdb --version; }
+needs_gdb() { from_debian has_gdb gdb; }
+
+has_tshark() { tshark --version; }
+needs_tshark() { from_debian has_tshark tshark; }
+
 has_valgrind() { valgrind --version; }
 needs_valgrind() { from_debian has_valgrind valgrind; }
 

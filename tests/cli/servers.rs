@@ -241,7 +241,7 @@ fn a_failure_is_found_shrunk_recorded_and_shown() {
 
     assert!(!project.expect("replay found", 1, "the run is the same").contains("differs"));
     std::fs::write(project.0.join("store.py"), format!("{}\n", include_str!("servers/store.py"))).unwrap();
-    project.expect("replay found", 1, "`store.py` differs from the recorded file");
+    project.expect("replay found", 1, "`./store.py` differs from the recorded file");
 }
 
 /// A crash loses an unsynced write only in some seeds.

@@ -8,8 +8,8 @@ use crate::doing::take_command;
 use crate::output::{Failure, output_failed, print_bytes, print_data, print_error, say};
 use crate::write::{NewFile, write_files};
 use crate::{
-    bugs, cause, check, explain, explore, hunt, lint, list, maelstrom, man, merge, new, packed, play, provenance,
-    replay, run, shrink, signals, sweep, trace, validate, view,
+    bugs, cause, check, explain, explore, hunt, lint, list, maelstrom, man, merge, new, play, provenance, replay, run,
+    shrink, signals, sweep, trace, travel, validate, view,
 };
 #[cfg(feature = "charts")]
 use crate::{chart, claims, profile};
@@ -47,16 +47,15 @@ pub fn main_with_bundle(entries: &[Entry], bundle: &Bundle, args: Vec<OsString>)
         );
     }
     // No other thread may exist yet.
-    let packed = match packed::enter(&cli.command) {
-        Ok(packed) => packed,
+    let moved = match travel::begin(&cli.command) {
+        Ok(moved) => moved,
         Err(failure) => return ExitCode::from(failed(&failure)),
     };
     signals::install();
     bundle.version.into_iter().for_each(provenance::set_version);
     provenance::set_command(&args.iter().skip(1).map(|word| word.to_string_lossy().into_owned()).collect::<Vec<_>>());
     let progress = (!cli.quiet).then_some(crate::progress::show_slow_start as _);
-    let catalog =
-        Catalog { entries, built_in: bundle.files, stored: packed.as_slice(), needs_programs: true, progress };
+    let catalog = Catalog { entries, built_in: bundle.files, stored: moved.as_slice(), needs_programs: true, progress };
     match catch_unwind(AssertUnwindSafe(|| dispatch(&catalog, bundle, &cli, &args))) {
         Ok(Ok(code)) => ExitCode::from(code),
         Ok(Err(failure)) => ExitCode::from(failed(&failure)),

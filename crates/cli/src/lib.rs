@@ -59,7 +59,6 @@ mod open;
 mod output;
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 mod pack;
-mod packed;
 mod play;
 #[cfg(feature = "charts")]
 mod profile;
@@ -74,6 +73,7 @@ mod signals;
 mod smallest;
 mod sweep;
 mod trace;
+mod travel;
 mod validate;
 mod vary;
 mod view;

@@ -3,7 +3,7 @@
 use crate::args::{Changes, ScenarioArgs};
 use crate::catalog::Catalog;
 use crate::output::{Failure, instead, say, warn_once};
-use crate::{host, packed, read, set_aside};
+use crate::{host, read, set_aside, travel};
 use splitbrain_engine::observe::summary::Ending;
 use splitbrain_engine::run::interrupt;
 use splitbrain_registry::{Entry, find};
@@ -42,7 +42,7 @@ impl Opened<'_> {
 }
 
 /// Reads a scenario and prepares it for its protocol. If it has real servers, checks that they start, except in
-/// a merge and among the files of a packed failure.
+/// a merge and for a failure from elsewhere.
 pub(crate) fn open<'e>(catalog: &Catalog<'e>, args: &ScenarioArgs) -> Result<Opened<'e>, Failure> {
     let opened = open_without_start(catalog, args)?;
     if catalog.stored.is_empty() {
@@ -53,8 +53,8 @@ pub(crate) fn open<'e>(catalog: &Catalog<'e>, args: &ScenarioArgs) -> Result<Ope
 
 /// Does the same, but starts no server.
 pub(crate) fn open_without_start<'e>(catalog: &Catalog<'e>, args: &ScenarioArgs) -> Result<Opened<'e>, Failure> {
-    if catalog.stored.is_empty() && packed::is_archive(&args.scenario) {
-        return Err(Failure::Bad(format!("{}: {}", args.scenario.display(), packed::OTHER_COMMANDS)));
+    if catalog.stored.is_empty() && travel::is_archive(&args.scenario) {
+        return Err(Failure::Bad(format!("{}: {}", args.scenario.display(), travel::OTHER_COMMANDS)));
     }
 
     let open = || {

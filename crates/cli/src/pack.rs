@@ -5,7 +5,7 @@ use crate::catalog::Catalog;
 use crate::host::{self, Differences};
 use crate::open::{failing_seed, open};
 use crate::output::{Failure, print, say};
-use crate::write::{NewFile, write_files};
+use crate::write::{NewFile, outside, write_files};
 use crate::{failures, read};
 use serde_json::{Value, json};
 use splitbrain_core::node::host::{Access, Inputs};
@@ -15,6 +15,7 @@ use splitbrain_report::failure::FailureFile;
 use splitbrain_report::run::{program, quoted_path};
 use splitbrain_report::table::{count, number};
 use splitbrain_scenario::VerdictKind;
+use std::fs::File;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
@@ -56,7 +57,8 @@ pub(crate) fn run(catalog: &Catalog, args: &PackArgs) -> Result<u8, Failure> {
 
     write_files(&[NewFile::bytes(path.clone(), &archive)])?;
     print(&joined(listing(&entries, &path, archive.len())))?;
-    if path.is_file() && !repeats(&path, &file.digest) {
+    let written = Some(outside(&path)).filter(|path| path.is_file()).and_then(|path| File::open(path).ok());
+    if written.is_some_and(|archive| !repeats(archive, &file.digest)) {
         say(&format!("error: the run in {} is not the recorded one: `replay` says what differs", path.display()));
         return Ok(VerdictKind::Nondeterministic.exit_code());
     }
@@ -64,12 +66,12 @@ pub(crate) fn run(catalog: &Catalog, args: &PackArgs) -> Result<u8, Failure> {
 }
 
 /// Lets another process run the archive, so that nobody sends one that lacks a file.
-fn repeats(path: &Path, digest: &str) -> bool {
-    let mut run = Command::new(std::env::current_exe().unwrap_or_default());
-    let ran = run.args(["replay", "--quiet", "--json", "--"]).arg(path).stderr(Stdio::inherit()).output();
-    ran.ok()
-        .and_then(|ran| serde_json::from_slice::<Value>(&ran.stdout).ok())
-        .is_some_and(|all| all[0]["digest"] == digest)
+fn repeats(archive: File, digest: &str) -> bool {
+    let mut replay = Command::new(std::env::current_exe().unwrap_or_default());
+    let ran =
+        replay.args(["replay", "--quiet", "--json", "/dev/stdin"]).stdin(archive).stderr(Stdio::inherit()).output();
+    let results: Option<Value> = ran.ok().and_then(|ran| serde_json::from_slice(&ran.stdout).ok());
+    results.is_some_and(|all| all[0]["digest"] == digest)
 }
 
 fn changes(recorded: Option<&FailureFile>, inputs: &Inputs) -> String {

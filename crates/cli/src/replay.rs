@@ -7,7 +7,7 @@ use crate::files::{in_folder, json_files};
 use crate::host::{self, Differences};
 use crate::open::{Opened, failing_seed, load, playable};
 use crate::output::{Failure, print, print_bytes, print_json, say, warn_once};
-use crate::{executables, packed, read};
+use crate::{executables, read, travel};
 use serde_json::{Value, json};
 use splitbrain_core::spec::escape::joined;
 use splitbrain_registry::find;
@@ -98,8 +98,8 @@ pub(crate) fn run(catalog: &Catalog, args: &ReplayArgs) -> Result<u8, Failure> {
     let (mut worst, mut results) = (Answer::Fixed, Vec::new());
     for path in paths {
         let replayed = match catalog.stored(&path) {
-            Some(packed) => replay_packed(catalog, &path, &packed.text, args)?,
-            None if packed::is_archive(&path) => {
+            Some(moved) => replay(catalog, &path, &moved.text, args.update, args.search)?,
+            None if travel::needs_own_process(&path) => {
                 let (answer, result) = in_own_process(&path, args)?;
                 worst = worst.max(answer);
                 results.extend(result);
@@ -125,22 +125,16 @@ pub(crate) fn run(catalog: &Catalog, args: &ReplayArgs) -> Result<u8, Failure> {
     Ok(verdict.exit_code())
 }
 
-/// Other seeds could need files that the archive lacks, and its programs cannot have been fixed.
-fn replay_packed(catalog: &Catalog, path: &Path, text: &str, args: &ReplayArgs) -> Result<Replayed, Failure> {
-    if args.update || args.search.is_some() {
-        warn_once(format!("{} is a packed failure, so --update and --search do not apply", path.display()));
-    }
-    replay(catalog, path, text, false, Some(0))
-}
-
-/// Repeats one of several packed failures. Returns the answer, and with `--json` the result.
+/// Repeats a failure for which a process must move. Returns the answer, and with `--json` the result.
 fn in_own_process(path: &Path, args: &ReplayArgs) -> Result<(Answer, Vec<Value>), Failure> {
     let mut child = Command::new(std::env::current_exe().unwrap_or_default());
-    child.arg("replay").args(args.json.then_some("--json")).arg("--").arg(path).stderr(Stdio::inherit());
+    child.arg("replay").args(args.json.then_some("--json")).args(args.update.then_some("--update"));
+    child.args(args.search.map(|seeds| format!("--search={seeds}"))).arg("--").arg(path).stderr(Stdio::inherit());
     let ended =
         child.output().map_err(|error| Failure::Internal(format!("splitbrain cannot start itself: {error}")))?;
 
     let answer = match ended.status.code() {
+        Some(0) => Answer::Fixed,
         Some(1) => Answer::StillFails,
         Some(4) => Answer::CannotTell,
         _ => return Err(Failure::Bad(format!("{} cannot be repeated", path.display()))),
@@ -183,6 +177,13 @@ fn replay(catalog: &Catalog, path: &Path, text: &str, update: bool, seeds: Optio
         let why = Problem::in_json(&error);
         Failure::Bad(format!("{name}: this is not a failure file or a scenario: {why}"))
     })?;
+
+    // Other seeds could need files that an archive lacks, and its programs cannot have been fixed.
+    let is_packed = file.host.as_ref().is_some_and(|record| record.is_packed);
+    if is_packed && (update || seeds.is_some()) {
+        warn_once(format!("{name} is a packed failure, so --update and --search do not apply"));
+    }
+    let (update, seeds) = if is_packed { (false, Some(0)) } else { (update, seeds) };
     let replayed = replay_failure(&open(catalog, Scenario::parse(text, &name, &[])?)?, &file, seeds);
 
     let fixed = match replayed.answer {

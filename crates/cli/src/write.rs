@@ -31,7 +31,7 @@ pub(crate) fn remove_unfinished() {
     }
 }
 
-/// The ways to the user's current directory and root, if this process has moved into a packed failure.
+/// The ways to the user's current directory and root, if this process [has moved](crate::travel).
 static OUTSIDE: OnceLock<[PathBuf; 2]> = OnceLock::new();
 
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]

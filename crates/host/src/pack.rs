@@ -5,11 +5,11 @@
 
 mod archive;
 mod collect;
-mod root;
+mod unpack;
 
 pub use archive::write;
 pub use collect::collect;
-pub use root::{Entered, enter};
+pub use unpack::enter;
 
 use serde::{Deserialize, Serialize};
 use std::path::{Path, PathBuf};

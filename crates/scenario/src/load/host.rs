@@ -61,16 +61,27 @@ fn finds_the_same(record: &HostRecord, present: &Variables) -> bool {
     let (recorded, mut new) = (places(&record.variables), places(present));
     new.retain(|place| !recorded.contains(place));
 
-    let is_replaced = |file: &Path| {
-        let names: Vec<_> = file.iter().skip(1).collect();
-        let ends = (1..=DEPTH_MAX.min(names.len())).map(|count| PathBuf::from_iter(&names[names.len() - count..]));
-        let mut others = ends.flat_map(|end| new.iter().map(move |place| place.join(&end)));
-        // A link can lead to the same program, which still finds its modules next to the link.
-        let folder = |path: &Path| path.parent()?.canonicalize().ok();
-        others.any(|other| other.is_file() && folder(&other) != folder(file))
-    };
+    // A link can lead to the same program, which still finds its modules next to the link.
+    let folder = |path: &Path| path.parent()?.canonicalize().ok();
     let mut software = record.files.keys().map(Path::new).filter(|file| file.is_absolute());
-    software.all(|file| file.exists() && !is_replaced(file)) && !new.iter().any(|place| place.is_file())
+    let keeps_software =
+        software.all(|file| file.exists() && namesakes(file, &new).all(|other| folder(&other) == folder(file)));
+
+    // The current directory can have two paths, so only the bytes tell whether one of its files is replaced.
+    let bytes = |path: &Path| std::fs::read(path).ok();
+    let own = record.files.keys().filter_map(|name| Some(Path::new(&record.folder).join(name.strip_prefix("./")?)));
+    let keeps_own = own
+        .filter(|file| recorded.iter().any(|place| file.starts_with(place)))
+        .all(|file| file.exists() && namesakes(&file, &new).all(|other| bytes(&other) == bytes(&file)));
+
+    keeps_software && keeps_own && !new.iter().any(|place| place.is_file())
+}
+
+/// Returns the files that a search for this one could find in other places.
+fn namesakes<'a>(file: &'a Path, places: &'a [PathBuf]) -> impl Iterator<Item = PathBuf> {
+    let names: Vec<_> = file.iter().skip(1).collect();
+    let ends = (1..=DEPTH_MAX.min(names.len())).map(move |count| PathBuf::from_iter(&names[names.len() - count..]));
+    ends.flat_map(move |end| places.iter().map(move |place| place.join(&end))).filter(|other| other.is_file())
 }
 
 /// Programs saw the host's processor in earlier releases, and their runs depend on it.
