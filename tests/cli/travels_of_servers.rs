@@ -128,7 +128,8 @@ fn the_current_directory_appears_under_the_recorded_path() {
 fn programs_see_the_fixed_processor_if_the_host_can_show_it() {
     let project = Project::of("travel processor", json!({}), json!({}));
     let source = r#"#include <cpuid.h>
-        int main(void) { unsigned a, b, c, d; __cpuid(1, a, b, c, d); return a == 0x306c3 && !(c & bit_AES) ? 7 : 8; }"#;
+        unsigned a, b, c, d;
+        int main(void) { __cpuid(1, a, b, c, d); return a == 0x306c3 && !(c & bit_AES) ? 7 : 8; }"#;
     std::fs::write(project.0.join("cpu.c"), source).unwrap();
     shell(&project, "cc -o cpu cpu.c");
 
@@ -186,7 +187,9 @@ fn a_packed_failure_can_be_inspected_after_its_program_has_gone() {
     let elsewhere = Project(folder("travel elsewhere"));
     std::fs::copy(project.0.join("p.tar.gz"), elsewhere.0.join("p.tar.gz")).unwrap();
     let report = elsewhere.expect("inspect p.tar.gz", 0, "fail at ");
-    assert!(debug(&elsewhere, &report, "-ex 'p requests'").contains("$1 = 3"));
+    // The second thread waits in the C library, which gdb must find to reach its caller.
+    let shown = debug(&elsewhere, &report, "-ex 'p requests' -ex 'thread 2' -ex 'bt full' -ex 'info sharedlibrary'");
+    assert!(["$1 = 3", "marker = 4711"].iter().all(|part| shown.contains(part)) && !shown.contains(" No "), "{shown}");
 
     elsewhere.expect("view p.tar.gz -o page.html", 0, "violation ");
     assert!(elsewhere.0.join("page.html").is_file());
@@ -225,7 +228,8 @@ fn archive(members: &[(&str, u8, &[u8])]) -> Vec<u8> {
 fn a_bad_archive_is_refused_and_writes_nothing() {
     let here = folder("travel bad archives");
     let outside = here.join("outside");
-    let file = |path: &Path, size: u64| json!({ "path": path, "kind": { "file": { "size": size, "modified": [0, 0] } }, "mode": 420 });
+    let kind = |size: u64| json!({ "file": { "size": size, "modified": [0, 0] } });
+    let file = |path: &Path, size: u64| json!({ "path": path, "kind": kind(size), "mode": 420 });
     let link = json!({ "path": "/link", "kind": { "link": { "target": here } }, "mode": 511 });
     let of = |list: Value, rest: &[(&str, u8, &[u8])]| {
         let list = list.to_string();

@@ -5,11 +5,12 @@ mod report;
 use crate::args::{InspectArgs, Stop};
 use crate::catalog::Catalog;
 use crate::open::{Opened, failing_seed, no_seed_for_a_schedule, open_without_start};
-use crate::output::{Failure, plain, print, print_bytes, say};
+use crate::output::{Failure, plain, print, print_bytes, say, say_bytes};
 use crate::signals::{EXIT_CODE, listen};
 use crate::write::{NewFile, outside, write_files};
 use crate::{host, read};
 use splitbrain_core::node::NodeId;
+use splitbrain_core::node::host::Inputs;
 use splitbrain_core::node::inspection::{Errand, Findings, Inspection, Moment};
 use splitbrain_core::spec::escape::joined;
 use splitbrain_engine::observe::summary::{Ending, Summary};
@@ -17,7 +18,8 @@ use splitbrain_engine::run::interrupt;
 use splitbrain_report::failure::FailureFile;
 use splitbrain_report::table::{count, number};
 use splitbrain_scenario::{RunOptions, Runnable};
-use std::io::Write;
+use std::collections::BTreeSet;
+use std::path::Component::ParentDir;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
@@ -48,13 +50,18 @@ pub(crate) fn run(catalog: &Catalog, args: &InspectArgs, quiet: bool) -> Result<
         is_held: Default::default(),
         findings: Default::default(),
     });
-    let stopped = ready.run_with(seed, RunOptions { inspection: Some(inspection.clone()), ..RunOptions::default() });
+    let options =
+        RunOptions { inspection: Some(inspection.clone()), inputs: inspection.copies_code, ..RunOptions::default() };
+    let stopped = ready.run_with(seed, options);
     if interrupt::is_set() {
         return Ok(EXIT_CODE);
     }
 
     let findings = inspection.findings.take();
     check_findings(&findings, moment, &stopped.summary)?;
+    for (node, root) in BTreeSet::from_iter(findings.cores.iter().filter_map(|it| Some((it.node, it.root.as_ref()?)))) {
+        name_copies(&inspection.folder_of(node).join(root), &stopped.observations.inputs);
+    }
     let warnings = read::failure(catalog, &args.run.scenario.scenario).map(|file| warnings(&file, whole.as_ref()));
     warnings.iter().flatten().for_each(|warning| say(&format!("warning: {warning}")));
 
@@ -67,6 +74,22 @@ pub(crate) fn run(catalog: &Catalog, args: &InspectArgs, quiet: bool) -> Result<
         say(&report::of_errand(inspection.nodes[0], &findings));
     }
     exit.clone().map_err(|why| Failure::Bad(format!("`{}` {why}", args.command[0])))
+}
+
+/// Gives each copy of a library the paths by which programs have opened it, because a debugger looks for those.
+fn name_copies(root: &Path, inputs: &Inputs) {
+    let below = |path: &Path| root.join(path.strip_prefix("/").unwrap_or(path));
+    let stays_below = |path: &&PathBuf| {
+        let deeper = |depth: usize, part| if part == ParentDir { depth.checked_sub(1) } else { Some(depth + 1) };
+        path.components().skip(1).try_fold(0, deeper).is_some()
+    };
+
+    for path in inputs.paths.keys().filter(stays_below) {
+        let Some(copy) = path.canonicalize().ok().map(|real| below(&real)).filter(|it| it.is_file()) else { continue };
+        // A name that exists already is as good.
+        let name = below(path);
+        let _ = std::fs::create_dir_all(name.parent().unwrap_or(root)).and_then(|()| std::fs::hard_link(copy, &name));
+    }
 }
 
 fn check(opened: &Opened, args: &InspectArgs) -> Result<(), Failure> {
@@ -118,7 +141,7 @@ fn errand(args: &InspectArgs) -> Errand {
         words: args.command.clone(),
         timeout: args.timeout,
         print: |bytes| _ = print_bytes(bytes),
-        print_error: |bytes| _ = std::io::stderr().write_all(bytes),
+        print_error: say_bytes,
     }
 }
 
