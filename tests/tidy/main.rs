@@ -190,6 +190,9 @@ fn no_value_of_a_run_travels_in_a_thread_local() {
 #[test]
 fn output_has_one_way_out() {
     const DRIVER: &str = "crates/servers/src/drivers/command.rs";
+    // These write only to the memory of a private namespace.
+    const NAMESPACE: &str = "crates/host/src/namespace.rs";
+    const UNPACK: &str = "crates/host/src/pack/unpack.rs";
     const WAYS: &[(&str, &[&str])] = &[
         ("println!(", &[]),
         (" print!(", &[]),
@@ -212,13 +215,16 @@ fn output_has_one_way_out() {
             ],
         ),
         // The name of a test's page depends on its content, so it replaces nothing else.
-        ("fs::write", &["crates/simple/src/page.rs"]),
-        // These files belong to a simulated machine.
-        ("File::create", &["crates/supervisor/src/journal/restore.rs"]),
+        ("fs::write", &["crates/simple/src/page.rs", NAMESPACE]),
+        // These files belong to a simulated machine, or to the emptied folder of an inspection.
+        (
+            "File::create",
+            &["crates/supervisor/src/journal/restore.rs", "crates/supervisor/src/core_file.rs", NAMESPACE, UNPACK],
+        ),
         // Results that resume are appended to their files.
         (
             "OpenOptions",
-            &["crates/cli/src/write.rs", "crates/experiment/src/resume.rs", "crates/results/src/writer.rs"],
+            &["crates/cli/src/write.rs", "crates/experiment/src/resume.rs", "crates/results/src/writer.rs", UNPACK],
         ),
         // Reports must join their lines with `escape::joined`. The listed files join complete texts, or data that is
         // not printed.

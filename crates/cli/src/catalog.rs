@@ -27,7 +27,8 @@ pub(crate) struct Catalog<'e> {
     pub entries: &'e [Entry],
     /// The path and the text of each built-in file.
     pub built_in: &'e [(&'e str, &'e str)],
-    /// For `merge`: the files that the shards have read. After [a move](crate::travel): its failure file. They replace all others.
+    /// For `merge`: the files that the shards have read. After [a move](crate::travel): its failure file.
+    /// They replace all others.
     pub stored: &'e [Input],
     /// Whether a scenario opens only if this host has its programs.
     pub needs_programs: bool,

@@ -55,6 +55,10 @@ pub(crate) fn reader_has_gone() -> bool {
     READER_GONE.load(Ordering::Relaxed)
 }
 
+pub(crate) fn prints_to_terminal() -> bool {
+    io::IsTerminal::is_terminal(&io::stdout())
+}
+
 /// Prints a text for people.
 pub(crate) fn print(text: &str) -> Result<(), Failure> {
     print_bytes(escape::lines(text).as_bytes())
@@ -118,6 +122,11 @@ pub(crate) fn output_failed(error: io::Error) -> Result<(), Failure> {
 /// Prints a line to standard error. Ignores errors, because there is no other way to report them.
 pub(crate) fn say(line: &str) {
     let _ = writeln!(io::stderr(), "{}", escape::line(line));
+}
+
+/// Passes on what a program has written to its standard error.
+pub(crate) fn say_bytes(bytes: &[u8]) {
+    let _ = io::stderr().write_all(bytes);
 }
 
 /// Prints a warning to standard error, unless it has been printed before. A command may open a scenario many times.

@@ -6,7 +6,7 @@ use crate::compare::diff;
 use crate::doing::doing;
 use crate::export::as_schedule;
 use crate::open::{Opened, failing_seed, no_seed_for_a_schedule, open};
-use crate::output::{Failure, print_bytes};
+use crate::output::{Failure, print_bytes, prints_to_terminal};
 use crate::progress::Progress;
 use crate::signals::{EXIT_CODE, Listening, listen};
 use crate::write::{NewFile, write_files};
@@ -23,7 +23,6 @@ use splitbrain_report::shrunk::aliases;
 use splitbrain_report::why::{BUDGET, Explanation};
 use splitbrain_report::{run::command, table::count, table::number, trace};
 use splitbrain_scenario::{Finished, RunOptions, Runnable, Scenario};
-use std::io::IsTerminal;
 
 pub(crate) fn run(catalog: &Catalog, args: &TraceArgs, quiet: bool) -> Result<u8, Failure> {
     let opened = open(catalog, &args.run.scenario)?;
@@ -80,7 +79,7 @@ fn capture(ready: &dyn Runnable, seed: u64, args: &TraceArgs, listening: Listeni
     if !ready.harness().runs_servers {
         return Err(Failure::Bad("--format pcap: only the protocol `servers` has packets".to_owned()));
     }
-    if args.out.is_none() && std::io::stdout().is_terminal() {
+    if args.out.is_none() && prints_to_terminal() {
         return Err(Failure::Bad("--format pcap is no text: use --out FILE, or a pipe".to_owned()));
     }
     let finished = ready.run_with(seed, RunOptions { packets: true, ..RunOptions::default() });

@@ -79,11 +79,8 @@ pub fn text_with(
     section(&mut lines, "counted", counted.collect());
     if let Some((model, Some(evidence))) = &summary.stronger {
         let steps = evidence.split("; ").map(|step| format!("  {step}"));
-        section(
-            &mut lines,
-            "stronger",
-            [format!("{model} is violated, as expected:")].into_iter().chain(steps).collect(),
-        );
+        let headline = format!("{model} is violated, as expected:");
+        section(&mut lines, "stronger", [headline].into_iter().chain(steps).collect());
     }
     if !summary.not_guaranteed.is_empty() {
         let left_out = summary.not_guaranteed.join(", ");

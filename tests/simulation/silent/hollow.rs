@@ -55,12 +55,17 @@ fn a_run_that_serves_nobody_before_the_faults_end_is_vacuous() {
 /// Without writes no read can be wrong, and without proposals there cannot be two decisions.
 #[test]
 fn a_workload_that_only_reads_is_vacuous() {
-    for (protocol, read) in [("raft", "get"), ("multi-paxos", "get"), ("hash-table", "get"), ("paxos", "learn")] {
-        let more =
-            format!(r#""run": {{ "for": "2s" }}, "workload": {{ "operations": 200, "mix": {{ "{read}": 1 }} }}"#);
+    let only =
+        |read| format!(r#""run": {{ "for": "2s" }}, "workload": {{ "operations": 200, "mix": {{ "{read}": 1 }} }}"#);
+    let learns = r#""run": { "for": "2s" }, "workload": { "clients": 1, "script": ["1s c1 n1 learn d1"] }"#;
+    let gets = ["raft", "multi-paxos", "hash-table"].map(|protocol| (protocol, only("get")));
+    for (protocol, more) in gets.into_iter().chain([("paxos", learns.to_owned())]) {
         let (kind, why) = verdict(protocol, 3, &more);
         assert!(kind == VerdictKind::Vacuous && why.contains(SERVED_NOBODY), "{protocol}: {kind}: {why}");
     }
+
+    // Without a script, these clients propose until there is something to learn.
+    assert_eq!(verdict("paxos", 3, &only("learn")), (VerdictKind::Pass, String::new()));
 }
 
 /// A single run reports faults without effect too, like a sweep.

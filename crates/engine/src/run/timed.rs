@@ -126,10 +126,8 @@ impl<'s> TimedRun<'s> {
 
         let (salt, counts_losses) = (blueprint.surroundings.salt, blueprint.counts_losses);
         let mut nodes = build(Layout { nodes: setup.nodes, immediate, twins: setup.twins, salt, counts_losses });
-        if on_disks {
-            for id in NodeId::all(setup.nodes) {
-                nodes.disk(id).keep_persisted_log();
-            }
+        for id in NodeId::all(setup.nodes).filter(|_| on_disks) {
+            nodes.disk(id).keep_persisted_log();
         }
         operations.start_workload(setup.workload.keys, nodes.configuration().as_ref());
 
