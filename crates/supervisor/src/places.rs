@@ -3,6 +3,7 @@
 use crate::memory::Memory;
 use crate::stack::{Code, Frame};
 use crate::thread::Thread;
+use cpp_demangle::DemangleOptions;
 use splitbrain_core::node::Digest;
 use splitbrain_core::node::failpoints::{CALLED_BY, Selector, has_callers};
 use splitbrain_core::node::places::{CallKind, Place, PlaceId, form_of_line, form_of_path, matches_pattern};
@@ -66,19 +67,16 @@ impl Places {
             let callers: Vec<Caller> =
                 stack.iter().filter_map(|address| self.code.frame(*address)).map(Caller::of).collect();
             let id = PlaceId(Digest::fingerprint(&(call, &subject, &callers, previous)) as u32);
+
+            // Stored failpoints can have the ID of a place in C++, or its symbols, so both must stay valid.
+            let (callers, functions): (Vec<Caller>, Vec<String>) = callers.into_iter().map(Caller::readable).unzip();
             let telling = telling(&callers);
             let context = context(&telling, previous, &self.code.program);
 
             // An address changes with every build.
             let named: Vec<&str> = telling.into_iter().filter(|name| !name.contains(ADDRESS)).collect();
-            Arc::new(Place {
-                id,
-                call,
-                subject,
-                function: (!named.is_empty()).then(|| named.join(CALLED_BY)),
-                functions: callers.into_iter().map(|caller| caller.name).collect(),
-                context,
-            })
+            let function = (!named.is_empty()).then(|| named.join(CALLED_BY));
+            Arc::new(Place { id, call, subject, function, functions, context })
         };
         self.known.entry(key).or_insert_with(describe).clone()
     }
@@ -101,6 +99,17 @@ impl Caller {
     fn short_name(&self) -> &str {
         let start = self.name.rmatch_indices("::").nth(1).filter(|_| !self.name.starts_with('<'));
         &self.name[start.map_or(0, |(start, _)| start + 2)..]
+    }
+
+    /// Replaces a symbol of C++ by its name. Also returns the text in which a failpoint looks for a function.
+    fn readable(self) -> (Caller, String) {
+        let Some(name) = name_in_cpp(&self.name) else {
+            let name = self.name.clone();
+            return (self, name);
+        };
+        let both = format!("{name} {}", self.name);
+        let is_of_library = ["std::", "__gnu_cxx::"].iter().any(|root| name.starts_with(root));
+        (Caller { name, is_of_library, ..self }, both)
     }
 
     fn of(Frame { binary, address }: Frame) -> Caller {
@@ -126,6 +135,24 @@ impl Caller {
         let is_own = name.starts_with("main.") || name.split_once('/').is_some_and(|(root, _)| root.contains('.'));
         Caller { name: name.rsplit('/').next().unwrap_or_default().to_owned(), offset, is_of_library: !is_own }
     }
+}
+
+/// Leaves out the types, which can be many times as long as the name.
+fn name_in_cpp(symbol: &str) -> Option<String> {
+    let options = DemangleOptions::new().no_params().no_return_type();
+    let symbol = Some(symbol).filter(|symbol| symbol.starts_with("_Z"))?;
+    let whole = cpp_demangle::Symbol::new(symbol).ok()?.demangle_with_options(&options).ok()?;
+
+    let (mut name, mut depth) = (String::new(), 0);
+    for letter in whole.chars() {
+        match letter {
+            '<' if !name.ends_with("operator") && !name.ends_with("operator<") => depth += 1,
+            '>' if depth > 0 => depth -= 1,
+            _ if depth == 0 => name.push(letter),
+            _ => {}
+        }
+    }
+    Some(name)
 }
 
 /// Returns the innermost caller, and the outermost one of each module, which says why the call is made.
