@@ -24,6 +24,8 @@ struct Past {
 const TOLD_MAX: usize = 30;
 /// The maximum number of steps in a story.
 const STORY_MAX: usize = 50;
+/// The maximum number of faults in a story that have struck within a step.
+const STRIKES_MAX: usize = 3;
 /// How many of the first and of the last steps stand for a name that appears almost everywhere.
 const SAMPLES: (usize, usize) = (3, 7);
 
@@ -76,10 +78,22 @@ pub fn story(recording: &Recording) -> Vec<usize> {
         }
         break;
     }
+    told.extend(strikes(&lines[..end]).into_iter().rev().take(STRIKES_MAX).flatten());
     let first = told.first().copied().unwrap_or(end);
     let room = STORY_MAX - told.len();
     told.extend(turns.into_iter().rev().take_while(|turn| *turn > first).take(room));
     told.into_iter().collect()
+}
+
+/// Returns the lines that begin the steps in which a fault has struck their own node, each with the line of that fault.
+fn strikes(lines: &[Line]) -> Vec<[usize; 2]> {
+    let begins = Vec::from_iter((0..lines.len()).filter(|number| trace::begins_step(&lines[*number].what)));
+    let is_strike = |[step, fault]: &[usize; 2]| {
+        let (step, fault) = (&lines[*step], &lines[*fault]);
+        let is_at_once = (step.node, step.step, step.time) == (fault.node, fault.step, fault.time);
+        matches!(fault.what, TraceEvent::Fault { .. }) && fault.node.is_some() && is_at_once
+    };
+    begins.windows(2).map(|pair| [pair[0], pair[1]]).filter(is_strike).collect()
 }
 
 /// Returns the first and the last of many steps, at the nodes that the evidence names if it names any of theirs.
