@@ -167,6 +167,26 @@ fn a_strike_stops_at_its_call() {
 }
 
 #[test]
+#[ignore = "needs a C++ compiler, Python and namespaces"]
+fn a_crash_after_a_strike_in_cpp_leads_back_to_it() {
+    let failpoint = json!({ "does": "kill", "function": "store::Log::add", "side": "after", "skip": 2, "for": "1s" });
+    let project = appending("cpp", json!({ "faults": [{ "failpoint": failpoint }] }));
+    std::fs::write(project.0.join("log.cpp"), include_str!("servers/inside/log.cpp")).unwrap();
+    shell(&project, "c++ -g -Wall -Wextra -Werror -pthread -o server log.cpp");
+
+    // The library's own functions, which start the thread, tell nothing about the place.
+    let why = project.expect("trace s.json --why", 1, "kill after write log in Log::add < serve (server)");
+    assert!(why.contains("writes 1 byte at offset 2 of log"), "{why}");
+    project.expect("run s.json --set faults[0].failpoint.function=_ZN5store3LogIcE3add", 1, "SIGABRT");
+
+    // The restart and the crash are one event of several steps.
+    let report = project.expect("inspect s.json -o out", 0, "no server runs");
+    let step: u64 = report.split("SIGABRT after step ").nth(1).unwrap().split(',').next().unwrap().parse().unwrap();
+    assert!(!project.expect(&format!("inspect s.json --at {step} -o out"), 0, "").contains("SIGABRT"));
+    project.expect(&format!("inspect s.json --at {} -o out", step + 1), 0, &format!("stop only after {step} or"));
+}
+
+#[test]
 #[ignore = "needs a C compiler, Python and namespaces"]
 fn a_command_runs_at_any_moment() {
     let faults = ["kill n1 at 1s for 500ms", "pause n1 at 2s for 500ms", "isolate n1 at 2600ms for 300ms"];

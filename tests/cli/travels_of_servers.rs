@@ -124,6 +124,26 @@ fn the_current_directory_appears_under_the_recorded_path() {
 }
 
 #[test]
+#[ignore = "needs a C compiler, Python and namespaces"]
+fn another_reason_for_the_same_check_is_not_taken_for_the_recorded_one() {
+    let project = crashing("reasons", "-DFATAL=3 -DHOW=0", json!({}));
+    project.expect("sweep s.json --seeds 0..1 --failures f", 1, "signal 11");
+    assert!(!project.expect("replay f", 1, "the run is the same").contains("; now "));
+
+    shell(&project, "cc -pthread -o server crash.c -DFATAL=3 -DHOW=1");
+    project.expect("replay f", 1, "; now n1 dies of signal 6");
+
+    // A server that cannot start says nothing about the bug, in whichever folder.
+    shell(&project, "cc -pthread -o server crash.c -DFATAL=0 -DHOW=0");
+    let other = Project(folder("travel other reasons"));
+    shell(&project, &format!("cp -a . '{}'", other.0.display()));
+    for (project, command) in [(&project, "replay f"), (&other, "replay f"), (&other, "pack found.json")] {
+        shell(project, "cp f/*.json found.json");
+        project.expect(command, 2, "n1 does not start");
+    }
+}
+
+#[test]
 #[ignore = "needs a C compiler and namespaces"]
 fn programs_see_the_fixed_processor_if_the_host_can_show_it() {
     let project = Project::of("travel processor", json!({}), json!({}));
@@ -194,6 +214,9 @@ fn a_packed_failure_can_be_inspected_after_its_program_has_gone() {
     elsewhere.expect("view p.tar.gz -o page.html", 0, "violation ");
     assert!(elsewhere.0.join("page.html").is_file());
     assert_eq!(elsewhere.expect("replay p.tar.gz p.tar.gz", 1, "").matches("the run is the same").count(), 2);
+    elsewhere.expect("inspect p.tar.gz -- cat k1", 2, "the archive lacks `cat`");
+    shell(&elsewhere, "mkdir archives; cp p.tar.gz archives");
+    elsewhere.expect("replay archives", 1, "archives/p.tar.gz: still fails");
     elsewhere.expect("shrink p.tar.gz", 2, "this is a packed failure");
 
     shell(

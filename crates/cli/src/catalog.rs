@@ -30,6 +30,8 @@ pub(crate) struct Catalog<'e> {
     /// For `merge`: the files that the shards have read. After [a move](crate::travel): its failure file.
     /// They replace all others.
     pub stored: &'e [Input],
+    /// Whether opening a scenario checks that its servers start. An archive has only the files of its one run.
+    pub tries_start: bool,
     /// Whether a scenario opens only if this host has its programs.
     pub needs_programs: bool,
     /// Shows a slow start of servers, unless the user wants silence.

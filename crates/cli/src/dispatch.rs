@@ -55,7 +55,9 @@ pub fn main_with_bundle(entries: &[Entry], bundle: &Bundle, args: Vec<OsString>)
     bundle.version.into_iter().for_each(provenance::set_version);
     provenance::set_command(&args.iter().skip(1).map(|word| word.to_string_lossy().into_owned()).collect::<Vec<_>>());
     let progress = (!cli.quiet).then_some(crate::progress::show_slow_start as _);
-    let catalog = Catalog { entries, built_in: bundle.files, stored: moved.as_slice(), needs_programs: true, progress };
+    let stored = moved.as_ref().map_or(&[][..], |moved| std::slice::from_ref(&moved.failure));
+    let tries_start = moved.as_ref().is_none_or(|moved| !moved.is_packed);
+    let catalog = Catalog { entries, built_in: bundle.files, stored, tries_start, needs_programs: true, progress };
     match catch_unwind(AssertUnwindSafe(|| dispatch(&catalog, bundle, &cli, &args))) {
         Ok(Ok(code)) => ExitCode::from(code),
         Ok(Err(failure)) => ExitCode::from(failed(&failure)),

@@ -10,7 +10,7 @@ use crate::signals::{EXIT_CODE, listen};
 use crate::write::{NewFile, outside, write_files};
 use crate::{host, read};
 use splitbrain_core::node::NodeId;
-use splitbrain_core::node::host::Inputs;
+use splitbrain_core::node::host::{HostRecord, Inputs};
 use splitbrain_core::node::inspection::{Errand, Findings, Inspection, Moment};
 use splitbrain_core::spec::escape::joined;
 use splitbrain_engine::observe::summary::{Ending, Summary};
@@ -62,8 +62,9 @@ pub(crate) fn run(catalog: &Catalog, args: &InspectArgs, quiet: bool) -> Result<
     for (node, root) in BTreeSet::from_iter(findings.cores.iter().filter_map(|it| Some((it.node, it.root.as_ref()?)))) {
         name_copies(&inspection.folder_of(node).join(root), &stopped.observations.inputs);
     }
-    let warnings = read::failure(catalog, &args.run.scenario.scenario).map(|file| warnings(&file, whole.as_ref()));
-    warnings.iter().flatten().for_each(|warning| say(&format!("warning: {warning}")));
+    let file = read::failure(catalog, &args.run.scenario.scenario);
+    let warnings = file.iter().flat_map(|file| warnings(file, whole.as_ref())).chain(overrun(&inspection, &findings));
+    warnings.for_each(|warning| say(&format!("warning: {warning}")));
 
     let text = joined(report::lines(&inspection.nodes, &findings, whole.as_ref(), &folder));
     let stacks = inspection.nodes.iter().map(|node| report::stacks(*node, &findings, &folder));
@@ -73,7 +74,24 @@ pub(crate) fn run(catalog: &Catalog, args: &InspectArgs, quiet: bool) -> Result<
     if !quiet {
         say(&report::of_errand(inspection.nodes[0], &findings));
     }
-    exit.clone().map_err(|why| Failure::Bad(format!("`{}` {why}", args.command[0])))
+    let (program, record) = (&args.command[0], file.and_then(|file| file.host));
+    exit.clone().map_err(|why| match record.filter(|record| record.is_packed && !has_program(record, program)) {
+        Some(_) => Failure::Bad(format!("the archive lacks `{program}`: it has only the programs that its run uses")),
+        None => Failure::Bad(format!("`{program}` {why}")),
+    })
+}
+
+fn has_program(record: &HostRecord, program: &str) -> bool {
+    let mut folders = record.variables.get("PATH").into_iter().flat_map(std::env::split_paths);
+    program == "splitbrain" || Path::new(program).is_file() || folders.any(|folder| folder.join(program).is_file())
+}
+
+/// Explains why a run has stopped after a later step than the requested one.
+fn overrun(inspection: &Inspection, findings: &Findings) -> Option<String> {
+    let (before, last) = (inspection.now.get().step, findings.end.step);
+    matches!(inspection.moment, Moment::Step(step) if step < last).then(|| {
+        format!("the steps {} to {last} are one event, so the run can stop only after {before} or {last}", before + 1)
+    })
 }
 
 /// Gives each copy of a library the paths by which programs have opened it, because a debugger looks for those.

@@ -26,7 +26,7 @@ pub(crate) fn run(catalog: &Catalog, args: &MergeArgs, quiet: bool) -> Result<u8
     note_differences(&folder);
     crate::provenance::set_command(&campaign.command);
 
-    let catalog = Catalog { stored: &campaign.inputs, ..*catalog };
+    let catalog = Catalog { stored: &campaign.inputs, tries_start: false, ..*catalog };
     let merge = Invocation::Merge(&folder, &args.results);
     match stored_command(campaign, args)? {
         // The time and the threads were those of each shard.

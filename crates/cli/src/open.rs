@@ -42,10 +42,10 @@ impl Opened<'_> {
 }
 
 /// Reads a scenario and prepares it for its protocol. If it has real servers, checks that they start, except in
-/// a merge and for a failure from elsewhere.
+/// a merge and for an archive.
 pub(crate) fn open<'e>(catalog: &Catalog<'e>, args: &ScenarioArgs) -> Result<Opened<'e>, Failure> {
     let opened = open_without_start(catalog, args)?;
-    if catalog.stored.is_empty() {
+    if catalog.tries_start {
         opened.ready.try_start(catalog.progress)?;
     }
     Ok(opened)

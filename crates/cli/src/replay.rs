@@ -9,7 +9,7 @@ use crate::open::{Opened, failing_seed, load, playable};
 use crate::output::{Failure, print, print_bytes, print_json, say, warn_once};
 use crate::{executables, read, travel};
 use serde_json::{Value, json};
-use splitbrain_core::spec::escape::joined;
+use splitbrain_core::spec::escape::{QUOTE, joined};
 use splitbrain_registry::find;
 use splitbrain_report::failure::FailureFile;
 use splitbrain_report::json::ENGINE;
@@ -17,7 +17,8 @@ use splitbrain_report::table::{count, number};
 use splitbrain_scenario::{Finished, Problem, Scenario, VerdictKind, json_of};
 use splitbrain_search::replay::{Findings, Found, Stored};
 use splitbrain_search::shrink::Reason;
-use std::path::Path;
+use std::collections::BTreeSet;
+use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
 /// The number of other seeds in the search, for real programs and for models.
@@ -89,7 +90,7 @@ pub(crate) fn run(catalog: &Catalog, args: &ReplayArgs) -> Result<u8, Failure> {
         paths.extend(if catalog.stored(path).is_some() {
             vec![path.clone()]
         } else if path.is_dir() {
-            json_files(path)?
+            failures_in(path)?
         } else {
             vec![catalog.file(path).unwrap_or_else(|| path.clone())]
         });
@@ -123,6 +124,13 @@ pub(crate) fn run(catalog: &Catalog, args: &ReplayArgs) -> Result<u8, Failure> {
         Answer::StillFails => VerdictKind::Violated,
     };
     Ok(verdict.exit_code())
+}
+
+fn failures_in(folder: &Path) -> Result<Vec<PathBuf>, Failure> {
+    let entries = folder.read_dir().into_iter().flatten().flatten().map(|entry| entry.path());
+    let archives = BTreeSet::from_iter(entries.filter(|path| path.to_string_lossy().ends_with(".tar.gz")));
+    let files = if archives.is_empty() { json_files(folder)? } else { in_folder(folder).unwrap_or_default() };
+    Ok(files.into_iter().chain(archives).collect())
 }
 
 /// Repeats a failure for which a process must move. Returns the answer, and with `--json` the result.
@@ -201,7 +209,7 @@ fn replay(catalog: &Catalog, path: &Path, text: &str, update: bool, seeds: Optio
 fn open<'e>(catalog: &Catalog<'e>, scenario: Scenario) -> Result<Opened<'e>, Failure> {
     let entry = find(catalog.entries, &scenario)?;
     let ready = entry.load(scenario)?;
-    if catalog.stored.is_empty() {
+    if catalog.tries_start {
         ready.try_start(catalog.progress)?;
     }
     ready.warnings().into_iter().for_each(warn_once);
@@ -220,7 +228,8 @@ fn replay_failure(opened: &Opened, file: &FailureFile, seeds: Option<u64>) -> Re
     };
 
     let stored = Stored { seed: file.seed.0, check: &file.check, struck: file.struck.as_deref() };
-    let mut replayed = judge(opened, &stored, &finished, seeds, Some(place));
+    let recorded = Recorded { evidence: &file.evidence, place };
+    let mut replayed = judge(opened, &stored, &finished, seeds, Some(recorded));
     if replayed.state == "still fails" && file.fixed.is_some() {
         replayed.state = "fails again";
     }
@@ -267,8 +276,15 @@ fn replay_scenario(opened: &Opened, seeds: Option<u64>) -> Result<Replayed, Fail
     })
 }
 
-/// Searches around the run of a stored failure, unless it shows that. `place` compares it with the recorded run.
-fn judge(opened: &Opened, stored: &Stored, run: &Finished, seeds: Option<u64>, place: Option<String>) -> Replayed {
+/// What a failure file knows about its run.
+struct Recorded<'a> {
+    evidence: &'a str,
+    /// Where the present run parts from it.
+    place: String,
+}
+
+/// Searches around the run of a stored failure, unless it shows that.
+fn judge(opened: &Opened, stored: &Stored, run: &Finished, seeds: Option<u64>, recorded: Option<Recorded>) -> Replayed {
     let seeds = match opened.scenario.file.schedule {
         Some(_) => 0,
         None => seeds.unwrap_or(if opened.ready.is_external() { SEEDS_OF_PROGRAMS } else { SEEDS_OF_MODELS }),
@@ -276,20 +292,27 @@ fn judge(opened: &Opened, stored: &Stored, run: &Finished, seeds: Option<u64>, p
     let findings =
         stored.search(&*opened.ready, &run.summary, seeds, &|file| load(opened.entry, &opened.scenario, file));
 
+    let mut news = None;
     let (answer, state, why) = match (&findings.failure, findings.doubt()) {
         (Some(found), _) if found.reason.check != stored.check => {
             let why = format!("{}: {}", found.reason.check, found.evidence);
             (Answer::StillFails, "fails differently", vec![why, in_run(found, stored)])
         }
         (Some(found), _) => {
-            let evidence = if place.is_none() { found.evidence.clone() } else { String::new() };
+            // One check can fail for many reasons.
+            let headline = |evidence: &str| evidence.split(QUOTE).next().unwrap_or_default().to_owned();
+            let is_new = recorded.as_ref().is_some_and(|it| headline(it.evidence) != headline(&found.evidence));
+            news = is_new.then(|| format!("now {}", headline(&found.evidence)));
+
+            let evidence = if recorded.is_none() { found.evidence.clone() } else { String::new() };
             (Answer::StillFails, "still fails", vec![evidence, in_run(found, stored)])
         }
         (None, Some(doubt)) => (Answer::CannotTell, "cannot tell", vec![doubt, effort(&findings)]),
         (None, None) => (Answer::Fixed, "no longer fails", vec![effort(&findings)]),
     };
 
-    let details: Vec<String> = why.into_iter().chain(place).filter(|part| !part.is_empty()).collect();
+    let place = recorded.map(|recorded| recorded.place);
+    let details: Vec<String> = why.into_iter().chain(place).chain(news).filter(|part| !part.is_empty()).collect();
     Replayed {
         answer,
         state,

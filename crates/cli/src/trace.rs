@@ -6,7 +6,7 @@ use crate::compare::diff;
 use crate::doing::doing;
 use crate::export::as_schedule;
 use crate::open::{Opened, failing_seed, no_seed_for_a_schedule, open};
-use crate::output::{Failure, print_bytes, prints_to_terminal};
+use crate::output::{Failure, print_bytes, prints_to_terminal, warn_once};
 use crate::progress::Progress;
 use crate::signals::{EXIT_CODE, Listening, listen};
 use crate::write::{NewFile, write_files};
@@ -36,6 +36,9 @@ pub(crate) fn run(catalog: &Catalog, args: &TraceArgs, quiet: bool) -> Result<u8
     let listening = listen();
     if matches!(args.format, TraceFormat::Pcap) {
         return capture(&*ready, seed, args, listening);
+    }
+    if args.out.as_ref().is_some_and(|path| path.extension().is_some_and(|extension| extension == "pcap")) {
+        warn_once("this file gets no packets without `--format pcap`".to_owned());
     }
     let finished = ready.run(seed, true);
     drop(listening);

@@ -27,8 +27,13 @@ pub(crate) fn needs_own_process(path: &Path) -> bool {
     is_archive(path) || from_other_folder(path).is_some()
 }
 
-/// Moves this process if the file of a command needs that. Returns the text of its failure file then.
-pub(crate) fn begin(command: &Command) -> Result<Option<Input>, Failure> {
+pub(crate) struct Moved {
+    pub failure: Input,
+    pub is_packed: bool,
+}
+
+/// Moves this process if the file of a command needs that.
+pub(crate) fn begin(command: &Command) -> Result<Option<Moved>, Failure> {
     let path = match command {
         Command::Run(args) => &args.scenario.scenario,
         Command::Trace(args) if args.diff.is_none() => &args.run.scenario.scenario,
@@ -39,8 +44,8 @@ pub(crate) fn begin(command: &Command) -> Result<Option<Input>, Failure> {
         _ => return Ok(None),
     };
 
-    let name = path.display().to_string();
-    let text = match is_archive(path) {
+    let (name, is_packed) = (path.display().to_string(), is_archive(path));
+    let text = match is_packed {
         true => Some(
             native::unpack(path)
                 .map_err(|why| Failure::Bad(format!("{name} is refused as a packed failure: {why}")))?,
@@ -50,7 +55,7 @@ pub(crate) fn begin(command: &Command) -> Result<Option<Input>, Failure> {
             text
         }),
     };
-    Ok(text.map(|text| Input { origin: name.clone(), name, text }))
+    Ok(text.map(|text| Moved { failure: Input { origin: name.clone(), name, text }, is_packed }))
 }
 
 /// Returns the text of a failure file and its folder, if the current directory can stand in for that one.

@@ -2,6 +2,7 @@
 //!
 //! The kernel writes one only for a process that it kills, and wherever the host's `core_pattern` says.
 
+use crate::machine::CLOCK_FILE;
 use crate::mappings::Mapping;
 use crate::memory::Memory;
 use crate::thread;
@@ -166,7 +167,9 @@ fn float_registers(thread: Pid) -> io::Result<Vec<u8>> {
 
 fn files(mappings: &[Mapping]) -> Vec<u8> {
     let (mut numbers, mut names) = (vec![0, PAGE as u64], Vec::new());
-    for (mapping, path) in mappings.iter().filter_map(|mapping| Some((mapping, mapping.path()?))) {
+    // A debugger would warn that it cannot open the clock.
+    let named = mappings.iter().filter_map(|mapping| Some((mapping, mapping.path()?)));
+    for (mapping, path) in named.filter(|(_, path)| *path != CLOCK_FILE) {
         numbers[0] += 1;
         numbers.extend([mapping.addresses.start, mapping.addresses.end, mapping.offset / PAGE as u64]);
         names.extend(path.bytes().chain([0]));

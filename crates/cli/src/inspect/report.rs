@@ -32,6 +32,8 @@ pub(super) fn lines(nodes: &[NodeId], findings: &Findings, whole: Option<&Summar
         let own = folder.join(node.to_string());
         lines.extend([String::new(), format!("{:<10} {}", node.to_string(), own.display())]);
         lines.extend(files(node, findings));
+        let runs = cores_of(node, findings).any(|core| !core.is_driver && core.end.is_none());
+        lines.extend((!runs).then(|| "  process  no server runs at this moment".to_owned()));
         lines.extend(cores_of(node, findings).flat_map(|core| process(core, &own)));
     }
     lines
@@ -57,7 +59,7 @@ fn cores_of(node: NodeId, findings: &Findings) -> impl Iterator<Item = &Core> {
 fn heading(core: &Core) -> String {
     let name = core.executable.file_name().unwrap_or_default().to_string_lossy();
     let state = match &core.end {
-        Some((at, how)) => format!("{how} in {}", point(*at)),
+        Some((at, how)) => format!("{how} after step {}, at {}s", number(at.step), seconds(at.time)),
         None => format!("has {}", count(core.stacks.len() as u64, "thread")),
     };
     format!("{} ({name}) {state}", core.process)

@@ -33,7 +33,7 @@ pub struct Inspection {
     pub copies_code: bool,
     /// A command for the first of the nodes.
     pub command: Option<Errand>,
-    /// The step that is running.
+    /// The time of the event that is running, and the last step before it. One event can take several steps.
     pub now: Cell<Point>,
     /// Whether a fault holds the threads of the node that gets the command. They must not run next to it.
     pub is_held: Cell<bool>,

@@ -35,7 +35,7 @@ impl Cluster {
     }
 
     fn announce_step(&self, inspection: &Inspection, time: Nanos) {
-        inspection.now.set(Point { time, step: self.steps + 1 });
+        inspection.now.set(Point { time, step: self.steps });
     }
 
     /// Lets the nodes write what they have, if the run has got to the moment. Returns whether it has.
