@@ -103,12 +103,14 @@ fn the_lines_of_a_stack_are_no_part_of_the_run() {
 #[test]
 #[ignore = "needs a C compiler, Python, gdb and namespaces"]
 fn gdb_reads_the_variables_of_a_server_in_c() {
-    let project = crashing("core of c", "-g -DFATAL=5 -DHOW=0", json!({}));
+    let project = crashing("core of c", "-g -DFATAL=5 -DHOW=0 -DMAPS", json!({}));
     let report = project.expect("inspect s.json", 0, "1000 (server) dies of SIGSEGV");
-    let shown = debug(&project, &report, "-ex 'p requests' -ex 'p reason' -ex 'thread 2' -ex up -ex 'bt full'");
-    for part in ["signal SIGSEGV", "$1 = 5", "\"too many\"", "marker = 4711"] {
+    let shown = debug(&project, &report, "-ex 'p requests' -ex 'p reason' -ex 'p mapped' -ex 't 2' -ex 'bt full'");
+    for part in ["signal SIGSEGV", "$1 = 5", "\"too many\"", "\" text\"", "marker = 4711"] {
         assert!(shown.contains(part), "{part}\n{shown}");
     }
+    // Of a mapping of 10 GiB, only the one page of its file exists.
+    assert!(project.0.join("output/s/0/inspect/n1/core.ended").metadata().unwrap().len() < 100 << 20);
 
     // The server is alive at this time, and has had two requests.
     let report = project.expect("inspect s.json --at 500ms -o out", 0, "has 2 threads");

@@ -44,7 +44,7 @@ pub fn write(path: &Path, threads: &[Pid], signal: i32) -> io::Result<()> {
     let pages = File::open(format!("/proc/{first}/pagemap")).ok();
     for mapping in &mappings {
         let Range { start, end } = mapping.addresses;
-        let dumped = dumped_length(mapping, pages.as_ref());
+        let dumped = dumped_length(Memory(first), mapping, pages.as_ref());
         let flags = PF_R | if mapping.is_writable { PF_W } else { 0 } | if mapping.is_code { PF_X } else { 0 };
         head.extend(program_header([PT_LOAD.into(), flags.into(), offset, start, 0, dumped, end - start, PAGE as u64]));
 
@@ -62,16 +62,29 @@ pub fn write(path: &Path, threads: &[Pid], signal: i32) -> io::Result<()> {
 }
 
 /// A debugger finds the unchanged pages of a file in that file. The first one has its build ID.
-fn dumped_length(mapping: &Mapping, pages: Option<&File>) -> u64 {
+fn dumped_length(memory: Memory, mapping: &Mapping, pages: Option<&File>) -> u64 {
     let length = mapping.addresses.end - mapping.addresses.start;
     let is_changed = || entries(pages, mapping.addresses.clone()).any(|entry| is_used(entry) && entry >> 61 & 1 == 0);
 
     match mapping.path() {
-        Some(_) if mapping.is_shared || !mapping.is_code && is_changed() => length,
+        Some(_) if mapping.is_shared || !mapping.is_code && is_changed() => length_in_file(memory, &mapping.addresses),
         Some(_) if mapping.offset == 0 => PAGE as u64,
         Some(_) => 0,
         None => length,
     }
+}
+
+/// Nothing beyond the end of a file can be read. A database maps gigabytes, so that its file can grow.
+fn length_in_file(memory: Memory, addresses: &Range<u64>) -> u64 {
+    let (mut readable, mut beyond) = (0, (addresses.end - addresses.start) / PAGE as u64);
+    while readable < beyond {
+        let page = readable.midpoint(beyond);
+        match memory.read_into(addresses.start + page * PAGE as u64, &mut [0]) {
+            Ok(_) => readable = page + 1,
+            Err(_) => beyond = page,
+        }
+    }
+    readable * PAGE as u64
 }
 
 /// Returns the word of each page in proc_pid_pagemap(5). Without that file, all pages count as changed.

@@ -8,11 +8,13 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <unistd.h>
 
 int requests;
 int *volatile nowhere;
 void (*volatile nothing)(void);
+const char *mapped;
 
 static void *idle(void *unused) {
     int marker = 4711;
@@ -44,6 +46,11 @@ static void save(const char *key, const char *element) {
 int main(void) {
     if (!FATAL) fail("at once");
     pthread_create(&(pthread_t){0}, NULL, idle, NULL);
+
+#ifdef MAPS
+    save("small", "text");
+    mapped = mmap(NULL, 10L << 30, PROT_READ, MAP_SHARED, open("small", O_RDONLY), 0);
+#endif
 
     int listener = socket(AF_INET, SOCK_STREAM, 0);
     struct sockaddr_in address = {.sin_family = AF_INET, .sin_port = htons(7000)};
