@@ -191,8 +191,8 @@ fn no_value_of_a_run_travels_in_a_thread_local() {
 fn output_has_one_way_out() {
     const DRIVER: &str = "crates/servers/src/drivers/command.rs";
     // These write only to the memory of a private namespace.
-    const NAMESPACE: &str = "crates/host/src/namespace.rs";
-    const UNPACK: &str = "crates/host/src/pack/unpack.rs";
+    const NAMESPACE: &str = "crates/cli/src/travel/namespace.rs";
+    const UNPACK: &str = "crates/cli/src/travel/packed/unpack.rs";
     const WAYS: &[(&str, &[&str])] = &[
         ("println!(", &[]),
         (" print!(", &[]),

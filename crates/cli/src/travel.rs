@@ -1,6 +1,11 @@
 //! Lets a failure of programs find its files under their recorded paths: those in an archive from `pack`, or else the
 //! current directory. The whole process moves for that, so it can serve only one such failure.
 
+#[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+mod namespace;
+#[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+pub(crate) mod packed;
+
 use crate::args::Command;
 use crate::output::Failure;
 use splitbrain_core::node::host::HostRecord;
@@ -83,14 +88,14 @@ fn from_other_folder(path: &Path) -> Option<(String, PathBuf)> {
 
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 mod native {
+    use super::{namespace, packed};
     use crate::output::{plain, say};
     use crate::write::write_outside;
-    use splitbrain_host::namespace;
     use splitbrain_report::failure::FailureFile;
     use std::path::Path;
 
     pub fn unpack(path: &Path) -> Result<String, String> {
-        let (failure, outside) = splitbrain_host::pack::enter(path)?;
+        let (failure, outside) = packed::enter(path)?;
         write_outside(outside.folder, outside.root);
 
         let file: FailureFile =

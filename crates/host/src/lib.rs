@@ -10,8 +10,6 @@
 //! | `clock` | the monotonic clock of a machine |
 //! | `exec` | one program on one machine, without the engine |
 //! | `inspection` | the files of a node at a moment, and a command that runs there |
-//! | `pack` | a failure in one archive with the files that it needs |
-//! | `namespace` | gives files the paths of a recorded run |
 //! | `log` | the lines that a program prints |
 //! | `assertions` | the lines that the SDKs of Antithesis write |
 //! | `history` | passes what clients saw to the checkers of `splitbrain check` |
@@ -29,10 +27,6 @@ pub mod inspection;
 pub mod log;
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 pub mod machine;
-#[cfg(all(target_os = "linux", target_arch = "x86_64"))]
-pub mod namespace;
-#[cfg(all(target_os = "linux", target_arch = "x86_64"))]
-pub mod pack;
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 pub mod process;
 pub mod syncs;

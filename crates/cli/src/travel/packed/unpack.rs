@@ -5,7 +5,7 @@
 
 use super::archive::{self, Destination};
 use super::{Entry, Kind, Status};
-use crate::namespace::{self, Outside, STAGE, staged};
+use crate::travel::namespace::{self, Outside, STAGE, staged};
 use nix::sys::stat::futimens;
 use nix::sys::time::TimeSpec;
 use std::fs::{self, File, OpenOptions, Permissions};
