@@ -170,7 +170,8 @@ fn clear(folder: &Path) -> Result<PathBuf, Failure> {
     let is_own = |entry: &std::fs::DirEntry| {
         entry.file_name().to_str().is_some_and(|name| name == REPORT || name.parse::<NodeId>().is_ok())
     };
-    if !entries.is_empty() && !(path.join(REPORT).is_file() && entries.iter().all(is_own)) {
+    let is_inspection = path.join(REPORT).is_file() && entries.iter().all(is_own);
+    if !entries.is_empty() && !is_inspection {
         return Err(Failure::Bad(format!(
             "{name} has other files than those of an inspection: choose another `--out`"
         )));
