@@ -32,6 +32,10 @@ class Release:
             (folder / "complete").touch()
         return folder
 
+    def modules(self) -> Path | None:
+        """Returns the folder of the Python modules that its scenarios import, if it has its own."""
+        return None
+
 
 class Conda(Release):
     def install(self, folder: Path) -> None:
@@ -42,6 +46,9 @@ class Conda(Release):
 class PyPI(Release):
     def install(self, folder: Path) -> None:
         call("python3", "-m", "pip", "install", "--quiet", "--target", folder, f"{self.package}=={self.version}")
+
+    def modules(self) -> Path:
+        return self.installed()
 
 
 @dataclass(frozen=True)

@@ -2,6 +2,7 @@
 """Hunts published bugs in released servers, and prints the CPU seconds until each is found."""
 
 import argparse
+import json
 import os
 import re
 import shutil
@@ -15,11 +16,15 @@ from pathlib import Path
 
 from bugs import BUGS, Bug
 from releases import FOLDER, ROOT, PyPI, Release, call
+from test_set import TEST_SET
 
 BLOCK = 1_000_000
 FINDING = re.compile(r"^found after [\d,]+ seeds?: (.*)", re.MULTILINE)
 CLIENT_LIBRARY = PyPI("nats-py", "2.17.0")
 COLUMNS = ["first", "second", "first-plain", "second-plain", "fixed"]
+SETS = {"tuning": BUGS, "test": TEST_SET}
+HERE = Path(__file__).resolve().parent
+SHOWS = "shows the bug"
 
 
 @dataclass(frozen=True)
@@ -52,16 +57,20 @@ def cpu_seconds(process: int) -> float:
     return sum(map(int, fields[11:15])) / os.sysconf("SC_CLK_TCK")
 
 
+def environment_of(release: Release) -> dict[str, str]:
+    return {
+        "PATH": f"{release.installed() / 'bin'}:{os.environ['PATH']}",
+        "PYTHONPATH": str(release.modules() or CLIENT_LIBRARY.installed()),
+    }
+
+
 def run(program: str, hunt: Hunt, bugs: list[Bug], budget: int) -> dict[Bug, str]:
     """Returns the cell of the table for each bug."""
-    environment = {
-        "PATH": f"{hunt.release.installed() / 'bin'}:{os.environ['PATH']}",
-        "PYTHONPATH": str(CLIENT_LIBRARY.installed()),
-    }
+    environment = environment_of(hunt.release)
     hunt.log().parent.mkdir(exist_ok=True)
     with hunt.log().open("w") as log:
         command = [program, *hunt.arguments()]
-        process = subprocess.Popen(command, cwd=Path(__file__).parent, env=environment, stdout=log, stderr=log)
+        process = subprocess.Popen(command, cwd=HERE, env=environment, stdout=log, stderr=log)
 
     found: dict[Bug, str] = {}
     while len(found) < len(bugs) and process.poll() is None and cpu_seconds(process.pid) < budget:
@@ -80,10 +89,51 @@ def run(program: str, hunt: Hunt, bugs: list[Bug], budget: int) -> dict[Bug, str
     return cells
 
 
+def witness_of(bug: Bug) -> Path:
+    return HERE / "witnesses" / f"{bug.name}.json"
+
+
+def run_witness(program: str, bug: Bug, release: Release) -> str:
+    """Returns the cell of the table, which tells nothing about the faults."""
+    command = [program, "run", str(witness_of(bug)), "--json", "--quiet"]
+    result = subprocess.run(command, cwd=HERE, env=environment_of(release), stdout=subprocess.PIPE, check=False)
+    report = json.loads(result.stdout or "{}")
+    if "ending" not in report:
+        return "error"
+
+    match report["ending"]:
+        case {"violated": {"invariant": check, "evidence": evidence}}:
+            finding = f"{check}: {evidence}"
+        case {"stalled": reasons}:
+            finding = f"stalled: {'; '.join(reasons)}"
+        case _:
+            return str(report["verdict"]["kind"])
+
+    # A hunt prints only the first two lines of a quoted log.
+    line = " | ".join(re.split(r"\n +\| ", finding)[:3])
+    return SHOWS if re.search(bug.sign, line) else "fails otherwise"
+
+
+def check_witnesses(program: str, bugs: list[Bug]) -> int:
+    if missing := [bug.name for bug in bugs if not witness_of(bug).exists()]:
+        sys.exit(f"error: {missing[0]} has no witness; only the bugs of `--set test` have one")
+
+    print("| bug | release | witness | fixed release | witness |\n|---|---|---|---|---|")
+    are_sound = True
+    for bug in bugs:
+        affected = run_witness(program, bug, bug.affected)
+        version, fixed = (bug.fixed.version, run_witness(program, bug, bug.fixed)) if bug.fixed else ("", "")
+        print(f"| {bug.name} | {bug.affected.version} | {affected} | {version} | {fixed} |", flush=True)
+        are_sound &= affected == SHOWS and fixed in ("pass", "")
+    return int(not are_sound)
+
+
 def parse_arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(description=__doc__)
-    names = [bug.name for bug in BUGS]
-    parser.add_argument("--bugs", nargs="+", choices=names, default=names, metavar="BUG", help=", ".join(names))
+    parser.add_argument("--set", choices=SETS, default="tuning", help="the bugs, without --bugs (default: tuning)")
+    names = [bug.name for bug in BUGS + TEST_SET]
+    parser.add_argument("--bugs", nargs="+", choices=names, metavar="BUG", help=", ".join(names))
+    parser.add_argument("--witnesses", action="store_true", help="run each witness on both releases, and no hunt")
     about = "the first or the second block of seeds, the same without failpoints, and the fixed release"
     parser.add_argument("--columns", nargs="+", choices=COLUMNS, default=COLUMNS, help=about)
     parser.add_argument("--budget", type=int, default=600, help="CPU seconds for each hunt (default: 600)")
@@ -99,12 +149,16 @@ def main() -> int:
         call("cargo", "build", "--release", folder=ROOT)
     program = shutil.which(options.program or ROOT / "target/release/splitbrain") or sys.exit("no such program")
 
+    chosen = [bug for bug in BUGS + TEST_SET if bug.name in options.bugs] if options.bugs else SETS[options.set]
+    if options.witnesses:
+        return check_witnesses(os.path.abspath(program), chosen)
+
     # Bugs of the same release and scenario share a hunt.
-    chosen = [bug for bug in BUGS if bug.name in options.bugs]
     rows = {bug: [hunt_of(bug, column, options.first_seed) for column in options.columns] for bug in chosen}
     hunts = {hunt: [bug for bug in rows if hunt in rows[bug]] for row in rows.values() for hunt in row if hunt}
-    for release in [CLIENT_LIBRARY, *(hunt.release for hunt in hunts)]:
-        release.installed()
+    # The threads must not install anything.
+    for hunt in hunts:
+        environment_of(hunt.release)
 
     with ThreadPoolExecutor(options.jobs) as pool:
         results = pool.map(lambda hunt: run(os.path.abspath(program), hunt, hunts[hunt], options.budget), hunts)

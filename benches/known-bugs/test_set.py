@@ -1,0 +1,8 @@
+"""Published bugs on which the hunt is not tuned. Whoever works on the search must not read `witnesses`."""
+
+from bugs import ETCD_3_5_16, ETCD_3_5_30, Bug
+
+TEST_SET = [
+    # https://github.com/etcd-io/etcd/issues/20271
+    Bug("etcd-20271", "etcd-defragment.json", ETCD_3_5_16, ETCD_3_5_30, "^keeps-running.*failed to recover v3 backend"),
+]
