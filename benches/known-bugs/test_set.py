@@ -5,4 +5,6 @@ from bugs import ETCD_3_5_16, ETCD_3_5_30, Bug
 TEST_SET = [
     # https://github.com/etcd-io/etcd/issues/20271
     Bug("etcd-20271", "etcd-defragment.json", ETCD_3_5_16, ETCD_3_5_30, "^keeps-running.*failed to recover v3 backend"),
+    # https://github.com/etcd-io/etcd/issues/20221
+    Bug("etcd-20221", "etcd-roaming.json", ETCD_3_5_16, ETCD_3_5_30, "^watch-(ordered|unique|resumable)"),
 ]
