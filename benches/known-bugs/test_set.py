@@ -1,10 +1,12 @@
 """Published bugs on which the hunt is not tuned. Whoever works on the search must not read `witnesses`."""
 
-from bugs import ETCD_3_5_16, ETCD_3_5_30, Bug
+from bugs import ETCD_3_5_16, ETCD_3_5_30, MINORITY, Bug, openraft
 
 TEST_SET = [
     # https://github.com/etcd-io/etcd/issues/20271
     Bug("etcd-20271", "etcd-defragment.json", ETCD_3_5_16, ETCD_3_5_30, "^keeps-running.*failed to recover v3 backend"),
     # https://github.com/etcd-io/etcd/issues/20221
     Bug("etcd-20221", "etcd-roaming.json", ETCD_3_5_16, ETCD_3_5_30, "^watch-(ordered|unique|resumable)"),
+    # https://github.com/databendlabs/openraft/issues/1236, and commit 94b1e843 in the change log of 0.9.15
+    Bug("openraft-1236", "openraft.json nodes=3", openraft("0.9.14"), openraft("0.9.15"), MINORITY),
 ]
