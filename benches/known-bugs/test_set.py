@@ -1,6 +1,7 @@
 """Published bugs on which the hunt is not tuned. Whoever works on the search must not read `witnesses`."""
 
-from bugs import ETCD_3_5_16, ETCD_3_5_30, MINORITY, Bug, openraft
+from bugs import ETCD_3_5_16, ETCD_3_5_30, LOST_WRITE, MINORITY, Bug, openraft
+from releases import PyPI
 
 TEST_SET = [
     # https://github.com/etcd-io/etcd/issues/20271
@@ -9,4 +10,6 @@ TEST_SET = [
     Bug("etcd-20221", "etcd-roaming.json", ETCD_3_5_16, ETCD_3_5_30, "^watch-(ordered|unique|resumable)"),
     # https://github.com/databendlabs/openraft/issues/1236, and commit 94b1e843 in the change log of 0.9.15
     Bug("openraft-1236", "openraft.json nodes=3", openraft("0.9.14"), openraft("0.9.15"), MINORITY),
+    # https://github.com/bakwc/PySyncObj/pull/202
+    Bug("pysyncobj-202", "syncobj.json", PyPI("pysyncobj", "0.3.15"), PyPI("pysyncobj", "0.3.16"), LOST_WRITE),
 ]
