@@ -1,10 +1,12 @@
 """Installs released servers from their package registries, without root."""
 
 import os
+import shlex
 import shutil
 import subprocess
 from dataclasses import dataclass
 from pathlib import Path
+from typing import ClassVar
 
 ROOT = Path(__file__).resolve().parents[2]
 FOLDER = Path(os.environ.get("KNOWN_BUGS_FOLDER", ROOT / "target/known-bugs")).resolve()
@@ -56,6 +58,10 @@ class Debian(Release):
     suite: str
 
     def install(self, folder: Path) -> None:
+        self.extract(folder)
+        (folder / "bin").symlink_to(next(folder.glob("usr/*bin")))
+
+    def extract(self, folder: Path, *libraries: str) -> None:
         (folder / "lists/partial").mkdir(parents=True)
         keys = "/usr/share/keyrings/debian-archive-keyring.gpg"
         sources = folder / "sources.list"
@@ -69,9 +75,39 @@ class Debian(Release):
         apt = ["apt-get", "-qq", *(f"-oDir::{key}={path}" for key, path in paths.items())]
 
         call(*apt, "update")
-        call(*apt, "download", f"{self.package}={self.version}-*", folder=folder)
-        call("dpkg-deb", "--extract", next(folder.glob("*.deb")), folder)
-        (folder / "bin").symlink_to(next(folder.glob("usr/*bin")))
+        call(*apt, "download", f"{self.package}={self.version}-*", *libraries, folder=folder)
+        for archive in folder.glob("*.deb"):
+            call("dpkg-deb", "--extract", archive, folder)
+
+
+class ZooKeeper(Debian):
+    """Its program `zookeeper` runs the jars with the `java` in `PATH`."""
+
+    # The dependencies that the server loads, and their jars.
+    LIBRARIES: ClassVar = {
+        "libcommons-io-java": "commons-io.jar",  # files
+        "libdropwizard-metrics-java": "metrics-core.jar",  # statistics
+        "libnetty-java": "netty-handler.jar",  # the settings of TLS, even without it
+        "libslf4j-java": "slf4j-simple.jar",  # the log
+        "libsnappy-java": "snappy-java.jar",  # the formats of snapshots
+    }
+    # A short run costs less without the compiler, and without threads for the collector.
+    OPTIONS = "-Xmx128m -Xint -XX:+UseSerialGC -XX:-UsePerfData -Dzookeeper.jmx.log4j.disable=true"
+
+    def install(self, folder: Path) -> None:
+        self.extract(folder, *self.LIBRARIES)
+        names = ["zookeeper.jar", "zookeeper-jute.jar", "slf4j-api.jar", *self.LIBRARIES.values()]
+        jars = ":".join(str(folder / "usr/share/java" / name) for name in names)
+        main = "org.apache.zookeeper.server.quorum.QuorumPeerMain"
+
+        program = folder / "bin/zookeeper"
+        program.parent.mkdir()
+        program.write_text(f'#!/bin/sh\nexec java {self.OPTIONS} -cp {shlex.quote(jars)} {main} "$@"\n')
+        program.chmod(0o755)
+
+    def modules(self) -> Path:
+        # The client library of the driver.
+        return PyPI("kazoo", "2.11.0").installed()
 
 
 @dataclass(frozen=True)

@@ -1,7 +1,10 @@
 """Published bugs on which the hunt is not tuned. Whoever works on the search must not read `witnesses`."""
 
 from bugs import ETCD_3_5_16, ETCD_3_5_30, LOST_WRITE, MINORITY, Bug, openraft
-from releases import PyPI
+from releases import PyPI, ZooKeeper
+
+ZOOKEEPER_3_8_0 = ZooKeeper("libzookeeper-java", "3.8.0", "bookworm")
+ZOOKEEPER_3_9_3 = ZooKeeper("libzookeeper-java", "3.9.3", "trixie")
 
 TEST_SET = [
     # https://github.com/etcd-io/etcd/issues/20271
@@ -12,4 +15,6 @@ TEST_SET = [
     Bug("openraft-1236", "openraft.json nodes=3", openraft("0.9.14"), openraft("0.9.15"), MINORITY),
     # https://github.com/bakwc/PySyncObj/pull/202
     Bug("pysyncobj-202", "syncobj.json", PyPI("pysyncobj", "0.3.15"), PyPI("pysyncobj", "0.3.16"), LOST_WRITE),
+    # https://github.com/apache/zookeeper/pull/2111
+    Bug("zookeeper-4785", "zookeeper.json", ZOOKEEPER_3_8_0, ZOOKEEPER_3_9_3, "^(counter|replicas-agree)"),
 ]
