@@ -17,4 +17,6 @@ TEST_SET = [
     Bug("pysyncobj-202", "syncobj.json", PyPI("pysyncobj", "0.3.15"), PyPI("pysyncobj", "0.3.16"), LOST_WRITE),
     # https://github.com/apache/zookeeper/pull/2111
     Bug("zookeeper-4785", "zookeeper.json", ZOOKEEPER_3_8_0, ZOOKEEPER_3_9_3, "^(counter|replicas-agree)"),
+    # https://github.com/apache/zookeeper/pull/2141
+    Bug("zookeeper-2332", "zookeeper-alone.json", ZOOKEEPER_3_8_0, ZOOKEEPER_3_9_3, "^keeps-running.*EOFException"),
 ]
