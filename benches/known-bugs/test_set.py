@@ -1,10 +1,13 @@
 """Published bugs on which the hunt is not tuned. Whoever works on the search must not read `witnesses`."""
 
-from bugs import ETCD_3_5_16, ETCD_3_5_30, LOST_WRITE, MINORITY, Bug, openraft
-from releases import PyPI, ZooKeeper
+from bugs import ETCD_3_5_16, ETCD_3_5_30, LOST_WRITE, MINORITY, NATS, Bug, openraft
+from releases import Debian, PyPI, ZooKeeper
 
+NATS_2_10_27 = Debian("nats-server", "2.10.27", "trixie")
 ZOOKEEPER_3_8_0 = ZooKeeper("libzookeeper-java", "3.8.0", "bookworm")
 ZOOKEEPER_3_9_3 = ZooKeeper("libzookeeper-java", "3.9.3", "trixie")
+
+UNDELIVERED = "^queue.*never came out|^stalled.*`drain [^`]*` never succeeds"
 
 TEST_SET = [
     # https://github.com/etcd-io/etcd/issues/20271
@@ -19,4 +22,6 @@ TEST_SET = [
     Bug("zookeeper-4785", "zookeeper.json", ZOOKEEPER_3_8_0, ZOOKEEPER_3_9_3, "^(counter|replicas-agree)"),
     # https://github.com/apache/zookeeper/pull/2141
     Bug("zookeeper-2332", "zookeeper-alone.json", ZOOKEEPER_3_8_0, ZOOKEEPER_3_9_3, "^keeps-running.*EOFException"),
+    # https://github.com/nats-io/nats-server/issues/6600
+    Bug("nats-6600", "nats-work-queue.json", NATS_2_10_27, NATS, UNDELIVERED),
 ]
