@@ -1,11 +1,16 @@
 """Published bugs on which the hunt is not tuned. Whoever works on the search must not read `witnesses`."""
 
 from bugs import ETCD_3_5_16, ETCD_3_5_30, LOST_WRITE, MINORITY, NATS, Bug, openraft
-from releases import Debian, PyPI, ZooKeeper
+from releases import Crate, Debian, PyPI, ZooKeeper
 
 NATS_2_10_27 = Debian("nats-server", "2.10.27", "trixie")
 ZOOKEEPER_3_8_0 = ZooKeeper("libzookeeper-java", "3.8.0", "bookworm")
 ZOOKEEPER_3_9_3 = ZooKeeper("libzookeeper-java", "3.9.3", "trixie")
+
+
+def fjall(version: str) -> Crate:
+    return Crate("fjall", version, "benches/known-bugs/store", is_feature=True)
+
 
 UNDELIVERED = "^queue.*never came out|^stalled.*`drain [^`]*` never succeeds"
 
@@ -24,4 +29,6 @@ TEST_SET = [
     Bug("zookeeper-2332", "zookeeper-alone.json", ZOOKEEPER_3_8_0, ZOOKEEPER_3_9_3, "^keeps-running.*EOFException"),
     # https://github.com/nats-io/nats-server/issues/6600
     Bug("nats-6600", "nats-work-queue.json", NATS_2_10_27, NATS, UNDELIVERED),
+    # https://github.com/fjall-rs/fjall/issues/304
+    Bug("fjall-304", "store.json", fjall("3.1.6"), fjall("3.1.7"), LOST_WRITE),
 ]

@@ -2,7 +2,8 @@
 //! made durable as the engine's documentation says, before it is acknowledged.
 
 #[cfg_attr(feature = "redb", path = "redb.rs")]
-#[cfg_attr(not(feature = "redb"), path = "hiqlite.rs")]
+#[cfg_attr(feature = "fjall", path = "fjall.rs")]
+#[cfg_attr(not(any(feature = "redb", feature = "fjall")), path = "hiqlite.rs")]
 mod engine;
 
 use engine::Engine;
