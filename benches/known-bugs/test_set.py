@@ -1,0 +1,34 @@
+"""Published bugs on which the hunt is not tuned. Whoever works on the search must not read `witnesses`."""
+
+from bugs import ETCD_3_5_16, ETCD_3_5_30, LOST_WRITE, MINORITY, NATS, Bug, openraft
+from releases import Crate, Debian, PyPI, ZooKeeper
+
+NATS_2_10_27 = Debian("nats-server", "2.10.27", "trixie")
+ZOOKEEPER_3_8_0 = ZooKeeper("libzookeeper-java", "3.8.0", "bookworm")
+ZOOKEEPER_3_9_3 = ZooKeeper("libzookeeper-java", "3.9.3", "trixie")
+
+
+def fjall(version: str) -> Crate:
+    return Crate("fjall", version, "benches/known-bugs/store", is_feature=True)
+
+
+UNDELIVERED = "^queue.*never came out|^stalled.*`drain [^`]*` never succeeds"
+
+TEST_SET = [
+    # https://github.com/etcd-io/etcd/issues/20271
+    Bug("etcd-20271", "etcd-defragment.json", ETCD_3_5_16, ETCD_3_5_30, "^keeps-running.*failed to recover v3 backend"),
+    # https://github.com/etcd-io/etcd/issues/20221
+    Bug("etcd-20221", "etcd-roaming.json", ETCD_3_5_16, ETCD_3_5_30, "^watch-(ordered|unique|resumable)"),
+    # https://github.com/databendlabs/openraft/issues/1236, and commit 94b1e843 in the change log of 0.9.15
+    Bug("openraft-1236", "openraft.json nodes=3", openraft("0.9.14"), openraft("0.9.15"), MINORITY),
+    # https://github.com/bakwc/PySyncObj/pull/202
+    Bug("pysyncobj-202", "syncobj.json", PyPI("pysyncobj", "0.3.15"), PyPI("pysyncobj", "0.3.16"), LOST_WRITE),
+    # https://github.com/apache/zookeeper/pull/2111
+    Bug("zookeeper-4785", "zookeeper.json", ZOOKEEPER_3_8_0, ZOOKEEPER_3_9_3, "^(counter|replicas-agree)"),
+    # https://github.com/apache/zookeeper/pull/2141
+    Bug("zookeeper-2332", "zookeeper-alone.json", ZOOKEEPER_3_8_0, ZOOKEEPER_3_9_3, "^keeps-running.*EOFException"),
+    # https://github.com/nats-io/nats-server/issues/6600
+    Bug("nats-6600", "nats-work-queue.json", NATS_2_10_27, NATS, UNDELIVERED),
+    # https://github.com/fjall-rs/fjall/issues/304
+    Bug("fjall-304", "store.json", fjall("3.1.6"), fjall("3.1.7"), LOST_WRITE),
+]
