@@ -1,5 +1,7 @@
 //! The command `exec`.
 
+mod hunt;
+
 use super::say;
 use clap::{ArgMatches, CommandFactory, FromArgMatches, Parser};
 use splitbrain_core::node::Nanos;
@@ -8,14 +10,17 @@ use splitbrain_host::config::{CpuChoice, HostConfig};
 use splitbrain_host::exec::{Ending, Exec, Exit, Heard, Streams};
 use splitbrain_scenario::{Seed, SeedRange};
 use std::ffi::OsString;
+use std::ops::RangeInclusive;
 
 const AFTER_HELP: &str = "Examples:
   splitbrain exec -- python3 -m unittest
   splitbrain exec --seeds 0..100 -- ./queue.test
+  splitbrain exec --hunt --check './store verify' -- ./store fill
 
 Exit codes: that of the program, or 128 plus its signal. With a line that starts with `error:`, 1 if an assertion of \
 the SDKs of Antithesis fails, 2 if it cannot start, 3 if it stalls, 4 if it cannot be simulated, and 5 if none of the \
-`--seeds` makes an assertion true that must be.";
+`--seeds` makes an assertion true that must be. With `--hunt`: 0 if the check always passes, 1 if it fails after a \
+power failure, 2 if a command fails without one, 4 if one cannot be simulated, and 5 if the program changes no file.";
 
 /// Run one program on a simulated Linux machine
 ///
@@ -46,6 +51,8 @@ struct Options {
     /// Print each simulated system call to standard error
     #[arg(long)]
     trace_calls: bool,
+    #[command(flatten)]
+    hunt: hunt::HuntOptions,
     /// The program and its arguments
     #[arg(required = true, trailing_var_arg = true)]
     command: Vec<OsString>,
@@ -68,13 +75,25 @@ pub fn run(matches: &ArgMatches) -> u8 {
 }
 
 impl Options {
-    fn run(&self) -> Result<u8, String> {
-        let program = self.command[0].to_string_lossy();
+    fn exec(&self, program: &str, arguments: &[OsString]) -> Result<Exec, String> {
         let host = HostConfig { cpu: self.real_cpu.then_some(CpuChoice::Real), ..HostConfig::default() };
         let patience = self.patience.unwrap_or(Nanos::from_secs(10));
-        let mut exec = Exec::new(&program, &self.command[1..], self.processors, patience, &host)?;
+        let mut exec = Exec::new(program, arguments, self.processors, patience, &host)?;
         exec.timeout = self.timeout;
         exec.traces_calls = self.trace_calls;
+        Ok(exec)
+    }
+
+    fn all_seeds(&self) -> RangeInclusive<u64> {
+        self.seeds.map_or(self.seed.0..=self.seed.0, SeedRange::all)
+    }
+
+    fn run(&self) -> Result<u8, String> {
+        let program = self.command[0].to_string_lossy();
+        let exec = self.exec(&program, &self.command[1..])?;
+        if self.hunt.hunt {
+            return hunt::run(self, exec);
+        }
 
         let mut streams = Streams::new(self.seeds.is_none(), say);
         let run = |seed, streams: &mut Streams| {
@@ -82,7 +101,7 @@ impl Options {
         };
 
         let mut sometimes = Sometimes::default();
-        for seed in self.seeds.map_or(self.seed.0..=self.seed.0, SeedRange::all) {
+        for seed in self.all_seeds() {
             let (ending, heard) = run(seed, &mut streams)?;
             let code = exit_code(&ending, &heard);
             if self.seeds.is_some() && code == 0 {
@@ -138,9 +157,10 @@ impl Options {
             self.real_cpu.then(|| " --real-cpu".to_owned()),
         ];
         let options: String = options.into_iter().flatten().collect();
-        let words: Vec<_> = self.command.iter().map(|word| word.to_string_lossy()).collect();
-        let command = shlex::try_join(words.iter().map(AsRef::as_ref)).unwrap_or_default();
-        format!("repeat: splitbrain exec --seed {seed}{options} -- {command}")
+        let command = self.command.iter().map(|word| word.to_string_lossy().into_owned());
+        let words: Vec<String> = self.hunt.words().into_iter().chain(["--".to_owned()]).chain(command).collect();
+        let rest = shlex::try_join(words.iter().map(String::as_str)).unwrap_or_default();
+        format!("repeat: splitbrain exec --seed {seed}{options} {rest}")
     }
 }
 

@@ -47,6 +47,7 @@ mod options;
 mod pictures;
 mod play_in_browser;
 mod playing;
+mod power_cuts_of_servers;
 mod profile;
 mod programs_and_servers;
 mod projects_of_servers;

@@ -1,7 +1,9 @@
-//! Runs one program on one machine, without faults and without the engine.
+//! Runs one program on one machine, without the engine.
 
+mod cache;
 mod heard;
 mod input;
+mod on_disk;
 mod streams;
 
 use crate::config::HostConfig;
@@ -10,19 +12,22 @@ use splitbrain_core::node::host::Inheritance;
 use splitbrain_core::node::monitor::Monitor;
 use splitbrain_core::node::{Nanos, NodeId, Purpose, Stream};
 use splitbrain_kernel::network::Network;
-use splitbrain_supervisor::{Channel, Command, Crash, Machine, Options, Output, Status, Supervisor};
+use splitbrain_supervisor::{Channel, Command, Machine, Options, Output, Status, Supervisor};
 use std::cell::RefCell;
 use std::ffi::OsString;
 use std::net::Ipv4Addr;
 use std::rc::Rc;
 use std::sync::Arc;
 
+pub use cache::Leftover;
 pub use heard::Heard;
+pub use on_disk::{Cut, Moment, Observer, Ran, Start};
 pub use splitbrain_supervisor::{Exit, await_machines};
 pub use streams::Streams;
 
 const NAME: &str = "n1";
 const ADDRESS: Ipv4Addr = Ipv4Addr::new(10, 0, 0, 1);
+const OTHER_PROCESSES: u32 = 10_000;
 
 pub struct Exec {
     options: Options,
@@ -60,6 +65,22 @@ impl Exec {
         Ok(Exec { options: machine::on_host(options, host), timeout: None, traces_calls: false })
     }
 
+    /// Gives its processes other IDs than those of the usual machine. A lock file may name one that has died.
+    pub fn with_other_process_ids(mut self) -> Exec {
+        self.options.first_process += OTHER_PROCESSES;
+        self
+    }
+
+    fn machine(&self) -> Result<Machine, String> {
+        Machine::new(self.options.clone()).map_err(|why| why.to_string())
+    }
+
+    fn start(machine: Arc<Machine>, seed: u64, now: Nanos, monitor: Rc<Monitor>) -> Result<Supervisor, String> {
+        let random = Stream::new(seed, Purpose::Choices, 0);
+        let network = Rc::new(RefCell::new(Network::new(ADDRESS, Vec::new(), random.part(2))));
+        Supervisor::start(machine, 0, network, random, now, monitor).map_err(|why| why.to_string())
+    }
+
     /// The error says why the program cannot start.
     pub fn run(&self, seed: u64, streams: &mut Streams) -> Result<(Ending, Heard), String> {
         let monitor = Rc::new(Monitor::default());
@@ -77,10 +98,8 @@ impl Exec {
         monitor: Rc<Monitor>,
     ) -> Result<Ending, String> {
         const SIGPIPE: i32 = 13;
-        let (random, mut now) = (Stream::new(seed, Purpose::Choices, 0), Nanos::ZERO);
-        let network = Rc::new(RefCell::new(Network::new(ADDRESS, Vec::new(), random.part(2))));
-        let start = |machine| Supervisor::start(Arc::new(machine), 0, network, random, now, monitor);
-        let mut supervisor = Machine::new(self.options.clone()).and_then(start).map_err(|why| why.to_string())?;
+        let mut now = Nanos::ZERO;
+        let mut supervisor = Exec::start(Arc::new(self.machine()?), seed, now, monitor)?;
         supervisor.describe_calls(self.traces_calls);
 
         let why = loop {
@@ -93,8 +112,8 @@ impl Exec {
                 Output::DiskError(_) => true,
                 Output::Written(channel, bytes) => streams.output(channel, &bytes),
                 Output::Called(call) => streams.output(Channel::Error, format!("{call}\n").as_bytes()),
-                Output::Crashed(Crash { what, frames }) => {
-                    heard.stack = [what].into_iter().chain(frames.iter().map(|frame| format!("  {frame}"))).collect();
+                Output::Crashed(crash) => {
+                    heard.note_crash(crash);
                     true
                 }
                 Output::GuestWrote(..) | Output::GuestEnded(..) => unreachable!("the program is alone"),

@@ -3,6 +3,7 @@
 use crate::assertions::{self, Assertion, Report};
 use crate::log::{Lines, short};
 use splitbrain_core::spec::sometimes::Sometimes;
+use splitbrain_supervisor::Crash;
 
 /// What a run has reported through the SDKs.
 #[derive(Default)]
@@ -25,6 +26,10 @@ impl Heard {
                 Err(why) => _ = self.damaged.get_or_insert(format!("reports `{}`: {why}", short(&line))),
             }
         }
+    }
+
+    pub(super) fn note_crash(&mut self, Crash { what, frames }: Crash) {
+        self.stack = [what].into_iter().chain(frames.iter().map(|frame| format!("  {frame}"))).collect();
     }
 
     fn note(&mut self, report: Report) {
