@@ -81,7 +81,7 @@ fn mistakes_in_a_scenario_are_named_without_starting_anything() {
         (json!({ "facts": { "leader": "(" } }), "not a regular expression"),
         (json!({ "facts": { "committed": "(.)" } }), "needs `stored`"),
         (json!({ "operations": ["get"] }), "`put` or `append`"),
-        (json!({ "driver": null }), "`config.driver`: is missing"),
+        (json!({ "driver": null, "workload": "key-value" }), "`config.driver`: is missing"),
         (roles(json!({ "a": { "nodes": ["n2"] } })), "expected n1 to n1"),
         (roles(json!({ "a": { "nodes": ["n1"] }, "b": { "nodes": ["n1"] } })), "expected one role"),
         (roles(json!({ "a": { "nodes": ["n1"], "comand": "sh" } })), "did you mean `command`"),

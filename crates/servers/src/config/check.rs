@@ -58,6 +58,10 @@ impl Config {
         let is_whole = self.ttl > Nanos::ZERO && self.ttl.0.is_multiple_of(1_000_000);
         require(is_whole, "ttl", &format!("must be whole milliseconds, found {}", self.ttl))?;
 
+        if self.is_unattended() {
+            return require(!self.has_clients(), "driver", "is missing: a role of clients needs it, or `tests`");
+        }
+
         let has_driver = plans.iter().any(|plan| plan.driver.is_some());
         if workload != Workload::Tests {
             require(!self.has_tests(), "workload", "cannot be combined with `tests`, which are the workload")?;

@@ -47,8 +47,15 @@ impl Config {
         self.tests.is_some() || self.roles.values().any(|role| role.tests.is_some())
     }
 
+    /// Returns whether nothing calls the servers. Clients then only ask whether they are ready.
+    pub fn is_unattended(&self) -> bool {
+        let has_driver = self.driver.is_some() || self.roles.values().any(|role| role.driver.is_some());
+        !has_driver && !self.has_tests() && self.workload.is_none()
+    }
+
     pub fn workload(&self) -> Workload {
-        self.workload.unwrap_or(if self.has_tests() { Workload::Tests } else { Workload::KeyValue })
+        let runs_commands = self.has_tests() || self.is_unattended();
+        self.workload.unwrap_or(if runs_commands { Workload::Tests } else { Workload::KeyValue })
     }
 
     fn is_of_clients(&self, role: &Role) -> bool {
@@ -94,6 +101,9 @@ impl Config {
 
     /// Returns the nodes that take the requests of clients.
     pub fn entry_nodes(&self, nodes: u32) -> Vec<NodeId> {
+        if self.is_unattended() {
+            return self.servers(nodes);
+        }
         NodeId::all(nodes).filter(|node| self.driver_of(*node).is_some() || self.tests_of(*node).is_some()).collect()
     }
 }

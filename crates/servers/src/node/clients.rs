@@ -40,7 +40,7 @@ impl Driver {
 
 impl Server {
     pub(super) fn take_request(&mut self, id: RequestId, op: Op, cx: &mut Context<Self>) {
-        if self.plan.driver.is_none() && self.plan.tests.is_empty() {
+        if self.plan.driver.is_none() && self.plan.tests.is_empty() && !cx.config().is_unattended() {
             let others = cx.config().entry_nodes(cx.nodes());
             return cx.reply(id, Outcome::Redirect(others[id.client.index() % others.len()]));
         }

@@ -78,6 +78,10 @@ impl Server {
 
         let (command, number) = match &call {
             Call::List => return reply(id, Outcome::Done(Reply::Commands(workload().cloned().collect())), cx),
+            Call::Wait if cx.config().is_unattended() => {
+                reply(id, Outcome::Done(Reply::Done), cx);
+                return cx.fact(Fact::Acknowledged { request: id });
+            }
             Call::Wait | Call::Finish if !composer.is_over => return self.backlog.idle.push((id, call)),
             Call::Finish => (composer.last.as_ref(), self.random.next_word()),
             Call::Run { name, number } => {

@@ -10,6 +10,9 @@ use splitbrain_core::node::{
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 
+const UNATTENDED: &str = "without `config.driver` or `config.tests`, nothing calls the servers: a run checks only that \
+    they keep running, become ready and keep their own assertions";
+
 impl Protocol for Server {
     const ABOUT: &'static str = "unmodified Linux servers, such as etcd and Redis, on simulated TCP, UDP and disks";
     const SOURCE: &'static str = "RFC 9293 (TCP); Pillai et al. 2014 (what file systems keep in a crash)";
@@ -125,6 +128,7 @@ fn abilities(config: &Config, nodes: u32) -> Abilities {
         is_durable: config.durable,
         ..Abilities::default()
     };
+    abilities.warnings.extend(config.is_unattended().then(|| UNATTENDED.to_owned()));
     if workload != Workload::KeyValue || config.has_clients() {
         abilities.entry_nodes = config.entry_nodes(nodes);
     }
