@@ -36,7 +36,7 @@ pub(super) struct HuntOptions {
     /// A line for `sh` that runs first. No power failure affects its files
     #[arg(long, value_name = "LINE", requires = "hunt")]
     setup: Option<String>,
-    /// What a power failure can leave: `ext4`, `xfs`, `posix` or `journaled` [default: journaled, which is the first two]
+    /// What a power failure can leave: `ext4`, `xfs`, `posix`, or `journaled` for the first two [default]
     #[arg(long, value_name = "NAME", requires = "hunt", value_parser = file_system)]
     file_system: Option<FileSystem>,
     /// The most cuts at one place. They spread over the run [default: 16]
@@ -167,7 +167,7 @@ impl Hunt<'_> {
         let again = launch(&self.program, &self.name, start, Some(&mut judge))?;
         outcome?;
 
-        if again.printed != whole.printed || !again.ending.is_some_and(|ending| exit_code(&ending, &again.heard) == 0) {
+        if again.printed != whole.printed || failure(&again).is_some() {
             return Err(stop(UNDECIDED, &format!("{} does not repeat its run from seed {seed}", self.name)));
         }
         self.effort.checks += judged.len();
