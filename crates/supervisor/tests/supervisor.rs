@@ -263,7 +263,11 @@ fn on_files(files: &mut Files, script: &str, has_space: bool) -> String {
                     text += &format!("[sync {}]", file.map_or("all".to_owned(), |file| file.path));
                     shell.end_sync(number, true);
                 }
-                Output::Called(_) | Output::GuestWrote(..) | Output::GuestEnded(..) | Output::DiskError(_) => {}
+                Output::Called(_)
+                | Output::GuestWrote(..)
+                | Output::GuestEnded(..)
+                | Output::DiskError(_)
+                | Output::Crashed(_) => {}
             }
         }
         match status {
