@@ -36,7 +36,7 @@ pub(super) struct HuntOptions {
     /// A line for `sh` that runs first. No power failure affects its files
     #[arg(long, value_name = "LINE", requires = "hunt")]
     setup: Option<String>,
-    /// What a power failure can leave: `ext4`, `xfs`, `posix`, or `journaled` for the first two [default]
+    /// What a power failure can leave: `ext4`, `xfs`, `posix`, or by default `journaled` for the first two
     #[arg(long, value_name = "NAME", requires = "hunt", value_parser = file_system)]
     file_system: Option<FileSystem>,
     /// The most cuts at one place. They spread over the run [default: 16]
