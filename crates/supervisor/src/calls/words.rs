@@ -7,9 +7,12 @@ use crate::program::Program;
 use crate::table;
 use nix::errno::Errno;
 use nix::libc::{self, AT_FDCWD, O_ACCMODE};
+use splitbrain_core::node::Digest;
 
 /// The number of bytes of a buffer that a line shows.
 const SHOWN: usize = 120;
+/// The number of those that its hash covers.
+const HASHED: usize = 1 << 20;
 /// The results from here to -1 are errors.
 const LOWEST_ERROR: i64 = -4095;
 
@@ -75,8 +78,8 @@ fn argument(call: &Call, index: usize, kind: Argument) -> String {
         Argument::Descriptor if word as i32 == AT_FDCWD => "AT_FDCWD".to_owned(),
         Argument::Descriptor => descriptor(call, word as i32),
         Argument::Path => format!("{:?}", call.memory.text(word)),
-        Argument::Bytes => quoted(call, &[(word, call.arguments[index + 1] as usize)]),
-        Argument::Pieces => quoted(call, &call.memory.buffers(word, call.arguments[index + 1]).unwrap_or_default()),
+        Argument::Bytes => written(call, &[(word, call.arguments[index + 1] as usize)]),
+        Argument::Pieces => written(call, &call.memory.buffers(word, call.arguments[index + 1]).unwrap_or_default()),
         Argument::OpenFlags => open_flags(word as i32),
         // The upper half of a register with an `int` can hold anything.
         Argument::Number if word >> 31 == 1 && word as i32 > i32::from(i16::MIN) => (word as i32).to_string(),
@@ -91,6 +94,18 @@ fn descriptor(call: &Call, number: i32) -> String {
         Ok(other) => format!("{number}<{}>", other.to_string_lossy().split(':').next().unwrap_or_default()),
         Err(_) => number.to_string(),
     }
+}
+
+/// Adds a hash for the bytes that do not fit, so that two traces part at the first call that writes something else.
+fn written(call: &Call, buffers: &[(u64, usize)]) -> String {
+    let start = quoted(call, buffers);
+    if buffers.iter().fold(0, |sum: usize, (_, length)| sum.saturating_add(*length)) <= SHOWN {
+        return start;
+    }
+
+    let piece = |&(address, length): &(u64, usize)| call.memory.read((address, length.min(HASHED))).unwrap_or_default();
+    let hashes = Vec::from_iter(buffers.iter().map(|buffer| Digest::of_bytes(&piece(buffer))));
+    format!("{start} with the hash {:08x}", Digest::of(&hashes) as u32)
 }
 
 fn quoted(call: &Call, buffers: &[(u64, usize)]) -> String {
