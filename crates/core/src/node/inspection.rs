@@ -79,7 +79,7 @@ pub struct Core {
     pub executable: PathBuf,
     /// Whether it belongs to a driver, whose machine has process IDs of its own.
     pub is_driver: bool,
-    /// The name of the file, and the folder in place of `/` for the code that it refers to.
+    /// The name of the core file, and the folder with copies of its code, which is the sysroot for gdb.
     pub name: String,
     pub root: Option<String>,
     /// A line for each thread, and then one for each of its frames.

@@ -51,7 +51,7 @@ impl Clients {
         (op, Kind { index, name: self.named_kind(op).map_or("scripted", |named| self.names[named]) })
     }
 
-    /// Returns the kind of a write that a generator has drawn in place of a read, because there is nothing to read yet.
+    /// A generator draws a write instead of a read if there is nothing to read yet. Returns the kind of that write.
     pub(super) fn replaced_kind(&self, asked: usize, op: OpId) -> Option<usize> {
         if self.proving[asked] || self.operations.reads_only(op) { None } else { self.named_kind(op) }
     }
