@@ -148,3 +148,36 @@ fn a_flat_fault_has_a_flat_path_and_its_target_next_to_its_shape() {
         assert_eq!([&fault["for"], &fault["shape"]["isolate"]], ["3s", "n2"], "{change}");
     }
 }
+
+#[test]
+fn a_follower_is_a_node_that_could_replace_the_leader() {
+    for (protocol, faults, others) in [
+        ("primary-backup", r#""crash backup at 1s for 1s""#, "n1 n2 n3"),
+        ("chain-replication", r#""crash follower at 1s for 1s""#, "n1 n2 n3"),
+        ("redis-cache", r#""crash replica at 1s for 1s""#, "n4 n5 n6"),
+        ("raft", r#""join n6 at 5s", "leave n1 at 1s", "crash follower at 4s for 100ms""#, "n1 n6"),
+        ("multi-paxos", r#""join n6 at 5s", "leave n1 at 1s", "crash follower at 4s for 100ms""#, "n1 n6"),
+    ] {
+        let path =
+            file("memory-follower", format!(r#"{{ "protocol": "{protocol}", "nodes": 6, "faults": [{faults}] }}"#));
+        for seed in 0..8 {
+            let ran = splitbrain(&["run", &path, "--seed", &seed.to_string()]);
+            let crashes =
+                |node| ran.out.lines().any(|line| line.contains(&format!(" {node}")) && line.contains(" crashes"));
+            assert!(ran.out.contains(" crashes") && !others.split(' ').any(crashes), "{}{}", ran.out, ran.err);
+        }
+    }
+}
+
+#[test]
+fn clients_next_to_a_rate_get_a_warning_unless_they_matter() {
+    let warns = |keys| run("rate", "raft", keys).err.contains("`workload.clients` has no effect");
+    assert!(warns(r#""workload": {"clients": 9, "rate": 20}"#));
+    assert!(warns(r#""clients": 9, "workload": {"rate": 20}"#));
+    assert!(!warns(r#""workload": {"clients": 9, "rate": 20, "bound": 2}"#));
+
+    let path = file("memory-rate", r#"{ "protocol": "raft", "nodes": 3, "workload": {"clients": 9} }"#);
+    let err = |more: &[&str]| splitbrain(&[&["run", &path, "--set", "workload.rate=20"], more].concat()).err;
+    assert_eq!(err(&[]), "");
+    assert!(err(&["--set", "workload.clients=2"]).contains("has no effect"));
+}

@@ -247,6 +247,11 @@ impl Scenario {
         tree.has(key).then(|| line_and_column(&self.text, tree.find(key, false).start))
     }
 
+    /// Returns whether the text of the scenario has a key.
+    pub(crate) fn has_key(&self, key: &str) -> bool {
+        tree_of(&self.text).is_some_and(|(tree, _)| tree.has(key))
+    }
+
     /// Combines the errors found so far with `more`. With overrides, errors have no position, because an override may
     /// be the cause.
     pub fn error(&self, more: Vec<Problem>) -> ScenarioError {

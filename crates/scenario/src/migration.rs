@@ -7,7 +7,7 @@ use crate::{Prepared, Scenario, ScenarioFile, Seed, VerdictKind};
 use splitbrain_core::node::order::Order;
 use splitbrain_core::node::{FormerBehaviour, Revision};
 use splitbrain_engine::erased::AnyOp;
-use splitbrain_engine::faults::declared::{Fault, Kind};
+use splitbrain_engine::faults::declared::{Fault, Kind, Target};
 use splitbrain_engine::observe::summary::Ending;
 use splitbrain_engine::run::schedule::{Line, ScheduleStep};
 
@@ -60,6 +60,8 @@ impl Prepared {
     fn former_engine(&self) -> Option<FormerBehaviour> {
         let file = &self.scenario.file;
         let repeats = |fault: &Fault| fault.timing.every.is_some() || fault.timing.whenever.is_some();
+        let is_for_follower = |fault: &Fault| fault.targets().iter().any(|(target, _)| *target == Target::Follower);
+        let has_outsiders = || !self.protocol().is_external || !self.config.harness(file.nodes).peers.is_empty();
         let difference = if self.protocol().uses_salt {
             "all seeds place the keys in the same way"
         } else if file.disk.budget.is_none() && file.faults.iter().any(Fault::damages_named_disks) {
@@ -68,6 +70,8 @@ impl Prepared {
             "a slow node answers at once, and rests afterwards"
         } else if file.faults.len() > 1 || file.faults.iter().any(repeats) {
             "a fault can cut another one short"
+        } else if file.faults.iter().any(is_for_follower) && has_outsiders() {
+            "a `follower` can be any node but the leader"
         } else {
             return None;
         };

@@ -1,8 +1,9 @@
 //! Finds the options that a scenario sets although its configuration does not use them.
 
-use crate::Prepared;
+use crate::{Prepared, Scenario, full_path};
 use serde_json::Value;
 use splitbrain_core::node::{Harness, Nanos};
+use splitbrain_engine::config::WorkloadConfig;
 
 impl Prepared {
     /// Returns a warning for each unused option with a value other than its default. A resolved scenario contains all
@@ -42,7 +43,24 @@ impl Prepared {
         if file.workload.rate.is_some() && file.workload.think.max > Nanos::ZERO {
             warnings.push(self.without_effect("workload.think", "`workload.rate` says when requests arrive"));
         }
+        if is_written && self.has_idle_clients() {
+            warnings.push(self.without_effect("workload.clients", "`workload.rate` replaces the clients"));
+        }
         warnings
+    }
+
+    /// A chart or an override can give any scenario a rate, and then means to replace its clients.
+    fn has_idle_clients(&self) -> bool {
+        let Scenario { file, overrides, .. } = &self.scenario;
+        let sets = |key| {
+            overrides.iter().filter_map(|change| change.split_once('=')).any(|(path, _)| full_path(path.trim()) == key)
+        };
+        let is_meant = sets("workload.clients") || self.scenario.has_key("workload.rate");
+
+        let are_local = self.config.harness(file.nodes).has_local_clients;
+        let are_told_apart = are_local || file.workload.tells_clients_apart(&file.faults);
+        let is_changed = file.workload.clients != WorkloadConfig::default().clients;
+        file.workload.rate.is_some() && is_meant && is_changed && !are_told_apart
     }
 
     fn without_effect(&self, key: &str, why: &str) -> String {

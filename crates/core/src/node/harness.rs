@@ -41,6 +41,9 @@ pub struct Harness {
     pub executables: Vec<std::path::PathBuf>,
     /// The nodes that the targets `leader` and `follower` mean, if the family has no leader of the whole cluster.
     pub leaders: Option<Leaders>,
+    /// The sets of nodes that can replace each other, unless all can. A `follower` is in that of the leader.
+    #[doc(hidden)]
+    pub peers: Vec<Vec<NodeId>>,
     /// The nodes that facts and violations call by another name, such as `s2`.
     pub aliases: Vec<(NodeId, String)>,
     /// A key of `config` that plans an action, and its time. Splitbrain warns if the run is too short for it.

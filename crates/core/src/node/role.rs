@@ -8,19 +8,26 @@ use crate::node::NodeId;
 pub struct NodeRole {
     /// The name, in kebab-case.
     pub name: String,
-    /// The nodes. `None` means the node that leads when the fault occurs.
+    /// The nodes. `None` means the node that leads when the fault occurs, or one that follows it.
     pub nodes: Option<Vec<NodeId>>,
+    /// Whether it means that follower.
+    pub follows: bool,
 }
 
 impl NodeRole {
     /// Names these nodes.
     pub fn of(name: &str, nodes: impl IntoIterator<Item = NodeId>) -> Self {
-        NodeRole { name: name.to_owned(), nodes: Some(nodes.into_iter().collect()) }
+        NodeRole { name: name.to_owned(), nodes: Some(nodes.into_iter().collect()), follows: false }
     }
 
     /// Gives the target `leader` another name.
     pub fn leader(name: &str) -> Self {
-        NodeRole { name: name.to_owned(), nodes: None }
+        NodeRole { name: name.to_owned(), nodes: None, follows: false }
+    }
+
+    /// Gives the target `follower` another name.
+    pub fn follower(name: &str) -> Self {
+        NodeRole { follows: true, ..NodeRole::leader(name) }
     }
 
     /// Names all of these nodes with the plural, and the first one with the singular.

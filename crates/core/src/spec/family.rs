@@ -260,6 +260,12 @@ pub trait FamilySpec: Family<Fact: Serialize, Op: Display, Reply: Serialize + Di
         let _ = oracle;
         nodes.iter().all(|node| *node)
     }
+    /// Returns whether a node takes part in decisions now. The target `follower` prefers those that do.
+    #[doc(hidden)]
+    fn is_voter(oracle: &Self::Oracle, node: NodeId) -> bool {
+        let _ = (oracle, node);
+        true
+    }
     /// Chooses the nodes that heal after the faults. Together they must be able to serve every request.
     ///
     /// `oracle` knows the current members of the cluster. `lost` is indexed by node and marks those that never come

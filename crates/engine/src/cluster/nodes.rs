@@ -141,5 +141,6 @@ pub(crate) trait AnyOracle {
     fn lost_writes(&self) -> Option<splitbrain_core::node::SortedSet<RequestId>>;
     fn replica_sets(&self) -> Vec<Vec<NodeId>>;
     fn suffice(&self, nodes: &[bool]) -> bool;
+    fn is_voter(&self, node: NodeId) -> bool;
     fn survivors(&self, nodes: u32, lost: &[bool], draws: &mut Stream) -> Vec<NodeId>;
 }

@@ -3,7 +3,7 @@
 use crate::faults::declared::Party;
 use crate::faults::plan::{Action, Links, Whom};
 use crate::run::timed::TimedRun;
-use splitbrain_core::node::NodeId;
+use splitbrain_core::node::{NodeId, Revision};
 
 impl TimedRun<'_> {
     /// Returns the node that the target `leader` means now.
@@ -15,8 +15,8 @@ impl TimedRun<'_> {
     /// wait for a leader.
     pub fn resolve(&mut self, planned: usize) -> Option<Vec<NodeId>> {
         let emitter = self.plan[planned].emitter;
-        if let Some(whom) = &self.plan[planned].whom {
-            return self.nodes_of(whom, emitter);
+        if let Some(whom) = self.plan[planned].whom.clone() {
+            return self.nodes_of(&whom, emitter);
         }
 
         let mut action = self.plan[planned].action.clone();
@@ -35,18 +35,29 @@ impl TimedRun<'_> {
         Some(Vec::new())
     }
 
-    fn nodes_of(&self, whom: &Whom, emitter: Option<NodeId>) -> Option<Vec<NodeId>> {
+    fn nodes_of(&mut self, whom: &Whom, emitter: Option<NodeId>) -> Option<Vec<NodeId>> {
         match whom {
             Whom::Nodes(nodes) => Some(nodes.clone()),
             Whom::Leader => self.leader().map(|leader| vec![leader]),
             Whom::LeaderOf(group) => self.transport.group_leaders.of(*group).map(|leader| vec![leader]),
             Whom::Emitter => Some(emitter.into_iter().collect()),
-            Whom::Follower(order) => {
-                let leader = self.leader()?;
-                let is_member = |node| self.leaders.as_ref().is_none_or(|leaders| leaders.members.contains(node));
-                Some(order.iter().find(|node| **node != leader && is_member(*node)).copied().into_iter().collect())
-            }
+            Whom::Follower(order) => Some(self.follower_of(self.leader()?, order).into_iter().collect()),
         }
+    }
+
+    /// Returns the first of these nodes that could replace the leader.
+    fn follower_of(&mut self, leader: NodeId, order: &[NodeId]) -> Option<NodeId> {
+        let can_lead = |node: &NodeId| self.leaders.as_ref().is_none_or(|leaders| leaders.members.contains(node));
+        let mut others: Vec<NodeId> = order.iter().copied().filter(|node| *node != leader && can_lead(node)).collect();
+        if self.cluster.revision <= Revision::Fourth {
+            return others.first().copied();
+        }
+
+        if let Some(peers) = self.peers.iter().find(|peers| peers.contains(&leader)) {
+            others.retain(|node| peers.contains(node));
+        }
+        let voter = self.ask_oracle(|oracle| others.iter().find(|node| oracle.is_voter(**node)));
+        voter.or(others.first()).copied()
     }
 
     /// Cuts the links of the clients that a resolved shape names. Leaves the links between nodes in `links`.

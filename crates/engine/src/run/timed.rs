@@ -86,6 +86,8 @@ pub(crate) struct TimedRun<'s> {
     pub cuts_off: bool,
     /// The nodes that `leader` and `follower` mean, unless the family has a leader of the whole cluster.
     pub leaders: Option<Leaders>,
+    /// See [`Harness::peers`].
+    pub peers: Vec<Vec<NodeId>>,
     /// For each node, whether it heals. `None` until the faults end.
     pub survivors: Option<Rc<[bool]>>,
     pub settled_in: Option<(Nanos, Nanos)>,
@@ -169,6 +171,7 @@ impl<'s> TimedRun<'s> {
             cuts_off: cut_off,
             administrator: harness.administrator,
             leaders: harness.leaders,
+            peers: harness.peers,
             survivors: None,
             settled_in: None,
             disk_groups,

@@ -304,6 +304,10 @@ impl<F: FamilySpec> AnyOracle for Checks<F> {
         F::suffice(&self.oracle, nodes)
     }
 
+    fn is_voter(&self, node: NodeId) -> bool {
+        F::is_voter(&self.oracle, node)
+    }
+
     fn survivors(&self, nodes: u32, lost: &[bool], draws: &mut Stream) -> Vec<NodeId> {
         F::survivors(&self.oracle, nodes, lost, draws)
     }

@@ -265,6 +265,11 @@ impl FamilySpec for ReplicatedLog {
         if configurations.is_empty() { majority } else { configurations.iter().all(has_all) }
     }
 
+    fn is_voter(oracle: &LogOracle, node: NodeId) -> bool {
+        let all: Vec<NodeId> = NodeId::all(oracle.nodes()).collect();
+        oracle.configurations(&all).iter().all(|configuration| configuration.votes(node))
+    }
+
     fn obligation(fact: &LogFact) -> Option<Obligation> {
         match fact {
             LogFact::HandedOver { term } => {

@@ -143,6 +143,10 @@ impl LogOracle {
         self.applied.configuration().into_iter().chain(open).collect()
     }
 
+    pub(super) fn nodes(&self) -> u32 {
+        self.committed.nodes()
+    }
+
     /// Whether an entry must be on all voters before it is committed.
     pub(super) fn needs_all(&self) -> bool {
         self.committed.needs_all()

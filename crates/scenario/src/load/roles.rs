@@ -85,9 +85,9 @@ impl Names {
 
         let names: Vec<&str> = self.known.iter().map(|role| role.name.as_str()).collect();
         let meant = meant(name, &names).or_else(|| meant(&name.replace(['_', ' '], "-"), &names));
-        match self.known.iter().find(|role| Some(role.name.as_str()) == meant).map(|role| &role.nodes) {
-            Some(Some(nodes)) => nodes.iter().map(|node| json!(node)).collect(),
-            Some(None) => vec![json!("leader")],
+        match self.known.iter().find(|role| Some(role.name.as_str()) == meant) {
+            Some(NodeRole { nodes: Some(nodes), .. }) => nodes.iter().map(|node| json!(node)).collect(),
+            Some(NodeRole { follows, .. }) => vec![json!(if *follows { "follower" } else { "leader" })],
             None if name == "rest" => vec![json!("others")],
             None => {
                 self.unknown.push(name.to_owned());

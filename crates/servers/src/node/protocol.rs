@@ -72,6 +72,7 @@ impl Protocol for Server {
         harness.names = NodeId::all(nodes).map(|node| node.to_string()).collect();
 
         harness.abilities = abilities(config, nodes);
+        harness.peers = peers(config, nodes);
 
         let facts = config.fact_names();
         let why = "no leader is known: set `config.facts.leader` to a pattern of the log";
@@ -169,4 +170,12 @@ fn planned(NamedAction { name, lasts }: &NamedAction, owners: &[NodeId]) -> Vec<
     });
     let repeated = json!({ "run": name, "target": target, "seeds": 0.7, "every": ["0.5T", "4T"] });
     vec![json!({ "action": repeated }), json!({ "kill": kill })]
+}
+
+/// A leader alone in its role, such as a primary, is followed by the servers of other roles.
+fn peers(config: &Config, nodes: u32) -> Vec<Vec<NodeId>> {
+    let roles = config.roles.values().map(|role| role.nodes.clone());
+    let without_role = NodeId::all(nodes).filter(|node| config.role(*node).is_none()).collect();
+    let sets = roles.chain([without_role]).filter(|set| set.len() > 1).chain([config.servers(nodes)]);
+    sets.filter(|_| !config.roles.is_empty()).collect()
 }

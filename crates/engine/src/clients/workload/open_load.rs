@@ -10,6 +10,8 @@
 //! partition, are *sources* that take turns, and each has its own knowledge.
 
 use crate::clients::workload::{ClientAction, Clients, Rotation};
+use crate::config::WorkloadConfig;
+use crate::faults::declared::Fault;
 use crate::network::client_cuts::Pool;
 use crate::run::setup::Setup;
 use splitbrain_core::node::{ClientId, Nanos, NodeId, RequestId, below};
@@ -44,17 +46,23 @@ impl Source {
     }
 }
 
+impl WorkloadConfig {
+    /// Returns whether clients differ in more than their zone, so that their number matters to an open load.
+    #[doc(hidden)]
+    pub fn tells_clients_apart(&self, faults: &[Fault]) -> bool {
+        let mut parties = faults.iter().filter_map(|fault| fault.shape()).flat_map(|shape| shape.parties());
+        self.bound > 0 || parties.any(|(party, _)| party.client().is_some_and(|one| one.index() >= self.zones.len()))
+    }
+}
+
 impl OpenLoad {
     /// Returns the load of a workload that has a rate. `are_local` says whether each client belongs to a node.
     pub fn new(setup: &Setup, are_local: bool) -> Option<Self> {
         let workload = &setup.workload;
         let rate = workload.rate?;
 
-        let mut parties = setup.faults.iter().filter_map(|fault| fault.shape()).flat_map(|shape| shape.parties());
-        let zones = workload.zones.len();
-        let splits_a_zone = parties.any(|(party, _)| party.client().is_some_and(|client| client.index() >= zones));
-        let sources =
-            if are_local || workload.bound > 0 || splits_a_zone { workload.clients } else { zones.max(1) as u32 };
+        let are_told_apart = are_local || workload.tells_clients_apart(&setup.faults);
+        let sources = if are_told_apart { workload.clients } else { workload.zones.len().max(1) as u32 };
 
         // A deadline touches at most two more intervals than it holds.
         let each = rate.count_in(workload.deadline) / u64::from(sources) + 2;

@@ -14,7 +14,7 @@ pub enum Target {
     /// The live node that was elected in the highest term, while it leads. If there is no leader, the fault waits for
     /// the next one.
     Leader,
-    /// A node that is not the leader when the fault occurs.
+    /// A node that follows the leader when the fault occurs.
     Follower,
     /// Any node, up or down, drawn before the run.
     #[default]
@@ -38,7 +38,7 @@ pub enum Target {
 /// The keyword of each target in a scenario, the target, and its description.
 const WORDS: [(&str, Target, &str); 7] = [
     ("leader", Target::Leader, "the leader of the highest term; the fault waits until there is one"),
-    ("follower", Target::Follower, "a node that is not the leader at that time"),
+    ("follower", Target::Follower, "a node that follows the leader at that time"),
     ("random", Target::Random, "any node, drawn before the run"),
     ("minority", Target::Minority, "floor((n-1)/2) nodes, drawn before the run"),
     ("all", Target::All, "every node"),

@@ -215,7 +215,7 @@ impl Protocol for RedisCache {
 
     fn named_nodes(config: &Config, nodes: u32) -> Vec<NodeRole> {
         [
-            vec![NodeRole::leader("master"), NodeRole::leader("primary")],
+            vec![NodeRole::leader("master"), NodeRole::leader("primary"), NodeRole::follower("replica")],
             NodeRole::group("server", config.servers()),
             NodeRole::group("sentinel", config.sentinels(nodes)),
         ]
@@ -277,6 +277,7 @@ impl Protocol for RedisCache {
     fn harness(config: &Config, _: u32) -> Harness {
         let mut harness = Harness::default();
         harness.planned = config.planned_failover.map(|planned| ("planned_failover", planned.at));
+        harness.peers = vec![config.servers().collect()];
         harness
     }
 

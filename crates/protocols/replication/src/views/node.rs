@@ -5,8 +5,8 @@ use crate::views::{Change, Disk, Layout, Message, Server, Shared, Shown, Timer, 
 use serde_json::json;
 use splitbrain_consensus::raft::{self, HostsLog, Log, LogChange, LogMessage, check_hosted, hosted_deadlines};
 use splitbrain_core::node::{
-    BugCount, Context, Deadline, Delays, Fact, Feature, Nanos, Need, Node, NodeId, NodeRole, NotDurable, Outcome,
-    PlantedBug, Protocol, Record, RequestId, Requires, StateConstraint, schema_of,
+    BugCount, Context, Deadline, Delays, Fact, Feature, Harness, Nanos, Need, Node, NodeId, NodeRole, NotDurable,
+    Outcome, PlantedBug, Protocol, Record, RequestId, Requires, StateConstraint, schema_of,
 };
 use splitbrain_families::replicated_log::{LogFact, NodeSet, ReplicatedLog};
 use splitbrain_families::store::Op;
@@ -180,13 +180,22 @@ impl<L: Layout> Protocol for ViewNode<L> {
 
     fn named_nodes(config: &L::Config, nodes: u32) -> Vec<NodeRole> {
         let shared = L::shared(config);
-        let leader = NodeRole::leader(if L::PASSES_ON { "head" } else { "primary" });
+        let of_view = match L::PASSES_ON {
+            true => vec![NodeRole::leader("head")],
+            false => vec![NodeRole::leader("primary"), NodeRole::follower("backup")],
+        };
         [
-            vec![leader],
+            of_view,
             NodeRole::group("server", shared.servers(nodes)),
             NodeRole::group("view-server", shared.view_servers()),
         ]
         .concat()
+    }
+
+    fn harness(config: &L::Config, nodes: u32) -> Harness {
+        let mut harness = Harness::default();
+        harness.peers = vec![L::shared(config).servers(nodes).collect()];
+        harness
     }
 
     fn check_config(config: &L::Config, nodes: u32) -> Result<(), (&'static str, String)> {
