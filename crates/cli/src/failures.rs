@@ -11,7 +11,7 @@ use splitbrain_engine::observe::trace::Recording;
 use splitbrain_engine::run::interrupt;
 use splitbrain_report::failure::FailureFile;
 use splitbrain_scenario::{Finished, Runnable, Scenario, json_of};
-use splitbrain_search::hunt::Found;
+use splitbrain_search::hunt::{FailureKind, Found};
 use splitbrain_search::shrink::Reason;
 use std::path::{Path, PathBuf};
 
@@ -25,14 +25,14 @@ fn files(folder: &Path) -> impl Iterator<Item = (PathBuf, FailureFile)> {
     paths.filter_map(|path| json_of(&read::text(&path).ok()?).ok().map(|file| (path, file)))
 }
 
-fn reason_of(file: &FailureFile) -> Reason {
-    Reason::new(&file.check, &file.evidence)
+fn kind_of(file: &FailureFile) -> FailureKind {
+    FailureKind { reason: Reason::new(&file.check, &file.evidence), cause: file.cause.clone() }
 }
 
 /// Returns the failures of a scenario that a folder has, and that are not marked as fixed.
-pub(crate) fn known(folder: &Path, scenario: &Scenario) -> Vec<Reason> {
+pub(crate) fn known(folder: &Path, scenario: &Scenario) -> Vec<FailureKind> {
     let open = files(folder).filter(|(_, file)| file.id == scenario.id && file.fixed.is_none());
-    open.map(|(_, file)| reason_of(&file)).collect()
+    open.map(|(_, file)| kind_of(&file)).collect()
 }
 
 /// Repeats a seed, and describes its failure if it has one.
@@ -43,12 +43,13 @@ pub(crate) fn of_seed(opened: &Opened, seed: u64) -> Result<Option<FailureFile>,
 
 /// Does the same for a failure of a hunt. After an interrupt, the file has all but the fingerprints of the run.
 pub(crate) fn of_found(found: &Found) -> Result<Option<FailureFile>, Failure> {
-    match of_run(&*found.drawn, found.seed)? {
+    let file = match of_run(&*found.drawn, found.seed)? {
         None if interrupt::is_set() => {
-            describe(&*found.drawn, found.seed, "", (&found.reason, &found.evidence), &Recording::default()).map(Some)
+            Some(describe(&*found.drawn, found.seed, "", (&found.reason, &found.evidence), &Recording::default())?)
         }
-        file => Ok(file),
-    }
+        file => file,
+    };
+    Ok(file.map(|file| FailureFile { cause: found.cause.clone(), ..file }))
 }
 
 fn of_run(ready: &dyn Runnable, seed: u64) -> Result<Option<FailureFile>, Failure> {
@@ -90,13 +91,20 @@ fn describe(
 
 /// Returns the file of a folder that is about the same kind of failure.
 fn alike(folder: &Path, file: &FailureFile) -> Option<(PathBuf, FailureFile)> {
-    files(folder).find(|(_, known)| known.id == file.id && reason_of(known) == reason_of(file))
+    files(folder).find(|(_, known)| known.id == file.id && kind_of(known).covers(&kind_of(file)))
+}
+
+/// The branches of a hunt share their seed, so different failures can have the same name.
+fn free_path(folder: &Path, name: &str) -> PathBuf {
+    let numbered = (2..).map(|number| format!("{}-{number}.json", name.trim_end_matches(".json")));
+    let mut paths = [name.to_owned()].into_iter().chain(numbered).map(|name| folder.join(name));
+    paths.find(|path| !path.exists()).expect("the numbers do not end")
 }
 
 /// Notes a failure in a folder: writes its file, unless there is one about the same kind. Returns a line about it.
 pub(crate) fn store(folder: &Path, file: &FailureFile) -> Result<String, Failure> {
     let Some((path, mut known)) = alike(folder, file) else {
-        let path = folder.join(file.name());
+        let path = free_path(folder, &file.name());
         write(path.clone(), file)?;
         return Ok(format!("new        {}", path.display()));
     };

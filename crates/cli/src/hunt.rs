@@ -160,7 +160,7 @@ fn report(
         if args.json { line?.iter().for_each(|line| say(line)) } else { print(&joined(line?))? }
     }
 
-    let new = hunted.found.iter().find(|found| !search.stop.known.contains(&found.reason));
+    let new = hunted.found.iter().find(|found| !search.stop.known.iter().any(|known| known.covers(&found.kind())));
     let found = new.or(hunted.found.first()).filter(|_| !args.all && !args.no_shrink && !interrupt::is_set());
     let mut written = Ok(());
     if let Some(found) = found.filter(|found| found.reason != Reason::nondeterminism()) {

@@ -6,8 +6,10 @@
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use splitbrain_core::node::external::{LogKind, LogLine};
-use splitbrain_core::node::{Context, Family, Nanos, Node, Purpose, Stable, Stream};
-use splitbrain_kernel::files::{Change, Extent, Files, Inode, JournalKind, ROOT, Request, Synced, Tree, losses};
+use splitbrain_core::node::{Context, Digest, Family, Nanos, Node, NodeId, Purpose, Stable, Stream};
+use splitbrain_kernel::files::{
+    Change, Extent, Files, Inode, JournalKind, ROOT, Remains, Request, Synced, Tree, losses,
+};
 use std::collections::BTreeMap;
 use std::fmt;
 use std::hash::{Hash, Hasher};
@@ -82,6 +84,18 @@ impl Image {
         }
         Image(Arc::new(tree))
     }
+
+    /// Returns a hash of all names, modes and bytes.
+    pub fn fingerprint(&self) -> u128 {
+        fingerprint(&self.0, ROOT)
+    }
+}
+
+fn fingerprint(tree: &Tree, inode: Inode) -> u128 {
+    let content = tree.content(inode);
+    let pages = Vec::from_iter(content.pages().map(|(offset, bytes)| (offset, Digest::of_bytes(bytes))));
+    let entries = Vec::from_iter(tree.entries(inode).map(|(name, inode)| (name, fingerprint(tree, inode))));
+    Digest::of(&(inode.is_directory, tree.attributes(inode), content.size(), pages, entries))
 }
 
 #[derive(Clone, Hash)]
@@ -183,6 +197,20 @@ impl Disk {
         self.files.change_at(path, change, time);
     }
 
+    fn draw_remains(&self, choice: Option<u32>, draws: &mut Stream, sector: usize) -> Option<Remains> {
+        let only = match self.file_system {
+            Some(FileSystem::Ext4) => Some(JournalKind::Ext4),
+            Some(FileSystem::Xfs) => Some(JournalKind::Xfs),
+            Some(FileSystem::Journaled | FileSystem::Posix) | None => None,
+        };
+        self.files.draw_remains(choice, only, draws, sector)
+    }
+
+    /// Returns what the power failure of a failpoint leaves. That stays the same when other faults go.
+    pub fn chosen_remains(&self, choice: u32, node: NodeId, sector: usize) -> Option<Remains> {
+        self.draw_remains(Some(choice), &mut Stream::new(choice.into(), Purpose::Disk, node.index() as u64), sector)
+    }
+
     /// Returns one sentence for each file that differs after a power failure.
     fn describe(&self, remains: &Tree) -> Vec<String> {
         let last_sync = |inode: Inode| match self.last_syncs.get(&inode) {
@@ -225,18 +253,10 @@ pub fn recover<N: Node<Stable: HasFolder, Family: Family<Fact: From<LogLine>>>>(
     let failpoints = cx.surroundings().map(|surroundings| surroundings.failpoints.clone()).unwrap_or_default();
     let choice = failpoints.borrow_mut().disk_states.remove(&cx.id());
 
-    // The state that a failpoint selects stays the same when other faults go.
-    let mut own = choice.map(|choice| Stream::new(choice.into(), Purpose::Disk, cx.id().index() as u64));
-    let draws = own.as_mut().unwrap_or(draws);
-    let only = match disk.file_system {
-        Some(FileSystem::Ext4) => Some(JournalKind::Ext4),
-        Some(FileSystem::Xfs) => Some(JournalKind::Xfs),
-        Some(FileSystem::Journaled | FileSystem::Posix) | None => None,
+    let remains = match choice {
+        Some(choice) => disk.chosen_remains(choice, cx.id(), sector),
+        None => disk.draw_remains(None, draws, sector),
     };
-    let remains = disk.files.draw_remains(choice, only, draws, sector);
-    if let Some(observed) = failpoints.borrow_mut().observed.as_mut().filter(|_| choice.is_some()) {
-        observed.unsynced = remains.as_ref().map_or(0, |remains| remains.unsynced);
-    }
     let Some(remains) = remains else { return };
 
     // The comparison reads all files.

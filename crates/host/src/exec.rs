@@ -117,7 +117,7 @@ impl Exec {
                     true
                 }
                 Output::GuestWrote(..) | Output::GuestEnded(..) => unreachable!("the program is alone"),
-                Output::Disk(_) => unreachable!("no journal follows the files"),
+                Output::Disk(_) | Output::Reached(_) => unreachable!("no journal follows the files"),
             });
 
             match status {

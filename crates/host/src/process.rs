@@ -31,6 +31,8 @@ pub enum Event {
     /// It made the system call with this description.
     Called(String),
     Disk(Request),
+    /// See [`Output::Reached`].
+    Reached(usize),
     GuestLine(GuestId, String),
     GuestEnded(GuestId, Exit),
     DiskError(Option<GuestId>),
@@ -76,6 +78,7 @@ impl Process {
                 Output::DiskError(guest) => events.push(Event::DiskError(guest)),
                 Output::Crashed(crash) => events.push(Event::Crashed(self.crash.insert(crash).clone())),
                 Output::Disk(request) => events.push(Event::Disk(request)),
+                Output::Reached(call) => events.push(Event::Reached(call)),
                 Output::GuestWrote(guest, channel, bytes) => {
                     let lines = self.lines_of_guests.entry(guest).or_default()[channel as usize].add(&bytes);
                     events.extend(lines.into_iter().map(|line| Event::GuestLine(guest, line)));

@@ -8,6 +8,7 @@ use splitbrain_core::node::Digest;
 use splitbrain_core::node::host::HostRecord;
 use splitbrain_engine::observe::trace::{Line, Recording, TraceEvent};
 use splitbrain_scenario::Seed;
+use splitbrain_search::hunt::Cause;
 use splitbrain_search::shrink::Reason;
 use std::collections::BTreeMap;
 use std::hash::Hasher;
@@ -44,6 +45,9 @@ pub struct FailureFile {
     /// What the programs have taken from the host, if they run under the supervisor.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub host: Option<HostRecord>,
+    /// What tells it from other failures of its check, if a hunt for servers has found it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub cause: Option<Cause>,
     /// The scenario, with every default filled in.
     pub scenario: Value,
 }
@@ -71,6 +75,7 @@ impl FailureFile {
             milestones: milestones(&recording.lines, interval(steps)),
             fixed: None,
             struck: None,
+            cause: None,
             host: None,
             executables: BTreeMap::new(),
             scenario,

@@ -62,9 +62,7 @@ pub fn text(
     if hunt.is_out_of_time {
         lines.push("           then the time was over: --time gives it more".to_owned());
     }
-    lines.extend(hunt.places.map(|PlaceCount { seen, hit, branches }| {
-        format!("places     {seen} seen, {hit} hit by a failpoint in {}", count(branches, "run"))
-    }));
+    lines.extend(hunt.places.into_iter().flat_map(coverage));
     for (place, (bug, seeds)) in hunt.bugs.iter().enumerate() {
         let name = if place == 0 { "bugs" } else { "" };
         lines.push(format!("{name:<10} {bug} took effect in {}", count(*seeds, "seed")));
@@ -87,12 +85,37 @@ pub fn text(
         lines.push(format!("  seen     {}", undecided.why));
         lines.push(format!("  repeat   {}", run_command("run", undecided.drawn.scenario(), undecided.seed)));
     }
-    // After the first failure, most plans have hardly been tried.
+    // After the first failure, most plans and places have hardly been tried.
     if all || hunt.found.is_empty() {
+        lines.extend(never_hit(&hunt.never_hit));
         lines.push(String::new());
         lines.extend(plans(candidates, hunt));
     }
     joined(lines)
+}
+
+fn coverage(PlaceCount { seen, hit, branches, pairs, pairs_tried, crash_states }: PlaceCount) -> Vec<String> {
+    let mut lines = vec![format!("places     {seen} seen, {hit} hit by a failpoint in {}", count(branches, "run"))];
+    // A merge does not know what its shards have chosen.
+    lines.extend(
+        (pairs_tried > 0).then(|| format!("           {pairs_tried} of {pairs} pairs of a place and a fault tried")),
+    );
+    lines.extend(
+        (crash_states > 0)
+            .then(|| format!("restarts   from {}, of one node alone", count(crash_states, "crash state"))),
+    );
+    lines
+}
+
+fn never_hit(places: &[String]) -> Vec<String> {
+    const SHOWN: usize = 8;
+
+    let mut lines = Vec::from_iter(places.iter().take(SHOWN).map(|place| format!("  {place}")));
+    lines.extend((places.len() > SHOWN).then(|| format!("  and {} more, which --json lists", places.len() - SHOWN)));
+    if !lines.is_empty() {
+        lines.splice(..0, [String::new(), "never hit".to_owned()]);
+    }
+    lines
 }
 
 /// Returns the content of [`text`] as JSON.
@@ -113,6 +136,7 @@ pub fn json(
             "plans": plans.map(|(seeds, candidate)| (candidate.plan.clone(), *seeds)).collect::<Value>(),
             "repeat": run_command("run", found.drawn.scenario(), found.seed),
         });
+        found.cause.iter().for_each(|cause| failure["cause"] = json!(cause));
         examined.get(index).iter().for_each(|examined| examined.add_to(&mut failure));
         failure
     };
@@ -124,7 +148,7 @@ pub fn json(
         json!({ "why": undecided.why, "repeat": run_command("run", undecided.drawn.scenario(), undecided.seed) })
     });
     let is_complete = hunt.found.is_empty() && !hunt.is_interrupted;
-    let report = json!({
+    let mut report = json!({
         "scenario": scenario.id,
         "protocol": entry.name,
         "verdict": verdict(scenario, hunt),
@@ -139,6 +163,9 @@ pub fn json(
         "untested": if is_complete { untested(entry, scenario, hunt) } else { Vec::new() },
         "plans": plans.collect::<Value>(),
     });
+    if hunt.places.is_some() {
+        report["never_hit"] = json!(hunt.never_hit);
+    }
     properties::added_to(report, &hunt.sometimes)
 }
 
@@ -181,6 +208,7 @@ fn failure(candidates: &[Candidate], found: &Found, strikes: &[String], examined
     let scenario = found.drawn.scenario();
     let mut lines = vec![format!("{what}: {}", count(seeds, "seed")), format!("  seen     {}", found.evidence)];
     lines.extend(strikes.iter().map(|strike| format!("  strike   {strike}")));
+    lines.extend(found.cause.iter().map(|cause| format!("  cause    {cause}")));
     for (place, line) in examined.into_iter().flat_map(Examined::stack).enumerate() {
         lines.push(format!("  {:<8} {line}", if place == 0 { "stack" } else { "" }));
     }

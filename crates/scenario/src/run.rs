@@ -56,6 +56,7 @@ impl Prepared {
         });
         let (outcome, places) = monitor.settle(|| {
             monitor.inputs.replace(options.inputs.then(Default::default));
+            monitor.work.set(0);
             monitor.packets.replace(options.packets.then(Vec::new));
             options.inspection.iter().for_each(|inspection| drop(inspection.findings.take()));
 
@@ -70,7 +71,7 @@ impl Prepared {
         });
 
         let mut run = self.judged(outcome);
-        run.observations.places = places.unwrap_or_default();
+        run.observations.places = Observed { work: monitor.work.get(), ..places.unwrap_or_default() };
         run.observations.obstacle = monitor.obstacle.take();
         run.observations.host_inputs = monitor.host_inputs.take();
         run.observations.inputs = monitor.inputs.take().unwrap_or_default();

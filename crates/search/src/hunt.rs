@@ -10,7 +10,7 @@
 //! | `futures` | runs that share their past with a branch of `play` |
 
 use crate::shrink::Reason;
-use job::{Job, RunResult};
+use job::{Job, RunResult, kind_of};
 use splitbrain_core::spec::sometimes::Sometimes;
 use splitbrain_engine::observe::coverage::SITUATIONS;
 use splitbrain_results::{Journal, Record};
@@ -21,6 +21,7 @@ use std::sync::atomic::AtomicBool;
 use strategy::{Strategy, rarity};
 
 mod candidates;
+mod cause;
 pub(crate) mod futures;
 mod job;
 mod plans;
@@ -30,6 +31,7 @@ mod servers;
 mod strategy;
 
 pub use candidates::{Candidate, ForServers, candidates};
+pub use cause::{Cause, FailureKind};
 pub use rounds::Stop;
 pub use search::Search;
 
@@ -68,10 +70,19 @@ pub struct Found<'r> {
     pub drawn: Arc<dyn Runnable + 'r>,
     /// The reason of the failure.
     pub reason: Reason,
+    /// What tells it from other failures with that reason, in a hunt for servers.
+    pub cause: Option<Cause>,
     /// What was observed.
     pub evidence: String,
     /// For each plan, how many of its seeds failed in this way.
     pub by_plan: Vec<u64>,
+}
+
+impl Found<'_> {
+    /// Returns its reason and its cause.
+    pub fn kind(&self) -> FailureKind {
+        FailureKind { reason: self.reason.clone(), cause: self.cause.clone() }
+    }
 }
 
 /// A run that has ended without a result.
@@ -112,6 +123,8 @@ pub struct Hunt<'r> {
     pub is_out_of_time: bool,
     /// `None` if the hunt has no failpoints.
     pub places: Option<PlaceCount>,
+    /// The places at which no failpoint has struck, with the most promising first.
+    pub never_hit: Vec<String>,
     /// The indexes of the plans that mean nothing for the cluster.
     pub skipped_plans: Vec<usize>,
     /// The number of kinds of faults that a hunt for servers has not got to in its short runs.
@@ -127,6 +140,12 @@ pub struct PlaceCount {
     pub hit: usize,
     /// The number of runs to which the hunt has added a failpoint.
     pub branches: u64,
+    /// The number of pairs of a place and a fault that the hunt can try.
+    pub pairs: usize,
+    /// The number of those that it has chosen.
+    pub pairs_tried: usize,
+    /// The number of different disks from which it has restarted a single node.
+    pub crash_states: u64,
 }
 
 /// Runs `seeds`. Calls `progress` after each round. An interrupt ends the hunt early.
@@ -149,7 +168,7 @@ impl Hunt<'static> {
     fn add(&mut self, strategy: &mut dyn Strategy, record: Record<RunResult>) {
         strategy.learn(&record, self);
 
-        let Record { digest, failure, result } = record;
+        let (kind, Record { digest, result, .. }) = (kind_of(&record), record);
         let Job { plan, seed, .. } = result.job;
         self.count += 1;
         self.sometimes.merge(&result.sometimes);
@@ -174,14 +193,14 @@ impl Hunt<'static> {
             self.undecided.get_or_insert_with(|| Undecided { seed, drawn: strategy.draw(&result.job).into(), why });
         }
 
-        let (Some(check), Some((form, evidence))) = (failure, result.evidence) else { return };
+        let (Some(kind), Some((_, evidence))) = (kind, result.evidence) else { return };
         tally.failed += 1;
-        let reason = Reason { check, form };
-        let index = self.found.iter().position(|found| found.reason == reason).unwrap_or(self.found.len());
+        let index = self.found.iter().position(|found| found.kind().covers(&kind)).unwrap_or(self.found.len());
         if index == self.found.len() {
             let drawn = strategy.draw(&result.job).into();
             let by_plan = vec![0; self.tallies.len()];
-            self.found.push(Found { seed, after: self.count, drawn, reason, evidence, by_plan });
+            let FailureKind { reason, cause } = kind;
+            self.found.push(Found { seed, after: self.count, drawn, reason, cause, evidence, by_plan });
 
             let injections = result.coverage.unwrap_or_default().injections;
             self.strikes.push(injections.into_iter().map(|injection| injection.text).collect());

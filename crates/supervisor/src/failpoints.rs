@@ -1,6 +1,7 @@
 //! Stops a thread or the whole program at a failpoint, or lets its call fail. The engine does all the rest.
 
 use crate::calls::{Action, Call, act_of, kind_of};
+use crate::output::Output;
 use crate::places::Places;
 use crate::program::Program;
 use crate::tasks::Tasks;
@@ -45,10 +46,16 @@ impl Exposure {
     /// Looks at a call before its first attempt. Returns what happens instead of that attempt.
     pub fn before_call(&mut self, program: &mut Program, call: &Call) -> Option<Action> {
         let node = self.node?;
+        if call.is_read() && !self.failpoints.borrow().needs_places(node) {
+            return None;
+        }
         let kind = kind_of(program, call)?;
         let due = self.count_call(program, node, call, kind);
         let thread = &mut program.tasks.threads[call.index];
-        thread.last_act = Some(kind);
+        // Reads are seen only while they are needed, so no place may depend on them.
+        if kind != CallKind::Read {
+            thread.last_act = Some(kind);
+        }
 
         let strike = due?;
         if strike.side == Side::After {
@@ -64,6 +71,11 @@ impl Exposure {
                 None
             }
             (FailpointAction::Error, CallKind::Send) => Some(Action::Return(-(Errno::ENOBUFS as i64))),
+            (FailpointAction::Error, CallKind::Read) => {
+                let guest = program.tasks.process(call.process).guest;
+                program.outbox.outputs.push(Output::DiskError(guest));
+                Some(Action::Return(-(Errno::EIO as i64)))
+            }
             (FailpointAction::Error, _) => Some(Action::Return(-(Errno::EIO as i64))),
             _ => Some(Action::Park(blocker, None)),
         }
@@ -84,7 +96,12 @@ impl Exposure {
         let thread = &program.tasks.threads[call.index];
         let process = program.tasks.processes.iter_mut().find(|process| process.id == call.process)?;
         let place = process.places.get_or_insert_with(|| Places::of(thread)).find(&act, thread);
-        self.failpoints.borrow_mut().count_call(node, place.clone(), &|selector| act.matches(&place, selector))
+
+        let mut failpoints = self.failpoints.borrow_mut();
+        if let Some(observed) = failpoints.observed.as_ref().filter(|_| kind.is_on_disk()) {
+            program.outbox.outputs.push(Output::Reached(observed.calls.len()));
+        }
+        failpoints.count_call(node, place.clone(), &|selector| act.matches(&place, selector))
     }
 
     fn strike(&mut self, strike: &Strike) -> Option<Blocker> {

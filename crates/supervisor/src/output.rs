@@ -29,6 +29,8 @@ pub enum Output {
     Called(String),
     /// It changed or synced its working directory. See [`restore`](crate::Machine::restore).
     Disk(Request),
+    /// It is about to make a call on that folder, which has this index among the observed ones.
+    Reached(usize),
     /// A guest wrote these bytes to its standard output or its standard error.
     GuestWrote(GuestId, Channel, Vec<u8>),
     /// The first process of a guest has ended.

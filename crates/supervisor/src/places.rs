@@ -6,7 +6,9 @@ use crate::thread::Thread;
 use cpp_demangle::DemangleOptions;
 use splitbrain_core::node::Digest;
 use splitbrain_core::node::failpoints::{CALLED_BY, Selector, has_callers};
-use splitbrain_core::node::places::{CallKind, Place, PlaceId, form_of_line, form_of_path, matches_pattern};
+use splitbrain_core::node::places::{
+    CallKind, Place, PlaceId, form_of_line, form_of_path, former_form_of_path, matches_pattern,
+};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -35,8 +37,10 @@ impl Act {
 
     pub fn matches(&self, at: &Place, Selector { place, call, file, function, line }: &Selector) -> bool {
         let is_logged = |part: &String| self.object.contains(part) || at.subject.trim_matches('"') == part;
-        place.is_none_or(|id| id == at.id)
-            && call.is_none_or(|call| call == self.call)
+        // Failpoints of earlier releases must not begin to count reads.
+        let is_any_call = self.call != CallKind::Read || place.is_some();
+        place.is_none_or(|id| id == at.id || id == at.former_id)
+            && call.map_or(is_any_call, |call| call == self.call)
             && file.as_ref().is_none_or(|file| self.call.is_on_disk() && matches_pattern(file, &self.object))
             && function.as_ref().is_none_or(|function| has_callers(function, &at.functions))
             && line.as_ref().is_none_or(|part| self.call == CallKind::Log && is_logged(part))
@@ -66,7 +70,9 @@ impl Places {
         let describe = || {
             let callers: Vec<Caller> =
                 stack.iter().filter_map(|address| self.code.frame(*address)).map(Caller::of).collect();
-            let id = PlaceId(Digest::fingerprint(&(call, &subject, &callers, previous)) as u32);
+            let id_with = |subject: &String| PlaceId(Digest::fingerprint(&(call, subject, &callers, previous)) as u32);
+            let id = id_with(&subject);
+            let former_id = if call.is_on_disk() { id_with(&former_form_of_path(&act.object)) } else { id };
 
             // Stored failpoints can have the ID of a place in C++, or its symbols, so both must stay valid.
             let (callers, functions): (Vec<Caller>, Vec<String>) = callers.into_iter().map(Caller::readable).unzip();
@@ -76,7 +82,7 @@ impl Places {
             // An address changes with every build.
             let named: Vec<&str> = telling.into_iter().filter(|name| !name.contains(ADDRESS)).collect();
             let function = (!named.is_empty()).then(|| named.join(CALLED_BY));
-            Arc::new(Place { id, call, subject, function, functions, context })
+            Arc::new(Place { id, former_id, call, subject, function, functions, context })
         };
         self.known.entry(key).or_insert_with(describe).clone()
     }

@@ -239,6 +239,7 @@ impl Supervisor {
         let Thread { id, process, call, .. } = self.program.tasks.threads[index];
         let start = self.program.scheduler.begin_turn(&self.program.tasks.threads[index], &self.program.clock);
 
+        self.program.monitor.work.update(|turns| turns + 1);
         self.tracer.watch.begin_turn(id);
         let action = match call {
             Some(_) => calls::handle(&mut self.program, &mut self.exposure, index, self.describes_calls),

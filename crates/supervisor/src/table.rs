@@ -42,6 +42,9 @@ pub static SYSTEM_CALLS: &[Group] = groups! {
     Simulated, "the content of files, and syncs" {
         pwrite64=18 pwritev=296 ftruncate=77 fallocate=285 fsync=74 fdatasync=75 sync=162 syncfs=306 msync=26
     }
+    Simulated, "reads at an offset, so that a failpoint can strike there" {
+        pread64=17 preadv=295
+    }
     Simulated, "only a shared, writable mapping of a file, one of code, and `FIONREAD`" {
         mmap=9 ioctl=16
     }
@@ -115,7 +118,7 @@ pub static SYSTEM_CALLS: &[Group] = groups! {
         shmdt=67
     }
     Passed, "files and folders" {
-        lseek=8 pread64=17 preadv=295 sync_file_range=277 fadvise64=221 readahead=187 getdents=78 getdents64=217
+        lseek=8 sync_file_range=277 fadvise64=221 readahead=187 getdents=78 getdents64=217
         getcwd=79 chdir=80 fchdir=81 chown=92 fchown=93 lchown=94 fchownat=260 umask=95
         getxattr=191 lgetxattr=192 fgetxattr=193 listxattr=194 llistxattr=195 flistxattr=196 getxattrat=464
         listxattrat=465

@@ -3,7 +3,7 @@
 //! When a function here returns, everything that the thread has set off is complete. No part of the program ever runs
 //! while the supervisor decides something.
 
-use crate::calls::{self, After};
+use crate::calls::{self, Action, After};
 use crate::descriptor::Descriptors;
 use crate::failpoints::Exposure;
 use crate::guests::GuestId;
@@ -131,7 +131,7 @@ impl Tracer {
             let next = match (event_of(status), WSTOPSIG(status)) {
                 (0, END_OF_CALL) => tracee.on_end_of_call(program, exposure)?,
                 (0, signal) => tracee.on_signal(program, signal, &self.watch)?,
-                (event, _) => tracee.on_event(program, event)?,
+                (event, _) => tracee.on_event(program, exposure, event)?,
             };
             status = match next {
                 Next::EndsTurn => return Ok(()),
@@ -161,7 +161,7 @@ impl Tracer {
 }
 
 impl Tracee {
-    fn on_event(&mut self, program: &mut Program, event: i32) -> nix::Result<Next> {
+    fn on_event(&mut self, program: &mut Program, exposure: &mut Exposure, event: i32) -> nix::Result<Next> {
         match event {
             libc::PTRACE_EVENT_SECCOMP => {
                 // No other thread can notice the mapping of code, so it ends no turn.
@@ -174,6 +174,9 @@ impl Tracee {
 
                 let thread = &mut program.tasks.threads[self.index];
                 thread.call = Some(Pending::new(registers));
+                if matches!(registers.orig_rax as i64, libc::SYS_pread64 | libc::SYS_preadv) {
+                    return self.on_read(program, exposure);
+                }
                 thread.follows_wall_clock = false;
                 thread.end_spin()?;
             }
@@ -198,6 +201,23 @@ impl Tracee {
             _ => unreachable!("the tracer has not asked for the event {event}"),
         }
         Ok(Next::EndsTurn)
+    }
+
+    /// A read at an offset never waits, so it ends a turn only if a failpoint holds its thread.
+    fn on_read(&mut self, program: &mut Program, exposure: &mut Exposure) -> nix::Result<Next> {
+        let instead = calls::before_read(program, exposure, self.index);
+        let thread = &mut program.tasks.threads[self.index];
+        match instead {
+            Some(Action::Park(blocker, deadline)) => {
+                thread.park(blocker, deadline);
+                return Ok(Next::EndsTurn);
+            }
+            Some(Action::Return(error)) => thread.skip_call(error)?,
+            _ if thread.strike.is_some() => self.after = After::Watched,
+            _ => {}
+        }
+        self.call = thread.call.take().map(|call| call.registers);
+        Ok(Next::Continues)
     }
 
     fn on_end_of_call(&mut self, program: &mut Program, exposure: &mut Exposure) -> nix::Result<Next> {

@@ -97,6 +97,7 @@ impl Hunt {
     #[cfg_attr(not(feature = "cli"), expect(dead_code, reason = "only reports read a hunt"))]
     pub(super) fn to_inner(&self) -> inner::Hunt<'_> {
         let found = self.found.iter().map(|found| inner::Found {
+            cause: None,
             seed: found.seed,
             after: found.after,
             drawn: Arc::new(Adapter::new(&*found.drawn)),

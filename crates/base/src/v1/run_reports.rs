@@ -234,7 +234,7 @@ pub mod failure {
     }
 
     convert_struct!(FailureFile = inner::failure::FailureFile {
-        engine, id, check, evidence, seed, steps, digest, milestones, fixed, executables, scenario; ; struck, host
+        engine, id, check, evidence, seed, steps, digest, milestones, fixed, executables, scenario; ; struck, host, cause
     });
 
     impl FailureFile {

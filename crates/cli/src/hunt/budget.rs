@@ -9,8 +9,7 @@ use splitbrain_core::node::Nanos;
 use splitbrain_core::spec::escape::QUOTE;
 use splitbrain_report::table::count;
 use splitbrain_scenario::SeedRange;
-use splitbrain_search::hunt::{Hunt, PlaceCount};
-use splitbrain_search::shrink::Reason;
+use splitbrain_search::hunt::{FailureKind, Hunt, PlaceCount};
 
 const TIME_OF_SERVERS: Nanos = Nanos::from_secs(600);
 /// The time between two lines of progress in a log file.
@@ -41,7 +40,7 @@ impl Budget {
 /// names each failure as soon as it has it.
 pub fn watch<'a>(
     opened: &'a Opened,
-    known: &'a [Reason],
+    known: &'a [FailureKind],
     total: u64,
     Budget { time, .. }: Budget,
     quiet: bool,
@@ -63,7 +62,7 @@ pub fn watch<'a>(
         }
 
         for found in &hunt.found[std::mem::replace(&mut named, hunt.found.len())..] {
-            let verb = if known.contains(&found.reason) { "found again" } else { "found" };
+            let verb = if known.iter().any(|known| known.covers(&found.kind())) { "found again" } else { "found" };
             let evidence = in_one_line(&found.evidence);
             progress.hidden(|| {
                 say(&format!("{verb} after {}: {}: {evidence}", count(found.after, "seed"), found.reason.check))

@@ -9,6 +9,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
+use std::fmt::Debug;
 use std::rc::Rc;
 use std::sync::Arc;
 
@@ -130,8 +131,43 @@ impl Strike {
 pub struct Observed {
     pub calls: Vec<ObservedCall>,
     pub strikes: Vec<Strike>,
-    /// The number of unsynced changes at the latest power failure that a failpoint has caused.
-    pub unsynced: usize,
+    /// See [`Monitor::work`](super::monitor::Monitor::work).
+    pub work: u64,
+    pub landmarks: Vec<Landmark>,
+    pub disks: Option<Arc<dyn CrashStates>>,
+}
+
+/// An event from which a hunt learns what a node was doing at a call.
+#[derive(Clone, Copy, Debug)]
+pub struct Landmark {
+    pub time: Nanos,
+    pub node: NodeId,
+    pub event: Milestone,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Milestone {
+    /// It has acknowledged an operation that changes data.
+    Acknowledges,
+    /// It begins the action with this name.
+    Acts(&'static str),
+    Leads,
+}
+
+/// The disks that a run would have left if it had ended at one of its calls. A restart of a single node from such a
+/// disk costs a small part of a run (Pillai et al. 2014, "All File Systems Are Not Created Equal").
+pub trait CrashStates: Debug + Send + Sync {
+    /// Starts only the node of the call with this index in [`Observed::calls`]. With a `choice`, it has lost power
+    /// there, and otherwise it has been killed. Returns `None` if an earlier restart has had the same disk.
+    fn restart(&self, call: usize, side: Side, choice: Option<u32>) -> Option<Restart>;
+}
+
+/// The result of [`CrashStates::restart`].
+#[derive(Clone, Debug)]
+pub struct Restart {
+    /// How the server has ended, or that it has not become ready. Perhaps that is only because it is alone.
+    pub failure: Option<String>,
+    pub work: u64,
 }
 
 pub type SharedFailpoints = Rc<RefCell<Failpoints>>;
@@ -154,6 +190,12 @@ impl Failpoints {
     /// Returns whether the calls of a node need their places, which take time to find.
     pub fn needs_places(&self, node: NodeId) -> bool {
         self.observed.is_some() || self.armed.iter().any(|armed| armed.nodes.contains(&node))
+    }
+
+    pub fn note(&mut self, node: NodeId, event: Milestone) {
+        if let Some(observed) = &mut self.observed {
+            observed.landmarks.push(Landmark { time: self.now, node, event });
+        }
     }
 
     /// Counts a call, and returns the strike that is due at it.

@@ -3,7 +3,7 @@
 use super::host::{Access, Inputs};
 use super::inspection::Inspection;
 use super::{Context, Nanos, Node, NodeId};
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::path::PathBuf;
 use std::rc::Rc;
 
@@ -16,6 +16,8 @@ pub type Progress = fn(&str);
 /// Carries options down to the programs of a run, and their findings back up.
 #[derive(Default)]
 pub struct Monitor {
+    /// The number of turns that threads have had. Unlike the real time, this measure of a cost is exact.
+    pub work: Cell<u64>,
     /// Whether nodes log every detail, such as each system call. Only logs may depend on this.
     pub logs_details: bool,
     pub progress: Option<Progress>,

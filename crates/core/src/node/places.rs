@@ -1,4 +1,4 @@
-//! The places in a program at which a fault can strike: its calls that write, sync, rename, send or log.
+//! The places in a program at which a fault can strike: its calls that write, sync, rename, read, send or log.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -30,6 +30,9 @@ pub enum CallKind {
     Send,
     /// Writes to standard output or standard error.
     Log,
+    /// Reads from a file in the data folder. Only a failpoint that names this call or its place strikes here.
+    #[serde(alias = "pread", alias = "pread64", alias = "readv")]
+    Read,
 }
 
 impl CallKind {
@@ -47,6 +50,7 @@ impl CallKind {
             CallKind::Resize => "resize",
             CallKind::Send => "send",
             CallKind::Log => "log",
+            CallKind::Read => "read",
         }
     }
 }
@@ -84,6 +88,8 @@ impl TryFrom<String> for PlaceId {
 #[derive(Debug)]
 pub struct Place {
     pub id: PlaceId,
+    /// The ID in failpoints of earlier releases, for which names in camel case were generated ones.
+    pub former_id: PlaceId,
     pub call: CallKind,
     /// The file, the receiver or the log line, without the parts that vary.
     pub subject: String,
@@ -111,12 +117,30 @@ fn is_word(text: &str) -> bool {
     !text.is_empty() && text.chars().all(char::is_alphabetic) && is_regular
 }
 
+/// Returns whether a text consists of words, such as `currentEpoch`. Random letters seldom have such long humps.
+fn is_camel_case(text: &str) -> bool {
+    const HUMP_MIN: usize = 3;
+
+    let starts = text.char_indices().skip(1).filter(|(_, letter)| letter.is_uppercase()).map(|(start, _)| start);
+    let bounds: Vec<usize> = [0].into_iter().chain(starts).chain([text.len()]).collect();
+    text.chars().all(char::is_alphabetic) && bounds.windows(2).all(|hump| hump[1] - hump[0] >= HUMP_MIN)
+}
+
 /// Replaces the parts of a path that vary with `*`.
 pub fn form_of_path(path: &str) -> String {
+    form_with(path, |name| is_word(name) || is_camel_case(name))
+}
+
+/// See [`Place::former_id`].
+pub fn former_form_of_path(path: &str) -> String {
+    form_with(path, is_word)
+}
+
+fn form_with(path: &str, is_fixed: fn(&str) -> bool) -> String {
     let mut form = String::new();
     for piece in path.split_inclusive(|letter: char| !letter.is_alphanumeric()) {
         let name = piece.trim_end_matches(|letter: char| !letter.is_alphanumeric());
-        form += if name.is_empty() || is_word(name) { name } else { "*" };
+        form += if name.is_empty() || is_fixed(name) { name } else { "*" };
         form += &piece[name.len()..];
     }
     form
@@ -148,6 +172,8 @@ mod tests {
     fn numbers_and_generated_names_make_no_new_place() {
         assert_eq!(form_of_path("wal/000a-01ff.wal"), "wal/*-*.wal");
         assert_eq!(form_of_path("$SYS/S-yrzKKRBu/MANIFEST-7/été"), "$SYS/S-*/MANIFEST-*/été");
+        assert_eq!(form_of_path("currentEpoch.tmp/RaftLog/tmp.aXbqYw"), "currentEpoch.tmp/RaftLog/tmp.*");
+        assert_eq!(former_form_of_path("currentEpoch.tmp"), "*.tmp");
 
         assert_eq!(
             form_of_line("2025-01-01 I | raft: 8e9e became leader at term 2\nnext"),

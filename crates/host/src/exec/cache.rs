@@ -1,8 +1,8 @@
 //! The page cache of a program that runs without the engine, and the states that a power failure can leave of it.
 
 use crate::disk::{Disk, FileSystem, Image, Record, WRITE_BACK, write_back_period};
-use splitbrain_core::node::{Digest, Nanos, Purpose, Stable, Stream};
-use splitbrain_kernel::files::{Files, Inode, JournalKind, ROOT, Request, Tree, losses};
+use splitbrain_core::node::{Nanos, Purpose, Stable, Stream};
+use splitbrain_kernel::files::{Files, JournalKind, Request, losses};
 use std::collections::{BTreeMap, VecDeque};
 use std::io;
 use std::path::Path;
@@ -119,7 +119,7 @@ impl Cache {
         let files = self.files();
         let before = Image(Arc::new(files.cached.clone()));
         let leftover = |folder: Image, file_system| Leftover {
-            fingerprint: fingerprint(&folder.0, ROOT),
+            fingerprint: folder.fingerprint(),
             folder,
             file_system,
             before: before.clone(),
@@ -138,13 +138,6 @@ impl Cache {
         }
         all
     }
-}
-
-fn fingerprint(tree: &Tree, inode: Inode) -> u128 {
-    let content = tree.content(inode);
-    let pages = Vec::from_iter(content.pages().map(|(offset, bytes)| (offset, Digest::of_bytes(bytes))));
-    let entries = Vec::from_iter(tree.entries(inode).map(|(name, inode)| (name, fingerprint(tree, inode))));
-    Digest::of(&(inode.is_directory, tree.attributes(inode), content.size(), pages, entries))
 }
 
 impl Leftover {

@@ -181,7 +181,7 @@ impl Run<'_, '_> {
             }
             Output::Disk(request) => self.cache.submit(request, self.now),
             Output::Crashed(crash) => self.heard.note_crash(crash),
-            Output::DiskError(_) | Output::Called(_) => {}
+            Output::DiskError(_) | Output::Called(_) | Output::Reached(_) => {}
             Output::GuestWrote(..) | Output::GuestEnded(..) => unreachable!("the program is alone"),
         }
     }

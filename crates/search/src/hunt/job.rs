@@ -1,8 +1,8 @@
 //! One run of a hunt, and what the hunt keeps of it. Files of results store both as JSON, so their keys are fixed.
 
-use super::Candidate;
 use super::candidates::overrides_of_user;
 use super::servers::{Coverage, Mutation};
+use super::{Candidate, FailureKind};
 use crate::shrink::Reason;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -116,6 +116,11 @@ impl Job {
         };
         Record { digest: run.digest, failure, result }
     }
+}
+
+pub(super) fn kind_of(Record { failure, result, .. }: &Record<RunResult>) -> Option<FailureKind> {
+    let reason = Reason { check: failure.clone()?, form: result.evidence.as_ref()?.0.clone() };
+    Some(FailureKind { reason, cause: result.coverage.as_ref().and_then(|coverage| coverage.cause.clone()) })
 }
 
 /// Returns why a run has failed. If a second run has differed, that is the only reliable finding.

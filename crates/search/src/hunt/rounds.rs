@@ -1,10 +1,9 @@
 //! The loop of every hunt. Each round chooses its runs from the results of all earlier rounds, and then runs them in
 //! parallel.
 
-use super::Hunt;
-use super::job::{Job, RunResult};
+use super::job::{Job, RunResult, kind_of};
 use super::strategy::Strategy;
-use crate::shrink::Reason;
+use super::{FailureKind, Hunt};
 use rayon::prelude::*;
 use splitbrain_core::node::{Purpose, Stream};
 use splitbrain_results::{Journal, Record};
@@ -18,7 +17,7 @@ pub struct Stop<'a> {
     /// Whether a new failure ends the hunt.
     pub at_first_failure: bool,
     /// The failures that do not end the hunt.
-    pub known: &'a [Reason],
+    pub known: &'a [FailureKind],
     /// Tells whether the time of the user is over. That decides how many seeds run, but never what they do.
     pub is_late: &'a (dyn Fn() -> bool + Sync),
     /// Ends the hunt once it is set.
@@ -27,8 +26,7 @@ pub struct Stop<'a> {
 
 impl Stop<'_> {
     fn follows(&self, record: &Record<RunResult>) -> bool {
-        let (Some(check), Some((form, _))) = (&record.failure, &record.result.evidence) else { return false };
-        self.at_first_failure && !self.known.iter().any(|known| known.check == *check && known.form == *form)
+        self.at_first_failure && kind_of(record).is_some_and(|kind| !self.known.iter().any(|known| known.covers(&kind)))
     }
 }
 

@@ -32,13 +32,14 @@ impl Search<'_> {
     ) -> Hunt<'static> {
         let mut strategy = self.strategy(journal.shard(), journal.count(seeds));
         let hunt = Rounds::new(&mut *strategy, self.stop).run(seeds, journal, progress);
-        self.conclude(hunt, journal.shard() == Shard::WHOLE && journal.trouble().is_none())
+        self.conclude(hunt, &*strategy, journal.shard() == Shard::WHOLE && journal.trouble().is_none())
     }
 
     /// Combines the recorded runs of all shards into one hunt.
     pub fn merge(&self, journal: &mut Journal) -> Hunt<'static> {
-        let hunt = Rounds::new(&mut *self.strategy(Shard::WHOLE, 0), self.stop).merge(journal);
-        self.conclude(hunt, true)
+        let mut strategy = self.strategy(Shard::WHOLE, 0);
+        let hunt = Rounds::new(&mut *strategy, self.stop).merge(journal);
+        self.conclude(hunt, &*strategy, true)
     }
 
     fn strategy(&self, shard: Shard, seeds_of_shard: u64) -> Box<dyn Strategy + '_> {
@@ -50,7 +51,8 @@ impl Search<'_> {
     }
 
     /// Finds out which features have never acted, unless runs are missing or there is a failure to report instead.
-    fn conclude(&self, mut hunt: Hunt<'static>, is_whole: bool) -> Hunt<'static> {
+    fn conclude(&self, mut hunt: Hunt<'static>, strategy: &dyn Strategy, is_whole: bool) -> Hunt<'static> {
+        strategy.conclude(&mut hunt);
         if is_whole && hunt.found.is_empty() && !self.stop.interrupted.load(Relaxed) {
             hunt.exercised.compare(&swarms(self.candidates));
         }

@@ -1,32 +1,47 @@
 //! The strategy for real servers, where each run takes seconds.
 //!
 //! It begins with short runs of a few faults. The coverage of a run is the set of *places*, or call sites, that its
-//! servers have reached. Most later runs are *branches*: they repeat a run of the corpus up to a place, and let a
+//! servers have reached. Many later runs are *branches*: they repeat a run of the corpus up to a place, and let a
 //! failpoint strike there. The long runs of the named plans get a small share.
 //!
 //! | module | content |
 //! |---|---|
-//! | `mutation`, `episodes` | what the hunt adds to a scenario; the faults of short runs |
-//! | `coverage`, `corpus` | the places of one run; the runs that reach each place |
-//! | `branch` | the failpoint of a branch |
+//! | `shares` | the kind of the next run |
+//! | `cluster`, `mutation`, `steps` | the times; what the hunt adds to a scenario; the faults of short runs |
+//! | `calls`, `coverage`, `corpus` | the calls of one run; what is kept of them; the runs that reach each place |
+//! | `blows`, `branch` | the faults to try at a place; the run that tries one |
+//! | `crash_states` | restarts of single nodes, as a filter |
+//! | `control` | the cause of a failure |
 
+mod blows;
 mod branch;
+mod calls;
+mod cluster;
+mod control;
 mod corpus;
 mod coverage;
-mod episodes;
+mod crash_states;
 mod mutation;
+mod shares;
+mod steps;
 
+use super::cause::{Cause, Severity};
 use super::job::{Job, RunResult, failure_of};
-use super::strategy::Strategy;
-use super::{Candidate, ForServers, Hunt};
-use corpus::Corpus;
-use episodes::{Cluster, Episode};
+use super::strategy::{Strategy, pick};
+use super::{Candidate, ForServers, Found, Hunt};
+use calls::Calls;
+use cluster::Cluster;
+use corpus::{Acquaintance, Corpus};
 use serde_json::json;
-use splitbrain_core::node::{Nanos, Stream};
+use shares::{Shares, Turn};
+use splitbrain_core::node::places::PlaceId;
+use splitbrain_core::node::{Digest, Nanos, Purpose, Stream};
 use splitbrain_engine::faults::declared::{Fault, Kind};
+use splitbrain_engine::observe::summary::Ending;
 use splitbrain_results::Record;
 use splitbrain_scenario::{Difference, Finished, Repeat, RunOptions, Runnable, Twice};
-use std::collections::{BTreeSet, VecDeque};
+use std::collections::{BTreeMap, VecDeque};
+use steps::Step;
 
 pub(super) use coverage::Coverage;
 pub(super) use mutation::Mutation;
@@ -47,34 +62,20 @@ const BATCH_PER_THREAD: usize = 7;
 const WARY_FIRST: u64 = 2;
 const WARY_EVERY: u64 = 32;
 
-/// A check hides others if it fails in one of this many runs, and at least [`FREQUENT_MIN`] times.
+/// A failure hides others if it ends one of this many runs, and at least [`FREQUENT_MIN`].
 const FREQUENT_ONE_IN: u64 = 16;
 const FREQUENT_MIN: u64 = 3;
-/// Such a check can fail in several ways, so one of this many runs keeps it.
+/// Most runs then avoid it, but one of this many does not.
 const KEPT_ONE_IN: u64 = 4;
 
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Turn {
-    Short,
-    Own,
-    Plan,
-    Branch,
-    /// The episodes that have led to a rare place, with other times, targets and clients.
-    Again,
-}
+/// Alarms of the same form get this many ordinary runs. If these pass, the server only fails when it is alone.
+const CONFIRMATIONS_MAX: u32 = 2;
 
-/// The first runs of a hunt, and the cycle that follows.
-const OPENING: [Turn; 8] = {
-    use Turn::{Own, Short};
-    [Own, Short, Short, Short, Short, Own, Short, Short]
-};
-const CYCLE: [Turn; 16] = {
-    use Turn::{Again, Branch, Own, Plan, Short};
-    [
-        Branch, Short, Branch, Short, Branch, Branch, Own, Branch, Again, Branch, Short, Branch, Branch, Again, Branch,
-        Plan,
-    ]
-};
+/// An episode that has led to a rare place may grow to this many steps.
+const STEPS_MAX: usize = 4;
+
+/// The first runs of a hunt, which give the branches something to choose from.
+const OPENING: [Turn; 6] = [Turn::Own, Turn::Short, Turn::Short, Turn::Short, Turn::Short, Turn::Short];
 
 pub(super) struct Servers<'a> {
     candidates: &'a [Candidate],
@@ -82,13 +83,22 @@ pub(super) struct Servers<'a> {
     cluster: Cluster,
     /// The plans that mean something for this cluster, with the next one first.
     plans: VecDeque<usize>,
+    /// The same for the episodes that come before all random ones, and those that no result has had yet.
+    episodes: VecDeque<Vec<Step>>,
+    untried: Vec<Vec<Step>>,
     corpus: Corpus,
-    /// Branches that differ from an earlier one only in their length, or in what their power failure leaves.
-    variants: VecDeque<Job>,
-    untried: BTreeSet<Episode>,
+    /// The corpus at the beginning of this round. What a run does must not depend on the batches.
+    known: BTreeMap<PlaceId, Acquaintance>,
+    shares: Shares,
+    /// The kinds of the runs whose results are due.
+    turns: VecDeque<Turn>,
+    /// The runs that confirm alarms, and their numbers by the form of the alarm.
+    confirmations: VecDeque<Job>,
+    alarms: BTreeMap<String, u32>,
+    /// Branches that differ from an earlier one only in their length.
+    extended: VecDeque<Job>,
     is_first_shard: bool,
     runs: usize,
-    short_runs: usize,
 }
 
 impl<'a> Servers<'a> {
@@ -97,39 +107,63 @@ impl<'a> Servers<'a> {
         // A shard gets to few plans, so each begins with another one.
         let mut plans = useful_plans(candidates, roles);
         plans.rotate_left(shard % plans.len().max(1));
+        let episodes = cluster.first_episodes();
 
         Servers {
             candidates,
             roles,
-            untried: cluster.fitting_episodes().into_iter().collect(),
             cluster,
             plans,
+            untried: episodes[1..].to_vec(),
+            episodes: episodes.into(),
             corpus: Corpus::default(),
-            variants: VecDeque::new(),
+            known: BTreeMap::new(),
+            shares: Shares::default(),
+            turns: VecDeque::new(),
+            confirmations: VecDeque::new(),
+            alarms: BTreeMap::new(),
+            extended: VecDeque::new(),
             is_first_shard: shard == 0,
             runs: 0,
-            short_runs: 0,
         }
     }
 
-    fn next(&mut self, seed: u64, draws: &mut Stream) -> Job {
-        let turn = OPENING.get(self.runs).unwrap_or_else(|| &CYCLE[(self.runs - OPENING.len()) % CYCLE.len()]);
+    /// `cluster` may be spared some faults.
+    fn next(&mut self, seed: u64, cluster: &Cluster, draws: &mut Stream) -> (Turn, Job) {
         self.runs += 1;
+        if self.runs == 1 && self.is_first_shard {
+            return (Turn::Own, Job::as_written(self.candidates, seed));
+        }
+        if let Some(job) = self.confirmations.pop_front() {
+            return (Turn::Branch, job);
+        }
 
-        let job = match turn {
-            _ if self.runs == 1 && self.is_first_shard => Some(Job::as_written(self.candidates, seed)),
-            Turn::Short => None,
-            Turn::Own => self.roles.own.map(|plan| Job::new(plan, seed)),
-            Turn::Plan => self.next_plan().map(|plan| Job::new(plan, seed)),
-            Turn::Branch if !self.variants.is_empty() => self.variants.pop_front(),
-            Turn::Branch => self.corpus.next_target(draws).map(|target| branch::at(&target, &self.cluster, draws)),
-            Turn::Again => self.corpus.rare_episodes(draws).map(|episodes| self.short_run(seed, episodes, draws)),
+        let ForServers { own, has_failpoints, .. } = self.roles;
+        let is_possible = |turn| match turn {
+            Turn::Own => own.is_some(),
+            Turn::Branch | Turn::Again => has_failpoints,
+            Turn::Short | Turn::Plan => true,
         };
+        let turn = OPENING.get(self.runs - 1).copied().unwrap_or_else(|| self.shares.next(is_possible));
+        let job = match turn {
+            Turn::Short => None,
+            Turn::Own => own.map(|plan| Job::new(plan, seed)),
+            Turn::Plan => self.next_plan().map(|plan| Job::new(plan, seed)),
+            Turn::Branch if !self.extended.is_empty() => self.extended.pop_front(),
+            Turn::Branch => self.corpus.next_target(&self.cluster, draws).map(|it| branch::at(&it, cluster, draws)),
+            Turn::Again => self.corpus.rare_episode(draws).map(|mut steps| {
+                steps
+                    .extend(pick(&[None, Some(cluster.random_step(draws))], draws).filter(|_| steps.len() < STEPS_MAX));
+                short_run(seed, steps, cluster, draws)
+            }),
+        };
+
         // A turn that has nothing to try goes to a short run too.
-        job.unwrap_or_else(|| {
-            self.short_runs += 1;
-            self.short_run(seed, self.cluster.episodes(self.short_runs - 1, draws), draws)
-        })
+        let job = job.unwrap_or_else(|| {
+            let steps = self.episodes.pop_front().unwrap_or_else(|| cluster.random_episode(draws));
+            short_run(seed, steps, cluster, draws)
+        });
+        (turn, job)
     }
 
     fn next_plan(&mut self) -> Option<usize> {
@@ -138,14 +172,41 @@ impl<'a> Servers<'a> {
         Some(plan)
     }
 
-    fn short_run(&self, seed: u64, episodes: Vec<Episode>, draws: &mut Stream) -> Job {
-        Job { mutation: Some(self.cluster.short_run(episodes, draws)), ..Job::new(self.roles.short, seed) }
-    }
-
     fn update_figures(&self, hunt: &mut Hunt<'static>) {
-        hunt.places = self.roles.has_failpoints.then(|| self.corpus.count());
+        hunt.places = self.roles.has_failpoints.then(|| self.corpus.count(&self.cluster));
         hunt.untried_episodes = self.untried.len();
     }
+
+    /// Returns what a run has reached, and what follows from it without a new seed: the restarts from its crash states,
+    /// or the cause of its failure.
+    fn examine(&self, job: &Job, drawn: &dyn Runnable, finished: &Finished) -> Coverage {
+        let Finished { summary, observations, .. } = finished;
+        let seen = (&Calls::of(drawn, observations), &observations.places);
+        // Branches share their seed, but should not sample the same calls.
+        let draws = &mut Stream::new(Digest::fingerprint(&summary.digest), Purpose::Swarm, 0);
+        let mut coverage = Coverage::of(job, seen, &self.known, draws);
+
+        match failure_of(drawn, finished) {
+            None if coverage.allows_injection() && !matches!(summary.ending, Ending::Undecided(_)) => {
+                coverage.restarts = crash_states::try_some(seen, &self.known, self.cluster.is_durable, draws);
+            }
+            // The evidence of the other failures names their cause.
+            Some((reason, _)) if reason.lets_run_go_on() => {
+                let passes = |control: &Job| {
+                    let drawn = &*self.draw(control);
+                    failure_of(drawn, &drawn.run_with(control.seed, RunOptions::default())).is_none()
+                };
+                let faults = &drawn.scenario().file.faults;
+                coverage.cause = Some(control::cause_of(job, (faults, summary), seen, passes));
+            }
+            _ => {}
+        }
+        coverage
+    }
+}
+
+fn short_run(seed: u64, steps: Vec<Step>, cluster: &Cluster, draws: &mut Stream) -> Job {
+    Job { mutation: Some(cluster.short_run(steps, draws)), ..Job::new(cluster.short, seed) }
 }
 
 impl Strategy for Servers<'_> {
@@ -173,13 +234,25 @@ impl Strategy for Servers<'_> {
     }
 
     fn choose(&mut self, _: u64, seeds: &[u64], hunt: &Hunt, draws: &mut Stream) -> Vec<Job> {
+        self.known = self.corpus.acquaintances();
+
+        // Runs without power failures still show the other bugs of a check. The other causes cannot be avoided.
+        let needs_power = |found: &&Found| matches!(found.cause, Some(Cause { fault: Severity::PowerFailure, .. }));
+        let (avoidable, others): (Vec<&Found>, Vec<&Found>) = frequent_failures(hunt).partition(needs_power);
+        let mut checks = Vec::from_iter(others.into_iter().map(|found| found.reason.check.clone()));
+        checks.dedup();
+
         let mut jobs = Vec::new();
         for seed in seeds {
-            let mut job = self.next(*seed, draws);
+            let avoids = draws.below(KEPT_ONE_IN) != 0;
+            let is_durable = self.cluster.is_durable && (avoidable.is_empty() || !avoids);
+            let (turn, mut job) = self.next(*seed, &Cluster { is_durable, ..self.cluster.clone() }, draws);
+
             // A branch needs the exceptions of its parent to get as far.
-            if draws.below(KEPT_ONE_IN) != 0 && job.except.is_empty() {
-                job.except = frequent_checks(hunt);
+            if avoids && job.except.is_empty() {
+                job.except.clone_from(&checks);
             }
+            self.turns.push_back(turn);
             jobs.push(job);
         }
         jobs
@@ -217,7 +290,7 @@ impl Strategy for Servers<'_> {
             finished.summary.sometimes.forget_needs();
         }
 
-        let coverage = Coverage::of(job, &finished, drawn.scenario().file.run.length);
+        let coverage = self.examine(job, drawn, &finished);
         let mut record = job.record(self.plan(job.plan), drawn, failure_of(drawn, &finished), finished.summary);
         record.result.coverage = Some(coverage);
         record
@@ -229,34 +302,42 @@ impl Strategy for Servers<'_> {
         let has_passed = record.failure.is_none() && undecided.is_none();
 
         self.cluster.start_up = self.cluster.start_up.into_iter().chain(coverage.first_answer).min();
-        if let Some(mutation) = &job.mutation {
-            self.untried.retain(|episode| !mutation.episodes.contains(episode));
-        }
-        self.corpus.add(job, coverage, has_passed);
+        self.untried.retain(|steps| job.mutation.as_ref().is_none_or(|mutation| mutation.steps != *steps));
+        let has_new_place = self.corpus.add(job, coverage, has_passed);
         self.update_figures(hunt);
 
-        // The variants of a failing branch would only fail again.
-        if has_passed && job.prefix().is_some() {
-            if self.corpus.pursue(coverage) {
-                self.variants.push_back(branch::extended(job, &self.cluster));
-            } else {
-                self.variants.extend(branch::with_other_disks(job, coverage.unsynced));
-            }
+        // A merge has chosen no runs.
+        if let Some(turn) = self.turns.pop_front() {
+            self.shares.learn(
+                turn,
+                has_new_place,
+                turn == Turn::Branch && self.corpus.has_untried_pairs(&self.cluster),
+            );
         }
+
+        for alarm in &coverage.restarts.alarms {
+            let count = self.alarms.entry(alarm.form.clone()).or_default();
+            *count += 1;
+            self.confirmations.extend((*count <= CONFIRMATIONS_MAX).then(|| branch::confirming(job, alarm)));
+        }
+
+        // A failing branch would only fail again.
+        if has_passed && job.prefix().is_some() && self.corpus.pursue(coverage) {
+            self.extended.push_back(branch::extended(job, &self.cluster));
+        }
+    }
+
+    fn conclude(&self, hunt: &mut Hunt<'static>) {
+        hunt.never_hit = self.corpus.never_hit();
     }
 }
 
-/// Returns the checks that end so many runs that other failures may stay hidden.
-fn frequent_checks(hunt: &Hunt) -> Vec<String> {
+/// Returns the failures that end so many runs that others may stay hidden. One that needs its place hides nothing.
+fn frequent_failures<'h>(hunt: &'h Hunt) -> impl Iterator<Item = &'h Found<'h>> {
     let least = (hunt.count / FREQUENT_ONE_IN).max(FREQUENT_MIN);
-    let mut checks = Vec::new();
-    for found in &hunt.found {
-        if found.by_plan.iter().sum::<u64>() >= least && found.reason.lets_run_go_on() {
-            checks.push(found.reason.check.clone());
-        }
-    }
-    checks.dedup();
-    checks
+    let is_anywhere = |found: &&Found| found.cause.as_ref().is_none_or(|cause| cause.site.is_none());
+    let is_frequent = move |found: &&Found| found.by_plan.iter().sum::<u64>() >= least && found.reason.lets_run_go_on();
+    hunt.found.iter().filter(is_anywhere).filter(is_frequent)
 }
 
 /// Returns the second run of a seed, with its differences from the first.

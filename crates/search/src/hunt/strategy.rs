@@ -37,6 +37,9 @@ pub(super) trait Strategy: Sync {
 
     /// Sees each result in the order of the seeds, and updates the figures that only this strategy knows.
     fn learn(&mut self, _record: &Record<RunResult>, _hunt: &mut Hunt<'static>) {}
+
+    /// Adds what only the final report needs.
+    fn conclude(&self, _hunt: &mut Hunt<'static>) {}
 }
 
 /// Returns how rare something is that `count` runs have reached, in parts of [`RAREST`].

@@ -53,6 +53,11 @@ impl Reason {
         }
     }
 
+    /// Returns the reason for a server that has ended in this way.
+    pub(crate) fn of_exit(evidence: &str) -> Self {
+        Reason::new(KEEPS_RUNNING, evidence)
+    }
+
     /// Returns the reason for two different runs from the same seed.
     pub fn nondeterminism() -> Self {
         Reason::new("determinism", "")

@@ -2,11 +2,12 @@
 
 use super::Server;
 use super::answer::{Age, Question, Stream, Violation, Wrong};
-use super::host::no_start;
+use super::host::{no_start, note};
 use super::inspection::log_crash;
 use crate::config::Workload;
 use crate::family::{Call, Fact, Op, Reply};
 use splitbrain_core::node::external::LogKind;
+use splitbrain_core::node::failpoints::Milestone;
 use splitbrain_core::node::{ClientId, Context, Nanos, NodeId, Outcome, RequestId};
 use splitbrain_core::spec::sometimes::PropertyKind;
 use splitbrain_host::assertions::is_notice;
@@ -153,7 +154,7 @@ impl Server {
                 }
                 Event::DiskError(_) => {}
                 Event::Crashed(crash) => log_crash(crash, cx),
-                Event::Disk(_) | Event::GuestLine(..) | Event::GuestEnded(..) => {
+                Event::Disk(_) | Event::Reached(_) | Event::GuestLine(..) | Event::GuestEnded(..) => {
                     unreachable!("a driver is alone, and has no disk")
                 }
             }
@@ -235,6 +236,9 @@ impl Server {
             (Outcome::Done(_), _) => {
                 cx.reply(id, outcome);
                 cx.fact(Fact::Acknowledged { request: id });
+                if !op.call.reads_only() {
+                    note(Milestone::Acknowledges, cx);
+                }
             }
             (Outcome::Redirect(_), Some(_)) => cx.reply(id, Outcome::Done(Reply::Excused)),
             // A drain of unknown outcome may have taken elements.

@@ -8,6 +8,7 @@ use super::setup::{self, Job};
 use super::shared::Shared;
 use crate::config::{Plan, address};
 use crate::family::Fact;
+use splitbrain_core::node::failpoints::Milestone;
 use splitbrain_core::node::host::Inheritance;
 use splitbrain_core::node::monitor::{Monitor, Obstacle};
 use splitbrain_core::node::order::Order;
@@ -99,6 +100,11 @@ pub(super) fn no_start(monitor: &Monitor, node: NodeId, rest: &str) -> String {
     let words = format!("does not start{rest}");
     monitor.report(Obstacle::NoStart(format!("{node} {words}")));
     words
+}
+
+/// Tells a hunt what this node is doing.
+pub(super) fn note(event: Milestone, cx: &Context<Server>) {
+    cx.surroundings().iter().for_each(|surroundings| surroundings.failpoints.borrow_mut().note(cx.id(), event));
 }
 
 impl Server {

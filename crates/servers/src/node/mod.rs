@@ -11,12 +11,14 @@
 //! | `guests` | the commands that run next to a server |
 //! | `composer`, `commands` | the rules for test commands, and the requests that run them |
 //! | `setup`, `shared` | prepares the cluster before a run; what all its nodes know |
+//! | `crash_states` | restarts one server from the disks that a crash would have left |
 //! | `protocol` | describes the node to splitbrain |
 
 mod answer;
 mod clients;
 mod commands;
 mod composer;
+mod crash_states;
 mod damage;
 mod events;
 mod guests;

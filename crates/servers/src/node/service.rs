@@ -2,12 +2,12 @@
 
 use super::Server;
 use super::guests::Guest;
-use super::host::{START_DELAY, Timer, no_start};
+use super::host::{START_DELAY, Timer, no_start, note};
 use super::inspection::log_crash;
 use super::orders::{acted, last_words};
 use crate::family::Fact;
 use splitbrain_core::node::external::LogKind;
-use splitbrain_core::node::failpoints::Strike;
+use splitbrain_core::node::failpoints::{Milestone, Strike};
 use splitbrain_core::node::order::StopSignal;
 use splitbrain_core::node::{Chance, Context, Nanos, Outcome};
 use splitbrain_host::disk::{Image, Record};
@@ -48,6 +48,8 @@ pub struct Service {
     pub leads: Option<u64>,
     /// Whether one of its own calls has failed because of the disk. Exiting is then a correct reaction.
     pub disk_has_failed: bool,
+    /// Its index in the history of the disks, if that is kept.
+    pub life: Option<usize>,
 }
 
 fn is_stopped_by(signal: StopSignal, exit: Exit) -> bool {
@@ -79,6 +81,7 @@ impl Server {
                     has_been_asked: false,
                     leads: None,
                     disk_has_failed: !cx.stable().damaged.is_empty(),
+                    life: None,
                 });
             }
             Err(why) => cx.fact(Fact::Undecided { why: no_start(&self.monitor, cx.id(), &format!(": {why}")) }),
@@ -111,6 +114,7 @@ impl Server {
         let failpoints = &cx.surroundings().expect("the engine or the set-up runs the node").failpoints;
         service.program.supervisor.expose(cx.id(), failpoints);
         let (outputs, status) = service.program.run(now);
+        self.keep_history(&outputs, now, cx);
 
         let cuts_power = |strike: &Strike| strike.call.node == cx.id() && strike.action.is_power_failure();
         let loses_power = failpoints.borrow().struck.iter().any(cuts_power);
@@ -123,6 +127,7 @@ impl Server {
                 Event::GuestEnded(guest, exit) => self.on_guest_ended(guest, exit, cx),
                 Event::Crashed(crash) => log_crash(crash, cx),
                 Event::DiskError(guest) => self.on_disk_error(guest),
+                Event::Reached(_) => {}
                 Event::Line(_, line) => self.read_line(plain(&line), cx),
                 Event::Disk(change @ Request::Change { .. }) if later.is_empty() => self.write(change, cx),
                 Event::Disk(request) => later.push(request),
@@ -173,6 +178,7 @@ impl Server {
                     let term = group.parse().unwrap_or(1).max(1);
                     if service.leads.replace(term) != Some(term) {
                         cx.fact(Fact::Elected { term });
+                        note(Milestone::Leads, cx);
                     }
                 }
                 "follower" => service.leads.take().into_iter().for_each(|_| cx.fact(Fact::Deposed)),

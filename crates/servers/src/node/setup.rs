@@ -4,6 +4,7 @@
 //! run then boots its servers from these folders, waits until all are ready, and runs `config.cluster_setup`. Only then
 //! do the engine's nodes take over the running machines, so nothing in the engine knows of a set-up.
 
+mod alone;
 mod bench;
 mod folders;
 mod job;
@@ -22,6 +23,7 @@ use std::cell::RefCell;
 use std::rc::Rc;
 use std::sync::Arc;
 
+pub use alone::restart_alone;
 pub use job::Job;
 
 /// What the nodes of one run share.

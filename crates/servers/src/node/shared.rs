@@ -1,10 +1,12 @@
 //! What the tester knows about a run. No fault touches it, and no program sees it.
 
 use super::composer::Composer;
+use super::crash_states::Histories;
 use splitbrain_core::node::{ClientId, NodeId};
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
+use std::sync::Arc;
 
 pub type Shared = Rc<RefCell<Knowledge>>;
 
@@ -20,4 +22,5 @@ pub struct Knowledge {
     /// The nodes that an action has taken out of the cluster, with its name.
     pub removed: BTreeMap<NodeId, &'static str>,
     pub damaged: BTreeSet<NodeId>,
+    pub histories: Arc<Histories>,
 }

@@ -15,7 +15,14 @@ use splitbrain_kernel::files::PAGE;
 use std::rc::Rc;
 
 impl Call {
-    /// Returns the descriptor that a call writes to.
+    pub fn is_read(&self) -> bool {
+        matches!(
+            self.number,
+            libc::SYS_read | libc::SYS_readv | libc::SYS_pread64 | libc::SYS_preadv | libc::SYS_preadv2
+        )
+    }
+
+    /// Returns the descriptor that a call writes to, or else its first one.
     fn destination(&self) -> u64 {
         self.arguments[if matches!(self.number, libc::SYS_splice | libc::SYS_copy_file_range) { 2 } else { 0 }]
     }
@@ -44,6 +51,7 @@ pub fn kind_of(program: &mut Program, call: &Call) -> Option<CallKind> {
             }
             _ => return None,
         },
+        _ if call.is_read() && matches!(*destination(program, call)?, Descriptor::Private(_)) => CallKind::Read,
         libc::SYS_fsync | libc::SYS_fdatasync => CallKind::Sync,
         libc::SYS_msync if has_flag(2, libc::MS_SYNC) => CallKind::Sync,
         libc::SYS_open if has_flag(1, O_CREAT | O_TRUNC) => CallKind::Create,

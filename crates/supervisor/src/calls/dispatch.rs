@@ -65,6 +65,14 @@ pub fn handle(program: &mut Program, exposure: &mut Exposure, index: usize, desc
     if matches!(action, Action::Run(After::Nothing)) { Action::Run(After::Watched) } else { action }
 }
 
+/// Shows a read at an offset to the failpoints. Returns what happens instead of it.
+pub fn before_read(program: &mut Program, exposure: &mut Exposure, index: usize) -> Option<Action> {
+    let pending = program.tasks.threads[index].call.expect("the thread has stopped before a call");
+    let call = call_of(program, index, &pending.registers);
+    program.tasks.threads[index].call = Some(Pending { began: Some(call.began), ..pending });
+    exposure.before_call(program, &call)
+}
+
 /// Handles the calls about time, threads, signals and the machine.
 fn dispatch(program: &mut Program, call: &Call) -> Handled {
     let Program { tasks, clock, machine, .. } = program;

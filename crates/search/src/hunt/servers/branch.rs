@@ -1,73 +1,58 @@
-//! Derives a run from one of the corpus.
+//! Derives a run from an earlier one: a failpoint, and the steps after it that make its damage matter.
 
-use super::corpus::{Class, Target};
+use super::blows::Spot;
+use super::cluster::{AT_ONCE, BRIEF, CATCH_UP, Cluster, LONG, MEDIUM};
+use super::corpus::Target;
 use super::coverage::{InjectionPoint, InjectionPoints};
-use super::episodes::{AT_ONCE, Cluster, LONG, MEDIUM, Tenths, power_failure};
-use super::mutation::{Mutation, start_of};
+use super::crash_states::Alarm;
+use super::mutation::{Mutation, end_of, start_of};
+use super::steps::{all_but, power_failure};
 use super::{MILLISECOND, in_millis};
 use crate::hunt::job::Job;
 use crate::hunt::strategy::pick;
 use splitbrain_core::node::failpoints::FailpointAction::{self, Crash, CrashAll, Error, Kill, Pause, Stall};
 use splitbrain_core::node::failpoints::Side;
 use splitbrain_core::node::places::CallKind;
-use splitbrain_core::node::{Nanos, Stream};
-use splitbrain_engine::faults::declared::{self, Failpoint, Fault, Kind};
+use splitbrain_core::node::{Nanos, NodeId, Stream};
+use splitbrain_engine::faults::declared::{self, Failpoint, Fault, Partition, Shape};
 use std::ops::Range;
 
-/// The `choice` of a power failure that keeps only data.
-const FIRST_DISK: u32 = 1;
-/// Those that keep only names and sizes on XFS, all changes but one, and only names and sizes on ext4.
-const OTHER_DISKS: [u32; 3] = [2, 3, 10];
-/// Random choices. They cover all eight kinds of loss equally, differ from the fixed ones, and are short to type.
-const RANDOM_DISKS: Range<u32> = 16..1000;
+/// Random values for the `choice` of a power failure. They cover all kinds of loss equally, and are short to type.
+pub const RANDOM_DISKS: Range<u32> = 16..1000;
+/// The number of further writes that clients get acknowledged before a step relies on there being some.
+const FEW_WRITES: u64 = 3;
 
-/// No other node notices a failpoint of this length. A stall cannot last 0.
-const BRIEF: Tenths = 1..=5;
-
-/// The shares of the actions after a line of the log or a packet. These announce a new state, which a pause outdates.
-const AFTER_OUTPUT: [FailpointAction; 6] = [Kill, Crash, CrashAll, Stall, Pause, Pause];
-/// Their shares at a change of files. An error allows no further branch, so it gets a small one.
-const AT_FILES: [FailpointAction; 8] = [Kill, Kill, Crash, Crash, CrashAll, Stall, Stall, Error];
-
-/// Where a branch injects which fault.
-struct Choice<'t> {
-    point: &'t InjectionPoint,
-    side: Side,
-    action: FailpointAction,
-    disk: u32,
+/// A fault at one call.
+#[derive(Clone, Copy)]
+pub struct Strike<'t> {
+    pub point: &'t InjectionPoint,
+    pub side: Side,
+    pub action: FailpointAction,
+    pub disk: u32,
 }
 
-impl<'t> Choice<'t> {
-    /// The first tries at a place are the most promising ones for its class.
-    fn draw(target: &'t Target, draws: &mut Stream) -> Self {
-        let InjectionPoints { own, sync, later } = &target.entry.points;
-        let (sync, later) = (sync.as_ref(), later.as_ref());
-        let (point, side, action) = match (Class::of(own.call), target.tries) {
-            // Whatever replaces the file does not exist yet.
-            (Class::Metadata, 0) if own.call == CallKind::Remove => (own, Side::After, Kill),
-            // Until the next sync, the change and the data that relies on it can reach the disk in any order.
-            (Class::Metadata, 0) => {
-                let side = if sync.is_some() { Side::Before } else { Side::After };
-                return Choice { point: sync.unwrap_or(own), side, action: Crash, disk: FIRST_DISK };
-            }
-            // One step of a longer change is durable, and the next has not begun.
-            (Class::Sync, 0) | (Class::Metadata, 1) => (own, Side::After, Kill),
-            (Class::Write, 0) | (Class::Metadata, 2) => (own, Side::Before, Error),
-            (Class::Log | Class::Send, _) => {
-                (pick(&[own, own, later.unwrap_or(own)], draws), Side::After, pick(&AFTER_OUTPUT, draws))
-            }
-            _ => match pick(&AT_FILES, draws) {
-                // A power failure can lose the most just before a sync.
-                crash @ (Crash | CrashAll) => (pick(&[sync, sync, later], draws).unwrap_or(own), Side::Before, crash),
-                Error => (own, Side::Before, Error),
-                action => (own, pick(&[Side::Before, Side::After], draws), action),
-            },
+impl<'t> Strike<'t> {
+    fn of(Target { entry, blow, is_first_try }: &Target<'t>, cluster: &Cluster, draws: &mut Stream) -> Self {
+        let InjectionPoints { own, sync, later, .. } = &entry.points;
+        let (point, side) = match (blow.spot, sync, later) {
+            (Spot::Before, ..) => (own, Side::Before),
+            (Spot::BeforeNextSync, Some(other), _) | (Spot::Later, _, Some(other)) => (other, Side::Before),
+            _ => (own, Side::After),
         };
-        Choice { point, side, action, disk: RANDOM_DISKS.start + draws.below(RANDOM_DISKS.len() as u64) as u32 }
+
+        let action = match blow.action {
+            Crash | CrashAll if !cluster.is_durable => Kill,
+            CrashAll if cluster.nodes == 1 => Crash,
+            // A plan could restart the server before a later power failure: see `after_error`.
+            Error if point.call == CallKind::Sync && entry.job.plan != cluster.short => Kill,
+            action => action,
+        };
+        let random = RANDOM_DISKS.start + draws.below(RANDOM_DISKS.len() as u64) as u32;
+        Strike { point, side, action, disk: if *is_first_try { blow.disk } else { random } }
     }
 
-    fn failpoint(&self, length: Nanos) -> Fault {
-        let Choice { point, side, action, disk } = *self;
+    pub fn failpoint(&self, length: Nanos) -> Fault {
+        let Strike { point, side, action, disk } = *self;
         let mut failpoint = Failpoint::new(action).side(side).call(point.call);
         match point.name.clone() {
             Some(name) => (failpoint.file, failpoint.line, failpoint.function) = (name.file, name.line, name.function),
@@ -83,48 +68,102 @@ impl<'t> Choice<'t> {
 
 /// Returns a run that equals that of the target up to one of its injection points, and has a failpoint there.
 pub fn at(target: &Target, cluster: &Cluster, draws: &mut Stream) -> Job {
-    let parent = &*target.entry.job;
-    let mut choice = Choice::draw(target, draws);
-    let InjectionPoint { call, node, time, .. } = *choice.point;
-    choice.action = match choice.action {
-        Crash | CrashAll if !cluster.is_durable => Kill,
-        CrashAll if cluster.nodes == 1 => Crash,
-        // A later power failure of a plan would meet the data that the sync has dropped.
-        Error if call == CallKind::Sync && parent.plan != cluster.short => Kill,
-        action => action,
-    };
-
+    let strike = Strike::of(target, cluster, draws);
+    let InjectionPoint { node, time, .. } = *strike.point;
     let start = in_millis(time);
     let [brief, medium, long] = [BRIEF, MEDIUM, LONG].map(|range| cluster.time(range, draws));
-    let mut sequel = None;
-    let length = match choice.action {
-        Kill | Crash | CrashAll => pick(&[brief, brief, brief, medium], draws),
-        // A server may refuse all work after an error, until its administrator restarts it.
-        Error => {
-            let delay = pick(&[cluster.time(AT_ONCE, draws), brief], draws);
-            sequel = Some(declared::Kill::new().on(node).at(start + delay).lasting(Nanos::ZERO));
-            Nanos::ZERO
+    let few_writes = in_millis(target.entry.pace.unwrap_or_default() * FEW_WRITES).max(brief).min(medium);
+
+    let (length, restart) = match strike.action {
+        Kill | Crash | CrashAll => (pick(&[brief, brief, brief, medium], draws), None),
+        Error => (Nanos::ZERO, Some(after_error(strike, few_writes, cluster, draws))),
+        // The other threads may have acknowledged what this one has not done, so it never gets to do it.
+        Stall if cluster.nodes == 1 || pick(&[true, false], draws) => {
+            let all = declared::Target::All;
+            let end = if cluster.is_durable { power_failure(all) } else { declared::Kill::new().on(all) };
+            (few_writes * 2, Some(end.at(start + few_writes).lasting(few_writes)))
         }
-        // The other threads may have acknowledged what this one has not done, so the power fails halfway.
-        Stall if cluster.is_durable && pick(&[true, false], draws) => {
-            sequel = Some(power_failure(declared::Target::All).at(start + brief).lasting(brief));
-            brief * 2
-        }
-        Stall => pick(&[brief, medium, long], draws),
-        Pause => medium,
+        Stall => (pick(&[brief, medium, long], draws), None),
+        Pause => (medium, None),
         other => unreachable!("the hunt never chooses `{}`", other.word()),
     };
+    let mut faults: Vec<Fault> = [strike.failpoint(length)].into_iter().chain(restart).collect();
+    let back = faults[1..].iter().map(end_of).fold(start + length, Nanos::max);
 
-    // Clients would soon overwrite what a restart has lost, so half of these runs go straight to their final reads.
-    let restarts = !matches!(choice.action, Stall | Pause) || sequel.is_some();
-    let aftermath = if restarts && pick(&[true, false], draws) { MILLISECOND } else { cluster.aftermath() };
-    let end = sequel.iter().map(start_of).fold(start + length, Nanos::max) + aftermath;
+    // Healthy peers would repair the damage, and clients would soon overwrite it.
+    let strikes_one = matches!(strike.action, Kill | Crash | Error);
+    let restarts = !matches!(strike.action, Stall | Pause) || faults.len() > 1;
+    let end = if strikes_one && cluster.nodes >= 3 && pick(&[true, true, false], draws) {
+        let lags_since = pick(&[start.saturating_sub(few_writes), start + MILLISECOND], draws);
+        faults.extend(majority_with(node, target.entry.points.leader, lags_since..back, cluster, draws));
+        faults[1..].iter().map(end_of).fold(back, Nanos::max)
+    } else if restarts && (target.is_first_try || pick(&[true, false], draws)) {
+        back + MILLISECOND
+    } else {
+        back + cluster.aftermath()
+    };
+    derived(&target.entry.job, time, faults, end)
+}
 
+/// A server may refuse all work after an error, until its administrator restarts it. If it goes on instead, what it
+/// acknowledges must survive.
+///
+/// Linux forgets a failed sync but keeps its pages, and hardly any server survives a restart and then a power failure.
+/// So the power fails before the server can have restarted.
+fn after_error(Strike { point, .. }: Strike, few_writes: Nanos, cluster: &Cluster, draws: &mut Stream) -> Fault {
+    let start = in_millis(point.time);
+    if point.call == CallKind::Sync && cluster.is_durable && pick(&[true, true, false], draws) {
+        let delay = few_writes.min(in_millis(cluster.timeout.saturating_sub(MILLISECOND)));
+        return power_failure(point.node.into()).at(start + delay).lasting(Nanos::ZERO);
+    }
+    let delay = pick(&[cluster.time(AT_ONCE, draws), few_writes, few_writes], draws);
+    declared::Kill::new().on(point.node).at(start + delay).lasting(Nanos::ZERO)
+}
+
+/// Returns two cuts, after which the only majority consists of the struck node and of others that have lagged. So the
+/// struck node must lead, and nobody can make up for what it has lost. `lag` ends when it is back.
+fn majority_with(
+    struck: NodeId,
+    leader: Option<NodeId>,
+    lag: Range<Nanos>,
+    cluster: &Cluster,
+    draws: &mut Stream,
+) -> [Fault; 2] {
+    let mut followers = Vec::from_iter(NodeId::all(cluster.nodes).filter(|it| *it != struck && Some(*it) != leader));
+    while followers.len() > cluster.nodes as usize / 2 {
+        followers.remove(draws.below(followers.len() as u64) as usize);
+    }
+    let rest = all_but(&[&followers[..], &[struck]].concat(), cluster.nodes);
+    let lagging = declared::Target::of_nodes(followers).expect("three nodes have another follower");
+
+    // Either nobody has had the time to repair it, or it has become a full member again.
+    let swap = lag.end + pick(&[Nanos::ZERO, cluster.timeout + cluster.time(CATCH_UP, draws)], draws);
+    let cut = |target| Fault::from(Partition::new(Shape::Isolate(target)));
+    [
+        cut(lagging).at(lag.start).lasting((swap.saturating_sub(lag.start)).max(MILLISECOND)),
+        cut(rest).at(swap).lasting(cluster.aftermath() + cluster.timeout),
+    ]
+}
+
+/// Returns the ordinary run that must show the failure of a restart again.
+pub fn confirming(parent: &Job, alarm: &Alarm) -> Job {
+    let action = if alarm.choice.is_some() { Crash } else { Kill };
+    let strike = Strike { point: &alarm.point, side: alarm.side, action, disk: alarm.choice.unwrap_or(0) };
+    let time = alarm.point.time;
+    derived(parent, time, vec![strike.failpoint(MILLISECOND)], in_millis(time) + MILLISECOND * 2)
+}
+
+/// Replaces all faults of a run that begin after the time of a failpoint, which is the first of the new ones.
+fn derived(parent: &Job, time: Nanos, added: Vec<Fault>, length: Nanos) -> Job {
     let mut faults = parent.mutation.clone().unwrap_or_default().faults;
     faults.retain(|fault| start_of(fault) <= time);
-    faults.push(choice.failpoint(length));
-    faults.extend(sequel);
-    Job { mutation: Some(Mutation { faults, length: end, episodes: Vec::new(), prefix: Some(time) }), ..parent.clone() }
+
+    let inherited = faults.len();
+    faults.extend(added);
+    Job {
+        mutation: Some(Mutation { faults, length, steps: Vec::new(), prefix: Some(time), inherited }),
+        ..parent.clone()
+    }
 }
 
 /// Returns a branch with more time for a recovery.
@@ -132,17 +171,4 @@ pub fn extended(branch: &Job, cluster: &Cluster) -> Job {
     let mut longer = branch.clone();
     longer.mutation.as_mut().expect("a branch has a mutation").length += cluster.aftermath();
     longer
-}
-
-/// If a branch ends with the first power failure for its place, returns runs in which that leaves something else. Each
-/// unsynced change after the first allows one more.
-pub fn with_other_disks(branch: &Job, unsynced: usize) -> impl Iterator<Item = Job> {
-    OTHER_DISKS.into_iter().take(unsynced.saturating_sub(1)).filter_map(|disk| {
-        let mut other = branch.clone();
-        match &mut other.mutation.as_mut()?.faults.last_mut()?.kind {
-            Kind::Failpoint(failpoint) if failpoint.choice == Some(FIRST_DISK) => failpoint.choice = Some(disk),
-            _ => return None,
-        }
-        Some(other)
-    })
 }

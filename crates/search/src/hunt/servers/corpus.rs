@@ -1,24 +1,28 @@
-//! All places that a hunt has covered, with runs that reach them. Rare places that have had few tries come first.
+//! All places that a hunt has covered, with runs that reach them. Each pair of a place and a fault gets one try before
+//! any gets a second, and rare places come first.
 
+use super::blows::{Blow, Class};
+use super::cluster::Cluster;
 use super::coverage::{Coverage, CoveredPlace, InjectionPoints};
-use super::episodes::Episode;
+use super::steps::Step;
 use crate::hunt::PlaceCount;
 use crate::hunt::job::Job;
 use crate::hunt::strategy::{pick, rarity, weighted_index};
-use splitbrain_core::node::Stream;
-use splitbrain_core::node::failpoints::FailpointAction;
-use splitbrain_core::node::places::{CallKind, PlaceId};
+use splitbrain_core::node::places::PlaceId;
+use splitbrain_core::node::{Nanos, Stream};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
 /// The number of recent runs that each place remembers.
 const ENTRIES_MAX: usize = 8;
-/// A run with this many injections gets no further one. Few failures need more: see `episodes`.
-const DEPTH_MAX: usize = 3;
+/// A place with acknowledged data to lose counts this many times as much as one without.
+const WEIGHT_OF_DATA: u64 = 16;
 
-/// The weights of places. During the start-up, a server has acknowledged nothing that it could lose.
-const WEIGHT_IN_SERVICE: u64 = 1 << 20;
-const WEIGHT_IN_START_UP: u64 = 1 << 16;
+/// Servers have hundreds of places that log and few that rename, so each class gets a share of the tries.
+const SHARES: [Class; 16] = {
+    use Class::{Log, Metadata, Read, Send, Sync, Write};
+    [Metadata, Metadata, Metadata, Metadata, Metadata, Sync, Sync, Sync, Sync, Write, Write, Log, Log, Send, Send, Read]
+};
 
 #[derive(Default)]
 pub struct Corpus {
@@ -26,130 +30,168 @@ pub struct Corpus {
     /// The places at which a failpoint has struck.
     injected: BTreeSet<PlaceId>,
     branches: u64,
+    crash_states: u64,
 }
 
 #[derive(Default)]
 struct PlaceState {
-    /// The number of runs that have reached it, not counting the prefixes of branches.
-    runs: u64,
-    tries: u64,
-    /// Some of these runs, with the newest first.
+    about: String,
+    summary: Acquaintance,
+    /// The number of branches for it. They take its faults in turn.
+    tries: usize,
+    /// The same for each operation and action that has preceded the call.
+    tries_after: BTreeMap<String, u64>,
+    /// Some runs that reach it, with the newest first.
     entries: VecDeque<Entry>,
-    /// Whether the entries reach it after the start-up.
-    is_in_service: bool,
-    /// The fewest episodes with which a short run has done so, and the number of such runs.
-    episodes: Vec<Episode>,
+    /// Whether the entries reach it after an acknowledged write.
+    has_data: bool,
+    /// The shortest episode with which a short run has done so, and the number of such runs.
+    steps: Vec<Step>,
     short_runs: u64,
     /// Whether a branch has been extended for it.
     is_pursued: bool,
+}
+
+/// What a run needs to know about a place.
+#[derive(Clone, Copy, Default)]
+pub struct Acquaintance {
+    /// The number of runs that have reached it, not counting the prefixes of branches.
+    pub runs: u64,
+    /// The number of its crash states that have been tried.
+    pub crash_states: u32,
 }
 
 /// A run that passes a place.
 pub struct Entry {
     pub job: Arc<Job>,
     pub points: InjectionPoints,
+    /// See [`Coverage::pace`].
+    pub pace: Option<Nanos>,
 }
 
-/// The place of the next branch.
+/// The place and the fault of the next branch.
 pub struct Target<'a> {
     pub entry: &'a Entry,
-    /// The number of earlier branches for it.
-    pub tries: u64,
+    pub blow: Blow,
+    pub is_first_try: bool,
 }
 
-/// Servers have hundreds of places that log and few that rename, so each class gets a fixed share of the tries.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Class {
-    /// Changes a name or a size.
-    Metadata,
-    Sync,
-    Write,
-    Log,
-    Send,
-}
-
-const SHARES: [Class; 8] = {
-    use Class::{Log, Metadata, Send, Sync, Write};
-    [Metadata, Metadata, Sync, Sync, Sync, Write, Log, Send]
-};
-
-impl Class {
-    pub fn of(call: CallKind) -> Class {
-        match call {
-            CallKind::Create | CallKind::Rename | CallKind::Remove | CallKind::Resize => Class::Metadata,
-            CallKind::Sync => Class::Sync,
-            CallKind::Write => Class::Write,
-            CallKind::Log => Class::Log,
-            CallKind::Send => Class::Send,
-            other => unreachable!("`{}` needs a class", other.word()),
-        }
-    }
+/// How far a place has got through its faults.
+#[derive(Clone, Copy)]
+struct Progress {
+    class: Class,
+    /// The number of tries that all of them have had.
+    round: usize,
+    /// The index of the next one.
+    rank: usize,
+    faults: usize,
 }
 
 impl PlaceState {
-    fn class(&self) -> Option<Class> {
-        Some(Class::of(self.entries.front()?.points.own.call))
+    fn progress(&self, cluster: &Cluster) -> Option<Progress> {
+        let class = Class::of(self.entries.front()?.points.own.call);
+        let faults = class.blows(cluster).count();
+        Some(Progress { class, round: self.tries / faults, rank: self.tries % faults, faults })
     }
 
     /// Rarity counts only with its root, because the places of every request have bugs too.
-    fn weight(&self) -> u64 {
-        let base = if self.is_in_service { WEIGHT_IN_SERVICE } else { WEIGHT_IN_START_UP };
-        1 + base * rarity(self.runs).isqrt() / (1 + self.tries).pow(2)
+    fn promise(&self, rank: usize) -> u64 {
+        let weight = if self.has_data { WEIGHT_OF_DATA } else { 1 };
+        1 + weight * rarity(self.summary.runs).isqrt() * 64 / (1 + rank as u64).pow(2)
     }
 
-    /// The prefix is most of the cost, so the shorter of two wins.
-    fn choose_entry(&self, draws: &mut Stream) -> &Entry {
-        let mut any = || &self.entries[draws.below(self.entries.len() as u64) as usize];
-        std::cmp::min_by_key(any(), any(), |entry| entry.points.own.time)
+    /// Takes the least tried circumstances. The prefix is most of the cost, so the shorter of two wins then.
+    fn choose_entry(&mut self, draws: &mut Stream) -> &Entry {
+        let tries = |entry: &Entry| self.tries_after.get(&entry.points.after).copied().unwrap_or(0);
+        let least = self.entries.iter().map(tries).min();
+        let fresh: Vec<&Entry> = self.entries.iter().filter(|entry| Some(tries(entry)) == least).collect();
+
+        let entry = std::cmp::min_by_key(pick(&fresh, draws), pick(&fresh, draws), |entry| entry.points.own.time);
+        *self.tries_after.entry(entry.points.after.clone()).or_default() += 1;
+        entry
     }
 
-    /// Runs that reach the place in service displace those that reach it during the start-up.
-    fn add_entry(&mut self, entry: Entry, is_in_service: bool) {
-        if is_in_service && !self.is_in_service {
+    /// Runs with data to lose displace the others, and the tries without data no longer count.
+    fn add_entry(&mut self, entry: Entry, has_data: bool) {
+        if has_data && !self.has_data {
             self.entries.clear();
-            self.is_in_service = true;
+            (self.has_data, self.tries) = (true, 0);
         }
-        if is_in_service == self.is_in_service {
-            self.entries.push_front(entry);
-            self.entries.truncate(ENTRIES_MAX);
+        if has_data != self.has_data {
+            return;
+        }
+
+        self.entries.push_front(entry);
+        if self.entries.len() > ENTRIES_MAX {
+            // The only entry for its circumstances stays.
+            let alike = |entry: &Entry| self.entries.iter().filter(|it| it.points.after == entry.points.after).count();
+            let oldest = self.entries.iter().rposition(|entry| alike(entry) > 1);
+            self.entries.remove(oldest.unwrap_or(ENTRIES_MAX));
         }
     }
-}
-
-fn allows_injection(Coverage { injections, .. }: &Coverage) -> bool {
-    // Linux forgets a failed sync, and hardly any server promises to survive a later power failure.
-    injections.len() < DEPTH_MAX && injections.iter().all(|injection| injection.action != FailpointAction::Error)
 }
 
 impl Corpus {
-    pub fn count(&self) -> PlaceCount {
-        PlaceCount { seen: self.places.len(), hit: self.injected.len(), branches: self.branches }
+    pub fn count(&self, cluster: &Cluster) -> PlaceCount {
+        let faults = self.places.values().filter_map(|state| Some((state.tries, state.progress(cluster)?.faults)));
+        PlaceCount {
+            seen: self.places.len(),
+            hit: self.injected.len(),
+            branches: self.branches,
+            pairs: faults.clone().map(|(_, faults)| faults).sum(),
+            pairs_tried: faults.map(|(tries, faults)| tries.min(faults)).sum(),
+            crash_states: self.crash_states,
+        }
     }
 
-    pub fn add(&mut self, job: &Job, coverage: &Coverage, has_passed: bool) {
+    /// Describes the places at which no failpoint has struck, with those that change the disk first.
+    pub fn never_hit(&self) -> Vec<String> {
+        let mut missed = Vec::from_iter(self.places.iter().filter(|(place, _)| !self.injected.contains(place)));
+        missed.sort_by_key(|(_, state)| {
+            let changes_disk = state.entries.front().is_some_and(|it| Class::of(it.points.own.call).changes_disk());
+            (!changes_disk, !state.has_data, state.summary.runs)
+        });
+        missed.into_iter().map(|(place, state)| format!("{place} {}", state.about).trim_end().to_owned()).collect()
+    }
+
+    pub fn acquaintances(&self) -> BTreeMap<PlaceId, Acquaintance> {
+        self.places.iter().map(|(place, state)| (*place, state.summary)).collect()
+    }
+
+    /// Returns whether the run has reached a new place.
+    pub fn add(&mut self, job: &Job, coverage: &Coverage, has_passed: bool) -> bool {
         self.injected.extend(coverage.injections.iter().map(|injection| injection.place));
         self.branches += u64::from(job.prefix().is_some());
+        self.crash_states += coverage.restarts.count;
 
-        let can_branch = has_passed && allows_injection(coverage);
+        let can_branch = has_passed && coverage.allows_injection();
         let short_run = job.mutation.as_ref().filter(|mutation| mutation.prefix.is_none());
-        let job = Arc::new(job.clone());
+        let (job, known) = (Arc::new(job.clone()), self.places.len());
 
-        for CoveredPlace { place, points } in &coverage.places {
+        for CoveredPlace { place, points, about } in &coverage.places {
             let state = self.places.entry(*place).or_default();
+            about.iter().for_each(|about| state.about.clone_from(about));
             let Some(points) = points.clone() else { continue };
-            state.runs += 1;
+            state.summary.runs += 1;
 
-            let is_in_service = coverage.first_answer.is_some_and(|answer| answer <= points.own.time);
+            let has_data = coverage.first_write.is_some_and(|write| write <= points.own.time);
             if can_branch {
-                state.add_entry(Entry { job: job.clone(), points }, is_in_service);
+                state.add_entry(Entry { job: job.clone(), points, pace: coverage.pace }, has_data);
             }
-            if is_in_service && let Some(short_run) = short_run {
-                if state.short_runs == 0 || short_run.episodes.len() <= state.episodes.len() {
-                    state.episodes.clone_from(&short_run.episodes);
+            if has_data && let Some(short_run) = short_run {
+                if state.short_runs == 0 || short_run.steps.len() <= state.steps.len() {
+                    state.steps.clone_from(&short_run.steps);
                 }
                 state.short_runs += 1;
             }
         }
+
+        // The runs of a round begin with the same counts.
+        for (place, count) in &coverage.restarts.tried {
+            let tried = &mut self.places.entry(*place).or_default().summary.crash_states;
+            *tried = (*tried).max(*count);
+        }
+        self.places.len() > known
     }
 
     /// Returns whether a run should be longer, because it has places that all runs have reached only after their
@@ -158,7 +200,7 @@ impl Corpus {
         let mut is_worthwhile = false;
         for CoveredPlace { place, .. } in &coverage.places {
             let state = self.places.get_mut(place).expect("the run has been added");
-            if state.entries.is_empty() && !state.is_pursued && allows_injection(coverage) {
+            if state.entries.is_empty() && !state.is_pursued && coverage.allows_injection() {
                 state.is_pursued = true;
                 is_worthwhile = true;
             }
@@ -166,34 +208,45 @@ impl Corpus {
         is_worthwhile
     }
 
-    /// Chooses a place for a branch, unless the corpus is empty.
-    pub fn next_target(&mut self, draws: &mut Stream) -> Option<Target<'_>> {
-        let exists = |class: &Class| self.places.values().any(|state| state.class() == Some(*class));
-        let classes: Vec<Class> = SHARES.into_iter().filter(exists).collect();
-        if classes.is_empty() {
-            return None;
-        }
-
-        let class = pick(&classes, draws);
-        let state = self.choose(|state| if state.class() == Some(class) { state.weight() } else { 0 }, draws)?;
-        state.tries += 1;
-        Some(Target { entry: state.choose_entry(draws), tries: state.tries - 1 })
+    /// Returns whether a pair of a place and a fault has had no try.
+    pub fn has_untried_pairs(&self, cluster: &Cluster) -> bool {
+        self.places.values().any(|state| state.progress(cluster).is_some_and(|progress| progress.round == 0))
     }
 
-    /// Chooses episodes that have made a server do something rare to its files, such as installing a snapshot.
-    pub fn rare_episodes(&mut self, draws: &mut Stream) -> Option<Vec<Episode>> {
-        let weight = |state: &PlaceState| match state.class() {
-            Some(Class::Metadata | Class::Sync) if !state.episodes.is_empty() => rarity(state.short_runs),
+    /// Chooses a place and a fault for a branch, unless the corpus is empty.
+    pub fn next_target(&mut self, cluster: &Cluster, draws: &mut Stream) -> Option<Target<'_>> {
+        let all = self.places.iter().filter_map(|(place, state)| Some((*place, state, state.progress(cluster)?)));
+        let round = all.clone().map(|(.., progress)| progress.round).min()?;
+        let due = Vec::from_iter(all.filter(|(.., progress)| progress.round == round));
+
+        let exists = |class: &Class| due.iter().any(|(.., progress)| progress.class == *class);
+        let class = pick(&Vec::from_iter(SHARES.into_iter().filter(exists)), draws);
+
+        // Chance decides only between places that are nearly equal.
+        let of_class = due.into_iter().filter(|(.., progress)| progress.class == class);
+        let scored =
+            of_class.map(|(place, state, it)| (state.promise(it.rank) * (64 + draws.below(64)), place, it.rank));
+        let (_, place, rank) = scored.max()?;
+
+        let state = self.places.get_mut(&place)?;
+        state.tries += 1;
+        Some(Target {
+            entry: state.choose_entry(draws),
+            blow: class.blows(cluster).nth(rank)?,
+            is_first_try: round == 0,
+        })
+    }
+
+    /// Chooses an episode that has made a server do something rare to its files, such as installing a snapshot.
+    pub fn rare_episode(&self, draws: &mut Stream) -> Option<Vec<Step>> {
+        let weight = |state: &PlaceState| match state.entries.front().map(|entry| Class::of(entry.points.own.call)) {
+            Some(Class::Metadata | Class::Sync) if !state.steps.is_empty() => rarity(state.short_runs),
             _ => 0,
         };
-        Some(self.choose(weight, draws)?.episodes.clone())
-    }
-
-    fn choose(&mut self, weight: impl Fn(&PlaceState) -> u64, draws: &mut Stream) -> Option<&mut PlaceState> {
         let weights: Vec<u64> = self.places.values().map(weight).collect();
         if weights.iter().all(|weight| *weight == 0) {
             return None;
         }
-        self.places.values_mut().nth(weighted_index(&weights, draws))
+        Some(self.places.values().nth(weighted_index(&weights, draws))?.steps.clone())
     }
 }

@@ -1,19 +1,19 @@
 //! What a hunt keeps of the thousands of calls in a run: for each place, a few points at which a branch can inject a
 //! fault. Files of results store this, so its keys are fixed.
 
-use super::in_millis;
+use super::calls::Calls;
+use super::corpus::Acquaintance;
+use super::crash_states::Restarts;
+use crate::hunt::cause::Cause;
 use crate::hunt::job::Job;
-use crate::hunt::strategy::pick;
 use serde::{Deserialize, Serialize};
-use splitbrain_core::node::failpoints::{FailpointAction, Observed, ObservedCall, Strike, has_callers};
+use splitbrain_core::node::failpoints::{FailpointAction, Observed, Strike, has_callers};
 use splitbrain_core::node::places::{CallKind, Place, PlaceId, matches_pattern};
-use splitbrain_core::node::{Digest, Nanos, NodeId, Purpose, Stream};
-use splitbrain_engine::observe::requests::Outcome;
-use splitbrain_scenario::Finished;
+use splitbrain_core::node::{Nanos, NodeId, Stream};
 use std::collections::BTreeMap;
 
-/// The number of later calls that still belong to what a place has begun.
-const REACH: usize = 64;
+/// A run with this many injections gets no further one. Few failures need more: see `steps`.
+const DEPTH_MAX: usize = 3;
 
 #[derive(Default, Serialize, Deserialize)]
 pub struct Coverage {
@@ -21,8 +21,16 @@ pub struct Coverage {
     pub places: Vec<CoveredPlace>,
     #[serde(rename = "hits")]
     pub injections: Vec<Injection>,
-    /// See [`Observed::unsynced`].
-    pub unsynced: usize,
+    /// The time from which there is acknowledged data to lose.
+    #[serde(default)]
+    pub first_write: Option<Nanos>,
+    /// The usual time between two acknowledged writes.
+    #[serde(default)]
+    pub pace: Option<Nanos>,
+    #[serde(default)]
+    pub restarts: Restarts,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub cause: Option<Cause>,
 }
 
 #[derive(Serialize, Deserialize)]
@@ -31,16 +39,23 @@ pub struct CoveredPlace {
     /// `None` if all its calls were in the prefix of a branch, or after the faults.
     #[serde(rename = "moments")]
     pub points: Option<InjectionPoints>,
+    /// Its description, unless an earlier run has had it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub about: Option<String>,
 }
 
-/// One call at a place, and two that follow on its node. The damage that a rare call prepares often happens at a common
-/// one.
+/// One call at a place, and two that follow on its node.
 #[derive(Clone, Serialize, Deserialize)]
 pub struct InjectionPoints {
     pub own: InjectionPoint,
     /// The first sync from then on.
     pub sync: Option<InjectionPoint>,
     pub later: Option<InjectionPoint>,
+    /// The operation and the action that have preceded the call.
+    #[serde(default)]
+    pub after: String,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub leader: Option<NodeId>,
 }
 
 /// A call, as a failpoint finds it again.
@@ -66,7 +81,7 @@ pub struct Name {
 }
 
 impl Name {
-    fn of(place: &Place) -> Name {
+    pub fn of(place: &Place) -> Name {
         // The characters with a meaning in patterns stand for any one.
         let file = place.subject.replace(['[', ']', '{', '}', '!', '\\'], "?").replace("**", "*");
         let words = place.subject.trim_matches('"');
@@ -77,7 +92,7 @@ impl Name {
         }
     }
 
-    fn fits(&self, place: &Place) -> bool {
+    pub fn fits(&self, place: &Place) -> bool {
         self.file.as_ref().is_none_or(|file| matches_pattern(file, &place.subject))
             && self.line.as_ref().is_none_or(|line| place.subject.contains(line))
             && self.function.as_ref().is_none_or(|function| has_callers(function, &place.functions))
@@ -94,62 +109,41 @@ pub struct Injection {
 }
 
 impl Coverage {
-    /// Samples the calls of a run whose faults last until `end`.
-    pub(super) fn of(job: &Job, Finished { summary, observations, .. }: &Finished, end: Nanos) -> Coverage {
-        let Observed { calls, strikes, unsynced } = &observations.places;
-        let served = observations.requests.counted().find(|request| request.outcome == Outcome::Ok);
-        let first_answer = served.map(|request| request.end);
-
-        let mut by_place: BTreeMap<PlaceId, Vec<usize>> = BTreeMap::new();
-        for (index, call) in calls.iter().enumerate() {
-            let usable = by_place.entry(call.place.id).or_default();
-            // The parent of a branch has covered its prefix, and no failpoint strikes after the faults.
-            if job.prefix().is_none_or(|prefix| call.time > prefix) && call.time < end {
-                usable.push(index);
-            }
-        }
-
-        // Branches share their seed, but should not sample the same calls.
-        let draws = &mut Stream::new(Digest::fingerprint(&summary.digest), Purpose::Swarm, 0);
+    /// Samples the calls of a run.
+    pub(super) fn of(
+        job: &Job,
+        (calls, Observed { strikes, .. }): (&Calls, &Observed),
+        known: &BTreeMap<PlaceId, Acquaintance>,
+        draws: &mut Stream,
+    ) -> Coverage {
         let mut places = Vec::new();
-        for (place, usable) in by_place {
-            // Before the first answer, there is nothing to lose.
-            let early = usable.partition_point(|index| Some(calls[*index].time) < first_answer);
-            let best = if early < usable.len() { &usable[early..] } else { &usable };
-            let points = (!best.is_empty()).then(|| points_from(calls, pick(best, draws), end, draws));
-            places.push(CoveredPlace { place, points });
+        for (place, mut indexes) in calls.by_place(|_| true) {
+            let about = (!known.contains_key(&place)).then(|| calls.all[indexes[0]].place.to_string());
+
+            // The parent of a branch has covered its prefix.
+            let is_own = |time: Nanos| job.prefix().is_none_or(|prefix| time > prefix);
+            indexes.retain(|index| calls.is_in_time(&calls.all[*index]) && is_own(calls.all[*index].time));
+            let points = (!indexes.is_empty()).then(|| calls.points_from(calls.choose(&indexes, draws), draws));
+            places.push(CoveredPlace { place, points, about });
         }
 
-        Coverage { first_answer, places, injections: strikes.iter().map(injection).collect(), unsynced: *unsynced }
+        Coverage {
+            first_answer: calls.first_answer,
+            places,
+            injections: strikes.iter().map(injection).collect(),
+            first_write: calls.first_write,
+            pace: calls.pace(),
+            ..Coverage::default()
+        }
+    }
+
+    /// After an error, a server may fail in ways that nobody would call a bug.
+    pub(super) fn allows_injection(&self) -> bool {
+        self.injections.len() < DEPTH_MAX && self.injections.iter().all(|it| it.action != FailpointAction::Error)
     }
 }
 
 fn injection(strike: &Strike) -> Injection {
     let text = format!("{} at {}: {}", strike.call.node, strike.call.time.rounded(), strike.describe());
     Injection { place: strike.call.place.id, action: strike.action, text }
-}
-
-fn points_from(calls: &[ObservedCall], first: usize, end: Nanos, draws: &mut Stream) -> InjectionPoints {
-    let in_time = (first..calls.len()).take_while(|index| calls[*index].time < end);
-    let near: Vec<usize> = in_time.filter(|index| calls[*index].node == calls[first].node).take(REACH).collect();
-    assert_eq!(near[0], first, "the call itself precedes the end of the faults");
-
-    let sync = near.iter().find(|index| calls[**index].place.call == CallKind::Sync).map(|index| point(calls, *index));
-    let later = (near.len() > 1).then(|| point(calls, pick(&near[1..], draws)));
-    InjectionPoints { own: point(calls, first), sync, later }
-}
-
-fn point(calls: &[ObservedCall], index: usize) -> InjectionPoint {
-    let ObservedCall { time, node, ref place } = calls[index];
-    let name = Name::of(place);
-    let is_alike = |other: &Place| other.id == place.id || other.call == place.call && name.fits(other);
-    let same = calls[..index].iter().rev().filter(|other| other.node == node && is_alike(&other.place));
-
-    // Halfway between two calls, the failpoint still finds the second one when shrinking shifts their times.
-    let previous = same.clone().map(|other| other.time).find(|other| *other < in_millis(time)).unwrap_or_default();
-    let armed_at = in_millis(Nanos(previous.0.midpoint(time.0)));
-    assert!(armed_at <= time, "a failpoint is armed before its call");
-
-    let skip = same.take_while(|other| other.time >= armed_at).count() as u32;
-    InjectionPoint { place: place.id, call: place.call, node, time, armed_at, skip, name: Some(name) }
 }

@@ -1,11 +1,11 @@
 //! What a hunt adds to the variant of a seed. It becomes overrides, so one command repeats the run without the hunt.
 
 use super::MILLISECOND;
-use super::episodes::Episode;
+use super::steps::Step;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use splitbrain_core::node::Nanos;
-use splitbrain_engine::faults::declared::Fault;
+use splitbrain_engine::faults::declared::{Fault, Length};
 use splitbrain_engine::faults::survivors::Survivors;
 use splitbrain_scenario::{Scenario, full_path};
 
@@ -15,13 +15,24 @@ pub struct Mutation {
     /// The time at which the faults end.
     pub length: Nanos,
     /// For a short run, what its faults were drawn from.
-    pub episodes: Vec<Episode>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub steps: Vec<Step>,
     /// For a branch, the time up to which it repeats an earlier run.
     pub prefix: Option<Nanos>,
+    /// The number of faults that it has from that run. Its own failpoint follows them.
+    #[serde(default)]
+    pub inherited: usize,
 }
 
 pub fn start_of(fault: &Fault) -> Nanos {
     fault.timing.at.map_or(Nanos::ZERO, |at| at.max)
+}
+
+pub fn end_of(fault: &Fault) -> Nanos {
+    match fault.timing.length {
+        Some(Length::For(length)) => start_of(fault) + length.max,
+        _ => start_of(fault),
+    }
 }
 
 /// Returns the length of all runs, if the command line sets it.

@@ -26,7 +26,10 @@ pub fn prepared(configs: &[Config], monitor: &Rc<Monitor>) -> Result<Snapshot, S
 
     // A later run may ask what the set-up has read.
     let of_run = monitor.inputs.replace(Some(Inputs::default()));
+    let work = monitor.work.get();
     let snapshot = monitor.settle(|| prepare(configs, monitor));
+    // Chance decides which run gets here first.
+    monitor.work.set(work);
     let inputs = Arc::new(monitor.inputs.replace(of_run).unwrap_or_default());
 
     all.push_front((key, Snapshot { inputs, ..snapshot? }));

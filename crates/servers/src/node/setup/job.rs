@@ -78,7 +78,7 @@ impl Server {
             match event {
                 Event::Called(call) => cx.log(|| format!("{}: {call}", job.key)),
                 Event::Line(Channel::Report, line) => self.read_report(&line, cx),
-                Event::DiskError(_) | Event::Crashed(_) => {}
+                Event::DiskError(_) | Event::Crashed(_) | Event::Reached(_) => {}
                 Event::GuestLine(..) | Event::GuestEnded(..) => unreachable!("the command is alone"),
                 Event::Line(_, line) => {
                     cx.log_as(LogKind::Output, || format!("{}: {}", job.key, plain(&line)));

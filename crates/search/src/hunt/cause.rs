@@ -1,0 +1,82 @@
+//! Tells failures of one check apart by what they need, so that a shallow bug hides no deeper one.
+
+use crate::shrink::Reason;
+use serde::{Deserialize, Serialize};
+use splitbrain_core::node::failpoints::FailpointAction;
+use splitbrain_engine::faults::declared::{Fault, Kind};
+use std::fmt;
+
+/// What a failure of servers needs, as far as a hunt can tell without shrinking.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Cause {
+    /// The harshest fault of its run.
+    pub(super) fault: Severity,
+    /// The function or the file of its failpoint, if the same fault at another place has passed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) site: Option<String>,
+}
+
+/// Each of these can do all that the ones before it can.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub(super) enum Severity {
+    Delay,
+    Kill,
+    PowerFailure,
+    DiskError,
+}
+
+impl Severity {
+    pub fn of(fault: &Fault) -> Severity {
+        match &fault.kind {
+            Kind::Failpoint(failpoint) => match failpoint.does {
+                FailpointAction::Kill => Severity::Kill,
+                FailpointAction::Crash | FailpointAction::CrashAll => Severity::PowerFailure,
+                FailpointAction::Error => Severity::DiskError,
+                _ => Severity::Delay,
+            },
+            Kind::Kill(_) | Kind::Stop(_) => Severity::Kill,
+            Kind::Crash(_) => Severity::PowerFailure,
+            Kind::DiskStall(_) => Severity::Delay,
+            kind if kind.is_on_disks() => Severity::DiskError,
+            _ => Severity::Delay,
+        }
+    }
+}
+
+impl Cause {
+    /// Returns whether a bug with this cause could have made the other failure too.
+    fn explains(&self, other: &Cause) -> bool {
+        self.site == other.site && self.fault <= other.fault
+    }
+}
+
+/// Completes a sentence that begins with "The run has".
+impl fmt::Display for Cause {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self.fault {
+            Severity::Delay => "no restart",
+            Severity::Kill => "a restart, but no power failure",
+            Severity::PowerFailure => "a power failure",
+            Severity::DiskError => "a failing call or disk",
+        })?;
+        self.site.iter().try_for_each(|site| write!(f, "; it needs the fault at {site}"))
+    }
+}
+
+/// A kind of failure.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct FailureKind {
+    /// The check, and the form of its evidence.
+    pub reason: Reason,
+    /// `None` if the reason says all that is known.
+    pub cause: Option<Cause>,
+}
+
+impl FailureKind {
+    /// Returns whether another failure is of this kind.
+    pub fn covers(&self, other: &FailureKind) -> bool {
+        let causes = self.cause.as_ref().zip(other.cause.as_ref());
+        self.reason == other.reason && causes.is_none_or(|(own, other)| own.explains(other))
+    }
+}

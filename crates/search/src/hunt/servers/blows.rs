@@ -1,0 +1,101 @@
+//! The faults that a hunt tries at each class of places, with the most promising first.
+
+use super::cluster::Cluster;
+use Spot::{After, Before, BeforeNextSync, Later};
+use splitbrain_core::node::failpoints::FailpointAction::{self, Crash, CrashAll, Error, Kill, Pause, Stall};
+use splitbrain_core::node::places::CallKind;
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Class {
+    /// Changes a name or a size.
+    Metadata,
+    Sync,
+    Write,
+    Read,
+    Log,
+    Send,
+}
+
+/// A fault at a place.
+#[derive(Clone, Copy, Debug)]
+pub struct Blow {
+    pub action: FailpointAction,
+    pub spot: Spot,
+    /// The `choice` of a power failure in its first try.
+    pub disk: u32,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Spot {
+    Before,
+    After,
+    /// Until then, a change and the data that relies on it can reach the disk in any order.
+    BeforeNextSync,
+    /// The damage that a rare call prepares often happens at a common one.
+    Later,
+}
+
+const KEEPS_NOTHING: u32 = 0;
+const KEEPS_DATA: u32 = 1;
+const KEEPS_NAMES: u32 = 2;
+const KEEPS_ALL_BUT_ONE: u32 = 3;
+
+const fn blow(action: FailpointAction, spot: Spot) -> Blow {
+    Blow { action, spot, disk: KEEPS_NOTHING }
+}
+
+const fn loss(action: FailpointAction, spot: Spot, disk: u32) -> Blow {
+    Blow { action, spot, disk }
+}
+
+const AT_METADATA: &[Blow] = &[
+    blow(Kill, After),
+    loss(Crash, BeforeNextSync, KEEPS_DATA),
+    loss(Crash, BeforeNextSync, KEEPS_NAMES),
+    blow(Error, Before),
+    blow(Kill, Before),
+    blow(Stall, Before),
+    loss(CrashAll, BeforeNextSync, KEEPS_ALL_BUT_ONE),
+];
+const AT_SYNC: &[Blow] = &[
+    blow(Kill, After),
+    blow(Stall, Before),
+    blow(Error, Before),
+    loss(Crash, Before, KEEPS_ALL_BUT_ONE),
+    loss(CrashAll, Before, KEEPS_NOTHING),
+];
+const AT_WRITE: &[Blow] = &[blow(Error, Before), blow(Stall, Before), blow(Kill, After), blow(Crash, Later)];
+const AT_READ: &[Blow] = &[blow(Error, Before)];
+/// A line of the log or a packet announces a new state, which a pause outdates.
+const AT_OUTPUT: &[Blow] =
+    &[blow(Crash, After), blow(Pause, After), blow(Kill, After), blow(Stall, After), blow(CrashAll, Later)];
+
+impl Class {
+    pub fn of(call: CallKind) -> Class {
+        match call {
+            CallKind::Create | CallKind::Rename | CallKind::Remove | CallKind::Resize => Class::Metadata,
+            CallKind::Sync => Class::Sync,
+            CallKind::Write => Class::Write,
+            CallKind::Read => Class::Read,
+            CallKind::Log => Class::Log,
+            CallKind::Send => Class::Send,
+            other => unreachable!("`{}` needs a class", other.word()),
+        }
+    }
+
+    pub fn changes_disk(self) -> bool {
+        matches!(self, Class::Metadata | Class::Sync | Class::Write)
+    }
+
+    /// Returns the faults that the cluster must survive.
+    pub fn blows(self, cluster: &Cluster) -> impl Iterator<Item = Blow> {
+        let all = match self {
+            Class::Metadata => AT_METADATA,
+            Class::Sync => AT_SYNC,
+            Class::Write => AT_WRITE,
+            Class::Read => AT_READ,
+            Class::Log | Class::Send => AT_OUTPUT,
+        };
+        all.iter().copied().filter(|blow| cluster.is_durable || !blow.action.is_power_failure())
+    }
+}

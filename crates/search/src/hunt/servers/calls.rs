@@ -1,0 +1,129 @@
+//! The calls of one run, with what clients and actions have done before each.
+
+use super::coverage::{InjectionPoint, InjectionPoints, Name};
+use super::in_millis;
+use crate::hunt::strategy::pick;
+use splitbrain_core::node::failpoints::{Landmark, Milestone, ObservedCall};
+use splitbrain_core::node::places::{CallKind, Place, PlaceId};
+use splitbrain_core::node::{Nanos, Stream};
+use splitbrain_engine::observe::requests::Outcome;
+use splitbrain_scenario::{Observations, Runnable};
+use std::collections::BTreeMap;
+
+/// The number of later calls that still belong to what a place has begun.
+const REACH: usize = 64;
+
+pub struct Calls<'a> {
+    pub all: &'a [ObservedCall],
+    landmarks: &'a [Landmark],
+    /// The arrivals of all operations in their order, with their names.
+    operations: Vec<(Nanos, &'static str)>,
+    pub first_answer: Option<Nanos>,
+    /// See [`Coverage::first_write`](super::Coverage::first_write).
+    pub first_write: Option<Nanos>,
+    /// The end of the faults.
+    end: Nanos,
+}
+
+impl<'a> Calls<'a> {
+    pub fn of(drawn: &dyn Runnable, Observations { requests, places, .. }: &'a Observations) -> Self {
+        let mut operations = Vec::from_iter(requests.rows.iter().map(|request| (request.arrival, request.kind)));
+        operations.sort_unstable();
+
+        let first_answer = requests.counted().find(|request| request.outcome == Outcome::Ok).map(|request| request.end);
+        let acknowledged = places.landmarks.iter().find(|landmark| landmark.event == Milestone::Acknowledges);
+        // Nobody knows what a test command writes.
+        let first_write =
+            if drawn.harness().abilities.runs_commands { first_answer } else { acknowledged.map(|it| it.time) };
+
+        let end = drawn.scenario().file.run.length;
+        Calls { all: &places.calls, landmarks: &places.landmarks, operations, first_answer, first_write, end }
+    }
+
+    /// Returns the indexes of the calls that meet a condition.
+    pub fn by_place(&self, counts: impl Fn(&ObservedCall) -> bool) -> BTreeMap<PlaceId, Vec<usize>> {
+        let mut by_place: BTreeMap<PlaceId, Vec<usize>> = BTreeMap::new();
+        for (index, call) in self.all.iter().enumerate().filter(|(_, call)| counts(call)) {
+            by_place.entry(call.place.id).or_default().push(index);
+        }
+        by_place
+    }
+
+    /// No failpoint strikes after the faults.
+    pub fn is_in_time(&self, call: &ObservedCall) -> bool {
+        call.time < self.end
+    }
+
+    pub fn has_data(&self, index: usize) -> bool {
+        self.first_write.is_some_and(|write| write <= self.all[index].time)
+    }
+
+    /// Returns the median time between two acknowledged writes.
+    pub fn pace(&self) -> Option<Nanos> {
+        let writes = Vec::from_iter(self.landmarks.iter().filter(|it| it.event == Milestone::Acknowledges));
+        let mut gaps = Vec::from_iter(writes.windows(2).map(|pair| pair[1].time.saturating_sub(pair[0].time)));
+        gaps.sort_unstable();
+        gaps.get(gaps.len() / 2).copied()
+    }
+
+    /// Chooses one of these calls, if possible with data to lose. Rare circumstances are as likely as common ones.
+    pub fn choose(&self, indexes: &[usize], draws: &mut Stream) -> usize {
+        let early = indexes.partition_point(|index| !self.has_data(*index));
+        let best = if early < indexes.len() { &indexes[early..] } else { indexes };
+
+        let mut by_circumstances: BTreeMap<_, Vec<usize>> = BTreeMap::new();
+        best.iter().for_each(|index| by_circumstances.entry(self.circumstances(*index)).or_default().push(*index));
+        let alike = pick(&Vec::from_iter(by_circumstances.values()), draws);
+        pick(alike, draws)
+    }
+
+    /// Returns the latest operation before a call, and the latest action.
+    fn circumstances(&self, index: usize) -> [&'static str; 2] {
+        let time = self.all[index].time;
+        let operation = self.operations[..self.operations.partition_point(|(arrival, _)| *arrival <= time)].last();
+        let action = self.latest(time, |it| if let Milestone::Acts(name) = it.event { Some(name) } else { None });
+        [operation.map_or("", |(_, name)| name), action.unwrap_or_default()]
+    }
+
+    fn latest<T>(&self, time: Nanos, select: impl Fn(&Landmark) -> Option<T>) -> Option<T> {
+        self.landmarks[..self.landmarks.partition_point(|landmark| landmark.time <= time)].iter().rev().find_map(select)
+    }
+
+    /// Returns the next calls of the same node, without its reads.
+    fn following(&self, first: usize) -> impl Iterator<Item = usize> {
+        let in_time = (first + 1..self.all.len()).take_while(|index| self.is_in_time(&self.all[*index]));
+        let counts = move |call: &ObservedCall| call.node == self.all[first].node && call.place.call != CallKind::Read;
+        in_time.filter(move |index| counts(&self.all[*index])).take(REACH)
+    }
+
+    /// Returns the first sync of its node from a call on.
+    pub fn next_sync(&self, first: usize) -> Option<usize> {
+        [first].into_iter().chain(self.following(first)).find(|index| self.all[*index].place.call == CallKind::Sync)
+    }
+
+    pub fn points_from(&self, first: usize, draws: &mut Stream) -> InjectionPoints {
+        let following: Vec<usize> = self.following(first).collect();
+        InjectionPoints {
+            own: self.point(first),
+            sync: self.next_sync(first).map(|index| self.point(index)),
+            later: (!following.is_empty()).then(|| self.point(pick(&following, draws))),
+            after: self.circumstances(first).join(" "),
+            leader: self.latest(self.all[first].time, |it| (it.event == Milestone::Leads).then_some(it.node)),
+        }
+    }
+
+    pub fn point(&self, index: usize) -> InjectionPoint {
+        let ObservedCall { time, node, ref place } = self.all[index];
+        let name = Name::of(place);
+        let is_alike = |other: &Place| other.id == place.id || other.call == place.call && name.fits(other);
+        let same = self.all[..index].iter().rev().filter(|other| other.node == node && is_alike(&other.place));
+
+        // Halfway between two calls, the failpoint still finds the second one when shrinking shifts their times.
+        let previous = same.clone().map(|other| other.time).find(|other| *other < in_millis(time)).unwrap_or_default();
+        let armed_at = in_millis(Nanos(previous.0.midpoint(time.0)));
+        assert!(armed_at <= time, "a failpoint is armed before its call");
+
+        let skip = same.take_while(|other| other.time >= armed_at).count() as u32;
+        InjectionPoint { place: place.id, call: place.call, node, time, armed_at, skip, name: Some(name) }
+    }
+}

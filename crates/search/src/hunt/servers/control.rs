@@ -1,0 +1,62 @@
+//! Finds the cause of a failure. For a branch, a control run has the same faults at an earlier, ordinary call.
+
+use super::branch::Strike;
+use super::calls::Calls;
+use super::in_millis;
+use super::mutation::{Mutation, start_of};
+use crate::hunt::cause::{Cause, Severity};
+use crate::hunt::job::Job;
+use splitbrain_core::node::Nanos;
+use splitbrain_core::node::failpoints::{FailpointAction, Observed, Side};
+use splitbrain_core::node::places::CallKind;
+use splitbrain_engine::faults::declared::{Fault, Kind, Length};
+use splitbrain_engine::observe::summary::Summary;
+
+/// The control strikes at least this long before the branch, so that the work at its place has not begun.
+const DISTANCE: Nanos = Nanos::from_millis(50);
+
+/// `passes` runs a job, and returns whether it passes.
+pub fn cause_of(
+    job: &Job,
+    (faults, summary): (&[Fault], &Summary),
+    (calls, observed): (&Calls, &Observed),
+    passes: impl FnOnce(&Job) -> bool,
+) -> Cause {
+    let effective = faults.iter().zip(&summary.faults).filter(|(_, count)| count.effective > 0);
+    let fault = effective.map(|(fault, _)| Severity::of(fault)).max().unwrap_or(Severity::Delay);
+
+    let own = job.prefix().and_then(|prefix| observed.strikes.last().filter(|strike| strike.call.time >= prefix));
+    // No other call can fail in the same way.
+    let needs_place = own.is_some_and(|strike| {
+        strike.action == FailpointAction::Error || control(job, calls).is_some_and(|control| passes(&control))
+    });
+    let site = own.filter(|_| needs_place).map(|strike| {
+        let place = &strike.call.place;
+        place.function.clone().unwrap_or_else(|| place.subject.clone())
+    });
+    Cause { fault, site }
+}
+
+/// Moves the faults of a branch to an earlier packet of its node, at which there is data to lose too.
+fn control(branch: &Job, calls: &Calls) -> Option<Job> {
+    let Mutation { faults, length, prefix, inherited, .. } = branch.mutation.as_ref()?;
+    let (own, time) = (faults.get(*inherited)?, (*prefix)?);
+    let Kind::Failpoint(failpoint) = &own.kind else { return None };
+
+    let is_ordinary = |index: &usize| {
+        let call = &calls.all[*index];
+        let is_of_node = own.target == Some(call.node.into());
+        is_of_node && call.place.call == CallKind::Send && call.time + DISTANCE <= time && calls.has_data(*index)
+    };
+    let point = &calls.point((0..calls.all.len()).rfind(is_ordinary)?);
+    let strike = Strike { point, side: Side::After, action: failpoint.does, disk: failpoint.choice.unwrap_or(0) };
+    let Some(Length::For(lasts)) = own.timing.length else { return None };
+
+    let shift = in_millis(time).saturating_sub(in_millis(point.time));
+    let moved = faults[inherited + 1..].iter().map(|fault| fault.clone().at(start_of(fault).saturating_sub(shift)));
+    let earlier = faults[..*inherited].iter().filter(|fault| start_of(fault) <= point.time).cloned();
+
+    let faults = earlier.chain([strike.failpoint(lasts.max)]).chain(moved).collect();
+    let mutation = Mutation { faults, length: length.saturating_sub(shift), ..Mutation::default() };
+    Some(Job { mutation: Some(mutation), ..branch.clone() })
+}

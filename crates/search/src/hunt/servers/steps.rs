@@ -1,0 +1,294 @@
+//! The faults of short runs. An *episode* is a chain of a few general steps, because nearly all failures in the field
+//! need at most three events (Yuan et al. 2014, "Simple Testing Can Prevent Most Critical Failures").
+
+use super::cluster::{AT_ONCE, BRIEF, CATCH_UP, Cluster, LONG, MEDIUM, Tenths};
+use super::mutation::{Mutation, start_of};
+use super::{MILLISECOND, in_millis};
+use crate::hunt::strategy::pick;
+use Begins::{After, During, Later};
+use Does::{Cut, Divide, KillAfterActions, LosePower, Pause, Restart, SlowLinks, StallDisk};
+use Whom::{All, Follower, Leader, One, Others};
+use serde::{Deserialize, Serialize};
+use splitbrain_core::node::{Nanos, NodeId, Span, Stream};
+use splitbrain_core::spec::pattern::Pattern;
+use splitbrain_engine::config::LinkChange;
+use splitbrain_engine::faults::declared::{
+    self, Crash, Degrade, DiskStall, Fault, Hold, Kill, Length, Partition, Shape, Stop, Target, Unsynced,
+};
+use splitbrain_engine::network::latency::Latency;
+
+/// The time between the starts of two steps that are independent. It is short enough for them to overlap.
+const GAP: Tenths = 0..=20;
+/// Writes pile up on a stalled disk, but no timeout expires.
+const PILE_UP: Tenths = 2..=10;
+/// The number of timeouts for which a fault that reacts to actions waits for some.
+const REACTION_TIMEOUTS: u64 = 6;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct Step {
+    does: Does,
+    on: Whom,
+    begins: Begins,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+enum Does {
+    /// Cuts its links, mostly in both directions.
+    Cut,
+    Pause,
+    StallDisk,
+    /// After a stop, a kill or a power failure.
+    Restart,
+    LosePower,
+    SlowLinks,
+    /// A partition of any shape.
+    Divide,
+    /// Much of the work of an action follows its answer.
+    KillAfterActions,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+enum Whom {
+    /// A random node, which is the same in all steps of an episode.
+    One,
+    /// All nodes but that one.
+    Others,
+    /// If there is none, the step waits for the next, and so strikes just after an election.
+    Leader,
+    Follower,
+    All,
+}
+
+/// How a step relates to the one before it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+enum Begins {
+    /// When that one has had its effect, which then lasts longer than this step.
+    During,
+    /// While the cluster recovers from it.
+    After,
+    /// At any time.
+    Later,
+}
+
+const fn step(does: Does, on: Whom, begins: Begins) -> Step {
+    Step { does, on, begins }
+}
+
+/// The steps that a hunt first tries alone.
+const ALONE: [Step; 3] =
+    [step(LosePower, All, Later), step(Restart, Leader, Later), step(KillAfterActions, All, Later)];
+/// The steps that make nodes differ in what they know. It then tries each with the restarts that make them forget.
+const HINDRANCES: [(Does, Whom); 7] = [
+    (Cut, One),
+    (StallDisk, All),
+    (StallDisk, Leader),
+    (Cut, Leader),
+    (Restart, Leader),
+    (Pause, Leader),
+    (SlowLinks, All),
+];
+
+// The shares in random episodes.
+const LENGTHS: [usize; 5] = [1, 2, 2, 3, 3];
+const DOINGS: [Does; 16] = [
+    Restart,
+    Restart,
+    Restart,
+    Restart,
+    Restart,
+    LosePower,
+    Cut,
+    Cut,
+    Cut,
+    Cut,
+    Divide,
+    Pause,
+    StallDisk,
+    StallDisk,
+    SlowLinks,
+    KillAfterActions,
+];
+const TARGETS: [Whom; 8] = [Leader, Leader, Leader, One, One, Others, Follower, All];
+const BEGINNINGS: [Begins; 5] = [During, During, After, After, Later];
+
+#[derive(Clone, Copy)]
+enum Shutdown {
+    PowerFailure,
+    Stop,
+    Kill,
+}
+
+/// A clean stop leaves the least to recover, so it gets the smallest share.
+const SHUTDOWNS: [Shutdown; 5] =
+    [Shutdown::PowerFailure, Shutdown::PowerFailure, Shutdown::Stop, Shutdown::Kill, Shutdown::Kill];
+
+/// A step with its times.
+#[derive(Clone, Copy)]
+struct Timed {
+    step: Step,
+    at: Nanos,
+    length: Nanos,
+}
+
+impl Cluster {
+    /// Returns the episodes that a hunt tries before it draws any. The first has no step.
+    pub fn first_episodes(&self) -> Vec<Vec<Step>> {
+        let restart = |on: Whom, turn: usize| match turn % 3 {
+            0 => step(Restart, if on == One { Others } else { Follower }, During),
+            1 => step(Restart, on, During),
+            _ => step(Restart, on, After),
+        };
+        // Each hindrance comes once before any comes again.
+        let pair = |round, (index, (does, on))| vec![step(does, on, Later), restart(on, round + index)];
+        let pairs = (0..3).flat_map(|round| HINDRANCES.into_iter().enumerate().map(move |it| pair(round, it)));
+
+        let mut episodes = vec![Vec::new()];
+        for episode in ALONE.into_iter().map(|step| vec![step]).chain(pairs) {
+            let fitted: Option<Vec<Step>> = episode.into_iter().map(|step| self.fitted(step)).collect();
+            episodes.extend(fitted.filter(|episode| !episodes.contains(episode)));
+        }
+        episodes
+    }
+
+    pub fn random_episode(&self, draws: &mut Stream) -> Vec<Step> {
+        (0..pick(&LENGTHS, draws)).map(|_| self.random_step(draws)).collect()
+    }
+
+    pub fn random_step(&self, draws: &mut Stream) -> Step {
+        loop {
+            let drawn = step(pick(&DOINGS, draws), pick(&TARGETS, draws), pick(&BEGINNINGS, draws));
+            if let Some(step) = self.fitted(drawn) {
+                return step;
+            }
+        }
+    }
+
+    /// Returns what a step means for this cluster, if anything.
+    fn fitted(&self, step: Step) -> Option<Step> {
+        let is_alone = self.nodes == 1;
+        let on = match (step.does, step.on) {
+            (SlowLinks | Divide | KillAfterActions, _) => All,
+            (_, Others | Follower) if is_alone => return None,
+            _ if is_alone => One,
+            (_, Leader) if !self.has_leaders => One,
+            (_, Follower) if !self.has_leaders => Others,
+            (Cut | Pause, Others | All) => One,
+            (_, on) => on,
+        };
+        let fits = match step.does {
+            Cut | SlowLinks | Divide => !is_alone,
+            LosePower => self.is_durable,
+            KillAfterActions => self.has_actions,
+            Pause | StallDisk | Restart => true,
+        };
+        fits.then_some(Step { on, ..step })
+    }
+
+    /// Draws the times and the targets of an episode.
+    pub fn short_run(&self, steps: Vec<Step>, draws: &mut Stream) -> Mutation {
+        let first = in_millis(self.start_up.unwrap_or(self.timeout) + self.timeout);
+        let timed = self.times(&steps, first, draws);
+
+        let one = NodeId::new(draws.below(self.nodes.into()) as u32);
+        let previous = [None].into_iter().chain(steps.iter().map(|step| Some(step.does)));
+        let mut faults = Vec::from_iter(timed.iter().zip(previous).map(|(it, last)| self.fault(*it, last, one, draws)));
+        let length = timed.iter().map(|it| it.at + it.length).fold(first, Nanos::max) + self.aftermath();
+
+        // A fault after the end that the user has set would never occur.
+        if let Some(fixed) = self.fixed_length.filter(|fixed| faults.iter().any(|fault| start_of(fault) >= *fixed)) {
+            faults = faults.into_iter().map(|fault| compressed(fault, length, fixed)).collect();
+        }
+        Mutation { length, faults, steps, ..Mutation::default() }
+    }
+
+    fn times(&self, steps: &[Step], first: Nanos, draws: &mut Stream) -> Vec<Timed> {
+        let mut all: Vec<Timed> = Vec::new();
+        for &step in steps {
+            let [brief, medium, long] = [BRIEF, MEDIUM, LONG].map(|range| self.time(range, draws));
+            let length = match step.does {
+                Restart if step.begins != During && step.on != All => pick(&[brief, medium], draws),
+                Restart | LosePower => brief,
+                Cut | Pause | SlowLinks | Divide => pick(&[medium, medium, long], draws),
+                StallDisk => long,
+                KillAfterActions => self.timeout * REACTION_TIMEOUTS,
+            };
+
+            let at = match (all.last_mut(), step.begins) {
+                (None, _) => first + self.time(GAP, draws),
+                (Some(previous), Later) => previous.at + self.time(GAP, draws),
+                (Some(previous), After) => previous.at + previous.length + self.time(CATCH_UP, draws),
+                (Some(previous), During) => {
+                    let (effect, rest) = match previous.step.does {
+                        StallDisk => (self.time(PILE_UP, draws), Nanos::ZERO),
+                        // The election needs up to two timeouts.
+                        Restart | LosePower => (self.time(AT_ONCE, draws), self.timeout * 2),
+                        _ => (medium + self.timeout, self.timeout),
+                    };
+                    previous.length = effect + length + rest;
+                    previous.at + effect
+                }
+            };
+            all.push(Timed { step, at, length });
+        }
+        all
+    }
+
+    fn fault(&self, Timed { step, at, length }: Timed, last: Option<Does>, one: NodeId, draws: &mut Stream) -> Fault {
+        let target = match step.on {
+            One => Target::Node(one),
+            Others => all_but(&[one], self.nodes),
+            Leader => Target::Leader,
+            Follower => Target::Follower,
+            All => Target::All,
+        };
+
+        let fault = match step.does {
+            Cut => {
+                let shapes = [Shape::Isolate, Shape::Isolate, Shape::Isolate, Shape::OneWayIn, Shape::OneWayOut];
+                Partition::new(pick(&shapes, draws)(target)).into()
+            }
+            Pause => declared::Pause::new().on(target),
+            StallDisk => DiskStall::new().on(target),
+            Restart => match pick(&SHUTDOWNS, draws) {
+                // Only a power failure loses what a stalled disk has not written.
+                _ if self.is_durable && (last, step.begins) == (Some(StallDisk), During) => power_failure(target),
+                Shutdown::PowerFailure if self.is_durable => power_failure(target),
+                Shutdown::PowerFailure | Shutdown::Kill => Kill::new().on(target),
+                Shutdown::Stop => Stop::new().on(target),
+            },
+            LosePower => power_failure(target),
+            SlowLinks => {
+                let latency = Some(Latency::Uniform(Span::new(Nanos::ZERO, self.time(BRIEF, draws))));
+                Degrade::new(LinkChange { latency, ..LinkChange::default() }).into()
+            }
+            Divide => pick(&[Fault::from(Partition::new(Shape::Any)), Fault::from(Hold::new(Shape::Any))], draws),
+            KillAfterActions => {
+                let mut kill = Kill::new().on(Target::Emitter).lasting(self.time(BRIEF, draws));
+                kill.timing.whenever = Some(Pattern { fact: "Acted".to_owned(), fields: Vec::new(), times: 1 });
+                kill.timing.after = Some(Span::new(Nanos::ZERO, self.time(AT_ONCE, draws)));
+                return kill;
+            }
+        };
+        fault.at(at).lasting(length)
+    }
+}
+
+/// Moves a fault from a run of one length to the same part of a shorter run.
+fn compressed(fault: Fault, from: Nanos, to: Nanos) -> Fault {
+    let scale = |time: Span| in_millis(Nanos((u128::from(time.max.0) * u128::from(to.0) / u128::from(from.0)) as u64));
+    match (fault.timing.at, fault.timing.length) {
+        (Some(at), Some(Length::For(length))) => fault.at(scale(at)).lasting(scale(length).max(MILLISECOND)),
+        _ => fault,
+    }
+}
+
+pub fn all_but(spared: &[NodeId], nodes: u32) -> Target {
+    Target::of_nodes(NodeId::all(nodes).filter(|node| !spared.contains(node)).collect()).expect("a node is left")
+}
+
+pub fn power_failure(target: Target) -> Fault {
+    Crash::new().unsynced(Unsynced::Any).on(target)
+}

@@ -1,0 +1,40 @@
+//! Restarts one server on a bench, while the others stay down.
+
+use super::Snapshot;
+use super::bench::Bench;
+use crate::config::Config;
+use crate::node::Server;
+use crate::node::shared::Shared;
+use splitbrain_core::node::failpoints::Restart;
+use splitbrain_core::node::monitor::Monitor;
+use splitbrain_core::node::{Nanos, NodeId, Purpose, Stream};
+use splitbrain_host::disk::Image;
+use std::rc::Rc;
+
+/// The server gets this many timeouts to become ready.
+const START_TIMEOUTS: u64 = 4;
+/// Many servers listen before they have read their files, so it then runs for this part of a timeout.
+const WATCHED_ONE_IN: u64 = 10;
+
+/// Starts the server from this folder, at this time on its clock.
+pub fn restart_alone(configs: &[Config], node: NodeId, folder: Image, time: Nanos) -> Restart {
+    let monitor = Rc::new(Monitor::default());
+    let (random, timeout) = (Stream::new(0, Purpose::Choices, node.index() as u64), configs[0].timeout);
+
+    let result = monitor.settle(|| {
+        monitor.work.set(0);
+        let from = Snapshot { time, ..Snapshot::default() };
+        let mut bench = Bench::new(configs, &vec![random; configs.len()], &from, Shared::default(), &monitor)?;
+        bench.step(node, |server, cx| {
+            (server.image, server.has_run_before) = (Some(folder.clone()), true);
+            Server::launch(server, cx);
+        })?;
+
+        let is_ready = |bench: &Bench| bench.server(node).service.as_ref().is_some_and(|service| service.is_ready);
+        if !bench.run_until(timeout * START_TIMEOUTS, is_ready)? {
+            return Err(format!("{node} is not ready"));
+        }
+        bench.run_until(Nanos(timeout.0 / WATCHED_ONE_IN), |_| false).map(drop)
+    });
+    Restart { failure: result.err(), work: monitor.work.get() }
+}
